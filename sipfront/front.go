@@ -342,6 +342,9 @@ func (f *Front) sweep(now time.Time) {
 // Sessions returns the number of signed-in flows.
 func (f *Front) Sessions() int { return int(f.sessions.Load()) }
 
+// Connections returns the number of open connections, and their maximum.
+func (f *Front) Connections() (open, limit int) { return f.flows.Usage() }
+
 // Collectors returns the metrics, to be registered by the caller.
 func (f *Front) Collectors() []prometheus.Collector { return f.metrics.all }
 

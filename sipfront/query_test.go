@@ -598,6 +598,9 @@ func TestEndpoints(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.must(&chat.SetActiveServers{Nodes: []event.NodeID{"n2"}})
+	if m := a.Register(); m == nil || m.Status() != 200 {
+		t.Errorf("a client that the node has cannot renew its registration: %v", m)
+	}
 	if m := a.Invite(poolURI); m == nil || m.Status() != 503 {
 		t.Errorf("INVITE to a node that takes no clients: %v", m)
 	}

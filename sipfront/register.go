@@ -42,7 +42,7 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 		c.respond(m, 200, "OK", "Expires: 0\r\n")
 		return
 	}
-	if !c.front.active(st) {
+	if c.user == "" && !c.front.active(st) { // a client that is signed in may renew its registration
 		c.busy(m, "not_active")
 		return
 	}

@@ -129,10 +129,7 @@ func (a *app) poolStatusCmd() *cobra.Command {
 		}
 		a.table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS", func(row func(...any)) {
 			for _, n := range nodes {
-				if n.Drained {
-					n.State += ",drained"
-				}
-				row(n.Node, n.State, n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients)
+				row(n.Node, shownState(n), n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients)
 			}
 		})
 		for _, w := range warnings(nodes) {
@@ -141,6 +138,17 @@ func (a *app) poolStatusCmd() *cobra.Command {
 		return led(nodes)
 	}
 	return cmd
+}
+
+// shownState returns the state of a node for a table, with the reasons why it accepts no clients.
+func shownState(n admin.NodeStatus) string {
+	if n.Idle {
+		n.State += ",idle"
+	}
+	if n.Drained {
+		n.State += ",drained"
+	}
+	return n.State
 }
 
 // warnings returns the problems of all nodes. A problem that several nodes have is there once, with their names.

@@ -73,10 +73,7 @@ func (v view) text() (string, error) {
 	b.WriteByte('\n')
 	err := show.Table(&b, "NODE STATE LAG SESSIONS CLIENTS VERSION", func(row func(...any)) {
 		for _, n := range v.Nodes {
-			if n.Drained {
-				n.State += ",drained"
-			}
-			row(n.Node, n.State, n.Lag, n.Sessions, n.Clients, n.Version)
+			row(n.Node, shownState(n), n.Lag, n.Sessions, n.Clients, n.Version)
 		}
 	})
 	if err != nil || len(v.Feeds) == 0 {

@@ -174,6 +174,13 @@ func (s *Server) forget(c *Conn) {
 	s.mu.Unlock()
 }
 
+// Usage returns how many flows count towards Limits.Conns, and that limit.
+func (s *Server) Usage() (open, limit int) {
+	s.account.mu.Lock()
+	defer s.account.mu.Unlock()
+	return s.account.all, s.limits.Conns
+}
+
 // Count returns the number of connections.
 func (s *Server) Count() int {
 	s.mu.Lock()

@@ -117,6 +117,7 @@ type NodeStatus struct {
 	Clients   int          `json:"clients" doc:"SIP clients that are signed in on this node"`
 	Ready     bool         `json:"ready" doc:"it serves clients, and its vote counts if it has one"`
 	Drained   bool         `json:"drained,omitempty" doc:"it accepts no clients until a restart, or until it is taken back"`
+	Idle      bool         `json:"idle,omitempty" doc:"it is not among the active servers, so it accepts no new SIP clients"`
 	Problems  []string     `json:"problems,omitempty" doc:"checks of its /readyz that fail or warn, with the reason; why it is down"`
 
 	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`

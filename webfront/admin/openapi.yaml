@@ -1070,6 +1070,9 @@ components:
         drained:
           description: it accepts no clients until a restart, or until it is taken back
           type: boolean
+        idle:
+          description: it is not among the active servers, so it accepts no new SIP clients
+          type: boolean
         incarnation:
           description: counts the starts of the node
           type: integer

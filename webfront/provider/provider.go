@@ -38,8 +38,9 @@ type Config struct {
 }
 
 const (
-	within   = 10 * time.Second // for each answer of the provider
-	discover = time.Hour        // between two looks at the provider's settings
+	within      = 10 * time.Second // for each answer of the provider
+	probeWithin = 5 * time.Second  // for the answer to a probe
+	discover    = time.Hour        // between two looks at the provider's settings
 )
 
 // Provider is a service through which users sign in.
@@ -49,9 +50,10 @@ type Provider struct {
 	mu    sync.Mutex
 	found *oidc.Provider
 	until time.Time
+	err   error // of the last probe
 }
 
-// New returns a provider. It is asked for nothing before somebody signs in.
+// New returns a provider, without contacting it.
 func New(c Config) *Provider { return &Provider{cfg: c} }
 
 // Name returns what users call the provider.
@@ -157,6 +159,36 @@ func (p *Provider) claims(ctx context.Context, found *oidc.Provider, token *oaut
 
 func (p *Provider) client(found *oidc.Provider, callback, secret string) *oauth2.Config {
 	return &oauth2.Config{ClientID: p.cfg.ClientID, ClientSecret: secret, Endpoint: found.Endpoint(), RedirectURL: callback, Scopes: p.cfg.Scopes}
+}
+
+// Watch asks the provider for its settings regularly until ctx ends. While it does not answer, Err says why, and Begin
+// refuses users instead of sending them to a page that does not load.
+func (p *Provider) Watch(ctx context.Context, every time.Duration) {
+	for {
+		probe, cancel := context.WithTimeout(ctx, probeWithin)
+		_, err := oidc.NewProvider(oidc.ClientContext(probe, p.cfg.Client), p.cfg.Issuer)
+		cancel()
+		if ctx.Err() != nil {
+			return
+		}
+		p.mu.Lock()
+		if p.err = nil; err != nil {
+			p.found, p.err = nil, fmt.Errorf("%.200s", err) // the library's text includes the whole page of a web server
+		}
+		p.mu.Unlock()
+		select {
+		case <-time.After(every):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// Err returns why the provider did not answer when Watch asked last, or nil.
+func (p *Provider) Err() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.err
 }
 
 // discover reads the provider's settings from time to time.

@@ -119,18 +119,16 @@ func (r *Restart) find(ctx context.Context, id event.NodeID) (admin.NodeStatus, 
 }
 
 // Shares returns how many clients each node has to send away, so that all have about the same number. Differences of up to a tenth
-// are left.
+// are left. Idle nodes keep their clients, and get none.
 func Shares(all []admin.NodeStatus) map[event.NodeID]int {
-	total, nodes := 0, 0
-	for _, n := range all {
-		if n.Ready && n.State != admin.StateDown {
-			total += n.Clients
-			nodes++
-		}
+	serving := slices.DeleteFunc(slices.Clone(all), func(n admin.NodeStatus) bool { return !n.Ready || n.Idle || n.State == admin.StateDown })
+	total := 0
+	for _, n := range serving {
+		total += n.Clients
 	}
 	out := map[event.NodeID]int{}
-	for _, n := range all {
-		if share := (total + nodes - 1) / max(nodes, 1); n.Ready && n.State != admin.StateDown && n.Clients > share+share/10 {
+	for _, n := range serving {
+		if share := (total + len(serving) - 1) / len(serving); n.Clients > share+share/10 {
 			out[n.Node] = n.Clients - share
 		}
 	}

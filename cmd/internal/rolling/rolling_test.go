@@ -39,7 +39,7 @@ func TestOrder(t *testing.T) {
 
 func TestShares(t *testing.T) {
 	for _, c := range []struct {
-		clients []int // of n1, n2 ...; -1 is one that is not ready
+		clients []int // of n1, n2 ...; -1 is one that is not ready, -2 an idle one
 		want    string
 	}{
 		{nil, "map[]"},
@@ -47,11 +47,12 @@ func TestShares(t *testing.T) {
 		{[]int{150, 150, 0}, "map[n1:50 n2:50]"},
 		{[]int{105, 100, 95}, "map[]"},
 		{[]int{300, -1, 0}, "map[n1:150]"},
+		{[]int{150, 150, -2, -2}, "map[]"},
 		{[]int{4, 0, 0}, "map[n1:2]"},
 	} {
 		var all []admin.NodeStatus
 		for i, n := range c.clients {
-			all = append(all, admin.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: admin.StateVoter, Ready: n >= 0, Clients: max(n, 0)})
+			all = append(all, admin.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: admin.StateVoter, Ready: n != -1, Idle: n == -2, Clients: max(n, 0)})
 		}
 		if got := fmt.Sprint(Shares(all)); got != c.want {
 			t.Errorf("%v: %s, want %s", c.clients, got, c.want)

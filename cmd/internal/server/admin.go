@@ -59,7 +59,7 @@ func (p adminPool) Node() admin.NodeStatus {
 	if f := p.n.front.Load(); f != nil {
 		s.Clients = f.Sessions()
 	}
-	s.Ready = p.n.isReady()
+	s.Ready, s.Idle = p.n.isReady(), p.n.isIdle()
 	s.Problems = p.n.Problems()
 	return s
 }

@@ -55,6 +55,7 @@ import (
 	"parley/webfront/browser"
 	"parley/webfront/files"
 	"parley/webfront/ops"
+	"parley/webfront/provider"
 )
 
 // Keys of log attributes.
@@ -90,6 +91,7 @@ type Node struct {
 	router     *submit.Router
 	front      atomic.Pointer[sipfront.Front]
 	browser    atomic.Pointer[browser.Front]
+	provider   *provider.Provider // nil: none is configured
 	feeds      *compliance.Feeds
 	archives   *archives
 
@@ -204,6 +206,9 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	if err := n.openFeeds(); err != nil {
+		return err
+	}
+	if err := n.openProvider(); err != nil {
 		return err
 	}
 	if err := n.openWeb(); err != nil {

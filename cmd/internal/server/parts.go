@@ -401,40 +401,37 @@ func (b webBackend) FindMessages(ctx context.Context, q search.MessageQuery, vis
 }
 
 // openBrowser lets browsers in.
-func (n *Node) openBrowser() error {
-	through, err := n.signInProvider()
-	if err != nil {
-		return err
-	}
+func (n *Node) openBrowser() {
 	f := browser.New(browser.Config{Node: n.id, Pool: webBackend{backend{n}}, Guard: &n.guard, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Mentions: n.mentions.Of,
-		Provider: through, CreateAccounts: n.cfg.OIDC.CreateAccounts})
+		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts})
 	n.browser.Store(f)
 	n.wg.Go(func() { f.Run(n.run) })
-	return nil
 }
 
-// signInProvider returns the service through which people can sign in, nil if there is none.
-func (n *Node) signInProvider() (*provider.Provider, error) {
+// openProvider begins to watch the service through which people can sign in, if there is one.
+func (n *Node) openProvider() error {
 	o := n.cfg.OIDC
 	if o.Issuer == "" {
-		return nil, nil
+		return nil
 	}
 	u, err := url.Parse(o.Issuer)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	t, err := trusting(o.CAFile)
 	if err != nil {
-		return nil, fmt.Errorf("oidc.ca_file: %w", err)
+		return fmt.Errorf("oidc.ca_file: %w", err)
 	}
-	return provider.New(provider.Config{Name: cmp.Or(o.Name, u.Hostname()), Issuer: o.Issuer, ClientID: o.ClientID, Claim: o.Claim, Scopes: o.Scopes,
+	n.provider = provider.New(provider.Config{Name: cmp.Or(o.Name, u.Hostname()), Issuer: o.Issuer, ClientID: o.ClientID, Claim: o.Claim, Scopes: o.Scopes,
 		Client: &http.Client{Transport: t}, Logger: n.logger, Secret: func() (string, error) {
 			if o.ClientSecretFile == "" {
 				return "", nil
 			}
 			return written.FirstLine(o.ClientSecretFile)
-		}}), nil
+		}})
+	n.wg.Go(func() { n.provider.Watch(n.run, probeProviderEvery) })
+	return nil
 }
 
 // trusting returns a transport that trusts the certificates in a file, or those of the system if there is none.

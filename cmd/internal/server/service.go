@@ -55,9 +55,7 @@ func (n *Node) openService() error {
 	if err := n.openFront(); err != nil {
 		return err
 	}
-	if err := n.openBrowser(); err != nil {
-		return err
-	}
+	n.openBrowser()
 	n.drained.Store(false)
 	if n.away.Swap(nil) != nil {
 		n.takeBack()
@@ -113,6 +111,9 @@ func (n *Node) mayDrain() error {
 	}
 	if _, settled := n.raft.Presence(); !settled {
 		return n.unsettled()
+	}
+	if len(n.rooms.Current().ActiveServers()) > 0 {
+		return chat.Refuse(chat.CodeConflict, "the clients of %s would have no node to go to: no other active server accepts clients. Add one with `parley pool servers set --active-servers-add NODE`", n.id)
 	}
 	return chat.Refuse(chat.CodeConflict, "the clients of %s would have no node to go to: no other node is up and accepts clients. Start one, or let a drained one accept clients again", n.id)
 }
