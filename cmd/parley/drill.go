@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/cmd/internal/backup"
 	"parley/cmd/internal/client"
 	"parley/cmd/internal/drill"
 	"parley/cmd/internal/pki"
@@ -67,8 +69,35 @@ func (a *app) drillListCmd() *cobra.Command {
 type drillRun struct {
 	sandbox, force, whatIf bool
 	enclosed               bool // in a process that may make machines for the nodes
-	report                 string
+	report, backup         string
+	key                    backupKey
 	nodes, clients, runs   int
+	listeners              int
+	within                 time.Duration
+}
+
+// check refuses options with which the drills would run in vain.
+func (o *drillRun) check() error {
+	for _, n := range []struct {
+		flag               string
+		value, least, most int
+	}{{"nodes", cmp.Or(o.nodes, 3), 3, pooldir.MaxNodes}, {"clients", o.clients, 1, 500}, {"runs", o.runs, 1, 1000}, {"listeners", o.listeners, 1, 80_000}} {
+		if n.value < n.least || n.value > n.most {
+			return fmt.Errorf("--%s is %d; use %d to %d", n.flag, n.value, n.least, n.most)
+		}
+	}
+	switch {
+	case o.within <= 0:
+		return fmt.Errorf("--within is %v; use a time such as 5m", o.within)
+	case o.backup != "" && !o.sandbox:
+		return errors.New("--backup needs --sandbox")
+	case o.backup == "" && o.key != (backupKey{}):
+		return errors.New("--passphrase-file and --identity need --backup DIR")
+	}
+	if info, err := os.Stat(filepath.Dir(o.report)); err != nil || !info.IsDir() {
+		return fmt.Errorf("--report: there is no directory %s", filepath.Dir(o.report))
+	}
+	return nil
 }
 
 func (a *app) drillRunCmd() *cobra.Command {
@@ -88,15 +117,19 @@ func (a *app) drillRunCmd() *cobra.Command {
 	f.StringVar(&o.report, "report", "", "write `FILE`.html, FILE.json and FILE.sig, which the pool's key signs")
 	f.IntVar(&o.nodes, "nodes", 0, "number of nodes of the sandbox, `N` from 3 to 8; default: as many as the drills need, usually 3")
 	f.IntVar(&o.clients, "clients", 12, "number of simulated clients that post messages, `N` from 1 to 500")
+	f.IntVar(&o.listeners, "listeners", 1000, "number of further clients in the drills reconnect-storm and large-room, `N` from 1 to 80000")
+	f.DurationVar(&o.within, "within", drill.DefaultWithin, "fail a drill if one step takes longer than this `DURATION`, such as a node that catches up")
+	f.StringVar(&o.backup, "backup", "", "with --sandbox: restore the throw-away pool from the backup in `DIR`, to drill on a copy of your data")
+	o.key.add(cmd)
 	f.IntVar(&o.runs, "runs", 1, "how often each drill runs, `N` from 1 to 1000")
 	f.BoolVar(&o.whatIf, "what-if", false, "say what would happen, and do nothing")
 	f.BoolVar(&o.force, "force", false, "do not ask before a drill on a pool in use")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if o.nodes != 0 && o.nodes < 3 || o.nodes > 8 || o.clients < 1 || o.clients > 500 || o.runs < 1 || o.runs > 1000 {
-			return usagef("drill run: --nodes must be 3 to 8, --clients 1 to 500, and --runs 1 to 1000")
+		if err := o.check(); err != nil {
+			return usagef("drill run: %w", err)
 		}
 		o.enclosed = a.env(enclosed) != ""
-		place := drill.Place{Sandbox: o.sandbox, Nodes: o.nodes, Refuses: sync.OnceValue(drill.RefusesMachines)}
+		place := drill.Place{Sandbox: o.sandbox, Nodes: o.nodes, Listeners: o.listeners, Refuses: sync.OnceValue(drill.RefusesMachines)}
 		if o.enclosed {
 			place.Refuses = func() error { return nil }
 		}
@@ -122,7 +155,7 @@ func (a *app) drillRunCmd() *cobra.Command {
 				return fmt.Errorf("drill run: %w", err)
 			}
 		}
-		if err := a.runDrills(cmd.Context(), drills, o); err != nil {
+		if err := a.runDrills(cmd, drills, o); err != nil {
 			return fmt.Errorf("drill run: %w", explain(err))
 		}
 		return nil
@@ -151,17 +184,42 @@ func (a *app) enclose(ctx context.Context) error {
 	return nil
 }
 
-func (a *app) runDrills(ctx context.Context, drills []drill.Drill, o drillRun) (err error) {
+// drillSandbox starts a throw-away pool, empty or from a backup.
+func (a *app) drillSandbox(cmd *cobra.Command, o drillRun) (*drill.Sandbox, error) {
+	file, err := program()
+	if err != nil {
+		return nil, err
+	}
+	with := drill.SandboxOptions{Program: file, Environ: a.environ, Nodes: o.nodes, Enclosed: o.enclosed}
+	if o.backup == "" {
+		return drill.OpenSandbox(with)
+	}
+	key, err := o.key.key(cmd)
+	if err != nil {
+		return nil, err
+	}
+	set, err := backup.Open(o.backup)
+	if err != nil {
+		return nil, err
+	}
+	with.Restore = func(dir string, pool pooldir.Options) (*pooldir.Pool, error) {
+		p := a.progress("drill run")
+		defer p.done()
+		// Drills have accounts of their own, so they need no keys for the old passwords.
+		r, err := set.Restore(cmd.Context(), backup.Restoring{Dir: dir, Pool: pool, Key: key, NoKeys: true}, time.Now(), p.set)
+		return r.Pool, err
+	}
+	return drill.OpenSandbox(with)
+}
+
+func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (err error) {
+	ctx := cmd.Context()
 	var box *drill.Sandbox
 	var dir *pooldir.Pool
 	passed := false
 	if o.sandbox {
-		var file string
-		if file, err = program(); err != nil {
-			return err
-		}
-		if box, err = drill.OpenSandbox(file, a.environ, o.nodes, o.enclosed); err != nil {
-			return fmt.Errorf("make a throw-away pool: %w", err)
+		if box, err = a.drillSandbox(cmd, o); err != nil {
+			return fmt.Errorf("cannot make a throw-away pool: %w", err)
 		}
 		defer func() {
 			keep := !passed && ctx.Err() == nil
@@ -174,16 +232,15 @@ func (a *app) runDrills(ctx context.Context, drills []drill.Drill, o drillRun) (
 	} else if dir, err = a.poolInUse(); err != nil {
 		return err
 	}
-	p, err := drill.Open(ctx, drill.Options{Dir: dir, Sandbox: box, Clients: o.clients, Say: func(s drill.Step) {
+	p, err := drill.Open(ctx, drill.Options{Dir: dir, Sandbox: box, Clients: o.clients, Listeners: o.listeners, Within: o.within, Say: func(s drill.Step) {
 		a.say("%s", s)
 	}})
 	if err != nil {
 		return err
 	}
+	defer func() { err = errors.Join(err, p.Close(ctx)) }()
 	rep, err := p.Run(ctx, drills, o.runs)
-	tidy, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
-	defer cancel()
-	if err := errors.Join(err, p.Close(tidy)); err != nil {
+	if err != nil {
 		return err
 	}
 	passed = rep.Passed

@@ -1,11 +1,15 @@
 package drill
 
 import (
+	"cmp"
+	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"parley/sipfront/siptest"
@@ -30,12 +34,14 @@ type crowd struct {
 	size     int
 	name     string // makes the texts of this crowd unique
 
-	stop chan struct{}
-	work sync.WaitGroup
+	stop, abandon atomic.Bool // clients end after their present message; at once
+	work          sync.WaitGroup
 
-	mu     sync.Mutex
-	posts  []post // accepted
-	failed int    // attempts that were not accepted
+	mu        sync.Mutex
+	posts     []post // accepted
+	failed    int    // attempts that were not accepted
+	refusal   error  // of the last such attempt
+	abandoned int    // messages that were never accepted
 }
 
 // post is an accepted message.
@@ -45,41 +51,51 @@ type post struct {
 }
 
 func (c *crowd) start() {
-	c.stop = make(chan struct{})
 	for i := range c.size {
 		c.work.Go(func() { c.talk(i) })
 	}
 }
 
-// end stops the clients, after their last messages are accepted.
-func (c *crowd) end() {
-	close(c.stop)
+// end stops the clients. They try their last messages for a minute, or until ctx ends.
+func (c *crowd) end(ctx context.Context) {
+	c.stop.Store(true)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	context.AfterFunc(ctx, func() { c.abandon.Store(true) })
 	c.work.Wait()
 }
 
-func (c *crowd) stopped() bool {
-	select {
-	case <-c.stop:
-		return true
-	default:
-		return false
+// lastRefusal returns why the last failed attempt to post has failed, or nil.
+func (c *crowd) lastRefusal() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.refusal == nil {
+		return nil
 	}
+	return fmt.Errorf("last error of a client: %w", c.refusal)
 }
 
-// accepted returns how many messages were accepted so far, and when the last one was.
+// sentSince returns the accepted messages that were sent at a moment or later.
+func (c *crowd) sentSince(since time.Time) []post {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(c.posts), func(p post) bool { return p.sent.Before(since) })
+}
+
+// accepted returns how many messages were accepted so far, and when the last one was sent.
 func (c *crowd) accepted() (n int, last time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.posts) > 0 {
-		last = c.posts[len(c.posts)-1].ok
+		last = c.posts[len(c.posts)-1].sent
 	}
 	return len(c.posts), last
 }
 
-// talk is one client. It stops between two messages, or when it has tried one for a minute after the end.
+// talk is one client.
 func (c *crowd) talk(i int) {
 	at := i % len(c.addrs)
-	device := fmt.Sprintf("%012x", rand.Uint64()>>16)
+	o := siptest.Options{User: c.users[i%len(c.users)], Epid: newDevice()}
 	var conn *siptest.Client
 	defer func() {
 		if conn != nil {
@@ -87,53 +103,75 @@ func (c *crowd) talk(i int) {
 			conn.Close()
 		}
 	}()
-	for n := uint64(1); !c.stopped(); n++ {
+	try := func(n uint64, text string) (err error) {
+		if conn == nil {
+			if conn, err = c.connect(at, c.room, o); err != nil {
+				return err
+			}
+		}
+		switch status := conn.PostAs(1<<32+n, c.room, text); status {
+		case 200:
+			conn.Notices() // otherwise they would accumulate
+			return nil
+		case 0:
+			conn.Close()
+			conn = nil
+			return errors.New("a post got no answer")
+		default:
+			return fmt.Errorf("a post got the SIP status %d", status)
+		}
+	}
+	for n := uint64(1); !c.stop.Load(); n++ {
 		p := post{text: fmt.Sprintf("drill %s, client %d, message %d", c.name, i+1, n), sent: time.Now()}
-		for {
-			if conn == nil {
-				conn = c.connect(at, c.users[i%len(c.users)], device)
-			}
-			status := 0 // no answer: the connection is lost
-			if conn != nil {
-				if status = conn.PostAs(1<<32+n, c.room, p.text); status == 200 {
-					break
-				}
-			}
-			c.mu.Lock()
-			c.failed++
-			c.mu.Unlock()
-			if conn != nil && status == 0 {
-				conn.Close()
-				conn = nil
-			}
-			if conn == nil { // any other node, as a client that knows all of them from DNS
-				at = (at + 1 + rand.IntN(max(1, len(c.addrs)-1))) % len(c.addrs)
-			}
-			if c.stopped() && time.Since(p.sent) > time.Minute {
+		for err := try(n, p.text); err != nil; err = try(n, p.text) {
+			if !c.retries(err) {
 				return
+			}
+			if conn == nil {
+				at = c.another(at)
 			}
 			time.Sleep(between)
 		}
-		p.ok = time.Now()
-		conn.Notices() // otherwise they would accumulate
 		c.mu.Lock()
+		p.ok = time.Now()
 		c.posts = append(c.posts, p)
 		c.mu.Unlock()
 		time.Sleep(between)
 	}
 }
 
-func (c *crowd) connect(at int, user, device string) *siptest.Client {
-	conn := siptest.Dial(siptest.Options{Addr: c.addrs[at], TLS: c.tls, User: user, Password: c.password, Epid: device, UserAgent: "parley drill",
-		Timeout: patience, OnPost: func(*xccos.Post) {}}).SignIn()
-	if conn.Err() == nil {
-		conn.Join(c.room)
+// retries counts a failed attempt, and reports whether the client shall try again.
+func (c *crowd) retries(err error) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.failed, c.refusal = c.failed+1, err
+	if c.abandon.Load() {
+		c.abandoned++
+		return false
 	}
-	if conn.Err() != nil {
+	return true
+}
+
+// another chooses another node, as a client does that knows all of them from DNS.
+func (c *crowd) another(at int) int {
+	return (at + 1 + rand.IntN(max(1, len(c.addrs)-1))) % len(c.addrs)
+}
+
+func newDevice() string { return fmt.Sprintf("%012x", rand.Uint64()>>16) }
+
+// connect signs the user of o in on a node, and joins a room. By default the client discards the messages of the room.
+func (c *crowd) connect(at int, room string, o siptest.Options) (*siptest.Client, error) {
+	o.Addr, o.TLS, o.Password, o.UserAgent, o.Timeout = c.addrs[at], c.tls, c.password, "parley drill", cmp.Or(o.Timeout, patience)
+	if o.OnPost == nil {
+		o.OnPost = func(*xccos.Post) {}
+	}
+	conn := siptest.Dial(o).SignIn()
+	conn.Join(room)
+	if err := conn.Err(); err != nil {
 		conn.Close()
-		return nil
+		return nil, err
 	}
-	return conn
+	return conn, nil
 }
 
 // felt returns how long the accepted messages took, shortest first, and the longest time in which none was accepted.

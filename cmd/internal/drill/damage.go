@@ -64,7 +64,7 @@ func (r *run) refused(id event.NodeID) (string, error) {
 	box.mu.Unlock()
 	select {
 	case <-p.ended:
-	case <-time.After(comeBack):
+	case <-time.After(r.pool.o.Within):
 		return "", fmt.Errorf("%s runs in spite of its damaged log", id)
 	case <-r.ctx.Done():
 		return "", r.ctx.Err()

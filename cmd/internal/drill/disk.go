@@ -37,7 +37,7 @@ func (r *run) smallDisk() error {
 		}
 		box.small = id
 	}
-	if err := r.pool.whole(r.ctx, comeBack); err != nil {
+	if err := r.pool.whole(r.ctx); err != nil {
 		return err
 	}
 	return r.pool.api.Do(r.ctx, client.Request{Method: http.MethodPost, Path: []string{"leader"}, Body: admin.Transfer{To: box.small}, Slow: true}, nil)

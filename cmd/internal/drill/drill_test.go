@@ -23,7 +23,7 @@ func TestFind(t *testing.T) {
 		{"drain hand-over", Place{}, "3 drain hand-over"},
 		{"all", Place{}, "3 hand-over drain"},
 		{"kill-leader", Place{Sandbox: true}, "3 kill-leader"},
-		{"kill-leader", Place{}, "kill-leader ends processes or removes data"},
+		{"kill-leader", Place{}, "kill-leader would harm a pool in use"},
 		{"kil-leader", Place{Sandbox: true}, `there is no drill "kil-leader"`},
 		{"kill-leader lost-site", Place{Sandbox: true}, "5 kill-leader lost-site"},
 		{"lost-site", Place{Sandbox: true, Nodes: 4}, "lost-site needs at least 5 nodes"},

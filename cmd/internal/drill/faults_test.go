@@ -137,6 +137,11 @@ var faults = []fault{
 		at: func(*scene) event.NodeID { return "n4" }, check: "member", says: "removed from the pool"},
 	{name: "a node is drained", quick: true, set: func(s *scene) { s.parley("pool", "drain", string(s.one)) }, mend: func(s *scene) { s.parley("pool", "drain", string(s.one), "--undo") },
 		at: first, check: "drained", says: "drained"},
+	{name: "the only active server is down", set: func(s *scene) {
+		s.parley("pool", "servers", "set", "--active-servers-set", string(s.one))
+		s.signal(syscall.SIGKILL, s.one)
+	}, mend: func(s *scene) { s.start(s.one); s.must(s.pool.activate(s.t.Context(), s.pool.nodes)) },
+		check: "active-servers", says: "no SIP client can sign in"},
 	{name: "the leadership was given to a node that hangs", set: func(s *scene) {
 		s.signal(syscall.SIGSTOP, s.one)
 		given := make(chan error)
@@ -250,7 +255,7 @@ func (s *scene) misdate(off string) {
 	}
 	s.must(restart(clockOff + "=" + off))
 	s.undo = func() error { return restart() }
-	s.must(s.pool.whole(s.t.Context(), comeBack))
+	s.must(s.pool.whole(s.t.Context()))
 	s.began = time.Now()
 	s.parley("pool", "transfer", string(s.one))
 	s.talk()
@@ -333,8 +338,8 @@ func (s *scene) reopen() {
 }
 
 func (s *scene) cut(id event.NodeID) {
-	s.must(s.box.machines.cut(number(id)))
-	s.undo = func() error { return s.box.machines.mend(number(id)) }
+	s.must(s.box.machines.cut(id))
+	s.undo = func() error { return s.box.machines.mend(id) }
 }
 
 // talk makes people post for a moment.
@@ -342,8 +347,8 @@ func (s *scene) talk() {
 	c, err := s.pool.crowd(fmt.Sprint(time.Now().UnixNano()))
 	s.must(err)
 	c.start()
-	s.must(s.pool.until(s.t.Context(), "people can post", comeBack, func() bool { n, _ := c.accepted(); return n > 10 }))
-	c.end()
+	s.must(s.pool.until(s.t.Context(), "people can post", func() bool { n, _ := c.accepted(); return n > 10 }))
+	c.end(s.t.Context())
 }
 
 // fill leaves some bytes free on the disk of a node.
@@ -369,7 +374,7 @@ func (s *scene) archive() {
 	s.must(os.MkdirAll(s.archives(), 0o700))
 	s.parley("feed", "set", "archive", "--adapter", "jsonl", "--every", "0s", "--option", "dir="+s.archives())
 	s.talk()
-	s.must(s.pool.until(s.t.Context(), "the feed delivers", comeBack, func() bool {
+	s.must(s.pool.until(s.t.Context(), "the feed delivers", func() bool {
 		files, _ := filepath.Glob(filepath.Join(s.archives(), "archive-*"))
 		return len(files) > 0
 	}))
@@ -506,8 +511,8 @@ func (s *scene) green() time.Duration {
 	s.t.Helper()
 	began, last := time.Now(), ""
 	for last = s.wrong(); last != ""; last = s.wrong() {
-		if time.Since(began) > comeBack {
-			s.t.Fatalf("after %v not all is well: %s", comeBack, last)
+		if time.Since(began) > DefaultWithin {
+			s.t.Fatalf("after %v not all is well: %s", DefaultWithin, last)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -543,7 +548,7 @@ func TestFaults(t *testing.T) {
 		}
 		t.Logf("without the faults that need machines: %v", refused)
 	}
-	box, err := OpenSandbox(program, os.Environ(), 3, refused == nil)
+	box, err := OpenSandbox(SandboxOptions{Program: program, Environ: os.Environ(), Nodes: 3, Enclosed: refused == nil})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -558,7 +563,7 @@ func TestFaults(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	pool, err := Open(t.Context(), Options{Dir: box.Pool, Sandbox: box, Clients: 4, Say: func(Step) {}})
+	pool, err := Open(t.Context(), Options{Dir: box.Pool, Sandbox: box, Clients: 4, Within: DefaultWithin, Say: func(Step) {}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -594,8 +599,8 @@ func (s *scene) try(f fault) {
 	for _, x := range s.surfaces(f) {
 		text := x.shows()
 		for ; text == ""; text = x.shows() {
-			if time.Since(began) > comeBack {
-				s.t.Errorf("%s says nothing after %v:\n%s", x.name, comeBack, s.page(s.other, "/readyz?verbose"))
+			if time.Since(began) > DefaultWithin {
+				s.t.Errorf("%s says nothing after %v:\n%s", x.name, DefaultWithin, s.page(s.other, "/readyz?verbose"))
 				break
 			}
 			time.Sleep(100 * time.Millisecond)

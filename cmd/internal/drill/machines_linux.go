@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 
+	"parley/log/event"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -147,17 +149,22 @@ func within(network *os.File, do func() error) error {
 // within calls do in the network of a machine.
 func (m *machines) within(i int, do func() error) error { return within(m.networks[i-1], do) }
 
-// cut drops what a machine and the others send each other. This process still reaches all of them.
-func (m *machines) cut(i int) error { return ip(nil, m.rules("add", i)...) }
+// cut drops what the machines of some nodes and the other machines send each other. This process still reaches all of them.
+func (m *machines) cut(side ...event.NodeID) error { return ip(nil, m.rules("add", side)...) }
 
 // mend undoes cut.
-func (m *machines) mend(i int) error { return ip(nil, m.rules("del", i)...) }
+func (m *machines) mend(side ...event.NodeID) error { return ip(nil, m.rules("del", side)...) }
 
-func (m *machines) rules(what string, i int) []string {
-	out := []string{fmt.Sprintf("rule %s pref 10 iif v%d blackhole", what, i)}
-	for j := range m.networks {
-		if j+1 != i {
-			out = append(out, fmt.Sprintf("rule %s pref 10 iif v%d to %s blackhole", what, j+1, address(i)))
+func (m *machines) rules(what string, side []event.NodeID) (out []string) {
+	inside := map[int]bool{}
+	for _, id := range side {
+		inside[number(id)] = true
+	}
+	for from := 1; from <= len(m.networks); from++ {
+		for to := 1; to <= len(m.networks); to++ {
+			if inside[from] != inside[to] {
+				out = append(out, fmt.Sprintf("rule %s pref 10 iif v%d to %s blackhole", what, from, address(to)))
+			}
 		}
 	}
 	return out

@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"os/exec"
+
+	"parley/log/event"
 )
 
 var errNoMachines = errors.New("it needs Linux")
@@ -21,7 +23,7 @@ type machines struct{}
 func newMachines(int) (*machines, error)              { return nil, errNoMachines }
 func address(int) string                              { return "" }
 func (*machines) within(_ int, do func() error) error { return do() }
-func (*machines) cut(int) error                       { return errNoMachines }
-func (*machines) mend(int) error                      { return errNoMachines }
+func (*machines) cut(...event.NodeID) error           { return errNoMachines }
+func (*machines) mend(...event.NodeID) error          { return errNoMachines }
 func mount(string, int) error                         { return errNoMachines }
 func unmount(string) error                            { return errNoMachines }

@@ -3,7 +3,6 @@ package drill
 import (
 	"errors"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"syscall"
 	"time"
@@ -12,7 +11,45 @@ import (
 	"parley/cmd/internal/stopped"
 	"parley/log"
 	"parley/log/event"
+	"parley/sipfront/siptest"
 )
+
+// killMajority kills most voters. A node that is left must refuse posts and say why, until they are back.
+func (r *run) killMajority() error {
+	voters, err := r.voters()
+	if err != nil {
+		return err
+	}
+	box, dead, left := r.pool.sandbox, voters[:len(voters)/2+1], voters[len(voters)-1]
+	conn, err := r.client(left, r.pool.room)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	r.note("", "%s are killed", event.And(dead))
+	if err := together(dead, func(id event.NodeID) error { return box.signal(id, syscall.SIGKILL) }); err != nil {
+		return err
+	}
+	err = r.withoutMajority(left, conn)
+	r.note("", "%s are started", event.And(dead))
+	if err := errors.Join(err, together(dead, box.start)); err != nil {
+		return err
+	}
+	return r.flows(time.Now())
+}
+
+// withoutMajority checks what a node and a client of it are told while the pool has no majority.
+func (r *run) withoutMajority(id event.NodeID, conn *siptest.Client) error {
+	if status := conn.Post(r.pool.room, "without a majority"); status != 503 {
+		return fmt.Errorf("without a majority, %s answers a post with the SIP status %d instead of 503", id, status)
+	}
+	r.note(id, "refuses a post with 503, so the client knows that it must try again")
+	if len(conn.History(r.pool.room, 1)) > 0 {
+		return fmt.Errorf("without a majority, %s shows the history although the log cannot record that", id)
+	}
+	r.note(id, "shows no history either, because the log records every read")
+	return r.told(id, id, "no leader")
+}
 
 func (r *run) firstSiteVotes() error {
 	first, _ := r.sites()
@@ -31,7 +68,7 @@ func (r *run) lostMajority() error {
 	r.note("", "the second site receives nothing any more")
 	err := together(second, func(id event.NodeID) error { return box.signal(id, syscall.SIGSTOP) })
 	before, _ := r.crowd.accepted()
-	err = errors.Join(err, sleep(r.ctx, behind), r.pool.until(r.ctx, "the first site accepts more messages", comeBack, func() bool {
+	err = errors.Join(err, sleep(r.ctx, behind), r.pool.until(r.ctx, "the first site accepts more messages", func() bool {
 		now, _ := r.crowd.accepted()
 		return now > before+2*r.crowd.size // the first of them may still be on their way to the second site
 	}))
@@ -73,12 +110,12 @@ func (r *run) lostMajority() error {
 			if err := box.start(id); err != nil {
 				return err
 			}
-			if err := r.insist("pool", "add", string(id), "--voter", "--dir", box.Pool.Dir); err != nil {
+			if err := r.verb("pool", "add", string(id), "--voter"); err != nil {
 				return err
 			}
 		}
 	}
-	if err := r.pool.whole(r.ctx, comeBack); err != nil {
+	if err := r.pool.whole(r.ctx); err != nil {
 		return err
 	}
 	if err := r.vote(first); err != nil {
@@ -86,20 +123,6 @@ func (r *run) lostMajority() error {
 	}
 	return r.flows(time.Now())
 }
-
-// insist runs a verb of parley again while it says that the pool is not available: on a busy machine the leader may change meanwhile.
-func (r *run) insist(args ...string) (err error) {
-	for late := time.Now().Add(comeBack); ; {
-		err = r.pool.sandbox.run(r.ctx, args...)
-		exit := (*exec.ExitError)(nil)
-		if !errors.As(err, &exit) || exit.ExitCode() != notAvailable || time.Now().After(late) {
-			return err
-		}
-	}
-}
-
-// notAvailable is the exit code of verbs that can be tried again.
-const notAvailable = 3
 
 // recover continues the pool with what the nodes of a site have, and returns the node that is its first.
 func (r *run) recover(site []event.NodeID) (event.NodeID, error) {

@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"parley/cmd/internal/client"
@@ -25,11 +26,16 @@ import (
 
 // Options of a run.
 type Options struct {
-	Dir     *pooldir.Pool // of the pool
-	Sandbox *Sandbox      // nil: the pool is in use
-	Clients int           // that chat meanwhile
-	Say     func(Step)    // told of each step
+	Dir       *pooldir.Pool // of the pool
+	Sandbox   *Sandbox      // nil: the pool is in use
+	Clients   int           // that chat meanwhile
+	Listeners int           // further clients, which only listen, in the drills that need many
+	Within    time.Duration // time limit for each thing that a drill waits for
+	Say       func(Step)    // told of each step
 }
+
+// DefaultWithin is enough for a node to catch up with a small log on a busy machine.
+const DefaultWithin = 2 * time.Minute
 
 // Pool is the pool on which drills run, with a room and accounts for them.
 type Pool struct {
@@ -39,14 +45,15 @@ type Pool struct {
 	nodes   []event.NodeID
 	domain  string
 
-	name     string // of the room, and in those of its category and the accounts
+	name     string // begins the names of all that is made for drills
 	room     string // URI
 	users    []string
 	password string
-}
+	rooms    int // how many were made
 
-// accounts is how many accounts the clients share.
-const accounts = 6
+	mu   sync.Mutex
+	made [][]string // API paths of what was made for drills, oldest first
+}
 
 // Open waits until the pool is whole, and makes a room and accounts.
 func Open(ctx context.Context, o Options) (*Pool, error) {
@@ -61,7 +68,10 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 		p.nodes = append(p.nodes, event.NodeID(n.ID))
 	}
 	if o.Sandbox != nil {
-		if err := p.whole(ctx, comeBack); err != nil {
+		if err := p.whole(ctx); err != nil {
+			return nil, err
+		}
+		if err := p.activate(ctx, p.nodes); err != nil { // a copy has the active servers of its original
 			return nil, err
 		}
 	}
@@ -73,7 +83,10 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 		return nil, err
 	}
 	p.domain = info.Domain
-	return p, p.furnish(ctx)
+	if err := p.furnish(ctx); err != nil {
+		return nil, errors.Join(fmt.Errorf("cannot make a room and accounts for the drill: %w", err), p.Close(ctx))
+	}
+	return p, nil
 }
 
 // survives refuses a pool that could not lose a node now.
@@ -88,54 +101,23 @@ func (p *Pool) survives(ctx context.Context) error {
 	return nil
 }
 
-func (p *Pool) category() string { return p.name + "-category" }
-
-// furnish makes the room and the accounts.
-func (p *Pool) furnish(ctx context.Context) error {
-	open, everybody, about, category := "open", []string{"*"}, "For drills; it can be removed", p.category()
-	create := func(kind string, body, out any) error {
-		if err := p.api.Do(ctx, client.Request{Method: http.MethodPost, Path: []string{kind}, Body: body, Key: p.name + kind + fmt.Sprint(len(p.users))}, out); err != nil {
-			return fmt.Errorf("make a room and accounts for the drill: %w", err)
-		}
-		return nil
-	}
-	if err := create("categories", objects.CategoryChange{Name: &category, Description: &about, AllowedMembers: &objects.ListChange{Set: &everybody}}, nil); err != nil {
-		return err
-	}
-	var room objects.Room
-	if err := create("rooms", objects.RoomChange{Name: &p.name, Description: &about, Category: &category, Privacy: &open}, &room); err != nil {
-		return err
-	}
-	p.room = room.Room
-	for i := range accounts {
-		user := fmt.Sprintf("%s-%d@%s", p.name, i+1, p.domain)
-		if err := create("users", objects.UserChange{User: &user, Password: &p.password}, nil); err != nil {
-			return err
-		}
-		p.users = append(p.users, user)
-	}
-	return nil
+// activate makes some nodes the active servers.
+func (p *Pool) activate(ctx context.Context, nodes []event.NodeID) error {
+	list := names(nodes)
+	return p.api.Do(ctx, client.Request{Method: http.MethodPatch, Path: []string{"active-servers"},
+		Body: admin.ActiveServersChange{ActiveServers: &objects.ListChange{Set: &list}}, Patience: client.ElectWithin}, nil)
 }
 
-// Close removes the room and the accounts from a pool in use. The log keeps what happened.
-func (p *Pool) Close(ctx context.Context) (err error) {
-	if p.sandbox != nil {
-		return nil
+func names(nodes []event.NodeID) (out []string) {
+	for _, id := range nodes {
+		out = append(out, string(id))
 	}
-	remove := func(kind, name string) {
-		err = errors.Join(err, p.api.Do(ctx, client.Request{Method: http.MethodDelete, Path: []string{kind, name}}, nil))
-	}
-	for _, u := range p.users {
-		remove("users", u)
-	}
-	remove("rooms", p.name)
-	remove("categories", p.category())
-	return err
+	return out
 }
 
 // crowd returns the clients for a drill.
 func (p *Pool) crowd(name string) (*crowd, error) {
-	c := &crowd{users: p.users, password: p.password, room: p.room, size: p.o.Clients, name: name}
+	c := &crowd{users: p.users[:accounts], password: p.password, room: p.room, size: p.o.Clients, name: name}
 	for _, n := range p.o.Dir.Nodes {
 		cfg, err := n.Load(nil)
 		if err != nil {
@@ -164,7 +146,7 @@ func (p *Pool) post(ctx context.Context, path ...string) error {
 
 // leader waits for a leader and returns it.
 func (p *Pool) leader(ctx context.Context) (id event.NodeID, err error) {
-	err = p.until(ctx, "somebody leads the pool", comeBack, func() bool {
+	err = p.until(ctx, "somebody leads the pool", func() bool {
 		var info admin.PoolInfo
 		return p.api.Do(ctx, client.Request{Method: http.MethodGet, Path: []string{"pool"}}, &info) == nil && func() bool { id = info.Leader; return id != "" }()
 	})
@@ -172,17 +154,17 @@ func (p *Pool) leader(ctx context.Context) (id event.NodeID, err error) {
 }
 
 // whole waits until all nodes are ready.
-func (p *Pool) whole(ctx context.Context, within time.Duration) error {
-	return p.until(ctx, "all nodes are ready", within, func() bool {
+func (p *Pool) whole(ctx context.Context) error {
+	return p.until(ctx, "all nodes are ready", func() bool {
 		all, err := rolling.Status(ctx, p.api)
 		return err == nil && len(all) == len(p.nodes) && !slices.ContainsFunc(all, func(n admin.NodeStatus) bool { return n.State == admin.StateDown || !n.Ready })
 	})
 }
 
-func (p *Pool) until(ctx context.Context, what string, within time.Duration, ok func() bool) error {
-	for late := time.Now().Add(within); !ok(); {
+func (p *Pool) until(ctx context.Context, what string, ok func() bool) error {
+	for late := time.Now().Add(p.o.Within); !ok(); {
 		if time.Now().After(late) {
-			return fmt.Errorf("this did not happen within %v: %s", within, what)
+			return fmt.Errorf("this did not happen within %v (--within): %s", p.o.Within, what)
 		}
 		if err := sleep(ctx, 50*time.Millisecond); err != nil {
 			return err
@@ -247,11 +229,11 @@ func (p *Pool) tryMark(ctx context.Context) (Mark, error) {
 	return Mark{Offset: first.Offset, Chain: first.Chain, State: first.State}, nil
 }
 
-// logged returns how often each text was posted in the room since an event.
-func (p *Pool) logged(ctx context.Context, from event.Offset) (map[string]int, error) {
+// logged returns how often each text was posted in a room since an event.
+func (p *Pool) logged(ctx context.Context, room string, from event.Offset) (map[string]int, error) {
 	out := map[string]int{}
 	err := p.api.Stream(ctx, client.Request{Method: http.MethodGet, Path: []string{"log", "events"},
-		Query: url.Values{"room": {p.room}, "kind": {"posted"}, "from": {strconv.FormatUint(uint64(from), 10)}}}, func(line []byte) error {
+		Query: url.Values{"room": {room}, "kind": {"posted"}, "from": {strconv.FormatUint(uint64(from), 10)}}}, func(line []byte) error {
 		var e struct{ Body string }
 		if err := json.Unmarshal(line, &e); err != nil {
 			return err

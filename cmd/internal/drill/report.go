@@ -27,6 +27,7 @@ import (
 type Report struct {
 	Pool    string    `json:"pool"` // domain
 	Sandbox bool      `json:"sandbox"`
+	Copy    bool      `json:"copy,omitempty"` // the sandbox was restored from a backup
 	Nodes   int       `json:"nodes"`
 	Clients int       `json:"clients"`
 	Version string    `json:"version"`
@@ -91,17 +92,23 @@ type Mark struct {
 	State  string       `json:"state"`
 }
 
-// Run runs each drill several times.
+// Run runs each drill several times. If a drill cannot begin, Run stops: the report then has that run as failed, after the earlier
+// ones. The error is that of ctx.
 func (p *Pool) Run(ctx context.Context, drills []Drill, times int) (*Report, error) {
-	rep := &Report{Pool: p.domain, Sandbox: p.sandbox != nil, Nodes: len(p.nodes), Clients: p.o.Clients, Version: version.Number,
+	rep := &Report{Pool: p.domain, Sandbox: p.sandbox != nil, Copy: p.sandbox != nil && p.sandbox.restored, Nodes: len(p.nodes), Clients: p.o.Clients, Version: version.Number,
 		Machine: fmt.Sprintf("%s/%s, %d processors", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()), Began: time.Now().UTC(), Passed: true}
 	for _, d := range drills {
 		sum := Summary{Drill: d.Name, Does: d.Does}
 		var gaps []time.Duration
-		for range times {
-			res, err := p.one(ctx, d)
-			if err != nil {
-				return rep, err
+		began := true
+		for i := 0; i < times && began; i++ {
+			res := &Result{Drill: d.Name, Began: time.Now().UTC(), Lost: []string{}, Doubled: []string{}, Verified: []event.NodeID{}, Problems: []string{}}
+			if err := p.one(ctx, d, res); err != nil {
+				res.fail(fmt.Errorf("this drill could not begin, and later ones were not tried: %w", err))
+				began = false
+			}
+			if ctx.Err() != nil {
+				return nil, ctx.Err()
 			}
 			rep.Runs = append(rep.Runs, *res)
 			sum.Runs++
@@ -117,6 +124,9 @@ func (p *Pool) Run(ctx context.Context, drills []Drill, times int) (*Report, err
 		slices.Sort(gaps)
 		sum.GapP50, sum.GapP99, sum.GapMax = ms(percentile(gaps, 50)), ms(percentile(gaps, 99)), ms(percentile(gaps, 100))
 		rep.Drills = append(rep.Drills, sum)
+		if !began {
+			break
+		}
 	}
 	rep.Ended = time.Now().UTC()
 	return rep, nil
@@ -124,71 +134,70 @@ func (p *Pool) Run(ctx context.Context, drills []Drill, times int) (*Report, err
 
 func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// one runs a drill. The error is about the pool or ctx; what the drill finds is in the result.
-func (p *Pool) one(ctx context.Context, d Drill) (*Result, error) {
-	if err := p.survives(ctx); err != nil {
-		return nil, err
+// fail adds a problem to the result, unless err is nil.
+func (res *Result) fail(err error) {
+	if err != nil {
+		res.Problems = append(res.Problems, strings.ReplaceAll(strings.TrimSpace(err.Error()), "\n", "; "))
 	}
-	res := &Result{Drill: d.Name, Began: time.Now().UTC(), Lost: []string{}, Doubled: []string{}, Verified: []event.NodeID{}, Problems: []string{}}
+}
+
+// one runs a drill. The error says why it could not begin; what the drill finds is in the result.
+func (p *Pool) one(ctx context.Context, d Drill, res *Result) (err error) {
+	if err := p.survives(ctx); err != nil {
+		return err
+	}
 	r := &run{ctx: ctx, pool: p, result: res}
 	if d.prepare != nil {
 		if err := d.prepare(r); err != nil {
-			return nil, fmt.Errorf("%s: %w", d.Name, err)
+			return err
 		}
 	}
-	var err error
 	if res.Before, err = p.mark(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	c, err := p.crowd(fmt.Sprintf("%s %d", d.Name, res.Began.UnixNano()))
-	if err != nil {
-		return nil, err
+	if r.crowd, err = p.crowd(fmt.Sprintf("%s %d", d.Name, res.Began.UnixNano())); err != nil {
+		return err
 	}
-	bad := func(err error) {
-		if err != nil {
-			res.Problems = append(res.Problems, strings.Join(strings.Fields(err.Error()), " "))
-		}
-	}
-	r.crowd = c
-	c.start()
-	err = r.flows(time.Now())
-	if err == nil {
+	r.crowd.start()
+	if err = r.flows(time.Now()); err == nil {
 		err = d.do(r)
 	}
-	bad(err)
-	bad(p.whole(ctx, comeBack))
-	bad(p.until(ctx, "the pool can lose a node again", comeBack, func() bool { return p.survives(ctx) == nil })) // a node that was empty has its vote back
-	c.end()
-	if ctx.Err() != nil {
-		return nil, ctx.Err()
+	res.fail(err)
+	if err = p.whole(ctx); err == nil { // a node that was empty is ready before it has its vote back
+		err = p.until(ctx, "the pool can lose a node again", func() bool { return p.survives(ctx) == nil })
 	}
-	p.judge(ctx, res, c, bad)
-	return res, nil
+	res.fail(err)
+	r.crowd.end(ctx)
+	p.judge(ctx, res, r.crowd)
+	return nil
 }
 
 // judge compares what the clients were told with what the nodes have.
-func (p *Pool) judge(ctx context.Context, res *Result, c *crowd, bad func(error)) {
+func (p *Pool) judge(ctx context.Context, res *Result, c *crowd) {
+	if c.abandoned > 0 {
+		res.fail(errors.Join(fmt.Errorf("%d messages were never accepted", c.abandoned), c.lastRefusal()))
+	}
 	waits, silence := felt(c.posts)
 	res.Posts, res.Repeated = len(c.posts), c.failed
 	res.Wait, res.Gap, res.Silence = ms(percentile(waits, 50)), ms(percentile(waits, 100)), ms(silence)
-	logged, err := p.logged(ctx, res.Before.Offset+1)
-	if bad(err); err == nil {
+	logged, err := p.logged(ctx, p.room, res.Before.Offset+1)
+	if res.fail(err); err == nil {
 		lost, doubled := count(c.posts, logged)
 		res.Lost, res.Doubled = append(res.Lost, lost...), append(res.Doubled, doubled...)
 	}
 	if n := len(without(res.Lost, res.Unreached)); n > 0 {
-		bad(fmt.Errorf("%d accepted messages are not in the log", n))
+		res.fail(fmt.Errorf("%d accepted messages are not in the log", n))
 	}
 	if len(res.Doubled) > 0 {
-		bad(fmt.Errorf("%d messages are more than once in the log", len(res.Doubled)))
+		res.fail(fmt.Errorf("%d messages are more than once in the log", len(res.Doubled)))
 	}
 	res.After, err = p.mark(ctx)
-	if bad(err); err != nil {
+	if res.fail(err); err != nil {
 		return
 	}
 	for _, id := range p.nodes {
 		err := p.verify(ctx, id, res.Before.Offset, res.After.Offset)
-		if bad(err); err == nil {
+		if res.fail(err); err == nil {
 			res.Verified = append(res.Verified, id)
 		}
 	}

@@ -31,6 +31,8 @@ type Sandbox struct {
 	env      []string
 	machines *machines    // nil: the nodes have the network of this process
 	small    event.NodeID // has a small disk
+	restored bool         // from a backup
+	provider *provider    // nil: the nodes know none
 	mounts   []string     // directories of disks
 
 	mu        sync.Mutex
@@ -42,9 +44,19 @@ type process struct {
 	ended chan struct{}
 }
 
-// OpenSandbox makes a pool in a new directory and starts its nodes. program is parley itself. In an enclosed process each node gets a
-// machine of its own.
-func OpenSandbox(program string, environ []string, nodes int, enclosed bool) (s *Sandbox, err error) {
+// SandboxOptions describe a sandbox.
+type SandboxOptions struct {
+	Program  string // parley itself
+	Environ  []string
+	Nodes    int
+	Enclosed bool // this process runs in Enclose, so each node gets a machine of its own
+	// Restore writes the directory of the pool from a backup; nil: the pool is empty.
+	Restore func(dir string, o pooldir.Options) (*pooldir.Pool, error)
+}
+
+// OpenSandbox makes a pool in a new directory and starts its nodes.
+func OpenSandbox(with SandboxOptions) (s *Sandbox, err error) {
+	nodes := with.Nodes
 	dir, err := os.MkdirTemp("", "parley-drill-")
 	if err != nil {
 		return nil, err
@@ -58,15 +70,17 @@ func OpenSandbox(program string, environ []string, nodes int, enclosed bool) (s 
 	if err != nil {
 		return nil, err
 	}
-	s = &Sandbox{program: program, processes: map[event.NodeID]*process{}}
-	for _, v := range environ {
+	s = &Sandbox{program: with.Program, restored: with.Restore != nil, processes: map[event.NodeID]*process{}}
+	for _, v := range with.Environ {
 		// A service manager and settings of this process do not concern the nodes.
 		if name, _, _ := strings.Cut(v, "="); !strings.HasPrefix(name, "PARLEY_") && name != "NOTIFY_SOCKET" && name != "WATCHDOG_USEC" {
 			s.env = append(s.env, v)
 		}
 	}
+	// All clients of a drill have one address, unlike real ones.
+	s.env = append(s.env, "PARLEY_SIP_MAX_CONNECTIONS_PER_SOURCE=2000")
 	o := pooldir.Options{Nodes: nodes, Domain: "drill.test", BasePort: base}
-	if enclosed {
+	if with.Enclosed {
 		if s.machines, err = newMachines(nodes); err != nil {
 			return nil, err
 		}
@@ -74,7 +88,12 @@ func OpenSandbox(program string, environ []string, nodes int, enclosed bool) (s 
 			o.Hosts = append(o.Hosts, address(i+1))
 		}
 	}
-	if s.Pool, err = pooldir.Init(filepath.Join(dir, "pool"), o, time.Now()); err != nil {
+	if s.restored {
+		s.Pool, err = with.Restore(filepath.Join(dir, "pool"), o)
+	} else {
+		s.Pool, err = pooldir.Init(filepath.Join(dir, "pool"), o, time.Now())
+	}
+	if err != nil {
 		return nil, err
 	}
 	for _, n := range s.Pool.Nodes {
@@ -110,6 +129,14 @@ func portsFree(base, n int) bool {
 func (s *Sandbox) Dir() string { return filepath.Dir(s.Pool.Dir) }
 
 func (s *Sandbox) data(id event.NodeID) string { return filepath.Join(s.Pool.Dir, string(id), "data") }
+
+// host returns the address at which the nodes reach this process.
+func (s *Sandbox) host() string {
+	if s.machines != nil {
+		return "10.78.1.1" // the router of the first machine
+	}
+	return "127.0.0.1"
+}
 
 // number returns the number of a node, starting with 1.
 func number(id event.NodeID) int {
@@ -218,7 +245,11 @@ func (s *Sandbox) kill() (err error) {
 
 // Close ends the nodes and removes the directory, unless keep is set.
 func (s *Sandbox) Close(keep bool) error {
-	if err := s.kill(); err != nil || keep {
+	err := s.kill()
+	if s.provider != nil {
+		err = errors.Join(err, s.provider.server.Close())
+	}
+	if err != nil || keep {
 		return err
 	}
 	for _, dir := range s.mounts {

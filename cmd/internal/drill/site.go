@@ -2,11 +2,14 @@ package drill
 
 import (
 	"errors"
+	"fmt"
 	"syscall"
 	"time"
 
+	"parley/cmd/internal/pooldir"
 	"parley/cmd/internal/rolling"
 	"parley/log/event"
+	"parley/sipfront/siptest"
 	"parley/webfront/admin"
 )
 
@@ -16,11 +19,11 @@ const siteNodes = 5
 // lostSite kills the leader and as many other voters as the pool can lose, all at once, and their disks are lost. New machines take
 // their places.
 func (r *run) lostSite() error {
-	all, err := rolling.Status(r.ctx, r.pool.api)
+	voters, err := r.voters()
 	if err != nil {
 		return err
 	}
-	site := siteOf(all)
+	site := voters[:(len(voters)-1)/2]
 	for _, id := range site {
 		r.note(id, "is killed and loses its data directory")
 	}
@@ -48,23 +51,24 @@ func (r *run) lostSite() error {
 	return r.flows(time.Now())
 }
 
-// siteOf returns the leader and other voters, as many as the pool can lose.
-func siteOf(all []admin.NodeStatus) (site []event.NodeID) {
-	voters := 0
-	for _, n := range all {
-		if n.State == admin.StateLeader || n.State == admin.StateVoter {
-			voters++
-		}
-	}
+// voters returns the voters, the leader first.
+func (r *run) voters() (out []event.NodeID, err error) {
+	all, err := rolling.Status(r.ctx, r.pool.api)
 	for _, state := range []string{admin.StateLeader, admin.StateVoter} {
 		for _, n := range all {
-			if n.State == state && len(site) < (voters-1)/2 {
-				site = append(site, n.Node)
+			if n.State == state {
+				out = append(out, n.Node)
 			}
 		}
 	}
-	return site
+	if err == nil && len(out) < defaultNodes {
+		err = fmt.Errorf("only %d voters are up, and the drill needs %d", len(out), defaultNodes)
+	}
+	return out, err
 }
+
+// mostVote gives as many nodes a vote as in a new pool: an earlier drill may have left fewer voters.
+func (r *run) mostVote() error { return r.vote(r.pool.nodes[:pooldir.Voters(len(r.pool.nodes))]) }
 
 // twoSites is the smallest pool with three nodes at each of two sites.
 const twoSites = 6
@@ -83,6 +87,43 @@ func (r *run) changeSite() error {
 	return nil
 }
 
+// swapServers makes one half of the nodes the active servers, and then the other half. An idle node must keep its clients until it is
+// drained, and accept no new ones.
+func (r *run) swapServers() (err error) {
+	first, second := r.sites()
+	r.note("", "active servers: %s", event.And(first))
+	if err := r.pool.activate(r.ctx, first); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, r.pool.activate(r.ctx, r.pool.nodes)) }()
+	conn, err := r.client(first[0], r.pool.room)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := r.verb("pool", "servers", "set", "--swap"); err != nil {
+		return err
+	}
+	r.note("", "active servers after `parley pool servers set --swap`: %s", event.And(second))
+	if m := conn.Register(); m == nil || m.Status() != 200 {
+		return fmt.Errorf("a client of the idle node %s cannot renew its registration", first[0])
+	}
+	if err := r.post(conn, r.pool.room, "on an idle node"); err != nil {
+		return fmt.Errorf("a client of the idle node %s cannot post: %w", first[0], err)
+	}
+	if late, err := r.crowd.connect(number(first[0])-1, r.pool.room, siptest.Options{User: r.crowd.users[0]}); err == nil {
+		late.Close()
+		return fmt.Errorf("%s accepts a new client although it is idle", first[0])
+	}
+	r.note(first[0], "serves the clients that it has, and refuses a new one")
+	for _, id := range first {
+		if err := errors.Join(r.drainNode(id), r.takeBack(id)); err != nil {
+			return err
+		}
+	}
+	return r.flows(time.Now())
+}
+
 // sites returns the two halves of the nodes.
 func (r *run) sites() (first, second []event.NodeID) {
 	half := len(r.pool.nodes) / 2
@@ -98,25 +139,9 @@ func (r *run) vote(site []event.NodeID) error {
 	if err != nil {
 		return err
 	}
-	var names []string
-	for _, id := range odd(site) {
-		names = append(names, string(id))
-	}
-	votes, err := rolling.Named(all, names)
+	votes, err := rolling.Named(all, names(odd(site)))
 	if err != nil {
 		return err
 	}
 	return votes.Do(r.ctx, r.pool.api, func(id event.NodeID, step string) { r.note(id, "%s", step) })
-}
-
-// together calls do for all nodes at once.
-func together(nodes []event.NodeID, do func(event.NodeID) error) (err error) {
-	ended := make(chan error)
-	for _, id := range nodes {
-		go func() { ended <- do(id) }()
-	}
-	for range nodes {
-		err = errors.Join(err, <-ended)
-	}
-	return err
 }

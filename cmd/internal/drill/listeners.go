@@ -1,0 +1,152 @@
+package drill
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"parley/sipfront/siptest"
+	"parley/sipfront/xccos"
+)
+
+const (
+	// smallRoom is how many listeners share a room in a storm.
+	smallRoom = 30
+	// burst is how many messages a large room gets at once.
+	burst = 20
+	// spareFiles is how many open files this process needs besides the connections of listeners.
+	spareFiles = 700
+)
+
+// listener is a client with an account of its own that only receives messages.
+type listener struct {
+	user, device, room string
+	at                 int // index of its node
+	conn               *siptest.Client
+	heard              atomic.Int64 // messages of a burst
+	wrong              atomic.Bool  // one of them came twice or out of order
+}
+
+// withListeners calls do while listeners are in new rooms of a size.
+func (r *run) withListeners(roomSize int, do func([]*listener) error) error {
+	n := r.pool.o.Listeners
+	r.note("", "%d accounts are made, and their clients sign in", n)
+	if err := r.pool.needAccounts(r.ctx, accounts+n); err != nil {
+		return err
+	}
+	var all []*listener
+	for users := range slices.Chunk(r.pool.users[accounts:accounts+n], roomSize) {
+		room, err := r.pool.newRoom(r.ctx)
+		if err != nil {
+			return err
+		}
+		for _, user := range users {
+			all = append(all, &listener{user: user, device: newDevice(), room: room, at: len(all) % len(r.crowd.addrs)})
+		}
+	}
+	defer disconnect(all)
+	for few := range slices.Chunk(all, accountsAtOnce) { // gently: this is not yet the event of the drill
+		if _, err := r.signIn(few); err != nil {
+			return err
+		}
+	}
+	if err := do(all); err != nil {
+		return err
+	}
+	return r.flows(time.Now())
+}
+
+// refusesListeners returns why this process cannot have n listeners, or nil.
+func refusesListeners(n int) error {
+	var limit syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err == nil && uint64(limit.Cur) < uint64(n+spareFiles) {
+		return fmt.Errorf("%d listeners need %d open files, and this process may have %d: lower --listeners, or raise the limit with ulimit -n", n, n+spareFiles, limit.Cur)
+	}
+	return nil
+}
+
+func disconnect(all []*listener) {
+	for _, l := range all {
+		if l.conn != nil {
+			l.conn.Close()
+		}
+	}
+}
+
+// signIn connects all listeners at once, and returns how long each took, shortest first.
+func (r *run) signIn(all []*listener) ([]time.Duration, error) {
+	ctx, cancel := context.WithTimeout(r.ctx, r.pool.o.Within)
+	defer cancel()
+	began, took, errs := time.Now(), make([]time.Duration, len(all)), make([]error, len(all))
+	var work sync.WaitGroup
+	for i, l := range all {
+		work.Go(func() {
+			errs[i] = l.connect(ctx, r.crowd)
+			took[i] = time.Since(began)
+		})
+	}
+	work.Wait()
+	if errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil }); len(errs) > 0 {
+		return nil, fmt.Errorf("%d of %d clients could not sign in within %v (--within): %w", len(errs), len(all), r.pool.o.Within, errs[0])
+	}
+	slices.Sort(took)
+	return took, nil
+}
+
+// connect signs in. After a refusal it tries another node 1 to 5 seconds later, which is what nodes ask for in Retry-After.
+func (l *listener) connect(ctx context.Context, c *crowd) (err error) {
+	o := siptest.Options{User: l.user, Epid: l.device, Timeout: sipTimeout, OnPost: func(p *xccos.Post) {
+		if p.Text != burstText(l.heard.Load()) {
+			l.wrong.Store(true)
+		}
+		l.heard.Add(1)
+	}}
+	for {
+		if l.conn, err = c.connect(l.at, l.room, o); err == nil || sleep(ctx, time.Second+rand.N(4*time.Second)) != nil {
+			return err
+		}
+		l.at = c.another(l.at)
+	}
+}
+
+func burstText(i int64) string { return fmt.Sprint("burst ", i+1) }
+
+func (r *run) reconnectStorm() error {
+	return r.withListeners(smallRoom, func(all []*listener) error {
+		r.note("", "%d clients lose their connections, and sign in again at once", len(all))
+		disconnect(all)
+		took, err := r.signIn(all)
+		if err != nil {
+			return err
+		}
+		r.note("", "all are back in their rooms after %.1f s, half of them after %.1f s", percentile(took, 100).Seconds(), percentile(took, 50).Seconds())
+		return nil
+	})
+}
+
+func (r *run) largeRoom() error {
+	return r.withListeners(r.pool.o.Listeners, func(all []*listener) error {
+		r.note("", "a room with %d clients gets %d messages", len(all), burst)
+		began := time.Now()
+		for i := range int64(burst) {
+			if err := r.post(all[0].conn, all[0].room, burstText(i)); err != nil {
+				return err
+			}
+		}
+		if err := r.pool.until(r.ctx, "every client has all messages", func() bool {
+			return !slices.ContainsFunc(all, func(l *listener) bool { return l.heard.Load() < burst })
+		}); err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(all, func(l *listener) bool { return l.wrong.Load() }); i >= 0 {
+			return fmt.Errorf("%s got a message twice or out of order", all[i].user)
+		}
+		r.note("", "every client has all of them, in order, after %.1f s", time.Since(began).Seconds())
+		return nil
+	})
+}
