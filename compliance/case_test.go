@@ -426,7 +426,7 @@ func text(e event.Event) string {
 	return ""
 }
 
-// Whoever makes a case smaller, or says something else in it, is found, without receipts in the log.
+// A case that was shortened or altered is detected, although the log has no receipts for it.
 func TestCaseAltered(t *testing.T) {
 	w, m := adaptertest.Scene()
 	adaptertest.Late(w)

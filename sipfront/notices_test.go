@@ -145,11 +145,11 @@ func TestPutOut(t *testing.T) {
 		}, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, alice, him, _ := gathered(t)
+			s, alice, removed, _ := gathered(t)
 			if c.before != nil {
 				c.before(s)
 				notices(t, alice)
-				notices(t, him)
+				notices(t, removed)
 			}
 			c.change(s)
 			for _, f := range *s.pool.front.Load() { // the administrator's command waits for the same before it returns
@@ -163,23 +163,23 @@ func TestPutOut(t *testing.T) {
 			if st := alice.Post(ops, "without bob"); st != 200 {
 				t.Errorf("alice posts: %d", st)
 			}
-			him.ExpectNotice(xccos.NtcKick, "bob@contoso.test")
-			check(t, him)
+			removed.ExpectNotice(xccos.NtcKick, "bob@contoso.test")
+			check(t, removed)
 			expectNotices(t, alice, "part 102 bob")
 			if c.closed {
-				him.ExpectClosed()
+				removed.ExpectClosed()
 				return
 			}
-			expectNotices(t, him)
-			if got := him.Take(); len(got) != 0 {
+			expectNotices(t, removed)
+			if got := removed.Take(); len(got) != 0 {
 				t.Errorf("bob heard %+v", got)
 			}
-			if st := him.Post(ops, "let me in"); st != 403 && st != 404 {
+			if st := removed.Post(ops, "let me in"); st != 403 && st != 404 {
 				t.Errorf("bob posts: %d", st)
 			}
 			// The first leave succeeds, because the client may not know that it was removed. The second one is refused.
-			good(t, him, xccos.CmdPart, about(ops))
-			refused(t, him, xccos.CmdPart, about(ops), notJoined)
+			good(t, removed, xccos.CmdPart, about(ops))
+			refused(t, removed, xccos.CmdPart, about(ops), notJoined)
 		})
 	}
 }

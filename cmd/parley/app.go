@@ -230,9 +230,9 @@ func (a *app) root() *cobra.Command {
 	root.SetVersionTemplate("parley {{.Version}}\n")
 	f := root.PersistentFlags()
 	f.StringVar(&a.configFile, "config", a.env("PARLEY_CONFIG"), "configuration `FILE` of a node")
-	f.StringVar(&a.server, "server", a.env("PARLEY_SERVER"), "`URL` of the admin API of a node; with --dir also the name of a node")
+	f.StringVar(&a.server, "server", a.env("PARLEY_SERVER"), "node to talk to: the `URL` of its admin API, or with --dir just its name, such as n2")
 	f.StringVar(&a.credentials, "credentials", a.env("PARLEY_CREDENTIALS"), "`FILE` with an admin token; a ca.pem in the same directory is trusted")
-	f.StringVar(&a.dir, "dir", a.env("PARLEY_DIR"), "`DIR` that pool init or sandbox has written, with the addresses of the nodes and an admin credential")
+	f.StringVar(&a.dir, "dir", a.env("PARLEY_DIR"), "the pool's `DIR`, from 'parley pool init' or 'parley sandbox'; it has the addresses of the nodes and an admin token")
 	f.BoolVar(&a.json, "json", false, "print one JSON object per line")
 	f.BoolVar(&a.quiet, "quiet", false, "print no progress and no hints")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
@@ -246,6 +246,7 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(a.stderr)
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
+	explainTerms(root)
 	classifyArgs(root)
 	readFlags(root)
 	return root

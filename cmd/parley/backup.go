@@ -268,7 +268,7 @@ type backupKey struct{ passphrase, identity string }
 
 func (k *backupKey) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&k.passphrase, "passphrase-file", "", "`FILE` whose first line is the passphrase of the backup")
-	cmd.Flags().StringVar(&k.identity, "identity", "", "`FILE` of age-keygen with the private key of the backup")
+	cmd.Flags().StringVar(&k.identity, "identity", "", "`FILE` with the private key (from age-keygen) that decrypts the backup")
 }
 
 func (k *backupKey) key(cmd *cobra.Command) (*backup.Key, error) {
@@ -287,7 +287,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		Use:   "verify BACKUP",
 		Short: "Check a backup, and print what a restore would bring back",
 		Long: "Check a backup: every event and the chain over all events, and the files that users share. No pool is needed, and nothing is written.\n" +
-			"The command prints how many users and rooms a restore would bring back, and the hashes chain and state. `parley log state --at`\n" +
+			"The command prints how many users and rooms a restore would bring back, and two hashes: of the log (chain) and of the state. `parley log state --at`\n" +
 			"prints the same hashes if the pool had the same state after that event. Exit code 4: the backup is damaged or incomplete.",
 		Args: cobra.ExactArgs(1),
 	}

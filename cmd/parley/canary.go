@@ -30,10 +30,10 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "canary BACKUP",
 		Short: "Try this version on a backup of the pool before the nodes run it",
-		Long: "Try this version on a backup of the pool before the nodes run it: this must be the program of the new version. It applies\n" +
-			"all events of the backup, and compares the result with what the running pool shows for the same event: the settings, roles and\n" +
-			"sessions of all rooms, and in the rooms with the most messages also the last messages and who may see them. The pool changes\n" +
-			"nothing. Exit code 1: something differs.",
+		Long: "Before an upgrade, check that the new version understands your data. Run this command with the new program, while the pool still runs\n" +
+			"the old one. It computes the rooms from the events of a backup, and compares them with what the pool shows for the same moment: the\n" +
+			"settings, roles and sessions of all rooms, and for the busiest rooms also the last messages and who may see them.\n\n" +
+			"The pool is not changed. Exit code 1: something differs.",
 		Example: "  parley backup create --dir pool /backup/parley\n  ./parley-new pool canary --dir pool /backup/parley",
 		Args:    cobra.ExactArgs(1),
 	}

@@ -13,7 +13,7 @@ import (
 func (a *app) configCheckCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check --config FILE | --dir DIR",
-		Short: "Check the configuration of one node, or of all nodes in a directory",
+		Short: "Check the configuration file of one node (--config), or those of all nodes (--dir)",
 		Args:  cobra.NoArgs,
 	}
 	config.AddFlags(cmd.Flags())

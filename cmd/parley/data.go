@@ -172,8 +172,8 @@ func (a *app) dataImportCmd() *cobra.Command {
 	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Import a file of data export into the pool",
-		Long: "Import a file of data export into the pool; - is standard input. --what-if shows first what would change.\n\n" +
+		Short: "Import a file that `parley data export` has written",
+		Long: "Import a file that `parley data export` has written; - is standard input. --what-if shows first what would change.\n\n" +
 			"The whole file is checked first. If it is damaged or one row is bad, nothing changes, and every bad row is printed with its line.\n" +
 			"An object of the pool is overwritten if the file has one with the same name. Objects that are equal are not changed, so an import can be\nrepeated: " +
 			"do so if it was interrupted. Imported accounts have no passwords.\n\n" + roleNeeded(roles.DataImport),

@@ -29,7 +29,7 @@ func (a *app) doctorCmd() *cobra.Command {
 		Use:   "doctor",
 		Short: "Check a pool for problems, and say what to do about each",
 		Long: "Check a pool for problems, and say what to do about each: health and versions of the nodes, how many voters the\n" +
-			"pool can lose, clocks, certificates, room on the disks, feeds, backups, and unusual settings. The command prints a line for each check,\n" +
+			"pool can lose, clocks, certificates, disk space, feeds, backups, and unusual settings. The command prints a line for each check,\n" +
 			"and changes nothing. Exit code 1: there is something to do.",
 		Example: "  parley doctor --dir pool --backup /backup/parley",
 		Args:    cobra.NoArgs,

@@ -337,7 +337,7 @@ func (a *app) drillVerifyCmd() *cobra.Command {
 	var key string
 	cmd := &cobra.Command{
 		Use:   "verify FILE.sig --key pool.vkey",
-		Short: "Check that a report is as the pool has signed it",
+		Short: "Check the signature of a drill report, and that the report is unchanged",
 		Args:  cobra.ExactArgs(1),
 	}
 	cmd.Flags().StringVar(&key, "key", "", "`FILE` with the public key of the pool, or the key itself")
@@ -355,7 +355,7 @@ func (a *app) drillVerifyCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("drill verify: %w", err)
 		}
-		a.say("the report is as the pool %s has signed it", pool)
+		a.say("the pool %s has signed this report, and it is unchanged", pool)
 		return nil
 	}
 	return cmd

@@ -175,15 +175,15 @@ func (a *app) feedResumeCmd() *cobra.Command {
 func (a *app) feedCutCmd() *cobra.Command {
 	var f changeFlags
 	var maxEvents uint64
-	cmd := &cobra.Command{Use: "cut NAME --max-events NUMBER", Short: "Make the delivery that a feed has begun smaller, if its target cannot take it", Args: cobra.ExactArgs(1),
-		Long: `Make the delivery that a feed has begun smaller. A delivery that fails is repeated with the same events until the target takes it. If it
-is too large for the target, or never ends, this command delivers its first events alone. The others follow in deliveries of the usual
-size, so first make that smaller with ` + "`parley feed set NAME --max-events NUMBER`" + `.
+	cmd := &cobra.Command{Use: "cut NAME --max-events NUMBER", Short: "Split a delivery that keeps failing because it is too large for the archive", Args: cobra.ExactArgs(1),
+		Long: `Split a delivery that keeps failing because it is too large for the archive. A feed repeats a failed delivery with the same events, even
+after its settings have changed. This command shortens that delivery to NUMBER events; the rest follows in later deliveries. Make these
+smaller first, as in the example.
 
-The target may then have events twice: whatever it has already stored of the larger delivery stays there under the old name. In a
-directory these are files that no receipt names, which ` + "`parley pool status`" + ` reports as foreign. A mail archive may have mails with the
-old range in Message-ID and X-Parley-Range. An external program gets the same first event with a smaller last one, and should discard
-what it has stored for the larger range.`,
+If the archive has already stored a part of the large delivery, it gets those events twice. Look for the old copy, and remove it:
+  in a directory   the files that ` + "`parley pool status`" + ` reports as "foreign"
+  in a mailbox     the mails with the old range of events in the header X-Parley-Range
+  in a program     what it has stored for the old range, which begins with the same event as the new one`,
 		Example: `  parley feed set vault --max-events 500
   parley feed cut vault --max-events 500`}
 	f.add(cmd)

@@ -31,10 +31,12 @@ type newKey struct {
 func (a *app) poolKeyNewCmd() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{Use: "new", Short: "Make the next key for signing checkpoints; pool key rotate puts it into use", Args: cobra.NoArgs,
-		Long: `Make a key that can sign checkpoints. With --dir DIR it goes into DIR and to every node there: if the
-pool is on several machines, copy each node's pool.key to its own. With --file it is added to the
-key file of one node (signing_key in its configuration); copy that file to the other nodes over a secure connection. No node has to
-be restarted. The key signs nothing until ` + "`parley pool key rotate`." + ` The public key is printed, and written to a file next to it.`}
+		Long: `Make a new key for signing checkpoints. It is not used until you run ` + "`parley pool key rotate`." + `
+
+With --dir, the private key is added to DIR/pool.key and to each DIR/NODE/pool.key. With --file, it is added to that one file. If the pool
+is on several machines, copy the changed file to each node over a secure connection. No node has to be restarted.
+
+The public key is printed, and saved in a .vkey file next to pool.key.`}
 	cmd.Flags().StringVar(&file, "file", "", "add the key to this `FILE`, which has the keys of a node")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		var k newKey
@@ -113,12 +115,13 @@ func (a *app) poolKeyRotateCmd() *cobra.Command {
 	var f changeFlags
 	var b admin.RotateKey
 	cmd := &cobra.Command{Use: "rotate KEY", Short: "Sign checkpoints with another key from now on", Args: cobra.ExactArgs(1),
-		Long: `Sign checkpoints with another key from now on: KEY is what ` + "`parley pool key new`" + ` printed, or the eight digits in it. The change is
-an event in the log, signed with the old and with the new key, so parley-verify still accepts the old pool.vkey. With --revoke,
-checkpoints of the old key are refused if they have at least as many events as the log has now, or as --revoked-from says. A thief
-of the old key can sign such a change too, in a forged log. So give auditors the new pool.vkey in the same way as the first one.`}
+		Long: `Sign checkpoints with another key from now on. KEY is the public key that ` + "`parley pool key new`" + ` printed, or just its id: the eight
+characters after the first +. The log records the change, signed with both keys, so auditors can go on using the old pool.vkey.
+
+If the old key may have been stolen, add --revoke: parley-verify then refuses checkpoints that the old key signs from now on. Also hand the
+new public key to your auditors yourself, because the thief could forge a change of keys.`}
 	cmd.Flags().BoolVar(&b.Revoke, "revoke", false, "the old key is no longer safe: refuse its later checkpoints")
-	cmd.Flags().Uint64Var((*uint64)(&b.RevokedFrom), "revoked-from", 0, "with --revoke: refuse checkpoints of the old key for logs of this many `EVENTS` or more; default: the present number")
+	cmd.Flags().Uint64Var((*uint64)(&b.RevokedFrom), "revoked-from", 0, "with --revoke: distrust the old key from the time when the log had this many `EVENTS`; default: from now")
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "`REASON`, which the log records")
 	cmd.Flags().BoolVar(&b.Force, "without-nodes", false, "change the key even if a node does not answer or does not have it; such a node signs nothing until it has the key")
 	f.add(cmd)

@@ -43,7 +43,7 @@ type logFlags struct {
 
 func (f *logFlags) filter(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only events of this `ROOM`: its ma-chan URI, GUID, or current or earlier name; can be repeated")
-	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only events by this `PERSON`: an address, admin:NAME, a display name, or NAME for both the user and the administrator; can be repeated; finds imported messages too")
+	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only events by this `PERSON`: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; finds imported messages too")
 	cmd.Flags().BoolVar(&f.reads, "reads", false, "only events by which somebody read messages, or could read them (with --room: of that room): joining, leaving, reading the history, searching, downloading a file, reading as administrator or auditor, and setting up a feed")
 	cmd.Flags().StringVar(&f.since, "since", "", "only events at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z; an imported message is found by the time of its import, and by the time when it was posted")
 	cmd.Flags().StringSliceVar(&f.kinds, "kind", nil, "only events of these `KINDS`, such as posted,joined")
@@ -98,8 +98,8 @@ func (f *logFlags) check(cmd *cobra.Command) error {
 	return nil
 }
 
-const dataHelp = "read the data `DIR` of a stopped node, instead of asking a running one; nothing is written there. Repeat it for a majority of the " +
-	"voters to include the events that were acknowledged just before they stopped"
+const dataHelp = "read the data `DIR` of a stopped node, instead of asking a running one; nothing is written there. One node may lack the last events: " +
+	"repeat the option for most of the voters to get all"
 
 // checkData returns an error if --data cannot be used.
 func checkData(cmd *cobra.Command, dirs []string) error {

@@ -82,7 +82,7 @@ func (a *app) feedProveCmd() *cobra.Command {
 	var keys []string
 	cmd := &cobra.Command{Use: "prove", Short: "Write a proof that a feed's files are complete and unaltered, with the files", Args: cobra.NoArgs,
 		Long: `Write a proof that a feed's files are complete and unaltered, with the files, into a new directory. An auditor checks it
-without a server: parley-verify --key pool.vkey DIR. The range is extended to whole files.
+without a server: parley-verify --key pool.vkey DIR. If --from or --to falls inside a file, the proof covers that whole file.
 The directory has the texts of the messages in these files, so protect it as you protect them.`}
 	cmd.Flags().StringVar(&f.Feed, "feed", "", "name of the `FEED`")
 	cmd.Flags().StringVar(&f.Out, "out", "", "new `DIR` for the proof")

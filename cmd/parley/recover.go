@@ -29,7 +29,7 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 	cmd.Flags().StringVar(&pool, "pool", "", "`DOMAIN` of the pool; without it the command asks for the domain")
 	cmd.Flags().StringVar(&reason, "reason", "", "`REASON`, which the log records")
 	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show what each log has and what may be missing, and change nothing")
-	cmd.Flags().BoolVar(&insist, "others-answer", false, "recover the pool although something answers at the address of another node")
+	cmd.Flags().BoolVar(&insist, "others-answer", false, "recover even if something answers at the address of another node; only if you know that it is not that node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if len(dirs) == 0 {
 			return usagef("pool recover: no directory; give those of the nodes that are left with --data DIR")

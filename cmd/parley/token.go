@@ -24,7 +24,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		Use:   "new ADMIN",
 		Short: "Issue a token to an administrator; it is shown once",
 		Long: "Issue a token to an administrator; it is shown once. The pool keeps its hash and nothing else.\n\nADMIN is a name, or the address of an account. " +
-			"Write the token into a file and name that with --credentials.\n\n" + roleNeeded(roles.AdminChange),
+			"To use the token, save it in a file and pass that file with --credentials.\n\n" + roleNeeded(roles.AdminChange),
 		Args: cobra.ExactArgs(1),
 	}
 	for i := range verbs.TokenOptions {

@@ -18,7 +18,6 @@ import (
 	"parley/cmd/internal/password"
 	"parley/cmd/internal/show"
 	"parley/cmd/internal/verbs"
-	"parley/projections/chat/roles"
 	"parley/webfront/objects"
 )
 
@@ -27,8 +26,11 @@ func (a *app) objectCmds() []*cobra.Command {
 	more := map[string][]*cobra.Command{
 		"user": {a.directoryImportCmd("user")}, "group": {a.directoryImportCmd("group")}, "ou": {a.directoryImportCmd("ou")},
 		"config": {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},
-		"pool": {a.poolInitCmd(), a.poolStatusCmd(), a.poolTopCmd(), a.poolAddCmd(), a.poolMemberCmd("remove", "Remove a node from the pool", http.MethodDelete),
-			a.poolMemberCmd("promote", "Give a standby a vote", http.MethodPost, "promote"), a.poolMemberCmd("demote", "Take the vote from a node; it stays in the pool as a standby", http.MethodPost, "demote"), a.poolVotersCmd(), a.poolTransferCmd(), a.poolDrainCmd(), a.poolCanaryCmd(), a.poolRestartCmd(), a.poolBalanceCmd(), a.poolRecoverCmd(), a.poolKeyCmd(),
+		"pool": {a.poolInitCmd(), a.poolStatusCmd(), a.poolTopCmd(), a.poolAddCmd(),
+			a.poolMemberCmd("remove", "Remove a node from the pool; its process and its data directory stay", http.MethodDelete),
+			a.poolMemberCmd("promote", "Make a standby a voter", http.MethodPost, "promote"),
+			a.poolMemberCmd("demote", "Make a voter a standby", http.MethodPost, "demote"),
+			a.poolVotersCmd(), a.poolTransferCmd(), a.poolDrainCmd(), a.poolCanaryCmd(), a.poolRestartCmd(), a.poolBalanceCmd(), a.poolRecoverCmd(), a.poolKeyCmd(),
 			a.poolRenewCmd(), a.poolDNSCmd()},
 	}
 	groups := map[string]*cobra.Command{}
@@ -78,7 +80,7 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 		cmd.Args = cobra.MaximumNArgs(1)
 	}
 	if v.Arg != verbs.Nothing {
-		what := "the same as the argument `" + v.ArgWord + "`"
+		what := "another way to give the argument `" + v.ArgWord + "`"
 		if v.ArgFind != "" && v.Arg != verbs.Fresh {
 			what += ": " + v.ArgFind
 		}
@@ -95,42 +97,6 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) }
 	return cmd
-}
-
-// longHelp returns the long help of a verb, with the role that it needs.
-func longHelp(v *verbs.Verb) string {
-	text := v.Short + "."
-	if v.Long != "" {
-		text += "\n\n" + v.Long
-	}
-	if slices.ContainsFunc(v.Options, func(o verbs.Option) bool { return o.Value == "ADDRESSES" }) {
-		text += "\n\nADDRESSES are " + verbs.Who + ";\nseparated by commas, or by semicolons where a distinguished name has commas."
-	}
-	if v.Right != "" {
-		text += "\n\n" + roleNeeded(v.Right)
-	}
-	return text
-}
-
-// roleNeeded is the sentence of a verb's help about who may use it.
-func roleNeeded(a roles.Action) string { return "Needs " + roles.Required(a) + "." }
-
-// help returns the help text of an option.
-func help(o *verbs.Option) string {
-	var more []string
-	if o.Values != nil {
-		more = append(more, strings.Join(o.Values, ", "))
-	}
-	if o.Kind == verbs.Number && o.Max != 0 {
-		more = append(more, fmt.Sprintf("%d to %d", o.Min, o.Max))
-	}
-	if o.Default != "" {
-		more = append(more, "default "+o.Default)
-	}
-	if more == nil {
-		return o.Help
-	}
-	return o.Help + " (" + strings.Join(more, "; ") + ")"
 }
 
 // textFlag is the value of an option. The help shows kind as the type of the value.
@@ -174,7 +140,7 @@ func (r *verbRun) option(o *verbs.Option) {
 	case verbs.List:
 		add := fs.StringArray(o.Name+"-add", nil, "add `"+o.Value+"` to the "+o.Help)
 		remove := fs.StringArray(o.Name+"-remove", nil, "remove `"+o.Value+"` from the "+o.Help)
-		only := "make `" + o.Value + "` the only " + o.Help
+		only := "use `" + o.Value + "` as the whole list of " + o.Help
 		if o.Min == 0 {
 			only += "; \"\" for none"
 		}

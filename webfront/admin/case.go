@@ -46,7 +46,7 @@ func (a *API) caseRoutes() []route {
 	return []route{{method: "GET", path: "/case", right: roles.LogRead, recorded: true, lines: true, out: FeedFile{}, handle: a.exportCase,
 		summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
 		params: []param{{Name: "room", Many: true, Doc: "ma-chan URI, GUID, or a present or earlier name; default: all rooms"},
-			{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, or NAME for both the user and the administrator; default: everybody"},
+			{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, or a bare NAME, which matches the user and the administrator of that name; default: everybody"},
 			{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"},
 			{Name: "format", Doc: "jsonl, csv, eml, lyncxml or actiance"}, {Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
 			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}}}

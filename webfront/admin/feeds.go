@@ -116,7 +116,7 @@ func (a *API) feedRoutes() []route {
 			summary: "Pause a feed; once it is resumed, it delivers what it has missed"},
 		{method: "POST", path: "/feeds/{feed}/resume", right: roles.FeedPause, in: struct{}{}, out: Feed{}, params: []param{whatIf}, handle: a.resumeFeed, summary: "Resume a feed"},
 		{method: "POST", path: "/feeds/{feed}/cut", right: roles.FeedChange, in: FeedCut{}, out: Feed{}, params: []param{whatIf}, handle: a.cutFeed,
-			summary: "Make the delivery that a feed has begun smaller, if its target cannot take it; the target may then have some events twice"},
+			summary: "Split a delivery that keeps failing because it is too large for the archive; the target may then have some events twice"},
 		{method: "GET", path: "/feeds/{feed}/replay", right: roles.LogRead, recorded: true, lines: true, out: FeedFile{}, handle: a.replayFeed,
 			params:  []param{{Name: "from", Kind: "integer", Doc: "first event; default: the first"}, {Name: "to", Kind: "integer", Doc: "last event; default: the last that was delivered"}},
 			summary: "Write again what the feed has delivered of a range, byte for byte, in whole cuts; answers with lines that have parts of the files"},

@@ -2126,7 +2126,7 @@ paths:
             items:
               type: string
             type: array
-        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, or NAME for both the user and the administrator; default: everybody'
+        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
           in: query
           name: user
           schema:
@@ -3104,7 +3104,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Make the delivery that a feed has begun smaller, if its target cannot take it; the target may then have some events twice
+      summary: Split a delivery that keeps failing because it is too large for the archive; the target may then have some events twice
       x-right: feed.change
       x-roles:
         - administrator

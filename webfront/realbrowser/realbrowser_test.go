@@ -98,7 +98,7 @@ func TestChat(t *testing.T) {
 
 	t.Run("room", func(t *testing.T) { create(t, bob, alice) })
 
-	// bob is in the new room. A suggestion completes his name, and the list of rooms shows that he is mentioned.
+	// bob is in the new room. A suggestion completes the name, and the list of rooms shows the mention.
 	alice.click(lobby)
 	alice.enter(box, "v look, @bo")
 	alice.find(`//*[@role="listbox"]/li[contains(., "Bob")]`)

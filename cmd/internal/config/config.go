@@ -100,7 +100,7 @@ type Tracing struct {
 	// Address of a collector of OpenTelemetry that accepts OTLP over HTTP, such as http://127.0.0.1:4318. The standard variables
 	// OTEL_EXPORTER_OTLP_HEADERS and OTEL_EXPORTER_OTLP_CERTIFICATE are used too. Empty: there are no traces.
 	Collector string `koanf:"collector"`
-	// Part of all commands that is traced, from 0 to 1. The same on every node, so that traces are complete.
+	// Fraction of all commands that is traced, from 0 to 1. The same on every node, so that traces are complete.
 	Part float64 `koanf:"part"`
 }
 

@@ -245,7 +245,7 @@ func AddFlags(fs *pflag.FlagSet) {
 	for _, key := range scalarKeys() {
 		usage, _, _ := strings.Cut(docs[key], ". ")
 		if fs.Lookup(flagName(key)) == nil {
-			fs.String(flagName(key), "", strings.TrimSuffix(usage, ".")+" ("+key+")")
+			fs.String(flagName(key), "", strings.TrimSuffix(usage, ".")+"; overrides "+key+" of the configuration file")
 		}
 	}
 }

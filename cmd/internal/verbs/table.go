@@ -14,11 +14,11 @@ type Group struct{ Words, Short string }
 // Groups returns the groups, in the order of the help.
 func Groups() []Group {
 	return []Group{
-		{"room", "Chat rooms"}, {"message", "Messages of a room: read, remove or replace them"}, {"category", "Categories of rooms: who may use their rooms"},
+		{"room", "Chat rooms"}, {"message", "Messages of a room: read, remove or replace them"}, {"category", "Categories: sets of rooms with common settings and allowed users"},
 		{"hold", "Legal holds: messages that nobody can remove"},
 		{"addin", "Add-ins: web pages that a room shows beside the conversation"}, {"user", "Accounts of users"}, {"group", "Groups, whose members are users and other groups"},
 		{"ou", "Organisational units, which contain accounts and groups"}, {"policy", "Policies: which users may use chat rooms"},
-		{"config", "Limits of the pool, and configuration files of nodes"}, {"compliance", "Compliance configurations, with the settings of Microsoft's server: they archive rooms as XML"},
+		{"config", "Limits of the pool, and configuration files of nodes"}, {"compliance", "Archive all rooms as XML, with the settings of Microsoft's Persistent Chat Server"},
 		{"endpoint", "Additional SIP addresses of the pool, for older clients"}, {"admin", "Administrators and their roles"},
 		{"admin token", "Tokens with which administrators sign in"}, {"pool servers", "Which nodes take new connections"},
 	}
@@ -26,25 +26,26 @@ func Groups() []Group {
 
 // Options that many verbs have.
 var (
-	poolOption = Option{Name: "persistent-chat-pool-fqdn", Value: "DOMAIN", Field: "pool", Query: true, Help: "fail if the domain of the pool is not DOMAIN, so that a script cannot change the wrong pool"}
+	poolOption = Option{Name: "persistent-chat-pool-fqdn", Value: "DOMAIN", Field: "pool", Query: true, Help: "fail unless the pool's SIP domain is DOMAIN; keeps a script from using the wrong pool"}
 	resultSize = Option{Name: "result-size", Kind: Number, Value: "N", Max: 1<<31 - 1, Query: true, Help: "maximum number of results", Default: "all"}
 	asObject   = Option{Name: "as-object", Kind: Switch, Query: true, Help: "show principals with name, kind and distinguished name, not only their address"}
 	newName    = Option{Name: "name", Value: "NAME", Help: "new name"}
-	force      = Option{Name: "force", Kind: Switch, Help: "do not ask for confirmation; without a terminal, nothing is asked in any case"}
+	force      = Option{Name: "force", Kind: Switch, Help: "skip any confirmation question; questions are only asked on a terminal"}
 )
 
 // Who describes what a list of principals accepts.
 const Who = "SIP addresses, names of users and groups, distinguished names of groups and units, domain:NAME, or \"*\" for everyone"
 
 const (
-	principals    = "ADDRESSES"
-	archivingHelp = "With --adapter-type lyncxml (or the type of Microsoft's adapter for XML) and --adapter-output-directory, the pool archives with the\nfeed compliance-configuration. `parley feed set` sets up feeds with other formats, filters and templates."
-	scopeHelp     = "IDENTITY is global, site:NAME, pool:DOMAIN (or service:PersistentChatServer:FQDN, as in Microsoft's server)"
+	principals      = "ADDRESSES"
+	archivingHelp   = "A compliance configuration archives all rooms as XML files, as Microsoft's Persistent Chat Server does. Archiving begins once it has the\nadapter type lyncxml and an output directory. `parley feed list` then shows it as a feed named \"compliance-configuration\".\nFor other formats, or only some rooms, use `parley feed set`."
+	scopeHelp       = "IDENTITY says where it applies: global, site:NAME or pool:DOMAIN (Microsoft's form service:PersistentChatServer:FQDN works too)"
+	policyScopeHelp = scopeHelp + ".\nA policy called user:NAME (or tag:NAME, or just NAME) applies to the users who get it with `parley policy grant`."
 )
 
 // revision is the option of set and of holds that notices changes by others. what is changed.
 func revision(what string) Option {
-	return Option{Name: "revision", Kind: Number, Value: "N", Help: "change nothing if the " + what + " was changed after revision N, which get --json shows"}
+	return Option{Name: "revision", Kind: Number, Value: "N", Help: "fail if somebody has changed the " + what + " since revision N; the verb get shows the current revision with --json"}
 }
 
 func description(of string) Option {
@@ -85,7 +86,7 @@ var (
 		{Name: "case-sensitive", Kind: Flag, Default: "false", Help: "let --filter distinguish capital and small letters"},
 		{Name: "start-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 		{Name: "end-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone means the start of that day, so the messages of that day are left out"},
-		{Name: "user-uri", Kind: Words, Value: principals, Help: "only messages by these authors: addresses, the part before the @, or display names"},
+		{Name: "user-uri", Kind: Words, Value: "AUTHORS", Help: "only messages by these authors, separated by commas: alice@example.com, alice, or a display name"},
 	}
 )
 
@@ -115,7 +116,7 @@ func rooms() []Verb {
 				Option{Name: "manager", Value: "ADDRESS", Help: "only rooms with this manager"}, Option{Name: "member", Value: "ADDRESS", Help: "only rooms with this member"},
 				roomPrivacy.only("rooms with this privacy"), roomType.only("rooms of this type"),
 				roomInvitations.only("rooms whose category decides whether new members are invited (inherit), or that invite nobody (false)"),
-				Option{Name: "disabled", Kind: Flag, Help: "only disabled rooms; false: only enabled ones"},
+				Option{Name: "disabled", Kind: Flag, Help: "only disabled rooms; --disabled=false: only enabled ones"},
 				Option{Name: "chat-content-exceeds-mb", Slow: true, Kind: Number, Value: "N", Max: 1<<31 - 1, Help: "only rooms with more than N MiB of messages; this reads all messages"},
 				both(asObject))),
 		columns: []Column{{"NAME", "name"}, {"CATEGORY", "category"}, {"TYPE", "type"}, {"PRIVACY", "privacy"}, {"DISABLED", "disabled"}, {"MEMBERS", "members"},
@@ -161,13 +162,13 @@ func categories() []Verb {
 		makes: "Make a category; nobody may use its rooms until you add allowed members", shows: "Show a category, or all", alters: "Change a category", drops: "Remove a category that has no rooms",
 		question: "Remove category %s?",
 		long: map[string]string{"set": "Users who lose access to a room of the category leave it at once. A user who is both allowed and denied is denied.",
-			"new": "Only the allowed members of a category can use its rooms, and of these not the denied ones."},
+			"new": "A user can use its rooms if the user is among the allowed members, and not among the denied members."},
 		body: objects.CategoryChange{},
 		fields: []Option{
 			{Name: "allowed-members", Kind: List, Value: principals, Help: "allowed members"},
 			{Name: "denied-members", Kind: List, Value: principals, Help: "denied members (they override the allowed members)"},
 			{Name: "creators", Kind: List, Value: principals, Help: "users who may create rooms"},
-			{Name: "retention", Field: "retention_days", Kind: Number, Value: "DAYS", Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. Older messages are purged within minutes; category purge --retention DAYS --what-if counts them"}, asObject,
+			{Name: "retention", Field: "retention_days", Kind: Number, Value: "DAYS", Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. Older messages are removed for good within minutes; count them first with 'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
 			{Name: "archive-lag", Value: "DURATION", Help: "block posts while a compliance feed is further behind than this, 1s to 720h; 0s: never"},
 			fileQuota("the files of its rooms"),
 			{Name: "archive-feeds", Kind: Words, Value: "FEEDS", Help: "the compliance feeds that --archive-lag watches; \"\" for all that archive the room"},
@@ -175,12 +176,12 @@ func categories() []Verb {
 		onNew: []Option{
 			{Name: "enable-invitations", Field: "invitations", Kind: Switch, Help: "send an invitation to users who become members of its rooms"},
 			{Name: "enable-file-upload", Field: "file_upload", Kind: Switch, Help: "let users share files in its rooms"},
-			{Name: "remove-chat-history", Field: "chat_history", Kind: Switch, Inverse: true, Help: "do not keep messages for users; compliance feeds still get them"},
+			{Name: "remove-chat-history", Field: "chat_history", Kind: Switch, Inverse: true, Help: "show users no earlier messages; compliance feeds still get them"},
 		},
 		onSet: []Option{newName,
 			{Name: "invitations", Kind: Flag, Help: "send an invitation to users who become members of its rooms"},
 			{Name: "file-upload", Kind: Flag, Help: "let users share files in its rooms"},
-			{Name: "chat-history", Kind: Flag, Help: "keep messages for users; compliance feeds get them in any case"}},
+			{Name: "chat-history", Kind: Flag, Help: "let users read earlier messages; compliance feeds get all messages in any case"}},
 		onGet: []Option{both(asObject)},
 		columns: []Column{{"NAME", "category"}, {"ROOMS", "rooms"}, {"ALLOWED", "allowed_members"}, {"DENIED", "denied_members"}, {"CREATORS", "creators"},
 			{"INVITATIONS", "invitations"}, {"FILES", "file_upload"}, {"HISTORY", "chat_history"}, {"DAYS", "retention_days"}},
@@ -200,14 +201,15 @@ func holds() []Verb {
 	released := Option{Name: "released", Kind: Switch, Query: true, Help: "include released holds"}
 	return []Verb{
 		{Words: "hold set", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Set a legal hold, or change it",
-			Long: "Messages under a hold cannot be removed or replaced: the command is refused, and the refusal names the hold. They are also not purged\nwhen their retention ends. " +
-				"Without options, or with --reason alone, a new hold keeps all messages of all rooms, and the\nanswer says so; the other options limit it. With --rooms and --categories it keeps the messages of both. A message belongs to\nthe present category of its room, and to the one that the room had when it was posted.",
+			Long: "Nobody can remove or replace messages under a hold, and they do not expire. HOLD is a name of your choice.\n\n" +
+				"A hold keeps all messages of all rooms, unless options limit it to some rooms, categories, authors or dates. --rooms and --categories\n" +
+				"add up. If a room has moved to another category, a hold on the old category still keeps the messages from before the move.",
 			Method: http.MethodPut, Path: "/holds/{}", Right: roles.HoldChange, NoteIf: []string{"rooms", "categories", "user_uri", "start_date", "end_date", "from_offset"},
 			Note: "NOTE: the hold {hold} keeps all messages of all rooms, also those that are posted later. If that is too much, limit it with the options of `parley hold set`",
 			Options: []Option{{Name: "reason", Value: "TEXT", Help: "the reason, such as the name of the case"},
-				{Name: "rooms", Kind: Words, Value: "ROOMS", Help: "keep messages of these rooms, separated by commas; \"\" for none but those of --categories, or for all without these"},
-				{Name: "categories", Kind: Words, Value: "CATEGORIES", Help: "keep messages of rooms of these categories, separated by commas; \"\" for none but those of --rooms, or for all without these"},
-				{Name: "user-uri", Kind: Words, Value: principals, Help: "keep messages by these authors: addresses, the part before the @, or display names; \"\" for all"},
+				{Name: "rooms", Kind: Words, Value: "ROOMS", Help: "keep the messages of these rooms, separated by commas; \"\" empties the list"},
+				{Name: "categories", Kind: Words, Value: "CATEGORIES", Help: "keep the messages of all rooms in these categories, separated by commas; \"\" empties the list"},
+				{Name: "user-uri", Kind: Words, Value: "AUTHORS", Help: "keep only messages by these authors, separated by commas: alice@example.com, alice, or a display name; \"\" for all"},
 				{Name: "start-date", Kind: Time, Value: "TIME", Help: "keep only messages posted at this time or later"},
 				{Name: "end-date", Kind: End, Value: "TIME", Help: "keep only messages posted at this time or earlier; a date alone includes the whole day (UTC)"},
 				{Name: "from-offset", Kind: Number, Value: "N", Help: "keep only messages whose event has the offset N or a higher one"},
@@ -257,12 +259,12 @@ func directory() []Verb {
 			{Name: "surname", Value: "NAME", Help: "surname"}, {Name: "company", Value: "NAME", Help: "company"}, unit("account"), asObject,
 		},
 		onGet: append(query(Option{Name: "filter", Value: "WORDS", Help: "only users with these words in their address or display name"}, Option{Name: "member-of", Value: "PRINCIPAL", Help: "only direct and indirect members of this group (its name), unit (its distinguished name) or domain (domain:NAME)"},
-			Option{Name: "policy", Value: "NAME", Help: "only users with this policy"}, Option{Name: "enabled", Kind: Flag, Help: "only users who may use chat rooms; false: only users who may not"}), both(asObject)),
+			Option{Name: "policy", Value: "NAME", Help: "only users with this policy"}, Option{Name: "enabled", Kind: Flag, Help: "only users who may use chat rooms; --enabled=false: only users who may not"}), both(asObject)),
 		columns: []Column{{"USER", "user"}, {"NAME", "display_name"}, {"EMAIL", "email"}, {"CHAT", "may_chat"}, {"POLICY", "policy"}, {"PASSWORD", "password_set"}},
 	}.verbs()
 	out = append(out, object{word: "group", noun: "group", arg: "GROUP", find: "name, GUID, group:GUID or distinguished name", path: "/groups", nameKey: "name", nameFlag: "name",
 		read: roles.UserRead, create: roles.UserChange,
-		makes: "Make a group", shows: "Show a group, or those that match", alters: "Change a group", drops: "Remove a group that no category refers to", question: "Remove group %s?",
+		makes: "Make a group", shows: "Show a group, or those that match", alters: "Change a group", drops: "Remove a group; refused while a category lists it", question: "Remove group %s?",
 		long:   map[string]string{"set": "Users who lose access to a room because of the change leave it at once."},
 		body:   objects.GroupChange{},
 		fields: []Option{{Name: "email", Value: "ADDRESS", Help: "e-mail address"}, unit("group"), {Name: "members", Kind: List, Value: principals, Help: "members (users and groups)"}, asObject},
@@ -274,7 +276,7 @@ func directory() []Verb {
 	return append(out, object{word: "ou", noun: "organisational unit", arg: "DN", find: "distinguished name, GUID or ou:GUID", path: "/units", nameKey: "name", nameFlag: "name",
 		read: roles.UserRead, create: roles.UserChange,
 		makes: "Make an organisational unit", shows: "Show an organisational unit, or those that match", alters: "Change or move an organisational unit",
-		drops: "Remove an empty organisational unit that no category refers to", question: "Remove organisational unit %s?",
+		drops: "Remove an empty organisational unit; refused while a category lists it", question: "Remove organisational unit %s?",
 		long:   map[string]string{"new": "DN is the name of the unit, or its distinguished name, which also says in which unit it is: `parley ou new OU=Ulm,OU=Europe`."},
 		body:   objects.UnitChange{},
 		fields: []Option{{Name: "parent", Value: "DN", Help: "put the unit into this one; \"\" for none"}}, onSet: []Option{newName},
@@ -287,22 +289,22 @@ func policies() []Verb {
 	out := object{word: "policy", noun: "policy", arg: "IDENTITY", find: "global, site:NAME, pool:DOMAIN or user:NAME", path: "/policies", nameKey: "identity", nameFlag: "identity", setElse: "global",
 		read: roles.PolicyRead, create: roles.PolicyChange,
 		makes: "Make a policy for the pool, for a site, or for users to whom you grant it", shows: "Show a policy, or all", alters: "Change a policy; the global one if none is named",
-		drops: "Remove a policy; the global one is reset to the defaults", question: "Remove policy %s?", dropForce: "remove the policy even if it is granted to users, and do not ask for confirmation",
+		drops: "Remove a policy; removing the global one resets it to the defaults", question: "Remove policy %s?", dropForce: "remove the policy even if it is granted to users, and do not ask for confirmation",
 		long: map[string]string{
-			"new": scopeHelp + ", or, for a\npolicy that `parley policy grant` gives to users, user:NAME (or tag:NAME, as in Microsoft's server, or NAME alone).",
-			"set": scopeHelp + ", or user:NAME.\nOnly the most specific policy that applies to a user counts; the values of others are not mixed in.\nUsers who may no longer chat leave all rooms at once.",
+			"new": policyScopeHelp,
+			"set": policyScopeHelp + "\nOnly the most specific policy that applies to a user counts; the values of others are not mixed in.\nUsers who may no longer chat leave all rooms at once.",
 			"rm":  "A policy that is granted to users is only removed with --force, which also takes it from them."},
 		fields:  []Option{{Name: "enable-persistent-chat", Kind: Flag, Default: "false", Help: "allow the users of this policy to use chat rooms"}, description("policy")},
 		onGet:   []Option{globs("policies whose identity matches")},
 		columns: []Column{{"IDENTITY", "identity"}, {"CHAT", "enable_persistent_chat"}, {"GRANTED", "granted"}, {"DESCRIPTION", "description"}},
 	}.verbs()
 	out = append(out, Verb{Words: "policy grant", Arg: Several, ArgWord: "ADDRESS", ArgFlag: "identity", ArgKey: "users", Short: "Assign a policy to users, or take it from them",
-		Long: "The policy is assigned to all of the users or to none. --policy-name \"\" removes the policy that they have.", Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
-		Options: []Option{{Name: "policy-name", Field: "policy", Value: "NAME", Required: true, Help: "policy that the users get, user:NAME; \"\" for none"}}})
+		Long: "If it fails for one user, no user is changed. With --policy-name \"\" the users lose the policy that was assigned to them.", Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
+		Options: []Option{{Name: "policy-name", Field: "policy", Value: "NAME", Required: true, Help: "name of a policy made with 'parley policy new user:NAME'; \"\" for none"}}})
 	out = append(out, object{word: "config", noun: "configuration", arg: "IDENTITY", path: "/configurations", nameKey: "identity", nameFlag: "identity", setElse: "global",
 		read: roles.ConfigurationRead, create: roles.ConfigurationChange,
-		makes: "Make a configuration for a site or the pool", shows: "Show a configuration, or all", alters: "Change a configuration; the global one if none is named",
-		drops: "Remove a configuration; the global one is reset to the defaults", question: "Remove configuration %s?",
+		makes: "Make a configuration (limits such as the size of messages) for a site or the pool", shows: "Show one or all configurations (limits such as the size of messages)", alters: "Change a configuration (limits such as the size of messages); the global one if none is named",
+		drops: "Remove a configuration (limits such as the size of messages); removing the global one resets it to the defaults", question: "Remove configuration %s?",
 		long: map[string]string{"new": scopeHelp + ".", "set": scopeHelp + ".\nOnly the most specific configuration counts: that of the pool, then the site, then the global one. Values are not mixed."},
 		fields: []Option{
 			{Name: "default-chat-history", Kind: Number, Value: "N", Min: 1, Max: 500, Default: "30", Help: "number of messages that a client gets when it joins a room"},
@@ -321,13 +323,13 @@ func policies() []Verb {
 	archiving := object{word: "compliance", noun: "compliance configuration", arg: "IDENTITY", path: "/compliance", nameKey: "identity", nameFlag: "identity", setElse: "global",
 		read: roles.ComplianceRead, create: roles.ComplianceChange,
 		makes: "Make a compliance configuration for a site or the pool", shows: "Show a compliance configuration, or all", alters: "Change a compliance configuration; the global one if none is named",
-		drops: "Remove a compliance configuration; the global one is reset to the defaults", question: "Remove compliance configuration %s?",
+		drops: "Remove a compliance configuration; removing the global one resets it to the defaults", question: "Remove compliance configuration %s?",
 		long: map[string]string{"get": archivingHelp, "new": archivingHelp + "\n" + scopeHelp + ".", "set": archivingHelp + "\n" + scopeHelp + "."},
 		fields: []Option{
-			{Name: "adapter-name", Value: "NAME", Help: "name of the adapter"},
-			{Name: "adapter-type", Value: "TYPE", Help: "lyncxml, or the type of Microsoft's adapter for XML; with another type of that server nothing is archived", Default: "none"},
-			{Name: "adapter-output-directory", Value: "DIR", Help: "directory for the files; each adapter needs its own"},
-			{Name: "run-interval", Value: "TIME", Help: "time between two deliveries to the directory, 1 minute to 30 days: 15m, 1h30m or [days.]hh:mm:ss", Default: "00:15:00"},
+			{Name: "adapter-name", Value: "NAME", Help: "a label of your choice"},
+			{Name: "adapter-type", Value: "TYPE", Help: "lyncxml, or the .NET type name of Microsoft's XML adapter; Microsoft's other types are accepted, but archive nothing", Default: "none"},
+			{Name: "adapter-output-directory", Value: "DIR", Help: "directory on the nodes for the XML files; no other archive may use it"},
+			{Name: "run-interval", Value: "DURATION", Help: "time between two deliveries to the directory, 1 minute to 30 days: 15m, 1h30m or [days.]hh:mm:ss", Default: "00:15:00"},
 			{Name: "one-chat-room-per-output-file", Kind: Flag, Default: "false", Help: "write one file for each room"},
 			{Name: "add-chat-room-details", Kind: Flag, Default: "false", Help: "write the description, category, type and privacy of each room too"},
 			{Name: "add-user-details", Kind: Flag, Default: "false", Help: "write the given name, surname and company of each user too; files can become much larger"},
@@ -348,7 +350,7 @@ func policies() []Verb {
 
 func poolVerbs() []Verb {
 	out := object{word: "endpoint", noun: "endpoint", arg: "ADDRESS", find: "SIP address", path: "/endpoints", nameKey: "sip_address", nameFlag: "sip-address",
-		read: roles.EndpointRead, create: roles.EndpointChange, makes: "Give the pool another SIP address", shows: "Show an address, or all", drops: "Remove an address from the pool",
+		read: roles.EndpointRead, create: roles.EndpointChange, makes: "Give the pool another SIP address", shows: "Show one or all of the pool's additional SIP addresses", drops: "Remove one of the pool's additional SIP addresses",
 		question: "Remove the address %s from the pool?", fields: []Option{{Name: "display-name", Value: "NAME", Help: "name that contact lists show"}}, onGet: []Option{globs("addresses that match")},
 		columns: []Column{{"ENDPOINT", "endpoint"}, {"NAME", "display_name"}}}.verbs()
 	return append(out,
@@ -367,9 +369,9 @@ func poolVerbs() []Verb {
 		Verb{Words: "pool set", Short: "Set the site of the pool", Method: http.MethodPatch, Path: "/pool", Right: roles.PoolChange,
 			Options: []Option{{Name: "site", Value: "NAME", Help: "site that the pool belongs to: the policies and configurations of site:NAME then apply to it; \"\" for none"}}},
 		Verb{Words: "pool servers get", Short: "Show which nodes are set to accept new connections", Method: http.MethodGet, Path: "/active-servers", Right: roles.PoolRead, Options: []Option{poolOption}},
-		Verb{Words: "pool servers set", Short: "Set which nodes accept new connections", Long: "The other nodes keep their connections and accept no new ones.",
+		Verb{Words: "pool servers set", Short: "Set which nodes accept new connections", Long: "These nodes are the active servers. The others are idle: they keep the SIP clients that they have, and refuse new ones.",
 			Method: http.MethodPatch, Path: "/active-servers", Right: roles.PoolChange,
-			Options: []Option{{Name: "active-servers", Kind: List, Value: "NODES", Min: 1, Help: "nodes that accept new connections"}, {Name: "swap", Kind: Switch, Help: "let the nodes that accept new connections refuse them, and the other nodes accept them"}}},
+			Options: []Option{{Name: "active-servers", Kind: List, Value: "NODES", Min: 1, Help: "nodes that accept new connections"}, {Name: "swap", Kind: Switch, Help: "swap the roles: active nodes become idle, and idle nodes active"}}},
 	)
 }
 
@@ -387,7 +389,7 @@ var TokenOptions = []Option{
 // ExportOptions are the options of `data export`.
 var ExportOptions = []Option{
 	{Name: "file-name", Value: "FILE", Help: "file to write, the same as the argument; - is standard output"},
-	{Name: "level", Value: "LEVEL", Values: Levels, Default: "all", Help: "what to export; roomdirectory: rooms and add-ins; content: messages, and with --files their files"},
+	{Name: "level", Value: "LEVEL", Values: Levels, Default: "all", Help: "what to export: all; user: accounts, groups and units; category: categories; roomdirectory: rooms and add-ins; content: messages"},
 	{Name: "scope", Kind: Words, Value: "CATEGORIES", Help: "only these categories, their rooms and messages", Default: "all"},
 	{Name: "start-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 	{Name: "files", Kind: Switch, Help: "also export the files that the exported messages link to"},
