@@ -83,7 +83,7 @@ var bugs = []bug{
 		"if older(n, all[e.Best]) == BUG {", "sim:TestRecovered"},
 	{"go on in spite of a dispute", "raftnode/dispute.go",
 		"d != nil && v.counts(d) {",
-		"d != nil && v.counts(d) && !BUG {", "raftnode:TestSecondHistory"},
+		"d != nil && v.counts(d) && !BUG {", "raftnode:TestLeaderHearsOfADispute"},
 	{"continue the pool alone although it is alive", "raftnode/recover.go",
 		"		case why != \"\":\n",
 		"		case why != \"\" && !BUG:\n", "raftnode:TestRecoveredAlthoughThePoolIsAlive"},

@@ -108,7 +108,9 @@ var faults = []fault{
 	{name: "a node is cut off", machines: true, set: func(s *scene) { s.cut(s.one) }, mend: (*scene).back, check: "nodes", says: "ONE does not answer"},
 	{name: "a data directory was exchanged while the node runs", quick: true, set: func(s *scene) {
 		data := s.box.data(s.one)
+		s.signal(syscall.SIGSTOP, s.one) // otherwise it changes files while they are copied
 		s.must(errors.Join(os.Rename(data, data+".old"), os.CopyFS(data, os.DirFS(data+".old"))))
+		s.signal(syscall.SIGCONT, s.one)
 		s.undo = func() error { return errors.Join(os.RemoveAll(data), os.Rename(data+".old", data)) }
 	}, mend: func(s *scene) { s.signal(syscall.SIGTERM, s.one); s.back(); s.start(s.one) },
 		at: first, check: "data", says: "was removed or exchanged"},
