@@ -84,7 +84,8 @@ func (a *app) backupCreateCmd() *cobra.Command {
 		var lacks string  // the key that signs, if the backup gets keys without it
 		var complete bool // the backup has all that could be read; an error says what could not
 		if len(data) > 0 {
-			err = a.withLog(data, "backup create", func(l *log.Log, x stopped.Extent) error {
+			err = a.withLog(data, "backup create", func(l *log.Log, x *stopped.Extent) error {
+				x.TakeAll()
 				var damage error
 				o.Copy = func(after backup.Mark, shared event.Offset, w io.Writer) error {
 					return backup.CopyStopped(cmd.Context(), l, data, after, shared, w, &damage)

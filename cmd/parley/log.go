@@ -165,7 +165,7 @@ func (a *app) logDumpCmd() *cobra.Command {
 		if len(f.data) == 0 {
 			return a.streamEvents(cmd.Context(), "log dump", f.query())
 		}
-		return a.withLog(f.data, "log dump", func(l *log.Log, x stopped.Extent) error {
+		return a.withLog(f.data, "log dump", func(l *log.Log, x *stopped.Extent) error {
 			q := dump.Query{From: event.Offset(f.from), To: event.Offset(f.to), Rooms: f.rooms, Users: f.users, Kinds: f.kinds, Reads: f.reads}
 			var err error
 			if q.Since, err = objects.ParseTime("--since", f.since); err != nil {
@@ -213,9 +213,9 @@ func (a *app) streamEvents(ctx context.Context, what string, q url.Values) error
 }
 
 // withLog opens the logs of stopped nodes for reading, and prints what is uncertain about their end.
-func (a *app) withLog(dirs []string, what string, use func(*log.Log, stopped.Extent) error) error {
+func (a *app) withLog(dirs []string, what string, use func(*log.Log, *stopped.Extent) error) error {
 	err := stopped.With(dirs, func(l *log.Log, x stopped.Extent) error {
-		if err := use(l, x); err != nil {
+		if err := use(l, &x); err != nil {
 			return err
 		}
 		if x.Note != "" && !a.quiet {
@@ -267,7 +267,7 @@ func (a *app) logVerifyCmd() *cobra.Command {
 			}
 			res.VerifyResult, err = a.verifyServer(cmd.Context(), q, p.set)
 		} else {
-			err = a.withLog(f.data, "log verify", func(l *log.Log, x stopped.Extent) (err error) {
+			err = a.withLog(f.data, "log verify", func(l *log.Log, x *stopped.Extent) (err error) {
 				res, err = x.Verify(cmd.Context(), l, event.Offset(f.from), event.Offset(f.to), kept.sizes(), p.set)
 				return err
 			})

@@ -54,7 +54,7 @@ That takes about a second per million events.`}
 		if len(data) == 0 {
 			return a.serverState(cmd.Context(), at, room, screen, p, show)
 		}
-		return a.withLog(data, "log state", func(l *log.Log, x stopped.Extent) error {
+		return a.withLog(data, "log state", func(l *log.Log, x *stopped.Extent) error {
 			o, err := past.Moment(l, x.Last, at)
 			if err != nil {
 				return err

@@ -123,6 +123,10 @@ type NodeStatus struct {
 	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`
 }
 
+// FirstRelease reports whether the node runs version 0.1, which reports neither Ready nor Problems, and cannot be drained or restarted
+// through the API.
+func (s NodeStatus) FirstRelease() bool { return !event.Knows(s.Version, "v0.2") }
+
 // Disputes reports whether the node accepts no commands because it and another one have committed different events.
 func (s NodeStatus) Disputes() bool {
 	return slices.ContainsFunc(s.Problems, func(p string) bool { return strings.HasPrefix(p, "one-history: ") })

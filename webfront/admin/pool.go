@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed" // the API description
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"net/url"
@@ -265,7 +266,7 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 				if ue := (*url.Error)(nil); errors.As(err, &ue) {
 					err = ue.Err // without the address of the request
 				}
-				out[i].State, out[i].Problems = StateDown, []string{"does not answer " + string(a.Options.Node) + ": " + err.Error()}
+				out[i].State, out[i].Problems = StateDown, []string{fmt.Sprintf("does not answer %s (%v): start it if it is down, or check the network", a.Options.Node, err)}
 				return
 			}
 			st.Node, st.State = m.ID, m.State

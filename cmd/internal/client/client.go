@@ -447,6 +447,9 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 	if errors.Is(p, chat.ErrUnavailable) {
 		return nil, &unavailable{req.URL.Host, p.Detail, true}
 	}
+	if p.Status == http.StatusNotFound && strings.HasPrefix(p.Detail, "no such resource: ") { // the text of all versions
+		return nil, class.Errorf(p, "the node at %s does not know this request (%s); it probably runs an older version than this program: see docs/runbook.md, Upgrading", req.URL.Host, p.Detail)
+	}
 	if p.Status == http.StatusUnauthorized {
 		return nil, class.Errorf(p, "%s does not accept the credential: it is unknown, expired or revoked; give another one with --credentials FILE", base)
 	}

@@ -79,6 +79,14 @@ func (f findings) bads() (n int) {
 // Examine returns what it finds, at least one line for each thing it looks at.
 func Examine(f Facts) []Finding {
 	var out findings
+	for _, n := range f.Nodes {
+		if n.FirstRelease() {
+			out.bad("versions", n.Node, "version %s does not report its health, so nothing else was checked: upgrade it (docs/runbook.md, From version 0.1)", n.Version)
+		}
+	}
+	if len(out) > 0 {
+		return out
+	}
 	for _, look := range []func(Facts, *findings){health, versions, members, quorum, clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
 	}

@@ -27,7 +27,8 @@ func TestExamine(t *testing.T) {
 		change func(*Facts)
 		want   string // check, nodes and a part of the text of what is not OK
 	}{
-		"all is well": {func(*Facts) {}, ""},
+		"all is well":                 {func(*Facts) {}, ""},
+		"a node of the first release": {func(f *Facts) { f.Nodes[1].Version, f.Nodes[1].Ready = "0.1.0-dev", false }, "versions/n2/does not report its health"},
 		"a node is down": {func(f *Facts) {
 			f.Nodes[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown, Problems: []string{"does not answer n1"}}
 			f.Machines[2] = admin.Machine{Node: "n3", Error: "refused"}

@@ -28,6 +28,14 @@ func reason(n admin.NodeStatus) string {
 	return strings.Join(append(slices.Clone(n.Problems[:min(1, len(n.Problems))]), "see `parley pool status`"), "; ")
 }
 
+// refuseFirstRelease refuses a pool with a node that is too old for this package.
+func refuseFirstRelease(all []admin.NodeStatus) error {
+	if i := slices.IndexFunc(all, admin.NodeStatus.FirstRelease); i >= 0 {
+		return fmt.Errorf("%s runs version %s, which cannot do this: restart the nodes with the new program by hand (docs/runbook.md, From version 0.1)", all[i].Node, all[i].Version)
+	}
+	return nil
+}
+
 // Order returns the nodes to restart, the leader last: the named ones, or all. It refuses a pool that cannot do without one of
 // its nodes.
 func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err error) {
@@ -38,6 +46,9 @@ func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err er
 	}
 	var leader []event.NodeID
 	voters := 0
+	if err := refuseFirstRelease(all); err != nil {
+		return nil, err
+	}
 	for _, n := range all {
 		if n.State == admin.StateDown || !n.Ready {
 			return nil, fmt.Errorf("%s is not ready: %s", n.Node, reason(n))
@@ -139,6 +150,9 @@ func Shares(all []admin.NodeStatus) map[event.NodeID]int {
 func Balance(ctx context.Context, c *client.Client, say func(node event.NodeID, step string)) error {
 	all, err := Status(ctx, c)
 	if err != nil {
+		return err
+	}
+	if err := refuseFirstRelease(all); err != nil {
 		return err
 	}
 	away := Shares(all)

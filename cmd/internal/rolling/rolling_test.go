@@ -2,6 +2,7 @@ package rolling
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"parley/log/event"
@@ -56,6 +57,18 @@ func TestShares(t *testing.T) {
 		}
 		if got := fmt.Sprint(Shares(all)); got != c.want {
 			t.Errorf("%v: %s, want %s", c.clients, got, c.want)
+		}
+	}
+}
+
+// Nodes of version 0.1 do not report that they are ready. That is not the reason to give.
+func TestFirstRelease(t *testing.T) {
+	all := []admin.NodeStatus{{Node: "n1", State: admin.StateLeader, Version: "0.2.0"}, {Node: "n2", State: admin.StateVoter, Version: "0.1.0-dev"}}
+	_, restart := Order(all, nil)
+	_, voters := Named(all, []string{"n1"})
+	for _, err := range []error{restart, voters} {
+		if err == nil || !strings.Contains(err.Error(), "n2 runs version 0.1.0-dev") {
+			t.Error(err)
 		}
 	}
 }

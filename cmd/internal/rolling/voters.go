@@ -25,6 +25,9 @@ func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
 	if len(names)%2 == 0 {
 		return v, errors.New("give an odd number of nodes: a pool with four voters, for example, can lose no more of them than one with three")
 	}
+	if err := refuseFirstRelease(all); err != nil {
+		return v, err
+	}
 	var led bool
 	for i, name := range names {
 		at := slices.IndexFunc(all, func(n admin.NodeStatus) bool { return string(n.Node) == name })

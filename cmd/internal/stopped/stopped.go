@@ -201,9 +201,21 @@ func extent(l *log.Log, e evidence.Evidence, several bool) (x Extent, err error)
 		x.Note = fmt.Sprintf("events up to %d are certainly committed, and those up to %d may have been acknowledged. These directories are not a majority "+
 			"of the voters: the directories of %s may have later events", x.Proven, x.Last, voters)
 	case open > 0:
-		x.Note = fmt.Sprintf("events up to %d are certainly committed. Events %d to %d may have been acknowledged; the files cannot prove it", x.Proven, x.Proven+1, x.Last)
+		x.Note = x.uncertain()
 	}
 	return x, nil
+}
+
+// TakeAll adds the events that were left out because they may not be committed. A backup has them: this log may be the only one left.
+func (x *Extent) TakeAll() {
+	if x.Above > 0 {
+		x.Last, x.Above = x.Last+event.Offset(x.Above), 0
+		x.Note = x.uncertain()
+	}
+}
+
+func (x *Extent) uncertain() string {
+	return fmt.Sprintf("events up to %d are certainly committed. Events %d to %d may have been acknowledged; the files cannot prove it", x.Proven, x.Proven+1, x.Last)
 }
 
 // missingLog returns the error for a directory without a log. If the log was lost, the error is of class event.ErrCorrupt.
