@@ -103,9 +103,10 @@ func (a *app) run(ctx context.Context, args []string) int {
 				a.printRows(cmd.Name() == "import", p.Rows)
 				line = withoutFirst(line, p.Rows)
 			}
+			line = citedRule.ReplaceAllString(line, "$0 in docs/rules.md")
 		}
 		if errors.As(err, &u) {
-			line += "; see " + cmd.CommandPath() + " --help"
+			line = strings.Replace(line+"; see "+cmd.CommandPath()+" --help", "?; see ", "? See ", 1)
 		}
 		fmt.Fprintf(a.stderr, "parley: %s\n", line)
 	}
@@ -123,8 +124,15 @@ func oneLine(err error) string {
 			parts = append(parts, part)
 		}
 	}
-	return strings.Join(parts, "; ")
+	line := strings.Join(parts, "; ")
+	if begin, rest, ok := strings.Cut(line, " is damaged"); ok { // the text of the class adds nothing then
+		line = begin + " is damaged" + strings.ReplaceAll(rest, ": "+event.ErrCorrupt.Error(), "")
+	}
+	return line
 }
+
+// citedRule is how a refusal names the rule that was broken.
+var citedRule = regexp.MustCompile(`\(rule [A-Z][0-9]+`)
 
 // inParameter is how the API writes a parameter in an error, such as "parameter at: " or `match="x" is `.
 var inParameter = regexp.MustCompile(`\bparameter ([a-z_]+):( ")?|\b([a-z_]+)=("(?:[^"\\]|\\.)*" is )`)
@@ -226,6 +234,8 @@ func (a *app) root() *cobra.Command {
 		SilenceUsage:  true,
 		Args:          noVerb,
 		RunE:          needsVerb,
+
+		SuggestionsMinimumDistance: 2,
 	}
 	root.SetVersionTemplate("parley {{.Version}}\n")
 	f := root.PersistentFlags()

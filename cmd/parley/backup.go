@@ -365,7 +365,7 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 	f.IntVar(&o.Pool.BasePort, "base-port", 15000, basePortHelp)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if a.dir == "" {
-			return usagef("backup restore: no directory for the new pool; give one with --dir DIR")
+			return usagef("backup restore: --dir DIR is required: the directory for the new pool")
 		}
 		if o.At, err = backup.ParseMoment(at); err != nil {
 			return usagef("backup restore: --at %w", err)

@@ -93,7 +93,7 @@ func (a *app) checkDir() error {
 		}
 	}
 	if bad > 0 {
-		return fmt.Errorf("config check: %s: %d problems", p.Dir, bad)
+		return fmt.Errorf("config check: problems found in %s: %d", p.Dir, bad)
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func fileName(cmd *cobra.Command, args []string, flag string) (string, error) {
 	case len(args) == 0 && flag != "":
 		return flag, nil
 	case flag != "":
-		return "", usagef("%s: FILE is given twice", cmd.CommandPath())
+		return "", usagef("%s: FILE is given twice, as an argument and with --file-name", cmd.CommandPath())
 	}
 	return "", usagef("%s: no FILE given; use %s for standard input or output", cmd.CommandPath(), exportfile.Std)
 }

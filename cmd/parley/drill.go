@@ -343,7 +343,7 @@ func (a *app) drillVerifyCmd() *cobra.Command {
 	cmd.Flags().StringVar(&key, "key", "", "`FILE` with the public key of the pool, or the key itself")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		if key == "" {
-			return usagef("drill verify: no key; give the pool's pool.vkey with --key FILE")
+			return usagef("drill verify: --key FILE is required: the pool's pool.vkey")
 		}
 		public := key
 		if text, err := written.File(key); err == nil {

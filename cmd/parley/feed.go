@@ -190,7 +190,7 @@ If the archive has already stored a part of the large delivery, it gets those ev
 	cmd.Flags().Uint64Var(&maxEvents, "max-events", 0, "`NUMBER` of events that the delivery keeps; the others follow in later deliveries")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if maxEvents == 0 {
-			return usagef("feed cut: no size; give the new one with --max-events NUMBER")
+			return usagef("feed cut: --max-events NUMBER is required")
 		}
 		return call(a, cmd.Context(), "feed cut", f.request(http.MethodPost, admin.FeedCut{MaxEvents: maxEvents}, "feeds", args[0], "cut"), a.showFeed)
 	}
@@ -219,7 +219,7 @@ file that is there already must be the same.`}
 	cmd.Flags().StringVar(&out, "out", "", "`DIR` for the files")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if out == "" {
-			return usagef("feed replay: no directory; give one with --out DIR")
+			return usagef("feed replay: --out DIR is required")
 		}
 		if to != 0 && from > to {
 			return usagef("feed replay: --from %d is after --to %d", from, to)

@@ -120,7 +120,7 @@ func (a *app) poolDNSCmd() *cobra.Command {
 // openPool opens the directory of --dir.
 func (a *app) openPool(what string) (*pooldir.Pool, error) {
 	if a.dir == "" {
-		return nil, usagef("%s: no directory; give the one of pool init with --dir DIR", what)
+		return nil, usagef("%s: --dir DIR is required: the directory that `parley pool init` wrote", what)
 	}
 	p, err := pooldir.Open(a.dir)
 	if err != nil {

@@ -226,7 +226,7 @@ func (a *app) withLog(dirs []string, what string, use func(*log.Log, *stopped.Ex
 	advised := errors.Is(err, raftnode.ErrShortLog) || errors.Is(err, raftnode.ErrOtherLog)
 	switch {
 	case errors.Is(err, event.ErrCorrupt) && !advised:
-		return fmt.Errorf("%s: the log in %s is damaged (docs/runbook.md, A damaged data directory): %w", what, strings.Join(dirs, " or "), err)
+		return fmt.Errorf("%s: the log in %s is damaged (what to do: docs/runbook.md, A damaged data directory): %w", what, strings.Join(dirs, " or "), err)
 	case err != nil:
 		return fmt.Errorf("%s: %w", what, err)
 	}

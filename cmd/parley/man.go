@@ -23,7 +23,7 @@ func (a *app) manCmd() *cobra.Command {
 			if len(args) == 1 {
 				dir = args[0]
 			} else if !cmd.Flags().Changed("dir") {
-				return usagef("man: no directory; give the one into which the pages are written")
+				return usagef("man: no DIR given for the manual pages")
 			}
 			n, err := manpage.Write(cmd.Root(), statuses, dir)
 			if err != nil {

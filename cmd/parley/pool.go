@@ -40,7 +40,7 @@ func (a *app) poolInitCmd() *cobra.Command {
 	cmd.Flags().BoolVar(&o.Demo, "demo", false, "add demo users and rooms, and let clients on this machine sign in without a password")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		if a.dir == "" {
-			return usagef("pool init: no directory; give one with --dir DIR")
+			return usagef("pool init: --dir DIR is required: the directory for the new pool")
 		}
 		if o.Hosts, err = hostsOf(hosts); err != nil {
 			return usagef("pool init: %w", err)
@@ -191,7 +191,7 @@ func led(nodes []admin.NodeStatus) error {
 	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Committed > 0 }):
 		return class.Errorf(errUnavailable, "pool status: the pool has no leader, and accepts no commands until a majority of its voters runs")
 	}
-	return class.Errorf(errUnavailable, "pool status: the pool has not formed yet; its nodes say what they wait for")
+	return class.Errorf(errUnavailable, "pool status: the pool has not formed yet; the warnings of its nodes say what is missing")
 }
 
 // complete adds the data of nodes that the answering node could not ask, because they were added after it was

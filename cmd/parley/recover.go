@@ -35,7 +35,7 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 			return usagef("pool recover: no directory; give those of the nodes that are left with --data DIR")
 		}
 		if reason == "" && !whatIf {
-			return usagef("pool recover: no reason; give it with --reason TEXT")
+			return usagef("pool recover: --reason TEXT is required")
 		}
 		s, err := stopped.Look(dirs)
 		if err != nil {

@@ -200,7 +200,7 @@ func (r *verbRun) argument(args []string) ([]string, error) {
 	}
 	if f := r.cmd.Flags(); f.Changed(r.v.ArgFlag) {
 		if len(args) > 0 {
-			return nil, usagef("%s: %s is given twice", r.cmd.CommandPath(), r.v.ArgWord)
+			return nil, usagef("%s: %s is given twice, as an argument and with --%s", r.cmd.CommandPath(), r.v.ArgWord, r.v.ArgFlag)
 		}
 		name, err := f.GetString(r.v.ArgFlag)
 		if err != nil {
@@ -227,12 +227,12 @@ func (r *verbRun) request(arg []string) (client.Request, error) {
 		o := &r.v.Options[i]
 		if !r.isGiven(o) {
 			if o.Required {
-				return none, usagef("%s: no %s; give one with --%s", r.cmd.CommandPath(), strings.ReplaceAll(o.Name, "-", " "), o.Name)
+				return none, usagef("%s: --%s %s is required", r.cmd.CommandPath(), o.Name, o.Value)
 			}
 			continue
 		}
 		if r.v.Arg == verbs.OneOrAll && len(arg) > 0 && !o.Both {
-			return none, usagef("%s: --%s selects from the list of all, but %q names one; leave out one of the two", r.cmd.CommandPath(), o.Name, arg[0])
+			return none, usagef("%s: --%s cannot be used together with a name (%q); leave out one of the two", r.cmd.CommandPath(), o.Name, arg[0])
 		}
 		value, err := r.given[o.Name]()
 		if err != nil {

@@ -75,7 +75,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 			select {
 			case <-time.After(100 * time.Millisecond):
 			case <-ctx.Done():
-				return class.Errorf(errUnavailable, "projection wait: after %v the projection %s of node %s has read the log only up to event %d, not up to event %d", within, last.Projection, last.Node, last.Offset, goal)
+				return class.Errorf(errUnavailable, "projection wait: timed out after %v: the projection %q of node %s has read the log only up to event %d, not up to event %d", within, last.Projection, last.Node, last.Offset, goal)
 			}
 		}
 	}

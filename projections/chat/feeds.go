@@ -124,7 +124,7 @@ func (d *decider) setFeed(c *SetFeed) (Decision, error) {
 		err = Refuse(CodeConflict, "cannot let feed %s start at event %d: it continues with event %d; to deliver other events, create another feed", c.Feed, c.From, f.Receipt+1)
 	case exists && f.Info.Adapter != info.Adapter:
 		// A cut may be open in the old format, and the bytes of its range must not depend on who delivers it when.
-		err = Refuse(CodeConflict, "cannot change feed %s: its adapter stays %s; create another feed for the adapter %s", c.Feed, f.Info.Adapter, info.Adapter)
+		err = Refuse(CodeConflict, "cannot change feed %s: its adapter (%s) cannot be changed; create another feed for the adapter %s", c.Feed, f.Info.Adapter, info.Adapter)
 	case c.From > head+1:
 		err = Refuse(CodeInvalid, "cannot let feed %s start at event %d: the log ends at event %d", c.Feed, c.From, head)
 	case active && feeds.Equal(&f.Info, &info):
@@ -299,7 +299,7 @@ func (d *decider) shrinkCut(c *ShrinkCut) (Decision, error) {
 	}
 	switch has := uint64(f.CutLast - f.CutFirst + 1); {
 	case f.CutFirst == 0:
-		return Decision{}, Refuse(CodeConflict, "feed %s delivers nothing at the moment, so there is no delivery to make smaller; for later ones set the feed's maximum number of events", c.Feed)
+		return Decision{}, Refuse(CodeConflict, "feed %s has no delivery in progress that could be split; `parley feed set --max-events` limits the size of later ones", c.Feed)
 	case c.MaxEvents == 0:
 		return Decision{}, Refuse(CodeInvalid, "cannot make the delivery of feed %s smaller: the maximum number of events is 0; use at least 1", c.Feed)
 	case c.MaxEvents >= has:

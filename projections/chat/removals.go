@@ -110,7 +110,7 @@ func (d *decider) clearRoom(c *ClearRoom) (Decision, error) {
 		return Decision{}, inRoom(c.Room, CodeNotFound, "cannot clear the room: there is no room %s", c.Room)
 	}
 	if c.Until <= 0 {
-		return Decision{}, inRoom(c.Room, CodeInvalid, "cannot clear room %s: the time is missing up to which messages are to be removed", c.Room)
+		return Decision{}, inRoom(c.Room, CodeInvalid, "cannot clear room %s: the end date is missing", c.Room)
 	}
 	done := Result{Room: c.Room}
 	if d.s.lastMessage(c.Room) == 0 {

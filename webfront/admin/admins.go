@@ -126,7 +126,7 @@ func (a *API) getAdmin(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := a.showAdmin(s, p)
 	if len(out.Roles) == 0 && out.Tokens == 0 {
-		return chat.Refuse(chat.CodeNotFound, "no administrator %s", p).About(p)
+		return chat.Refuse(chat.CodeNotFound, "there is no administrator %s", p).About(p)
 	}
 	return answer.JSON(w, http.StatusOK, out)
 }
@@ -210,7 +210,7 @@ func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *To
 		Find: func(s *chat.State, identity string) (registry.Token, error) {
 			t, ok := s.AdminToken(event.TokenID(objects.Lower(identity)))
 			if !ok {
-				return t, chat.Refuse(chat.CodeNotFound, "no token %q", identity)
+				return t, chat.Refuse(chat.CodeNotFound, "there is no token %q", identity)
 			}
 			return t, nil
 		},

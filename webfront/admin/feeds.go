@@ -178,7 +178,7 @@ func (a *API) showFeed(ctx context.Context, name string) (Feed, error) {
 		if fd.Active() {
 			return Feed{}, chat.Refuse(chat.CodeNotFound, "no node has the settings of feed %q: it was set in the nodes' configuration files. Write it there again under feeds, and restart the nodes", name)
 		}
-		return Feed{}, chat.Refuse(chat.CodeNotFound, "no feed %q", name)
+		return Feed{}, chat.Refuse(chat.CodeNotFound, "there is no feed %q", name)
 	}
 	out := Feed{Options: map[string]string{}, Rooms: append([]event.RoomID{}, fd.Info.Rooms...), Categories: append([]event.CategoryID{}, fd.Info.Categories...),
 		Kinds: append([]string{}, fd.Info.Kinds...), Every: time.Duration(fd.Info.Every).String(), MaxEvents: fd.Info.MaxEvents, Template: fd.Info.Template,
@@ -387,7 +387,7 @@ func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 	s := a.Pool.State()
 	fd, ok := s.Feed(name)
 	if !ok || a.FeedOps.Replay == nil {
-		return chat.Refuse(chat.CodeNotFound, "no feed %q has delivered anything", name)
+		return chat.Refuse(chat.CodeNotFound, "there is nothing to replay: the log has no delivery of a feed %q", name)
 	}
 	if from = max(from, 1); to == 0 || to > fd.Receipt {
 		to = fd.Receipt

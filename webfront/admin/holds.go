@@ -59,7 +59,7 @@ func (a *API) getHold(w http.ResponseWriter, r *http.Request) error {
 func (a *API) answerHold(w http.ResponseWriter, name string) error {
 	h, ok := a.Pool.State().Holds().Hold(name)
 	if !ok {
-		return chat.Refuse(chat.CodeNotFound, "no hold %q", name)
+		return chat.Refuse(chat.CodeNotFound, "there is no hold %q", name)
 	}
 	return answer.JSON(w, http.StatusOK, objects.ShowHold(h))
 }

@@ -125,9 +125,9 @@ func (a *API) existed(ctx context.Context, s *chat.State, people []event.Princip
 		return err
 	}
 	if _, admin := strings.CutPrefix(string(p), "admin:"); admin {
-		return chat.Refuse(chat.CodeNotFound, "no administrator %s", p).About(p)
+		return chat.Refuse(chat.CodeNotFound, "there is no administrator %s", p).About(p)
 	}
-	return chat.Refuse(chat.CodeNotFound, "no user %s, and there never was one", p).About(p)
+	return chat.Refuse(chat.CodeNotFound, "there is no user %s, and there never was one", p).About(p)
 }
 
 // find returns the messages that a query selects.

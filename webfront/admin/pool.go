@@ -161,7 +161,7 @@ func (a *API) setActive(w http.ResponseWriter, r *http.Request) error {
 		nodes, err = objects.ApplyTo(c.ActiveServers, now.ActiveServers, func(name string) (event.NodeID, error) {
 			id := event.NodeID(objects.Lower(name))
 			if !a.known(id) {
-				return "", chat.Refuse(chat.CodeNotFound, "no node %q in the pool", name)
+				return "", chat.Refuse(chat.CodeNotFound, "there is no node %q in the pool", name)
 			}
 			return id, nil
 		})
@@ -370,7 +370,7 @@ func (a *API) transfer(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if b.To != "" && !a.known(b.To) {
-		return chat.Refuse(chat.CodeNotFound, "no node %q in the pool", b.To)
+		return chat.Refuse(chat.CodeNotFound, "there is no node %q in the pool", b.To)
 	}
 	for _, m := range a.Pool.Members() {
 		if m.ID == b.To && m.State == StateStandby {
@@ -384,7 +384,7 @@ func (a *API) transfer(w http.ResponseWriter, r *http.Request) error {
 func (a *API) member(r *http.Request) (event.NodeID, error) {
 	id := event.NodeID(r.PathValue("member"))
 	if !a.known(id) {
-		return "", chat.Refuse(chat.CodeNotFound, "no node %q in the pool", id)
+		return "", chat.Refuse(chat.CodeNotFound, "there is no node %q in the pool", id)
 	}
 	return id, nil
 }
@@ -506,7 +506,7 @@ func (a *API) rebuildProjection(w http.ResponseWriter, r *http.Request) error {
 		return slices.IndexFunc(a.Pool.Projections(), func(p ProjectionStatus) bool { return p.Projection == name })
 	}
 	if find() < 0 {
-		return chat.Refuse(chat.CodeNotFound, "no projection %q; `parley projection list` shows them", name)
+		return chat.Refuse(chat.CodeNotFound, "there is no projection %q; `parley projection list` shows them", name)
 	}
 	if err := a.Pool.Rebuild(r.Context(), name); err != nil {
 		return err

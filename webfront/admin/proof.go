@@ -130,7 +130,7 @@ func (a *API) proveFeed(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if _, ok := a.Pool.State().Feed(feed); !ok {
-		return chat.Refuse(chat.CodeNotFound, "no feed %q", feed)
+		return chat.Refuse(chat.CodeNotFound, "there is no feed %q", feed)
 	}
 	if err := a.record(r); err != nil {
 		return err
@@ -162,7 +162,7 @@ func (a *API) proofTexts(w http.ResponseWriter, r *http.Request) error {
 		return chat.Refuse(chat.CodeInvalid, "from, to, end and size must be those of a proof: each is at least as large as the one before, and the log ends at event %d", head)
 	}
 	if _, ok := a.Pool.State().Feed(feed); !ok {
-		return chat.Refuse(chat.CodeNotFound, "no feed %q", feed)
+		return chat.Refuse(chat.CodeNotFound, "there is no feed %q", feed)
 	}
 	if err := a.record(r); err != nil {
 		return err

@@ -41,18 +41,22 @@ func (a *API) recordRefused(rt route, r *http.Request, c caller, err error) {
 // clip shortens a recorded request.
 func clip(s string) string { return strings.ToValidUTF8(s[:min(len(s), maxFilter)], "") }
 
-// groupOrUnit finds the ids of groups and units in the text of a refusal.
-var groupOrUnit = regexp.MustCompile(`(\b(?:group|ou):|\b(?:group|unit) )[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`)
+// objectID finds the ids of rooms, groups and units in the text of a refusal.
+var objectID = regexp.MustCompile(`(\b(?:group|ou):|\b(?:room|group|unit) )[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`)
 
-// readable replaces the ids of groups and units in the text of a refusal by their names.
+// readable replaces the ids of rooms, groups and units in the text of a refusal by their names.
 func (a *API) readable(err error) error {
 	var f *chat.Refusal
-	if !errors.As(err, &f) || !groupOrUnit.MatchString(f.Text) && len(f.Rows) == 0 {
+	if !errors.As(err, &f) || !objectID.MatchString(f.Text) && len(f.Rows) == 0 {
 		return err
 	}
-	d := a.Pool.State().Directory()
+	st := a.Pool.State()
+	d := st.Directory()
 	name := func(text string) string {
 		id := text[strings.IndexAny(text, ": ")+1:]
+		if r, ok := st.Room(event.RoomID(id)); ok {
+			return fmt.Sprintf("room %q", r.Info.Name)
+		}
 		if g := d.Group(event.GroupID(id)); g != nil {
 			return fmt.Sprintf("group %q", g.Info.Name)
 		}
@@ -62,10 +66,10 @@ func (a *API) readable(err error) error {
 		return text
 	}
 	named := *f // the refusal may be remembered for a retry
-	named.Text = groupOrUnit.ReplaceAllStringFunc(f.Text, name)
+	named.Text = objectID.ReplaceAllStringFunc(f.Text, name)
 	named.Rows = slices.Clone(f.Rows)
 	for i := range named.Rows {
-		named.Rows[i].Text = groupOrUnit.ReplaceAllStringFunc(named.Rows[i].Text, name)
+		named.Rows[i].Text = objectID.ReplaceAllStringFunc(named.Rows[i].Text, name)
 	}
 	return &named
 }

@@ -108,7 +108,7 @@ func (a *API) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 	}
 	if p := q.Get(poolParam.Name); p != "" {
 		if s := a.Pool.State(); !isPool(s, p) {
-			return chat.Refuse(chat.CodeNotFound, "this is the pool %s, not %s", s.Domain(), p)
+			return chat.Refuse(chat.CodeNotFound, "wrong pool: this is the pool %s, not %s", s.Domain(), p)
 		}
 	}
 	limit := rt.maxBody

@@ -81,5 +81,5 @@ func findAddIn(s *chat.State, identity string) (registry.AddIn, error) {
 			return x, nil
 		}
 	}
-	return registry.AddIn{}, chat.Refuse(chat.CodeNotFound, "no add-in %q", identity)
+	return registry.AddIn{}, chat.Refuse(chat.CodeNotFound, "there is no add-in %q", identity)
 }

@@ -111,7 +111,7 @@ func FindCategory(s *chat.State, identity string) (chat.Category, error) {
 			return c, nil
 		}
 	}
-	return chat.Category{}, chat.Refuse(chat.CodeNotFound, "no category %q", identity)
+	return chat.Category{}, chat.Refuse(chat.CodeNotFound, "there is no category %q", identity)
 }
 
 // apply applies a change to the fields of a category.

@@ -139,7 +139,7 @@ func findGroup(s *chat.State, identity string) (directory.Group, error) {
 			return *g, nil
 		}
 	}
-	return directory.Group{}, chat.Refuse(chat.CodeNotFound, "no group %q", identity)
+	return directory.Group{}, chat.Refuse(chat.CodeNotFound, "there is no group %q", identity)
 }
 
 // Unit is an organisational unit in the API.
@@ -224,7 +224,7 @@ func findUnit(s *chat.State, identity string) (directory.Unit, error) {
 	if u := s.Directory().Unit(event.UnitID(id)); u != nil {
 		return *u, nil
 	}
-	return directory.Unit{}, chat.Refuse(chat.CodeNotFound, "no organisational unit %q", identity)
+	return directory.Unit{}, chat.Refuse(chat.CodeNotFound, "there is no organisational unit %q", identity)
 }
 
 func setUnit(s *chat.State, to *event.UnitID, from *string) error {
@@ -255,7 +255,7 @@ func setPlace(s *chat.State, typ string, name, toName *string, unit *event.UnitI
 		return setUnit(s, unit, toUnit)
 	}
 	if toUnit != nil {
-		return chat.Refuse(chat.CodeInvalid, "%q already says in which unit it is; give only the name, or leave out the unit", *toName)
+		return chat.Refuse(chat.CodeInvalid, "the distinguished name %q already includes a unit, and another option names one too; use only one of the two", *toName)
 	}
 	*unit = in
 	return nil

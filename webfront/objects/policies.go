@@ -37,7 +37,7 @@ func newScope(identity *string) (event.Scope, error) {
 	}
 	s, err := ScopeOf(*identity)
 	if _, name, _ := strings.Cut(string(s), ":"); strings.Contains(name, ":") {
-		return "", chat.Refuse(chat.CodeInvalid, "%q has a name with a colon; use site:NAME, pool:DOMAIN, or for a policy user:NAME", *identity)
+		return "", chat.Refuse(chat.CodeInvalid, "%q has too many colons; use site:NAME, pool:DOMAIN, or for a policy user:NAME", *identity)
 	}
 	return s, err
 }
@@ -303,7 +303,7 @@ func (c *ComplianceChange) apply(i event.ComplianceInfo) (event.ComplianceInfo, 
 	if t := c.AdapterType; t != nil {
 		// Types of .NET have dots, and the name of their assembly. A configuration of Microsoft's server may have any of them.
 		if !slices.Contains([]string{"", "none", "lyncxml"}, Lower(*t)) && !strings.ContainsAny(*t, ".,") && !strings.HasSuffix(Lower(*t), "xmladapter") {
-			return i, chat.Refuse(chat.CodeInvalid, "%q is not an adapter: use lyncxml, or the type that Microsoft's server has", *t)
+			return i, chat.Refuse(chat.CodeInvalid, "%q is not an adapter: use lyncxml, or the .NET type name of Microsoft's XML adapter", *t)
 		}
 		i.AdapterType = *t
 	}
@@ -421,7 +421,7 @@ func Endpoints() *Resource[Endpoint, Endpoint, EndpointChange, *EndpointChange] 
 			}
 			e, ok := s.Endpoint(p)
 			if !ok {
-				return Endpoint{}, chat.Refuse(chat.CodeNotFound, "no endpoint %s", p).About(p)
+				return Endpoint{}, chat.Refuse(chat.CodeNotFound, "there is no endpoint %s", p).About(p)
 			}
 			return Endpoint{e.Address, e.DisplayName}, nil
 		},

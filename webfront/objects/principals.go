@@ -96,7 +96,7 @@ func Principal(s *chat.State, name string) (event.Principal, error) {
 		case group != nil:
 			return event.GroupPrincipal(group.ID), nil
 		}
-		return "", chat.Refuse(chat.CodeNotFound, "no user %s and no group %q", user, name).About(user)
+		return "", chat.Refuse(chat.CodeNotFound, "there is no user %s and no group %q", user, name).About(user)
 	}
 	if strings.Contains(name, "@") && !strings.Contains(name, "=") && !strings.HasPrefix(Lower(name), "ma-grp:") {
 		if _, err := Address(s, name); err != nil {

@@ -131,7 +131,7 @@ func FindRoom(s *chat.State, identity string) (chat.Room, error) {
 	if strings.Contains(identity, "://") {
 		domain, rid, err := chat.ParseRoomURI(identity)
 		if err != nil || domain != s.Domain() {
-			return chat.Room{}, chat.Refuse(chat.CodeNotFound, "no room %s in this pool", identity)
+			return chat.Room{}, chat.Refuse(chat.CodeNotFound, "there is no room %s in this pool", identity)
 		}
 		id, guid = string(rid), true
 	}
@@ -156,11 +156,11 @@ func FindRoom(s *chat.State, identity string) (chat.Room, error) {
 	}
 	switch len(like) {
 	case 0:
-		return chat.Room{}, chat.Refuse(chat.CodeNotFound, "no room %q", identity)
+		return chat.Room{}, chat.Refuse(chat.CodeNotFound, "there is no room %q", identity)
 	case 1:
 		return like[0], nil
 	}
-	return chat.Room{}, chat.Refuse(chat.CodeNotFound, "no room %q; did you mean one of %q?", identity, names)
+	return chat.Room{}, chat.Refuse(chat.CodeNotFound, "there is no room %q; did you mean one of %q?", identity, names)
 }
 
 // roomParams are the filters of Microsoft's Get-CsPersistentChatRoom.

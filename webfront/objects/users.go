@@ -115,7 +115,7 @@ func findUser(s *chat.State, identity string) (chat.User, error) {
 	}
 	u, ok := s.User(p)
 	if !ok {
-		return chat.User{}, chat.Refuse(chat.CodeNotFound, "no user %s", p).About(p)
+		return chat.User{}, chat.Refuse(chat.CodeNotFound, "there is no user %s", p).About(p)
 	}
 	return u, nil
 }

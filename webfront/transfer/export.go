@@ -37,7 +37,7 @@ func Export(ctx context.Context, s *chat.State, messages History, sel Selection,
 	for _, id := range sel.Scope {
 		c, ok := s.Category(id)
 		if !ok {
-			return chat.Refuse(chat.CodeNotFound, "no category %s", id)
+			return chat.Refuse(chat.CodeNotFound, "there is no category %s", id)
 		}
 		head.Scope = append(head.Scope, c.Info.Name)
 	}

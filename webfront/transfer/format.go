@@ -353,7 +353,7 @@ func (a *Reader) line() ([]byte, error) {
 		case errors.Is(err, io.EOF) && len(b) > 0:
 			return b, nil
 		case errors.Is(err, io.EOF):
-			return nil, damaged(a.Lines, "the export file ends here, without its last row")
+			return nil, damaged(a.Lines, "the file ends too early")
 		default:
 			return nil, fmt.Errorf("read the export file: %w", err)
 		}
@@ -436,7 +436,7 @@ func (a *Reader) finish(b []byte) (Row, error) {
 		}
 	}
 	if sum := hex.EncodeToString(a.sum.Sum(nil)); sum != end.SHA256 {
-		return Row{}, damaged(a.Lines, "the rows have the SHA-256 %s, but the last row says %s", sum, end.SHA256)
+		return Row{}, damaged(a.Lines, "wrong checksum: the rows have the SHA-256 %s, but the last row says %s", sum, end.SHA256)
 	}
 	for { // editors may add empty lines at the end
 		switch c, err := a.in.ReadByte(); {

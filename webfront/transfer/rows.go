@@ -304,7 +304,7 @@ func (g *grants) add(ctx context.Context, p *pass, line uint32, v *Grant) error 
 		g.scope, g.line = v.Scope, line
 	}
 	if _, ok := p.now().User(v.User); !ok {
-		f := chat.Refuse(chat.CodeNotFound, "no user %s", v.User)
+		f := chat.Refuse(chat.CodeNotFound, "there is no user %s", v.User)
 		f.Principal = v.User
 		return p.fault(line, f)
 	}
@@ -361,7 +361,7 @@ func (m *messages) add(ctx context.Context, p *pass, line uint32, v *Message) er
 	}
 	r, ok := p.now().Room(room)
 	if !ok {
-		return p.fault(line, chat.Refuse(chat.CodeNotFound, "no room %s", v.Room))
+		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %s", v.Room))
 	}
 	if v.MessageID <= m.last {
 		return p.fault(line, chat.Refuse(chat.CodeInvalid, "message %d of room %q comes after message %d; sort the messages of a room by id", v.MessageID, r.Info.Name, m.last))

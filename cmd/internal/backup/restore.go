@@ -110,7 +110,7 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	return out, err
 }
 
-var errNoKeys = errors.New("the backup does not have the key that opens the pool's passwords, because it is not encrypted or was made without it. " +
+var errNoKeys = errors.New("the backup lacks the key that decrypts the users' passwords; only encrypted backups can include it. " +
 	"Give the old pool's pool.key with --signing-key FILE; or restore with --no-passwords, and set new passwords")
 
 // emptyDir makes a directory if it does not exist, and refuses one that is not empty.

@@ -549,7 +549,7 @@ func (c *Config) checkTLS(k *checker, now time.Time) {
 
 func readTLS(k *checker, key, name string) ([]byte, bool) {
 	if name == "" {
-		k.add(key, "no file; `parley pool init` makes one for every node")
+		k.add(key, "this setting is missing; set it to the path of the file that `parley pool init` has made for this node")
 		return nil, false
 	}
 	b, err := written.PEM(name)

@@ -133,7 +133,7 @@ func examine(dir string) (first *event.Envelope, err error) {
 		return nil, noLog(promised)
 	}
 	if !voted && l.LastIndex() > 0 {
-		return nil, half(Raft, "it has the votes of this node")
+		return nil, half(Raft, "the node needs it to remember its votes")
 	}
 	// If the log has lost its end, the other nodes send the missing entries.
 	if err := promised.Kept(l); err != nil && !errors.Is(err, raftnode.ErrShortLog) {

@@ -137,7 +137,7 @@ func newHeader(cells []string) (*header, error) {
 		}
 		if column == "" && name != "" {
 			if near := nearColumn(name); near != "" {
-				return nil, fmt.Errorf("the CSV has a column %q: is it %s? Columns are %s", name, near, strings.Join(Columns, ", "))
+				return nil, fmt.Errorf("unknown column %q; did you mean %s? Known columns: %s", name, near, strings.Join(Columns, ", "))
 			}
 			h.passed = append(h.passed, name)
 		}

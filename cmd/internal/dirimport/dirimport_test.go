@@ -104,14 +104,14 @@ Adams Enabled=true MemberOf=[Traders Desk]
 9 user Address=carol@contoso.test Name= Unit= DisplayName= secret
 10 bad: only a group can have members
 11 bad: only an account can have a password
-12 bad: line 12, column 20: a quoted cell is not closed, or the file is cut off; a quotation mark inside a quoted cell must be doubled (extraneous or missing " in quoted-field)
+12 bad: a quoted cell is not closed, or the file is cut off (noticed in line 12, column 20); a quotation mark inside a quoted cell must be doubled
 13 user Address=dave@contoso.test Name= Unit= DisplayName=`)
 	for text, message := range map[string]string{
 		"":                            "error: read the header of the CSV: the file is empty",
 		"address,address\n":           `error: line 1: the CSV has the column "address" twice`,
 		"address,mail,email\na,b,c":   `error: line 1: the CSV has the column "email" twice`,
 		"address,shoe_size\n":         `1 skipped: unused columns: shoe_size`,
-		"address,display_nmae\n":      `error: line 1: the CSV has a column "display_nmae": is it display_name? Columns are kind, address, `,
+		"address,display_nmae\n":      `error: line 1: unknown column "display_nmae"; did you mean display_name? Known columns: kind, address, `,
 		"name,surname\nAnna,B\n":      `error: line 1: the CSV has no column "address" or an equivalent one; its header is name, surname;`,
 		"address,password\na@b.c,x\n": `2 bad: passwords cannot be imported here`,
 		"kind,name,members\nteam,x,y": `2 bad: the kind "team" is not one of user, group and ou`,

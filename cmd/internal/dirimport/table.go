@@ -108,9 +108,9 @@ func (l *lastByte) Read(p []byte) (int, error) {
 func faultyCell(e *csv.ParseError) error {
 	switch {
 	case errors.Is(e.Err, csv.ErrQuote):
-		return fmt.Errorf("line %d, column %d: a quoted cell is not closed, or the file is cut off; a quotation mark inside a quoted cell must be doubled (%w)", e.Line, e.Column, e.Err)
+		return fmt.Errorf("a quoted cell is not closed, or the file is cut off (noticed in line %d, column %d); a quotation mark inside a quoted cell must be doubled", e.Line, e.Column)
 	case errors.Is(e.Err, csv.ErrBareQuote):
-		return fmt.Errorf("line %d, column %d: there is a quotation mark inside a cell; put the whole cell in quotation marks, and double those inside (%w)", e.Line, e.Column, e.Err)
+		return fmt.Errorf("there is a quotation mark inside a cell (line %d, column %d); put the whole cell in quotation marks, and double those inside", e.Line, e.Column)
 	}
 	return e.Err
 }

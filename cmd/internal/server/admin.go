@@ -149,7 +149,7 @@ func (p adminPool) Rebuild(ctx context.Context, projection string) error {
 			return err
 		}
 	}
-	return chat.Refuse(chat.CodeNotFound, "no projection %q; `parley projection list` shows them", projection)
+	return chat.Refuse(chat.CodeNotFound, "there is no projection %q; `parley projection list` shows them", projection)
 }
 
 // runners returns the runners of all derived data.

@@ -126,7 +126,7 @@ func open(data string) (n evidence.Node, lost, err error) {
 		return n, errors.Join(lost, noRecord(data, l)), nil
 	case errors.Is(err, event.ErrCorrupt): // the log can be whole
 		n.Stopped = raftnode.Stopped{}
-		return n, errors.Join(lost, fmt.Errorf("%w. Only this file says how long the log was, so events at its end may be missing", err)), nil
+		return n, errors.Join(lost, fmt.Errorf("%w. This file records the length of the log; without it, parley cannot tell whether events at its end are missing", err)), nil
 	case err != nil:
 		return n, nil, err
 	}
@@ -246,5 +246,5 @@ func missingLog(data string) error {
 	if isNode {
 		return fmt.Errorf("%s has no log yet: the first start of this node was interrupted", data)
 	}
-	return fmt.Errorf("%s is not the data directory of a node; give that (`parley serve` prints it when the node is ready)", data)
+	return fmt.Errorf("%s is not the data directory of a node; give the directory that is set as data in the node's parley.yaml", data)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"parley/cmd/internal/datadir"
@@ -45,5 +46,13 @@ func TestDamagedLog(t *testing.T) {
 	})
 	if !errors.Is(err, event.ErrCorrupt) || shown < last/4 || shown >= last {
 		t.Errorf("%d of %d events are shown: %v", shown, last, err)
+	}
+}
+
+// A backup has the events that readers leave out, and must not say that it lacks them.
+func TestTakeAll(t *testing.T) {
+	x := Extent{Proven: 7, Last: 7, Above: 2, Note: "left out"}
+	if x.TakeAll(); x.Last != 9 || x.Above != 0 || !strings.Contains(x.Note, "Events 8 to 9 may have been acknowledged") {
+		t.Errorf("%+v", x)
 	}
 }

@@ -74,7 +74,7 @@ func Number(text string) (int64, error) {
 	case decimal && len(digits) > 1 && digits[0] == '0':
 		ten, err := strconv.ParseInt(s, 10, 64)
 		if eight, oct := strconv.ParseInt(s, 8, 64); err == nil && oct == nil && ten != eight {
-			return 0, fmt.Errorf("%q could mean %d, or %d as an octal number; write one of them", text, ten, eight)
+			return 0, fmt.Errorf("%q could mean %d, or %d as an octal number; write it without the leading zero", text, ten, eight)
 		}
 		return ten, outOfRange(text, err)
 	case decimal:

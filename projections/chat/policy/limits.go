@@ -60,7 +60,7 @@ func CheckConfiguration(i *event.ConfigurationInfo) error {
 // CheckCompliance refuses settings that are out of range.
 func CheckCompliance(i *event.ComplianceInfo) error {
 	if i.RunInterval < MinRunInterval || i.RunInterval > MaxRunInterval {
-		return fmt.Errorf("RunInterval is %d s; use %d s (1 minute) to %d s (30 days)", i.RunInterval/1e9, MinRunInterval/int64(1e9), MaxRunInterval/int64(1e9))
+		return fmt.Errorf("the run interval is %d s; use %d s (1 minute) to %d s (30 days)", i.RunInterval/1e9, MinRunInterval/int64(1e9), MaxRunInterval/int64(1e9))
 	}
 	for _, f := range [][2]string{{"AdapterName", i.AdapterName}, {"AdapterType", i.AdapterType}, {"AdapterOutputDirectory", i.OutputDirectory}} {
 		if err := checkLine(f[0], f[1], MaxText); err != nil {

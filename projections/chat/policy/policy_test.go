@@ -56,7 +56,7 @@ func TestRanges(t *testing.T) {
 		}
 	}
 	for name, spoil := range map[string]func(*event.ComplianceInfo){
-		"RunInterval":            func(i *event.ComplianceInfo) { i.RunInterval = -1 },
+		"run interval":           func(i *event.ComplianceInfo) { i.RunInterval = -1 },
 		"AdapterType":            func(i *event.ComplianceInfo) { i.AdapterType = "a\nb" },
 		"AdapterOutputDirectory": func(i *event.ComplianceInfo) { i.OutputDirectory = strings.Repeat("x", MaxText+1) },
 		"CustomConfiguration":    func(i *event.ComplianceInfo) { i.CustomConfiguration = "\xff" },

@@ -137,7 +137,7 @@ func TestImportRefuses(t *testing.T) {
 2: the address "sip:nobody" is not valid; use "sip:user@domain" in lower case (rule D1)
 3: there is no group "Ghosts" (rule D3)
 4: there are two rows for sip:carol@contoso.test; keep one (rule D2)
-6: group:#2 cannot become a member of group #4, because that group is in it, directly or through other groups (rule D5)
+6: group:#2 cannot become a member of group #4, because the groups would contain each other (rule D5)
 7: there is no user sip:gone@contoso.test (rule D3)
 8: the name of the unit is empty, or has spaces around it (rule D1)
 9: unit "Europe" still has sip:alice@contoso.test; move or remove everything in it first (rule D7)

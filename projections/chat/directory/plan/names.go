@@ -62,7 +62,7 @@ func Entry(f Finder, typ, text string) (name string, in event.UnitID, placed boo
 	}
 	in, ok := unitAt(f, steps[1:])
 	if !ok {
-		return "", "", false, Refuse(NotFound, "D3", "", "the unit of %q does not exist", text)
+		return "", "", false, Refuse(NotFound, "D3", "", "the parent unit of %q does not exist", text)
 	}
 	return steps[0].Value, in, len(steps) > 1 || domain != "", nil
 }

@@ -437,7 +437,7 @@ func (p *Plan) AddMember(id event.GroupID, who event.Principal) *Fault {
 	}
 	up := p.climb([]directory.Ref{g})
 	if directory.IsGroup(who) && slices.Contains(up, p.ref(who)) {
-		return Refuse(Conflict, "D5", who, "%s cannot become a member of group %s, because that group is in it, directly or through other groups", who, id)
+		return Refuse(Conflict, "D5", who, "%s cannot become a member of group %s, because the groups would contain each other", who, id)
 	}
 	in := directory.With(p.in(who), g)
 	if n := max(len(in), len(up)); n > MaxGroupsOf {
