@@ -15,7 +15,7 @@ type Presence struct {
 	ID      event.NodeID
 	Voter   bool // it belongs to the voters of the membership
 	Answers bool // it has answered within the last seconds
-	Calls   bool // it has run for some seconds, and has called this node within the last ones
+	Calls   bool // it has run for some seconds, and goes on calling this node although it does not answer
 	Votes   bool // its vote counts at the moment
 	Returns bool // it has lost its vote with its disk, and gets it back when it has caught up
 	Differs bool // it has committed other events than this node, and ends when the leader tells it
@@ -41,11 +41,17 @@ func (n *Node) Presence() (out []Presence, settled bool) {
 		}
 		p.Differs = v.row.Contradicts[p.ID] != ""
 		if c := v.live[p.ID]; c != nil {
-			p.Calls = time.Since(c.at) < vouchFresh && time.Since(c.since) >= vouchFresh // a node that ends at each start has not moved
+			p.Calls = oneWay(c.at, v.heard[p.ID].at) && time.Since(c.since) >= vouchFresh // a node that ends at each start has not moved
 		}
 		out = append(out, p)
 	}
 	return out, time.Since(v.started) >= vouchFresh
+}
+
+// oneWay reports whether contact with a node goes on in one direction, and has ended in the other. The arguments are the times of the last
+// contacts. When a node stops, both directions end, up to vouchEvery apart.
+func oneWay(working, silent time.Time) bool {
+	return time.Since(working) < vouchFresh && time.Since(silent) >= vouchFresh && working.Sub(silent) > 2*vouchEvery
 }
 
 // Unreached returns the node that leads the pool but does not reach this one, although this one reaches it. It is empty if there is none.
@@ -56,7 +62,11 @@ func (n *Node) Unreached() event.NodeID {
 	n.vouch.mu.Lock()
 	defer n.vouch.mu.Unlock()
 	for id, h := range n.vouch.heard {
-		if c := n.vouch.live[id]; h.Claim.Leads && time.Since(h.at) < vouchFresh && (c == nil || time.Since(c.at) >= vouchFresh) {
+		var called time.Time
+		if c := n.vouch.live[id]; c != nil {
+			called = c.at
+		}
+		if h.Claim.Leads && oneWay(h.at, called) {
 			return id
 		}
 	}

@@ -95,6 +95,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 		if cmd == cmd.Root() {
 			line = oneLine(err)
 		}
+		if errors.Is(err, context.Canceled) {
+			line = strings.ReplaceAll(line, context.Canceled.Error(), "interrupted")
+		}
 		var u usageError
 		var p *admin.Problem
 		if errors.As(err, &p) {

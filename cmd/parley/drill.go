@@ -8,10 +8,12 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -123,10 +125,17 @@ func (a *app) drillRunCmd() *cobra.Command {
 	o.key.add(cmd)
 	f.IntVar(&o.runs, "runs", 1, "how often each drill runs, `N` from 1 to 1000")
 	f.BoolVar(&o.whatIf, "what-if", false, "say what would happen, and do nothing")
-	f.BoolVar(&o.force, "force", false, "do not ask before a drill on a pool in use")
+	f.BoolVar(&o.force, "force", false, "skip the question before a drill on a pool in use; it is only asked on a terminal")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := o.check(); err != nil {
 			return usagef("drill run: %w", err)
+		}
+		// A drill must undo its changes, also if its terminal or the reader of its output is gone.
+		signal.Ignore(syscall.SIGPIPE)
+		if !signal.Ignored(syscall.SIGHUP) { // under nohup it goes on
+			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGHUP)
+			defer stop()
+			cmd.SetContext(ctx)
 		}
 		o.enclosed = a.env(enclosed) != ""
 		place := drill.Place{Sandbox: o.sandbox, Nodes: o.nodes, Listeners: o.listeners, Refuses: sync.OnceValue(drill.RefusesMachines)}

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -120,7 +121,7 @@ func (f *fixture) refused(status int, code chat.Code, method, path, body string,
 		f.t.Errorf("%s %s: problem %+v, want code %s", method, path, p, code)
 	}
 	for o := before + 1; o <= f.head(); o++ {
-		if r, ok := f.at(o).Event.(*event.AdminRefused); !ok || r.Rule != p.Rule || r.Reason != p.Detail {
+		if r, ok := f.at(o).Event.(*event.AdminRefused); !ok || r.Rule != p.Rule || anyRoom(r.Reason) != anyRoom(p.Detail) {
 			f.t.Errorf("%s %s: refused, but the log got %+v", method, path, f.at(o).Event)
 		}
 	}
@@ -483,4 +484,9 @@ func TestGuesses(t *testing.T) {
 	if w := ask("127.0.0.1", token); w.Code != 200 {
 		t.Errorf("elsewhere: %d", w.Code)
 	}
+}
+
+// anyRoom removes which room a text is about: the log has its id, and an answer its name.
+func anyRoom(text string) string {
+	return regexp.MustCompile(`room ("[^"]*"|[-0-9a-f]{36})`).ReplaceAllString(text, "room")
 }

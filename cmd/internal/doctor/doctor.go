@@ -175,6 +175,8 @@ func quorum(f Facts, out *findings) {
 		out.bad("quorum", "", "if one voter fails, posts wait: have at least three voters (`parley pool add`, `parley pool promote`)")
 	case away:
 		out.ok("quorum", "the nodes that answer say that the pool can lose %d more of its voters. One that has just stopped may be among these", spare)
+	case voters%2 == 0:
+		out.bad("quorum", "", "%d voters can lose no more of them than %d, and if half of them are at one site, its loss stops the pool: choose an odd number with `parley pool voters`", voters, voters-1)
 	case spare == 1:
 		out.ok("quorum", "the pool can lose one voter")
 	default:

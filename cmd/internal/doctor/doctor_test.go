@@ -29,6 +29,9 @@ func TestExamine(t *testing.T) {
 	}{
 		"all is well":                 {func(*Facts) {}, ""},
 		"a node of the first release": {func(f *Facts) { f.Nodes[1].Version, f.Nodes[1].Ready = "0.1.0-dev", false }, "versions/n2/does not report its health"},
+		"four voters": {func(f *Facts) {
+			f.Nodes = append(f.Nodes, admin.NodeStatus{Node: "n4", State: admin.StateVoter, Version: "1.0", Ready: true})
+		}, "quorum//choose an odd number"},
 		"a node is down": {func(f *Facts) {
 			f.Nodes[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown, Problems: []string{"does not answer n1"}}
 			f.Machines[2] = admin.Machine{Node: "n3", Error: "refused"}

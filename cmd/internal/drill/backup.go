@@ -122,10 +122,11 @@ func (r *run) addTo(b backup) error {
 // restore restores a backup into a new pool, which must have some messages of a room. If it has, the backup and that pool are removed.
 func (r *run) restore(b backup, room string, want []post, options ...string) error {
 	r.note("", "%s", strings.Join(append([]string{"a new pool is made with parley backup restore"}, options...), " "))
-	base, err := freePorts(10 * (len(r.pool.nodes) + 1))
+	base, ports, err := reservePorts()
 	if err != nil {
 		return err
 	}
+	defer ports.Close() //nolint:errcheck // nobody was connected
 	options = append(options, "--dir", b.file("pool"), "--nodes", strconv.Itoa(len(r.pool.nodes)), "--base-port", strconv.Itoa(base))
 	if err := r.pool.sandbox.run(r.ctx, b.args("restore", options...)...); err != nil {
 		return err

@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"parley/cmd/internal/client"
 	"parley/cmd/internal/pki"
+	"parley/cmd/internal/pooldir"
 )
 
 func TestFind(t *testing.T) {
@@ -108,5 +110,42 @@ func TestReport(t *testing.T) {
 	}
 	if _, err := Verify(base+".sig", public); err == nil || !strings.Contains(err.Error(), "report.json was changed") {
 		t.Errorf("a change is not found: %v", err)
+	}
+}
+
+// Two drills that start together get different ports, although no node listens yet.
+func TestReservePorts(t *testing.T) {
+	var bases [2]int
+	for i := range bases {
+		base, ports, err := reservePorts()
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer ports.Close()
+		bases[i] = base
+	}
+	if bases[0] == bases[1] {
+		t.Errorf("both have the base port %d", bases[0])
+	}
+}
+
+// A drill that cannot begin is in the report as failed, and ends it.
+func TestRunWithoutAPool(t *testing.T) {
+	base, ports, err := reservePorts()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ports.Close()
+	dir, err := pooldir.Init(t.TempDir(), pooldir.Options{Nodes: 3, Domain: "drill.test", BasePort: base}, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	api, err := client.New(client.Options{Dir: dir.Dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rep, err := (&Pool{api: api}).Run(t.Context(), All(), 2)
+	if err != nil || rep.Passed || len(rep.Runs) != 1 || rep.Drills[0].Failed != 1 {
+		t.Errorf("%+v, %v", rep, err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -29,6 +30,7 @@ type Sandbox struct {
 	Pool     *pooldir.Pool
 	program  string
 	env      []string
+	ports    io.Closer    // their reservation
 	machines *machines    // nil: the nodes have the network of this process
 	small    event.NodeID // has a small disk
 	restored bool         // from a backup
@@ -66,11 +68,16 @@ func OpenSandbox(with SandboxOptions) (s *Sandbox, err error) {
 			err = errors.Join(err, os.RemoveAll(dir))
 		}
 	}()
-	base, err := freePorts(10 * (nodes + 1))
+	base, ports, err := reservePorts()
 	if err != nil {
 		return nil, err
 	}
-	s = &Sandbox{program: with.Program, restored: with.Restore != nil, processes: map[event.NodeID]*process{}}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, ports.Close())
+		}
+	}()
+	s = &Sandbox{ports: ports, program: with.Program, restored: with.Restore != nil, processes: map[event.NodeID]*process{}}
 	for _, v := range with.Environ {
 		// A service manager and settings of this process do not concern the nodes.
 		if name, _, _ := strings.Cut(v, "="); !strings.HasPrefix(name, "PARLEY_") && name != "NOTIFY_SOCKET" && name != "WATCHDOG_USEC" {
@@ -104,14 +111,23 @@ func OpenSandbox(with SandboxOptions) (s *Sandbox, err error) {
 	return s, nil
 }
 
-// freePorts returns the first of n consecutive free ports.
-func freePorts(n int) (int, error) {
-	for base := firstPort + os.Getpid()%97*50; base+n < lastPort; base += n {
-		if portsFree(base, n) {
-			return base, nil
+// portBlock is how many ports the largest pool needs, counted from its base port.
+const portBlock = 100
+
+// reservePorts returns the base port of a free block. No node uses the base port itself, so a listener there keeps other drills away
+// from the block, also while its nodes are down.
+func reservePorts() (base int, reserved io.Closer, err error) {
+	for base := firstPort; base < lastPort; base += portBlock {
+		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", base))
+		if err != nil {
+			continue
 		}
+		if portsFree(base+1, portBlock-1) {
+			return base, l, nil
+		}
+		l.Close() //nolint:errcheck // it was only tried
 	}
-	return 0, fmt.Errorf("no %d free ports between %d and %d", n, firstPort, lastPort)
+	return 0, nil, fmt.Errorf("there are no %d consecutive free ports between %d and %d", portBlock, firstPort, lastPort)
 }
 
 func portsFree(base, n int) bool {
@@ -245,7 +261,7 @@ func (s *Sandbox) kill() (err error) {
 
 // Close ends the nodes and removes the directory, unless keep is set.
 func (s *Sandbox) Close(keep bool) error {
-	err := s.kill()
+	err := errors.Join(s.kill(), s.ports.Close())
 	if s.provider != nil {
 		err = errors.Join(err, s.provider.server.Close())
 	}
