@@ -21,6 +21,7 @@ type process struct {
 	since      time.Time // its first call
 	at         time.Time // its last call
 	conns      int
+	claim      suffrage.Claim // its last one
 }
 
 // tellMissing is how often a node logs which nodes it waits for before there is a pool.

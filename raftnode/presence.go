@@ -1,12 +1,15 @@
 package raftnode
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"parley/log/event"
+	"parley/raftnode/suffrage"
 )
 
 // Presence says what this node knows about a member from its own contact with it. Unlike Status, it is known on every node, and
@@ -61,16 +64,68 @@ func (n *Node) Unreached() event.NodeID {
 	}
 	n.vouch.mu.Lock()
 	defer n.vouch.mu.Unlock()
+	mine := n.vouch.claim()
 	for id, h := range n.vouch.heard {
 		var called time.Time
 		if c := n.vouch.live[id]; c != nil {
 			called = c.at
 		}
-		if h.Claim.Leads && oneWay(h.at, called) {
+		if h.Claim.Leads && oneWay(h.at, called) && samePool(mine, h.Claim) {
 			return id
 		}
 	}
 	return ""
+}
+
+// Rivals returns the running nodes that have the log of an older pool than this node, and of a newer one. A second pool forms if all
+// founders start with empty disks while the nodes that were added later are down.
+func (n *Node) Rivals() (olderPool, newerPool []event.NodeID) {
+	mine, others := n.vouch.claims()
+	for _, c := range others {
+		switch {
+		case samePool(mine, c):
+		case older(mine.Born, mine.Pool, c):
+			newerPool = append(newerPool, c.Node)
+		default:
+			olderPool = append(olderPool, c.Node)
+		}
+	}
+	return olderPool, newerPool
+}
+
+// Keepers returns the running nodes that have events, if this node has none and none of them leads.
+func (n *Node) Keepers() (out []event.NodeID) {
+	mine, others := n.vouch.claims()
+	if mine.Last.Index > 0 || slices.ContainsFunc(others, func(c suffrage.Claim) bool { return c.Leads }) {
+		return nil
+	}
+	for _, c := range others {
+		if c.Mark.Offset > 0 {
+			out = append(out, c.Node)
+		}
+	}
+	return out
+}
+
+// claims returns the claim of this node, and those of the nodes that have lately called or answered it, by name. They need not be members.
+func (v *vouching) claims() (mine suffrage.Claim, others []suffrage.Claim) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	all := map[event.NodeID]suffrage.Claim{}
+	for id, p := range v.live {
+		if time.Since(p.at) < vouchFresh {
+			all[id] = p.claim
+		}
+	}
+	for id, h := range v.heard {
+		if !h.Old && time.Since(h.at) < vouchFresh {
+			all[id] = h.Claim
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(all)) {
+		others = append(others, all[id])
+	}
+	return v.claim(), others
 }
 
 // Address returns the address at which this node tells the others to call it.

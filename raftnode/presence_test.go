@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -25,6 +26,56 @@ func TestStoppedNodesHaveNotMoved(t *testing.T) {
 					t.Fatalf("unreached by %q; %+v", left.Unreached(), all)
 				}
 			}
+		})
+	}
+}
+
+// All founders have lost their disks, and only a standby has the data. They name it, whether they hear of it in time or have formed an
+// empty pool. A recovery on the standby brings the data back.
+func TestOnlyAStandbyHasTheData(t *testing.T) {
+	for _, inTime := range []bool{true, false} {
+		inBubble(t, names(3), func(t *testing.T, b *bubble) {
+			four, l := b.start("n4", nil), b.leader()
+			must(t, l.AddStandby(t.Context(), "n4", "n4"))
+			must(t, b.post(l, "one"))
+			b.same(l)
+			four.port.pull(!inTime)
+			for _, id := range names(3) {
+				b.halt(id)
+			}
+			for _, id := range names(3) {
+				b.start(id, founders(3))
+			}
+			if !inTime {
+				must(t, b.post(b.leader(four), "in the empty pool"))
+				four.port.pull(false)
+			}
+			time.Sleep(time.Minute)
+			older, _ := b.nodes["n1"].Rivals()
+			_, newer := four.Rivals()
+			want := map[bool]string{true: "[n4] [] [] ", false: "[] [n4] [n1 n2 n3] "}[inTime]
+			if got := fmt.Sprintf("%v %v %v %s", b.nodes["n1"].Keepers(), older, newer, four.Unreached()); got != want {
+				t.Errorf("in time %t: %q, want %q", inTime, got, want)
+			}
+
+			for _, id := range names(3) {
+				b.halt(id)
+			}
+			four = b.halt("n4")
+			b.recover(four, append(founders(3), Server{ID: "n4", Addr: "n4", Standby: true}))
+			b.again("n4", nil, four)
+			l = b.leader()
+			for _, id := range names(3) {
+				b.start(id, founders(3))
+			}
+			time.Sleep(time.Minute) // the operator takes a while
+			for _, id := range names(3) {
+				if b.nodes[id].IsLeader() {
+					t.Fatalf("%s leads an empty pool beside the recovered one", id)
+				}
+				must(t, l.AddStandby(t.Context(), id, string(id)))
+			}
+			b.same(l)
 		})
 	}
 }

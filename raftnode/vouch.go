@@ -344,7 +344,7 @@ func (v *vouching) judge(c suffrage.Claim, caller **process) exchange {
 		*caller = p
 		p.conns++
 	}
-	p.at = time.Now()
+	p.at, p.claim = time.Now(), c
 	if v.plan != nil {
 		v.plan.heard[c.Node] = heard{suffrage.Heard{Claim: c}, p.at}
 	}

@@ -105,12 +105,15 @@ func (a *app) canary(ctx context.Context, from, temp string, key *backup.Key, ro
 	if err != nil {
 		return r, err
 	}
-	dir, err := os.MkdirTemp(temp, "parley-canary-")
+	if err := a.refuseForeign(ctx, from); err != nil {
+		return r, err
+	}
+	work, err := os.MkdirTemp(temp, "parley-canary-")
 	if err != nil {
 		return r, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	dir = filepath.Join(dir, "log")
+	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
+	dir := filepath.Join(work, "log")
 	p := a.progress("apply the log")
 	applied, err := set.WriteLog(ctx, dir, backup.Moment{}, key, p.set)
 	p.done()
@@ -128,4 +131,21 @@ func (a *app) canary(ctx context.Context, from, temp string, key *backup.Key, ro
 		return a.serverState(ctx, fmt.Sprint(at), room, messages, p, line)
 	}
 	return canary.Compare(ctx, l, applied.State, pool, rooms, messages)
+}
+
+// refuseForeign refuses the backup of another pool, in which everything would differ.
+func (a *app) refuseForeign(ctx context.Context, dir string) error {
+	c, err := a.client()
+	if err != nil {
+		return err
+	}
+	nodes, err := c.Status(ctx)
+	if err != nil {
+		return err
+	}
+	b, err := newestBackup(ctx, c, dir, nodes)
+	if err == nil && b.Foreign {
+		return fmt.Errorf("the backup in %s is of another pool, or from before a restore: make one of this pool with `parley backup create`", dir)
+	}
+	return err
 }

@@ -118,6 +118,12 @@ func facts(ctx context.Context, c *client.Client) (f doctor.Facts, err error) {
 // not have been restored from it.
 func newestBackup(ctx context.Context, c *client.Client, dir string, nodes []admin.NodeStatus) (*doctor.Backup, error) {
 	set, err := backup.Open(dir)
+	if err == nil {
+		err = set.Gap()
+	}
+	if errors.Is(err, event.ErrCorrupt) {
+		return &doctor.Backup{Dir: dir, Broken: err}, nil
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -128,8 +128,11 @@ type NodeStatus struct {
 func (s NodeStatus) FirstRelease() bool { return !event.Knows(s.Version, "v0.2") }
 
 // Disputes reports whether the node accepts no commands because it and another one have committed different events.
-func (s NodeStatus) Disputes() bool {
-	return slices.ContainsFunc(s.Problems, func(p string) bool { return strings.HasPrefix(p, "one-history: ") })
+func (s NodeStatus) Disputes() bool { return s.Reports("one-history") }
+
+// Reports says whether a health check of the node fails or warns.
+func (s NodeStatus) Reports(check string) bool {
+	return slices.ContainsFunc(s.Problems, func(p string) bool { return strings.HasPrefix(p, check+": ") })
 }
 
 // FeedStatus is the status of a compliance feed, a line of `feed list --json`.

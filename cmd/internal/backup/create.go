@@ -45,6 +45,9 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 		return out, err
 	}
 	if last != nil && !o.Full {
+		if err := s.Gap(); err != nil {
+			return out, err
+		}
 		from, shared = last.To, s.covered()
 	}
 	if err := os.MkdirAll(s.Dir, 0o700); err != nil {

@@ -20,6 +20,8 @@ import (
 	"parley/log"
 	"parley/log/blobs"
 	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
 	"parley/raftnode"
 )
 
@@ -85,6 +87,9 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	if o.Keys == nil && !o.NoKeys {
 		return out, errNoKeys
 	}
+	if err := checkKeys(o.Keys, out.State, o.NoKeys); err != nil {
+		return out, err
+	}
 	o.Pool.Domain, o.Pool.PoolURI, o.Pool.Exists = out.State.Domain(), out.State.PoolURI(), true
 	fresh := filepath.Join(work, "pool")
 	p, err := pooldir.Init(fresh, o.Pool, now)
@@ -112,6 +117,35 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 
 var errNoKeys = errors.New("the backup lacks the key that decrypts the users' passwords; only encrypted backups can include it. " +
 	"Give the old pool's pool.key with --signing-key FILE; or restore with --no-passwords, and set new passwords")
+
+// checkKeys refuses signing keys of another pool, with which users could not sign in. noPasswords says that this does not matter.
+func checkKeys(file []byte, s *chat.State, noPasswords bool) error {
+	if file == nil {
+		return nil
+	}
+	const advice = "Give the pool.key of the pool that was backed up, with --signing-key FILE"
+	keys, err := pki.ParseSigningKeys("the key file", string(file))
+	if err != nil {
+		return err
+	}
+	if domain := strings.TrimSuffix(keys[0].Name(), pki.SigningName); domain != s.Domain() {
+		return fmt.Errorf("wrong key: it belongs to the pool %s, and the backup to %s. %s", domain, s.Domain(), advice)
+	}
+	vault, err := passwords.NewVault(func() ([][]byte, error) { return pki.Seeds(keys), nil })
+	if err != nil || noPasswords {
+		return err
+	}
+	n := 0
+	for u := range s.Users() {
+		if _, err := vault.Open(u.URI, &u.Secret); err != nil {
+			n++
+		}
+	}
+	if n > 0 {
+		return fmt.Errorf("wrong key: it does not decrypt the passwords of %d of the accounts. %s; or add --no-passwords, and give these accounts new passwords", n, advice)
+	}
+	return nil
+}
 
 // emptyDir makes a directory if it does not exist, and refuses one that is not empty.
 func emptyDir(dir string) (made bool, err error) {

@@ -148,6 +148,15 @@ func (s *Set) path(m Moment) ([]Part, error) {
 	return nil, s.incomplete(broken[0])
 }
 
+// Gap returns an error if a file is missing between the first event and the newest file.
+func (s *Set) Gap() error {
+	if s.Last() == nil {
+		return nil
+	}
+	_, err := s.path(Moment{})
+	return err
+}
+
 // back returns the files that lead to the end of a file. If one is missing, the first one does not begin at the first
 // event.
 func (s *Set) back(end Part) []Part {
@@ -167,7 +176,7 @@ func (s *Set) incomplete(first Part) error {
 	instead := "make a new one with `parley backup create --full`"
 	for _, p := range slices.Backward(s.Parts) {
 		if p.To.Entry < first.From.Entry && s.back(p)[0].From.Entry == 0 {
-			instead = fmt.Sprintf("use only the events before the gap, with --at %d", p.To.Event)
+			instead = fmt.Sprintf("%s. A restore can still use the events before the gap, with --at %d", instead, p.To.Event)
 			break
 		}
 	}

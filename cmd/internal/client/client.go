@@ -5,6 +5,7 @@ package client
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -267,7 +268,8 @@ func (c *Client) Status(ctx context.Context) (all []admin.NodeStatus, err error)
 	if i := slices.IndexFunc(answers, led); i >= 0 {
 		return answers[i], nil
 	}
-	return all, nil
+	// A node with an empty disk knows only the founders, and not the nodes that have the data.
+	return slices.MaxFunc(append([][]admin.NodeStatus{all}, answers...), func(a, b []admin.NodeStatus) int { return cmp.Compare(len(a), len(b)) }), nil
 }
 
 // Stream sends the request and calls line for each line of the answer, without its line end. It returns a problem in

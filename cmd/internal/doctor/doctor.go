@@ -38,6 +38,7 @@ type Backup struct {
 	Last time.Time // zero: there is none
 	// Foreign says that the pool does not have the last event of the backup, or was restored from it.
 	Foreign bool
+	Broken  error // why it cannot be restored, as far as the headers of its files tell
 }
 
 // Finding is one line of the answer.
@@ -142,6 +143,9 @@ func (f Facts) known() (out []admin.Machine) {
 
 // members finds nodes that the pool does not have, for example after a recovery without them. The DNS records still name them.
 func members(f Facts, out *findings) {
+	if slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Reports("one-pool") || n.Reports("leader") }) {
+		return // the nodes outside may be the ones that have the data
+	}
 	for _, id := range f.Written {
 		if !slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Node == id }) {
 			out.bad("members", id, "the pool does not have it: start it and run `parley pool add %[1]s`, or `parley pool remove %[1]s` if it is gone for good", id)
@@ -163,6 +167,8 @@ func quorum(f Facts, out *findings) {
 		}
 	}
 	switch {
+	case spare < 0 && !away:
+		out.bad("quorum", "", "all nodes run, but too few can vote, and posts wait: if that stays so, see docs/runbook.md, A lost majority")
 	case spare < 0:
 		out.bad("quorum", "", "the pool has no majority, and posts wait: start the nodes that are down")
 	case spare == 0 && away:
@@ -292,6 +298,8 @@ func feeds(f Facts, out *findings) {
 func backups(f Facts, out *findings) {
 	switch b := f.Backup; {
 	case b == nil:
+	case b.Broken != nil:
+		out.bad("backup", "", "a restore would fail: %v", b.Broken)
 	case b.Last.IsZero():
 		out.bad("backup", "", "%s has no backup: `parley backup create` makes one", b.Dir)
 	case b.Foreign:

@@ -32,6 +32,9 @@ func TestExamine(t *testing.T) {
 		"four voters": {func(f *Facts) {
 			f.Nodes = append(f.Nodes, admin.NodeStatus{Node: "n4", State: admin.StateVoter, Version: "1.0", Ready: true})
 		}, "quorum//choose an odd number"},
+		"the node with the data is outside": {func(f *Facts) {
+			f.Written, f.Nodes[0].Problems = []event.NodeID{"n4"}, []string{"one-pool: n4 has the data"}
+		}, "health/n1/n4 has the data"},
 		"a node is down": {func(f *Facts) {
 			f.Nodes[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown, Problems: []string{"does not answer n1"}}
 			f.Machines[2] = admin.Machine{Node: "n3", Error: "refused"}

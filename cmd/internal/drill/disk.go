@@ -1,6 +1,8 @@
 package drill
 
 import (
+	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/http"
@@ -85,7 +87,7 @@ func (r *run) fullDisk() (err error) {
 	if free, err = fill(data, 0); err != nil {
 		return err
 	}
-	err = errors.Join(r.told(witness, id, "is full|does not answer"), r.flows(time.Now()), r.parted(id, fullFor-time.Since(began)), sleep(r.ctx, fullFor-time.Since(began)))
+	err = errors.Join(r.told(witness, id, "is full|does not answer"), r.exhaust(id, witness), r.flows(time.Now()), sleep(r.ctx, fullFor-time.Since(began)))
 	r.note(id, "has room again")
 	if err := errors.Join(err, free()); err != nil {
 		return err
@@ -96,24 +98,35 @@ func (r *run) fullDisk() (err error) {
 	return r.flows(time.Now())
 }
 
-// parted notes whether another node than this one leads before the disk has room again. The log can go on for a while in files that it has
-// already.
-func (r *run) parted(from event.NodeID, within time.Duration) error {
-	next := from
-	for late := time.Now().Add(within); next == from && time.Now().Before(late); {
-		if id, err := r.pool.leader(r.ctx); err == nil {
-			next = id
-		}
-		if err := sleep(r.ctx, 50*time.Millisecond); err != nil {
-			return err
-		}
+// exhaust posts long messages until a node with a full disk does not lead any more. Its log reserves space in advance, so the few short
+// messages of the crowd would not make it fail.
+func (r *run) exhaust(full, via event.NodeID) error {
+	room, err := r.pool.newRoom(r.ctx)
+	if err != nil {
+		return err
 	}
-	if next == from {
-		r.note(from, "still leads: its log has room in its files")
-	} else {
-		r.note(next, "leads")
+	conn, err := r.client(via, room)
+	if err != nil {
+		return err
 	}
-	return nil
+	defer conn.Close()
+	next, noise := full, make([]byte, 3000) // random, so that it cannot be compressed
+	if err := r.pool.until(r.ctx, "the log of "+string(full)+" runs out of space", func() bool {
+		for range 20 {
+			_, _ = rand.Read(noise) // never fails
+			if conn.Post(room, hex.EncodeToString(noise)) != 200 {
+				break
+			}
+		}
+		next, err = r.pool.leader(r.ctx)
+		return next != full
+	}); err != nil {
+		return err
+	}
+	if err == nil {
+		r.note(next, "leads instead of %s", full)
+	}
+	return err
 }
 
 // fill fills the small disk of a directory but for some bytes, and keeps it so until the function that it returns is called.

@@ -95,7 +95,11 @@ func (p *Pool) survives(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := rolling.Order(all, nil); err != nil {
+	_, err = rolling.Order(all, nil)
+	if errors.Is(err, rolling.ErrFewVoters) {
+		err = fmt.Errorf("%w: add voters, or use --sandbox", rolling.ErrFewVoters)
+	}
+	if err != nil {
 		return fmt.Errorf("the pool would not survive a drill: %w", err)
 	}
 	return nil

@@ -217,6 +217,19 @@ func LoadSigningKeys(file string) ([]SigningKey, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the signing keys: %w", err)
 	}
+	return ParseSigningKeys(file, text)
+}
+
+// Seeds returns the private keys.
+func Seeds(keys []SigningKey) (out [][]byte) {
+	for _, k := range keys {
+		out = append(out, k.Seed)
+	}
+	return out
+}
+
+// ParseSigningKeys is LoadSigningKeys for the text of a file. The name of the file is for errors.
+func ParseSigningKeys(file, text string) ([]SigningKey, error) {
 	var out []SigningKey
 	for _, line := range strings.Fields(text) {
 		s, err := note.NewSigner(line)

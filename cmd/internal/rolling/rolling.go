@@ -16,6 +16,9 @@ import (
 	"parley/webfront/admin"
 )
 
+// ErrFewVoters says that the pool needs all its voters.
+var ErrFewVoters = errors.New("with fewer than three voters the pool stops while one of them is down")
+
 // Restart restarts nodes.
 type Restart struct {
 	Client *client.Client
@@ -65,7 +68,7 @@ func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err er
 		}
 	}
 	if voters < 3 {
-		return nil, errors.New("with fewer than three voters the pool stops while one of them is down: restart each node on its host, for example with `systemctl restart parley`")
+		return nil, fmt.Errorf("%w: restart each node on its host, for example with `systemctl restart parley`", ErrFewVoters)
 	}
 	return append(order, leader...), nil
 }

@@ -2,11 +2,14 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
 	"parley/raftnode"
 	"parley/webfront/ops"
 )
@@ -27,6 +30,7 @@ func (n *Node) admissionChecks() []ops.Check {
 			}
 			return nil
 		}},
+		{Name: "passwords", Warn: true, Run: func(context.Context) error { return passwordsProblem(n.rooms.Current(), n.vault) }},
 		{Name: "sign-in-service", Warn: true, Run: func(context.Context) error {
 			if n.provider == nil {
 				return nil
@@ -66,6 +70,23 @@ func connectionsProblem(open, limit int) error {
 		return fmt.Errorf("this node refuses new SIP clients, because it has its maximum of %d connections: %s", limit, advice)
 	case open*10 >= limit*9:
 		return ops.Warning(fmt.Errorf("this node has nearly its maximum of %d SIP connections: %s", limit, advice))
+	}
+	return nil
+}
+
+// sampledAccounts is how many accounts passwordsProblem tries. A wrong key affects nearly all, and the check runs every few seconds.
+const sampledAccounts = 100
+
+// passwordsProblem reports a key that does not decrypt the stored passwords.
+func passwordsProblem(s *chat.State, vault *passwords.Vault) error {
+	tried := 0
+	for u := range s.Users() {
+		if _, err := vault.Open(u.URI, &u.Secret); err != nil {
+			return errors.New("some users cannot sign in here, because the file in signing_key does not decrypt their passwords: copy the pool's pool.key to it, or set new passwords if that key is lost")
+		}
+		if tried++; tried == sampledAccounts {
+			break
+		}
 	}
 	return nil
 }

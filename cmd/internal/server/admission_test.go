@@ -1,10 +1,13 @@
 package server
 
 import (
+	"errors"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 
+	"parley/cmd/internal/pki"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"
@@ -33,9 +36,15 @@ func TestAdmissionChecks(t *testing.T) {
 	x.says(1, 503, "[-]active-servers failed: no SIP client can sign in: only the active servers accept new clients, and n1 is down")
 
 	x.cfg[0].SIP.MaxConnections = 10
+	key, _, err := pki.NewSigningKey("contoso.test")
+	if err := errors.Join(err, os.WriteFile(x.cfg[0].SigningKey, []byte(key), 0o600)); err != nil {
+		t.Fatal(err)
+	}
 	x.nodes[0] = x.open(0)
 	x.ready(0)
 	x.says(1, 200, "[+]active-servers ok")
+	x.says(1, 200, "[+]passwords ok")
+	x.says(0, 200, "[!]passwords warning")
 
 	dial := func() *siptest.Client {
 		c := siptest.Dial(siptest.Options{Addr: x.nodes[0].Addresses().SIP, User: "alice@contoso.test"})

@@ -35,7 +35,7 @@ func (n *Node) checks() []ops.Check {
 			return nil
 		}},
 	}
-	out = append(out, n.certCheck(), n.feedCheck(), n.archives.check(), n.silenceCheck(), n.keyCheck(), n.agreeCheck(), n.nodesCheck(), n.drainedCheck(), n.filesCheck())
+	out = append(out, n.certCheck(), n.feedCheck(), n.archives.check(), n.silenceCheck(), n.keyCheck(), n.agreeCheck(), n.nodesCheck(), n.rivalsCheck(), n.drainedCheck(), n.filesCheck())
 	out = append(out, n.voteChecks()...)
 	out = append(out, n.admissionChecks()...)
 	for _, r := range n.runners() {

@@ -48,11 +48,7 @@ func (n *Node) openVault() (err error) {
 	}
 	n.vault, err = passwords.NewVault(func() ([][]byte, error) {
 		keys, err := pki.LoadSigningKeys(n.cfg.SigningKey)
-		var seeds [][]byte
-		for _, k := range keys {
-			seeds = append(seeds, k.Seed)
-		}
-		return seeds, err
+		return pki.Seeds(keys), err
 	})
 	return err
 }

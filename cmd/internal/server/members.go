@@ -132,6 +132,20 @@ func (n *Node) nodesCheck() ops.Check {
 	}}
 }
 
+// rivalsCheck warns while the nodes are two pools. It does not fail: a forgotten node with an old disk must not take a pool out of service.
+func (n *Node) rivalsCheck() ops.Check {
+	return ops.Check{Name: "one-pool", Warn: true, Run: func(context.Context) error {
+		const advice = ". To get the data back, see docs/runbook.md, An empty pool"
+		switch older, newer := n.raft.Rivals(); {
+		case len(older) > 0:
+			return errors.New("this pool was formed anew on empty disks, and " + are(older, "has", "have") + " the data of the pool before it" + advice)
+		case len(newer) > 0:
+			return errors.New(are(newer, "has", "have") + " formed a new pool on empty disks, without the data that this node has" + advice)
+		}
+		return nil
+	}}
+}
+
 // watchMembers logs when a member stops answering, and when it is back.
 func (n *Node) watchMembers() {
 	tick := time.NewTicker(time.Second)
@@ -181,6 +195,10 @@ func (n *Node) leaderless() string {
 	}
 	if why := cmp.Or(n.raft.Unadded(), n.raft.Dataless()); why != "" {
 		return why
+	}
+	if keepers := n.raft.Keepers(); len(keepers) > 0 {
+		return "the pool has no leader, so posts wait: this node has an empty data directory, and " + are(keepers, "has", "have") +
+			" the data. Start any nodes that are down. If that does not help, see docs/runbook.md, A lost majority"
 	}
 	if id := n.raft.Unreached(); id != "" {
 		return fmt.Sprintf("%s leads the pool, but does not reach this node at %s. If this machine has a new address, see docs/runbook.md, A new address", id, n.raft.Address())
