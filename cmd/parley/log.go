@@ -98,8 +98,8 @@ func (f *logFlags) check(cmd *cobra.Command) error {
 	return nil
 }
 
-const dataHelp = "read the data `DIR` of a stopped node, instead of asking a running one; nothing is written there. One node may lack the last events: " +
-	"repeat the option for most of the voters to get all"
+const dataHelp = "read the data `DIR` of a stopped node, instead of asking a running one; nothing is written there. A single node may lack the newest events; " +
+	"to be sure, give --data once for each node"
 
 // checkData returns an error if --data cannot be used.
 func checkData(cmd *cobra.Command, dirs []string) error {
@@ -154,7 +154,8 @@ func (a *app) printLine(line []byte, text func([]byte) (string, error)) error {
 func (a *app) logDumpCmd() *cobra.Command {
 	var f logFlags
 	cmd := &cobra.Command{Use: "dump", Short: "Print events", Args: cobra.NoArgs,
-		Long: "Print events.\n\nWith --reads and a start (--since or --from), the command first prints earlier events that still had an effect at the start: who was in a\nroom, and which feeds were set."}
+		Long: "Print events.\n\n--reads shows who has read messages, or could have. If you also give --since or --from, the output begins with the earlier events that\n" +
+			"explain who had access at that moment: the joins of users who were still in a room, and the feeds that were running."}
 	f.source(cmd)
 	f.filter(cmd)
 	cmd.Flags().StringVar(&f.until, "until", "", "only events at this `TIME` or earlier; a date includes the whole day")

@@ -4,8 +4,8 @@
 // The text of a message is written exactly as posted. A spreadsheet may take a cell that begins with =, +, - or @ for a
 // formula. With the option guard such a cell begins with an apostrophe, and the column guarded of its row is true.
 //
-// The act of an imported message is "imported". Its row has the author and the time of the post, but is at the place of
-// the import, because rows are in the order of the log.
+// The act of an imported message is "imported". Its row shows the original author and time. Rows are in the order of
+// the log, so it appears where the import happened.
 //
 // The act of a correction is "chat replaces 5", if it replaces the message with the id 5. The act of a withdrawal is
 // "chat withdraws 5".

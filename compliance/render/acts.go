@@ -1,5 +1,5 @@
-// Package render turns events into what compliance adapters write. It has three forms: acts in rooms, such as a join or
-// a post; lines of JSON; and the output of a template that an administrator has written.
+// Package render turns events into what compliance adapters write. An adapter can choose from three forms: a list of
+// acts in rooms, such as joins and posts; lines of JSON; or the output of a template that an administrator has written.
 package render
 
 import (

@@ -6,7 +6,7 @@
 //
 // For each room whose category has a retention, it reads the history from the oldest message up to the first that has
 // not expired. Imported messages may be older than those before them, so a room with imported messages is read up to
-// the last of these.
+// the last imported one.
 package retention
 
 import (

@@ -3,7 +3,7 @@
 // power cuts, failing disks and flipped bits.
 //
 // A sequence is written as a string such as "a3 c2 r": append three entries, commit up to the second one, and open the
-// log again. The tests call it a drawing.
+// log again. The code calls such a string a drawing.
 package logtest
 
 import (

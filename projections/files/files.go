@@ -1,5 +1,5 @@
-// Package files tells what the log says of each uploaded file, and how many messages link to it. It is a projection.
-// With it the pool finds the files that no message needs any more. Package log/blobs stores their contents.
+// Package files is a projection that lists the uploaded files, and counts the messages that link to each. The pool uses
+// the counts to find files that it can delete. Package log/blobs stores their contents.
 package files
 
 import (

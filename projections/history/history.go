@@ -1,11 +1,11 @@
 // Package history returns the messages of a room, with their texts, for any range of ids. It is a projection, whose
-// rows are in the order of the room, so that a range is one scan. The package does not check rights.
+// rows are sorted by room and message id, so that a range is read in one scan. The package does not check rights.
 //
 // The messages of rooms whose history is off (Posted.Unlogged) are not stored. When a message is removed or purged, its
 // row is deleted, or gets the text that replaces the message.
 //
-// In a rebuild the projection reads posts whose text the log has erased since. The row of such a post has no text until
-// the projection reaches the event that removes the message.
+// During a rebuild, the text of a removed message may already be erased from the log. Such a message first gets a row
+// without a text. The later removal event then deletes or replaces that row as usual.
 package history
 
 import (

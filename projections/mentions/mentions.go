@@ -1,5 +1,5 @@
-// Package mentions finds the messages that mention a user, such as "@alice, please look". It is a projection. A
-// correction is a mention only for users whom no earlier version of the message has mentioned.
+// Package mentions finds the messages that mention a user, such as "@alice, please look". It is a projection. When a
+// message is edited, only users who are newly named in it get a mention.
 package mentions
 
 import (

@@ -1,5 +1,5 @@
-// Package receipts lists the files that should be in the archives: those that the compliance feeds have delivered, and
-// those that users have shared in rooms. It is a projection, so a node can compare an archive with the list without
+// Package receipts lists the files that should be in the archives: the output files of the compliance feeds, and the
+// attachments that users have shared. It is a projection, so a node can compare an archive with the list without
 // reading the whole log.
 package receipts
 

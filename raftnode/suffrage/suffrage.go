@@ -6,8 +6,8 @@
 // how far their log reaches. Each node durably stores what the others claim. A node uses its vote only after others
 // have confirmed that, as far as they know, it lacks nothing.
 //
-// A node that has forgotten something gets its vote back in the way in which Raft adds a new member: it catches up, the
-// leader takes its old vote away, and then gives it a new one. docs/decisions/0009 has the reasons.
+// A node that has forgotten something is treated like a new member: it catches up, and the leader demotes it and
+// promotes it again. docs/decisions/0009 has the reasons.
 //
 // The package does no input or output. Package raftnode sends the claims and acts on the decisions.
 package suffrage

@@ -2,10 +2,9 @@
 // and invitations, and changes of rooms and preferences. Joining, leaving and posting do depend on the connection of
 // the client, so package sipfront handles them.
 //
-// The sender is a user who has signed in. Every change and every read of messages is a command to the pool. The leader
-// decides it with the newest state, so a right that was removed does not count for any later command. Other answers
-// come from the state of this node, and are as recent as the last event that the node has read. The reply to a change
-// waits until this node has the change.
+// The sender is a user who has signed in. Changes and reads of messages go through the leader, which checks the user's
+// current rights. All other queries are answered from the state of this node, which may lag a little. The reply to a
+// change waits until this node has the change.
 package commands
 
 import (

@@ -1,7 +1,7 @@
-// Package presence creates and parses the presence documents that chat clients need. One of them, the provisioning,
-// says whether and where there is persistent chat. Others have settings that clients publish and read again, such as
-// the rooms that a user follows. The server does not track whether users are available. The package does no input or
-// output.
+// Package presence creates and parses the presence documents that chat clients need. The provisioning document tells a
+// client whether it may use persistent chat, and at which address. Other documents contain settings that clients
+// publish and read again, such as the rooms that a user follows. The server does not track whether users are available.
+// The package does no input or output.
 package presence
 
 import (

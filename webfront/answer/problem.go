@@ -1,4 +1,5 @@
-// Package answer reads JSON requests, and writes the answers of the admin API and the chat page: JSON, streams of JSON, and errors (RFC 9457).
+// Package answer contains the HTTP helpers that the admin API and the chat page share. They decode JSON requests, and
+// write JSON responses, streams of JSON, and errors (RFC 9457).
 package answer
 
 import (

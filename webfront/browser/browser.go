@@ -1,5 +1,6 @@
-// Package browser serves people who chat in a browser. Requests become the same commands that SIP clients send, and a
-// stream of events has the notices that SIP clients get (package notices), as JSON.
+// Package browser serves people who chat in a browser. It turns their HTTP requests into the same commands that SIP
+// clients send. In the other direction, it streams the notices of package notices to each browser, as server-sent
+// events with JSON.
 //
 // A browser is an endpoint, and its tabs share one session in each room that it has joined. It gets the messages of a
 // room only while that session is open. The sessions are in the log, so this package stores nothing: when the process

@@ -2,8 +2,8 @@
 // it.
 //
 // The first file of a backup has the log from the beginning, and each later file continues where the last one ended.
-// The entries keep the bytes that they have in the Raft log, so the hash chain proves each of them. The contents of
-// files that users share are in backup files of their own.
+// Raft entries are copied byte for byte, so the hash chain can be verified. Attachments that users have shared are
+// stored in separate backup files.
 //
 // After its header a backup file is a sequence of items: a byte for the kind, the length as uvarint, and the content. A
 // node that is asked for a backup answers with the same kind of sequence.

@@ -1,4 +1,5 @@
-// Package doctor finds problems of a pool in what its nodes report, and says what to do about each.
+// Package doctor implements the checks of `parley doctor`. It takes the status reports of all nodes, and returns the
+// problems that it finds, each with advice.
 package doctor
 
 import (

@@ -1,4 +1,5 @@
-// Package synthetic has simulated users: those of `parley test message`, and the two who post messages in a sandbox.
+// Package synthetic simulates chat users. `parley test message` uses them to test a pool, and the sandbox to keep its
+// rooms lively.
 package synthetic
 
 import (

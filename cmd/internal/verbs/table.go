@@ -93,7 +93,7 @@ var (
 func rooms() []Verb {
 	out := object{word: "room", noun: "room", arg: "ROOM", find: "name, ma-chan URI or GUID", path: "/rooms", nameKey: "name", nameFlag: "name",
 		read: roles.RoomRead, create: roles.RoomCreate, change: roles.RoomChange, remove: roles.RoomRemove,
-		makes: "Make a room in a category", shows: "Show a room (by name, ma-chan URI or GUID), or those that match", alters: "Change a room (by name, ma-chan URI or GUID)",
+		makes: "Make a room in a category", shows: "Show a room (by name, ma-chan URI or GUID), or all that match the filters", alters: "Change a room (by name, ma-chan URI or GUID)",
 		drops: "Remove a room: its users leave it, and nobody can read its messages any more", question: "Remove room %s with all its content, for good?",
 		long: map[string]string{
 			"new": "Members, managers and presenters must be allowed by the category. Only members can join a room that is not open.",
@@ -115,7 +115,7 @@ func rooms() []Verb {
 				Option{Name: "category", Value: "CATEGORY", Help: "only rooms of this category"}, Option{Name: "addin", Field: "add_in", Value: "ADDIN", Help: "only rooms with this add-in"},
 				Option{Name: "manager", Value: "ADDRESS", Help: "only rooms with this manager"}, Option{Name: "member", Value: "ADDRESS", Help: "only rooms with this member"},
 				roomPrivacy.only("rooms with this privacy"), roomType.only("rooms of this type"),
-				roomInvitations.only("rooms whose category decides whether new members are invited (inherit), or that invite nobody (false)"),
+				roomInvitations.only("rooms with this setting for invitations: inherit (as in the category) or false (none are sent)"),
 				Option{Name: "disabled", Kind: Flag, Help: "only disabled rooms; --disabled=false: only enabled ones"},
 				Option{Name: "chat-content-exceeds-mb", Slow: true, Kind: Number, Value: "N", Max: 1<<31 - 1, Help: "only rooms with more than N MiB of messages; this reads all messages"},
 				both(asObject))),
@@ -247,7 +247,7 @@ func directory() []Verb {
 	}
 	out := object{word: "user", noun: "user", arg: "ADDRESS", find: "SIP address, or a name in the pool's domain", path: "/users", nameKey: "user", nameFlag: "identity",
 		read: roles.UserRead, create: roles.UserChange,
-		makes: "Make an account", shows: "Show an account, or those that match", alters: "Change an account", drops: "Remove an account with its sessions and roles", question: "Remove user %s, with all roles?",
+		makes: "Make an account", shows: "Show an account, or all that match the filters", alters: "Change an account", drops: "Remove an account with its sessions and roles", question: "Remove user %s, with all roles?",
 		long: map[string]string{"set": "A user who may no longer chat leaves all rooms at once.",
 			"new": "An account without a password cannot sign in with Digest or NTLM. An address without a domain gets the pool's domain."},
 		body: objects.UserChange{},
@@ -264,7 +264,7 @@ func directory() []Verb {
 	}.verbs()
 	out = append(out, object{word: "group", noun: "group", arg: "GROUP", find: "name, GUID, group:GUID or distinguished name", path: "/groups", nameKey: "name", nameFlag: "name",
 		read: roles.UserRead, create: roles.UserChange,
-		makes: "Make a group", shows: "Show a group, or those that match", alters: "Change a group", drops: "Remove a group; refused while a category lists it", question: "Remove group %s?",
+		makes: "Make a group", shows: "Show a group, or all that match the filters", alters: "Change a group", drops: "Remove a group; refused while a category lists it", question: "Remove group %s?",
 		long:   map[string]string{"set": "Users who lose access to a room because of the change leave it at once."},
 		body:   objects.GroupChange{},
 		fields: []Option{{Name: "email", Value: "ADDRESS", Help: "e-mail address"}, unit("group"), {Name: "members", Kind: List, Value: principals, Help: "members (users and groups)"}, asObject},
@@ -275,7 +275,7 @@ func directory() []Verb {
 	}.verbs()...)
 	return append(out, object{word: "ou", noun: "organisational unit", arg: "DN", find: "distinguished name, GUID or ou:GUID", path: "/units", nameKey: "name", nameFlag: "name",
 		read: roles.UserRead, create: roles.UserChange,
-		makes: "Make an organisational unit", shows: "Show an organisational unit, or those that match", alters: "Change or move an organisational unit",
+		makes: "Make an organisational unit", shows: "Show an organisational unit, or all that match the filters", alters: "Change or move an organisational unit",
 		drops: "Remove an empty organisational unit; refused while a category lists it", question: "Remove organisational unit %s?",
 		long:   map[string]string{"new": "DN is the name of the unit, or its distinguished name, which also says in which unit it is: `parley ou new OU=Ulm,OU=Europe`."},
 		body:   objects.UnitChange{},

@@ -1,9 +1,9 @@
-// Package holds has the legal holds of a pool, and answers which messages of a room they keep (event.Keep). The
-// decision that refuses a removal and the code that carries out a purge use only this answer.
+// Package holds has the legal holds of a pool, and answers which messages of a room they keep (event.Keep). Removals by
+// administrators and purges of expired messages both rely on this answer.
 //
 // A hold on a category also keeps messages that were posted in a room before the room was moved to another category. So
-// the package remembers the former categories of each room. It also remembers which messages are not in the history,
-// because a purge must find them too.
+// the package remembers the former categories of each room. It also remembers which messages were posted while the chat
+// history was switched off: a purge cannot find those in the history.
 package holds
 
 import (

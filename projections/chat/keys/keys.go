@@ -1,5 +1,6 @@
 // Package keys remembers which keys have signed the checkpoints of the log. Each replacement of the key is an event,
-// called a rotation. No event names the first key, so the package knows no key until the first rotation.
+// called a rotation. The first key of a pool is only in the nodes' key files, so the package knows no key until the
+// first rotation.
 package keys
 
 import (
