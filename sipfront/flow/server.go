@@ -111,8 +111,8 @@ func (s *Server) accept(nc net.Conn, conf *tls.Config, app any) {
 	c := newConn(nc, conf)
 	c.account, c.App = s.account, app
 	if reason := s.admit(c); reason != "" {
-		nc.Close() //nolint:errcheck // nothing was written to it
-		s.handler.Refused(reason)
+		s.handler.Refused(reason) // counted before the client can notice
+		nc.Close()                //nolint:errcheck // nothing was written to it
 		return
 	}
 	go func() {
