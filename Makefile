@@ -48,21 +48,30 @@ man: ## write the manual pages into bin/man
 # Packages whose goroutines share memory. Only their tests run with the race detector, which makes everything several times slower.
 RACED := ./cmd/internal/server ./compliance ./log ./projections ./raftnode ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
          ./webfront/admin ./webfront/browser ./webfront/files ./webfront/ops ./webfront/transfer
+# Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
+MANY  := ^Test(Alterations|Tamper|Cost|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
+# Their tests that cannot run with it.
+UNRACED := TestMovedNodesAreFound|TestWholePoolMoves|TestDamagedStable|TestDamagedFiles
 # Tests of whole programs. Go does not see all that they depend on, so their results are not cached. The longest is the first.
 BUILT := ./webfront/realbrowser ./cmd/parley ./raftnode/sim ./cmd/packaging ./sipfront/realclient ./cmd/internal/drill
 # Many tests wait for nodes, so there are more of them at a time than processors.
 TEST  := $(GO) test -vet=off -timeout 15m -p $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
 
+# Half of a first run is compiling. That is faster without information for debuggers, and with more memory.
+test lint update: export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -gcflags=all=-dwarf=false
+test lint update: export GOGC := 400
+test lint update: export GOMEMLIMIT := 2GiB
+
 .PHONY: test
 test: deps lint ## every test: lint, race tests, the real client (installs its packages on Debian as root)
-	$(TEST) $(RACE) $(RACED)
+	$(TEST) $(RACE) -skip '$(MANY)' $(RACED)
 	CGO_ENABLED=0 $(TEST) -trimpath $$($(GO) list ./... | grep -v -x -F "$$($(GO) list $(RACED) $(BUILT))")
 	CGO_ENABLED=0 $(TEST) -trimpath -count=1 $(BUILT)
-	CGO_ENABLED=0 $(TEST) -trimpath -run 'TestMovedNodesAreFound|TestWholePoolMoves|TestDamagedStable|TestDamagedFiles' ./raftnode ./cmd/internal/server
+	CGO_ENABLED=0 $(TEST) -trimpath -run '$(MANY)|$(UNRACED)' ./raftnode ./log ./compliance ./webfront/transfer ./cmd/internal/server
 
 .PHONY: update
 update: ## write what follows from the code: schemas, golden files, transcripts, tables of the pages. Review the diff
-	$(GO) test -vet=off -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent|AdminDoc' \
+	CGO_ENABLED=0 $(GO) test -vet=off -trimpath -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent|AdminDoc' \
 	  ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./webfront/dump ./webfront/transfer ./cmd/parley -update
 
 .PHONY: lint
@@ -119,6 +128,7 @@ soak: ## long simulations of the pool with faults and wrong disks; the crash mat
 	$(GO) test -count=1 -timeout 30m -run TestTamper ./log -tamper.n=12000 -v
 	$(GO) test -count=1 -timeout 60m -run 'TestConformance/(Flips|Faults)' ./log -logtest.all -v
 	$(GO) test -count=1 -timeout 30m -run "TestKilledNodes|TestUploads" ./webfront/realbrowser -killed.for=10m -killed.uploads=1000 -v
+	$(GO) test -count=1 -timeout 30m $(RACE) -run '$(MANY)' $(RACED)
 	$(GO) test -count=1 -timeout 30m -run TestRightDisks ./raftnode -rightdisks.seeds=200
 	$(GO) test -count=1 -timeout 60m $(RACE) -run TestSeeds ./raftnode/sim -sim.seeds=200 -v
 	$(GO) test -count=1 -timeout 120m -run TestSeeds ./raftnode/sim -sim.seeds=5000 -v

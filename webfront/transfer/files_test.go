@@ -46,7 +46,7 @@ func shared(t *testing.T, p *admintest.Pool, blocked ...string) *files.Service {
 }
 
 // An export has the files that its messages link to, and an import brings them into another pool.
-func TestFiles(t *testing.T) {
+func TestLargeFiles(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 0)
 	there := shared(t, from)
