@@ -1,10 +1,11 @@
 // Package compliance delivers the event log to archives outside the pool, each event exactly once.
 //
-// A Feed delivers the log, or the rooms that its filter selects, to one archive. At any time one node owns the feed. It
-// becomes the owner with an event that has a number, the epoch; the pool refuses what owners of earlier epochs still
-// send. The owner records the next range of events with an event (the Cut), passes the range to an Adapter, and records
-// the delivery with another event (the Receipt). What the adapter writes depends only on the feed's configuration and
-// the log. So a cut that is delivered again after a crash, on any node, has the same bytes under the same name:
+// A Feed delivers the log, or the rooms that its filter selects, to one archive. At any time one node owns the feed. A
+// node claims the feed with an event that carries a number, the epoch. The pool then refuses anything that the owners
+// of earlier epochs send. The owner records the next range of events with an event (the Cut), passes the range to an
+// Adapter, and records the delivery with another event (the Receipt). What the adapter writes depends only on the
+// feed's configuration and the log. So a cut that is delivered again after a crash, on any node, has the same bytes
+// under the same name:
 //
 //	feed_claimed(feed, epoch)                  who may cut
 //	   └─► feed_cut(feed, epoch, first, last)  which events to deliver next

@@ -2,8 +2,8 @@
 // log is both the Raft log and the event log, so an event is written and synced only once, by Append.
 //
 // The log stores entries by Raft index. When they are committed it verifies the hash chain, assigns dense offsets to
-// their events, and lets readers read up to the committed mark and wait there. It does not know the rules of Raft or of
-// rooms. But it knows which events remove messages, and erases the texts of these messages when it is told to.
+// their events, and lets readers read up to the committed mark and wait for more. It does not know the rules of Raft or
+// of rooms. But it knows which events remove messages, and erases the texts of these messages when it is told to.
 //
 // Guarantees: when Append has returned, its entries are on disk. Entries up to the committed mark never change and are
 // never deleted; only bodies can be erased. If stored bytes have changed, reading them gives an error of class

@@ -1,9 +1,9 @@
 // Package search finds rooms and messages by their words. It has two Bleve indexes, one over the names and descriptions
 // of rooms and one over messages. Each is a projection of the log that stores its checkpoint in the index. A new
-// message may be found only after a second (Options.Linger), because messages are indexed in batches.
+// message can take a second to become searchable (Options.Linger), because messages are indexed in batches.
 //
 // An index that does not open, belongs to another log, or has another version is deleted and rebuilt from the log while
-// the node runs. Until then a search finds only a part; WaitFor waits for the rest.
+// the node runs. Until then search results are incomplete; WaitFor waits for the index to catch up.
 //
 // Message text is indexed and not stored. Messages that were posted while their category had the chat history off, and
 // erased messages, are not indexed. Removed messages are deleted from the index.

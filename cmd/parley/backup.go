@@ -43,10 +43,10 @@ func (a *app) backupCreateCmd() *cobra.Command {
 		Use:   "create BACKUP",
 		Short: "Back up a pool into a directory; later runs only add what is new",
 		Long: "Back up a pool into the directory BACKUP. The first run copies everything. Each later run\n" +
-			"adds what is new: a file with events, and one with the files that users have shared. The pool keeps running; the backup\n" +
-			"ends with one event of the log, and has everything up to there.\n\n" +
-			"With a passphrase or a public key the files are encrypted, in the format of age. Only encrypted files also\n" +
-			"have the pool's signing keys, without which a restored pool needs new passwords for all accounts. The keys are read from the\n" +
+			"adds what is new: a file with events, and one with the files that users have shared. The pool keeps running. The backup\n" +
+			"contains everything up to a single point in the log.\n\n" +
+			"With a passphrase or a public key the files are encrypted in the age format. Only encrypted backups\n" +
+			"include the pool's signing keys. Without these keys, a restored pool needs new passwords for all accounts. The keys are read from the\n" +
 			"pool's directory (--dir) or from --signing-key. Anybody who has a file without encryption can read all messages in it.\n\n" + roleNeeded(roles.BackupRun),
 		Example: "  parley backup create --dir pool --passphrase-file secret /backup/parley",
 		Args:    cobra.ExactArgs(1),
@@ -55,7 +55,7 @@ func (a *app) backupCreateCmd() *cobra.Command {
 	f.StringArrayVar(&data, "data", nil, dataHelp)
 	f.BoolVar(&full, "full", false, "copy everything again; older files can then be removed")
 	f.StringVar(&passphrase, "passphrase-file", "", "encrypt with the passphrase in the first line of `FILE`")
-	f.StringArrayVar(&recipients, "recipient", nil, "encrypt for this public `KEY` of age-keygen (age1…); repeatable")
+	f.StringArrayVar(&recipients, "recipient", nil, "encrypt for this public `KEY` (age1…), as printed by age-keygen; repeatable")
 	f.StringVar(&keyFile, "signing-key", "", "`FILE` with the pool's signing keys; default: pool.key in --dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := checkData(cmd, data); err != nil {
@@ -288,8 +288,8 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		Use:   "verify BACKUP",
 		Short: "Check a backup, and print what a restore would bring back",
 		Long: "Check a backup: every event and the chain over all events, and the files that users share. No pool is needed, and nothing is written.\n" +
-			"The command prints how many users and rooms a restore would bring back, and two hashes: of the log (chain) and of the state. `parley log state --at`\n" +
-			"prints the same hashes if the pool had the same state after that event. Exit code 4: the backup is damaged or incomplete.",
+			"The command prints how many users and rooms a restore would bring back, and two hashes: of the log (chain) and of the state. To compare them\n" +
+			"with the pool, run `parley log state --at OFFSET` with the last event that was checked. Exit code 4: the backup is damaged or incomplete.",
 		Args: cobra.ExactArgs(1),
 	}
 	k.add(cmd)

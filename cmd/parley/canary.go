@@ -38,8 +38,8 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	k.add(cmd)
-	cmd.Flags().IntVar(&rooms, "rooms", 10, "compare the messages in this number of `ROOMS`, those with the most messages first; for each room the pool reads its whole log")
-	cmd.Flags().IntVar(&messages, "messages", 1000, "number of `MESSAGES` to compare in each of these rooms, the newest ones, 0 to 10000")
+	cmd.Flags().IntVar(&rooms, "rooms", 10, "compare messages in this many `ROOMS`, starting with the one that has the most; for each room the pool reads its whole log")
+	cmd.Flags().IntVar(&messages, "messages", 1000, "how many of the newest `MESSAGES` to compare in each room that --rooms selects, 0 to 10000")
 	cmd.Flags().StringVar(&dir, "temp", "", "`DIR` for a copy of the log, which is removed again; default: the system's temporary directory")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if rooms < 0 || messages < 0 || messages > past.MaxScreen {

@@ -22,15 +22,15 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var format, out, earlier string
 	cmd := &cobra.Command{Use: "export", Short: "Write what selected people did in selected rooms, with a proof that nothing is missing", Args: cobra.NoArgs,
 		Long: `Write what selected people did, wrote and imported in selected rooms into a new directory, in the format of a feed. The directory
-also has a proof that nothing of the selection is missing, and no texts of other people or rooms. Anybody can check it without a
-server: parley-verify --key pool.vkey DIR. Rooms and people that were removed or have other names now are found too. The texts of
+contains no texts from other people or rooms. It includes a proof that the selection is complete, which anybody can check without a
+server: parley-verify --key pool.vkey DIR. You can also select rooms and people that have been removed or renamed. The texts of
 messages that were lawfully removed are erased.`,
 		Example: `  parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name; can be repeated; default: all")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or imported: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
 	cmd.Flags().StringVar(&f.until, "until", "", "only what happened at this `TIME` or earlier; a date includes the whole day")
-	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log continues it")
+	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
 	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml or actiance; only csv and jsonl have what happens outside rooms, such as reads and refused acts of administrators")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format (docs/compliance.md has a list for each); can be repeated")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof")

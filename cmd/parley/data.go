@@ -53,8 +53,8 @@ func (a *app) dataExportCmd() *cobra.Command {
 		Use:   "export FILE",
 		Short: "Export users, categories, rooms and messages to a file",
 		Long: "Export users, categories, rooms and messages to a file (docs/export-format.md); - is standard output.\n\n" +
-			"The export has one JSON object on each line. Its last line has the number of rows and the hash of all lines before it. The file gets its name\n" +
-			"only when it is complete. Passwords, sessions and followed rooms are not in it, nor are messages that were removed.\n" +
+			"The export has one JSON object on each line. Its last line has the number of rows and the hash of all lines before it. The file has a temporary\n" +
+			"name until it is complete. Passwords, sessions and followed rooms are not in it, nor are messages that were removed.\n" +
 			"Before any data is exported, the log records which administrator exports it.\n\n" + roleNeeded(roles.DataExport),
 		Args: cobra.MaximumNArgs(1),
 	}

@@ -73,7 +73,7 @@ func (a *app) feedSetCmd() *cobra.Command {
 	cmd.Flags().StringVar(&every, "every", "", "`TIME` between two deliveries: 1m to 720h, or 0s to deliver events as they come (default for a new feed: 15m)")
 	cmd.Flags().Uint64Var(&maxEvents, "max-events", 0, "maximum `NUMBER` of events in one delivery; 0 for the default")
 	cmd.Flags().StringVar(&templateFile, "template", "", "`FILE` with a template for the adapter's output, which is copied into the configuration; \"\" removes the template")
-	cmd.Flags().StringVar(&encoding, "encoding", "", encodingHelp)
+	cmd.Flags().StringVar(&encoding, "encoding", "", "with --template: "+encodingHelp)
 	cmd.Flags().StringVar(&from, "from", "", "where a new feed begins: first, with the first event of the log (default); now, with the next event; or an `OFFSET`")
 	cmd.Flags().BoolVar(&create, "create", false, "make a new feed: fail if it exists")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -177,8 +177,8 @@ func (a *app) feedCutCmd() *cobra.Command {
 	var maxEvents uint64
 	cmd := &cobra.Command{Use: "cut NAME --max-events NUMBER", Short: "Split a delivery that keeps failing because it is too large for the archive", Args: cobra.ExactArgs(1),
 		Long: `Split a delivery that keeps failing because it is too large for the archive. A feed repeats a failed delivery with the same events, even
-after its settings have changed. This command shortens that delivery to NUMBER events; the rest follows in later deliveries. Make these
-smaller first, as in the example.
+after its settings have changed. This command shortens that delivery to NUMBER events; the rest follows in later deliveries. Limit the
+size of those first, as in the example.
 
 If the archive has already stored a part of the large delivery, it gets those events twice. Look for the old copy, and remove it:
   in a directory   the files that ` + "`parley pool status`" + ` reports as "foreign"

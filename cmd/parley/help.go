@@ -79,7 +79,7 @@ var terms = []struct{ word, means string }{
 	{"site", "a name for the location of a pool; `parley pool set --site NAME` sets it"},
 	{"standby", "a node that has all data and serves clients, but does not count for the majority"},
 	{"story", "a long message with a title"},
-	{"voter", "a node that counts for the majority; the pool accepts posts while most voters run"},
+	{"voter", "a node that counts for the majority; the pool accepts posts while more than half of the voters are running"},
 }
 
 // termsIn explains the terms that a text uses, one in each line.

@@ -135,7 +135,7 @@ func (a *app) poolRenewCmd() *cobra.Command {
 		Short: "Give every node a new certificate",
 		Long: "Give every node a new certificate, also when the old ones have expired, or when the host of a node has changed in\n" +
 			"its configuration. Running nodes read the new files without a restart. If the pool is on several machines, copy the files to them.\n" +
-			"If all nodes have moved, their configurations get the addresses of all others too.",
+			"If all nodes have moved, the command also writes the new addresses into every node's configuration.",
 		Args: cobra.NoArgs,
 	}
 	cmd.RunE = func(*cobra.Command, []string) error {

@@ -42,8 +42,8 @@ func (a *app) directoryImportCmd(object string) *cobra.Command {
 			"All rows are checked first. If one is bad, nothing changes, and every bad row is printed with its line. An import can be\n" +
 			"repeated: rows that agree with the pool change nothing. If an import was interrupted, repeat it.\n\n" +
 			"CSV has a header. Columns: " + columns() + ".\nRows without a kind are of kind " + object + ". Separate the values of a list with semicolons. Fields without a column " +
-			"stay as they are;\nan empty cell clears the field. Tables of Get-CsUser, Get-ADUser, csvde, Entra, Google and Okta are accepted without changes.\n" +
-			"LDIF has entries, and changes that add or delete an entry. Computers and contacts are ignored.\n\n" + roleNeeded(roles.UserChange),
+			"stay as they are;\nan empty cell clears the field. CSV exports from Get-CsUser, Get-ADUser, csvde, Entra, Google and Okta are accepted without changes.\n" +
+			"An LDIF file may contain entries, and change records that add or delete an entry. Computers and contacts are ignored.\n\n" + roleNeeded(roles.UserChange),
 		Args: cobra.ExactArgs(1),
 	}
 	fs := cmd.Flags()
@@ -161,7 +161,7 @@ func (d *directoryImport) withLenient(err error, rows []admin.ImportRow) error {
 		missing[r.Line] = strings.Contains(r.Error, "(rule D3)") // named principals must exist
 	}
 	if slices.ContainsFunc(rows, func(r admin.ImportRow) bool { return r.Members != nil && len(*r.Members) > 0 && missing[r.Line] }) {
-		return fmt.Errorf("%w; --lenient ignores members of groups that are not in the directory", err)
+		return fmt.Errorf("%w; --lenient skips group members that match no account or group", err)
 	}
 	return err
 }

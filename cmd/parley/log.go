@@ -44,7 +44,7 @@ type logFlags struct {
 func (f *logFlags) filter(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only events of this `ROOM`: its ma-chan URI, GUID, or current or earlier name; can be repeated")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only events by this `PERSON`: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; finds imported messages too")
-	cmd.Flags().BoolVar(&f.reads, "reads", false, "only events by which somebody read messages, or could read them (with --room: of that room): joining, leaving, reading the history, searching, downloading a file, reading as administrator or auditor, and setting up a feed")
+	cmd.Flags().BoolVar(&f.reads, "reads", false, "only events that show who read messages or could have (with --room, that room's messages): joining, leaving, reading the history, searching, downloading a file, reading as administrator or auditor, and setting up a feed")
 	cmd.Flags().StringVar(&f.since, "since", "", "only events at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z; an imported message is found by the time of its import, and by the time when it was posted")
 	cmd.Flags().StringSliceVar(&f.kinds, "kind", nil, "only events of these `KINDS`, such as posted,joined")
 }
@@ -92,7 +92,7 @@ func (f *logFlags) check(cmd *cobra.Command) error {
 	}
 	for _, k := range f.kinds {
 		if _, ok := event.ParseKind(k); !ok {
-			return usagef("%s: %q is not a kind of events; docs/events.md lists the kinds", cmd.CommandPath(), k)
+			return usagef("%s: %q is not a kind of event; docs/events.md lists the kinds", cmd.CommandPath(), k)
 		}
 	}
 	return nil
@@ -242,7 +242,7 @@ func (a *app) logVerifyCmd() *cobra.Command {
 		Short: "Check every event and the hash chain that links them; exit code 4 if anything was altered",
 		Args:  cobra.NoArgs,
 		Long: "Check every event and the hash chain that links them; exit code 4 if anything was altered.\n\n" +
-			"Events that were cut off, or a log that was put back to an older state, are found with a checkpoint that was kept elsewhere\n" +
+			"To detect a log that was truncated or rolled back, you need a checkpoint that was kept elsewhere\n" +
 			"(`parley log checkpoint > FILE`). With --checkpoint the log must begin with exactly the events that were signed then.",
 	}
 	f.source(cmd)

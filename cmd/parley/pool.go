@@ -28,8 +28,8 @@ func (a *app) poolInitCmd() *cobra.Command {
 		Use:   "init --dir DIR",
 		Short: "Write configurations, certificates and an admin credential for a new pool",
 		Long: "Write configurations, certificates and an admin credential for a new pool. Without --host all nodes are on this\n" +
-			"machine and are reached from it only. With --host, once for each node, DIR/NODE is complete: copy it to its host and\n" +
-			"start the node there. DIR stays with the administrator.",
+			"machine and can only be reached from it. For several machines, give --host once for each node. DIR/NODE then contains\n" +
+			"all the files of that node: copy it to its host and start the node there. DIR stays with the administrator.",
 		Example: "  parley pool init --dir pool --domain example.com --host n1=192.0.2.1 --host n2=192.0.2.2 --host n3=chat3.example.com",
 		Args:    cobra.NoArgs,
 	}
@@ -105,7 +105,7 @@ func (a *app) poolStatusCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show all nodes: the leader, how far each has read the log, and its sessions",
-		Long: "Show all nodes: the leader, how far each has read the log, and its sessions. Standard error has the problems of each node.\n" +
+		Long: "Show all nodes: the leader, how far each has read the log, and its sessions. Each node's problems go to standard error.\n" +
 			"Exit code 3: the pool accepts no commands, because it has no leader or its nodes have committed different events, or no node answers.",
 		Args: cobra.NoArgs,
 	}
@@ -280,9 +280,10 @@ func (a *app) poolAddCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NODE",
 		Short: "Add a node to the pool",
-		Long: "Add a node to the pool, as a standby: start it with `parley serve`, and give it a vote with `parley pool promote`\n" +
-			"when it has caught up. With --voter this command does both. With --dir and without --addr the node's\n" +
-			"configuration and certificate are written first; --host says on which machine it is, if the pool is on several.",
+		Long: "Add a node to the pool, as a standby. Start it with `parley serve`, and give it a vote with `parley pool promote`\n" +
+			"when it has caught up. With --voter this command waits for that and gives the vote; you still start the node yourself.\n" +
+			"With --dir and without --addr, the node's configuration and certificate are written first. If the pool is on\n" +
+			"several machines, name the node's machine with --host.",
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().StringVar(&addr, "addr", "", "`HOST:PORT` at which other nodes reach the node (its listen.peer)")

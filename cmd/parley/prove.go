@@ -18,10 +18,10 @@ import (
 func (a *app) logCheckpointCmd() *cobra.Command {
 	var since string
 	var first bool
-	cmd := &cobra.Command{Use: "checkpoint", Short: "Print a checkpoint: the size and the hash of the log, signed by the pool; or a request to a witness to sign it too", Args: cobra.NoArgs,
+	cmd := &cobra.Command{Use: "checkpoint", Short: "Print a checkpoint (the log's size and hash, signed by the pool), or a request for a witness to countersign it", Args: cobra.NoArgs,
 		Long: "Print a checkpoint: the size and the hash of the log, signed by the pool. Keep it: `parley feed prove --since FILE` proves later that the log still begins with what was signed.\n\n" +
 			"A witness is another organisation that signs too, so that the pool cannot show two histories (docs/proof.md). With --since or --first, print\n" +
-			"a request to a witness instead: the body of add-checkpoint of C2SP tlog-witness, for `parley-verify cosign` or another program.\n" +
+			"a request to a witness instead. It is the body of an add-checkpoint request (C2SP tlog-witness), for `parley-verify cosign` or another program.\n" +
 			"Give the witness's answer to `parley feed prove --checkpoint FILE`."}
 	cmd.Flags().StringVar(&since, "since", "", "print a request to a witness whose last signed checkpoint is in `FILE`: the request proves that the log continues that checkpoint")
 	cmd.Flags().BoolVar(&first, "first", false, "print a request to a witness that has not signed a checkpoint of this pool yet")
@@ -80,17 +80,17 @@ func (a *app) witnessRequest(cmd *cobra.Command, since string) error {
 func (a *app) feedProveCmd() *cobra.Command {
 	var f proving.Options
 	var keys []string
-	cmd := &cobra.Command{Use: "prove", Short: "Write a proof that a feed's files are complete and unaltered, with the files", Args: cobra.NoArgs,
-		Long: `Write a proof that a feed's files are complete and unaltered, with the files, into a new directory. An auditor checks it
+	cmd := &cobra.Command{Use: "prove", Short: "Copy a feed's files, with a proof that they are complete and unaltered", Args: cobra.NoArgs,
+		Long: `Copy a feed's files into a new directory, with a proof that they are complete and unaltered. An auditor checks the proof
 without a server: parley-verify --key pool.vkey DIR. If --from or --to falls inside a file, the proof covers that whole file.
 The directory has the texts of the messages in these files, so protect it as you protect them.`}
 	cmd.Flags().StringVar(&f.Feed, "feed", "", "name of the `FEED`")
 	cmd.Flags().StringVar(&f.Out, "out", "", "new `DIR` for the proof")
 	cmd.Flags().StringVar(&f.Files, "files", "", "`DIR` with the feed's files; default: the directory to which the feed writes")
 	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links instead of copies; a change of a file then also changes the archive")
-	cmd.Flags().StringVar(&f.Since, "since", "", "`FILE` with an earlier checkpoint, to prove that the log continues it")
+	cmd.Flags().StringVar(&f.Since, "since", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
 	cmd.Flags().StringVar(&f.Under, "checkpoint", "", "`FILE` with the checkpoint to use, such as one that a witness has also signed (default: a new one, signed only by the pool)")
-	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to check --checkpoint; repeat it if that key was replaced: one of the keys must have signed (default: the keys that the pool names)")
+	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to check --checkpoint; repeat it if that key was replaced: one of the keys must have signed the checkpoint (default: ask the pool for its keys)")
 	cmd.Flags().Uint64Var(&f.From, "from", 0, "begin with event `OFFSET`")
 	cmd.Flags().Uint64Var(&f.To, "to", 0, "end with event `OFFSET`; default: the last that was delivered")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

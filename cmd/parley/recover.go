@@ -21,8 +21,8 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 		Long: "Recover a pool that has lost a majority of its voters for good, with the nodes that are left. Stop these nodes first, and\n" +
 			"give the data directory of each with --data. The command shows what each log has and what may be missing, and asks for the\n" +
 			"pool's domain before it changes anything. The pool records the recovery as an event.\n\n" +
-			"Recover the pool on one node only. The command refuses while another node answers: the pool may be alive, and this node\n" +
-			"only has to be started.",
+			"Recover the pool on one node only. The command refuses while another node answers, because the pool may still be alive.\n" +
+			"If it is, just start this node.",
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().StringArrayVar(&dirs, "data", nil, "data `DIR` of a stopped node that still has its data; repeat it for each of these nodes")
@@ -46,8 +46,8 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 			return err
 		}
 		if len(answering) > 0 && !insist {
-			return fmt.Errorf("pool recover: %s, and nothing was changed. If the pool is alive, only start this node. If it is not, stop all other nodes first. "+
-				"If the program at that address is no node of the pool, add --others-answer", answering[0])
+			return fmt.Errorf("pool recover: %s, and nothing was changed. If the pool is alive, just start this node. If it is not, stop all other nodes first. "+
+				"If the program at that address is not a node of this pool, add --others-answer", answering[0])
 		}
 		if pool == "" {
 			fmt.Fprint(a.stderr, "Type the domain of the pool to continue: ")

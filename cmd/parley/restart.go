@@ -43,8 +43,8 @@ func (a *app) poolRestartCmd() *cobra.Command {
 		Use:   "restart [NODE…]",
 		Short: "Restart all nodes, one after the other, while people chat",
 		Long: "Restart all nodes, or those that are named, one after the other, while people chat. Each one is drained, restarts with the\n" +
-			"program that is installed now, and must have caught up before the next one follows; the leader comes last. The first\n" +
-			"problem stops it. It is refused if the pool cannot do without one of its nodes.",
+			"program that is installed now, and must have caught up before the next one follows; the leader comes last. The command\n" +
+			"stops at the first problem. It refuses to start unless all nodes are ready and at least three are voters.",
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().DurationVar(&within, "timeout", 10*time.Minute, "maximum `TIME` that a node may take to come back")
@@ -92,8 +92,8 @@ func (a *app) poolVotersCmd() *cobra.Command {
 		Use:   "voters NODE…",
 		Short: "Give the votes and the leadership to these nodes, for example those of another site",
 		Long: "Give the votes and the leadership to these nodes, for example those of another site, while people chat. The others stay in the\n" +
-			"pool as standbys: they have all data and serve clients. Give an odd number, best three or five. If a step fails, the pool goes\n" +
-			"on, and the command can be repeated.",
+			"pool as standbys: they have all data and serve clients. Name an odd number of nodes, ideally three or five. If a step fails, the\n" +
+			"pool keeps running, and you can repeat the command.",
 		Example: "  parley pool voters n5 n6 n7",
 		Args:    cobra.MinimumNArgs(1),
 	}
@@ -133,7 +133,7 @@ func (a *app) poolBalanceCmd() *cobra.Command {
 		Use:   "balance",
 		Short: "Spread the SIP clients evenly over the nodes",
 		Long: "Spread the SIP clients evenly over the nodes, for example after one was down: the others have its clients, and it has none.\n" +
-			"Nodes with too many close the connections of some and accept no new ones for 10 seconds while the others do.\n" +
+			"A node with too many clients disconnects some. It then refuses new ones for 10 seconds, as long as the other nodes accept them.\n" +
 			"`parley pool restart` does this too.",
 		Args: cobra.NoArgs,
 	}

@@ -16,8 +16,8 @@
 //   - A message that was imported from another pool is not in the Conversation of its room. For each room and each day
 //     (UTC) on which imported messages were posted, there is a separate Conversation with the times of the posts. The
 //     Content of such a message begins with its origin in square brackets: the other pool, who imported it and when.
-//   - The Content of a correction begins with the message that it replaces, in square brackets. A withdrawal has no
-//     other Content.
+//   - The Content of a correction begins with a note in square brackets that says which message it replaces. The
+//     Content of a withdrawal is only such a note.
 //   - An erased text is "[erased]". Characters that XML 1.0 cannot represent are U+FFFD.
 package actiance
 

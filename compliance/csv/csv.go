@@ -2,7 +2,8 @@
 // room, such as a join or a post. Lines end with CRLF, the first has the names of the columns, and the text is UTF-8.
 //
 // The text of a message is written exactly as posted. A spreadsheet may take a cell that begins with =, +, - or @ for a
-// formula. With the option guard such a cell begins with an apostrophe, and the column guarded of its row is true.
+// formula. The "guard" option prefixes such a cell with an apostrophe, and sets the "guarded" column of its row to
+// true.
 //
 // The act of an imported message is "imported". Its row shows the original author and time. Rows are in the order of
 // the log, so it appears where the import happened.
@@ -10,8 +11,8 @@
 // The act of a correction is "chat replaces 5", if it replaces the message with the id 5. The act of a withdrawal is
 // "chat withdraws 5".
 //
-// The files of a case also have rows for events outside of rooms, such as admin_refused. The column act then has the
-// kind of the event, and the column text its fields as a JSON object.
+// The files of a case also have rows for events outside of rooms, such as admin_refused. The "act" column then holds
+// the kind of the event, and the "text" column holds its fields as a JSON object.
 package csv
 
 import (

@@ -9,7 +9,7 @@
 // only on feed, range, room and day. So a mail that is sent again is identical, and an archive that checks Message-IDs
 // keeps one of them.
 //
-// In a directory, each cut has its mails and a list of them (compliance.Archive.PutAll).
+// When it writes to a directory, the package adds a file for each cut that lists its mails (compliance.Archive.PutAll).
 package eml
 
 import (

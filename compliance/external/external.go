@@ -8,10 +8,10 @@
 //	from stdout {"receipt":{"first":1,"last":9,"events":9,"name":"…","bytes":1234,"sha256":"…"}}
 //
 // One process handles one cut: the events of one delivery. The cut is delivered only if the program exits with 0 and
-// prints exactly one line. In this line first and last must be the same as in the cut, and events the same as in the
-// end line. The program chooses name, bytes and sha256 to describe what it has stored; the pool records them. After any
-// failure the same cut is sent again, by this node or another. The program must then recognise it by feed, first and
-// last, so that nothing is archived twice.
+// prints exactly one line. In this line, "first" and "last" must match the "cut" line, and "events" must match the
+// "end" line. The program chooses "name", "bytes" and "sha256" to describe what it has stored; the pool records them.
+// After any failure the same cut is sent again, by this node or another. The program must then recognise it by "feed",
+// "first" and "last", so that nothing is archived twice.
 package external
 
 import (

@@ -18,8 +18,8 @@
 //   - The output of Microsoft's options UserDetails and RoomDetails is not published. Here they add attributes to
 //     Sender and Channel. With RoomPerFile or Attachments a cut has several files and a list of them
 //     (compliance.Archive.PutAll).
-//   - An imported message is a CHAT of its author with the time of the post. Its attribute imported has the time of the
-//     import, which also counts for the start and end of the Conversation.
+//   - An imported message is a CHAT of its author with the time of the post. Its "imported" attribute holds the time of
+//     the import. The start and end of the Conversation are computed from the time of the import.
 //   - A correction is a CHAT with replaces="ID", the id of the message that it replaces. A withdrawal has
 //     withdraws="ID" and no content.
 //   - The schema has no type for the removal of messages, so removals are not written. The adapters jsonl, csv and eml

@@ -16,8 +16,9 @@
 // The entries begin with the first event of the first file and end with the receipt of the last one. The verifier
 // computes the root of the log from these events and the hashes in proof.json. If the result is not the signed root,
 // the proof is refused, so proof.json need not be trusted. The entries include the receipts of the feed: they name each
-// file, its size and its SHA-256, and each continues the last without a gap. An adapter or a program may have archived
-// something that differs from the log, so the files are also read and compared with the events (package contents).
+// file, its size and its SHA-256, and each receipt begins where the previous one ended. An adapter or a program may
+// have archived something that differs from the log, so the files are also read and compared with the events (package
+// contents).
 //
 // A proof does not show that the pool never signed two different histories. For this, an auditor keeps a checkpoint and
 // asks for a proof that a later one continues it (Since).

@@ -1,6 +1,6 @@
-// Package guard stops all writes to the directory of a log after the first write that fails. The files then look as
-// after a crash at that moment, from which the log can start again. Otherwise Pebble would retry the write, and could
-// report data as stored that is not on disk.
+// Package guard stops all writes to the directory of a log after the first write that fails. The files then look as if
+// the process had crashed at that moment, and the log can recover from that. Without the guard, Pebble would retry the
+// write, and could report data as stored that is not on disk.
 package guard
 
 import (

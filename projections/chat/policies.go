@@ -165,13 +165,13 @@ func (d *decider) grantPolicy(c *GrantPolicy) (Decision, error) {
 func (d *decider) setConfiguration(c *SetConfiguration) (Decision, error) {
 	old, _ := d.s.book.Configuration(c.Scope) // revision 0: it is not set
 	if policy.IsUser(c.Scope) {
-		return Decision{}, Refuse(CodeInvalid, "cannot set the configuration of %q: only global, a site or a pool can have one", c.Scope)
+		return Decision{}, Refuse(CodeInvalid, "cannot set the configuration for scope %q: only global, a site or a pool can have one", c.Scope)
 	}
 	if err := checkScope("configuration", "config get", c.Scope, c.Create, c.Revision, old.Revision); err != nil {
 		return Decision{}, err
 	}
 	if err := policy.CheckConfiguration(&c.Info); err != nil {
-		return Decision{}, Refuse(CodeInvalid, "cannot set the configuration of %s: %v", c.Scope, err)
+		return Decision{}, Refuse(CodeInvalid, "cannot set the configuration for scope %s: %v", c.Scope, err)
 	}
 	if old.Revision != 0 && old.Info == c.Info {
 		return Decision{}, nil
@@ -189,13 +189,13 @@ func (d *decider) removeConfiguration(c *RemoveConfiguration) (Decision, error) 
 func (d *decider) setCompliance(c *SetCompliance) (Decision, error) {
 	old, _ := d.s.book.Compliance(c.Scope) // revision 0: it is not set
 	if policy.IsUser(c.Scope) {
-		return Decision{}, Refuse(CodeInvalid, "cannot set the compliance configuration of %q: only global, a site or a pool can have one", c.Scope)
+		return Decision{}, Refuse(CodeInvalid, "cannot set the compliance configuration for scope %q: only global, a site or a pool can have one", c.Scope)
 	}
 	if err := checkScope("compliance configuration", "compliance get", c.Scope, c.Create, c.Revision, old.Revision); err != nil {
 		return Decision{}, err
 	}
 	if err := policy.CheckCompliance(&c.Info); err != nil {
-		return Decision{}, Refuse(CodeInvalid, "cannot set the compliance configuration of %s: %v", c.Scope, err)
+		return Decision{}, Refuse(CodeInvalid, "cannot set the compliance configuration for scope %s: %v", c.Scope, err)
 	}
 	ev := &event.ComplianceSet{Scope: c.Scope, Info: c.Info}
 	if old.Revision != 0 && old.Info == c.Info {

@@ -13,8 +13,8 @@
 //   - Once a request on a later lane has taken effect, no request on this one does.
 //
 // The router uses one lane at a time. When a request must be sent again, the router waits until all requests on the
-// lane have a result. Then it opens the next lane, and sends there first what must be sent again. So requests take
-// effect in the order in which they were submitted, even if the router is wrong about who leads.
+// lane have a result. Then it opens the next lane, and resends the affected requests on it before any new ones. So
+// requests take effect in the order in which they were submitted, even if the router is wrong about who leads.
 //
 // The package knows neither Raft nor rooms: requests and replies are type parameters.
 package router

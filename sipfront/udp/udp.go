@@ -2,7 +2,7 @@
 // be lost, repeated and reordered. Package sipfront handles the requests, as it does those over TCP and TLS.
 //
 // The transactions of the SIP library sipgo are not used. They handle each request on its own goroutine, which loses
-// the order and blocks a goroutine until the request is answered, and remember every address that has ever sent a
+// the order and blocks a goroutine until the request is answered. They also remember every address that has ever sent a
 // datagram (docs/decisions/0007-udp-transactions.md).
 //
 // A request that is too long for a datagram (1,300 bytes, except to the same host) is not sent. The flow is closed, and

@@ -2,7 +2,7 @@
 //
 // Decode parses messages of a client, DecodeServer those of a server, and the Append functions write both. The package
 // does no input or output. Its memory and time are limited: Decode allocates at most eight times the size of the body
-// and half a MiB, and its time is linear in the size. It is tolerant in what it reads: it ignores unknown elements,
+// plus 512 KiB, and its time is linear in the size. It is tolerant in what it reads: it ignores unknown elements,
 // attributes and other namespaces, ignores the case of ids, and accepts alternative names. What it writes is exact,
 // byte for byte like the examples in testdata/e.
 //
@@ -51,8 +51,8 @@
 //
 // A message (grpchat) has a Post instead of Data.
 //
-// Names that parley has added to the protocol (source ours) are only written in replies to commands that use such
-// names: Item.Own.
+// Names that parley has added to the protocol have the source "ours". The server writes them only in reply to a command
+// that itself uses such a name (see Item.Own).
 //
 // The package does not know rooms or rights, and does not check that the author of a message is its sender.
 package xccos

@@ -173,7 +173,7 @@ func (s *Set) back(end Part) []Part {
 
 // incomplete returns the error for a file whose predecessor is missing.
 func (s *Set) incomplete(first Part) error {
-	instead := "make a new one with `parley backup create --full`"
+	instead := "make a new backup with `parley backup create --full`"
 	for _, p := range slices.Backward(s.Parts) {
 		if p.To.Entry < first.From.Entry && s.back(p)[0].From.Entry == 0 {
 			instead = fmt.Sprintf("%s. A restore can still use the events before the gap, with --at %d", instead, p.To.Event)

@@ -314,7 +314,7 @@ func (c *Config) checkSIP(k *checker) {
 	}
 	for _, l := range []struct{ key, addr string }{{"listen.sip", c.Listen.SIP}, {"listen.sips", c.Listen.SIPS}} {
 		if _, err := checkAddr(l.addr); err == nil && !IsLoopback(l.addr) {
-			k.add(l.key, "%s is not a loopback address, and sip.loopback_without_challenge lets clients in without a password; listen on 127.0.0.1 or switch it off", l.addr)
+			k.add(l.key, "%s is not a loopback address, and sip.loopback_without_challenge lets clients in without a password; listen on 127.0.0.1, or switch that setting off", l.addr)
 		}
 	}
 }

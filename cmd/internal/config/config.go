@@ -108,7 +108,7 @@ type Tracing struct {
 type TLS struct {
 	// Certificate of the pool's own authority. Other nodes need a certificate from it.
 	CA string `koanf:"ca"`
-	// Certificate of this node, for servers and clients, with the chain if there is one.
+	// Certificate of this node, used both as TLS server and as TLS client, followed by its chain if there is one.
 	Cert string `koanf:"cert"`
 	// Private key of the certificate. Readable by the server's user only.
 	Key string `koanf:"key"`
@@ -141,7 +141,7 @@ type Raft struct {
 	CommitTimeout time.Duration `koanf:"commit_timeout"`
 	// How long a write to the log may hang before this node ends its process, so that another can lead.
 	StoreDeadline time.Duration `koanf:"store_deadline"`
-	// How long a voter may be silent until its vote is given to a standby that has the log; 0: never. Longer than a
+	// How long a voter may be silent before its vote goes to a standby that has caught up; 0: never. Longer than a
 	// restart takes. The voter is a standby when it comes back.
 	ReplaceVoterAfter time.Duration `koanf:"replace_voter_after"`
 }
@@ -251,7 +251,7 @@ type OIDC struct {
 	// File that holds the secret which belongs to oidc.client_id. Readable by the server's user only. It is read at each sign-in. Empty:
 	// the service asks for none.
 	ClientSecretFile string `koanf:"client_secret_file"`
-	// Claim of the OpenID Connect service that has the SIP address of a person, or the part before the "@" for an address in the pool's domain. People must
+	// OpenID Connect claim that contains a person's SIP address, or just the part before the "@" if the address is in the pool's domain. People must
 	// not be able to change it themselves.
 	Claim string `koanf:"claim"`
 	// Scopes to ask for; by default [openid, profile, email]. They must include openid, and those that the service needs to send the claim.

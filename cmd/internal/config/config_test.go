@@ -183,7 +183,7 @@ func TestLoadRefuses(t *testing.T) {
 		"no-break space":        {text: "sip:\n\u00a0 leader_wait: 3s\n  digest_md5: yes\n", want: "line 2 has a no-break space"},
 		"no unit":               {text: "sip:\n  leader_wait: 3\n", want: `line 2, column 16: sip.leader_wait: "3" has no unit`},
 		"no unit, variable":     {text: "node: n1\n", environ: []string{"PARLEY_SIP_LEADER_WAIT=3"}, want: `PARLEY_SIP_LEADER_WAIT: sip.leader_wait: "3" has no unit`},
-		"thousands or a point":  {text: "sip: {max_connections: 30.000}\n", want: "30000 or 30.000"},
+		"thousands or a point":  {text: "sip: {max_connections: 30.000}\n", want: "30000 or the decimal 30.000"},
 		"octal or not":          {text: "sip: {max_connections: 010}\n", want: "10, or 8"},
 		"a code page":           {text: "node: n1 # f\xfcr Anna\n", want: "line 1, column 13: byte 0xfc is not UTF-8"},
 		"no hash":               {text: "admin: {credentials: [{name: a, sha256_file: parley.yaml}]}\n", want: "parley.yaml: the file has 0 SHA-256 hashes"},

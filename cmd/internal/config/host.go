@@ -19,7 +19,7 @@ func ParseHost(s string) (string, error) {
 	if ip, err := netip.ParseAddr(bare); err == nil {
 		switch ip = ip.Unmap(); {
 		case ip.IsUnspecified() || ip.IsMulticast():
-			return "", fmt.Errorf("%q is not the address of one host", s)
+			return "", fmt.Errorf("%q is a wildcard or multicast address, not the address of a single host", s)
 		case ip.Zone() != "":
 			return "", fmt.Errorf("%q has a zone, which is only valid on one machine", s)
 		}

@@ -1,6 +1,6 @@
 // Package datadir defines the parts of a node's data directory, and records which node and pool the directory belongs
-// to. Before a node opens its stores for writing, Claim refuses a directory that the node must not use: one of another
-// node or pool, one that another process uses, or one in which a part is missing that cannot be rebuilt.
+// to. Before a node opens its stores for writing, Claim refuses a directory that the node must not use: one that
+// belongs to another node or pool, is in use by another process, or lacks a part that cannot be rebuilt.
 package datadir
 
 import (
@@ -153,5 +153,5 @@ func noLog(p raftnode.Promise) error {
 // half returns the error for a missing part that cannot be rebuilt.
 func half(part, why string) error {
 	return advised{class.Errorf(event.ErrCorrupt, "its subdirectory %q is missing or empty: %s. Nothing was changed. If this directory is a copy, copy all of it again while the node is stopped. "+
-		"If the subdirectory is lost, keep the directory, and start the node with an empty one if the pool has other nodes", part, why)}
+		"If the subdirectory is lost, keep this data directory; if the pool has other nodes, start the node with a new, empty one", part, why)}
 }

@@ -53,7 +53,7 @@ func (id Identity) belongs(o Owner) error {
 	}
 	if !slices.ContainsFunc(id.Authorities, func(a string) bool { return slices.Contains(o.Authorities, a) }) {
 		return class.Errorf(ErrForeign, "it belongs to another pool: that pool's certificate authority is not the one in tls.ca. Use this node's own directory. "+
-			"If the certificate authority of this pool was replaced while the node was stopped, add the old certificate to tls.ca for one start")
+			"If the certificate authority of this pool was replaced while the node was stopped, add the old certificate to tls.ca; you can remove it once the node has started")
 	}
 	return nil
 }

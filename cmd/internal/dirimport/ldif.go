@@ -221,7 +221,7 @@ func readLDIF(in *reading) {
 				return
 			}
 			if s.search && !s.ended {
-				in.yield(chat.ImportRow{}, errors.New("the file is incomplete: the end of the result of ldapsearch is missing. Export it again"))
+				in.yield(chat.ImportRow{}, errors.New("the file is incomplete: the ldapsearch output is cut off. Export it again"))
 				return
 			}
 			in.finish()

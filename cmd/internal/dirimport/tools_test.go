@@ -154,7 +154,7 @@ ref: ldap://ForestDnsZones.contoso.test/DC=ForestDnsZones,DC=contoso,DC=test
 	for end, more := range map[string]string{
 		"# search result\nsearch: 2\nresult: 0 Success\n\n# numEntries: 2\n": "",
 		"search: 2\nresult: 4 Size limit exceeded\n":                         "error: line 17: the search ended with \"4 Size limit exceeded\", so the file is incomplete",
-		"": "error: the file is incomplete: the end of the result of ldapsearch is missing. Export it again",
+		"": "error: the file is incomplete: the ldapsearch output is cut off. Export it again",
 	} {
 		got := read(t, FormatLDIF, entries+end, Options{})
 		if !strings.HasPrefix(strings.TrimPrefix(got, more), both) && !strings.Contains(got, more) || !strings.Contains(got, both) || more != "" && !strings.Contains(got, more) {

@@ -104,7 +104,7 @@ func Look(dirs []string) (s Survey, err error) {
 		all = append(all, n)
 		if lost != nil {
 			return s, fmt.Errorf("%w. A pool cannot continue with this directory. If no other one is left, `parley backup create --data %s BACKUP` saves what can be read of its log, "+
-				"and `parley backup restore` makes the pool again from that", lost, data)
+				"and `parley backup restore` makes a new pool from that backup", lost, data)
 		}
 		if n.ID == "" {
 			return s, fmt.Errorf("%s does not name its node, because an older version wrote it. Start the node once with this version, and stop it", data)

@@ -171,7 +171,7 @@ func categories() []Verb {
 			{Name: "retention", Field: "retention_days", Kind: Number, Value: "DAYS", Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. Older messages are removed for good within minutes; count them first with 'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
 			{Name: "archive-lag", Value: "DURATION", Help: "block posts while a compliance feed is further behind than this, 1s to 720h; 0s: never"},
 			fileQuota("the files of its rooms"),
-			{Name: "archive-feeds", Kind: Words, Value: "FEEDS", Help: "the compliance feeds that --archive-lag watches; \"\" for all that archive the room"},
+			{Name: "archive-feeds", Kind: Words, Value: "FEEDS", Help: "the compliance feeds that --archive-lag watches; \"\" for every feed that archives the room being posted to"},
 		},
 		onNew: []Option{
 			{Name: "enable-invitations", Field: "invitations", Kind: Switch, Help: "send an invitation to users who become members of its rooms"},
@@ -202,8 +202,9 @@ func holds() []Verb {
 	return []Verb{
 		{Words: "hold set", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Set a legal hold, or change it",
 			Long: "Nobody can remove or replace messages under a hold, and they do not expire. HOLD is a name of your choice.\n\n" +
-				"A hold keeps all messages of all rooms, unless options limit it to some rooms, categories, authors or dates. --rooms and --categories\n" +
-				"add up. If a room has moved to another category, a hold on the old category still keeps the messages from before the move.",
+				"A hold keeps all messages of all rooms, unless options limit it to some rooms, categories, authors or dates. If you give both\n" +
+				"--rooms and --categories, it covers the rooms that match either.\n" +
+				"If a room has moved to another category, a hold on the old category still keeps the messages from before the move.",
 			Method: http.MethodPut, Path: "/holds/{}", Right: roles.HoldChange, NoteIf: []string{"rooms", "categories", "user_uri", "start_date", "end_date", "from_offset"},
 			Note: "NOTE: the hold {hold} keeps all messages of all rooms, also those that are posted later. If that is too much, limit it with the options of `parley hold set`",
 			Options: []Option{{Name: "reason", Value: "TEXT", Help: "the reason, such as the name of the case"},
@@ -235,7 +236,7 @@ func addIns() []Verb {
 // ImportOptions are the options for importing a directory. The program handles them, not the API.
 var ImportOptions = []Option{
 	{Name: "format", Value: "FORMAT", Values: []string{"csv", "ldif"}, Default: "by the name of the file", Help: "format of the file"},
-	{Name: "lenient", Kind: Switch, Help: "import groups without those members for whom there is no account or group, instead of refusing the file"},
+	{Name: "lenient", Kind: Switch, Help: "skip group members that match no account or group, instead of refusing the file"},
 	{Name: "encoding", Value: "CODE PAGE", Help: "code page of the file, if it is neither UTF-8 nor UTF-16: for example windows-1252 or cp850"},
 	{Name: "address-from", Kind: Words, Value: "ATTRIBUTES", Help: "attributes that can have the SIP address; the first one that has a value is used", Default: "msRTCSIP-PrimaryUserAddress, proxyAddresses, mail"},
 	{Name: "dry-run", Kind: Switch, Help: "the same as --what-if"},

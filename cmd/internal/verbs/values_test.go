@@ -62,7 +62,7 @@ func TestEndOfDay(t *testing.T) {
 // Texts that can mean two days or two numbers are refused, with both meanings in the error.
 func TestTwoMeanings(t *testing.T) {
 	number := Option{Kind: Number, Min: 1, Max: 100_000}
-	for in, want := range map[string]string{"30.000": "30000 or 30.000", "010": "10, or 8", "many": "use 1 to 100000", "0": "from 1 to 100000", "-1": "from 1 to 100000"} {
+	for in, want := range map[string]string{"30.000": "30000 or the decimal 30.000", "010": "10, or 8", "many": "use 1 to 100000", "0": "from 1 to 100000", "-1": "from 1 to 100000"} {
 		if _, err := number.Check(in); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", in, err, want)
 		}

@@ -1,6 +1,6 @@
 // Package written reads what users write: text files in UTF-8, UTF-16 or a given code page, and values such as numbers,
-// durations and yes or no. An error names the place and the reason. So users need not convert a file before they give
-// it to parley.
+// durations and yes or no. Users need not convert a file before they give it to parley. An error says where the input
+// is wrong, and why.
 package written
 
 import (

@@ -82,7 +82,7 @@ func Number(text string) (int64, error) {
 		return n, outOfRange(text, err)
 	case grouped.MatchString(s):
 		whole := strings.NewReplacer(".", "", ",", "").Replace(s)
-		return 0, fmt.Errorf("%q could mean %s or %s; write a whole number without a separator", text, whole, strings.TrimLeft(s[:strings.IndexAny(s, ".,")], "0")+"."+s[strings.IndexAny(s, ".,")+1:])
+		return 0, fmt.Errorf("%q could mean %s or the decimal %s; write a whole number without a separator", text, whole, strings.TrimLeft(s[:strings.IndexAny(s, ".,")], "0")+"."+s[strings.IndexAny(s, ".,")+1:])
 	case grouped2.MatchString(s):
 		n, err := strconv.ParseInt(strings.Map(func(r rune) rune {
 			if r < '0' || r > '9' {

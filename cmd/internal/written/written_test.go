@@ -183,7 +183,7 @@ func TestNumber(t *testing.T) {
 			t.Errorf("%q: %d, %v, want %d", in, got, err, want)
 		}
 	}
-	for in, want := range map[string]string{"30.000": "30000 or 30.000", "30,000": "30000 or 30.000", "010": "10, or 8", "": "whole number", "many": "whole number", "1.5": "whole number",
+	for in, want := range map[string]string{"30.000": "30000 or the decimal 30.000", "30,000": "30000 or the decimal 30.000", "010": "10, or 8", "": "whole number", "many": "whole number", "1.5": "whole number",
 		"99999999999999999999": "too large"} {
 		if _, err := Number(in); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", in, err, want)

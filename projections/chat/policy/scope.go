@@ -3,7 +3,7 @@
 // (global). Only the one with the most specific scope counts, and its values are not mixed with those of others:
 //
 //   - The policy of a user is the one that was granted to the user, or else that of the pool, of the site, or the
-//     global one. If there is none, a flag of the account decides.
+//     global one. If there is none, the user may chat. In every case the user's account must also be enabled.
 //   - The configuration of a pool is its own, or else that of its site, or the global one. If there is none, the
 //     defaults of Microsoft's server apply.
 package policy
