@@ -26,7 +26,8 @@ import (
 
 // client connects to the pool that the global flags name. Without any of them it uses the default sandbox, if there is one.
 func (a *app) client() (*client.Client, error) {
-	o := client.Options{Server: a.server, Credentials: a.credentials, Dir: a.dir}
+	o := client.Options{Server: a.server, Credentials: a.credentials, Dir: a.dir,
+		Warn: func(text string) { fmt.Fprintf(a.stderr, "parley: warning: %s\n", text) }}
 	if o.Server == "" && o.Dir == "" && a.configFile != "" {
 		c, err := config.Load(config.Sources{File: a.configFile, Environ: a.environ})
 		if err != nil {

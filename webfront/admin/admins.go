@@ -214,16 +214,11 @@ func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *To
 			}
 			return t, nil
 		},
-		List: func(ctx context.Context, s *chat.State, q url.Values) (out []registry.Token, err error) {
+		List: func(_ context.Context, s *chat.State, q url.Values) (out []registry.Token, err error) {
 			var of event.Principal
 			if v := q.Get("admin"); v != "" {
 				if of, err = a.adminName(s, v); err != nil {
 					return nil, err
-				}
-				if !a.admins(s)[of] {
-					if err := a.existed(ctx, s, []event.Principal{of}); err != nil {
-						return nil, err
-					}
 				}
 			}
 			for t := range s.AdminTokens() {

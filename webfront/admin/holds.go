@@ -80,12 +80,10 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if c.UserURI != nil {
-			if err := a.existed(r.Context(), s, cmd.Info.Authors); err != nil {
-				return err
-			}
-		}
-		return a.submit(w, r, o, cmd, func(chat.Outcome) error { return a.answerHold(w, name) })
+		return a.submit(w, r, o, cmd, func(chat.Outcome) error {
+			warnOfStrangers(w, s, cmd.Info.Authors)
+			return a.answerHold(w, name)
+		})
 	}
 	if c.Revision != nil || c.Create {
 		return change()

@@ -6,7 +6,6 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -14,7 +13,6 @@ import (
 	"parley/projections/chat/roles"
 	"parley/projections/history"
 	"parley/webfront/answer"
-	"parley/webfront/dump"
 	"parley/webfront/objects"
 	"parley/webfront/transfer"
 )
@@ -80,8 +78,8 @@ func (a *API) messageRoutes() []route {
 	}
 }
 
-// query converts the query for the rules.
-func (m *MessageQuery) query(ctx context.Context, a *API, s *chat.State) (q event.Query, err error) {
+// query converts the query for the rules, and adds warnings about it to the answer.
+func (m *MessageQuery) query(w http.ResponseWriter, s *chat.State) (q event.Query, err error) {
 	q = event.Query{Text: m.Filter, Match: event.Match(objects.Lower(m.MatchClause)), CaseSensitive: m.CaseSensitive}
 	switch q.Match {
 	case "":
@@ -97,7 +95,7 @@ func (m *MessageQuery) query(ctx context.Context, a *API, s *chat.State) (q even
 		return q, err
 	}
 	if q.To != 0 && q.From > q.To {
-		return q, chat.Refuse(chat.CodeInvalid, "the start %s is after the end %s, so no message can match", m.StartDate, m.EndDate)
+		w.Header().Add(WarningHeader, "the start date is after the end date, so no message matches")
 	}
 	for _, name := range m.UserURI {
 		p, err := objects.Author(s, name)
@@ -106,28 +104,22 @@ func (m *MessageQuery) query(ctx context.Context, a *API, s *chat.State) (q even
 		}
 		q.Authors = append(q.Authors, p)
 	}
-	return q, a.existed(ctx, s, q.Authors)
+	warnOfStrangers(w, s, q.Authors)
+	return q, nil
 }
 
-// existed refuses people who have no account and never had one, so that a misspelt name is not taken for somebody who did nothing.
-func (a *API) existed(ctx context.Context, s *chat.State, people []event.Principal) error {
-	var others []event.Principal
-	for _, p := range people {
+// WarningHeader has a text for the user about a request that is valid, but may be a mistake. An answer can have several.
+const WarningHeader = "Parley-Warning"
+
+// warnOfStrangers names the first of some authors that has no account. That may be a misspelt name, but also a person who has left, or
+// whose messages are yet to be imported.
+func warnOfStrangers(w http.ResponseWriter, s *chat.State, authors []event.Principal) {
+	for _, p := range authors {
 		if _, ok := s.User(p); !ok {
-			others = append(others, p)
+			w.Header().Add(WarningHeader, fmt.Sprintf("%+q has no account in this pool; check the spelling", p.Address()))
+			return
 		}
 	}
-	if len(others) == 0 {
-		return nil
-	}
-	p, err := dump.Unknown(ctx, a.Log, a.Pool.Node().Committed, others) // removed accounts are only in the log
-	if err != nil || p == "" {
-		return err
-	}
-	if _, admin := strings.CutPrefix(string(p), "admin:"); admin {
-		return chat.Refuse(chat.CodeNotFound, "there is no administrator %s", p).About(p)
-	}
-	return chat.Refuse(chat.CodeNotFound, "there is no user %s, and there never was one", p).About(p)
 }
 
 // find returns the messages that a query selects.
@@ -154,7 +146,7 @@ func (a *API) getMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	mq := MessageQuery{Filter: v.Get("filter"), MatchClause: v.Get("match_clause"), CaseSensitive: v.Get("case_sensitive") == "true",
 		StartDate: v.Get("start_date"), EndDate: v.Get("end_date"), UserURI: v["user_uri"]}
-	q, err := mq.query(r.Context(), a, s)
+	q, err := mq.query(w, s)
 	if err != nil {
 		return err
 	}
@@ -191,7 +183,7 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q, err := c.query(r.Context(), a, s)
+	q, err := c.query(w, s)
 	if err != nil {
 		return err
 	}

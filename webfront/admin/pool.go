@@ -109,11 +109,7 @@ func (a *API) setPool(w http.ResponseWriter, r *http.Request) error {
 	if c.Site == nil {
 		return chat.Refuse(chat.CodeInvalid, "nothing to change; give site")
 	}
-	site, err := objects.SiteName(*c.Site)
-	if err != nil {
-		return err
-	}
-	return a.submit(w, r, o, &chat.PlacePool{Site: site}, func(chat.Outcome) error {
+	return a.submit(w, r, o, &chat.PlacePool{Site: objects.Lower(*c.Site)}, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.poolInfo())
 	})
 }

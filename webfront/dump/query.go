@@ -158,20 +158,6 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 	}
 }
 
-// Unknown returns the first of some people whom no event up to head names, "" if there is none.
-func Unknown(ctx context.Context, src Source, head event.Offset, people []event.Principal) (event.Principal, error) {
-	names := named.New()
-	if err := each(ctx, src, 1, head, func(e *event.Envelope) error { names.Learn(e); return nil }); err != nil {
-		return "", fmt.Errorf("find the people: %w", err)
-	}
-	for _, p := range people {
-		if _, err := names.People(string(p)); errors.Is(err, named.ErrUnknown) {
-			return p, nil
-		}
-	}
-	return "", nil
-}
-
 // domainOf finds the pool's domain for room URIs. The event with it is among the first ones, after starts of nodes.
 func domainOf(ctx context.Context, src Source, head event.Offset) (domain string, err error) {
 	found := errors.New("found")

@@ -5,7 +5,6 @@ import (
 	"iter"
 	"net/url"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -35,20 +34,7 @@ func newScope(identity *string) (event.Scope, error) {
 	if identity == nil {
 		return "", chat.Refuse(chat.CodeInvalid, "identity is required: site:NAME, pool:DOMAIN, or for a policy user:NAME")
 	}
-	s, err := ScopeOf(*identity)
-	if _, name, _ := strings.Cut(string(s), ":"); strings.Contains(name, ":") {
-		return "", chat.Refuse(chat.CodeInvalid, "%q has too many colons; use site:NAME, pool:DOMAIN, or for a policy user:NAME", *identity)
-	}
-	return s, err
-}
-
-// SiteName reads the name of a site, NAME or site:NAME.
-func SiteName(text string) (string, error) {
-	name := strings.TrimSpace(strings.TrimPrefix(Lower(text), "site:"))
-	if strings.Contains(name, ":") {
-		return "", chat.Refuse(chat.CodeInvalid, "%q is not the name of a site: it has a colon", text)
-	}
-	return name, nil
+	return ScopeOf(*identity)
 }
 
 // notInChange refuses an identity in a change of an existing object.
@@ -300,13 +286,7 @@ type ComplianceChange struct {
 
 func (c *ComplianceChange) apply(i event.ComplianceInfo) (event.ComplianceInfo, error) {
 	Set(&i.AdapterName, c.AdapterName)
-	if t := c.AdapterType; t != nil {
-		// Types of .NET have dots, and the name of their assembly. A configuration of Microsoft's server may have any of them.
-		if !slices.Contains([]string{"", "none", "lyncxml"}, Lower(*t)) && !strings.ContainsAny(*t, ".,") && !strings.HasSuffix(Lower(*t), "xmladapter") {
-			return i, chat.Refuse(chat.CodeInvalid, "%q is not an adapter: use lyncxml, or the .NET type name of Microsoft's XML adapter", *t)
-		}
-		i.AdapterType = *t
-	}
+	Set(&i.AdapterType, c.AdapterType)
 	Set(&i.OutputDirectory, c.AdapterOutputDirectory)
 	Set(&i.OneRoomPerFile, c.OneChatRoomPerOutputFile)
 	Set(&i.AddRoomDetails, c.AddChatRoomDetails)

@@ -3,6 +3,7 @@ package objects
 import (
 	"context"
 	"net/url"
+	"slices"
 	"strings"
 
 	"parley/log/event"
@@ -127,18 +128,11 @@ func listUsers(_ context.Context, s *chat.State, q url.Values) (out []chat.User,
 			return nil, err
 		}
 	}
-	var granted event.Scope // "": to whom none is granted
-	if v := q.Get("policy"); v != "" {
-		p, err := findPolicy(s, v)
-		if err != nil {
-			return nil, err
-		}
-		granted = p.Scope
-	}
+	named := event.Scope(Lower(q.Get("policy"))) // "": users to whom none is granted
 	for u := range s.Users() {
 		if HasWords(q.Get("filter"), string(u.URI)+"\n"+u.Info.DisplayName) &&
 			(in == "" || s.Directory().Contains(in, u.URI)) &&
-			(!q.Has("policy") || s.Policies().Granted(u.URI) == granted) &&
+			(!q.Has("policy") || slices.Contains([]event.Scope{named, "user:" + named}, s.Policies().Granted(u.URI))) &&
 			(!q.Has("enabled") || (q.Get("enabled") == "true") == s.Enabled(u.URI)) {
 			out = append(out, u)
 		}

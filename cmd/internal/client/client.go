@@ -18,6 +18,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -65,6 +66,7 @@ const maxProblem = 512 << 20
 
 // Client is a connection to the nodes of one pool.
 type Client struct {
+	warn  func(text string)
 	urls  []string // URLs of the nodes, in the order in which they are tried
 	dir   string   // of the pool, if the nodes were found there
 	names []string // of all nodes in dir
@@ -73,11 +75,15 @@ type Client struct {
 	slow  *http.Client // for streams
 }
 
+// nodeName matches the names that pool init gives.
+var nodeName = regexp.MustCompile(`^n[0-9]+$`)
+
 // Options say where the pool is, and how to sign in.
 type Options struct {
-	Server      string // URL or HOST:PORT; with Dir it can also be the name of a node
-	Credentials string // file with an admin token
-	Dir         string // directory of a sandbox or of pool init
+	Warn        func(text string) // gets the warnings of nodes about requests; may be nil
+	Server      string            // URL or HOST:PORT; with Dir it can also be the name of a node
+	Credentials string            // file with an admin token
+	Dir         string            // directory of a sandbox or of pool init
 }
 
 // New finds the nodes and the credential.
@@ -106,8 +112,8 @@ func New(o Options) (*Client, error) {
 			}
 		}
 	}
-	// A single word is a mistyped node, or one without an HTTPS address, and not a host: it must not be looked up in DNS.
-	if len(c.urls) == 0 && len(c.names) > 0 && o.Server != "localhost" && !strings.ContainsAny(o.Server, ".:/") {
+	// A name such as n9 is a mistyped node, and must not be looked up in DNS. Other words may be hosts.
+	if len(c.urls) == 0 && len(c.names) > 0 && nodeName.MatchString(o.Server) {
 		return nil, fmt.Errorf("the pool in %s has no node %q with an HTTPS address; use one of %s, or https://HOST:PORT", o.Dir, o.Server, strings.Join(c.names, ", "))
 	}
 	if o.Server != "" && len(c.urls) == 0 {
@@ -436,6 +442,11 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 		return nil, c.classify(base, err)
 	}
 	if resp.StatusCode < 300 {
+		for _, text := range resp.Header.Values(admin.WarningHeader) {
+			if c.warn != nil {
+				c.warn(text)
+			}
+		}
 		if nodes := resp.Header.Get(admin.UnconfirmedHeader); nodes != "" && r.Unconfirmed != nil {
 			r.Unconfirmed(nodes)
 		}

@@ -296,6 +296,9 @@ func TestNodeByName(t *testing.T) {
 			t.Errorf("%q: %v, %v", server, c, err)
 		}
 	}
+	if c, err := New(Options{Server: "chat", Dir: s.dir.Dir}); err != nil || len(c.urls) != 1 {
+		t.Errorf("a host without a domain: %v", err)
+	}
 	if _, err := New(Options{Server: "n9", Dir: s.dir.Dir}); err == nil || !strings.Contains(err.Error(), `no node "n9" with an HTTPS address; use one of n1, n2,`) {
 		t.Errorf("a node that does not exist: %v", err)
 	}

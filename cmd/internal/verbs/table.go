@@ -328,7 +328,7 @@ func policies() []Verb {
 		long: map[string]string{"get": archivingHelp, "new": archivingHelp + "\n" + scopeHelp + ".", "set": archivingHelp + "\n" + scopeHelp + "."},
 		fields: []Option{
 			{Name: "adapter-name", Value: "NAME", Help: "a label of your choice"},
-			{Name: "adapter-type", Value: "TYPE", Help: "lyncxml, or the .NET type name of Microsoft's XML adapter; Microsoft's other types are accepted, but archive nothing", Default: "none"},
+			{Name: "adapter-type", Value: "TYPE", Help: "lyncxml, or the .NET type name of Microsoft's XML adapter; other types are accepted, but archive nothing", Default: "none"},
 			{Name: "adapter-output-directory", Value: "DIR", Help: "directory on the nodes for the XML files; no other archive may use it"},
 			{Name: "run-interval", Value: "DURATION", Help: "time between two deliveries to the directory, 1 minute to 30 days: 15m, 1h30m or [days.]hh:mm:ss", Default: "00:15:00"},
 			{Name: "one-chat-room-per-output-file", Kind: Flag, Default: "false", Help: "write one file for each room"},
