@@ -46,7 +46,7 @@ man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
 
 # Packages whose goroutines share memory. Only their tests run with the race detector, which makes everything several times slower.
-RACED := ./cmd/internal/server ./compliance ./log ./projections ./raftnode ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
+RACED := ./raftnode ./cmd/internal/server ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
          ./webfront/admin ./webfront/browser ./webfront/files ./webfront/ops ./webfront/transfer
 # Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
 MANY  := ^Test(Alterations|Tamper|Cost|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
@@ -62,11 +62,15 @@ test lint update: export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -gcfl
 test lint update: export GOGC := 400
 test lint update: export GOMEMLIMIT := 2GiB
 
-.PHONY: test
-test: deps lint ## every test: lint, race tests, the real client (installs its packages on Debian as root)
-	$(TEST) $(RACE) -skip '$(MANY)' $(RACED)
-	CGO_ENABLED=0 $(TEST) -trimpath $$($(GO) list ./... | grep -v -x -F "$$($(GO) list $(RACED) $(BUILT))")
+.PHONY: test test-raced test-many test-plain
+test: deps ## every test: lint, race tests, the real client (installs its packages on Debian as root)
+	@$(MAKE) --no-print-directory -j2 lint test-raced test-many test-plain
 	CGO_ENABLED=0 $(TEST) -trimpath -count=1 $(BUILT)
+test-raced:
+	$(TEST) $(RACE) -skip '$(MANY)' $(RACED)
+test-plain:
+	CGO_ENABLED=0 $(TEST) -trimpath $$($(GO) list ./... | grep -v -x -F "$$($(GO) list $(RACED) $(BUILT))")
+test-many: test-raced # after it, because the tests of a package share a range of ports
 	CGO_ENABLED=0 $(TEST) -trimpath -run '$(MANY)|$(UNRACED)' ./raftnode ./log ./compliance ./webfront/transfer ./cmd/internal/server
 
 .PHONY: update

@@ -308,12 +308,12 @@ func (f *Feed) round(ctx context.Context) error {
 	state := f.pool.State()
 	fd, known := state.Feed(f.cfg.Name)
 	f.pace(&fd)
-	f.tidy(state, &fd)
-	if fd.Paused {
+	if fd.Paused { // not even tidy: in a restored pool, the archive and its temporary files are those of the original
 		f.standby()
 		sleep(ctx, lookAgain/4)
 		return nil
 	}
+	f.tidy(state, &fd)
 	if !fd.Configured() && f.cfg.Adapter == nil { // removed, or not known to this node yet
 		f.standby()
 		sleep(ctx, lookAgain/4)

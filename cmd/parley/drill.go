@@ -110,7 +110,7 @@ func (a *app) drillRunCmd() *cobra.Command {
 		Long: "Run drills, or all of them (`all`), and report their effect on users: the longest delay of a message, and whether accepted messages\n" +
 			"were lost or doubled. Simulated clients post messages all the time. In the end the log of every node is verified, and all states must be equal.\n\n" +
 			"With --sandbox a throw-away pool on this machine is used; nothing of it is left. Without it, the drill runs on the pool of --dir\n" +
-			"while people use it. Then a room and accounts named drill-… are made and removed again. The log keeps the events of this.",
+			"while people use it. Then a room and accounts named drill-… are made and removed again. The events of the drill stay in the log.",
 		Example: "  parley drill run kill-leader --sandbox --runs 5 --report kill-leader",
 		Args:    cobra.MinimumNArgs(1),
 	}
@@ -214,8 +214,8 @@ func (a *app) drillSandbox(cmd *cobra.Command, o drillRun) (*drill.Sandbox, erro
 	with.Restore = func(dir string, pool pooldir.Options) (*pooldir.Pool, error) {
 		p := a.progress("drill run")
 		defer p.done()
-		// Drills have accounts of their own, so they need no keys for the old passwords.
-		r, err := set.Restore(cmd.Context(), backup.Restoring{Dir: dir, Pool: pool, Key: key, NoKeys: true}, time.Now(), p.set)
+		// Drills have accounts of their own, so the real pool's private keys stay out of the copy.
+		r, err := set.Restore(cmd.Context(), backup.Restoring{Dir: dir, Pool: pool, Key: key, NoKeys: true, DropKeys: true}, time.Now(), p.set)
 		return r.Pool, err
 	}
 	return drill.OpenSandbox(with)
@@ -235,6 +235,9 @@ func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (e
 			err = errors.Join(err, box.Close(keep))
 			if keep {
 				fmt.Fprintf(a.stderr, "parley: the throw-away pool and its logs are kept in %s\n", box.Dir())
+				if o.backup != "" {
+					fmt.Fprintln(a.stderr, "parley: it has all messages of the backup, unencrypted: remove it when you are done")
+				}
 			}
 		}()
 		dir = box.Pool

@@ -1,6 +1,7 @@
-// Package eml writes compliance files as e-mail messages (RFC 5322), which archives such as Global Relay import. There
-// is one for each room with events, with a transcript as text and the participants as recipients. The package writes
-// the messages to a directory, or sends them by SMTP (smtp.go), and divides those that are too long for the server.
+// Package eml writes compliance files as e-mail messages (RFC 5322), which archives such as Global Relay import. Each
+// delivery produces one mail for each room in which something happened. Its body is the transcript, and its recipients
+// are the participants. The package writes the messages to a directory, or sends them by SMTP (smtp.go), and divides
+// those that are too long for the server.
 //
 // Archives keep and find mail by its date. So chat messages that were imported from another pool are in mails of their
 // own: one for each room and each day (UTC) on which they were posted, with the times of the posts.

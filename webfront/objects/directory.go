@@ -244,7 +244,7 @@ func setUnit(s *chat.State, to *event.UnitID, from *string) error {
 
 // setPlace sets the name and the unit of an object. The name may be a distinguished name that begins with typ.
 func setPlace(s *chat.State, typ string, name, toName *string, unit *event.UnitID, toUnit *string) error {
-	if toName == nil {
+	if toName == nil || *toName == *name { // version 0.1 stored such a name as it was
 		return setUnit(s, unit, toUnit)
 	}
 	plain, in, placed, err := s.ResolveEntry(typ, *toName)

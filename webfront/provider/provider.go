@@ -38,9 +38,8 @@ type Config struct {
 }
 
 const (
-	within      = 10 * time.Second // for each answer of the provider
-	probeWithin = 5 * time.Second  // for the answer to a probe
-	discover    = time.Hour        // between two looks at the provider's settings
+	within   = 10 * time.Second // for each answer of the provider
+	discover = time.Hour        // between two looks at the provider's settings
 )
 
 // Provider is a service through which users sign in.
@@ -165,7 +164,7 @@ func (p *Provider) client(found *oidc.Provider, callback, secret string) *oauth2
 // refuses users instead of sending them to a page that does not load.
 func (p *Provider) Watch(ctx context.Context, every time.Duration) {
 	for {
-		probe, cancel := context.WithTimeout(ctx, probeWithin)
+		probe, cancel := context.WithTimeout(ctx, within)
 		_, err := oidc.NewProvider(oidc.ClientContext(probe, p.cfg.Client), p.cfg.Issuer)
 		cancel()
 		if ctx.Err() != nil {

@@ -27,12 +27,13 @@ import (
 
 // Restoring says what Restore makes.
 type Restoring struct {
-	Dir    string // of the new pool; new or empty
-	Pool   pooldir.Options
-	At     Moment
-	Key    *Key
-	Keys   []byte // the old pool's signing keys, if the backup does not have them
-	NoKeys bool   // do without them: nobody can sign in with the old password
+	Dir      string // of the new pool; new or empty
+	Pool     pooldir.Options
+	At       Moment
+	Key      *Key
+	Keys     []byte // the old pool's signing keys, if the backup does not have them
+	NoKeys   bool   // do without them: nobody can sign in with the old password
+	DropKeys bool   // with NoKeys: do not even take those of the backup
 }
 
 // Restored is the new pool.
@@ -81,7 +82,7 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	if out.Applied, err = s.write(ctx, history, o, progress); err != nil {
 		return out, err
 	}
-	if o.Keys == nil {
+	if o.Keys == nil && !o.DropKeys {
 		o.Keys = out.Keys
 	}
 	if o.Keys == nil && !o.NoKeys {

@@ -88,7 +88,7 @@ type Options struct {
 
 // New finds the nodes and the credential.
 func New(o Options) (*Client, error) {
-	c := &Client{dir: o.Dir}
+	c := &Client{dir: o.Dir, warn: o.Warn}
 	caFile := ""
 	if o.Dir != "" {
 		p, err := pooldir.Open(o.Dir)

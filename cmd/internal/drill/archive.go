@@ -46,7 +46,7 @@ func (r *run) withArchive(do func(archive) error) (err error) {
 		return err
 	}
 	a := archive{dir, feed, time.Now()}
-	defer func() { err = errors.Join(err, r.verb("feed", "rm", feed, "--force")) }()
+	defer func() { err = errors.Join(err, r.change("feed", "rm", feed, "--force")) }()
 	if err := r.complete(a); err != nil {
 		return err
 	}

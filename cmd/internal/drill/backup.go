@@ -37,6 +37,9 @@ func (r *run) wrongRemoval() error {
 	}
 	clearRoom := func(wantLeft int) error {
 		refusal := r.verb("room", "clear", room, "--end-date", time.Now().UTC().Format(time.RFC3339Nano), "--force")
+		if refusal != nil && !strings.Contains(refusal.Error(), "legal hold") {
+			return refusal
+		}
 		left := 0
 		if err := r.pool.api.Stream(r.ctx, client.Request{Method: http.MethodGet, Path: []string{"rooms", room, "messages"}}, func([]byte) error {
 			left++
@@ -52,7 +55,7 @@ func (r *run) wrongRemoval() error {
 	if err := r.verb("hold", "set", r.pool.name, "--rooms", room); err != nil {
 		return err
 	}
-	if err := errors.Join(clearRoom(mistaken), r.verb("hold", "rm", r.pool.name, "--reason", "a drill", "--force")); err != nil {
+	if err := errors.Join(clearRoom(mistaken), r.change("hold", "rm", r.pool.name, "--reason", "a drill", "--force")); err != nil {
 		return err
 	}
 	r.note("", "under a legal hold, `parley room clear` removes none of %d messages", mistaken)

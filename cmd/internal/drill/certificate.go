@@ -84,7 +84,7 @@ func (r *run) newKeys() error {
 	if err != nil {
 		return err
 	}
-	if err := r.verb("pool", "key", "rotate", key, "--reason", "a drill", "--force"); err != nil {
+	if err := r.change("pool", "key", "rotate", key, "--reason", "a drill", "--force"); err != nil {
 		return err
 	}
 	if err := r.signsWith(key); err != nil {

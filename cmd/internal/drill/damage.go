@@ -59,9 +59,7 @@ func (r *run) damagedLog() error {
 // refused waits until a node that was just started has ended, and returns the reason that it gave.
 func (r *run) refused(id event.NodeID) (string, error) {
 	box := r.pool.sandbox
-	box.mu.Lock()
-	p := box.processes[id]
-	box.mu.Unlock()
+	p := box.process(id)
 	select {
 	case <-p.ended:
 	case <-time.After(r.pool.o.Within):

@@ -83,11 +83,11 @@ func (r *run) fullDisk() (err error) {
 		return err
 	}
 	r.note(id, "has no room left on its disk")
-	began := time.Now()
+	began, running := time.Now(), box.process(id)
 	if free, err = fill(data, 0); err != nil {
 		return err
 	}
-	err = errors.Join(r.told(witness, id, "is full|does not answer"), r.exhaust(id, witness), r.flows(time.Now()), sleep(r.ctx, fullFor-time.Since(began)))
+	err = errors.Join(r.told(witness, id, "is full|does not answer"), r.exhaust(id, running, witness), r.flows(time.Now()), sleep(r.ctx, fullFor-time.Since(began)))
 	r.note(id, "has room again")
 	if err := errors.Join(err, free()); err != nil {
 		return err
@@ -98,9 +98,9 @@ func (r *run) fullDisk() (err error) {
 	return r.flows(time.Now())
 }
 
-// exhaust posts long messages until a node with a full disk does not lead any more. Its log reserves space in advance, so the few short
+// exhaust posts long messages until the process of a node with a full disk has ended. Its log reserves space in advance, so the few short
 // messages of the crowd would not make it fail.
-func (r *run) exhaust(full, via event.NodeID) error {
+func (r *run) exhaust(full event.NodeID, p *process, via event.NodeID) error {
 	room, err := r.pool.newRoom(r.ctx)
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func (r *run) exhaust(full, via event.NodeID) error {
 		return err
 	}
 	defer conn.Close()
-	next, noise := full, make([]byte, 3000) // random, so that it cannot be compressed
+	noise := make([]byte, 3000) // random, so that it cannot be compressed
 	if err := r.pool.until(r.ctx, "the log of "+string(full)+" runs out of space", func() bool {
 		for range 20 {
 			_, _ = rand.Read(noise) // never fails
@@ -118,15 +118,17 @@ func (r *run) exhaust(full, via event.NodeID) error {
 				break
 			}
 		}
-		next, err = r.pool.leader(r.ctx)
-		return next != full
+		select {
+		case <-p.ended:
+			return true
+		default:
+			return false
+		}
 	}); err != nil {
 		return err
 	}
-	if err == nil {
-		r.note(next, "leads instead of %s", full)
-	}
-	return err
+	r.note(full, "cannot write any more, and has ended")
+	return nil
 }
 
 // fill fills the small disk of a directory but for some bytes, and keeps it so until the function that it returns is called.

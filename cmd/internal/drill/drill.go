@@ -52,7 +52,7 @@ func All() []Drill {
 		{Name: "expired-certificate", Does: "the leader's certificate expires, it restarts, and the certificate is renewed", do: (*run).expiredCertificate},
 		{Name: "damaged-log", Does: "the stored log of another node is damaged, and the node gets an empty data directory", do: (*run).damagedLog},
 		{Name: "archive-down", Does: "the archive of a compliance feed cannot be written for 10 seconds", do: (*run).archiveDown},
-		{Name: "kill-feed-owner", Does: "a node is killed after it has written a file of an archive, before it can record the delivery", do: (*run).killFeedOwner},
+		{Name: "kill-feed-owner", Does: "a node is killed as soon as it has written a file of an archive", do: (*run).killFeedOwner},
 		{Name: "prove-archive", Does: "an archive is verified without the pool, and again after a message in it is altered", do: (*run).proveArchive},
 		{Name: "wrong-removal", Does: "a room is cleared by mistake: a legal hold prevents that, and without one a backup has the messages", do: (*run).wrongRemoval},
 		{Name: "backup-restore", Does: "a backup is made while people chat, verified, and restored into a new pool", do: (*run).backupRestore},

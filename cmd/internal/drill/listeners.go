@@ -143,10 +143,14 @@ func (r *run) largeRoom() error {
 		}); err != nil {
 			return err
 		}
+		took := time.Since(began)
+		if err := r.flows(time.Now()); err != nil { // a duplicate may still come
+			return err
+		}
 		if i := slices.IndexFunc(all, func(l *listener) bool { return l.wrong.Load() }); i >= 0 {
 			return fmt.Errorf("%s got a message twice or out of order", all[i].user)
 		}
-		r.note("", "every client has all of them, in order, after %.1f s", time.Since(began).Seconds())
+		r.note("", "every client has all of them, in order, after %.1f s", took.Seconds())
 		return nil
 	})
 }

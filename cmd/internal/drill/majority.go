@@ -44,8 +44,8 @@ func (r *run) withoutMajority(id event.NodeID, conn *siptest.Client) error {
 		return fmt.Errorf("without a majority, %s answers a post with the SIP status %d instead of 503", id, status)
 	}
 	r.note(id, "refuses a post with 503, so the client knows that it must try again")
-	if len(conn.History(r.pool.room, 1)) > 0 {
-		return fmt.Errorf("without a majority, %s shows the history although the log cannot record that", id)
+	if conn.History(r.pool.room, 1); !busy(conn.Err()) {
+		return errors.Join(fmt.Errorf("without a majority, %s does not refuse a read of the history with 503", id), conn.Err())
 	}
 	r.note(id, "shows no history either, because the log records every read")
 	return r.told(id, id, "no leader")

@@ -3,11 +3,13 @@ package drill
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os/exec"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"parley/cmd/internal/rolling"
@@ -115,8 +117,19 @@ func (r *run) verb(args ...string) (err error) {
 		if !errors.As(err, &exit) || exit.ExitCode() != notAvailable || time.Now().After(late) {
 			return err
 		}
+		if err := sleep(r.ctx, 200*time.Millisecond); err != nil {
+			return err
+		}
 	}
 }
+
+// change is verb for a change that must not take effect twice.
+func (r *run) change(args ...string) error {
+	return r.verb(append(args, "--request-id", rand.Text())...)
+}
+
+// busy reports whether the error of a client is a refusal with the status 503, and not, for example, a timeout.
+func busy(err error) bool { return err != nil && strings.Contains(err.Error(), " with 503") }
 
 // notAvailable is the exit code of verbs that can be tried again.
 const notAvailable = 3

@@ -188,11 +188,16 @@ func (s *Sandbox) start(id event.NodeID) error {
 	return nil
 }
 
+// process returns the last process of a node, or nil.
+func (s *Sandbox) process(id event.NodeID) *process {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.processes[id]
+}
+
 // signal sends a signal to a node. After one that ends the process, signal waits for that.
 func (s *Sandbox) signal(id event.NodeID, sig syscall.Signal) error {
-	s.mu.Lock()
-	p := s.processes[id]
-	s.mu.Unlock()
+	p := s.process(id)
 	if p == nil {
 		return fmt.Errorf("node %s does not run", id)
 	}
@@ -223,9 +228,7 @@ func (s *Sandbox) manage(id event.NodeID) (stop func() error) {
 	stopped, result := make(chan struct{}), make(chan error, 1)
 	go func() {
 		for {
-			s.mu.Lock()
-			p := s.processes[id]
-			s.mu.Unlock()
+			p := s.process(id)
 			select {
 			case <-stopped:
 				result <- nil

@@ -101,7 +101,7 @@ func (r *run) swapServers() (err error) {
 		return err
 	}
 	defer conn.Close()
-	if err := r.verb("pool", "servers", "set", "--swap"); err != nil {
+	if err := r.change("pool", "servers", "set", "--swap"); err != nil {
 		return err
 	}
 	r.note("", "active servers after `parley pool servers set --swap`: %s", event.And(second))
@@ -111,9 +111,11 @@ func (r *run) swapServers() (err error) {
 	if err := r.post(conn, r.pool.room, "on an idle node"); err != nil {
 		return fmt.Errorf("a client of the idle node %s cannot post: %w", first[0], err)
 	}
-	if late, err := r.crowd.connect(number(first[0])-1, r.pool.room, siptest.Options{User: r.crowd.users[0]}); err == nil {
+	if late, err := r.crowd.connect(number(first[0])-1, r.pool.room, siptest.Options{User: r.crowd.users[0], Timeout: sipTimeout}); err == nil {
 		late.Close()
 		return fmt.Errorf("%s accepts a new client although it is idle", first[0])
+	} else if !busy(err) {
+		return err
 	}
 	r.note(first[0], "serves the clients that it has, and refuses a new one")
 	for _, id := range first {
