@@ -421,6 +421,9 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 	}
 	a.say("The pool %s as it was after event %d, at %s", r.State.PoolURI(), r.Event, r.At)
 	a.say("CA certificate %s, admin credential %s", r.Pool.CA(), r.Pool.Token())
+	if r.AssumedKey != "" {
+		a.say("NOTE: check that the old pool.vkey is %s. If it is not, restore again with the right --signing-key: auditors would refuse the proofs of this pool", r.AssumedKey)
+	}
 	if len(r.Feeds) > 0 {
 		a.say("Paused compliance feeds: %s. Look where they write, then: parley feed resume FEED", strings.Join(r.Feeds, ", "))
 	}

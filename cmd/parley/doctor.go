@@ -34,7 +34,7 @@ func (a *app) doctorCmd() *cobra.Command {
 		Example: "  parley doctor --dir pool --backup /backup/parley",
 		Args:    cobra.NoArgs,
 	}
-	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool, to check how old it is")
+	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool, to check its age, that no file is missing before the newest, and that it is of this pool")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		c, err := a.client()
 		if err != nil {

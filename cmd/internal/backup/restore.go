@@ -45,6 +45,9 @@ type Restored struct {
 
 	NewKey bool // the old pool's key that signs checkpoints is missing, so auditors need the new public key
 
+	// AssumedKey is the public key that was taken for that of the old pool, if its log names none.
+	AssumedKey string
+
 	Contents              // of shared files
 	SharedOn event.NodeID // the node that has them in its data; the others fetch them
 }
@@ -346,6 +349,7 @@ func (r *Restored) rotation(p *pooldir.Pool) (event.Event, error) {
 	old := r.State.SigningKeys().Active()
 	if old == "" && len(keys) > 1 {
 		old = keys[1].Public // before a rotation the first key of the file signs
+		r.AssumedKey = old
 	}
 	r.NewKey = !slices.ContainsFunc(keys, func(k pki.SigningKey) bool { return k.Public == old })
 	if old == "" {
