@@ -1,5 +1,5 @@
-// Package transfer exports the directory, rooms and messages of a pool to a file, and imports such a file into a pool
-// (docs/export-format.md).
+// Package transfer exports the accounts, groups, rooms and messages of a pool to a file, and imports such a file into a
+// pool (docs/export-format.md).
 //
 // The file has one JSON object on each line. The first is a header. The last has the number of rows and the hash of
 // everything before it, so that a damaged or incomplete file is detected.

@@ -1,5 +1,5 @@
-// Package directory has the accounts of a pool, its groups and the tree of its organisational units. It answers which
-// groups, units and domains contain a user, because every check of rights needs them.
+// Package directory is the user directory of a pool: its accounts, its groups and the tree of its organisational units.
+// It answers which groups, units and domains contain a user, because every check of rights needs them.
 //
 // "*" contains all users, and "domain:NAME" the accounts with an address in the domain. A group contains its members
 // and the members of groups in it. A unit contains the accounts and groups in it and in the units below it, but not the

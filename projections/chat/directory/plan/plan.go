@@ -1,5 +1,5 @@
 // Package plan checks changes of a pool's accounts, groups and organisational units, and turns them into events. A Plan
-// shows the directory as it will be after the changes; the Directory itself is not changed.
+// is a preview of the result: it changes nothing until its events are applied.
 package plan
 
 import (
