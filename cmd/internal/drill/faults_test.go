@@ -107,6 +107,9 @@ var faults = []fault{
 	{name: "the leader is cut off", machines: true, set: func(s *scene) { s.cut(s.leader) }, mend: (*scene).back, at: leads, check: "leader", says: "posts wait"},
 	{name: "a node is cut off", machines: true, set: func(s *scene) { s.cut(s.one) }, mend: (*scene).back, check: "nodes", says: "ONE does not answer"},
 	{name: "a data directory was exchanged while the node runs", quick: true, set: func(s *scene) {
+		if s.one == s.box.small { // a mounted disk cannot be renamed
+			s.one, s.other = s.other, s.one
+		}
 		data := s.box.data(s.one)
 		s.signal(syscall.SIGSTOP, s.one) // otherwise it changes files while they are copied
 		s.must(errors.Join(os.Rename(data, data+".old"), os.CopyFS(data, os.DirFS(data+".old"))))
