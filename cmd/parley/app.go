@@ -244,8 +244,8 @@ func (a *app) root() *cobra.Command {
 	f := root.PersistentFlags()
 	f.StringVar(&a.configFile, "config", a.env("PARLEY_CONFIG"), "configuration `FILE` of a node")
 	f.StringVar(&a.server, "server", a.env("PARLEY_SERVER"), "node to talk to: the `URL` of its admin API, or with --dir just its name, such as n2")
-	f.StringVar(&a.credentials, "credentials", a.env("PARLEY_CREDENTIALS"), "`FILE` with an admin token; a ca.pem in the same directory is trusted")
-	f.StringVar(&a.dir, "dir", a.env("PARLEY_DIR"), "the pool's `DIR`, from 'parley pool init' or 'parley sandbox'; it has the addresses of the nodes and an admin token")
+	f.StringVar(&a.credentials, "credentials", a.env("PARLEY_CREDENTIALS"), "`FILE` with an admin token; if its directory contains a ca.pem, parley trusts that certificate authority")
+	f.StringVar(&a.dir, "dir", a.env("PARLEY_DIR"), "the pool's `DIR`, from 'parley pool init' or 'parley sandbox'; it contains the addresses of the nodes and an admin token")
 	f.BoolVar(&a.json, "json", false, "print one JSON object per line")
 	f.BoolVar(&a.quiet, "quiet", false, "print no progress and no hints")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {

@@ -43,11 +43,11 @@ func (a *app) backupCreateCmd() *cobra.Command {
 		Use:   "create BACKUP",
 		Short: "Back up a pool into a directory; later runs only add what is new",
 		Long: "Back up a pool into the directory BACKUP. The first run copies everything. Each later run\n" +
-			"adds what is new: a file with events, and one with the files that users have shared. The pool keeps running. The backup\n" +
+			"adds what is new: one file for the events, and another for the files that users have shared. The pool keeps running. The backup\n" +
 			"contains everything up to a single point in the log.\n\n" +
-			"With a passphrase or a public key the files are encrypted in the age format. Only encrypted backups\n" +
+			"With a passphrase or a public key, the backup is encrypted in the age format. Only encrypted backups\n" +
 			"include the pool's signing keys. Without these keys, a restored pool needs new passwords for all accounts. The keys are read from the\n" +
-			"pool's directory (--dir) or from --signing-key. Anybody who has a file without encryption can read all messages in it.\n\n" + roleNeeded(roles.BackupRun),
+			"pool's directory (--dir) or from --signing-key. Anybody who has an unencrypted backup file can read all messages in it.\n\n" + roleNeeded(roles.BackupRun),
 		Example: "  parley backup create --dir pool --passphrase-file secret /backup/parley",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -288,8 +288,9 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		Use:   "verify BACKUP",
 		Short: "Check a backup, and print what a restore would bring back",
 		Long: "Check a backup: every event and the chain over all events, and the files that users share. No pool is needed, and nothing is written.\n" +
-			"The command prints how many users and rooms a restore would bring back, and two hashes: of the log (chain) and of the state. To compare them\n" +
-			"with the pool, run `parley log state --at OFFSET` with the last event that was checked. Exit code 4: the backup is damaged or incomplete.",
+			"The command prints how many users and rooms a restore would bring back, and two hashes: of the log (chain) and of the state. To compare the hashes\n" +
+			"with the pool's, run `parley log state --at OFFSET`, where OFFSET is the last event that was checked.\n" +
+			"Exit code 4: the backup is damaged or incomplete.",
 		Args: cobra.ExactArgs(1),
 	}
 	k.add(cmd)
@@ -348,19 +349,20 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore BACKUP --dir DIR",
 		Short: "Make a new pool from a backup, in its latest or an earlier state",
-		Long: "Make a new pool from a backup, with its latest rooms, messages, accounts and passwords, or those of an earlier time (--at). DIR must\n" +
-			"be new or empty. It gets what `parley pool init` writes: configurations, certificates, an admin credential, and the data of each node.\n\n" +
-			"The new pool has a history and certificates of its own. Its nodes and those of the old pool never join each other. Its compliance\n" +
-			"feeds are paused, because they would write where those of the old pool write.",
+		Long: "Make a new pool from a backup. Rooms, messages, accounts and passwords are restored as they were at the end of the backup,\n" +
+			"or at an earlier time (--at). DIR must be new or empty. The command fills DIR with what `parley pool init` writes:\n" +
+			"configurations, certificates, an admin credential, and the data of each node.\n\n" +
+			"The new pool has a history and certificates of its own. Old and new nodes never join each other. The new pool's compliance\n" +
+			"feeds are paused, because they would write to the same archives as the old pool's feeds.",
 		Example: "  parley backup restore --passphrase-file secret /backup/parley --dir new --host n1=192.0.2.1 --host n2=192.0.2.2 --host n3=192.0.2.3",
 		Args:    cobra.ExactArgs(1),
 	}
 	k.add(cmd)
 	f := cmd.Flags()
 	f.StringVar(&at, "at", "", atHelp)
-	f.StringVar(&keyFile, "signing-key", "", "`FILE` with the signing keys of the old pool (pool.key), if the backup does not have them")
+	f.StringVar(&keyFile, "signing-key", "", "`FILE` with the signing keys of the old pool (pool.key), if the backup does not include them")
 	f.BoolVar(&o.NoKeys, "no-passwords", false, "restore without the signing key of the old pool; every account then needs a new password")
-	f.StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address of the machine of a node, where clients and other nodes reach it; repeat it for each node")
+	f.StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address at which clients and other nodes reach the machine of NODE; repeat for each node")
 	f.IntVar(&o.Pool.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	f.IntVar(&o.Pool.BasePort, "base-port", 15000, basePortHelp)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {

@@ -21,18 +21,21 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var options []string
 	var format, out, earlier string
 	cmd := &cobra.Command{Use: "export", Short: "Write what selected people did in selected rooms, with a proof that nothing is missing", Args: cobra.NoArgs,
-		Long: `Write what selected people did, wrote and imported in selected rooms into a new directory, in the format of a feed. The directory
-contains no texts from other people or rooms. It includes a proof that the selection is complete, which anybody can check without a
-server: parley-verify --key pool.vkey DIR. You can also select rooms and people that have been removed or renamed. The texts of
-messages that were lawfully removed are erased.`,
+		Long: `Export what selected people did, wrote and imported in selected rooms. The files go into a new directory, in one of the formats
+that feeds write (--format). You can also select rooms and people that have been removed or renamed.
+
+The directory contains no texts from other people or rooms. It includes a proof that the selection is complete. Anybody can check
+the proof without a server: parley-verify --key pool.vkey DIR.
+
+If a message has been removed from the pool, for example because it expired, the export lists it without its text and marks it as erased.`,
 		Example: `  parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name; can be repeated; default: all")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or imported: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
 	cmd.Flags().StringVar(&f.until, "until", "", "only what happened at this `TIME` or earlier; a date includes the whole day")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
-	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml or actiance; only csv and jsonl have what happens outside rooms, such as reads and refused acts of administrators")
-	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format (docs/compliance.md has a list for each); can be repeated")
+	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml or actiance; only csv and jsonl include what happens outside rooms, such as what administrators read or were refused")
+	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format (docs/compliance.md lists the options of each format); can be repeated")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if out == "" {

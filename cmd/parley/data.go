@@ -53,8 +53,8 @@ func (a *app) dataExportCmd() *cobra.Command {
 		Use:   "export FILE",
 		Short: "Export users, categories, rooms and messages to a file",
 		Long: "Export users, categories, rooms and messages to a file (docs/export-format.md); - is standard output.\n\n" +
-			"The export has one JSON object on each line. Its last line has the number of rows and the hash of all lines before it. The file has a temporary\n" +
-			"name until it is complete. Passwords, sessions and followed rooms are not in it, nor are messages that were removed.\n" +
+			"The file contains one JSON object per line. Its last line gives the number of rows and the hash of all lines before it. The file has a temporary\n" +
+			"name until it is complete. The export leaves out passwords, sessions, removed messages, and the lists of rooms that users follow.\n" +
 			"Before any data is exported, the log records which administrator exports it.\n\n" + roleNeeded(roles.DataExport),
 		Args: cobra.MaximumNArgs(1),
 	}
@@ -173,10 +173,10 @@ func (a *app) dataImportCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE",
 		Short: "Import a file that `parley data export` has written",
-		Long: "Import a file that `parley data export` has written; - is standard input. --what-if shows first what would change.\n\n" +
-			"The whole file is checked first. If it is damaged or one row is bad, nothing changes, and every bad row is printed with its line.\n" +
-			"An object of the pool is overwritten if the file has one with the same name. Objects that are equal are not changed, so an import can be\nrepeated: " +
-			"do so if it was interrupted. Imported accounts have no passwords.\n\n" + roleNeeded(roles.DataImport),
+		Long: "Import a file that `parley data export` has written; - is standard input. Use --what-if to preview what would change.\n\n" +
+			"The whole file is checked first. If it is damaged or one row is bad, nothing changes, and every bad row is printed with its line number.\n" +
+			"An object of the pool is overwritten if the file contains an object with the same name. Objects that already match the file are not changed,\nso you can repeat an import. " +
+			"If an import was interrupted, repeat it. Imported accounts have no passwords.\n\n" + roleNeeded(roles.DataImport),
 		Args: cobra.MaximumNArgs(1),
 	}
 	fs := cmd.Flags()

@@ -28,13 +28,13 @@ func (a *app) doctorCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Check a pool for problems, and say what to do about each",
-		Long: "Check a pool for problems, and say what to do about each: health and versions of the nodes, how many voters the\n" +
+		Long: "Check a pool for problems, and say what to do about each. The checks cover the health and versions of the nodes, how many voters the\n" +
 			"pool can lose, clocks, certificates, disk space, feeds, backups, and unusual settings. The command prints a line for each check,\n" +
 			"and changes nothing. Exit code 1: there is something to do.",
 		Example: "  parley doctor --dir pool --backup /backup/parley",
 		Args:    cobra.NoArgs,
 	}
-	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool, to check its age, that no file is missing before the newest, and that it is of this pool")
+	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool: check how old the backup is, that its sequence of files has no gaps, and that it belongs to this pool")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		c, err := a.client()
 		if err != nil {

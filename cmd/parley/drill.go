@@ -107,25 +107,27 @@ func (a *app) drillRunCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run NAME…",
 		Short: "Run drills, and report their effect on users",
-		Long: "Run drills, or all of them (`all`), and report their effect on users: the longest delay of a message, and whether accepted messages\n" +
-			"were lost or doubled. Simulated clients post messages all the time. In the end the log of every node is verified, and all states must be equal.\n\n" +
-			"With --sandbox a throw-away pool on this machine is used; nothing of it is left. Without it, the drill runs on the pool of --dir\n" +
-			"while people use it. Then a room and accounts named drill-… are made and removed again. The events of the drill stay in the log.",
+		Long: "Run the named drills, or all drills (`all`), and report their effect on users: the longest delay of a message, and whether accepted messages\n" +
+			"were lost or duplicated. Simulated clients post messages throughout each drill. At the end, the command verifies the log of every node\n" +
+			"and checks that all nodes have the same state.\n\n" +
+			"With --sandbox, the drill runs on a throw-away pool on this machine, which is deleted afterwards.\n" +
+			"Without --sandbox, the drill runs on the pool given by --dir while people use that pool. The command creates a room and accounts\n" +
+			"named drill-… there, and removes them afterwards. The events of the drill stay in the log.",
 		Example: "  parley drill run kill-leader --sandbox --runs 5 --report kill-leader",
 		Args:    cobra.MinimumNArgs(1),
 	}
 	f := cmd.Flags()
 	f.BoolVar(&o.sandbox, "sandbox", false, "use a throw-away pool on this machine")
-	f.StringVar(&o.report, "report", "", "write `FILE`.html, FILE.json and FILE.sig, which the pool's key signs")
+	f.StringVar(&o.report, "report", "", "write a report to `FILE`.html and FILE.json, and its signature, made with the pool's key, to FILE.sig")
 	f.IntVar(&o.nodes, "nodes", 0, "number of nodes of the sandbox, `N` from 3 to 8; default: as many as the drills need, usually 3")
 	f.IntVar(&o.clients, "clients", 12, "number of simulated clients that post messages, `N` from 1 to 500")
-	f.IntVar(&o.listeners, "listeners", 1000, "number of further clients in the drills reconnect-storm and large-room, `N` from 1 to 80000")
-	f.DurationVar(&o.within, "within", drill.DefaultWithin, "fail a drill if one step takes longer than this `DURATION`, such as a node that catches up")
+	f.IntVar(&o.listeners, "listeners", 1000, "number of additional clients in the drills reconnect-storm and large-room, `N` from 1 to 80000")
+	f.DurationVar(&o.within, "within", drill.DefaultWithin, "fail a drill if one step, such as waiting for a node to catch up, takes longer than this `DURATION`")
 	f.StringVar(&o.backup, "backup", "", "with --sandbox: restore the throw-away pool from the backup in `DIR`, to drill on a copy of your data")
 	o.key.add(cmd)
-	f.IntVar(&o.runs, "runs", 1, "how often each drill runs, `N` from 1 to 1000")
+	f.IntVar(&o.runs, "runs", 1, "how many times each drill runs, `N` from 1 to 1000")
 	f.BoolVar(&o.whatIf, "what-if", false, "say what would happen, and do nothing")
-	f.BoolVar(&o.force, "force", false, "skip the question before a drill on a pool in use; it is only asked on a terminal")
+	f.BoolVar(&o.force, "force", false, "do not ask for confirmation before a drill on a pool in use; the command only asks on a terminal")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := o.check(); err != nil {
 			return usagef("drill run: %w", err)

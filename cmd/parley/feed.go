@@ -60,21 +60,21 @@ func (a *app) feedSetCmd() *cobra.Command {
 	var maxEvents uint64
 	var create bool
 	cmd := &cobra.Command{Use: "set NAME", Short: "Make a feed or change its configuration", Args: cobra.ExactArgs(1),
-		Long: "Make a feed or change its configuration. Options that are not given keep their values. docs/compliance.md has the adapters with their options.",
+		Long: "Make a feed or change its configuration. Options that are not given keep their values. docs/compliance.md lists the adapters and their options.",
 		Example: `  parley feed set archive --adapter jsonl --option dir=/srv/archive --every 15m
   parley feed set board --adapter eml --option dir=/srv/board --room Board --kind joined,parted,posted
   parley feed set archive --option dir=/mnt/archive`}
 	f.add(cmd)
-	cmd.Flags().StringVar(&adapter, "adapter", "", "`KIND` of a new feed: lyncxml, jsonl, csv, eml, smtp, actiance, external")
-	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the adapter (docs/compliance.md has a list for each); can be repeated; NAME= removes the option")
+	cmd.Flags().StringVar(&adapter, "adapter", "", "`KIND` of adapter for a new feed, which determines the output format: lyncxml, jsonl, csv, eml, smtp, actiance, external")
+	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the adapter (docs/compliance.md lists the options of each adapter); can be repeated; NAME= removes the option")
 	cmd.Flags().StringSliceVar(&rooms, "room", nil, "deliver only events of these `ROOMS`; \"\" for all")
 	cmd.Flags().StringSliceVar(&categories, "category", nil, "deliver only events of rooms of these `CATEGORIES`; \"\" for all")
 	cmd.Flags().StringSliceVar(&kinds, "kind", nil, "deliver only these `KINDS` of events, such as posted,joined; \"\" for all")
 	cmd.Flags().StringVar(&every, "every", "", "`TIME` between two deliveries: 1m to 720h, or 0s to deliver events as they come (default for a new feed: 15m)")
 	cmd.Flags().Uint64Var(&maxEvents, "max-events", 0, "maximum `NUMBER` of events in one delivery; 0 for the default")
-	cmd.Flags().StringVar(&templateFile, "template", "", "`FILE` with a template for the adapter's output, which is copied into the configuration; \"\" removes the template")
+	cmd.Flags().StringVar(&templateFile, "template", "", "`FILE` with a template for the adapter's output; the template is copied into the feed's configuration; \"\" removes the template")
 	cmd.Flags().StringVar(&encoding, "encoding", "", "with --template: "+encodingHelp)
-	cmd.Flags().StringVar(&from, "from", "", "where a new feed begins: first, with the first event of the log (default); now, with the next event; or an `OFFSET`")
+	cmd.Flags().StringVar(&from, "from", "", "where a new feed begins: \"first\" for the first event of the log (default), \"now\" for the next event, or an `OFFSET`")
 	cmd.Flags().BoolVar(&create, "create", false, "make a new feed: fail if it exists")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c := admin.FeedChange{Adapter: changed(cmd, "adapter", adapter), Rooms: listed(cmd, "room", rooms), Categories: listed(cmd, "category", categories),
@@ -177,13 +177,13 @@ func (a *app) feedCutCmd() *cobra.Command {
 	var maxEvents uint64
 	cmd := &cobra.Command{Use: "cut NAME --max-events NUMBER", Short: "Split a delivery that keeps failing because it is too large for the archive", Args: cobra.ExactArgs(1),
 		Long: `Split a delivery that keeps failing because it is too large for the archive. A feed repeats a failed delivery with the same events, even
-after its settings have changed. This command shortens that delivery to NUMBER events; the rest follows in later deliveries. Limit the
-size of those first, as in the example.
+after its settings have changed. This command shortens that delivery to NUMBER events; the rest follows in later deliveries. Before you
+run it, limit the size of the later deliveries, as in the example.
 
 If the archive has already stored a part of the large delivery, it gets those events twice. Look for the old copy, and remove it:
   in a directory   the files that ` + "`parley pool status`" + ` reports as "foreign"
   in a mailbox     the mails with the old range of events in the header X-Parley-Range
-  in a program     what it has stored for the old range, which begins with the same event as the new one`,
+  in a program     what the program has stored for the old range, which begins with the same event as the new one`,
 		Example: `  parley feed set vault --max-events 500
   parley feed cut vault --max-events 500`}
 	f.add(cmd)
@@ -211,9 +211,9 @@ func (a *app) feedReplayCmd() *cobra.Command {
 	var from, to uint64
 	var out string
 	cmd := &cobra.Command{Use: "replay NAME --out DIR", Short: "Write the delivered files of a feed once more, byte for byte, into a directory on this machine", Args: cobra.ExactArgs(1),
-		Long: `Write the delivered files of a feed once more, byte for byte, into a directory on this machine. All files of a delivery are written if
-one of its events is in the range. The node makes the files from the log, not from the archive, and compares each delivery with its receipt. A
-file that is there already must be the same.`}
+		Long: `Write the delivered files of a feed once more, byte for byte, into a directory on this machine. If any event of a delivery is in the
+range from --from to --to, the command writes all files of that delivery. The node makes the files from the log, not from the archive, and
+compares each delivery with its receipt. If a file already exists in DIR, it must be identical to the replayed file.`}
 	cmd.Flags().Uint64Var(&from, "from", 0, "begin with event `OFFSET`")
 	cmd.Flags().Uint64Var(&to, "to", 0, "end with event `OFFSET`; default: the last that was delivered")
 	cmd.Flags().StringVar(&out, "out", "", "`DIR` for the files")

@@ -133,8 +133,8 @@ func (a *app) poolRenewCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "renew --dir DIR",
 		Short: "Give every node a new certificate",
-		Long: "Give every node a new certificate, also when the old ones have expired, or when the host of a node has changed in\n" +
-			"its configuration. Running nodes read the new files without a restart. If the pool is on several machines, copy the files to them.\n" +
+		Long: "Give every node a new certificate. This works even if the old certificates have expired, or if the host of a node has changed in\n" +
+			"its configuration. Running nodes read the new files without a restart. If the pool is on several machines, copy the files to each machine.\n" +
 			"If all nodes have moved, the command also writes the new addresses into every node's configuration.",
 		Args: cobra.NoArgs,
 	}

@@ -38,10 +38,11 @@ func (a *app) directoryImportCmd(object string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE",
 		Short: "Import accounts, groups and units from a CSV or LDIF file",
-		Long: "Import accounts, groups and units from a CSV or LDIF file; - is standard input. A row makes, changes or removes one of them.\n\n" +
-			"All rows are checked first. If one is bad, nothing changes, and every bad row is printed with its line. An import can be\n" +
+		Long: "Import accounts, groups and organisational units from a CSV or LDIF file; - is standard input.\n" +
+			"Each row makes, changes or removes one account, group or unit.\n\n" +
+			"All rows are checked first. If one is bad, nothing changes, and every bad row is printed with its line number. An import can be\n" +
 			"repeated: rows that agree with the pool change nothing. If an import was interrupted, repeat it.\n\n" +
-			"CSV has a header. Columns: " + columns() + ".\nRows without a kind are of kind " + object + ". Separate the values of a list with semicolons. Fields without a column " +
+			"A CSV file begins with a header row. Columns: " + columns() + ".\nRows without a kind are of kind " + object + ". Separate the values of a list with semicolons. Fields without a column " +
 			"stay as they are;\nan empty cell clears the field. CSV exports from Get-CsUser, Get-ADUser, csvde, Entra, Google and Okta are accepted without changes.\n" +
 			"An LDIF file may contain entries, and change records that add or delete an entry. Computers and contacts are ignored.\n\n" + roleNeeded(roles.UserChange),
 		Args: cobra.ExactArgs(1),

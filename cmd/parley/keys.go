@@ -37,7 +37,7 @@ With --dir, the private key is added to DIR/pool.key and to each DIR/NODE/pool.k
 is on several machines, copy the changed file to each node over a secure connection. No node has to be restarted.
 
 The public key is printed, and saved in a .vkey file next to pool.key.`}
-	cmd.Flags().StringVar(&file, "file", "", "add the key to this `FILE`, which has the keys of a node")
+	cmd.Flags().StringVar(&file, "file", "", "add the key to this `FILE`, which contains the keys of a node")
 	cmd.RunE = func(*cobra.Command, []string) error {
 		var k newKey
 		var err error
@@ -123,7 +123,7 @@ new public key to your auditors yourself, because the thief could forge a change
 	cmd.Flags().BoolVar(&b.Revoke, "revoke", false, "the old key is no longer safe: refuse its later checkpoints")
 	cmd.Flags().Uint64Var((*uint64)(&b.RevokedFrom), "revoked-from", 0, "with --revoke: distrust the old key from the time when the log had this many `EVENTS`; default: from now")
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "`REASON`, which the log records")
-	cmd.Flags().BoolVar(&b.Force, "without-nodes", false, "change the key even if a node does not answer or does not have it; such a node signs nothing until it has the key")
+	cmd.Flags().BoolVar(&b.Force, "without-nodes", false, "change the key even if a node does not answer or does not have the new key; such a node signs nothing until it has the key")
 	f.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		b.Key = args[0]

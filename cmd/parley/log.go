@@ -45,7 +45,7 @@ func (f *logFlags) filter(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only events of this `ROOM`: its ma-chan URI, GUID, or current or earlier name; can be repeated")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only events by this `PERSON`: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; finds imported messages too")
 	cmd.Flags().BoolVar(&f.reads, "reads", false, "only events that show who read messages or could have (with --room, that room's messages): joining, leaving, reading the history, searching, downloading a file, reading as administrator or auditor, and setting up a feed")
-	cmd.Flags().StringVar(&f.since, "since", "", "only events at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z; an imported message is found by the time of its import, and by the time when it was posted")
+	cmd.Flags().StringVar(&f.since, "since", "", "only events at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z; an imported message matches by either the time it was imported or the time it was posted")
 	cmd.Flags().StringSliceVar(&f.kinds, "kind", nil, "only events of these `KINDS`, such as posted,joined")
 }
 
@@ -246,8 +246,8 @@ func (a *app) logVerifyCmd() *cobra.Command {
 			"(`parley log checkpoint > FILE`). With --checkpoint the log must begin with exactly the events that were signed then.",
 	}
 	f.source(cmd)
-	cmd.Flags().StringArrayVar(&files, "checkpoint", nil, "`FILE` with a checkpoint of `parley log checkpoint`: check that the log still begins with what was signed then; can be repeated")
-	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey; repeat it if that key was replaced: one of the keys must have signed each checkpoint")
+	cmd.Flags().StringArrayVar(&files, "checkpoint", nil, "`FILE` with a checkpoint from `parley log checkpoint`: check that the log still begins with what was signed then; can be repeated")
+	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey; if that key was replaced, give --key once for each key; one of the keys must have signed each checkpoint")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := f.check(cmd); err != nil {
 			return err
