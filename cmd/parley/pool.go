@@ -29,11 +29,11 @@ func (a *app) poolInitCmd() *cobra.Command {
 		Short: "Write configurations, certificates and an admin credential for a new pool",
 		Long: "Write configurations, certificates and an admin credential for a new pool. Without --host all nodes are on this\n" +
 			"machine and can only be reached from it. For several machines, give --host once for each node. DIR/NODE then contains\n" +
-			"all the files of that node: copy it to its host and start the node there. DIR stays with the administrator.",
+			"all the files of that node: copy that directory to the node's machine and start the node there.\nThe administrator keeps DIR.",
 		Example: "  parley pool init --dir pool --domain example.com --host n1=192.0.2.1 --host n2=192.0.2.2 --host n3=chat3.example.com",
 		Args:    cobra.NoArgs,
 	}
-	cmd.Flags().StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address of the machine of a node, where clients and other nodes reach it; repeat it for each node")
+	cmd.Flags().StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address at which clients and other nodes reach the node's machine; give this option once for each node")
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	cmd.Flags().StringVar(&o.Domain, "domain", "contoso.test", "SIP `DOMAIN` of the pool")
 	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
@@ -105,8 +105,10 @@ func (a *app) poolStatusCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show all nodes: the leader, how far each has read the log, and its sessions",
-		Long: "Show all nodes: the leader, how far each has read the log, and its sessions. Each node's problems go to standard error.\n" +
-			"Exit code 3: the pool accepts no commands, because it has no leader or its nodes have committed different events, or no node answers.",
+		Long: "Show all nodes: which is the leader, how far each has read the log, and how many sessions each has.\n" +
+			"Each node's problems go to standard error.\n" +
+			"The exit code is 3 if no node answers, or if the pool accepts no commands because it has no leader or its nodes have\n" +
+			"committed different events.",
 		Args: cobra.NoArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -281,14 +283,15 @@ func (a *app) poolAddCmd() *cobra.Command {
 		Use:   "add NODE",
 		Short: "Add a node to the pool",
 		Long: "Add a node to the pool, as a standby. Start it with `parley serve`, and give it a vote with `parley pool promote`\n" +
-			"when it has caught up. With --voter this command waits for that and gives the vote; you still start the node yourself.\n" +
-			"With --dir and without --addr, the node's configuration and certificate are written first. If the pool is on\n" +
+			"when it has caught up. With --voter, this command waits for the node to catch up and then gives it a vote;\n" +
+			"you still start the node yourself.\n" +
+			"With --dir and without --addr, the command first writes the node's configuration and certificate. If the pool is on\n" +
 			"several machines, name the node's machine with --host.",
 		Args: cobra.ExactArgs(1),
 	}
-	cmd.Flags().StringVar(&addr, "addr", "", "`HOST:PORT` at which other nodes reach the node (its listen.peer)")
+	cmd.Flags().StringVar(&addr, "addr", "", "`HOST:PORT` at which other nodes reach the node (listen.peer in its configuration)")
 	cmd.Flags().StringVar(&host, "host", "", "name or IP `ADDRESS` of the machine of the node; needs --dir")
-	cmd.Flags().BoolVar(&voter, "voter", false, "wait until it has caught up, up to 5 minutes, and give it a vote")
+	cmd.Flags().BoolVar(&voter, "voter", false, "wait up to 5 minutes for the node to catch up, then give it a vote")
 	f.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if addr == "" && a.dir == "" {

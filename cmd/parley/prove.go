@@ -19,9 +19,11 @@ func (a *app) logCheckpointCmd() *cobra.Command {
 	var since string
 	var first bool
 	cmd := &cobra.Command{Use: "checkpoint", Short: "Print a checkpoint (the log's size and hash, signed by the pool), or a request for a witness to countersign it", Args: cobra.NoArgs,
-		Long: "Print a checkpoint: the size and the hash of the log, signed by the pool. Keep it: `parley feed prove --since FILE` proves later that the log still begins with what was signed.\n\n" +
-			"A witness is another organisation that signs too, so that the pool cannot show two histories (docs/proof.md). With --since or --first, print\n" +
-			"a request to a witness instead. It is the body of an add-checkpoint request (C2SP tlog-witness), for `parley-verify cosign` or another program.\n" +
+		Long: "Print a checkpoint: the size and the hash of the log, signed by the pool. Save the checkpoint in a file:\n" +
+			"`parley feed prove --since FILE` can later prove that the log still begins with what was signed.\n\n" +
+			"A witness is another organisation that also signs checkpoints, so that the pool cannot show two histories\n" +
+			"(docs/proof.md). With --since or --first, the command prints a request to a witness instead. The output is the\n" +
+			"HTTP body of an add-checkpoint request (C2SP tlog-witness), for `parley-verify cosign` or another program.\n" +
 			"Give the witness's answer to `parley feed prove --checkpoint FILE`."}
 	cmd.Flags().StringVar(&since, "since", "", "print a request to a witness whose last signed checkpoint is in `FILE`: the request proves that the log continues that checkpoint")
 	cmd.Flags().BoolVar(&first, "first", false, "print a request to a witness that has not signed a checkpoint of this pool yet")
@@ -83,16 +85,16 @@ func (a *app) feedProveCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "prove", Short: "Copy a feed's files, with a proof that they are complete and unaltered", Args: cobra.NoArgs,
 		Long: `Copy a feed's files into a new directory, with a proof that they are complete and unaltered. An auditor checks the proof
 without a server: parley-verify --key pool.vkey DIR. If --from or --to falls inside a file, the proof covers that whole file.
-The directory has the texts of the messages in these files, so protect it as you protect them.`}
+The new directory contains the texts of the messages, so protect it as carefully as the feed's own files.`}
 	cmd.Flags().StringVar(&f.Feed, "feed", "", "name of the `FEED`")
 	cmd.Flags().StringVar(&f.Out, "out", "", "new `DIR` for the proof")
 	cmd.Flags().StringVar(&f.Files, "files", "", "`DIR` with the feed's files; default: the directory to which the feed writes")
-	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links instead of copies; a change of a file then also changes the archive")
+	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links instead of copies; changing a linked file then also changes the archive")
 	cmd.Flags().StringVar(&f.Since, "since", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
 	cmd.Flags().StringVar(&f.Under, "checkpoint", "", "`FILE` with the checkpoint to use, such as one that a witness has also signed (default: a new one, signed only by the pool)")
-	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to check --checkpoint; repeat it if that key was replaced: one of the keys must have signed the checkpoint (default: ask the pool for its keys)")
+	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to verify --checkpoint; if the key was replaced, give this option once for each key; one of the keys must have signed the checkpoint (default: ask the pool for its keys)")
 	cmd.Flags().Uint64Var(&f.From, "from", 0, "begin with event `OFFSET`")
-	cmd.Flags().Uint64Var(&f.To, "to", 0, "end with event `OFFSET`; default: the last that was delivered")
+	cmd.Flags().Uint64Var(&f.To, "to", 0, "end with event `OFFSET`; default: the last event that the feed has delivered")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if f.Feed == "" || f.Out == "" {
 			return usagef("feed prove: give --feed FEED and --out DIR")

@@ -18,18 +18,18 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recover --data DIR --reason TEXT",
 		Short: "Recover a pool that has lost a majority of its voters for good",
-		Long: "Recover a pool that has lost a majority of its voters for good, with the nodes that are left. Stop these nodes first, and\n" +
-			"give the data directory of each with --data. The command shows what each log has and what may be missing, and asks for the\n" +
+		Long: "Use the remaining nodes to recover a pool that has lost a majority of its voters for good. Stop these nodes first, and\n" +
+			"give the data directory of each with --data. The command shows what each log contains and what may be missing, and asks for the\n" +
 			"pool's domain before it changes anything. The pool records the recovery as an event.\n\n" +
-			"Recover the pool on one node only. The command refuses while another node answers, because the pool may still be alive.\n" +
-			"If it is, just start this node.",
+			"Recover the pool on one node only. The command refuses to run while another node answers, because the pool may still be alive.\n" +
+			"If the pool is alive, do not recover it: just start the stopped node.",
 		Args: cobra.NoArgs,
 	}
-	cmd.Flags().StringArrayVar(&dirs, "data", nil, "data `DIR` of a stopped node that still has its data; repeat it for each of these nodes")
-	cmd.Flags().StringVar(&pool, "pool", "", "`DOMAIN` of the pool; without it the command asks for the domain")
-	cmd.Flags().StringVar(&reason, "reason", "", "`REASON`, which the log records")
-	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show what each log has and what may be missing, and change nothing")
-	cmd.Flags().BoolVar(&insist, "others-answer", false, "recover even if something answers at the address of another node; only if you know that it is not that node")
+	cmd.Flags().StringArrayVar(&dirs, "data", nil, "data `DIR` of a stopped node that still has its data; give this option once for each such node")
+	cmd.Flags().StringVar(&pool, "pool", "", "`DOMAIN` of the pool, as confirmation; without this option the command asks for the domain")
+	cmd.Flags().StringVar(&reason, "reason", "", "`REASON` for the recovery, which the log records")
+	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show what each log contains and what may be missing, and change nothing")
+	cmd.Flags().BoolVar(&insist, "others-answer", false, "recover even if something answers at the address of another node; use this only if you know that the answer does not come from that node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if len(dirs) == 0 {
 			return usagef("pool recover: no directory; give those of the nodes that are left with --data DIR")

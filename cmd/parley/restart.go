@@ -18,8 +18,8 @@ func (a *app) poolDrainCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drain NODE",
 		Short: "Make a node hand its clients and the leadership over to the others",
-		Long: "Make a node hand its clients and the leadership over to the others, and wait until it has no clients left. Then it can be\n" +
-			"stopped without anybody noticing. It keeps its vote and its copy of the log. After a restart, or with --undo, it accepts\nclients again.",
+		Long: "Make a node hand its clients and the leadership over to the other nodes, and wait until it has no clients left. You can then\n" +
+			"stop the node without anybody noticing. It keeps its vote and its copy of the log. After a restart, or with --undo, it accepts\nclients again.",
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().BoolVar(&undo, "undo", false, "let a drained node accept clients again")
@@ -42,13 +42,14 @@ func (a *app) poolRestartCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restart [NODE…]",
 		Short: "Restart all nodes, one after the other, while people chat",
-		Long: "Restart all nodes, or those that are named, one after the other, while people chat. Each one is drained, restarts with the\n" +
-			"program that is installed now, and must have caught up before the next one follows; the leader comes last. The command\n" +
+		Long: "Restart all nodes, or the nodes that you name, one after the other, while people chat. Each node hands its clients\n" +
+			"over to the others (see `parley pool drain`) and restarts with the currently installed program.\n" +
+			"A node must catch up with the log before the next node restarts; the leader comes last. The command\n" +
 			"stops at the first problem. It refuses to start unless all nodes are ready and at least three are voters.",
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().DurationVar(&within, "timeout", 10*time.Minute, "maximum `TIME` that a node may take to come back")
-	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show the order, and restart nothing")
+	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show the order in which the nodes would restart, and restart nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := a.client()
 		if err != nil {
@@ -91,8 +92,9 @@ func (a *app) poolVotersCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "voters NODE…",
 		Short: "Give the votes and the leadership to these nodes, for example those of another site",
-		Long: "Give the votes and the leadership to these nodes, for example those of another site, while people chat. The others stay in the\n" +
-			"pool as standbys: they have all data and serve clients. Name an odd number of nodes, ideally three or five. If a step fails, the\n" +
+		Long: "Give the votes and the leadership to the nodes that you name, such as the nodes at another site. People can keep\n" +
+			"chatting meanwhile. The other nodes stay in the pool as standbys: they have all data and serve clients.\n" +
+			"Name an odd number of nodes, ideally three or five. If a step fails, the\n" +
 			"pool keeps running, and you can repeat the command.",
 		Example: "  parley pool voters n5 n6 n7",
 		Args:    cobra.MinimumNArgs(1),
@@ -132,9 +134,9 @@ func (a *app) poolBalanceCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "balance",
 		Short: "Spread the SIP clients evenly over the nodes",
-		Long: "Spread the SIP clients evenly over the nodes, for example after one was down: the others have its clients, and it has none.\n" +
+		Long: "Spread the SIP clients evenly over the nodes, for example after a node was down and its clients moved to the other nodes.\n" +
 			"A node with too many clients disconnects some. It then refuses new ones for 10 seconds, as long as the other nodes accept them.\n" +
-			"`parley pool restart` does this too.",
+			"`parley pool restart` also spreads the clients in this way.",
 		Args: cobra.NoArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

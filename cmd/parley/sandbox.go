@@ -23,8 +23,8 @@ func (a *app) sandboxCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sandbox [--dir DIR]",
 		Short: "Try parley: run a whole pool in one process, with rooms and users",
-		Long: "Run a whole pool in this process, each node with its own data and ports, with rooms and users, until\n" +
-			"SIGINT or SIGTERM. Start it again with the same directory to continue with the same rooms and messages.",
+		Long: "Run a whole pool in this process until SIGINT or SIGTERM. The pool comes with rooms and users, and each node has its\n" +
+			"own data and ports. Start the sandbox again with the same directory to continue with the same rooms and messages.",
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 4, "how many nodes, `N` from 1 to 8")

@@ -33,8 +33,8 @@ func (a *app) serveCmd() *cobra.Command {
 		Use:   "serve --config FILE",
 		Short: "Run one node until SIGINT or SIGTERM",
 		Long: "Run one node until SIGINT or SIGTERM. The node prints \"ready\" when the pool has a leader and the node has read the whole\n" +
-			"log. A new pool has a leader only after all its nodes have started, in any order. SIGHUP reads the log level from the\n" +
-			"configuration again; certificates and keys are read whenever their files change.",
+			"log. A new pool has a leader only after all its nodes have started, in any order. On SIGHUP the node rereads the log level\n" +
+			"from its configuration. It rereads certificates and keys whenever their files change.",
 		Args: cobra.NoArgs,
 	}
 	config.AddFlags(cmd.Flags())

@@ -32,21 +32,21 @@ func (a *app) testMessageCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "message",
 		Short: "Sign two users in, let them join a room and exchange two messages, and say how long it took",
-		Long: "Sign two users in, let them join a room, exchange two messages, leave and sign out, and say how long it took.\n" +
-			"With --dir of a sandbox or of a demo pool nothing else is needed: alice and bob meet in the Lobby, on two nodes if\n" +
-			"there are two.",
+		Long: "Run a test in which two users sign in, join a room, exchange two messages, leave and sign out. Print how long the test took.\n" +
+			"If --dir names the directory of a sandbox or a demo pool, you need no other options: alice and bob meet in the room\n" +
+			"Lobby. They connect to different nodes if the pool has more than one.",
 		Args: cobra.NoArgs,
 	}
 	f := cmd.Flags()
 	f.StringVar(&target, "target", "", "SIP `HOST:PORT` to which the sender connects")
-	f.StringVar(&receiverTarget, "receiver-target", "", "SIP `HOST:PORT` to which the receiver connects (default: as the sender, or another node of --dir)")
-	f.BoolVar(&secure, "tls", false, "use TLS; the CA of --dir is trusted")
+	f.StringVar(&receiverTarget, "receiver-target", "", "SIP `HOST:PORT` to which the receiver connects (default: the same as for the sender, or another node of the pool in --dir)")
+	f.BoolVar(&secure, "tls", false, "use TLS, and trust the certificate authority of the pool in --dir")
 	f.StringVar(&t.Sender, "sender-sip-address", "", "`ADDRESS` of the sender")
 	f.StringVar(&t.Receiver, "receiver-sip-address", "", "`ADDRESS` of the receiver")
 	f.StringVar(&senderFile, "sender-password-file", "", "`FILE` with the sender's password")
 	f.StringVar(&receiverFile, "receiver-password-file", "", "`FILE` with the receiver's password")
 	f.StringVar(&t.Room, "chat-room-uri", "", "ma-chan `URI` of the room (default: the demo Lobby, or any room found)")
-	f.DurationVar(&t.Timeout, "timeout", 10*time.Second, "maximum `TIME` of a step")
+	f.DurationVar(&t.Timeout, "timeout", 10*time.Second, "maximum `TIME` for each step of the test")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		dir, err := a.testDir(target)
 		if err != nil {

@@ -23,7 +23,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "new ADMIN",
 		Short: "Issue a token to an administrator; it is shown once",
-		Long: "Issue a token to an administrator; it is shown once. The pool keeps its hash and nothing else.\n\nADMIN is a name, or the address of an account. " +
+		Long: "Issue a token to an administrator. The command shows the token only once; the pool stores only the token's hash.\n\nADMIN is a name, or the address of an account. " +
 			"To use the token, save it in a file and pass that file with --credentials.\n\n" + roleNeeded(roles.AdminChange),
 		Args: cobra.ExactArgs(1),
 	}

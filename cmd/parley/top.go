@@ -93,9 +93,9 @@ func (a *app) poolTopCmd() *cobra.Command {
 	var times int
 	cmd := &cobra.Command{Use: "top", Short: "Show nodes, feeds and problems, and update them every two seconds", Args: cobra.NoArgs,
 		Long: "Show nodes, feeds and problems, and update them every two seconds until Ctrl+C. Lines that begin with ! need attention.\n" +
-			"If the output is not a terminal, or with --json, each view is written after the one before."}
-	cmd.Flags().DurationVar(&every, "every", 2*time.Second, "`TIME` between two views, at least 100ms")
-	cmd.Flags().IntVar(&times, "times", 0, "end after `N` views; 0: show them until Ctrl+C")
+			"If the output is not a terminal, or with --json, the command prints each update after the previous one."}
+	cmd.Flags().DurationVar(&every, "every", 2*time.Second, "`TIME` between updates, at least 100ms")
+	cmd.Flags().IntVar(&times, "times", 0, "exit after showing the status `N` times; 0: run until Ctrl+C")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if every < 100*time.Millisecond || times < 0 {
 			return usagef("pool top: --every must be at least 100ms, and --times at least 0")

@@ -32,8 +32,9 @@ func (a *app) projectionCmd() *cobra.Command {
 
 func (a *app) projectionRebuildCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "rebuild PROJECTION", Short: "Rebuild a projection of one node from the log", Args: cobra.ExactArgs(1),
-		Long: "Rebuild a projection of one node from the log; `parley projection list` shows the names. People go on chatting: the present data is used until\n" +
-			"the new data is complete. --server says which node; with --dir its name is enough.",
+		Long: "Rebuild a projection of one node from the log; `parley projection list` shows the names of the projections.\n" +
+			"People can keep chatting: the node uses the old data until the new data is complete.\n" +
+			"Choose the node with --server. If you also give --dir, --server accepts the node's name.",
 		Example: "  parley projection rebuild history --dir pool --server n2"}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		r := client.Request{Method: http.MethodPost, Path: []string{"projections", args[0], "rebuild"}, Slow: true}
@@ -48,7 +49,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 	var offset uint64
 	var within time.Duration
 	cmd := &cobra.Command{Use: "wait", Short: "Wait until the projections of one node have read the log", Args: cobra.NoArgs}
-	cmd.Flags().Uint64Var(&offset, "offset", 0, "wait until the event with this `OFFSET` has been read; 0: the last event when the command starts")
+	cmd.Flags().Uint64Var(&offset, "offset", 0, "wait until the projections have read the event at this `OFFSET`; 0: the last event in the log when the command starts")
 	cmd.Flags().DurationVar(&within, "timeout", time.Minute, "maximum `TIME` to wait")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		c, err := a.client()

@@ -38,14 +38,14 @@ const Who = "SIP addresses, names of users and groups, distinguished names of gr
 
 const (
 	principals      = "ADDRESSES"
-	archivingHelp   = "A compliance configuration archives all rooms as XML files, as Microsoft's Persistent Chat Server does. Archiving begins once it has the\nadapter type lyncxml and an output directory. `parley feed list` then shows it as a feed named \"compliance-configuration\".\nFor other formats, or only some rooms, use `parley feed set`."
-	scopeHelp       = "IDENTITY says where it applies: global, site:NAME or pool:DOMAIN (Microsoft's form service:PersistentChatServer:FQDN works too)"
-	policyScopeHelp = scopeHelp + ".\nA policy called user:NAME (or tag:NAME, or just NAME) applies to the users who get it with `parley policy grant`."
+	archivingHelp   = "A compliance configuration archives all rooms as XML files, as Microsoft's Persistent Chat Server does. Archiving begins once you set the\nadapter type to lyncxml and give an output directory. `parley feed list` then shows the configuration as a feed named \"compliance-configuration\".\nFor other formats, or only some rooms, use `parley feed set`."
+	scopeHelp       = "IDENTITY says where the settings apply: global, site:NAME or pool:DOMAIN (Microsoft's form service:PersistentChatServer:FQDN works too)"
+	policyScopeHelp = scopeHelp + ".\nA policy called user:NAME (or tag:NAME, or just NAME) applies to the users to whom you assign it with `parley policy grant`."
 )
 
 // revision is the option of set and of holds that notices changes by others. what is changed.
 func revision(what string) Option {
-	return Option{Name: "revision", Kind: Number, Value: "N", Help: "fail if somebody has changed the " + what + " since revision N; the verb get shows the current revision with --json"}
+	return Option{Name: "revision", Kind: Number, Value: "N", Help: "fail if somebody has changed the " + what + " since revision N; to see the current revision, run the verb 'get' with --json"}
 }
 
 func description(of string) Option {
@@ -77,13 +77,13 @@ func query(os ...Option) []Option {
 var (
 	roomType    = Option{Name: "type", Value: "TYPE", Values: []string{"normal", "auditorium"}, Default: "normal", Help: "normal, or auditorium, where only presenters post"}
 	roomPrivacy = Option{Name: "privacy", Value: "PRIVACY", Values: []string{"open", "closed", "secret"}, Default: "closed",
-		Help: "open: everybody whom the category allows may join; closed: only members may join; secret: only members may join and see it"}
+		Help: "open: everybody whom the category allows may join; closed: only members may join; secret: only members may join or see the room"}
 	roomInvitations = Option{Name: "invitations", Value: "CHOICE", Values: []string{"inherit", "false"}, Default: "inherit", Help: "inherit: the category decides whether new members are invited; false: they are not"}
 	roomDisabled    = Option{Name: "disabled", Kind: Flag, Default: "false", Help: "close the room: nobody can enter it, and its messages are kept"}
 	matching        = []Option{
 		{Name: "filter", Value: "WORDS", Help: "only messages with these words, separated by spaces", Default: "all messages"},
 		{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"}, Default: "all", Help: "what --filter looks for: every word (all), any of the words (or), or the words as one phrase (exact)"},
-		{Name: "case-sensitive", Kind: Flag, Default: "false", Help: "let --filter distinguish capital and small letters"},
+		{Name: "case-sensitive", Kind: Flag, Default: "false", Help: "make --filter distinguish upper and lower case"},
 		{Name: "start-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 		{Name: "end-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone means the start of that day, so the messages of that day are left out"},
 		{Name: "user-uri", Kind: Words, Value: "AUTHORS", Help: "only messages by these authors, separated by commas: alice@example.com, alice, or a display name"},
@@ -103,14 +103,14 @@ func rooms() []Verb {
 		body: objects.RoomChange{},
 		fields: []Option{
 			{Name: "category", Value: "CATEGORY", Help: "category of the room, by name or GUID"},
-			roomType, roomPrivacy, roomInvitations, fileQuota("its files"),
+			roomType, roomPrivacy, roomInvitations, fileQuota("the room's files"),
 			{Name: "addin", Field: "add_in", Value: "ADDIN", Help: "registered add-in that the room shows beside the conversation; \"\" for none"}, roomDisabled,
 			{Name: "members", Kind: List, Value: principals, Help: "members"},
 			{Name: "managers", Kind: List, Value: principals, Help: "managers"},
 			{Name: "presenters", Kind: List, Value: principals, Help: "presenters of an auditorium (each must be a member)"}, asObject,
 		},
 		onSet: []Option{newName},
-		onGet: slices.Concat([]Option{filter("only rooms whose name has these words")},
+		onGet: slices.Concat([]Option{filter("only rooms whose name contains these words")},
 			query(Option{Name: "search-description", Kind: Switch, Help: "let --filter search the descriptions of rooms too"},
 				Option{Name: "category", Value: "CATEGORY", Help: "only rooms of this category"}, Option{Name: "addin", Field: "add_in", Value: "ADDIN", Help: "only rooms with this add-in"},
 				Option{Name: "manager", Value: "ADDRESS", Help: "only rooms with this manager"}, Option{Name: "member", Value: "ADDRESS", Help: "only rooms with this member"},
@@ -128,7 +128,7 @@ func rooms() []Verb {
 		}
 	}
 	return append(out, Verb{Words: "room clear", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Remove all messages of a room up to a time",
-		Long:   "The texts are erased from every node's log, history and search index. The log still records that there were messages, and can still be verified.\n--what-if prints the event that would be written; `parley message get ROOM --end-date TIME` shows the messages that would be removed.",
+		Long:   "Every node erases the texts of the messages from its log, history and search index.\nThe log still records that there were messages, and can still be verified.\n--what-if prints the event that would be written; `parley message get ROOM --end-date TIME` shows the messages that would be removed.",
 		Method: http.MethodPost, Path: "/rooms/{}/clear", Right: roles.MessageRemove, Slow: true, Question: "Remove messages of room %s up to that time, for good?",
 		Options: []Option{{Name: "end-date", Kind: Time, Value: "TIME", Required: true, Help: "remove everything posted at this time or earlier; a date alone means the start of that day, so the messages of that day stay"}},
 		Done:    "{messages} messages of room {room} are removed"})
@@ -137,12 +137,12 @@ func rooms() []Verb {
 func messages() []Verb {
 	return []Verb{
 		{Words: "message get", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Show messages of a room, oldest first", Lines: true,
-			Long:   "Before any message is shown, the log records which administrator reads them.",
+			Long:   "Before any message is shown, the log records which administrator is reading the messages.",
 			Method: http.MethodGet, Path: "/rooms/{}/messages", Right: roles.MessageRead,
 			Options: append(query(matching...), resultSize)},
 		{Words: "message rm", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Remove or replace messages of a room",
-			Long: "Without --remove each message is replaced by a text. The original texts are erased from every node's log, history and search index;\n" +
-				"the log still records that there were messages, and can still be verified. Look first: `parley message get` has the same filters, and\n--what-if lists the messages that would be removed or replaced.",
+			Long: "Without --remove, the command replaces each message with the text given by --replace-message.\nEvery node erases the original texts from its log, history and search index;\n" +
+				"the log still records that there were messages, and can still be verified. Check your selection first: `parley message get` takes the same filters, and\n--what-if lists the messages that would be removed or replaced.",
 			Method: http.MethodPost, Path: "/rooms/{}/messages/remove", Right: roles.MessageRemove, Slow: true, Question: "Remove or replace the messages of room %s that the options select (without a filter: all), for good?",
 			Options: slices.Concat([]Option{{Name: "remove", Kind: Switch, Help: "remove the messages without a replacement text"},
 				{Name: "replace-message", Value: "TEXT", Help: "text that replaces the messages", Default: "This message was replaced by the Persistent Chat administrator."}}, matching),
@@ -162,7 +162,7 @@ func categories() []Verb {
 		makes: "Make a category; nobody may use its rooms until you add allowed members", shows: "Show a category, or all", alters: "Change a category", drops: "Remove a category that has no rooms",
 		question: "Remove category %s?",
 		long: map[string]string{"set": "Users who lose access to a room of the category leave it at once. A user who is both allowed and denied is denied.",
-			"new": "A user can use its rooms if the user is among the allowed members, and not among the denied members."},
+			"new": "A user can use the category's rooms if the user is among the allowed members, and not among the denied members."},
 		body: objects.CategoryChange{},
 		fields: []Option{
 			{Name: "allowed-members", Kind: List, Value: principals, Help: "allowed members"},
@@ -170,23 +170,23 @@ func categories() []Verb {
 			{Name: "creators", Kind: List, Value: principals, Help: "users who may create rooms"},
 			{Name: "retention", Field: "retention_days", Kind: Number, Value: "DAYS", Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. Older messages are removed for good within minutes; count them first with 'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
 			{Name: "archive-lag", Value: "DURATION", Help: "block posts while a compliance feed is further behind than this, 1s to 720h; 0s: never"},
-			fileQuota("the files of its rooms"),
+			fileQuota("the files in the category's rooms"),
 			{Name: "archive-feeds", Kind: Words, Value: "FEEDS", Help: "the compliance feeds that --archive-lag watches; \"\" for every feed that archives the room being posted to"},
 		},
 		onNew: []Option{
-			{Name: "enable-invitations", Field: "invitations", Kind: Switch, Help: "send an invitation to users who become members of its rooms"},
-			{Name: "enable-file-upload", Field: "file_upload", Kind: Switch, Help: "let users share files in its rooms"},
+			{Name: "enable-invitations", Field: "invitations", Kind: Switch, Help: "send an invitation to users who become members of the category's rooms"},
+			{Name: "enable-file-upload", Field: "file_upload", Kind: Switch, Help: "let users share files in the category's rooms"},
 			{Name: "remove-chat-history", Field: "chat_history", Kind: Switch, Inverse: true, Help: "show users no earlier messages; compliance feeds still get them"},
 		},
 		onSet: []Option{newName,
-			{Name: "invitations", Kind: Flag, Help: "send an invitation to users who become members of its rooms"},
-			{Name: "file-upload", Kind: Flag, Help: "let users share files in its rooms"},
+			{Name: "invitations", Kind: Flag, Help: "send an invitation to users who become members of the category's rooms"},
+			{Name: "file-upload", Kind: Flag, Help: "let users share files in the category's rooms"},
 			{Name: "chat-history", Kind: Flag, Help: "let users read earlier messages; compliance feeds get all messages in any case"}},
 		onGet: []Option{both(asObject)},
 		columns: []Column{{"NAME", "category"}, {"ROOMS", "rooms"}, {"ALLOWED", "allowed_members"}, {"DENIED", "denied_members"}, {"CREATORS", "creators"},
 			{"INVITATIONS", "invitations"}, {"FILES", "file_upload"}, {"HISTORY", "chat_history"}, {"DAYS", "retention_days"}},
 	}.verbs(), Verb{Words: "category purge", Arg: One, ArgWord: "CATEGORY", ArgFlag: "identity", ArgFind: "name or GUID", Short: "Purge expired messages of the category now",
-		Long: "The pool also does this by itself. --what-if prints how many messages would be purged, how many a legal hold keeps, and how many a\n" +
+		Long: "The pool also purges expired messages automatically.\n--what-if prints how many messages would be purged, how many a legal hold keeps, and how many a\n" +
 			"compliance feed has yet to deliver; add --retention to try another retention. The texts are erased from every node's log, history and search\nindex once every feed has delivered the purge. The log still records that there were messages, and can still be verified.",
 		Method: http.MethodPost, Path: "/categories/{}/purge", Right: roles.MessageRemove, Slow: true, Question: "Purge old messages of category %s, for good?",
 		Options:  []Option{{Name: "retention", Field: "retention_days", Kind: Number, Value: "DAYS", Min: 1, Max: 36_525, Help: "with --what-if: the retention to assume, in days"}},
@@ -203,7 +203,7 @@ func holds() []Verb {
 		{Words: "hold set", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Set a legal hold, or change it",
 			Long: "Nobody can remove or replace messages under a hold, and they do not expire. HOLD is a name of your choice.\n\n" +
 				"A hold keeps all messages of all rooms, unless options limit it to some rooms, categories, authors or dates. If you give both\n" +
-				"--rooms and --categories, it covers the rooms that match either.\n" +
+				"--rooms and --categories, the hold covers the rooms that match either option.\n" +
 				"If a room has moved to another category, a hold on the old category still keeps the messages from before the move.",
 			Method: http.MethodPut, Path: "/holds/{}", Right: roles.HoldChange, NoteIf: []string{"rooms", "categories", "user_uri", "start_date", "end_date", "from_offset"},
 			Note: "NOTE: the hold {hold} keeps all messages of all rooms, also those that are posted later. If that is too much, limit it with the options of `parley hold set`",
@@ -214,11 +214,11 @@ func holds() []Verb {
 				{Name: "start-date", Kind: Time, Value: "TIME", Help: "keep only messages posted at this time or later"},
 				{Name: "end-date", Kind: End, Value: "TIME", Help: "keep only messages posted at this time or earlier; a date alone includes the whole day (UTC)"},
 				{Name: "from-offset", Kind: Number, Value: "N", Help: "keep only messages whose event has the offset N or a higher one"},
-				{Name: "create", Kind: Switch, Help: "make a new hold: fail if it exists"}, revision("hold")}},
+				{Name: "create", Kind: Switch, Help: "make a new hold; fail if a hold with this name already exists"}, revision("hold")}},
 		{Words: "hold get", Arg: OneOrAll, ArgWord: "HOLD", ArgFlag: "identity", Short: "Show a legal hold, or all", Method: http.MethodGet, Path: "/holds", Right: roles.HoldRead,
 			Options: []Option{released, resultSize}, Columns: columns, All: all},
 		{Words: "hold list", Short: "List the legal holds", Method: http.MethodGet, Path: "/holds", Right: roles.HoldRead, Options: []Option{released, resultSize}, Columns: columns, All: all},
-		{Words: "hold rm", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Release a legal hold", Long: "The messages that it kept can be removed again, and are purged if their retention has ended.",
+		{Words: "hold rm", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Release a legal hold", Long: "The hold no longer protects its messages: they can be removed, and the pool purges any that have expired.",
 			Method: http.MethodDelete, Path: "/holds/{}", Right: roles.HoldChange, Question: "Release legal hold %s?", Done: "hold {removed} is released (event {offset})",
 			Options: []Option{{Name: "reason", Value: "TEXT", Query: true, Help: "the reason for the release"}}},
 	}
@@ -235,10 +235,10 @@ func addIns() []Verb {
 
 // ImportOptions are the options for importing a directory. The program handles them, not the API.
 var ImportOptions = []Option{
-	{Name: "format", Value: "FORMAT", Values: []string{"csv", "ldif"}, Default: "by the name of the file", Help: "format of the file"},
+	{Name: "format", Value: "FORMAT", Values: []string{"csv", "ldif"}, Default: "inferred from the file name", Help: "format of the file"},
 	{Name: "lenient", Kind: Switch, Help: "skip group members that match no account or group, instead of refusing the file"},
 	{Name: "encoding", Value: "CODE PAGE", Help: "code page of the file, if it is neither UTF-8 nor UTF-16: for example windows-1252 or cp850"},
-	{Name: "address-from", Kind: Words, Value: "ATTRIBUTES", Help: "attributes that can have the SIP address; the first one that has a value is used", Default: "msRTCSIP-PrimaryUserAddress, proxyAddresses, mail"},
+	{Name: "address-from", Kind: Words, Value: "ATTRIBUTES", Help: "attributes that may contain the SIP address; the first one that has a value is used", Default: "msRTCSIP-PrimaryUserAddress, proxyAddresses, mail"},
 	{Name: "dry-run", Kind: Switch, Help: "the same as --what-if"},
 }
 
@@ -278,9 +278,9 @@ func directory() []Verb {
 		read: roles.UserRead, create: roles.UserChange,
 		makes: "Make an organisational unit", shows: "Show an organisational unit, or all that match the filters", alters: "Change or move an organisational unit",
 		drops: "Remove an empty organisational unit; refused while a category lists it", question: "Remove organisational unit %s?",
-		long:   map[string]string{"new": "DN is the name of the unit, or its distinguished name, which also says in which unit it is: `parley ou new OU=Ulm,OU=Europe`."},
+		long:   map[string]string{"new": "DN is the name of the unit, or its distinguished name, which also names the parent unit: `parley ou new OU=Ulm,OU=Europe`."},
 		body:   objects.UnitChange{},
-		fields: []Option{{Name: "parent", Value: "DN", Help: "put the unit into this one; \"\" for none"}}, onSet: []Option{newName},
+		fields: []Option{{Name: "parent", Value: "DN", Help: "put the unit into this parent unit; \"\" for none"}}, onSet: []Option{newName},
 		onGet:   []Option{filter("only units with these words in their distinguished name or description")},
 		columns: []Column{{"DN", "distinguished_name"}, {"DESCRIPTION", "description"}, {"USERS", "users"}, {"UNIT", "unit"}},
 	}.verbs()...)
@@ -293,24 +293,24 @@ func policies() []Verb {
 		drops: "Remove a policy; removing the global one resets it to the defaults", question: "Remove policy %s?", dropForce: "remove the policy even if it is granted to users, and do not ask for confirmation",
 		long: map[string]string{
 			"new": policyScopeHelp,
-			"set": policyScopeHelp + "\nOnly the most specific policy that applies to a user counts; the values of others are not mixed in.\nUsers who may no longer chat leave all rooms at once.",
-			"rm":  "A policy that is granted to users is only removed with --force, which also takes it from them."},
+			"set": policyScopeHelp + "\nOnly the most specific policy that applies to a user counts; the values of other policies are not mixed in.\nUsers who may no longer chat leave all rooms at once.",
+			"rm":  "To remove a policy that is granted to users, you must give --force. Those users then lose the policy."},
 		fields:  []Option{{Name: "enable-persistent-chat", Kind: Flag, Default: "false", Help: "allow the users of this policy to use chat rooms"}, description("policy")},
 		onGet:   []Option{globs("policies whose identity matches")},
 		columns: []Column{{"IDENTITY", "identity"}, {"CHAT", "enable_persistent_chat"}, {"GRANTED", "granted"}, {"DESCRIPTION", "description"}},
 	}.verbs()
 	out = append(out, Verb{Words: "policy grant", Arg: Several, ArgWord: "ADDRESS", ArgFlag: "identity", ArgKey: "users", Short: "Assign a policy to users, or take it from them",
-		Long: "If it fails for one user, no user is changed. With --policy-name \"\" the users lose the policy that was assigned to them.", Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
+		Long: "If the command fails for any of the users, it changes none of them. With --policy-name \"\" the users lose the policy that was assigned to them.", Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
 		Options: []Option{{Name: "policy-name", Field: "policy", Value: "NAME", Required: true, Help: "name of a policy made with 'parley policy new user:NAME'; \"\" for none"}}})
 	out = append(out, object{word: "config", noun: "configuration", arg: "IDENTITY", path: "/configurations", nameKey: "identity", nameFlag: "identity", setElse: "global",
 		read: roles.ConfigurationRead, create: roles.ConfigurationChange,
 		makes: "Make a configuration (limits such as the size of messages) for a site or the pool", shows: "Show one or all configurations (limits such as the size of messages)", alters: "Change a configuration (limits such as the size of messages); the global one if none is named",
 		drops: "Remove a configuration (limits such as the size of messages); removing the global one resets it to the defaults", question: "Remove configuration %s?",
-		long: map[string]string{"new": scopeHelp + ".", "set": scopeHelp + ".\nOnly the most specific configuration counts: that of the pool, then the site, then the global one. Values are not mixed."},
+		long: map[string]string{"new": scopeHelp + ".", "set": scopeHelp + ".\nOnly the most specific configuration counts: the pool's, otherwise the site's, otherwise the global one.\nValues from different configurations are not mixed."},
 		fields: []Option{
 			{Name: "default-chat-history", Kind: Number, Value: "N", Min: 1, Max: 500, Default: "30", Help: "number of messages that a client gets when it joins a room"},
 			{Name: "max-file-size-kb", Kind: Number, Value: "N", Max: 1<<32 - 1, Default: "20000", Help: "maximum size of a file, in kilobytes"},
-			{Name: "participant-update-limit", Kind: Number, Value: "N", Max: 1_000_000, Default: "75", Help: "number of users in a room above which the list of participants is not sent"},
+			{Name: "participant-update-limit", Kind: Number, Value: "N", Max: 1_000_000, Default: "75", Help: "number of users in a room above which clients do not get the list of participants"},
 			{Name: "room-management-url", Value: "URL", Help: "address of your own web page for managing rooms", Default: "the pool's pages"},
 			{Name: "message-size-limit", Kind: Number, Value: "N", Min: 128, Max: 64_000, Default: "8000", Help: "maximum size of a message, in bytes of text"},
 			{Name: "story-size-limit", Kind: Number, Value: "N", Min: 128, Max: 64_000, Default: "64000", Help: "maximum size of a story, in bytes of text"},
@@ -358,7 +358,7 @@ func poolVerbs() []Verb {
 		Verb{Words: "admin get", Arg: OneOrAll, ArgWord: "ADMIN", ArgFlag: "identity", Short: "Show an administrator, or all", Method: http.MethodGet, Path: "/admins", Right: roles.AdminRead,
 			Columns: []Column{{"ADMIN", "admin"}, {"ROLES", "roles[]"}, {"TOKENS", "tokens"}, {"CONFIGURED", "configured"}}},
 		Verb{Words: "admin set", Arg: One, ArgWord: "ADMIN", ArgFlag: "identity", Short: "Change the roles of an administrator",
-			Long:   "ADMIN is a name, or the address of an account. Roles: administrator does everything; auditor reads everything and changes\nnothing; operator keeps the pool running and sees no content; user-administrator manages accounts, groups and who may chat.",
+			Long:   "ADMIN is a name, or the address of an account. The roles are:\n\n  administrator       may do everything\n  auditor             may read everything, but change nothing\n  operator            keeps the pool running, but sees no content\n  user-administrator  manages accounts and groups, and decides who may chat",
 			Method: http.MethodPatch, Path: "/admins/{}", Right: roles.AdminChange, Options: []Option{{Name: "roles", Kind: List, Value: "ROLES", Help: "roles"}}},
 		Verb{Words: "admin self", Short: "Show who you are and what you may do", Method: http.MethodGet, Path: "/self"},
 		Verb{Words: "admin token get", Arg: OneOrAll, ArgWord: "TOKEN", ArgFlag: "identity", Short: "Show a token (by GUID), or all that the pool has issued", Method: http.MethodGet, Path: "/admin-tokens",
@@ -368,11 +368,11 @@ func poolVerbs() []Verb {
 			Question: "Revoke token %s?", Done: "token {removed} is revoked (event {offset})"},
 		Verb{Words: "pool get", Short: "Show domain, address, site and leader of the pool", Method: http.MethodGet, Path: "/pool", Right: roles.PoolRead, Options: []Option{poolOption}},
 		Verb{Words: "pool set", Short: "Set the site of the pool", Method: http.MethodPatch, Path: "/pool", Right: roles.PoolChange,
-			Options: []Option{{Name: "site", Value: "NAME", Help: "site that the pool belongs to: the policies and configurations of site:NAME then apply to it; \"\" for none"}}},
+			Options: []Option{{Name: "site", Value: "NAME", Help: "site that the pool belongs to: the policies and configurations of site:NAME then apply to the pool; \"\" for none"}}},
 		Verb{Words: "pool servers get", Short: "Show which nodes are set to accept new connections", Method: http.MethodGet, Path: "/active-servers", Right: roles.PoolRead, Options: []Option{poolOption}},
-		Verb{Words: "pool servers set", Short: "Set which nodes accept new connections", Long: "These nodes are the active servers. The others are idle: they keep the SIP clients that they have, and refuse new ones.",
+		Verb{Words: "pool servers set", Short: "Set which nodes accept new connections", Long: "Nodes that accept new connections are called active servers. The other nodes are idle:\nthey keep their current SIP clients, but refuse new ones.",
 			Method: http.MethodPatch, Path: "/active-servers", Right: roles.PoolChange,
-			Options: []Option{{Name: "active-servers", Kind: List, Value: "NODES", Min: 1, Help: "nodes that accept new connections"}, {Name: "swap", Kind: Switch, Help: "swap the roles: active nodes become idle, and idle nodes active"}}},
+			Options: []Option{{Name: "active-servers", Kind: List, Value: "NODES", Min: 1, Help: "nodes that accept new connections"}, {Name: "swap", Kind: Switch, Help: "make the active nodes idle, and the idle nodes active"}}},
 	)
 }
 
@@ -389,7 +389,7 @@ var TokenOptions = []Option{
 
 // ExportOptions are the options of `data export`.
 var ExportOptions = []Option{
-	{Name: "file-name", Value: "FILE", Help: "file to write, the same as the argument; - is standard output"},
+	{Name: "file-name", Value: "FILE", Help: "file to write, as an alternative to the argument; - is standard output"},
 	{Name: "level", Value: "LEVEL", Values: Levels, Default: "all", Help: "what to export: all; user: accounts, groups and units; category: categories; roomdirectory: rooms and add-ins; content: messages"},
 	{Name: "scope", Kind: Words, Value: "CATEGORIES", Help: "only these categories, their rooms and messages", Default: "all"},
 	{Name: "start-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
@@ -401,7 +401,7 @@ var ExportOptions = []Option{
 
 // DataImportOptions are the options of `data import`.
 var DataImportOptions = []Option{
-	{Name: "file-name", Value: "FILE", Help: "file to read, the same as the argument; - is standard input"},
+	{Name: "file-name", Value: "FILE", Help: "file to read, as an alternative to the argument; - is standard input"},
 	{Name: "report", Value: "FILE", Help: "write a report about the import into this file, as an HTML page"},
 	{Name: "dry-run", Kind: Switch, Help: "the same as --what-if"},
 }
