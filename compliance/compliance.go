@@ -1,11 +1,11 @@
 // Package compliance delivers the event log to archives outside the pool, each event exactly once.
 //
-// A Feed delivers the log, or the rooms that its filter selects, to one archive. At any time one node owns the feed. A
-// node claims the feed with an event that carries a number, the epoch. The pool then refuses anything that the owners
-// of earlier epochs send. The owner records the next range of events with an event (the Cut), passes the range to an
-// Adapter, and records the delivery with another event (the Receipt). What the adapter writes depends only on the
-// feed's configuration and the log. So a cut that is delivered again after a crash, on any node, has the same bytes
-// under the same name:
+// A Feed delivers the log, or the events of the rooms that its filter selects, to one archive. At any time one node
+// owns the feed. A node claims the feed with an event that carries a number, the epoch. The pool then refuses anything
+// that the owners of earlier epochs send. The owner records the next range of events with an event (the Cut), passes
+// the range to an Adapter, and records the delivery with another event (the Receipt). What the adapter writes depends
+// only on the feed's configuration and the log. So a cut that is delivered again after a crash, on any node, produces
+// the same bytes under the same name:
 //
 //	feed_claimed(feed, epoch)                  who may cut
 //	   └─► feed_cut(feed, epoch, first, last)  which events to deliver next
@@ -13,8 +13,8 @@
 //	                 └─► feed_receipt(feed, epoch, first, last, name, bytes, sha256)
 //
 // A crash after feed_cut and before feed_receipt leaves the cut open. The next owner delivers that cut again. It finds
-// no file, or a file that equals what it writes. If the file differs, the owner raises an alarm and does not change the
-// file. A former owner may still write the same file, which does no harm; its receipt is refused.
+// no file, or a file that equals what it would write. If the file differs, the owner raises an alarm and does not
+// change the file. A former owner may still write the same file, which does no harm; its receipt is refused.
 //
 // A slow or broken archive delays only its own feed, because each feed reads the log on a goroutine of its own.
 package compliance

@@ -1,13 +1,15 @@
 // Package log stores the events of a pool on the disk of a node, in the order in which they happened. Its append-only
 // log is both the Raft log and the event log, so an event is written and synced only once, by Append.
 //
-// The log stores entries by Raft index. When they are committed it verifies the hash chain, assigns dense offsets to
-// their events, and lets readers read up to the committed mark and wait for more. It does not know the rules of Raft or
-// of rooms. But it knows which events remove messages, and erases the texts of these messages when it is told to.
+// The log stores entries by Raft index. When entries are committed, the log verifies the hash chain and assigns
+// consecutive offsets to their events. Readers can read up to the committed mark and wait for more events. The log does
+// not know the rules of Raft or of rooms. But it knows which events remove messages, and erases the texts of these
+// messages when it is told to.
 //
 // Guarantees: when Append has returned, its entries are on disk. Entries up to the committed mark never change and are
-// never deleted; only bodies can be erased. If stored bytes have changed, reading them gives an error of class
-// event.ErrCorrupt. The log cannot detect that its end is missing (FORMAT.md section 6); package raftnode checks that.
+// never deleted; only the bodies of events can be erased. If stored bytes have changed, reading them gives an error of
+// class event.ErrCorrupt. The log cannot detect that its end is missing (FORMAT.md section 6); package raftnode checks
+// that.
 //
 // FORMAT.md describes the layouts, what happens after a crash, and what is assumed of disks.
 package log

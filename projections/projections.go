@@ -1,18 +1,20 @@
 // Package projections maintains data that is derived from the log. It reads events in order, passes them to a
-// Projection, and stores the resulting rows together with their offset, so that a crash cannot separate them.
+// Projection, and stores the resulting rows together with their checkpoint (their position in the log), so that a crash
+// cannot separate the two.
 //
 // Derived data can always be rebuilt. If it may be damaged, it is deleted and derived again from the log.
 //
 // A Runner reads the log: in large batches to catch up, then entry by entry. A rebuild writes new rows while readers
-// still see the old ones. A Sink stores the rows: Store is the one for Pebble (the "views" store), and package search
-// has one for Bleve.
+// still see the old ones. A Sink stores the rows: the type Store is the Sink for Pebble (the "views" store), and
+// package search provides a Sink for Bleve.
 //
 // A Sink writes the rows and their checkpoint atomically, but does not sync each write. So after a power cut both may
-// be older, and the Runner reads some events again.
+// revert to an earlier state, and the Runner reads some events again.
 //
-// The committed mark of the log may also be too low after a crash, so a checkpoint can be ahead of the log for a while.
-// The missing events were committed, and will be committed again at the same offsets. So the Runner waits until the log
-// has passed the checkpoint. Then it compares the chain values: rows that belong to another log are deleted.
+// The log's committed mark, which records where the committed events end, may also be too low after a crash, so a
+// checkpoint can be ahead of the log for a while. The missing events were committed, and will be committed again at the
+// same offsets. So the Runner waits until the log has passed the checkpoint. Then the Runner compares the chain value
+// of the checkpoint with that of the log. If they differ, the rows belong to another log and are deleted.
 package projections
 
 import (

@@ -1,13 +1,14 @@
 // Package raftnode makes a process a member of the pool. It runs the library hashicorp/raft over TLS connections on
 // which both nodes show their certificates. The event log is also Raft's log, so an entry is written and synced only
 // once. The package replicates entries (Propose), forwards requests to the leader as opaque bytes (Stream), and changes
-// the membership of the pool. If the disk of the node hangs, the package ends the node, so that another node can lead.
+// the membership of the pool. If the disk of the node hangs, the package ends the node's process, so that another node
+// can lead.
 //
 // The package knows nothing of rooms and commands. Events are decided before an entry is proposed. When an entry is
 // committed, the package only moves the committed mark of the log. All other parts of the node read the events from the
 // log.
 //
-// raftConfig gives the reason for each setting that differs from the library's default.
+// The code of raftConfig gives the reason for each setting that differs from the library's default.
 package raftnode
 
 import (

@@ -1,11 +1,12 @@
-// Package search finds rooms and messages by their words. It has two Bleve indexes, one over the names and descriptions
-// of rooms and one over messages. Each is a projection of the log that stores its checkpoint in the index. A new
-// message can take a second to become searchable (Options.Linger), because messages are indexed in batches.
+// Package search finds rooms and messages by their words. It maintains two Bleve indexes, one over the names and
+// descriptions of rooms and one over messages. Each index is a projection of the log and stores its own checkpoint. A
+// new message can take a second to become searchable (Options.Linger), because messages are indexed in batches.
 //
-// An index that does not open, belongs to another log, or has another version is deleted and rebuilt from the log while
-// the node runs. Until then search results are incomplete; WaitFor waits for the index to catch up.
+// An index that does not open, belongs to another log, or has a different format version is deleted and rebuilt from
+// the log while the node runs. Until the rebuild ends, search results are incomplete; the method Search.WaitFor waits
+// for the index to catch up.
 //
-// Message text is indexed and not stored. Messages that were posted while their category had the chat history off, and
+// Message text is indexed but not stored. Messages that were posted while their category had the chat history off, and
 // erased messages, are not indexed. Removed messages are deleted from the index.
 package search
 

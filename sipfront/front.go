@@ -1,13 +1,14 @@
 // Package sipfront is the SIP front end of a node. It turns requests of clients into commands for the pool, and events
 // of the pool into messages for clients.
 //
-// Each flow (connection) has one reader goroutine that handles its requests in order (package flow). A few shards with
-// one goroutine each handle everything that goes from the log to clients: they know which dialogs get the messages of a
-// room, and send the replies of each dialog in the order of its commands. The front has no state that must survive a
-// crash: sessions are events in the log, and after a crash the pool ends them with one node_lost event.
+// Each flow (connection) has one reader goroutine that handles its requests in order (package flow). The flows are
+// divided among a few shards, each of which runs one goroutine. The shards handle everything that goes from the log to
+// clients: they know which dialogs get the messages of a room, and send the replies of each dialog in the order of its
+// commands. The front end keeps no state that must survive a crash: sessions are events in the log, and after a crash
+// the pool ends them with one node_lost event.
 //
-// What clients need at each step, and which messages they cannot handle, was found by experiments with pidgin-sipe, the
-// only open-source client. Such facts are marked "seen of pidgin-sipe". docs/protocol.md describes the wire format.
+// Experiments with pidgin-sipe, the only open-source client, showed what clients need at each step and which messages
+// they cannot handle. Such facts are marked "seen of pidgin-sipe". docs/protocol.md describes the wire format.
 package sipfront
 
 import (

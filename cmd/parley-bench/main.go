@@ -1,6 +1,6 @@
-// Command parley-bench measures the costs of the server. Each figure is printed with its ratio to a baseline that was
-// measured in the same run, in alternating rounds. On a shared machine absolute figures have little meaning, but ratios
-// are still valid:
+// Command parley-bench measures the performance of the server. It prints each figure with its ratio to a baseline; the
+// two are measured in alternating rounds of the same run. On a shared machine absolute figures have little meaning, but
+// ratios are still valid:
 //
 //	parley-bench commit      how many posts a pool commits in a second; baseline: appending to a file with fdatasync
 //	parley-bench fanout      CPU time of the server for each delivered message; baseline: writing the same bytes to TCP connections
@@ -12,7 +12,7 @@
 //	parley-bench backup      how much a backup slows down the node that sends it, while people post
 //	parley-bench all         all of these
 //
-// Servers whose CPU time or memory is measured run in a separate process: this program, started again.
+// Servers whose CPU time or memory is measured run in a separate process: another instance of this program.
 package main
 
 import (

@@ -1,19 +1,19 @@
 // Command parley-verify proves, without a server, that the files of a compliance feed are exactly what the pool
-// archived: no event is missing, altered or added, and the events are in the order of the log. The proof reaches from
-// the first event to a checkpoint that the pool has signed. The command does the same for the directory of `parley case
-// export`.
+// archived: no event is missing, altered or added, and the events are in the order of the log. The proof covers the log
+// from the first event up to a checkpoint that the pool has signed. The command does the same for a directory that
+// `parley case export` has written.
 //
 //	parley-verify --key pool.vkey DIR
 //
 // DIR is a directory that `parley feed prove` has written; docs/proof.md describes its format. The command writes no
-// files. It prints one line for each finding and exits with 1, or prints what is proven and exits with 0. Exit code 2
-// means a mistake in the command line. If there is no finding, but not everything in the files can be compared with the
-// log, the first line begins with "proven in part". The exit code is then 0, or 1 with --complete.
+// files. It prints one line for each problem that it finds and exits with 1, or prints what is proven and exits with 0.
+// Exit code 2 means a mistake in the command line. If the command finds no problem, but cannot compare everything in
+// the files with the log, the first line begins with "proven in part". The exit code is then 0, or 1 with --complete.
 //
 //	parley-verify cosign --witness witness.key --key pool.vkey --state DIR REQUEST
 //
-// signs the checkpoint of a request as a witness, if that checkpoint continues the last one that the witness signed.
-// DIR keeps the last signed checkpoint.
+// The subcommand cosign acts as a witness: it signs the checkpoint in REQUEST if the log still begins with what the
+// witness last signed. Here DIR is the directory in which the witness stores the last signed checkpoint.
 package main
 
 import (

@@ -1,6 +1,6 @@
 // Command parley is the server, and the command line for administrators. It only connects the packages that do the
-// work. The file app.go has what all verbs share: global options, exit codes and the form of errors. Most verbs about
-// rooms, users and other objects are rows of a table in package verbs, and have no code here.
+// work. The file app.go defines what all verbs share: global options, exit codes and the form of errors. Most verbs
+// about rooms, users and other objects are rows of a table in package verbs, and have no code here.
 package main
 
 import (

@@ -1,24 +1,27 @@
-// Package actiance writes compliance files in the XML that Actiance Vantage (today Smarsh) imports: a FileDump with one
-// Conversation for every room with events. The elements are those of the sample transform in the documentation of
-// Microsoft's server. The sample leaves LoginName empty by mistake; here it is filled.
+// Package actiance writes compliance files in the XML that Actiance Vantage (today Smarsh) imports: a FileDump element
+// that contains one Conversation for each room in which something happened. The elements are those of the sample
+// transform in the documentation of Microsoft's server. The sample leaves LoginName empty by mistake; this package
+// fills it in.
 //
 // An importer sees one cut (the events of one delivery) at a time, so each Conversation is complete in itself. Users
-// who are in the room when the Conversation begins enter at its start time, and users who stay leave at its end time. A
-// user with several devices enters with the first and leaves with the last. A user who acts without being in the room
-// enters and leaves at the time of the act. Where the sample leaves a point open, this package does the following:
+// who are already in the room when the Conversation begins are shown as entering at its start time, and users who are
+// still there when it ends are shown as leaving at its end time. A user with several devices enters with the first and
+// leaves with the last. A user who acts without being in the room enters and leaves at the time of the act. Where the
+// sample leaves a point open, this package does the following:
 //
 //   - LoginName is the SIP address. CorporateEmailID is the account's e-mail address, or the SIP address if there is
 //     none.
-//   - If a message links to a file, the elements FileTransferStarted and FileTransferEnded follow the message. They
-//     have the name under which the pool stores the file, and Status is Completed.
-//   - The format has no elements for reads of the history, searches and removals. They are written as messages, with a
-//     description in square brackets as Content.
+//   - If a message links to a file, the elements FileTransferStarted and FileTransferEnded follow the message. Both
+//     give the name under which the pool stores the file, and the Status of FileTransferEnded is Completed.
+//   - The format has no elements for reads of the history, searches and removals. The package writes these acts as
+//     messages, with a description in square brackets as Content.
 //   - A message that was imported from another pool is not in the Conversation of its room. For each room and each day
 //     (UTC) on which imported messages were posted, there is a separate Conversation with the times of the posts. The
-//     Content of such a message begins with its origin in square brackets: the other pool, who imported it and when.
+//     Content of such a message begins with its origin in square brackets: the other pool, who imported the message,
+//     and when.
 //   - The Content of a correction begins with a note in square brackets that says which message it replaces. The
 //     Content of a withdrawal is only such a note.
-//   - An erased text is "[erased]". Characters that XML 1.0 cannot represent are U+FFFD.
+//   - An erased text is written as "[erased]". Characters that XML 1.0 cannot represent are replaced with U+FFFD.
 package actiance
 
 import (

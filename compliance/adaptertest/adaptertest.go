@@ -1,8 +1,8 @@
 // Package adaptertest is the conformance suite for compliance adapters that write files. If an adapter passes, it can
-// run on any node and be killed at any time, and its archive still has exactly the events of the log.
+// run on any node and be killed at any time, and its archive still contains exactly the events of the log.
 //
-// Other tests can use its parts. Disk is a file system that loses unsynced data in a crash. World is a pool in memory
-// with the real rules. Scene fills a World with sample events.
+// Other tests can use parts of the suite. The type Disk is a file system that loses unsynced data in a crash. The type
+// World is an in-memory pool that applies the real rules. The function Scene returns a World filled with sample events.
 package adaptertest
 
 import (

@@ -1,18 +1,18 @@
 // Package csv writes compliance files of comma-separated values (RFC 4180) for spreadsheets: one row for each act in a
-// room, such as a join or a post. Lines end with CRLF, the first has the names of the columns, and the text is UTF-8.
+// room, such as a join or a post. The first line names the columns. Lines end with CRLF, and the text is UTF-8.
 //
 // The text of a message is written exactly as posted. A spreadsheet may take a cell that begins with =, +, - or @ for a
 // formula. The "guard" option prefixes such a cell with an apostrophe, and sets the "guarded" column of its row to
 // true.
 //
 // The act of an imported message is "imported". Its row shows the original author and time. Rows are in the order of
-// the log, so it appears where the import happened.
+// the log, so the row appears where the import happened.
 //
 // The act of a correction is "chat replaces 5", if it replaces the message with the id 5. The act of a withdrawal is
 // "chat withdraws 5".
 //
-// The files of a case also have rows for events outside of rooms, such as admin_refused. The "act" column then holds
-// the kind of the event, and the "text" column holds its fields as a JSON object.
+// The files of a case (an export for an auditor) also contain rows for events outside of rooms, such as admin_refused.
+// The "act" column then holds the kind of the event, and the "text" column holds the event's fields as a JSON object.
 package csv
 
 import (

@@ -1,16 +1,18 @@
 // Package eml writes compliance files as e-mail messages (RFC 5322), which archives such as Global Relay import. Each
-// delivery produces one mail for each room in which something happened. Its body is the transcript, and its recipients
-// are the participants. The package writes the messages to a directory, or sends them by SMTP (smtp.go), and divides
-// those that are too long for the server.
+// delivery produces one mail for each room in which something happened. The mail's text is the transcript, and its
+// recipients are the participants. The package writes the mails to a directory or sends them by SMTP (smtp.go). It
+// splits mails that are too long for the SMTP server.
 //
-// Archives keep and find mail by its date. So chat messages that were imported from another pool are in mails of their
-// own: one for each room and each day (UTC) on which they were posted, with the times of the posts.
+// Archives keep and find mail by its date. So chat messages that were imported from another pool go into separate
+// mails: one for each room and each day (UTC) on which they were posted. These mails carry the times of the original
+// posts.
 //
-// The bytes of a mail depend only on the configuration and the cut (the events of one delivery), and its Message-ID
-// only on feed, range, room and day. So a mail that is sent again is identical, and an archive that checks Message-IDs
-// keeps one of them.
+// The bytes of a mail depend only on the configuration and the cut (the events of one delivery). The Message-ID depends
+// only on the feed, the range of offsets, the room and the day. So a mail that is sent again is identical, and an
+// archive that checks Message-IDs keeps only one copy.
 //
-// When it writes to a directory, the package adds a file for each cut that lists its mails (compliance.Archive.PutAll).
+// When it writes to a directory, the package adds one file per cut, which lists the mails of that cut
+// (compliance.Archive.PutAll).
 package eml
 
 import (

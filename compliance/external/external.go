@@ -7,11 +7,11 @@
 //	            {"end":{"events":9,"bytes":1234,"sha256":"…"}}       then end of file
 //	from stdout {"receipt":{"first":1,"last":9,"events":9,"name":"…","bytes":1234,"sha256":"…"}}
 //
-// One process handles one cut: the events of one delivery. The cut is delivered only if the program exits with 0 and
-// prints exactly one line. In this line, "first" and "last" must match the "cut" line, and "events" must match the
-// "end" line. The program chooses "name", "bytes" and "sha256" to describe what it has stored; the pool records them.
-// After any failure the same cut is sent again, by this node or another. The program must then recognise it by "feed",
-// "first" and "last", so that nothing is archived twice.
+// The program is started once for each cut (the events of one delivery). The cut counts as delivered only if the
+// program exits with status 0 and prints exactly one line. In this line, "first" and "last" must match the "cut" line,
+// and "events" must match the "end" line. The program chooses "name", "bytes" and "sha256" to describe what it has
+// stored; the pool records these values. After any failure this node or another sends the same cut again. The program
+// must then recognise the cut by "feed", "first" and "last", so that nothing is archived twice.
 package external
 
 import (

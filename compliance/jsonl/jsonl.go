@@ -1,5 +1,5 @@
-// Package jsonl writes compliance files of JSON Lines for programs: one line for each event of any kind, with
-// everything but secrets. See render.AppendLine for the fields.
+// Package jsonl writes compliance files in the JSON Lines format, for programs to read. Each event, whatever its kind,
+// becomes one line that contains all its data except secrets. See render.AppendLine for the fields.
 package jsonl
 
 import (

@@ -2,31 +2,33 @@
 // Server 2015 Persistent Chat ("Customizing the XSLT definition file", schema Conversations), so that existing programs
 // for that adapter can read them.
 //
-// One file holds one cut, the events of one delivery: a Conversation for every room with events, in the order of their
-// first event. The text of a post is its content attribute, exactly as posted: characters that XML would change in an
-// attribute are written as character references. Where the original format leaves a point open or is too narrow, this
-// package does the following:
+// One file holds one cut (the events of one delivery). The file contains a Conversation element for every room that has
+// events in the cut, ordered by each room's first event. The text of a post is its content attribute, exactly as
+// posted: characters that XML would change in an attribute are written as character references. Where the original
+// format leaves a point open or is too narrow, this package does the following:
 //
 //   - Message/@id and Sender/@id are 64 bits wide (the published schema says xs:int). A post's id is its number in the
-//     room. Accounts have no number in parley, so Sender/@id is derived from the address: it is the same in all files.
-//   - Characters that XML 1.0 does not allow are U+FFFD in content; then content64 holds the exact text in base64.
+//     room. Accounts have no number in parley, so Sender/@id is derived from the sender's address and is the same in
+//     all files.
+//   - Characters that XML 1.0 does not allow become U+FFFD in the content attribute. The content64 attribute then holds
+//     the exact text in base64.
 //   - A post whose text was erased before it was delivered has erased="true" and no content.
 //   - When a node fails, its users leave their rooms, so each of them gets a PART.
 //   - The RTF form of a post is written only if Config.RTF is set, because the original format has no place for it.
-//   - A search is a BACKCHAT in every room that was searched. A story has its text as content and its title as an
-//     attribute.
+//   - A search is a BACKCHAT in every room that was searched. For a story (a post with a title), the content attribute
+//     holds the text and another attribute holds the title.
 //   - The output of Microsoft's options UserDetails and RoomDetails is not published. Here they add attributes to
-//     Sender and Channel. With RoomPerFile or Attachments a cut has several files and a list of them
-//     (compliance.Archive.PutAll).
-//   - An imported message is a CHAT of its author with the time of the post. Its "imported" attribute holds the time of
+//     Sender and Channel. If Config.RoomPerFile or Config.Attachments is set, a cut is written as several files and a
+//     list of those files (compliance.Archive.PutAll).
+//   - An imported message is a CHAT that shows the original author and time. Its "imported" attribute holds the time of
 //     the import. The start and end of the Conversation are computed from the time of the import.
 //   - A correction is a CHAT with replaces="ID", the id of the message that it replaces. A withdrawal has
 //     withdraws="ID" and no content.
 //   - The schema has no type for the removal of messages, so removals are not written. The adapters jsonl, csv and eml
 //     write them.
 //
-// A cut that is delivered again must give the same file. So the goldens in testdata never change; only new ones are
-// added. If the format must change, the feed needs a version in its configuration, and the change begins with a new
+// A cut that is delivered again must give the same file. So the golden files in testdata never change; only new ones
+// are added. If the format must change, the feed needs a version in its configuration, and the change begins with a new
 // cut.
 package lyncxml
 

@@ -1,27 +1,29 @@
 // Package proof writes and checks proofs about the files of a compliance feed. With nothing but the pool's public key,
 // an auditor can check that the files are exactly what was archived, that no event is missing, added or altered, and
-// that they are in the order of the log. docs/proof.md describes the format; cmd/parley-verify is the program.
+// that the events are in the order of the log. docs/proof.md describes the format; cmd/parley-verify is the program
+// that auditors run.
 //
 // A proof is a directory:
 //
-//	checkpoint   the pool's signature under the size and the Merkle root of its log (C2SP tlog-checkpoint)
+//	checkpoint   the pool's signature over the size and the Merkle root of its log (C2SP tlog-checkpoint)
 //	entries      the stored bytes of consecutive events, without the bodies of posts
 //	context      what is needed from earlier events: names, rooms, who was in them, which events the feed selects
 //	texts        the bodies of the events that the files show
 //	keys.json    how the pool's signing key was replaced; absent if it never was
-//	proof.json   the place of the entries in the Merkle tree: the hashes before them, and those from their end to the checkpoint
+//	proof.json   the place of the entries in the Merkle tree: the hashes that cover the events before the entries,
+//	             and the hashes that lead from the last entry to the checkpoint
 //	files        a directory with the files that users shared, if the feed has archived them
 //	...          the files of the feed
 //
-// The entries begin with the first event of the first file and end with the receipt of the last one. The verifier
-// computes the root of the log from these events and the hashes in proof.json. If the result is not the signed root,
-// the proof is refused, so proof.json need not be trusted. The entries include the receipts of the feed: they name each
-// file, its size and its SHA-256, and each receipt begins where the previous one ended. An adapter or a program may
-// have archived something that differs from the log, so the files are also read and compared with the events (package
-// contents).
+// The entries begin with the first event of the feed's first file and end with the receipt for its last file. The
+// verifier computes the root of the log from these events and the hashes in proof.json. If the result is not the signed
+// root, the verifier refuses the proof, so proof.json need not be trusted. The entries include the receipts of the
+// feed: they name each file, its size and its SHA-256, and each receipt begins where the previous one ended. An adapter
+// or a program may have archived something that differs from the log, so the verifier also reads the files and compares
+// them with the events (see package contents).
 //
-// A proof does not show that the pool never signed two different histories. For this, an auditor keeps a checkpoint and
-// asks for a proof that a later one continues it (Since).
+// A proof does not show that the pool never signed two different histories. To check that, an auditor keeps a
+// checkpoint and asks for a proof that a later checkpoint continues the same history (see the type Since).
 //
 // parley-verify uses this package and must not contain parts of a server. So the package knows only events and hashes,
 // and a server that writes a proof passes its log as a Source.

@@ -1,12 +1,12 @@
 // Package retention purges the messages that are older than the retention of their category. It runs on the leader.
 //
 // The package only finds expired messages and proposes to purge them. The rules of package chat decide what is purged,
-// and the log records it (event.MessagesPurged). The texts are then erased like those of other removed messages. The
-// package stores nothing: after a crash, or on a new leader, it starts again.
+// and the log records the purge (event.MessagesPurged). The texts are then erased like those of other removed messages.
+// The package stores nothing: after a crash, or on a new leader, it starts over.
 //
-// For each room whose category has a retention, it reads the history from the oldest message up to the first that has
-// not expired. Imported messages may be older than those before them, so a room with imported messages is read up to
-// the last imported one.
+// For each room whose category has a retention, the package reads the history from the oldest message up to the first
+// that has not expired. Imported messages may be older than the messages that precede them, so if a room contains any,
+// the package reads on to the last imported message.
 package retention
 
 import (

@@ -1,5 +1,6 @@
 // Package blobs stores the contents of uploaded files on this node, each under its SHA-256. Equal contents are stored
-// once. The names and rights of files are not here: the events of the log say who uploaded a file and to which room.
+// once. The package stores neither file names nor access rights: the events of the log say who uploaded a file and to
+// which room.
 package blobs
 
 import (

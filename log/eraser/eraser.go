@@ -1,7 +1,7 @@
 // Package eraser erases the texts of removed messages from the files of a node. It follows the log and waits until a
 // removal is committed and all compliance feeds have delivered the messages. Then it erases their texts from the log
-// and from the projections. The log stores the position of the eraser (log.Log.Erased), so after a restart it continues
-// there.
+// and from the projections. The log stores the position of the eraser (log.Log.Erased), so after a restart the eraser
+// continues from that position.
 package eraser
 
 import (

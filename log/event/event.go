@@ -3,8 +3,8 @@
 // An Event is a fact, named in the past tense. A Draft is an event that was decided and has no position yet. An
 // Envelope is an event that the log has recorded, with its offset, time and chain value.
 //
-// The package uses no clock, disk or network. log/FORMAT.md and event.proto describe the
-// byte formats. The goldens in testdata never change; only new ones are added.
+// The package uses no clock, disk or network. log/FORMAT.md and event.proto describe the byte formats. The golden files
+// in testdata never change, but new ones may be added.
 package event
 
 import (

@@ -1,5 +1,5 @@
-// Package readonly lets Pebble open the log of a stopped node without changing its directory. Pebble's own read-only
-// mode still creates a lock file.
+// Package readonly lets the key-value store Pebble open the log of a stopped node without changing the log's directory
+// on disk. Pebble's own read-only mode still creates a lock file.
 package readonly
 
 import (

@@ -1,5 +1,5 @@
 // Package scrub verifies the whole log again and again in the background, so that damage is found while other nodes
-// still have a good copy. After a restart it begins at the first event.
+// still have a good copy. After a restart verification begins at the first event.
 package scrub
 
 import (

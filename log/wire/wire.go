@@ -1,6 +1,6 @@
-// Package wire reads and writes messages in the protobuf wire format: stored bytes, requests between nodes, and rows of
-// projections. Each type lists its fields once, in a method that is used for both reading and writing, so that the two
-// cannot differ.
+// Package wire reads and writes the protobuf wire format, which parley uses for stored data, requests between nodes,
+// and rows of projections. Each type lists its fields once, in a method that is used for both reading and writing, so
+// that the two cannot differ.
 package wire
 
 import (

@@ -1,5 +1,5 @@
 // Package files is a projection that lists the uploaded files, and counts the messages that link to each. The pool uses
-// the counts to find files that it can delete. Package log/blobs stores their contents.
+// the counts to find files that it can delete. Package log/blobs stores the contents of the files.
 package files
 
 import (

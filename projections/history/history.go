@@ -2,7 +2,7 @@
 // rows are sorted by room and message id, so that a range is read in one scan. The package does not check rights.
 //
 // The messages of rooms whose history is off (Posted.Unlogged) are not stored. When a message is removed or purged, its
-// row is deleted, or gets the text that replaces the message.
+// row is deleted, or the text in the row is overwritten with the replacement text.
 //
 // During a rebuild, the text of a removed message may already be erased from the log. Such a message first gets a row
 // without a text. The later removal event then deletes or replaces that row as usual.

@@ -1,11 +1,11 @@
-// Package merkle returns the hashes with which a proof about the log is made. It is a projection: the Merkle tree (RFC
-// 6962 section 2.1) over all events. A root, an inclusion proof or a consistency proof needs a few hundred reads,
-// however long the log is.
+// Package merkle returns the hashes that make up a proof about the log. It is a projection: the Merkle tree (RFC 6962
+// section 2.1) over all events. A root, an inclusion proof or a consistency proof needs a few hundred reads, however
+// long the log is.
 //
-// The event at offset o is leaf o-1; its hash is event.Envelope.RecordHash. Rows have the hashes of complete subtrees
-// of 256 leaves and more, which takes about a third of a byte for each event. Hashes of smaller subtrees are computed
-// from the log when they are needed. The leaves of the last, incomplete subtree are stored too, so that a restart reads
-// nothing from the log.
+// The event at offset o is leaf o-1; its hash is event.Envelope.RecordHash. The projection stores the hashes of
+// complete subtrees of 256 leaves or more, which takes about a third of a byte for each event. Hashes of smaller
+// subtrees are computed from the log when they are needed. The leaves of the last, incomplete subtree are stored too,
+// so that a restart reads nothing from the log.
 package merkle
 
 import (

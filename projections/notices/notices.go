@@ -1,9 +1,10 @@
 // Package notices turns events of the log into notices for the clients of a node: new messages, who has joined or left
-// a room, and changes of rooms and rights. It also says which sessions get no more messages of a room. The front ends
-// for SIP and browsers send the notices to their clients, each in its own format and in the order of the notices.
+// a room, and changes to rooms and rights. It also says which sessions stop receiving a room's messages. The front ends
+// for SIP and browsers send the notices to their clients in order; each front end uses its own format.
 //
 // Every node derives the notices itself when it applies an event. So a user who is removed from a room gets no more
-// messages of that room once the user's own node has applied the removal, no matter which node the administrator used.
+// messages from that room once the user's own node has applied the removal, no matter which node the administrator
+// used.
 package notices
 
 import (

@@ -1,4 +1,5 @@
-// Package projectionstest makes logs in memory for tests of projections, with events that the real rules decide.
+// Package projectionstest creates in-memory logs for tests of projections. It generates events by running commands
+// through the real chat rules.
 package projectionstest
 
 import (

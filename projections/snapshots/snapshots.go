@@ -1,10 +1,12 @@
-// Package snapshots saves the room state in a new file after every DefaultEvery events. A reader that needs the state
-// at an earlier event starts from the nearest snapshot before it instead of the first event. For example, a node that
-// takes over a compliance feed needs the state at the last event that the feed has delivered.
+// Package snapshots saves the room state in a new file at a fixed interval of events (by default, the constant
+// DefaultEvery). A reader that needs the state at an earlier event starts from the nearest snapshot before that event,
+// instead of from the beginning of the log. For example, a node that takes over a compliance feed needs the state at
+// the last event that the feed has delivered.
 //
-// A loaded state is only for reading: the files lack the commands that are remembered to detect duplicates. Snapshots
-// are derived data: a file that is damaged, of another version or of another log is deleted, and the one before it is
-// used. The next start deletes temporary files that a crash has left.
+// A state loaded from a snapshot is only for reading: the files lack the commands that the pool remembers in order to
+// detect duplicates. Snapshots are derived data: if a file is damaged, has a different version or belongs to another
+// log, the package deletes it and uses the previous snapshot. If a crash leaves temporary files behind, the package
+// deletes them at the next start.
 package snapshots
 
 import (

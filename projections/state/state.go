@@ -1,6 +1,6 @@
-// Package state gives readers the present state of rooms, users and configuration. It is a projection: it keeps a
-// chat.State in memory and its rows in the views store, so that a restart loads the state instead of applying all
-// events again. The rows include the commands that are remembered to detect duplicates.
+// Package state gives readers the current state of rooms, users and configuration. It is a projection: it keeps a
+// chat.State in memory and saves that state as rows in the views store, so that a restart loads the state instead of
+// applying all events again. The rows include the commands that the pool remembers in order to detect duplicates.
 package state
 
 import (

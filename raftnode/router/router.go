@@ -7,16 +7,17 @@
 // fails with ErrUnavailable if no leader is found in time or the leader does not answer in time. The client may try
 // again.
 //
-// Requests are sent on lanes. A lane leads to one leader in one term, and guarantees two things:
+// The router sends requests on lanes. A lane leads to one leader in one term, and guarantees two things:
 //
-//   - If a request on it must be sent again, no later request on it takes effect.
-//   - Once a request on a later lane has taken effect, no request on this one does.
+//   - If a request on the lane must be sent again, no later request on that lane takes effect.
+//   - Once a request on a later lane has taken effect, no request on this lane takes effect.
 //
 // The router uses one lane at a time. When a request must be sent again, the router waits until all requests on the
-// lane have a result. Then it opens the next lane, and resends the affected requests on it before any new ones. So
-// requests take effect in the order in which they were submitted, even if the router is wrong about who leads.
+// lane have a result. Then it opens the next lane, and resends the affected requests on that lane before any new
+// requests. So requests take effect in the order in which they were submitted, even if the router is wrong about who
+// leads.
 //
-// The package knows neither Raft nor rooms: requests and replies are type parameters.
+// The package knows nothing about Raft or rooms: requests and replies are type parameters.
 package router
 
 import (

@@ -1,12 +1,12 @@
 // Package sequencer is the single writer of the pool. On the leader, one goroutine takes commands from a queue and
-// decides each of them. It decides on the scratch state, which also has the events that are not committed yet. The
-// sequencer packs the events of many commands into one Raft entry, and answers the callers after the entry is
-// committed.
+// decides each of them: it turns the command into events or a refusal. Decisions are based on the scratch state, which
+// also reflects the events that are not committed yet. The sequencer packs the events of many commands into one Raft
+// entry, and answers the callers after the entry is committed.
 //
-// One entry for many commands makes the pool fast, because a commit needs one synced write on each node, whatever the
-// size of the entry. The sequencer never holds a command back to collect more. Commands only queue up while MaxInFlight
-// entries are waiting for their commit, and the next entry then takes them together. So entries grow with the load, and
-// a command in an idle pool is proposed at once.
+// Sharing one entry among many commands makes the pool fast, because a commit needs one synced write on each node,
+// whatever the size of the entry. The sequencer never holds a command back to collect more. Commands only queue up
+// while MaxInFlight entries are waiting for their commit, and the next entry then takes the queued commands together.
+// So entries grow with the load, and a command in an idle pool is proposed at once.
 //
 // The package knows neither Raft nor rooms: a Proposer replicates entries, and a Decider knows the rules.
 package sequencer

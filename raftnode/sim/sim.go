@@ -3,14 +3,14 @@
 // testing/synctest bubble the clock jumps ahead whenever all goroutines wait, so a minute of faults takes a fraction of
 // a second.
 //
-// The faults are cut links, hanging processes and disks, crashes, disks that are lost, replaced by older copies or
-// given to the wrong node, transfers of the leadership, changes of the membership, and leaping clocks. A majority can
-// also lose its disks, and the operator then recovers the pool. Two rules must hold. While a majority of the voters
+// The faults are cut links, hanging processes and disks, crashes, leadership transfers, membership changes, and clock
+// jumps. A disk can be lost, replaced by an older copy or given to the wrong node. Even a majority of the voters can
+// lose its disks, and the operator then recovers the pool. Two guarantees must hold. While a majority of the voters
 // keeps its disks, no acknowledged command is lost. If a majority loses them, the log records that events may be
 // missing.
 //
-// A seed determines the faults, the clients and the network delays. It does not determine the order in which goroutines
-// run at the same time, nor raft's random timeouts. So it may take several runs of a seed to repeat a failure.
+// A seed determines the faults, the clients and the network delays. It does not determine the order in which concurrent
+// goroutines run, nor raft's random timeouts. So it may take several runs of a seed to reproduce a failure.
 //
 // TLS is not simulated, and neither is raft.db, the file in which a node keeps its votes. The tests of package raftnode
 // use both.

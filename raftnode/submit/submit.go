@@ -1,6 +1,7 @@
 // Package submit connects the router of each node (package router) with the sequencer of the leader. If the node itself
 // leads, commands go directly to its sequencer, and otherwise over a stream to the leader. The router decides when a
-// command is sent, and sends it again if the leader changes. Servers and the simulation use the same code.
+// command is sent, and sends it again if the leader changes. Real nodes and the simulation (package sim) use the same
+// code.
 package submit
 
 import (

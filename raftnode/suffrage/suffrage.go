@@ -2,12 +2,12 @@
 //
 // Raft requires that a voter never forgets what it has stored and whom it has voted for. A node forgets if it gets a
 // new disk or an older copy of its data directory, or if a second process runs on a copy of the directory. So the nodes
-// exchange claims, at each start and then every second: which disk they run on, how often they have started on it, and
-// how far their log reaches. Each node durably stores what the others claim. A node uses its vote only after others
-// have confirmed that, as far as they know, it lacks nothing.
+// exchange claims, at each start and then every second. In a claim, a node states which disk it runs on, how many times
+// it has started on that disk, and how far its log reaches. Each node durably stores what the others claim. A node uses
+// its vote only after other nodes have confirmed that, as far as they know, it has forgotten nothing.
 //
-// A node that has forgotten something is treated like a new member: it catches up, and the leader demotes it and
-// promotes it again. docs/decisions/0009 has the reasons.
+// A node that has forgotten something is treated like a new member: it catches up, and the leader takes away its vote
+// and then makes it a voter again. docs/decisions/0009 gives the reasons.
 //
 // The package does no input or output. Package raftnode sends the claims and acts on the decisions.
 package suffrage

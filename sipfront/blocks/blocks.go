@@ -1,6 +1,6 @@
 // Package blocks writes the XML blocks of XCCOS messages (rooms, users, rosters, lists and pages of history) from the
-// state of the pool. Each block is for one user, and leaves out what that user may not see. It does not change the
-// state and sends nothing.
+// state of the pool. Each block is for one user, and leaves out what that user may not see. The package does not change
+// the state and sends nothing.
 package blocks
 
 import (

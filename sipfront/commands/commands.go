@@ -1,10 +1,10 @@
 // Package commands answers the XCCOS commands that do not depend on a connection: queries about rooms, users, history
-// and invitations, and changes of rooms and preferences. Joining, leaving and posting do depend on the connection of
+// and invitations, and changes to rooms and preferences. Joining, leaving and posting do depend on the connection of
 // the client, so package sipfront handles them.
 //
-// The sender is a user who has signed in. Changes and reads of messages go through the leader, which checks the user's
-// current rights. All other queries are answered from the state of this node, which may lag a little. The reply to a
-// change waits until this node has the change.
+// The sender of a command is a user who has signed in. Commands that change something or read messages go through the
+// leader, which checks the user's current rights. All other queries are answered from the state of this node, which may
+// lag a little. The reply to a change waits until this node has applied the change.
 package commands
 
 import (

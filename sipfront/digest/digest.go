@@ -1,10 +1,11 @@
 // Package digest is the server side of SIP Digest authentication (RFC 7616, RFC 8760, RFC 3261 section 22): challenges,
 // the check of credentials, and protection against replays.
 //
-// A nonce is a time with a signature, made with a key of this process. The signature also covers the number and address
-// of the flow, so a captured request is refused on any other flow. On the same flow, State remembers the newest nonce
-// and which of its request counters (nc) were used, so a repeated request is refused there too. Challenges that are
-// never answered need no memory, because the server stores no nonce before it is used.
+// A nonce is a timestamp signed with a key that belongs to this process. The signature also covers the number and peer
+// address of the flow (the connection, or its equivalent over UDP), so a captured request is refused on any other flow.
+// On the same flow, the type State remembers the newest nonce and which of its request counters (nc) were used, so a
+// repeated request is refused there too. Challenges that are never answered need no memory, because the server stores
+// no nonce before it is used.
 package digest
 
 import (

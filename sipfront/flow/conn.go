@@ -1,12 +1,12 @@
 // Package flow is the transport of the SIP front end. It handles TCP and TLS connections ("flows", RFC 5626) with one
-// reader goroutine each; Datagrams makes a flow for each UDP address. It finds the messages in a stream, scans them
-// without allocations, sends answers in order, and limits the queue of messages to a client. It starts no goroutine and
-// no timer for a message.
+// reader goroutine each. For UDP, the type Datagrams makes a flow for each peer address. The package finds the SIP
+// messages in a stream, scans them without allocations, sends answers in order, and limits the queue of messages to a
+// client. It starts no per-message goroutines or timers.
 //
 // The package knows messages, but not dialogs or rooms: the application implements Handler, and parses complete
 // messages with the SIP library sipgo. The package uses only the parser of sipgo, because the rest of the library does
-// not suit a chat server. It handles each request on a goroutine of its own, which loses the order of the requests. It
-// also writes directly to the connection, so a client that has stopped reading would block the sender.
+// not suit a chat server. That library handles each request on a goroutine of its own, which loses the order of the
+// requests. It also writes directly to the connection, so a client that has stopped reading would block the sender.
 package flow
 
 import (

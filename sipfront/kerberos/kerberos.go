@@ -1,5 +1,5 @@
-// Package kerberos is the server side of a sign-in with a Kerberos ticket (RFC 4121, without mutual authentication).
-// It needs only a keytab, no requests to domain controllers and no machine account.
+// Package kerberos is the server side of a sign-in with a Kerberos ticket (RFC 4121, without mutual authentication). It
+// needs only a keytab: it sends no requests to domain controllers and needs no machine account.
 package kerberos
 
 import (

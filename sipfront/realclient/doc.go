@@ -1,7 +1,7 @@
-// Package realclient tests the server with a real client: libpurple with the pidgin-sipe plugin of the distribution,
-// controlled by a script (client/purplechat.c, see README.md). It uses only the program and none of its packages: it
-// builds cmd/parley, starts the sandbox and connects to its ports.
+// Package realclient tests the server with a real client: libpurple with the Linux distribution's pidgin-sipe plugin,
+// controlled by a script (client/purplechat.c, see README.md). The tests use only the parley program and none of its Go
+// packages: they build cmd/parley, start the sandbox and connect to its ports.
 //
-// The tests need gcc, make, pkg-config and some Debian packages; the function missing has their names. Without them the
-// tests are skipped with a message, or fail if the environment has CI=true.
+// The tests need gcc, make, pkg-config and some Debian packages, which are listed in the function named "missing". If
+// any of them is not installed, the tests are skipped with a message, or fail if CI=true is set in the environment.
 package realclient

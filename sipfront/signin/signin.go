@@ -1,5 +1,6 @@
-// Package signin authenticates the user of a SIP connection with Digest, NTLM or Kerberos. After NTLM and Kerberos both
-// sides sign every message. The package returns the answer to a request, and does not know rooms or dialogs.
+// Package signin authenticates the user of a SIP connection with Digest, NTLM or Kerberos. After a sign-in with NTLM or
+// Kerberos, both client and server sign every SIP message. The package tells its caller how to answer a request, and
+// knows nothing about rooms or dialogs.
 package signin
 
 import (

@@ -1,5 +1,5 @@
-// Package sipae signs and verifies SIP messages like Microsoft's clients and pidgin-sipe do after a sign-in with
-// NTLM or Kerberos: [MS-SIPAE], versions 3 and 4. The packages ntlm and kerberos do the authentication itself.
+// Package sipae signs and verifies SIP messages as Microsoft's clients and pidgin-sipe do after a sign-in with NTLM or
+// Kerberos: [MS-SIPAE], versions 3 and 4. The packages ntlm and kerberos do the authentication itself.
 package sipae
 
 import (

@@ -1,8 +1,10 @@
-// Package siptest is a scripted SIP client for tests, benchmarks and `parley test message`. It deliberately
-// shares no code with the server for framing, dialogs and Digest, so that it can find errors in them.
+// Package siptest is a scripted SIP client for tests, benchmarks and `parley test message`. It deliberately shares no
+// code with the server for framing, dialogs and Digest authentication, so that it can find bugs in those parts of the
+// server.
 //
-// A client has one goroutine, which reads, answers the server's requests and stores what arrives. After the first
-// error every call returns at once, and Err returns that error. So a script needs only one check at its end.
+// A client has one goroutine, which reads from the connection, answers the server's requests and stores what arrives.
+// After the first error every call returns at once, and the method Err returns that error. So a script needs only one
+// check at its end.
 package siptest
 
 import (

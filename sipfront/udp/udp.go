@@ -1,12 +1,14 @@
-// Package udp serves SIP over UDP. It has the parts of RFC 3261 section 17 that a server needs, because datagrams can
-// be lost, repeated and reordered. Package sipfront handles the requests, as it does those over TCP and TLS.
+// Package udp serves SIP over UDP. It implements the parts of RFC 3261 section 17 that a server needs, because
+// datagrams can be lost, repeated and reordered. Package sipfront handles the requests, as it does those over TCP and
+// TLS.
 //
-// The transactions of the SIP library sipgo are not used. They handle each request on its own goroutine, which loses
-// the order and blocks a goroutine until the request is answered. They also remember every address that has ever sent a
-// datagram (docs/decisions/0007-udp-transactions.md).
+// This package does not use the transaction layer of the SIP library sipgo. That layer handles each request on its own
+// goroutine, which loses the order of requests and blocks a goroutine until the request is answered. The layer also
+// remembers every address that has ever sent a datagram (docs/decisions/0007-udp-transactions.md).
 //
-// A request that is too long for a datagram (1,300 bytes, except to the same host) is not sent. The flow is closed, and
-// the client must use TCP or TLS, which are better for chat anyway.
+// The server does not send a request that is too long for a datagram (over 1,300 bytes; the limit is higher for a
+// client on the same host). It closes the flow instead, and the client must use TCP or TLS, which are better for chat
+// anyway.
 package udp
 
 import (

@@ -1,14 +1,15 @@
 // Package xccos is the codec of XCCOS, the XML that persistent-chat clients and servers exchange in SIP INFO bodies.
 //
-// Decode parses messages of a client, DecodeServer those of a server, and the Append functions write both. The package
-// does no input or output. Its memory and time are limited: Decode allocates at most eight times the size of the body
-// plus 512 KiB, and its time is linear in the size. It is tolerant in what it reads: it ignores unknown elements,
-// attributes and other namespaces, ignores the case of ids, and accepts alternative names. What it writes is exact,
-// byte for byte like the examples in testdata/e.
+// The function Decode parses what a client sends, DecodeServer parses what a server sends, and the Append functions
+// write the XML for both directions. The package does no input or output. Its use of memory and time is bounded: Decode
+// allocates at most eight times the size of the SIP body plus 512 KiB, and its time is linear in that size. The package
+// is tolerant in what it reads: it ignores unknown elements, attributes and other namespaces, ignores the case of ids,
+// and accepts alternative names. What it writes matches the examples in testdata/e byte for byte.
 //
-// Entries has a row for every command, reply and notice, with the required right and the source of its name.
-// docs/protocol.md explains the purpose of each. The content of a command and of its reply is in the type Data. This
-// table shows which of its fields each command uses. Each element of Chans names its room by URI.
+// The function Entries returns a row for every command (including its reply), post and notice. A row gives the right
+// that the sender needs and the source from which the name was taken. docs/protocol.md explains the purpose of each
+// command, post and notice. The content of a command and of its reply is in the type Data. The table below shows which
+// fields of Data each command uses. Each element of Chans names its room by URI.
 //
 //	command                       fields in the command          fields in the reply
 //	requri                        none                           Users[0].URI: address of the chat service
@@ -49,7 +50,7 @@
 //	invite                        Invites[].Chans
 //	chatmodify                    Chans[0].Posts
 //
-// A message (grpchat) has a Post instead of Data.
+// A message (grpchat) carries a Post instead of Data.
 //
 // Names that parley has added to the protocol have the source "ours". The server writes them only in reply to a command
 // that itself uses such a name (see Item.Own).

@@ -2,11 +2,12 @@
 // the same rules as commands of users.
 //
 // Each route declares the right that it needs (package projections/chat/roles), its parameters, and the types of its
-// body and answer. openapi.yaml is generated from these declarations. Errors are problem details (RFC 9457) with the
-// code of the refusal, the rule that was broken, and the principal that it is about.
+// request body and response. openapi.yaml is generated from these declarations. Errors are problem details (RFC 9457)
+// that give the code of the refusal, the rule that was broken, and the principal that the refusal concerns.
 //
-// When an administrator reads data of others (messages, events, an export), the log first records the read. A change is
-// answered when all running nodes have applied it, or after a timeout; then the answer names the nodes that have not.
+// When an administrator reads other people's data (messages, events, an export), the log first records the read. The
+// API responds to a change once all running nodes have applied it, or after a timeout. After a timeout, the response
+// names the nodes that have not applied the change.
 package admin
 
 import (

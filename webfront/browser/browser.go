@@ -1,10 +1,11 @@
 // Package browser serves people who chat in a browser. It turns their HTTP requests into the same commands that SIP
 // clients send. In the other direction, it streams the notices of package notices to each browser, as server-sent
-// events with JSON.
+// events that carry JSON.
 //
-// A browser is an endpoint, and its tabs share one session in each room that it has joined. It gets the messages of a
-// room only while that session is open. The sessions are in the log, so this package stores nothing: when the process
-// dies, the pool ends the sessions, and the browser joins its rooms again on the node to which it connects next.
+// A browser is an endpoint, and its tabs share one session in each room that it has joined. The browser gets the
+// messages of a room only while that session is open. The sessions are in the log, so this package stores nothing: when
+// the process dies, the pool ends the sessions, and the browser joins its rooms again on the node to which it connects
+// next.
 package browser
 
 import (

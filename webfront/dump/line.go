@@ -1,5 +1,5 @@
-// Package dump selects and prints events of the log for auditors. A running node and a command that reads the directory
-// of a stopped node use the same code, so they print the same bytes.
+// Package dump selects and prints events of the log for auditors. A running node and a parley subcommand that reads the
+// data directory of a stopped node use the same code, so they print the same bytes.
 package dump
 
 import (

@@ -5,7 +5,8 @@
 // fetch it too.
 //
 // If the pool has a bucket on an S3 server, the contents are in the bucket instead. An upload is then acknowledged
-// after the bucket has the content, and a node downloads the file only when somebody asks for it.
+// after the bucket has stored the content, and a node downloads the file from the bucket only when somebody asks for
+// it.
 package files
 
 import (

@@ -1,6 +1,6 @@
-// Package objects defines the JSON form of a pool's objects (rooms, categories, add-ins, accounts, groups, units,
-// policies, configurations, addresses), finds them by name, and turns changes into commands. Package webfront/admin has
-// the HTTP side.
+// Package objects defines the JSON form of a pool's objects (rooms, categories, add-ins, accounts, groups,
+// organisational units, policies, configurations, addresses), finds objects by name, and turns changes into commands.
+// Package webfront/admin implements the HTTP side.
 package objects
 
 import (

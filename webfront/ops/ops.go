@@ -1,5 +1,6 @@
-// Package ops serves metrics, health checks and profiles of a node. Handler has no access control, so it must only be
-// served on a loopback address. Guarded requires a token and can serve other machines.
+// Package ops serves metrics, health checks and profiles of a node. The function Handler returns a handler without
+// access control, which must be served only on a loopback address. The function Guarded returns a handler that may be
+// exposed to other machines: without a token, a client learns only whether the node is alive and ready.
 package ops
 
 import (

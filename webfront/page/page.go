@@ -1,4 +1,4 @@
-// Package page serves the chat client for browsers: the HTML page and the JavaScript modules in the folder client.
+// Package page serves the chat client for browsers: the HTML page and the JavaScript modules in the folder "client".
 // There is no build step: browsers run the files as they are.
 package page
 

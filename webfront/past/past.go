@@ -1,6 +1,6 @@
 // Package past shows the state of a pool at a time in the past: its rooms, who was in them, who could see them, and
-// their last messages. It applies the log up to that time with the rules of the live server. A running node and a
-// command that reads the directory of a stopped node use the same code.
+// their last messages. It applies the events of the log up to that time, by the same rules as the live server. A
+// running node and a parley subcommand that reads the data directory of a stopped node use the same code.
 package past
 
 import (

@@ -1,9 +1,9 @@
-// Package provider lets users sign in through another service with OpenID Connect: with the authorization code flow,
-// PKCE, state and nonce. It finds out the address of a user; the caller checks whether there is an account with this
-// address.
+// Package provider lets users sign in through another service with OpenID Connect. It uses the authorization code flow
+// with PKCE and the parameters state and nonce. The package obtains the user's address from that service; the caller
+// checks whether there is an account with this address.
 //
-// A node keeps nothing between the beginning and the end of a sign-in: the browser keeps the state of the sign-in, the
-// Attempt, in a cookie. So any node can finish what another one has begun.
+// A node keeps nothing between the beginning and the end of a sign-in: the browser keeps the state of the sign-in (the
+// type Attempt) in a cookie. So any node can finish a sign-in that another node has begun.
 package provider
 
 import (

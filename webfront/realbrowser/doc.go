@@ -1,7 +1,7 @@
 // Package realbrowser tests the web client in a real browser: Chromium, controlled through its driver with the W3C
-// WebDriver protocol. It uses only the program: it builds cmd/parley, starts the sandbox and opens its pages, as a user
-// does. It finds the parts of a page by the names that screen readers use.
+// WebDriver protocol. The tests treat parley as a black box: they build cmd/parley, start the sandbox and open its
+// pages, as a user does. They find the parts of a page by the names that screen readers use.
 //
-// The tests need the Debian packages chromium and chromium-driver. Without them the tests are skipped with a message, or
-// fail if the environment has CI=true.
+// The tests need the Debian packages chromium and chromium-driver. Without them the tests are skipped with a message,
+// or fail if CI=true is set in the environment.
 package realbrowser

@@ -1,8 +1,8 @@
 // Package transfer exports the accounts, groups, rooms and messages of a pool to a file, and imports such a file into a
 // pool (docs/export-format.md).
 //
-// The file has one JSON object on each line. The first is a header. The last has the number of rows and the hash of
-// everything before it, so that a damaged or incomplete file is detected.
+// The file contains one JSON object on each line. The first line is a header. The last line holds the number of rows
+// and the hash of everything before it, so that a damaged or incomplete file is detected.
 package transfer
 
 import (

@@ -1,12 +1,12 @@
 // Package backup copies the committed log of a pool into a directory, checks such a backup, and makes a new pool from
 // it.
 //
-// The first file of a backup has the log from the beginning, and each later file continues where the last one ended.
-// Raft entries are copied byte for byte, so the hash chain can be verified. Attachments that users have shared are
-// stored in separate backup files.
+// The first file of a backup contains the log from the beginning, and each later file continues where the previous file
+// ended. Raft entries are copied byte for byte, so the hash chain can be verified. Files that users have shared in
+// rooms are stored in separate backup files.
 //
-// After its header a backup file is a sequence of items: a byte for the kind, the length as uvarint, and the content. A
-// node that is asked for a backup answers with the same kind of sequence.
+// After its header a backup file is a sequence of items. Each item consists of one byte for its kind, its length as a
+// uvarint, and its content. A node that is asked for a backup answers with the same kind of sequence.
 package backup
 
 import (

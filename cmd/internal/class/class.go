@@ -1,5 +1,5 @@
-// Package class makes errors that errors.Is recognises as one of a known class, such as event.ErrCorrupt. Wrapping the
-// class with fmt.Errorf and %w would do that too, but would add the text of the class to the message.
+// Package class makes errors that errors.Is recognises as belonging to a known class, such as event.ErrCorrupt.
+// Wrapping the class with fmt.Errorf and %w would do that too, but would add the text of the class to the error's text.
 package class
 
 import "fmt"

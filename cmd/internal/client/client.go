@@ -1,5 +1,5 @@
-// Package client calls the admin API for the command line. It finds the nodes of the pool, and tries one after the other
-// until one can handle the request.
+// Package client calls the admin API for the command line. It finds the nodes of the pool, and tries them in turn until
+// a node can handle the request.
 package client
 
 import (

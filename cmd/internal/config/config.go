@@ -1,5 +1,5 @@
-// Package config defines the configuration of one node: its keys and their meaning, where values come from, and which
-// configurations are refused.
+// Package config defines the configuration of one node: the settings and their meaning, where values come from, and
+// which configurations are refused.
 package config
 
 import "time"

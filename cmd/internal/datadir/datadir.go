@@ -1,6 +1,6 @@
 // Package datadir defines the parts of a node's data directory, and records which node and pool the directory belongs
-// to. Before a node opens its stores for writing, Claim refuses a directory that the node must not use: one that
-// belongs to another node or pool, is in use by another process, or lacks a part that cannot be rebuilt.
+// to. Before a node opens its stores for writing, the function Claim refuses a directory that the node must not use:
+// one that belongs to another node or pool, is in use by another process, or lacks a part that cannot be rebuilt.
 package datadir
 
 import (

@@ -1,8 +1,8 @@
 // Package dirimport reads accounts, groups and organisational units from files that a directory service, such as Active
 // Directory, has exported in CSV or LDIF. It returns them as rows for the command chat.ImportDirectory.
 //
-// The package only parses, with limited memory: it opens no files and makes no requests. The rules of package chat
-// decide what the rows change; chat.State.CheckImport checks the rows without changing anything.
+// The package only parses, and its memory use is bounded. It opens no files and makes no requests. The rules of package
+// chat decide what the rows change; chat.State.CheckImport checks the rows without changing anything.
 package dirimport
 
 import (

@@ -1,5 +1,6 @@
-// Package disk tells how much free space the file system of a directory has, and whether an error means that the file
-// system is full. The health checks of a node use it to warn in time, and to say that the disk is the reason.
+// Package disk reports how much free space the file system of a directory has, and whether an error means that the file
+// system is full. The health checks of a node use the package to warn before the disk fills up, and to name a full disk
+// as the cause of a failure.
 package disk
 
 import (

@@ -1,9 +1,9 @@
 // Package drill causes failures in a pool, such as a killed leader or a full disk, while simulated clients chat, and
 // measures what the clients notice.
 //
-// A drill runs on a throw-away pool whose processes it may kill (Sandbox), or on a pool in use, where it only does what
-// administrators can do through the API. A drill fails if an accepted message is missing or duplicated, if the log of a
-// node does not verify, or if the nodes have different states.
+// A drill runs either on a throw-away pool (the type Sandbox), whose processes it may kill, or on a pool in use, where
+// it does only what administrators can do through the API. A drill fails if an accepted message is missing or
+// duplicated, if the log of a node does not verify, or if the nodes have different states.
 package drill
 
 import (

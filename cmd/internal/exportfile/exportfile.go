@@ -1,6 +1,6 @@
 // Package exportfile reads and writes the files of `parley data export` and `parley data import` on the administrator's
-// machine. An export has a temporary name until it is complete. The package also counts the rows of a file, and writes
-// an HTML page that reports what an export or import did.
+// machine. An export file keeps a temporary name until it is complete. The package also counts the rows of a file, and
+// writes an HTML page that reports what an export or import did.
 package exportfile
 
 import (

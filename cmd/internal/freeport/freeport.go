@@ -1,4 +1,4 @@
-// Package freeport finds free ports for the nodes of tests.
+// Package freeport finds free ports for the nodes that tests start.
 package freeport
 
 import (

@@ -1,5 +1,5 @@
-// Package manpage writes manual pages (man(7)) for a tree of commands, with the text of their help. The pages have no
-// date, so the same program always writes the same bytes.
+// Package manpage writes manual pages (man(7)) for a program and its verbs, using their help texts. The pages contain
+// no date, so the same program always writes the same bytes.
 package manpage
 
 import (

@@ -1,6 +1,7 @@
-// Package pooldir writes and reads the directory of a pool, for `parley pool init` and `parley sandbox`. If the pool is
-// on several machines, the administrator keeps this directory and copies the directory of each node, such as DIR/n1, to
-// the node's machine. The configurations have relative paths, so they need no change there.
+// Package pooldir writes and reads the directory that holds a pool's configuration files and keys, for `parley pool
+// init` and `parley sandbox`. If the pool is on several machines, the administrator keeps this directory and copies the
+// directory of each node, such as DIR/n1, to the node's machine. The configuration files use relative paths, so they
+// need no change there.
 //
 //	DIR/ca.pem, ca.key       certificate of the pool's own authority, and its key
 //	DIR/admin.token          credential of the administrator

@@ -1,5 +1,5 @@
-// Package proving implements `parley feed prove` and `parley case export`. It asks a node for a proof that the files
-// agree with the log, and writes files and proof into a directory that parley-verify can check.
+// Package proving implements `parley feed prove` and `parley case export`. It asks a node for a proof that the files of
+// a feed or case agree with the log, and writes the files and the proof into a directory that parley-verify can check.
 package proving
 
 import (

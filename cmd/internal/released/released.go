@@ -1,10 +1,10 @@
-// Package released has data directories that released versions have written, for tests that open them with the current
-// program.
+// Package released contains data directories written by released versions of parley, so that tests can open them with
+// the current program.
 //
 // The directory for version 0.1.0 comes from node n1 in a sandbox with three nodes. The users alice and bob have posted
 // in the rooms Lobby and Operations. Operations is under a legal hold, two messages of Lobby were removed and replaced,
 // and the feed lyncxml has written files. Then n2 and n3 left the pool, so n1 alone is a majority. Never change the
-// data of a release: each release adds its own.
+// data of a release: each release adds its own data directory.
 package released
 
 import (

@@ -1,11 +1,11 @@
 // Package server assembles a node from its parts: the stores, Raft, the rules (package chat), the readers of the log
-// and the front ends. It also has the logic that concerns the whole node: when it is ready, in which order its parts
-// start and stop, and what a leader does besides deciding commands.
+// and the front ends. It also contains the logic that concerns the whole node: when the node is ready, in which order
+// its parts start and stop, and what a leader does besides deciding commands.
 //
 // A client's command takes this path: a front end (package sipfront or browser) passes it to the router, which sends it
-// to the leader. The sequencer there decides it with the rules, and package raftnode stores the resulting events in the
-// logs of all nodes. On each node readers follow the log and update the room state, the history and the search index.
-// From the same events the front ends learn what to tell their clients.
+// to the leader. The sequencer there decides the command according to the rules, and package raftnode stores the
+// resulting events in the logs of all nodes. On each node, readers follow the log and update the room state, the
+// history and the search index. From the same events the front ends learn what to tell their clients.
 //
 // A crash needs no special recovery: the committed mark of the log and the checkpoint of each reader say where to
 // continue.

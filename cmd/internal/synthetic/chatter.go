@@ -1,5 +1,5 @@
-// Package synthetic simulates chat users. `parley test message` uses them to test a pool, and the sandbox to keep its
-// rooms lively.
+// Package synthetic simulates chat users. `parley test message` uses them to test a pool, and the sandbox uses them to
+// keep its rooms lively.
 package synthetic
 
 import (

@@ -1,5 +1,5 @@
-// Package tracing sends spans to an OpenTelemetry collector. They show where the time of a command goes: on the node
-// that received the command, on the leader, and on each node that applies its events.
+// Package tracing sends spans to an OpenTelemetry collector. The spans show where a command spends its time: on the
+// node that received the command, on the leader, and on each node that applies its events.
 //
 // The trace ID is the ID of the command, which all of these nodes know. So nodes need not send each other a trace
 // context.

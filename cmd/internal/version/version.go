@@ -1,4 +1,4 @@
-// Package version has the version of the program, and the commit and the Go version from which it was built.
+// Package version reports the version of the program, the commit it was built from, and the Go version that built it.
 package version
 
 import "runtime/debug"

@@ -1,10 +1,11 @@
 // Package contents checks whether the files of an archive say the same as the events of the log, down to the text of
-// each message. It is for auditors, and must find errors of the adapters that have written the files. So it knows the
+// each message. It is for auditors, and must find mistakes made by the adapters that wrote the files. So it knows the
 // formats of the adapters, but shares no code with them.
 //
-// The check has three steps. A Cut collects the events of one delivery, and derives from them what the files should
-// say, as a list of items. A reader for the format makes such a list from the existing files. Then the two lists are
-// compared. A Scene supplies the names that users and rooms had at the time of each event.
+// The check has three steps. First, the type Cut collects the events of one delivery, and derives from them what the
+// files should say, as a list of items. Next, a parser for the archive's format builds the same kind of list from the
+// actual files. Finally, the package compares the two lists. The type Scene supplies the names that users and rooms had
+// at the time of each event.
 package contents
 
 import (

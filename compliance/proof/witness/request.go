@@ -2,11 +2,11 @@
 // histories. A witness remembers the last checkpoint that it signed. It signs another one only with a proof that the
 // log still begins with what it signed before.
 //
-// The formats are those of C2SP: requests of tlog-witness (add-checkpoint) and signatures of tlog-cosignature
+// The formats are those of C2SP: requests follow tlog-witness (add-checkpoint), and signatures follow tlog-cosignature
 // (cosignature/v1). So parley can use other witnesses, and this witness can sign for other logs.
 //
-// The last checkpoint is synced to disk before a signature is returned. If the stored checkpoint is damaged or missing,
-// the witness returns an error and signs nothing.
+// The witness syncs the checkpoint to disk before it returns the signature. If the stored checkpoint is damaged or
+// missing, the witness returns an error and signs nothing.
 package witness
 
 import (

@@ -1,13 +1,13 @@
 // Package directory is the user directory of a pool: its accounts, its groups and the tree of its organisational units.
-// It answers which groups, units and domains contain a user, because every check of rights needs them.
+// It answers which groups, units and domains contain a user, because every check of rights needs that answer.
 //
-// "*" contains all users, and "domain:NAME" the accounts with an address in the domain. A group contains its members
-// and the members of groups in it. A unit contains the accounts and groups in it and in the units below it, but not the
-// members of these groups.
+// The principal "*" contains all users, and "domain:NAME" contains the accounts whose address is in that domain. A
+// group contains its members and the members of its nested groups. A unit contains the accounts and groups in it and in
+// the units below it, but not the members of these groups.
 //
-// A Directory is a copy-on-write value (docs/decisions/0002): Copy takes O(1), one goroutine applies events, and many
-// may read the copies. Package plan checks whether a change is allowed. Fold only refuses what would make the directory
-// inconsistent.
+// A Directory is a copy-on-write value (docs/decisions/0002): the method Copy takes O(1) time. One goroutine applies
+// events, and many goroutines may read the copies. Package plan checks whether a change is allowed. The method Fold
+// refuses only events that would make the directory inconsistent.
 package directory
 
 import (

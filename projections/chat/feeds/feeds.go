@@ -1,7 +1,7 @@
 // Package feeds keeps the state of each compliance feed: its configuration, the node that owns it, and how far it has
-// delivered. One node at a time owns a feed. Each change of owner begins a new epoch with a higher number, and what a
-// node sends with an older number is refused. A feed delivers one range of events (a cut) at a time; a receipt records
-// that the range is done.
+// delivered. One node at a time owns a feed. Each change of owner begins a new epoch with a higher number, and the pool
+// refuses commands that carry the number of an earlier epoch. A feed delivers one range of events (a cut) at a time; a
+// receipt records that the range is done.
 package feeds
 
 import (

@@ -1,9 +1,9 @@
-// Package holds has the legal holds of a pool, and answers which messages of a room they keep (event.Keep). Removals by
-// administrators and purges of expired messages both rely on this answer.
+// Package holds stores the legal holds of a pool, and reports which messages of a room the holds protect (event.Keep).
+// Removals by administrators and purges of expired messages both rely on this information.
 //
-// A hold on a category also keeps messages that were posted in a room before the room was moved to another category. So
-// the package remembers the former categories of each room. It also remembers which messages were posted while the chat
-// history was switched off: a purge cannot find those in the history.
+// A hold on a category also protects messages that were posted in a room before the room was moved to another category.
+// So the package remembers the former categories of each room. It also remembers which messages were posted while the
+// chat history was switched off, because a purge cannot find such messages in the history.
 package holds
 
 import (

@@ -1,6 +1,6 @@
-// Package invites has the invitations of a pool: who became a member of which room. Each user's invitations are
-// numbered, and a client asks for those above the last number it has seen. A pool may have a million invitations, so
-// their rows are small, and each user has at most PerUser.
+// Package invites stores the invitations of a pool, which record who became a member of which room. Each user's
+// invitations are numbered, and a client asks for those above the last number it has seen. A pool may have a million
+// invitations, so their rows are small, and the constant PerUser limits how many are kept for each user.
 package invites
 
 import (

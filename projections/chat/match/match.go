@@ -1,6 +1,6 @@
-// Package match selects messages by their text, author and date, for searches and for removals by administrators. It has
-// the filters of Microsoft's cmdlet Remove-CsPersistentChatMessage. The selection depends only on the messages and the
-// query, so all nodes select the same.
+// Package match selects messages by their text, author and date, for searches and for removals by administrators. It
+// implements the filters of Microsoft's cmdlet Remove-CsPersistentChatMessage. The selection depends only on the
+// messages and the query, so all nodes select the same messages.
 package match
 
 import (

@@ -1,5 +1,5 @@
-// Package named finds the rooms and people of a log by their names, including former names and those of removed rooms
-// and accounts. Auditors select events of the log and the content of a case by such names.
+// Package named looks up, by name, the rooms and people that appear in a log. It also knows former names and the names
+// of removed rooms and accounts. Auditors use names to select events from the log and to choose what a case contains.
 package named
 
 import (

@@ -1,8 +1,8 @@
-// Package passwords hashes passwords for the pool, and checks sign-ins with the hashes.
+// Package passwords hashes passwords for the pool, and checks sign-ins against the hashes.
 //
-// Digest and NTLM need only the hash of a password, so a stolen hash is enough to sign in. The hashes are therefore
-// encrypted ("sealed") with a key that only the nodes have. The log, the views and the commands between nodes contain
-// only the encrypted form.
+// Digest and NTLM authentication need only the hash of a password, so a stolen hash is enough to sign in. The hashes
+// are therefore encrypted ("sealed") with a key that only the nodes have. The log, the views and the commands between
+// nodes contain only the encrypted form.
 package passwords
 
 import (

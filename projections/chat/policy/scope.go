@@ -1,11 +1,13 @@
-// Package policy holds the policies of a pool, which say who may use persistent chat, and its configurations, which
-// have limits such as the size of a message. Each is set for a scope: a user, the pool, its site, or everything
-// (global). Only the one with the most specific scope counts, and its values are not mixed with those of others:
+// Package policy holds the policies and configurations of a pool. A policy says who may use persistent chat; a
+// configuration defines limits such as the size of a message. Each is set for a scope: a user, the pool, the pool's
+// site, or everything (global). Only the policy or configuration with the most specific scope counts, and its values
+// are not mixed with values from other scopes:
 //
-//   - The policy of a user is the one that was granted to the user, or else that of the pool, of the site, or the
-//     global one. If there is none, the user may chat. In every case the user's account must also be enabled.
-//   - The configuration of a pool is its own, or else that of its site, or the global one. If there is none, the
-//     defaults of Microsoft's server apply.
+//   - The policy of a user is the first of the following that exists: the policy granted to the user, the pool's
+//     policy, the site's policy, the global policy. If there is none, the user may chat. In every case the user's
+//     account must also be enabled.
+//   - The configuration of a pool is the first of the following that exists: the pool's own configuration, the site's
+//     configuration, the global configuration. If there is none, the defaults of Microsoft's server apply.
 package policy
 
 import (

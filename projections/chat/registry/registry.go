@@ -1,5 +1,5 @@
-// Package registry has the small tables of a pool: add-ins, administrators with their roles and tokens, additional SIP
-// addresses, the nodes that accept new connections, and the site whose policies apply to the pool.
+// Package registry stores the small tables of a pool: add-ins, administrators with their roles and tokens, additional
+// SIP addresses, the nodes that accept new connections, and the site whose policies apply to the pool.
 package registry
 
 import (

@@ -1,5 +1,5 @@
-// Package roles defines what each kind of administrator may do, in one table from action to roles. Both the rules and
-// the admin API use it.
+// Package roles defines what each kind of administrator may do, in one table that maps each action to the roles that
+// may perform it. Both the rules for commands and the admin API use this table.
 package roles
 
 import (

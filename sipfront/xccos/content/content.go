@@ -1,17 +1,18 @@
-// Package content parses and writes stories and links in the text of a message.
+// Package content parses and writes stories and links in the text of a message. A story is a message with a title.
 //
 // The text of a message is plain text, except for stories and links. According to the published schema of Microsoft's
-// content database (table of chats), a story starts with a mark, and a link is an element like in HTML, although the
-// text is not HTML. The schema does not define their syntax. parley uses its own:
+// content database (table of chats), a story starts with a marker, and a link is an HTML-like element, although the
+// text is not HTML. The schema does not define the syntax of either, so parley uses its own:
 //
 //	[STORY]title
 //	body
 //
 //	<a href="URI">what is shown</a>
 //
-// The scheme of a link determines its kind: ma-filelink is a file in the pool's store (the attribute size has its size
-// in bytes), ma-chan is another room, http and https are web links. Other schemes make no link. A plain URI with one of
-// these four schemes is a link too. The package does no input or output, and its time is linear in the length of the text.
+// The scheme of a link determines its kind: ma-filelink is a file in the pool's store (the attribute "size" gives the
+// file's size in bytes), ma-chan is another room, and http and https are web links. A URI with any other scheme is not
+// a link. A plain URI with one of these four schemes is a link too. The package does no input or output, and its
+// running time is linear in the length of the text.
 package content
 
 import (

@@ -1,9 +1,10 @@
-// Package xmlcode parses and writes XML elements. Each type of element has one function that lists the names of its
-// attributes and children, and that is used for both parsing and writing. So each name is in the code only once.
+// Package xmlcode parses and writes XML elements. For each type of element, the caller supplies a visit function that
+// lists the names of the element's attributes and children. The same function serves for both parsing and writing, so
+// each name appears in the code only once.
 //
-// With each name the function gives its Source: the public document or client from which the name is known. Names
-// returns all names with their sources, for the tables in docs/protocol.md. The functions for the messages of
-// persistent chat are in package xccos.
+// A visit function also labels each name with a value of type Source, which identifies the public document or client in
+// which that name was found. The function Names collects the names and sources that a visit function lists, for the
+// tables in docs/protocol.md. The visit functions for the protocol messages of persistent chat are in package xccos.
 package xmlcode
 
 import (

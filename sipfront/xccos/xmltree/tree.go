@@ -1,9 +1,9 @@
 // Package xmltree parses a small XML document from an untrusted sender. It limits the size and depth of the document,
 // and returns an index of its elements.
 //
-// It is stricter than encoding/xml: it refuses duplicate attributes, a second root, processing instructions and
-// document types. It also needs less memory, because the index has only positions, and all strings share one copy of
-// the body. It does no input or output.
+// The parser is stricter than encoding/xml: it refuses duplicate attributes, a second root, processing instructions and
+// document types. It also needs less memory, because the index stores only positions, and all strings share one copy of
+// the document. The package does no input or output.
 package xmltree
 
 import (

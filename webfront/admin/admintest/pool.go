@@ -1,5 +1,5 @@
-// Package admintest is a pool of one node for tests of the admin API and of code that uses it: the real rules, a log in
-// memory and a history, without Raft, sockets or clocks.
+// Package admintest provides a one-node pool for tests of the admin API and of code that calls the API. The pool uses
+// the real rules, an in-memory log and a message history, but no Raft, sockets or real clocks.
 package admintest
 
 import (

@@ -1,5 +1,5 @@
-// Package bulk plans imports of many accounts, groups and units. An import is applied as a whole or not at all.
-// Package dirimport reads the rows from a file, and package chat decides the import with this package.
+// Package bulk plans imports of many accounts, groups and organisational units. An import is applied as a whole or not
+// at all. Package dirimport reads the rows from a file, and package chat uses this package to decide the import.
 package bulk
 
 import (

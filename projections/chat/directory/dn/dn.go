@@ -1,5 +1,6 @@
 // Package dn reads and writes distinguished names (RFC 4514), such as CN=Alice,OU=Sales,DC=contoso,DC=test.
-// Administrators name units and groups with them, and the files of directory services use them for all entries.
+// Administrators use these names for organisational units and groups, and files exported from a directory service use
+// them for all entries.
 package dn
 
 import (

@@ -1,5 +1,5 @@
-// Package plan checks changes of a pool's accounts, groups and organisational units, and turns them into events. A Plan
-// is a preview of the result: it changes nothing until its events are applied.
+// Package plan checks changes to a pool's accounts, groups and organisational units, and turns the changes into events.
+// A Plan is a preview of the result: it changes nothing until its events are applied.
 package plan
 
 import (
