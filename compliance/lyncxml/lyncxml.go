@@ -15,9 +15,10 @@
 //   - A post whose text was erased before it was delivered has erased="true" and no content.
 //   - When a node fails, its users leave their rooms, so each of them gets a PART.
 //   - The RTF form of a post is written only if Config.RTF is set, because the original format has no place for it.
-//   - A search is a BACKCHAT in every room that was searched. For a story (a post with a title), the content attribute
+//   - A search is written as a BACKCHAT, the format's type for a read of the history,
+//     in every room that was searched. For a story (a post with a title), the content attribute
 //     holds the text and another attribute holds the title.
-//   - The output of Microsoft's options UserDetails and RoomDetails is not published. Here they add attributes to
+//   - Microsoft does not document what its options UserDetails and RoomDetails write. Here they add attributes to
 //     Sender and Channel. If Config.RoomPerFile or Config.Attachments is set, a cut is written as several files and a
 //     list of those files (compliance.Archive.PutAll).
 //   - An imported message is a CHAT that shows the original author and time. Its "imported" attribute holds the time of

@@ -1,5 +1,6 @@
-// Package registry stores the small tables of a pool: add-ins, administrators with their roles and tokens, additional
-// SIP addresses, the nodes that accept new connections, and the site whose policies apply to the pool.
+// Package registry stores the small tables of a pool: add-ins (web pages that rooms show beside the conversation),
+// administrators with their roles and tokens, the aliases of the pool's own SIP address, the nodes that accept new
+// connections, and the site whose policies apply to the pool.
 package registry
 
 import (
