@@ -4,7 +4,7 @@
 GO       ?= go
 RACE     ?= -race
 APT      := pidgin-sipe libpurple0 libpurple-dev libglib2.0-dev libxml2-dev libxml2-utils gcc make pkg-config \
-            samba-ad-dc samba winbind krb5-user iproute2 systemd rpm \
+            samba-ad-dc samba winbind krb5-user iproute2 systemd rpm sqlite3 \
             chromium chromium-driver node-typescript
 # What LemonLDAP::NG needs. Its portal is only unpacked, because its package wants to install a web server.
 LEMON    := starman liblemonldap-ng-handler-perl libclone-perl libtext-unidecode-perl libregexp-assemble-perl liblist-moreutils-perl libemail-date-format-perl \

@@ -10,6 +10,7 @@
 //	parley-bench stall       delivery times in a room in which some clients have stopped reading; baseline: a room without them
 //	parley-bench compliance  how much compliance feeds slow down posts; time to verify and export a stored log
 //	parley-bench backup      how much a backup slows down the node that sends it, while people post
+//	parley-bench search      CPU time and size of the search index, and the time of searches; baseline: SQLite's FTS5
 //	parley-bench all         all of these
 //
 // Servers whose CPU time or memory is measured run in a separate process: another instance of this program.
@@ -50,8 +51,10 @@ type options struct {
 	readers  int // reading clients in stall's room
 	stream   int // posts in a round of stall
 	audited  int // compliance: events in the long log
+	messages int // search: messages in the index
 	scale    int // divides sizes that have no option; only for tests of this program
 
+	text  string // search: file with a message in each line; empty: made-up messages
 	dir   string // parent directory for data
 	json  bool
 	write string
@@ -65,7 +68,7 @@ type bench struct {
 }
 
 var benches = []bench{{"commit", commitBench}, {"fanout", fanoutBench}, {"signing", signingBench}, {"rejoin", rejoinBench}, {"memory", memoryBench},
-	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}}
+	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}, {"search", searchBench}}
 
 func main() {
 	if os.Getenv(childEnv) != "" {
@@ -76,7 +79,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-const usage = `usage: parley-bench commit|fanout|signing|rejoin|memory|stall|compliance|backup|all [--short] [--json] [--write FILE] [options]
+const usage = `usage: parley-bench commit|fanout|signing|rejoin|memory|stall|compliance|backup|search|all [--short] [--json] [--write FILE] [options]
 
 `
 
@@ -101,6 +104,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.IntVar(&o.readers, "readers", 0, "stall: clients in the room that read")
 	fs.IntVar(&o.stream, "stream", 0, "stall: posts in a round; about 500 fill the queue of a client that does not read")
 	fs.IntVar(&o.audited, "audited", 0, "compliance: events in the long log")
+	fs.IntVar(&o.messages, "messages", 0, "search: messages in the index")
+	fs.StringVar(&o.text, "text", "", "search: `FILE` with real text, a message in each line; made-up messages otherwise")
 	var names []string
 	for rest := args; ; { // options may be before and after the name
 		if err := fs.Parse(rest); errors.Is(err, flag.ErrHelp) {
@@ -179,6 +184,7 @@ func (o *options) defaults(short bool) {
 	set(&o.readers, 60, 60) // together with the stalled clients below the participant update limit, so that the room learns who leaves
 	set(&o.stream, 800, 600)
 	set(&o.audited, 1_000_000, 500_000)
+	set(&o.messages, 2_000_000, 200_000)
 }
 
 // measure runs the benches in a new directory and removes it afterwards.

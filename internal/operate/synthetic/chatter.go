@@ -1,5 +1,5 @@
 // Package synthetic simulates chat users. `parley test message` uses them to test a pool, and the sandbox uses them to
-// keep its rooms lively.
+// keep its rooms lively. Text makes up what they write in benchmarks.
 package synthetic
 
 import (
