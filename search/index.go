@@ -41,6 +41,9 @@ const (
 	// than these again.
 	checkpointEvery = 100_000
 
+	// Bleve merges no segment with this many documents again, so a message is written a few times, however long the log gets.
+	closedSegment = 500_000
+
 	// closeWait bounds how long Close waits for Bleve to write. The rest is read again.
 	closeWait = 10 * time.Second
 
@@ -64,12 +67,9 @@ type kind struct {
 	mapping func() (mapping.IndexMapping, error)
 	// fold adds the documents of an event to a batch, and reports whether there were any.
 	fold func(b *bleve.Batch, e event.Envelope) (changed bool, err error)
-	// removed returns the documents that a removal deletes. nil: the index does not need it.
-	removed func(find finder, e event.Envelope) ([]string, error)
+	// removed tells the documents of a segment that a removal deletes. nil: the index does not need it.
+	removed func(in *segment, e event.Envelope, gone func(event.Offset)) error
 }
-
-// finder runs a request on the present index.
-type finder func(r *bleve.SearchRequest) (*bleve.SearchResult, error)
 
 // index is a Bleve index as a projections.Sink.
 //
@@ -89,10 +89,11 @@ type index struct {
 	rebuilds int                    // in a row
 	rebuilt  time.Time              // the last of them
 
-	mu     sync.RWMutex // read-locked by queries, locked while b is replaced
-	b      bleve.Index
-	number int
-	closed bool
+	mu        sync.RWMutex // read-locked by queries, locked while b is replaced
+	b         bleve.Index
+	number    int
+	summaries summaries // of b
+	closed    bool
 }
 
 func openIndex(dir string, k kind, logger *slog.Logger) (*index, error) {
@@ -235,7 +236,8 @@ func (i *index) begin(number int) error {
 func config() map[string]any {
 	// The index can be rebuilt from the log, so Batch need not wait for the disk. If another process has it open, that
 	// is an error after a second.
-	return map[string]any{"unsafe_batch": true, "bolt_timeout": "1s"}
+	return map[string]any{"unsafe_batch": true, "bolt_timeout": "1s",
+		"scorchMergePlanOptions": map[string]any{"MaxSegmentSize": 2 * closedSegment}}
 }
 
 // recovered returns a function to defer, which turns a panic into an error, because Bleve does not check its files. That
@@ -338,16 +340,21 @@ func removes(e event.Event) bool {
 
 // remove adds the deletions of a removal to a batch.
 func (i *index) remove(batch *bleve.Batch, e event.Envelope) (changed bool, err error) {
-	defer recovered(&err)()
-	gone, err := i.kind.removed(i.b.Search, e)
+	var gone []event.Offset
+	err = i.read(func(all []*segment) (err error) {
+		for _, s := range all {
+			err = errors.Join(err, i.kind.removed(s, e, func(o event.Offset) { gone = append(gone, o) }))
+		}
+		return err
+	})
 	switch {
 	case errors.Is(err, errRemoval):
 		return false, &projections.FoldError{Offset: e.Offset, Kind: e.Kind(), Err: err}
 	case err != nil:
 		return false, fmt.Errorf("cannot remove a message from the search index: %w", err)
 	}
-	for _, id := range gone {
-		batch.Delete(id)
+	for _, o := range gone {
+		batch.Delete(documentID(o))
 	}
 	return len(gone) > 0, nil
 }
@@ -369,16 +376,34 @@ func (i *index) write(batch *bleve.Batch, cp projections.Checkpoint) (err error)
 
 // backgroundFailures returns how often Bleve's background work failed, which it reports only in its statistics.
 func (i *index) backgroundFailures() uint64 {
-	a, err := i.b.Advanced()
-	if err != nil {
-		return 0
-	}
-	if s, ok := a.(*scorch.Scorch); ok {
+	if s, err := scorchOf(i.b); err == nil {
 		if st, ok := s.Stats().(*scorch.Stats); ok {
 			return atomic.LoadUint64(&st.TotOnErrors)
 		}
 	}
 	return 0
+}
+
+// scorchOf returns the engine of an index.
+func scorchOf(b bleve.Index) (*scorch.Scorch, error) {
+	a, err := b.Advanced()
+	if s, ok := a.(*scorch.Scorch); ok || err != nil {
+		return s, err
+	}
+	return nil, errors.New("the index has another type")
+}
+
+// snapshotOf returns the present segments of an index, which stay until it is closed.
+func snapshotOf(b bleve.Index) (*scorch.IndexSnapshot, error) {
+	s, err := scorchOf(b)
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.Reader()
+	if now, ok := r.(*scorch.IndexSnapshot); err != nil || ok && now != nil {
+		return now, err
+	}
+	return nil, ErrClosed
 }
 
 // Settled implements Sink. There is nothing to delete.
@@ -415,6 +440,7 @@ func (i *index) replace(o *index) {
 	i.mu.Lock()
 	old, dir := i.b, i.path(i.number)
 	i.b, i.number, i.cp, i.written, i.failures = o.b, o.number, o.cp, o.written, o.failures
+	i.summaries.of = nil
 	i.mu.Unlock()
 	i.broken = nil
 	if err := errors.Join(closeIndex(old), os.RemoveAll(dir)); err != nil {

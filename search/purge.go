@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"github.com/blevesearch/bleve/v2"
-	"github.com/blevesearch/bleve/v2/index/scorch"
+	"github.com/blevesearch/bleve/v2/index/scorch/mergeplan"
+	segment_api "github.com/blevesearch/scorch_segment_api/v2"
 
 	"parley/log/event"
 	"parley/projections"
@@ -25,12 +26,12 @@ const (
 	purgePoll = 20 * time.Millisecond
 )
 
-// Purge removes the words of removed messages and rooms, up to an offset, from the files of the indexes. It costs as
-// much as writing them again. Searches and the runner continue meanwhile.
+// Purge removes the words of removed messages and rooms, up to an offset, from the files of the indexes. It writes the
+// segments with deleted documents again. Searches and the runner continue meanwhile.
 //
 // A deleted document is no longer found once its batch returns, but its words stay in the segment files until Bleve
-// merges them. Bleve decides when to merge, and never merges a single segment. Purge therefore adds a placeholder as a
-// second segment, forces a merge, and repeats this until all old segment files are gone or ctx ends. It does not
+// merges them. Bleve decides when to merge, and merges nothing if there is only one segment. Purge therefore adds a placeholder
+// as a second segment, forces merges, and repeats this until the old files of these segments are gone or ctx ends. It does not
 // overwrite blocks that the file system has freed.
 func (s *Search) Purge(ctx context.Context, to event.Offset) error {
 	if err := errors.Join(s.messages.purgeAt(ctx, s.messagesRun, to), s.rooms.purgeAt(ctx, s.roomsRun, to)); err != nil {
@@ -75,38 +76,39 @@ func (i *index) uses(b bleve.Index) bool {
 	return i.b == b && !i.closed
 }
 
+// rewriting is a plan that merges each segment alone, which Bleve does only if it has deleted documents.
+var rewriting = mergeplan.MergePlanOptions{
+	MaxSegmentSize: 1 << 30, SegmentsPerMergeTask: 1,
+	CalcBudget: func(int64, int64, *mergeplan.MergePlanOptions) int { return 0 },
+}
+
 func purgeIndex(ctx context.Context, b bleve.Index, dir string, used func() bool) (err error) {
 	defer recovered(&err)()
-	advanced, err := b.Advanced()
+	s, err := scorchOf(b)
 	if err != nil {
 		return err
-	}
-	s, ok := advanced.(*scorch.Scorch)
-	if !ok {
-		return errors.New("the index has another type")
 	}
 	if err := settle(ctx, b, true, used); err != nil {
 		return err
 	}
-	old, err := segments(dir)
-	if err != nil {
-		return err
-	}
 	tick := time.NewTicker(purgePoll)
 	defer tick.Stop()
-	for {
-		// Another merge may be running, or this one may end early: the remaining files decide.
-		_ = s.ForceMerge(ctx, nil)
+	var old []string
+	for listed := false; ; {
+		// Another forced merge may be running, or this one may end early: the remaining files decide.
+		busy := s.ForceMerge(ctx, &rewriting) != nil
 		// Files are deleted when something is written after the merge.
 		if err := settle(ctx, b, true, used); err != nil {
 			return err
 		}
-		now, err := segments(dir)
+		now, err := suspects(b, dir)
 		if err != nil {
 			return err
 		}
-		old = slices.DeleteFunc(old, func(name string) bool { return !slices.Contains(now, name) })
-		if len(old) == 0 {
+		if !listed { // Bleve runs one merge at a time, so after ours none that began before the removal can add a file
+			old, listed = now, !busy
+		}
+		if old = slices.DeleteFunc(old, func(name string) bool { return !slices.Contains(now, name) }); listed && len(old) == 0 {
 			return settle(ctx, b, false, used)
 		}
 		select {
@@ -115,6 +117,24 @@ func purgeIndex(ctx context.Context, b bleve.Index, dir string, used func() bool
 			return fmt.Errorf("%d parts of it still have old data: %w", len(old), ctx.Err())
 		}
 	}
+}
+
+// suspects returns the names of the segment files, except those in use that have no deleted document.
+func suspects(b bleve.Index, dir string) ([]string, error) {
+	names, err := segments(dir)
+	if err != nil {
+		return nil, err
+	}
+	now, err := snapshotOf(b)
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range now.Segments() {
+		if file, ok := s.Segment().(segment_api.PersistedSegment); ok && s.LiveSize() == s.FullSize() {
+			names = slices.DeleteFunc(names, func(name string) bool { return name == filepath.Base(file.Path()) })
+		}
+	}
+	return names, now.Close()
 }
 
 // settle writes or deletes the placeholder and waits until everything before it is on disk. When an index is closed,

@@ -7,10 +7,12 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/blevesearch/bleve/v2"
+	zap "github.com/blevesearch/zapx/v17"
 
 	"parley/log/event"
 	"parley/projections"
@@ -128,11 +130,11 @@ func TestReplacedIsNotFound(t *testing.T) {
 	}
 }
 
-// More than a page of documents.
+// Thousands of documents.
 func TestRemovedRoom(t *testing.T) {
 	l := projectionstest.NewLog(t)
 	s := start(t, t.TempDir(), l)
-	for i := 0; i < removePage+500; i += 500 {
+	for i := 0; i < 5500; i += 500 {
 		var drafts []event.Draft
 		for k := range 500 {
 			drafts = append(drafts, say("r", "sip:a@x", uint64(i+k+1), "word"))
@@ -167,55 +169,34 @@ func TestBrokenRemoval(t *testing.T) {
 	}
 }
 
-// After Purge the words of removed messages are in no segment, even if there was only one, and the old segment files
-// are gone.
+// After Purge the words and the text of a removed message are in no file, even if there was only one segment.
 func TestRemovedWordsLeaveTheFiles(t *testing.T) {
 	l := projectionstest.NewLog(t)
-	dir := t.TempDir()
-	s := start(t, dir, l)
+	s := start(t, t.TempDir(), l)
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
-	purge := func() {
+	// purge adds events, purges, and returns all that the files have then.
+	purge := func(drafts ...event.Draft) string {
 		t.Helper()
-		before := files(t, s)
-		if err := s.Purge(ctx, l.Head().Offset); err != nil {
+		if err := s.Purge(ctx, l.Add(drafts...)); err != nil {
 			t.Fatal(err)
 		}
-		for _, name := range files(t, s) {
-			if slices.Contains(before, name) {
-				t.Errorf("segment file %s is still there", name)
-			}
-		}
+		return traces(t, s)
 	}
-	for round := range 2 {
-		var last event.Offset
-		for k := range 12 {
-			last = l.Add(say("r", "sip:a@x", uint64(l.Head().Offset)+1, fmt.Sprintf("secret%d kept%d", k, round)))
-			projectionstest.Wait(t, s, last)
-		}
-		purge()
-		for len(files(t, s)) > 1 { // Bleve drops the placeholder's segment, so it merges nothing by itself
-			if ctx.Err() != nil {
-				t.Fatal("the index does not come to rest")
-			}
-			time.Sleep(5 * time.Millisecond)
-		}
-		l.Add(removal("r", event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: uint64(last), Offset: last}}}))
-		if round == 1 {
-			l.Add(removal("r", event.MessagesRemoved{Until: math.MaxInt64}), say("r", "sip:a@x", 1000, "last"))
-		}
-		projectionstest.Wait(t, s, l.Head().Offset)
-		if round == 0 && !slices.Contains(terms(t, s), "secret11") { // Bleve drops an empty segment by itself
-			t.Fatal("the word is in no segment: the test does not test")
-		}
-		purge()
-		got := terms(t, s)
-		if slices.Contains(got, "secret11") || round == 0 && !slices.Contains(got, "secret10") || round == 1 && fmt.Sprint(got) != "[last]" {
-			t.Errorf("round %d: words of the segments are %v", round, got)
-		}
+	if got := purge(say("r", "sip:a@x", 1, "secret one"), say("r", "sip:a@x", 2, "kept two")); !strings.Contains(got, "secret one") || !strings.Contains(got, "\nsecret\n") {
+		t.Fatalf("the files have %q: the test does not test", got)
 	}
-	if got := found(t, s, "last"); got != fmt.Sprintf("[%d]", l.Head().Offset) {
-		t.Errorf("what was kept is %s", got)
+	got := purge(removal("r", event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 1, Offset: 1}}}))
+	if strings.Contains(got, "secret") || !strings.Contains(got, "kept two") {
+		t.Errorf("after a removal from the only segment the files have %q", got)
+	}
+	purge(say("other", "sip:a@x", 1, "hidden"), say("other", "sip:a@x", 2, "last"))
+	got = purge(removal("other", event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 1, Offset: 4}}}))
+	if strings.Contains(got, "hidden") || !strings.Contains(got, "last") {
+		t.Errorf("after a removal from another segment the files have %q", got)
+	}
+	if got = purge(removal("r", event.MessagesRemoved{Until: math.MaxInt64})); strings.Contains(got, "kept") {
+		t.Errorf("after a removal of a whole segment the files have %q", got)
 	}
 	if n, err := s.messages.documents(); err != nil || n != 1 {
 		t.Errorf("%d documents, %v, want 1", n, err)
@@ -225,6 +206,31 @@ func TestRemovedWordsLeaveTheFiles(t *testing.T) {
 	}
 	if err := s.messages.purge(ctx); !errors.Is(err, ErrClosed) {
 		t.Errorf("closed: %v", err)
+	}
+}
+
+// A purge costs what the segments with removed messages cost, not the whole index.
+func TestPurgeLeavesOtherSegments(t *testing.T) {
+	l := projectionstest.NewLog(t)
+	var many []event.Draft
+	for i := range 4500 { // enough that Bleve allows three segments, and so merges none by itself
+		many = append(many, say("r", "sip:a@x", uint64(i+1), "word"))
+	}
+	last := l.Add(many...)
+	s := start(t, t.TempDir(), l)
+	if err := s.Purge(t.Context(), last); err != nil {
+		t.Fatal(err)
+	}
+	before := files(t, s)
+	l.Add(say("other", "sip:a@x", 1, "hidden"), say("other", "sip:a@x", 2, "last"))
+	if err := s.Purge(t.Context(), l.Add(removal("other", event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 1, Offset: last + 1}}}))); err != nil {
+		t.Fatal(err)
+	}
+	if got := traces(t, s); strings.Contains(got, "hidden") || !strings.Contains(got, "last") {
+		t.Errorf("the files end with %q", got[len(got)-100:])
+	}
+	if now := files(t, s); !slices.ContainsFunc(before, func(name string) bool { return slices.Contains(now, name) }) {
+		t.Errorf("the files were %v and are %v, but one had nothing to remove", before, now)
 	}
 }
 
@@ -275,25 +281,34 @@ func files(t *testing.T, s *Search) []string {
 	return out
 }
 
-// terms returns the words in the segments, including those of deleted documents.
-func terms(t *testing.T, s *Search) (out []string) {
+// traces returns the terms and texts in the segment files, also those of deleted documents, each in a line.
+func traces(t *testing.T, s *Search) string {
 	t.Helper()
-	d, err := s.messages.b.FieldDict(fieldText)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for {
-		e, err := d.Next()
+	out := []byte{'\n'}
+	for _, name := range files(t, s) {
+		file, err := new(zap.ZapPlugin).Open(filepath.Join(s.messages.path(s.messages.number), "store", name))
+		if err != nil { // that of the placeholder, which is being written or deleted
+			continue
+		}
+		dict, err := file.Dictionary(fieldText)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if e == nil {
-			break
+		err = (&segment{dict: dict}).walk(firstTerm, after(""), func(term string) bool {
+			out = append(append(out, term...), '\n')
+			return true
+		})
+		for doc := range file.Count() {
+			err = errors.Join(err, file.VisitStoredFields(doc, func(name string, _ byte, value []byte, _ []uint64) bool {
+				if r, err := parseRow(value); err == nil && name == fieldText {
+					out = append(appendUnpacked(out, r.text), '\n')
+				}
+				return true
+			}))
 		}
-		out = append(out, e.Term)
+		if err := errors.Join(err, file.Close()); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if err := d.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return out
+	return string(out)
 }

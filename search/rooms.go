@@ -19,10 +19,10 @@ import (
 
 const (
 	roomsName    = "rooms"
-	roomsVersion = 4
+	roomsVersion = 5
 
 	fieldName        = "name"
-	fieldKey         = "key" // the whole name in lower case, for sorting and for parts of words
+	fieldKey         = "key" // the whole name, folded, for sorting and for parts of words
 	fieldDescription = "description"
 )
 
@@ -55,11 +55,9 @@ func foldRoom(b *bleve.Batch, e event.Envelope) (bool, error) {
 	return false, nil
 }
 
-// keyOf returns a name in the form in which it is compared.
-func keyOf(name string) string { return strings.ToLower(string(words.Plain([]byte(name)))) }
-
 func roomDocument(i *event.RoomInfo) map[string]any {
-	return map[string]any{fieldName: i.Name, fieldKey: keyOf(i.Name), fieldDescription: i.Description}
+	name := words.Fold(i.Name)
+	return map[string]any{fieldName: name, fieldKey: name, fieldDescription: words.Fold(i.Description)}
 }
 
 // Query selects rooms.
@@ -80,7 +78,7 @@ func (s *Search) Rooms(ctx context.Context, q Query, visible func(event.RoomID) 
 	if len(q.Text) > MaxQueryBytes {
 		return nil, invalid("the words to find have %d bytes; the maximum is %d", len(q.Text), MaxQueryBytes)
 	}
-	given := strings.Fields(keyOf(q.Text))
+	given := strings.Fields(words.Fold(q.Text))
 	slices.Sort(given)
 	if given = slices.Compact(given); len(given) > maxWords {
 		return nil, invalid("there are %d different words to find; the maximum is %d", len(given), maxWords)
@@ -94,7 +92,7 @@ func (s *Search) Rooms(ctx context.Context, q Query, visible func(event.RoomID) 
 	switch {
 	case len(given) < 2: // one word matches the same in all ways
 	case q.Match == Phrase:
-		tiers = phraseTiers(strings.Join(strings.Fields(keyOf(q.Text)), " "), q.Descriptions)
+		tiers = phraseTiers(strings.Join(strings.Fields(words.Fold(q.Text)), " "), q.Descriptions)
 	case q.Match == AnyWord: // rooms with all words come first
 		for _, w := range given {
 			tiers = append(tiers, roomTiers([]string{w}, q.Descriptions)...)

@@ -3,11 +3,11 @@
 // new message can take a second to become searchable (Options.Linger), because messages are indexed in batches.
 //
 // An index that does not open, belongs to another log, or has a different format version is deleted and rebuilt from
-// the log while the node runs. Until the rebuild ends, search results are incomplete; the method Search.WaitFor waits
-// for the index to catch up.
+// the log while the node runs. Until the rebuild ends, search results are incomplete, and those of Search.Find say so.
 //
-// Message text is indexed but not stored. Messages that were posted while their category had the chat history off, and
-// erased messages, are not indexed. Removed messages are deleted from the index.
+// The index of messages has their texts in the form in which they are compared (words.Fold). Messages that were
+// posted while their category had the chat history off, and erased messages, are not indexed. Removed messages are
+// deleted from the index.
 package search
 
 import (
@@ -46,12 +46,14 @@ const (
 type Options struct {
 	Logger *slog.Logger  // nil: no log
 	Linger time.Duration // how long a message may wait for others before it is indexed; 0: 1 s
+	Within time.Duration // how long Find may search; 0: 2 s
 }
 
 // Search has the two indexes with their runners.
 type Search struct {
 	rooms, messages       *index
 	roomsRun, messagesRun *projections.Runner
+	within                time.Duration
 }
 
 // New opens the indexes in dir, creates missing ones, and follows the log until ctx ends or Close is called.
@@ -62,6 +64,9 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 	if o.Linger <= 0 {
 		o.Linger = time.Second
 	}
+	if o.Within <= 0 {
+		o.Within = 2 * time.Second
+	}
 	rooms, err := openIndex(filepath.Join(dir, roomsName), roomsKind(), o.Logger)
 	if err != nil {
 		return nil, err
@@ -71,10 +76,10 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 		return nil, errors.Join(err, rooms.Close())
 	}
 	return &Search{
-		rooms: rooms, messages: messages,
+		rooms: rooms, messages: messages, within: o.Within,
 		roomsRun: projections.Follow(ctx, src, rooms, projections.RunnerOptions{Name: "search_" + roomsName, Logger: o.Logger}),
 		messagesRun: projections.Follow(ctx, src, messages, projections.RunnerOptions{
-			Name: "search_" + messagesName, Logger: o.Logger, MaxRun: 2 * projections.DefaultRun, Linger: o.Linger}),
+			Name: "search_" + messagesName, Logger: o.Logger, MaxRun: 5 * projections.DefaultRun, Linger: o.Linger}),
 	}, nil
 }
 

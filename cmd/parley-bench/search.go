@@ -244,7 +244,7 @@ func ask(ctx context.Context, s *search.Search, questions []question) (took []ti
 			m.Rooms = []event.RoomID{companyRoom(q.room)}
 		}
 		start := time.Now()
-		if _, err := s.Messages(ctx, m, nil); err != nil {
+		if _, err := s.Find(ctx, m, nil); err != nil {
 			return nil, err
 		}
 		took = append(took, time.Since(start))

@@ -20,7 +20,7 @@ import (
 
 // question is a search, or a request of an administrator with a filter.
 type question struct {
-	words []string // as match.Words returns them
+	words []string // as match.FoldedWords returns them
 	any   bool     // one of them is enough
 	room  string   // id of the only room that it is about, or what a request calls it; empty: there is no such room
 }
@@ -35,14 +35,14 @@ func (q *question) Code(c *wire.Coder) {
 func questionOf(e *event.Envelope) question {
 	switch v := e.Event.(type) {
 	case *event.MessageSearched:
-		q := question{words: match.Words(v.Query.Text), any: v.Query.Match == event.MatchOr}
+		q := question{words: match.FoldedWords(v.Query.Text), any: v.Query.Match == event.MatchOr}
 		if !v.Everywhere {
 			q.room = string(e.Room)
 		}
 		return q
 	case *event.MessagesRemoved: // those of earlier versions have their filter
 		if !e.Salted || !v.Replaced { // otherwise the replacement text is in the same body
-			return question{match.Words(v.Query.Text), v.Query.Match == event.MatchOr, string(e.Room)}
+			return question{match.FoldedWords(v.Query.Text), v.Query.Match == event.MatchOr, string(e.Room)}
 		}
 	case *event.AdminRead:
 		return requested(v.Filter, v.OnlyRoom)
@@ -62,7 +62,7 @@ func requested(request string, room event.RoomID) question {
 		request = request[:cut]
 	}
 	query, _ := url.ParseQuery(request[at+1:]) // it returns all that it could read
-	q := question{words: match.Words(strings.ToValidUTF8(strings.Join(query["filter"], " "), "")), any: strings.EqualFold(query.Get("match_clause"), "or"), room: string(room)}
+	q := question{words: match.FoldedWords(strings.ToValidUTF8(strings.Join(query["filter"], " "), "")), any: strings.EqualFold(query.Get("match_clause"), "or"), room: string(room)}
 	if _, rest, ok := strings.Cut(request[:at], "/rooms/"); ok && room == "" {
 		q.room = rest[:max(strings.LastIndex(rest, "/messages"), 0)]
 	}
@@ -169,7 +169,7 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 	})
 }
 
-// pile has the words of messages, as match.Words returns them. Each text of a message is a line.
+// pile has the words of messages, as match.FoldedWords returns them. Each text of a message is a line.
 type pile struct {
 	text    []byte
 	starts  []int // of each message in text
@@ -181,7 +181,7 @@ func (p *pile) add(m *history.Message) {
 	p.starts, p.offsets = append(p.starts, len(p.text)), append(p.offsets, m.Offset)
 	p.text = append(p.text, '\n')
 	for _, t := range match.Texts(m.Title, m.Text, m.RTF, m.Links) {
-		p.text = append(append(p.text, strings.Join(match.Words(t), " ")...), '\n')
+		p.text = append(append(p.text, strings.Join(match.FoldedWords(t), " ")...), '\n')
 	}
 }
 

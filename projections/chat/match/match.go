@@ -17,14 +17,16 @@ import (
 // Query is a query prepared for many messages.
 type Query struct {
 	q          event.Query
-	literal    []string // the words between blanks, or the text as one phrase
-	indexed    []string // the same as the search of users sees it; none if case matters
-	unaccented []string // literal without accents
+	literal    []string            // the words between blanks, or the text as one phrase
+	indexed    []string            // the same as Words returns it; none if case matters
+	unaccented []string            // literal without accents
+	plain      func(string) string // takes the accents away
+	patterns   []words.Pattern     // of the search of users since 0.3
 }
 
 // New prepares a query. An empty one selects all messages.
 func New(q event.Query) *Query {
-	m := &Query{q: q}
+	m := &Query{q: q, plain: unaccented}
 	if q.Match == event.MatchExact {
 		if t := strings.TrimSpace(q.Text); t != "" {
 			m.literal = []string{t}
@@ -44,7 +46,24 @@ func New(q event.Query) *Query {
 	return m
 }
 
-// Words returns the words of a text as the search of users sees them: in lower case, without accents and punctuation. The
+// AsSearch also selects all that the search of users finds since version 0.3, which ignores accents and variants of letters
+// in every script. Nodes of earlier versions do not, so it is for pools that use the format 0.3.
+func (m *Query) AsSearch() *Query {
+	if m.q.CaseSensitive {
+		return m
+	}
+	out := *m
+	out.plain, out.unaccented = words.Fold, nil
+	for _, w := range m.literal {
+		out.unaccented = append(out.unaccented, words.Fold(w))
+	}
+	if out.patterns = words.Patterns(m.q.Text, words.Inside); m.q.Match == event.MatchExact {
+		out.patterns = words.Phrase(m.q.Text)
+	}
+	return &out
+}
+
+// Words returns the words of a text: in lower case, without accents and punctuation. The
 // characters of a script without spaces have blanks between them.
 func Words(text string) (out []string) {
 	for _, w := range words.Of(text) {
@@ -52,6 +71,9 @@ func Words(text string) (out []string) {
 	}
 	return out
 }
+
+// FoldedWords is Words without the accents and variants of letters that the search of users ignores.
+func FoldedWords(text string) []string { return Words(words.Fold(text)) }
 
 // Texts returns all that a reader of a message can see, for Means: title, text, names of files, other links, and the words
 // of the RTF form.
@@ -82,8 +104,7 @@ func (m *Query) form(text string) string {
 func fold(s string) string { return event.FoldName(strings.ToUpper(s)) }
 
 // Means reports whether the query selects a message, by author, time (bounds included) and texts. Words are also found
-// inside other words. Unless case matters, it finds all that the search of users finds, which also ignores accents and
-// punctuation.
+// inside other words. Unless case matters, it also ignores punctuation and the accents of Latin letters.
 func (m *Query) Means(author event.Principal, at event.Time, texts ...string) bool {
 	switch {
 	case m.q.From != 0 && at < m.q.From, m.q.To != 0 && at > m.q.To:
@@ -94,14 +115,19 @@ func (m *Query) Means(author event.Principal, at event.Time, texts ...string) bo
 		return true
 	}
 	text := strings.Join(texts, "\n")
-	return m.has(m.form(text), m.literal) || len(m.indexed) > 0 && m.has(strings.Join(Words(text), " "), m.indexed)
+	return m.has(m.form(text), m.literal) || m.searched(text) || len(m.indexed) > 0 && m.has(strings.Join(Words(text), " "), m.indexed)
 }
 
-// HasSigns reports whether texts that Means selects also have the query's punctuation. To the search of users "c++" is any
+// searched reports whether the search of users finds a text.
+func (m *Query) searched(text string) bool {
+	return len(m.patterns) > 0 && words.Finds(m.patterns, m.q.Match == event.MatchOr, []byte(words.Fold(text)))
+}
+
+// HasSigns reports whether texts that Means selects also have the query's punctuation. To Means "c++" is any
 // c, and "1.5%" a part of 11.52, which is too little to erase a message for.
 func (m *Query) HasSigns(texts ...string) bool {
 	text := strings.Join(texts, "\n")
-	return len(m.literal) == 0 || m.has(m.form(text), m.literal) || m.has(unaccented(text), m.unaccented)
+	return len(m.literal) == 0 || m.has(m.form(text), m.literal) || m.has(m.plain(text), m.unaccented)
 }
 
 func unaccented(text string) string { return fold(string(words.Plain([]byte(text)))) }

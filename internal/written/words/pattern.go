@@ -1,0 +1,221 @@
+package words
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Part says which part of a word is enough to find it.
+type Part int
+
+// The parts.
+const (
+	Whole Part = iota
+	Beginning
+	Inside
+)
+
+// shortest is how many letters a word needs to be found as a part of others.
+const shortest = 3
+
+// Pattern is a word or a phrase that somebody searches for. The signs in and at a word are part of it, as in "e-mail"
+// and "C++"; those of the sentence around it are not.
+type Pattern struct {
+	pieces []piece // in this order, with only white space and punctuation between them
+	Needs  []Need  // a text that has the pattern has all of these
+}
+
+// Need is one of the Terms of a text, or a part of one.
+type Need struct {
+	Term string
+	Part Part
+}
+
+// piece is text that must be there as it is.
+type piece struct {
+	text        []byte
+	left, right edge
+}
+
+// edge says what may be next to a piece.
+type edge int
+
+const (
+	open   edge = iota // anything
+	closed             // no letter
+	alone              // nor what makes another word of a short one: "it's" has no s, "C++" no C, and 1.5 no 5
+)
+
+var (
+	quoted = regexp.MustCompile(`(?:^|[\s,;(])"([^"]*)"`)
+	typed  = regexp.MustCompile(`(?:\d(?:,\d)*|[^\s,;、。])+`)
+)
+
+// Patterns returns the words of a search, and its phrases in quotes.
+func Patterns(text string, part Part) (out []Pattern) {
+	text = Fold(text)
+	for _, m := range quoted.FindAllStringSubmatch(text, -1) {
+		out = append(out, pattern(typed.FindAllString(m[1], -1), Whole))
+	}
+	for _, w := range typed.FindAllString(quoted.ReplaceAllString(text, " "), -1) {
+		out = append(out, pattern([]string{w}, part))
+	}
+	return slices.DeleteFunc(out, func(p Pattern) bool { return len(p.pieces) == 0 })
+}
+
+// Phrase returns a whole text as one pattern, or none if it has no word.
+func Phrase(text string) []Pattern {
+	if p := pattern(typed.FindAllString(Fold(text), -1), Whole); len(p.pieces) > 0 {
+		return []Pattern{p}
+	}
+	return nil
+}
+
+func pattern(words []string, part Part) (p Pattern) {
+	for _, w := range words {
+		w = strings.TrimLeftFunc(w, func(r rune) bool { return around(r) || strings.ContainsRune("<¿¡", r) })
+		w = strings.TrimRightFunc(w, func(r rune) bool { return around(r) || r == '>' || unicode.Is(unicode.Terminal_Punctuation, r) })
+		// People write "500€" with and without a space.
+		start, before := 0, gap
+		for at, r := range w {
+			c := classOf(r)
+			if c != before && c != gap && before != gap {
+				p.add(w[start:at], part)
+				start = at
+			}
+			before = c
+		}
+		p.add(w[start:], part)
+	}
+	return p
+}
+
+// around reports whether a character is put around words: a bracket, a quote, or emphasis.
+func around(r rune) bool {
+	return strings.ContainsRune("\"'`*_", r) || unicode.In(r, unicode.Ps, unicode.Pe, unicode.Pi, unicode.Pf)
+}
+
+// add adds a piece, unless it has only punctuation.
+func (p *Pattern) add(text string, part Part) {
+	terms := slices.Collect(Terms(text))
+	if len(terms) == 0 {
+		return
+	}
+	c := piece{text: []byte(text)}
+	for i, t := range terms {
+		need := Need{t, Whole}
+		r, size := utf8.DecodeRuneInString(t)
+		if classOf(r) == unspaced {
+			if size == len(t) { // the term in the text also has the next character
+				need.Part = Beginning
+			}
+			p.Needs = append(p.Needs, need)
+			continue
+		}
+		// edgeFor returns the edge at this term, which is open from some part on.
+		edgeFor := func(from Part) edge {
+			switch {
+			case short(t):
+				return alone
+			case part < from:
+				return closed
+			}
+			need.Part = max(need.Part, from)
+			return open
+		}
+		if i == 0 && strings.HasPrefix(text, t) {
+			c.left = edgeFor(Inside)
+		}
+		if i == len(terms)-1 && strings.HasSuffix(text, t) {
+			c.right = edgeFor(Beginning)
+		}
+		p.Needs = append(p.Needs, need)
+	}
+	p.pieces = append(p.pieces, c)
+}
+
+// short reports whether a term is too short to be a part of others. A Korean syllable has several letters.
+func short(term string) bool {
+	r, _ := utf8.DecodeRuneInString(term)
+	return utf8.RuneCountInString(term) < shortest && !unicode.Is(unicode.Hangul, r)
+}
+
+// Simple reports whether every text that has the pattern's needs has the pattern.
+func (p *Pattern) Simple() bool {
+	return len(p.Needs) == 1 && p.Needs[0].Term == string(p.pieces[0].text) && p.pieces[0].left != alone
+}
+
+// Finds reports whether a folded text has all patterns, or one of them if that is enough.
+func Finds(patterns []Pattern, oneIsEnough bool, text []byte) bool {
+	for i := range patterns {
+		if patterns[i].in(text) == oneIsEnough {
+			return oneIsEnough
+		}
+	}
+	return !oneIsEnough
+}
+
+func (p *Pattern) in(text []byte) bool {
+	for at := 0; ; at++ {
+		n := bytes.Index(text[at:], p.pieces[0].text)
+		if n < 0 {
+			return false
+		}
+		if at += n; p.at(text, at) {
+			return true
+		}
+	}
+}
+
+// at reports whether the pattern begins at a place, or behind the gap that begins there.
+func (p *Pattern) at(text []byte, at int) bool {
+	for i := range p.pieces {
+		c := &p.pieces[i]
+		for !bytes.HasPrefix(text[at:], c.text) {
+			r, size := utf8.DecodeRune(text[at:])
+			if size == 0 || classOf(r) != gap {
+				return false
+			}
+			at += size
+		}
+		before := text[:at]
+		if at += len(c.text); !c.mayFollow(before) || !c.mayPrecede(text[at:]) {
+			return false
+		}
+	}
+	return true
+}
+
+func (c *piece) mayFollow(text []byte) bool {
+	if c.left == open || len(text) == 0 {
+		return true
+	}
+	r, size := utf8.DecodeLastRune(text)
+	if c.left == alone && len(text) > size {
+		second, _ := utf8.DecodeLastRune(text[:len(text)-size])
+		if r == '\'' && classOf(second) == letter || r == '.' && unicode.IsDigit(second) && digit(c.text[0]) {
+			return false
+		}
+	}
+	return classOf(r) != letter
+}
+
+func (c *piece) mayPrecede(text []byte) bool {
+	if c.right == open || len(text) == 0 {
+		return true
+	}
+	if c.right == alone {
+		number := digit(c.text[len(c.text)-1])
+		if number && len(text) > 1 && text[0] == '.' && digit(text[1]) || !number && (text[0] == '#' || bytes.HasPrefix(text, []byte("++"))) {
+			return false
+		}
+	}
+	r, _ := utf8.DecodeRune(text)
+	return classOf(r) != letter
+}
+
+func digit(b byte) bool { return '0' <= b && b <= '9' }

@@ -1,0 +1,144 @@
+package search
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"github.com/blevesearch/bleve/v2/document"
+	index_api "github.com/blevesearch/bleve_index_api"
+	"github.com/google/uuid"
+
+	"parley/internal/written/words"
+	"parley/log/event"
+)
+
+// The document of a message has one field. Its terms are those of the text, and tags. They have no positions and no
+// frequencies, and only narrow a search down. Its stored value, the row, has the folded text, which decides.
+const fieldText = "text"
+
+// The first bytes of tags. The terms of texts begin with firstTerm or more.
+const (
+	tagRoom   = "\x01"
+	tagAuthor = "\x02"
+	tagFile   = "\x03"
+	tagPeriod = "\x04"
+	tagBlock  = "\x05"
+	firstTerm = " "
+)
+
+const (
+	periodBits = 46 // a period has 2^46 ns, or 20 hours
+	// A block has 2^13 events. Bleve keeps documents in no order, so a search reads and sorts the matches of one block at a time.
+	blockBits = 13
+	idBytes   = 6
+)
+
+func roomTag(r event.RoomID) string      { return string(appendRoom([]byte(tagRoom), r)) }
+func authorTag(p event.Principal) string { return tagAuthor + string(p) }
+func blockTag(o event.Offset) string     { return tagBlock + documentID(o>>blockBits) }
+func periodTag(t event.Time) string {
+	return string(binary.BigEndian.AppendUint32([]byte(tagPeriod), uint32((uint64(t)^1<<63)>>periodBits)))
+}
+
+// documentID returns ids that sort like offsets.
+func documentID(o event.Offset) string {
+	var b [8]byte
+	binary.BigEndian.PutUint64(b[:], uint64(o))
+	return string(b[8-idBytes:])
+}
+
+// offsetOf is the inverse of documentID.
+func offsetOf[T string | []byte](id T) (o event.Offset) {
+	for i := range len(id) {
+		o = o<<8 | event.Offset(id[i])
+	}
+	return o
+}
+
+// appendRoom appends the id of a room. A GUID takes 17 bytes instead of 37.
+func appendRoom(b []byte, r event.RoomID) []byte {
+	if id, err := uuid.Parse(string(r)); err == nil && id.String() == string(r) {
+		return append(append(b, 0), id[:]...)
+	}
+	return append(binary.AppendUvarint(b, uint64(len(r))+1), r...)
+}
+
+// row is what the index stores of a message. The slices belong to the reader.
+type row struct {
+	id         uint64
+	at         event.Time
+	room, text []byte // as appendRoom and appendPacked write them
+}
+
+func parseRow(b []byte) (r row, err error) {
+	id, n := binary.Uvarint(b)
+	if n > 0 && len(b) > n+8 {
+		r.id, r.at, b = id, event.Time(binary.BigEndian.Uint64(b[n:])), b[n+8:]
+		size, n := binary.Uvarint(b)
+		if size == 0 {
+			size = uint64(len(uuid.Nil)) + 1
+		}
+		if n > 0 && size <= uint64(len(b)-n) {
+			r.room, r.text = b[:n+int(size)-1], b[n+int(size)-1:]
+			return r, nil
+		}
+	}
+	return r, fmt.Errorf("the search index has a message without a room, an id or a text: %w", event.ErrCorrupt)
+}
+
+func (r *row) roomID() event.RoomID {
+	size, n := binary.Uvarint(r.room)
+	if size == 0 {
+		return event.RoomID(uuid.UUID(r.room[n:]).String())
+	}
+	return event.RoomID(r.room[n:])
+}
+
+// present is the frequency of every term: none, which takes the least space.
+var present = &index_api.TokenFreq{}
+
+// messageDocument does without Bleve's mapping and analyzers, which cost more than the indexing itself.
+func messageDocument(e *event.Envelope, m *event.ChatMessage) *document.Document {
+	text, files := m.Text, false
+	if m.Title != "" {
+		text = m.Title + "\n" + text
+	}
+	for _, l := range m.Links {
+		if l.Kind == event.LinkFile {
+			text, files = text+"\n"+l.Name, true
+		}
+	}
+	text = words.Fold(text)
+	f := &field{terms: make(index_api.TokenFrequencies, min(len(text)/5, 100)+4), row: make([]byte, 0, len(text)+32)}
+	f.row = binary.BigEndian.AppendUint64(binary.AppendUvarint(f.row, m.ID), uint64(m.At))
+	f.row = appendPacked(appendRoom(f.row, e.Room), text)
+	for t := range words.Terms(text) {
+		f.terms[t] = present
+	}
+	for _, t := range []string{roomTag(e.Room), authorTag(m.By), periodTag(m.At), blockTag(e.Offset)} {
+		f.terms[t] = present
+	}
+	if files {
+		f.terms[tagFile] = present
+	}
+	return document.NewDocument(documentID(e.Offset)).AddField(f)
+}
+
+// field is a document.Field that is analyzed already.
+type field struct {
+	terms index_api.TokenFrequencies
+	row   []byte
+}
+
+func (f *field) Name() string                                         { return fieldText }
+func (f *field) ArrayPositions() []uint64                             { return nil }
+func (f *field) Analyze()                                             {}
+func (f *field) Value() []byte                                        { return f.row }
+func (f *field) NumPlainTextBytes() uint64                            { return uint64(len(f.row)) }
+func (f *field) Size() int                                            { return len(f.row) }
+func (f *field) EncodedFieldType() byte                               { return 't' }
+func (f *field) AnalyzedLength() int                                  { return len(f.terms) }
+func (f *field) AnalyzedTokenFrequencies() index_api.TokenFrequencies { return f.terms }
+func (f *field) Options() index_api.FieldIndexingOptions {
+	return index_api.IndexField | index_api.StoreField | index_api.SkipFreqNorm
+}

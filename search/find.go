@@ -1,0 +1,297 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"parley/internal/written/words"
+	"parley/log/event"
+)
+
+// Match says how the words of a search are matched.
+type Match int
+
+// The matches.
+const (
+	AllWords Match = iota
+	AnyWord
+	Phrase // the words in this order, next to each other
+)
+
+// Parts says which part of a word is enough to find it. Words of one or two letters are found only as a whole.
+type Parts int
+
+// The parts.
+const (
+	WholeWords Parts = iota
+	Beginnings
+	AnyPart
+)
+
+// MessageQuery selects messages. It ignores case, accents and variants of letters. Without a word it selects all messages
+// of the authors, of the period, or with a file.
+type MessageQuery struct {
+	Text    string // words, and phrases in quotes
+	Match   Match
+	Parts   Parts             // without effect on phrases
+	Rooms   []event.RoomID    // only in these rooms; empty: in all
+	By      []event.Principal // only by these authors; empty: by all
+	From    event.Time        // at or after; 0: open
+	To      event.Time        // before; 0: open
+	Before  event.Offset      // before this offset, for the next page; 0: from the newest
+	After   event.Offset      // with Oldest: after this offset; 0: from the oldest
+	Oldest  bool              // oldest first
+	Limit   int               // 0: 25; at most MaxMessages
+	HasFile bool              // only messages with a file
+	Count   bool              // count all matches, for Result.Total
+	// AsOf is the last event that the answer is to know. Find waits a little for the index to get there. 0: whatever it has.
+	AsOf event.Offset
+}
+
+// Hit is a message that was found. Its text is in the history and in the log at Offset.
+type Hit struct {
+	Offset    event.Offset
+	Room      event.RoomID
+	MessageID uint64
+}
+
+// Result is the answer to a MessageQuery.
+type Result struct {
+	Hits []Hit
+	// Total is how many messages match, whether they are visible or not, on all pages. With TimeOver there may be more.
+	Total uint64
+	// Behind says that the index has not reached AsOf, so newer messages are missing.
+	Behind bool
+	// TimeOver says that the search was ended early. No hit is missing between those that it has.
+	TimeOver bool
+	// Next continues a search whose time was over before the page was full, as Before or After. Otherwise it is 0.
+	Next event.Offset
+}
+
+// Find returns matching messages, newest first. visible, if not nil, says which rooms the caller may read; if these are
+// few, name them in the query too. A query that selects by nothing but rooms is an ErrInvalidQuery. Options.Within and
+// the deadline of ctx bound the time, and the result says if they did.
+func (s *Search) Find(ctx context.Context, q MessageQuery, visible func(event.RoomID) bool) (Result, error) {
+	which, err := q.selection()
+	if err != nil {
+		return Result{}, err
+	}
+	behind := !s.reaches(ctx, q.AsOf)
+	ctx, cancel := context.WithTimeout(ctx, s.within)
+	defer cancel()
+	res, err := s.find(ctx, &q, which, visible)
+	if res.Behind = behind; errors.Is(err, context.DeadlineExceeded) {
+		res.TimeOver, err = true, nil
+	}
+	return res, err
+}
+
+// Messages is Find for callers who need a complete answer or an error. Only ctx bounds the time.
+func (s *Search) Messages(ctx context.Context, q MessageQuery, visible func(event.RoomID) bool) ([]Hit, error) {
+	res, err := s.complete(ctx, &q, visible)
+	return res.Hits, err
+}
+
+// Page is Messages, and also returns how many messages match in total. The total ignores visible.
+func (s *Search) Page(ctx context.Context, q MessageQuery, visible func(event.RoomID) bool) (found []Hit, total uint64, err error) {
+	q.Count = true
+	res, err := s.complete(ctx, &q, visible)
+	return res.Hits, res.Total, err
+}
+
+func (s *Search) complete(ctx context.Context, q *MessageQuery, visible func(event.RoomID) bool) (res Result, err error) {
+	which, err := q.selection()
+	if err == nil {
+		res, err = s.find(ctx, q, which, visible)
+	}
+	if err != nil {
+		return Result{}, err
+	}
+	return res, nil
+}
+
+// A search waits up to catchUpWait for the index, unless that is more than catchUpEvents behind.
+const (
+	catchUpWait   = 2 * time.Second
+	catchUpEvents = 50_000
+)
+
+// reaches reports whether the index of messages has an event, or gets it soon.
+func (s *Search) reaches(ctx context.Context, o event.Offset) bool {
+	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
+	defer cancel()
+	return o <= s.messagesRun.Offset()+catchUpEvents && s.messagesRun.WaitFor(ctx, o) == nil
+}
+
+func (q *MessageQuery) selection() (*selection, error) {
+	if len(q.Text) > MaxQueryBytes {
+		return nil, invalid("the words to find have %d bytes; the maximum is %d", len(q.Text), MaxQueryBytes)
+	}
+	s := selecting(q.Rooms, q.By)
+	switch q.Match {
+	case AllWords, AnyWord:
+		s.patterns = words.Patterns(q.Text, words.Part(q.Parts))
+	case Phrase:
+		s.patterns = words.Phrase(q.Text)
+	default:
+		return nil, invalid("there is no match with the number %d", q.Match)
+	}
+	switch n := len(s.patterns); {
+	case n == 0 && (q.Text != "" || len(q.By) == 0 && !q.HasFile && q.From == 0 && q.To == 0):
+		return nil, invalid("there is no word to find; add one with a letter or a digit")
+	case n > maxWords:
+		return nil, invalid("there are %d words to find; the maximum is %d", n, maxWords)
+	}
+	s.any, s.file = q.Match == AnyWord && len(s.patterns) > 1, q.HasFile
+	if q.From != 0 {
+		s.from = q.From
+	}
+	if q.To != 0 {
+		s.to = q.To - 1
+	}
+	return s, nil
+}
+
+// find also returns what it has found when ctx ends.
+func (s *Search) find(ctx context.Context, q *MessageQuery, which *selection, visible func(event.RoomID) bool) (Result, error) {
+	f := finder{q: q, which: which, visible: visible, of: map[*segment]*candidates{}, last: math.MaxUint64, limit: defaultMessages}
+	if q.Limit > 0 {
+		f.limit = min(q.Limit, MaxMessages)
+	}
+	if q.Oldest {
+		f.first = q.After + 1
+	} else if q.Before > 0 {
+		f.last = q.Before - 1
+	}
+	err := ctx.Err()
+	if !errors.Is(err, context.Canceled) {
+		err = s.messages.read(func(all []*segment) error {
+			if err := f.page(ctx, all); err != nil {
+				return err
+			}
+			if f.Next = 0; q.Count {
+				return f.count(ctx, all)
+			}
+			return nil
+		})
+	}
+	if err != nil {
+		err = fmt.Errorf("cannot search the messages: %w", err)
+	}
+	return f.Result, err
+}
+
+// finder is one search. It goes through the blocks in order and stops when the page is full, so it never looks at most
+// segments.
+type finder struct {
+	Result
+	q           *MessageQuery
+	which       *selection
+	visible     func(event.RoomID) bool
+	first, last event.Offset // the page is between them
+	limit       int
+	of          map[*segment]*candidates
+}
+
+func (f *finder) candidates(ctx context.Context, s *segment) *candidates {
+	if f.of[s] == nil {
+		f.of[s] = f.which.candidates(ctx, s)
+	}
+	return f.of[s]
+}
+
+// place is a block in a segment, or a document.
+type place struct {
+	offset event.Offset
+	in     *segment
+	doc    uint32
+}
+
+func (f *finder) sort(places []place) {
+	slices.SortFunc(places, func(a, b place) int { return cmp.Compare(a.offset, b.offset) })
+	if !f.q.Oldest {
+		slices.Reverse(places)
+	}
+}
+
+// page finds the hits. It always gets on a little before it looks at ctx, so that a search can be continued to its end.
+func (f *finder) page(ctx context.Context, all []*segment) error {
+	const rest = 1<<blockBits - 1
+	var blocks, docs []place
+	for _, s := range all {
+		for _, b := range s.blocks {
+			if b+rest >= f.first && b <= f.last {
+				blocks = append(blocks, place{offset: b, in: s})
+			}
+		}
+	}
+	f.sort(blocks)
+	for i, b := range blocks {
+		var err error
+		if docs, err = f.appendBlock(ctx, docs, b); err != nil {
+			return err
+		}
+		if i+1 < len(blocks) && blocks[i+1].offset == b.offset {
+			continue
+		}
+		f.sort(docs)
+		for _, d := range docs {
+			if err := d.in.row(d.doc, f.check); err != nil || len(f.Hits) == f.limit {
+				return err
+			}
+			if f.Next = d.offset; ctx.Err() != nil {
+				return ctx.Err()
+			}
+		}
+		if docs, f.Next = docs[:0], b.offset; f.q.Oldest {
+			f.Next += rest
+		}
+		if i+1 < len(blocks) && ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// appendBlock appends the candidates in a block of a segment.
+func (f *finder) appendBlock(ctx context.Context, docs []place, block place) ([]place, error) {
+	c := *f.candidates(ctx, block.in)
+	if c.docs.IsEmpty() || c.err != nil {
+		return docs, c.err
+	}
+	c.keep(blockTag(block.offset))
+	for it := c.docs.Iterator(); c.err == nil && it.HasNext(); {
+		doc := it.Next()
+		var id []byte
+		id, c.err = c.DocID(uint64(doc))
+		if o := offsetOf(id); o >= f.first && o <= f.last {
+			docs = append(docs, place{o, block.in, doc})
+		}
+	}
+	return docs, c.err
+}
+
+func (f *finder) check(o event.Offset, r row) {
+	if f.which.has(r) {
+		if room := r.roomID(); f.visible == nil || f.visible(room) {
+			f.Hits = append(f.Hits, Hit{Offset: o, Room: room, MessageID: r.id})
+		}
+	}
+}
+
+func (f *finder) count(ctx context.Context, all []*segment) error {
+	for _, s := range all {
+		c := f.candidates(ctx, s)
+		if c.exact && c.err == nil {
+			f.Total += c.docs.GetCardinality()
+		} else if err := c.each(ctx, f.which, func(event.Offset, row) { f.Total++ }); err != nil {
+			return err
+		}
+	}
+	return nil
+}

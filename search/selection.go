@@ -1,0 +1,167 @@
+package search
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/RoaringBitmap/roaring/v2"
+
+	"parley/internal/written/words"
+	"parley/log/event"
+)
+
+// Costs, in rows that can be checked in the same time.
+const (
+	termCost    = 4  // of reading the documents of one term
+	termsPerRow = 60 // terms that can be searched for a part
+)
+
+// selection says which messages are wanted. It is not safe for concurrent use.
+type selection struct {
+	patterns []words.Pattern
+	any      bool            // one of the patterns is enough
+	rooms    map[string]bool // by their tags; empty: all
+	authors  []string        // tags; empty: all
+	file     bool
+	from, to event.Time // both included
+	text     []byte     // for has
+}
+
+// selecting returns the selection of all messages in some rooms by some authors.
+func selecting(rooms []event.RoomID, authors []event.Principal) *selection {
+	s := &selection{rooms: make(map[string]bool, len(rooms)), from: math.MinInt64, to: math.MaxInt64}
+	for _, r := range rooms {
+		s.rooms[roomTag(r)] = true
+	}
+	for _, a := range authors {
+		s.authors = append(s.authors, authorTag(a))
+	}
+	return s
+}
+
+// has reports whether the row of a candidate is selected. Authors and files are not in the row; candidates have them.
+func (s *selection) has(r row) bool {
+	if r.at < s.from || r.at > s.to || len(s.rooms) > 0 && !s.rooms[tagRoom+string(r.room)] {
+		return false
+	}
+	s.text = appendUnpacked(s.text[:0], r.text)
+	return words.Finds(s.patterns, s.any, s.text)
+}
+
+// candidates are the documents of a segment that may be selected. Each condition narrows them down by its terms, unless
+// it is cheaper to check the rows of those that are left. So a part of a word in a small room costs a look at the room's
+// messages, and in a large one a look at the terms.
+type candidates struct {
+	*segment
+	docs  *roaring.Bitmap
+	exact bool // all of them are selected
+	err   error
+}
+
+// candidates narrows down no further when ctx has ended.
+func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
+	c := &candidates{segment: in, docs: in.DocNumbersLive(), exact: true}
+	if len(s.authors) > 0 {
+		c.keep(s.authors...)
+	}
+	if s.file {
+		c.keep(tagFile)
+	}
+	if !s.any {
+		c.needs(ctx, s.patterns, words.Whole)
+	}
+	if len(s.rooms) > 0 {
+		c.narrow(ctx, len(s.rooms)-1, func(visit func(string) bool) error {
+			for tag := range s.rooms {
+				visit(tag)
+			}
+			return nil
+		})
+	}
+	if s.any {
+		var each []*roaring.Bitmap
+		for p := range slices.Chunk(s.patterns, 1) {
+			one := *c
+			one.needs(ctx, p, words.Whole, words.Beginning, words.Inside)
+			each, c.exact, c.err = append(each, one.docs), one.exact, one.err
+		}
+		c.docs = roaring.FastOr(each...)
+	} else {
+		c.needs(ctx, s.patterns, words.Beginning, words.Inside)
+	}
+	if s.from != math.MinInt64 || s.to != math.MaxInt64 {
+		c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(periodTag(s.from), after(periodTag(s.to)), visit) })
+		c.exact = false // the first and the last period have others too
+	}
+	return c
+}
+
+// keep keeps the documents with any of some terms.
+func (c *candidates) keep(terms ...string) {
+	if c.err != nil || c.docs.IsEmpty() {
+		return
+	}
+	if docs, err := c.having(c.docs, terms...); err != nil {
+		c.err = err
+	} else {
+		c.docs = docs
+	}
+}
+
+// needs narrows down by what patterns need, one kind of need after the other.
+func (c *candidates) needs(ctx context.Context, patterns []words.Pattern, parts ...words.Part) {
+	for _, part := range parts {
+		for _, p := range patterns {
+			c.exact = c.exact && p.Simple()
+			for _, n := range p.Needs {
+				switch {
+				case n.Part != part:
+				case part == words.Whole:
+					c.keep(n.Term)
+				case part == words.Beginning:
+					c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(n.Term, after(n.Term), visit) })
+				default:
+					c.narrow(ctx, c.dict.Cardinality()/termsPerRow/termCost, func(visit func(string) bool) error { return c.containing(n.Term, visit) })
+				}
+			}
+		}
+	}
+}
+
+// narrow keeps the documents with any of the terms that find visits, if that is worth it. Finding them costs as much as
+// reading some terms.
+func (c *candidates) narrow(ctx context.Context, some int, find func(visit func(string) bool) error) {
+	if c.err != nil || c.docs.IsEmpty() {
+		return
+	}
+	var terms []string
+	most := int(c.docs.GetCardinality())/termCost + 1
+	worth := some < most && ctx.Err() == nil
+	if worth {
+		c.err = find(func(t string) bool {
+			terms = append(terms, t)
+			return len(terms) <= most
+		})
+	}
+	if worth && len(terms) <= most {
+		c.keep(terms...)
+	} else {
+		c.exact = false
+	}
+}
+
+// each visits the selected ones among the candidates, in no order.
+func (c *candidates) each(ctx context.Context, s *selection, visit func(event.Offset, row)) error {
+	check := func(o event.Offset, r row) {
+		if s.has(r) {
+			visit(o, r)
+		}
+	}
+	for it := c.docs.Iterator(); c.err == nil && it.HasNext(); {
+		if c.err = ctx.Err(); c.err == nil {
+			c.err = c.row(it.Next(), check)
+		}
+	}
+	return c.err
+}
