@@ -183,7 +183,7 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/rooms/{room}/posts", purpose: "Post; a request with the same key posts once", body: `{"key":"k1","text":"Hello"}`},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}", purpose: "Correct a message", body: `{"key":"k2","text":"Hello, all"}`},
 	{route: "GET /chat/v1/rooms/{room}/history", purpose: "Messages: the newest, or those `before` or `after` one", query: "?before=3&limit=50"},
-	{route: "GET /chat/v1/messages", purpose: "Search all rooms, or one `room`", query: "?text=hello"},
+	{route: "GET /chat/v1/messages", purpose: "[Search](web.md#search) all rooms, or one `room`. `utc_offset` is the zone of days, in minutes", query: "?text=hello&utc_offset=60"},
 	{route: "PUT /chat/v1/rooms/{room}/read", purpose: "Mark messages as read, up to one", body: `{"id":1}`},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},
 	{route: "POST /chat/v1/rooms/{room}/files/{key}", purpose: "Upload a file, or its part from `offset` on", query: "?name=a.txt&size=5&offset=0", body: "Hello"},

@@ -51,6 +51,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "active-servers", Run: quick(n.members.NoActiveServer)},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},
+		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
 		{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })},
 	}
 	for _, r := range n.views.Runners() {

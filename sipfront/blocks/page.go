@@ -161,7 +161,7 @@ func Pages(rooms []xccos.ChanIB, next uint64) *xccos.Data {
 	d := &xccos.Data{Chans: rooms, Count: new(xccos.Shown)}
 	for i := range rooms {
 		d.Count.N += uint64(len(rooms[i].Posts))
-		d.Count.Over = d.Count.Over || rooms[i].Exceeded
+		d.Count.Over = d.Count.Over || rooms[i].Exceeded || rooms[i].Incomplete != ""
 	}
 	if len(rooms) == 1 && next > 0 {
 		d.Context = &xccos.BCQ{MsgID: &xccos.MsgID{ID: next}}

@@ -49,7 +49,7 @@ type Pool interface {
 	// for example one with too many words, is a *chat.Refusal.
 	FindRooms(ctx context.Context, q RoomQuery) ([]event.RoomID, error)
 	// FindMessages returns the ids of the matching messages of one room in the requested order, and the total number
-	// of matches. It always ignores case, whatever the query says.
+	// of matches. It always ignores case, whatever the query says. With a *gate.Incomplete it also returns what it has found.
 	FindMessages(ctx context.Context, q MessageQuery) (ids []uint64, total uint64, err error)
 }
 
@@ -64,12 +64,13 @@ type RoomQuery struct {
 
 // MessageQuery searches messages of a room by words, authors and time.
 type MessageQuery struct {
-	Room   event.RoomID
-	Query  event.Query
-	From   uint64 // first id of the result: the smallest, or with Newest the largest; 0: no limit
-	Newest bool   // newest first
-	Limit  int
-	Now    bool // do not wait until the newest posts can be found: an earlier query of the same search has waited
+	Room    event.RoomID
+	Query   event.Query
+	From    uint64 // first id of the result: the smallest, or with Newest the largest; 0: no limit
+	Newest  bool   // newest first
+	Limit   int
+	Now     bool // do not wait until the newest posts can be found: an earlier query of the same search has waited
+	HasFile bool // only messages with a file
 }
 
 // Files issues tokens of the pool's file service.

@@ -2,8 +2,10 @@ package commands
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"parley/internal/doors/gate"
 	"parley/log/event"
@@ -40,19 +42,22 @@ func linkable(s string) bool {
 
 // searching is a search of messages: the query, and the results in each room.
 type searching struct {
-	rooms []event.RoomID
-	uris  []string // URIs of the rooms, as in the query
-	query event.Query
-	q     *xccos.BCQ
-	limit int
-	hits  *gate.Search
-	found []foundIn
-	site  blocks.Site
+	rooms  []event.RoomID
+	uris   []string // URIs of the rooms, as in the query
+	query  gate.Asked
+	waited bool // for the index
+	behind bool // the index lacks newer messages
+	q      *xccos.BCQ
+	limit  int
+	hits   *gate.Search
+	found  []foundIn
+	site   blocks.Site
 }
 
 type foundIn struct {
-	total uint64
-	more  bool
+	total    uint64
+	more     bool
+	timeOver bool
 }
 
 // searchMessages searches messages by words and authors. The query and the shown messages are an event, and the reply
@@ -62,6 +67,9 @@ func (d *Desk) searchMessages(k *Call) {
 	var refusal *chat.Refusal
 	if s.rooms, refusal = d.roomsOf(k); refusal == nil {
 		refusal = s.read()
+	}
+	if refusal == nil {
+		s.query, refusal = gate.Ask(d.Pool.State(), k.user(), s.query.Query, time.UTC)
 	}
 	if refusal != nil {
 		k.fail(refusal)
@@ -73,7 +81,7 @@ func (d *Desk) searchMessages(k *Call) {
 		for _, room := range s.rooms {
 			var f foundIn
 			var err error
-			if gate.Searchable(st, room, k.user()) {
+			if gate.Searchable(st, room, k.user()) && (len(s.query.Rooms) == 0 || slices.Contains(s.query.Rooms, room)) {
 				f, err = d.find(ctx, &s, room, budget)
 			}
 			if err != nil {
@@ -82,7 +90,7 @@ func (d *Desk) searchMessages(k *Call) {
 			}
 			s.found, s.uris = append(s.found, f), append(s.uris, d.spelling(k, room))
 		}
-		s.hits.Record(chat.SearchMessages{Rooms: s.rooms, Query: s.query, Limit: uint64(s.limit)}, func(at event.Offset, hits []gate.Hit, err error) {
+		s.hits.Record(chat.SearchMessages{Rooms: s.rooms, Query: s.query.Recorded(), Limit: uint64(s.limit)}, func(at event.Offset, hits []gate.Hit, err error) {
 			if err != nil {
 				k.fail(chat.AsRefusal(err))
 				return
@@ -133,12 +141,12 @@ func (s *searching) read() *chat.Refusal {
 // find searches one room. The index ignores case, so its results are checked again if case matters. The text comes
 // from the history, so messages that were just removed are not shown.
 func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget *int) (f foundIn, err error) {
-	means := match.New(event.Query{Text: s.query.Text, Match: s.query.Match, CaseSensitive: true})
-	ask := MessageQuery{Room: room, Query: s.query, Newest: s.q.NewestFirst, Limit: s.limit + 1}
+	means := match.New(event.Query{Text: s.cased(), Match: s.query.Match, CaseSensitive: true})
+	ask := MessageQuery{Room: room, Query: s.query.Query, HasFile: s.query.HasFile, Newest: s.q.NewestFirst, Limit: s.limit + 1}
 	if s.q.MsgID != nil {
 		ask.From = max(s.q.MsgID.ID, 1)
 	}
-	ask.Now = len(s.found) > 0
+	ask.Now, s.waited = s.waited, true
 	shown := 0
 	keep := func(m *history.Message) bool {
 		if s.query.CaseSensitive && s.query.Text != "" && !means.Means(m.By, m.At, match.Texts(m.Title, m.Text, "", m.Links)...) {
@@ -151,7 +159,9 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 	}
 	for {
 		ids, total, err := d.Pool.FindMessages(ctx, ask)
-		if err != nil {
+		if part := (*gate.Incomplete)(nil); errors.As(err, &part) {
+			s.behind, f.timeOver = s.behind || part.Behind, f.timeOver || !part.Behind
+		} else if err != nil {
 			return f, err
 		}
 		if ask.Now = true; f.total == 0 {
@@ -176,6 +186,14 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 	}
 }
 
+// cased returns the words whose case is checked. Quotes around phrases are not in the messages.
+func (s *searching) cased() string {
+	if s.query.Match == event.MatchExact {
+		return s.query.Text
+	}
+	return strings.ReplaceAll(s.query.Text, `"`, " ")
+}
+
 // data returns the reply: the rooms in the order of the query, each with its hits.
 func (s *searching) data(st *chat.State, hits []gate.Hit) *xccos.Data {
 	var rooms []xccos.ChanIB
@@ -183,7 +201,10 @@ func (s *searching) data(st *chat.State, hits []gate.Hit) *xccos.Data {
 	for i, uri := range s.uris {
 		b := xccos.ChanIB{URI: uri}
 		if st.ShowsHistory(s.rooms[i]) {
-			b.Total, b.Exceeded = s.found[i].total, s.found[i].more
+			f := s.found[i]
+			if b.Total, b.Exceeded = f.total, f.more; s.behind || f.timeOver {
+				b.Incomplete = (&gate.Incomplete{Behind: s.behind}).Error()
+			}
 		}
 		for ; len(hits) > 0 && hits[0].Room == s.rooms[i]; hits = hits[1:] {
 			b.Posts = append(b.Posts, s.site.Record(st, uri, s.rooms[i], &hits[0].Message))

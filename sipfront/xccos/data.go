@@ -191,6 +191,7 @@ type ChanIB struct {
 	Revision            uint64 // increases with every change; in cmd:chanmodify the revision on which the change is based, 0: any
 	Total               uint64 // number of messages that match a history query; Posts may have fewer
 	Exceeded            bool   // Posts was cut at the server's limit
+	Incomplete          string // why a search may have missed messages: index_behind, time_over
 	// ClearDescription and ClearAddIn say that cmd:chanmodify clears the field. A missing attribute does not change it.
 	ClearDescription, ClearAddIn bool
 	Access                       []AIB
@@ -225,6 +226,7 @@ func (r *ChanIB) code(c *xmlcode.Coder) {
 	xmlcode.Uint(c, "revision", ours, &r.Revision)
 	xmlcode.Uint(c, "total", ours, &r.Total)
 	c.Bool("exceeded", ours, &r.Exceeded, false)
+	c.Str("incomplete", ours, &r.Incomplete)
 	xmlcode.Many(c, "aib", sipeJoin, &r.Access, (*AIB).code)
 	xmlcode.Many(c, "uib", sipeParted, &r.Users, (*UIB).code)
 	xmlcode.One(c, "audit", ours, &r.Audit, (*Audit).code)

@@ -218,9 +218,17 @@ func (a *API) messages(ctx context.Context, s *chat.State, room event.RoomID, fi
 	}
 }
 
+// filter returns the selection's query for the texts of messages. All nodes of a pool select the same.
+func (sel *selection) filter(s *chat.State) *match.Query {
+	if s.Uses(event.Format03) {
+		return match.New(sel.query).AsSearch()
+	}
+	return match.New(sel.query)
+}
+
 // find returns the messages of a room that are selected.
 func (a *API) find(ctx context.Context, s *chat.State, room chat.Room, sel selection) iter.Seq2[found, error] {
-	means := match.New(sel.query)
+	means := sel.filter(s)
 	return func(yield func(found, error) bool) {
 		for m, err := range a.messages(ctx, s, room.ID, max(sel.id, 1), cmp.Or(sel.id, room.LastMessage)) {
 			var texts []string

@@ -58,7 +58,7 @@ func firstVersion(m *found) uint64 {
 // choose reads the selected messages.
 func (x *removal) choose(ctx context.Context, sel selection) error {
 	keeps, correctable := x.s.Keeps(x.room.ID), x.a.Now()-event.Time(chat.CorrectWithin)
-	filter := match.New(sel.query)
+	filter := sel.filter(x.s)
 	for m, err := range x.a.find(ctx, x.s, x.room, sel) {
 		if err != nil {
 			return err

@@ -45,7 +45,8 @@ type Pool interface {
 	State() *chat.State
 	// History returns the messages first..last of a room that are kept, oldest first. It waits until this node has them.
 	History(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
-	// FindMessages searches the messages of rooms that visible lets through, newest first.
+	// FindMessages searches the messages of rooms that visible lets through, newest first. With a *gate.Incomplete it also
+	// returns what it has found.
 	FindMessages(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool) ([]search.Hit, error)
 }
 

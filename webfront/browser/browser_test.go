@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/doors/gate"
 	"parley/internal/doors/signins"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -57,6 +58,9 @@ func (p *pool) FindMessages(ctx context.Context, q search.MessageQuery, visible 
 				found = append(found, search.Hit{Offset: m.Offset, Room: r.ID, MessageID: m.ID})
 			}
 		}
+	}
+	if q.Text == "slow" {
+		return found, &gate.Incomplete{Next: 7}
 	}
 	return found, nil
 }
@@ -557,6 +561,12 @@ func TestSearch(t *testing.T) {
 		}
 	}
 	bob.ask("GET", "/messages?text=budget&room="+string(h.rooms["Board"]), nil, nil, 404)
+	bob.ask("GET", "/messages?text=budget+in:Board", nil, nil, 404)
+	bob.ask("GET", "/messages?text=budget&utc_offset=1440", nil, nil, 400)
+	var part Found
+	if bob.ask("GET", "/messages?text=slow", nil, &part, 200); part.Incomplete != "time_over" || part.Before != 7 {
+		t.Errorf("a search whose time is over: %+v", part)
+	}
 	searches := 0
 	events, err := h.Log.Read(1, int(h.Log.Head().Offset))
 	if err != nil {
@@ -567,8 +577,8 @@ func TestSearch(t *testing.T) {
 			searches++
 		}
 	}
-	if searches != 4 {
-		t.Errorf("%d searches are in the log, want 4", searches)
+	if searches != 5 {
+		t.Errorf("%d searches are in the log, want 5", searches)
 	}
 }
 

@@ -1,10 +1,13 @@
 package browser
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"net/http"
+	"net/url"
+	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"parley/internal/doors/gate"
@@ -19,6 +22,8 @@ type Found struct {
 	Hits []Hit `json:"hits"`
 	// Before continues the search, 0: there is nothing more.
 	Before event.Offset `json:"before,omitempty"`
+	// Incomplete says why hits may be missing: index_behind, or time_over, after which Before goes on.
+	Incomplete string `json:"incomplete,omitempty"`
 }
 
 // Hit is a message that was found.
@@ -31,11 +36,6 @@ type Hit struct {
 const (
 	hitsPerPage  = 20
 	searchWithin = 5 * time.Second
-	// namedRooms is how many rooms a user may read for all of them to be named in the search. With more, the results are
-	// filtered.
-	namedRooms = 100
-	// shortest is how many letters a word needs to be found inside of others.
-	shortest = 3
 )
 
 // readable returns the rooms whose messages a user may search, up to a limit.
@@ -57,7 +57,14 @@ func (c *call) searchMessages() error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
 	st, q := c.front.cfg.Pool.State(), c.r.URL.Query()
-	ask := search.MessageQuery{Text: strings.TrimSpace(q.Get("text")), Parts: search.Beginnings, Limit: hitsPerPage + 1}
+	asked, err := c.asked(st, q)
+	if err != nil {
+		return err
+	}
+	ask := search.MessageQuery{Text: asked.Text, By: asked.Authors, From: asked.From, HasFile: asked.HasFile, Parts: search.Beginnings, Limit: hitsPerPage + 1}
+	if asked.To != 0 {
+		ask.To = asked.To + 1 // the index excludes the end
+	}
 	if v := q.Get("before"); v != "" {
 		n, err := strconv.ParseUint(v, 10, 63)
 		if err != nil {
@@ -65,24 +72,23 @@ func (c *call) searchMessages() error {
 		}
 		ask.Before = event.Offset(n)
 	}
-	searched := readable(st, c.ticket.user, chat.MaxJoinRooms)
-	if id := event.RoomID(q.Get("room")); id != "" {
-		if !st.Rights(id, c.ticket.user).ReadHistory {
-			return chat.Refuse(chat.CodeNotFound, "there is no such room")
-		}
-		searched = []event.RoomID{id}
+	searched := asked.Rooms
+	if len(searched) == 0 {
+		searched = readable(st, c.ticket.user, chat.MaxJoinRooms)
 	}
-	if len(searched) <= namedRooms {
+	if len(searched) < chat.MaxJoinRooms { // otherwise there are more, and the hits are filtered
 		ask.Rooms = searched
 	}
 	var hits []search.Hit
-	var err error
 	if len(searched) > 0 {
-		if hits, err = c.find(ctx, st, ask); err != nil {
-			return err
-		}
+		hits, err = c.find(ctx, st, ask)
 	}
 	out := Found{Hits: []Hit{}}
+	if part := (*gate.Incomplete)(nil); errors.As(err, &part) {
+		out.Incomplete, out.Before = part.Error(), part.Next
+	} else if err != nil {
+		return err
+	}
 	if len(hits) > hitsPerPage {
 		hits = hits[:hitsPerPage]
 		out.Before = hits[hitsPerPage-1].Offset
@@ -95,7 +101,7 @@ func (c *call) searchMessages() error {
 	}
 	var shown []gate.Hit
 	found.Record(chat.SearchMessages{Rooms: searched, Everywhere: len(searched) == 0 || len(searched) == chat.MaxJoinRooms,
-		Query: event.Query{Text: ask.Text, Match: event.MatchAll}, Limit: hitsPerPage},
+		Query: asked.Recorded(), Limit: hitsPerPage},
 		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
 	if err != nil {
 		return err
@@ -112,6 +118,26 @@ func (c *call) searchMessages() error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
+// asked returns what a request searches for.
+func (c *call) asked(st *chat.State, q url.Values) (gate.Asked, error) {
+	const day = 24 * 60
+	minutes, err := strconv.Atoi(cmp.Or(q.Get("utc_offset"), "0"))
+	if err != nil || minutes <= -day || minutes >= day {
+		return gate.Asked{}, chat.Refuse(chat.CodeInvalid, "utc_offset=%q is not a number of minutes within a day", q.Get("utc_offset"))
+	}
+	asked, refusal := gate.Ask(st, c.ticket.user, event.Query{Text: q.Get("text"), Match: event.MatchAll}, time.FixedZone("", minutes*60))
+	if refusal != nil {
+		return asked, refusal
+	}
+	if id := event.RoomID(q.Get("room")); id != "" {
+		if !st.Rights(id, c.ticket.user).ReadHistory || len(asked.Rooms) > 0 && !slices.Contains(asked.Rooms, id) {
+			return asked, chat.Refuse(chat.CodeNotFound, "there is no such room")
+		}
+		asked.Rooms = []event.RoomID{id}
+	}
+	return asked, nil
+}
+
 // find looks for words that begin with the given ones. If that finds too little it looks inside of words too.
 func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery) ([]search.Hit, error) {
 	seen := map[event.RoomID]bool{}
@@ -126,11 +152,6 @@ func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery
 	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, visible)
 	if err != nil || len(hits) == ask.Limit {
 		return hits, err
-	}
-	for _, w := range strings.Fields(ask.Text) {
-		if len([]rune(w)) < shortest {
-			return hits, nil
-		}
 	}
 	ask.Parts = search.AnyPart
 	return c.front.cfg.Pool.FindMessages(ctx, ask, visible)

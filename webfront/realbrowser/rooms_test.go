@@ -130,6 +130,11 @@ func TestRooms(t *testing.T) {
 	alice.enter(`//input[@aria-label="Search"]`, ".")
 	alice.find(`//*[@aria-label="Search results"]//*[contains(., "Search for one or a few words")]`)
 	alice.enter(`//input[@aria-label="Search"]`, escapeKey)
+	alice.run(nil, `const real = fetch
+		window.fetch = (url, o) => String(url).includes("text=zeppelin") ? Promise.resolve(Response.json({hits: [], incomplete: "index_behind"})) : real(url, o)`)
+	alice.enter(`//input[@aria-label="Search"]`, "zeppelin")
+	alice.find(`//*[@aria-label="Search results"]//*[@role="status"][contains(., "Newer messages may be missing")]`)
+	alice.enter(`//input[@aria-label="Search"]`, escapeKey)
 	alice.run(nil, `const box = document.querySelector("textarea"); box.value = "ä".repeat(4001); box.dispatchEvent(new InputEvent("input"))`)
 	alice.enter(box, enterKey)
 	const long = `//*[@role="alert"][contains(., "Characters over the limit: 1.")]`

@@ -78,7 +78,7 @@ var everybody = []string{"internal/written/plain", "internal/written/filename", 
 var table = []row{
 	{pkg: "internal/written/plain", pure: true},
 	{pkg: "internal/written/roomxml", pure: true},
-	{pkg: "internal/doors/gate", may: []string{"projections/chat", "projections/files", "projections/history", "log/event"}, never: []ban{noRaft, noSIP, noWeb}},
+	{pkg: "internal/doors/gate", may: []string{"internal/written/words", "projections/chat", "projections/files", "projections/history", "log/event"}, never: []ban{noRaft, noSIP, noWeb}},
 	{pkg: "internal/audit/disclosure", may: []string{"compliance", "compliance/proof", "compliance/proof/contents", "compliance/render", "projections/chat", "log/event"}, never: []ban{noRaft, noSIP, noWeb}},
 	{pkg: "internal/doors/httpd", may: []string{"projections/chat", "webfront/answer"}},
 	{pkg: "internal/doors/signins", may: []string{"projections/chat", "log/event"}},

@@ -21,6 +21,19 @@ type Hit struct {
 	history.Message
 }
 
+// Incomplete is the error of a search that returns hits, but perhaps not all. Its text is what clients are told.
+type Incomplete struct {
+	Behind bool         // the index lacks newer messages; otherwise the time was over
+	Next   event.Offset // where to go on, if the time was over before the page was full; otherwise 0
+}
+
+func (e *Incomplete) Error() string {
+	if e.Behind {
+		return "index_behind"
+	}
+	return "time_over"
+}
+
 // Search begins a search.
 func (g Gate) Search() *Search { return &Search{gate: g} }
 

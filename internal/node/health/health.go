@@ -30,6 +30,17 @@ func Projection(err error) error {
 	return fmt.Errorf("%w. Restart the node, with the version of the other nodes if that is newer", err)
 }
 
+// searchLag is how many events a search index that keeps up may be behind: two of its batches.
+const searchLag = 10_000
+
+// Search warns while a search index is far behind the log.
+func Search(lag uint64) error {
+	if lag <= searchLag {
+		return nil
+	}
+	return errors.New("the search index is behind, so searches on this node miss newer messages and rooms. It catches up by itself; parley_search_lag_events says how far it is")
+}
+
 // Connections warns when nine tenths of the SIP connections are in use, and fails when all are. f is nil while the node accepts none.
 func Connections(f *sipfront.Front) error {
 	if f == nil {

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
+	"parley/internal/doors/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -52,13 +53,13 @@ func answerable(err error) error {
 	return err
 }
 
-// FindMessages searches messages. It finds all earlier posts, unless the index is being rebuilt.
+// FindMessages searches messages. It finds all earlier posts, or says that it may not.
 func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids []uint64, total uint64, err error) {
-	if !q.Now {
-		v.briefly(ctx, v.Search.WaitFor)
-	}
 	m := search.MessageQuery{Text: q.Query.Text, Match: matchOf(q.Query.Match), Rooms: []event.RoomID{q.Room}, By: q.Query.Authors,
-		From: q.Query.From, Oldest: !q.Newest, Limit: q.Limit}
+		From: q.Query.From, Oldest: !q.Newest, Limit: q.Limit, HasFile: q.HasFile, Count: true}
+	if !q.Now {
+		m.AsOf = v.State().Offset()
+	}
 	if q.Query.To != 0 {
 		m.To = q.Query.To + 1 // the index excludes the end
 	}
@@ -68,11 +69,20 @@ func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids 
 	if err != nil {
 		return nil, 0, err
 	}
-	hits, total, err := v.Search.Page(ctx, m, nil)
-	for _, h := range hits {
+	res, err := v.find(ctx, m, nil)
+	for _, h := range res.Hits {
 		ids = append(ids, h.MessageID)
 	}
-	return ids, total, answerable(err)
+	return ids, res.Total, err
+}
+
+// find asks the search index. The error of an answer that may lack hits is a *gate.Incomplete.
+func (v *Views) find(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool) (search.Result, error) {
+	res, err := v.Search.Find(ctx, q, visible)
+	if err == nil && (res.Behind || res.TimeOver) {
+		return res, &gate.Incomplete{Behind: res.Behind, Next: res.Next}
+	}
+	return res, answerable(err)
 }
 
 // offsetsAround returns the offset of the last event before a message of a room, and that of the first message after it.
@@ -109,11 +119,11 @@ func (v *Views) briefly(ctx context.Context, waitFor func(context.Context, event
 	_ = waitFor(ctx, v.State().Offset())
 }
 
-// Hits asks the search index; it finds what was posted before, unless the index is being rebuilt.
+// Hits asks the search index; it finds what was posted before, or says that it may not.
 func (v *Views) Hits(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool) ([]search.Hit, error) {
-	v.briefly(ctx, v.Search.WaitFor)
-	hits, err := v.Search.Messages(ctx, q, visible)
-	return hits, answerable(err)
+	q.AsOf = v.State().Offset()
+	res, err := v.find(ctx, q, visible)
+	return res.Hits, err
 }
 
 // Settle waits until everything that is committed on this node is also in its room state.

@@ -32,6 +32,7 @@ const known = () => {
     not_archived: say("Nobody can write in this room at the moment. Try again later."),
     not_joined: left,
     too_fast: say("That was too much at once. Wait a moment."),
+    "nobody has this name": say("Nobody has this name."),
     "sign in first": say("You have been signed out."),
     "the address or the password is wrong": say("The address or the password is wrong."),
     "there is no such file": say("This file no longer exists."),

@@ -7,6 +7,7 @@ import { fold, locales, say } from "./words.js";
 /** @typedef {import("./api.js").Room} Room @typedef {{room: string, name: string, message: import("./api.js").Message}} Hit */
 
 const pause = 350; // milliseconds after the last letter: each search is recorded
+const operators = /(?<!\S)(from|in|before|after|has):(["“„«][^"“”»]*["“”»]|\S+)/gu;
 const moment = new Intl.DateTimeFormat(locales, { dateStyle: "short", timeStyle: "short" });
 
 /** Search shows what was found below the list of rooms. */
@@ -22,6 +23,7 @@ export class Search {
     /** @type {Hit[]} */
     this.hits = [];
     this.before = 0;
+    this.incomplete = "";
     this.text = "";
   }
 
@@ -34,32 +36,41 @@ export class Search {
       this.rooms = [];
       this.hits = [];
       this.before = 0;
+      this.incomplete = "";
       this.show("");
       return;
     }
     this.timer = setTimeout(() => this.ask(this.turn), pause);
   }
 
+  /** path returns the question for messages. Its days are those of the user's time zone, with the summer time of the first. */
+  path() {
+    const day = new Date(this.text.match(/\d{4}-\d\d-\d\d/u)?.[0] ?? Date.now());
+    return "/messages?" + new URLSearchParams({ text: this.text, utc_offset: String(Math.round(-day.getTimezoneOffset()) || 0) });
+  }
+
   /** @param {number} turn */
   async ask(turn) {
     const text = encodeURIComponent(this.text);
-    const [rooms, found] = await Promise.allSettled([ask("GET", "/rooms?find=" + text), ask("GET", "/messages?text=" + text)]);
+    const [rooms, found] = await Promise.allSettled([ask("GET", "/rooms?find=" + text), ask("GET", this.path())]);
     if (turn !== this.turn) {
       return; // the user went on typing
     }
     this.rooms = rooms.status === "fulfilled" ? rooms.value.rooms : [];
     this.hits = found.status === "fulfilled" ? found.value.hits : [];
     this.before = found.status === "fulfilled" ? found.value.before ?? 0 : 0;
-    this.show(found.status === "rejected" ? (found.reason instanceof Refusal && found.reason.code === "invalid" ? say("Search for one or a few words.") : found.reason.message) : this.hits.length === 0 ? say("No messages found.") : "");
+    this.incomplete = found.status === "fulfilled" ? found.value.incomplete ?? "" : "";
+    this.show(found.status === "rejected" ? refused(found.reason) : this.status());
   }
 
   async more() {
     const turn = this.turn;
-    const found = await ask("GET", "/messages?text=" + encodeURIComponent(this.text) + "&before=" + this.before).catch(() => null);
+    const found = await ask("GET", this.path() + "&before=" + this.before).catch(() => null);
     if (found && turn === this.turn) {
       this.hits.push(...found.hits);
       this.before = found.before ?? 0;
-      this.show("");
+      this.incomplete = found.incomplete ?? "";
+      this.show(this.status());
     }
   }
 
@@ -72,8 +83,19 @@ export class Search {
     if (hits.length > 0) {
       hits.forEach((h) => (h.message.text = text ?? ""));
       this.hits = this.hits.filter((h) => text || !hits.includes(h));
-      this.show(this.hits.length === 0 ? say("No messages found.") : "");
+      this.show(this.status());
     }
+  }
+
+  /** status returns what there is to say about the hits. */
+  status() {
+    if (this.incomplete === "index_behind") {
+      return say("The search is still catching up. Newer messages may be missing.");
+    }
+    if (this.incomplete) {
+      return say("The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.");
+    }
+    return this.hits.length === 0 ? say("No messages found.") : "";
   }
 
   /** @param {string} said */
@@ -85,6 +107,17 @@ export class Search {
         el("small", {}, [h.name, h.message.by.name, moment.format(new Date(h.message.at)), h.message.importer && say("imported by {0}", h.message.importer.name)].filter(Boolean).join(" · ")), el("span", { dir: "auto" }, ...excerpt(h.message, this.text)))))),
       this.before > 0 && el("button", { type: "button", onclick: () => this.more() }, say("More")));
   }
+}
+
+/**
+ * refused returns why a search has failed.
+ * @param {Error} error
+ */
+function refused(error) {
+  if (error instanceof Refusal && error.code === "invalid") {
+    return say("Search for one or a few words.") + " " + say("You can add {0}.", "from:bob, in:Lobby, before:2024-12-31, after:2024-12-31, has:file");
+  }
+  return error.message;
 }
 
 /**
@@ -126,7 +159,7 @@ function places(text, wanted) {
     at.push(...Array(folded.length).fill(index));
   }
   at.push(text.length);
-  return fold(wanted).split(/\s+/u).filter(Boolean).flatMap((word) => {
+  return fold(wanted).replace(operators, " ").split(/[\s"“”„«»]+/u).filter(Boolean).flatMap((word) => {
     /** @type {number[]} */
     const all = [];
     for (let i = plain.indexOf(word); i >= 0; i = plain.indexOf(word, i + word.length)) {

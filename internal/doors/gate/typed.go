@@ -1,0 +1,146 @@
+package gate
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/internal/written/words"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Asked is a search that a user has typed.
+type Asked struct {
+	event.Query                // its Text has what is not an operator
+	Rooms       []event.RoomID // empty: any
+	HasFile     bool
+}
+
+// typedWord is an operator with its value, a phrase in quotes, or a word.
+var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|has):(?:["“„«]([^"“”»]*)["“”»]|([^\s\p{Z}]+))|["“„«][^"“”»]*["“”»]|[^\s\p{Z}]+`)
+
+// Ask takes these operators out of the text of a query. Their values may be in quotes; an operator in quotes is text.
+//
+//	from:PERSON   by this person, or by any of several: an address, or words of a name
+//	in:ROOM       in this room, or in any of several
+//	before:DAY    before this day in the zone, as 2024-12-31; or before a time as in RFC 3339
+//	after:DAY     after this day or time
+//	has:file      with a file
+func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Location) (Asked, *chat.Refusal) {
+	if len(q.Text) > chat.MaxQueryBytes {
+		return Asked{}, chat.Refuse(chat.CodeInvalid, "the words to find have %d bytes; the maximum is %d", len(q.Text), chat.MaxQueryBytes)
+	}
+	a := Asked{Query: q}
+	if q.Match == event.MatchExact { // all of it is a phrase
+		return a, nil
+	}
+	var text, people []string
+	for _, m := range typedWord.FindAllStringSubmatch(q.Text, -1) {
+		var refusal *chat.Refusal
+		switch operator, value := strings.ToLower(m[1]), m[2]+m[3]; operator {
+		case "from":
+			people = append(people, strings.TrimPrefix(value, "@"))
+		case "in":
+			refusal = a.in(st, user, value)
+		case "before", "after":
+			refusal = a.limit(operator, value, zone)
+		case "has":
+			if a.HasFile = true; !strings.EqualFold(value, "file") {
+				refusal = chat.Refuse(chat.CodeInvalid, "has:%s is not known; write has:file, or put it in quotes to find these words", value)
+			}
+		default:
+			text = append(text, m[0])
+		}
+		if refusal != nil {
+			return Asked{}, refusal
+		}
+	}
+	by := authors(st, people)
+	if len(by) == 0 && len(people) > 0 {
+		return Asked{}, chat.Refuse(chat.CodeNotFound, "nobody has this name")
+	}
+	a.Text, a.Authors = strings.Join(text, " "), slices.Concat(q.Authors, by)
+	if len(a.Authors) > chat.MaxAuthors {
+		return Asked{}, chat.Refuse(chat.CodeTooLarge, "the search names more than %d authors; write a whole name in quotes, or an address", chat.MaxAuthors)
+	}
+	return a, nil
+}
+
+// Recorded returns the query as the log gets it. An event has no field for has:file, so it is in the text of a search without
+// words. With words it is left out, or a removal would not recognise them.
+func (a *Asked) Recorded() event.Query {
+	q := a.Query
+	if q.Text == "" && a.HasFile {
+		q.Text = "has:file"
+	}
+	return q
+}
+
+// authors returns whom names mean: the account with such an address, or else all with these words in their names. The address
+// always counts, because imported messages may be by people without an account. It stops after more than chat.MaxAuthors.
+func authors(st *chat.State, names []string) (out []event.Principal) {
+	var wanted [][]words.Pattern
+	for _, name := range names {
+		address := name
+		if !strings.Contains(name, "@") {
+			address += "@" + st.Domain()
+		}
+		p := event.UserPrincipal(address)
+		if _, known := st.User(p); !known && address != name {
+			if all := words.Patterns(name, words.Whole); len(all) > 0 {
+				wanted = append(wanted, all)
+			}
+		}
+		if p != "" && !strings.Contains(name, " ") {
+			out = append(out, p)
+		}
+	}
+	for u := range st.Users() {
+		if len(wanted) == 0 || len(out) > chat.MaxAuthors {
+			break
+		}
+		name := []byte(words.Fold(u.Info.DisplayName))
+		if slices.ContainsFunc(wanted, func(all []words.Pattern) bool { return words.Finds(all, false, name) }) {
+			out = append(out, u.URI)
+		}
+	}
+	return out
+}
+
+// in adds a room. One that the user may not read does not exist.
+func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refusal {
+	for _, name := range []string{name, strings.TrimPrefix(name, "#")} {
+		if r, ok := st.RoomByName(name); ok && st.Rights(r.ID, user).ReadHistory {
+			if !slices.Contains(a.Rooms, r.ID) {
+				a.Rooms = append(a.Rooms, r.ID)
+			}
+			return nil
+		}
+	}
+	return chat.Refuse(chat.CodeNotFound, "there is no such room")
+}
+
+// Years that an event.Time can hold.
+const firstYear, lastYear = 1970, 2261
+
+// limit narrows the period by the operator before or after.
+func (a *Asked) limit(operator, value string, zone *time.Location) *chat.Refusal {
+	start, err := time.ParseInLocation(time.DateOnly, value, zone)
+	end := start.AddDate(0, 0, 1)
+	if err != nil {
+		start, err = time.Parse(time.RFC3339, value)
+		end = start.Add(1)
+	}
+	if err != nil || start.Year() < firstYear || start.Year() > lastYear {
+		return chat.Refuse(chat.CodeInvalid, "%s:%s is not a day from %d to %d; write it like %[1]s:2024-12-31", operator, value, firstYear, lastYear)
+	}
+	last := max(event.Time(start.UnixNano())-1, 1) // 0 would be an open end
+	if operator == "after" {
+		a.From = max(a.From, event.Time(end.UnixNano()))
+	} else if a.To == 0 || last < a.To {
+		a.To = last
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package gate_test
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/internal/doors/gate"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
+)
+
+func TestAsk(t *testing.T) {
+	p := newPool(t, admintest.New)
+	p.Must(t, root, &chat.CreateUser{User: "sip:z1@contoso.test", Info: event.UserInfo{DisplayName: "Zoë van Lee"}})
+	for i := range chat.MaxAuthors {
+		p.Must(t, root, &chat.CreateUser{User: event.Principal(fmt.Sprintf("sip:u%d@contoso.test", i)), Info: event.UserInfo{DisplayName: "Bob Lee"}})
+	}
+	p.removeBob()
+	at := func(s string) event.Time {
+		v, err := time.Parse(time.RFC3339, s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return event.Time(v.UnixNano())
+	}
+	type query = event.Query
+	zone := time.FixedZone("", 2*60*60)
+	for typed, want := range map[string]gate.Asked{
+		` budget  "next  year" `:              {Query: query{Text: `budget "next  year"`}},
+		`From:@Bob budget from:x@old.test`:    {Query: query{Text: "budget", Authors: []event.Principal{bob.By, "sip:x@old.test"}}},
+		`from:zoe`:                            {Query: query{Authors: []event.Principal{"sip:zoe@contoso.test", "sip:z1@contoso.test"}}},
+		`from:"lee zoë"`:                      {Query: query{Authors: []event.Principal{"sip:z1@contoso.test"}}},
+		`in:“desk” in:#Desk has:FILE`:         {Rooms: []event.RoomID{p.room}, HasFile: true},
+		`after:2024-02-28 before:2024-03-05`:  {Query: query{From: at("2024-02-28T22:00:00Z"), To: at("2024-03-04T22:00:00Z") - 1}},
+		`before:2024-03-05 before:2025-01-01`: {Query: query{To: at("2024-03-04T22:00:00Z") - 1}},
+		`after:2024-02-28T10:00:00Z`:          {Query: query{From: at("2024-02-28T10:00:00Z") + 1}},
+		`before:1970-01-01`:                   {Query: query{To: 1}},
+		`"a from:bob" login:x from: 5" disk`:  {Query: query{Text: `"a from:bob" login:x from: 5" disk`}},
+	} {
+		if got, refusal := gate.Ask(p.State(), alice.By, query{Text: typed}, zone); refusal != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %+v, %v\nwant %+v", typed, got, refusal, want)
+		}
+	}
+	for typed, want := range map[string]string{
+		"after:monday": "after:2024-12-31", "before:9999-01-01": "2261", "before:2024-02-30": "not a day", "has:link": "has:file",
+		"in:Desk x": "no such room", "in:Nowhere x": "no such room", "from:lee": "whole name", `from:"no one"`: "nobody",
+		strings.Repeat("x", chat.MaxQueryBytes+1): "1024",
+	} {
+		if _, refusal := gate.Ask(p.State(), bob.By, query{Text: typed}, zone); refusal == nil || !strings.Contains(refusal.Error(), want) {
+			t.Errorf("%.20s: %v, want a refusal with %q", typed, refusal, want)
+		}
+	}
+}
+
+// The words that are left are among those that were typed, and a period never begins before 1970.
+func FuzzAsk(f *testing.F) {
+	f.Add(`from:"a b" "c in:d" after:2024-01-01 has:file e`)
+	st := chat.NewState()
+	f.Fuzz(func(t *testing.T, typed string) {
+		a, _ := gate.Ask(st, bob.By, event.Query{Text: typed}, time.UTC)
+		for w := range strings.FieldsSeq(a.Text) {
+			if !strings.Contains(typed, w) {
+				t.Errorf("%q has the word %q", typed, w)
+			}
+		}
+		if a.From < 0 || a.To < 0 {
+			t.Errorf("%q is from %d to %d", typed, a.From, a.To)
+		}
+	})
+}
