@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"parley/internal/base/wait"
 	"parley/internal/operate/synthetic"
 	"parley/log"
 	"parley/log/event"
@@ -92,7 +93,7 @@ func searchBench(ctx context.Context, o *options, r *report) (err error) {
 	// The index writes and merges in the background, which counts too.
 	for last := time.Duration(0); cpuTime()-last > 20*time.Millisecond; {
 		last = cpuTime()
-		if err := sleep(ctx, 2*time.Second/time.Duration(o.scale)); err != nil {
+		if err := wait.Sleep(ctx, 2*time.Second/time.Duration(o.scale)); err != nil {
 			return err
 		}
 	}
