@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"
@@ -30,21 +31,22 @@ type Asked struct {
 	First         event.Offset
 	Since, Until  event.Time // 0: there is no limit
 	Rooms, People []string
-	SelectedOnly  bool // the files must tell nothing of other events, not even who was present
+	SelectedOnly  bool            // the files must tell nothing of other events, not even who was present
+	Index         *postings.Index // of the log; nil: all events are read
 }
 
-// Find starts a case: it finds the rooms and people that an auditor has named. It reads the whole log up to head,
-// because a name can also mean a removed room or a removed account. base is as in FeedConfig.
+// Find starts a case: it finds the rooms and people that an auditor has named, in the log up to head, because a name can
+// also mean a removed room or a removed account. base is as in FeedConfig.
 func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func(context.Context, event.Offset) (*chat.State, error)) (*Case, error) {
-	names := named.New()
+	names, err := q.Index.Names(ctx, src, head, slices.Concat(q.Rooms, q.People)...)
+	if err != nil {
+		return nil, err
+	}
 	at, err := newestBefore(ctx, q.First, base)
 	if err != nil {
 		return nil, err
 	}
 	c := &Case{asked: q, gone: newGone(head + 1), before: at, named: map[event.RoomID]event.Offset{}, later: map[batch]Later{}, newer: map[batch]Later{}}
-	if err := c.follow(ctx, src, head, names.Learn); err != nil {
-		return nil, err
-	}
 	for _, name := range q.Rooms {
 		found, err := names.Rooms(name)
 		if err != nil {
@@ -65,6 +67,9 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 	slices.Sort(c.Rooms)
 	slices.Sort(c.People)
 	c.Rooms, c.People = slices.Compact(c.Rooms), slices.Compact(c.People)
+	if err := c.follow(ctx, src, head); err != nil {
+		return nil, err
+	}
 	return c, nil
 }
 
@@ -131,28 +136,29 @@ func (c *Case) sum(all map[batch]Later) (out Later) {
 }
 
 // follow reads the log from where it was read to an offset, and collects what was removed.
-func (c *Case) follow(ctx context.Context, src Source, to event.Offset, visit func(*event.Envelope)) error {
-	for e, err := range read(ctx, src, c.read+1, to) {
-		if err != nil {
-			return err
-		}
-		c.gone.add(&e)
-		c.late(&e)
+func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
+	if err := fold(ctx, src, c.before, min(to, max(c.asked.First, 1)-1)); err != nil {
+		return err
+	}
+	rooms := postings.Rooms(c.Rooms...)
+	needed := []postings.All{removing}
+	if len(rooms) > 0 {
+		needed = append(needed, postings.All{rooms, postings.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved)})
+	}
+	if c.asked.Until != 0 {
+		needed = append(needed, postings.All{postings.Dated(c.asked.Since, c.asked.Until), postings.People(c.People...), rooms})
+	}
+	first := c.read + 1
+	c.read = to
+	return c.asked.Index.Find(first, to, needed...).Each(ctx, src, func(e *event.Envelope) error {
+		c.gone.add(e)
+		c.late(e)
 		switch e.Event.(type) {
 		case *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved:
 			c.named[e.Room] = e.Offset
 		}
-		if e.Offset == c.before.Offset()+1 && e.Offset < c.asked.First {
-			if err := c.before.Fold(e, nil); err != nil {
-				return fmt.Errorf("cannot apply event %d (%s): %w", e.Offset, e.Kind(), err)
-			}
-		}
-		if visit != nil {
-			visit(&e)
-		}
-	}
-	c.read = to
-	return nil
+		return nil
+	})
 }
 
 // CaseFeed is the name in the files of a case, where those of a feed have the name of the feed.
@@ -188,7 +194,7 @@ func (c *Case) Export(ctx context.Context, src Source, first, last, end, size ev
 // as erased. The result is for a reader who has the events up to end.
 func (c *Case) Write(ctx context.Context, src Source, first, last, end, size event.Offset,
 	mk func(fs FS) (Adapter, error), part func(Part) error, visit func(Cut, event.Envelope) error) (*Needed, error) {
-	if err := c.follow(ctx, src, size, nil); err != nil {
+	if err := c.follow(ctx, src, size); err != nil {
 		return nil, err
 	}
 	at := c.before
@@ -264,7 +270,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 		}
 	}
 	begin := need.at.Offset() + 1
-	if err := need.removals(ctx, src, begin, end, size, lost); err != nil {
+	if err := need.removals(ctx, src, c.asked.Index.Find(begin, size, removing), lost); err != nil {
 		return nil, err
 	}
 	return need.result(begin, end), nil

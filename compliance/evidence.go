@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -162,7 +163,7 @@ func Trace(ctx context.Context, src Source, feed string, first, last, end, size 
 	if err := need.everyRoom(ctx, src, first, last, list); err != nil {
 		return nil, err
 	}
-	if err := need.removals(ctx, src, first, end, size, erased); err != nil {
+	if err := need.removals(ctx, src, postings.Range(first, size), erased); err != nil {
 		return nil, err
 	}
 	return need.result(first, end), nil
@@ -339,7 +340,7 @@ func (n *needs) everyRoom(ctx context.Context, src Source, first, last event.Off
 }
 
 // removals adds the first event that removed each of some texts.
-func (n *needs) removals(ctx context.Context, src Source, first, end, size event.Offset, lost map[event.Offset]event.Envelope) error {
+func (n *needs) removals(ctx context.Context, src Source, among postings.Candidates, lost map[event.Offset]event.Envelope) error {
 	if len(lost) == 0 {
 		return nil
 	}
@@ -347,10 +348,8 @@ func (n *needs) removals(ctx context.Context, src Source, first, end, size event
 	for o, e := range lost {
 		in[e.Room] = append(in[e.Room], o)
 	}
-	for e, err := range read(ctx, src, first, size) {
-		if err != nil {
-			return err
-		}
+	explained := errors.New("all are explained")
+	err := among.Each(ctx, src, func(e *event.Envelope) error {
 		explain := func(o event.Offset, g *gone) bool {
 			if m, ok := lost[o]; ok && o < e.Offset && g.has(&m) {
 				n.open(e.Offset)
@@ -362,33 +361,37 @@ func (n *needs) removals(ctx context.Context, src Source, first, end, size event
 		switch v := e.Event.(type) {
 		case *event.MessagesRemoved, *event.MessagesPurged:
 			g := newGone(0)
-			g.add(&e)
+			g.add(e)
 			in[e.Room] = slices.DeleteFunc(in[e.Room], func(o event.Offset) bool { return explain(o, g) })
 		case *event.TextsErased:
 			g := newGone(0)
-			g.add(&e)
+			g.add(e)
 			for _, o := range v.Events {
 				explain(o, g)
 			}
 		}
 		if len(lost) == 0 {
-			return nil
+			return explained
 		}
+		return nil
+	})
+	if errors.Is(err, explained) {
+		return nil
+	}
+	if err != nil {
+		return err
 	}
 	return fmt.Errorf("the text of event %d: %w", slices.Min(slices.Collect(maps.Keys(lost))), ErrErasedLater)
 }
 
 // Erasures returns, for those of some events that are no messages and whose bodies were erased up to the event size, the event
-// that erased them.
-func Erasures(ctx context.Context, src Source, of []event.Offset, size event.Offset) (map[event.Offset]event.Offset, error) {
+// that erased them. index may be nil.
+func Erasures(ctx context.Context, src Source, index *postings.Index, of []event.Offset, size event.Offset) (map[event.Offset]event.Offset, error) {
 	out, wanted := map[event.Offset]event.Offset{}, set(of)
 	if len(of) == 0 {
 		return out, nil
 	}
-	for e, err := range read(ctx, src, slices.Min(of)+1, size) {
-		if err != nil {
-			return nil, err
-		}
+	return out, index.Find(slices.Min(of)+1, size, postings.All{postings.Kinds(event.KindTextsErased)}).Each(ctx, src, func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.TextsErased); ok {
 			for _, o := range v.Events {
 				if wanted[o] && o < e.Offset && out[o] == 0 {
@@ -396,6 +399,6 @@ func Erasures(ctx context.Context, src Source, of []event.Offset, size event.Off
 				}
 			}
 		}
-	}
-	return out, nil
+		return nil
+	})
 }

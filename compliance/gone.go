@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -52,6 +53,9 @@ func newGone(since event.Offset) *gone {
 	return &gone{since: since, listed: map[event.Offset]bool{}, texts: map[event.Offset]bool{}, files: map[event.Offset]bool{},
 		clears: map[event.RoomID][]clear{}, purges: map[event.RoomID][]purge{}}
 }
+
+// removing holds for the events that add needs.
+var removing = postings.All{postings.Kinds(event.KindTextsErased, event.KindFilesRemoved, event.KindMessagesPurged, event.KindMessagesRemoved)}
 
 func (g *gone) add(e *event.Envelope) {
 	switch v := e.Event.(type) {

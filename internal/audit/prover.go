@@ -14,6 +14,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/internal/audit/disclosure"
+	"parley/internal/postings"
 	"parley/internal/setup/config"
 	"parley/internal/setup/pki"
 	"parley/log"
@@ -28,6 +29,7 @@ import (
 type Prover struct {
 	Node     event.NodeID
 	Log      *log.Log
+	Index    *postings.Index // of Log
 	Views    Views
 	Base     func(context.Context, event.Offset) (*chat.State, error) // a room state from before an event, or nil
 	Receipts *receipts.Receipts

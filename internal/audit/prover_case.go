@@ -39,7 +39,8 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 	if none != nil {
 		first = head
 	}
-	c, err := compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly}, head, p.Base)
+	c, err := compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
+		Index: p.Index}, head, p.Base)
 	if err != nil {
 		return lacks, err
 	}

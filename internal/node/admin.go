@@ -93,7 +93,7 @@ func (n *Node) adminOptions() admin.Options {
 	o := admin.Options{Pool: n.admin(), Log: n.log, Node: n.id, Logger: n.logger, Now: n.raft.Now, NewID: uuid.NewString,
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns,
 		Machine: n.machine, Look: n.health.Look, Remote: n.nodes.Status, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
-		History: n.views.History, Traces: n.views.Finder, Receipts: n.archives.Delivered, Files: n.files,
+		History: n.views.History, Traces: n.views.Finder, Index: n.views.Postings.Rows, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{Check: n.archives.Check, Replay: n.archives.Replay, Remote: admin.PeerFeeds(n.identity.PeerClient)},
 		Backups: backup.Source{Log: n.log, Files: n.files, Index: n.views.Files.Rows, Indexed: n.views.Files.WaitFor, Behind: n.archives.Feeds.Behind},
 	}

@@ -45,6 +45,10 @@ const DefaultEvery = 100_000
 // newest is how many of the newest snapshots are always kept.
 const newest = 4
 
+// bytesPerEvent is how much space the snapshots take that are kept for good, for questions about the past. So the events
+// from one to the next are in proportion to the size of the state, however long the log is.
+const bytesPerEvent = 16
+
 // A file is the magic, the version of the rows (8 bytes), then for each row the lengths of key and value (4 bytes each) and
 // both, then a key of length 0, then the SHA-256 of all that. Integers are big-endian.
 const (
@@ -248,6 +252,12 @@ func (s *Store) prune() {
 	for _, o := range asked {
 		if i := s.before(o); i >= 0 {
 			keep[s.have[i]] = true
+		}
+	}
+	lasting := event.Offset(0)
+	for _, at := range s.have {
+		if f, err := os.Stat(filepath.Join(s.o.Dir, name(at))); err == nil && uint64(f.Size()) <= bytesPerEvent*uint64(at-lasting) {
+			keep[at], lasting = true, at
 		}
 	}
 	s.have = slices.DeleteFunc(s.have, func(at event.Offset) bool {

@@ -140,6 +140,32 @@ func TestRun(t *testing.T) {
 	p.found(t, s, 169, 30)
 }
 
+// However long the log is, a question about the past starts from a snapshot that is near, and these take little space.
+func TestSomeAreKeptForGood(t *testing.T) {
+	p := newPast(t, 20, "a")
+	for s := p.at(20).Clone(); len(p.states) < 2000; p.states = append(p.states, s.Clone()) {
+		if err := s.Fold(event.Envelope{Offset: s.Offset() + 1, At: s.At(), Event: &event.AdminRead{}}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir := t.TempDir()
+	s := p.open(t, dir)
+	for o := event.Offset(20); o <= 2000; o += 10 {
+		s.takeDue(p.at(o))
+	}
+	f, err := os.Stat(filepath.Join(dir, name(2000)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	apart, before := event.Offset(f.Size()/bytesPerEvent), event.Offset(0)
+	for i, at := range s.have {
+		if at-before > apart+10 || at-before < apart-10 && i < len(s.have)-newest {
+			t.Fatalf("snapshots of %d bytes are at %d", f.Size(), s.have)
+		}
+		before = at
+	}
+}
+
 // A damaged file is never loaded; the previous one is used.
 func TestDamaged(t *testing.T) {
 	p, dir := newPast(t, 6, "a"), t.TempDir()

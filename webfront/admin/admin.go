@@ -23,6 +23,7 @@ import (
 
 	"parley/internal/doors/signins"
 	"parley/internal/erasure/traces"
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -186,6 +187,8 @@ type Options struct {
 	History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
 	// Traces finds messages that are in no history, and other texts that a removal takes; nil: only the history counts.
 	Traces *traces.Finder
+	// Index finds events of Log for the questions of auditors; nil: they read all of it.
+	Index *postings.Index
 	// Remote asks another node for its status, once it has applied the event at an offset (0: at once); see Nodes. nil:
 	// the status of other nodes is unknown, and they confirm nothing.
 	Remote func(ctx context.Context, m Member, at event.Offset) (NodeStatus, error)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -70,6 +71,9 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 	}
 	if err := a.record(r); err != nil {
 		return err
+	}
+	sel.Candidates = func(rooms []event.RoomID) (postings.IDs, error) {
+		return a.Index.Messages(r.Context(), a.Log, s, rooms, event.Query{From: sel.Since})
 	}
 	out := answer.NewStream(w)
 	return out.End(transfer.Export(r.Context(), s, a.History, sel, out.Line))

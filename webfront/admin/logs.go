@@ -45,7 +45,7 @@ func (a *API) logRoutes() []route {
 func (a *API) logEvents(w http.ResponseWriter, r *http.Request) error {
 	v := queryOf(r)
 	q := dump.Query{Rooms: v.Values["room"], Users: v.Values["user"], Kinds: v.Values["kind"], Follow: v.Get("follow") == "true", Reads: v.Get("reads") == "true",
-		Since: v.time("since"), Until: v.time("until"), From: v.offset("from"), To: v.offset("to")}
+		Since: v.time("since"), Until: v.time("until"), From: v.offset("from"), To: v.offset("to"), Index: a.Index}
 	if v.err != nil {
 		return v.err
 	}
@@ -119,7 +119,7 @@ func (a *API) logState(w http.ResponseWriter, r *http.Request) error {
 		return s.End(a.here(err))
 	}
 	if room := v.Get("room"); room != "" {
-		return s.End(past.Detail(r.Context(), a.Log, state, room, screen, s.Add))
+		return s.End(past.DetailBy(r.Context(), a.Index, a.Log, state, room, screen, s.Add))
 	}
 	return s.End(past.Lines(state, s.Add))
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/postings"
 	"parley/internal/written/rtf"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -152,7 +153,8 @@ func warnOfStrangers(w http.ResponseWriter, s *chat.State, authors []event.Princ
 // selection says which messages of a room are meant.
 type selection struct {
 	query event.Query
-	id    uint64 // 0: any
+	id    uint64       // 0: any
+	among postings.IDs // nil: all messages are read
 }
 
 // selection converts the query for a room.
@@ -230,13 +232,15 @@ func (sel *selection) filter(s *chat.State) *match.Query {
 func (a *API) find(ctx context.Context, s *chat.State, room chat.Room, sel selection) iter.Seq2[found, error] {
 	means := sel.filter(s)
 	return func(yield func(found, error) bool) {
-		for m, err := range a.messages(ctx, s, room.ID, max(sel.id, 1), cmp.Or(sel.id, room.LastMessage)) {
-			var texts []string
-			if sel.query.Text != "" {
-				texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
-			}
-			if (err != nil || means.Means(m.By, m.At, texts...)) && !yield(m, err) {
-				return
+		for first, last := range sel.among.Ranges(&room) {
+			for m, err := range a.messages(ctx, s, room.ID, cmp.Or(sel.id, first), cmp.Or(sel.id, last)) {
+				var texts []string
+				if sel.query.Text != "" {
+					texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
+				}
+				if (err != nil || means.Means(m.By, m.At, texts...)) && !yield(m, err) {
+					return
+				}
 			}
 		}
 	}
@@ -284,6 +288,15 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, s *chat.State
 	}
 	if err := a.recordAs(r, questionOf(r), only.ID); err != nil {
 		return err
+	}
+	var in []event.RoomID
+	if only.ID != "" {
+		in = append(in, only.ID)
+	}
+	if sel.id == 0 {
+		if sel.among, err = a.Index.Messages(r.Context(), a.Log, s, in, sel.query); err != nil {
+			return a.here(err)
+		}
 	}
 	out, n := answer.NewStream(w), 0
 	for room := range rooms {

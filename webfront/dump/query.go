@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"
@@ -36,6 +38,7 @@ type Query struct {
 	Reads bool
 	// Before is called for each selected event before its line is emitted. An error ends the run. It may be nil.
 	Before func(*event.Envelope) error
+	Index  *postings.Index // of the log; nil: all events are read
 }
 
 // ErrQuery is the class of invalid queries.
@@ -75,15 +78,10 @@ func Prepare(ctx context.Context, src Source, head event.Offset, q Query) (*Prep
 	if err != nil {
 		return nil, err
 	}
-	if m.domain, err = domainOf(ctx, src, head); err != nil {
+	if m.names, err = q.Index.Names(ctx, src, head, slices.Concat(q.Rooms, q.Users)...); err != nil {
 		return nil, err
 	}
-	if len(q.Rooms)+len(q.Users) > 0 {
-		if err := each(ctx, src, 1, head, func(e *event.Envelope) error { m.names.Learn(e); return nil }); err != nil {
-			return nil, fmt.Errorf("find the rooms and people: %w", err)
-		}
-		m.learned = head
-	}
+	m.domain, m.learned = m.names.Domain(), head
 	if err := m.find(q); err != nil {
 		return nil, err
 	}
@@ -112,8 +110,12 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 		}
 		q.To = min(q.To, last)
 	}
+	people, rooms, kinds := postings.People(m.users...), postings.Rooms(slices.Collect(maps.Keys(m.rooms))...), postings.Kinds(slices.Collect(maps.Keys(m.kinds))...)
+	selected := []postings.All{{people, rooms, kinds}}
 	if m.readers != nil {
-		if err := each(ctx, src, 1, min(from-1, q.To), func(e *event.Envelope) error { m.readers.learn(e); return nil }); err != nil {
+		var followed []postings.All
+		followed, selected = readersNeed(people, rooms, q.Follow)
+		if err := p.candidates(1, min(from-1, q.To), followed...).Each(ctx, src, func(e *event.Envelope) error { m.readers.learn(e); return nil }); err != nil {
 			return err
 		}
 		if !q.Follow && from <= q.To+1 {
@@ -126,11 +128,11 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 			}
 		}
 	}
-	if err := each(ctx, src, from, q.To, func(e *event.Envelope) error { return m.show(e, emit) }); err != nil {
+	if err := p.candidates(from, q.To, selected...).Each(ctx, src, func(e *event.Envelope) error { return m.show(e, emit) }); err != nil {
 		return err
 	}
 	if q.Until != 0 && m.readers == nil && (m.kinds == nil || m.kinds[event.KindMessageImported]) {
-		return each(ctx, src, max(from, q.To+1), end, func(e *event.Envelope) error { // imported later
+		return p.candidates(max(from, q.To+1), end, postings.All{postings.Dated(q.Since, q.Until), people, rooms}).Each(ctx, src, func(e *event.Envelope) error { // imported later
 			if v, ok := e.Event.(*event.MessageImported); !ok || v.PostedAt < q.Since || v.PostedAt > q.Until {
 				return nil
 			}
@@ -160,46 +162,12 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 	}
 }
 
-// domainOf finds the pool's domain for room URIs. The event with it is among the first ones, after starts of nodes.
-func domainOf(ctx context.Context, src Source, head event.Offset) (domain string, err error) {
-	found := errors.New("found")
-	err = each(ctx, src, 1, head, func(e *event.Envelope) error {
-		if f, ok := e.Event.(*event.PoolFormed); ok {
-			domain = f.Domain
-			return found
-		}
-		return nil
-	})
-	if errors.Is(err, found) {
-		err = nil
-	}
-	return domain, err
-}
-
-// each visits the events first..last.
-func each(ctx context.Context, src Source, first, last event.Offset, visit func(*event.Envelope) error) error {
-	for at := first; at <= last; {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		run, err := src.Read(at, int(min(pageEvents, last-at+1)))
-		if err != nil {
-			return err
-		}
-		if len(run) == 0 {
-			return fmt.Errorf("event %d is missing, but the log has %d events: %w", at, last, event.ErrCorrupt)
-		}
-		for i := range run {
-			if run[i].Offset > last {
-				return nil
-			}
-			if err := visit(&run[i]); err != nil {
-				return err
-			}
-			at = run[i].Offset + 1
-		}
-	}
-	return nil
+// candidates returns the events first..last that the matcher must see. After Prepare those are all, because another room may get
+// one of the names.
+func (p *Prepared) candidates(first, last event.Offset, questions ...postings.All) postings.Candidates {
+	c := p.q.Index.Find(first, min(last, p.m.learned), questions...)
+	c.Add(postings.Range(max(first, p.m.learned+1), last))
+	return c
 }
 
 type matcher struct {
@@ -214,7 +182,7 @@ type matcher struct {
 }
 
 func (q Query) matcher() (*matcher, error) {
-	m := &matcher{q: q, names: named.New()}
+	m := &matcher{q: q}
 	if q.Reads {
 		m.readers = newReaders()
 	}
@@ -317,7 +285,7 @@ func (m *matcher) pass(e *event.Envelope, emit func([]byte) error) error {
 }
 
 // by reports whether one of the users acted, wrote the message that an administrator imported, was signed out, or was refused a
-// sign-in.
+// sign-in. postings.People must hold for these events.
 func (m *matcher) by(e *event.Envelope) bool {
 	var other event.Principal
 	switch v := e.Event.(type) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat/named"
 )
@@ -29,6 +30,20 @@ type session struct {
 
 func newReaders() *readers {
 	return &readers{names: map[string]event.RoomID{}, had: named.New(), sessions: map[session]event.Envelope{}, feeds: map[string]event.Envelope{}}
+}
+
+// readersNeed returns the events that learn needs for some people and rooms, and these with the ones that read can select.
+func readersNeed(people, rooms postings.Any, follow bool) (learn, read []postings.All) {
+	sessions := postings.All{people, rooms, postings.Kinds(event.KindJoined, event.KindParted)}
+	if follow { // any room may get one of the names later
+		sessions[1] = nil
+	}
+	learn = []postings.All{sessions, {postings.Kinds(event.KindPoolFormed, event.KindNodeLost, event.KindNodeStarted, event.KindFeedSet, event.KindFeedRemoved)}}
+	if len(rooms) > 0 {
+		learn = append(learn, postings.All{postings.RoomNames()})
+	}
+	return learn, append(slices.Clip(learn), postings.All{postings.Kinds(event.KindAdminRead), people},
+		postings.All{people, rooms, postings.Kinds(event.KindHistoryRead, event.KindFileDownloaded, event.KindMessageSearched)})
 }
 
 // partNodeLost is the reason of the parts that a lost node implies, as in the files of feeds. It is never in the log.

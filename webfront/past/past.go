@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -129,44 +130,22 @@ const DefaultScreen = 25
 // MaxScreen is the maximum number of messages in an answer.
 const MaxScreen = 10000
 
-// pageEvents is the number of events in one read.
-const pageEvents = 512
+// progressEvery is the number of events between two reports of progress.
+const progressEvery = 512
 
 // State applies the log up to an offset. progress may be nil; it is called often and must not block.
 func State(ctx context.Context, l Log, at event.Offset, progress func(done, total event.Offset)) (*chat.State, error) {
 	s := chat.NewState()
-	err := each(ctx, l, at, func(e *event.Envelope) error {
+	err := postings.Range(1, at).Each(ctx, l, func(e *event.Envelope) error {
 		if err := s.Fold(*e, nil); err != nil {
 			return fmt.Errorf("apply event %d (%s): %w", e.Offset, e.Kind(), err)
 		}
-		if progress != nil && e.Offset%pageEvents == 0 {
+		if progress != nil && e.Offset%progressEvery == 0 {
 			progress(e.Offset, at)
 		}
 		return nil
 	})
 	return s, err
-}
-
-func each(ctx context.Context, l Log, to event.Offset, visit func(*event.Envelope) error) error {
-	for next := event.Offset(1); next <= to; {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		run, err := l.Read(next, int(min(pageEvents, to-next+1)))
-		if err == nil && len(run) == 0 {
-			err = fmt.Errorf("the log ends before event %d: %w", next, event.ErrCorrupt)
-		}
-		if err != nil {
-			return fmt.Errorf("read events from %d: %w", next, err)
-		}
-		for i := range run {
-			if err := visit(&run[i]); err != nil {
-				return err
-			}
-		}
-		next = run[len(run)-1].Offset + 1
-	}
-	return nil
 }
 
 // Lines passes the pool and its rooms, by name, to emit.
@@ -187,6 +166,11 @@ func Lines(s *chat.State, emit func(any) error) error {
 // Detail passes the pool and one room to emit, with the users who could see it and its last messages. The room is named
 // by URI, GUID or its name at that time. Detail reads the log again, and keeps the messages of the room in memory.
 func Detail(ctx context.Context, l Log, s *chat.State, room string, screen int, emit func(any) error) error {
+	return DetailBy(ctx, nil, l, s, room, screen, emit)
+}
+
+// DetailBy is Detail that reads only the events of the room, as far as an index has them.
+func DetailBy(ctx context.Context, index *postings.Index, l Log, s *chat.State, room string, screen int, emit func(any) error) error {
 	r, err := objects.FindRoom(s, room)
 	if err != nil {
 		return err
@@ -198,7 +182,7 @@ func Detail(ctx context.Context, l Log, s *chat.State, room string, screen int, 
 		}
 	}
 	sort.Slice(out.Sights, func(i, j int) bool { return out.Sights[i].User < out.Sights[j].User })
-	if out.Screen, err = screenOf(ctx, l, r.ID, s.Offset(), screen); err != nil {
+	if out.Screen, err = screenOf(ctx, l, r.ID, index.Find(1, s.Offset(), postings.All{postings.Rooms(r.ID)}), screen); err != nil {
 		return err
 	}
 	if err := emit(Summary(s)); err != nil {
@@ -239,13 +223,13 @@ func roomOf(s *chat.State, r chat.Room) Room {
 }
 
 // screenOf applies the history projection to the room's events.
-func screenOf(ctx context.Context, l Log, room event.RoomID, at event.Offset, n int) ([]Message, error) {
+func screenOf(ctx context.Context, l Log, room event.RoomID, events postings.Candidates, n int) ([]Message, error) {
 	h, rows := history.New(), newRows()
 	last := uint64(0)
 	if err := h.Load(rows, 0); err != nil {
 		return nil, err
 	}
-	err := each(ctx, l, at, func(e *event.Envelope) error {
+	err := events.Each(ctx, l, func(e *event.Envelope) error {
 		if e.Room != room {
 			return nil
 		}

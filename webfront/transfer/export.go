@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -24,6 +25,8 @@ type Selection struct {
 	Scope []event.CategoryID // only these categories, their rooms and their messages; empty: all
 	Since event.Time         // only messages at or after this time
 	Files *files.Service     // also the files that messages link to; nil: without files
+	// Candidates returns the messages of some rooms that may be at or after Since. It may be nil.
+	Candidates func(rooms []event.RoomID) (postings.IDs, error)
 }
 
 // pageMessages is the number of ids in one read.
@@ -48,6 +51,9 @@ func Export(ctx context.Context, s *chat.State, messages History, sel Selection,
 	if sel.Since != 0 {
 		head.Since = sel.Since.String()
 	}
+	if err := e.narrow(); err != nil {
+		return err
+	}
 	if err := e.w.put(RowHeader, head); err != nil {
 		return err
 	}
@@ -70,6 +76,22 @@ type exporter struct {
 	messages History
 	sel      Selection
 	w        *Writer
+	among    postings.IDs
+}
+
+// narrow finds the candidates among the messages.
+func (e *exporter) narrow() (err error) {
+	if e.sel.Candidates == nil || !slices.Contains(has[e.sel.Level], RowMessage) {
+		return nil
+	}
+	var rooms []event.RoomID
+	for r := range e.s.Rooms() {
+		if slices.Contains(e.sel.Scope, r.Info.Category) {
+			rooms = append(rooms, r.ID)
+		}
+	}
+	e.among, err = e.sel.Candidates(rooms)
+	return err
 }
 
 func (e *exporter) rows(ctx context.Context, kind string) error {
@@ -169,8 +191,18 @@ func (e *exporter) units() error {
 
 // each visits the messages of a room that are exported.
 func (e *exporter) each(ctx context.Context, r chat.Room, visit func(*history.Message) error) error {
-	for first := uint64(1); first <= r.LastMessage; first += pageMessages {
-		page, err := e.messages(ctx, r.ID, first, min(first+pageMessages-1, r.LastMessage))
+	for first, last := range e.among.Ranges(&r) {
+		if err := e.eachOf(ctx, r, first, last, visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eachOf is each for a range of ids.
+func (e *exporter) eachOf(ctx context.Context, r chat.Room, first, last uint64, visit func(*history.Message) error) error {
+	for ; first <= last; first += pageMessages {
+		page, err := e.messages(ctx, r.ID, first, min(first+pageMessages-1, last))
 		if err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
 	"parley/compliance/render"
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -53,6 +54,7 @@ func (r *reader) stored(o event.Offset) (s stored, err error) {
 // teller follows the selected events of a proof.
 type teller struct {
 	reader
+	index  *postings.Index // of the log; it may be nil
 	isCase bool
 	text   func(event.Offset, []byte) error // writes to the file texts
 
@@ -184,7 +186,7 @@ func (t *teller) context(ctx context.Context, w io.Writer, r Range, need *compli
 			t.named[o] = true
 		}
 	}
-	erasures, err := compliance.Erasures(ctx, t.Log, slices.Collect(maps.Keys(t.described)), event.Offset(r.Size))
+	erasures, err := compliance.Erasures(ctx, t.Log, t.index, slices.Collect(maps.Keys(t.described)), event.Offset(r.Size))
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package views
 
 import (
 	"parley/internal/erasure/traces"
+	"parley/internal/postings"
 	"parley/projections"
 	"parley/projections/files"
 	"parley/projections/history"
@@ -21,13 +22,14 @@ type Table struct {
 	Receipts *View[*receipts.Receipts]
 	Order    *View[*history.Order]
 	Traces   *View[*traces.Index]
+	Postings *View[*postings.Index]
 
 	rows []row
 }
 
 // newTable enters each projection. From its line follow its start, its health check and metrics, its row in `parley projection
 // list`, its rebuild, and the end of the node if it stops.
-func newTable() (t Table) {
+func newTable(log postings.Source) (t Table) {
 	t.Rooms = enter(&t, state.New(), awaited|texts)
 	t.Messages = enter(&t, history.New(), awaited|texts)
 	t.Tree = enter(&t, merkle.New(), 0)
@@ -36,6 +38,7 @@ func newTable() (t Table) {
 	t.Receipts = enter(&t, receipts.New(), 0)
 	t.Order = enter(&t, history.NewOrder(), 0)
 	t.Traces = enter(&t, new(traces.Index), texts)
+	t.Postings = enter(&t, postings.New(log, postings.Block), 0)
 	return t
 }
 

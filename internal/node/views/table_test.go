@@ -17,7 +17,7 @@ import (
 // A projection that is not in the table would never run.
 func TestEveryProjectionIsInTheTable(t *testing.T) {
 	var entered []string
-	for _, r := range newTable().rows {
+	for _, r := range newTable(nil).rows {
 		of := reflect.TypeOf(r.projection).Elem()
 		entered = append(entered, of.PkgPath()+"."+of.Name())
 	}

@@ -29,7 +29,7 @@ import (
 type Views struct {
 	Table
 	Search    *search.Search
-	Snapshots *snapshots.Store // past room states, from which a new owner of a feed starts
+	Snapshots *snapshots.Store // past room states, from which a case and a new owner of a feed start
 	Finder    *traces.Finder
 
 	log    *log.Log
@@ -46,7 +46,7 @@ func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, app
 	if err != nil {
 		return nil, fmt.Errorf("open the views: %w", err)
 	}
-	v := &Views{Table: newTable(), log: l, store: store, logger: logger}
+	v := &Views{Table: newTable(l), log: l, store: store, logger: logger}
 	var first sync.Once
 	v.Rooms.Rows.OnApplied(func(run []event.Envelope, before, after *chat.State) {
 		first.Do(func() { go v.name(before.Unreadable()) })

@@ -55,35 +55,82 @@ func New() *Names {
 	return &Names{rooms: map[event.RoomID]bool{}, known: map[event.Principal]bool{}, people: map[string][]event.Principal{}}
 }
 
-// Learn takes the names from an event. Events can come again.
-func (n *Names) Learn(e *event.Envelope) {
-	n.person(e.By)
+// Fact says that a name belongs to a person or to a room.
+type Fact struct {
+	Name   string
+	Title  bool // Name is not the principal or the id
+	Person event.Principal
+	Room   event.RoomID
+}
+
+// Facts visits what an event says of names.
+func Facts(e *event.Envelope, visit func(Fact)) {
+	person := func(p event.Principal) {
+		if p != "" {
+			visit(Fact{Name: string(p), Person: p})
+		}
+	}
+	person(e.By)
 	if e.Room != "" {
-		n.rooms[e.Room] = true
+		visit(Fact{Name: string(e.Room), Room: e.Room})
 	}
 	switch v := e.Event.(type) {
-	case *event.PoolFormed:
-		n.domain = v.Domain
 	case *event.RoomCreated:
-		n.titles.add(v.Info.Name, e.Room)
+		visit(Fact{Name: v.Info.Name, Title: true, Room: e.Room})
 	case *event.RoomChanged:
-		n.titles.add(v.Info.Name, e.Room)
+		visit(Fact{Name: v.Info.Name, Title: true, Room: e.Room})
 	case *event.UserCreated:
-		n.person(v.User)
-		n.shown.add(v.Info.DisplayName, v.User)
+		person(v.User)
+		visit(Fact{Name: v.Info.DisplayName, Title: true, Person: v.User})
 	case *event.UserChanged:
-		n.shown.add(v.Info.DisplayName, v.User)
+		visit(Fact{Name: v.Info.DisplayName, Title: true, Person: v.User})
 	case *event.AdminChanged:
-		n.person(v.Admin)
+		person(v.Admin)
 	case *event.TokenIssued:
-		n.person(v.Admin)
+		person(v.Admin)
 	case *event.MessageImported:
-		n.person(v.Author)
+		person(v.Author)
 	}
 }
 
+// Learn takes the names from an event. Events can come again.
+func (n *Names) Learn(e *event.Envelope) {
+	if v, ok := e.Event.(*event.PoolFormed); ok {
+		n.domain = v.Domain
+	}
+	Facts(e, func(f Fact) {
+		switch {
+		case f.Title && f.Room != "":
+			n.titles.add(f.Name, f.Room)
+		case f.Title:
+			n.shown.add(f.Name, f.Person)
+		case f.Room != "":
+			n.rooms[f.Room] = true
+		default:
+			n.person(f.Person)
+		}
+	})
+}
+
+// Domain returns that of the pool, empty before it is formed.
+func (n *Names) Domain() string { return n.domain }
+
+// Spellings returns the names of the facts on which Rooms and People depend for a name, but for case and spaces.
+func (n *Names) Spellings(name string) []string {
+	out := []string{name, string(n.id(name))}
+	for _, p := range n.principals(strings.TrimSpace(name)) {
+		out = append(out, string(p))
+	}
+	return out
+}
+
+// id returns the room that a name means if it is a URI or a GUID.
+func (n *Names) id(name string) event.RoomID {
+	return event.RoomID(strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "ma-chan://"+n.domain+"/"))
+}
+
 func (n *Names) person(p event.Principal) {
-	if p != "" && !n.known[p] {
+	if !n.known[p] {
 		name := event.FoldName(string(p))
 		n.known[p], n.people[name] = true, append(n.people[name], p)
 	}
@@ -91,9 +138,8 @@ func (n *Names) person(p event.Principal) {
 
 // Rooms returns the rooms that a ma-chan URI, a GUID or a name can mean: all that have or had the name.
 func (n *Names) Rooms(name string) ([]event.RoomID, error) {
-	id := strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "ma-chan://"+n.domain+"/")
-	if n.rooms[event.RoomID(id)] {
-		return []event.RoomID{event.RoomID(id)}, nil
+	if id := n.id(name); n.rooms[id] {
+		return []event.RoomID{id}, nil
 	}
 	found, all := find(n.titles, name)
 	if len(found) == 0 {

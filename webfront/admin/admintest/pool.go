@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/internal/erasure/traces"
+	"parley/internal/postings"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"
@@ -40,10 +41,12 @@ type Pool struct {
 	FeedList       []admin.FeedStatus
 	ProjectionList []admin.ProjectionStatus
 
-	Traces *traces.Finder // for admin.Options
+	Traces *traces.Finder  // for admin.Options
+	Index  *postings.Index // for admin.Options; its blocks are small
 
 	history *history.History
 	read    *projections.Runner
+	indexed *projections.Runner
 
 	mu    sync.Mutex
 	state *chat.State
@@ -101,6 +104,10 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 	if p.Traces.Run, err = views.Run(context.Background(), l, p.Traces.Index); err != nil {
 		t.Fatal(err)
 	}
+	p.Index = postings.New(l, 8)
+	if p.indexed, err = views.Run(context.Background(), l, p.Index); err != nil {
+		t.Fatal(err)
+	}
 	t.Cleanup(func() {
 		if err := views.Close(); err != nil {
 			t.Error(err)
@@ -113,6 +120,14 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 }
 
 func isClosed(err error) bool { return errors.Is(err, log.ErrClosed) }
+
+// Indexed returns when Index has all full blocks.
+func (p *Pool) Indexed(t testing.TB) {
+	t.Helper()
+	if err := p.indexed.WaitFor(t.Context(), p.State().Offset()); err != nil {
+		t.Fatal(err)
+	}
+}
 
 // Must submits a command that must succeed.
 func (p *Pool) Must(t testing.TB, o chat.Origin, c chat.Command) chat.Outcome {

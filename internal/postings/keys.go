@@ -1,0 +1,114 @@
+package postings
+
+import (
+	"math"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"parley/log/event"
+)
+
+// A key is a tag in the highest byte, and a number or the hash of a name. Names with the same hash only add candidates.
+type key uint64
+
+const (
+	tagEnd       key = iota << 56 // the one row that says how far the index is
+	tagPerson                     // hash of the principal
+	tagRoom                       // hash of the id
+	tagKind                       // the kind
+	tagDay                        // see day
+	tagName                       // see nameKey: events that give a name to somebody else than had it last
+	tagRoomNames                  // those of tagName that name a room
+)
+
+func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }
+
+// day returns the key of a period of 2^46 ns, or 20 hours.
+func day(t event.Time) key { return tagDay | key(max(t, 0)>>46) }
+
+// nameKey is the same for all spellings that package named takes for one name.
+func nameKey(name string) key {
+	return hashed(tagName, strings.Join(strings.Fields(event.FoldName(name)), " "))
+}
+
+// keysOf visits the keys of an event, but for those of names. A key may come twice.
+func keysOf(e *event.Envelope, visit func(key)) {
+	person := func(p event.Principal) {
+		if p != "" {
+			visit(hashed(tagPerson, p))
+		}
+	}
+	room := func(id event.RoomID) {
+		if id != "" {
+			visit(hashed(tagRoom, id))
+		}
+	}
+	visit(tagKind | key(e.Kind()))
+	person(e.By)
+	room(e.Room)
+	switch v := e.Event.(type) {
+	case *event.Posted:
+		if v.Replaces.Any() {
+			visit(day(v.Replaces.At))
+		}
+	case *event.MessageImported:
+		person(v.Author)
+		visit(day(v.PostedAt))
+	case *event.MessageSearched:
+		for _, id := range v.Rooms {
+			room(id)
+		}
+	case *event.SignedOut:
+		person(v.User)
+	case *event.AccountUnbound:
+		person(v.User)
+	case *event.SignInsRefused:
+		for _, a := range v.Attempts {
+			person(a.User)
+		}
+	}
+}
+
+// Any is a condition: an event has one of some keys. An empty one holds for all events.
+type Any []keys
+
+// All holds for the events for which all its conditions do. The rarest should be first.
+type All []Any
+
+// keys is a range of keys, both ends included.
+type keys struct{ first, last key }
+
+func anyOf[T any](list []T, keyOf func(T) key) (out Any) {
+	for _, v := range list {
+		out = append(out, keys{keyOf(v), keyOf(v)})
+	}
+	return out
+}
+
+// People holds for what people did, for their imported messages, and where they were signed out, unbound or refused.
+func People(list ...event.Principal) Any {
+	return anyOf(list, func(p event.Principal) key { return hashed(tagPerson, p) })
+}
+
+// Rooms holds for the events in rooms, and for searches in them.
+func Rooms(list ...event.RoomID) Any {
+	return anyOf(list, func(id event.RoomID) key { return hashed(tagRoom, id) })
+}
+
+// Kinds holds for the events of some kinds.
+func Kinds(list ...event.Kind) Any {
+	return anyOf(list, func(k event.Kind) key { return tagKind | key(k) })
+}
+
+// Dated holds for the events that import, correct or withdraw a message which was posted in a period; 0 is an open end. The
+// events of a period themselves need no index, because times rise with offsets.
+func Dated(since, until event.Time) Any {
+	if until == 0 {
+		until = math.MaxInt64
+	}
+	return Any{{day(since), max(day(since), day(until))}}
+}
+
+// RoomNames holds for the events from which follows which room had which name at any time.
+func RoomNames() Any { return Any{{tagRoomNames, tagRoomNames}} }
