@@ -86,7 +86,8 @@ func read(ctx context.Context, log Source, page []event.Offset, visit func(*even
 	return nil
 }
 
-// Find returns those of the events first..last for which one of some questions may hold. If the index cannot be read, that is all.
+// Find returns those of the events first..last for which one of some questions may hold. If the index cannot be read, it
+// returns all of them.
 func (x *Index) Find(first, last event.Offset, questions ...All) Candidates {
 	rows, end := x.end()
 	if first = max(first, 1); min(end, last) < first {
