@@ -12,6 +12,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"strconv"
@@ -21,49 +22,56 @@ import (
 	"time"
 
 	"parley/internal/node"
+	"parley/internal/operate/company"
 	"parley/internal/setup/config"
 	"parley/internal/setup/pooldir"
 	"parley/projections/chat"
 )
 
 // The child is this program, started again as a separate process, so that CPU and memory can be measured for it
-// alone. It runs a node, or a bare TCP server as a baseline. It reads commands from standard input, one JSON object a
+// alone. It runs a node, clients, or a bare TCP server as a baseline. It reads commands from standard input, one JSON object a
 // line, and answers each with one line. It ends at the end of its input, so it also ends if the parent crashes.
 const childEnv = "PARLEY_BENCH_CHILD"
 
 // childConfig has the settings of a child.
 type childConfig struct {
-	Dir   string // directory of a pool with one node; empty: no node, only the command "raw" works
+	Dir   string // directory of a pool; empty: no node
+	Node  int    // index of the node in it
 	Users int    // users to create, with the rooms; 0: they exist
 	Rooms int
 	// Passwords: clients must sign in with a password. Otherwise they need none.
 	Passwords bool
+	Feed      bool          // the pool writes a compliance feed
+	Crowd     *company.Plan // clients to run
 }
 
 // order is a command for the child.
 type order struct {
-	Do     string // usage, collect, fill, raw, write, save, stored WORK, stop
-	N      int    // events to commit (fill), messages (write)
-	Echo   bool   // raw: answer every 512 bytes with the same number of bytes
-	Data   []byte // write: one message
-	Answer int    // write: size of the answer to a message, in bytes
-	Dir    string // stored: directory of the log; save: that of the backup
-	Pool   string // save: directory of the pool
+	Do     string    // usage, collect, fill, raw, write, save, stored WORK, company WORK, stop
+	N      int       // events to commit (fill), messages (write), per cent (company make)
+	Echo   bool      // raw: answer every 512 bytes with the same number of bytes
+	Data   []byte    // write: one message
+	Answer int       // write: size of the answer to a message, in bytes
+	Dir    string    // stored: directory of the log; save: that of the backup
+	Pool   string    // save: directory of the pool
+	At     time.Time // company play: when the day begins
 }
 
 // answer is what the child sends after its start and after each command.
 type answer struct {
-	Error   string `json:",omitempty"`
-	SIP     string // address of the node
-	HTTPS   string // the same
-	Addr    string // raw: address of the bare server
-	CPU     time.Duration
-	Mallocs uint64
-	RSS     int64 // bytes
-	Peak    int64 // peak of RSS, if requested
-	Heap    uint64
-	Stack   uint64
-	Took    time.Duration
+	Error            string `json:",omitempty"`
+	SIP              string // address of the node
+	SIPS, HTTPS, Ops string // the same
+	Addr             string // raw: address of the bare server
+	CPU              time.Duration
+	Mallocs          uint64
+	RSS              int64 // bytes
+	Peak             int64 // peak of RSS, if requested
+	Heap             uint64
+	Stack            uint64
+	Took             time.Duration
+	Leads            bool           // company status
+	Tally            *company.Tally `json:",omitempty"`
 }
 
 // childMain is the main function of the child.
@@ -82,9 +90,11 @@ func childMain() int {
 }
 
 type child struct {
-	cfg  childConfig
-	node *node.Node
-	raw  *rawServer
+	cfg      childConfig
+	settings config.Config // of the node
+	node     *node.Node
+	crowd    *company.Crowd
+	raw      *rawServer
 }
 
 func serveChild(cfg childConfig, in *json.Decoder, out *json.Encoder) (err error) {
@@ -95,7 +105,13 @@ func serveChild(cfg childConfig, in *json.Decoder, out *json.Encoder) (err error
 		if err := c.start(); err != nil {
 			return err
 		}
-		hello.SIP, hello.HTTPS = c.node.Addresses().SIP, c.node.Addresses().HTTPS
+		at := c.node.Addresses()
+		hello.SIP, hello.SIPS, hello.HTTPS, hello.Ops = at.SIP, at.SIPS, at.HTTPS, at.Ops
+	}
+	if cfg.Crowd != nil {
+		if c.crowd, err = company.NewCrowd(*cfg.Crowd); err != nil {
+			return err
+		}
 	}
 	if err := out.Encode(hello); err != nil {
 		return err
@@ -126,13 +142,17 @@ func (c *child) start() error {
 	if err != nil {
 		return err
 	}
-	cfg, err := p.Nodes[0].Load(nil)
+	cfg, err := p.Nodes[c.cfg.Node].Load(nil)
 	if err != nil {
 		return err
 	}
 	cfg.SIP.LoopbackWithoutChallenge = !c.cfg.Passwords // otherwise the hash for each sign-in would be measured too
 	// A few users post as fast as they can. They are counted as in any pool, but never refused.
 	cfg.Limits = config.Limits{PostsPerMinute: 1e9, ReadsPerMinute: 1e9, ChangesPerMinute: 1e9}
+	if c.cfg.Feed {
+		cfg.Feeds = []config.Feed{{Name: "archive", Adapter: "lyncxml", Dir: filepath.Join(c.cfg.Dir, "compliance"), Every: 5 * time.Second}}
+	}
+	c.settings = cfg
 	if err := cfg.Check(time.Now()); err != nil {
 		return err
 	}
@@ -149,7 +169,7 @@ func (c *child) start() error {
 	}
 	reqs := directory(c.cfg.Users, c.cfg.Rooms)
 	if c.cfg.Passwords {
-		if err := giveSecrets(&cfg, reqs); err != nil {
+		if err := giveSecrets(&cfg, reqs, benchPassword); err != nil {
 			return err
 		}
 	}
@@ -205,6 +225,9 @@ func (c *child) obey(o order, a *answer) (err error) {
 		}
 		err = c.raw.write(o.Data, o.N, o.Answer)
 	default:
+		if work, ok := strings.CutPrefix(o.Do, "company "); ok {
+			return c.companyWork(context.Background(), work, o, a)
+		}
 		work, ok := strings.CutPrefix(o.Do, "stored ")
 		if !ok {
 			return fmt.Errorf("unknown order %q", o.Do)
@@ -468,15 +491,19 @@ func (p *process) reap() error {
 	return p.cmd.Wait()
 }
 
-// newNode creates the directory of a pool with one node on free ports. It starts its search at a random port, because
+// newNode creates the directory of a pool with one node.
+func newNode(dir string) error { return newPool(dir, 1) }
+
+// newPool creates the directory of a pool on free ports. It starts its search at a random port, because
 // other processes may be searching too.
-func newNode(dir string) error {
-	const from, to, step = 20000, 26000, 20 // below the ports that systems give to clients, and apart from those of other tests
+func newPool(dir string, nodes int) error {
+	const from, to = 20000, 26000 // below the ports that systems give to clients, and apart from those of other tests
+	step := 10 * (nodes + 1)
 	start := rand.IntN((to - from) / step)
 	for i := range (to - from) / step {
 		base := from + (start+i)%((to-from)/step)*step
 		free := true
-		for port := base + 10; port < base+15 && free; port++ {
+		for port := base + 10; port < base+step && free; port++ {
 			ln, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 			if free = err == nil; free {
 				if err := ln.Close(); err != nil {
@@ -485,7 +512,7 @@ func newNode(dir string) error {
 			}
 		}
 		if free {
-			_, err := pooldir.Init(dir, pooldir.Options{Nodes: 1, Domain: domain, BasePort: base}, time.Now())
+			_, err := pooldir.Init(dir, pooldir.Options{Nodes: nodes, Domain: domain, BasePort: base}, time.Now())
 			return err
 		}
 	}

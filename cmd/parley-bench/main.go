@@ -12,6 +12,7 @@
 //	parley-bench backup      how much a backup slows down the node that sends it, while people post
 //	parley-bench search      CPU time and size of the search index, and the time of searches; baseline: SQLite's FTS5
 //	parley-bench all         all of these
+//	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
 //
 // Servers whose CPU time or memory is measured run in a separate process: another instance of this program.
 package main
@@ -25,6 +26,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime/pprof"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -54,6 +56,11 @@ type options struct {
 	messages int // search: messages in the index
 	scale    int // divides sizes that have no option; only for tests of this program
 
+	percent int           // company: size, in per cent of the model
+	day     time.Duration // company: how long it is played
+	rate    float64       // company: multiple of the model's rates
+	kill    bool          // company: the leader is killed in the day
+
 	text  string // search: file with a message in each line; empty: made-up messages
 	dir   string // parent directory for data
 	json  bool
@@ -79,7 +86,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-const usage = `usage: parley-bench commit|fanout|signing|rejoin|memory|stall|compliance|backup|search|all [--short] [--json] [--write FILE] [options]
+const usage = `usage: parley-bench commit|fanout|signing|rejoin|memory|stall|compliance|backup|search|all|company [--short] [--json] [--write FILE] [options]
 
 `
 
@@ -106,6 +113,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.IntVar(&o.audited, "audited", 0, "compliance: events in the long log")
 	fs.IntVar(&o.messages, "messages", 0, "search: messages in the index")
 	fs.StringVar(&o.text, "text", "", "search: `FILE` with real text, a message in each line; made-up messages otherwise")
+	fs.IntVar(&o.percent, "scale", 10, "company: size in `PERCENT` of the model, 1 to 100")
+	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
+	fs.Float64Var(&o.rate, "rate", 1, "company: `multiple` of the model's rates of posts, searches and joins")
+	fs.BoolVar(&o.kill, "kill", false, "company: kill the leader after a third of the day")
 	var names []string
 	for rest := args; ; { // options may be before and after the name
 		if err := fs.Parse(rest); errors.Is(err, flag.ErrHelp) {
@@ -124,6 +135,13 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		if len(names) == 1 && (names[0] == b.name || names[0] == "all") {
 			chosen = append(chosen, b)
 		}
+	}
+	if slices.Equal(names, []string{"company"}) {
+		if o.percent < 1 || o.percent > 100 || o.day <= 0 || !(o.rate > 0 && o.rate*o.day.Hours() <= mostHours) {
+			fmt.Fprintf(stderr, "parley-bench: --scale must be 1 to 100, and --for times --rate above 0 and at most %d hours\n", mostHours)
+			return exitUsage
+		}
+		chosen = []bench{{"company", companyBench}}
 	}
 	if len(chosen) == 0 {
 		fs.Usage()

@@ -79,6 +79,16 @@ func (r *report) add(name, unit, against string, s series, t *target, note strin
 	}
 	f := figure{Bench: r.bench, Name: name, Value: median(s.value), Unit: unit, Baseline: median(s.baseline), Against: against,
 		Ratio: median(ratios), RatioMin: slices.Min(ratios), RatioMax: slices.Max(ratios), Rounds: len(ratios), Note: note}
+	return r.print(f, t)
+}
+
+// state prints a figure that has no baseline.
+func (r *report) state(name string, value float64, unit string, t *target) error {
+	return r.print(figure{Bench: r.bench, Name: name, Value: value, Unit: unit, Rounds: 1}, t)
+}
+
+// print compares a figure with its target, if it has one, and prints it.
+func (r *report) print(f figure, t *target) error {
 	if t != nil {
 		v := f.Ratio
 		if t.on == "value" {
@@ -97,6 +107,10 @@ func (r *report) add(name, unit, against string, s series, t *target, note strin
 			return err
 		}
 		_, err = fmt.Fprintf(r.out, "%s\n", b)
+		return err
+	}
+	if f.Against == "" {
+		_, err := fmt.Fprintf(r.out, "%-8s %-72s %8s %s%s\n", f.Bench, f.Name, number(f.Value), f.Unit, f.verdict())
 		return err
 	}
 	_, err := fmt.Fprintf(r.out, "%-8s %-44s %10s %-18s ratio %s to %s (%s)%s%s\n", f.Bench, f.Name, number(f.Value), f.Unit,

@@ -19,7 +19,7 @@ import (
 const benchPassword = "parley"
 
 // giveSecrets gives the accounts of a directory passwords that work with NTLM.
-func giveSecrets(cfg *config.Config, reqs []chat.Request) error {
+func giveSecrets(cfg *config.Config, reqs []chat.Request, password string) error {
 	vault, err := passwords.NewVault(func() (seeds [][]byte, err error) {
 		keys, err := pki.LoadSigningKeys(cfg.SigningKey)
 		for _, k := range keys {
@@ -32,7 +32,7 @@ func giveSecrets(cfg *config.Config, reqs []chat.Request) error {
 	}
 	for _, r := range reqs {
 		if u, ok := r.Command.(*chat.CreateUser); ok {
-			u.Secret = vault.Secret(u.User, domain, benchPassword, false)
+			u.Secret = vault.Secret(u.User, domain, password, false)
 		}
 	}
 	return nil

@@ -55,6 +55,13 @@ type Options struct {
 	OnPost func(p *xccos.Post)
 	// OnInfo is called on the client's goroutine with the body of every INFO that arrives.
 	OnInfo func(body []byte)
+	// OnNotice is called on the client's goroutine for every notice that arrives. Notices are not stored then.
+	OnNotice func(it *xccos.Item)
+	// OnBusy is called on the client's goroutine, before the request returns, if its answer or reply says to try again later.
+	// retryAfter is the value of that header, or empty.
+	OnBusy func(retryAfter string)
+	// OnEnd is called when the connection has ended.
+	OnEnd func()
 	// Silent leaves the server's requests without an answer.
 	Silent bool
 	// Lose reports for each datagram, sent or received, whether it is lost. Calls are not concurrent.
@@ -289,6 +296,9 @@ func (c *Client) ended(err error) {
 	for _, done := range waiting {
 		done(nil)
 	}
+	if c.o.OnEnd != nil {
+		c.o.OnEnd()
+	}
 }
 
 // genuine reports whether a message has a valid signature of the server, if the messages are signed.
@@ -309,6 +319,9 @@ func (c *Client) answered(m *Message) {
 	c.genuine(m)
 	if m.Status() < 200 {
 		return
+	}
+	if c.o.OnBusy != nil && (m.Status() == 503 || m.Status() == 486) {
+		c.o.OnBusy(m.Header("Retry-After"))
 	}
 	key := m.Header("Call-ID") + " " + m.Header("CSeq")
 	c.mu.Lock()
@@ -349,8 +362,15 @@ func (c *Client) request(m *Message, more bool) {
 		it := &env.Items[i]
 		switch it.Kind {
 		case xccos.Rpl, xccos.Err:
+			if c.o.OnBusy != nil && (it.Code == 503 || it.Code == 429) {
+				c.o.OnBusy("")
+			}
 			c.replies[it.Ref.EnvID] = it
 		case xccos.Ntc:
+			if c.o.OnNotice != nil {
+				c.o.OnNotice(it)
+				continue
+			}
 			c.notices = append(c.notices, *it)
 		case xccos.GrpChat:
 			if c.o.OnPost != nil {
