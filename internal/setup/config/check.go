@@ -47,6 +47,7 @@ func (c *Config) Check(now time.Time) error {
 	c.checkNames(k)
 	c.checkHost(k)
 	c.checkListen(k)
+	c.checkNetwork(k)
 	c.checkPeers(k)
 	c.checkTimers(k)
 	c.checkSIP(k)

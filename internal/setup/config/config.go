@@ -27,6 +27,14 @@ type Config struct {
 	// Name or IP address of this machine, at which clients and the other nodes reach this node. The node tells the
 	// pool, so set it here only. Empty: the addresses that it listens on.
 	Host string `koanf:"host"`
+	// Address of the chat page as users see it, such as https://chat.contoso.test. SIP clients and the OpenID Connect service are
+	// sent there. Set it behind a proxy or load balancer. Empty: the address under which this node is reached.
+	PublicURL string `koanf:"public_url"`
+	// Addresses or networks of proxies and load balancers, such as 10.0.0.5 or 10.0.0.0/28. They are believed when they name the
+	// client's address, in X-Forwarded-For, in Forwarded or with the PROXY protocol. Nobody else is.
+	TrustedProxies []string `koanf:"trusted_proxies"`
+	// The organisation's other pools, such as one for each country. SIP clients are told of them, and the chat page links to them.
+	OtherPools []OtherPool `koanf:"other_pools"`
 	// Addresses to listen on.
 	Listen Listen `koanf:"listen"`
 	// Who may read the metrics from another machine.
@@ -68,6 +76,16 @@ type Config struct {
 	Programs []Program `koanf:"programs"`
 	// Mail servers that feeds with the adapter "smtp" may send through. Every node has the same list.
 	MailServers []MailServer `koanf:"mail_servers"`
+}
+
+// OtherPool is a pool with its own accounts, rooms and log. This node never calls it.
+type OtherPool struct {
+	// What people call the other pool, such as Germany.
+	Name string `koanf:"name"`
+	// Its pool_uri, such as sip:parley@de.contoso.test. Empty: SIP clients are not told of it.
+	PoolURI string `koanf:"pool_uri"`
+	// Its public_url, such as https://chat.de.contoso.test. Empty: the chat page does not link to it.
+	PublicURL string `koanf:"public_url"`
 }
 
 // Listen holds one address per service, as HOST:PORT. Port 0 takes any free port. Empty switches the service off.

@@ -1,0 +1,78 @@
+package config
+
+import (
+	"fmt"
+	"net/netip"
+	"net/url"
+	"strings"
+
+	"parley/log/event"
+)
+
+// Proxies returns the networks of trusted_proxies, without those that Check refuses.
+func (c *Config) Proxies() (out []netip.Prefix) {
+	for _, text := range c.TrustedProxies {
+		if network, err := parseNetwork(text); err == nil {
+			out = append(out, network)
+		}
+	}
+	return out
+}
+
+// parseNetwork reads a network in CIDR form, or a single address.
+func parseNetwork(text string) (netip.Prefix, error) {
+	network, err := netip.ParsePrefix(text)
+	if one, e := netip.ParseAddr(text); e == nil {
+		network, err = one.Prefix(one.BitLen())
+	}
+	if err != nil {
+		return network, fmt.Errorf("%q is neither an IP address nor a network such as 10.0.0.0/28", text)
+	}
+	if a := network.Addr(); a.Is4In6() && network.Bits() >= 96 { // clients are compared in their IPv4 form
+		network = netip.PrefixFrom(a.Unmap(), network.Bits()-96)
+	}
+	if network.Bits() == 0 {
+		return network, fmt.Errorf("%q lets every client choose its address; list only the proxies", text)
+	}
+	return network.Masked(), nil
+}
+
+func (c *Config) checkNetwork(k *checker) {
+	k.pageURL("public_url", c.PublicURL)
+	for i, text := range c.TrustedProxies {
+		if _, err := parseNetwork(text); err != nil {
+			k.add(fmt.Sprintf("trusted_proxies[%d]", i), "%v", err)
+		}
+	}
+	names, uris := map[string]bool{}, map[string]bool{}
+	for i, p := range c.OtherPools {
+		key := fmt.Sprintf("other_pools[%d]", i)
+		if strings.TrimSpace(p.Name) == "" || names[p.Name] {
+			k.add(key+".name", "%q is empty or listed twice; give each pool the name that people know it by", p.Name)
+		}
+		user, domain, _ := strings.Cut(strings.TrimPrefix(p.PoolURI, "sip:"), "@")
+		switch {
+		case p.PoolURI == "" && p.PublicURL == "":
+			k.add(key, "nobody could reach this pool; set its pool_uri, its public_url, or both")
+		case p.PoolURI == "":
+		case user == "" || !ValidDomain(domain) || string(event.UserPrincipal(p.PoolURI)) != p.PoolURI:
+			k.add(key+".pool_uri", "%q is not a lower-case address such as sip:parley@de.contoso.test", p.PoolURI)
+		case p.PoolURI == c.PoolURI || uris[p.PoolURI]:
+			k.add(key+".pool_uri", "%s is this pool, or is listed twice", p.PoolURI)
+		}
+		k.pageURL(key+".public_url", p.PublicURL)
+		names[p.Name], uris[p.PoolURI] = true, true
+	}
+}
+
+// pageURL checks the address of a chat page. An empty one is none.
+func (k *checker) pageURL(key, text string) {
+	u, err := url.Parse(text)
+	switch {
+	case text == "":
+	case err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil:
+		k.add(key, "%q is not an address such as https://chat.contoso.test", text)
+	case strings.TrimPrefix(u.Path, "/") != "" || strings.ContainsAny(text, "?#"):
+		k.add(key, "%q goes on after the host, but the page is always at the top; use https://%s", text, u.Host)
+	}
+}
