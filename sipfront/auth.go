@@ -27,6 +27,9 @@ func (c *client) authenticate(m *flow.Message, st *chat.State, user event.Princi
 	if c.in != nil && c.signin.Associated(r) { // keys prove no more than the sign-in that they came with
 		return true
 	}
+	// Anybody can write a second Via, so only two accounts that have signed in show that many people share the address.
+	w := c.crowd.Load()
+	c.signin.Crowded = w != nil && w.several
 	a := c.front.signin.Authenticate(&c.signin, r)
 	if a.Proven() {
 		c.failures = 0
@@ -70,6 +73,13 @@ func (c *client) deny(m *flow.Message, a *signin.Answer) {
 	headers := a.Headers
 	if a.Code != 0 {
 		headers += f.diagnostics(a.Code, a.Text)
+	}
+	switch { // see tooMuch
+	case a.Status != 503 || !c.shared():
+	case isSipe(m): // it shows the text of 403 and 503 only (seen of pidgin-sipe)
+		a.Status, a.Reason = sipStatus(chat.CodeForbidden)
+	default:
+		a.Status, a.Reason = sipStatus(chat.CodeTooFast)
 	}
 	c.respond(m, a.Status, a.Reason, headers)
 	if !a.Wrong {
@@ -138,7 +148,7 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	if c.signedIn() {
 		c.front.record(c.in)
 	}
-	if !c.listener.AllowUnchallenged && !c.trusted(m) && !c.authenticate(m, st, from) || !c.enabled(m, st, from) {
+	if !c.listener.AllowUnchallenged && !c.trusted(m) && !c.authenticate(m, st, from) || !c.enabled(m, st, from) || !c.withinShare(m) {
 		return ""
 	}
 	if c.in == nil {

@@ -39,6 +39,7 @@ type client struct {
 	signin   signin.Flow
 	failures int // number of wrong passwords
 	bucket   *bucket
+	work     *readers // see after
 
 	probe probe // only used by tick
 
@@ -75,7 +76,9 @@ func (h *handler) Refused(reason string) { h.metrics.refused.WithLabelValues(rea
 func (h *handler) Closed(c *flow.Conn, reason string) {
 	f := (*Front)(h)
 	f.metrics.closed.WithLabelValues(reason).Inc()
-	for _, cl := range c.App.(*client).all() {
+	first := c.App.(*client)
+	f.farewells.keep(first)
+	for _, cl := range first.all() {
 		cl.signOff(partReason(reason))
 	}
 }
@@ -115,7 +118,7 @@ func (c *client) answer(b []byte) { c.conn.Answer(flow.Signed(b, c.signer())) }
 // send sends complete messages to the client.
 func (c *client) send(b []byte) { c.conn.Send(flow.Signed(b, c.signer())) }
 
-// acquire waits for a free slot for a command. Meanwhile the flow is not read.
+// acquire waits for a free slot for a command. Meanwhile the flow is not read, unless it is shared.
 func (c *client) acquire() {
 	select {
 	case c.inflight <- struct{}{}:

@@ -31,6 +31,7 @@ type Availability interface {
 type Listener struct {
 	Network string       // "tcp", "tls" or "udp"
 	Addr    string       // host:port; port 0 takes a free one
+	Host    string       // name or address by which proxies reach it; default: the address that they have connected to
 	Setting string       // the setting that has Addr, for errors
 	TLS     *tls.Config  // for "tls"; the minimum is TLS 1.2, clients normally use 1.3
 	Bound   net.Listener // an open listener to use instead of Addr, for tcp and tls
@@ -46,6 +47,7 @@ type Config struct {
 	Logger    *slog.Logger
 
 	ChatURI        string             // SIP URI that cmd:requri returns; default: the pool's URI
+	OtherPools     []string           // SIP URIs of the organisation's other pools, for the provisioning of clients
 	Realm          string             // of SIP Digest; default: the pool's domain
 	Authentication []string           // schemes that are offered to clients, the best first; default: Digest
 	Host           string             // full name of this node, the target of sign-ins with signatures; default: the node's name
@@ -69,7 +71,7 @@ type Config struct {
 	LoopbackFlowRate   float64 // the same on loopback; default 20000
 	LoopbackFlowBurst  float64 // default 40000
 	DeliveriesPerSec   float64 // limit for messages sent to clients a second; above it posts are refused; default 30000 for each core
-	InFlight           int     // running commands of one flow; above it the flow is not read; default 32
+	InFlight           int     // running commands of one flow; above it the flow is not read, unless it is shared; default 32
 	HistoryConcurrency int     // history reads and searches at the same time; default 32
 }
 
@@ -84,6 +86,9 @@ func (c *Config) defaults(cores int) {
 	def(&c.Host, string(c.Node))
 	if len(c.Authentication) == 0 {
 		c.Authentication = []string{signin.Digest}
+	}
+	if c.Tickets != nil {
+		def(&c.Limits.Ticket, 66<<10) // the largest token in base64, and the other parameters
 	}
 	def(&c.RegisterExpires, 2*time.Hour)
 	def(&c.SessionExpires, 1800*time.Second)

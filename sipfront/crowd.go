@@ -16,6 +16,11 @@ type crowd struct {
 	clients map[event.Principal][]*client
 	count   int // number of clients
 	room    int // number of clients at which unused ones are removed next
+
+	// only used by the reader goroutine
+	proxy   proxyName       // zero: none has shown itself
+	someone event.Principal // the first user who has signed in
+	several bool            // another one has too
 }
 
 const (
@@ -27,6 +32,47 @@ const (
 
 // shared reports whether the flow is known to carry more than this client.
 func (c *client) shared() bool { return c.crowd.Load() != nil }
+
+// blind reports whether the client would not notice that its flow is closed.
+func (c *client) blind() bool { return c.shared() || c.overUDP() }
+
+// after runs the work for a request, which may block, once the answers so far are on their way. On a shared flow the reader
+// does not wait for it: each device has its own queue.
+func (c *client) after(fn func()) {
+	if !c.shared() {
+		c.conn.After(fn)
+		return
+	}
+	if c.work == nil {
+		c.work = &readers{max: 1}
+	}
+	c.conn.After(func() {
+		c.front.wg.Add(1)
+		c.work.run(func() { defer c.front.wg.Done(); fn() })
+	})
+}
+
+// withinShare refuses a request on a shared flow if its user sends too fast, or its device has too much work waiting. The
+// request must be proven, or anybody could use up the rate of others. An unproven one costs no more than its refusal would.
+func (c *client) withinShare(m *flow.Message) bool {
+	if !c.shared() || m.Is("BYE") {
+		return true
+	}
+	if c.bucket.take(time.Now()) >= 0 && (c.work == nil || c.work.waiting() < 2*c.front.cfg.InFlight) {
+		return true
+	}
+	c.bucket.left++ // a refusal is not charged
+	c.tooMuch(m, "flow_rate", "Too many requests")
+	return false
+}
+
+// signedOn notes that a user has signed in on the flow.
+func (w *crowd) signedOn(user event.Principal) {
+	if w.someone == "" {
+		w.someone = user
+	}
+	w.several = w.several || user != w.someone
+}
 
 // whose returns the client that a message claims to be from, or nil if the flow has too many. It proves nothing. c is
 // the first client of the flow.
@@ -60,7 +106,14 @@ func (c *client) whose(m *flow.Message) *client {
 			return c
 		}
 		w = &crowd{clients: map[event.Principal][]*client{c.name: {c}}, count: 1, room: crowdSweep}
+		if c.in != nil {
+			w.signedOn(c.name)
+		}
 		c.crowd.Store(w)
+		c.conn.Carry(w.count + 1)
+	}
+	if w.proxy.hop == "" && m.Proxied() {
+		w.proxy = proxyNameOf(m)
 	}
 	var best *client
 	most := 0
@@ -86,9 +139,10 @@ func (w *crowd) add(first *client, who event.Principal, k *mark) *client {
 	defer w.mu.Unlock()
 	unused := func(c *client) bool { return c != first && !c.signedIn() }
 	if w.count >= w.room {
+		full := w.count >= maxCrowd // claims without a proof must not keep anybody out
 		w.count = 0
 		for name, all := range w.clients {
-			all = slices.DeleteFunc(all, func(c *client) bool { return unused(c) && time.Since(c.born) > guestTime })
+			all = slices.DeleteFunc(all, func(c *client) bool { return unused(c) && (full || time.Since(c.born) > guestTime) })
 			if w.clients[name], w.count = all, w.count+len(all); len(all) == 0 {
 				delete(w.clients, name)
 			}
@@ -114,7 +168,7 @@ func (w *crowd) add(first *client, who event.Principal, k *mark) *client {
 	c.crowd.Store(w)
 	w.clients[who] = append(w.clients[who], c)
 	w.count++
-	first.conn.Carry(w.count)
+	first.conn.Carry(w.count + 1) // the others have room while one has used up its own
 	return c
 }
 

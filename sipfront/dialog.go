@@ -30,12 +30,15 @@ type dialog struct {
 	from     []byte // the client's From value, with its tag
 	sipe     bool
 	plain    bool // a dialog of an ordinary client, without an INVITE: there is one for each room, and its messages are plain text
+	udp      bool // it uses UDP, to this node or to its proxy
 	dest     *flow.Dest
 	inviteID uint32 // CSeq of the INVITE
 
 	// only used by the reader goroutine
 	way    uint64 // of the last proven request, see flow.Message.Way
 	target string // where the messages of a plain dialog go
+	routes string // through which proxies its messages go, see routesOf
+	hungUp bool   // the client has sent BYE; the dialog ends after its earlier requests
 
 	until   atomic.Int64 // Unix nanoseconds at which target is not known to be the client's any more; 0: never
 	ended   atomic.Bool
@@ -65,6 +68,7 @@ func (c *client) invite(m *flow.Message, req *sip.Request) {
 	f := c.front
 	if flow.Param(m.Get(flow.To), "tag") != nil {
 		if d := c.inDialog(m); d != nil && c.checkTimer(m) && c.checkOffer(m) {
+			c.retarget(d, m)
 			c.accept(m, d)
 		}
 		return
@@ -74,16 +78,8 @@ func (c *client) invite(m *flow.Message, req *sip.Request) {
 	if user == "" {
 		return
 	}
-	if cause := f.unavailable(); cause != "" {
+	if cause := f.closedTo(st); cause != "" {
 		c.busy(m, cause)
-		return
-	}
-	if !f.active(st) {
-		c.busy(m, "not_active")
-		return
-	}
-	if f.load.now() != loadNormal {
-		c.busy(m, "overload")
 		return
 	}
 	if !f.serves(st, m.URI) || !f.serves(st, flow.Addr(m.Get(flow.To))) {
@@ -158,22 +154,11 @@ func (c *client) newDialog(m *flow.Message, req *sip.Request, user event.Princip
 	d.last.Store(uint64(m.Seq)<<32 | 200)
 	d.touch() // before the sweep sees the dialog: without a time it would count as expired
 	d.interval.Store(int64(c.front.cfg.SessionExpires))
-	var middle strings.Builder
-	middle.WriteString("\r\nMax-Forwards: 70\r\n")
-	for i := range m.Headers { // the route set, in the order of the request (RFC 3261 section 12.1.1)
-		if h := &m.Headers[i]; h.ID == flow.RecordRoute {
-			middle.WriteString("Route: " + string(h.Value) + "\r\n")
-		}
-	}
+	d.routes = routesOf(m, flow.RecordRoute) // in the order of the request (RFC 3261 section 12.1.1)
 	// pidgin-sipe drops an INFO whose From is not the URI it invited (seen of pidgin-sipe).
-	middle.WriteString("From: <" + string(own) + ">;tag=" + d.tag + "\r\nTo: " + string(from) + "\r\nCall-ID: " + d.callID + "\r\nCSeq: ")
-	d.dest = flow.NewDest(c.requestHead(string(target), d.tag), middle.String())
+	d.dest = flow.NewDest(c.dialogHead(m, string(target), d.routes, d.tag),
+		"\r\nMax-Forwards: 70\r\nFrom: <"+string(own)+">;tag="+d.tag+"\r\nTo: "+string(from)+"\r\nCall-ID: "+d.callID+"\r\nCSeq: ")
 	return d
-}
-
-// requestHead returns what follows the method in our requests, up to the number that makes the branch unique.
-func (c *client) requestHead(target, tag string) string {
-	return " " + target + " SIP/2.0\r\nVia: SIP/2.0/" + c.conn.Transport() + " " + c.conn.Local().String() + ";branch=z9hG4bK" + tag + "."
 }
 
 // plainURI reports whether a URI can be used in a request line, and in angle brackets, without a change.
@@ -196,8 +181,7 @@ func (c *client) add(d *dialog) bool {
 }
 
 func (c *client) tooManyDialogs(m *flow.Message) {
-	c.refuse(m, 503, "Service Unavailable", "too_many_dialogs", retryAfter(),
-		c.front.diagnostics(20000, "A device has at most "+strconv.Itoa(maxDialogs)+" dialogs or, with MESSAGE, rooms"))
+	c.tooMuch(m, "too_many_dialogs", "A device has at most "+strconv.Itoa(maxDialogs)+" dialogs or, with MESSAGE, rooms")
 }
 
 // accept answers INVITE and re-INVITE. Every answer has Session-Expires: pidgin-sipe takes it from the first
@@ -208,7 +192,7 @@ func (c *client) accept(m *flow.Message, d *dialog) {
 	b = flow.AppendStatus(b, 200, "OK")
 	b = m.AppendEcho(b, d.tag)
 	b = m.AppendRecordRoute(b)
-	b = append(b, "Contact: <"+own+">\r\n"...)
+	b = append(b, c.ownContact(m)...)
 	b = append(b, c.sessionTimer(m, d)...)
 	b = append(b, allow...)
 	c.answer(flow.AppendBody(b, "application/sdp", c.sdp(own, m.Body)))
@@ -240,7 +224,7 @@ func (c *client) sessionTimer(m *flow.Message, d *dialog) string {
 	// The refresher is the one that sends the refresh requests. A client that does not know the method shows by
 	// its refusal that it is still there.
 	d.refreshed.Store(time.Now().UnixNano())
-	d.refresh.Store(flow.NewRequest("UPDATE", "Session-Expires: "+interval+";refresher=uac\r\nSupported: timer\r\nContact: <"+string(own)+">\r\n"))
+	d.refresh.Store(flow.NewRequest("UPDATE", "Session-Expires: "+interval+";refresher=uac\r\nSupported: timer\r\n"+c.ownContact(m)))
 	if !knows { // do not require an extension that the client does not support (RFC 4028 section 9)
 		return "Session-Expires: " + interval + ";refresher=uas\r\nSupported: timer\r\n"
 	}
@@ -251,7 +235,7 @@ func (c *client) sessionTimer(m *flow.Message, d *dialog) string {
 // it and returns nil.
 func (c *client) inDialog(m *flow.Message) *dialog {
 	d := c.dialogOf(m, flow.To)
-	if d == nil || d.plain || d.in.ended.Load() || !bytes.Equal(flow.Param(m.Get(flow.From), "tag"), flow.Param(d.from, "tag")) {
+	if d == nil || d.plain || d.hungUp || d.in.ended.Load() || !bytes.Equal(flow.Param(m.Get(flow.From), "tag"), flow.Param(d.from, "tag")) {
 		c.refuse(m, 481, "Call/Transaction Does Not Exist", "no_dialog")
 		return nil
 	}
@@ -259,7 +243,7 @@ func (c *client) inDialog(m *flow.Message) *dialog {
 		c.refuse(m, 403, "From Is Not the User of This Dialog", "wrong_from")
 		return nil
 	}
-	if !c.admitTo(d, m) {
+	if !c.admitTo(d, m) || !c.withinShare(m) {
 		return nil
 	}
 	c.front.record(d.in)
@@ -297,7 +281,8 @@ func (c *client) ack(m *flow.Message) {
 func (c *client) update(m *flow.Message) {
 	if d := c.inDialog(m); d != nil && c.checkTimer(m) {
 		d.answeredWith(m.Seq, 200)
-		c.respond(m, 200, "OK", c.sessionTimer(m, d), "Contact: <"+string(flow.Addr(m.Get(flow.To)))+">\r\n")
+		c.retarget(d, m)
+		c.respond(m, 200, "OK", c.sessionTimer(m, d), c.ownContact(m))
 	}
 }
 
@@ -306,8 +291,9 @@ func (c *client) bye(m *flow.Message) {
 	if d == nil {
 		return
 	}
+	d.hungUp = true
 	c.respond(m, 200, "OK")
-	c.conn.After(func() { c.front.end(d, event.PartBye, "bye") })
+	c.after(func() { c.front.end(d, event.PartBye, "bye") })
 }
 
 // cancel always fails, because INVITEs are answered at once (RFC 3261 section 9.2).
@@ -367,13 +353,13 @@ func (c *client) allDialogs() []*dialog {
 	return all
 }
 
-// dismiss ends a dialog and sends a BYE, unless the dialog has no INVITE.
+// dismiss ends a dialog and says goodbye. An ordinary client is told only what it cannot know: that the way to it has failed.
 func (f *Front) dismiss(d *dialog, reason event.PartReason, cause string) {
 	if !f.remove(d, cause) {
 		return
 	}
-	if !d.plain {
-		d.client.send(d.client.conn.CloseDest(d.dest))
+	if !d.plain || cause == closedNodeLost || d.client.shared() && (cause == flow.ClosedUnanswered || cause == closedUndelivered) {
+		d.client.send(d.goodbye())
 	}
 	f.ledger.leave(reason, d)
 }

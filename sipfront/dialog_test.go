@@ -30,7 +30,7 @@ func TestRoute(t *testing.T) {
 	w.send("%s", inDialog(to, "INFO", 2, command(1, "cmd:requri", "")))
 	w.want(200)
 	info := w.read()
-	if info.Start != "INFO sip:alice@192.0.2.1:5999;opaque=x;gruu SIP/2.0" || fmt.Sprint(info.Headers("Route")) != "[<sip:p1.test;lr> <sip:p2.test;lr>, <sip:p3.test;lr>]" ||
+	if info.Start != "INFO sip:alice@192.0.2.1:5999;opaque=x;gruu SIP/2.0" || info.Header("Route") != "<sip:p1.test;lr>, <sip:p2.test;lr>, <sip:p3.test;lr>" ||
 		info.Header("From") != strings.Replace(to, "sip:parley@contoso.test", "sip:OCSCHAT@contoso.test", 1) || info.Header("To") != "<sip:alice@contoso.test>;tag=t1;epid=e1" {
 		t.Errorf("%s", info)
 	}

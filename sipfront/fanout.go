@@ -73,8 +73,17 @@ func (f *Front) WaitFor(ctx context.Context, at event.Offset) error {
 func (f *Front) lostOurselves() {
 	f.log.Error("the pool has declared this node lost: closing all SIP connections")
 	f.ledger.forgetAll()
+	for _, d := range f.ledger.dialogs() {
+		if d.client.blind() {
+			f.dismiss(d, event.PartClosed, closedNodeLost)
+		}
+	}
 	for _, c := range f.conns() {
-		c.Close(closedNodeLost)
+		if c.Shared() {
+			c.Finish(closedNodeLost)
+		} else {
+			c.Close(closedNodeLost)
+		}
 	}
 }
 

@@ -70,7 +70,7 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 		room, ok := st.Room(id)
 		if !ok { // it was removed. If this fails, the next registration tries again
 			gone := chat.Request{Origin: c.front.originOf(c.in, c.endpointOf(m)), Command: &chat.RemoveSetting{Category: followed, Instance: place(id)}}
-			c.conn.After(func() { c.front.backend.Submit(gone, func(chat.Outcome, error) {}) })
+			c.after(func() { c.front.backend.Submit(gone, func(chat.Outcome, error) {}) })
 			continue
 		}
 		if at, ok := st.RoomAt(userOf([]byte(address))); !ok || at.ID != id { // the room has a new name
@@ -81,7 +81,7 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 			return
 		}
 		t := &typing{c: c, d: d, room: id}
-		c.conn.After(func() {
+		c.after(func() {
 			t.join(func(err error) {
 				if err == nil {
 					return

@@ -58,6 +58,7 @@ type Front struct {
 	answers   *mailbox[answer] // final answers to posts, which are not sent on the backend's goroutine
 	ledger    *ledger
 	signIns   signIns
+	farewells farewells
 	reader    readers
 	desk      commands.Desk
 
@@ -278,16 +279,16 @@ func (f *Front) halt() {
 // Drain stops the service of the node. It accepts no more connections, ends the sessions of the node's users, sends
 // the queues and closes the connections. The closes are spread over some seconds, so that the clients do not all sign
 // in at another node at the same time. Clients reconnect by themselves after a closed connection, but not after a BYE
-// (seen of pidgin-sipe).
+// (seen of pidgin-sipe). Those that cannot see the connection close get a goodbye first.
 func (f *Front) Drain(ctx context.Context) error {
 	f.draining.Store(true)
 	f.flows.StopAccepting()
+	parted := f.ledger.partAll(event.PartNodeStopped)
 	for _, l := range f.listeners {
 		if l.udp != nil {
 			l.udp.Close() //nolint:errcheck // it is closed even after an error
 		}
 	}
-	parted := f.ledger.partAll(event.PartNodeStopped)
 	conns := f.conns()
 	spread := min(time.Duration(len(conns))*500*time.Microsecond, 5*time.Second)
 	var err error
@@ -338,6 +339,7 @@ func (f *Front) sweep(now time.Time) {
 	f.sweepUDP(now)
 	f.sweepSignIns(now)
 	f.sweepDialogs(now)
+	f.farewells.sweep(now)
 	f.ledger.retry()
 }
 
@@ -379,6 +381,19 @@ func (f *Front) unavailable() string {
 	}
 	if a, ok := f.backend.(Availability); ok && !a.Available() {
 		return "no_leader"
+	}
+	return ""
+}
+
+// closedTo returns why the node accepts no new dialogs, or "".
+func (f *Front) closedTo(st *chat.State) string {
+	switch cause := f.unavailable(); {
+	case cause != "":
+		return cause
+	case !f.active(st):
+		return "not_active"
+	case f.load.now() != loadNormal:
+		return "overload"
 	}
 	return ""
 }

@@ -54,11 +54,11 @@ func (c *client) info(m *flow.Message) {
 	if posts == 0 {
 		d.answeredWith(m.Seq, 200)
 		c.respond(m, 200, "OK")
-		c.conn.After(func() { c.commands(d, env, body) })
+		c.after(func() { c.commands(d, env, body) })
 		return
 	}
 	p := &posting{d: d, seq: m.Seq, left: posts, echo: m.AppendEcho(make([]byte, 0, 384), d.tag)}
-	c.conn.After(func() {
+	c.after(func() {
 		c.commands(d, env, body)
 		for i := range env.Items {
 			if env.Items[i].Kind == xccos.GrpChat {
@@ -376,6 +376,12 @@ type readers struct {
 }
 
 func (r *readers) wait() { r.wg.Wait() }
+
+func (r *readers) waiting() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.queue)
+}
 
 func (r *readers) run(fn func()) {
 	r.mu.Lock()

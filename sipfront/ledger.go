@@ -308,6 +308,9 @@ func (l *ledger) partAll(reason event.PartReason) <-chan struct{} {
 	ended := all[:0]
 	for _, d := range all {
 		if l.front.remove(d, "drained") {
+			if d.client.blind() {
+				d.client.send(d.goodbye())
+			}
 			ended = append(ended, d)
 		}
 	}

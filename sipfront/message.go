@@ -8,13 +8,13 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"parley/internal/written/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/commands"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/bodies"
 	"parley/sipfront/xccos"
 )
 
@@ -47,13 +47,8 @@ func (c *client) message(m *flow.Message) {
 		c.busy(m, "overload")
 		return
 	}
-	if t := m.Get(flow.ContentType); !isType(t, "text/plain") {
-		c.refuse(m, 415, "Unsupported Media Type", "media_type", "Accept: text/plain\r\n")
-		return
-	}
-	text := strings.TrimSpace(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(m.Body)))
-	if !utf8.ValidString(text) {
-		c.refuse(m, 400, "Not UTF-8", "malformed")
+	text, ok := c.textOf(m, user)
+	if !ok {
 		return
 	}
 	post, most := commands.PostOf(room.ID, &xccos.Post{Text: text}), st.Limits().MessageSizeLimit
@@ -72,7 +67,25 @@ func (c *client) message(m *flow.Message) {
 	}
 	t := &typing{c: c, d: d, room: room.ID, own: string(m.URI), env: string(m.Get(flow.CallID)), seq: strconv.FormatUint(uint64(m.Seq), 10), body: sha256.Sum256(m.Body),
 		echo: m.AppendEcho(make([]byte, 0, 384), newTag())}
-	c.conn.After(func() { t.take(text) })
+	c.after(func() { t.take(text) })
+}
+
+// textOf returns what the user has written in a MESSAGE. If that cannot be read, it answers the request.
+func (c *client) textOf(m *flow.Message, user event.Principal) (text string, ok bool) {
+	body, err := bodies.Read(string(m.Get(flow.ContentType)), m.Body)
+	switch {
+	case errors.Is(err, bodies.ErrType):
+		c.refuse(m, 415, "Unsupported Media Type", "media_type", "Accept: "+bodies.Types+"\r\n", c.front.diagnostics(20001, err.Error()))
+	case errors.Is(err, bodies.ErrNotUTF8):
+		c.refuse(m, 400, "Not UTF-8", "malformed")
+	case err != nil:
+		c.refuse(m, 400, "Malformed Body", "malformed", c.front.diagnostics(20001, err.Error()))
+	case body.From != "" && commands.Address("sip:"+body.From) != user:
+		c.refuse(m, 403, "From of CPIM Is Another User", "wrong_from")
+	default:
+		return body.Text, true
+	}
+	return "", false
 }
 
 // plainDialog returns the dialog for the messages of a room to an ordinary client. They are sent from own, the
@@ -87,13 +100,14 @@ func (c *client) plainDialog(m *flow.Message, user event.Principal, room *chat.R
 			own = chat.RoomAddress(c.front.backend.State().Domain(), room.ID)
 		}
 	}
-	d := &dialog{client: c, in: c.in, user: user, endpoint: event.Endpoint(strings.Clone(string(c.endpointOf(m)))), callID: newTag(), tag: newTag(), plain: true}
+	d := &dialog{client: c, in: c.in, user: user, endpoint: event.Endpoint(strings.Clone(string(c.endpointOf(m)))), callID: newTag(), tag: newTag(), plain: true,
+		udp: c.byDatagrams(m)}
 	d.from = []byte("<" + string(user) + ">")
 	d.touch()
 	d.interval.Store(int64(plainInterval))
 	d.refresh.Store(flow.NewRequest("OPTIONS", ""))
 	d.refreshed.Store(time.Now().UnixNano())
-	d.dest = flow.NewSeries("", "\r\nMax-Forwards: 70\r\nFrom: \""+quoteText(room.Info.Name)+"\" <"+own+">;tag="+d.tag+"\r\nTo: "+string(d.from)+"\r\nCSeq: ", d.callID)
+	d.dest = d.series("", `"`+quoteText(room.Info.Name)+`" <`+own+">")
 	c.aim(d, m)
 	if !c.add(d) {
 		return nil
@@ -103,6 +117,11 @@ func (c *client) plainDialog(m *flow.Message, user event.Principal, room *chat.R
 	}
 	c.plain[room.ID] = d
 	return d
+}
+
+// series returns the sending half of an ordinary client's dialog, with messages from an address.
+func (d *dialog) series(head, from string) *flow.Dest {
+	return flow.NewSeries(head, "\r\nMax-Forwards: 70\r\nFrom: "+from+";tag="+d.tag+"\r\nTo: "+string(d.from)+"\r\nCSeq: ", d.callID)
 }
 
 // aimAll calls aim for the dialogs of an ordinary client, and forgets those that have ended.
@@ -117,14 +136,10 @@ func (c *client) aimAll(m *flow.Message) {
 }
 
 // aim says where the messages of an ordinary client's dialog go and for how long, after a proven request: to the contact
-// that is registered for the longest time. Without one they go to the Contact of a request, or to the user's address.
+// that is registered for the longest time, by its Path (RFC 3327 section 5.4). Without one they go to the Contact of a request, or to the user's address.
 func (c *client) aim(d *dialog, m *flow.Message) {
-	target, until := cmp.Or(d.target, string(d.user)), time.Time{}
-	for i := range c.contacts {
-		if b := &c.contacts[i]; plainURI([]byte(b.uri)) && b.until.After(until) {
-			target, until = b.uri, b.until
-		}
-	}
+	b := c.registered()
+	target, routes, until := cmp.Or(b.uri, d.target, string(d.user)), b.path, b.until
 	if until.IsZero() {
 		if a := flow.Addr(m.Get(flow.Contact)); plainURI(a) {
 			target = string(a)
@@ -136,9 +151,9 @@ func (c *client) aim(d *dialog, m *flow.Message) {
 	if d.until.Store(0); !until.IsZero() {
 		d.until.Store(until.UnixNano())
 	}
-	if target != d.target {
-		d.target = target
-		c.conn.Retarget(d.dest, c.requestHead(target, d.tag))
+	if target != d.target || routes != d.routes {
+		d.target, d.routes = target, routes
+		c.conn.Retarget(d.dest, c.requestHead(target, routes, d.tag))
 	}
 }
 

@@ -120,7 +120,7 @@ func (b *bucket) take(now time.Time) float64 {
 
 // pace limits the rate of a flow's requests. Above the limit requests are answered with 503. Far above it the flow is
 // not read for a while, so that TCP slows down the sender. Over UDP such requests are dropped instead. ACK and BYE
-// are never refused.
+// are never refused. It is not for shared flows: see withinShare.
 func (c *client) pace(m *flow.Message, method string) bool {
 	left := c.bucket.take(time.Now())
 	if left >= 0 || method == "ACK" || method == "BYE" || method == "CANCEL" {

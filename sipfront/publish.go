@@ -66,7 +66,7 @@ func (c *client) service(m *flow.Message) {
 	p := &publishing{c: c, user: user, left: len(kept), echo: m.AppendEcho(make([]byte, 0, 384), newTag())}
 	o := c.front.originOf(c.in, c.endpointOf(m))
 	body, call := sha256.Sum256(m.Body), string(m.Get(flow.CallID))
-	c.conn.After(func() {
+	c.after(func() {
 		for i := range kept {
 			k := kept[i]
 			o.ID = publicationID(user, o.Endpoint, call, k.Index, body)

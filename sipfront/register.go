@@ -82,6 +82,9 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 		}
 		contact += `;gruu="` + c.gruu(m, user) + "\"\r\n"
 	}
+	if path := routesOf(m, flow.Path); path != "" { // RFC 3327 section 5.3
+		contact += "Path: " + path + "\r\n"
+	}
 	c.respond(m, 200, "OK", contact,
 		"Expires: "+exp+"\r\n",
 		"Allow-Events: "+eventProvisioning+","+eventContacts+","+eventSelf+"\r\n",
@@ -115,6 +118,7 @@ func (c *client) gruu(m *flow.Message, user event.Principal) string {
 type contact struct {
 	uri      string
 	instance string // device; "" if the client does not name it
+	path     string // proxies on the way to it, see routesOf
 	expires  uint64 // seconds, as requested
 	until    time.Time
 }
@@ -122,6 +126,16 @@ type contact struct {
 // left returns how many seconds are left until a contact expires.
 func (b *contact) left(now time.Time) uint64 {
 	return uint64(max(b.until.Sub(now).Round(time.Second), 0) / time.Second)
+}
+
+// registered returns the contact that the client has registered for the longest time, or the zero contact.
+func (c *client) registered() (best contact) {
+	for _, b := range c.contacts {
+		if plainURI([]byte(b.uri)) && b.until.After(best.until) {
+			best = b
+		}
+	}
+	return best
 }
 
 // maxContacts is the maximum number of contacts of one device. Further registrations replace the oldest ones.
@@ -162,12 +176,13 @@ func wantedContacts(m *flow.Message, req *sip.Request, most time.Duration) (all 
 	if len(headers) == 0 {
 		return nil, common, true
 	}
+	path := routesOf(m, flow.Path)
 	for _, h := range headers {
 		c, isContact := h.(*sip.ContactHeader)
 		if !isContact {
 			return nil, 0, false
 		}
-		w := contact{uri: c.Address.String(), instance: instanceOf(c), expires: common}
+		w := contact{uri: c.Address.String(), instance: instanceOf(c), path: path, expires: common}
 		if v, has := c.Params.Get("expires"); has {
 			n, ok := flow.Number([]byte(v), 1<<32-1)
 			if !ok {

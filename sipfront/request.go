@@ -11,7 +11,9 @@ import (
 	"github.com/emiago/sipgo/sip"
 
 	"parley/internal/written/plain"
+	"parley/projections/chat"
 	"parley/sipfront/flow"
+	"parley/sipfront/internal/bodies"
 )
 
 // allow lists the supported methods.
@@ -22,10 +24,11 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 	first := c.App.(*client)
 	f := first.front
 	cl := first.whose(m)
+	f.farewells.deliver(c, m)
 	if cl == nil {
 		if m.Request() && !m.Is("ACK") {
 			f.metrics.rejected.WithLabelValues("too_many_users").Inc()
-			b := m.AppendEcho(flow.AppendStatus(nil, 503, "Service Unavailable"), newTag())
+			b := m.AppendEcho(flow.AppendStatus(nil, 486, "Too Many Devices"), newTag())
 			b = append(b, retryAfter()+f.diagnostics(20000, fmt.Sprintf("A connection carries at most %d devices, %d of one user", maxCrowd, maxDevices))...)
 			c.Answer(flow.AppendBody(b, "", nil))
 		}
@@ -49,7 +52,7 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 		}
 		return
 	}
-	if !cl.pace(m, method) || !cl.signed(m) {
+	if !cl.shared() && !cl.pace(m, method) || !cl.signed(m) {
 		return
 	}
 	switch method {
@@ -116,12 +119,23 @@ func (c *client) cold(m *flow.Message, method string) {
 	case "CANCEL":
 		c.cancel(m)
 	case "OPTIONS":
-		c.respond(m, 200, "OK", allow+"Accept: application/sdp, text/plain\r\nSupported: timer\r\n")
+		c.options(m)
 	case "other":
 		c.refuse(m, 501, "Not Implemented", "method", allow)
 	default:
 		c.refuse(m, 405, "Method Not Allowed", "method", allow)
 	}
+}
+
+// options answers with the status that an INVITE would get (RFC 3261 section 11.2), so that a dispatcher avoids a node that
+// takes no clients. Inside a dialog it only shows that the node is there.
+func (c *client) options(m *flow.Message) {
+	c.conn.Probed()
+	if cause := c.front.closedTo(c.front.backend.State()); cause != "" && flow.Param(m.Get(flow.To), "tag") == nil {
+		c.busy(m, cause)
+		return
+	}
+	c.respond(m, 200, "OK", allow+"Accept: application/sdp, "+bodies.Types+"\r\nSupported: timer, path\r\n")
 }
 
 func schemeOK(uri []byte) bool {
@@ -139,7 +153,7 @@ func unsupported(m *flow.Message) string {
 		}
 		for tag := range strings.SplitSeq(string(m.Headers[i].Value), ",") {
 			switch tag = strings.TrimSpace(tag); strings.ToLower(tag) {
-			case "", "timer", "eventlist", "gruu-10", "ms-sender", "adhoclist", "categorylist":
+			case "", "timer", "path", "eventlist", "gruu-10", "ms-sender", "adhoclist", "categorylist":
 			default:
 				all = append(all, tag)
 			}
@@ -172,6 +186,16 @@ func (c *client) refuse(m *flow.Message, status int, reason, cause string, heade
 // busy refuses new work temporarily. The delay is random, so that refused clients do not all return at the same time.
 func (c *client) busy(m *flow.Message, cause string) {
 	c.refuse(m, 503, "Service Unavailable", cause, retryAfter(), c.front.diagnostics(20000, "Chat service busy"))
+}
+
+// tooMuch refuses a request temporarily for what one user has done. After 503 a proxy would avoid the node for all its users
+// (RFC 3261 section 21.5.4), so on a shared flow the status is 486.
+func (c *client) tooMuch(m *flow.Message, cause, text string) {
+	status, reason := 503, "Service Unavailable"
+	if c.shared() {
+		status, reason = sipStatus(chat.CodeTooFast)
+	}
+	c.refuse(m, status, reason, cause, retryAfter(), c.front.diagnostics(20000, text))
 }
 
 // retryAfter returns a Retry-After line of 1 to 5 seconds.

@@ -141,6 +141,9 @@ func (c *client) signOn(m *flow.Message, st *chat.State, user event.Principal, u
 	c.in = in
 	f.signIns.add(in)
 	c.conn.Known()
+	if w := c.crowd.Load(); w != nil {
+		w.signedOn(user)
+	}
 	if f.backend.State().Ended(user, in.proven) { // Applied may have looked for it too early
 		f.revoke(in, closedSignedOut)
 	}
@@ -205,7 +208,7 @@ func (c *client) signOff(reason event.PartReason) {
 // and the client reconnects by itself. A shared flow stays open.
 func (f *Front) turnAway(in *signIn, cause string, hangUp bool) {
 	c := in.client
-	if hangUp && !c.shared() && !c.overUDP() {
+	if hangUp && !c.blind() {
 		c.conn.Finish(cause)
 		f.endAll(in.dialogs(), partReason(cause))
 		return

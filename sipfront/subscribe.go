@@ -58,9 +58,7 @@ func (c *client) subscribe(m *flow.Message) {
 	}
 	exp := strconv.FormatUint(expires, 10)
 	headers := "Expires: " + exp + "\r\nEvent: " + name + "\r\nsubscription-state: active;expires=" + exp + "\r\n"
-	if to := flow.Addr(m.Get(flow.To)); plainURI(to) {
-		headers += "Contact: <" + string(to) + ">\r\n"
-	}
+	headers += c.ownContact(m) + string(m.AppendRecordRoute(nil))
 	piggyback := supports(m, "ms-piggyback-first-notify")
 	// At the end of a subscription pidgin-sipe stops listening, so it gets no last notification.
 	ending := expires == 0 && flow.Param(m.Get(flow.To), "tag") != nil
@@ -78,7 +76,7 @@ func (c *client) subscribe(m *flow.Message) {
 	c.answer(flow.AppendBody(b, "", nil))
 	sub.seq++
 	if n := c.notify(m, name, sub, exp, docType, doc); n != nil {
-		c.conn.After(func() { c.send(n) })
+		c.after(func() { c.send(n) })
 	}
 }
 
@@ -86,6 +84,7 @@ func (c *client) subscribe(m *flow.Message) {
 // was refreshed (RFC 6665 section 4.4.1).
 type subscription struct {
 	callID, tag string
+	routes      string // see routesOf
 	seq         uint32 // number of the last notification
 }
 
@@ -106,7 +105,7 @@ func (c *client) subscription(m *flow.Message) *subscription {
 	if len(c.subs) == maxSubscriptions {
 		c.subs = slices.Delete(c.subs, 0, 1)
 	}
-	c.subs = append(c.subs, subscription{callID: id, tag: tag})
+	c.subs = append(c.subs, subscription{callID: id, tag: tag, routes: routesOf(m, flow.RecordRoute)})
 	return &c.subs[len(c.subs)-1]
 }
 
@@ -143,10 +142,9 @@ func (c *client) notify(m *flow.Message, event string, sub *subscription, expire
 	if expires == "0" {
 		state = "terminated;reason=timeout" // this is a fetch (RFC 6665 section 4.4.3)
 	}
-	b := []byte(method + " " + string(target) + " SIP/2.0\r\nVia: SIP/2.0/" + c.conn.Transport() + " " + c.conn.Local().String() +
-		";branch=z9hG4bK" + newTag() + "\r\nMax-Forwards: 70\r\nFrom: <" + string(own) + ">;tag=" + sub.tag + "\r\nTo: " +
+	b := []byte(method + c.dialogHead(m, string(target), sub.routes, newTag()) + "0\r\nMax-Forwards: 70\r\nFrom: <" + string(own) + ">;tag=" + sub.tag + "\r\nTo: " +
 		string(m.Get(flow.From)) + "\r\nCall-ID: " + string(m.Get(flow.CallID)) + "\r\nCSeq: " + strconv.FormatUint(uint64(sub.seq), 10) + " " + method + "\r\nEvent: " + event +
-		"\r\nSubscription-State: " + state + "\r\nContact: <" + string(own) + ">\r\n")
+		"\r\nSubscription-State: " + state + "\r\n" + c.ownContact(m))
 	if docType == presence.TypeList {
 		b = append(b, "Require: eventlist\r\n"...)
 	}
@@ -157,7 +155,7 @@ func (c *client) notify(m *flow.Message, event string, sub *subscription, expire
 func (f *Front) document(st *chat.State, name string, user event.Principal) (contentType string, doc []byte) {
 	switch name {
 	case eventProvisioning:
-		return presence.TypeProvisioning, presence.Provisioning(st.Enabled(user), st.PoolURI(), cmp.Or(st.Limits().RoomManagementURL, f.cfg.RoomPages))
+		return presence.TypeProvisioning, presence.ProvisioningAmong(f.cfg.OtherPools, st.Enabled(user), st.PoolURI(), cmp.Or(st.Limits().RoomManagementURL, f.cfg.RoomPages))
 	case eventContacts:
 		return presence.TypeContacts, []byte(presence.Contacts)
 	case "presence":

@@ -92,7 +92,7 @@ const (
 // say sends a text to an ordinary client, in several messages if it is too long for one.
 func (s *shard) say(d *dialog, text string, send func(*dialog, *flow.Payload)) {
 	most := maxPlain
-	if d.client.overUDP() {
+	if d.udp {
 		most = maxPlainUDP
 	}
 	for text != "" {

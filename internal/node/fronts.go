@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"parley/internal/node/views"
+	"parley/internal/setup/config"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
@@ -40,6 +41,11 @@ func (n *Node) openFront() error {
 		}
 	}
 	c.Limits = flow.Limits{Conns: n.cfg.SIP.MaxConnections, UnknownPerHost: n.cfg.SIP.MaxConnectionsPerSource}
+	for _, p := range n.cfg.OtherPools {
+		if p.PoolURI != "" {
+			c.OtherPools = append(c.OtherPools, p.PoolURI)
+		}
+	}
 	open := n.cfg.SIP.LoopbackWithoutChallenge
 	if a := n.cfg.Listen.SIP; a != "" {
 		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tcp", Addr: a, Setting: "listen.sip", AllowUnchallenged: open},
@@ -47,6 +53,11 @@ func (n *Node) openFront() error {
 	}
 	if a := n.cfg.Listen.SIPS; a != "" {
 		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tls", Addr: a, Setting: "listen.sips", TLS: n.identity.Server(), AllowUnchallenged: open})
+	}
+	for i, l := range c.Listeners {
+		if !config.IsLoopback(l.Addr) {
+			c.Listeners[i].Host = n.cfg.Host
+		}
 	}
 	f, err := sipfront.New(c, n.backend())
 	if err != nil {

@@ -56,7 +56,9 @@ type Conn struct {
 
 	lastRead  atomic.Int64 // Unix nanoseconds
 	halfSince atomic.Int64 // Unix nanoseconds since a message has been incomplete; 0: none is
+	probed    atomic.Int64 // Unix nanoseconds of the last call of Probed
 	known     atomic.Bool  // the application knows the user
+	shared    atomic.Bool  // Carry was called
 	signer    atomic.Pointer[Signer]
 
 	// only used by the reader goroutine
@@ -107,12 +109,21 @@ func (c *Conn) Known() {
 	}
 }
 
-// Carry sets the number of users of the connection. The limits of the queue are multiplied by it.
+// Probed starts the time limit for signing in anew, for a peer that only asks whether the server is there.
+func (c *Conn) Probed() { c.probed.Store(time.Now().UnixNano()) }
+
+// Carry says that the connection is shared, and sets the number of its users. The limits of the queue are multiplied by it.
+// What one of them does never closes the connection: a message that is too large is passed over, and a dialog that is too
+// far behind counts as unanswered.
 func (c *Conn) Carry(users int) {
+	c.shared.Store(true)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.users = users
 }
+
+// Shared reports whether Carry was called.
+func (c *Conn) Shared() bool { return c.shared.Load() }
 
 // Heard returns when the last byte arrived from the peer.
 func (c *Conn) Heard() time.Time { return time.Unix(0, c.lastRead.Load()) }
@@ -251,7 +262,7 @@ func (c *Conn) read(h Handler) {
 	h.Opened(c)
 	buf := make([]byte, 0, firstBuffer)
 	var f framer
-	var m Message
+	m := Message{ticket: c.account.limits.Ticket}
 	for {
 		n, err := c.nc.Read(buf[len(buf):min(cap(buf), len(buf)+readLimit)])
 		if n > 0 {
@@ -283,6 +294,7 @@ func (c *Conn) read(h Handler) {
 func (c *Conn) handle(h Handler, f *framer, m *Message, b []byte) int {
 	used := 0
 	for {
+		f.shared = c.shared.Load()
 		kind, n := f.cut(b[used:], m)
 		used += n
 		switch kind {
@@ -295,7 +307,9 @@ func (c *Conn) handle(h Handler, f *framer, m *Message, b []byte) int {
 			m.Source = c.source
 			c.halfSince.Store(0) // the next message cannot have started before now
 			h.Message(c, m)
-			if m.Err != nil && m.Err.Fatal {
+			if m.length > 0 && c.shared.Load() {
+				used, *f = used-n, framer{skip: m.length}
+			} else if m.Err != nil && m.Err.Fatal {
 				c.runAfter()
 				c.Finish(ClosedMalformed)
 				return used
@@ -327,9 +341,9 @@ func refit(buf []byte, used, need int, full bool) []byte {
 	return fresh
 }
 
-// discard reads and discards what a peer sends to a finishing connection.
+// discard reads and discards what a peer sends to a finishing connection. On a shared one that is an answer to each BYE.
 func (c *Conn) discard(buf []byte) {
-	for total := 0; total < MaxMessage; {
+	for total := 0; total < MaxMessage || c.shared.Load(); {
 		c.mu.Lock()
 		s := c.state
 		c.mu.Unlock()

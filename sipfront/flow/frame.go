@@ -8,7 +8,7 @@ type frame uint8
 const (
 	needMore frame = iota // the message is not complete yet
 	gotPing               // CRLF CRLF: the keep-alive of RFC 5626 section 4.4.1
-	gotNoise              // a line end between messages (RFC 3261 section 7.5)
+	gotNoise              // a line end between messages (RFC 3261 section 7.5), or a part of a refused message
 	gotMsg
 )
 
@@ -18,7 +18,9 @@ const (
 type framer struct {
 	seen int // bytes of the head that were already searched for its end
 	need int // length of the whole message; 0: not known yet
+	skip int // bytes of a refused message that have not been passed over yet
 
+	shared   bool // the end of a head that is too long is looked for, so that the stream can go on
 	datagram bool // the bytes are one message: without Content-Length the body extends to their end (RFC 3261 section 18.3)
 }
 
@@ -28,6 +30,10 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 	switch {
 	case f.need > len(b) || len(b) == 0:
 		return needMore, 0
+	case f.skip > 0:
+		n := min(f.skip, len(b))
+		f.skip -= n
+		return gotNoise, n
 	case f.need == 0 && f.seen == 0 && b[0] == '\r':
 		if n := min(len(b), 4); string(b[:n]) == "\r\n\r\n"[:n] {
 			if n == 4 {
@@ -48,16 +54,18 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 	if end >= 0 {
 		head = b[:end]
 	}
-	if len(head) > MaxHead {
-		head = head[:MaxHead]
+	most := MaxHead + m.ticket
+	if f.shared {
+		most = MaxMessage
 	}
+	head = head[:min(len(head), most)]
 	// A bare LF is not a line end in SIP (RFC 3261 section 7). Without this check the sender of a message with only
 	// LFs would wait for ever and never learn the reason.
 	if i := bareLF(head, f.seen); i >= 0 {
 		return broken(head[:i+1], len(b), m, fatal(400, "Bare LF in Message Head"))
 	}
 	switch {
-	case len(head) == MaxHead && end != MaxHead:
+	case len(head) == most && end != most:
 		return broken(head, len(b), m, fatal(400, "Message Head Too Long"))
 	case end < 0:
 		f.seen = max(len(b)-3, 0)
@@ -76,23 +84,26 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 		m.ContentLen = 0
 	}
 	total := end + m.ContentLen
-	if total > MaxMessage {
-		m.fail(fatal(413, "Message Too Large"))
-	}
 	switch {
 	case m.Err != nil && m.Err.Fatal:
+		return gotMsg, len(b)
+	case end-m.beyond > MaxHead:
+		m.Err, m.length = fatal(400, "Message Head Too Long"), total
+		return gotMsg, len(b)
+	case total > MaxMessage:
+		m.Err, m.length = fatal(413, "Message Too Large"), total
 		return gotMsg, len(b)
 	case total > len(b):
 		f.seen, f.need = end, total
 		return needMore, 0
 	}
 	m.Raw, m.Body = b[:total:total], b[end:total:total]
-	*f = framer{datagram: f.datagram}
+	*f = framer{datagram: f.datagram, shared: f.shared}
 	return gotMsg, total
 }
 
 // partial reports whether there is an incomplete message.
-func (f *framer) partial() bool { return f.need > 0 || f.seen > 0 }
+func (f *framer) partial() bool { return f.need > 0 || f.seen > 0 || f.skip > 0 }
 
 // broken returns a message for a head with an invalid structure, with the parts that the answer needs as far as they
 // can be scanned.

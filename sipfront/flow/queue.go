@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"math"
 	"strconv"
 	"sync"
 	"time"
@@ -14,6 +15,7 @@ const (
 	writeChunk    = 16 << 10 // maximum size of one write and one TLS record
 	flushEntries  = 64       // number of queued entries at which a fan-out sends before its end
 	maxUnanswered = 4096     // maximum number of requests of one dialog without an answer
+	maxOfDest     = 1 << 20  // queued bytes of one dialog on a shared connection, above which it gets no more
 )
 
 // kind is the reason for sending a message. Each kind has its own limits, so that one cannot use up those of the other.
@@ -22,6 +24,7 @@ type kind uint8
 const (
 	posted kind = iota // messages about posts and actions of others
 	asked              // answers and replies to the client, and probes
+	owed               // what SendAll has queued
 	kinds
 )
 
@@ -87,8 +90,10 @@ type Dest struct {
 	parts   *Parts        // signed parts except method and number; created with the first signature
 	signer  func() Signer // nil: that of the connection
 	seq     uint32
+	queued  int32        // bytes of its payloads in the queue
 	waiting []unanswered // requests without an answer, oldest first
 	closed  bool
+	overrun bool // a request was left out on a shared connection
 }
 
 type unanswered struct {
@@ -154,10 +159,12 @@ func (e *entry) size() int {
 	return len(e.dest.before) + len(e.dest.middle) + len(e.dest.series) + len(e.pay.tail) + 64
 }
 
+// render appends the message of an entry that leaves the queue.
 func (e *entry) render(b []byte, s *Signer) []byte {
 	if e.dest == nil {
 		return append(b, e.pay.tail...)
 	}
+	e.dest.queued -= int32(len(e.pay.tail))
 	b = e.dest.appendHead(b, e.pay.method, e.seq)
 	var by Signer
 	if e.dest.signer != nil {
@@ -187,11 +194,16 @@ func (c *Conn) post(dest *Dest, pay *Payload, k kind) bool {
 		return false
 	}
 	age := c.age()
-	if len(dest.waiting) >= maxUnanswered {
+	switch behind := len(dest.waiting) >= maxUnanswered; {
+	case c.shared.Load() && (behind || dest.queued > maxOfDest):
+		dest.closed, dest.overrun = true, true
+		return false
+	case behind:
 		c.closeLocked(ClosedUnanswered)
 		return false
 	}
 	dest.seq++
+	dest.queued += int32(len(pay.tail))
 	dest.waiting = append(dest.waiting, unanswered{dest.seq, age})
 	return c.pushLocked(entry{dest: dest, pay: pay, seq: dest.seq, at: age, kind: k})
 }
@@ -219,6 +231,19 @@ func (c *Conn) Send(b []byte) bool {
 	}
 	c.flushLocked()
 	return c.state == open
+}
+
+// SendAll sends complete messages, whose memory the caller limits, without regard to the limits of the queue. It keeps them.
+func (c *Conn) SendAll(all [][]byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.state != open {
+		return
+	}
+	for _, b := range all {
+		c.queue = append(c.queue, entry{pay: &Payload{tail: b}, at: c.age(), kind: owed})
+	}
+	c.flushLocked()
 }
 
 func (c *Conn) pushLocked(e entry) bool {
@@ -365,9 +390,13 @@ func (c *Conn) Answered(dest *Dest, seq uint32) bool {
 }
 
 // Unanswered returns how long the oldest request of dest has been waiting for its answer, or 0 if none is waiting.
+// For a dialog that was too far behind to get a request, that is for ever.
 func (c *Conn) Unanswered(dest *Dest) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if dest.overrun {
+		return math.MaxInt64
+	}
 	if len(dest.waiting) == 0 {
 		return 0
 	}
@@ -376,12 +405,17 @@ func (c *Conn) Unanswered(dest *Dest) time.Duration {
 
 // CloseDest ends the sending half of a dialog. Queued messages are still sent, but no new ones are accepted. It
 // returns a BYE for the peer, which the caller may send.
-func (c *Conn) CloseDest(dest *Dest) (bye []byte) {
+func (c *Conn) CloseDest(dest *Dest) (bye []byte) { return c.Last(dest, byeEnd) }
+
+var byeEnd = NewRequest("BYE", "")
+
+// Last is CloseDest with another last request than BYE.
+func (c *Conn) Last(dest *Dest, pay *Payload) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	dest.closed, dest.waiting = true, nil
 	dest.seq++
-	return AppendBody(dest.appendHead(nil, []byte("BYE"), dest.seq), "", nil)
+	return append(dest.appendHead(nil, pay.method, dest.seq), pay.tail...)
 }
 
 // flushDatagrams sends each queued message in a datagram of its own.

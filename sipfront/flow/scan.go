@@ -8,7 +8,7 @@ import (
 
 // Limits of one message. They bound the memory and the work that a peer can cause.
 const (
-	MaxMessage = 256 << 10 // maximum size of a message on TCP and TLS; a larger one gets 413, and the connection is closed
+	MaxMessage = 256 << 10 // maximum size of a message on TCP and TLS; a larger one gets 413
 	MaxHead    = 16 << 10  // bytes of start line and headers
 	MaxLine    = 8 << 10   // bytes of one header line, unfolded
 	MaxHeaders = 128       // header lines
@@ -42,6 +42,7 @@ const (
 	MinSE
 	PAssertedIdentity
 	PPreferredIdentity
+	Path
 	headerIDs
 )
 
@@ -74,13 +75,17 @@ type Message struct {
 	ContentLen int // -1: no Content-Length header
 	Err        *Error
 	last       [headerIDs]int16 // index of the last header line of an id, plus 1
+
+	ticket int // Limits.Ticket; it stays for all messages of a connection
+	beyond int // bytes of it that this message uses
+	length int // of a message that is refused for its size, if its end is known; otherwise 0
 }
 
 // Error says why a message is refused. The scanned fields of the message are still valid, so that the answer can copy them.
 type Error struct {
 	Status int    // SIP status of the answer
 	Reason string // reason phrase; it never has text of the message
-	Fatal  bool   // the end of the message is not known: the connection must be closed after the answer
+	Fatal  bool   // the rest of the message is not read: the connection is closed after the answer, unless it is shared and the end is known
 }
 
 func (e *Error) Error() string { return strconv.Itoa(e.Status) + " " + e.Reason }
@@ -108,6 +113,45 @@ func (m *Message) Get(id HeaderID) []byte {
 	return nil
 }
 
+// Values returns the items of all lines of a header that is a list of addresses (RFC 3261 section 7.3.1).
+func (m *Message) Values(id HeaderID) (all []string) {
+	for i := range m.Headers {
+		if m.Headers[i].ID != id {
+			continue
+		}
+		for v := m.Headers[i].Value; len(v) > 0; {
+			end := itemEnd(v)
+			if item := bytes.TrimSpace(v[:end]); len(item) > 0 {
+				all = append(all, string(item))
+			}
+			v = v[min(end+1, len(v)):]
+		}
+	}
+	return all
+}
+
+// itemEnd returns the index of the first comma outside quotes and angle brackets, or the length of v.
+func itemEnd(v []byte) int {
+	var closer byte
+	for i := 0; i < len(v); i++ {
+		switch c := v[i]; {
+		case c == '\\' && closer == '"':
+			i++
+		case closer != 0:
+			if c == closer {
+				closer = 0
+			}
+		case c == '"':
+			closer = '"'
+		case c == '<':
+			closer = '>'
+		case c == ',':
+			return i
+		}
+	}
+	return len(v)
+}
+
 // Has reports whether the message has the header.
 func (m *Message) Has(id HeaderID) bool { return m.last[id] != 0 }
 
@@ -116,6 +160,7 @@ func (m *Message) Has(id HeaderID) bool { return m.last[id] != 0 }
 func (m *Message) scanHead(head []byte) {
 	m.Raw, m.Body, m.Method, m.URI, m.SeqMethod = head, nil, nil, nil, nil
 	m.Status, m.Seq, m.ContentLen, m.Err = 0, 0, -1, nil
+	m.beyond, m.length = 0, 0
 	m.Headers = m.Headers[:0]
 	m.last = [headerIDs]int16{}
 	unfold(head)
@@ -223,7 +268,11 @@ func token(b []byte) []byte {
 }
 
 func (m *Message) headerLine(line []byte) HeaderID {
-	if len(line) > MaxLine {
+	switch {
+	case len(line) <= MaxLine:
+	case len(line) <= m.ticket && m.beyond == 0 && hasCredentials(line):
+		m.beyond = len(line)
+	default:
 		m.fail(malformed("Header Line Too Long"))
 		line = line[:MaxLine]
 	}
@@ -260,6 +309,15 @@ func (m *Message) headerLine(line []byte) HeaderID {
 	return h.ID
 }
 
+func hasCredentials(line []byte) bool {
+	name, _, _ := bytes.Cut(line, []byte{':'})
+	id := headerID(bytes.TrimRight(name, " \t"))
+	return id == Authorization || id == ProxyAuthorization
+}
+
+// maxSkipped is the size of the largest body that a shared connection passes over.
+const maxSkipped = 1 << 30
+
 // contentLength reads a Content-Length value. If a second one differs, the end of the message is ambiguous, which
 // could be used for request smuggling. So the connection must be closed.
 func (m *Message) contentLength(v []byte) {
@@ -269,7 +327,7 @@ func (m *Message) contentLength(v []byte) {
 		m.fail(fatal(400, "Malformed Content-Length"))
 	case m.ContentLen >= 0 && m.ContentLen != int(n):
 		m.fail(fatal(400, "Conflicting Content-Length"))
-	case n > MaxMessage:
+	case n > maxSkipped:
 		m.fail(fatal(413, "Message Too Large"))
 	default:
 		m.ContentLen = int(n)
@@ -432,7 +490,7 @@ var longNames = func() (t [22][]longName) {
 		{"max-forwards", MaxForwards}, {"record-route", RecordRoute}, {"require", Require}, {"supported", Supported},
 		{"expires", Expires}, {"event", Event}, {"user-agent", UserAgent}, {"authorization", Authorization},
 		{"proxy-authorization", ProxyAuthorization}, {"session-expires", SessionExpires}, {"min-se", MinSE},
-		{"p-asserted-identity", PAssertedIdentity}, {"p-preferred-identity", PPreferredIdentity}} {
+		{"p-asserted-identity", PAssertedIdentity}, {"p-preferred-identity", PPreferredIdentity}, {"path", Path}} {
 		t[len(n.name)] = append(t[len(n.name)], n)
 	}
 	return t

@@ -20,6 +20,7 @@ type Limits struct {
 	Half           time.Duration // time in which a message must be complete; default 30 s
 	First          time.Duration // time until the application must know the user; default 30 s
 	Handshake      time.Duration // time for the TLS handshake; default 10 s
+	Ticket         int           // bytes of one line with credentials that may exceed MaxLine and MaxHead on a stream; default 0
 }
 
 func (l *Limits) defaults() {
@@ -213,11 +214,11 @@ func (c *Conn) overdue(now time.Time, l *Limits) string {
 	nanos := now.UnixNano()
 	half := c.halfSince.Load()
 	switch {
-	case nanos-c.lastRead.Load() > int64(l.Idle):
+	case nanos-c.lastRead.Load() > int64(l.Idle) && !(c.tcp != nil && c.shared.Load() && c.known.Load()): // a proxy passes no keep-alives on
 		return ClosedIdle
 	case half != 0 && nanos-half > int64(l.Half):
 		return ClosedHalf
-	case !c.known.Load() && now.Sub(c.opened) > l.First:
+	case !c.known.Load() && now.Sub(c.opened) > l.First && nanos-c.probed.Load() > int64(l.First):
 		return ClosedSilent
 	}
 	c.mu.Lock()

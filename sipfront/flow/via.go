@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"hash/maphash"
 	"net/netip"
-	"slices"
 	"strconv"
 )
 
@@ -117,10 +116,36 @@ func (m *Message) Proxied() bool {
 	for range m.hops {
 		n++
 	}
-	return n > 1 || m.Has(RecordRoute) || slices.ContainsFunc(m.Headers, func(h Header) bool {
-		name, _, _ := bytes.Cut(h.Line, []byte{':'})
-		return equalFold(bytes.TrimSpace(name), "path")
-	})
+	return n > 1 || m.Has(RecordRoute) || m.Has(Path)
+}
+
+// Hop returns the protocol and address in the first Via of a request: the name that its last sender has given itself.
+func (m *Message) Hop() string {
+	for hop := range m.hops {
+		return string(bytes.ToLower(bytes.TrimSpace(hop[:paramEnd(hop, 0)])))
+	}
+	return ""
+}
+
+// Behind returns the address from which the last proxy has got a request. It is in the second Via, to which the proxy adds
+// received if the sender has written another one (RFC 3261 section 18.2.1). It is invalid if there is none.
+func (m *Message) Behind() (from netip.Addr) {
+	n := 0
+	for hop := range m.hops {
+		if n++; n < 2 {
+			continue
+		}
+		from = sentBy(hop)
+		for end := paramEnd(hop, 0); end < len(hop); {
+			next := paramEnd(hop, end+1)
+			if name, value, _ := bytes.Cut(hop[end+1:next], []byte{'='}); equalFold(bytes.TrimSpace(name), "received") {
+				from, _ = netip.ParseAddr(string(bytes.Trim(value, " \t[]")))
+			}
+			end = next
+		}
+		break
+	}
+	return from.Unmap().WithZone("")
 }
 
 // FromUDP reports whether the Via of a request's sender, which is the last one, names UDP.

@@ -7,6 +7,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
+	"log"
 	"os"
 	"strings"
 	"sync"
@@ -20,7 +22,7 @@ import (
 // Skew is the allowed error of a client's clock (RFC 4120 section 3.2.3).
 const Skew = 5 * time.Minute
 
-// maxToken limits the token of a client. A user with hundreds of groups has about 12 KB.
+// maxToken limits the token of a client. Windows allows 48,000 bytes.
 const maxToken = 48 << 10
 
 // Acceptor checks tickets.
@@ -214,11 +216,11 @@ func open(t *messages.Ticket, k *keytab.Keytab, name *types.PrincipalName) (err 
 // upnOf returns the user's address in Active Directory, from the privilege attribute certificate (PAC) of the ticket.
 func upnOf(t *messages.Ticket, k *keytab.Keytab, name *types.PrincipalName) (upn string) {
 	defer func() {
-		if recover() != nil { // see unmarshal; the library also needs a logger for parts that it cannot read
+		if recover() != nil { // see unmarshal
 			upn = ""
 		}
 	}()
-	is, p, err := t.GetPACType(k, name, nil)
+	is, p, err := t.GetPACType(k, name, log.New(io.Discard, "", 0)) // it logs parts that it cannot read, such as compressed claims
 	if !is || err != nil || p.UPNDNSInfo == nil {
 		return ""
 	}

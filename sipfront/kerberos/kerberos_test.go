@@ -2,6 +2,7 @@ package kerberos
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"os"
@@ -11,11 +12,17 @@ import (
 	"time"
 
 	"github.com/jcmturner/gofork/encoding/asn1"
+	"github.com/jcmturner/gokrb5/v8/asn1tools"
+	"github.com/jcmturner/gokrb5/v8/crypto"
 	"github.com/jcmturner/gokrb5/v8/gssapi"
+	"github.com/jcmturner/gokrb5/v8/iana/adtype"
+	"github.com/jcmturner/gokrb5/v8/iana/asnAppTag"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/iana/keyusage"
 	"github.com/jcmturner/gokrb5/v8/iana/nametype"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 	"github.com/jcmturner/gokrb5/v8/messages"
+	"github.com/jcmturner/gokrb5/v8/test/testdata"
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
@@ -40,12 +47,15 @@ func keytabOf(t testing.TB, file, password string) *keytab.Keytab {
 }
 
 // ticket returns the token of a client with a ticket for alice at a given time.
-func ticket(t testing.TB, k *keytab.Keytab, ends, at time.Time) ([]byte, types.EncryptionKey) {
+func ticket(t testing.TB, k *keytab.Keytab, ends, at time.Time, change ...func(*messages.Ticket)) ([]byte, types.EncryptionKey) {
 	alice := types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, "alice")
 	tkt, session, err := messages.NewTicket(alice, realm, types.NewPrincipalName(nametype.KRB_NT_SRV_INST, service), realm,
 		asn1.BitString{Bytes: make([]byte, 4), BitLength: 32}, k, etypeID.AES256_CTS_HMAC_SHA1_96, 2, ends.Add(-10*time.Hour), ends.Add(-10*time.Hour), ends, ends)
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, fn := range change {
+		fn(&tkt)
 	}
 	auth, err := types.NewAuthenticator(realm, alice)
 	if err != nil {
@@ -165,5 +175,47 @@ func TestRC4(t *testing.T) {
 	}
 	if client.Check(text, client.Append(nil, text)) {
 		t.Error("our own signature counts as the client's")
+	}
+}
+
+// A ticket as large as Windows allows, with claims that the library cannot read, still has its user principal name.
+func TestLargeTicketWithCompressedClaims(t *testing.T) {
+	must := func(b []byte, err error) []byte {
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	file, now := filepath.Join(t.TempDir(), "keytab"), time.Now()
+	k := keytabOf(t, file, "one")
+	key, _, err := k.GetEncryptionKey(types.NewPrincipalName(nametype.KRB_NT_SRV_INST, service), realm, 2, etypeID.AES256_CTS_HMAC_SHA1_96)
+	must(nil, err)
+	signature := "10000000" + strings.Repeat("00", 12)
+	parts := []struct {
+		kind uint32 // [MS-PAC] section 2.4
+		hex  string
+	}{{1, testdata.MarshaledPAC_Kerb_Validation_Info}, {10, testdata.MarshaledPAC_Client_Info}, {13, testdata.MarshaledPAC_ClientClaimsInfo_XPRESS_HUFF},
+		{12, testdata.MarshaledPAC_UPN_DNS_Info}, {99, strings.Repeat("00", 46_500)}, {7, signature}, {6, signature}}
+	le := binary.LittleEndian
+	pac, data := le.AppendUint64(nil, uint64(len(parts))), []byte(nil)
+	for _, p := range parts {
+		pac = le.AppendUint64(le.AppendUint32(le.AppendUint32(pac, p.kind), uint32(len(p.hex)/2)), uint64(8+16*len(parts)+len(data)))
+		data = must(hex.AppendDecode(data, []byte(p.hex)))
+	}
+	pac = append(pac, data...)
+	copy(pac[len(pac)-12:], must(crypto.Aes256CtsHmacSha96{}.GetChecksumHash(key.KeyValue, pac, keyusage.KERB_NON_KERB_CKSUM_SALT)))
+	token, _ := ticket(t, k, now.Add(time.Hour), now, func(tkt *messages.Ticket) {
+		must(nil, tkt.Decrypt(key))
+		part := tkt.DecryptedEncPart
+		part.AuthorizationData = types.AuthorizationData{{ADType: adtype.ADIfRelevant,
+			ADData: must(asn1.Marshal(types.AuthorizationData{{ADType: adtype.ADWin2KPAC, ADData: pac}}))}}
+		tkt.DecryptedEncPart = messages.EncTicketPart{}
+		tkt.EncPart, err = crypto.GetEncryptedData(asn1tools.AddASNAppTag(must(asn1.Marshal(part)), asnAppTag.EncTicketPart), key, keyusage.KDC_REP_TICKET, 2)
+		must(nil, err)
+	})
+	a, err := Load(file, "n1.contoso.test")
+	must(nil, err)
+	if u, err := a.Accept(token, now); len(token) < 48_000 || err != nil || u.Names[len(u.Names)-1] != "testuser1@test.gokrb5" {
+		t.Errorf("%d bytes: %+v, %v", len(token), u, err)
 	}
 }

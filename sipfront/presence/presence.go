@@ -51,6 +51,11 @@ const Contacts = `<contactList deltaNum="1"><group id="1" name="~" externalURI="
 // EnablePersistentChat must be in lower case (seen of pidgin-sipe). ServerConfiguration is omitted, because clients
 // would use it to look for services that do not exist here.
 func Provisioning(enabled bool, poolURI, roomManagementURL string) []byte {
+	return ProvisioningAmong(nil, enabled, poolURI, roomManagementURL)
+}
+
+// ProvisioningAmong is Provisioning in an organisation that has other pools too ([MS-SIPREGE] section 2.2.2.5.11).
+func ProvisioningAmong(others []string, enabled bool, poolURI, roomManagementURL string) []byte {
 	var b bytes.Buffer
 	property := func(name, value string) {
 		b.WriteString(`<property name="` + name + `">`)
@@ -62,7 +67,7 @@ func Provisioning(enabled bool, poolURI, roomManagementURL string) []byte {
 	if enabled {
 		property("EnablePersistentChat", "true")
 		property("DefaultPersistentChatPoolUri", poolURI)
-		property("PersistentChatPoolUris", poolURI)
+		property("PersistentChatPoolUris", strings.Join(append([]string{poolURI}, others...), " "))
 		if roomManagementURL != "" {
 			property("PersistentChatWebManagerUriInt", roomManagementURL)
 			property("PersistentChatWebManagerUriExt", roomManagementURL)

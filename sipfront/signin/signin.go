@@ -66,6 +66,7 @@ type Flow struct {
 	Datagrams bool   // the flow is only an address (UDP), so only Digest is offered
 	Loopback  bool   // the peer is on this host
 	Source    string // host of the peer
+	Crowded   bool   // Source is a proxy that does not say whom it speaks for, so each account is a source of its own
 
 	association *sipae.Association // nil: messages are not signed
 	user        event.Principal    // the user of the association
@@ -339,7 +340,9 @@ func (s *Server) answerNTLM(f *Flow, r *Request, cred *sipae.Credentials) Answer
 }
 
 // source returns the origin of a password for the guard.
-func (f *Flow) source(u event.Principal) string { return passwords.Source(f.Source, f.Loopback, u) }
+func (f *Flow) source(u event.Principal) string {
+	return passwords.Source(f.Source, f.Loopback || f.Crowded, u)
+}
 
 // tooMany refuses to check passwords for a while.
 func tooMany(pause time.Duration) Answer {
