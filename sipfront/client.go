@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/sipfront/commands"
 	"parley/sipfront/digest"
@@ -21,6 +22,7 @@ type client struct {
 	listener *listener
 	shard    *shard
 	inflight chan struct{} // one element for each running command
+	backlog  backlog
 	born     time.Time
 	crowd    atomic.Pointer[crowd]       // all clients of the flow; nil: it is not shared
 	keys     atomic.Pointer[flow.Signer] // sign the messages to the client
@@ -79,6 +81,9 @@ func (h *handler) Closed(c *flow.Conn, reason string) {
 	first := c.App.(*client)
 	f.farewells.keep(first)
 	for _, cl := range first.all() {
+		if n := f.ledger.seatsOf(cl.allDialogs()); n > 0 && !f.draining.Load() { // thousands of connections can end at once
+			_ = f.cfg.Admission.Wait(f.ctx, admission.Leave, n, admission.Forever) // it fails when the front stops
+		}
 		cl.signOff(partReason(reason))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/internal/doors/signins"
 	"parley/log/event"
 	"parley/projections/chat/passwords"
@@ -55,6 +56,7 @@ type Config struct {
 	Guard          *passwords.Guard   // slows down the guessing of passwords; nil: the front creates its own
 	Vault          *passwords.Vault   // decrypts the stored secrets of passwords
 	SignIns        *signins.Recorder  // records refused sign-ins and closed connections; nil: nothing does
+	Admission      *admission.Queue   // lets posts go first; nil: nothing waits
 	MD5            bool               // also accept Digest with MD5, for clients without SHA-256 (RFC 8760 section 2)
 	DisplayName    string             // of the service, for cmd:getserverinfo
 	RoomPages      string             // URL of the pages where users manage rooms, unless the pool's configuration names others

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"strings"
 
+	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
@@ -81,7 +82,10 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 			return
 		}
 		t := &typing{c: c, d: d, room: id}
-		c.after(func() {
+		if c.front.ledger.inside(d, id) { // the registration is renewed
+			continue
+		}
+		enter := func(error) {
 			t.join(func(err error) {
 				if err == nil {
 					return
@@ -91,6 +95,7 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 				}
 				c.front.end(d, event.PartClosed, "refused")
 			})
-		})
+		}
+		c.after(func() { c.inTurn(job{kind: admission.Join, n: 1, patient: true, do: enter}) })
 	}
 }

@@ -75,6 +75,7 @@ type Front struct {
 	stop        chan struct{}
 	stopOnce    sync.Once
 	wg          sync.WaitGroup // goroutines of the front
+	backlogs    sync.WaitGroup // those that work off what clients have asked for
 }
 
 // listener is a Listener with its bound socket.
@@ -226,6 +227,7 @@ func (f *Front) Serve(ctx context.Context) error {
 	for _, s := range f.udp { // after the last sweep
 		s.Flows.Wait()
 	}
+	f.backlogs.Wait()
 	f.reader.wait()
 	if all != nil {
 		return fmt.Errorf("cannot go on serving SIP clients: %w", all)

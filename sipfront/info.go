@@ -129,16 +129,19 @@ func (c *client) post(p *posting, env *xccos.Envelope, place int, body [32]byte)
 	uri := strings.Clone(it.Post.ChanURI)
 	d.sent.add(o.ID, xccos.Ref{Seq: strings.Clone(it.Seq), EnvID: strings.Clone(env.EnvID)})
 	c.acquire()
-	c.front.backend.Submit(chat.Request{Origin: o, Command: commands.PostOf(room, it.Post)}, func(out chat.Outcome, err error) {
-		c.release()
-		switch {
-		case err != nil:
-			d.sent.take(o.ID)
-		case out.Result.Duplicate:
-			d.copyAgain(o.ID, uri, room, out.Result.MessageID, out.Offset)
-		}
-		p.done(err)
-	})
+	// A post to a room that the client is about to enter waits for the join.
+	c.inTurn(job{post: c.front.ledger.inside(d, room), barrier: true, do: func(error) {
+		c.front.backend.Submit(chat.Request{Origin: o, Command: commands.PostOf(room, it.Post)}, func(out chat.Outcome, err error) {
+			c.release()
+			switch {
+			case err != nil:
+				d.sent.take(o.ID)
+			case out.Result.Duplicate:
+				d.copyAgain(o.ID, uri, room, out.Result.MessageID, out.Offset)
+			}
+			p.done(err)
+		})
+	}})
 }
 
 // moves are the commands for entering and leaving rooms.
@@ -149,7 +152,8 @@ func (c *client) commands(d *dialog, env *xccos.Envelope, body [32]byte) {
 	for i := range env.Items {
 		if it := &env.Items[i]; it.Kind == xccos.Cmd {
 			c.acquire()
-			c.command(&call{d: d, env: env, it: it, place: i, body: body, slot: d.expect(moves[it.ID] || d.sipe)})
+			k := &call{d: d, env: env, it: it, place: i, body: body, slot: d.expect(moves[it.ID] || d.sipe)}
+			c.inTurn(jobOf(d, it, func(refusal error) { c.command(k, refusal) }))
 		}
 	}
 }
@@ -197,11 +201,14 @@ func (k *call) fault(r *chat.Refusal) {
 	})
 }
 
-// command starts one command.
-func (c *client) command(k *call) {
+// command starts one command, unless it was refused a turn.
+func (c *client) command(k *call, refusal error) {
 	f := c.front
 	f.metrics.commands.WithLabelValues(commandLabel(k.it.ID)).Inc()
 	switch {
+	case refusal != nil:
+		k.fail(chat.AsRefusal(refusal))
+		return
 	case k.it.Err != nil:
 		k.fault(chat.Refuse(decodeCode(k.it.Err), "%s", k.it.Err.Text))
 		return

@@ -103,6 +103,16 @@ func (l *ledger) inside(d *dialog, room event.RoomID) bool {
 	return h != nil && h.stage == inside
 }
 
+// seatsOf returns in how many rooms dialogs are.
+func (l *ledger) seatsOf(all []*dialog) (n int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, d := range all {
+		n += len(d.seats)
+	}
+	return n
+}
+
 // stageOf returns the state of a seat.
 func (l *ledger) stageOf(h *seat) stage {
 	l.mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/internal/written/plain"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -185,7 +186,7 @@ func (t *typing) take(text string) {
 		t.accept()
 		t.ask(xccos.CmdChanSrch, &xccos.Data{Search: &xccos.QIB{Type: xccos.SearchByName}}, roomsText)
 	case word == "leave":
-		t.leave()
+		t.c.inTurn(job{do: func(error) { t.leave() }})
 	case word == "help":
 		t.accept()
 		t.say(help)
@@ -235,11 +236,24 @@ func (t *typing) ask(id string, data *xccos.Data, show func(*chat.State, *xccos.
 				s.say(t.d, show(s.state, data), s.reply)
 			})
 		}}
-	f.desk.Answer(k)
+	t.c.acquire() // bounds the backlog
+	t.c.inTurn(jobOf(t.d, k.Item, func(refusal error) {
+		t.c.release()
+		if refusal != nil {
+			k.Reply(0, func(*chat.State) (*xccos.Data, *chat.Refusal) { return nil, chat.AsRefusal(refusal) })
+			return
+		}
+		f.desk.Answer(k)
+	}))
 }
 
 // enter makes the sender enter the room, and waits for the result.
 func (t *typing) enter() error {
+	if f := t.c.front; !f.ledger.inside(t.d, t.room) {
+		if err := f.cfg.Admission.Hurry(admission.Join); err != nil {
+			return err
+		}
+	}
 	done := make(chan error, 1)
 	t.join(func(err error) { done <- err })
 	select {

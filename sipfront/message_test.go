@@ -143,8 +143,8 @@ func TestOrdinaryClient(t *testing.T) {
 	}
 	secret := s.phone("carol")
 	secret.write(room, "join")
+	secret.hear() // who is there
 	s.changeRoom(lobby, func(i *event.RoomInfo) { i.Disabled = true })
-	secret.hear()
 	expect(secret, from+"You are no longer in this room.")
 
 	posts := 0

@@ -89,6 +89,9 @@ func (c *client) cold(m *flow.Message, method string) {
 		c.refuse(m, 416, "Unsupported URI Scheme", "scheme") // RFC 3261 section 8.2.2.1
 		return
 	}
+	if !c.maySignIn(m, method) {
+		return
+	}
 	parsed, err := c.front.parser.ParseSIP(m.Raw)
 	req, ok := parsed.(*sip.Request)
 	if err != nil || !ok {

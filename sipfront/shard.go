@@ -170,19 +170,19 @@ func (s *shard) fanOut(r *run) {
 	if r.last <= s.applied { // seen in the snapshot that the shard started from
 		return
 	}
-	delivered := 0
+	delivered, posts := 0, 0
 	for _, a := range r.acts() {
 		if a.Offset <= s.applied {
 			continue
 		}
 		if n := s.carryOut(a, r.after); n > 0 {
 			if delivered += n; a.posted() != nil {
-				s.posted = append(s.posted, a.At.UTC())
+				s.posted, posts = append(s.posted, a.At.UTC()), posts+n
 			}
 		}
 	}
 	s.applied, s.state, s.replied = r.last, r.after, 0
-	s.front.load.spend(delivered)
+	s.front.load.spend(posts) // not the notices of joins: no post is refused for them
 	s.front.metrics.deliveries.Add(float64(delivered))
 	kept := s.waiting[:0]
 	for _, t := range s.waiting {

@@ -93,7 +93,7 @@ func (f *Front) finalAnswer(echo []byte, err error) []byte {
 	f.metrics.rejected.WithLabelValues("post_" + string(r.Code)).Inc()
 	b = flow.AppendStatus(b, status, reason)
 	b = append(b, echo...)
-	if r.RetryAfter > 0 {
+	if r.RetryAfter > 0 && status != 503 {
 		b = fmt.Appendf(b, "Retry-After: %d\r\n", r.RetryAfter)
 	}
 	if status == 503 {

@@ -42,6 +42,17 @@ var ErrBroken = fmt.Errorf("%w", ErrUnavailable)
 // errNotNow is the ErrUnavailable of nodes that answer, but cannot handle the request now.
 var errNotNow = fmt.Errorf("%w", ErrUnavailable)
 
+// busy is the errNotNow of nodes of which one is too busy and has done nothing.
+type busy struct {
+	error
+	pause time.Duration // that it asks for
+}
+
+func (b busy) Unwrap() error { return b.error }
+
+// busyWithin is how long a request is repeated while the nodes are busy.
+const busyWithin = 10 * time.Minute
+
 // ElectWithin is a Patience for changes that only the leader makes: a pool without a leader elects one within this time.
 const ElectWithin = 5 * time.Second
 
@@ -158,6 +169,7 @@ func newHTTP(roots *x509.CertPool, answer time.Duration) *http.Client {
 			DialContext:           (&net.Dialer{Timeout: dialTimeout}).DialContext,
 			TLSClientConfig:       &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots},
 			TLSHandshakeTimeout:   dialTimeout,
+			MaxIdleConnsPerHost:   16, // for requests side by side: a handshake costs more than most of them
 			ResponseHeaderTimeout: answer,
 			ExpectContinueTimeout: answer, // a node can refuse an upload before it is sent
 		},
@@ -313,12 +325,16 @@ func (c *Client) try(ctx context.Context, h *http.Client, r Request, use func(*h
 	if c.broken != nil {
 		return c.broken
 	}
-	for late := time.Now().Add(r.Patience); ; {
+	for began, told := time.Now(), false; ; {
 		err := c.tryOnce(ctx, h, r, use)
-		if !errors.Is(err, errNotNow) || time.Now().After(late) {
-			return err
+		patience, pause := r.Patience, askEvery
+		if b, ok := errors.AsType[busy](err); ok {
+			if patience, pause = busyWithin, b.pause; !told && c.warn != nil {
+				c.warn("the pool is busy, and people who are chatting go first: waiting")
+			}
+			told = true
 		}
-		if wait.Sleep(ctx, askEvery) != nil {
+		if !errors.Is(err, errNotNow) || time.Since(began) >= patience || wait.Sleep(ctx, pause) != nil {
 			return err
 		}
 	}
@@ -354,6 +370,9 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 		}
 		failed = append(failed, u)
 	}
+	if i := slices.IndexFunc(failed, func(u *unavailable) bool { return u.pause > 0 }); i >= 0 {
+		return busy{class.Errorf(errNotNow, "no node can do this now: %s", summary(failed)), failed[i].pause}
+	}
 	if len(c.urls) == 1 && len(failed) == 1 && failed[0].answered {
 		return class.Errorf(errNotNow, "%s cannot do this now: %s; `parley pool status` shows the nodes", failed[0].host, failed[0].why)
 	}
@@ -386,6 +405,7 @@ const notHTTPS = "this port is not for HTTPS; use the one of listen.https in the
 type unavailable struct {
 	host, why string
 	answered  bool
+	pause     time.Duration // for which a busy node asks
 }
 
 func (u *unavailable) Error() string { return u.host + ": " + u.why }
@@ -463,7 +483,7 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 		return nil, fmt.Errorf("%s answered %s, which is not an answer of the admin API; give the HTTPS address of a node (listen.https)", base, resp.Status)
 	}
 	if errors.Is(p, chat.ErrUnavailable) {
-		return nil, &unavailable{req.URL.Host, p.Detail, true}
+		return nil, &unavailable{req.URL.Host, p.Detail, true, time.Duration(p.RetryAfter) * time.Second}
 	}
 	if p.Status == http.StatusNotFound && strings.HasPrefix(p.Detail, "no such resource: ") { // the text of all versions
 		return nil, class.Errorf(p, "the node at %s does not know this request (%s); it probably runs an older version than this program: see docs/runbook.md, Upgrading", req.URL.Host, p.Detail)
@@ -505,5 +525,5 @@ func (c *Client) classify(base string, err error) error {
 	if errors.As(err, new(tls.RecordHeaderError)) || strings.Contains(why, "HTTP response to HTTPS client") {
 		why = notHTTPS
 	}
-	return &unavailable{strings.TrimPrefix(base, "https://"), why, false}
+	return &unavailable{strings.TrimPrefix(base, "https://"), why, false, 0}
 }

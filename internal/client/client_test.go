@@ -155,6 +155,23 @@ func TestPatience(t *testing.T) {
 	}
 }
 
+// A request needs no patience to wait for a busy node, and it waits as long as the node asks.
+func TestBusy(t *testing.T) {
+	s := newSite(t)
+	var asked []time.Time
+	c := s.client(closed(t), s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if asked = append(asked, time.Now()); len(asked) == 1 {
+			w.WriteHeader(503)
+			fmt.Fprint(w, `{"status":503,"code":"unavailable","detail":"the server is busy","retry_after":1}`)
+			return
+		}
+		s.api.ServeHTTP(w, r)
+	})))
+	if err := c.Do(t.Context(), getPool, nil); err != nil || len(asked) != 2 || asked[1].Sub(asked[0]) < time.Second {
+		t.Errorf("%v after requests at %v", err, asked)
+	}
+}
+
 // The status is that of a node that knows the leader, and not of one that does not belong to the pool.
 func TestStatusOfThePool(t *testing.T) {
 	s := newSite(t)

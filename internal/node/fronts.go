@@ -11,7 +11,6 @@ import (
 	"parley/internal/setup/config"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/search"
 	"parley/sipfront"
 	"parley/sipfront/flow"
 	"parley/sipfront/kerberos"
@@ -31,7 +30,7 @@ func (n *Node) applied(run []event.Envelope, before, after *chat.State) {
 
 func (n *Node) openFront() error {
 	c := sipfront.Config{
-		Node: n.id, Logger: n.logger, MD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns,
+		Node: n.id, Logger: n.logger, MD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Authentication: n.cfg.SIP.Authentication, Host: n.fqdn(), SessionExpires: n.cfg.SIP.SessionExpires, RegisterExpires: n.cfg.SIP.RegisterExpires, RoomPages: n.roomPages(),
 	}
 	if k := n.cfg.SIP.KerberosKeytab; k != "" {
@@ -92,7 +91,7 @@ func (n *Node) fqdn() string {
 
 // openBrowser lets browsers in.
 func (n *Node) openBrowser() {
-	f := browser.New(browser.Config{Node: n.id, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Vault: n.vault, Logger: n.logger,
+	f := browser.New(browser.Config{Node: n.id, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Mentions: n.views.MentionsOf, Spans: n.views.Mentions.Rows.Spans,
 		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts})
 	n.browser.Store(f)
@@ -115,7 +114,3 @@ func (b backend) Available() bool {
 
 // webBackend is the node as browsers see it.
 type webBackend struct{ backend }
-
-func (b webBackend) FindMessages(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool) ([]search.Hit, error) {
-	return b.Hits(ctx, q, visible)
-}

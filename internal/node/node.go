@@ -24,6 +24,7 @@ import (
 
 	"parley/internal/audit"
 	"parley/internal/disks/datadir"
+	"parley/internal/doors/admission"
 	"parley/internal/doors/signins"
 	"parley/internal/node/archives"
 	"parley/internal/node/compare"
@@ -53,6 +54,9 @@ type Node struct {
 	id       event.NodeID
 	logger   *slog.Logger
 	registry *prometheus.Registry
+
+	admission *admission.Queue
+	newest    atomic.Pointer[submitted] // the last request that was submitted
 
 	parts
 	ports

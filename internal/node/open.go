@@ -13,6 +13,7 @@ import (
 
 	"parley/internal/audit"
 	"parley/internal/disks/datadir"
+	"parley/internal/doors/admission"
 	"parley/internal/doors/signins"
 	"parley/internal/node/archives"
 	"parley/internal/node/compare"
@@ -45,6 +46,8 @@ func open(cfg config.Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(),
 		raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
 	n.run, n.cancel = context.WithCancel(context.Background())
+	n.admission = admission.New(n.catchUp)
+	n.registry.MustRegister(n.admission.Collectors()...)
 	for _, step := range []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openFiles, n.openReaders, n.openProvider, n.openWeb} {
 		if err := step(); err != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), closeWithin)

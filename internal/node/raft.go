@@ -144,7 +144,11 @@ func (n *Node) Submit(r chat.Request, done func(chat.Outcome, error)) {
 		r.Command = &named
 	}
 	answered := n.tracer.Receive(&r)
+	s := &submitted{answered: make(chan struct{})}
+	n.newest.Store(s)
 	n.router.Submit(r, func(o chat.Outcome, err error) {
+		s.at = o.Offset
+		close(s.answered)
 		answered(o, err)
 		if err != nil {
 			err = chat.AsRefusal(err)

@@ -89,7 +89,7 @@ func (n *Node) openWeb() (err error) {
 		mux := http.NewServeMux()
 		mux.Handle(admin.Prefix+"/", h)
 		mux.Handle(files.Prefix, n.files)
-		n.serveHTTP(httpd.TLS(n.https, n.identity.WebServer(n.cfg.Node), n.logger), n.pages(mux))
+		n.serveHTTP(httpd.TLS(n.https, n.identity.WebServer(n.cfg.Node), n.admission, n.logger), n.pages(mux))
 	}
 	return nil
 }

@@ -65,7 +65,7 @@ type Refusal struct {
 	Principal event.Principal // the principal that the refusal is about, if any
 	Rows      []RowFault      // all invalid rows of an import, a change of roles or a grant
 
-	RetryAfter uint32 // with CodeTooFast: seconds
+	RetryAfter uint32 // seconds; with CodeTooFast, and with CodeUnavailable if a busy node has done nothing
 }
 
 // RowFault says what is wrong with a row.

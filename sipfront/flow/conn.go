@@ -23,6 +23,8 @@ import (
 
 // Handler is the application. All its methods for a connection are called on the connection's reader goroutine, first
 // Opened and last Closed. While a method blocks, nothing more is read.
+//
+// If it has a method Handshake() bool, that is called before each TLS handshake. It may block; false closes the connection.
 type Handler interface {
 	Opened(*Conn)
 	// Message handles one message. m and its slices are invalid after it returns. A malformed message has m.Err; if

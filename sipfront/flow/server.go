@@ -120,6 +120,11 @@ func (s *Server) accept(nc net.Conn, conf *tls.Config, app any) {
 		defer s.wg.Done()
 		defer s.forget(c)
 		if c.secure {
+			if h, ok := s.handler.(interface{ Handshake() bool }); ok && !h.Handshake() {
+				c.Close(ClosedHandshake)
+				s.handler.Refused("overload")
+				return
+			}
 			ctx, cancel := context.WithTimeout(context.Background(), s.limits.Handshake)
 			err := c.nc.(*tls.Conn).HandshakeContext(ctx)
 			cancel()

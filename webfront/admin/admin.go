@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/internal/doors/signins"
 	"parley/internal/erasure/traces"
 	"parley/internal/postings"
@@ -221,6 +222,8 @@ type Options struct {
 	Guard *passwords.Guard
 	// SignIns records refused tokens; nil: nothing does.
 	SignIns *signins.Recorder
+	// Admission lets posts go before imports and reads; nil: nothing waits.
+	Admission *admission.Queue
 }
 
 // API is the handler.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
+	"parley/internal/doors/admission"
 	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -42,7 +43,7 @@ func (a *API) dataRoutes() []route {
 				{Name: "scope", Many: true, Doc: "only these categories, their rooms and messages"},
 				{Name: "start_date", Kind: "date-time", Doc: "only messages posted at or after this time"},
 				{Name: "files", Kind: "boolean", Doc: "also export the files that these messages link to"}}},
-		{method: "POST", path: "/data/import", right: roles.DataImport, lines: true, out: transfer.Result{}, maxBody: maxArchive, params: []param{whatIf}, handle: a.importData,
+		{method: "POST", path: "/data/import", right: roles.DataImport, imports: true, lines: true, out: transfer.Result{}, maxBody: maxArchive, params: []param{whatIf}, handle: a.importData,
 			summary: "Import an export file as a whole or not at all; answers with lines of progress, then the result or a problem with all bad rows. It can be repeated"},
 	}
 }
@@ -110,9 +111,12 @@ const (
 	leaderEvery  = 200 * time.Millisecond
 )
 
-// persist submits one of several commands of a request, and submits it again while there is no leader. Its identity stays
-// the same, so it takes effect once.
+// persist submits one of several commands of a request in its turn, and submits it again while there is no leader. Its identity
+// stays the same, so it takes effect once.
 func (a *API) persist(ctx context.Context, r chat.Request) (chat.Outcome, error) {
+	if err := a.Admission.Wait(ctx, admission.Import, 1, admission.Forever); err != nil {
+		return chat.Outcome{}, err
+	}
 	for end := time.Now().Add(leaderWithin); ; {
 		out, err := a.Pool.Submit(ctx, r)
 		if !errors.Is(err, chat.ErrUnavailable) || time.Now().After(end) {
@@ -199,7 +203,7 @@ type DirectoryImported struct {
 }
 
 func (a *API) directoryRoutes() []route {
-	return []route{{method: "POST", path: "/directory/import", right: roles.UserChange, in: ImportDirectory{}, out: DirectoryImported{}, lines: true, params: []param{whatIf}, maxBody: maxImport,
+	return []route{{method: "POST", path: "/directory/import", right: roles.UserChange, imports: true, in: ImportDirectory{}, out: DirectoryImported{}, lines: true, params: []param{whatIf}, maxBody: maxImport,
 		summary: "Create, change and remove accounts, groups and units, all of them or none; answers with lines of progress, then the result or a problem with all bad rows", handle: a.importDirectory}}
 }
 

@@ -75,7 +75,7 @@ func (n *Nodes) Client(id event.NodeID) *http.Client {
 // clientOf returns a client for another node. It gets the TLS configuration for each connection, because certificates
 // may be renewed.
 func clientOf(config func(node string) *tls.Config, id event.NodeID) *http.Client {
-	return &http.Client{Transport: &http.Transport{MaxIdleConns: 4, IdleConnTimeout: time.Minute,
+	return &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: time.Minute,
 		DialTLSContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			d := tls.Dialer{Config: config(string(id))}
 			return d.DialContext(ctx, network, addr)

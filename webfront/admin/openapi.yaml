@@ -1272,6 +1272,9 @@ components:
         principal:
           description: the principal that the error is about
           type: string
+        retry_after:
+          description: nothing was done; repeat the request after so many seconds
+          type: integer
         room:
           type: string
         rows:

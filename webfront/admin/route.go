@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 
+	"parley/internal/doors/admission"
 	"parley/internal/doors/gate"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -22,6 +23,7 @@ type route struct {
 	nodes        bool         // other nodes may use it too, with their certificate
 	early        bool         // served before this node has caught up, because it is only about the node
 	recorded     bool         // it reads data of others; handle must call record before it returns anything
+	imports      bool         // like the recorded routes, it lets posts go first
 	summary      string
 	params       []param // of the query; others are refused
 	in, out      any     // zero values of the types of body and answer; nil: none, or not JSON
@@ -120,6 +122,9 @@ func (a *API) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 			return chat.Refuse(chat.CodeNotFound, "wrong pool: this is the pool %s, not %s", s.Domain(), p)
 		}
 	}
+	if err := a.wait(&rt, r); err != nil {
+		return err
+	}
 	limit := rt.maxBody
 	if limit == 0 {
 		limit = maxBody
@@ -134,6 +139,17 @@ func (a *API) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 		a.recordRefused(rt, r, c, err)
 	}
 	return err
+}
+
+// wait returns when the turn of a request has come, or refuses it. Changes do not wait: they may be what ends an overload.
+func (a *API) wait(rt *route, r *http.Request) error {
+	switch {
+	case rt.imports:
+		return a.Admission.Wait(r.Context(), admission.Import, 1, admission.Briefly)
+	case rt.recorded:
+		return a.Admission.Wait(r.Context(), admission.Search, 1, admission.Briefly)
+	}
+	return nil
 }
 
 // check refuses unknown parameters and invalid values, so that a misspelt parameter is not ignored.

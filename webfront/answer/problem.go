@@ -28,6 +28,8 @@ type Problem struct {
 	Principal event.Principal `json:"principal,omitempty" doc:"the principal that the error is about"`
 	Room      event.RoomID    `json:"room,omitempty"`
 	Rows      []ProblemRow    `json:"rows,omitempty" doc:"all bad rows of an import, or the first hundred messages under legal holds"`
+	// Other than after the 503 of a pool without a leader, the outcome is known.
+	RetryAfter uint32 `json:"retry_after,omitempty" doc:"nothing was done; repeat the request after so many seconds"`
 }
 
 // ProblemRow says what is wrong with a row of an import.
@@ -103,7 +105,7 @@ func Of(err error) *Problem {
 		status = http.StatusInternalServerError
 	}
 	p := &Problem{Type: "about:blank", Title: http.StatusText(status), Status: status, Detail: ref.Text, Code: string(ref.Code),
-		Rule: ref.Rule, Principal: ref.Principal, Room: ref.Room}
+		Rule: ref.Rule, Principal: ref.Principal, Room: ref.Room, RetryAfter: ref.RetryAfter}
 	for _, row := range ref.Rows {
 		p.Rows = append(p.Rows, ProblemRow{row.Line, row.Text})
 	}
@@ -127,8 +129,8 @@ func WriteProblem(w http.ResponseWriter, err error) {
 	if p.Status == http.StatusServiceUnavailable {
 		w.Header().Set("Retry-After", "1")
 	}
-	if seconds := chat.AsRefusal(err).RetryAfter; seconds > 0 {
-		w.Header().Set("Retry-After", strconv.FormatUint(uint64(seconds), 10))
+	if p.RetryAfter > 0 {
+		w.Header().Set("Retry-After", strconv.FormatUint(uint64(p.RetryAfter), 10))
 	}
 	w.WriteHeader(p.Status)
 	encode(w, p)

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -68,6 +69,10 @@ func (c *call) catchUp(out *answer.Stream, room event.RoomID, last uint64) (uint
 		r, ok := c.front.cfg.Pool.State().Room(room)
 		if !ok || last >= r.LastMessage {
 			return last, nil
+		}
+		// The answer may have begun, so it is too late for a 503.
+		if err := c.front.cfg.Admission.Wait(c.r.Context(), admission.Read, 1, admission.Forever); err != nil {
+			return last, err
 		}
 		h, list, err := c.history(&chat.ReadHistory{Room: room, From: last + 1, UpTo: last + chat.MaxHistory, Last: chat.MaxHistory})
 		if err != nil {

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
+	"parley/internal/doors/admission"
 	"parley/internal/doors/signins"
 	"parley/internal/written/spans"
 	"parley/log/event"
@@ -52,12 +53,13 @@ type Pool interface {
 
 // Config configures a Front.
 type Config struct {
-	Node    event.NodeID
-	Pool    Pool
-	Guard   *passwords.Guard // slows password guessing down, for all ways to sign in together
-	Vault   *passwords.Vault // opens the stored passwords
-	Logger  *slog.Logger
-	SignIns *signins.Recorder // records refused sign-ins; nil: nothing does
+	Node      event.NodeID
+	Pool      Pool
+	Guard     *passwords.Guard // slows password guessing down, for all ways to sign in together
+	Vault     *passwords.Vault // opens the stored passwords
+	Logger    *slog.Logger
+	SignIns   *signins.Recorder // records refused sign-ins; nil: nothing does
+	Admission *admission.Queue  // lets posts go first; nil: nothing waits
 	// Unchallenged lets clients on this host sign in without a password. It is for the sandbox.
 	Unchallenged bool
 	Provider     *provider.Provider // another service through which users can sign in; nil: there is none
@@ -98,22 +100,22 @@ func New(c Config) *Front {
 		handle       func(*call) error
 	}{
 		{"POST", uploadPath, (*call).upload},
-		{"GET", "/files/{file}/{name}", (*call).download},
-		{"GET", "/me", (*call).me},
+		{"GET", "/files/{file}/{name}", inTurn(admission.Read, (*call).download)},
+		{"GET", "/me", inTurn(admission.SignIn, (*call).me)},
 		{"DELETE", "/session", (*call).signOut},
 		{"GET", "/events", (*call).events},
-		{"GET", "/messages", (*call).searchMessages},
-		{"GET", "/people", (*call).people},
+		{"GET", "/messages", inTurn(admission.Search, (*call).searchMessages)},
+		{"GET", "/people", inTurn(admission.Search, (*call).people)},
 		{"GET", "/categories", (*call).categories},
-		{"GET", "/rooms", (*call).findRooms},
+		{"GET", "/rooms", inTurn(admission.Search, (*call).findRooms)},
 		{"POST", "/rooms", (*call).createRoom},
 		{"GET", "/rooms/{room}", (*call).roomDetails},
 		{"PATCH", "/rooms/{room}", (*call).changeRoom},
-		{"POST", "/rooms/{room}/enter", (*call).enterRoom},
+		{"POST", "/rooms/{room}/enter", inTurn(admission.Join, (*call).enterRoom)},
 		{"POST", "/rooms/{room}/leave", (*call).leaveRoom},
 		{"PUT", "/rooms/{room}/follow", (*call).follow},
 		{"PUT", "/rooms/{room}/read", (*call).markRead},
-		{"GET", "/rooms/{room}/history", (*call).readHistory},
+		{"GET", "/rooms/{room}/history", inTurn(admission.Read, (*call).readHistory)},
 		{"POST", "/rooms/{room}/posts", (*call).post},
 		{"PUT", "/rooms/{room}/posts/{message}", (*call).correct},
 		{"DELETE", "/rooms/{room}/posts/{message}", (*call).withdraw},
@@ -190,6 +192,14 @@ func (f *Front) fail(w http.ResponseWriter, r *http.Request, err error) {
 func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 	f.hub.Applied(batch, before, after)
 	close(*f.advanced.Swap(new(make(chan struct{}))))
+}
+
+// Settle returns when the streams have been handed what Applied has got so far, or when ctx ends.
+func (f *Front) Settle(ctx context.Context) {
+	select {
+	case <-f.hub.Routed():
+	case <-ctx.Done():
+	}
 }
 
 // Run keeps the lists of rooms current and ends the sessions of browsers that are gone, until ctx ends.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"
@@ -39,6 +40,21 @@ func (f *Front) signedIn(h func(*call) error) http.HandlerFunc {
 			return h(c)
 		})
 	}
+}
+
+// inTurn returns a handler whose requests let posts go first.
+func inTurn(k admission.Kind, h func(*call) error) func(*call) error {
+	return func(c *call) error {
+		if err := c.front.wait(c.r, k, 1); err != nil {
+			return err
+		}
+		return h(c)
+	}
+}
+
+// wait returns when the turn of a request has come, or refuses it.
+func (f *Front) wait(r *http.Request, k admission.Kind, n int) error {
+	return f.cfg.Admission.Wait(r.Context(), k, n, admission.Briefly)
 }
 
 // anotherUser reports whether the page was made for somebody else, who has signed in before in another tab of the same browser. The stream

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -93,14 +94,31 @@ func (f *Front) release(d *device) {
 	}
 }
 
-// endIdle ends the sessions of the devices that have not listened for a while.
+// endIdle ends the sessions of the devices that have not listened for a while. Thousands can go at once, so each waits for
+// its turn. What is not done within a second is left to the next tick.
 func (f *Front) endIdle(now time.Time) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	due := func(d *device) bool {
+		_, idle := f.idle[d]
+		return idle && (d.in.Door == event.DoorBot || now.Sub(d.deaf) >= afterwards)
+	}
 	f.mu.Lock()
-	defer f.mu.Unlock()
-	for d := range f.idle {
-		if d.in.Door == event.DoorBot || now.Sub(d.deaf) >= afterwards {
+	all := slices.DeleteFunc(slices.Collect(maps.Keys(f.idle)), func(d *device) bool { return !due(d) })
+	f.mu.Unlock()
+	for _, d := range all {
+		rooms := 0
+		for range f.cfg.Pool.State().SessionsOf(d.user) {
+			rooms++
+		}
+		if rooms > 0 && f.cfg.Admission.Wait(ctx, admission.Leave, rooms, admission.Forever) != nil {
+			return
+		}
+		f.mu.Lock()
+		if due(d) {
 			f.endSessions(d, event.PartClosed)
 		}
+		f.mu.Unlock()
 	}
 }
 

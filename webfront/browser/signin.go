@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/internal/doors/signins"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -200,6 +201,9 @@ func (f *Front) begin(r *http.Request, st *chat.State, user event.Principal, in 
 	if !st.Enabled(user) {
 		f.cfg.SignIns.Refused(in.Door, event.CauseNotEnabled, user, r.RemoteAddr)
 		return t, notEnabled(user)
+	}
+	if err := f.wait(r, admission.SignIn, 1); err != nil {
+		return t, err
 	}
 	sum := t.sum()
 	in.ID, in.SHA256, in.Address, in.Client = t.id(), sum[:], signins.Address(r.RemoteAddr), signins.Client(r.UserAgent())

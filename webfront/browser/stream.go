@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/hub"
@@ -19,6 +20,9 @@ const (
 // afterwards, unless it fails.
 func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.State, error) {
 	f := c.front
+	if err := f.wait(c.r, admission.Join, len(rooms)); err != nil {
+		return nil, nil, err
+	}
 	if err := f.attend(c.device); err != nil {
 		return nil, nil, err
 	}

@@ -59,16 +59,17 @@ var (
 
 // testOnly are packages that no program contains. They are imported by tests, and siptest also by tools that act as a user.
 var testOnly = map[string][]string{
-	"log/logtest":                 nil,
-	"projections/projectionstest": nil,
-	"raftnode/sim":                nil,
-	"compliance/adaptertest":      nil,
-	"webfront/admin/admintest":    nil,
-	"webfront/files/s3/s3test":    nil,
-	"internal/checks/freeport":    nil,
-	"internal/checks/released":    nil,
-	"internal/checks/traits":      nil,
-	"sipfront/siptest":            {"cmd/parley", "cmd/parley-bench", "internal/operate/*"},
+	"internal/doors/admission/admissiontest": nil,
+	"log/logtest":                            nil,
+	"projections/projectionstest":            nil,
+	"raftnode/sim":                           nil,
+	"compliance/adaptertest":                 nil,
+	"webfront/admin/admintest":               nil,
+	"webfront/files/s3/s3test":               nil,
+	"internal/checks/freeport":               nil,
+	"internal/checks/released":               nil,
+	"internal/checks/traits":                 nil,
+	"sipfront/siptest":                       {"cmd/parley", "cmd/parley-bench", "internal/operate/*"},
 }
 
 // everybody are small packages that all may import. A pure package may import only the pure ones.
@@ -80,7 +81,9 @@ var table = []row{
 	{pkg: "internal/written/roomxml", pure: true},
 	{pkg: "internal/doors/gate", may: []string{"internal/written/words", "projections/chat", "projections/files", "projections/history", "log/event"}, never: []ban{noRaft, noSIP, noWeb}},
 	{pkg: "internal/audit/disclosure", may: []string{"internal/postings", "compliance", "compliance/proof", "compliance/proof/contents", "compliance/render", "projections/chat", "log/event"}, never: []ban{noRaft, noSIP, noWeb}},
-	{pkg: "internal/doors/httpd", may: []string{"projections/chat", "webfront/answer"}},
+	{pkg: "internal/doors/admission", may: []string{"projections/chat"}},
+	{pkg: "internal/doors/admission/admissiontest", may: []string{"internal/doors/admission"}},
+	{pkg: "internal/doors/httpd", may: []string{"internal/doors/admission", "projections/chat", "webfront/answer"}},
 	{pkg: "internal/doors/signins", may: []string{"projections/chat", "log/event"}},
 	{pkg: "internal/written/words", pure: true, libs: []string{bleve, norm, "github.com/blevesearch/segment"}},
 	{pkg: "internal/written/spans", pure: true, libs: []string{norm}, may: []string{"log/event"}},
@@ -162,7 +165,7 @@ var table = []row{
 		never: []ban{{"sipfront/flow", "what a user is shown does not depend on the connection"}, noRaft, noWeb}},
 	{pkg: "sipfront/commands", may: []string{"internal/doors/gate", "sipfront/blocks", "sipfront/xccos", "sipfront/xccos/content", "projections/chat", "projections/chat/match", "projections/history", "log/event"},
 		never: []ban{{"sipfront/flow", "what a command is answered does not depend on how it came"}, {"search", "the pool finds rooms and messages; a command only asks"}, noRaft, noWeb}},
-	{pkg: "sipfront", may: []string{"internal/doors/gate", "internal/doors/signins", "sipfront/blocks", "sipfront/commands", "sipfront/xccos", "sipfront/flow", "sipfront/udp", "sipfront/digest", "sipfront/signin", "sipfront/kerberos", "sipfront/internal/bodies", "sipfront/presence", "projections", "projections/chat", "projections/chat/passwords", "projections/chat/policy", "projections/history", "projections/notices", "projections/state", "log/event"},
+	{pkg: "sipfront", may: []string{"internal/doors/admission", "internal/doors/gate", "internal/doors/signins", "sipfront/blocks", "sipfront/commands", "sipfront/xccos", "sipfront/flow", "sipfront/udp", "sipfront/digest", "sipfront/signin", "sipfront/kerberos", "sipfront/internal/bodies", "sipfront/presence", "projections", "projections/chat", "projections/chat/passwords", "projections/chat/policy", "projections/history", "projections/notices", "projections/state", "log/event"},
 		libs:  []string{sipgo},
 		never: []ban{noRaft, {"search", "the backend finds rooms; the front only asks"}, {"compliance", "archiving reads the log, not the wire"}, noWeb}},
 	{pkg: "sipfront/siptest", may: []string{"sipfront/xccos", "log/event"}, libs: []string{sipgo},
@@ -187,7 +190,7 @@ var table = []row{
 	{pkg: "compliance/*", may: []string{"compliance", "compliance/render", "log/event"},
 		never: []ban{noRaft, noSIP, noWeb, {pebble, "its output is a pure function of what the feed hands it"}}},
 
-	{pkg: "webfront/*", may: []string{"internal/postings", "webfront/internal/hub", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
+	{pkg: "webfront/*", may: []string{"internal/doors/admission", "internal/postings", "webfront/internal/hub", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
 		never: []ban{noRaft, noSIP, {pebble, "pages read projections, not rows"}}},
 	{pkg: "webfront/internal/hub", may: []string{"internal/written/spans", "log/event", "projections/chat", "projections/notices"},
 		never: []ban{noRaft, noSIP, {"encoding/json", "listeners encode, each on its own goroutine"}}},

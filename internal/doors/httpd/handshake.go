@@ -7,6 +7,8 @@ import (
 	"net"
 	"runtime/debug"
 	"time"
+
+	"parley/internal/doors/admission"
 )
 
 // handshakeWithin is how long a client may take for the handshake of TLS.
@@ -17,6 +19,7 @@ const handshakeWithin = 10 * time.Second
 type handshakes struct {
 	net.Listener
 	conf   *tls.Config
+	turns  *admission.Queue
 	logger *slog.Logger
 	ctx    context.Context // ends when the listener is closed
 	cancel context.CancelFunc
@@ -28,9 +31,9 @@ type accepted struct {
 	err  error
 }
 
-// TLS returns a listener that does the handshakes for the connections of ln.
-func TLS(ln net.Listener, conf *tls.Config, logger *slog.Logger) net.Listener {
-	h := &handshakes{Listener: ln, conf: conf, logger: logger, done: make(chan accepted)}
+// TLS returns a listener that does the handshakes for the connections of ln, each in its turn.
+func TLS(ln net.Listener, conf *tls.Config, turns *admission.Queue, logger *slog.Logger) net.Listener {
+	h := &handshakes{Listener: ln, conf: conf, turns: turns, logger: logger, done: make(chan accepted)}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	go h.run()
 	return h
@@ -54,6 +57,10 @@ func (h *handshakes) shake(conn net.Conn) {
 			_ = conn.Close()
 		}
 	}()
+	if h.turns.Wait(h.ctx, admission.ConnectHTTPS, 1, admission.Briefly) != nil {
+		_ = conn.Close()
+		return
+	}
 	ctx, cancel := context.WithTimeout(h.ctx, handshakeWithin)
 	defer cancel()
 	c := tls.Server(conn, h.conf)

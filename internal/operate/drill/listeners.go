@@ -1,10 +1,13 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -18,6 +21,8 @@ import (
 const (
 	// smallRoom is how many listeners share a room in a storm.
 	smallRoom = 30
+	// gently is how many listeners sign in side by side before a drill.
+	gently = 200
 	// burst is how many messages a large room gets at once.
 	burst = 20
 	// spareFiles is how many open files this process needs besides the connections of listeners.
@@ -52,7 +57,7 @@ func (r *run) withListeners(roomSize int, do func([]*listener) error) error {
 		}
 	}
 	defer disconnect(all)
-	for few := range slices.Chunk(all, accountsAtOnce) { // gently: this is not yet the event of the drill
+	for few := range slices.Chunk(all, gently) { // this is not yet the event of the drill
 		if _, err := r.signIn(few); err != nil {
 			return err
 		}
@@ -91,6 +96,7 @@ func (r *run) signIn(all []*listener) ([]time.Duration, error) {
 			errs[i] = l.connect(ctx, r.crowd)
 			took[i] = time.Since(began)
 		})
+		runtime.Gosched() // real clients have their own processors: the crowd must not wait for thousands of keys that these make for TLS
 	}
 	work.Wait()
 	if errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil }); len(errs) > 0 {
@@ -100,7 +106,7 @@ func (r *run) signIn(all []*listener) ([]time.Duration, error) {
 	return took, nil
 }
 
-// connect signs in. After a refusal it tries another node 1 to 5 seconds later, which is what nodes ask for in Retry-After.
+// connect signs in. After a failure it tries another node, after the pause that Retry-After asks for or else after 1 to 5 seconds.
 func (l *listener) connect(ctx context.Context, c *crowd) (err error) {
 	o := siptest.Options{User: l.user, Epid: l.device, Timeout: sipTimeout, OnPost: func(p *xccos.Post) {
 		if p.Text != burstText(l.heard.Load()) {
@@ -108,8 +114,16 @@ func (l *listener) connect(ctx context.Context, c *crowd) (err error) {
 		}
 		l.heard.Add(1)
 	}}
+	var asked atomic.Int64 // seconds
+	o.OnBusy = func(retryAfter string) {
+		n, _ := strconv.Atoi(retryAfter) // 0: it names no time
+		asked.Store(int64(n))
+	}
 	for {
-		if l.conn, err = c.connect(l.at, l.room, o); err == nil || wait.Sleep(ctx, time.Second+rand.N(4*time.Second)) != nil {
+		if l.conn, err = c.connect(l.at, l.room, o); err == nil {
+			return nil
+		}
+		if wait.Sleep(ctx, cmp.Or(time.Duration(asked.Swap(0))*time.Second, time.Second+rand.N(4*time.Second))) != nil {
 			return err
 		}
 		l.at = c.another(l.at)

@@ -63,8 +63,31 @@ func (p *Pool) newRoom(ctx context.Context) (string, error) {
 	return room.Room, err
 }
 
-// accountsAtOnce is how many accounts are made side by side.
-const accountsAtOnce = 16
+// accountsAtOnce is how many accounts one request makes.
+const accountsAtOnce = 500
+
+// importAccounts makes accounts, and remembers them for Close.
+func (p *Pool) importAccounts(ctx context.Context, users []string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	ctx, cancel := uninterrupted(ctx)
+	defer cancel()
+	var in admin.ImportDirectory
+	for i, user := range users {
+		in.Rows = append(in.Rows, admin.ImportRow{Line: uint32(i + 1), Kind: "user", Address: user, Password: &p.password})
+	}
+	r := client.Request{Method: http.MethodPost, Path: []string{"directory", "import"}, Body: in, Key: rand.Text(), Patience: client.ElectWithin}
+	if err := p.api.Import(ctx, r, int64(len(users)), func(string, int64, int64) {}, func(error) {}, new(admin.DirectoryImported)); err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, user := range users {
+		p.made = append(p.made, []string{"users", user})
+	}
+	return nil
+}
 
 // needAccounts makes accounts until there are n.
 func (p *Pool) needAccounts(ctx context.Context, n int) error {
@@ -73,9 +96,7 @@ func (p *Pool) needAccounts(ctx context.Context, n int) error {
 		for i := range min(accountsAtOnce, n-len(p.users)) {
 			users = append(users, fmt.Sprintf("%s-%d@%s", p.name, len(p.users)+i+1, p.domain))
 		}
-		if err := together(users, func(user string) error {
-			return p.create(ctx, "users", user, objects.UserChange{User: &user, Password: &p.password}, nil)
-		}); err != nil {
+		if err := p.importAccounts(ctx, users); err != nil {
 			return err
 		}
 		if err := p.api.Do(ctx, client.Request{Method: http.MethodPost, Path: []string{"policies", "grant"},

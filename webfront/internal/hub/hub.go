@@ -55,6 +55,13 @@ func (h *Hub) Applied(batch []event.Envelope, before, after *chat.State) {
 // Tick sends the digests of the runs so far.
 func (h *Hub) Tick() { h.enqueue(0, h.sendDigests) }
 
+// Routed returns a channel that is closed when the runs so far are routed. If they are dropped, it stays open.
+func (h *Hub) Routed() <-chan struct{} {
+	done := make(chan struct{})
+	h.enqueue(0, func() { close(done) })
+	return done
+}
+
 func (h *Hub) enqueue(weight int, job func()) {
 	h.queueMu.Lock()
 	defer h.queueMu.Unlock()

@@ -55,14 +55,16 @@ let user = "";
 export const actFor = (address) => (user = address);
 
 /**
- * ask sends a request and returns the answer. If the user is not signed in any more, the window gets the event "signedout".
+ * ask sends a request and returns the answer. It repeats it for a minute while the server is busy and names a pause.
+ * If the user is not signed in any more, the window gets the event "signedout".
  * @param {string} method
  * @param {string} path
  * @param {object} [body] a Blob is sent as it is
  * @param {{keepalive?: boolean, patience?: number}} [options] patience: milliseconds until the request is given up
+ * @param {number} [waited] seconds, after earlier tries
  * @returns {Promise<any>}
  */
-export async function ask(method, path, body, options = {}) {
+export async function ask(method, path, body, options = {}, waited = 0) {
   const { patience = 20_000, ...rest } = options;
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), patience);
@@ -87,6 +89,14 @@ export async function ask(method, path, body, options = {}) {
     dispatchEvent(new Event("signedout"));
   }
   const problem = await r.json().catch(() => ({}));
+  if (r.status === 503 && problem.retry_after > 0) {
+    await new Promise((done) => {
+      setTimeout(done, (problem.retry_after + Math.random()) * 1000); // also after the last try: some callers ask again
+    });
+    if (waited < 60) {
+      return ask(method, path, body, options, waited + problem.retry_after);
+    }
+  }
   throw new Refusal(r.status, problem.code ?? "", reason({ detail: r.statusText, ...problem }), problem.rule, problem.principal);
 }
 

@@ -1,0 +1,27 @@
+package admin_test
+
+import (
+	"testing"
+
+	"parley/internal/doors/admission"
+	"parley/internal/doors/admission/admissiontest"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+// A busy node refuses imports and reads before it stores anything, and goes on taking changes.
+func TestBusy(t *testing.T) {
+	node := admissiontest.New(t)
+	f := newFixture(t, func(o *admin.Options) { o.Admission = node.Queue })
+	node.Stall(admission.Search, admission.Import)
+	f.town()
+	before := f.head()
+	for path, method := range map[string]string{"/directory/import": "POST", "/data/import": "POST", "/messages": "GET", "/log/events": "GET"} {
+		if p := f.refused(503, chat.CodeUnavailable, method, path, ""); p.RetryAfter == 0 {
+			t.Errorf("%s: %+v", path, p)
+		}
+	}
+	if f.head() != before {
+		t.Errorf("it has stored %+v", f.last())
+	}
+}

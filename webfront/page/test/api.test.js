@@ -1,0 +1,24 @@
+import { Browser } from "./browser.mjs";
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { ask } from "../client/api.js";
+
+test("a request is repeated when a busy server has asked for it", async () => {
+  const browser = new Browser();
+  const asked = ask("GET", "/me");
+  await browser.requests[0].answer({ code: "unavailable", retry_after: 3 }, 503);
+  await browser.pass(2999);
+  assert.equal(browser.requests.length, 0);
+  await browser.pass(1001);
+  await browser.requests[0].answer({ name: "Alice" });
+  assert.deepEqual(await asked, { name: "Alice" });
+});
+
+test("a request whose outcome is unknown is not repeated", async () => {
+  const browser = new Browser();
+  const refused = assert.rejects(ask("POST", "/rooms", {}), { status: 503 });
+  await browser.requests[0].answer({ code: "unavailable" }, 503);
+  await refused;
+});
