@@ -157,6 +157,9 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -timeout 15m -run 'TestProvider$$' ./webfront/realbrowser -lemonldap "$(abspath $(BIN))/lemonldap" -v
 	@command -v firefox-esr >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq firefox-esr >/dev/null
 	$(GO) test -count=1 -timeout 15m -run 'TestFirefox$$' ./webfront/realbrowser -firefox firefox-esr -v
+	@DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $$(apt-cache depends clamav-daemon | grep -o 'libclamav[0-9][0-9]*') >/dev/null
+	@cd "$(BIN)" && rm -f clamav-daemon_*.deb && apt-get download -qq clamav-daemon 2>/dev/null && dpkg-deb -x clamav-daemon_*.deb clamav # installed, it would fetch signatures
+	$(GO) test -count=1 -run 'TestClamd$$' ./webfront/files -clamd "$(abspath $(BIN))/clamav/usr/sbin/clamd" -v
 	@[ -x "$(BIN)/versitygw" ] || CGO_ENABLED=0 GOBIN="$(abspath $(BIN))" $(GO) install -p 2 $(VERSITY)
 	$(GO) test -count=1 -timeout 15m -run 'TestS3$$' ./webfront/realbrowser -s3gateway "$(abspath $(BIN))/versitygw" -v
 	@$(MAKE) --no-print-directory upgrade

@@ -1,6 +1,7 @@
 package compliance
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -46,6 +47,9 @@ type MailServer struct {
 	CA       func() ([]byte, error) // returns the present CA certificates in PEM format; nil: the system's
 	User     string                 // empty: no authentication
 	Password func() (string, error) // returns the present password
+
+	ImplicitTLS bool                                  // TLS from the first byte, as always on port 465, instead of STARTTLS
+	Token       func(context.Context) (string, error) // returns the present access token for XOAUTH2; nil: Password is used
 }
 
 // Options reads the options of a feed. It remembers the first error, and the options that were not read.

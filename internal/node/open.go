@@ -135,8 +135,8 @@ func (n *Node) openFiles() error {
 	if a := n.cfg.Files.Clamd; a != "" {
 		c.Scan = files.Clamd(a)
 	}
-	if c.Bucket, err = n.bucket(); err != nil {
-		return err
+	if c.Bucket, err = n.cfg.Files.S3.Open(); err != nil {
+		return fmt.Errorf("files.s3: %w", err)
 	}
 	n.files = files.New(c)
 	return nil

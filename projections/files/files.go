@@ -3,6 +3,7 @@
 package files
 
 import (
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
@@ -519,4 +520,19 @@ func (f *Files) Needed(sum []byte, after event.Offset) (needed, known bool, err 
 		return !needed
 	})
 	return needed, known, err
+}
+
+// RemovedBetween returns the SHA-256 of the files that were removed after an event, up to another one.
+func (f *Files) RemovedBetween(after, until event.Offset) (sums [][sha256.Size]byte, err error) {
+	r, err := f.reader()
+	if err != nil || until <= after {
+		return nil, err
+	}
+	err = r.Scan(key(rowContent), key(rowContent+1), func(k, v []byte) bool {
+		if removed := event.Offset(binary.BigEndian.Uint64(v)); after < removed && removed <= until {
+			sums = append(sums, [sha256.Size]byte(k[1:]))
+		}
+		return true
+	})
+	return sums, err
 }

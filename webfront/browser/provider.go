@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,8 @@ import (
 // what went wrong in the end, is in short-lived cookies: every node of the pool can go on, and no link can put words into the page.
 
 const (
-	attemptCookie = "parley-signin"
+	attemptCookie = "parley-signin-" // and the state: each tab has its own
+	maxAttempts   = 8
 	attemptLife   = 10 * time.Minute
 	saidCookie    = "parley-said"
 	saidLife      = time.Minute
@@ -75,17 +77,21 @@ func (f *Front) goToProvider(w http.ResponseWriter, r *http.Request) {
 	}
 	a.Attempt = begun
 	content, _ := json.Marshal(a) // it has texts only
-	http.SetCookie(w, cookieFor(r, attemptCookie, base64.RawURLEncoding.EncodeToString(content), attemptLife))
+	others := slices.DeleteFunc(r.Cookies(), func(k *http.Cookie) bool { return !strings.Contains(k.Name, attemptCookie) })
+	for _, k := range others[:max(0, len(others)+1-maxAttempts)] { // browsers send the oldest first
+		http.SetCookie(w, cookieFor(r, k.Name[strings.Index(k.Name, attemptCookie):], "", -1))
+	}
+	http.SetCookie(w, cookieFor(r, attemptCookie+a.State, base64.RawURLEncoding.EncodeToString(content), attemptLife))
 	http.Redirect(w, r, next, http.StatusSeeOther)
 }
 
 func (f *Front) comeFromProvider(w http.ResponseWriter, r *http.Request) {
-	a := attempt{}
-	content, err := base64.RawURLEncoding.DecodeString(cookieNamed(r, attemptCookie))
+	a, name := attempt{}, attemptCookie+r.URL.Query().Get("state")
+	content, err := base64.RawURLEncoding.DecodeString(cookieNamed(r, name))
 	if err != nil || json.Unmarshal(content, &a) != nil {
 		a = attempt{}
 	}
-	http.SetCookie(w, cookieFor(r, attemptCookie, "", -1)) // it is good for one answer
+	http.SetCookie(w, cookieFor(r, name, "", -1)) // it is good for one answer
 	who, err := f.cfg.Provider.Finish(r.Context(), a.Attempt, callback(r), r.URL.Query())
 	switch user, _ := who.User(f.cfg.Pool.State().Domain()); {
 	case err == nil:

@@ -242,6 +242,32 @@ func TestProviderRefusals(t *testing.T) {
 	}
 }
 
+// Tabs that have begun a sign-in can all finish it, in any order. Only the oldest of many are forgotten.
+func TestProviderTabs(t *testing.T) {
+	s := newService(t)
+	h := newHouse(t, s.through("email", false))
+	s.claims = map[string]any{"email": "alice@contoso.test", "email_verified": true}
+	b := h.tab(t)
+	var back []string
+	var begun []url.Values
+	b.client.CheckRedirect = func(r *http.Request, _ []*http.Request) error {
+		if r.URL.Path != CallbackPath {
+			return nil
+		}
+		back, begun = append(back, r.URL.RequestURI()), append(begun, s.begun)
+		return http.ErrUseLastResponse
+	}
+	for range maxAttempts + 1 {
+		b.visit(providerPath)
+	}
+	for _, tab := range []int{0, 1, maxAttempts, 2} {
+		s.begun = begun[tab]
+		if _, o := b.visit(back[tab]); (o.Said == "" && o.Me != nil) != (tab > 0) {
+			t.Errorf("tab %d: %+v", tab, o)
+		}
+	}
+}
+
 // The address with which the service has sent a user back works once, and in no other browser.
 func TestProviderReplay(t *testing.T) {
 	s := newService(t)

@@ -3,8 +3,10 @@ package files
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path"
+	"sync"
 	"time"
 
 	"parley/log/blobs"
@@ -31,10 +33,51 @@ func (s *Service) silent(err error) error {
 	return chat.Refuse(chat.CodeUnavailable, "the S3 store for files does not work now: try again later, or ask an administrator")
 }
 
-// CheckBucket returns what keeps the bucket from having all files.
+// Requests to a bucket are billed, so its health is not asked for more often than this.
+const (
+	probeEvery   = time.Hour
+	probeSoonest = 2 * time.Second
+	probeFailing = 5 * time.Minute // after a long failure
+)
+
+// probe is the last look at the bucket.
+type probe struct {
+	sync.Mutex
+	at, since time.Time // since: the first one of those that have failed in a row
+	failing   bool      // Bucket.Failing after it
+	err       error
+	versions  bool
+}
+
+// lookAtBucket returns what keeps the bucket from working. It asks again when other requests have fared otherwise than the last look.
+func (s *Service) lookAtBucket(ctx context.Context, now time.Time) error {
+	p, b := &s.probe, s.cfg.Bucket
+	p.Lock()
+	defer p.Unlock()
+	pause := probeEvery
+	if p.err != nil {
+		pause = min(max(p.at.Sub(p.since)/4, probeSoonest), probeFailing)
+	}
+	if now.Sub(p.at) >= pause || p.failing != b.Failing() {
+		if p.err == nil {
+			p.since = now
+		}
+		p.err = b.Check(ctx)
+		p.at, p.failing, p.versions = now, b.Failing(), p.err == nil && b.KeepsVersions(ctx)
+	}
+	switch {
+	case p.err != nil:
+		return fmt.Errorf("%w. Until the S3 store works, users cannot upload files, and can download only those of which a node has a copy: look at the S3 server, and at files.s3 in the configuration", p.err)
+	case p.versions:
+		return fmt.Errorf("the S3 bucket %s keeps old versions of its objects, so removed files stay there: suspend its versioning, and delete the old versions", b.Name())
+	}
+	return nil
+}
+
+// CheckBucket returns what keeps the bucket from having all files, and only these.
 func (s *Service) CheckBucket(ctx context.Context) error {
-	if err := s.cfg.Bucket.Check(ctx); err != nil {
-		return fmt.Errorf("%w. Until the S3 store works, users cannot upload files, and can download only those of which a node has a copy: look at the S3 server, and at files.s3 in the configuration", err)
+	if err := s.lookAtBucket(ctx, time.Now()); err != nil {
+		return err
 	}
 	if n := s.Missing(); n > 0 {
 		return fmt.Errorf("%d files that users share may be only on the disk of this node, and not in the S3 store yet: keep the node running", n)
@@ -124,7 +167,15 @@ func (s *Service) move(ctx context.Context, sum blobs.Sum) error {
 	return s.put(ctx, sum, content, nil)
 }
 
-// CleanBucket deletes the contents in the bucket that no file needs any more. The leader does it for all nodes.
+// sweep is how far CleanBucket has got.
+type sweep struct {
+	listed    time.Time          // when it has last looked at all objects
+	delivered event.Offset       // the removals up to here are done, except for:
+	spared    map[blobs.Sum]bool // contents that were too fresh
+}
+
+// CleanBucket deletes the contents in the bucket that no file needs any more. The leader does it for all nodes. It lists the bucket
+// once a day, and meanwhile asks only for the contents of files that were removed.
 func (s *Service) CleanBucket(ctx context.Context, now time.Time, delivered event.Offset) error {
 	if s.cfg.Bucket == nil {
 		return nil
@@ -132,24 +183,64 @@ func (s *Service) CleanBucket(ctx context.Context, now time.Time, delivered even
 	if err := s.cfg.Settled(ctx); err != nil {
 		return err
 	}
-	pool, err := s.cfg.Index.Pool()
+	next := sweep{s.swept.listed, delivered, map[blobs.Sum]bool{}}
+	if now.Sub(next.listed) >= unnamed {
+		next.listed = now
+	}
+	prefixes, err := s.toSweep(next)
 	if err != nil {
 		return err
 	}
 	deleted := 0
-	err = s.cfg.Bucket.Each(ctx, pool+"/", func(name string, at time.Time) error {
-		sum, err := blobs.ParseSum(path.Base(name))
-		if err != nil {
-			return nil // not ours
+	defer func() {
+		if deleted > 0 {
+			s.cfg.Logger.Info("the contents of removed files were deleted from the S3 store", keyCount, deleted)
 		}
-		if gone, err := s.unneeded(sum, now.Sub(at), delivered); err != nil || !gone {
+	}()
+	for _, prefix := range prefixes {
+		if err := s.cfg.Bucket.Each(ctx, prefix, func(name string, at time.Time) error {
+			sum, err := blobs.ParseSum(path.Base(name))
+			if err != nil {
+				return nil // not ours
+			}
+			// Would it go, if it were not fresh?
+			if gone, err := s.unneeded(sum, max(now.Sub(at), fresh+1), delivered); err != nil || !gone {
+				return err
+			}
+			if now.Sub(at) <= fresh {
+				next.spared[sum] = true
+				return nil
+			}
+			deleted++
+			return s.cfg.Bucket.Remove(ctx, name)
+		}); err != nil {
 			return err
 		}
-		deleted++
-		return s.cfg.Bucket.Remove(ctx, name)
-	})
-	if deleted > 0 {
-		s.cfg.Logger.Info("the contents of removed files were deleted from the S3 store", keyCount, deleted)
 	}
-	return err
+	s.swept = next
+	return nil
+}
+
+// toSweep returns how the names of the objects begin that may have become needless between the last sweep and the next one.
+func (s *Service) toSweep(next sweep) (prefixes []string, err error) {
+	if next.listed != s.swept.listed {
+		pool, err := s.cfg.Index.Pool()
+		return []string{pool + "/"}, err
+	}
+	removed, err := s.cfg.Index.RemovedBetween(s.swept.delivered, next.delivered)
+	if err != nil {
+		return nil, err
+	}
+	sums := maps.Clone(s.swept.spared)
+	for _, sum := range removed {
+		sums[sum] = true
+	}
+	for sum := range sums {
+		name, err := s.object(sum)
+		if err != nil {
+			return nil, err
+		}
+		prefixes = append(prefixes, name)
+	}
+	return prefixes, nil
 }

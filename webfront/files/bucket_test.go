@@ -259,3 +259,49 @@ func TestObjectChanged(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+// A bucket that nobody uses is asked seldom, yet a removed file goes soon, and a fault is noticed with the first request.
+func TestBilledRequests(t *testing.T) {
+	server := s3test.New(t)
+	p := newPool(t, func(c *Config) { c.Bucket = server.Open(t) })
+	p.form()
+	s, now := p.nodes["n1"], time.Now()
+	c, err := send(t, s, "a.txt", "hello")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := p.record(plan, c)
+	pass := func(d time.Duration, delivered event.Offset) (requests int, health error) {
+		before := server.Requests()
+		for since := time.Duration(0); since < d; since += 2 * time.Second {
+			if health = s.lookAtBucket(t.Context(), now.Add(since)); since%cleanEvery == 0 {
+				_ = s.CleanBucket(t.Context(), now.Add(since), delivered)
+			}
+		}
+		now = now.Add(d)
+		return server.Requests() - before, health
+	}
+	if n, err := pass(24*time.Hour, f.Offset); n > 50 || err != nil {
+		t.Errorf("%d requests on an idle day, %v", n, err)
+	}
+
+	now, s.swept.listed = time.Now(), time.Now()
+	gone := p.log.Add(event.Draft{Meta: event.Meta{Room: room}, Event: &event.FilesRemoved{Files: []event.FileRef{{File: plan, Offset: f.Offset}}}})
+	projectionstest.Wait(t, p.run, gone)
+	for _, left := range []int{1, 1, 0} { // at first it is fresh
+		if _, _ = pass(cleanEvery, gone); len(server.Names()) != left {
+			t.Errorf("%v after the removal: %v", time.Until(now), server.Names())
+		}
+	}
+
+	server.Down(true)
+	_, _ = send(t, s, "b.txt", "lost")
+	if n, err := pass(time.Hour, gone); n > 50 || err == nil {
+		t.Errorf("%d requests in an hour of failure, %v", n, err)
+	}
+	server.Versions = true
+	server.Down(false)
+	if _, err := pass(probeFailing, gone); err == nil || !strings.Contains(err.Error(), "old versions") {
+		t.Errorf("a bucket with versions: %v", err)
+	}
+}

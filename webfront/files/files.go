@@ -73,6 +73,8 @@ type Service struct {
 
 	fetches singleflight.Group
 	moved   map[blobs.Sum]bool // contents on this disk that the bucket has; only Move uses it
+	swept   sweep              // only CleanBucket uses it
+	probe   probe
 
 	mu      sync.Mutex
 	uploads map[Key]*upload

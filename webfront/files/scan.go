@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -76,8 +77,18 @@ func instream(w io.Writer, content io.Reader) error {
 	}
 }
 
+// Answers of a clamd that works, and has not scanned a file.
+var (
+	errLimit   = errors.New("the file is over a limit of clamd")
+	errRefused = errors.New("clamd has not scanned the file")
+)
+
 // verdict reads an answer such as "stream: OK" or "stream: Eicar-Signature FOUND".
 func verdict(answer string) (found string, err error) {
+	// The first is for StreamMaxLength, the second for the limits of AlertExceedsMax.
+	if strings.Contains(answer, "size limit exceeded") || strings.Contains(answer, ": Heuristics.Limits.Exceeded") {
+		return "", fmt.Errorf("%w: %q", errLimit, answer)
+	}
 	_, said, _ := strings.Cut(answer, ": ")
 	if name, ok := strings.CutSuffix(said, " FOUND"); ok {
 		return name, nil
@@ -85,7 +96,7 @@ func verdict(answer string) (found string, err error) {
 	if said == "OK" {
 		return "", nil
 	}
-	return "", fmt.Errorf("clamd answers %q", answer)
+	return "", fmt.Errorf("%w: %q", errRefused, answer)
 }
 
 // scan returns the name of the scanner that found no virus, empty if there was none.
@@ -94,7 +105,10 @@ func (s *Service) scan(ctx context.Context, content io.Reader) (string, error) {
 		return "", nil
 	}
 	switch found, err := s.cfg.Scan(ctx, content); {
-	case err != nil && s.cfg.Unscanned:
+	case errors.Is(err, errLimit):
+		s.cfg.Logger.Warn("a file was refused because of a limit in clamd.conf, such as StreamMaxLength or MaxFileSize", keyError, err)
+		return "", chat.Refuse(chat.CodeTooLarge, "the file, or what is packed in it, is too large for the virus scanner")
+	case err != nil && s.cfg.Unscanned && !errors.Is(err, errRefused):
 		s.cfg.Logger.Warn("a file could not be scanned for viruses, and was accepted without that (files.accept_unscanned)", keyError, err)
 		return "", nil
 	case err != nil:

@@ -42,7 +42,7 @@ type Config struct {
 const (
 	within   = 10 * time.Second // for each answer of the provider
 	discover = time.Hour        // between two looks at the provider's settings
-	calm     = time.Minute      // between two probes of a provider that has answered for a long time
+	calm     = time.Minute      // between two probes of a provider whose state has lasted
 )
 
 // Provider is a service through which users sign in.
@@ -171,10 +171,10 @@ func (p *Provider) client(found *oidc.Provider, callback, secret string) *oauth2
 	return &oauth2.Config{ClientID: p.cfg.ClientID, ClientSecret: secret, Endpoint: found.Endpoint(), RedirectURL: callback, Scopes: p.cfg.Scopes}
 }
 
-// Watch asks the provider for its settings regularly until ctx ends; the longer it has answered, the less often. While it does
+// Watch asks the provider for its settings regularly until ctx ends; the longer it has answered, or has not, the less often. While it does
 // not answer, Err says why, and Begin refuses users instead of sending them to a page that does not load.
 func (p *Provider) Watch(ctx context.Context, every time.Duration) {
-	for failed := time.Now(); ; {
+	for changed := time.Now(); ; {
 		probe, cancel := context.WithTimeout(ctx, within)
 		_, err := oidc.NewProvider(oidc.ClientContext(probe, p.cfg.Client), p.cfg.Issuer)
 		cancel()
@@ -182,12 +182,14 @@ func (p *Provider) Watch(ctx context.Context, every time.Duration) {
 			return
 		}
 		p.mu.Lock()
+		if (err == nil) != (p.err == nil) {
+			changed = time.Now()
+		}
 		if p.err = nil; err != nil {
 			p.found, p.err = nil, fmt.Errorf("%.200s", err) // the library's text includes the whole page of a web server
-			failed = time.Now()
 		}
 		p.mu.Unlock()
-		if wait.Sleep(ctx, max(every, min(time.Since(failed)/10, calm))) != nil {
+		if wait.Sleep(ctx, max(every, min(time.Since(changed)/10, calm))) != nil {
 			return
 		}
 	}

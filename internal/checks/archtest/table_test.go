@@ -73,7 +73,7 @@ var testOnly = map[string][]string{
 }
 
 // everybody are small packages that all may import. A pure package may import only the pure ones.
-var everybody = []string{"internal/written/plain", "internal/written/filename", "internal/base/wait", "internal/base/durable"}
+var everybody = []string{"internal/written/plain", "internal/written/filename", "internal/base/wait", "internal/base/durable", "internal/base/retry"}
 
 // table says which packages may import which. The comment of each package says what it is for.
 var table = []row{
@@ -195,7 +195,7 @@ var table = []row{
 	{pkg: "webfront/internal/hub", may: []string{"internal/written/spans", "log/event", "projections/chat", "projections/notices"},
 		never: []ban{noRaft, noSIP, {"encoding/json", "listeners encode, each on its own goroutine"}}},
 	{pkg: "webfront/files/preview", may: []string{"log/event"}, never: []ban{noRaft, noSIP, noViews}},
-	{pkg: "webfront/files/s3", libs: []string{awssdk + "/aws"}, never: []ban{{"", "a bucket has objects: what they are is known above it"}}},
+	{pkg: "webfront/files/s3", libs: []string{awssdk + "/aws"}, never: []ban{{"log", "a bucket has objects: what they are is known above it"}, noViews}},
 	{pkg: "webfront/files/s3/s3test", may: []string{"webfront/files/s3"}, never: []ban{noRaft, noSIP, noViews}},
 	{pkg: "webfront/admin/admintest", may: []string{"internal/postings", "internal/erasure/traces", "webfront/admin", "log", "log/event", "projections", "projections/chat", "projections/history"}, libs: []string{pebble},
 		never: []ban{noRaft, noSIP}},
@@ -221,6 +221,7 @@ var table = []row{
 	{pkg: "internal/base/class"},
 	{pkg: "internal/base/wait"},
 	{pkg: "internal/base/durable"},
+	{pkg: "internal/base/retry"},
 	{pkg: "internal/version"},
 	{pkg: "internal/checks/traits", may: []string{"log/event"}},
 	{pkg: "internal/checks/*"},

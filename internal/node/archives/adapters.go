@@ -93,7 +93,8 @@ func (a *Archives) program(name string) ([]string, error) {
 func (a *Archives) mailServer(name string) (compliance.MailServer, error) {
 	for _, m := range a.Config.MailServers {
 		if m.Name == name {
-			server := compliance.MailServer{Address: m.Address, Hello: m.Hello, NoTLS: m.NoTLS, User: m.User, Password: func() (string, error) { return written.FirstLine(m.PasswordFile) }}
+			server := compliance.MailServer{Address: m.Address, Hello: m.Hello, NoTLS: m.NoTLS, ImplicitTLS: m.ImplicitTLS, User: m.User, Token: m.Tokens(),
+				Password: func() (string, error) { return written.FirstLine(m.PasswordFile) }}
 			if host, err := config.ParseHost(a.Config.Host); m.Hello == "" && err == nil && net.ParseIP(host) == nil {
 				server.Hello = host
 			}

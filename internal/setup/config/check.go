@@ -70,7 +70,7 @@ func (c *Config) Check(now time.Time) error {
 	c.checkMailServers(k)
 	c.checkOIDC(k)
 	c.checkTracing(k)
-	c.Files.S3.check(k)
+	c.Files.S3.check(k, "files.s3")
 	c.checkTLS(k, now)
 	return errors.Join(k.problems...)
 }
@@ -406,13 +406,10 @@ func (c *Config) checkMailServers(k *checker) {
 		if m.Hello != "" && !ValidDomain(strings.ToLower(m.Hello)) {
 			k.add(key+".hello", "%q is not the name of a machine, such as node1.contoso.test", m.Hello)
 		}
-		if (m.User == "") != (m.PasswordFile == "") || m.User != "" && m.NoTLS {
-			k.add(key+".user", "set user and password_file together, and only with TLS")
-		}
+		m.checkSignIn(k, key)
 		if _, err := os.Stat(m.CAFile); m.CAFile != "" && err != nil {
 			k.add(key+".ca_file", "%v", err)
 		}
-		k.secret(key+".password_file", m.PasswordFile)
 	}
 }
 
@@ -436,8 +433,7 @@ func (c *Config) checkOIDC(k *checker) {
 		}
 		return
 	}
-	u, err := url.Parse(o.Issuer)
-	if err != nil || u.Host == "" || u.Scheme != "https" && !(u.Scheme == "http" && net.ParseIP(u.Hostname()).IsLoopback()) {
+	if !safeURL(o.Issuer) {
 		k.add("oidc.issuer", "%q is not an address such as https://login.contoso.test", o.Issuer)
 	}
 	if o.ClientID == "" {
@@ -463,43 +459,6 @@ func (c *Config) checkTracing(k *checker) {
 	if !(t.Part >= 0 && t.Part <= 1) {
 		k.add("tracing.part", "%g is not between 0 and 1; 0.01 traces one command of a hundred", t.Part)
 	}
-}
-
-var bucketRE = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$`)
-
-// check checks the settings of the bucket.
-func (s *S3) check(k *checker) {
-	if s.Endpoint == "" {
-		if s.Bucket != "" {
-			k.add("files.s3.endpoint", "files.s3.bucket is set, but not the address of the server, such as https://s3.contoso.test")
-		}
-		return
-	}
-	if u, err := url.Parse(s.Endpoint); err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.RawQuery != "" || u.User != nil {
-		k.add("files.s3.endpoint", "%q is not an address such as https://s3.contoso.test", s.Endpoint)
-	}
-	if !bucketRE.MatchString(s.Bucket) {
-		k.add("files.s3.bucket", "%q is not the name of a bucket; use 3 to 63 lower-case letters, digits, \".\" and \"-\"", s.Bucket)
-	}
-	if s.Region == "" {
-		k.add("files.s3.region", "it is missing; most servers accept us-east-1")
-	}
-	if s.AccessKey == "" {
-		k.add("files.s3.access_key", "it is missing; the server has given it with the secret key")
-	}
-	if s.SecretKeyFile == "" {
-		k.add("files.s3.secret_key_file", "it is missing; name the file that has the secret of files.s3.access_key")
-	}
-	k.secret("files.s3.secret_key_file", s.SecretKeyFile)
-	if _, err := os.Stat(s.CAFile); s.CAFile != "" && err != nil {
-		k.add("files.s3.ca_file", "%v", err)
-	}
-}
-
-// local reports whether the server is on this machine.
-func (s *S3) local() bool {
-	u, err := url.Parse(s.Endpoint)
-	return err == nil && IsLoopback(net.JoinHostPort(u.Hostname(), "0"))
 }
 
 func (c *Config) checkTLS(k *checker, now time.Time) {

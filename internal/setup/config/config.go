@@ -244,27 +244,32 @@ type Files struct {
 	// Address of clamd (ClamAV), which looks for viruses: the path of its socket, such as /run/clamav/clamd.ctl, or HOST:PORT.
 	// Empty: files are not scanned.
 	Clamd string `koanf:"clamd"`
-	// Accepts files without a scan while clamd does not answer. Otherwise they are refused.
+	// Accepts files without a scan while clamd does not answer. Otherwise they are refused, as files over its limits always are.
 	AcceptUnscanned bool `koanf:"accept_unscanned"`
-	// Bucket that has the files instead of the disks of the nodes.
+	// Bucket that has the files instead of the disks of the nodes. What these have moves there. It must not keep old versions of its objects, because removed
+	// files would stay. Pools may share a bucket: each has a directory of its own.
 	S3 S3 `koanf:"s3"`
 }
 
-// S3 is a bucket on a server that speaks the S3 protocol. Every node has the same settings. What the nodes have on their disks moves into
-// the bucket.
+// S3 is a bucket on a server that speaks the S3 protocol. Every node has the same settings.
 type S3 struct {
-	// Address of the S3 server, such as https://s3.contoso.test. The bucket becomes a part of the path. With http:// the files are
-	// not encrypted on their way. Empty: the files are on the disks of the nodes.
+	// Address of the S3 server, such as https://s3.contoso.test, or of the bucket. With http:// nothing is encrypted on its way. Empty: there is no bucket.
 	Endpoint string `koanf:"endpoint"`
-	// Name of the S3 bucket that has the files. It must exist, and must not keep old versions of its objects, because removed files would stay there. Pools may
-	// share a bucket: each has a directory of its own.
+	// Name of the S3 bucket. It must exist.
 	Bucket string `koanf:"bucket"`
+	// Where an address names the bucket: "path" (https://HOST/BUCKET) or "host" (https://BUCKET.HOST). Empty: in the path, unless endpoint is the bucket's own host name.
+	Addressing string `koanf:"addressing"`
 	// Region of the S3 server.
 	Region string `koanf:"region"`
-	// Access key for the S3 server. It needs the rights to list the bucket, and to read, write and delete its objects.
+	// Access key for the S3 server. It needs the rights to list the bucket, and to read, write and delete its objects. Without any setting for keys, these are in the
+	// variables AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
 	AccessKey string `koanf:"access_key"`
-	// File that holds the secret key which belongs to files.s3.access_key. Readable by the server's user only. It is read for each request.
+	// File that holds the access key, instead of access_key: temporary keys change. It is read for each request.
+	AccessKeyFile string `koanf:"access_key_file"`
+	// File that holds the secret which belongs to the access key. Readable by the server's user only. It is read for each request.
 	SecretKeyFile string `koanf:"secret_key_file"`
+	// File that holds the session token of temporary keys. Readable by the server's user only. It is read for each request.
+	SessionTokenFile string `koanf:"session_token_file"`
 	// File with the trusted certificates of the S3 server, in PEM form. Empty: the system's.
 	CAFile string `koanf:"ca_file"`
 }
@@ -314,14 +319,32 @@ type MailServer struct {
 	// Name of this machine in the greeting (EHLO), such as node1.contoso.test. Empty: host, if that is a name, otherwise
 	// the IP address of the connection.
 	Hello string `koanf:"hello"`
+	// Speaks TLS from the first byte, instead of STARTTLS. On port 465 that needs no setting.
+	ImplicitTLS bool `koanf:"implicit_tls"`
 	// Does not require STARTTLS. No password can be set then.
 	NoTLS bool `koanf:"no_tls"`
 	// File with the trusted certificates, in PEM form. Empty: the system's.
 	CAFile string `koanf:"ca_file"`
 	// Name to sign in with. Empty: no authentication.
 	User string `koanf:"user"`
-	// File that holds the password. Readable by the server's user only.
+	// File that holds the password, for PLAIN or LOGIN. Readable by the server's user only.
 	PasswordFile string `koanf:"password_file"`
+	// File that holds an access token for XOAUTH2, which another program renews. Readable by the server's user only. It is read for each connection.
+	TokenFile string `koanf:"token_file"`
+	// Service from which the node gets access tokens for XOAUTH2 itself.
+	OAuth OAuth `koanf:"oauth"`
+}
+
+// OAuth is a client of a service that gives access tokens (OAuth 2.0, client credentials).
+type OAuth struct {
+	// Address of the token endpoint. Its certificate is checked like that of the mail server.
+	TokenURL string `koanf:"token_url"`
+	// Name under which the service knows the pool.
+	ClientID string `koanf:"client_id"`
+	// File that holds the secret which belongs to client_id. Readable by the server's user only.
+	ClientSecretFile string `koanf:"client_secret_file"`
+	// Scope to ask for.
+	Scope string `koanf:"scope"`
 }
 
 // Feed is a compliance feed.

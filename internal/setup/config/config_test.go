@@ -201,6 +201,7 @@ func TestLoadRefuses(t *testing.T) {
 }
 
 func TestCheck(t *testing.T) {
+	t.Setenv("AWS_ACCESS_KEY_ID", "")
 	file := pool(t)
 	good := func() config.Config {
 		c, err := config.Load(config.Sources{File: file})

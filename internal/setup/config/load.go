@@ -179,12 +179,14 @@ func (c *Config) resolve(dir string) error {
 	if err != nil {
 		return fmt.Errorf("resolve %s: %w", dir, err)
 	}
-	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile, &c.Files.S3.SecretKeyFile, &c.Files.S3.CAFile}
+	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile}
+	paths = append(paths, c.Files.S3.paths()...)
 	for i := range c.Feeds {
 		paths = append(paths, &c.Feeds[i].Dir)
 	}
 	for i := range c.MailServers {
-		paths = append(paths, &c.MailServers[i].CAFile, &c.MailServers[i].PasswordFile)
+		m := &c.MailServers[i]
+		paths = append(paths, &m.CAFile, &m.PasswordFile, &m.TokenFile, &m.OAuth.ClientSecretFile)
 	}
 	for i := range c.Admin.Credentials {
 		paths = append(paths, &c.Admin.Credentials[i].SHA256File)

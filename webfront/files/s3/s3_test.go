@@ -1,15 +1,18 @@
 package s3_test
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"errors"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"parley/webfront/files/s3"
@@ -76,5 +79,103 @@ func TestFaults(t *testing.T) {
 		if _, err := s3.New(conf).Get(t.Context(), "a"); err == nil || errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+// direct hands requests to a handler, whatever their host is. It may change the answer.
+type direct struct {
+	http.Handler
+	change func(*http.Request, *http.Response)
+}
+
+func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	if r = r.Clone(r.Context()); r.Body == nil {
+		r.Body = http.NoBody
+	}
+	d.ServeHTTP(w, r)
+	resp := w.Result()
+	if d.change != nil {
+		d.change(r, resp)
+	}
+	return resp, nil
+}
+
+func open(endpoint string, a s3.Addressing, through direct) *s3.Bucket {
+	return s3.New(s3.Config{Endpoint: &url.URL{Scheme: "https", Host: endpoint}, Addressing: a, Bucket: s3test.Bucket, Region: "us-east-1", Transport: through,
+		Keys: func() (s3.Keys, error) {
+			return s3.Keys{AccessKey: "key", Secret: "secret", SessionToken: "session"}, nil
+		}})
+}
+
+func put(t *testing.T, b *s3.Bucket, name string) {
+	t.Helper()
+	if err := b.Put(t.Context(), name, strings.NewReader(name), int64(len(name)), sha256.Sum256([]byte(name))); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAddresses(t *testing.T) {
+	for _, c := range []struct {
+		endpoint   string
+		addressing s3.Addressing
+		want       string
+	}{
+		{"s3.test", "", "s3.test/parley/a%20b%2B%3D/c"},
+		{"s3.test", s3.InHost, "parley.s3.test/a%20b%2B%3D/c"},
+		{"parley.s3.test", s3.InHost, "parley.s3.test/a%20b%2B%3D/c"},
+		{"parley.s3.test", "", "parley.s3.test/a%20b%2B%3D/c"},
+		{"parley.contoso.test", "", "parley.contoso.test/parley/a%20b%2B%3D/c"}, // a server that is called like the bucket
+	} {
+		var last *http.Request
+		b := open(c.endpoint, c.addressing, direct{s3test.New(t), func(r *http.Request, _ *http.Response) { last = r }})
+		put(t, b, "a b+=/c")
+		if got := last.URL.Host + last.URL.EscapedPath(); got != c.want {
+			t.Errorf("%+v: %s", c, got)
+		}
+		if last.Header.Get("X-Amz-Security-Token") != "session" || !strings.Contains(last.Header.Get("Authorization"), "x-amz-security-token") {
+			t.Errorf("the session token is not signed: %v", last.Header)
+		}
+		listed := ""
+		if err := b.Each(t.Context(), "a", func(name string, _ time.Time) error { listed += name; return nil }); err != nil || listed != "a b+=/c" {
+			t.Errorf("%+v: listed %q, %v", c, listed, err)
+		}
+	}
+	server := direct{Handler: s3test.New(t)}
+	put(t, open("parley.s3.test", s3.InPath, server), "old")
+	if err := open("parley.s3.test", "", server).Verify(t.Context(), "old", 3, sha256.Sum256([]byte("old"))); err != nil {
+		t.Errorf("what version 0.2 has stored: %v", err)
+	}
+}
+
+// An object of three parts arrives although the server asks to slow down, and is read although each answer breaks.
+func TestLargeObject(t *testing.T) {
+	content := make([]byte, 33<<20)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(content)
+	server, slowed := s3test.New(t), false
+	var passes int64 = 10 << 20
+	b := open("s3.test", "", direct{http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPut && !slowed {
+			_, _ = io.CopyN(io.Discard, r.Body, 5)
+			w.WriteHeader(http.StatusServiceUnavailable)
+			slowed = true
+			return
+		}
+		server.ServeHTTP(w, r)
+	}), func(_ *http.Request, resp *http.Response) {
+		if resp.ContentLength > passes {
+			resp.Body = io.NopCloser(io.MultiReader(io.LimitReader(resp.Body, passes), iotest.ErrReader(io.ErrUnexpectedEOF)))
+		}
+	}})
+	u := b.Upload(t.Context(), "large")
+	_, written := io.Copy(u, io.LimitReader(bytes.NewReader(content), 1<<30))
+	_, changed := u.WriteAt([]byte("head"), 0)
+	copy(content, "head")
+	verify := func() error { return b.Verify(t.Context(), "large", int64(len(content)), sha256.Sum256(content)) }
+	if err := errors.Join(written, changed, u.Commit(), verify()); err != nil {
+		t.Fatal(err)
+	}
+	if passes = 0; verify() == nil {
+		t.Error("read without any progress")
 	}
 }

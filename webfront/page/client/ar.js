@@ -93,6 +93,7 @@ export const words = {
   "When somebody mentions me": "عندما يشير إلي أحد",
   "For each message in rooms that I follow": "عند كل رسالة في الغرف التي أتابعها",
   "For messages with one of these words, separated by commas": "عند الرسائل التي تحتوي على إحدى هذه الكلمات، مفصولة بفواصل",
+  "This browser cannot show notices of this page.": "لا يستطيع هذا المتصفح عرض إشعارات هذه الصفحة.",
   "The browser does not allow notices from this page. Change that in its settings.": "لا يسمح المتصفح بإشعارات من هذه الصفحة. غيّر ذلك في إعداداته.",
   "The message that the link leads to is no longer here.": "الرسالة التي يؤدي إليها الرابط لم تعد موجودة.",
   "draft": "مسودة",

@@ -93,6 +93,7 @@ export const words = {
   "When somebody mentions me": "Wenn mich jemand erwähnt",
   "For each message in rooms that I follow": "Bei jeder Nachricht in Räumen, denen ich folge",
   "For messages with one of these words, separated by commas": "Bei Nachrichten mit einem dieser Wörter, durch Kommas getrennt",
+  "This browser cannot show notices of this page.": "Dieser Browser kann keine Benachrichtigungen dieser Seite anzeigen.",
   "The browser does not allow notices from this page. Change that in its settings.": "Der Browser erlaubt dieser Seite keine Benachrichtigungen. Ändern Sie das in seinen Einstellungen.",
   "The message that the link leads to is no longer here.": "Die Nachricht, zu der der Link führt, ist nicht mehr da.",
   "draft": "Entwurf",

@@ -14,6 +14,8 @@ export class Notices {
     this.chat = chat;
     /** @type {Map<string, {notice: Notification, id: number, by: string}>} */
     this.shown = new Map();
+    // Chrome on Android grants the permission, but leaves notices to service workers: the constructor throws.
+    this.able = "Notification" in window;
   }
 
   /** @returns {Choice} */
@@ -43,10 +45,16 @@ export class Notices {
 
   /** @param {string} room @param {number} id @param {string} title @param {string} text @param {string} [by] who wrote it */
   show(room, id, title, text, by = "") {
-    if (!("Notification" in window) || Notification.permission !== "granted" || !document.hidden && document.hasFocus() && room === this.chat.state.current) {
+    if (!this.able || Notification.permission !== "granted" || !document.hidden && document.hasFocus() && room === this.chat.state.current) {
       return;
     }
-    const notice = new Notification(title, { body: by ? by + ": " + text : text, tag: room });
+    let notice;
+    try {
+      notice = new Notification(title, { body: by ? by + ": " + text : text, tag: room });
+    } catch {
+      this.able = false;
+      return;
+    }
     notice.addEventListener("click", () => {
       focus();
       notice.close();
@@ -82,6 +90,18 @@ export class Notices {
     }
   }
 
+  /** tryOut reports whether the browser can show notices. It tries only without the permission, when nothing appears. */
+  tryOut() {
+    try {
+      if (this.able && Notification.permission !== "granted") {
+        new Notification("");
+      }
+    } catch {
+      this.able = false;
+    }
+    return this.able;
+  }
+
   /** choose asks the user what to be told of. */
   choose() {
     const now = this.choice;
@@ -97,7 +117,11 @@ export class Notices {
       e.preventDefault();
       const choice = { mentions: mentions.box.checked, rooms: rooms.box.checked, words: words.value.trim() };
       const any = choice.mentions || choice.rooms || choice.words !== "";
-      if (any && (!("Notification" in window) || (await Notification.requestPermission()) !== "granted")) {
+      if (any && !this.tryOut()) {
+        said.textContent = say("This browser cannot show notices of this page.");
+        return;
+      }
+      if (any && (await Notification.requestPermission()) !== "granted") {
         said.textContent = say("The browser does not allow notices from this page. Change that in its settings.");
         return;
       }

@@ -2,6 +2,7 @@
 package s3test
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
@@ -36,15 +37,19 @@ type Server struct {
 	URL string
 	// Ago is how old new objects are.
 	Ago time.Duration
+	// Versions makes the bucket say that it keeps versions.
+	Versions bool
 
 	mu      sync.Mutex
 	objects map[string]object
 	down    bool
+	parts   map[string][]byte // of uploads, by the name and their number
+	asked   int
 }
 
 // New starts a server, until the test ends.
 func New(t *testing.T) *Server {
-	s := &Server{objects: map[string]object{}}
+	s := &Server{objects: map[string]object{}, parts: map[string][]byte{}}
 	h := httptest.NewServer(s)
 	t.Cleanup(h.Close)
 	s.URL = h.URL
@@ -74,7 +79,14 @@ func (s *Server) Names() []string {
 	return slices.Sorted(maps.Keys(s.objects))
 }
 
-// ServeHTTP implements http.Handler.
+// Requests returns how many requests the server has got.
+func (s *Server) Requests() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.asked
+}
+
+// ServeHTTP implements http.Handler. The host name of the bucket is parley.s3.test.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,21 +95,44 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, "<Error><Code>"+code+"</Code><Message>no</Message></Error>")
 	}
 	name, ok := strings.CutPrefix(r.URL.Path, "/"+Bucket)
+	if r.Host == Bucket+".s3.test" {
+		name, ok = r.URL.Path, true
+	}
 	name = strings.TrimPrefix(name, "/")
+	q := r.URL.Query()
+	s.asked++
 	o, found := s.objects[name]
 	switch {
 	case s.down:
+		w.Header().Set("Retry-After", "60") // so that tests do not wait for repetitions
 		refuse(http.StatusServiceUnavailable, "SlowDown")
 	case !strings.HasPrefix(r.Header.Get("Authorization"), "AWS4-HMAC-SHA256 Credential=key/"):
 		refuse(http.StatusForbidden, "InvalidAccessKeyId")
 	case !ok:
 		refuse(http.StatusNotFound, "NoSuchBucket")
+	case q.Has("versioning") && s.Versions:
+		_, _ = io.WriteString(w, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
 	case r.Method == http.MethodGet && name == "":
-		s.list(w, r.URL.Query())
+		s.list(w, q)
+	case q.Has("uploads"):
+		_, _ = io.WriteString(w, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>")
+	case r.Method == http.MethodPost:
+		var list struct{ Part []struct{ PartNumber string } }
+		_ = xml.NewDecoder(r.Body).Decode(&list)
+		o = object{at: time.Now().Add(-s.Ago)}
+		for _, p := range list.Part {
+			o.content = append(o.content, s.parts[name+" "+p.PartNumber]...)
+		}
+		s.objects[name] = o
+		_, _ = io.WriteString(w, "<CompleteMultipartUploadResult/>")
 	case r.Method == http.MethodPut:
 		b, err := io.ReadAll(r.Body)
 		if sum := sha256.Sum256(b); err != nil || hex.EncodeToString(sum[:]) != r.Header.Get("X-Amz-Content-Sha256") {
 			refuse(http.StatusBadRequest, "XAmzContentSHA256Mismatch")
+			return
+		}
+		if q.Has("partNumber") {
+			s.parts[name+" "+q.Get("partNumber")] = b
 			return
 		}
 		s.objects[name] = object{b, time.Now().Add(-s.Ago)}
@@ -107,7 +142,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !found:
 		refuse(http.StatusNotFound, "NoSuchKey")
 	default:
-		_, _ = w.Write(o.content) // HEAD: without the body
+		http.ServeContent(w, r, "", o.at, bytes.NewReader(o.content))
 	}
 }
 

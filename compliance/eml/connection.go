@@ -1,0 +1,191 @@
+package eml
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"net/smtp"
+	"net/textproto"
+	"slices"
+	"strconv"
+	"time"
+
+	"parley/compliance"
+)
+
+// The time limits of RFC 5321 section 4.5.3.2.
+const (
+	limitCommand = 5 * time.Minute  // greeting, MAIL, RCPT and others
+	limitData    = 2 * time.Minute  // until the server wants the message
+	limitBlock   = 3 * time.Minute  // for a part of the message
+	limitEnd     = 10 * time.Minute // until the server has taken the message
+	block        = 64 << 10
+)
+
+// connection is a connection to a server that has greeted.
+type connection struct {
+	*smtp.Client
+	conn   net.Conn
+	failed bool // the server has not taken the last message, and may remember its sender
+}
+
+// within does a step with a time limit.
+func (c *connection) within(d time.Duration, step func() error) error {
+	if err := c.conn.SetDeadline(time.Now().Add(d)); err != nil {
+		return err
+	}
+	return step()
+}
+
+func (a *SMTP) connect(ctx context.Context) (*connection, error) {
+	conn, err := a.dial(ctx, a.cfg.Server.Address)
+	if err != nil {
+		return nil, err
+	}
+	stop := context.AfterFunc(ctx, func() { conn.Close() })
+	defer stop()
+	c, err := a.greet(ctx, conn)
+	if err != nil {
+		conn.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// greet begins the session on a connection.
+func (a *SMTP) greet(ctx context.Context, conn net.Conn) (*connection, error) {
+	server := &a.cfg.Server
+	host, port, err := net.SplitHostPort(server.Address)
+	if err != nil {
+		return nil, err
+	}
+	conf, err := trust(server, host)
+	if err != nil {
+		return nil, err
+	}
+	c := &connection{conn: conn}
+	implicit := !server.NoTLS && (server.ImplicitTLS || port == implicitPort)
+	if implicit {
+		conn = tls.Client(conn, conf)
+	}
+	if err = c.within(limitCommand, func() (err error) { c.Client, err = smtp.NewClient(conn, host); return err }); err != nil {
+		return nil, err
+	}
+	if err = c.within(limitCommand, func() error { return c.Hello(cmp.Or(server.Hello, literal(conn.LocalAddr()))) }); err != nil {
+		return nil, fmt.Errorf("EHLO: %w", err)
+	}
+	if server.NoTLS {
+		return c, nil
+	}
+	if !implicit {
+		if err = c.within(limitCommand, func() error { return c.StartTLS(conf) }); err != nil {
+			return nil, fmt.Errorf("STARTTLS: %w", err)
+		}
+	}
+	if err = c.within(limitCommand, func() error { return signIn(ctx, c.Client, server, host) }); err != nil {
+		return nil, fmt.Errorf("sign in as %s: %w", server.User, err)
+	}
+	return c, nil
+}
+
+// implicitPort is where mail is submitted with TLS from the first byte (RFC 8314 section 3.3).
+const implicitPort = "465"
+
+// trust returns the settings of TLS for a server.
+func trust(server *compliance.MailServer, host string) (*tls.Config, error) {
+	conf := &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12}
+	if server.CA == nil || server.NoTLS {
+		return conf, nil
+	}
+	pem, err := server.CA()
+	if err != nil {
+		return nil, err
+	}
+	conf.RootCAs = x509.NewCertPool()
+	if !conf.RootCAs.AppendCertsFromPEM(pem) {
+		return nil, errors.New("ca_file has no certificate in PEM format")
+	}
+	return conf, nil
+}
+
+// literal returns an address in the form of RFC 5321 section 4.1.3, for a machine without a name.
+func literal(a net.Addr) string {
+	at, err := netip.ParseAddrPort(a.String())
+	if err != nil {
+		return "localhost"
+	}
+	if ip := at.Addr().Unmap().WithZone(""); ip.Is4() {
+		return "[" + ip.String() + "]"
+	} else {
+		return "[IPv6:" + ip.String() + "]"
+	}
+}
+
+// limit returns the size of the largest message that the server takes (RFC 1870), 0 if it does not tell.
+func (c *connection) limit() uint64 {
+	_, size := c.Extension("SIZE")
+	n, err := strconv.ParseUint(size, 10, 63)
+	if err != nil {
+		return 0
+	}
+	return n
+}
+
+// message sends one message.
+func (c *connection) message(from string, to []string, data []byte) error {
+	if n := c.limit(); n > 0 && uint64(len(data)) > n {
+		return &textproto.Error{Code: 552, Msg: fmt.Sprintf("5.3.4 the message has %d bytes, and the server takes %d (not sent)", len(data), n)}
+	}
+	if c.failed {
+		if err := c.within(limitCommand, c.Reset); err != nil {
+			return fmt.Errorf("RSET: %v", err) // not an answer to this message
+		}
+	}
+	c.failed = true
+	if err := c.within(limitCommand, func() error { return c.mail(from, len(data)) }); err != nil {
+		return err
+	}
+	for _, r := range to {
+		if err := c.within(limitCommand, func() error { return c.Rcpt(r) }); err != nil {
+			return fmt.Errorf("recipient %s: %w", r, err)
+		}
+	}
+	var w io.WriteCloser
+	if err := c.within(limitData, func() (err error) { w, err = c.Data(); return err }); err != nil {
+		return err
+	}
+	for part := range slices.Chunk(data, block) {
+		if err := c.within(limitBlock, func() error { _, err := w.Write(part); return err }); err != nil {
+			return err
+		}
+	}
+	if err := c.within(limitEnd, w.Close); err != nil { // waits for the server's 250, which takes the message
+		return afterData{err}
+	}
+	c.failed = false
+	return nil
+}
+
+// mail is Mail of package smtp, with the size of the message (RFC 1870 section 6).
+func (c *connection) mail(from string, size int) error {
+	line := "MAIL FROM:<" + from + ">"
+	for _, x := range [][2]string{{"8BITMIME", " BODY=8BITMIME"}, {"SMTPUTF8", " SMTPUTF8"}, {"SIZE", fmt.Sprintf(" SIZE=%d", size)}} {
+		if ok, _ := c.Extension(x[0]); ok {
+			line += x[1]
+		}
+	}
+	id, err := c.Text.Cmd("%s", line)
+	if err != nil {
+		return err
+	}
+	c.Text.StartResponse(id)
+	defer c.Text.EndResponse(id)
+	_, _, err = c.Text.ReadResponse(250)
+	return err
+}

@@ -1,0 +1,138 @@
+package s3
+
+import (
+	"context"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+)
+
+// S3 takes 10,000 parts. They double after every 2,000, so an object can have 992 GB.
+const (
+	firstParts = 16 << 20
+	doubleAt   = 2000
+	maxParts   = 10_000
+)
+
+// Upload writes an object whose size is not known, with two parts of it in memory. The first part is sent last, so it can be changed
+// until then. The object appears with Commit.
+type Upload struct {
+	b           *Bucket
+	ctx         context.Context
+	name        string
+	id          string // of the multipart upload; empty while there is one part
+	first, next []byte
+	sent        []part // from the second one
+}
+
+type part struct {
+	PartNumber int
+	ETag       string
+}
+
+// Upload begins an object. Commit or Abort must follow.
+func (b *Bucket) Upload(ctx context.Context, name string) *Upload {
+	return &Upload{b: b, ctx: ctx, name: name}
+}
+
+// Write implements io.Writer.
+func (u *Upload) Write(p []byte) (int, error) {
+	n := min(len(p), firstParts-len(u.first))
+	u.first = append(u.first, p[:n]...)
+	for n < len(p) {
+		room := firstParts<<((len(u.sent)+1)/doubleAt) - len(u.next)
+		if room == 0 {
+			if err := u.flush(); err != nil {
+				return n, err
+			}
+		}
+		more := p[n:min(len(p), n+room)]
+		u.next, n = append(u.next, more...), n+len(more)
+	}
+	return n, nil
+}
+
+// WriteAt replaces bytes in the first 16 MiB.
+func (u *Upload) WriteAt(p []byte, at int64) (int, error) {
+	if at < 0 || at+int64(len(p)) > int64(len(u.first)) {
+		return 0, errors.New("only the first part of an upload can be changed")
+	}
+	return copy(u.first[at:], p), nil
+}
+
+func (u *Upload) flush() error {
+	if u.id == "" {
+		var begun struct {
+			XMLName  xml.Name `xml:"InitiateMultipartUploadResult"`
+			UploadID string   `xml:"UploadId"`
+		}
+		if err := u.b.ask(u.ctx, request{method: http.MethodPost, name: u.name, query: url.Values{"uploads": {""}}}, &begun); err != nil {
+			return err
+		}
+		u.id = begun.UploadID
+	}
+	if len(u.sent)+2 > maxParts {
+		return fmt.Errorf("the object %s has more than the %d parts that S3 takes", u.name, maxParts)
+	}
+	p, err := u.put(len(u.sent)+2, u.next)
+	u.sent, u.next = append(u.sent, p), nil // the transport may still read it
+	return err
+}
+
+func (u *Upload) put(number int, content []byte) (part, error) {
+	q := url.Values{"uploadId": {u.id}, "partNumber": {strconv.Itoa(number)}}
+	resp, err := u.b.do(u.ctx, request{method: http.MethodPut, name: u.name, query: q}.withBytes(content))
+	if err != nil {
+		return part{}, err
+	}
+	return part{number, resp.Header.Get("ETag")}, resp.Body.Close()
+}
+
+// Commit makes the object.
+func (u *Upload) Commit() error {
+	if len(u.next) == 0 {
+		return u.b.ask(u.ctx, request{method: http.MethodPut, name: u.name}.withBytes(u.first), nil)
+	}
+	if err := u.flush(); err != nil {
+		return err
+	}
+	first, err := u.put(1, u.first)
+	if err != nil {
+		return err
+	}
+	list, err := xml.Marshal(struct {
+		XMLName xml.Name `xml:"http://s3.amazonaws.com/doc/2006-03-01/ CompleteMultipartUpload"`
+		Part    []part
+	}{Part: append([]part{first}, u.sent...)})
+	if err != nil {
+		return err
+	}
+	var done struct { // the status is 200 before the result is known
+		XMLName xml.Name
+		failure
+	}
+	if err := u.b.ask(u.ctx, request{method: http.MethodPost, name: u.name, query: url.Values{"uploadId": {u.id}}}.withBytes(list), &done); err != nil {
+		return err
+	}
+	if done.XMLName.Local != "CompleteMultipartUploadResult" {
+		return fmt.Errorf("the S3 server %s has not joined the parts of %s: %s %s", u.b.cfg.Endpoint.Host, u.name, done.Code, done.Message)
+	}
+	return nil
+}
+
+// Abort removes the parts that were sent, if the server answers.
+func (u *Upload) Abort() {
+	if u.id != "" {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(u.ctx), abortWithin)
+		defer cancel()
+		_ = u.b.ask(ctx, request{method: http.MethodDelete, name: u.name, query: url.Values{"uploadId": {u.id}}}, nil)
+		u.id = ""
+	}
+}
+
+// abortWithin is short, because a node that stops waits for it.
+const abortWithin = 3 * time.Second
