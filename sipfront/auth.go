@@ -1,9 +1,12 @@
 package sipfront
 
 import (
+	"cmp"
 	"strconv"
+	"strings"
 	"time"
 
+	"parley/internal/doors/signins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
@@ -27,9 +30,17 @@ func (c *client) authenticate(m *flow.Message, st *chat.State, user event.Princi
 	if c.in != nil && c.signin.Associated(r) { // keys prove no more than the sign-in that they came with
 		return true
 	}
-	// Anybody can write a second Via, so only two accounts that have signed in show that many people share the address.
-	w := c.crowd.Load()
-	c.signin.Crowded = w != nil && w.several
+	remote, behind := c.remote(m)
+	vouched, ignored := c.asserted(m)
+	switch {
+	case vouched == user:
+		return true
+	case vouched != "":
+		c.front.cfg.SignIns.Refused(event.DoorSIP, event.CauseWrong, user, remote)
+		c.refuse(m, 403, "From Is Not the Asserted User", "wrong_from", c.front.diagnostics(4015, "P-Asserted-Identity names another user than From"))
+		return false
+	}
+	c.placeGuesses(remote, behind)
 	a := c.front.signin.Authenticate(&c.signin, r)
 	if a.Proven() {
 		c.failures = 0
@@ -38,10 +49,34 @@ func (c *client) authenticate(m *flow.Message, st *chat.State, user event.Princi
 		return true
 	}
 	if cause := a.Refusal(); cause != "" {
-		c.front.cfg.SignIns.Refused(event.DoorSIP, cause, user, c.conn.Remote().String())
+		c.front.cfg.SignIns.Refused(event.DoorSIP, cause, user, remote)
+	}
+	if ignored != "" {
+		c.front.warnings.assertion.say(c.front.log, "P-Asserted-Identity is ignored", c.conn.Remote().String(), ignored)
+		if a.Code == 0 {
+			a.Code, a.Text = 4015, "P-Asserted-Identity is ignored: "+ignored
+		}
 	}
 	c.deny(m, &a)
 	return false
+}
+
+// placeGuesses says to which source wrong passwords count, so that those behind a proxy do not slow everybody down. A front end
+// names the device. Behind another proxy each account is a source, but anybody can write a second Via: only two users who have
+// signed in show that many people share the address.
+func (c *client) placeGuesses(remote string, behind bool) {
+	w := c.crowd.Load()
+	c.signin.Source, c.signin.Loopback = hostOf(remote), c.conn.Loopback() && !behind
+	c.signin.Crowded = !behind && w != nil && (w.several || w.link != nil)
+}
+
+// scheme returns for the log how the sender of a request has been proven.
+func (c *client) scheme(m *flow.Message) string {
+	scheme := cmp.Or(c.signin.Scheme(), "none")
+	if user, _ := c.asserted(m); user != "" {
+		scheme = "asserted:" + c.link().Name
+	}
+	return signins.Client(scheme + "/" + strings.ToLower(c.conn.Transport()))
 }
 
 // signed checks the signature of a message if the client signs. It answers a request with a wrong signature.
@@ -126,10 +161,10 @@ func (c *client) trusted(m *flow.Message) bool {
 
 // admit finds the user who sent a request outside a dialog. If the request is not accepted, it answers it and returns "".
 //
-// Each request needs a proof of its own, a signature or Digest credentials, unless it is trusted or the listener has no
-// challenges.
+// Each request needs a proof of its own, a signature, Digest credentials or the word of a front end, unless it is trusted
+// or the listener has no challenges.
 func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
-	from := principalOf(m.Get(flow.From))
+	from := c.claimed(m)
 	if from == "" {
 		c.refuse(m, 400, "From Is Not a SIP Address", "bad_from")
 		return ""
@@ -197,6 +232,7 @@ func (c *client) enabled(m *flow.Message, st *chat.State, user event.Principal) 
 	default:
 		return true
 	}
-	c.front.cfg.SignIns.Refused(event.DoorSIP, event.CauseNotEnabled, user, c.conn.Remote().String())
+	remote, _ := c.remote(m)
+	c.front.cfg.SignIns.Refused(event.DoorSIP, event.CauseNotEnabled, user, remote)
 	return false
 }

@@ -55,7 +55,16 @@ type handler Front
 func (h *handler) Opened(c *flow.Conn) {
 	f := (*Front)(h)
 	l, _ := c.App.(*listener)
+	k, called := c.App.(*link)
+	if called {
+		l = k.listener
+	} else {
+		k = f.linkOf(c, l)
+	}
 	c.App = f.newClient(c, l)
+	if k != nil {
+		f.join(c, k)
+	}
 	f.metrics.flows.Inc()
 }
 
@@ -63,7 +72,7 @@ func (f *Front) newClient(c *flow.Conn, l *listener) *client {
 	n := f.nextFlow.Add(1)
 	cl := &client{front: f, conn: c, listener: l, born: time.Now(), shard: f.shards[n%uint64(len(f.shards))],
 		inflight: make(chan struct{}, f.cfg.InFlight), dialogs: map[string]*dialog{}}
-	cl.signin = signin.Flow{Digest: digest.State{Flow: n, Remote: c.Remote().String()}, Datagrams: cl.overUDP(), Loopback: c.Loopback(), Source: hostOf(c)}
+	cl.signin = signin.Flow{Digest: digest.State{Flow: n, Remote: c.Remote().String()}, Datagrams: cl.overUDP()}
 	if c.Loopback() {
 		cl.bucket = newBucket(f.cfg.LoopbackFlowRate, f.cfg.LoopbackFlowBurst)
 	} else {
@@ -174,11 +183,12 @@ func (c *client) endpointOf(m *flow.Message) event.Endpoint {
 	if c.endpoint != "" {
 		return c.endpoint
 	}
-	return event.Endpoint("host:" + hostOf(c.conn))
+	remote, _ := c.remote(m)
+	return event.Endpoint("host:" + hostOf(remote))
 }
 
-func hostOf(c *flow.Conn) string {
-	host := c.Remote().String()
+// hostOf returns the host of host:port.
+func hostOf(host string) string {
 	if i := strings.LastIndexByte(host, ':'); i >= 0 {
 		host = host[:i]
 	}

@@ -62,6 +62,9 @@ type Config struct {
 	RoomPages      string             // URL of the pages where users manage rooms, unless the pool's configuration names others
 	Files          commands.Files     // issues tokens for files; nil: there is no file service
 
+	FrontEnds   []FrontEnd                                                  // SIP servers that are known by their certificates
+	Certificate func(*tls.CertificateRequestInfo) (*tls.Certificate, error) // returns what the node shows when it calls one of them
+
 	RegisterExpires time.Duration // longest registration; default 2 h
 	SessionExpires  time.Duration // session timer of dialogs (RFC 4028); default 1800 s, at least 90 s unless for tests
 	KeepAlive       time.Duration // keep-alive period asked of clients; default 120 s

@@ -14,8 +14,10 @@ import (
 type crowd struct {
 	mu      sync.RWMutex // only the reader goroutine writes
 	clients map[event.Principal][]*client
-	count   int // number of clients
-	room    int // number of clients at which unused ones are removed next
+	count   int   // number of clients
+	room    int   // number of clients at which unused ones are removed next
+	most    int   // maximum number of clients
+	link    *link // nil: the flow is no front end's
 
 	// only used by the reader goroutine
 	proxy   proxyName       // zero: none has shown itself
@@ -24,7 +26,7 @@ type crowd struct {
 }
 
 const (
-	maxCrowd   = 10_000           // maximum number of devices of one flow
+	maxCrowd   = 10_000           // maximum number of devices of one flow; a front end may have as many as the node may have connections
 	maxDevices = 256              // of these, the maximum for one user
 	guestTime  = 30 * time.Second // time that a new device has to sign in
 	crowdSweep = 64               // minimum number of clients at which unused ones are removed
@@ -87,6 +89,9 @@ func (c *client) whose(m *flow.Message) *client {
 		return c
 	}
 	who := principalOf(m.Get(theirs))
+	if !within {
+		who = c.claimed(m)
+	}
 	if within {
 		for _, each := range w.clients[who] {
 			if each.dialogOf(m, ours) != nil {
@@ -98,14 +103,14 @@ func (c *client) whose(m *flow.Message) *client {
 		return c
 	}
 	k := markOf(m)
-	if c.name == "" {
+	if w == nil && c.name == "" {
 		c.name, c.mark = who, k
 	}
 	if w == nil {
 		if who == c.name && c.likeness(m, &k) > 0 && !m.Proxied() {
 			return c
 		}
-		w = &crowd{clients: map[event.Principal][]*client{c.name: {c}}, count: 1, room: crowdSweep}
+		w = &crowd{clients: map[event.Principal][]*client{c.name: {c}}, count: 1, room: crowdSweep, most: maxCrowd}
 		if c.in != nil {
 			w.signedOn(c.name)
 		}
@@ -139,7 +144,7 @@ func (w *crowd) add(first *client, who event.Principal, k *mark) *client {
 	defer w.mu.Unlock()
 	unused := func(c *client) bool { return c != first && !c.signedIn() }
 	if w.count >= w.room {
-		full := w.count >= maxCrowd // claims without a proof must not keep anybody out
+		full := w.count >= w.most // claims without a proof must not keep anybody out
 		w.count = 0
 		for name, all := range w.clients {
 			all = slices.DeleteFunc(all, func(c *client) bool { return unused(c) && (full || time.Since(c.born) > guestTime) })
@@ -147,7 +152,7 @@ func (w *crowd) add(first *client, who event.Principal, k *mark) *client {
 				delete(w.clients, name)
 			}
 		}
-		w.room = min(max(crowdSweep, 2*w.count), maxCrowd)
+		w.room = min(max(crowdSweep, 2*w.count), w.most)
 	}
 	if all := w.clients[who]; len(all) >= maxDevices { // claims without a proof must not keep the user out
 		i := slices.IndexFunc(all, unused)
@@ -157,7 +162,7 @@ func (w *crowd) add(first *client, who event.Principal, k *mark) *client {
 		w.clients[who] = slices.Delete(all, i, i+1)
 		w.count--
 	}
-	if w.count >= maxCrowd {
+	if w.count >= w.most {
 		return nil
 	}
 	c := first.front.newClient(first.conn, first.listener)

@@ -68,6 +68,8 @@ func (c *client) likeness(m *flow.Message, k *mark) int {
 		return sameTag
 	case k.way == own.way:
 		return sameWay
+	case m.Is("MESSAGE") && m.Proxied() && k.contact != "" && own.contact != "": // it would not hear the room
+		return otherDevice
 	}
 	return sameUser
 }

@@ -324,7 +324,7 @@ func (c *client) answered(m *flow.Message) {
 	switch status := m.Status; {
 	case status < 300, probe && (status == 405 || status == 501 || status == 491): // the client itself has declined a probe
 		d.touch()
-	case status == 408 || status == 481 || status == 487: // nobody knows the dialog, so nobody is told
+	case status == 408 && !c.shared(), status == 481, status == 487: // nobody knows the dialog, so nobody is told
 		c.front.end(d, event.PartClosed, "client_"+strconv.Itoa(status))
 	case d.sipe && !c.shared():
 		c.conn.Close(closedUndelivered)
@@ -397,6 +397,9 @@ func (f *Front) remove(d *dialog, cause string) bool {
 func (f *Front) sweepDialogs(now time.Time) {
 	for _, d := range f.ledger.dialogs() {
 		c := d.client
+		if _, down := c.conn.Down(); down { // no goodbye could be sent; sweepLinks ends that
+			continue
+		}
 		alone := !c.shared()
 		if c.conn.Unanswered(d.dest) > f.cfg.AnswerTimeout {
 			if alone {

@@ -37,6 +37,7 @@ import (
 // Keys of log attributes.
 const (
 	keyListener = "listener"
+	keyPeer     = "peer"
 	keyCommand  = "command"
 	keyReason   = "reason"
 	keyError    = "error"
@@ -59,6 +60,7 @@ type Front struct {
 	ledger    *ledger
 	signIns   signIns
 	farewells farewells
+	warnings  struct{ certificate, assertion, call warning }
 	reader    readers
 	desk      commands.Desk
 
@@ -195,6 +197,8 @@ func (f *Front) Serve(ctx context.Context) error {
 			conf := l.TLS
 			if l.Network == "tcp" {
 				conf = nil
+			} else if len(f.cfg.FrontEnds) > 0 {
+				conf = askingAnybody(conf)
 			}
 			errs <- f.flows.Serve(l.tcp, tlsFloor(conf), l)
 		}()
@@ -339,6 +343,7 @@ func (f *Front) sweep(now time.Time) {
 	defer f.sweeping.Unlock()
 	f.flows.Sweep(now)
 	f.sweepUDP(now)
+	f.sweepLinks(now)
 	f.sweepSignIns(now)
 	f.sweepDialogs(now)
 	f.farewells.sweep(now)

@@ -140,7 +140,9 @@ func TestNotify(t *testing.T) {
 
 // Provisioning has the addresses of the web pages, if there are any.
 func TestProvisioningAddresses(t *testing.T) {
-	s := serve(t, func(c *sipfront.Config) { c.RoomPages = "https://n1.contoso.test/rooms" })
+	s := serve(t, func(c *sipfront.Config) {
+		c.RoomPages, c.OtherPools = "https://n1.contoso.test/rooms", []string{"sip:parley@de.contoso.test"}
+	})
 	a := s.client("alice")
 	ask := siptest.Request{Method: "SUBSCRIBE", Headers: []string{"Event: vnd-microsoft-provisioning-v2", "Supported: ms-piggyback-first-notify"}}
 	if m := a.Do(ask); !strings.Contains(string(m.Body), `<property name="PersistentChatWebManagerUriInt">https://n1.contoso.test/rooms</property>`) {
@@ -150,7 +152,7 @@ func TestProvisioningAddresses(t *testing.T) {
 	m := a.Do(ask)
 	check(t, a)
 	for _, want := range []string{`<property name="EnablePersistentChat">true</property>`, `<property name="DefaultPersistentChatPoolUri">sip:parley@contoso.test</property>`,
-		`<property name="PersistentChatPoolUris">sip:parley@contoso.test</property>`, `<property name="PersistentChatWebManagerUriInt">https://chat.contoso.test/rooms?a=1&amp;b=2</property>`} {
+		`<property name="PersistentChatPoolUris">sip:parley@contoso.test sip:parley@de.contoso.test</property>`, `<property name="PersistentChatWebManagerUriInt">https://chat.contoso.test/rooms?a=1&amp;b=2</property>`} {
 		if !strings.Contains(string(m.Body), want) {
 			t.Errorf("no %s in %s", want, m.Body)
 		}

@@ -31,7 +31,7 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 		c.busy(m, "draining")
 		return
 	}
-	if principalOf(m.Get(flow.From)) != user { // third-party registration (RFC 3261 section 10.3) is not allowed
+	if c.claimed(m) != user { // third-party registration (RFC 3261 section 10.3) is only for front ends
 		c.refuse(m, 403, "Third-Party Registration", "wrong_from")
 		return
 	}

@@ -29,7 +29,7 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 		if m.Request() && !m.Is("ACK") {
 			f.metrics.rejected.WithLabelValues("too_many_users").Inc()
 			b := m.AppendEcho(flow.AppendStatus(nil, 486, "Too Many Devices"), newTag())
-			b = append(b, retryAfter()+f.diagnostics(20000, fmt.Sprintf("A connection carries at most %d devices, %d of one user", maxCrowd, maxDevices))...)
+			b = append(b, retryAfter()+f.diagnostics(20000, fmt.Sprintf("A connection carries at most %d devices, %d of one user", first.crowd.Load().most, maxDevices))...)
 			c.Answer(flow.AppendBody(b, "", nil))
 		}
 		return

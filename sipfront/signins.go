@@ -1,12 +1,10 @@
 package sipfront
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -133,8 +131,9 @@ func (c *client) signedIn() bool {
 func (c *client) signOn(m *flow.Message, st *chat.State, user event.Principal, until time.Time) {
 	f := c.front
 	in := &signIn{client: c, user: user, proven: st.Offset(), id: chat.SignInIDOf(rand.Uint64()), endpoint: c.endpointOf(m)}
-	in.facts = &chat.SignIn{ID: in.id, Door: event.DoorSIP, Scheme: cmp.Or(c.signin.Scheme(), "none") + "/" + strings.ToLower(c.conn.Transport()),
-		Address: signins.Address(c.conn.Remote().String()), Client: signins.Client(string(m.Get(flow.UserAgent)))}
+	remote, _ := c.remote(m)
+	in.facts = &chat.SignIn{ID: in.id, Door: event.DoorSIP, Scheme: c.scheme(m),
+		Address: signins.Address(remote), Client: signins.Client(string(m.Get(flow.UserAgent)))}
 	in.until.Store(until.UnixNano())
 	in.sipe.Store(isSipe(m))
 	in.due.Store(true)

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/x509"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"parley/internal/node/views"
 	"parley/internal/setup/config"
+	"parley/internal/setup/pki"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront"
@@ -40,6 +42,11 @@ func (n *Node) openFront() error {
 		}
 	}
 	c.Limits = flow.Limits{Conns: n.cfg.SIP.MaxConnections, UnknownPerHost: n.cfg.SIP.MaxConnectionsPerSource}
+	c.Certificate = n.identity.PeerClient("").GetClientCertificate
+	for _, e := range n.cfg.SIP.FrontEnds {
+		c.FrontEnds = append(c.FrontEnds, sipfront.FrontEnd{Name: e.Name, Address: e.Address, Asserts: e.Asserts,
+			Roots: func() (*x509.CertPool, error) { return pki.LoadPool(e.CAFile) }})
+	}
 	for _, p := range n.cfg.OtherPools {
 		if p.PoolURI != "" {
 			c.OtherPools = append(c.OtherPools, p.PoolURI)

@@ -25,7 +25,7 @@ const (
 type SignedIn struct {
 	SignIn   SignInID
 	Door     Door
-	Scheme   string   // of SIP, with the transport, as in "digest/udp": digest, ntlm, kerberos, or none on a listener without challenges
+	Scheme   string   // of SIP, with the transport, as in "digest/udp": digest, ntlm, kerberos, asserted:FRONT-END, or none on a listener without challenges
 	Endpoint Endpoint // that its joins, posts and reads have
 	ForRoom  RoomID   // of a token
 	SHA256   []byte   // of the secret in a cookie or token, which is random and is stored nowhere

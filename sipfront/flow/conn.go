@@ -55,6 +55,8 @@ type Conn struct {
 	local   net.Addr
 	opened  time.Time
 	account *account
+	trunk   *trunk               // nil: it is none
+	lineOf  atomic.Pointer[Conn] // the trunk that gets its messages
 
 	lastRead  atomic.Int64 // Unix nanoseconds
 	halfSince atomic.Int64 // Unix nanoseconds since a message has been incomplete; 0: none is
@@ -203,6 +205,9 @@ func (c *Conn) closeLocked(reason string) {
 	if c.reason == "" {
 		c.reason = reason
 	}
+	if c.trunk != nil {
+		c.trunk.end(c.reason, c.state == finishing)
+	}
 	c.state = closed
 	c.queue, c.head, c.queued, c.rest = nil, 0, [kinds]backlog{}, nil
 	if c.tcp != nil {
@@ -225,7 +230,7 @@ func (c *Conn) Finish(reason string) {
 // drainedLocked continues the end of a finishing connection after everything was sent. It closes our direction, and
 // the reader discards further input, because closing a socket with unread input would destroy our last answer.
 func (c *Conn) drainedLocked() {
-	if c.state != finishing || c.writing || c.head < len(c.queue) || len(c.rest) > 0 {
+	if c.state != finishing || c.writing || (c.head < len(c.queue) || len(c.rest) > 0) && c.outletLocked() != nil {
 		return
 	}
 	if c.tcp == nil {
@@ -284,6 +289,7 @@ func (c *Conn) read(h Handler) {
 			break
 		}
 	}
+	c.detach()
 	c.discard(buf[:cap(buf)])
 	c.mu.Lock()
 	c.closeLocked(ClosedByPeer)
@@ -308,7 +314,7 @@ func (c *Conn) handle(h Handler, f *framer, m *Message, b []byte) int {
 		case gotMsg:
 			m.Source = c.source
 			c.halfSince.Store(0) // the next message cannot have started before now
-			h.Message(c, m)
+			c.pass(h, m)
 			if m.length > 0 && c.shared.Load() {
 				used, *f = used-n, framer{skip: m.length}
 			} else if m.Err != nil && m.Err.Fatal {

@@ -272,7 +272,7 @@ var chunks = sync.Pool{New: func() any { b := make([]byte, 0, writeChunk+4<<10);
 // no goroutine. A writer goroutine sends what the kernel does not accept, and everything on TLS. It runs only while
 // there is something to write.
 func (c *Conn) flushLocked() {
-	if c.writing || c.head == len(c.queue) && len(c.rest) == 0 || c.state == closed {
+	if c.writing || c.head == len(c.queue) && len(c.rest) == 0 || c.state == closed || c.outletLocked() == nil {
 		return
 	}
 	if c.datagram != nil {
@@ -340,7 +340,9 @@ func (c *Conn) write() {
 	defer putChunk(buf)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for c.state != closed && (c.head < len(c.queue) || len(c.rest) > 0) {
+	var out *Conn
+	for c.state != closed && (c.head < len(c.queue) || len(c.rest) > 0) && c.outletLocked() != nil {
+		out = c.outletLocked()
 		b := append((*buf)[:0], c.rest...)
 		c.rest = nil
 		if len(b) == 0 {
@@ -348,18 +350,23 @@ func (c *Conn) write() {
 		}
 		*buf = b
 		c.mu.Unlock()
-		err := c.nc.SetWriteDeadline(time.Now().Add(maxQueuedAge))
+		err := out.nc.SetWriteDeadline(time.Now().Add(maxQueuedAge))
 		if err == nil {
-			_, err = c.nc.Write(b)
+			_, err = out.nc.Write(b)
 		}
 		c.mu.Lock()
-		if err != nil {
-			c.closeLocked(writeReason(err)) // a part of a message may have been sent, so the stream cannot be used any more
+		switch { // after an error a part of a message may have been sent, so the stream cannot be used any more
+		case err == nil:
+		case out == c:
+			c.closeLocked(writeReason(err))
+		default:
+			out.Close(writeReason(err))
+			c.detachLocked(out)
 		}
 	}
 	c.writing = false
-	if c.state != closed {
-		c.nc.SetWriteDeadline(time.Time{}) //nolint:errcheck // the next write detects a dead connection
+	if c.state != closed && out != nil {
+		out.nc.SetWriteDeadline(time.Time{}) //nolint:errcheck // the next write detects a dead connection
 	}
 	c.drainedLocked()
 }

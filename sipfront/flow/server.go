@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -51,6 +52,7 @@ type Server struct {
 
 	mu        sync.Mutex
 	conns     map[*Conn]struct{}
+	trunks    map[string]*Conn
 	listeners map[net.Listener]struct{}
 	stopped   bool
 	held      time.Time // until then no connections are accepted while elsewhere returns true
@@ -61,7 +63,7 @@ type Server struct {
 // NewServer returns a server without listeners.
 func NewServer(l Limits, h Handler) *Server {
 	l.defaults()
-	s := &Server{limits: l, handler: h, conns: map[*Conn]struct{}{}, listeners: map[net.Listener]struct{}{}}
+	s := &Server{limits: l, handler: h, conns: map[*Conn]struct{}{}, trunks: map[string]*Conn{}, listeners: map[net.Listener]struct{}{}}
 	s.account = newAccount(&s.limits)
 	return s
 }
@@ -108,12 +110,13 @@ func (s *Server) Serve(l net.Listener, conf *tls.Config, app any) error {
 	}
 }
 
-func (s *Server) accept(nc net.Conn, conf *tls.Config, app any) {
-	c := newConn(nc, conf)
+func (s *Server) accept(nc net.Conn, conf *tls.Config, app any) { s.start(newConn(nc, conf), app) }
+
+func (s *Server) start(c *Conn, app any) {
 	c.account, c.App = s.account, app
 	if reason := s.admit(c); reason != "" {
 		s.handler.Refused(reason) // counted before the client can notice
-		nc.Close()                //nolint:errcheck // nothing was written to it
+		c.tcp.Close()             //nolint:errcheck // nothing was written to it
 		return
 	}
 	go func() {
@@ -194,8 +197,12 @@ func (s *Server) Count() int {
 	return len(s.conns)
 }
 
-// Conns returns the connections.
+// Conns returns the flows: the connections, with trunks in the place of their lines.
 func (s *Server) Conns() []*Conn {
+	return append(slices.DeleteFunc(s.connections(), func(c *Conn) bool { return c.lineOf.Load() != nil }), s.Trunks()...)
+}
+
+func (s *Server) connections() []*Conn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	all := make([]*Conn, 0, len(s.conns))
@@ -208,7 +215,7 @@ func (s *Server) Conns() []*Conn {
 // Sweep closes the connections that are over a time limit. The application calls it about once a second, so that
 // connections need no timers of their own.
 func (s *Server) Sweep(now time.Time) {
-	for _, c := range s.Conns() {
+	for _, c := range s.connections() {
 		if reason := c.overdue(now, &s.limits); reason != "" {
 			c.Close(reason)
 		}

@@ -51,6 +51,7 @@ func (c *Config) Check(now time.Time) error {
 	c.checkPeers(k)
 	c.checkTimers(k)
 	c.checkSIP(k)
+	c.checkFrontEnds(k)
 	c.checkAdmin(k)
 	c.checkFeeds(k)
 	c.checkSigningKey(k)

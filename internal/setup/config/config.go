@@ -190,6 +190,20 @@ type SIP struct {
 	SessionExpires time.Duration `koanf:"session_expires"`
 	// How long a SIP request waits for a leader before the node answers 503.
 	LeaderWait time.Duration `koanf:"leader_wait"`
+	// SIP servers through which clients reach the pool. They connect to listen.sips and show a certificate.
+	FrontEnds []FrontEnd `koanf:"front_ends"`
+}
+
+// FrontEnd is a SIP server in front of the pool.
+type FrontEnd struct {
+	// Host name that its certificate has, as a DNS name or a SIP URI. A wildcard does not count.
+	Name string `koanf:"name"`
+	// File with the authority of its certificate. It is read for each of its connections.
+	CAFile string `koanf:"ca_file"`
+	// HOST:PORT at which it accepts TLS. A node that has dialogs with it and no connection calls it there. Empty: the node waits.
+	Address string `koanf:"address"`
+	// Domains whose users it may vouch for in P-Asserted-Identity. They need no password here. Empty: it is a plain proxy.
+	Asserts []string `koanf:"asserts"`
 }
 
 // Admin says who may use the admin API.

@@ -265,6 +265,10 @@ func TestCheck(t *testing.T) {
 		"mail server": {func(c *config.Config) {
 			c.MailServers = []config.MailServer{{Name: "relay", Address: "mx.test:25", NoTLS: true}, {Name: "relay", Address: "mx.test", Hello: "my pc"}}
 		}, "mail_servers[1].name mail_servers[1].address mail_servers[1].hello"},
+		"front ends": {func(c *config.Config) {
+			c.SIP.FrontEnds = []config.FrontEnd{{Name: "front.test", CAFile: c.TLS.CA, Address: "front.test:5061", Asserts: []string{"contoso.test"}},
+				{Name: "front.test", CAFile: c.TLS.Key, Address: "front.test", Asserts: []string{"*"}}, {Name: "192.0.2.1"}}
+		}, "sip.front_ends[1].name sip.front_ends[1].ca_file sip.front_ends[1].address sip.front_ends[1].asserts[0] sip.front_ends[2].name sip.front_ends[2].ca_file"},
 		"mail password, no TLS": {func(c *config.Config) {
 			c.MailServers = []config.MailServer{{Name: "relay", Address: "mx.test:25", NoTLS: true, User: "u", PasswordFile: c.TLS.Key}}
 		}, "mail_servers[0].user"},

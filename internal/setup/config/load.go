@@ -184,6 +184,9 @@ func (c *Config) resolve(dir string) error {
 	for i := range c.Feeds {
 		paths = append(paths, &c.Feeds[i].Dir)
 	}
+	for i := range c.SIP.FrontEnds {
+		paths = append(paths, &c.SIP.FrontEnds[i].CAFile)
+	}
 	for i := range c.MailServers {
 		m := &c.MailServers[i]
 		paths = append(paths, &m.CAFile, &m.PasswordFile, &m.TokenFile, &m.OAuth.ClientSecretFile)
