@@ -62,14 +62,14 @@ func (c *client) likeness(m *flow.Message, k *mark) int {
 		return sameName
 	case m.Is("REGISTER") && k.contact != "" && (len(c.contacts) > 0 || c.in == nil && own.contact != ""):
 		return otherDevice
+	case m.Is("MESSAGE") && m.Proxied() && k.contact != "" && own.contact != "" && k.way != own.way: // as this one, it would not hear its room
+		return otherDevice
 	case own.epid != "":
 		return sameUser
 	case k.tag == own.tag:
 		return sameTag
 	case k.way == own.way:
 		return sameWay
-	case m.Is("MESSAGE") && m.Proxied() && k.contact != "" && own.contact != "": // it would not hear the room
-		return otherDevice
 	}
 	return sameUser
 }
