@@ -7,8 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
-	"log"
+	"log/slog"
 	"os"
 	"strings"
 	"sync"
@@ -220,7 +219,7 @@ func upnOf(t *messages.Ticket, k *keytab.Keytab, name *types.PrincipalName) (upn
 			upn = ""
 		}
 	}()
-	is, p, err := t.GetPACType(k, name, log.New(io.Discard, "", 0)) // it logs parts that it cannot read, such as compressed claims
+	is, p, err := t.GetPACType(k, name, slog.NewLogLogger(slog.DiscardHandler, slog.LevelInfo)) // it logs parts that it cannot read, such as compressed claims
 	if !is || err != nil || p.UPNDNSInfo == nil {
 		return ""
 	}
