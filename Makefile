@@ -47,7 +47,7 @@ man: ## write the manual pages into bin/man
 
 # Packages whose goroutines share memory. Only their tests run with the race detector, which makes everything several times slower.
 RACED := ./raftnode ./internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
-         ./internal/doors/admission ./internal/doors/httpd ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/ops ./webfront/transfer
+         ./internal/doors/admission ./internal/doors/httpd ./internal/doors/proxies ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/ops ./webfront/transfer
 # Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
 MANY  := ^Test(Alterations|Tamper|Cost|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles|EveryDoor)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
 # Their tests that cannot run with it.
@@ -147,7 +147,7 @@ faults: ## faults in a pool of processes: how soon health, metrics and status te
 	$(GO) test -count=1 -timeout 30m -run TestFaults ./internal/operate/drill -faults.all -v
 
 .PHONY: peers
-peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, Prometheus reads the alerts, a user signs in through LemonLDAP::NG, versitygw has the files, a user of Firefox chats; pools of the releases are upgraded (installs them on Debian as root)
+peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, Prometheus reads the alerts, a user signs in through LemonLDAP::NG, versitygw has the files, a user of Firefox chats, nginx and HAProxy stand in front; pools of the releases are upgraded (installs them on Debian as root)
 	@command -v baresip >/dev/null && command -v linphonec >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq baresip linphone-cli >/dev/null
 	$(GO) test -count=1 -timeout 15m -run TestPeers ./sipfront/realclient -peers -v
 	@command -v promtool >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq prometheus >/dev/null
@@ -162,6 +162,8 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -run 'TestClamd$$' ./webfront/files -clamd "$(abspath $(BIN))/clamav/usr/sbin/clamd" -v
 	@[ -x "$(BIN)/versitygw" ] || CGO_ENABLED=0 GOBIN="$(abspath $(BIN))" $(GO) install -p 2 $(VERSITY)
 	$(GO) test -count=1 -timeout 15m -run 'TestS3$$' ./webfront/realbrowser -s3gateway "$(abspath $(BIN))/versitygw" -v
+	@command -v nginx >/dev/null && command -v haproxy >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq nginx haproxy >/dev/null
+	$(GO) test -count=1 -timeout 15m -run 'TestRealProxies$$' ./webfront/realbrowser -proxies -v
 	@$(MAKE) --no-print-directory upgrade
 
 # The commits of the releases 0.1 and 0.2.

@@ -183,7 +183,7 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	if c.signedIn() {
 		c.front.record(c.in)
 	}
-	if !c.listener.AllowUnchallenged && !c.trusted(m) && !c.authenticate(m, st, from) || !c.enabled(m, st, from) || !c.withinShare(m) {
+	if !c.unchallenged() && !c.trusted(m) && !c.authenticate(m, st, from) || !c.enabled(m, st, from) || !c.withinShare(m) {
 		return ""
 	}
 	if c.in == nil {
@@ -205,11 +205,14 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 	return from
 }
 
+// unchallenged reports whether the client needs no password. One that a load balancer has passed on from another machine does.
+func (c *client) unchallenged() bool { return c.listener.AllowUnchallenged && c.conn.Loopback() }
+
 // admitTo checks the sender of a request in a dialog. A signature was checked before. Without one the tags are the proof,
 // because only the client has got them, if the request has come the same way as the dialog's last proven one. Over UDP the
 // next owner of the client's address gets them too.
 func (c *client) admitTo(d *dialog, m *flow.Message) bool {
-	if c.listener.AllowUnchallenged || c.signer() != nil {
+	if c.unchallenged() || c.signer() != nil {
 		return true
 	}
 	way := m.Way()

@@ -36,6 +36,10 @@ type Listener struct {
 	Setting string       // the setting that has Addr, for errors
 	TLS     *tls.Config  // for "tls"; the minimum is TLS 1.2, clients normally use 1.3
 	Bound   net.Listener // an open listener to use instead of Addr, for tcp and tls
+	// Proxies gives the connections of a listener for tcp or tls the addresses of the clients behind a load balancer; may be nil.
+	Proxies interface {
+		Listener(net.Listener) net.Listener
+	}
 	// AllowUnchallenged accepts clients without a password. It is only for the sandbox, and refused for an address
 	// that is not loopback.
 	AllowUnchallenged bool

@@ -139,6 +139,9 @@ func (f *Front) bind(l Listener) error {
 			}
 			b.tcp = ln
 		}
+		if l.Proxies != nil {
+			b.tcp = l.Proxies.Listener(b.tcp)
+		}
 		b.addr = b.tcp.Addr()
 	case "udp":
 		pc, err := net.ListenPacket("udp", l.Addr)

@@ -27,6 +27,8 @@ put 644 LICENSE share/doc/parley/LICENSE
 put 644 "$here/parley.yaml" share/doc/parley/parley.yaml
 put 644 "$here/prometheus-alerts.yaml" share/doc/parley/prometheus-alerts.yaml
 put 644 "$here/grafana-dashboard.json" share/doc/parley/grafana-dashboard.json
+put 644 "$here/nginx.conf" share/doc/parley/nginx.conf
+put 644 "$here/haproxy.cfg" share/doc/parley/haproxy.cfg
 put 644 "$here/sysusers.conf" lib/sysusers.d/parley.conf
 put 644 "$here/tmpfiles.conf" lib/tmpfiles.d/parley.conf
 put 644 "$here/parley.service" lib/systemd/system/parley.service

@@ -123,7 +123,7 @@ func New(o Options) (*Client, error) {
 				c.names = append(c.names, n.ID)
 			}
 			if cfg.Listen.HTTPS != "" && (o.Server == "" || o.Server == n.ID) {
-				c.urls = append(c.urls, "https://"+Reachable(cfg.Reached(cfg.Listen.HTTPS)))
+				c.urls = append(c.urls, "https://"+Reachable(cfg.AdminAPI()))
 			}
 		}
 	}

@@ -54,11 +54,11 @@ func (n *Node) openFront() error {
 	}
 	open := n.cfg.SIP.LoopbackWithoutChallenge
 	if a := n.cfg.Listen.SIP; a != "" {
-		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tcp", Addr: a, Setting: "listen.sip", AllowUnchallenged: open},
+		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tcp", Addr: a, Setting: "listen.sip", Proxies: n.proxies, AllowUnchallenged: open},
 			sipfront.Listener{Network: "udp", Addr: a, Setting: "listen.sip", AllowUnchallenged: open})
 	}
 	if a := n.cfg.Listen.SIPS; a != "" {
-		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tls", Addr: a, Setting: "listen.sips", TLS: n.identity.Server(), AllowUnchallenged: open})
+		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tls", Addr: a, Setting: "listen.sips", Proxies: n.proxies, TLS: n.identity.Server(), AllowUnchallenged: open})
 	}
 	for i, l := range c.Listeners {
 		if !config.IsLoopback(l.Addr) {
@@ -100,9 +100,27 @@ func (n *Node) fqdn() string {
 func (n *Node) openBrowser() {
 	f := browser.New(browser.Config{Node: n.id, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Mentions: n.views.MentionsOf, Spans: n.views.Mentions.Rows.Spans,
-		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts})
+		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts,
+		Peers: n.webPeers, CutOff: func() bool { return !n.backend().Available() }, PublicURL: n.cfg.PageURL(), OtherPools: n.otherPages()})
 	n.browser.Store(f)
 	n.background(f.Run)
+}
+
+func (n *Node) webPeers() (out []browser.Peer) {
+	for _, m := range n.members.Others() {
+		out = append(out, browser.Peer{ID: m.ID, HTTPS: m.HTTPS, Via: n.nodes.Client(m.ID).Transport})
+	}
+	return out
+}
+
+// otherPages returns the other pools that have a chat page.
+func (n *Node) otherPages() (out []browser.OtherPool) {
+	for _, p := range n.cfg.OtherPools {
+		if p.PublicURL != "" {
+			out = append(out, browser.OtherPool{Name: p.Name, URL: p.PublicURL})
+		}
+	}
+	return out
 }
 
 // backend gives the SIP front access to the node.

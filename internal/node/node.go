@@ -25,6 +25,7 @@ import (
 	"parley/internal/audit"
 	"parley/internal/disks/datadir"
 	"parley/internal/doors/admission"
+	"parley/internal/doors/proxies"
 	"parley/internal/doors/signins"
 	"parley/internal/node/archives"
 	"parley/internal/node/compare"
@@ -83,6 +84,7 @@ type Node struct {
 // parts are set by Open, in this order, and never again.
 type parts struct {
 	identity *pki.Identity
+	proxies  *proxies.Trust
 	nodes    *admin.Nodes     // calls the other nodes
 	vault    *passwords.Vault // nil without a signing key
 	guard    passwords.Guard

@@ -14,6 +14,7 @@ import (
 	"parley/internal/audit"
 	"parley/internal/disks/datadir"
 	"parley/internal/doors/admission"
+	"parley/internal/doors/proxies"
 	"parley/internal/doors/signins"
 	"parley/internal/node/archives"
 	"parley/internal/node/compare"
@@ -45,6 +46,7 @@ func Open(cfg config.Config, logger *slog.Logger) (*Node, error) {
 func open(cfg config.Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(),
 		raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
+	n.proxies = proxies.New(cfg.Proxies(), logger)
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)
 	n.registry.MustRegister(n.admission.Collectors()...)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"path/filepath"
@@ -135,7 +136,7 @@ const linksWithin = 5 * time.Second
 // Submit sends a request to the leader. Requests keep the order of the calls. done gets the committed outcome, a
 // *chat.Refusal, or an error of class chat.ErrUnavailable: the outcome is unknown then, and the client may try again.
 func (n *Node) Submit(r chat.Request, done func(chat.Outcome, error)) {
-	r.Node = n.id
+	r.Node = cmp.Or(r.Node, n.id)                                      // a browser may post in a session that it has on another node
 	if post, ok := r.Command.(*chat.Post); ok && len(post.Links) > 0 { // SIP clients write their links themselves
 		named := *post
 		ctx, cancel := context.WithTimeout(n.run, linksWithin)

@@ -27,6 +27,7 @@ type ports struct {
 	peer                net.Addr
 	sip, sips           string // bound addresses, set before ready is closed
 	https, ops, metrics net.Listener
+	adminAPI            net.Listener
 	web                 []*http.Server
 }
 
@@ -78,24 +79,60 @@ func (n *Node) openWeb() (err error) {
 		}
 		n.serveHTTP(tls.NewListener(n.metrics, n.identity.Server()), ops.Guarded(n.registry, n.health, [sha256.Size]byte(hash)))
 	}
-	if a := n.cfg.Listen.HTTPS; a != "" {
-		if n.https, err = listen(a, "HTTPS clients", "listen.https"); err != nil {
-			return err
-		}
-		h, err := admin.New(n.adminOptions())
-		if err != nil {
-			return err
-		}
-		mux := http.NewServeMux()
-		mux.Handle(admin.Prefix+"/", h)
-		mux.Handle(files.Prefix, n.files)
-		n.serveHTTP(httpd.TLS(n.https, n.identity.WebServer(n.cfg.Node), n.admission, n.logger), n.pages(mux))
+	if n.cfg.Listen.HTTPS == "" {
+		return nil
 	}
+	return n.openHTTPS()
+}
+
+// openHTTPS opens the port of browsers, bots and other nodes, and that of administrators if they have their own.
+func (n *Node) openHTTPS() (err error) {
+	var api http.Handler
+	if api, err = admin.New(n.adminOptions()); err != nil {
+		return err
+	}
+	if n.https, err = listen(n.cfg.Listen.HTTPS, "HTTPS clients", "listen.https"); err != nil {
+		return err
+	}
+	if a := n.cfg.Listen.Admin; a != "" {
+		if n.adminAPI, err = listen(a, "administrators", "listen.admin"); err != nil {
+			return errors.Join(err, n.https.Close())
+		}
+		n.serveHTTPS(n.adminAPI, api)
+		api = forNodes(api)
+	}
+	mux := http.NewServeMux()
+	mux.Handle(admin.Prefix+"/", api)
+	mux.Handle(files.Prefix, n.files)
+	n.serveHTTPS(n.https, n.pages(mux))
 	return nil
 }
 
+// forNodes keeps everybody but the other nodes away from the admin API.
+func forNodes(api http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if len(r.TLS.VerifiedChains) == 0 {
+			answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, "the admin API is not at this address: use the one in listen.admin"))
+			return
+		}
+		api.ServeHTTP(w, r)
+	})
+}
+
+// serveHTTPS serves a port that may be behind a load balancer.
+func (n *Node) serveHTTPS(ln net.Listener, h http.Handler) {
+	ready := n.health.Ready()
+	n.serveHTTP(httpd.TLS(n.proxies.Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.logger), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/readyz" { // with any method: HAProxy asks with OPTIONS
+			ready.ServeHTTP(w, r)
+			return
+		}
+		h.ServeHTTP(w, r)
+	}))
+}
+
 func (n *Node) serveHTTP(ln net.Listener, h http.Handler) {
-	s := httpd.New(n.run, h, n.logger)
+	s := httpd.New(n.run, n.proxies.Handler(h), n.logger)
 	s.ConnContext = browser.ConnContext
 	n.web = append(n.web, s)
 	n.vital(func(context.Context) error { return fmt.Errorf("serve HTTP on %s: %w", ln.Addr(), s.Serve(ln)) })
@@ -132,6 +169,8 @@ func (n *Node) pages(others http.Handler) http.Handler {
 // roomPages returns the URL of the pages where users manage rooms, "" if this node serves none.
 func (n *Node) roomPages() string {
 	switch {
+	case n.cfg.PublicURL != "":
+		return n.cfg.PageURL() + "/rooms"
 	case n.cfg.SIP.LoopbackWithoutChallenge && n.ops != nil:
 		return "http://" + n.ops.Addr().String() + "/rooms"
 	case n.https != nil:
@@ -152,6 +191,9 @@ func (n *Node) Addresses() Addresses {
 	a := Addresses{SIP: n.cfg.Reached(n.sip), SIPS: n.cfg.Reached(n.sips), Peer: n.cfg.Reached(n.peer.String())}
 	if n.https != nil {
 		a.HTTPS = n.cfg.Reached(n.https.Addr().String())
+	}
+	if n.adminAPI != nil {
+		a.Admin = n.cfg.Reached(n.adminAPI.Addr().String())
 	}
 	if n.ops != nil {
 		a.Ops = n.ops.Addr().String()

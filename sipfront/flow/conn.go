@@ -239,8 +239,10 @@ func (c *Conn) drainedLocked() {
 	}
 	c.tcp.SetReadDeadline(time.Now().Add(time.Second)) //nolint:errcheck // an error means that it is already closed
 	switch nc := c.nc.(type) {
-	case *net.TCPConn:
-		nc.CloseWrite() //nolint:errcheck // the same
+	default:
+		if t, ok := socketOf(nc); ok {
+			t.CloseWrite() //nolint:errcheck // the same
+		}
 	case *tls.Conn:
 		go func() { // it may wait for the peer, at most 5 s
 			if nc.CloseWrite() != nil { // the handshake has not ended, so nothing was sent, and the peer would not notice the end

@@ -145,7 +145,7 @@ func newConn(nc net.Conn, conf *tls.Config) *Conn {
 	c := &Conn{nc: nc, tcp: nc, remote: nc.RemoteAddr(), local: nc.LocalAddr(), opened: time.Now()}
 	c.lastRead.Store(c.opened.UnixNano())
 	c.source = sourceOf(c.remote)
-	if t, ok := nc.(*net.TCPConn); ok {
+	if t, ok := socketOf(nc); ok {
 		tune(t)
 		if conf == nil {
 			c.initTry(t)
@@ -155,6 +155,15 @@ func newConn(nc net.Conn, conf *tls.Config) *Conn {
 		c.secure, c.nc = true, tls.Server(nc, conf)
 	}
 	return c
+}
+
+// socketOf returns the socket of a connection without TLS, also below the PROXY protocol. It is not for reads.
+func socketOf(nc net.Conn) (*net.TCPConn, bool) {
+	if layer, ok := nc.(interface{ NetConn() net.Conn }); ok {
+		nc = layer.NetConn()
+	}
+	t, ok := nc.(*net.TCPConn)
+	return t, ok
 }
 
 // admit counts a new connection, or returns the reason to refuse it.

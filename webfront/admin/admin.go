@@ -108,6 +108,7 @@ type Member struct {
 	Addr  string // peer address
 	HTTPS string // of its API; empty if this node does not know it
 	State string // leader, voter, standby, down
+	Admin string // where administrators reach its API; empty: at HTTPS
 }
 
 // NodeStatus is the status of a node, a line of `pool status --json`.

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	_ "embed" // the API description
 	"errors"
@@ -405,7 +406,7 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 
 // redirect sends the client to another node.
 func redirect(w http.ResponseWriter, r *http.Request, to Member) {
-	u := url.URL{Scheme: "https", Host: to.HTTPS, Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: r.URL.RawQuery}
+	u := url.URL{Scheme: "https", Host: cmp.Or(to.Admin, to.HTTPS), Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: r.URL.RawQuery}
 	w.Header().Set("Location", u.String())
 	w.WriteHeader(http.StatusTemporaryRedirect)
 }

@@ -32,9 +32,13 @@ func (s *Stream) begin() {
 	if !s.begun {
 		s.begun = true
 		s.w.Header().Set("Content-Type", "application/x-ndjson")
+		Unbuffered(s.w)
 		s.w.WriteHeader(http.StatusOK)
 	}
 }
+
+// Unbuffered asks a proxy to pass each part of an answer on at once.
+func Unbuffered(w http.ResponseWriter) { w.Header().Set("X-Accel-Buffering", "no") }
 
 // Line writes a line. If the client may not have it, it ends the stream with the reason, and returns that.
 func (s *Stream) Line(b []byte) error {

@@ -5,7 +5,7 @@
 // A browser is an endpoint, and its tabs share one session in each room that it has joined. The browser gets the
 // messages of a room only while that session is open. The sessions are in the log, so this package stores nothing: when
 // the process dies, the pool ends the sessions, and the browser joins its rooms again on the node to which it connects
-// next.
+// next. Any request may come to any node (nodes.go).
 package browser
 
 import (
@@ -70,6 +70,12 @@ type Config struct {
 	Mentions func(user event.Principal, visit func(event.RoomID, uint64) bool) error
 	// Spans is mentions.Mentions.Spans, which knows the accounts of the past. nil: the room state is asked.
 	Spans func(text string, by event.Principal, at event.Offset) ([]spans.Span, bool)
+	// Peers returns the other nodes of the pool; nil: there are none.
+	Peers func() []Peer
+	// CutOff reports whether this node has had no leader for a while; nil: never.
+	CutOff     func() bool
+	PublicURL  string      // of the page, as https://HOST; empty: the one in each request
+	OtherPools []OtherPool // that the page links to
 }
 
 // Front serves browsers.
@@ -131,7 +137,9 @@ func New(c Config) *Front {
 		f.fail(w, r, chat.Refuse(chat.CodeNotFound, "no such resource: %s %s", r.Method, r.URL.Path))
 	})
 	// Requests that another site makes a browser send are refused.
-	f.handler = http.NewCrossOriginProtection().Handler(limitBodies(mux.ServeMux))
+	origins := http.NewCrossOriginProtection()
+	_ = origins.AddTrustedOrigin(c.PublicURL) // a proxy may change Host; an empty one is refused
+	f.handler = origins.Handler(limitBodies(mux.ServeMux))
 	return f
 }
 

@@ -28,6 +28,8 @@ type call struct {
 	in     chat.SignedIn  // that the ticket is for
 	joined []event.RoomID // in which the request needs a session
 	key    chat.Key       // that the client has sent; it goes with the command that has an id
+
+	borrowed *chat.Session // on another node, in which that command is given; nil: the session is here
 }
 
 // signedIn lets requests with a valid sign-in through.
@@ -45,6 +47,9 @@ func (f *Front) signedIn(h func(*call) error) http.HandlerFunc {
 // inTurn returns a handler whose requests let posts go first.
 func inTurn(k admission.Kind, h func(*call) error) func(*call) error {
 	return func(c *call) error {
+		if k == admission.Join && c.sentAs() == question { // it has had its turn on the node that asks
+			return h(c)
+		}
 		if err := c.front.wait(c.r, k, 1); err != nil {
 			return err
 		}
@@ -148,7 +153,6 @@ func (f *Front) authenticate(c *call, credential string) error {
 func (f *Front) elsewhere(ctx context.Context, t *ticket) bool {
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
-	// The leader refuses this, because there is no such sign-in. Its answer has the end of the log.
-	out, _ := f.submit(ctx, chat.Request{Origin: f.origin(&device{key: key{user: t.user}}), Command: f.cfg.Pool.State().SignOutCommand(t.user, chat.SignInIDOf(0))})
-	return out.Offset != 0 && out.Offset < t.at
+	end := f.logEnd(ctx, t.user)
+	return end != 0 && end < t.at
 }

@@ -13,6 +13,8 @@ import (
 // answerWithin is how long a request waits for the pool.
 const answerWithin = 10 * time.Second
 
+var errNoAnswer = chat.Refuse(chat.CodeUnavailable, "the server did not answer in time: try again")
+
 // origin says where a command of a device enters the pool.
 func (f *Front) origin(d *device) chat.Origin {
 	n, _ := f.cfg.Pool.State().Node(f.cfg.Node)
@@ -26,6 +28,10 @@ func (c *call) do(cmd chat.Command, id event.CommandID) (chat.Outcome, error) {
 	if o.ID = id; !id.IsZero() {
 		o.Key = c.key
 	}
+	own := o
+	if s := c.borrowed; s != nil && !id.IsZero() {
+		o.Node, o.Incarnation = s.Node, s.Incarnation
+	}
 	for try := 0; ; try++ {
 		if c.device.ended(f.cfg.Pool.State()) { // while the client sent the body
 			return chat.Outcome{}, errSignIn
@@ -38,6 +44,7 @@ func (c *call) do(cmd chat.Command, id event.CommandID) (chat.Outcome, error) {
 			return out, err
 		}
 		// A device that does not listen keeps its sessions only for a moment.
+		o, c.borrowed = own, nil
 		if _, err := f.give(c.r.Context(), f.origin(c.device), &chat.Join{Rooms: c.joined}); err != nil {
 			return chat.Outcome{}, err
 		}
@@ -69,7 +76,7 @@ func (f *Front) submit(ctx context.Context, req chat.Request) (chat.Outcome, err
 		}
 		return r.out, f.reach(ctx, r.out.Offset)
 	case <-ctx.Done():
-		return chat.Outcome{}, chat.Refuse(chat.CodeUnavailable, "the server did not answer in time: try again")
+		return chat.Outcome{}, errNoAnswer
 	}
 }
 

@@ -41,6 +41,11 @@ func (c *call) replace(in *Post, withdraw bool) error {
 	if err != nil {
 		return chat.Refuse(chat.CodeInvalid, "%q is not the id of a message", c.r.PathValue("message"))
 	}
+	if id > room.LastMessage {
+		if err := c.learn(); err != nil {
+			return err
+		}
+	}
 	var saw uint64
 	if v := c.r.URL.Query().Get("version"); v != "" {
 		if saw, err = strconv.ParseUint(v, 10, 63); err != nil {

@@ -3,6 +3,7 @@ package browser
 import (
 	"context"
 	"errors"
+	"iter"
 	"log/slog"
 	"maps"
 	"slices"
@@ -44,6 +45,20 @@ type device struct {
 func (d *device) ended(st *chat.State) bool {
 	_, ok := st.SignIn(d.user, d.in.SignIn)
 	return !ok && st.Offset() >= d.in.Offset
+}
+
+// sessions yields the sessions of a device on all nodes.
+func (d *device) sessions(st *chat.State) iter.Seq[chat.Session] {
+	return func(yield func(chat.Session) bool) {
+		st.SessionsOf(d.user)(func(s chat.Session) bool { return s.Endpoint != d.endpoint || yield(s) })
+	}
+}
+
+// listens reports whether a device has a stream on this node.
+func (f *Front) listens(d *device) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return d.listening > 0
 }
 
 // enter notes that a device is in use.
@@ -130,8 +145,8 @@ func (f *Front) endSessions(d *device, reason event.PartReason) {
 		return
 	}
 	var rooms []event.RoomID
-	for s := range st.SessionsOf(d.user) {
-		if s.Endpoint == d.endpoint && s.Node == f.cfg.Node && len(rooms) < chat.MaxJoinRooms {
+	for s := range d.sessions(st) {
+		if s.Node == f.cfg.Node && len(rooms) < chat.MaxJoinRooms {
 			rooms = append(rooms, s.Room)
 		}
 	}

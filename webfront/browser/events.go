@@ -9,6 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
+	"parley/webfront/answer"
 	"parley/webfront/internal/hub"
 )
 
@@ -66,19 +67,26 @@ func (c *call) events() error {
 	return nil
 }
 
-// openPage begins a stream with the present state. The browser is in the rooms that the user follows, and in the room that the tab shows.
+// openPage begins a stream with the present state. The browser is in the rooms that the user follows, in the room that the tab shows,
+// and in those that it has entered on other nodes.
 func (c *call) openPage() (p *page, first []byte, err error) {
 	var rooms []event.RoomID
 	for _, id := range c.r.URL.Query()["room"] {
 		rooms = append(rooms, event.RoomID(id))
 	}
-	rooms = slices.AppendSeq(rooms, c.front.cfg.Pool.State().Followed(c.in.User)) // last, because a join takes only so many
+	before := c.front.cfg.Pool.State()
+	for s := range c.device.sessions(before) {
+		if s.Node != c.front.cfg.Node {
+			rooms = append(rooms, s.Room)
+		}
+	}
+	rooms = slices.AppendSeq(rooms, before.Followed(c.in.User)) // last, because a join takes only so many
 	l, st, err := c.listen(rooms, true)
 	if err != nil {
 		return nil, nil, err
 	}
 	c.w.Header().Set("Content-Type", "text/event-stream")
-	c.w.Header().Set("X-Accel-Buffering", "no") // proxies must not hold events back
+	answer.Unbuffered(c.w)
 	p = &page{call: c, listener: l, at: st.Offset(), listed: map[event.RoomID]uint64{}}
 	return p, frame(p.at, p.state(st)), nil
 }

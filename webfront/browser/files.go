@@ -54,7 +54,7 @@ func filesOf(links []event.Link) (out []File) {
 func (c *call) links(room event.RoomID, list []File) (out []event.Link, err error) {
 	st := c.front.cfg.Pool.State()
 	for _, in := range list {
-		f, ok, err := c.front.file(c.r.Context(), in.ID)
+		f, ok, err := c.file(in.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -73,6 +73,9 @@ type Upload struct {
 	File     *File  `json:"file,omitempty"` // once the file is complete
 }
 
+// usualPiece is the most that the page sends in one request, and that proxies accept by default.
+const usualPiece = 1 << 20
+
 // upload receives a file, or a part of one: size is that of the file, offset where the part begins. The client chooses the
 // key and repeats the request until it gets the file; what it does not need to send again, the answer says.
 func (c *call) upload() error {
@@ -90,6 +93,10 @@ func (c *call) upload() error {
 	name, k := q.Get("name"), files.Key{User: c.device.user, Room: room.ID, Name: c.r.PathValue("key")}
 	if err1 != nil || err2 != nil && q.Has("offset") || offset > size || name == "" || len(k.Name) > maxKey {
 		return chat.Refuse(chat.CodeInvalid, "an upload needs a key of at most %d bytes, name, size, and an offset of at most the size", maxKey)
+	}
+	here := fs.Received(k)
+	if c.sentAs() == question {
+		return answer.JSON(c.w, http.StatusOK, holding{Received: here})
 	}
 	if sent := c.r.ContentLength; sent > int64(size-offset) {
 		return chat.Refuse(chat.CodeTooLarge, "the request has %d bytes, but the file has only %d after the offset", sent, size-offset)
@@ -118,7 +125,11 @@ func (c *call) upload() error {
 			return answer.JSON(c.w, http.StatusOK, Upload{Received: size, File: &File{ID: f.ID, Name: name, Size: f.Size, Type: f.Type, Width: f.Width, Height: f.Height}})
 		}
 	}
-	if err := c.join([]event.RoomID{room.ID}, false); err != nil { // after a change of nodes
+	continues := here > 0 && offset == here
+	if whole := c.r.ContentLength == int64(size); !whole && !continues && c.sentAs() != handed && c.handPiece(here) {
+		return nil
+	}
+	if err := c.attendRoom(room.ID); err != nil {
 		return err
 	}
 	if err := c.front.cfg.Pool.State().MayUpload(room.ID, c.device.user, size); err != nil {
@@ -127,6 +138,7 @@ func (c *call) upload() error {
 	have, err := fs.Append(k, size, offset, c.r.Body)
 	if err != nil || have < size {
 		if err == nil {
+			_, _ = io.CopyN(io.Discard, c.r.Body, usualPiece) // a proxy that is still sending would lose the answer
 			err = answer.JSON(c.w, http.StatusOK, Upload{Received: have})
 		}
 		return err
@@ -153,7 +165,7 @@ func (c *call) upload() error {
 // download sends a file. A picture in the conversation (show) may be a small version, unless show=whole. With check=1 the answer only
 // says whether the file can be had.
 func (c *call) download() error {
-	f, ok, err := c.front.file(c.r.Context(), event.FileID(strings.ToLower(c.r.PathValue("file"))))
+	f, ok, err := c.file(event.FileID(strings.ToLower(c.r.PathValue("file"))))
 	if err != nil {
 		return err
 	}
@@ -230,6 +242,18 @@ func (s slow) Read(b []byte) (int, error) {
 	}
 	_ = http.NewResponseController(s.c.w).SetWriteDeadline(time.Now().Add(writeWithin))
 	return s.ReadSeeker.Read(b)
+}
+
+// file is Front.file for an id that the client has sent.
+func (c *call) file(id event.FileID) (projected.File, bool, error) {
+	f, ok, err := c.front.file(c.r.Context(), id)
+	if ok || err != nil {
+		return f, ok, err
+	}
+	if err := c.learn(); err != nil {
+		return f, false, err
+	}
+	return c.front.file(c.r.Context(), id)
 }
 
 // file returns an uploaded file that users can have: once all messages with it are removed, replaced or withdrawn, they cannot, even if its content

@@ -87,8 +87,7 @@ func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, 
 	if _, again, err := c.earlier(id, post); again || err != nil {
 		return post, id, err
 	}
-	// After a change of nodes the browser may have no session in the room yet.
-	err := c.join([]event.RoomID{room}, false)
+	err := c.attendRoom(room)
 	if err == nil {
 		post.Links, err = c.links(room, in.Files)
 	}

@@ -48,7 +48,10 @@ func (f *Front) providerRoutes(mux *routes) {
 }
 
 // callback returns the address to which the provider sends the user back. All nodes have the same one if they have one host name.
-func callback(r *http.Request) string {
+func (f *Front) callback(r *http.Request) string {
+	if f.cfg.PublicURL != "" {
+		return f.cfg.PublicURL + CallbackPath
+	}
 	u := url.URL{Scheme: "http", Host: r.Host, Path: CallbackPath}
 	if r.TLS != nil {
 		u.Scheme = "https"
@@ -70,7 +73,7 @@ func ownPage(text string) string {
 
 func (f *Front) goToProvider(w http.ResponseWriter, r *http.Request) {
 	a := attempt{To: ownPage(r.URL.Query().Get("to"))}
-	next, begun, err := f.cfg.Provider.Begin(r.Context(), callback(r))
+	next, begun, err := f.cfg.Provider.Begin(r.Context(), f.callback(r))
 	if err != nil {
 		tell(w, r, a.To, err)
 		return
@@ -92,7 +95,7 @@ func (f *Front) comeFromProvider(w http.ResponseWriter, r *http.Request) {
 		a = attempt{}
 	}
 	http.SetCookie(w, cookieFor(r, name, "", -1)) // it is good for one answer
-	who, err := f.cfg.Provider.Finish(r.Context(), a.Attempt, callback(r), r.URL.Query())
+	who, err := f.cfg.Provider.Finish(r.Context(), a.Attempt, f.callback(r), r.URL.Query())
 	switch user, _ := who.User(f.cfg.Pool.State().Domain()); {
 	case err == nil:
 		err = f.admit(w, r, who)

@@ -171,6 +171,21 @@ func TestProvider(t *testing.T) {
 }
 
 // A sign-in ends on a page of the client, whatever its link says.
+// Behind a proxy that changes Host, the service sends the user back to public_url.
+func TestProviderBehindProxy(t *testing.T) {
+	s := newService(t)
+	h := newHouse(t, s.through("email", false))
+	h.front.cfg.PublicURL = h.server.URL
+	h.server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Host = "127.0.0.1:1"
+		h.front.ServeHTTP(w, r)
+	})
+	s.claims = map[string]any{"email": "alice@contoso.test", "email_verified": true}
+	if _, o := h.tab(t).visit(providerPath); o.Me == nil || o.PublicURL != h.server.URL {
+		t.Errorf("%+v", o)
+	}
+}
+
 func TestOwnPage(t *testing.T) {
 	for to, want := range map[string]string{"": "/", "/": "/", "/#7/12": "/#7/12", "/rooms?id=7#x": "/rooms?id=7#x", "//evil.test/": "/", "https://evil.test/rooms": "/rooms",
 		"//evil.test/rooms?id=7": "/rooms?id=7", "/\\evil.test": "/", "\\\\evil.test/rooms": "/", "/chat/v1/session": "/", "javascript:alert(1)": "/", "%zz": "/"} {

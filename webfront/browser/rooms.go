@@ -14,12 +14,19 @@ import (
 // room returns the room of a request's path, if the user may know of it.
 func (c *call) room() (chat.Room, error) {
 	id := event.RoomID(strings.ToLower(c.r.PathValue("room")))
-	st := c.front.cfg.Pool.State()
-	r, ok := st.Room(id)
-	if !ok || !st.Rights(id, c.ticket.user).See {
-		return r, chat.Refuse(chat.CodeNotFound, "there is no such room")
+	for learnt := false; ; learnt = true {
+		st := c.front.cfg.Pool.State()
+		r, ok := st.Room(id)
+		if ok && st.Rights(id, c.ticket.user).See {
+			return r, nil
+		}
+		if learnt {
+			return r, chat.Refuse(chat.CodeNotFound, "there is no such room")
+		}
+		if err := c.learn(); err != nil {
+			return r, err
+		}
 	}
-	return r, nil
 }
 
 func (c *call) showRoom(id event.RoomID) error {
@@ -72,15 +79,13 @@ const maxPeople = 500
 
 // enterRoom opens a session in a room. From then on the streams of this browser tell everything that happens there.
 func (c *call) enterRoom() error {
-	r, err := c.room()
-	if err != nil {
-		return err
-	}
-	if err := c.join([]event.RoomID{r.ID}, false); err != nil {
-		return err
-	}
+	return c.atStreams(func(id event.RoomID) error { return c.join([]event.RoomID{id}, false) }, c.showInside)
+}
+
+func (c *call) showInside(id event.RoomID) error {
 	st := c.front.cfg.Pool.State()
-	if r, _ = st.Room(r.ID); r.ID == "" {
+	r, ok := st.Room(id)
+	if !ok {
 		return chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
 	in := Inside{Room: roomOf(st, &r, c.ticket.user), People: []Person{}, Many: r.Quiet || r.Participants > maxPeople}
@@ -105,8 +110,11 @@ func (c *call) join(rooms []event.RoomID, batch bool) error {
 		d.deaf = time.Now()
 	}
 	c.front.mu.Unlock()
+	seen := map[event.RoomID]bool{}
 	rooms = slices.DeleteFunc(rooms, func(id event.RoomID) bool {
-		return !leaving && st.Joined(id, c.device.user, c.device.endpoint, c.front.cfg.Node)
+		twice := seen[id]
+		seen[id] = true
+		return twice || !leaving && st.Joined(id, c.device.user, c.device.endpoint, c.front.cfg.Node)
 	})
 	if len(rooms) == 0 {
 		return nil
@@ -117,14 +125,10 @@ func (c *call) join(rooms []event.RoomID, batch bool) error {
 
 // leaveRoom ends the session of this browser in a room.
 func (c *call) leaveRoom() error {
-	r, err := c.room()
-	if err != nil {
-		return err
-	}
-	if c.front.cfg.Pool.State().Joined(r.ID, c.device.user, c.device.endpoint, c.front.cfg.Node) {
-		if _, err := c.do(&chat.Part{Rooms: []event.RoomID{r.ID}, Reason: event.PartAsked}, event.CommandID{}); err != nil {
-			return err
+	return c.atStreams(func(id event.RoomID) (err error) {
+		if c.front.cfg.Pool.State().Joined(id, c.device.user, c.device.endpoint, c.front.cfg.Node) {
+			_, err = c.do(&chat.Part{Rooms: []event.RoomID{id}, Reason: event.PartAsked}, event.CommandID{})
 		}
-	}
-	return c.showRoom(r.ID)
+		return err
+	}, c.showRoom)
 }

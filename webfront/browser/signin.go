@@ -71,13 +71,15 @@ func cookie(r *http.Request, value string, life time.Duration) *http.Cookie {
 	return cookieFor(r, "parley", value, life)
 }
 
+const securePrefix = "__Host-"
+
 func cookieFor(r *http.Request, name, value string, life time.Duration) *http.Cookie {
 	c := &http.Cookie{Name: name, Value: value, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, MaxAge: int(life / time.Second)}
 	if life < 0 {
 		c.MaxAge = -1
 	}
 	if r.TLS != nil {
-		c.Name, c.Secure = "__Host-"+name, true
+		c.Name, c.Secure = securePrefix+name, true
 	}
 	return c
 }
@@ -95,11 +97,20 @@ type Offer struct {
 	// Provider is the name of another service through which users can sign in.
 	Provider string `json:"provider,omitempty"`
 	Said     string `json:"said,omitempty"` // why the last sign-in through the provider failed
+	// PublicURL is the address of the page for everybody. A sign-in through the provider begins and ends there.
+	PublicURL string      `json:"public_url,omitempty"`
+	Pools     []OtherPool `json:"other_pools,omitempty"`
+}
+
+// OtherPool is another pool of the organisation, with accounts and rooms of its own.
+type OtherPool struct {
+	Name string `json:"name"`
+	URL  string `json:"url"` // of its page
 }
 
 func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	st := f.cfg.Pool.State()
-	o := Offer{Domain: st.Domain(), Said: said(w, r)}
+	o := Offer{Domain: st.Domain(), Said: said(w, r), PublicURL: f.cfg.PublicURL, Pools: f.cfg.OtherPools}
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}

@@ -2,7 +2,6 @@ package browser
 
 import (
 	"context"
-	"crypto/tls"
 	"net"
 	"net/http"
 )
@@ -18,8 +17,12 @@ func ConnContext(ctx context.Context, c net.Conn) context.Context {
 // endIfSilent sets that limit for the connection of a request.
 func endIfSilent(r *http.Request) {
 	c := r.Context().Value(connKey{})
-	if secure, ok := c.(*tls.Conn); ok {
-		c = secure.NetConn()
+	for { // below TLS and the PROXY protocol
+		layer, ok := c.(interface{ NetConn() net.Conn })
+		if !ok {
+			break
+		}
+		c = layer.NetConn()
 	}
 	if t, ok := c.(*net.TCPConn); ok {
 		setUserTimeout(t, writeWithin)

@@ -16,10 +16,18 @@ const (
 	writeWithin = 30 * time.Second
 )
 
+// noLeader ends the streams of a node that is cut off. With beats they would look alive, and their clients would not try another node.
+const noLeader hub.Reason = "no_leader"
+
+func (f *Front) cutOff() bool { return f.cfg.CutOff != nil && f.cfg.CutOff() }
+
 // listen puts the request's device into rooms, as join does, and returns a listener with the state that it begins with. Call hangUp
 // afterwards, unless it fails.
 func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.State, error) {
 	f := c.front
+	if f.cutOff() {
+		return nil, nil, chat.Refuse(chat.CodeUnavailable, "this server has lost the others: try again")
+	}
 	if err := f.wait(c.r, admission.Join, len(rooms)); err != nil {
 		return nil, nil, err
 	}
@@ -71,6 +79,9 @@ func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Noti
 		case <-c.r.Context().Done():
 			return ""
 		case <-quiet.C:
+			if c.front.cutOff() {
+				return noLeader
+			}
 			out = [][]byte{beat}
 		case <-l.Wake():
 			out, ended = take(l, encode)

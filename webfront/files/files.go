@@ -18,6 +18,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -107,6 +108,8 @@ type upload struct {
 	safe time.Time // since then the pool has the content
 	size uint64
 	used time.Time // guarded by the service's lock
+
+	have atomic.Uint64 // what Append has returned last; it is read while a slow piece holds the lock
 }
 
 var errEnded = chat.Refuse(chat.CodeUnavailable, "this upload has ended or expired: upload the file again")
@@ -131,6 +134,11 @@ func (s *Service) Append(k Key, size, offset uint64, body io.Reader) (have uint6
 	if u.w == nil && u.done == nil {
 		return 0, errEnded
 	}
+	defer func() {
+		if u.have.Store(have); have == 0 && size > 0 { // the first bytes may go to another node
+			s.forget(k, u)
+		}
+	}()
 	if u.w == nil {
 		content, err := s.cfg.Store.Open(u.done.Sum)
 		if err != nil {
@@ -152,6 +160,16 @@ func (s *Service) Append(k Key, size, offset uint64, body io.Reader) (have uint6
 	}
 	// After another error the connection is gone, and the client asks how much is here.
 	return u.w.Size(), nil
+}
+
+// Received returns how many bytes of an upload are on this node. It does not wait for a piece that is under way.
+func (s *Service) Received(k Key) uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if u := s.uploads[k]; u != nil {
+		return u.have.Load()
+	}
+	return 0
 }
 
 func (s *Service) upload(k Key, size uint64) (*upload, error) {

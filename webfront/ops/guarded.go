@@ -22,7 +22,7 @@ func Guarded(metrics prometheus.Gatherer, m *Monitor, hash [sha256.Size]byte) ht
 	full, brief := http.NewServeMux(), http.NewServeMux()
 	addPages(full, metrics, m.checks)
 	brief.Handle("GET /livez", answer(m.alive))
-	brief.Handle("GET /readyz", answer(func(context.Context) bool { return m.ready(time.Now()) }))
+	brief.Handle("GET /readyz", m.Ready())
 	brief.HandleFunc("GET /metrics", refuse)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); {
@@ -34,6 +34,11 @@ func Guarded(metrics prometheus.Gatherer, m *Monitor, hash [sha256.Size]byte) ht
 			refuse(w, r)
 		}
 	})
+}
+
+// Ready returns a page that says only whether the node was ready at the last run of the checks.
+func (m *Monitor) Ready() http.Handler {
+	return answer(func(context.Context) bool { return m.ready(time.Now()) })
 }
 
 // has reports whether a token has a hash. The hash may be that of a file or a line with the token, which has a line end.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -45,14 +46,17 @@ func (n *nodes) kill(i int) {
 	_ = n.cmd[i].Wait() // it was killed
 }
 
-// startPool starts the nodes, until the test ends.
-func (p *place) startPool(t *testing.T) *nodes {
+// startPool starts the nodes, until the test ends. settings are lines for the configuration of each.
+func (p *place) startPool(t *testing.T, settings ...string) *nodes {
 	t.Helper()
 	if out, err := exec.Command(p.parley, "pool", "init", "--dir", p.dir, "--nodes", "3", "--base-port", fmt.Sprint(p.base), "--demo").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	n := &nodes{place: p, t: t}
 	for i := range n.cmd {
+		if err := os.WriteFile(n.config(i), []byte(n.read(n.config(i))+strings.Join(settings, "\n")), 0o600); err != nil {
+			t.Fatal(err)
+		}
 		n.start(i)
 	}
 	t.Cleanup(func() {

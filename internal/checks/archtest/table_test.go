@@ -84,6 +84,7 @@ var table = []row{
 	{pkg: "internal/doors/admission", may: []string{"projections/chat"}},
 	{pkg: "internal/doors/admission/admissiontest", may: []string{"internal/doors/admission"}},
 	{pkg: "internal/doors/httpd", may: []string{"internal/doors/admission", "projections/chat", "webfront/answer"}},
+	{pkg: "internal/doors/proxies"},
 	{pkg: "internal/doors/signins", may: []string{"projections/chat", "log/event"}},
 	{pkg: "internal/written/words", pure: true, libs: []string{bleve, norm, "github.com/blevesearch/segment"}},
 	{pkg: "internal/written/spans", pure: true, libs: []string{norm}, may: []string{"log/event"}},
@@ -190,7 +191,7 @@ var table = []row{
 	{pkg: "compliance/*", may: []string{"compliance", "compliance/render", "log/event"},
 		never: []ban{noRaft, noSIP, noWeb, {pebble, "its output is a pure function of what the feed hands it"}}},
 
-	{pkg: "webfront/*", may: []string{"internal/doors/admission", "internal/postings", "webfront/internal/hub", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
+	{pkg: "webfront/*", may: []string{"internal/doors/admission", "internal/doors/httpd", "internal/postings", "webfront/internal/hub", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
 		never: []ban{noRaft, noSIP, {pebble, "pages read projections, not rows"}}},
 	{pkg: "webfront/internal/hub", may: []string{"internal/written/spans", "log/event", "projections/chat", "projections/notices"},
 		never: []ban{noRaft, noSIP, {"encoding/json", "listeners encode, each on its own goroutine"}}},

@@ -8,19 +8,19 @@ import (
 	"net"
 	"net/http"
 	"net/http/httputil"
-	"net/netip"
 	"net/url"
 	"time"
 )
 
 // New returns a server with the limits of all ports. Its requests end with ctx.
 func New(ctx context.Context, h http.Handler, logger *slog.Logger) *http.Server {
-	return &http.Server{Handler: bounded(relayed(h)), MaxHeaderBytes: maxHead, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute,
+	return &http.Server{Handler: bounded(h), MaxHeaderBytes: maxHead, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute,
 		ErrorLog:    slog.NewLogLogger(logger.Handler(), slog.LevelDebug), // mostly port scans and failed handshakes
 		BaseContext: func(net.Listener) context.Context { return ctx }}
 }
 
-// Relay lets the node at addr answer a request, for as long as ctx lasts. via must have the certificate of this node.
+// Relay lets the node at addr answer a request, for as long as ctx lasts. via must have the certificate of this node, so that
+// the other one believes the address of the client.
 func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, addr string, via http.RoundTripper, logger *slog.Logger) {
 	both, cancel := context.WithCancel(r.Context())
 	defer cancel()
@@ -33,18 +33,4 @@ func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, addr str
 			p.SetXForwarded()
 		}}
 	proxy.ServeHTTP(w, r.WithContext(both))
-}
-
-// relayed gives a request that another node has relayed the address of its client, so that the clients of that node do not count
-// as one. Only nodes have certificates of the pool, and the header of anybody else is ignored.
-func relayed(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-			if client, err := netip.ParseAddr(r.Header.Get("X-Forwarded-For")); err == nil {
-				r = r.WithContext(r.Context()) // a copy
-				r.RemoteAddr = netip.AddrPortFrom(client, 0).String()
-			}
-		}
-		next.ServeHTTP(w, r)
-	})
 }

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+
+	"parley/internal/doors/proxies"
 )
 
 // inProcess passes a request to a handler, as if it came from a node or from somebody else.
@@ -30,7 +32,7 @@ func (p inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
 // The guard of passwords and the log of sign-ins go by RemoteAddr.
 func TestRelayedClientsKeepTheirAddress(t *testing.T) {
 	logger := slog.New(slog.DiscardHandler)
-	other := New(t.Context(), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.RemoteAddr) }), logger).Handler
+	other := New(t.Context(), proxies.New(nil, logger).Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.RemoteAddr) })), logger).Handler
 	for _, c := range []struct {
 		client, claims string
 		node           bool

@@ -43,6 +43,9 @@ const (
 	rowsWithUser    = 160
 )
 
+// maxWaiting is how many sources that must wait are logged for each sum.
+const maxWaiting = 10
+
 // Recorder collects until Run records. Its methods never wait for the pool. A nil Recorder records nothing.
 type Recorder struct {
 	node   event.NodeID
@@ -52,6 +55,7 @@ type Recorder struct {
 	mu          sync.Mutex
 	refused     map[event.Attempts]uint64 // the keys have no count
 	first, last time.Time
+	waiting     []string // addresses whose pause was logged since the last sum
 	closed      []chat.SignOut
 
 	busy   chan struct{} // has an element while something is recorded, and guards what follows
@@ -100,6 +104,10 @@ func (r *Recorder) Refused(door event.Door, cause event.Cause, typed event.Princ
 	defer r.mu.Unlock()
 	if r.last = time.Now(); len(r.refused) == 0 {
 		r.first = r.last
+	}
+	if cause == event.CausePaused && len(r.waiting) < maxWaiting && !slices.Contains(r.waiting, row.Address) {
+		r.waiting = append(r.waiting, row.Address)
+		r.logger.Warn("a source must wait after too many wrong passwords; if it is a proxy, list it in trusted_proxies", slog.String("source", row.Address), slog.String("door", string(door)))
 	}
 	if r.refused[row] == 0 && len(r.refused) >= rowsWithAddress {
 		row.Address = ""
@@ -196,6 +204,7 @@ func (r *Recorder) sum() *chat.RecordRefusedSignIns {
 		rows[i].Count = r.refused[row]
 	}
 	clear(r.refused)
+	r.waiting = nil
 	return &chat.RecordRefusedSignIns{First: event.Time(r.first.UnixNano()), Last: event.Time(r.last.UnixNano()), Attempts: rows}
 }
 

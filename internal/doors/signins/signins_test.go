@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,6 +55,24 @@ func newPool(t *testing.T, users int) (*pool, *Recorder) {
 		p.must(root, &chat.CreateUser{User: name(i), Info: event.UserInfo{Enabled: true}})
 	}
 	return p, New("n1", p, slog.New(slog.DiscardHandler))
+}
+
+func TestWaitingSourcesAreLogged(t *testing.T) {
+	_, r := newPool(t, 2)
+	var said strings.Builder
+	r.logger = slog.New(slog.NewTextHandler(&said, nil))
+	r.Refused(event.DoorPage, event.CauseWrong, name(0), "192.0.2.1:1")
+	r.Refused(event.DoorPage, event.CausePaused, name(0), "192.0.2.2:1")
+	r.Refused(event.DoorPage, event.CausePaused, name(1), "192.0.2.2:2")
+	if got := said.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "source=192.0.2.2 ") {
+		t.Errorf("the log has %q", got)
+	}
+	for i := range 100 {
+		r.Refused(event.DoorSIP, event.CausePaused, name(0), fmt.Sprint("10.0.0.", i))
+	}
+	if n := strings.Count(said.String(), "\n"); n != maxWaiting {
+		t.Errorf("%d lines", n)
+	}
 }
 
 // Ten minutes of guessing, from many addresses and for many names, make a few small events that count every guess.

@@ -37,7 +37,7 @@ func New(cfg *config.Config, raft *raftnode.Node, state func() *chat.State) *Poo
 // Members returns the members of the pool, with the addresses that the nodes have sent.
 func (p *Pool) Members() (out []admin.Member) {
 	for _, m := range p.raft.Status() {
-		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), State: string(m.State)})
+		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State)})
 	}
 	if out == nil {
 		return p.founders()

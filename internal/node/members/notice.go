@@ -17,6 +17,8 @@ type Addresses struct {
 	Ops   string `json:"ops,omitempty"`
 	// Metrics is for monitoring systems on other machines.
 	Metrics string `json:"metrics,omitempty"`
+	// Admin is the address of the admin API, if that is not HTTPS.
+	Admin string `json:"admin,omitempty"`
 }
 
 // notice is what a node tells the others about itself.
@@ -57,13 +59,7 @@ func Reached(cfg *config.Config, bound, told string) string {
 // httpsOf returns the address of a member's API: the one that the member has sent, otherwise the one in the configuration.
 func (p *Pool) httpsOf(id event.NodeID, peer string) string {
 	if a := p.noticeOf(id); a.HTTPS != "" {
-		host, port, err := net.SplitHostPort(a.HTTPS)
-		if ip := net.ParseIP(host); err == nil && (host == "" || ip != nil && ip.IsUnspecified()) { // the node listens on all addresses: use the host of its peer address
-			if host, _, err = net.SplitHostPort(peer); err == nil {
-				return net.JoinHostPort(host, port)
-			}
-		}
-		return a.HTTPS
+		return onHostOf(peer, a.HTTPS)
 	}
 	for _, known := range p.cfg.Peers {
 		if known.ID == string(id) {
@@ -71,4 +67,15 @@ func (p *Pool) httpsOf(id event.NodeID, peer string) string {
 		}
 	}
 	return ""
+}
+
+// onHostOf completes the address of a listener for all addresses of its machine with the host of the node's peer address.
+func onHostOf(peer, listener string) string {
+	host, port, err := net.SplitHostPort(listener)
+	if ip := net.ParseIP(host); err == nil && (host == "" || ip != nil && ip.IsUnspecified()) {
+		if host, _, err = net.SplitHostPort(peer); err == nil {
+			return net.JoinHostPort(host, port)
+		}
+	}
+	return listener
 }

@@ -25,7 +25,7 @@ func (t *Message) FromDir(ctx context.Context, p *pooldir.Pool, only string, sec
 		if err != nil {
 			return err
 		}
-		if only == "" || only == n.ID || strings.HasSuffix(only, c.Reached(c.Listen.HTTPS)) && c.Listen.HTTPS != "" {
+		if only == "" || only == n.ID || strings.HasSuffix(only, c.AdminAPI()) && c.Listen.HTTPS != "" {
 			configs = append(configs, c)
 		}
 	}

@@ -156,7 +156,7 @@ func (c *Config) checkListen(k *checker) {
 	seen := map[string]string{}
 	for _, l := range []struct{ key, addr string }{
 		{"listen.sip", c.Listen.SIP}, {"listen.sips", c.Listen.SIPS}, {"listen.https", c.Listen.HTTPS},
-		{"listen.peer", c.Listen.Peer}, {"listen.ops", c.Listen.Ops}, {"listen.metrics", c.Listen.Metrics},
+		{"listen.peer", c.Listen.Peer}, {"listen.ops", c.Listen.Ops}, {"listen.metrics", c.Listen.Metrics}, {"listen.admin", c.Listen.Admin},
 	} {
 		if l.addr == "" {
 			continue

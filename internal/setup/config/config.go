@@ -94,8 +94,11 @@ type Listen struct {
 	SIP string `koanf:"sip"`
 	// Address for SIP over TLS 1.2 or later.
 	SIPS string `koanf:"sips"`
-	// Address for HTTPS: the admin API, room pages and files.
+	// Address for HTTPS: the chat page, bots, the admin API, /readyz for load balancers, and files between the nodes.
 	HTTPS string `koanf:"https"`
+	// Address for the admin API alone, with HTTPS. Then only the other nodes get it at listen.https, and it is not published with the
+	// chat page.
+	Admin string `koanf:"admin"`
 	// Address for the other nodes of the pool, with mutual TLS. Required.
 	Peer string `koanf:"peer"`
 	// Address for plain HTTP: /metrics, /livez, /readyz and pprof. It has no access control, so it must be a loopback
@@ -289,7 +292,7 @@ type S3 struct {
 }
 
 // OIDC is a service for signing in to the chat page with OpenID Connect, beside the pool's own passwords. Every node has the
-// same settings. The service sends people back to https://HOST/chat/v1/provider/done, where HOST is what they see in the browser.
+// same settings. The service sends people back to /chat/v1/provider/done at public_url, or else at the host that they see in the browser.
 type OIDC struct {
 	// Address of the OpenID Connect service, exactly as it names itself (its issuer). Its settings are read from there. Empty: nobody signs in this
 	// way.

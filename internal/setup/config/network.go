@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"net/url"
@@ -8,6 +9,14 @@ import (
 
 	"parley/log/event"
 )
+
+// AdminAPI returns the address at which administrators reach this node.
+func (c *Config) AdminAPI() string { return c.Reached(cmp.Or(c.Listen.Admin, c.Listen.HTTPS)) }
+
+// PageURL returns public_url as browsers write an origin: in lower case, without the usual port and a slash at the end.
+func (c *Config) PageURL() string {
+	return strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(c.PublicURL), "/"), ":443")
+}
 
 // Proxies returns the networks of trusted_proxies, without those that Check refuses.
 func (c *Config) Proxies() (out []netip.Prefix) {
@@ -38,6 +47,9 @@ func parseNetwork(text string) (netip.Prefix, error) {
 }
 
 func (c *Config) checkNetwork(k *checker) {
+	if c.Listen.Admin != "" && c.Listen.HTTPS == "" {
+		k.add("listen.admin", "the other nodes call this one at listen.https; set that too")
+	}
 	k.pageURL("public_url", c.PublicURL)
 	for i, text := range c.TrustedProxies {
 		if _, err := parseNetwork(text); err != nil {

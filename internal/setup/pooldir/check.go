@@ -43,7 +43,7 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 		if c.PoolURI != first.PoolURI {
 			add("pool_uri", "%s, but node %s has %s; all nodes of a pool have the same", c.PoolURI, first.Node, first.PoolURI)
 		}
-		for _, l := range []struct{ key, addr string }{{"listen.sip", c.Listen.SIP}, {"listen.sips", c.Listen.SIPS}, {"listen.https", c.Listen.HTTPS}, {"listen.peer", c.Listen.Peer}, {"listen.metrics", c.Listen.Metrics}} {
+		for _, l := range []struct{ key, addr string }{{"listen.sip", c.Listen.SIP}, {"listen.sips", c.Listen.SIPS}, {"listen.https", c.Listen.HTTPS}, {"listen.peer", c.Listen.Peer}, {"listen.metrics", c.Listen.Metrics}, {"listen.admin", c.Listen.Admin}} {
 			if l.addr == "" {
 				continue
 			}

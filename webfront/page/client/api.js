@@ -88,7 +88,7 @@ export async function ask(method, path, body, options = {}, waited = 0) {
   if (r.status === 401 && user) {
     dispatchEvent(new Event("signedout"));
   }
-  const problem = await r.json().catch(() => ({}));
+  const problem = await r.json().catch(() => ({ detail: say("The server cannot be reached.") })); // a proxy has answered
   if (r.status === 503 && problem.retry_after > 0) {
     await new Promise((done) => {
       setTimeout(done, (problem.retry_after + Math.random()) * 1000); // also after the last try: some callers ask again

@@ -37,6 +37,7 @@ export const words = {
   "Search (Ctrl+K)": "بحث (Ctrl+K)",
   "Rooms": "الغرف",
   "Sign out": "تسجيل الخروج",
+  "Other pools": "مجموعات خوادم أخرى",
   "Create room": "إنشاء غرفة",
   "{0} unread": "{0} غير مقروءة",
   "Search results": "نتائج البحث",

@@ -8,9 +8,8 @@ import { locales, say } from "./words.js";
 /** @typedef {import("./api.js").Shared} Shared */
 
 const atOnce = 200 << 10; // bytes: before a larger file the server is asked whether it takes the file, and how much of it it has
-const firstPiece = 1 << 20;
-const largestPiece = 16 << 20;
-const quick = 1000; // milliseconds: after a quicker piece the next one is larger
+const largestPiece = 1_000_000; // nginx accepts bodies of 1 MiB by default
+const smallestPiece = 50_000; // behind a proxy that accepts less
 
 /** @typedef {{key: string, name: string, size: number, shared?: Shared}} Kept an attachment as drafts.js keeps it */
 
@@ -59,26 +58,30 @@ export class Attachment {
   async send(content) {
     this.uploading = true;
     // An answer that comes before the end of a large piece closes the connection, and may be lost.
-    const first = this.size > atOnce ? 0 : firstPiece;
-    let size = first;
+    let probe = this.size > atOnce;
+    let piece = largestPiece;
     for (let pause = 500; !this.stopped && !this.shared && !this.why; ) {
-      const begun = Date.now();
+      const size = probe ? 0 : piece;
       try {
         const q = new URLSearchParams({ name: this.name, size: String(this.size), offset: String(this.sent) });
         const answer = await ask("POST", `${roomPath(this.room)}/files/${this.key}?${q}`, content.slice(this.sent, this.sent + size), { patience: 300_000 });
         this.sent = answer.received;
         this.shared = answer.file;
         this.waits = "";
-        size = Math.min(Math.max(Date.now() - begun < quick ? 2 * size : size / 2, firstPiece), largestPiece);
+        probe = false;
         pause = 500;
       } catch (e) {
+        if (e instanceof Refusal && e.status === 413 && !e.code && piece > smallestPiece) {
+          piece = Math.floor(piece / 2); // the proxy has refused it
+          continue;
+        }
         this.waits = e instanceof Error ? e.message : String(e);
         if (!(e instanceof Refusal) || !e.again) {
           this.why = this.waits;
           break;
         }
         this.changed();
-        size = first;
+        probe = this.size > atOnce;
         await new Promise((r) => setTimeout(r, pause));
         pause = Math.min(2 * pause, 10_000);
       }

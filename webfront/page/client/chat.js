@@ -28,8 +28,8 @@ const readEvery = (people) => Math.min(Math.max(2000, 100 * people), 10_000);
 
 /** Chat is the page of a user who has signed in. */
 export class Chat {
-  /** @param {import("./api.js").Me} me */
-  constructor(me) {
+  /** @param {import("./api.js").Me} me @param {import("./pools.js").Pool[]} [pools] the organisation's other ones */
+  constructor(me, pools) {
     this.state = new State(me);
     this.drafts = new Drafts(me.address, (id) => this.state.rooms.get(id)?.name ?? id);
     /** @type {Map<string, {timer: number, at: number, told: string}>} what the server was told: the last message that was read, and skipped mentions */
@@ -43,7 +43,7 @@ export class Chat {
     this.notices = new Notices(this);
     this.status = el("p", { role: "status", class: "status" });
     this.spoken = el("p", { "aria-live": "polite", class: "unseen" });
-    this.list = new RoomList(this);
+    this.list = new RoomList(this, pools);
     this.listeners = new AbortController(); // on the window, until the user is signed out
     const uploaded = () => {
       this.conversation.show();

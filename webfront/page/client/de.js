@@ -37,6 +37,7 @@ export const words = {
   "Search (Ctrl+K)": "Suche (Strg+K)",
   "Rooms": "Räume",
   "Sign out": "Abmelden",
+  "Other pools": "Andere Pools",
   "Create room": "Raum anlegen",
   "{0} unread": "{0} ungelesen",
   "Search results": "Suchergebnisse",

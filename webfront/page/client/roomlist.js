@@ -1,6 +1,7 @@
 // The list of rooms, with a box to search.
 
 import { el, renew } from "./dom.js";
+import { otherPools } from "./pools.js";
 import { Search } from "./search.js";
 import { compare, fold, say } from "./words.js";
 
@@ -8,8 +9,8 @@ import { compare, fold, say } from "./words.js";
 
 /** RoomList is the navigation. */
 export class RoomList {
-  /** @param {import("./chat.js").Chat} chat */
-  constructor(chat) {
+  /** @param {import("./chat.js").Chat} chat @param {import("./pools.js").Pool[]} [pools] */
+  constructor(chat, pools) {
     this.chat = chat;
     this.search = new Search(chat);
     this.box = el("input", { type: "search", "aria-label": say("Search"), placeholder: say("Search (Ctrl+K)"), autocomplete: "off", dir: "auto",
@@ -20,7 +21,7 @@ export class RoomList {
     this.view = el("nav", { "aria-label": say("Rooms") }, el("header", {}, el("strong", { dir: "auto" }, chat.state.me.name),
       el("button", { type: "button", class: "icon bell", "aria-label": say("Notices"), title: say("Notices"), onclick: () => chat.notices.choose() }),
       el("button", { type: "button", onclick: () => chat.signOut() }, say("Sign out"))), this.box, this.items, this.search.view,
-    el("button", { type: "button", class: "create", onclick: () => chat.edit(null) }, say("Create room")));
+    el("button", { type: "button", class: "create", onclick: () => chat.edit(null) }, say("Create room")), otherPools(pools));
   }
 
   /** first returns the room to begin with: one with unread messages, otherwise the one with the most people. */
@@ -94,7 +95,7 @@ export class RoomList {
       this.box.value = "";
       this.typed();
     } else if (e.key === "Enter" && !e.isComposing) {
-      this.view.querySelector("a")?.click();
+      /** @type {HTMLElement | null} */ (this.view.querySelector("a:not(.pools a)"))?.click();
     }
   }
 }

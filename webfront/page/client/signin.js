@@ -2,10 +2,11 @@
 
 import { ask, Refusal } from "./api.js";
 import { el, fill } from "./dom.js";
+import { otherPools } from "./pools.js";
 import { say } from "./words.js";
 
 /** @typedef {{domain: string, me?: import("./api.js").Me, users?: import("./api.js").Person[],
- *   provider?: string, said?: string}} Offer */
+ *   provider?: string, said?: string, public_url?: string, other_pools?: import("./pools.js").Pool[]}} Offer */
 
 /**
  * offer asks who has signed in here, and how one can sign in. It tries until the server answers.
@@ -51,11 +52,11 @@ export function signIn(offer, why = "") {
       attempt(address.value, password.value);
     } },
     el("label", { for: "address" }, say("Address")), address, el("label", { for: "password" }, say("Password")), password, button);
-    const elsewhere = offer.provider && el("a", { class: "button", href: "/chat/v1/provider?to=" + encodeURIComponent(location.pathname + location.search + location.hash) },
+    const elsewhere = offer.provider && el("a", { class: "button", href: (offer.public_url ?? "") + "/chat/v1/provider?to=" + encodeURIComponent(location.pathname + location.search + location.hash) },
       say("Sign in with {0}", offer.provider));
     const others = (offer.users ?? []).map((u) =>
       el("button", { type: "button", onclick: () => attempt(u.address, "") }, u.name));
-    fill(document.body, el("main", { class: "signin" }, el("h1", {}, "parley"), said, elsewhere, form,
+    fill(document.body, el("main", { class: "signin" }, el("h1", {}, "parley"), said, elsewhere, form, otherPools(offer.other_pools),
       others.length > 0 && el("section", { "aria-label": say("Try it out") }, el("p", {}, say("This is a sandbox. Sign in without a password as:")),
         el("div", { class: "choices" }, ...others))));
     address.focus();

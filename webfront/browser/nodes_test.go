@@ -1,0 +1,58 @@
+package browser
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// lagging is a node that stays at an old state until it hears from the leader.
+type lagging struct {
+	Pool
+	old atomic.Pointer[chat.State]
+}
+
+func (p *lagging) State() *chat.State {
+	if old := p.old.Load(); old != nil {
+		return old
+	}
+	return p.Pool.State()
+}
+
+func (p *lagging) Submit(r chat.Request, done func(chat.Outcome, error)) {
+	p.old.Store(nil)
+	p.Pool.Submit(r, done)
+}
+
+// A room that was made through another node is not "no such room" on one that is behind.
+func TestNodeBehind(t *testing.T) {
+	node := new(lagging)
+	h := newHouse(t, func(c *Config) { node.Pool, c.Pool = c.Pool, node })
+	alice := h.tab(t).signIn("alice")
+	old := h.State()
+	lobby, _ := old.Room(h.rooms["Lobby"])
+	made := h.Must(t, root, &chat.CreateRoom{Info: event.RoomInfo{Name: "New", Category: lobby.Info.Category, Privacy: event.PrivacyOpen, Type: event.RoomNormal}})
+	node.old.Store(old)
+	alice.ask("POST", "/rooms/"+string(made.Result.Room)+"/enter", nil, nil, 200)
+}
+
+// A node that is cut off sends its browsers away, so that they can come to another one.
+func TestCutOffNode(t *testing.T) {
+	var cut atomic.Bool
+	h := newHouse(t, func(c *Config) { c.CutOff = cut.Load })
+	h.front.beat = 10 * time.Millisecond
+	alice := h.tab(t).signIn("alice")
+	alice.listen()
+	cut.Store(true)
+	defer time.AfterFunc(time.Minute, h.server.CloseClientConnections).Stop()
+	var last Told
+	for last = range alice.events {
+	}
+	if last.Type != "end" || last.Reason != "no_leader" {
+		t.Errorf("the stream ends with %+v", last)
+	}
+	alice.ask("GET", "/events", nil, nil, 503)
+}
