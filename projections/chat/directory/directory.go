@@ -125,6 +125,7 @@ func New(users, groups, units, members byte) *Directory {
 // Copy returns an independent copy in O(1). Only the goroutine that folds d may call it.
 func (d *Directory) Copy() *Directory {
 	c := *d
+	c.nodes = d.nodes.copy()
 	c.users, c.groups, c.units = d.users.Copy(), d.groups.Copy(), d.units.Copy()
 	c.members, c.refs, c.addresses = d.members.Copy(), d.refs.Copy(), d.addresses.Copy()
 	c.groupNames, c.unitNames, c.entryNames = d.groupNames.Copy(), d.unitNames.Copy(), d.entryNames.Copy()
@@ -403,14 +404,18 @@ func (d *Directory) walk(r Ref, next func(*node) []Ref) []Ref {
 // setIn sets the nodes that directly contain a node. Its cost depends on the nodes below it, not on the accounts.
 func (d *Directory) setIn(r Ref, in []Ref) {
 	old := d.nodes.get(r)
+	var gained []Ref
+	lost := false
 	for _, p := range old.in {
-		if !slices.Contains(in, p) {
+		if _, stays := slices.BinarySearch(in, p); !stays {
 			d.changeKids(p, Without, r)
+			lost = true
 		}
 	}
 	for _, p := range in {
-		if !slices.Contains(old.in, p) {
+		if _, had := slices.BinarySearch(old.in, p); !had {
 			d.changeKids(p, With, r)
+			gained = union(gained, d.nodes.get(p).above)
 		}
 	}
 	n := d.nodes.get(r) // setIn may have changed it as its own child
@@ -420,9 +425,26 @@ func (d *Directory) setIn(r Ref, in []Ref) {
 	for _, b := range d.below(r) {
 		n := d.nodes.get(b)
 		c := *n
-		c.above = d.climb(b)
+		if lost { // there may be other ways to what it has lost
+			c.above = d.climb(b)
+		} else {
+			c.above = union(n.above, gained)
+		}
 		d.putNode(b, &c)
 	}
+}
+
+// union merges two ascending lists into a new one.
+func union(a, b []Ref) []Ref {
+	out := make([]Ref, 0, len(a)+len(b))
+	for _, r := range b {
+		i, has := slices.BinarySearch(a, r)
+		out, a = append(out, a[:i]...), a[i:]
+		if !has {
+			out = append(out, r)
+		}
+	}
+	return append(out, a...)
 }
 
 func (d *Directory) changeKids(r Ref, change func([]Ref, Ref) []Ref, kid Ref) {
