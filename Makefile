@@ -49,7 +49,7 @@ man: ## write the manual pages into bin/man
 RACED := ./raftnode ./internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
          ./internal/doors/admission ./internal/doors/httpd ./internal/doors/proxies ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/ops ./webfront/transfer
 # Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
-MANY  := ^Test(Alterations|Tamper|Cost|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles|EveryDoor)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
+MANY  := ^Test(Alterations|Tamper|Cost|SharedState|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles|EveryDoor)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
 # Their tests that cannot run with it.
 UNRACED := TestMovedNodesAreFound|TestWholePoolMoves|TestDamagedStable|TestDamagedFiles|TestGarbage$$
 # Tests of whole programs. Go does not see all that they depend on, so their results are not cached. The longest is the first.

@@ -65,6 +65,8 @@ type FeedConfig struct {
 	// Base returns a state at or before an offset, if there is one, which the feed then owns. Without it a new owner
 	// applies the log from its first event.
 	Base func(ctx context.Context, at event.Offset) (*chat.State, error)
+	// Newest returns a copy of the node's state, which the feed then owns. Without it the feed keeps a whole state of its own in memory.
+	Newest func() *chat.State
 }
 
 // Maker makes the adapter for a cut. cut is the configuration of the feed at the time of the cut, and now the present
@@ -81,7 +83,9 @@ type Feed struct {
 	err  error // an invalid configuration
 
 	// Only Run's goroutine uses these.
-	base    *chat.State // at the last receipt, nil if this node is not the owner
+	base    *chat.State  // at the last receipt, nil if this node is not the owner
+	next    *chat.State  // a copy of the node's state, to become the base when the feed has reached it
+	shared  event.Offset // of the last such copy
 	pending pending
 	lastCut time.Time
 	every   time.Duration
@@ -379,9 +383,21 @@ func (f *Feed) tidy(state *chat.State, fd *chat.Feed) {
 	}
 }
 
+// share replaces the base by a copy of the node's state now and then. The two then have most of their memory in common.
+func (f *Feed) share(receipt event.Offset) {
+	switch {
+	case f.next != nil && f.next.Offset() <= receipt:
+		f.base, f.next, f.pending = f.next, nil, pending{seen: receipt}
+		f.base.Forget()
+	case f.next == nil && f.cfg.Newest != nil && receipt > f.shared+chat.ShareAfter && f.pool.State().Offset() < receipt+chat.ShareAfter:
+		f.next = f.cfg.Newest()
+		f.shared = f.next.Offset()
+	}
+}
+
 // rebase brings the base to the last receipt.
 func (f *Feed) rebase(ctx context.Context, at event.Offset) error {
-	if f.base != nil && f.base.Offset() == at {
+	if f.share(at); f.base != nil && f.base.Offset() == at {
 		return nil
 	}
 	base := f.base
@@ -612,7 +628,7 @@ func (f *Feed) settle(ctx context.Context, at event.Offset) error {
 
 // standby drops what only an owner needs.
 func (f *Feed) standby() {
-	f.base, f.pending, f.lastCut, f.gone = nil, pending{}, time.Time{}, nil
+	f.base, f.next, f.pending, f.lastCut, f.gone = nil, nil, pending{}, time.Time{}, nil
 	f.cfg.Metrics.offset.DeleteLabelValues(f.cfg.Name)
 	f.cfg.Metrics.lag.DeleteLabelValues(f.cfg.Name)
 	f.cfg.Metrics.oldest.DeleteLabelValues(f.cfg.Name)

@@ -38,6 +38,7 @@ type FeedsConfig struct {
 	Make    Maker        // for feeds that are configured in the log
 	Metrics *Metrics     // may be nil
 	Base    func(ctx context.Context, at event.Offset) (*chat.State, error)
+	Newest  func() *chat.State
 }
 
 // NewFeeds returns the feeds. Run starts them.
@@ -55,7 +56,7 @@ func NewFeeds(cfg FeedsConfig, pool Pool, src Source, logger *slog.Logger) *Feed
 }
 
 func (f *Feeds) feed(c FeedConfig) *Feed {
-	c.Make, c.Metrics, c.Base = f.cfg.Make, f.cfg.Metrics, f.cfg.Base
+	c.Make, c.Metrics, c.Base, c.Newest = f.cfg.Make, f.cfg.Metrics, f.cfg.Base, f.cfg.Newest
 	feed := NewFeed(c, f.pool, f.src, f.logger)
 	feed.src.feeds = func() int { return int(f.count.Load()) }
 	return feed

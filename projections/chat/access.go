@@ -392,7 +392,15 @@ func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
 		imported = t.imported
 	}
 	earlier, found := s.lastMessage(room), false
-	for _, p := range s.dir.Containing(member) {
+	through := []event.Principal{member}
+	if r := s.rooms.Get(room); r != nil {
+		for _, in := range s.dir.ReachOf(member, nil) {
+			if r.access.shared.role([]directory.Ref{in}) != 0 { // few of a user's 200 groups have a role here
+				through = append(through, s.dir.Principal(in))
+			}
+		}
+	}
+	for _, p := range through {
 		if g := s.grants.Get(&grant{room: room, principal: p}); g != nil && g.role&event.RoleMember != 0 {
 			earlier, found = min(earlier, g.after), true
 		}

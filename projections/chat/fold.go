@@ -48,6 +48,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 		s.feeds.Note(&e, s.head.awaited, save)
 		s.head.awaited = e.Offset
 	}
+	s.sweep(save, sweptLater)
 	s.commandKeys.fold(&e, save)
 	a, b := resultWords(&e)
 	s.memory.Remember(save, e.Command, e.Offset, e.At, a, b)
@@ -88,7 +89,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		if x == nil {
 			return contradiction("%s is not in room %s on endpoint %q of node %s", e.By, e.Room, v.Endpoint, e.Node)
 		}
-		s.closeSessions(save, []*Session{x})
+		s.closeSession(save, x)
 		return nil
 	case *event.Posted:
 		return s.posted(e, v, save)

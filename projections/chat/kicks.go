@@ -109,6 +109,9 @@ func (l *losing) ofUser(u event.Principal) {
 }
 
 func (l *losing) look(x *Session) {
+	if l.s.over(x) {
+		return
+	}
 	u, known := l.after[x.User]
 	if !known {
 		u = l.p.User(x.User)

@@ -6,7 +6,6 @@ import (
 
 	"parley/log/event"
 	"parley/log/wire"
-	"parley/projections/chat/table"
 )
 
 // Node is a server process of the pool, as the log knows it.
@@ -108,7 +107,7 @@ func (s *State) nodeStarted(e *event.Envelope, v *event.NodeStarted, save Saver)
 	if n := s.nodes.Get(e.Node); n != nil && v.Incarnation <= n.Incarnation {
 		return contradiction("node %s starts incarnation %[3]d after incarnation %[2]d", e.Node, n.Incarnation, v.Incarnation)
 	}
-	s.endSessions(e.Node, save)
+	s.endSessions(e.Node, e.Offset, save)
 	s.nodes.Put(save, &Node{ID: e.Node, Incarnation: v.Incarnation, Alive: true, Version: v.Version, Since: e.Offset})
 	return nil
 }
@@ -118,18 +117,11 @@ func (s *State) nodeLost(e *event.Envelope, v *event.NodeLost, save Saver) error
 	if n == nil || n.Incarnation != v.Incarnation || !n.Alive {
 		return contradiction("node %s is lost in incarnation %d, which does not run", e.Node, v.Incarnation)
 	}
-	s.endSessions(e.Node, save)
+	s.endSessions(e.Node, e.Offset, save)
 	lost := *n
 	lost.Alive, lost.Since = false, e.Offset
 	s.nodes.Put(save, &lost)
 	return nil
-}
-
-// endSessions ends all sessions and connections of a node.
-func (s *State) endSessions(node event.NodeID, save Saver) {
-	s.dropConnections(save, node)
-	gone := table.While(s.sessionsOn.From, &Session{Node: node}, func(x *Session) bool { return x.Node == node })
-	s.closeSessions(save, gone)
 }
 
 // Node returns a node that has started at least once.

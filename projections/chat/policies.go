@@ -233,10 +233,9 @@ func (d *decider) withKicks(ev event.Event) (Decision, error) {
 		}
 		return out, err
 	}
-	d.s.sessions.Scan(func(x *Session) bool {
-		look(x)
-		return true
-	})
+	for x := range d.s.Sessions() {
+		look(&x)
+	}
 	return out, err
 }
 

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"hash/maphash"
 	"iter"
 
 	"parley/log/event"
@@ -185,7 +186,10 @@ func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
 
 func (x *Session) hint() uint64 { return table.Hint(string(x.Room), 0) }
 
-func (x *Session) userHint() uint64 { return table.Hint(string(x.User), skipScheme) }
+// userHint is a hash, because many addresses begin alike. Nothing depends on the order of users in this index.
+func (x *Session) userHint() uint64 { return maphash.String(hintSeed, string(x.User)) }
+
+var hintSeed = maphash.MakeSeed()
 
 func (x *Session) nodeHint() uint64 { return table.Hint(string(x.Node), 0) }
 
@@ -271,44 +275,37 @@ func (s *State) openSession(save Saver, x *Session) {
 	s.sessionsOn.Set(x)
 }
 
-// closeSessions ends sessions, which must be sorted by room.
-func (s *State) closeSessions(save Saver, gone []*Session) {
-	var t *tally
-	flush := func() {
-		if t != nil {
-			s.tallies.Put(save, t)
-			t = nil
-		}
-	}
-	for _, x := range gone {
-		s.sessions.Drop(save, x)
-		s.sessionsOf.Remove(x)
-		s.sessionsOn.Remove(x)
-		if s.Participates(x.Room, x.User) {
-			continue
-		}
-		if t == nil || t.room != x.Room {
-			flush()
-			t = s.tally(x.Room)
-		}
+func (s *State) closeSession(save Saver, x *Session) {
+	if s.dropSession(save, x); !s.Participates(x.Room, x.User) {
+		t := s.tally(x.Room)
 		t.count(-1, s.quietAbove())
+		s.tallies.Put(save, t)
 	}
-	flush()
+}
+
+func (s *State) dropSession(save Saver, x *Session) {
+	s.sessions.Drop(save, x)
+	s.sessionsOf.Remove(x)
+	s.sessionsOn.Remove(x)
 }
 
 // Participates reports whether a user has a session in a room, on any endpoint and node.
 func (s *State) Participates(room event.RoomID, user event.Principal) bool {
 	found := false
-	s.sessions.From(&Session{Room: room, User: user}, func(x *Session) bool {
-		found = x.Room == room && x.User == user
-		return false
+	s.sessionsOf.From(&Session{Room: room, User: user}, func(x *Session) bool {
+		theirs := x.Room == room && x.User == user
+		found = theirs && !s.over(x)
+		return theirs && !found
 	})
 	return found
 }
 
 // session finds a session through its user, who has few; a room may have thousands.
 func (s *State) session(room event.RoomID, user event.Principal, endpoint event.Endpoint, node event.NodeID) *Session {
-	return s.sessionsOf.Get(&Session{Room: room, User: user, Endpoint: endpoint, Node: node})
+	if x := s.sessionsOf.Get(&Session{Room: room, User: user, Endpoint: endpoint, Node: node}); x != nil && !s.over(x) {
+		return x
+	}
+	return nil
 }
 
 // Joined reports whether this session exists.
@@ -319,28 +316,28 @@ func (s *State) Joined(room event.RoomID, user event.Principal, endpoint event.E
 // Sessions returns all sessions, by room.
 func (s *State) Sessions() iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.sessions.Scan(func(x *Session) bool { return yield(*x) })
+		s.sessions.Scan(func(x *Session) bool { return s.over(x) || yield(*x) })
 	}
 }
 
 // SessionsIn returns the sessions of a room, by user.
 func (s *State) SessionsIn(room event.RoomID) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.sessions.From(&Session{Room: room}, func(x *Session) bool { return x.Room == room && yield(*x) })
+		s.sessions.From(&Session{Room: room}, func(x *Session) bool { return x.Room == room && (s.over(x) || yield(*x)) })
 	}
 }
 
 // SessionsOf returns the sessions of a user, by room.
 func (s *State) SessionsOf(user event.Principal) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.sessionsOf.From(&Session{User: user}, func(x *Session) bool { return x.User == user && yield(*x) })
+		s.sessionsOf.From(&Session{User: user}, func(x *Session) bool { return x.User == user && (s.over(x) || yield(*x)) })
 	}
 }
 
 // SessionsOn returns the sessions that a node serves, by room.
 func (s *State) SessionsOn(node event.NodeID) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		s.sessionsOn.From(&Session{Node: node}, func(x *Session) bool { return x.Node == node && yield(*x) })
+		s.sessionsOn.From(&Session{Node: node}, func(x *Session) bool { return x.Node == node && (s.over(x) || yield(*x)) })
 	}
 }
 

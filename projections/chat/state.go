@@ -47,6 +47,7 @@ type State struct {
 	grantsOf      table.Index[grant]   // by principal
 	sessionsOf    table.Index[Session] // by user
 	sessionsOn    table.Index[Session] // by node
+	remains       []remains            // never changed in place
 	marksIn       table.Index[Mark]    // by room
 	markCounts    table.Map[event.Principal, int]
 	settingsIn    table.Index[PublishedSetting] // those of marks, by room
@@ -122,6 +123,10 @@ func NewStateToRead() *State {
 	s.Forget()
 	return s
 }
+
+// ShareAfter is after how many events a clone that folds for itself should be replaced by a new one. Each event makes the two share
+// less, until each has its own half gigabyte.
+const ShareAfter = 50_000
 
 // Clone returns an independent copy in O(1). Only the owner of s may call it.
 func (s *State) Clone() *State {

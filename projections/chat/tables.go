@@ -77,7 +77,7 @@ func (s *State) tables() map[byte]table.Rows {
 	users, groups, units, members := s.dir.Rows()
 	all := map[byte]table.Rows{
 		rowHead: (*headTable)(s), rowUser: users, rowGroup: groups, rowUnit: units, rowMember: members, rowCategory: s.categories, rowRoom: s.rooms, rowTally: s.tallies,
-		rowGrant: s.grants, rowSession: s.sessions, rowSetting: s.settings, rowNode: s.nodes, rowKey: s.keys.Rows(),
+		rowGrant: s.grants, rowSession: (*sessionTable)(s), rowSetting: s.settings, rowNode: s.nodes, rowKey: s.keys.Rows(),
 		rowSeen: &s.memory, rowCommandKeys: &s.commandKeys, rowSignIn: s.signIns, rowEnding: s.endings, rowBinding: s.bindings, rowMark: s.marks,
 	}
 	all[rowFeed], all[rowClock] = s.feeds.Rows()
@@ -192,12 +192,7 @@ func (s *State) reindex() error {
 		return true
 	})
 	s.linkGrants()
-	s.sessions.Scan(func(x *Session) bool {
-		s.shareSession(x)
-		s.sessionsOf.Set(x)
-		s.sessionsOn.Set(x)
-		return true
-	})
+	s.linkSessions()
 	s.linkMarks()
 	s.memory.Link()
 	s.book.Place(s.head.domain, s.reg.Site())

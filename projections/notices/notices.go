@@ -8,7 +8,6 @@
 package notices
 
 import (
-	"maps"
 	"slices"
 
 	"parley/log/event"
@@ -62,6 +61,15 @@ type (
 	// Invited says that the user is invited to the room.
 	Invited struct{ Invitation invites.Invitation }
 )
+
+// Presence reports whether a notice only says who has come or gone. Clients may get those a little later.
+func (n *Notice) Presence() bool {
+	switch n.News.(type) {
+	case *Joined, *Left:
+		return true
+	}
+	return false
+}
 
 // Of returns the notices for consecutive events, for the clients of a node. before and after are the states before and
 // after these events. A user who leaves a room and comes back within them, for example, has not left: only the state
@@ -179,19 +187,30 @@ func (b *builder) parted(e *event.Envelope, ev *event.Parted) {
 
 // gone announces the users whose last session ended with a node: one notice for each room.
 func (b *builder) gone(e *event.Envelope, which func(event.Incarnation) bool) {
-	left := map[event.RoomID]map[event.Principal]bool{}
+	var room event.RoomID
+	var users []event.Principal // ascending, as the sessions of a room are
+	announce := func() {
+		var left []event.Principal
+		for s := range b.after.SessionsIn(room) { // one pass is several times faster than a search for each user
+			for ; len(users) > 0 && users[0] <= s.User; users = users[1:] {
+				if users[0] != s.User {
+					left = append(left, users[0])
+				}
+			}
+		}
+		if left, users = slices.Compact(append(left, users...)), nil; len(left) > 0 {
+			b.presence(e, room, "", &Left{left})
+		}
+	}
 	for s := range b.before.SessionsOn(e.Node) {
-		if !which(s.Incarnation) || b.after.Participates(s.Room, s.User) {
-			continue
+		if s.Room != room {
+			announce()
 		}
-		if left[s.Room] == nil {
-			left[s.Room] = map[event.Principal]bool{}
+		if room = s.Room; which(s.Incarnation) {
+			users = append(users, s.User)
 		}
-		left[s.Room][s.User] = true
 	}
-	for _, room := range slices.Sorted(maps.Keys(left)) {
-		b.presence(e, room, "", &Left{slices.Sorted(maps.Keys(left[room]))})
-	}
+	announce()
 }
 
 // presence announces who comes and goes, except in quiet rooms (docs/rules.md, Presence in rooms), and never to the user

@@ -51,7 +51,7 @@ func (a *Archives) Open(r prometheus.Registerer) error {
 		info := k.Effective(cut, now)
 		return a.Adapter(&info, nil, "")
 	}}
-	cfg.Base = a.Views.Snapshots.Before
+	cfg.Base, cfg.Newest = a.Views.Snapshots.Before, a.Views.Rooms.Rows.Clone
 	r.MustRegister(cfg.Metrics.Collectors()...)
 	r.MustRegister(compliance.SilencedMetric(a.Pool.State))
 	for _, c := range a.Config.Feeds {

@@ -12,6 +12,7 @@ import (
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/state"
 	"parley/raftnode/sequencer"
 )
 
@@ -19,9 +20,16 @@ import (
 type decider struct {
 	state *chat.State
 	rates *rates.Limiter
+	rooms *state.Rooms
+	since event.Offset // at which state was cloned from rooms
 }
 
 func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Result, error) {
+	if now := d.state.Offset(); now > d.since+chat.ShareAfter && d.rooms.Current().Offset() == now { // nothing is in flight
+		if s := d.rooms.Clone(); s.Offset() == now {
+			d.state, d.since = s, now
+		}
+	}
 	dec, err := chat.Decide(d.state, r, chat.Env{At: at, NewID: uuid.NewString})
 	if err == nil && d.state.Uses(event.Format03) { // earlier nodes would pass the refusal on as an internal error
 		if err := d.rates.Take(&r.Origin, dec.Events, at); err != nil {
@@ -45,5 +53,5 @@ func Scratch(ctx context.Context, head log.Head, v *views.Views, l config.Limits
 		return nil, sequencer.Head{}, fmt.Errorf("the room state ends at event %d, but the log at event %d: another node leads now", s.Offset(), head.Offset)
 	}
 	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
-	return &decider{state: s, rates: limiter}, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
+	return &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset()}, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }
