@@ -3,6 +3,7 @@ package sipfront
 import (
 	"time"
 
+	"parley/internal/doors/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
@@ -14,6 +15,8 @@ type shard struct {
 	front *Front
 	inbox *mailbox[task]
 	slots chan struct{} // runs that may wait: Applied blocks beyond them, for a moment
+
+	crowds, presence *delivery.Line[*flow.Conn]
 
 	// goroutine only
 	applied event.Offset // runs are fanned out up to here
@@ -38,6 +41,7 @@ const maxRuns = 1024
 
 func newShard(f *Front, st *chat.State) *shard {
 	return &shard{front: f, inbox: newMailbox[task](), slots: make(chan struct{}, maxRuns), applied: st.Offset(), state: st,
+		crowds: delivery.Crowds((*flow.Conn).Flush), presence: delivery.Presence((*flow.Conn).Flush),
 		rooms: map[event.RoomID][]*dialog{}, users: map[event.Principal]map[*dialog]struct{}{}}
 }
 
@@ -95,6 +99,15 @@ func (s *shard) nextEnv() uint64 {
 func (s *shard) post(d *dialog, p *flow.Payload) {
 	if d.client.conn.Post(d.dest, p) {
 		s.touched(d.client)
+	}
+}
+
+// inLine returns a post whose message goes out when its flow has its turn in a line, or sends something else.
+func inLine(line *delivery.Line[*flow.Conn]) func(*dialog, *flow.Payload) {
+	return func(d *dialog, p *flow.Payload) {
+		if d.client.conn.Post(d.dest, p) {
+			line.Add(d.client.conn)
+		}
 	}
 }
 
@@ -198,17 +211,24 @@ func (s *shard) fanOut(r *run) {
 
 // carryOut tells the dialogs that an act is for, and returns how many there were.
 func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
+	audience := s.rooms[a.Room]
+	post := s.post
+	switch {
+	case a.Presence():
+		post = inLine(s.presence)
+	case a.End == nil && a.User == "" && len(audience) > delivery.Few:
+		post = inLine(s.crowds)
+	}
 	tell := func(d *dialog) {
 		if !d.plain {
-			s.post(d, a.payload(d.sipe))
+			post(d, a.payload(d.sipe))
 		} else if text, ok := a.text(); ok {
-			s.say(d, text, s.post)
+			s.say(d, text, post)
 		} else {
 			return
 		}
 		delivered++
 	}
-	audience := s.rooms[a.Room]
 	switch {
 	case a.End != nil:
 		for j := len(audience) - 1; j >= 0; j-- {
@@ -226,10 +246,10 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 			tell(d)
 		}
 	default:
-		post := a.posted()
+		news := a.posted()
 		for _, d := range audience {
-			if post != nil && d.user == post.Event.By {
-				if ref := d.sent.take(after.CommandOf(post.Event)); ref != nil && d.plain {
+			if news != nil && d.user == news.Event.By {
+				if ref := d.sent.take(after.CommandOf(news.Event)); ref != nil && d.plain {
 					continue // it shows what it sent by itself
 				} else if ref != nil {
 					s.post(d, a.post(ref))

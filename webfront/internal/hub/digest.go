@@ -171,7 +171,7 @@ func (h *Hub) sendDigests() {
 		}
 	}
 	for l, d := range h.due {
-		l.put(&Notice{Offset: h.state.Offset(), News: d})
+		l.putIn(&Notice{Offset: h.state.Offset(), News: d}, h.crowds.Add)
 	}
 	h.grown, h.due = map[event.RoomID]*Growth{}, map[*Listener]*Digest{}
 }

@@ -11,6 +11,7 @@ package hub
 import (
 	"sync"
 
+	"parley/internal/doors/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -25,6 +26,8 @@ const (
 type Hub struct {
 	node   event.NodeID
 	newest func() *chat.State
+
+	crowds, presence *delivery.Line[*Listener]
 
 	queueMu sync.Mutex // all that the room state waits for
 	queue   []func()
@@ -43,7 +46,8 @@ type Hub struct {
 
 // New returns the hub of a node. newest returns the state after the last run that Applied has got, or a later one.
 func New(node event.NodeID, newest func() *chat.State) *Hub {
-	return &Hub{node: node, newest: newest, state: newest(), grown: map[event.RoomID]*Growth{}, due: map[*Listener]*Digest{}}
+	return &Hub{node: node, newest: newest, state: newest(), grown: map[event.RoomID]*Growth{}, due: map[*Listener]*Digest{},
+		crowds: delivery.Crowds((*Listener).poke), presence: delivery.Presence((*Listener).poke)}
 }
 
 // Applied queues a run of events with the states before and after it. Call it for each run, in the order of the log. It never

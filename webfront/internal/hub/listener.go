@@ -48,7 +48,10 @@ func (l *Listener) Take() (waiting []*Notice, ended Reason) {
 	return waiting, l.ended
 }
 
-func (l *Listener) put(n *Notice) {
+func (l *Listener) put(n *Notice) { l.putIn(n, (*Listener).poke) }
+
+// putIn adds a notice, and leaves it to wake when the listener learns of it.
+func (l *Listener) putIn(n *Notice, wake func(*Listener)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -59,7 +62,7 @@ func (l *Listener) put(n *Notice) {
 	default:
 		l.waiting, l.size = append(l.waiting, n), l.size+n.size()
 	}
-	l.poke()
+	wake(l)
 }
 
 // end ends a listener, unless it has ended before.

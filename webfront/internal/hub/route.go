@@ -3,6 +3,7 @@ package hub
 import (
 	"iter"
 
+	"parley/internal/doors/delivery"
 	"parley/internal/written/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -59,16 +60,20 @@ func newTo(at event.Offset, all iter.Seq[*Listener]) iter.Seq[*Listener] {
 // tell passes on a notice that SIP clients get too. The caller holds the lock, here and below.
 func (h *Hub) tell(of *notices.Notice) {
 	n := &Notice{Offset: of.Offset, Room: of.Room, News: of.News}
-	audience := h.hearing.of(of.Room)
+	audience, wake := h.hearing.of(of.Room), (*Listener).poke
 	switch {
 	case of.End != nil:
 		return // follow has told it
 	case of.User != "":
 		audience = h.users.of(of.User)
+	case of.Presence():
+		wake = h.presence.Add
+	case len(h.hearing.sets[of.Room]) > delivery.Few:
+		wake = h.crowds.Add
 	}
 	for l := range audience {
 		if l.in.User != of.Except {
-			l.put(n)
+			l.putIn(n, wake)
 		}
 	}
 }

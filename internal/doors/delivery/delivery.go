@@ -1,0 +1,86 @@
+// Package delivery keeps large and unimportant deliveries out of the way of conversations.
+//
+// A front queues everything for a connection at once, in the order of the log. That is cheap; sending is not. So it sends at once
+// only what a few people wait for, and puts the other connections into a Line. Whenever a connection sends, it sends all that it has.
+package delivery
+
+import (
+	"runtime"
+	"sync"
+	"time"
+)
+
+// Few is how many connections get a message at once. A larger audience waits in the line of Crowds.
+const Few = 64
+
+const (
+	step = 16 // connections between two pauses
+	// The line of Presence takes a step in each tick. Its steps are longer if it would otherwise need more ticks than these.
+	tick      = 50 * time.Millisecond
+	mostTicks = 160
+)
+
+// Line sends to connections in turn, on a goroutine that runs while any of them waits. A connection is in it at most once.
+type Line[T comparable] struct {
+	send  func(T)
+	paced bool
+
+	mu      sync.Mutex
+	queue   []T
+	in      map[T]struct{} // nil while the goroutine does not run
+	longest int            // of queue, since it was empty
+}
+
+// Crowds returns a line for messages to many. It goes as fast as the processors allow, but lets other work pass after each step.
+func Crowds[T comparable](send func(T)) *Line[T] { return &Line[T]{send: send} }
+
+// Presence returns a line for notices of who comes and goes. It is slow, so that one write takes many of them when thousands
+// sign in, and goes round within about eight seconds.
+func Presence[T comparable](send func(T)) *Line[T] { return &Line[T]{send: send, paced: true} }
+
+// Add puts a connection at the end of the line, unless it waits there already. It never blocks.
+func (l *Line[T]) Add(c T) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.in == nil {
+		l.in = map[T]struct{}{}
+		go l.run()
+	}
+	if _, waits := l.in[c]; !waits {
+		l.in[c], l.queue = struct{}{}, append(l.queue, c)
+		l.longest = max(l.longest, len(l.queue))
+	}
+}
+
+func (l *Line[T]) run() {
+	for next := l.take(); next != nil; next = l.take() {
+		for _, c := range next {
+			l.send(c)
+		}
+		if l.paced {
+			time.Sleep(tick)
+		} else {
+			runtime.Gosched()
+		}
+	}
+}
+
+// take returns the connections of the next step, or nil if the goroutine is to end.
+func (l *Line[T]) take() []T {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	n := step
+	if l.paced {
+		n = max(n, l.longest/mostTicks)
+	}
+	if n = min(n, len(l.queue)); n == 0 {
+		l.queue, l.in, l.longest = nil, nil, 0
+		return nil
+	}
+	next := l.queue[:n:n]
+	l.queue = l.queue[n:]
+	for _, c := range next {
+		delete(l.in, c)
+	}
+	return next
+}
