@@ -39,6 +39,7 @@ type Comparer struct {
 	Hash   func(*chat.State) [32]byte // nil: that of the state
 
 	differing atomic.Pointer[[]event.NodeID] // nodes that differed from this one; nil: nodes are not compared
+	rounds    rounds
 }
 
 // ahead is how far in the future the compared offset is on a busy pool: all nodes must get the question before they reach it.
@@ -55,8 +56,11 @@ func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Re
 		Help: "Comparisons of this node's digest with that of another node. If the number does not grow, the nodes are not compared."})
 	r.MustRegister(differs, compared)
 	var known []event.NodeID
-	for range wait.Ticks(ctx, every) {
-		v, err := c.Once(ctx)
+	for at := range c.rounds.all(ctx, every) {
+		v, err := c.at(ctx, at)
+		if at > c.Log.Head().Offset { // a log that differs does not grow: the others must be asked where it ends
+			v, err = c.Once(ctx)
+		}
 		if err != nil {
 			c.Logger.Debug("nodes were not compared", "error", err) // the node is busy or alone: try again next time
 			continue
@@ -85,20 +89,33 @@ func (c *Comparer) Differing() error {
 }
 
 // Once gets the digests of all nodes at the same offset, and compares them.
-func (c *Comparer) Once(ctx context.Context) (Verdict, error) {
+func (c *Comparer) Once(ctx context.Context) (Verdict, error) { return c.at(ctx, 0) }
+
+// soon returns an offset that no node has passed yet: on a quiet pool the head, where all nodes are already.
+func (c *Comparer) soon(ctx context.Context) (event.Offset, error) {
+	before := c.Log.Head().Offset
+	if err := wait.Sleep(ctx, time.Second); err != nil {
+		return 0, err
+	}
+	at := c.Log.Head().Offset
+	if rate := at - before; rate > 0 {
+		at += rate*event.Offset(ahead/time.Second) + 1
+	}
+	return at, nil
+}
+
+// at is Once at the offset that another node has chosen; 0: this one chooses.
+func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err error) {
 	within := cmp.Or(c.Within, 8*time.Second)
 	ctx, cancel := context.WithTimeout(ctx, within+hashWithin)
 	defer cancel()
 	reach, cancelReach := context.WithTimeout(ctx, within)
 	defer cancelReach()
-	// On a quiet pool all nodes are already at the head. On a busy pool the offset must be one that no node has passed.
-	before := c.Log.Head().Offset
-	if err := wait.Sleep(ctx, time.Second); err != nil {
-		return Verdict{}, err
-	}
-	at := c.Log.Head().Offset
-	if rate := at - before; rate > 0 {
-		at += rate*event.Offset(ahead/time.Second) + 1
+	if at == 0 {
+		if at, err = c.soon(ctx); err != nil {
+			return Verdict{}, err
+		}
+		at = c.rounds.begin(at)
 	}
 	others := c.Others()
 	answers := make([]admin.Digest, len(others)) // empty for a node that is down or too slow
@@ -131,6 +148,10 @@ func (c *Comparer) Once(ctx context.Context) (Verdict, error) {
 // reach the offset in time, the digest is that of the end of its log. That reveals a node whose log differs: no new
 // batch continues its log, so it never reaches the offset.
 func (c *Comparer) Digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
+	return c.rounds.once(at, func() (admin.Digest, error) { return c.digest(ctx, at) })
+}
+
+func (c *Comparer) digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
 	d := admin.Digest{Node: c.Node, Offset: at, Version: version.Number}
 	s, err := c.Views.Rooms.Rows.Exactly(ctx, at)
 	switch {

@@ -1,0 +1,76 @@
+package compare
+
+import (
+	"context"
+	"iter"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"parley/log/event"
+	"parley/webfront/admin"
+)
+
+// rounds makes the nodes compare at one offset, so that each hashes its state once in a period, and not once for each node.
+// That takes seconds in a large pool. The node whose time comes first chooses the offset, and those that it asks join in.
+type rounds struct {
+	mu      sync.Mutex
+	lasts   time.Duration     // how long a round takes in questions; 0: there are no rounds
+	invited chan event.Offset // by the question of another node
+	began   time.Time
+	at      event.Offset
+	digest  func() (admin.Digest, error) // at that offset; nil before the first question
+}
+
+// all yields the offset of each round until ctx ends, or 0 if this node is to choose it.
+func (r *rounds) all(ctx context.Context, every time.Duration) iter.Seq[event.Offset] {
+	invited := make(chan event.Offset, 1)
+	r.mu.Lock()
+	r.lasts, r.invited = every/2, invited
+	r.mu.Unlock()
+	return func(yield func(event.Offset) bool) {
+		for more := true; more; {
+			select {
+			case <-ctx.Done():
+				return
+			case at := <-invited:
+				more = yield(at)
+			case <-time.After(every - rand.N(every/10+1)): // nodes that started together must not choose together
+				more = yield(0)
+			}
+		}
+	}
+}
+
+// begin begins a round at an offset, and returns it. If another node was faster, it returns the offset of that one.
+func (r *rounds) begin(at event.Offset) event.Offset {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	select {
+	case theirs := <-r.invited:
+		return theirs
+	default:
+		r.began, r.at, r.digest = time.Now(), at, nil
+		return at
+	}
+}
+
+// once returns the digest at an offset. For the offset of a round, only the first question calls hash.
+func (r *rounds) once(at event.Offset, hash func() (admin.Digest, error)) (admin.Digest, error) {
+	r.mu.Lock()
+	if r.lasts > 0 && time.Since(r.began) > r.lasts {
+		r.began, r.at, r.digest = time.Now(), at, nil
+		select {
+		case r.invited <- at:
+		default:
+		}
+	}
+	if r.lasts > 0 && r.at == at {
+		if r.digest == nil {
+			r.digest = sync.OnceValues(hash)
+		}
+		hash = r.digest
+	}
+	r.mu.Unlock()
+	return hash()
+}
