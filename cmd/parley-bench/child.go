@@ -43,6 +43,7 @@ type childConfig struct {
 	Passwords bool
 	Feed      bool          // the pool writes a compliance feed
 	Crowd     *company.Plan // clients to run
+	Memory    int           // GOMEMLIMIT in MiB; 0: none
 }
 
 // order is a command for the child.
@@ -55,6 +56,7 @@ type order struct {
 	Dir    string    // stored: directory of the log; save: that of the backup
 	Pool   string    // save: directory of the pool
 	At     time.Time // company play: when the day begins
+	Day    day       // company prepare
 }
 
 // answer is what the child sends after its start and after each command.
@@ -429,6 +431,9 @@ func spawn(ctx context.Context, cfg childConfig, stderr io.Writer) (*process, er
 	}
 	p := &process{cmd: exec.CommandContext(ctx, self)}
 	p.cmd.Env = append(os.Environ(), childEnv+"="+string(b))
+	if cfg.Memory > 0 {
+		p.cmd.Env = append(p.cmd.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", cfg.Memory))
+	}
 	p.cmd.Stderr = stderr
 	if p.in, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err

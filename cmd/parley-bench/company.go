@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -23,7 +24,30 @@ const (
 	// Connections of one process, which may have 20,000 open files.
 	nodeConnections  = 19_000
 	crowdConnections = 10_000
+	// GOMEMLIMIT of the processes in MiB, so that the full size fits a machine with 24 GiB.
+	nodeMemory  = 2800
+	crowdMemory = 950
 )
+
+// day is a period that the company plays.
+type day struct {
+	Period time.Duration
+	Rate   float64 // multiple of the model's posts
+	name   string
+	kill   bool
+}
+
+func (o *options) setRates(list string) error {
+	o.rates = nil
+	for word := range strings.SplitSeq(list, ",") {
+		rate, err := strconv.ParseFloat(strings.TrimSpace(word), 64)
+		if err != nil || !(rate > 0) {
+			return errors.New("give numbers above 0, with commas between them")
+		}
+		o.rates = append(o.rates, rate)
+	}
+	return nil
+}
 
 // firm is a company with the processes of its nodes and of its people's clients.
 type firm struct {
@@ -39,7 +63,7 @@ type firm struct {
 func companyBench(ctx context.Context, o *options, r *report) error {
 	m := company.New(o.percent, companySeed)
 	f := &firm{options: o, model: m, pool: filepath.Join(o.dir, "company")}
-	f.plan = company.Plan{Percent: o.percent, Seed: companySeed, Period: o.day, Rate: o.rate, CA: filepath.Join(f.pool, pooldir.CAFile),
+	f.plan = company.Plan{Percent: o.percent, Seed: companySeed, CA: filepath.Join(f.pool, pooldir.CAFile),
 		Stay: m.Connected > (companyNodes-1)*nodeConnections, Parts: max(2, (m.Connected+crowdConnections-1)/crowdConnections)}
 	defer func() {
 		for _, p := range slices.Concat(f.crowds, f.nodes) {
@@ -51,21 +75,38 @@ func companyBench(ctx context.Context, o *options, r *report) error {
 	if err := f.start(ctx); err != nil {
 		return err
 	}
-	var killed time.Time
-	for _, phase := range []struct {
-		name string
-		do   func() error
-	}{
-		{fmt.Sprintf("making %d accounts and %d rooms", m.Accounts, len(m.Rooms)), f.furnish},
-		{fmt.Sprintf("signing %d people in", m.Connected), func() error { _, err := orderAll(f.crowds, order{Do: "company enter"}); return err }},
-		{"the day", func() (err error) { killed, err = f.play(ctx); return err }},
-	} {
-		o.progress("company: %s", phase.name)
-		if err := f.cost(r, phase.name, phase.do); err != nil {
-			return fmt.Errorf("%s: %w", phase.name, err)
+	if err := f.cost(r, fmt.Sprintf("making %d accounts and %d rooms", m.Accounts, len(m.Rooms)), f.furnish); err != nil {
+		return err
+	}
+	if _, err := f.phase(ctx, r, day{name: fmt.Sprintf("signing %d people in", m.Connected)}); err != nil {
+		return err
+	}
+	holds, err := f.phase(ctx, r, day{name: "the day", Period: o.day, Rate: o.rates[0]})
+	for _, rate := range o.rates[1:] {
+		if holds && err == nil {
+			holds, err = f.phase(ctx, r, day{name: fmt.Sprintf("%v times the posts", rate), Period: o.day / 10, Rate: rate})
 		}
 	}
-	return f.sumUp(r, killed)
+	if o.kill && err == nil {
+		_, err = f.phase(ctx, r, day{name: "a killed leader", Period: o.day / 2, Rate: o.rates[0], kill: true})
+	}
+	return err
+}
+
+// phase plays a day, or signs the people in if it has no period. It reports, and returns whether the waits met their targets.
+func (f *firm) phase(ctx context.Context, r *report, d day) (holds bool, err error) {
+	var killed time.Time
+	if err := f.cost(r, d.name, func() (err error) {
+		if d.Period == 0 {
+			_, err = orderAll(f.crowds, order{Do: "company enter"})
+		} else {
+			killed, err = f.play(ctx, d)
+		}
+		return err
+	}); err != nil {
+		return false, err
+	}
+	return f.sumUp(r, d, killed)
 }
 
 // start starts the nodes, and the processes for the clients.
@@ -84,13 +125,13 @@ func (f *firm) start(ctx context.Context) error {
 	return together(f.plan.Parts, func(i int) (err error) {
 		plan := f.plan
 		plan.Part = i
-		f.crowds[i], err = spawn(ctx, childConfig{Crowd: &plan}, f.log)
+		f.crowds[i], err = spawn(ctx, childConfig{Crowd: &plan, Memory: crowdMemory}, f.log)
 		return err
 	})
 }
 
 func (f *firm) startNode(ctx context.Context, i int) (err error) {
-	f.nodes[i], err = spawn(ctx, childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true}, f.log)
+	f.nodes[i], err = spawn(ctx, childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true, Memory: nodeMemory}, f.log)
 	return err
 }
 
@@ -103,19 +144,22 @@ func (f *firm) furnish() error {
 }
 
 // play plays the day, and returns when the leader was killed in it, if it was.
-func (f *firm) play(ctx context.Context) (killed time.Time, err error) {
+func (f *firm) play(ctx context.Context, d day) (killed time.Time, err error) {
+	if _, err := orderAll(f.crowds, order{Do: "company prepare", Day: d}); err != nil {
+		return killed, err
+	}
 	from := time.Now().Add(100 * time.Millisecond) // when all crowds have the order
 	err = together(2, func(i int) (err error) {
 		if i == 0 {
 			_, err = orderAll(f.crowds, order{Do: "company play", At: from})
-		} else if f.kill {
-			if err = wait.Sleep(ctx, time.Until(from.Add(f.day/3))); err == nil {
+		} else if d.kill {
+			if err = wait.Sleep(ctx, time.Until(from.Add(d.Period/10))); err == nil {
 				killed, err = f.killLeader(ctx)
 			}
 		}
 		return err
 	})
-	if err == nil && f.kill { // the day may have ended before the people of that node noticed it
+	if err == nil && d.kill { // the day may have ended before the people of that node noticed it
 		_, err = orderAll(f.crowds, order{Do: "company rest"})
 	}
 	return killed, err
@@ -149,13 +193,14 @@ func (f *firm) status() ([]answer, error) {
 
 // cost runs a phase, and reports its time and that of the processors.
 func (f *firm) cost(r *report, name string, do func() error) error {
+	f.progress("company: %s", name)
 	before, err := f.status()
 	if err != nil {
 		return err
 	}
 	began := time.Now()
 	if err := do(); err != nil {
-		return err
+		return fmt.Errorf("%s: %w", name, err)
 	}
 	errs := []error{r.state(name, time.Since(began).Seconds(), "s", nil)}
 	after, err := f.status()
@@ -171,26 +216,31 @@ func (f *firm) cost(r *report, name string, do func() error) error {
 }
 
 // sumUp checks the deliveries, and reports waits and memory.
-func (f *firm) sumUp(r *report, killed time.Time) error {
+func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error) {
 	answers, err := orderAll(f.crowds, order{Do: "company tally"})
 	if err != nil {
-		return err
+		return false, err
 	}
 	var parts []*company.Tally
 	for _, a := range answers {
 		parts = append(parts, a.Tally)
 	}
-	day := f.model.Day(f.day, f.rate)
+	day := f.model.Day(d.Period, d.Rate)
 	t, err := f.model.Sum(day, parts)
 	if err != nil {
-		return err
+		return false, err
 	}
 	var errs []error
-	state := func(name string, v float64, unit string, t *target) { errs = append(errs, r.state(name, v, unit, t)) }
+	state := func(name string, v float64, unit string, t *target) {
+		errs = append(errs, r.state(d.name+": "+name, v, unit, t))
+	}
+	holds = true
 	spread := func(name string, waits []time.Duration, p99 *target) {
 		if len(waits) > 0 {
 			state(name+", p50", percentile(waits, 50).Seconds()*1000, "ms", nil)
-			state(name+", p99", percentile(waits, 99).Seconds()*1000, "ms", p99)
+			ms := percentile(waits, 99).Seconds() * 1000
+			state(name+", p99", ms, "ms", p99)
+			holds = holds && (p99 == nil || ms <= p99.than)
 		}
 	}
 	bySize, deliveries, longest := map[company.Size][]time.Duration{}, 0, time.Duration(0)
@@ -198,14 +248,16 @@ func (f *firm) sumUp(r *report, killed time.Time) error {
 		deliveries += post.Readers
 		if took, ok := post.Wait(); ok {
 			size := f.model.Rooms[day[n].Room].Size
-			if bySize[size] = append(bySize[size], took); f.kill && post.Last > killed.UnixNano() {
+			if bySize[size] = append(bySize[size], took); d.kill && post.Last > killed.UnixNano() {
 				longest = max(longest, took)
 			}
 		}
 	}
-	state("deliveries, none lost, doubled or out of order", float64(deliveries), "messages", nil)
+	if deliveries > 0 {
+		state("deliveries, none lost, doubled or out of order", float64(deliveries), "messages", nil)
+	}
 	for size, p99 := range []*target{company.Small: atMost("value", 250), company.Medium: nil, company.Large: atMost("value", 2000)} {
-		if f.kill { // the targets are for a day without that
+		if d.kill { // the targets are for a day without that
 			p99 = nil
 		}
 		spread(fmt.Sprintf("from post to last reader, %v rooms", company.Size(size)), bySize[company.Size(size)], p99)
@@ -215,9 +267,9 @@ func (f *firm) sumUp(r *report, killed time.Time) error {
 	}
 	state("refused because the pool was busy", float64(t.Refused), "requests", nil)
 	state("lost by their clients", float64(t.Dropped), "connections", nil)
-	if f.kill {
-		state("after the kill: longest wait of the others, from post to last reader", longest.Seconds()*1000, "ms", atMost("value", 2000))
-		state("after the kill: all are back", time.Unix(0, t.Back).Sub(killed).Seconds(), "s", nil)
+	if d.kill {
+		state("longest wait of the others, from post to last reader", longest.Seconds()*1000, "ms", atMost("value", 2000))
+		state("all are back", time.Unix(0, t.Back).Sub(killed).Seconds(), "s", nil)
 	}
 	all, err := f.status()
 	var clients int64
@@ -229,7 +281,7 @@ func (f *firm) sumUp(r *report, killed time.Time) error {
 		}
 	}
 	state("peak memory of the clients", float64(clients)/(1<<20), "MiB", nil)
-	return errors.Join(append(errs, err)...)
+	return holds, errors.Join(append(errs, err)...)
 }
 
 // orderAll gives an order to several processes at once. Those that are nil answer nothing.
@@ -269,6 +321,9 @@ func (c *child) companyWork(ctx context.Context, work string, o order, a *answer
 		return err
 	case "enter":
 		return c.crowd.Enter(ctx)
+	case "prepare":
+		c.crowd.Prepare(o.Day.Period, o.Day.Rate)
+		return nil
 	case "play":
 		return c.crowd.Play(ctx, o.At)
 	case "rest":

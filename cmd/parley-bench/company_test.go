@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// One per cent of the company has a short day, in which the leader dies. The benchmark fails if a delivery is wrong.
+// One per cent of the company has a short day, and one in which the leader dies. The benchmark fails if a delivery is wrong.
 func TestCompany(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts four nodes and 760 clients")
@@ -24,7 +24,8 @@ func TestCompany(t *testing.T) {
 		}
 		got[f.Name] = f.Value
 	}
-	for _, name := range []string{"deliveries, none lost, doubled or out of order", "sign-in, p99", "search, p50", "the day: processor time of the clients"} {
+	for _, name := range []string{"the day: deliveries, none lost, doubled or out of order", "a killed leader: deliveries, none lost, doubled or out of order",
+		"signing 760 people in: sign-in, p99", "the day: search, p50", "the day: processor time of the clients"} {
 		if got[name] <= 0 {
 			t.Errorf("%s: %v", name, got[name])
 		}

@@ -58,8 +58,8 @@ type options struct {
 
 	percent int           // company: size, in per cent of the model
 	day     time.Duration // company: how long it is played
-	rate    float64       // company: multiple of the model's rates
-	kill    bool          // company: the leader is killed in the day
+	rates   []float64     // company: multiples of the model's posts, a day for each
+	kill    bool          // company: the leader is killed in one more day
 
 	text  string // search: file with a message in each line; empty: made-up messages
 	dir   string // parent directory for data
@@ -115,8 +115,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.StringVar(&o.text, "text", "", "search: `FILE` with real text, a message in each line; made-up messages otherwise")
 	fs.IntVar(&o.percent, "scale", 10, "company: size in `PERCENT` of the model, 1 to 100")
 	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
-	fs.Float64Var(&o.rate, "rate", 1, "company: `multiple` of the model's rates of posts, searches and joins")
-	fs.BoolVar(&o.kill, "kill", false, "company: kill the leader after a third of the day")
+	o.rates = []float64{1}
+	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8 (default 1). The first is that of the day; the others are played for a tenth of it each, until one misses the targets", o.setRates)
+	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
 	var names []string
 	for rest := args; ; { // options may be before and after the name
 		if err := fs.Parse(rest); errors.Is(err, flag.ErrHelp) {
@@ -137,7 +138,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		}
 	}
 	if slices.Equal(names, []string{"company"}) {
-		if o.percent < 1 || o.percent > 100 || o.day <= 0 || !(o.rate > 0 && o.rate*o.day.Hours() <= mostHours) {
+		if o.percent < 1 || o.percent > 100 || o.day <= 0 || slices.Max(o.rates)*o.day.Hours() > mostHours {
 			fmt.Fprintf(stderr, "parley-bench: --scale must be 1 to 100, and --for times --rate above 0 and at most %d hours\n", mostHours)
 			return exitUsage
 		}

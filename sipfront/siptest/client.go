@@ -55,8 +55,8 @@ type Options struct {
 	OnPost func(p *xccos.Post)
 	// OnInfo is called on the client's goroutine with the body of every INFO that arrives.
 	OnInfo func(body []byte)
-	// OnNotice is called on the client's goroutine for every notice that arrives. Notices are not stored then.
-	OnNotice func(it *xccos.Item)
+	// NoNotices answers notices without reading them, which would cost more time than the server needs to send them.
+	NoNotices bool
 	// OnBusy is called on the client's goroutine, before the request returns, if its answer or reply says to try again later.
 	// retryAfter is the value of that header, or empty.
 	OnBusy func(retryAfter string)
@@ -351,6 +351,9 @@ func (c *Client) request(m *Message, more bool) {
 	if c.o.OnInfo != nil {
 		c.o.OnInfo(m.Body)
 	}
+	if c.o.NoNotices && bytes.Contains(m.Body, []byte("><ntc ")) { // the server sends one item in an envelope
+		return
+	}
 	env, err := xccos.DecodeServer(m.Body)
 	if err != nil {
 		c.fail("the server sent a bad envelope: %w", err)
@@ -367,10 +370,6 @@ func (c *Client) request(m *Message, more bool) {
 			}
 			c.replies[it.Ref.EnvID] = it
 		case xccos.Ntc:
-			if c.o.OnNotice != nil {
-				c.o.OnNotice(it)
-				continue
-			}
 			c.notices = append(c.notices, *it)
 		case xccos.GrpChat:
 			if c.o.OnPost != nil {

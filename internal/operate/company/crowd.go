@@ -29,8 +29,6 @@ type Node struct{ SIPS, HTTPS string }
 type Plan struct {
 	Percent     int
 	Seed        uint64
-	Period      time.Duration // of the day
-	Rate        float64       // multiple of the model's
 	Nodes       []Node
 	CA          string // file with the pool's authority
 	Stay        bool   // people wait for their node when it is gone, because the others have no room for them
@@ -42,7 +40,8 @@ type Plan struct {
 type Crowd struct {
 	plan   Plan
 	model  *Model
-	day    []Act
+	day    []Act // the present one; it changes only while all rest
+	played int   // acts of earlier days
 	tls    *tls.Config
 	people map[int]*person
 
@@ -60,15 +59,10 @@ func NewCrowd(p Plan) (*Crowd, error) {
 		return nil, err
 	}
 	m := New(p.Percent, p.Seed)
-	c := &Crowd{plan: p, model: m, day: m.Day(p.Period, p.Rate), tls: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}, people: map[int]*person{}}
+	c := &Crowd{plan: p, model: m, tls: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}, people: map[int]*person{}}
 	c.tally = newTally(c.day)
 	for n := m.Connected * p.Part / p.Parts; n < m.Connected*(p.Part+1)/p.Parts; n++ {
 		c.people[n] = newPerson(c, n)
-	}
-	for n, a := range c.day {
-		if who := c.people[a.Person]; who != nil {
-			who.acts = append(who.acts, n)
-		}
 	}
 	return c, nil
 }
@@ -86,12 +80,17 @@ func (c *Crowd) Enter(ctx context.Context) error {
 	return c.Rest(ctx)
 }
 
-// Play plays the day from a moment on, and waits until the people have done their acts and got all posts of their rooms.
-func (c *Crowd) Play(ctx context.Context, from time.Time) error {
+// Prepare makes a day the next one to play, with an empty tally. Call it while all crowds rest.
+func (c *Crowd) Prepare(period time.Duration, multiple float64) {
+	day := c.model.Day(period, multiple)
+	c.note(func(*Tally) { c.day, c.tally, c.played = day, newTally(day), c.played+len(c.day) })
 	posts := make([]int64, len(c.model.Rooms))
-	for _, a := range c.day {
+	for n, a := range c.day {
 		if a.Kind == Post {
 			posts[a.Room]++
+		}
+		if who := c.people[a.Person]; who != nil {
+			who.acts = append(who.acts, n)
 		}
 	}
 	for _, p := range c.people {
@@ -100,6 +99,10 @@ func (c *Crowd) Play(ctx context.Context, from time.Time) error {
 			c.owed.Add(posts[room])
 		}
 	}
+}
+
+// Play plays the day from a moment on, and waits until the people have done their acts and got all posts of their rooms.
+func (c *Crowd) Play(ctx context.Context, from time.Time) error {
 	for _, a := range c.day {
 		if err := wait.Sleep(ctx, time.Until(from.Add(a.At))); err != nil {
 			return err
@@ -107,9 +110,6 @@ func (c *Crowd) Play(ctx context.Context, from time.Time) error {
 		if p := c.people[a.Person]; p != nil {
 			p.prompt()
 		}
-	}
-	if err := wait.Sleep(ctx, time.Until(from.Add(c.plan.Period))); err != nil {
-		return err
 	}
 	return c.Rest(ctx)
 }

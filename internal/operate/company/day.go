@@ -36,13 +36,13 @@ type Act struct {
 	Text         string // that of a post ends with the number of the act
 }
 
-// Day returns what happens in a period at a multiple of the model's rates, in order. Each kind has exactly its rate, rounded up,
+// Day returns what happens in a period with a multiple of the model's posts, in order. Each kind has exactly its rate, rounded up,
 // at random times.
 func (m *Model) Day(period time.Duration, multiple float64) (day []Act) {
 	rng, text := rand.New(rand.NewPCG(m.seed, 2)), synthetic.NewText(m.seed)
 	scale := float64(m.Percent) / 100
 	add := func(perSecond float64, next func() Act) {
-		for n := perSecond * multiple * period.Seconds(); n > 0; n-- {
+		for n := perSecond * period.Seconds(); n > 0; n-- {
 			a := next()
 			a.At = time.Duration(rng.Int64N(int64(period)))
 			day = append(day, a)
@@ -58,7 +58,7 @@ func (m *Model) Day(period time.Duration, multiple float64) (day []Act) {
 		if Size(size) != Large { // there are ten of those at any scale
 			s.posts *= scale
 		}
-		add(s.posts, func() Act {
+		add(s.posts*multiple, func() Act {
 			room := rooms[size][rng.IntN(len(rooms[size]))]
 			authors := m.Rooms[room].officers()
 			if !m.Rooms[room].Auditorium {

@@ -144,7 +144,7 @@ func (p *person) act(ctx context.Context, n int, again bool) error {
 	switch a := p.crowd.day[n]; a.Kind {
 	case Post:
 		sent := time.Now().UnixNano()
-		err := p.insist(ctx, "", func() error { return p.device.post(n, a.Room, a.Text) })
+		err := p.insist(ctx, "", func() error { return p.device.post(p.crowd.played+n, a.Room, a.Text) })
 		if err == nil && !again {
 			p.crowd.note(func(t *Tally) { t.Posts[n].Sent = sent })
 		}

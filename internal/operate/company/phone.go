@@ -24,10 +24,10 @@ func roomURI(room int) string { return chat.RoomURI(Domain, RoomID(room)) }
 
 func (p *phone) signIn(_ context.Context, at Node, heard func(message), lost func()) error {
 	p.conn = siptest.Dial(siptest.Options{Addr: at.SIPS, TLS: p.tls, User: p.user.Address(), Password: Password, NTLM: true, Timeout: answerWithin,
-		OnPost:   func(m *xccos.Post) { heard(message{roomOf(m.ChanURI), m.ChatID, m.Text}) },
-		OnNotice: func(*xccos.Item) {},
-		OnBusy:   func(retryAfter string) { p.refusal.Store(new(busyFor(retryAfter))) },
-		OnEnd:    lost})
+		OnPost:    func(m *xccos.Post) { heard(message{roomOf(m.ChanURI), m.ChatID, m.Text}) },
+		NoNotices: true,
+		OnBusy:    func(retryAfter string) { p.refusal.Store(new(busyFor(retryAfter))) },
+		OnEnd:     lost})
 	p.conn.SignIn()
 	return p.outcome()
 }
