@@ -164,6 +164,8 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -timeout 15m -run 'TestS3$$' ./webfront/realbrowser -s3gateway "$(abspath $(BIN))/versitygw" -v
 	@command -v nginx >/dev/null && command -v haproxy >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq nginx haproxy >/dev/null
 	$(GO) test -count=1 -timeout 15m -run 'TestRealProxies$$' ./webfront/realbrowser -proxies -v
+	@command -v pebble-challtestsrv >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq pebble >/dev/null
+	$(GO) test -count=1 -timeout 15m -run 'TestPebble$$' ./internal/node -pebble
 	@$(MAKE) --no-print-directory upgrade
 
 # The commits of the releases 0.1 and 0.2.

@@ -73,6 +73,7 @@ func (v *vouching) run() {
 		}
 		v.mu.Unlock()
 		v.weigh()
+		v.node.streams.dropStrangers()
 		select {
 		case <-tick.C:
 		case <-wake:
@@ -105,6 +106,8 @@ type exchange struct {
 	Notice  json.RawMessage   `json:"notice,omitempty"` // see Node.Tell
 	// Seen has the addresses of the nodes that call the sender.
 	Seen map[event.NodeID]string `json:"seen,omitempty"`
+	// Members is the membership of the node that answers.
+	Members []event.NodeID `json:"members,omitempty"`
 	// Clock is that of the node that answers.
 	Clock event.Time `json:"clock,omitempty"`
 }
@@ -167,7 +170,7 @@ func (v *vouching) accept(conn net.Conn, from event.NodeID) {
 				v.learn(from, x)
 				v.heed(x.Claim)
 			}
-			answer.Clock = v.node.clocks.own()
+			answer.Clock, answer.Members = v.node.clocks.own(), v.list()
 			if writeExchange(conn, answer) != nil {
 				return
 			}
@@ -195,6 +198,7 @@ func (v *vouching) talk(ctx context.Context, to event.NodeID) {
 	dial, cancel := context.WithTimeout(ctx, vouchTimeout)
 	defer cancel()
 	conn, err := v.node.dial(dial, to, addr, ProtocolVouch)
+	defer func() { v.noteCertificate(to, err) }()
 	if err != nil {
 		if strings.Contains(err.Error(), "no application protocol") { // an older version, which does not know this protocol
 			v.hear(to, suffrage.Heard{Old: true})
@@ -216,10 +220,13 @@ func (v *vouching) talk(ctx context.Context, to event.NodeID) {
 		if conn.SetDeadline(asked.Add(vouchTimeout)) != nil || writeExchange(conn, mine) != nil {
 			return
 		}
-		x, err := readExchange(r)
-		if err != nil || x.Claim.Node != to || x.Verdict == nil {
+		var x exchange
+		if x, err = readExchange(r); err != nil || x.Claim.Node != to || x.Verdict == nil {
 			return
 		}
+		v.mu.Lock()
+		v.lists[to], v.untrusted[to] = x.Members, ""
+		v.mu.Unlock()
 		v.node.clocks.learn(to, x.Clock, asked)
 		v.learn(to, x)
 		v.heed(x.Claim)

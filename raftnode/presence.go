@@ -24,6 +24,8 @@ type Presence struct {
 	Differs bool // it has committed other events than this node, and ends when the leader tells it
 	// At has the addresses at which it is looked for, joined by " or ".
 	At string
+	// Certificate says who refuses whose certificate, if that is why it does not answer.
+	Certificate string
 }
 
 // Presence returns all members, in the order of the membership. In the first seconds after the start of this node settled is
@@ -42,6 +44,7 @@ func (n *Node) Presence() (out []Presence, settled bool) {
 			p.Answers, p.Votes = true, p.Voter && (h.Old || h.Claim.Earned)
 			p.Returns = !p.Voter && h.Claim.Lost && !h.Claim.Earned
 		}
+		p.Certificate = v.untrusted[p.ID]
 		p.Differs = v.row.Contradicts[p.ID] != ""
 		if c := v.live[p.ID]; c != nil {
 			p.Calls = oneWay(c.at, v.heard[p.ID].at) && time.Since(c.since) >= vouchFresh // a node that ends at each start has not moved

@@ -50,8 +50,11 @@ func (l *streamLayer) dispatch() {
 		case protocol == ProtocolForward:
 			l.node.inbound.accept(conn, from)
 			continue
+		case !l.admits(from):
+			conn.Close()
+			continue
 		}
-		if conn = l.track(conn, from); conn == nil {
+		if conn = l.track(conn, from, true); conn == nil {
 			continue
 		}
 		select {
@@ -68,6 +71,7 @@ func (l *streamLayer) dispatch() {
 type trackedConn struct {
 	net.Conn
 	peer     event.NodeID
+	incoming bool
 	layer    *streamLayer
 	patience time.Duration // time without progress; 0: no deadline. Only one goroutine at a time uses a stream for a call
 }
@@ -108,8 +112,8 @@ func (c *trackedConn) Close() error {
 }
 
 // track returns nil, and closes conn, if the layer is closed or the peer is barred.
-func (l *streamLayer) track(conn net.Conn, peer event.NodeID) net.Conn {
-	c := &trackedConn{Conn: conn, peer: peer, layer: l}
+func (l *streamLayer) track(conn net.Conn, peer event.NodeID, incoming bool) net.Conn {
+	c := &trackedConn{Conn: conn, peer: peer, incoming: incoming, layer: l}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed || l.barred[peer] {
@@ -193,7 +197,7 @@ func (l *streamLayer) Dial(addr raft.ServerAddress, timeout time.Duration) (net.
 		if err != nil {
 			return nil, err
 		}
-		if conn = l.track(conn, event.NodeID(s.ID)); conn == nil {
+		if conn = l.track(conn, event.NodeID(s.ID), false); conn == nil {
 			return nil, fmt.Errorf("node %s has committed other events, or this node is stopping: %w", s.ID, net.ErrClosed)
 		}
 		return conn, nil

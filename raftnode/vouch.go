@@ -69,6 +69,8 @@ type vouching struct {
 	inbound   map[net.Conn]struct{}
 	notice    json.RawMessage                  // see Tell
 	told      map[event.NodeID]json.RawMessage // notices of other nodes
+	lists     map[event.NodeID][]event.NodeID  // memberships of other nodes
+	untrusted map[event.NodeID]string          // see Presence.Certificate
 	wake      chan struct{}                    // closed when the standing of a node has changed
 	plan      *recoveryPlan                    // a recovery that is not decided yet; nil: none
 	pool      string
@@ -89,7 +91,8 @@ type appeal struct {
 func newVouching(n *Node) *vouching {
 	return &vouching{node: n, process: newName(), started: time.Now(), past: map[event.NodeID]suffrage.Record{}, heard: map[event.NodeID]heard{},
 		tried: map[event.NodeID]bool{}, live: map[event.NodeID]*process{}, calls: map[event.NodeID]context.CancelFunc{},
-		appeals: map[string]appeal{}, inbound: map[net.Conn]struct{}{}, told: map[event.NodeID]json.RawMessage{}, wake: make(chan struct{})}
+		appeals: map[string]appeal{}, inbound: map[net.Conn]struct{}{}, told: map[event.NodeID]json.RawMessage{}, wake: make(chan struct{}),
+		lists: map[event.NodeID][]event.NodeID{}, untrusted: map[event.NodeID]string{}}
 }
 
 // load reads what this node knows about its own vote. kept is the result of the check of the log, nil if the log has

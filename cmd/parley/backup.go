@@ -319,6 +319,7 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 	f.StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address at which clients and other nodes reach the machine of NODE; repeat for each node")
 	f.IntVar(&o.Pool.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	f.IntVar(&o.Pool.BasePort, "base-port", 15000, basePortHelp)
+	oneNameFlags(cmd, &o.Pool)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if a.dir == "" {
 			return usagef("backup restore: --dir DIR is required: the directory for the new pool")
@@ -331,6 +332,9 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 		}
 		if len(hosts) > 0 && !cmd.Flags().Changed("nodes") {
 			o.Pool.Nodes = len(hosts)
+		}
+		if o.Pool.Names, err = pooldir.ParseNames(o.Pool.Names); err != nil {
+			return usagef("backup restore: --name: %w", err)
 		}
 		check := o.Pool
 		check.Domain = "example.com" // that of the backup is valid

@@ -95,21 +95,47 @@ func (a *app) openPool(what string) (*pooldir.Pool, error) {
 	return p, nil
 }
 
+const nameHelp = "further `NAME` or IP address for the certificates of the nodes, such as that of a load balancer; can be repeated"
+
+// oneNameFlags adds the options of a new pool that clients know by one name.
+func oneNameFlags(cmd *cobra.Command, o *pooldir.Options) {
+	cmd.Flags().StringArrayVar(&o.Names, "name", nil, nameHelp)
+	cmd.Flags().BoolVar(&o.SamePorts, "same-ports", false, "give every node the ports of the first one; needs --host")
+}
+
+// warnPermitted says that clients need the new certificate of the authority, if there is one.
+func (a *app) warnPermitted(p *pooldir.Pool) {
+	if len(p.Permitted) > 0 {
+		a.warn(fmt.Sprintf("%s is new, because the old one did not permit %s; browsers, SIP clients and proxies that have the old one refuse the new certificates until they get it",
+			p.CA(), strings.Join(p.Permitted, ", ")))
+	}
+}
+
 func (a *app) poolRenewCmd() *cobra.Command {
+	var names []string
 	cmd := &cobra.Command{
 		Use:   "renew --dir DIR",
 		Short: "Give every node a new certificate",
-		Long: "Give every node a new certificate. This works even if the old certificates have expired, or if the host of a node has changed in\n" +
+		Long: "Give every node a new key and a series of certificates, which the node takes into use one after the other.\n" +
+			"This works even if the old certificates have expired, or if the host of a node has changed in\n" +
 			"its configuration. Running nodes read the new files without a restart. If the pool is on several machines, copy the files to each machine.\n" +
 			"If all nodes have moved, the command also writes the new addresses into every node's configuration.",
 		Args: cobra.NoArgs,
 	}
+	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp)
 	cmd.RunE = func(*cobra.Command, []string) error {
+		if _, err := pooldir.ParseNames(names); err != nil {
+			return usagef("pool renew: --name: %w", err)
+		}
 		p, err := a.openPool("pool renew")
 		if err != nil {
 			return err
 		}
+		if err := p.AddNames(names); err != nil {
+			return fmt.Errorf("pool renew: %w", err)
+		}
 		all, err := p.Renew(time.Now())
+		a.warnPermitted(p)
 		if err != nil {
 			return fmt.Errorf("pool renew: %w", err)
 		}

@@ -36,6 +36,7 @@ func (a *app) poolInitCmd() *cobra.Command {
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	cmd.Flags().StringVar(&o.Domain, "domain", "contoso.test", "SIP `DOMAIN` of the pool")
 	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
+	oneNameFlags(cmd, &o)
 	cmd.Flags().BoolVar(&o.Demo, "demo", false, "add demo users and rooms, and let clients on this machine sign in without a password")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		if a.dir == "" {
@@ -43,6 +44,9 @@ func (a *app) poolInitCmd() *cobra.Command {
 		}
 		if o.Hosts, err = hostsOf(hosts); err != nil {
 			return usagef("pool init: %w", err)
+		}
+		if o.Names, err = pooldir.ParseNames(o.Names); err != nil {
+			return usagef("pool init: --name: %w", err)
 		}
 		if len(hosts) > 0 && !cmd.Flags().Changed("nodes") {
 			o.Nodes = len(hosts)
@@ -238,6 +242,7 @@ func (a *app) changeMember(cmd *cobra.Command, what string, r client.Request) er
 
 func (a *app) poolAddCmd() *cobra.Command {
 	var addr, host string
+	var names []string
 	var voter bool
 	var f changeFlags
 	cmd := &cobra.Command{
@@ -252,11 +257,18 @@ func (a *app) poolAddCmd() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&addr, "addr", "", "`HOST:PORT` at which other nodes reach the node (listen.peer in its configuration)")
 	cmd.Flags().StringVar(&host, "host", "", "name or IP `ADDRESS` of the machine of the node; needs --dir")
+	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp+"; the other nodes get it at the next renewal; needs --dir")
 	cmd.Flags().BoolVar(&voter, "voter", false, "wait up to 5 minutes for the node to catch up, then give it a vote")
 	f.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if addr == "" && a.dir == "" {
 			return usagef("pool add: no address; give --addr HOST:PORT, or --dir DIR to write the node's configuration too")
+		}
+		if _, err := pooldir.ParseNames(names); err != nil {
+			return usagef("pool add: --name: %w", err)
+		}
+		if addr != "" && len(names) > 0 {
+			return usagef("pool add: --name is for a new certificate, and a node with --addr already has one")
 		}
 		if addr != "" && host != "" {
 			return usagef("pool add: use --host with --dir to write a new configuration, or --addr for a node that already has one")
@@ -271,7 +283,11 @@ func (a *app) poolAddCmd() *cobra.Command {
 					return fmt.Errorf("pool add: %w", err)
 				}
 			} else {
+				if err := p.AddNames(names); err != nil {
+					return fmt.Errorf("pool add: %w", err)
+				}
 				n, peer, err := p.AddNode(args[0], host, time.Now())
+				a.warnPermitted(p)
 				if err != nil && !errors.Is(err, pooldir.ErrExists) {
 					return fmt.Errorf("pool add: %w", err)
 				}

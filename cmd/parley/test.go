@@ -127,12 +127,11 @@ func (a *app) testDir(target string) (*pooldir.Pool, error) {
 }
 
 // testTLS trusts the pool's own authority. Each node must have a certificate for the host at which it is called.
-func testTLS(p *pooldir.Pool) (c *tls.Config, err error) {
-	c = &tls.Config{MinVersion: tls.VersionTLS12}
-	if p != nil {
-		c.RootCAs, err = pki.LoadPool(p.CA())
+func testTLS(p *pooldir.Pool) (*tls.Config, error) {
+	if p == nil {
+		return pki.Client("")
 	}
-	return c, err
+	return pki.Client(p.CA())
 }
 
 func (a *app) runTestMessage(t *synthetic.Message) error {

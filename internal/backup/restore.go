@@ -321,15 +321,11 @@ func (r *Restored) share(ctx context.Context, s *Set, p *pooldir.Pool, key *Key)
 
 // claim records that the data belongs to a node of the new pool, so that one of the old pool refuses it.
 func claim(c config.Config) error {
-	id, err := pki.LoadIdentity(c.TLS.CA, c.TLS.Cert, c.TLS.Key)
+	authorities, err := pki.Authorities(c.TLS.CA)
 	if err != nil {
 		return err
 	}
-	o := datadir.Owner{Node: event.NodeID(c.Node), PoolURI: c.PoolURI}
-	if o.Authorities, err = id.Authorities(); err != nil {
-		return err
-	}
-	_, err = datadir.Claim(c.Data, o)
+	_, err = datadir.Claim(c.Data, datadir.Owner{Node: event.NodeID(c.Node), PoolURI: c.PoolURI, Authorities: authorities})
 	return err
 }
 

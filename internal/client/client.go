@@ -153,21 +153,19 @@ func New(o Options) (*Client, error) {
 			caFile = f
 		}
 	}
-	var roots *x509.CertPool
-	if caFile != "" {
-		if roots, err = pki.LoadPool(caFile); err != nil {
-			return nil, err
-		}
+	trust, err := pki.Client(caFile)
+	if err != nil {
+		return nil, err
 	}
-	c.http, c.slow = newHTTP(roots, answerTimeout), newHTTP(roots, streamTimeout)
+	c.http, c.slow = newHTTP(trust, answerTimeout), newHTTP(trust, streamTimeout)
 	return c, nil
 }
 
-func newHTTP(roots *x509.CertPool, answer time.Duration) *http.Client {
+func newHTTP(trust *tls.Config, answer time.Duration) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			DialContext:           (&net.Dialer{Timeout: dialTimeout}).DialContext,
-			TLSClientConfig:       &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots},
+			TLSClientConfig:       trust,
 			TLSHandshakeTimeout:   dialTimeout,
 			MaxIdleConnsPerHost:   16, // for requests side by side: a handshake costs more than most of them
 			ResponseHeaderTimeout: answer,

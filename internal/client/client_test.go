@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/setup/pki"
 	"parley/internal/setup/pooldir"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -59,7 +58,7 @@ func (s *site) serve(h http.Handler) string {
 
 func (s *site) serveWith(dir string, h http.Handler) string {
 	s.t.Helper()
-	id, err := pki.LoadIdentity(filepath.Join(dir, "ca.pem"), filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem"))
+	cert, err := tls.LoadX509KeyPair(filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem"))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -68,8 +67,9 @@ func (s *site) serveWith(dir string, h http.Handler) string {
 		s.t.Fatal(err)
 	}
 	srv := &http.Server{Handler: h, ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)}
-	go srv.Serve(tls.NewListener(ln, id.Server())) //nolint:errcheck // closed below
-	s.t.Cleanup(func() { srv.Close() })            //nolint:errcheck // the test has ended
+	ln = tls.NewListener(ln, &tls.Config{Certificates: []tls.Certificate{cert}})
+	go srv.Serve(ln)                    //nolint:errcheck // closed below
+	s.t.Cleanup(func() { srv.Close() }) //nolint:errcheck // the test has ended
 	return ln.Addr().String()
 }
 

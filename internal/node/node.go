@@ -27,6 +27,7 @@ import (
 	"parley/internal/doors/admission"
 	"parley/internal/doors/proxies"
 	"parley/internal/doors/signins"
+	"parley/internal/node/acme"
 	"parley/internal/node/archives"
 	"parley/internal/node/compare"
 	"parley/internal/node/duties"
@@ -102,6 +103,7 @@ type parts struct {
 	prover   *audit.Prover
 	comparer *compare.Comparer
 	provider *provider.Provider // nil: none is configured
+	acme     *acme.Keeper       // nil without tls.acme
 	health   *ops.Monitor
 	pulse    health.Pulse
 }

@@ -36,6 +36,9 @@ func (n *Node) start(ctx context.Context) error {
 	n.background(n.agent.EraseLeftovers)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })
 	n.wg.Go(func() { n.members.HearOfGuesses(ctx, n.nodes, &n.guard) })
+	if n.acme != nil {
+		n.background(n.acme.Run)
+	}
 	n.retain()
 	n.scrub()
 	close(n.ready)

@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"parley/internal/doors/httpd"
+	"parley/internal/node/acme"
 	"parley/internal/node/members"
 	"parley/projections/chat"
 	"parley/webfront/admin"
@@ -77,7 +78,7 @@ func (n *Node) openWeb() (err error) {
 		if err != nil || len(hash) != sha256.Size {
 			return errors.New("metrics.token_sha256 is not a SHA-256 in hex")
 		}
-		n.serveHTTP(tls.NewListener(n.metrics, n.identity.Server()), ops.Guarded(n.registry, n.health, [sha256.Size]byte(hash)))
+		n.serveHTTP(tls.NewListener(n.metrics, n.identity.OwnServer()), ops.Guarded(n.registry, n.health, [sha256.Size]byte(hash)))
 	}
 	if n.cfg.Listen.HTTPS == "" {
 		return nil
@@ -104,6 +105,9 @@ func (n *Node) openHTTPS() (err error) {
 	mux := http.NewServeMux()
 	mux.Handle(admin.Prefix+"/", api)
 	mux.Handle(files.Prefix, n.files)
+	if n.acme != nil {
+		mux.Handle("POST "+acme.Path, n.acme)
+	}
 	n.serveHTTPS(n.https, n.pages(mux))
 	return nil
 }
@@ -133,7 +137,7 @@ func (n *Node) serveHTTPS(ln net.Listener, h http.Handler) {
 
 func (n *Node) serveHTTP(ln net.Listener, h http.Handler) {
 	s := httpd.New(n.run, n.proxies.Handler(h), n.logger)
-	s.ConnContext = browser.ConnContext
+	s.Handler, s.ConnContext = n.membersOnly(s.Handler), browser.ConnContext
 	n.web = append(n.web, s)
 	n.vital(func(context.Context) error { return fmt.Errorf("serve HTTP on %s: %w", ln.Addr(), s.Serve(ln)) })
 }

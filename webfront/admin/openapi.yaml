@@ -1040,6 +1040,9 @@ components:
           type: integer
         node:
           type: string
+        public_certificate_not_after:
+          description: the same of its certificate for browsers and SIP clients, if it has one
+          type: integer
         spare_voters:
           description: 'how many more voters the pool can lose; less than 0: it has no majority'
           type: integer

@@ -23,6 +23,8 @@ const (
 	Views  = "views"  // projections; they are rebuilt from the log if they are missing
 	Search = "search" // search indexes; they are rebuilt too
 	Files  = "files"  // contents of uploaded files; missing ones are fetched from other nodes
+
+	ACME = "acme.json" // the account and the certificate of tls.acme; if it is missing, other nodes send it
 )
 
 // ErrForeign says that a directory belongs to another node or to another pool.

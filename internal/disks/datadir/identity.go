@@ -2,8 +2,6 @@ package datadir
 
 import (
 	"encoding/json"
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -90,33 +88,10 @@ func (id *Identity) Renew(dir string, authorities []string) error {
 }
 
 // write replaces the file atomically: after a crash it has either the old or the new content.
-func (id *Identity) write(dir string) (err error) {
+func (id *Identity) write(dir string) error {
 	b, err := json.Marshal(id)
 	if err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(dir, identityFile+".*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, ignoreMissing(os.Remove(f.Name())))
-		}
-	}()
-	_, err = f.Write(append(b, '\n'))
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), filepath.Join(dir, identityFile)); err != nil {
-		return err
-	}
-	return durable.Sync(dir)
-}
-
-func ignoreMissing(err error) error {
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
+	return durable.WriteFile(filepath.Join(dir, identityFile), append(b, '\n'))
 }

@@ -1,9 +1,13 @@
 package health
 
 import (
+	"cmp"
 	"context"
+	"crypto/x509"
+	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"parley/internal/base/wait"
@@ -36,6 +40,30 @@ func certProblem(end, now time.Time, files error) error {
 
 // Certificate reports a certificate that ends soon, or files with a new one that cannot be used.
 func Certificate(id *pki.Identity) error { return certProblem(id.NotAfter(), time.Now(), id.Err()) }
+
+// PublicCertificate reports a certificate for clients that ends soon, or why there is no newer one. public may be nil.
+func PublicCertificate(public pki.Public) error {
+	if public == nil {
+		return nil
+	}
+	cert, err := public()
+	if cert == nil {
+		return err
+	}
+	return publicProblem(cert.Leaf, time.Now(), err)
+}
+
+// publicProblem warns in the last quarter of a certificate's life, at most 30 days long: automatic renewals come before that.
+func publicProblem(c *x509.Certificate, now time.Time, newer error) error {
+	end := "expires"
+	switch left := c.NotAfter.Sub(now); {
+	case left < 0:
+		end = "expired"
+	case left > min(c.NotAfter.Sub(c.NotBefore)/4, 30*24*time.Hour):
+		return newer
+	}
+	return fmt.Errorf("the certificate for %s %s on %s: %w", strings.Join(c.DNSNames, ", "), end, c.NotAfter.UTC().Format(time.RFC3339), cmp.Or(newer, errors.New("renew it")))
+}
 
 // WatchCertificate logs each problem of the certificate once, until ctx ends.
 func WatchCertificate(ctx context.Context, id *pki.Identity, logger *slog.Logger) {

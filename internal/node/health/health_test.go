@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/http/httptest"
@@ -94,6 +95,28 @@ func TestPulse(t *testing.T) {
 	} {
 		if got := p.Beats(c.applied, c.committed); got != c.want {
 			t.Errorf("look %d: %+v gives %v", i+1, c, got)
+		}
+	}
+}
+
+func TestPublicProblem(t *testing.T) {
+	const day = 24 * time.Hour
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	for _, c := range []struct {
+		life, left time.Duration
+		newer      error
+		want       string
+	}{
+		{90 * day, 29 * day, nil, "<nil>"},
+		{6 * day, 2 * day, nil, "<nil>"},
+		{365 * day, 31 * day, nil, "<nil>"},
+		{365 * day, 30 * day, nil, "the certificate for a.test expires on 2030-01-31T00:00:00Z: renew it"},
+		{90 * day, 80 * day, errors.New("no key"), "no key"},
+		{90 * day, -day, errors.New("no key"), "the certificate for a.test expired on 2029-12-31T00:00:00Z: no key"},
+	} {
+		cert := &x509.Certificate{DNSNames: []string{"a.test"}, NotBefore: now.Add(c.left - c.life), NotAfter: now.Add(c.left)}
+		if got := fmt.Sprint(publicProblem(cert, now, c.newer)); got != c.want {
+			t.Errorf("%+v: %s", c, got)
 		}
 	}
 }

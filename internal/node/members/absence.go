@@ -70,6 +70,8 @@ func absence(members []raftnode.Presence, moved bool) error {
 		switch {
 		case m.Differs:
 			out = append(out, fmt.Sprintf("%s has committed other events than the pool: keep its data directory, which may have the only copy of accepted messages, and start it with an empty one", m.ID))
+		case !m.Answers && m.Certificate != "":
+			out = append(out, fmt.Sprintf("%s runs, but %s: see docs/certificates.md, When nodes refuse each other", m.ID, m.Certificate))
 		case !m.Answers && m.Calls:
 			out = append(out, fmt.Sprintf("%s runs, but does not answer at %s. If its machine has a new address, see docs/runbook.md, A new address", m.ID, m.At))
 		case !m.Answers:

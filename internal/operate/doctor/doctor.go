@@ -229,6 +229,20 @@ func certificates(f Facts, out *findings) {
 	if end := time.Unix(first.Certificate, 0); end.Sub(f.Now) > 60*24*time.Hour { // after that the checks of the node warn
 		out.ok("certificates", "the first one expires on %s, that of %s", end.UTC().Format(time.DateOnly), first.Node)
 	}
+	public := slices.DeleteFunc(slices.Clone(known), func(m admin.Machine) bool { return m.PublicCertificate == 0 })
+	warned := slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool {
+		return slices.ContainsFunc(n.Problems, func(p string) bool { return strings.HasPrefix(p, "public-certificate:") })
+	})
+	if len(public) == 0 || warned {
+		return
+	}
+	for _, m := range known {
+		if m.PublicCertificate == 0 {
+			out.bad("certificates", m.Node, "it has no certificate for browsers and SIP clients, and %s has one: give it the same tls.public_cert or tls.acme", public[0].Node)
+		}
+	}
+	first = slices.MinFunc(public, func(a, b admin.Machine) int { return cmp.Compare(a.PublicCertificate, b.PublicCertificate) })
+	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s", time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly), first.Node)
 }
 
 func disks(f Facts, out *findings) {

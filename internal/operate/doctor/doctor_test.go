@@ -47,6 +47,9 @@ func TestExamine(t *testing.T) {
 		"the same on two nodes": {func(f *Facts) {
 			f.Nodes[0].Problems, f.Nodes[1].Problems = []string{"disk: full"}, []string{"disk: full"}
 		}, "health/n1, n2/disk: full"},
+		"one node lacks the public certificate": {func(f *Facts) {
+			f.Machines[0].PublicCertificate, f.Machines[1].PublicCertificate = now.Unix()+1e6, now.Unix()+1e6
+		}, "certificates/n3/no certificate for browsers"},
 		"two versions": {func(f *Facts) { f.Nodes[1].Version = "1.1" }, "versions/n1, n3/runs 1.0\nversions/n2/runs 1.1"},
 		"a voter does not take part": {func(f *Facts) {
 			for i := range f.Machines {

@@ -17,12 +17,12 @@ import (
 	"parley/webfront/admin"
 )
 
-// expiredCertificate gives the leader a certificate that has expired. Running connections stay, so the node is restarted too: then nobody
-// can reach it any more until the certificate is renewed.
+// expiredCertificate gives the leader a certificate that has expired. The running node keeps its old one, so it is restarted too: then it
+// does not start until the certificate is renewed.
 func (r *run) expiredCertificate(id event.NodeID) (err error) {
 	box := r.pool.sandbox
-	r.note(id, "has a certificate that expired an hour ago")
-	if _, err := box.Pool.Renew(time.Now().Add(-pki.NodeLife-time.Hour), string(id)); err != nil {
+	r.note(id, "gets a certificate that expired an hour ago")
+	if _, err := box.Pool.RenewUntil(time.Now().Add(-pki.NodeLife), time.Now().Add(-time.Hour), string(id)); err != nil {
 		return err
 	}
 	if err := r.told(r.others(id)[0], id, "expired"); err != nil {

@@ -94,7 +94,7 @@ var faults = []fault{
 		s.clear(s.other)
 		s.start(s.one, s.other)
 	}, mend: func(s *scene) { s.start(s.leader) }, at: first, check: "started", says: "not ready yet"},
-	{name: "a certificate has expired", set: func(s *scene) { s.renew(-time.Hour, s.leader) }, mend: func(s *scene) { s.renew(pki.NodeLife, s.leader) },
+	{name: "a new certificate has expired", set: func(s *scene) { s.renew(-time.Hour, s.leader) }, mend: func(s *scene) { s.renew(pki.NodeLife, s.leader) },
 		at: leads, asked: first, check: "certificate", says: "expired"},
 	{name: "a certificate expires soon", set: func(s *scene) { s.renew(48*time.Hour, s.one) }, mend: func(s *scene) { s.renew(pki.NodeLife, s.one) },
 		at: first, check: "certificate", says: "expires within 3 days"},
@@ -247,7 +247,7 @@ func (s *scene) write(file, text string) {
 
 // renew gives a node a certificate that ends after a time.
 func (s *scene) renew(ends time.Duration, id event.NodeID) {
-	_, err := s.box.Pool.Renew(time.Now().Add(ends-pki.NodeLife), string(id))
+	_, err := s.box.Pool.RenewUntil(time.Now().Add(ends-pki.NodeLife), time.Now().Add(ends), string(id))
 	s.must(err)
 }
 

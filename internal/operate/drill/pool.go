@@ -3,7 +3,6 @@ package drill
 import (
 	"context"
 	"crypto/rand"
-	"crypto/tls"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -135,8 +134,8 @@ func (p *Pool) crowd(name string) (*crowd, error) {
 	if len(c.addrs) == 0 {
 		return nil, errors.New("no node of the pool accepts SIP over TLS; set listen.sips in the configurations")
 	}
-	roots, err := pki.LoadPool(p.o.Dir.CA())
-	c.tls = &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}
+	trust, err := pki.Client(p.o.Dir.CA())
+	c.tls = trust
 	return c, err
 }
 

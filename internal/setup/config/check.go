@@ -1,9 +1,6 @@
 package config
 
 import (
-	"bytes"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -20,7 +17,6 @@ import (
 	"time"
 
 	"parley/internal/setup/pki"
-	"parley/internal/written"
 	"parley/log/event"
 	"parley/sipfront/kerberos"
 )
@@ -460,66 +456,4 @@ func (c *Config) checkTracing(k *checker) {
 	if !(t.Part >= 0 && t.Part <= 1) {
 		k.add("tracing.part", "%g is not between 0 and 1; 0.01 traces one command of a hundred", t.Part)
 	}
-}
-
-func (c *Config) checkTLS(k *checker, now time.Time) {
-	pool := x509.NewCertPool()
-	b, known := readTLS(k, "tls.ca", c.TLS.CA)
-	if known && !pool.AppendCertsFromPEM(b) {
-		k.add("tls.ca", "%s has no certificate in PEM form", c.TLS.CA)
-		return
-	}
-	certPEM, ok1 := readTLS(k, "tls.cert", c.TLS.Cert)
-	keyPEM, ok2 := readTLS(k, "tls.key", c.TLS.Key)
-	if !ok1 || !ok2 {
-		return
-	}
-	pair, err := tls.X509KeyPair(certPEM, keyPEM)
-	if err != nil && !bytes.Contains(keyPEM, []byte("PRIVATE KEY-----")) {
-		k.add("tls.key", "%s has no private key in PEM form", c.TLS.Key)
-		return
-	}
-	if err != nil {
-		k.add("tls.cert", "%s and %s do not belong together: %v", c.TLS.Cert, c.TLS.Key, err)
-		return
-	}
-	if st, err := os.Stat(c.TLS.Key); err == nil && st.Mode().Perm()&0o077 != 0 {
-		k.add("tls.key", "%s can be read by others (mode %04o); chmod 600", c.TLS.Key, st.Mode().Perm())
-	}
-	inter := x509.NewCertPool()
-	for _, der := range pair.Certificate[1:] {
-		if ic, err := x509.ParseCertificate(der); err == nil {
-			inter.AddCert(ic)
-		}
-	}
-	for _, use := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
-		if !known {
-			break // there is nothing to compare the certificate with
-		}
-		_, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: pool, Intermediates: inter, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{use}})
-		if err != nil {
-			hint := ""
-			if pair.Leaf.NotAfter.Before(now) {
-				hint = "; `parley pool renew` makes new ones"
-			}
-			k.add("tls.cert", "%s is not a certificate that the other nodes trust: %v%s", c.TLS.Cert, err, hint)
-			return
-		}
-	}
-	if err := pair.Leaf.VerifyHostname(c.Node); err != nil && nameRE.MatchString(c.Node) {
-		k.add("tls.cert", "%s is not the certificate of this node: %v", c.TLS.Cert, err)
-	}
-}
-
-func readTLS(k *checker, key, name string) ([]byte, bool) {
-	if name == "" {
-		k.add(key, "this setting is missing; set it to the path of the file that `parley pool init` has made for this node")
-		return nil, false
-	}
-	b, err := written.PEM(name)
-	if err != nil {
-		k.add(key, "%v", err)
-		return nil, false
-	}
-	return b, true
 }

@@ -127,14 +127,43 @@ type Tracing struct {
 	Part float64 `koanf:"part"`
 }
 
-// TLS names files in PEM form. They are read again when they change: no restart is needed to renew a certificate.
+// TLS names files in PEM or DER form. They are read again when they change: no restart is needed to renew a certificate. Files with
+// which the node would not start are not taken.
 type TLS struct {
 	// Certificate of the pool's own authority. Other nodes need a certificate from it.
 	CA string `koanf:"ca"`
-	// Certificate of this node, used both as TLS server and as TLS client, followed by its chain if there is one.
+	// Certificate of this node, used both as TLS server and as TLS client, with its chain if there is one. Of several for the same key
+	// the node uses the one that is valid at the time.
 	Cert string `koanf:"cert"`
 	// Private key of the certificate. Readable by the server's user only.
 	Key string `koanf:"key"`
+	// Certificate for browsers and SIP clients, from any authority, with its chain. It is shown to clients that ask for one of its names;
+	// all others get tls.cert.
+	PublicCert string `koanf:"public_cert"`
+	// Private key of tls.public_cert, without a passphrase. Empty: it is in the same file.
+	PublicKey string `koanf:"public_key"`
+	// Gets and renews the certificate for browsers and SIP clients by ACME, instead of tls.public_cert. Every node has the same settings.
+	ACME ACME `koanf:"acme"`
+}
+
+// ACME is an authority that issues certificates by RFC 8555.
+type ACME struct {
+	// Address of the ACME authority's directory, such as https://acme-v02.api.letsencrypt.org/directory. By setting it you accept the
+	// authority's terms of service.
+	Directory string `koanf:"directory"`
+	// Names in the certificate. Each must lead to the nodes of this pool.
+	Names []string `koanf:"names"`
+	// Mail address at which the ACME authority reaches you. Some require one.
+	Email string `koanf:"email"`
+	// Address for plain HTTP, such as ":80", on which the node answers the challenge http-01 and sends browsers to the chat page. Empty:
+	// the challenge is tls-alpn-01, for which port 443 of the names must lead to listen.https without a proxy that ends TLS.
+	HTTP string `koanf:"http"`
+	// File with the trusted certificates of the ACME authority's server. Empty: the system's.
+	CAFile string `koanf:"ca_file"`
+	// Key ID of your account at an ACME authority that requires external account binding.
+	KeyID string `koanf:"key_id"`
+	// File that holds the HMAC key which belongs to tls.acme.key_id, in Base64. Readable by the server's user only.
+	HMACKeyFile string `koanf:"hmac_key_file"`
 }
 
 // Peer is a node that forms the pool.

@@ -310,7 +310,7 @@ func TestCheck(t *testing.T) {
 			t.Errorf("%s: refused for %q, want %q", name, keys, tc.keys)
 		}
 	}
-	for name, at := range map[string]time.Time{"too early": time.Now().Add(-48 * time.Hour), "ended": time.Now().AddDate(6, 0, 0)} {
+	for name, at := range map[string]time.Time{"too early": time.Now().Add(-48 * time.Hour), "ended": time.Now().AddDate(21, 0, 0)} {
 		if ps := config.Problems(c.Check(at)); len(ps) != 1 || ps[0].Key != "tls.cert" {
 			t.Errorf("%s: %v", name, ps)
 		}

@@ -181,6 +181,7 @@ func (c *Config) resolve(dir string) error {
 	}
 	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile}
 	paths = append(paths, c.Files.S3.paths()...)
+	paths = append(paths, &c.TLS.PublicCert, &c.TLS.PublicKey, &c.TLS.ACME.CAFile, &c.TLS.ACME.HMACKeyFile)
 	for i := range c.Feeds {
 		paths = append(paths, &c.Feeds[i].Dir)
 	}

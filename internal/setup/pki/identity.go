@@ -5,87 +5,74 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/hex"
-	"encoding/pem"
-	"fmt"
-	"os"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
-
-	"parley/internal/written"
 )
 
-// reloadEvery is the minimum time between two checks of the files.
-const reloadEvery = time.Second
-
-// Identity has a node's certificate and the authorities that it trusts. It loads the files again when they change, so
-// that a certificate can be renewed without a restart. While the new files do not fit together, the old certificate
-// stays in use.
+// Identity has a node's certificate and the authorities that it trusts. It follows their files, so that a certificate can be renewed
+// without a restart.
 type Identity struct {
-	caFile, certFile, keyFile string
-	now                       func() time.Time
+	// Public and Challenge are set before a listener opens, or stay nil.
+	Public Public
+	// Challenge returns the answer to an ACME authority that asks for a name (RFC 8737), or nil.
+	Challenge func(name string) *tls.Certificate
 
-	mu      sync.Mutex
-	looked  time.Time
-	stamp   [3]stamp
-	current *loaded
-	err     error // of the last attempt to load changed files
+	caFile string
+	files  *watched[Own]
 }
 
-type loaded struct {
-	cert tls.Certificate
-	pool *x509.CertPool
-}
-
-type stamp struct {
-	mod  time.Time
-	size int64
-}
-
-// LoadIdentity reads the three files.
+// LoadIdentity reads the three files. Later files must be those of the same node.
 func LoadIdentity(caFile, certFile, keyFile string) (*Identity, error) {
-	id := &Identity{caFile: caFile, certFile: certFile, keyFile: keyFile, now: time.Now}
-	id.stamp = id.stamps()
-	l, err := id.load()
+	node := ""
+	files, err := watch(func(now time.Time) (Own, error) {
+		own, err := ReadOwn(node, caFile, certFile, keyFile, now)
+		if err == nil {
+			node = own.Cert.Leaf.Subject.CommonName
+		}
+		return own, err
+	}, caFile, certFile, keyFile)
 	if err != nil {
 		return nil, err
 	}
-	id.current, id.looked = l, id.now()
-	return id, nil
+	return &Identity{caFile: caFile, files: files}, nil
 }
 
-func (id *Identity) load() (*loaded, error) {
-	certPEM, err := written.PEM(id.certFile)
-	if err != nil {
-		return nil, fmt.Errorf("load certificate: %w", err)
-	}
-	keyPEM, err := written.PEM(id.keyFile)
-	if err != nil {
-		return nil, fmt.Errorf("load certificate: %w", err)
-	}
-	cert, err := tls.X509KeyPair(certPEM, keyPEM)
-	if err != nil {
-		return nil, fmt.Errorf("load certificate %s: %w", id.certFile, err)
-	}
-	pool, err := LoadPool(id.caFile)
-	if err != nil {
-		return nil, err
-	}
-	return &loaded{cert: cert, pool: pool}, nil
-}
-
-// LoadPool reads the certificates of a file.
+// LoadPool reads the authorities of a file. The name constraints of a pool's own authority are left out. They are for computers
+// that trust it for all sites; here they would only make nodes refuse a node that was added on a new host.
 func LoadPool(file string) (*x509.CertPool, error) {
-	b, err := written.PEM(file)
+	certs, err := ReadCertificates(file)
 	if err != nil {
 		return nil, err
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(b) {
-		return nil, fmt.Errorf("read %s: %w", file, ErrNoCertificate)
+	for _, c := range certs {
+		if isPools(c) {
+			c.PermittedDNSDomains, c.PermittedIPRanges = nil, nil
+		}
+		pool.AddCert(c)
 	}
 	return pool, nil
+}
+
+// The protocols (ALPN) by which a client asks for another certificate than the one for its name.
+const (
+	protoOwn       = "parley-own-certificate"
+	protoChallenge = "acme-tls/1"
+)
+
+// Client returns the configuration of a client that trusts the authorities in a file, or the system's if caFile is empty. One that
+// trusts a pool's authority asks nodes for their own certificate, because the public one may have the name of their host too.
+func Client(caFile string) (c *tls.Config, err error) {
+	c = &tls.Config{MinVersion: tls.VersionTLS12}
+	if caFile == "" {
+		return c, nil
+	}
+	if certs, _ := ReadCertificates(caFile); slices.ContainsFunc(certs, isPools) {
+		c.NextProtos = []string{protoOwn, "http/1.1"} // a server may refuse a client with which it has no protocol in common
+	}
+	c.RootCAs, err = LoadPool(caFile)
+	return c, err
 }
 
 // justMade is the age up to which an authority cannot have a pool with nodes that were added.
@@ -93,79 +80,40 @@ const justMade = 15 * time.Second
 
 // Fresh reports whether the pool's authority, which this program has made, is so new that no pool can exist yet.
 func (id *Identity) Fresh() bool {
-	rest, err := written.PEM(id.caFile)
-	if err != nil {
-		return false
-	}
-	fresh := false
-	for {
-		var block *pem.Block
-		if block, rest = pem.Decode(rest); block == nil {
-			return fresh
-		}
-		c, err := x509.ParseCertificate(block.Bytes)
-		if err != nil {
-			continue // not a certificate
-		}
-		if age := id.now().Sub(c.NotBefore.Add(early)); age < -time.Second || age > justMade { // certificates have whole seconds
-			return false
-		}
-		fresh = true
-	}
+	certs, err := ReadCertificates(id.caFile)
+	return err == nil && !slices.ContainsFunc(certs, func(c *x509.Certificate) bool {
+		age := id.files.now().Sub(c.NotBefore.Add(early))
+		return age < -time.Second || age > justMade // certificates have whole seconds
+	})
 }
 
-func (id *Identity) stamps() (out [3]stamp) {
-	for i, f := range []string{id.caFile, id.certFile, id.keyFile} {
-		if st, err := os.Stat(f); err == nil {
-			out[i] = stamp{st.ModTime(), st.Size()}
-		}
-	}
-	return out
-}
-
-func (id *Identity) get() *loaded {
-	id.mu.Lock()
-	defer id.mu.Unlock()
-	now := id.now()
-	if now.Sub(id.looked) < reloadEvery {
-		return id.current
-	}
-	id.looked = now
-	s := id.stamps()
-	if s == id.stamp {
-		return id.current
-	}
-	l, err := id.load()
-	id.err = err
-	if err == nil { // otherwise try again next time: the files may just be being replaced
-		id.current, id.stamp = l, s
-	}
-	return id.current
+func (id *Identity) get() Own {
+	own, _ := id.files.get()
+	return own
 }
 
 // Err returns why the changed files cannot be used, or nil. It is for a readiness check.
 func (id *Identity) Err() error {
-	id.get()
-	id.mu.Lock()
-	defer id.mu.Unlock()
-	return id.err
+	_, err := id.files.get()
+	return err
 }
 
 // NotAfter returns when the certificate expires.
-func (id *Identity) NotAfter() time.Time {
-	return id.get().cert.Leaf.NotAfter
-}
+func (id *Identity) NotAfter() time.Time { return id.get().Cert.Leaf.NotAfter }
 
 // Server returns the configuration of a listener for all clients, with TLS 1.2 or later. Clients need no certificate,
 // but one that a client sends is verified against the pool's authority.
 func (id *Identity) Server() *tls.Config {
-	return id.listener(tls.VerifyClientCertIfGiven)
+	return id.listener(tls.VerifyClientCertIfGiven, id.forClient)
 }
+
+// OwnServer is Server for clients that know the pool's authority: it never shows the public certificate.
+func (id *Identity) OwnServer() *tls.Config { return id.listener(tls.VerifyClientCertIfGiven, id.own) }
 
 // WebServer returns the configuration of the listener for browsers and for other nodes, which call this node by its name. Only they
 // are asked for a certificate: some browsers would ask their users for one, or wait for ever.
 func (id *Identity) WebServer(node string) *tls.Config {
-	web, nodes := id.listener(tls.NoClientCert), id.listener(tls.VerifyClientCertIfGiven)
+	web, nodes := id.listener(tls.NoClientCert, id.forClient), id.OwnServer()
 	web.NextProtos = []string{"h2", "http/1.1"} // a browser has few connections over HTTP/1.1, and each tab listens on one
 	nodes.NextProtos = web.NextProtos
 	forWeb := web.GetConfigForClient
@@ -174,6 +122,11 @@ func (id *Identity) WebServer(node string) *tls.Config {
 		if hello.ServerName == node {
 			return nodes.GetConfigForClient(hello)
 		}
+		if id.Challenge != nil && slices.Equal(hello.SupportedProtos, []string{protoChallenge}) {
+			if answer := id.Challenge(hello.ServerName); answer != nil {
+				return &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: hello.SupportedProtos, Certificates: []tls.Certificate{*answer}}, nil
+			}
+		}
 		return forWeb(hello)
 	}
 	return c
@@ -181,64 +134,59 @@ func (id *Identity) WebServer(node string) *tls.Config {
 
 // PeerServer returns the configuration of the listener for other nodes: TLS 1.3, and a certificate of the pool is required.
 func (id *Identity) PeerServer() *tls.Config {
-	c := id.listener(tls.RequireAndVerifyClientCert)
+	c := id.listener(tls.RequireAndVerifyClientCert, id.own)
 	c.MinVersion = tls.VersionTLS13
 	return c
 }
 
-func (id *Identity) listener(auth tls.ClientAuthType) *tls.Config {
-	base := &tls.Config{MinVersion: tls.VersionTLS12, ClientAuth: auth}
-	type configured struct {
-		from *loaded
-		conf *tls.Config
+func (id *Identity) own(*tls.ClientHelloInfo) (*tls.Certificate, error) { return id.get().Cert, nil }
+
+// forClient returns the public certificate to a client that asks for one of its names, and the node's own to all others.
+func (id *Identity) forClient(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	own := id.get().Cert
+	if id.Public == nil {
+		return own, nil
 	}
-	var last atomic.Pointer[configured] // connections share it while the files stay the same
+	fits := func(c *tls.Certificate) bool { return c != nil && c.Leaf.VerifyHostname(hello.ServerName) == nil }
+	if public, _ := id.Public(); fits(public) && !(slices.Contains(hello.SupportedProtos, protoOwn) && fits(own)) {
+		return public, nil
+	}
+	return own, nil
+}
+
+func (id *Identity) listener(auth tls.ClientAuthType, cert func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Config {
+	base := &tls.Config{MinVersion: tls.VersionTLS12, ClientAuth: auth, GetCertificate: cert}
+	var last atomic.Pointer[tls.Config] // connections share it while the files stay the same
 	base.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
-		l := id.get()
-		if c := last.Load(); c != nil && c.from == l {
-			return c.conf, nil
+		roots := id.get().Roots
+		if c := last.Load(); c != nil && c.ClientCAs == roots {
+			return c, nil
 		}
 		c := base.Clone()
-		c.GetConfigForClient = nil
-		c.Certificates, c.ClientCAs = []tls.Certificate{l.cert}, l.pool
-		last.Store(&configured{l, c})
+		c.GetConfigForClient, c.ClientCAs = nil, roots
+		last.Store(c)
 		return c, nil
 	}
-	// A listener refuses a configuration without any certificate, although GetConfigForClient always returns one.
-	base.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { c := id.get().cert; return &c, nil }
 	return base
 }
 
 // PeerClient returns the configuration for calling the named node. The other side must have a certificate of the pool
 // for exactly this node, so that the key of one node cannot be used for another.
 func (id *Identity) PeerClient(node string) *tls.Config {
-	l := id.get()
-	return &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: l.pool, ServerName: node,
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { c := id.get().cert; return &c, nil }}
+	return &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: id.get().Roots, ServerName: node,
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return id.get().Cert, nil }}
 }
 
-// Authorities returns the hashes of the keys of the pool's authorities in the current file. A renewed certificate has
-// the same key.
-func (id *Identity) Authorities() ([]string, error) {
-	b, err := os.ReadFile(id.caFile)
-	if err != nil {
-		return nil, err
-	}
-	var out []string
-	for block, rest := pem.Decode(b); block != nil; block, rest = pem.Decode(rest) {
-		if block.Type != "CERTIFICATE" {
-			continue
-		}
-		c, err := x509.ParseCertificate(block.Bytes)
-		if err != nil {
-			return nil, fmt.Errorf("read %s: %w", id.caFile, err)
-		}
+// Authorities returns the hashes of the keys of the pool's authorities in the current file.
+func (id *Identity) Authorities() ([]string, error) { return Authorities(id.caFile) }
+
+// Authorities returns the hashes of the keys of the authorities in a file. A renewed certificate has the same key.
+func Authorities(file string) (out []string, err error) {
+	certs, err := ReadCertificates(file)
+	for _, c := range certs {
 		hash := sha256.Sum256(c.RawSubjectPublicKeyInfo)
 		out = append(out, hex.EncodeToString(hash[:]))
 	}
-	if out == nil {
-		return nil, fmt.Errorf("read %s: %w", id.caFile, ErrNoCertificate)
-	}
 	slices.Sort(out)
-	return slices.Compact(out), nil
+	return slices.Compact(out), err
 }

@@ -1,198 +1,23 @@
 // Package pki creates and loads the credentials of nodes and administrators: the pool's own certificate authority, a
-// certificate for each node, signing keys and admin tokens.
+// certificate for each node, the certificate for clients, signing keys and admin tokens.
 package pki
 
 import (
-	"crypto/ecdsa"
 	"crypto/ed25519"
-	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/sha256"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/base64"
 	"encoding/hex"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
-	"net"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/internal/written"
 	"parley/log/event"
 )
-
-// Lifetimes. A certificate is valid from an hour ago, so that a node whose clock is a little slow accepts it.
-const (
-	caLife = 20 * 365 * 24 * time.Hour
-	// NodeLife is how long the certificate of a node is valid.
-	NodeLife = 5 * 365 * 24 * time.Hour
-	early    = time.Hour
-)
-
-// CA is the pool's certificate authority, with its key.
-type CA struct {
-	cert *x509.Certificate
-	key  *ecdsa.PrivateKey
-}
-
-// NewCA creates an authority with an ECDSA key on P-256.
-func NewCA(domain string, now time.Time) (*CA, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return nil, fmt.Errorf("make the pool's certificate authority: %w", err)
-	}
-	return newCA(pkix.Name{CommonName: "parley pool " + domain}, key, now)
-}
-
-func newCA(name pkix.Name, key *ecdsa.PrivateKey, now time.Time) (*CA, error) {
-	tmpl := &x509.Certificate{
-		Subject:               name,
-		NotBefore:             now.Add(-early),
-		NotAfter:              now.Add(caLife),
-		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
-		BasicConstraintsValid: true,
-		IsCA:                  true,
-		MaxPathLenZero:        true,
-	}
-	cert, err := sign(tmpl, tmpl, &key.PublicKey, key)
-	if err != nil {
-		return nil, fmt.Errorf("make the pool's certificate authority: %w", err)
-	}
-	return &CA{cert: cert, key: key}, nil
-}
-
-// LoadCA reads an authority from its two files.
-func LoadCA(certFile, keyFile string) (*CA, error) {
-	certDER, err := readPEM(certFile, "CERTIFICATE")
-	if err != nil {
-		return nil, err
-	}
-	cert, err := x509.ParseCertificate(certDER)
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", certFile, err)
-	}
-	keyDER, err := readPEM(keyFile, "PRIVATE KEY")
-	if err != nil {
-		return nil, err
-	}
-	k, err := x509.ParsePKCS8PrivateKey(keyDER)
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", keyFile, err)
-	}
-	key, ok := k.(*ecdsa.PrivateKey)
-	if !ok || !key.PublicKey.Equal(cert.PublicKey) {
-		return nil, fmt.Errorf("%s does not have the key of the certificate in %s; put the right file back", keyFile, certFile)
-	}
-	return &CA{cert: cert, key: key}, nil
-}
-
-// Renew returns the authority with a new certificate for the same key, so everything that it has signed stays valid.
-func (ca *CA) Renew(now time.Time) (*CA, error) { return newCA(ca.cert.Subject, ca.key, now) }
-
-// NotAfter returns when the authority's certificate expires.
-func (ca *CA) NotAfter() time.Time { return ca.cert.NotAfter }
-
-// Replace replaces an older certificate with the same key by the authority's current one, in a file of certificates.
-func (ca *CA) Replace(pemData []byte) []byte {
-	out, found := []byte(nil), false
-	for block, rest := pem.Decode(pemData); block != nil; block, rest = pem.Decode(rest) {
-		if c, err := x509.ParseCertificate(block.Bytes); err == nil && ca.key.PublicKey.Equal(c.PublicKey) {
-			if found {
-				continue
-			}
-			found, block.Bytes = true, ca.cert.Raw
-		}
-		out = append(out, pem.EncodeToMemory(block)...)
-	}
-	if !found {
-		out = append(ca.CertPEM(), out...)
-	}
-	return out
-}
-
-// CertPEM returns the authority's certificate.
-func (ca *CA) CertPEM() []byte { return encodePEM("CERTIFICATE", ca.cert.Raw) }
-
-// KeyPEM returns the authority's private key.
-func (ca *CA) KeyPEM() ([]byte, error) { return keyPEM(ca.key) }
-
-// Issue creates the certificate of a node, for servers and clients. It is valid for the node's name, 127.0.0.1, ::1,
-// localhost and hosts, which are names or IP addresses.
-func (ca *CA) Issue(node string, hosts []string, now time.Time) (certPEM, keyBytes []byte, err error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return nil, nil, fmt.Errorf("make the certificate of %s: %w", node, err)
-	}
-	tmpl := &x509.Certificate{
-		Subject:     pkix.Name{CommonName: node},
-		NotBefore:   now.Add(-early),
-		NotAfter:    now.Add(NodeLife),
-		KeyUsage:    x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-		DNSNames:    []string{node, "localhost"},
-		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
-	}
-	for _, h := range hosts {
-		if ip := net.ParseIP(h); ip == nil {
-			if !slices.Contains(tmpl.DNSNames, h) {
-				tmpl.DNSNames = append(tmpl.DNSNames, h)
-			}
-		} else if !slices.ContainsFunc(tmpl.IPAddresses, ip.Equal) {
-			tmpl.IPAddresses = append(tmpl.IPAddresses, ip)
-		}
-	}
-	cert, err := sign(tmpl, ca.cert, &key.PublicKey, ca.key)
-	if err != nil {
-		return nil, nil, fmt.Errorf("make the certificate of %s: %w", node, err)
-	}
-	if keyBytes, err = keyPEM(key); err != nil {
-		return nil, nil, err
-	}
-	return encodePEM("CERTIFICATE", cert.Raw), keyBytes, nil
-}
-
-func sign(tmpl, parent *x509.Certificate, pub *ecdsa.PublicKey, key *ecdsa.PrivateKey) (*x509.Certificate, error) {
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
-	if err != nil {
-		return nil, err
-	}
-	tmpl.SerialNumber = serial.Add(serial, big.NewInt(1)) // RFC 5280 section 4.1.2.2: positive
-	der, err := x509.CreateCertificate(rand.Reader, tmpl, parent, pub, key)
-	if err != nil {
-		return nil, err
-	}
-	return x509.ParseCertificate(der)
-}
-
-func encodePEM(kind string, der []byte) []byte {
-	return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
-}
-
-func keyPEM(key *ecdsa.PrivateKey) ([]byte, error) {
-	der, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		return nil, fmt.Errorf("encode private key: %w", err)
-	}
-	return encodePEM("PRIVATE KEY", der), nil
-}
-
-func readPEM(name, kind string) ([]byte, error) {
-	b, err := written.PEM(name)
-	if err != nil {
-		return nil, err
-	}
-	block, _ := pem.Decode(b)
-	if block == nil || block.Type != kind {
-		return nil, fmt.Errorf("%s has no %s in PEM form", name, strings.ToLower(kind))
-	}
-	return block.Bytes, nil
-}
 
 // SigningName is the end of the name of the pool's signing keys, after its domain.
 const SigningName = "/parley"
@@ -310,6 +135,3 @@ func HashToken(token string) string {
 	sum := sha256.Sum256([]byte(token))
 	return hex.EncodeToString(sum[:])
 }
-
-// ErrNoCertificate says that a file has no certificate.
-var ErrNoCertificate = errors.New("no certificate in PEM form")

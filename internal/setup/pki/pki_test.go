@@ -164,9 +164,9 @@ func TestWebServer(t *testing.T) {
 func TestKeysAreP256(t *testing.T) {
 	w := newTown(t)
 	id := w.identity("n1", w.ca)
-	key, ok := id.current.cert.PrivateKey.(*ecdsa.PrivateKey)
+	key, ok := id.get().Cert.PrivateKey.(*ecdsa.PrivateKey)
 	if !ok || key.Curve != elliptic.P256() || w.ca.key.Curve != elliptic.P256() {
-		t.Errorf("%T", id.current.cert.PrivateKey)
+		t.Errorf("%T", id.get().Cert.PrivateKey)
 	}
 	if left := time.Until(id.NotAfter()); left < 365*24*time.Hour {
 		t.Errorf("ends in %v", left)
@@ -216,8 +216,8 @@ func TestReload(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := time.Now()
-	id.now = func() time.Time { return now }
-	serial := func() string { return id.get().cert.Leaf.SerialNumber.String() }
+	id.files.now = func() time.Time { return now }
+	serial := func() string { return id.get().Cert.Leaf.SerialNumber.String() }
 	first := serial()
 	replace := func(name string, b []byte) {
 		t.Helper()

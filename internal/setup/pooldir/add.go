@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"parley/internal/setup/config"
-	"parley/internal/setup/pki"
 )
 
 // plan returns the options for an additional node. host is its machine; it is empty in a pool on one machine.
@@ -30,7 +29,7 @@ func (p *Pool) plan(id, host string) (o Options, index int, hash string, err err
 	}
 	wide := !config.IsLoopback(first.Listen.Peer)
 	switch {
-	case host == "" && wide:
+	case host == "" && (wide || o.SamePorts):
 		return o, 0, "", fmt.Errorf("the nodes of this pool are on several machines; give the address of the machine of %s with --host ADDRESS", id)
 	case host != "" && loopback(host) == wide:
 		return o, 0, "", fmt.Errorf("%s and %s, the address of node %s, cannot reach each other, because one of them is a loopback address; give another --host", host, first.Reached(first.Listen.Peer), first.Node)
@@ -41,6 +40,11 @@ func (p *Pool) plan(id, host string) (o Options, index int, hash string, err err
 		}
 		o.Hosts = make([]string, index)
 		o.Hosts[index-1] = host
+	}
+	for _, n := range p.Nodes {
+		if c, err := n.Load(nil); err == nil && o.SamePorts && c.Host == host && n.ID != id {
+			return o, 0, "", fmt.Errorf("all nodes of this pool have the same ports, and %s is on %s already; give another --host", n.ID, host)
+		}
 	}
 	return o, index, hash, nil
 }
@@ -84,11 +88,12 @@ func (p *Pool) AddNode(id, host string, now time.Time) (Node, string, error) {
 	if err != nil {
 		return n, "", err
 	}
-	ca, err := p.authority()
+	names := certNames(o.Domain, id, o.host(i), o.Names)
+	ca, err := p.authority(names, now)
 	if err != nil {
 		return n, "", err
 	}
-	cert, key, err := ca.Issue(id, certNames(o.Domain, id, o.host(i)), now)
+	cert, key, err := ca.IssueSeries(id, names, now, ca.NotAfter())
 	if err != nil {
 		return n, "", err
 	}
@@ -115,9 +120,4 @@ func (p *Pool) AddNode(id, host string, now time.Time) (Node, string, error) {
 		return n, "", err
 	}
 	return n, addr, c.Check(now)
-}
-
-// authority loads the pool's authority with its key.
-func (p *Pool) authority() (*pki.CA, error) {
-	return pki.LoadCA(p.CA(), filepath.Join(p.Dir, caKeyFile))
 }

@@ -3,6 +3,7 @@ package pooldir
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -50,7 +51,7 @@ func TestRenewAfterAMove(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return len(all[0].Files)
+		return len(slices.DeleteFunc(all[0].Files, func(f string) bool { return filepath.Base(f) == CAFile })) // it permits the new addresses
 	}
 	move(p.Nodes[0])
 	if warns() || files() != 2 {

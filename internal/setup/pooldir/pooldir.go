@@ -6,6 +6,8 @@
 //	DIR/ca.pem, ca.key       certificate of the pool's own authority, and its key
 //	DIR/admin.token          credential of the administrator
 //	DIR/pool.key, pool.vkey  key that signs checkpoints of the log, and its public half, which auditors get
+//	DIR/names                further names in the certificates of all nodes, one a line
+//	DIR/same-ports           exists if all nodes have the same ports
 //	DIR/n1/parley.yaml       configuration of node n1
 //	DIR/n1/ca.pem, cert.pem, key.pem, pool.key
 //	                         certificates and keys of node n1
@@ -43,6 +45,8 @@ const (
 	SignFile   = "pool.key"
 	VerifyFile = "pool.vkey"
 	markerFile = "removed"
+	namesFile  = "names"
+	portsFile  = "same-ports"
 	// AdminName is the administrator that Init makes.
 	AdminName = "admin"
 )
@@ -62,6 +66,10 @@ type Options struct {
 	// Hosts are the machines of the nodes, starting with n1, in the form that config.ParseHost returns. None: all
 	// nodes are on this machine and can only be reached from it.
 	Hosts []string
+	// Names are further names for the certificates of all nodes, in the form that ParseNames returns.
+	Names []string
+	// SamePorts: all nodes have the ports of n1. Each needs a host of its own.
+	SamePorts bool
 	// PoolURI is the SIP URI of the pool; empty: sip:parley@ and the domain.
 	PoolURI string
 	// Exists: the nodes get the data of a pool, and never form a new one.
@@ -102,6 +110,9 @@ func (o Options) Check() error {
 
 func checkHosts(o Options) error {
 	if len(o.Hosts) == 0 {
+		if o.SamePorts {
+			return errors.New("nodes on one machine cannot have the same ports; give --host once for each node")
+		}
 		return nil
 	}
 	if len(o.Hosts) != o.Nodes {
@@ -110,6 +121,9 @@ func checkHosts(o Options) error {
 	for i, h := range o.Hosts {
 		if _, err := config.ParseHost(h); err != nil {
 			return fmt.Errorf("host of %s: %w", nodeName(i+1), err)
+		}
+		if first := slices.Index(o.Hosts, h); o.SamePorts && first < i {
+			return fmt.Errorf("%s and %s are both on %s, so they cannot have the same ports", nodeName(first+1), nodeName(i+1), h)
 		}
 		if loopback(h) != loopback(o.Hosts[0]) {
 			if !loopback(h) {
@@ -153,7 +167,7 @@ func Init(dir string, o Options, now time.Time) (*Pool, error) {
 	if err := refuseStrangers(dir); err != nil {
 		return nil, err
 	}
-	ca, err := pki.NewCA(o.Domain, now)
+	ca, err := newAuthority(o, now)
 	if err != nil {
 		return nil, err
 	}
@@ -168,9 +182,15 @@ func Init(dir string, o Options, now time.Time) (*Pool, error) {
 	}
 	files := []file{{caKeyFile, 0o600, caKey}, {TokenFile, 0o600, []byte(token + "\n")},
 		{SignFile, 0o600, []byte(sign + "\n")}, {VerifyFile, 0o644, []byte(verify + "\n")}}
+	if len(o.Names) > 0 {
+		files = append(files, file{namesFile, 0o644, namesText(o.Names)})
+	}
+	if o.SamePorts {
+		files = append(files, file{portsFile, 0o644, nil})
+	}
 	for i := 1; i <= o.Nodes; i++ {
 		node := nodeName(i)
-		cert, key, err := ca.Issue(node, certNames(o.Domain, node, o.host(i)), now)
+		cert, key, err := ca.IssueSeries(node, certNames(o.Domain, node, o.host(i), o.Names), now, ca.NotAfter())
 		if err != nil {
 			return nil, err
 		}
@@ -214,19 +234,19 @@ func refuseStrangers(dir string) error {
 		return err
 	}
 	for _, e := range entries {
-		ours := []string{caKeyFile, TokenFile, SignFile, VerifyFile}
+		ours := []string{caKeyFile, TokenFile, SignFile, VerifyFile, namesFile, portsFile}
 		if !slices.Contains(ours, e.Name()) && !isNode(e.Name()) {
 			return fmt.Errorf("%s has other files (%s); use a new or an empty directory", dir, e.Name())
 		}
-		if !isNode(e.Name()) {
-			continue
-		}
-		if _, err := os.Stat(filepath.Join(dir, e.Name(), "data")); err == nil {
+		if exists(filepath.Join(dir, e.Name(), "data")) {
 			return fmt.Errorf("%s has no %s, but the data of node %s; put the file back, or use another directory", dir, CAFile, e.Name())
 		}
-		// A node of an unfinished Init, which may have had more nodes.
-		if err := os.RemoveAll(filepath.Join(dir, e.Name())); err != nil {
-			return err
+	}
+	for _, e := range entries { // of an unfinished Init, which may have had other options
+		if isNode(e.Name()) || e.Name() == namesFile || e.Name() == portsFile {
+			if err := os.RemoveAll(filepath.Join(dir, e.Name())); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -330,29 +350,22 @@ func (d configData) Addr(service int) string {
 	if d.Wide() && service != portOps {
 		return fmt.Sprintf("%q", ":"+port(d.Options, d.index, service))
 	}
-	if service == portOps {
+	if service == portOps && (d.Wide() || !d.SamePorts) { // on one machine, only their addresses tell the same ports apart
 		return net.JoinHostPort("127.0.0.1", port(d.Options, d.index, service))
 	}
 	return address(d.Options, d.index, service)
 }
 
 func port(o Options, node, service int) string {
+	if o.SamePorts {
+		node = 1
+	}
 	return strconv.Itoa(o.BasePort + portsPerNode*node + service)
 }
 
 // address returns the address at which others reach a service.
 func address(o Options, node, service int) string {
 	return net.JoinHostPort(cmp.Or(o.host(node), "127.0.0.1"), port(o, node, service))
-}
-
-// certNames returns the names in the certificate of a node besides its own: the domain, the machine, and a name in
-// the domain for a machine with an IP address.
-func certNames(domain, node, host string) []string {
-	names := []string{domain}
-	if host != "" {
-		names = append(names, host, node+"."+domain)
-	}
-	return names
 }
 
 // nodeConfig returns the configuration of node i. A node that is not a founder lists no peers: it waits to be added.
@@ -372,6 +385,8 @@ func nodeConfig(o Options, i int, hash string, signs bool) []byte {
 type Pool struct {
 	Dir   string // absolute
 	Nodes []Node // in the order of their numbers
+	// Permitted are the names for which AddNode or Renew has written a new ca.pem, because the old one did not permit them.
+	Permitted []string
 }
 
 // Node is the part of the directory for one node.
@@ -464,8 +479,13 @@ func (p *Pool) BasePort() (int, error) {
 		return 0, fmt.Errorf("%s: listen.sip: %w", p.Nodes[0].Config, err)
 	}
 	number, err := strconv.Atoi(p.Nodes[0].ID[1:])
+	if p.samePorts() {
+		number = 1
+	}
 	return n - portsPerNode*number - portSIP, err
 }
+
+func (p *Pool) samePorts() bool { return exists(filepath.Join(p.Dir, portsFile)) }
 
 // options returns the options of Init that an additional node needs.
 func (p *Pool) options() (o Options, hash string, err error) {
@@ -473,7 +493,10 @@ func (p *Pool) options() (o Options, hash string, err error) {
 	if err != nil {
 		return o, "", err
 	}
-	o = Options{Nodes: len(p.Nodes), Domain: c.Domain, PoolURI: c.PoolURI, Demo: c.Demo}
+	o = Options{Nodes: len(p.Nodes), Domain: c.Domain, PoolURI: c.PoolURI, Demo: c.Demo, SamePorts: p.samePorts()}
+	if o.Names, err = p.names(); err != nil {
+		return o, "", err
+	}
 	if o.BasePort, err = p.BasePort(); err != nil {
 		return o, "", err
 	}

@@ -1,9 +1,8 @@
 package pooldir
 
 import (
+	"cmp"
 	"crypto/x509"
-	"encoding/pem"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,19 +22,31 @@ type Renewed struct {
 	Until time.Time `json:"not_after"`
 }
 
-// Renew gives every node, or only the named ones, a new certificate. It also renews the authority's certificate if that would
-// expire earlier. The authority keeps its key, so nodes with old and new files trust each other as long as the old ones are valid.
+// Renew gives every node, or only the named ones, a new key and a series of certificates up to the end of the authority. The authority
+// keeps its key, so nodes with old and new files trust each other as long as the old ones are valid.
 // If all nodes have moved, their configurations get the new addresses.
 func (p *Pool) Renew(now time.Time, nodes ...string) ([]Renewed, error) {
-	ca, err := p.authority()
+	return p.RenewUntil(now, time.Time{}, nodes...)
+}
+
+// RenewUntil is Renew with certificates that end at a time of the caller's choice, for drills.
+func (p *Pool) RenewUntil(now, until time.Time, nodes ...string) (out []Renewed, err error) {
+	further, err := p.names()
 	if err != nil {
 		return nil, err
 	}
-	before := ca.CertPEM()
-	if ca.NotAfter().Before(now.Add(pki.NodeLife)) {
-		if ca, err = ca.Renew(now); err != nil {
-			return nil, err
+	chosen := slices.DeleteFunc(slices.Clone(p.Nodes), func(n Node) bool { return len(nodes) > 0 && !slices.Contains(nodes, n.ID) })
+	configs, names := make([]config.Config, len(chosen)), make([][]string, len(chosen))
+	for i, n := range chosen {
+		c, err := n.Load(nil)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", n.ID, err)
 		}
+		configs[i], names[i] = c, append(certNames(c.Domain, c.Node, c.Host, further), namesIn(c.TLS.Cert, c.Node)...)
+	}
+	ca, err := p.authority(slices.Concat(names...), now)
+	if err != nil {
+		return nil, err
 	}
 	moved := false
 	if len(nodes) == 0 {
@@ -43,12 +54,8 @@ func (p *Pool) Renew(now time.Time, nodes ...string) ([]Renewed, error) {
 			return nil, err
 		}
 	}
-	var out []Renewed
-	for _, n := range p.Nodes {
-		if len(nodes) > 0 && !slices.Contains(nodes, n.ID) {
-			continue
-		}
-		r, err := p.renewNode(n, ca, now)
+	for i, n := range chosen {
+		r, err := renewNode(n, &configs[i], ca, names[i], now, cmp.Or(until, ca.NotAfter()))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", n.ID, err)
 		}
@@ -57,17 +64,10 @@ func (p *Pool) Renew(now time.Time, nodes ...string) ([]Renewed, error) {
 		}
 		out = append(out, r)
 	}
-	if string(before) != string(ca.CertPEM()) { // written last, so that an interrupted run is repeated
-		return out, file{CAFile, 0o644, ca.CertPEM()}.write(p.Dir)
-	}
 	return out, nil
 }
 
-func (p *Pool) renewNode(n Node, ca *pki.CA, now time.Time) (Renewed, error) {
-	c, err := n.Load(nil)
-	if err != nil {
-		return Renewed{}, err
-	}
+func renewNode(n Node, c *config.Config, ca *pki.CA, names []string, now, until time.Time) (Renewed, error) {
 	r := Renewed{Node: n.ID}
 	if c.Host != "" && !loopback(c.Host) {
 		r.Host = c.Host
@@ -78,21 +78,20 @@ func (p *Pool) renewNode(n Node, ca *pki.CA, now time.Time) (Renewed, error) {
 			return r, fmt.Errorf("%s is outside %s, and this command writes only there; renew this file yourself", f, dir)
 		}
 	}
-	names, err := namesOf(c)
+	cert, key, err := ca.IssueSeries(c.Node, names, now, until)
 	if err != nil {
 		return r, err
 	}
-	cert, key, err := ca.Issue(c.Node, names, now)
-	if err != nil {
-		return r, err
-	}
-	roots, err := os.ReadFile(c.TLS.CA)
+	roots, err := ca.Replace(c.TLS.CA)
 	if err != nil {
 		return r, err
 	}
 	files := []file{{c.TLS.Cert, 0o644, cert}, {c.TLS.Key, 0o600, key}}
-	if all := ca.Replace(roots); string(all) != string(roots) {
-		files = append([]file{{c.TLS.CA, 0o644, all}}, files...)
+	if c.TLS.Cert == c.TLS.Key {
+		files = []file{{c.TLS.Key, 0o600, append(cert, key...)}}
+	}
+	if old, _ := os.ReadFile(c.TLS.CA); string(old) != string(roots) {
+		files = append([]file{{c.TLS.CA, 0o644, roots}}, files...)
 	}
 	for _, f := range files {
 		if err := (file{filepath.Base(f.name), f.mode, f.data}).write(filepath.Dir(f.name)); err != nil {
@@ -100,32 +99,19 @@ func (p *Pool) renewNode(n Node, ca *pki.CA, now time.Time) (Renewed, error) {
 		}
 		r.Files = append(r.Files, f.name)
 	}
-	r.Until = now.Add(pki.NodeLife).UTC().Truncate(time.Second)
+	r.Until = until.UTC().Truncate(time.Second)
 	return r, nil
 }
 
-// namesOf returns the names for the next certificate of a node: those in the configuration, and all names of the old
-// certificate, because an operator may have added some.
-func namesOf(c config.Config) ([]string, error) {
-	names := certNames(c.Domain, c.Node, c.Host)
-	b, err := os.ReadFile(c.TLS.Cert)
-	if errors.Is(err, os.ErrNotExist) {
-		return names, nil
+// namesIn returns the names in the old certificate of a node, because an operator may have added some. A file that is missing or
+// damaged has none: renewing repairs it.
+func namesIn(file, node string) (names []string) {
+	certs, _ := pki.ReadCertificates(file)
+	if i := slices.IndexFunc(certs, func(c *x509.Certificate) bool { return c.Subject.CommonName == node }); i >= 0 {
+		names = certs[i].DNSNames
+		for _, ip := range certs[i].IPAddresses {
+			names = append(names, ip.String())
+		}
 	}
-	if err != nil {
-		return nil, err
-	}
-	block, _ := pem.Decode(b)
-	if block == nil {
-		return names, nil
-	}
-	old, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		return names, nil //nolint:nilerr // renewing also repairs a damaged certificate
-	}
-	names = append(names, old.DNSNames...)
-	for _, ip := range old.IPAddresses {
-		names = append(names, ip.String())
-	}
-	return names, nil
+	return names
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/pem"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -114,5 +115,42 @@ func TestRenewedAuthorityIsTheSame(t *testing.T) {
 	leaf := certificate(t, filepath.Join(p.Dir, "n1", "cert.pem"))
 	if _, err := leaf.Verify(x509.VerifyOptions{Roots: roots, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}); err != nil {
 		t.Error(err)
+	}
+}
+
+// Nodes that are added get the names and ports of the pool, and clients with its ca.pem accept them. No other site is accepted.
+func TestFurtherNames(t *testing.T) {
+	now := time.Now()
+	p, err := Init(t.TempDir(), Options{Nodes: 1, Domain: "a.test", BasePort: 20000, Hosts: []string{"192.0.2.1"}, Names: []string{"chat.b.test"}, SamePorts: true}, now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, addr, err := p.AddNode("n2", "two.c.test", now); err != nil || addr != "two.c.test:20013" || !slices.Equal(p.Permitted, []string{"two.c.test"}) {
+		t.Fatal(addr, p.Permitted, err)
+	}
+	if err := p.AddNames([]string{"192.0.2.99"}); err != nil {
+		t.Fatal(err)
+	}
+	verify := func(node string, names ...string) {
+		t.Helper()
+		roots := x509.NewCertPool()
+		roots.AddCert(certificate(t, p.CA()))
+		for _, name := range names {
+			if _, err := certificate(t, filepath.Join(p.Dir, node, "cert.pem")).Verify(x509.VerifyOptions{Roots: roots, DNSName: name}); err != nil {
+				t.Errorf("%s: %v", node, err)
+			}
+		}
+	}
+	verify("n2", "chat.b.test", "two.c.test")
+	if p, err = Open(p.Dir); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := p.Renew(now); err != nil {
+		t.Fatal(err)
+	}
+	verify("n1", "chat.b.test", "192.0.2.99")
+	verify("n2", "chat.b.test", "192.0.2.99")
+	if got := certificate(t, p.CA()).PermittedDNSDomains; !slices.Contains(got, "a.test") || slices.Contains(got, "b.test") {
+		t.Errorf("the authority permits %v", got)
 	}
 }
