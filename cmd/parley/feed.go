@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,12 +27,17 @@ func (a *app) feedListCmd() *cobra.Command {
 		return call(a, cmd.Context(), "feed list", client.Get(nil, "feeds"), func(fs []admin.FeedStatus) {
 			a.table("FEED ADAPTER STATE OWNER EPOCH OFFSET BACKLOG OLDEST ERROR", func(row func(...any)) {
 				for _, f := range fs {
-					row(f.Feed, f.Adapter, f.State, f.Owner, f.Epoch, f.Offset, f.Backlog, f.OldestAgeSeconds, cmp.Or(f.LastError, f.FilesError, f.Refused))
+					row(f.Feed, f.Adapter, f.State, f.Owner, f.Epoch, f.Offset, f.Backlog, oldest(f), cmp.Or(f.LastError, f.FilesError, f.Refused))
 				}
 			})
 		})
 	}
 	return list
+}
+
+// oldest returns how long the oldest event of a feed has waited.
+func oldest(f admin.FeedStatus) time.Duration {
+	return time.Duration(f.OldestAgeSeconds * float64(time.Second)).Round(time.Second)
 }
 
 func (a *app) showFeed(f admin.Feed) { a.must(a.fields(f)) }

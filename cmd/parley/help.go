@@ -53,6 +53,9 @@ func help(o *verbs.Option) string {
 	if o.Kind == verbs.Number && o.Max != 0 && o.Max < math.MaxInt32 {
 		more = append(more, fmt.Sprintf("%d to %d", o.Min, o.Max))
 	}
+	if o.Also != "" {
+		more = append(more, "also --"+o.Also)
+	}
 	if o.Default != "" {
 		more = append(more, "default: "+o.Default)
 	}

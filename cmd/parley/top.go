@@ -83,7 +83,7 @@ func (v view) text() (string, error) {
 	b.WriteByte('\n')
 	err = show.Table(&b, "FEED STATE OWNER BACKLOG OLDEST", func(row func(...any)) {
 		for _, f := range v.Feeds {
-			row(f.Feed, f.State, f.Owner, f.Backlog, time.Duration(f.OldestAgeSeconds*float64(time.Second)).Round(time.Second))
+			row(f.Feed, f.State, f.Owner, f.Backlog, oldest(f))
 		}
 	})
 	return b.String(), err

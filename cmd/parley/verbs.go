@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"parley/cmd/internal/show"
 	"parley/cmd/internal/verbs"
@@ -125,6 +126,15 @@ func (r *verbRun) option(o *verbs.Option) {
 		r.given[o.Name] = func() (any, error) { return r.changes.force, nil }
 		r.changes.forceHelp = o.Help
 		return
+	}
+	if o.Also != "" {
+		others := fs.GetNormalizeFunc()
+		fs.SetNormalizeFunc(func(fs *pflag.FlagSet, name string) pflag.NormalizedName {
+			if name == o.Also {
+				name = o.Name
+			}
+			return others(fs, name)
+		})
 	}
 	switch o.Kind {
 	case verbs.Flag:

@@ -538,3 +538,22 @@ func TestRepeatedAfterBreak(t *testing.T) {
 		differ(t, content(t, export(t, to, transfer.Selection{})), content(t, lines))
 	}
 }
+
+// The messages of a refused room do not bury the cause.
+func TestFaultsAlikeAreSummed(t *testing.T) {
+	from := admintest.New(t, "")
+	town(t, from, 30)
+	bad := rewrite(t, export(t, from, transfer.Selection{}), func(row map[string]any) {
+		if row["row"] == "room" {
+			row["name"] = ""
+		}
+	})
+	_, err := load(t, later(t), bad, true)
+	var f *chat.Refusal
+	if !errors.As(err, &f) {
+		t.Fatal(err)
+	}
+	if len(f.Rows) > 15 || !slices.ContainsFunc(f.Rows, func(r chat.RowFault) bool { return strings.HasSuffix(r.Text, " later lines)") }) {
+		t.Errorf("%v", f.Rows)
+	}
+}

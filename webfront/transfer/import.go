@@ -198,9 +198,32 @@ func (p *pass) refusal() error {
 	slices.SortStableFunc(p.bad, func(x, y chat.RowFault) int { return cmp.Compare(x.Line, y.Line) })
 	p.bad = slices.CompactFunc(p.bad, func(x, y chat.RowFault) bool { return x.Line == y.Line })
 	f := *p.first
-	f.Text = fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s", len(p.bad), p.res.Rows, p.bad[0].Line, p.bad[0].Text)
-	f.Rows = p.bad[:min(len(p.bad), maxBad)]
+	f.Rows = summed(p.bad)
+	f.Text = fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s", len(p.bad), p.res.Rows, f.Rows[0].Line, f.Rows[0].Text)
+	f.Rows = f.Rows[:min(len(f.Rows), maxBad)]
 	return &f
+}
+
+// maxAlike is how many rows with the same fault are listed. Each message of a refused room has the same one.
+const maxAlike = 10
+
+// summed replaces more than maxAlike faults with one text by the first of them, which then counts the others.
+func summed(bad []chat.RowFault) (out []chat.RowFault) {
+	alike := map[string]int{}
+	for _, f := range bad {
+		alike[f.Text]++
+	}
+	for _, f := range bad {
+		switch n := alike[f.Text]; {
+		case n > maxAlike:
+			alike[f.Text] = 0
+			f.Text += fmt.Sprintf(" (the same in %d later lines)", n-1)
+			out = append(out, f)
+		case n > 0:
+			out = append(out, f)
+		}
+	}
+	return out
 }
 
 // fault records an invalid row. During the import it ends the pass.

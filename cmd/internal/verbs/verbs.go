@@ -33,6 +33,7 @@ const (
 // Option is an option of a verb.
 type Option struct {
 	Name     string // in kebab case, with the words of Microsoft's parameter
+	Also     string // another name that is accepted, because a related verb has it
 	Kind     Kind
 	Value    string // placeholder for the value; for a List, what its items are
 	Help     string
