@@ -3,6 +3,14 @@
 groups:
   - name: parley
     rules:
+      # The other alerts need a node that answers. The last hour counts too, because service discovery drops targets that are gone.
+      - alert: ParleyAllNodesDown
+        expr: max by (job) (max_over_time(up{job=~"parley.*"}[1h])) unless max by (job) (up{job=~"parley.*"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of {{ $labels.job }} answers"
+          description: Start the nodes. If they run, Prometheus cannot reach them, and no other alert of this pool works.
       - alert: ParleyNoLeader
         expr: sum by (job) (parley_raft_is_leader) == 0
         for: 10s
@@ -104,12 +112,16 @@ groups:
         labels: {severity: critical}
         annotations: *queue
       - alert: ParleyMessagesLate
-        expr: increase(parley_sip_deliver_seconds_count[3m]) - on (job, instance) increase(parley_sip_deliver_seconds_bucket{le=~"30(\\.0)?"}[3m]) > 0
+        expr: >-
+          increase(parley_sip_deliver_seconds_count[3m]) - on (job, instance) increase(parley_sip_deliver_seconds_bucket{le=~"30(\\.0)?"}[3m]) > 0
+          or increase(parley_browser_deliver_seconds_count[3m]) - on (job, instance) increase(parley_browser_deliver_seconds_bucket{le=~"30(\\.0)?"}[3m]) > 0
         labels: {severity: warning}
         annotations: &late
           summary: "Messages reached the clients of {{ $labels.instance }} late: after 30 seconds, or 60 if this is critical"
           description: The node is overloaded or stood still. Look at its processor, memory and disk.
       - alert: ParleyMessagesLate
-        expr: increase(parley_sip_deliver_seconds_count[3m]) - on (job, instance) increase(parley_sip_deliver_seconds_bucket{le=~"60(\\.0)?"}[3m]) > 0
+        expr: >-
+          increase(parley_sip_deliver_seconds_count[3m]) - on (job, instance) increase(parley_sip_deliver_seconds_bucket{le=~"60(\\.0)?"}[3m]) > 0
+          or increase(parley_browser_deliver_seconds_count[3m]) - on (job, instance) increase(parley_browser_deliver_seconds_bucket{le=~"60(\\.0)?"}[3m]) > 0
         labels: {severity: critical}
         annotations: *late

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/term"
 
 	"parley/cmd/internal/verbs"
+	"parley/internal/node"
 	"parley/internal/node/repeats"
 	"parley/internal/setup/config"
 	"parley/internal/version"
@@ -44,6 +45,8 @@ type app struct {
 	stdout, stderr io.Writer
 	environ        []string
 	open           openFunc
+	next           func(context.Context) (node.Next, error) // set by serve
+	log            *slog.Logger                             // takes warnings and hints while stderr is a log in JSON
 
 	configFile, server, credentials, dir string
 	json, quiet                          bool
@@ -430,8 +433,17 @@ func emitAll[T any](a *app, values []T) error {
 // hint prints a line on stderr, but not with --quiet.
 func (a *app) hint(format string, args ...any) {
 	if !a.quiet {
-		fmt.Fprintf(a.stderr, "parley: "+format+"\n", args...)
+		a.complain("", fmt.Sprintf(format, args...))
 	}
+}
+
+// complain prints a line on stderr, or logs it: programs that read a log in JSON stop at other lines.
+func (a *app) complain(prefix, text string) {
+	if a.log != nil {
+		a.log.Warn(text)
+		return
+	}
+	fmt.Fprintf(a.stderr, "parley: %s%s\n", prefix, text)
 }
 
 // say prints a line for the user, but not with --json or --quiet.
@@ -466,13 +478,14 @@ func (a *app) loadConfig(fs *pflag.FlagSet) (config.Config, error) {
 	return config.Load(config.Sources{File: a.configFile, Environ: a.environ, Flags: fs, Warn: func(text string) { a.warn(text) }})
 }
 
-// logger writes to stderr: readable lines on a terminal, otherwise JSON. Equal warnings are counted.
+// logger writes to stderr: readable lines on a terminal, otherwise JSON, which then has the warnings and hints too. Equal warnings are counted.
 func (a *app) logger(level slog.Leveler) *slog.Logger {
 	o := &slog.HandlerOptions{Level: level}
 	if terminal(a.stderr) {
 		return slog.New(repeats.New(slog.NewTextHandler(a.stderr, o)))
 	}
-	return slog.New(repeats.New(slog.NewJSONHandler(a.stderr, o)))
+	a.log = slog.New(repeats.New(slog.NewJSONHandler(a.stderr, o)))
+	return a.log
 }
 
 // sandboxDir returns the default directory of a sandbox. It is never in the current directory.

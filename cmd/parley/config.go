@@ -50,7 +50,7 @@ func (a *app) configCheckCmd() *cobra.Command {
 // warn prints problems that should be corrected, but prevent nothing.
 func (a *app) warn(texts ...string) {
 	for _, w := range texts {
-		fmt.Fprintf(a.stderr, "parley: warning: %s\n", w)
+		a.complain("warning: ", w)
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,7 +17,7 @@ func (a *app) doctorCmd() *cobra.Command {
 		Short: "Check a pool for problems, and say what to do about each",
 		Long: "Check a pool for problems, and say what to do about each. The checks cover the health and versions of the nodes, how many voters the\n" +
 			"pool can lose, clocks, certificates, disk space, feeds, backups, and unusual settings. The command prints a line for each check,\n" +
-			"and changes nothing. Exit code 1: there is something to do.",
+			"and changes nothing. A line with ? is a check that could not look. Exit code 1: there is something to do.",
 		Example: "  parley doctor --dir pool --backup /backup/parley",
 		Args:    cobra.NoArgs,
 	}
@@ -31,7 +30,7 @@ func (a *app) doctorCmd() *cobra.Command {
 		var found []doctor.Finding
 		f, err := doctor.Ask(cmd.Context(), c)
 		if err != nil {
-			found = []doctor.Finding{{Check: "reach", Text: err.Error()}}
+			found = doctor.Unreached(err)
 		} else {
 			if a.dir != "" {
 				p, err := pooldir.Open(a.dir)
@@ -51,15 +50,15 @@ func (a *app) doctorCmd() *cobra.Command {
 		}
 		bad := 0
 		for _, x := range found {
-			if !x.OK {
+			if x.ToDo() {
 				bad++
 			}
 			if a.json {
 				if err := a.emit(x); err != nil {
 					return err
 				}
-			} else if !x.OK || !a.quiet {
-				fmt.Fprintln(a.stdout, findingLine(x))
+			} else if x.ToDo() || !a.quiet {
+				fmt.Fprintln(a.stdout, x)
 			}
 		}
 		if bad > 0 {
@@ -68,16 +67,4 @@ func (a *app) doctorCmd() *cobra.Command {
 		return nil
 	}
 	return cmd
-}
-
-func findingLine(x doctor.Finding) string {
-	mark := "ok"
-	if !x.OK {
-		mark = "TO DO"
-	}
-	text := strings.Join(strings.Fields(x.Text), " ")
-	if x.Nodes != "" {
-		text = x.Nodes + ": " + text
-	}
-	return fmt.Sprintf("%-5s  %-12s  %s", mark, x.Check, text)
 }

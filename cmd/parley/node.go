@@ -29,7 +29,7 @@ type runningNode interface {
 	// Stop ends the sessions of the node's users, transfers the leadership and closes everything. It must be called once.
 	Stop(ctx context.Context) error
 	// OnRestart sets what the node calls when an administrator restarts it. Without it the node refuses that.
-	OnRestart(f func())
+	OnRestart(node.Restarter)
 	// Drain only ends the sessions of the node's users. So several nodes of one process can all do this before
 	// the first one stops.
 	Drain(ctx context.Context) error

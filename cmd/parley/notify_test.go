@@ -35,7 +35,7 @@ func (n *watchedNode) Problems() []string          { return <-n.problems }
 func (n *watchedNode) Addresses() node.Addresses   { return node.Addresses{} }
 func (n *watchedNode) Leader() string              { return "n1" }
 func (n *watchedNode) Drain(context.Context) error { return nil }
-func (n *watchedNode) OnRestart(f func())          { n.restart = f }
+func (n *watchedNode) OnRestart(r node.Restarter)  { n.restart = r.Begin }
 func (n *watchedNode) Stop(context.Context) error  { return nil }
 
 // manager is a service manager that the test reads.

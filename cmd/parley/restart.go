@@ -44,11 +44,12 @@ func (a *app) poolRestartCmd() *cobra.Command {
 		Long: "Restart all nodes, or the nodes that you name, one after the other, while people chat. Each node hands its clients\n" +
 			"over to the others (see `parley pool drain`) and restarts with the currently installed program.\n" +
 			"A node must catch up with the log before the next node restarts; the leader comes last. The command\n" +
-			"stops at the first problem. It refuses to start unless all nodes are ready and at least three are voters.",
+			"stops at the first problem. It refuses to start unless all nodes are ready, at least three are voters, and the installed\n" +
+			"program of each node accepts its configuration.",
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().DurationVar(&within, "timeout", 10*time.Minute, "maximum `TIME` that a node may take to come back")
-	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show the order in which the nodes would restart, and restart nothing")
+	cmd.Flags().BoolVar(&whatIf, "what-if", false, "check the configurations, show the order in which the nodes would restart, and restart nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c := a.pool()
 		r := rolling.Restart{Client: c, Within: within, Say: a.sayStep}
@@ -59,6 +60,9 @@ func (a *app) poolRestartCmd() *cobra.Command {
 		order, err := rolling.Order(all, args)
 		if err != nil {
 			return fmt.Errorf("pool restart: nothing was restarted: %w", err)
+		}
+		if err := r.Check(cmd.Context(), all, order); err != nil {
+			return fmt.Errorf("pool restart: nothing was restarted: %w", explain(err))
 		}
 		if whatIf {
 			for _, id := range order {

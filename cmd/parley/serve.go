@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
@@ -18,6 +16,7 @@ import (
 
 	"parley/internal/base/wait"
 	"parley/internal/disks/disk"
+	"parley/internal/node"
 	"parley/internal/node/notify"
 	"parley/internal/setup/config"
 )
@@ -40,6 +39,8 @@ func (a *app) serveCmd() *cobra.Command {
 	}
 	config.AddFlags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		var level slog.LevelVar
+		logger := a.logger(&level)
 		c, err := a.loadConfig(cmd.Flags())
 		if err != nil {
 			return fmt.Errorf("serve: %w", err)
@@ -48,11 +49,10 @@ func (a *app) serveCmd() *cobra.Command {
 			return fmt.Errorf("serve: configuration %s refused: %w", a.configFile, oneLineProblems(err))
 		}
 		a.warn(c.Warnings(time.Now())...)
-		var level slog.LevelVar
 		if err := setLevel(&level, c); err != nil {
 			return err
 		}
-		logger := a.logger(&level)
+		a.next = func(ctx context.Context) (node.Next, error) { return a.installed(ctx, cmd.Flags()) }
 		defer onHangup(func() {
 			c, err := a.loadConfig(cmd.Flags())
 			if err == nil {
@@ -65,33 +65,19 @@ func (a *app) serveCmd() *cobra.Command {
 			logger.Info("log level read again; certificates and keys are read whenever they change", "level", level.Level())
 		})()
 		err = a.serve(cmd.Context(), []config.Config{c}, logger, nil)
-		if err == errRestart && !notify.New(a.env).Present() { //nolint:errorlint // not if anything else went wrong
-			return again()
+		if err != errRestart { //nolint:errorlint // also if anything else went wrong
+			return err
 		}
-		return err
+		if logger.Info(err.Error()); notify.New(a.env).Present() {
+			return saidError(exitRestart)
+		}
+		return again()
 	}
 	return cmd
 }
 
 // errRestart says that the node was stopped to be started again. A service manager does that because of the exit code.
 var errRestart = errors.New("the node was stopped to be started again")
-
-// again replaces this process by a new one of the same program, which may be a newer version.
-func again() error {
-	file, err := program()
-	if err != nil {
-		return fmt.Errorf("start again: %w", err)
-	}
-	return fmt.Errorf("start %s again: %w", file, syscall.Exec(file, os.Args, os.Environ()))
-}
-
-// program returns the file of this program. It may have been replaced since the start.
-func program() (string, error) {
-	if file, err := exec.LookPath(os.Args[0]); err == nil {
-		return filepath.Abs(file)
-	}
-	return os.Executable()
-}
 
 func setLevel(to *slog.LevelVar, c config.Config) error {
 	level, err := c.Level()
@@ -149,12 +135,12 @@ func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.L
 	}
 	restart := make(chan struct{}, 1)
 	if len(nodes) == 1 {
-		nodes[0].OnRestart(func() {
+		nodes[0].OnRestart(node.Restarter{Next: a.next, Begin: func() {
 			select {
 			case restart <- struct{}{}:
 			default: // it was asked before
 			}
-		})
+		}})
 	}
 	failed := make(chan error, len(nodes))
 	for i, n := range nodes {
@@ -207,7 +193,7 @@ func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.L
 // tell tells the service manager, if there is one. A server goes on without it.
 func (a *app) tell(m notify.Manager, lines ...string) {
 	if err := m.Tell(lines...); err != nil {
-		fmt.Fprintf(a.stderr, "parley: %v\n", err)
+		a.complain("", err.Error())
 	}
 }
 
@@ -295,7 +281,7 @@ func (a *app) printPool(p poolLine) {
 // must reports a broken standard output: a server goes on without it.
 func (a *app) must(err error) {
 	if err != nil {
-		fmt.Fprintf(a.stderr, "parley: write to standard output: %v\n", err)
+		a.complain("", "write to standard output: "+err.Error())
 	}
 }
 

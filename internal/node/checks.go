@@ -11,7 +11,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"parley/internal/node/health"
+	"parley/internal/version"
 	"parley/projections/chat"
+	"parley/raftnode"
 	"parley/webfront/ops"
 )
 
@@ -19,49 +21,73 @@ import (
 func (n *Node) checks() []ops.Check {
 	type check = func(context.Context) error
 	quick := func(problem func() error) check { return func(context.Context) error { return problem() } }
-	unless := func(pass func() bool, run check) check {
+	// unless skips a check, for a reason.
+	unless := func(skip func() bool, why ops.Unchecked, run check) check {
 		return func(ctx context.Context) error {
-			if pass() {
-				return nil
+			if skip() {
+				return why
 			}
 			return run(ctx)
 		}
 	}
+	// given keeps a check from passing before it has what it needs to look.
+	given := func(has func() bool, otherwise ops.Unchecked, run check) check {
+		return func(ctx context.Context) error {
+			if err := run(ctx); err != nil || has() {
+				return err
+			}
+			return otherwise
+		}
+	}
 	// While nodes have committed different events, the advice of some checks is wrong, and one-history says what to do.
-	disputed := func() bool { return n.members.Disputed() != "" }
+	undisputed := func(run check) check {
+		return unless(func() bool { return n.members.Disputed() != "" }, "one-history fails", run)
+	}
+	settled := func(run check) check {
+		return given(func() bool { _, ok := n.raft.Presence(); return ok }, "the other nodes may not have answered yet", run)
+	}
+	withOthers := func(run check) check { return given(n.hearsOthers, "no other node answers", run) }
 	out := []ops.Check{
-		{Name: "started", Logged: true, Run: unless(disputed, quick(func() error { return n.starting("the node") }))},
-		{Name: "leader", Run: unless(disputed, n.leaderAnswers)},
+		{Name: "started", Logged: true, Run: undisputed(quick(func() error { return n.starting("the node") }))},
+		{Name: "leader", Run: undisputed(n.leaderAnswers)},
 		{Name: "log", Live: true, Run: quick(n.log.Err)},
 		{Name: "disk", Run: quick(health.Disk(n.cfg.Data).Problem)},
-		{Name: "clock", Warn: true, Run: quick(n.members.Clock)},
+		{Name: "clock", Warn: true, Run: withOthers(quick(n.members.Clock))},
 		{Name: "certificate", Logged: true, Run: quick(func() error { return health.Certificate(n.identity) })},
 		{Name: "public-certificate", Warn: true, Run: quick(func() error { return health.PublicCertificate(n.identity.Public) })}, // failing would take all nodes out at once
 		{Name: "feeds", Warn: true, Run: quick(n.archives.Failing)},
-		{Name: "archive-files", Warn: true, Logged: true, Run: quick(n.archives.WrongFiles)},
+		{Name: "archive-files", Warn: true, Logged: true, Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
 		{Name: "archive", Warn: true, Run: quick(n.archives.Silencing)},
 		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures
-		{Name: "nodes-agree", Warn: true, Logged: true, Run: quick(n.comparer.Differing)},
-		{Name: "nodes", Warn: true, Logged: true, Run: unless(disputed, quick(n.members.Absent))},
-		{Name: "one-pool", Warn: true, Run: quick(n.members.Rivals)},    // a forgotten node with an old disk must not take a pool out of service
-		{Name: "drained", Logged: true, Run: quick(n.members.Draining)}, // so that load balancers leave the node out
-		{Name: "files", Warn: true, Run: n.files.Check},
+		{Name: "nodes-agree", Warn: true, Logged: true, Run: given(n.comparer.Compared, "the node was not compared with another one lately", quick(n.comparer.Differing))},
+		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.Absent)))},
+		{Name: "one-pool", Warn: true, Run: withOthers(quick(n.members.Rivals))}, // a forgotten node with an old disk must not take a pool out of service
+		{Name: "drained", Logged: true, Run: quick(n.members.Draining)},          // so that load balancers leave the node out
+		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.files.Check)},
 		{Name: "member", Logged: true, Run: quick(n.members.Outside)},
 		{Name: "one-history", Run: quick(n.members.Halted)},
-		{Name: "vote", Warn: true, Logged: true, Run: unless(disputed, quick(n.members.Voteless))},
-		{Name: "active-servers", Run: quick(n.members.NoActiveServer)},
+		{Name: "vote", Warn: true, Logged: true, Run: undisputed(quick(n.members.Voteless))},
+		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},
 		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
-		{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })},
+	}
+	if n.provider != nil {
+		out = append(out, ops.Check{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })})
 	}
 	for _, r := range n.views.Runners() {
 		out = append(out, ops.Check{Name: "projection-" + r.Name(), Logged: true, Run: quick(func() error { return health.Projection(r.Err()) })})
 	}
 	for i := range out { // what they would find on a stranded node follows from that
-		out[i].Run = unless(n.isStranded, out[i].Run)
+		out[i].Run = unless(n.isStranded, "data fails", out[i].Run)
 	}
 	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(n.whyStranded)})
+}
+
+// hearsOthers reports whether another member answers this node.
+func (n *Node) hearsOthers() bool {
+	members, _ := n.raft.Presence()
+	return slices.ContainsFunc(members, func(m raftnode.Presence) bool { return m.ID != n.id && m.Answers })
 }
 
 // leaderAnswers submits a command without an effect, in the way that a post goes. The leader answers it once a majority has
@@ -91,7 +117,10 @@ func (n *Node) registerMetrics() {
 	gauge := func(name, help string, value func() float64) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
 	}
-	n.registry.MustRegister(slices.Concat(n.raft.Collectors(), n.views.Collectors())...)
+	build := version.Get()
+	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_build_info", Help: "Always 1. The labels name the program that runs.",
+		ConstLabels: prometheus.Labels{"version": build.Version, "revision": build.Commit, "goversion": build.Go}}, func() float64 { return 1 }))
+	n.registry.MustRegister(slices.Concat(n.raft.Collectors(), n.views.Collectors(), n.signIns.Collectors(), n.browserMetrics.Collectors())...)
 	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		n.log.Metrics(), n.members, health.Disk(n.cfg.Data),
 		gauge("parley_requests_waiting", "Requests of users, administrators and this node that have no answer yet.",

@@ -100,7 +100,7 @@ func (n *Node) fqdn() string {
 func (n *Node) openBrowser() {
 	f := browser.New(browser.Config{Node: n.id, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Mentions: n.views.MentionsOf, Spans: n.views.Mentions.Rows.Spans,
-		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts,
+		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics,
 		Peers: n.webPeers, CutOff: func() bool { return !n.backend().Available() }, PublicURL: n.cfg.PageURL(), OtherPools: n.otherPages()})
 	n.browser.Store(f)
 	n.background(f.Run)

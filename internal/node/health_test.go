@@ -26,7 +26,9 @@ func TestLeaderAnswers(t *testing.T) {
 	until(t, "the problem is in the status", func() bool {
 		return strings.Contains(strings.Join(x.nodes[0].admin().Node().Problems, "\n"), "leader: the pool has no leader")
 	})
+	x.says(0, 503, "[?]clock not checked: no other node answers")
 	x.nodes[1] = x.open(1)
 	x.ready(1)
 	until(t, "the leader answers again", func() bool { return asks() == nil })
+	x.says(0, 200, "[+]clock ok")
 }

@@ -73,7 +73,7 @@ type Node struct {
 	done    chan struct{}
 	stop    sync.Once
 	err     atomic.Pointer[error]
-	restart atomic.Pointer[func()]
+	restart atomic.Pointer[Restarter]
 
 	held     atomic.Pointer[datadir.Held] // nil until the stores are open
 	stranded atomic.Pointer[error]        // why the node takes no part in the pool any more; nil: it does

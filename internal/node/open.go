@@ -30,6 +30,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/webfront/admin"
+	"parley/webfront/browser"
 	"parley/webfront/files"
 )
 
@@ -47,6 +48,7 @@ func open(cfg config.Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(),
 		raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
 	n.proxies = proxies.New(cfg.Proxies(), logger)
+	n.browserMetrics = browser.NewMetrics()
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)
 	n.registry.MustRegister(n.admission.Collectors()...)

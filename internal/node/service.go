@@ -18,6 +18,8 @@ type service struct {
 	browser atomic.Pointer[browser.Front]
 	away    atomic.Pointer[context.Context] // ends when the node is taken back; nil: it is not drained
 
+	browserMetrics *browser.Metrics
+
 	serving  sync.Mutex         // locked while the fronts are opened or closed; guards the fields below
 	stopping bool               // the fronts are not opened any more
 	takeBack context.CancelFunc // of away
@@ -146,20 +148,4 @@ func (p adminPool) Shed(_ context.Context, clients int) error {
 		f.Shed(clients, shedFor, func() bool { return len(p.n.members.Accepting()) >= others })
 	}
 	return nil
-}
-
-// OnRestart sets the function that ends the process of this node and starts it again.
-func (n *Node) OnRestart(f func()) { n.restart.Store(&f) }
-
-// Restart returns the function that restarts the node, if the pool goes on meanwhile.
-func (p adminPool) Restart() (begin func(), err error) {
-	n := p.n
-	f := n.restart.Load()
-	if f == nil {
-		return nil, chat.Refuse(chat.CodeConflict, "the node runs in one process with other nodes: stop this process, and start it again")
-	}
-	if err := n.members.MayStop(); err != nil {
-		return nil, err
-	}
-	return *f, nil
 }

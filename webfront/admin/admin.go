@@ -125,6 +125,7 @@ type NodeStatus struct {
 	Drained   bool         `json:"drained,omitempty" doc:"it accepts no clients until a restart, or until it is taken back"`
 	Idle      bool         `json:"idle,omitempty" doc:"it is not among the active servers, so it accepts no new SIP clients"`
 	Problems  []string     `json:"problems,omitempty" doc:"checks of its /readyz that fail or warn, with the reason; why it is down"`
+	Unchecked []string     `json:"unchecked,omitempty" doc:"checks of its /readyz that could not look, with the reason"`
 
 	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`
 }
@@ -156,6 +157,7 @@ type FeedStatus struct {
 	Refused          string       `json:"refused,omitempty" doc:"what the target has refused for good and nobody has released, and what to do"`
 	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
 	Reason           string       `json:"reason" doc:"reason of a pause"`
+	Untried          bool         `json:"untried,omitempty" doc:"it has delivered nothing since it was last set or resumed, so its target may not work"`
 }
 
 // ProjectionStatus is the status of derived data on one node, a line of `projection list --json`.
@@ -196,6 +198,8 @@ type Options struct {
 	Remote func(ctx context.Context, m Member, at event.Offset) (NodeStatus, error)
 	// Look brings the problems of this node up to date before its status is told; nil: they are.
 	Look func(ctx context.Context)
+	// MayStart returns why this node would not start again, or nil. It is asked before a restart; nil: nothing is checked.
+	MayStart func(ctx context.Context) error
 	// Machine returns what a node, this one or another, knows about its machine; nil: not available.
 	Machine func(ctx context.Context, m Member) (Machine, error)
 	// Prover proves what feeds have delivered; nil: this node has no key to sign with.

@@ -492,6 +492,9 @@ components:
         template:
           description: 'template for the adapter''s output; empty: the default format'
           type: string
+        untried:
+          description: it has delivered nothing since it was last set or resumed, so its target may not work
+          type: boolean
       type: object
     FeedChange:
       properties:
@@ -658,6 +661,9 @@ components:
         state:
           description: standby (the owner did not answer), catching_up, waiting, delivering, failing, paused
           type: string
+        untried:
+          description: it has delivered nothing since it was last set or resumed, so its target may not work
+          type: boolean
       type: object
     FoundMessage:
       properties:
@@ -1197,6 +1203,11 @@ components:
         state:
           description: 'leader, voter, standby, down; outside: the asked node does not belong to the pool'
           type: string
+        unchecked:
+          description: checks of its /readyz that could not look, with the reason
+          items:
+            type: string
+          type: array
         version:
           type: string
       type: object
@@ -4260,7 +4271,7 @@ paths:
           description: only that node can; ask at Location
         default:
           $ref: '#/components/responses/Problem'
-      summary: Restart a node; refused if the pool needs it
+      summary: Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too
       x-right: pool.change
       x-roles:
         - administrator

@@ -59,7 +59,7 @@ func (a *API) poolRoutes() []route {
 		{method: "POST", path: "/members/{member}/shed", right: roles.PoolChange, only: thatNode, in: Shed{}, out: MemberChanged{}, params: []param{whatIf}, handle: a.shedClients,
 			summary: "Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do"},
 		{method: "POST", path: "/members/{member}/restart", right: roles.PoolChange, only: thatNode, out: MemberChanged{}, params: []param{whatIf}, handle: a.restartMember,
-			summary: "Restart a node; refused if the pool needs it"},
+			summary: "Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too"},
 		{method: "POST", path: "/leader", right: roles.PoolChange, only: theLeader, in: Transfer{}, out: MemberChanged{}, params: []param{whatIf}, handle: a.transfer, summary: "Transfer the leadership"},
 		{method: "GET", path: "/projections", right: roles.ProjectionRead, early: true, summary: "Projections on the node that answers", out: []ProjectionStatus{}, handle: show(a.projections)},
 		{method: "POST", path: "/projections/{projection}/rebuild", right: roles.ProjectionRebuild, out: ProjectionStatus{}, handle: a.rebuildProjection,
@@ -462,6 +462,11 @@ func (a *API) shedClients(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) restartMember(w http.ResponseWriter, r *http.Request) error {
+	if id, err := a.member(r); err == nil && id == a.Options.Node && a.MayStart != nil { // also for what_if
+		if err := a.MayStart(r.Context()); err != nil {
+			return err
+		}
+	}
 	var begin func()
 	err := a.onMember(w, r, "restart", func(context.Context) (err error) {
 		begin, err = a.Pool.Restart()

@@ -76,6 +76,7 @@ type Config struct {
 	CutOff     func() bool
 	PublicURL  string      // of the page, as https://HOST; empty: the one in each request
 	OtherPools []OtherPool // that the page links to
+	Metrics    *Metrics    // nil: nobody reads them
 }
 
 // Front serves browsers.
@@ -97,6 +98,9 @@ type Front struct {
 
 // New returns a front. Applied must be called for each run of events from then on, and Run must run.
 func New(c Config) *Front {
+	if c.Metrics == nil {
+		c.Metrics = NewMetrics()
+	}
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State), beat: heartbeat,
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
 	f.advanced.Store(new(make(chan struct{})))

@@ -8,6 +8,7 @@ import (
 	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/notices"
 	"parley/webfront/internal/hub"
 )
 
@@ -46,11 +47,13 @@ func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.St
 	}
 	endIfSilent(c.r)
 	l, st := f.hub.Listen(&c.device.in)
+	f.cfg.Metrics.streamsOf(c.in.Door).Inc()
 	return l, st, nil
 }
 
 func (c *call) hangUp(l *hub.Listener) {
 	l.Close()
+	c.front.cfg.Metrics.streamsOf(c.in.Door).Dec()
 	c.front.release(c.device)
 }
 
@@ -65,9 +68,10 @@ func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Noti
 	}
 	quiet := time.NewTimer(c.front.beat)
 	defer quiet.Stop()
+	var oldest event.Time // of the posts in out
 	for out, ended := [][]byte{first}, hub.Reason(""); ; {
 		if len(out) > 0 {
-			if why, ok := c.write(out); !ok {
+			if why, ok := c.write(out, oldest); !ok {
 				return why
 			}
 			quiet.Reset(c.front.beat)
@@ -82,26 +86,29 @@ func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Noti
 			if c.front.cutOff() {
 				return noLeader
 			}
-			out = [][]byte{beat}
+			out, oldest = [][]byte{beat}, 0
 		case <-l.Wake():
-			out, ended = take(l, encode)
+			out, oldest, ended = take(l, encode)
 		}
 	}
 }
 
-// take encodes what waits for a listener.
-func take(l *hub.Listener, encode func(*hub.Notice) []byte) (out [][]byte, ended hub.Reason) {
+// take encodes what waits for a listener. oldest is the time of the first post in it, 0 if there is none.
+func take(l *hub.Listener, encode func(*hub.Notice) []byte) (out [][]byte, oldest event.Time, ended hub.Reason) {
 	waiting, ended := l.Take()
 	for _, n := range waiting {
 		if b := encode(n); len(b) > 0 {
 			out = append(out, b)
+			if p, ok := n.News.(*notices.Posted); ok && oldest == 0 {
+				oldest = p.Event.At
+			}
 		}
 	}
-	return out, ended
+	return out, oldest, ended
 }
 
 // write sends parts of a stream while the sign-in lasts. If it fails without a reason, the client has gone.
-func (c *call) write(parts [][]byte) (why hub.Reason, ok bool) {
+func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool) {
 	rc := http.NewResponseController(c.w)
 	_ = rc.SetWriteDeadline(time.Now().Add(writeWithin)) // without deadlines, the server's limits apply
 	for _, b := range parts {
@@ -113,5 +120,8 @@ func (c *call) write(parts [][]byte) (why hub.Reason, ok bool) {
 		}
 	}
 	clear(parts) // an idle stream must not keep them
-	return "", rc.Flush() == nil
+	if ok = rc.Flush() == nil; ok && oldest != 0 {
+		c.front.cfg.Metrics.deliver.Observe(max(0, time.Since(oldest.UTC()).Seconds()))
+	}
+	return "", ok
 }

@@ -80,6 +80,7 @@ type Service struct {
 	mu      sync.Mutex
 	uploads map[Key]*upload
 	missing int
+	counted bool // missing has been counted to the end of the list of files
 }
 
 // New returns a service. Run must run.

@@ -91,3 +91,10 @@ func (s *Service) Check(ctx context.Context) error {
 	}
 	return nil
 }
+
+// Counted reports whether Check knows of all files that this node lacks.
+func (s *Service) Counted() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.counted || s.cfg.Bucket != nil
+}

@@ -299,6 +299,9 @@ func (s *Service) Run(ctx context.Context) {
 			seen = last
 			continue
 		}
+		s.mu.Lock()
+		s.counted = err == nil
+		s.mu.Unlock()
 		select {
 		case <-ctx.Done():
 			return

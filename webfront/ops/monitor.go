@@ -2,7 +2,9 @@ package ops
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -37,8 +39,8 @@ type state struct {
 
 // NewMonitor returns a monitor. Run starts it.
 func NewMonitor(checks []Check, logger *slog.Logger) *Monitor {
-	return &Monitor{checks: checks, logger: logger, state: make([]state, len(checks)),
-		desc: prometheus.NewDesc("parley_health_check", "Checks of /readyz: 0 passed, 1 warning, 2 failed.", []string{"check"}, nil)}
+	return &Monitor{checks: checks, logger: logger, state: slices.Repeat([]state{{err: Unchecked("the node has just started")}}, len(checks)),
+		desc: prometheus.NewDesc("parley_health_check", "Checks of /readyz: 0 passed, 1 warning, 2 failed. One that could not look is left out.", []string{"check"}, nil)}
 }
 
 // Run runs the checks until ctx ends.
@@ -77,7 +79,11 @@ func (m *Monitor) note(errs []error, regular bool) {
 	m.ran = time.Now()
 	for i, c := range m.checks {
 		s := &m.state[i]
-		if s.err = errs[i]; s.err == nil {
+		if s.err = errs[i]; unchecked(s.err) {
+			s.times = 0
+			continue
+		}
+		if s.err == nil {
 			if s.said {
 				m.logger.Info("health check passes again", "check", c.Name)
 			}
@@ -94,12 +100,30 @@ func (m *Monitor) note(errs []error, regular bool) {
 	}
 }
 
-// Problems returns the checks that failed in the last run, each with its reason.
-func (m *Monitor) Problems() (out []string) {
+// results yields each check with its last result. Results that are too old to tell anything are replaced by one failure.
+func (m *Monitor) results(yield func(Check, error) bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if age := time.Since(m.ran); !m.ran.IsZero() && age >= staleAfter {
+		yield(Check{Name: "checks"}, fmt.Errorf("the health checks have not ended for %v: look at the disks of this node", age.Round(time.Second)))
+		return
+	}
 	for i, c := range m.checks {
-		if err := m.state[i].err; err != nil {
+		if !yield(c, m.state[i].err) {
+			return
+		}
+	}
+}
+
+// Problems returns the checks that failed in the last run, each with its reason.
+func (m *Monitor) Problems() []string { return m.list(failed) }
+
+// Unchecked returns the checks that could not look in the last run, each with its reason.
+func (m *Monitor) Unchecked() []string { return m.list(unchecked) }
+
+func (m *Monitor) list(which func(error) bool) (out []string) {
+	for c, err := range m.results {
+		if which(err) {
 			out = append(out, c.Name+": "+flat(err))
 		}
 	}
@@ -111,7 +135,7 @@ func (m *Monitor) ready(now time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for i, c := range m.checks {
-		if err := m.state[i].err; err != nil && !c.warns(err) {
+		if err := m.state[i].err; failed(err) && !c.warns(err) {
 			return false
 		}
 	}
@@ -122,7 +146,7 @@ func (m *Monitor) ready(now time.Time) bool {
 func (m *Monitor) alive(ctx context.Context) bool {
 	live := living(m.checks)
 	for i, err := range runAll(ctx, live, nil) {
-		if err != nil && !live[i].warns(err) {
+		if failed(err) && !live[i].warns(err) {
 			return false
 		}
 	}
@@ -134,12 +158,12 @@ func (m *Monitor) Describe(ch chan<- *prometheus.Desc) { ch <- m.desc }
 
 // Collect implements prometheus.Collector.
 func (m *Monitor) Collect(ch chan<- prometheus.Metric) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for i, c := range m.checks {
+	for c, err := range m.results {
 		v := 0.0
-		switch err := m.state[i].err; {
+		switch {
 		case err == nil:
+		case unchecked(err):
+			continue
 		case c.warns(err):
 			v = 1
 		default:

@@ -33,6 +33,8 @@ func TestMonitor(t *testing.T) {
 		{[]error{down, low, voteless}, "leader: nobody leads; disk: nearly full; vote: no vote", "1 2 1", 2},
 		{[]error{down, low, voteless}, "leader: nobody leads; disk: nearly full; vote: no vote", "1 2 1", 2},
 		{[]error{nil, low, nil}, "disk: nearly full", "1 0 0", 3},
+		{[]error{nil, Unchecked("no answer"), nil}, "", "0 0", 3}, // neither passed nor mended
+		{[]error{nil, nil, nil}, "", "0 0 0", 4},
 	}
 	for i, s := range steps {
 		m.note(s.errs, true)
@@ -45,6 +47,21 @@ func TestMonitor(t *testing.T) {
 		if got := strings.Count(log.String(), "\n"); got != s.lines {
 			t.Errorf("step %d: %d lines in the log, want %d:\n%s", i, got, s.lines, log.String())
 		}
+	}
+}
+
+// Nothing counts as passed before the first run, or when the last one is long ago because a check hangs.
+func TestNoResultsWithoutARun(t *testing.T) {
+	m := NewMonitor([]Check{{Name: "disk"}}, slog.New(slog.DiscardHandler))
+	r := prometheus.NewRegistry()
+	r.MustRegister(m)
+	if all, err := r.Gather(); err != nil || len(all) != 0 || len(m.Unchecked()) != 1 || len(m.Problems()) != 0 {
+		t.Errorf("before the first run: %v, %v, %v, %v", all, err, m.Unchecked(), m.Problems())
+	}
+	m.note([]error{nil}, true)
+	m.ran = m.ran.Add(-staleAfter)
+	if got := m.Problems(); len(got) != 1 || !strings.HasPrefix(got[0], "checks: ") || values(t, r) != "2" {
+		t.Errorf("long after the last run: %v, metric %s", got, values(t, r))
 	}
 }
 

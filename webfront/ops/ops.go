@@ -40,6 +40,16 @@ type warning struct{ error }
 
 func (w warning) Unwrap() error { return w.error }
 
+// Unchecked is the result of a check that could not look, with the reason. It has neither passed nor failed.
+type Unchecked string
+
+func (u Unchecked) Error() string { return string(u) }
+
+func unchecked(err error) bool { return errors.As(err, new(Unchecked)) }
+
+// failed reports whether a check has looked, and found something wrong.
+func failed(err error) bool { return err != nil && !unchecked(err) }
+
 // warns reports whether the node is ready in spite of an error of the check.
 func (c Check) warns(err error) bool { return c.Warn || errors.As(err, new(warning)) }
 
@@ -82,19 +92,21 @@ func health(page string, checks []Check) http.Handler {
 		}
 		errs := runAll(r.Context(), checks, excluded)
 		var b strings.Builder
-		failed := false
+		bad := false
 		for i, c := range checks {
 			switch {
 			case excluded[c.Name]:
-				fmt.Fprintf(&b, "[+]%s excluded: ok\n", c.Name)
+				fmt.Fprintf(&b, "[?]%s not checked: excluded\n", c.Name)
 				delete(excluded, c.Name)
 			case errs[i] == nil:
 				fmt.Fprintf(&b, "[+]%s ok\n", c.Name)
+			case unchecked(errs[i]):
+				fmt.Fprintf(&b, "[?]%s not checked: %s\n", c.Name, flat(errs[i]))
 			case c.warns(errs[i]):
 				fmt.Fprintf(&b, "[!]%s warning: %s\n", c.Name, flat(errs[i]))
 			default:
 				fmt.Fprintf(&b, "[-]%s failed: %s\n", c.Name, flat(errs[i]))
-				failed = true
+				bad = true
 			}
 		}
 		for name := range excluded {
@@ -104,7 +116,7 @@ func health(page string, checks []Check) http.Handler {
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		w.Header().Set("Cache-Control", "no-store")
 		switch {
-		case failed:
+		case bad:
 			w.WriteHeader(http.StatusServiceUnavailable)
 			fmt.Fprintf(w, "%s%s check failed\n", b.String(), page)
 		case q.Has("verbose"):

@@ -53,6 +53,7 @@ type Provider struct {
 	found *oidc.Provider
 	until time.Time
 	err   error // of the last probe
+	asked bool  // a probe has ended
 }
 
 // New returns a provider, without contacting it.
@@ -185,7 +186,7 @@ func (p *Provider) Watch(ctx context.Context, every time.Duration) {
 		if (err == nil) != (p.err == nil) {
 			changed = time.Now()
 		}
-		if p.err = nil; err != nil {
+		if p.asked, p.err = true, nil; err != nil {
 			p.found, p.err = nil, fmt.Errorf("%.200s", err) // the library's text includes the whole page of a web server
 		}
 		p.mu.Unlock()
@@ -193,6 +194,13 @@ func (p *Provider) Watch(ctx context.Context, every time.Duration) {
 			return
 		}
 	}
+}
+
+// Asked reports whether Watch has a result.
+func (p *Provider) Asked() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.asked
 }
 
 // Err returns why the provider did not answer when Watch asked last, or nil.

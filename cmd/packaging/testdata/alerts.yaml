@@ -27,15 +27,34 @@ tests:
       - {series: 'parley_sip_deliver_seconds_count{job="parley", instance="late"}', values: 0+5x10}
       - {series: 'parley_sip_deliver_seconds_bucket{job="parley", instance="late", le="30.0"}', values: 0+4x10}
       - {series: 'parley_sip_deliver_seconds_bucket{job="parley", instance="late", le="60.0"}', values: 0+5x10}
+      - {series: 'parley_browser_deliver_seconds_count{job="parley", instance="web"}', values: 0+5x10}
+      - {series: 'parley_browser_deliver_seconds_bucket{job="parley", instance="web", le="30"}', values: 0+4x10}
     promql_expr_test:
       - expr: count by (alertname, instance, severity) (ALERTS{alertstate="firing"})
         eval_time: 4m
         exp_samples:
           - {labels: '{alertname="ParleyQueue", instance="busy", severity="warning"}', value: 1}
           - {labels: '{alertname="ParleyMessagesLate", instance="late", severity="warning"}', value: 1}
+          - {labels: '{alertname="ParleyMessagesLate", instance="web", severity="warning"}', value: 1}
+  - name: all nodes are down, or no longer discovered
+    interval: 1m
+    input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1 1 0x8}
+      - {series: 'up{job="parley", instance="n2"}', values: 1 0x9}
+      - {series: 'up{job="parley gone", instance="n1"}', values: 1 1 stale}
+      - {series: 'up{job="parley half", instance="n1"}', values: 1x10}
+      - {series: 'up{job="parley half", instance="n2"}', values: 0x10}
+      - {series: 'up{job="printers", instance="p1"}', values: 0x10}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="ParleyAllNodesDown", job="parley"}', value: 1}
+          - {labels: '{alertname="ParleyAllNodesDown", job="parley gone"}', value: 1}
   - name: what ends soon, and who is missing
     interval: 1m
     input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x10}
       - {series: 'up{job="parley", instance="n2"}', values: 0x10}
       - {series: 'parley_raft_is_leader{job="parley", instance="n1"}', values: 0x10}
       - {series: 'parley_health_check{job="parley", instance="n1", check="leader"}', values: 2x10}

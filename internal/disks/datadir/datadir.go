@@ -50,6 +50,24 @@ func Claim(dir string, o Owner) (Identity, error) {
 	return id, nil
 }
 
+// Claimable returns why Claim would refuse a directory as not the owner's, or nil. It changes nothing, and a node may run on it.
+func Claimable(dir string, o Owner) error {
+	id, err := Read(dir)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		at := dir // a start makes what is missing
+		for err = writable(at); errors.Is(err, fs.ErrNotExist) && at != filepath.Dir(at); err = writable(at) {
+			at = filepath.Dir(at)
+		}
+	case err == nil:
+		err = id.belongs(o)
+	}
+	if err != nil {
+		return fmt.Errorf("data directory %s: %w", dir, err)
+	}
+	return nil
+}
+
 func claim(dir string, o Owner) (Identity, error) {
 	fresh, err := usable(dir)
 	if err != nil {

@@ -17,6 +17,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -51,6 +53,7 @@ type Recorder struct {
 	node   event.NodeID
 	pool   Pool
 	logger *slog.Logger
+	metric *prometheus.CounterVec
 
 	mu          sync.Mutex
 	refused     map[event.Attempts]uint64 // the keys have no count
@@ -66,8 +69,15 @@ type Recorder struct {
 
 // New returns a recorder for a node.
 func New(node event.NodeID, pool Pool, logger *slog.Logger) *Recorder {
-	return &Recorder{node: node, pool: pool, logger: logger, refused: map[event.Attempts]uint64{}, busy: make(chan struct{}, 1)}
+	metric := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_sign_ins_refused_total", Help: "Refused sign-ins, by door and cause."}, []string{"door", "cause"})
+	for _, door := range []event.Door{event.DoorPage, event.DoorProvider, event.DoorBot, event.DoorSIP, event.DoorAdmin} {
+		metric.WithLabelValues(string(door), string(event.CauseWrong)) // a rate needs the 0 before the first refusal
+	}
+	return &Recorder{node: node, pool: pool, logger: logger, metric: metric, refused: map[event.Attempts]uint64{}, busy: make(chan struct{}, 1)}
 }
+
+// Collectors returns the metrics, to be registered.
+func (r *Recorder) Collectors() []prometheus.Collector { return []prometheus.Collector{r.metric} }
 
 // Address returns the IP address in "host:port" or "host", and an empty text if there is none.
 func Address(remote string) string {
@@ -98,6 +108,7 @@ func (r *Recorder) Refused(door event.Door, cause event.Cause, typed event.Princ
 	if r == nil {
 		return
 	}
+	r.metric.WithLabelValues(string(door), string(cause)).Inc()
 	account, _ := r.pool.State().User(typed)
 	row := event.Attempts{User: account.URI, Door: door, Cause: cause, Address: Address(remote)}
 	r.mu.Lock()

@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -22,6 +24,7 @@ import (
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/files"
+	"parley/webfront/ops"
 )
 
 // Archives are the compliance feeds of a node. The caller sets the fields up to Logger, and calls Open.
@@ -37,6 +40,7 @@ type Archives struct {
 	Feeds *compliance.Feeds
 
 	wrongFiles *prometheus.GaugeVec
+	watched    atomic.Bool
 	mu         sync.Mutex
 	wrong      map[string]string // by feed: what is wrong with its files, in one line
 }
@@ -135,7 +139,8 @@ func (a *Archives) Status() []admin.FeedStatus {
 	var out []admin.FeedStatus
 	for _, s := range a.Feeds.List() {
 		fs := admin.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
-			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason, FilesError: a.wrongIn(s.Feed), Refused: s.Refused}
+			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason, FilesError: a.wrongIn(s.Feed), Refused: s.Refused,
+			Untried: a.untried(s.Feed)}
 		if s.Oldest != 0 {
 			fs.OldestAgeSeconds = max(0, time.Since(s.Oldest.UTC()).Seconds())
 		}
@@ -144,10 +149,25 @@ func (a *Archives) Status() []admin.FeedStatus {
 	return out
 }
 
-// Failing names the feeds that are paused, that fail on this node, or whose target has refused something for good.
+// untried reports whether a feed has delivered nothing since it was last set or resumed.
+func (a *Archives) untried(feed string) bool {
+	fd, _ := a.Pool.State().Feed(feed)
+	if fd.At == 0 || fd.Receipt >= fd.Revision {
+		return fd.At == 0
+	}
+	set, err := a.Log.Read(fd.Revision, 1)
+	return err != nil || len(set) == 0 || set[0].At > fd.At
+}
+
+// Failing names the feeds that are paused, that fail on this node, or whose target has refused something for good. If there are
+// none, but a target has not been reached yet, the error is an ops.Unchecked.
 func (a *Archives) Failing() error {
 	var errs []error
+	var untried []string
 	for _, s := range a.Feeds.List() {
+		if a.untried(s.Feed) {
+			untried = append(untried, s.Feed)
+		}
 		if s.State == compliance.StatePaused {
 			errs = append(errs, fmt.Errorf("feed %s is paused (%s) and archives nothing; `parley feed resume %[1]s` continues it", s.Feed, cmp.Or(s.Reason, "no reason given")))
 		}
@@ -157,6 +177,9 @@ func (a *Archives) Failing() error {
 		if s.Refused != "" {
 			errs = append(errs, fmt.Errorf("feed %s: %s", s.Feed, s.Refused))
 		}
+	}
+	if len(errs) == 0 && len(untried) > 0 {
+		return ops.Unchecked("nothing was delivered yet with the present settings of " + strings.Join(untried, ", "))
 	}
 	return errors.Join(errs...)
 }

@@ -85,6 +85,7 @@ func (a *Archives) Watch(ctx context.Context) {
 			}
 		}
 		before = feeds
+		a.watched.Store(true)
 		rest = min(max(watchEvery, watchRest*time.Since(began)), watchAtLeast)
 	}
 }
@@ -189,6 +190,9 @@ func (a *Archives) wrongIn(feed string) string {
 	defer a.mu.Unlock()
 	return a.wrong[feed]
 }
+
+// Watched reports whether Watch has looked at the files.
+func (a *Archives) Watched() bool { return a.watched.Load() }
 
 // WrongFiles names the files of feeds that are missing, altered or foreign.
 func (a *Archives) WrongFiles() error {

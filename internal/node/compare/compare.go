@@ -40,6 +40,7 @@ type Comparer struct {
 
 	differing atomic.Pointer[[]event.NodeID] // nodes that differed from this one; nil: nodes are not compared
 	rounds    rounds
+	compared  atomic.Bool
 }
 
 // ahead is how far in the future the compared offset is on a busy pool: all nodes must get the question before they reach it.
@@ -61,6 +62,7 @@ func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Re
 		if at > c.Log.Head().Offset { // a log that differs does not grow: the others must be asked where it ends
 			v, err = c.Once(ctx)
 		}
+		c.compared.Store(len(v.Answers) > 0)
 		if err != nil {
 			c.Logger.Debug("nodes were not compared", "error", err) // the node is busy or alone: try again next time
 			continue
@@ -79,6 +81,9 @@ func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Re
 	}
 	return nil
 }
+
+// Compared reports whether the last attempt has compared this node with another one.
+func (c *Comparer) Compared() bool { return c.compared.Load() }
 
 // Differing names the nodes that differed from this one.
 func (c *Comparer) Differing() error {

@@ -26,7 +26,7 @@ const (
 func diskProblem(r disk.Room, err error) error {
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
-		return nil
+		return ops.Unchecked("this system does not tell the free space")
 	case err != nil:
 		return ops.Warning(fmt.Errorf("the free space of the data disk is not known: %w", err))
 	case r.Free < diskFull:

@@ -44,7 +44,7 @@ func Search(lag uint64) error {
 // Connections warns when nine tenths of the SIP connections are in use, and fails when all are. f is nil while the node accepts none.
 func Connections(f *sipfront.Front) error {
 	if f == nil {
-		return nil
+		return ops.Unchecked("the node accepts no SIP clients now")
 	}
 	open, limit := f.Connections()
 	const advice = "spread the clients with `parley pool balance`, add a node, or raise sip.max_connections"
@@ -74,10 +74,10 @@ func Passwords(s *chat.State, vault *passwords.Vault) error {
 	return nil
 }
 
-// Provider reports a sign-in service that does not answer. p is nil if there is none.
+// Provider reports a sign-in service that does not answer.
 func Provider(p *provider.Provider) error {
-	if p == nil {
-		return nil
+	if !p.Asked() {
+		return ops.Unchecked("the first question has no answer yet")
 	}
 	if err := p.Err(); err != nil {
 		return fmt.Errorf("nobody can sign in with %s; users who are signed in go on, and passwords work. Check the service at oidc.issuer: %w", p.Name(), err)

@@ -59,7 +59,7 @@ func TestDiskProblem(t *testing.T) {
 		{disk.Room{Free: 100 << 30, Total: 10 << 40}, nil, "200 [+]x ok"}, // little of a large disk is much
 		{disk.Room{Free: 1 << 20, Total: 100 << 30}, nil, "503 [-]x failed: the data disk is full"},
 		{disk.Room{}, syscall.EIO, "200 [!]x warning: the free space of the data disk is not known"},
-		{disk.Room{}, errors.ErrUnsupported, "200 [+]x ok"},
+		{disk.Room{}, errors.ErrUnsupported, "200 [?]x not checked"},
 	} {
 		if got := readyz(diskProblem(c.room, c.err)); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%+v, %v: %s, want %s", c.room, c.err, got, c.want)

@@ -62,11 +62,14 @@ func NewestBackup(ctx context.Context, c *client.Client, dir string, nodes []adm
 	}
 	if !slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Committed >= end }) {
 		b.Foreign = slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader })
+		if !b.Foreign {
+			b.Unmatched = errors.New("the pool has no leader")
+		}
 		return b, nil
 	}
 	q := url.Values{"from": {fmt.Sprint(end)}, "to": {fmt.Sprint(end)}}
 	at, err := c.Verify(ctx, q, func(_, _ event.Offset) {})
 	// After an error nothing is known: the user may not verify the log, or the node that was asked is behind.
-	b.Foreign = err == nil && (at.Chain != last.To.Chain || at.Restored)
+	b.Foreign, b.Unmatched = err == nil && (at.Chain != last.To.Chain || at.Restored), err
 	return b, nil
 }

@@ -22,7 +22,7 @@ const (
 	late = 26 * time.Hour
 )
 
-// Facts are what is known about a pool. Examine does not check what is nil.
+// Facts are what is known about a pool. What is nil is not known.
 type Facts struct {
 	Now      time.Time     // halfway between the question for Machines and the answer, by the clock of this machine
 	Within   time.Duration // by how much Now may be wrong
@@ -38,8 +38,9 @@ type Backup struct {
 	Dir  string
 	Last time.Time // zero: there is none
 	// Foreign says that the pool does not have the last event of the backup, or was restored from it.
-	Foreign bool
-	Broken  error // why it cannot be restored, as far as the headers of its files tell
+	Foreign   bool
+	Unmatched error // why Foreign is not known
+	Broken    error // why it cannot be restored, as far as the headers of its files tell
 }
 
 // Finding is one line of the answer.
@@ -47,13 +48,42 @@ type Finding struct {
 	Check string `json:"check"`
 	OK    bool   `json:"ok"`
 	Nodes string `json:"nodes,omitempty"` // that it is about; empty: the pool
-	Text  string `json:"text"`            // what was found, and what to do if it is not OK
+	// Skipped says that the check could not look, for a reason that needs no action. It is not OK then.
+	Skipped bool   `json:"skipped,omitempty"`
+	Text    string `json:"text"` // what was found, and what to do if it is not OK
 }
+
+// ToDo reports whether somebody has to act.
+func (x Finding) ToDo() bool { return !x.OK && !x.Skipped }
+
+// String returns the line for people.
+func (x Finding) String() string {
+	mark := "TO DO"
+	switch {
+	case x.OK:
+		mark = "ok"
+	case x.Skipped:
+		mark = "?"
+	}
+	text := strings.Join(strings.Fields(x.Text), " ")
+	if x.Nodes != "" {
+		text = x.Nodes + ": " + text
+	}
+	return fmt.Sprintf("%-5s  %-12s  %s", mark, x.Check, text)
+}
+
+// Unreached is all that can be said of a pool that Ask could not ask.
+func Unreached(err error) []Finding { return []Finding{{Check: "reach", Text: err.Error()}} }
 
 type findings []Finding
 
 func (f *findings) ok(check, format string, args ...any) {
 	*f = append(*f, Finding{Check: check, OK: true, Text: fmt.Sprintf(format, args...)})
+}
+
+// unknown adds the line of a check that could not look.
+func (f *findings) unknown(check string, node event.NodeID, format string, args ...any) {
+	*f = append(*f, Finding{Check: check, Skipped: true, Nodes: string(node), Text: "not checked: " + fmt.Sprintf(format, args...)})
 }
 
 // bad adds a finding. If another node has the same one, the node is added to that.
@@ -89,7 +119,7 @@ func Examine(f Facts) []Finding {
 	if len(out) > 0 {
 		return out
 	}
-	for _, look := range []func(Facts, *findings){health, versions, members, quorum, clocks, certificates, disks, feeds, backups, settings} {
+	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
 	}
 	return out
@@ -110,9 +140,54 @@ func health(f Facts, out *findings) {
 		}
 	}
 	if out.bads() == before {
-		out.ok("health", "all %d nodes are ready, and all their checks pass", len(f.Nodes))
+		out.ok("health", "all %d nodes say that they are ready, and none of their checks fails%s", len(f.Nodes), skippedChecks(f))
 	}
 }
+
+// skippedChecks returns the end of a line that names the health checks which could not look.
+func skippedChecks(f Facts) string {
+	var names []string
+	for _, n := range f.Nodes {
+		for _, text := range n.Unchecked {
+			name, _, _ := strings.Cut(text, ": ")
+			names = append(names, name)
+		}
+	}
+	if slices.Sort(names); len(names) == 0 {
+		return ""
+	}
+	return "; not checked everywhere: " + strings.Join(slices.Compact(names), ", ") + " (`parley pool status --json` says why)"
+}
+
+// but returns the end of a line that names the nodes whose machines a check has not seen. sees tells that of one that has answered.
+func (f Facts) but(sees func(admin.Machine) bool) string {
+	var left []event.NodeID
+	for _, n := range f.Nodes {
+		if !slices.ContainsFunc(f.known(), func(m admin.Machine) bool { return m.Node == n.Node && sees(m) }) {
+			left = append(left, n.Node)
+		}
+	}
+	if len(left) == 0 {
+		return ""
+	}
+	return "; not checked: " + event.And(left)
+}
+
+func anyMachine(admin.Machine) bool { return true }
+
+// reported reports whether a health check fails or warns on some node. The line of health has it, and no other line may call it ok.
+func (f Facts) reported(check string) bool {
+	return slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Reports(check) })
+}
+
+// machines says so if the checks that need the machines have nothing to look at.
+func machines(f Facts, out *findings) {
+	if len(f.known()) == 0 {
+		out.bad("machines", "", "voters, clocks, certificates, disks and settings were not checked, because the node that was asked cannot tell them now: "+again)
+	}
+}
+
+const again = "try again when it is ready, or ask another one with --server"
 
 func versions(f Facts, out *findings) {
 	var all []string
@@ -208,8 +283,12 @@ func clocks(f Facts, out *findings) {
 	if d := f.Now.Sub(time.UnixMilli(known[0].AskedMS).Add(middle)); d.Abs() > clockOff+f.Within {
 		out.bad("clocks", "", "the clock of this machine is %s the pool: check the time synchronisation of both", apart(d))
 	}
-	if out.bads() == before {
-		out.ok("clocks", "no clock is off by more than %v", clockOff)
+	switch {
+	case out.bads() > before || f.reported("clock"):
+	case len(known) == 1:
+		out.ok("clocks", "the clock of %s is within %v of that of this machine%s", known[0].Node, (clockOff + f.Within).Round(100*time.Millisecond), f.but(anyMachine))
+	default:
+		out.ok("clocks", "no clock is off by more than %v%s", clockOff, f.but(anyMachine))
 	}
 }
 
@@ -226,8 +305,8 @@ func certificates(f Facts, out *findings) {
 		return
 	}
 	first := slices.MinFunc(known, func(a, b admin.Machine) int { return cmp.Compare(a.Certificate, b.Certificate) })
-	if end := time.Unix(first.Certificate, 0); end.Sub(f.Now) > 60*24*time.Hour { // after that the checks of the node warn
-		out.ok("certificates", "the first one expires on %s, that of %s", end.UTC().Format(time.DateOnly), first.Node)
+	if end := time.Unix(first.Certificate, 0); end.Sub(f.Now) > 60*24*time.Hour && !f.reported("certificate") { // after that the checks of the node warn
+		out.ok("certificates", "the first one expires on %s, that of %s%s", end.UTC().Format(time.DateOnly), first.Node, f.but(anyMachine))
 	}
 	public := slices.DeleteFunc(slices.Clone(known), func(m admin.Machine) bool { return m.PublicCertificate == 0 })
 	warned := slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool {
@@ -258,8 +337,13 @@ func disks(f Facts, out *findings) {
 			least = m
 		}
 	}
-	if out.bads() == before && least.Node != "" {
-		out.ok("disks", "%s has the least room: %s of %s; log and derived data grow by %s a day", least.Node, size(least.DiskFree), size(least.DiskSize), size(least.GrowthPerDay))
+	switch {
+	case out.bads() > before || f.reported("disk") || len(f.known()) == 0:
+	case least.Node == "":
+		out.unknown("disks", "", "the systems of the nodes do not tell the free space")
+	default:
+		out.ok("disks", "%s has the least room: %s of %s; log and derived data grow by %s a day%s", least.Node, size(least.DiskFree), size(least.DiskSize), size(least.GrowthPerDay),
+			f.but(func(m admin.Machine) bool { return m.DiskSize > 0 }))
 	}
 }
 
@@ -280,6 +364,7 @@ func size(n uint64) string {
 
 func feeds(f Facts, out *findings) {
 	if f.Feeds == nil {
+		out.bad("feeds", "", "they were not checked, because the node that was asked cannot tell them now: "+again)
 		return
 	}
 	before := out.bads()
@@ -300,13 +385,19 @@ func feeds(f Facts, out *findings) {
 				say("%s", text)
 			}
 		}
+		switch {
+		case x.State == "standby":
+			say("no node says that it delivers this feed: if that stays so, start the nodes that are down, and look at their log messages")
+		case x.Untried && x.State != "paused" && x.LastError == "":
+			out.unknown("feeds", x.Owner, "%s has delivered nothing with its present settings yet, so its archive may not work", x.Feed)
+		}
 	}
 	switch {
 	case out.bads() > before:
 	case len(f.Feeds) == 0:
 		out.ok("feeds", "the pool has no feeds: nothing is archived")
 	default:
-		out.ok("feeds", "feeds that deliver: %d", len(f.Feeds))
+		out.ok("feeds", "feeds whose last delivery has succeeded: %d", len(f.Feeds))
 	}
 }
 
@@ -322,7 +413,10 @@ func backups(f Facts, out *findings) {
 	case f.Now.Sub(b.Last) > late:
 		out.bad("backup", "", "the newest file in %s is of %s: run `parley backup create` every day", b.Dir, b.Last.UTC().Format(time.DateOnly))
 	default:
-		out.ok("backup", "the newest file in %s is %v old", b.Dir, f.Now.Sub(b.Last).Round(time.Second))
+		out.ok("backup", "the newest file in %s is %v old; only `parley backup verify` reads the contents", b.Dir, f.Now.Sub(b.Last).Round(time.Second))
+		if b.Unmatched != nil {
+			out.unknown("backup", "", "whether it is of this pool: %v", b.Unmatched)
+		}
 	}
 }
 
@@ -337,7 +431,7 @@ func settings(f Facts, out *findings) {
 		}
 	}
 	if len(f.known()) > 0 && out.bads() == before {
-		out.ok("settings", "nothing unusual")
+		out.ok("settings", "nothing unusual%s", f.but(anyMachine))
 	}
 }
 

@@ -1,6 +1,8 @@
 package doctor
 
 import (
+	"errors"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -73,15 +75,16 @@ func TestExamine(t *testing.T) {
 		"a slow answer tells less": {func(f *Facts) {
 			f.Now, f.Within = now.Add(2*time.Second), 3*time.Second
 		}, ""},
-		"a disk fills":     {func(f *Facts) { f.Machines[2].GrowthPerDay = 10e9 }, "disks/n3/within 5 days"},
-		"a feed fails":     {func(f *Facts) { f.Feeds[0].LastError = "disk is read-only" }, "feeds/n1/archive: the last attempt failed: disk is read-only"},
-		"a feed is paused": {func(f *Facts) { f.Feeds[0].State, f.Feeds[0].Reason = "paused", "moving" }, "feeds/n1/parley feed resume archive"},
-		"a feed is late":   {func(f *Facts) { f.Feeds[0].OldestAgeSeconds = 2 * 86400 }, "feeds/n1/events have waited for 48h"},
-		"no backup":        {func(f *Facts) { f.Backup.Last = time.Time{} }, "backup//parley backup create"},
-		"an old backup":    {func(f *Facts) { f.Backup.Last = now.AddDate(0, 0, -3) }, "backup//2031-05-03"},
-		"another backup":   {func(f *Facts) { f.Backup.Foreign = true }, "backup//is not of this pool"},
-		"a setting":        {func(f *Facts) { f.Machines[0].Unusual = []string{"demo: on"} }, "settings/n1/demo: on"},
-		"an older program": {func(f *Facts) { f.Machines = nil }, ""},
+		"a disk fills":            {func(f *Facts) { f.Machines[2].GrowthPerDay = 10e9 }, "disks/n3/within 5 days"},
+		"a feed fails":            {func(f *Facts) { f.Feeds[0].LastError = "disk is read-only" }, "feeds/n1/archive: the last attempt failed: disk is read-only"},
+		"a feed is paused":        {func(f *Facts) { f.Feeds[0].State, f.Feeds[0].Reason = "paused", "moving" }, "feeds/n1/parley feed resume archive"},
+		"a feed is late":          {func(f *Facts) { f.Feeds[0].OldestAgeSeconds = 2 * 86400 }, "feeds/n1/events have waited for 48h"},
+		"no backup":               {func(f *Facts) { f.Backup.Last = time.Time{} }, "backup//parley backup create"},
+		"an old backup":           {func(f *Facts) { f.Backup.Last = now.AddDate(0, 0, -3) }, "backup//2031-05-03"},
+		"another backup":          {func(f *Facts) { f.Backup.Foreign = true }, "backup//is not of this pool"},
+		"a setting":               {func(f *Facts) { f.Machines[0].Unusual = []string{"demo: on"} }, "settings/n1/demo: on"},
+		"a node that is behind":   {func(f *Facts) { f.Machines, f.Feeds = nil, nil }, "machines//were not checked\nfeeds//were not checked"},
+		"a feed without an owner": {func(f *Facts) { f.Feeds[0].State = "standby" }, "feeds/n1/no node says that it delivers"},
 	} {
 		f := healthy()
 		c.change(&f)
@@ -103,6 +106,41 @@ func TestExamine(t *testing.T) {
 			if bad[i].Check != w[0] || bad[i].Nodes != w[1] || !strings.Contains(bad[i].Text, w[2]) {
 				t.Errorf("%s: %+v, want %q", name, bad[i], w)
 			}
+		}
+	}
+}
+
+// No line says ok for what was not looked at.
+func TestOKMeansChecked(t *testing.T) {
+	n3Down := func(f *Facts) {
+		f.Nodes[2], f.Machines[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown}, admin.Machine{Node: "n3", Error: "refused"}
+	}
+	for _, c := range []struct {
+		change      func(*Facts)
+		check, want string // a pattern for all lines of the check
+	}{
+		{func(*Facts) {}, "clocks", `^ok .* 1s\n$`},
+		{n3Down, "clocks", `^ok .*; not checked: n3\n$`},
+		{n3Down, "certificates", `^ok .*; not checked: n3\n$`},
+		{n3Down, "disks", `^ok .*; not checked: n3\n$`},
+		{n3Down, "settings", `^ok .*; not checked: n3\n$`},
+		{func(f *Facts) { f.Machines[0].DiskSize = 0 }, "disks", `^ok .*; not checked: n1\n$`},
+		{func(f *Facts) { f.Machines = []admin.Machine{{Node: "n1"}} }, "disks", `^[?] .*not checked`},
+		{func(f *Facts) { f.Nodes[0].Problems = []string{"disk: nearly full"} }, "disks", `^$`},
+		{func(f *Facts) { f.Nodes[0].Problems = []string{"certificate: new files cannot be used"} }, "certificates", `^$`},
+		{func(f *Facts) { f.Nodes[1].Unchecked = []string{"nodes-agree: not yet"} }, "health", `^ok .*; not checked everywhere: nodes-agree `},
+		{func(f *Facts) { f.Feeds[0].Untried = true }, "feeds", `^[?] .*n1: not checked: archive has delivered nothing.*\n$`},
+		{func(f *Facts) { f.Backup.Unmatched = errors.New("forbidden") }, "backup", `\n[?] .*whether it is of this pool: forbidden\n$`},
+	} {
+		f, got := healthy(), ""
+		c.change(&f)
+		for _, x := range Examine(f) {
+			if x.Check == c.check {
+				got += x.String() + "\n"
+			}
+		}
+		if !regexp.MustCompile(c.want).MatchString(got) {
+			t.Errorf("%s: %q, want %s", c.check, got, c.want)
 		}
 	}
 }

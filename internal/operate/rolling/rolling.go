@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -79,19 +80,41 @@ func Status(ctx context.Context, c *client.Client) (all []admin.NodeStatus, err 
 	return c.Status(ctx)
 }
 
+// Check asks nodes whether they would start again, so that a rolling restart does not end halfway. all is their status.
+func (r *Restart) Check(ctx context.Context, all []admin.NodeStatus, nodes []event.NodeID) error {
+	for _, n := range all {
+		switch {
+		case !slices.Contains(nodes, n.Node):
+		case !event.Knows(n.Version, "v0.3"):
+			r.Say(n.Node, "runs version "+n.Version+", which cannot check its configuration before a restart")
+		default:
+			if err := r.Client.Do(ctx, client.Request{Method: http.MethodPost, Path: []string{"members", string(n.Node), "restart"},
+				Query: url.Values{"what_if": {"true"}}, Slow: true, Patience: client.ElectWithin}, nil); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// stepsWithin limits the drain of a node and the request to restart it.
+const stepsWithin = 2 * time.Minute
+
 // Node drains a node, restarts it, and returns when it is ready again.
 func (r *Restart) Node(ctx context.Context, id event.NodeID) error {
 	before, err := r.find(ctx, id)
 	if err != nil {
 		return err
 	}
+	steady, cancel := context.WithTimeout(context.WithoutCancel(ctx), stepsWithin) // an interrupt must not leave the node drained
+	defer cancel()
 	r.Say(id, "is drained")
-	if err := r.ask(ctx, id, "drain"); err != nil {
+	if err := r.ask(steady, id, "drain"); err != nil {
 		return err
 	}
 	r.Say(id, "restarts")
-	if err := r.ask(ctx, id, "restart"); err != nil {
-		if r.Client.Do(ctx, client.Request{Method: http.MethodDelete, Path: []string{"members", string(id), "drain"}}, nil) != nil {
+	if err := r.ask(steady, id, "restart"); err != nil {
+		if r.Client.Do(steady, client.Request{Method: http.MethodDelete, Path: []string{"members", string(id), "drain"}}, nil) != nil {
 			err = fmt.Errorf("%w; the node is drained: `parley pool drain %s --undo` lets it accept clients again", err, id)
 		}
 		return err

@@ -1,0 +1,106 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"reflect"
+
+	"parley/internal/disks/datadir"
+	"parley/internal/setup/config"
+	"parley/internal/setup/pki"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Restarter restarts the process of a node.
+type Restarter struct {
+	// Next lets the installed program check the configuration, and returns what the node would start with.
+	Next func(context.Context) (Next, error)
+	// Begin ends the process and starts it again.
+	Begin func()
+}
+
+// Next is what a node would start with.
+type Next struct {
+	Version string
+	Config  *config.Config // nil: only the installed program can read it
+}
+
+// OnRestart lets administrators restart this node.
+func (n *Node) OnRestart(r Restarter) { n.restart.Store(&r) }
+
+var errSharedProcess = chat.Refuse(chat.CodeConflict, "the node runs in one process with other nodes: stop this process, and start it again")
+
+// Restart returns the function that restarts the node, if the pool goes on meanwhile.
+func (p adminPool) Restart() (begin func(), err error) {
+	r := p.n.restart.Load()
+	if r == nil {
+		return nil, errSharedProcess
+	}
+	return r.Begin, p.n.members.MayStop()
+}
+
+// mayStart refuses the restart of a node that would stay down.
+func (n *Node) mayStart(ctx context.Context) error {
+	r := n.restart.Load()
+	if r == nil || r.Next == nil {
+		return errSharedProcess
+	}
+	next, err := r.Next(ctx)
+	if err == nil {
+		err = next.follows(&n.cfg, n.views.State().Format())
+	}
+	if err != nil {
+		return chat.Refuse(chat.CodeConflict, "%s would not start again: %v", n.id, err)
+	}
+	return nil
+}
+
+// follows finds what a check of the configuration alone cannot: whether it fits the pool, the data and the machine of a node that runs.
+func (next Next) follows(now *config.Config, format string) error {
+	if !event.Knows(next.Version, "v"+format) {
+		return fmt.Errorf("the installed program has version %s, and the pool's data need %s or later", next.Version, format)
+	}
+	c := next.Config
+	if c == nil {
+		return nil
+	}
+	if c.Node != now.Node {
+		return fmt.Errorf("its configuration now calls it %s", c.Node)
+	}
+	id, err := pki.LoadIdentity(c.TLS.CA, c.TLS.Cert, c.TLS.Key)
+	if err != nil {
+		return err
+	}
+	owner := datadir.Owner{Node: event.NodeID(c.Node)}
+	if owner.Authorities, err = id.Authorities(); err != nil {
+		return err
+	}
+	return errors.Join(datadir.Claimable(c.Data, owner), canListen(now.Listen, c.Listen))
+}
+
+// canListen tries the addresses of a new configuration. A port that the node has now will be free, so there it tries only the host.
+func canListen(now, next config.Listen) error {
+	own := map[string]bool{}
+	for _, addr := range reflect.ValueOf(now).Fields() {
+		_, port, _ := net.SplitHostPort(addr.String()) // an empty one has no port
+		own[port] = true
+	}
+	for key, addr := range reflect.ValueOf(next).Fields() {
+		host, port, err := net.SplitHostPort(addr.String())
+		if err != nil {
+			continue // it is not set
+		}
+		if own[port] {
+			port = "0"
+		}
+		l, err := listen(net.JoinHostPort(host, port), "the next start", "listen."+key.Tag.Get("koanf"))
+		if err != nil {
+			return err
+		}
+		l.Close() //nolint:errcheck // it was only tried
+	}
+	return nil
+}

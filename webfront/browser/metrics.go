@@ -1,0 +1,38 @@
+package browser
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/log/event"
+)
+
+// Metrics measures the fronts of a node, which follow each other when it is drained and taken back.
+type Metrics struct {
+	streams *prometheus.GaugeVec
+	deliver prometheus.Histogram
+}
+
+// NewMetrics returns metrics at zero.
+func NewMetrics() *Metrics {
+	m := &Metrics{
+		streams: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_browser_streams", Help: "Open streams of events now, by client: tabs of the chat page, and bots."}, []string{"client"}),
+		deliver: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_browser_deliver_seconds",
+			Help:    "From a post's time stamp to its hand-over to the network for one stream; of posts that go together, the oldest.",
+			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60}}),
+	}
+	m.streamsOf(event.DoorPage)
+	m.streamsOf(event.DoorBot)
+	return m
+}
+
+// Collectors returns the metrics, to be registered.
+func (m *Metrics) Collectors() []prometheus.Collector {
+	return []prometheus.Collector{m.streams, m.deliver}
+}
+
+func (m *Metrics) streamsOf(door event.Door) prometheus.Gauge {
+	if door != event.DoorBot {
+		door = event.DoorPage
+	}
+	return m.streams.WithLabelValues(string(door))
+}
