@@ -72,7 +72,9 @@ type drillRun struct {
 	key                    backupKey
 	nodes, clients, runs   int
 	listeners              int
-	within                 time.Duration
+	within, maxGap         time.Duration
+	operator               string
+	leftOut                []error
 }
 
 // check refuses options with which the drills would run in vain.
@@ -88,6 +90,8 @@ func (o *drillRun) check() error {
 	switch {
 	case o.within <= 0:
 		return fmt.Errorf("--within is %v; use a time such as 5m", o.within)
+	case o.maxGap < 0:
+		return fmt.Errorf("--max-gap is %v; use a time such as 5s", o.maxGap)
 	case o.backup != "" && !o.sandbox:
 		return errors.New("--backup needs --sandbox")
 	case o.backup == "" && o.key != (backupKey{}):
@@ -106,7 +110,7 @@ func (a *app) drillRunCmd() *cobra.Command {
 		Short: "Run drills, and report their effect on users",
 		Long: "Run the named drills, or all drills (`all`), and report their effect on users: the longest delay of a message, and whether accepted messages\n" +
 			"were lost or duplicated. Simulated clients post messages throughout each drill. At the end, the command verifies the log of every node\n" +
-			"and checks that all nodes have the same state.\n\n" +
+			"and checks that all nodes have the same state. Before and after each drill, a new SIP client and a new browser must be able to post on\nevery node.\n\n" +
 			"With --sandbox, the drill runs on a throw-away pool on this machine, which is deleted afterwards.\n" +
 			"Without --sandbox, the drill runs on the pool given by --dir while people use that pool. The command creates a room and accounts\n" +
 			"named drill-… there, and removes them afterwards. The events of the drill stay in the log.",
@@ -120,6 +124,8 @@ func (a *app) drillRunCmd() *cobra.Command {
 	f.IntVar(&o.clients, "clients", 12, "number of simulated clients that post messages, `N` from 1 to 500")
 	f.IntVar(&o.listeners, "listeners", 1000, "number of additional clients in the drills reconnect-storm and large-room, `N` from 1 to 80000")
 	f.DurationVar(&o.within, "within", drill.DefaultWithin, "fail a drill if one step, such as waiting for a node to catch up, takes longer than this `DURATION`")
+	f.DurationVar(&o.maxGap, "max-gap", 0, "the objective: fail a drill if a message waits longer than this `DURATION` until it is accepted; default: no limit")
+	f.StringVar(&o.operator, "operator", "", "`NAME` of who runs the drills, for the report; default: the user of this machine")
 	f.StringVar(&o.backup, "backup", "", "with --sandbox: restore the throw-away pool from the backup in `DIR`, to drill on a copy of your data")
 	o.key.add(cmd)
 	f.IntVar(&o.runs, "runs", 1, "how many times each drill runs, `N` from 1 to 1000")
@@ -145,7 +151,7 @@ func (a *app) drillRunCmd() *cobra.Command {
 		if err != nil {
 			return usagef("drill run: %w", err)
 		}
-		o.nodes = nodes
+		o.nodes, o.leftOut = nodes, out
 		if !o.whatIf && !o.enclosed && slices.ContainsFunc(drills, func(d drill.Drill) bool { return d.Machines }) {
 			return a.enclose(cmd.Context())
 		}
@@ -240,9 +246,8 @@ func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (e
 	} else if dir, err = a.poolInUse(); err != nil {
 		return err
 	}
-	p, err := drill.Open(ctx, drill.Options{Dir: dir, Sandbox: box, Clients: o.clients, Listeners: o.listeners, Within: o.within, Say: func(s drill.Step) {
-		a.say("%s", s)
-	}})
+	p, err := drill.Open(ctx, drill.Options{Dir: dir, Sandbox: box, Clients: o.clients, Listeners: o.listeners, Within: o.within,
+		MaxGap: o.maxGap, Operator: o.operator, LeftOut: o.leftOut, Say: func(s drill.Step) { a.say("%s", s) }})
 	if err != nil {
 		return err
 	}
@@ -279,14 +284,20 @@ func (a *app) showReport(rep *drill.Report) error {
 		if err := emitAll(a, rep.Runs); err != nil {
 			return err
 		}
-		return a.emit(map[string]any{"passed": rep.Passed, "drills": rep.Drills})
+		return a.emit(map[string]any{"passed": rep.Passed, "drills": rep.Drills, "objective": rep.Objective, "operator": rep.Operator, "hosts": rep.Hosts,
+			"left_out": rep.LeftOut, "doctor_before": rep.DoctorBefore, "doctor_after": rep.DoctorAfter})
 	}
 	a.table("DRILL RUNS FAILED MESSAGES LOST DOUBLED GAP-P50 GAP-P99 GAP-MAX", func(row func(...any)) {
-		gap := func(ms float64) string { return fmt.Sprintf("%.0fms", ms) }
 		for _, d := range rep.Drills {
-			row(d.Drill, d.Runs, d.Failed, d.Posts, d.Lost, d.Doubled, gap(d.GapP50), gap(d.GapP99), gap(d.GapMax))
+			gaps := d.Gaps()
+			row(d.Drill, d.Runs, d.Failed, d.Posts, d.Count(d.Lost), d.Count(d.Doubled), gaps[0], gaps[1], gaps[2])
 		}
 	})
+	for _, x := range rep.DoctorAfter {
+		if x.ToDo() {
+			a.say("doctor, after the drills: %s", x)
+		}
+	}
 	for _, r := range rep.Runs {
 		if n := len(r.Unreached); n > 0 {
 			a.say("%s: %d accepted messages were only on the disks that the drill has destroyed; --report and --json name them", r.Drill, n)

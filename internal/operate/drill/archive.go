@@ -186,7 +186,7 @@ func (r *run) complete(a archive) error {
 	if _, doubled := count(nil, has); len(doubled) > 0 {
 		return fmt.Errorf("%d messages are more than once in the archive", len(doubled))
 	}
-	r.note("", "the archive has %d messages, each once", len(has))
+	r.note("", "the archive has all %d messages that were sent between the start of its feed and this check, each once; people go on posting", len(posts))
 	return nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/log/event"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 )
@@ -21,16 +21,22 @@ const (
 	patience = 2 * time.Second
 	// between is the pause of a client between two messages, and before it connects again.
 	between = 40 * time.Millisecond
+	// browserEvery says which clients are browsers. The others use SIP.
+	browserEvery = 4
+
+	userAgent = "parley drill"
 )
 
 // crowd are the clients that talk during a drill. Each sends one message after the other. If a message is not accepted, the client
 // sends the same one again, on a connection to another node if it has lost its own.
 type crowd struct {
-	addrs    []string // of the nodes
+	addrs    []string // of the nodes, for SIP
+	pages    []string // and for browsers
 	tls      *tls.Config
 	users    []string
 	password string
 	room     string // URI
+	roomID   event.RoomID
 	size     int
 	name     string // makes the texts of this crowd unique
 
@@ -94,41 +100,17 @@ func (c *crowd) accepted() (n int, last time.Time) {
 
 // talk is one client.
 func (c *crowd) talk(i int) {
-	at := i % len(c.addrs)
-	o := siptest.Options{User: c.users[i%len(c.users)], Epid: newDevice()}
-	var conn *siptest.Client
-	defer func() {
-		if conn != nil {
-			conn.SignOut()
-			conn.Close()
-		}
-	}()
-	try := func(n uint64, text string) (err error) {
-		if conn == nil {
-			if conn, err = c.connect(at, c.room, o); err != nil {
-				return err
-			}
-		}
-		switch status := conn.PostAs(1<<32+n, c.room, text); status {
-		case 200:
-			conn.Notices() // otherwise they would accumulate
-			return nil
-		case 0:
-			conn.Close()
-			conn = nil
-			return errors.New("a post got no answer")
-		default:
-			return fmt.Errorf("a post got the SIP status %d", status)
-		}
+	user := c.users[i%len(c.users)]
+	var d device = &phone{crowd: c, at: i % len(c.addrs), options: siptest.Options{User: user, Epid: newDevice()}}
+	if (i+1)%browserEvery == 0 && len(c.pages) > 0 {
+		d = &window{crowd: c, at: i / browserEvery % len(c.pages), tab: c.newTab(user, patience)}
 	}
+	defer d.leave()
 	for n := uint64(1); !c.stop.Load(); n++ {
 		p := post{text: fmt.Sprintf("drill %s, client %d, message %d", c.name, i+1, n), sent: time.Now()}
-		for err := try(n, p.text); err != nil; err = try(n, p.text) {
+		for err := d.post(n, p.text); err != nil; err = d.post(n, p.text) {
 			if !c.retries(err) {
 				return
-			}
-			if conn == nil {
-				at = c.another(at)
 			}
 			time.Sleep(between)
 		}
@@ -161,7 +143,7 @@ func newDevice() string { return fmt.Sprintf("%012x", rand.Uint64()>>16) }
 
 // connect signs the user of o in on a node, and joins a room. By default the client discards the messages of the room.
 func (c *crowd) connect(at int, room string, o siptest.Options) (*siptest.Client, error) {
-	o.Addr, o.TLS, o.Password, o.UserAgent, o.Timeout = c.addrs[at], c.tls, c.password, "parley drill", cmp.Or(o.Timeout, patience)
+	o.Addr, o.TLS, o.Password, o.UserAgent, o.Timeout = c.addrs[at], c.tls, c.password, userAgent, cmp.Or(o.Timeout, patience)
 	if o.OnPost == nil {
 		o.OnPost = func(*xccos.Post) {}
 	}
@@ -174,13 +156,20 @@ func (c *crowd) connect(at int, room string, o siptest.Options) (*siptest.Client
 	return conn, nil
 }
 
-// felt returns how long the accepted messages took, shortest first, and the longest time in which none was accepted.
+// felt returns how long the accepted messages took, shortest first, and the longest time in which one waited and none was accepted.
+// So that is never more than the longest wait. posts are in the order in which they were accepted.
 func felt(posts []post) (waits []time.Duration, silence time.Duration) {
-	for i, p := range posts {
+	var oldest time.Time // first attempt of a message that is not accepted yet
+	for i, p := range slices.Backward(posts) {
 		waits = append(waits, p.ok.Sub(p.sent))
-		if i > 0 {
-			silence = max(silence, p.ok.Sub(posts[i-1].ok))
+		if oldest.IsZero() || p.sent.Before(oldest) {
+			oldest = p.sent
 		}
+		quiet := p.ok.Sub(oldest)
+		if i > 0 {
+			quiet = min(quiet, p.ok.Sub(posts[i-1].ok))
+		}
+		silence = max(silence, quiet)
 	}
 	slices.Sort(waits)
 	return waits, silence

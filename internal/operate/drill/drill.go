@@ -16,7 +16,9 @@ type Drill struct {
 	Name  string
 	Does  string // what happens, for people
 	InUse bool   // it may run on a pool in use
-	Nodes int    // that it needs; 0: three
+	// Named: on a pool in use, "all" does not include it.
+	Named bool
+	Nodes int // that it needs; 0: three
 	// Machines: the nodes need machines of their own, with a network and disks.
 	Machines  bool
 	listeners bool             // it has Options.Listeners further clients
@@ -33,7 +35,7 @@ func All() []Drill {
 		{Name: "kill-follower", Does: "the process of another node is killed, and started again", do: onFollower((*run).crash)},
 		{Name: "kill-majority", Does: "most voters are killed, so posts are refused until they are started again", do: (*run).killMajority},
 		{Name: "freeze-leader", Does: "the leader's process stands still for 8 seconds, and goes on", do: onLeader((*run).freezeLeader)},
-		{Name: "rolling-restart", Does: "`parley pool restart` restarts all nodes, one after the other", do: (*run).rollingRestart},
+		{Name: "rolling-restart", Does: "`parley pool restart` restarts all nodes, one after the other", InUse: true, Named: true, do: (*run).rollingRestart},
 		{Name: "stop-all", Does: "all nodes are stopped, and started again", do: (*run).stopAll},
 		{Name: "lost-disk", Does: "a node is killed and comes back with an empty data directory", do: onFollower((*run).lostDisk)},
 		{Name: "replace-node", Does: "a node is lost for good and removed from the pool, and a new one takes its place", do: onFollower((*run).replaceNode)},
@@ -100,7 +102,7 @@ func Find(names []string, in Place) (drills []Drill, nodes int, out []error, err
 			every := in
 			every.Nodes = nodes
 			for _, d := range All() {
-				if err := every.refuses(d); err == nil {
+				if err := every.refuses(d); err == nil && (in.Sandbox || !d.Named) {
 					drills = append(drills, d)
 				} else if in.Sandbox {
 					out = append(out, err)

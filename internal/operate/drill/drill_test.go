@@ -24,6 +24,7 @@ func TestFind(t *testing.T) {
 	}{
 		{"drain hand-over", Place{}, "3 drain hand-over"},
 		{"all", Place{}, "3 hand-over drain"},
+		{"rolling-restart", Place{}, "3 rolling-restart"},
 		{"kill-leader", Place{Sandbox: true}, "3 kill-leader"},
 		{"kill-leader", Place{}, "kill-leader would harm a pool in use"},
 		{"kil-leader", Place{Sandbox: true}, `there is no drill "kil-leader"`},
@@ -65,7 +66,7 @@ func TestCount(t *testing.T) {
 		t.Error(got)
 	}
 	waits, silence := felt(posts)
-	if got := fmt.Sprint(waits, silence, percentile(waits, 50), percentile(waits, 99), percentile(nil, 50)); got != "[10ms 25ms 900ms] 910ms 25ms 900ms 0s" {
+	if got := fmt.Sprint(waits, silence, percentile(waits, 50), percentile(waits, 99), percentile(nil, 50)); got != "[10ms 25ms 900ms] 900ms 25ms 900ms 0s" {
 		t.Error(got)
 	}
 }
@@ -85,14 +86,14 @@ func TestReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Report{Pool: "x.test", Passed: true, Drills: []Summary{{Drill: "drain", Runs: 1, GapP50: 12.4}},
+	r := &Report{Pool: "x.test", Passed: true, Drills: []Summary{{Drill: "drain", Runs: 1, GapP50: 12.4, GapMax: 12.4}},
 		Runs: []Result{{Drill: "drain", Steps: []Step{{After: 1500 * time.Millisecond, Node: "n1", What: "<is drained>"}}}}}
 	base := filepath.Join(dir, "report")
 	if err := r.Write(base, keys[0]); err != nil {
 		t.Fatal(err)
 	}
 	html, err := os.ReadFile(base + ".html")
-	if err != nil || !strings.Contains(string(html), "1.50 s</td><td>n1 &lt;is drained&gt;") || !strings.Contains(string(html), "12 ms") {
+	if err != nil || !strings.Contains(string(html), "1.50 s</td><td>n1 &lt;is drained&gt;") || strings.Count(string(html), "12ms") != 1 {
 		t.Errorf("%v\n%s", err, html)
 	}
 	if pool, err := Verify(base+".sig", public); err != nil || pool != "x.test" {
@@ -110,6 +111,17 @@ func TestReport(t *testing.T) {
 	}
 	if _, err := Verify(base+".sig", public); err == nil || !strings.Contains(err.Error(), "report.json was changed") {
 		t.Errorf("a change is not found: %v", err)
+	}
+}
+
+// A report that version 0.2 has signed still verifies.
+func TestReleasedReport(t *testing.T) {
+	public, err := os.ReadFile("testdata/0.2.vkey")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if pool, err := Verify("testdata/0.2.sig", string(public)); err != nil || pool != "drill.test" {
+		t.Errorf("%s, %v", pool, err)
 	}
 }
 
@@ -145,7 +157,7 @@ func TestRunWithoutAPool(t *testing.T) {
 		t.Fatal(err)
 	}
 	rep, err := (&Pool{api: api}).Run(t.Context(), All(), 2)
-	if err != nil || rep.Passed || len(rep.Runs) != 1 || rep.Drills[0].Failed != 1 {
+	if err != nil || rep.Passed || len(rep.Runs) != 1 || rep.Drills[0].Failed != 1 || rep.Drills[0].Count(0) != "?" || rep.Drills[0].Gaps()[2] != "-" || !rep.DoctorBefore[0].ToDo() {
 		t.Errorf("%+v, %v", rep, err)
 	}
 }

@@ -157,7 +157,7 @@ func (r *run) unreached(site []event.NodeID) error {
 	r.crowd.mu.Lock()
 	defer r.crowd.mu.Unlock()
 	r.result.Unreached, _ = count(r.crowd.posts, held)
-	r.note("", "%d of %d accepted messages had not reached the nodes that are left", len(r.result.Unreached), len(r.crowd.posts))
+	r.note("", "%d of the %d messages that were accepted so far had not reached the nodes that are left", len(r.result.Unreached), len(r.crowd.posts))
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"parley/internal/client"
 	"parley/internal/operate/rolling"
 	"parley/log/event"
+	"parley/webfront/admin"
 )
 
 func (r *run) handOver(leader event.NodeID) error {
@@ -20,8 +21,11 @@ func (r *run) handOver(leader event.NodeID) error {
 	if err := r.pool.post(r.ctx, "leader"); err != nil {
 		return err
 	}
-	next, err := r.pool.leader(r.ctx)
-	if err != nil {
+	var next event.NodeID
+	if err := r.pool.until(r.ctx, "another node leads", func() bool {
+		next, _ = r.pool.leader(r.ctx) // it is empty after an error
+		return next != "" && next != leader
+	}); err != nil {
 		return err
 	}
 	r.note(next, "leads")
@@ -45,14 +49,16 @@ func (r *run) drainNode(id event.NodeID) error {
 	if err := r.pool.post(ctx, "members", string(id), "drain"); err != nil {
 		return err
 	}
-	all, err := rolling.Status(r.ctx, r.pool.api)
-	if err != nil {
+	var n admin.NodeStatus
+	if err := r.pool.until(r.ctx, string(id)+" says that it is drained", func() bool {
+		all, _ := rolling.Status(r.ctx, r.pool.api) // it is empty after an error
+		n = statusOf(all, id)
+		return n.Drained
+	}); err != nil {
 		return err
 	}
-	for _, n := range all {
-		if n.Node == id && n.Clients > 0 {
-			return fmt.Errorf("%s still has %d clients after the drain", id, n.Clients)
-		}
+	if n.Clients > 0 {
+		return fmt.Errorf("%s still has %d clients after the drain", id, n.Clients)
 	}
 	r.note(id, "has no clients")
 	return nil
@@ -153,6 +159,9 @@ func (r *run) rollingRestart() error {
 		return err
 	}
 	x := rolling.Restart{Client: r.pool.api, Within: r.pool.o.Within, Say: func(id event.NodeID, step string) { r.note(id, "%s", step) }}
+	if err := x.Check(r.ctx, all, order); err != nil {
+		return err
+	}
 	for _, id := range order {
 		if err := x.Node(r.ctx, id); err != nil {
 			return fmt.Errorf("%s: %w", id, err)
@@ -165,7 +174,7 @@ func (r *run) rollingRestart() error {
 		return err
 	}
 	for _, n := range all {
-		r.note(n.Node, "has %d clients", n.Clients)
+		r.note(n.Node, "has %d SIP clients", n.Clients)
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 	"parley/internal/setup/pki"
 	"parley/internal/setup/pooldir"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/objects"
 )
@@ -31,6 +32,9 @@ type Options struct {
 	Clients   int           // that chat meanwhile
 	Listeners int           // further clients, which only listen, in the drills that need many
 	Within    time.Duration // time limit for each thing that a drill waits for
+	MaxGap    time.Duration // a run with a longer gap fails; 0: no limit
+	Operator  string        // who answers for the drills; empty: the user of this process
+	LeftOut   []error       // why drills that were asked for do not run
 	Say       func(Step)    // told of each step
 }
 
@@ -43,6 +47,7 @@ type Pool struct {
 	sandbox *Sandbox
 	api     *client.Client
 	nodes   []event.NodeID
+	hosts   []Host // of nodes
 	domain  string
 
 	name     string // begins the names of all that is made for drills
@@ -83,6 +88,9 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 		return nil, err
 	}
 	p.domain = info.Domain
+	if p.hosts, err = p.findHosts(ctx); err != nil {
+		return nil, err
+	}
 	if err := p.furnish(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("cannot make a room and accounts for the drill: %w", err), p.Close(ctx))
 	}
@@ -122,14 +130,17 @@ func names(nodes []event.NodeID) (out []string) {
 // crowd returns the clients for a drill.
 func (p *Pool) crowd(name string) (*crowd, error) {
 	c := &crowd{users: p.users[:p.accounts()], password: p.password, room: p.room, size: p.o.Clients, name: name}
-	for _, n := range p.o.Dir.Nodes {
-		cfg, err := n.Load(nil)
-		if err != nil {
-			return nil, err
+	for _, h := range p.hosts {
+		if h.SIP != "" {
+			c.addrs = append(c.addrs, h.SIP)
 		}
-		if addr := cfg.Reached(cfg.Listen.SIPS); addr != "" {
-			c.addrs = append(c.addrs, client.Reachable(addr))
+		if h.HTTPS != "" {
+			c.pages = append(c.pages, h.HTTPS)
 		}
+	}
+	var err error
+	if _, c.roomID, err = chat.ParseRoomURI(p.room); err != nil {
+		return nil, err
 	}
 	if len(c.addrs) == 0 {
 		return nil, errors.New("no node of the pool accepts SIP over TLS; set listen.sips in the configurations")

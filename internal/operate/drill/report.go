@@ -2,7 +2,6 @@ package drill
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	_ "embed" // the page
 	"encoding/json"
@@ -11,15 +10,13 @@ import (
 	"html/template"
 	"os"
 	"path/filepath"
-	"runtime"
-	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/mod/sumdb/note"
 
+	"parley/internal/operate/doctor"
 	"parley/internal/setup/pki"
-	"parley/internal/version"
 	"parley/log/event"
 )
 
@@ -37,6 +34,29 @@ type Report struct {
 	Passed  bool      `json:"passed"`
 	Drills  []Summary `json:"drills"`
 	Runs    []Result  `json:"runs"`
+
+	Browsers  int       `json:"browsers"` // among the clients
+	Objective Objective `json:"objective"`
+	Operator  Operator  `json:"operator"`
+	Hosts     []Host    `json:"hosts"`
+	LeftOut   []string  `json:"left_out,omitempty"` // why drills that were asked for did not run
+	// What `parley doctor` finds before the first drill and after the last one. It does not decide whether they pass.
+	DoctorBefore []doctor.Finding `json:"doctor_before"`
+	DoctorAfter  []doctor.Finding `json:"doctor_after"`
+}
+
+// Objective is what a run must achieve to pass.
+type Objective struct {
+	MaxGap     float64  `json:"max_gap_ms,omitempty"` // 0: no limit
+	Conditions []string `json:"conditions"`           // all of it, for people
+}
+
+// Operator says who ran the drills.
+type Operator struct {
+	Name    string          `json:"name"`    // as given
+	Account string          `json:"account"` // of the process
+	Host    string          `json:"host"`    // on which it and the clients ran
+	Admin   event.Principal `json:"admin"`   // as whom the pool knows it
 }
 
 // Summary has the figures of all runs of a drill.
@@ -47,11 +67,12 @@ type Summary struct {
 	Failed int    `json:"failed"`
 	Posts  int    `json:"posts"`
 	// Gaps are the longest times of each run that somebody waited until a message was accepted, in milliseconds.
-	GapP50  float64 `json:"longest_gap_p50_ms"`
-	GapP99  float64 `json:"longest_gap_p99_ms"`
-	GapMax  float64 `json:"longest_gap_max_ms"`
-	Lost    int     `json:"lost"`
-	Doubled int     `json:"doubled"`
+	GapP50    float64 `json:"longest_gap_p50_ms"`
+	GapP99    float64 `json:"longest_gap_p99_ms"`
+	GapMax    float64 `json:"longest_gap_max_ms"`
+	Lost      int     `json:"lost"`
+	Doubled   int     `json:"doubled"`
+	Uncounted int     `json:"uncounted,omitempty"` // runs whose messages could not be compared with the log
 }
 
 // Result is one run of a drill.
@@ -65,13 +86,19 @@ type Result struct {
 	Repeated int       `json:"repeated"`
 	Wait     float64   `json:"wait_p50_ms"`          // until a message was accepted
 	Gap      float64   `json:"longest_gap_ms"`       // the longest such time
-	Silence  float64   `json:"nobody_could_post_ms"` // the longest time in which no message was accepted
+	Silence  float64   `json:"nobody_could_post_ms"` // the longest time in which a message waited and none was accepted
 	Lost     []string  `json:"lost"`
 	// Unreached are those of the lost messages that only disks had which the drill has destroyed.
 	Unreached []string       `json:"unreached,omitempty"`
 	Doubled   []string       `json:"doubled"`
 	Verified  []event.NodeID `json:"verified"` // nodes whose log was verified
 	Problems  []string       `json:"problems"`
+
+	Counted bool `json:"counted"` // the messages were compared with the log; otherwise Lost and Doubled tell nothing
+	// Restored is the time from the beginning of the failure until the pool was seen to be able to lose a node again; 0: it was not.
+	Restored     float64 `json:"could_lose_a_node_again_ms,omitempty"`
+	VisitsBefore []Visit `json:"visits_before"`
+	VisitsAfter  []Visit `json:"visits_after"`
 }
 
 // Step is something that happened.
@@ -92,115 +119,28 @@ type Mark struct {
 	State  string       `json:"state"`
 }
 
-// Run runs each drill several times. If a drill cannot begin, Run stops: the report then has that run as failed, after the earlier
-// ones. The error is that of ctx.
-func (p *Pool) Run(ctx context.Context, drills []Drill, times int) (*Report, error) {
-	rep := &Report{Pool: p.domain, Sandbox: p.sandbox != nil, Copy: p.sandbox != nil && p.sandbox.restored, Nodes: len(p.nodes), Clients: p.o.Clients, Version: version.Number,
-		Machine: fmt.Sprintf("%s/%s, %d processors", runtime.GOOS, runtime.GOARCH, runtime.NumCPU()), Began: time.Now().UTC(), Passed: true}
-	for _, d := range drills {
-		sum := Summary{Drill: d.Name, Does: d.Does}
-		var gaps []time.Duration
-		began := true
-		for i := 0; i < times && began; i++ {
-			res := &Result{Drill: d.Name, Began: time.Now().UTC(), Lost: []string{}, Doubled: []string{}, Verified: []event.NodeID{}, Problems: []string{}}
-			if err := p.one(ctx, d, res); err != nil {
-				res.fail(fmt.Errorf("this drill could not begin, and later ones were not tried: %w", err))
-				began = false
-			}
-			if ctx.Err() != nil {
-				return nil, ctx.Err()
-			}
-			rep.Runs = append(rep.Runs, *res)
-			sum.Runs++
-			sum.Posts += res.Posts
-			sum.Lost += len(res.Lost)
-			sum.Doubled += len(res.Doubled)
-			gaps = append(gaps, time.Duration(res.Gap*float64(time.Millisecond)))
-			if len(res.Problems) > 0 {
-				sum.Failed++
-				rep.Passed = false
-			}
-		}
-		slices.Sort(gaps)
-		sum.GapP50, sum.GapP99, sum.GapMax = ms(percentile(gaps, 50)), ms(percentile(gaps, 99)), ms(percentile(gaps, 100))
-		rep.Drills = append(rep.Drills, sum)
-		if !began {
-			break
-		}
-	}
-	rep.Ended = time.Now().UTC()
-	return rep, nil
-}
-
 func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// fail adds a problem to the result, unless err is nil.
-func (res *Result) fail(err error) {
-	if err != nil {
-		res.Problems = append(res.Problems, strings.ReplaceAll(strings.TrimSpace(err.Error()), "\n", "; "))
-	}
-}
-
-// one runs a drill. The error says why it could not begin; what the drill finds is in the result.
-func (p *Pool) one(ctx context.Context, d Drill, res *Result) (err error) {
-	if err := p.survives(ctx); err != nil {
-		return err
-	}
-	r := &run{ctx: ctx, pool: p, result: res}
-	if d.prepare != nil {
-		if err := d.prepare(r); err != nil {
-			return err
+// Gaps returns the median, the p99 and the worst of the longest gaps for people, with a dash for what too few runs cannot tell.
+func (s Summary) Gaps() []string {
+	out := []string{"-", "-", "-"}
+	for i, g := range []struct {
+		ms   float64
+		runs int
+	}{{s.GapP50, 3}, {s.GapP99, 100}, {s.GapMax, 1}} {
+		if s.Runs-s.Uncounted >= g.runs {
+			out[i] = fmt.Sprintf("%.0fms", g.ms)
 		}
 	}
-	if res.Before, err = p.mark(ctx); err != nil {
-		return err
-	}
-	if r.crowd, err = p.crowd(fmt.Sprintf("%s %d", d.Name, res.Began.UnixNano())); err != nil {
-		return err
-	}
-	r.crowd.start()
-	if err = r.flows(time.Now()); err == nil {
-		err = d.do(r)
-	}
-	res.fail(err)
-	if err = p.whole(ctx); err == nil { // a node that was empty is ready before it has its vote back
-		err = p.until(ctx, "the pool can lose a node again", func() bool { return p.survives(ctx) == nil })
-	}
-	res.fail(err)
-	r.crowd.end(ctx)
-	p.judge(ctx, res, r.crowd)
-	return nil
+	return out
 }
 
-// judge compares what the clients were told with what the nodes have.
-func (p *Pool) judge(ctx context.Context, res *Result, c *crowd) {
-	if c.abandoned > 0 {
-		res.fail(errors.Join(fmt.Errorf("%d messages were never accepted", c.abandoned), c.lastRefusal()))
+// Count returns a number of lost or doubled messages for people. It is not known if a run was not counted.
+func (s Summary) Count(n int) string {
+	if s.Uncounted > 0 {
+		return "?"
 	}
-	waits, silence := felt(c.posts)
-	res.Posts, res.Repeated = len(c.posts), c.failed
-	res.Wait, res.Gap, res.Silence = ms(percentile(waits, 50)), ms(percentile(waits, 100)), ms(silence)
-	logged, err := p.logged(ctx, p.room, res.Before.Offset+1)
-	if res.fail(err); err == nil {
-		lost, doubled := count(c.posts, logged)
-		res.Lost, res.Doubled = append(res.Lost, lost...), append(res.Doubled, doubled...)
-	}
-	if n := len(without(res.Lost, res.Unreached)); n > 0 {
-		res.fail(fmt.Errorf("%d accepted messages are not in the log", n))
-	}
-	if len(res.Doubled) > 0 {
-		res.fail(fmt.Errorf("%d messages are more than once in the log", len(res.Doubled)))
-	}
-	res.After, err = p.mark(ctx)
-	if res.fail(err); err != nil {
-		return
-	}
-	for _, id := range p.nodes {
-		err := p.verify(ctx, id, res.Before.Offset, res.After.Offset)
-		if res.fail(err); err == nil {
-			res.Verified = append(res.Verified, id)
-		}
-	}
+	return fmt.Sprint(n)
 }
 
 //go:embed report.html

@@ -13,7 +13,6 @@ import (
 	"syscall"
 	"time"
 
-	"parley/internal/client"
 	"parley/webfront/browser"
 )
 
@@ -82,15 +81,11 @@ type visitor struct {
 }
 
 func (r *run) newVisitor() (*visitor, error) {
-	cfg, err := r.pool.o.Dir.Nodes[0].Load(nil)
-	if err != nil {
-		return nil, err
-	}
 	trust := r.crowd.tls.Clone()
 	trust.RootCAs = trust.RootCAs.Clone()
 	trust.RootCAs.AppendCertsFromPEM(r.pool.sandbox.provider.ca)
 	jar, err := cookiejar.New(nil)
-	return &visitor{api: "https://" + client.Reachable(cfg.Reached(cfg.Listen.HTTPS)) + browser.Prefix, password: r.pool.password,
+	return &visitor{api: "https://" + r.pool.hosts[0].HTTPS + browser.Prefix, password: r.pool.password,
 		client: &http.Client{Jar: jar, Timeout: r.pool.o.Within, Transport: &http.Transport{TLSClientConfig: trust, DisableKeepAlives: true}}}, err
 }
 

@@ -1,0 +1,6 @@
+parley drill report
+drill.test
+7be7e13c2b4b6d5e55eac071cd8e716011db338160fce294feaf587d796aa1de  0.2.html
+031050ae9427c4ec9d0ee2f16ecea0479d9aae12362524d8b61791cb9148532e  0.2.json
+
+— drill.test/parley k/c3DFWq+SXW4pFFS8Ps0YgNUOOm9E2asbWR9Pa+/XvLwTZGQ6cxtkvnOvU0gPupqJKXjdqwd/haQa1W+fvnQSNxHws=
