@@ -170,6 +170,14 @@ func BenchmarkProductLimits(b *testing.B) {
 		b.ReportMetric(float64(may)/float64(b.N), "may-join")
 		b.ReportMetric(float64(processorTime()-cpu)/float64(b.N), "cpu-ns/op") // on a busy machine the wall clock is not meaningful
 	})
+	b.Run("histories", func(b *testing.B) { // before a search in all rooms
+		cpu := processorTime()
+		for n := 0; b.Loop(); n++ {
+			for range s.Histories(cases[n%len(cases)].user) {
+			}
+		}
+		b.ReportMetric(float64(processorTime()-cpu)/float64(b.N), "cpu-ns/op")
+	})
 	b.Run("group-leaves-room", func(b *testing.B) { l.benchKick(b, s) })
 	runtime.KeepAlive(s)
 }

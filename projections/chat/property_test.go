@@ -345,11 +345,18 @@ func (m *machine) checkInvariants() {
 		for r := range m.s.RoomsOf(u, event.RoleMember) {
 			mine = append(mine, r.ID)
 		}
-		var want []event.RoomID
+		var want, histories []event.RoomID
 		for r := range m.s.Rooms() {
-			if n := naiveRights(m.s, r.ID, u); n.Member && n.See {
+			n := naiveRights(m.s, r.ID, u)
+			if n.Member && n.See {
 				want = append(want, r.ID)
 			}
+			if n.ReadHistory && m.s.ShowsHistory(r.ID) {
+				histories = append(histories, r.ID)
+			}
+		}
+		if got := slices.Collect(m.s.Histories(u)); !slices.Equal(got, histories) {
+			m.t.Fatalf("histories of %s: %v, want %v", u, got, histories)
 		}
 		if !slices.Equal(mine, want) {
 			m.t.Fatalf("rooms of %s: %v, want %v", u, mine, want)

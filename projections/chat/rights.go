@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"iter"
 	"slices"
 
 	"parley/log/event"
@@ -44,6 +45,25 @@ func (s *State) rights(r *Room, u *User) Rights {
 	var buf [reachHint]directory.Ref // on the stack: a call through an interface would allocate it
 	in := s.dir.Reach(u, buf[:0])
 	return rightsIn(r.access.gate, s.categories.Get(r.Info.Category), u, in, s.roleOf(r, u)|r.access.shared.role(in))
+}
+
+// Histories returns the rooms that show a user their history, by id. It costs a fraction of Rights for each room.
+func (s *State) Histories(by event.Principal) iter.Seq[event.RoomID] {
+	return func(yield func(event.RoomID) bool) {
+		u := s.dir.User(by)
+		if u == nil || !s.enabled(u) {
+			return
+		}
+		in := s.dir.Reach(u, nil)
+		s.rooms.Scan(func(r *Room) bool {
+			role := s.roleOf(r, u) | r.access.shared.role(in)
+			if role == 0 && !r.access.gate.open {
+				return true
+			}
+			cat := s.categories.Get(r.Info.Category)
+			return !rightsIn(r.access.gate, cat, u, in, role).ReadHistory || !cat.Info.ChatHistory || yield(r.ID)
+		})
+	}
 }
 
 // roleOf is Role for an account of this state.

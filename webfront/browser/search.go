@@ -40,12 +40,9 @@ const (
 
 // readable returns the rooms whose messages a user may search, up to a limit.
 func readable(st *chat.State, user event.Principal, limit int) (rooms []event.RoomID) {
-	for r := range st.Rooms() {
-		if len(rooms) == limit {
+	for id := range st.Histories(user) {
+		if rooms = append(rooms, id); len(rooms) == limit {
 			break
-		}
-		if gate.Searchable(st, r.ID, user) {
-			rooms = append(rooms, r.ID)
 		}
 	}
 	return rooms
