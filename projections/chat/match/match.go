@@ -6,6 +6,7 @@ package match
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -22,6 +23,7 @@ type Query struct {
 	unaccented []string            // literal without accents
 	plain      func(string) string // takes the accents away
 	patterns   []words.Pattern     // of the search of users since 0.3
+	runs       []string            // its runs of letters and digits in lower case, if they can rule a text out
 }
 
 // New prepares a query. An empty one selects all messages.
@@ -36,6 +38,10 @@ func New(q event.Query) *Query {
 	}
 	for i, w := range m.literal {
 		m.literal[i], m.unaccented = m.form(w), append(m.unaccented, unaccented(w))
+	}
+	signs := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	if ascii(q.Text) && (q.Match != event.MatchOr || !strings.ContainsFunc(strings.Join(m.literal, ""), signs)) {
+		m.runs = strings.FieldsFunc(strings.ToLower(q.Text), signs)
 	}
 	if !q.CaseSensitive {
 		m.indexed = Words(q.Text)
@@ -115,7 +121,14 @@ func (m *Query) Means(author event.Principal, at event.Time, texts ...string) bo
 		return true
 	}
 	text := strings.Join(texts, "\n")
+	if len(m.runs) > 0 && ascii(text) && !m.has(strings.ToLower(text), m.runs) { // most texts of a search through all rooms
+		return false
+	}
 	return m.has(m.form(text), m.literal) || m.searched(text) || len(m.indexed) > 0 && m.has(strings.Join(Words(text), " "), m.indexed)
+}
+
+func ascii(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII })
 }
 
 // searched reports whether the search of users finds a text.
