@@ -58,6 +58,7 @@ type pool struct {
 	messages map[event.RoomID][]history.Message
 	events   []event.Envelope
 	slow     chan struct{} // not nil: History waits for it
+	partial  error         // what FindMessages returns with its hits
 }
 
 type queued struct {
@@ -217,7 +218,7 @@ func (p *pool) FindMessages(_ context.Context, q commands.MessageQuery) (ids []u
 	if q.Newest {
 		slices.Reverse(ids)
 	}
-	return ids[:min(len(ids), q.Limit)], total, nil
+	return ids[:min(len(ids), q.Limit)], total, p.partial
 }
 
 // sequence is the sequencer: it decides the queued commands, packs them into one run and applies it.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/doors/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"
@@ -37,6 +38,23 @@ func shown(d *xccos.Data) string {
 		out += fmt.Sprint(" then ", q.MsgID.ID)
 	}
 	return out
+}
+
+// A search whose time was over has the hits that were found, and says that there may be more.
+func TestSearchSaysTimeOver(t *testing.T) {
+	s := serve(t, nil)
+	alice := s.client("alice")
+	alice.Join(lobby)
+	alice.Post(lobby, "the tug")
+	for want, partial := range map[string]error{"": nil, "time_over": &gate.Incomplete{}, "index_behind": &gate.Incomplete{Behind: true}} {
+		s.mu.Lock()
+		s.partial = partial
+		s.mu.Unlock()
+		d := good(t, alice, xccos.CmdBCSearch, &xccos.Data{Chans: []xccos.ChanIB{{URI: lobby}}, Context: &xccos.BCQ{Text: &xccos.TextQuery{Words: "tug"}}})
+		if r := d.Chans[0]; r.Incomplete != want || d.Count.Over != (want != "") || len(r.Posts) != 1 {
+			t.Errorf("want one hit and the mark %q: %+v, %+v", want, r, d.Count)
+		}
+	}
 }
 
 // Messages are found by words, phrases, authors and time, starting with the newest or the oldest. Every search is in
