@@ -64,7 +64,7 @@ func (l *Log) Read(from event.Offset, maxEvents int) (out []event.Envelope, err 
 	case len(run) >= maxEvents:
 		return run[:maxEvents:maxEvents], nil
 	}
-	out = append(out, run...)
+	out = append(make([]event.Envelope, 0, min(uint64(maxEvents), uint64(head.Offset-from)+1, 1<<13)), run...)
 	s := l.after(e, head)
 	defer func() { err = errors.Join(err, s.close()) }()
 	for len(out) < maxEvents && s.at.Offset < head.Offset {

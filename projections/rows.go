@@ -187,8 +187,9 @@ func (r *rows) Checkpoint() Checkpoint { return r.cp }
 func (r *rows) Apply(run []event.Envelope) error {
 	b := r.s.db.NewBatch()
 	defer func() { _ = b.Close() }() // never committed twice, so there is no error
-	w := &writer{s: r.s, b: b, key: genKey(regionData, r.name, r.gen)}
-	w.prefix = len(w.key)
+	w := writers.Get().(*writer)
+	defer writers.Put(w)
+	*w = writer{s: r.s, b: b, prefix: genKey(regionData, r.name, r.gen), bytes: w.bytes[:0], changes: w.changes[:0]}
 	for _, e := range run {
 		if err := r.p.Apply(w, e); err != nil {
 			if again := r.load(); again != nil {
@@ -199,7 +200,7 @@ func (r *rows) Apply(run []event.Envelope) error {
 	}
 	last := run[len(run)-1]
 	cp := Checkpoint{Offset: last.Offset, Chain: last.Chain, Version: r.cp.Version}
-	if err := b.Set(genKey(regionCheckpoint, r.name, r.gen), wire.Marshal(&cp), nil); err != nil {
+	if err := errors.Join(w.flush(), b.Set(genKey(regionCheckpoint, r.name, r.gen), wire.Marshal(&cp), nil)); err != nil {
 		return errors.Join(err, r.load())
 	}
 	if err := r.s.commit(b); err != nil {
@@ -399,42 +400,4 @@ func drain(it *pebble.Iterator, visit func(key, value []byte) bool) error {
 		return fmt.Errorf("cannot read the views: %w", err)
 	}
 	return nil
-}
-
-// writer adds the prefix of a generation to each key.
-type writer struct {
-	s      *Store
-	b      *pebble.Batch
-	key    []byte
-	prefix int
-}
-
-func (w *writer) full(key []byte) []byte {
-	w.key = append(w.key[:w.prefix], key...)
-	return w.key
-}
-
-// Set implements Writer.
-func (w *writer) Set(key, value []byte) error { return w.b.Set(w.full(key), value, nil) }
-
-// Delete implements Writer.
-func (w *writer) Delete(key []byte) error { return w.b.Delete(w.full(key), nil) }
-
-// Scan implements ReadWriter.
-func (w *writer) Scan(first, end []byte, visit func(key, value []byte) bool) error {
-	now := w.s.db.NewIndexedBatch()
-	defer func() { _ = now.Close() }() // never committed, so there is no error
-	if err := now.Apply(w.b, nil); err != nil {
-		return err
-	}
-	prefix := w.key[:w.prefix:w.prefix]
-	lower, upper := append(prefix, first...), successor(prefix)
-	if end != nil {
-		upper = append(prefix, end...)
-	}
-	it, err := now.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
-	if err != nil {
-		return err
-	}
-	return drain(it, func(k, v []byte) bool { return visit(k[w.prefix:], v) })
 }

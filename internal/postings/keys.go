@@ -29,7 +29,10 @@ func day(t event.Time) key { return tagDay | key(max(t, 0)>>46) }
 
 // nameKey is the same for all spellings that package named takes for one name.
 func nameKey(name string) key {
-	return hashed(tagName, strings.Join(strings.Fields(event.FoldName(name)), " "))
+	if strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' || 'A' <= r && r <= 'Z' }) { // not most addresses and ids
+		name = strings.Join(strings.Fields(event.FoldName(name)), " ")
+	}
+	return hashed(tagName, name)
 }
 
 // keysOf visits the keys of an event, but for those of names. A key may come twice.

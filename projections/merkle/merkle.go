@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/mod/sumdb/tlog"
 
@@ -63,6 +64,9 @@ func (t *Tree) Name() string { return Name }
 
 // Version implements Projection.
 func (t *Tree) Version() int { return version }
+
+// Linger implements Patient.
+func (t *Tree) Linger() time.Duration { return time.Second }
 
 // Fork implements Forker.
 func (t *Tree) Fork() projections.Projection { return New() }

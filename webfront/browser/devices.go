@@ -16,7 +16,7 @@ import (
 
 const (
 	// afterwards is how long a browser without a stream stays in its rooms: long enough to load the page again. No message
-	// reaches it meanwhile, although the log has it in the room. A bot stays until the next tick.
+	// reaches it meanwhile, although the log has it in the room. A bot stays until a tick at which it has no request at work.
 	afterwards = 2 * time.Second
 
 	// Open streams on one node. Each tab of a browser has one, and a bot has one token for each room.
@@ -116,7 +116,10 @@ func (f *Front) endIdle(now time.Time) {
 	defer cancel()
 	due := func(d *device) bool {
 		_, idle := f.idle[d]
-		return idle && (d.in.Door == event.DoorBot || now.Sub(d.deaf) >= afterwards)
+		if d.in.Door == event.DoorBot {
+			return idle && d.busy == 0
+		}
+		return idle && now.Sub(d.deaf) >= afterwards
 	}
 	f.mu.Lock()
 	all := slices.DeleteFunc(slices.Collect(maps.Keys(f.idle)), func(d *device) bool { return !due(d) })

@@ -1,0 +1,83 @@
+package projections
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+)
+
+// writer collects the changes of a run for a batch, and adds the prefix of a generation to each key. Pebble gets them in the
+// order of their keys, and only the last for each key: most of its time goes into finding their places.
+type writer struct {
+	s      *Store
+	b      *pebble.Batch
+	prefix []byte
+
+	bytes   []byte // keys and values of the changes
+	changes []change
+}
+
+// writers keeps their buffers.
+var writers = sync.Pool{New: func() any { return new(writer) }}
+
+type change struct {
+	place           int // among the changes
+	key, value, end int // in bytes
+	deletes         bool
+}
+
+func (w *writer) add(key, value []byte, deletes bool) {
+	at := len(w.bytes)
+	w.bytes = append(append(w.bytes, key...), value...)
+	w.changes = append(w.changes, change{len(w.changes), at, at + len(key), len(w.bytes), deletes})
+}
+
+// Set implements Writer.
+func (w *writer) Set(key, value []byte) error { w.add(key, value, false); return nil }
+
+// Delete implements Writer.
+func (w *writer) Delete(key []byte) error { w.add(key, nil, true); return nil }
+
+// flush moves the changes into the batch.
+func (w *writer) flush() (err error) {
+	key := func(c change) []byte { return w.bytes[c.key:c.value] }
+	slices.SortFunc(w.changes, func(a, b change) int { return cmp.Or(bytes.Compare(key(a), key(b)), a.place-b.place) })
+	full := slices.Clip(w.prefix)
+	for i, c := range w.changes {
+		if err != nil || i+1 < len(w.changes) && bytes.Equal(key(c), key(w.changes[i+1])) {
+			continue
+		}
+		if full = append(full[:len(w.prefix)], key(c)...); c.deletes {
+			err = w.b.Delete(full, nil)
+		} else {
+			err = w.b.Set(full, w.bytes[c.value:c.end], nil)
+		}
+	}
+	w.bytes, w.changes = w.bytes[:0], w.changes[:0]
+	return err
+}
+
+// Scan implements ReadWriter.
+func (w *writer) Scan(first, end []byte, visit func(key, value []byte) bool) error {
+	if err := w.flush(); err != nil {
+		return err
+	}
+	now := w.s.db.NewIndexedBatch()
+	defer func() { _ = now.Close() }() // never committed, so there is no error
+	if err := now.Apply(w.b, nil); err != nil {
+		return err
+	}
+	prefix := slices.Clip(w.prefix)
+	lower, upper := append(prefix, first...), successor(prefix)
+	if end != nil {
+		upper = append(prefix, end...)
+	}
+	it, err := now.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
+	if err != nil {
+		return err
+	}
+	return drain(it, func(k, v []byte) bool { return visit(k[len(prefix):], v) })
+}
