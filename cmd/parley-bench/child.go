@@ -48,8 +48,8 @@ type childConfig struct {
 
 // order is a command for the child.
 type order struct {
-	Do     string    // usage, collect, fill, raw, write, save, stored WORK, company WORK, stop
-	N      int       // events to commit (fill), messages (write), per cent (company make)
+	Do     string    // usage, collect, fill, directory, see, chat, https, raw, write, save, stored WORK, company WORK, stop
+	N      int       // events to commit (fill, chat), users (directory), messages (write), per cent (company make)
 	Echo   bool      // raw: answer every 512 bytes with the same number of bytes
 	Data   []byte    // write: one message
 	Answer int       // write: size of the answer to a message, in bytes
@@ -64,7 +64,7 @@ type answer struct {
 	Error            string `json:",omitempty"`
 	SIP              string // address of the node
 	SIPS, HTTPS, Ops string // the same
-	Addr             string // raw: address of the bare server
+	Addr             string // raw, https: address of the bare server
 	CPU              time.Duration
 	Mallocs          uint64
 	RSS              int64 // bytes
@@ -169,13 +169,20 @@ func (c *child) start() error {
 	if c.cfg.Users == 0 {
 		return nil
 	}
+	return c.makeDirectory()
+}
+
+func (c *child) makeDirectory() error {
 	reqs := directory(c.cfg.Users, c.cfg.Rooms)
+	for i := range reqs {
+		reqs[i].ID = chat.HashID("directory", strconv.Itoa(i))
+	}
 	if c.cfg.Passwords {
-		if err := giveSecrets(&cfg, reqs, benchPassword); err != nil {
+		if err := giveSecrets(&c.settings, reqs, benchPassword); err != nil {
 			return err
 		}
 	}
-	return c.submit(reqs)
+	return insist(context.Background(), func() error { return c.submit(reqs) })
 }
 
 // submit commits requests in order, some thousands at a time.
@@ -212,6 +219,16 @@ func (c *child) obey(o order, a *answer) (err error) {
 		}
 	case "fill":
 		err = c.fill(o.N)
+	case "directory":
+		c.cfg.Users = o.N
+		err = c.makeDirectory()
+	case "see": // what was committed through another node
+		r := chat.Request{Origin: chat.Origin{By: userURI(0), Endpoint: "bench", Trusted: true}, Command: &chat.ReadHistory{Room: roomID(0), Last: 1}}
+		err = insist(context.Background(), func() error { _, err := c.node.Do(context.Background(), r); return err })
+	case "chat":
+		err = c.chat(context.Background(), o.N)
+	case "https":
+		a.Addr = serveBare()
 	case "raw":
 		if c.raw == nil {
 			c.raw, err = newRawServer(o.Echo)

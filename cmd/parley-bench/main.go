@@ -3,6 +3,7 @@
 // ratios are still valid:
 //
 //	parley-bench commit      how many posts a pool commits in a second; baseline: appending to a file with fdatasync
+//	parley-bench posts       the same through HTTPS, with history, search and a feed; baseline: a server that only answers
 //	parley-bench fanout      CPU time of the server for each delivered message; baseline: writing the same bytes to TCP connections
 //	parley-bench signing     the same for clients that sign each message; baseline: clients that do not
 //	parley-bench rejoin      time from kill -9 of a node until a post is accepted again, and until many clients have reconnected
@@ -11,6 +12,7 @@
 //	parley-bench compliance  how much compliance feeds slow down posts; time to verify and export a stored log
 //	parley-bench backup      how much a backup slows down the node that sends it, while people post
 //	parley-bench search      CPU time and size of the search index, and the time of searches; baseline: SQLite's FTS5
+//	parley-bench newnode     time, memory and disk for a node that begins with an empty disk; baseline: the other nodes
 //	parley-bench all         all of these
 //	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
 //
@@ -41,7 +43,7 @@ const (
 // options say how much to measure.
 type options struct {
 	rounds  int           // rounds of each side; the result is the median
-	period  time.Duration // duration of a round of commit
+	period  time.Duration // duration of a round of commit and of posts
 	members int           // members of the room in fanout
 	posts   int           // single posts, and bursts, in one round of fanout
 	events  int           // events in the long log of rejoin and in that of backup
@@ -54,6 +56,7 @@ type options struct {
 	stream   int // posts in a round of stall
 	audited  int // compliance: events in the long log
 	messages int // search: messages in the index
+	history  int // newnode: messages in the pool
 	scale    int // divides sizes that have no option; only for tests of this program
 
 	percent int           // company: size, in per cent of the model
@@ -74,8 +77,8 @@ type bench struct {
 	run  func(context.Context, *options, *report) error
 }
 
-var benches = []bench{{"commit", commitBench}, {"fanout", fanoutBench}, {"signing", signingBench}, {"rejoin", rejoinBench}, {"memory", memoryBench},
-	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}, {"search", searchBench}}
+var benches = []bench{{"commit", commitBench}, {"posts", postsBench}, {"fanout", fanoutBench}, {"signing", signingBench}, {"rejoin", rejoinBench}, {"memory", memoryBench},
+	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}, {"search", searchBench}, {"newnode", newNodeBench}}
 
 func main() {
 	if os.Getenv(childEnv) != "" {
@@ -86,7 +89,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-const usage = `usage: parley-bench commit|fanout|signing|rejoin|memory|stall|compliance|backup|search|all|company [--short] [--json] [--write FILE] [options]
+const usage = `usage: parley-bench commit|posts|fanout|signing|rejoin|memory|stall|compliance|backup|search|newnode|all|company [--short] [--json] [--write FILE] [options]
 
 `
 
@@ -102,7 +105,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.StringVar(&o.dir, "dir", "", "`directory` on the disk to measure; a new one in the temporary directory otherwise")
 	profile := fs.String("cpuprofile", "", "write a CPU profile of this process to `FILE`; the servers that fanout, rejoin, memory and stall measure are other processes and not in it")
 	fs.IntVar(&o.rounds, "rounds", 0, "rounds for each side of a comparison; use at least 3 for reliable figures")
-	fs.DurationVar(&o.period, "period", 0, "duration of a round of commit")
+	fs.DurationVar(&o.period, "period", 0, "duration of a round of commit and of posts")
 	fs.IntVar(&o.members, "members", 0, "fanout: members of the room")
 	fs.IntVar(&o.posts, "posts", 0, "fanout: posts in a round")
 	fs.IntVar(&o.events, "events", 0, "rejoin and backup: events in the long log")
@@ -112,6 +115,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.IntVar(&o.stream, "stream", 0, "stall: posts in a round; about 500 fill the queue of a client that does not read")
 	fs.IntVar(&o.audited, "audited", 0, "compliance: events in the long log")
 	fs.IntVar(&o.messages, "messages", 0, "search: messages in the index")
+	fs.IntVar(&o.history, "history", 0, "newnode: messages in the pool")
 	fs.StringVar(&o.text, "text", "", "search: `FILE` with real text, a message in each line; made-up messages otherwise")
 	fs.IntVar(&o.percent, "scale", 10, "company: size in `PERCENT` of the model, 1 to 100")
 	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
@@ -203,6 +207,7 @@ func (o *options) defaults(short bool) {
 	set(&o.readers, 60, 60) // together with the stalled clients below the participant update limit, so that the room learns who leaves
 	set(&o.stream, 800, 600)
 	set(&o.audited, 1_000_000, 500_000)
+	set(&o.history, 1_000_000, 200_000)
 	set(&o.messages, 2_000_000, 200_000)
 }
 
