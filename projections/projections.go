@@ -130,7 +130,7 @@ type Sink interface {
 	Reset() error
 	// Beside returns an empty sink of the same type, for a rebuild.
 	Beside() (Sink, error)
-	// Swap replaces this sink's rows by those of other, which is from Beside and at the same offset.
+	// Swap replaces this sink's rows by those of other, which is from Beside and at the same offset; for Adopt it may be further.
 	Swap(other Sink) error
 	// Discard deletes a sink from Beside that is not needed.
 	Discard() error

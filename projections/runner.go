@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -360,17 +359,19 @@ func (r *Runner) continues(cp Checkpoint) (bool, error) {
 	if r.src.Head().Offset < cp.Offset {
 		return false, nil // woken early
 	}
-	at, err := r.read(cp.Offset, 1)
-	if err != nil {
-		return false, err
-	}
-	if len(at) == 1 && at[0].Chain == cp.Chain {
-		return true, nil
+	if same, err := r.has(cp); err != nil || same {
+		return same, err
 	}
 	r.o.Logger.Warn("a projection was derived from another log, and is rebuilt",
 		attrProjection, r.o.Name, attrOffset, cp.Offset)
 	r.foreign = true
 	return false, r.reset()
+}
+
+// has reports whether the log has the event of a checkpoint.
+func (r *Runner) has(cp Checkpoint) (bool, error) {
+	at, err := r.read(max(cp.Offset, 1), 1)
+	return len(at) == 1 && at[0].Chain == cp.Chain, err
 }
 
 // reset deletes the sink. The caller holds the lock.
@@ -445,116 +446,6 @@ func (r *Runner) LogIsCurrent() error {
 	defer r.mu.Unlock()
 	if r.wake != nil {
 		r.wake()
-	}
-	return nil
-}
-
-// Rebuild reads the log from its first event into new rows while the runner continues, and replaces the old ones when
-// they have caught up. progress, which may be nil, gets the events done and the total, and must not block. If ctx ends
-// or the process dies before the swap, nothing changes.
-func (r *Runner) Rebuild(ctx context.Context, progress func(done, total event.Offset)) (err error) {
-	if !r.rebuilding.CompareAndSwap(false, true) {
-		return fmt.Errorf("%s: %w", r.o.Name, ErrRebuilding)
-	}
-	defer r.rebuilding.Store(false)
-	r.mu.Lock()
-	if r.ended {
-		defer r.mu.Unlock()
-		return r.reason()
-	}
-	r.work.Add(1) // with the lock held, so Close is not waiting yet
-	r.mu.Unlock()
-	defer r.work.Done()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(r.life, cancel)()
-	return r.rebuild(ctx, progress)
-}
-
-func (r *Runner) rebuild(ctx context.Context, progress func(done, total event.Offset)) (err error) {
-	start := time.Now()
-	r.applying.Lock()
-	beside, err := r.sink.Beside()
-	r.applying.Unlock()
-	if err != nil {
-		return fmt.Errorf("cannot rebuild the projection %s: %w", r.o.Name, err)
-	}
-	swapped := false
-	defer func() {
-		if !swapped {
-			err = fmt.Errorf("cannot rebuild the projection %s: %w", r.o.Name, err)
-			if failed := beside.Discard(); failed != nil && !strings.Contains(err.Error(), failed.Error()) { // a store that has failed repeats its reason
-				err = errors.Join(err, failed)
-			}
-		}
-	}()
-	if progress == nil {
-		progress = func(done, total event.Offset) {}
-	}
-	// Read most of it while the runner continues. The rest is short enough to stop the runner.
-	for {
-		goal := r.Offset()
-		if err := r.src.WaitFor(ctx, goal); err != nil {
-			return err
-		}
-		at := beside.Checkpoint().Offset
-		progress(at, goal)
-		if goal <= at+event.Offset(r.o.MaxRun) {
-			break
-		}
-		if err := r.extend(ctx, beside, at+event.Offset(r.o.MaxRun)); err != nil {
-			return err
-		}
-	}
-	r.applying.Lock()
-	defer r.applying.Unlock()
-	goal := r.sink.Checkpoint().Offset
-	if err := r.extend(ctx, beside, goal); err != nil {
-		return err
-	}
-	if at := beside.Checkpoint().Offset; at != goal {
-		return fmt.Errorf("the projection has meanwhile begun again, and is at event %d; rebuild it again", goal)
-	}
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	var again *RetryError
-	if err := r.sink.Swap(beside); errors.As(err, &again) {
-		return fmt.Errorf("the old one cannot be replaced: %w", err)
-	} else if err != nil {
-		// The sink may be neither the old nor the new one; a restart decides.
-		swapped = true
-		err = fmt.Errorf("cannot replace the projection %s by its rebuild: %w", r.o.Name, err)
-		r.end(err)
-		return err
-	}
-	swapped = true
-	r.advance()
-	progress(goal, goal)
-	r.o.Logger.Info("the projection was rebuilt", attrProjection, r.o.Name, attrEvents, uint64(goal),
-		attrSeconds, time.Since(start).Seconds())
-	return nil
-}
-
-// extend applies the log to sink up to an offset.
-func (r *Runner) extend(ctx context.Context, sink Sink, to event.Offset) error {
-	for at := sink.Checkpoint().Offset; at < to; at = sink.Checkpoint().Offset {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		run, err := r.read(at+1, min(r.o.MaxRun, int(to-at)))
-		if err != nil {
-			return err
-		}
-		if len(run) == 0 {
-			return fmt.Errorf("event %d is no longer in the log", at+1)
-		}
-		if n := int(to - at); len(run) > n {
-			run = run[:n]
-		}
-		if err := sink.Apply(run); err != nil {
-			return err
-		}
 	}
 	return nil
 }

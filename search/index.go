@@ -74,7 +74,7 @@ type kind struct {
 // index is a Bleve index as a projections.Sink.
 //
 // Files: dir/<number> are Bleve's directories, and dir/current has the number of the one in use. Others are left from
-// an interrupted rebuild or a crash, and are deleted.
+// an interrupted rebuild or copy, or from a crash, and are deleted.
 type index struct {
 	dir    string
 	kind   kind
@@ -166,8 +166,8 @@ func (i *index) removeOthers() error {
 		return err
 	}
 	for _, e := range entries {
-		if n, err := strconv.Atoi(e.Name()); err == nil && n != i.number {
-			if err := os.RemoveAll(i.path(n)); err != nil {
+		if n, err := strconv.Atoi(e.Name()); err == nil && n != i.number || strings.HasPrefix(e.Name(), scratchPrefix) {
+			if err := os.RemoveAll(filepath.Join(i.dir, e.Name())); err != nil {
 				return err
 			}
 		}
@@ -461,7 +461,7 @@ func (i *index) Beside() (projections.Sink, error) {
 // Swap implements Sink.
 func (i *index) Swap(other projections.Sink) error {
 	o, ok := other.(*index)
-	if !ok || o.cp.Offset != i.cp.Offset || o.cp.Chain != i.cp.Chain {
+	if !ok || o.cp.Offset <= i.cp.Offset && o.cp != i.cp {
 		return fmt.Errorf("internal error: the search index is at event %d, but its rebuild is at %+v", i.cp.Offset, other.Checkpoint())
 	}
 	// Flush it before it is named, so that it is complete after a crash.
@@ -481,6 +481,9 @@ func (i *index) Discard() error {
 }
 
 func closeIndex(b bleve.Index) (err error) {
+	if b == nil { // a copy that did not arrive
+		return nil
+	}
 	defer recovered(&err)()
 	return b.Close()
 }

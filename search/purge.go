@@ -14,6 +14,7 @@ import (
 	"github.com/blevesearch/bleve/v2/index/scorch/mergeplan"
 	segment_api "github.com/blevesearch/scorch_segment_api/v2"
 
+	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections"
 )
@@ -27,7 +28,7 @@ const (
 )
 
 // Purge removes the words of removed messages and rooms, up to an offset, from the files of the indexes. It writes the
-// segments with deleted documents again. Searches and the runner continue meanwhile.
+// segments with deleted documents again. Searches and the runner continue meanwhile. It waits for the end of a rebuild or a copy.
 //
 // A deleted document is no longer found once its batch returns, but its words stay in the segment files until Bleve
 // merges them. Bleve decides when to merge, and merges nothing if there is only one segment. Purge therefore adds a placeholder
@@ -43,6 +44,11 @@ func (s *Search) Purge(ctx context.Context, to event.Offset) error {
 func (i *index) purgeAt(ctx context.Context, run *projections.Runner, to event.Offset) error {
 	if err := run.WaitFor(ctx, to); err != nil {
 		return err
+	}
+	for !run.Alone() { // a rebuild may have read the texts before they were erased, and a copy may have them
+		if err := wait.Moment(ctx); err != nil {
+			return err
+		}
 	}
 	return i.purge(ctx)
 }

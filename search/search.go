@@ -7,7 +7,7 @@
 //
 // The index of messages has their texts in the form in which they are compared (words.Fold). Messages that were
 // posted while their category had the chat history off, and erased messages, are not indexed. Removed messages are
-// deleted from the index.
+// deleted from the index. A node can copy that index from another one (Search.Send, Search.Receive).
 package search
 
 import (
@@ -47,6 +47,7 @@ type Options struct {
 	Logger *slog.Logger  // nil: no log
 	Linger time.Duration // how long a message may wait for others before it is indexed; 0: 1 s
 	Within time.Duration // how long Find may search; 0: 2 s
+	Hold   bool          // an empty index of messages stays so until Release, because a copy may save the work
 }
 
 // Search has the two indexes with their runners.
@@ -54,6 +55,7 @@ type Search struct {
 	rooms, messages       *index
 	roomsRun, messagesRun *projections.Runner
 	within                time.Duration
+	release               func()
 }
 
 // New opens the indexes in dir, creates missing ones, and follows the log until ctx ends or Close is called.
@@ -75,10 +77,14 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 	if err != nil {
 		return nil, errors.Join(err, rooms.Close())
 	}
+	released, release := context.WithCancel(context.Background())
+	if !o.Hold {
+		release()
+	}
 	return &Search{
-		rooms: rooms, messages: messages, within: o.Within,
+		rooms: rooms, messages: messages, within: o.Within, release: release,
 		roomsRun: projections.Follow(ctx, src, rooms, projections.RunnerOptions{Name: "search_" + roomsName, Logger: o.Logger}),
-		messagesRun: projections.Follow(ctx, src, messages, projections.RunnerOptions{
+		messagesRun: projections.Follow(ctx, held{src, released.Done()}, messages, projections.RunnerOptions{
 			Name: "search_" + messagesName, Logger: o.Logger, MaxRun: 5 * projections.DefaultRun, Linger: o.Linger}),
 	}, nil
 }

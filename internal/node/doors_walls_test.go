@@ -35,8 +35,8 @@ var pageWalls = []string{
 // providerWalls only lead a browser elsewhere. This pool has no provider.
 var providerWalls = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/done"}
 
-// otherWalls are in no table of the product. The last one is only for other nodes.
-var otherWalls = []string{"/", "/rooms", "/files/v1/{sum}"}
+// otherWalls are in no table of the product. The last two are only for other nodes.
+var otherWalls = []string{"/", "/rooms", "/files/v1/{sum}", "/search/v1/messages"}
 
 // adminWalls has the methods of each path. GET must succeed. Changes are only foreseen, or are about something that does not exist.
 var adminWalls = `

@@ -1,18 +1,24 @@
 package node
 
 import (
+	"crypto/tls"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"reflect"
 	"slices"
+	"sync"
 	"testing"
 
+	"parley/internal/node/views"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/search"
 	"parley/sipfront/xccos"
 	"parley/webfront/admin"
 	"parley/webfront/browser"
+	"parley/webfront/ops"
 )
 
 // The page and XCCOS understand the same searches, and say when the index is behind. Filters and removals know the same
@@ -90,7 +96,7 @@ func TestSearchAtBothDoors(t *testing.T) {
 		})
 	}
 	variant := event.Query{Text: "ОТЧЕТ", Match: event.MatchAll}
-	if !recorded(variant) || !recorded(event.Query{Text: "plan", Match: event.MatchAll, Authors: []event.Principal{bob.By}}) {
+	if !recorded(variant) || !recorded(event.Query{Text: "has:file", Match: event.MatchAll}) || !recorded(event.Query{Text: "plan", Match: event.MatchAll, Authors: []event.Principal{bob.By}}) {
 		t.Error("the log lacks a search")
 	}
 	api("POST", "/rooms/"+string(rooms["Night Shift"])+"/messages/remove", `{"filter":"отчет"}`, nil)
@@ -106,5 +112,56 @@ func TestSearchAtBothDoors(t *testing.T) {
 	}
 	if got, want := find("plan"), "[D1 D2]index_behind"; got != want {
 		t.Errorf("with an index that stands still: %s, want %s", got, want)
+	}
+	warns := func() bool {
+		checks := c.n.checks()
+		search := checks[slices.IndexFunc(checks, func(k ops.Check) bool { return k.Name == "search" })]
+		return search.Warn && search.Run(t.Context()) != nil
+	}
+	if warns() {
+		t.Error("health warns of an index that lacks a few events")
+	}
+	read := chat.Request{Origin: chat.Origin{By: bob.By, Endpoint: "e", Trusted: true}, Command: &chat.ReadHistory{Room: rooms["Day"], Last: 1}}
+	until(t, "health warns of the index", func() bool {
+		var reads sync.WaitGroup
+		for range 1000 {
+			reads.Add(1)
+			c.n.Submit(read, func(chat.Outcome, error) { reads.Done() })
+		}
+		reads.Wait()
+		return warns()
+	})
+}
+
+// A node whose index is behind copies that of another node. Nobody else gets it.
+func TestIndexIsCopiedBetweenNodes(t *testing.T) {
+	x := newTrio(t)
+	n := x.nodes[0]
+	until(t, "format 0.3", func() bool { return n.views.State().Uses(event.Format03) })
+	for _, other := range x.nodes[1:] { // an index without messages has no checkpoint before that
+		if err := errors.Join(other.views.Search.WaitFor(t.Context(), 1), other.views.Search.Rebuild(t.Context(), nil)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	behind, err := search.New(t.Context(), t.TempDir(), n.log, search.Options{Hold: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer behind.Close() //nolint:errcheck // nothing is read afterwards
+	copier := views.Copier{Search: behind, Log: n.log, State: n.views.State, Client: n.nodes.Client, Logger: x.log}
+	gone := admin.Member{ID: "n2", HTTPS: n.Addresses().HTTPS} // it has the certificate of n1
+	until(t, "the copy", func() bool {
+		copier.Run(t.Context(), append([]admin.Member{gone}, n.members.Others()...))
+		return behind.Wanted().After > 0
+	})
+
+	anybody := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}} // #nosec G402 -- our own node
+	defer anybody.CloseIdleConnections()
+	resp, err := anybody.Get(fmt.Sprintf("https://%s%s?version=%d&after=0", n.Addresses().HTTPS, views.IndexPath, behind.Wanted().Version))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if resp.Body.Close(); resp.StatusCode != http.StatusForbidden { //nolint:errcheck // it was not read
+		t.Errorf("without the certificate of a node: %s", resp.Status)
 	}
 }

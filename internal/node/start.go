@@ -6,6 +6,7 @@ import (
 
 	"parley/compliance/retention"
 	"parley/internal/disks/datadir"
+	"parley/internal/node/views"
 	"parley/log"
 	"parley/log/eraser"
 	"parley/log/scrub"
@@ -32,6 +33,11 @@ func (n *Node) start(ctx context.Context) error {
 		}
 	})
 	n.background(n.archives.Watch)
+	index := views.Copier{Search: n.views.Search, Log: n.log, State: n.views.State, Client: n.nodes.Client, Ahead: views.CopyFrom, Logger: n.logger}
+	n.wg.Go(func() {
+		index.Run(ctx, n.members.Others())
+		n.views.Search.Release()
+	})
 	n.vital(n.erase)
 	n.background(n.agent.EraseLeftovers)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })

@@ -14,6 +14,7 @@ import (
 	"parley/internal/doors/httpd"
 	"parley/internal/node/acme"
 	"parley/internal/node/members"
+	"parley/internal/node/views"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/answer"
@@ -105,6 +106,7 @@ func (n *Node) openHTTPS() (err error) {
 	mux := http.NewServeMux()
 	mux.Handle(admin.Prefix+"/", api)
 	mux.Handle(files.Prefix, n.files)
+	mux.HandleFunc("GET "+views.IndexPath, n.views.ServeIndex)
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)
 	}

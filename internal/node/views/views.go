@@ -40,7 +40,7 @@ type Views struct {
 }
 
 // Open opens the views in a data directory. They follow the log until ctx ends. applied is told of each run of events that the
-// room state has applied, and must not block.
+// room state has applied, and must not block. An empty index of messages waits for Search.Release.
 func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, applied func(run []event.Envelope, before, after *chat.State)) (*Views, error) {
 	store, err := projections.OpenStore(filepath.Join(data, datadir.Views), projections.Options{Logger: logger})
 	if err != nil {
@@ -81,7 +81,7 @@ func (v *Views) open(ctx context.Context, data string) (err error) {
 		}
 	}
 	v.Finder = &traces.Finder{Index: v.Traces.Rows, Run: v.Traces.Runner, Log: v.log, History: v.History}
-	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, search.Options{Logger: v.logger}); err != nil {
+	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, search.Options{Logger: v.logger, Hold: true}); err != nil {
 		return fmt.Errorf("open the search indexes: %w", err)
 	}
 	return nil
