@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"parley/log/event"
 )
 
 // A leader whose main loop hangs still sends heartbeats, so no other node can lead. It must end itself. Here the loop
@@ -16,9 +18,13 @@ func TestNodeEndsWhenRaftStandsStill(t *testing.T) {
 		free := make(chan struct{})
 		defer close(free)
 		l.lines.block("rejecting vote request", free)
+		member := event.NodeID("n1") // others get no stream
+		if l.ID() == member {
+			member = "n2"
+		}
 		go func() {
 			ask := raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("n9"), Addr: []byte("n9")}, Term: 1}
-			_ = b.stranger("n9").RequestVote(raft.ServerID(l.ID()), raft.ServerAddress(l.ID()), &ask, &raft.RequestVoteResponse{})
+			_ = b.stranger(member).RequestVote(raft.ServerID(l.ID()), raft.ServerAddress(l.ID()), &ask, &raft.RequestVoteResponse{})
 		}()
 		time.Sleep(3 * time.Second)
 		if err := l.failed(); err != nil || !l.IsLeader() {
