@@ -75,7 +75,7 @@ type backlog struct {
 	barriers int
 }
 
-// inTurn does a job when its turn has come, and after the client's earlier ones. Only the reader goroutine may call it.
+// inTurn does a job when its turn has come, and after the client's earlier ones. Calls for one client must not overlap.
 func (c *client) inTurn(j job) {
 	b := &c.backlog
 	b.mu.Lock()

@@ -47,6 +47,9 @@ type Options struct {
 	// Control sets options of the socket before it connects, like net.Dialer.Control.
 	Control func(network, address string, c syscall.RawConn) error
 
+	// Wrap, unless nil, replaces the TCP connection before TLS begins.
+	Wrap func(net.Conn) net.Conn
+
 	// Kerberos, unless nil, returns the token with a ticket for a service, and the keys of its session. The client signs in with it
 	// instead of Digest, and signs all later messages; not over UDP.
 	Kerberos func(service string) (token []byte, keys Keys)
@@ -143,6 +146,9 @@ func Dial(o Options) *Client {
 		d.LocalAddr = &net.TCPAddr{IP: net.ParseIP(o.Local)}
 	}
 	c.conn, c.err = d.Dial("tcp", o.Addr)
+	if c.err == nil && o.Wrap != nil {
+		c.conn = o.Wrap(c.conn)
+	}
 	if c.err == nil && o.TLS != nil {
 		c.conn, c.err = secure(c.conn, o)
 	}

@@ -50,10 +50,10 @@ const (
 
 // The sizes of rounds, in units of cost, and their times.
 const (
-	smallest, first, largest = 32, 128, 1024
+	smallest, first, largest = 64, 128, 1024
 
 	shortest = 10 * time.Millisecond
-	target   = 150 * time.Millisecond
+	target   = 250 * time.Millisecond
 	longest  = time.Second // the node is not waited for any longer: it may have no leader
 )
 
@@ -209,7 +209,8 @@ func (q *Queue) next(took time.Duration, round *sync.WaitGroup) bool {
 		return false
 	}
 	if took > target || q.left <= 0 { // a round that was not full does not show that more is possible
-		q.size = min(max(int(float64(q.size)*min(float64(target)/float64(took), 1.25)), smallest), largest)
+		factor := min(max(float64(target)/float64(took), 0.5), 1.25) // one slow write to a disk must not undo all growth
+		q.size = min(max(int(float64(q.size)*factor), smallest), largest)
 	}
 	q.left, q.used = max(min(q.left, 0)+q.size, 0), false
 	now := time.Now()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"strconv"
 	"sync"
@@ -22,7 +21,9 @@ const (
 	// smallRoom is how many listeners share a room in a storm.
 	smallRoom = 30
 	// gently is how many listeners sign in side by side before a drill.
-	gently = 200
+	gently = 500
+	// roomsAtOnce is how many of their rooms are made side by side.
+	roomsAtOnce = 16
 	// burst is how many messages a large room gets at once.
 	burst = 20
 	// spareFiles is how many open files this process needs besides the connections of listeners.
@@ -46,17 +47,22 @@ func (r *run) withListeners(roomSize int, do func([]*listener) error) error {
 	if err := r.pool.needAccounts(r.ctx, accounts+n); err != nil {
 		return err
 	}
-	var all []*listener
-	for users := range slices.Chunk(r.pool.users[accounts:accounts+n], roomSize) {
-		room, err := r.pool.newRoom(r.ctx)
-		if err != nil {
-			return err
-		}
-		for _, user := range users {
-			all = append(all, &listener{user: user, device: newDevice(), room: room, at: len(all) % len(r.crowd.addrs)})
-		}
+	all := make([]*listener, n)
+	for i, user := range r.pool.users[accounts : accounts+n] {
+		all[i] = &listener{user: user, device: newDevice(), at: i % len(r.crowd.addrs)}
 	}
 	defer disconnect(all)
+	for rooms := range slices.Chunk(slices.Collect(slices.Chunk(all, roomSize)), roomsAtOnce) {
+		if err := together(rooms, func(people []*listener) error {
+			room, err := r.pool.newRoom(r.ctx)
+			for _, l := range people {
+				l.room = room
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+	}
 	for few := range slices.Chunk(all, gently) { // this is not yet the event of the drill
 		if _, err := r.signIn(few); err != nil {
 			return err
@@ -85,7 +91,7 @@ func disconnect(all []*listener) {
 	}
 }
 
-// signIn connects all listeners at once, and returns how long each took, shortest first.
+// signIn connects all listeners as fast as this process can, and returns how long each took, shortest first.
 func (r *run) signIn(all []*listener) ([]time.Duration, error) {
 	ctx, cancel := context.WithTimeout(r.ctx, r.pool.o.Within)
 	defer cancel()
@@ -96,7 +102,9 @@ func (r *run) signIn(all []*listener) ([]time.Duration, error) {
 			errs[i] = l.connect(ctx, r.crowd)
 			took[i] = time.Since(began)
 		})
-		runtime.Gosched() // real clients have their own processors: the crowd must not wait for thousands of keys that these make for TLS
+		if i%atOnce == atOnce-1 { // or this process would be too slow for the handshakes that it has begun
+			queueUp()
+		}
 	}
 	work.Wait()
 	if errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil }); len(errs) > 0 {
@@ -108,7 +116,7 @@ func (r *run) signIn(all []*listener) ([]time.Duration, error) {
 
 // connect signs in. After a failure it tries another node, after the pause that Retry-After asks for or else after 1 to 5 seconds.
 func (l *listener) connect(ctx context.Context, c *crowd) (err error) {
-	o := siptest.Options{User: l.user, Epid: l.device, Timeout: sipTimeout, OnPost: func(p *xccos.Post) {
+	o := siptest.Options{User: l.user, Epid: l.device, Timeout: sipTimeout, Wrap: newCourteous, NoNotices: true, OnPost: func(p *xccos.Post) {
 		if p.Text != burstText(l.heard.Load()) {
 			l.wrong.Store(true)
 		}

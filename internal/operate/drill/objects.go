@@ -56,8 +56,10 @@ func (p *Pool) create(ctx context.Context, kind, name string, body, out any) err
 
 // newRoom makes an open room, and returns its URI.
 func (p *Pool) newRoom(ctx context.Context) (string, error) {
+	p.mu.Lock()
 	p.rooms++
 	name := fmt.Sprintf("%s-room-%d", p.name, p.rooms)
+	p.mu.Unlock()
 	var room objects.Room
 	err := p.create(ctx, "rooms", name, objects.RoomChange{Name: &name, Description: new(description), Category: new(p.category()), Privacy: new("open")}, &room)
 	return room.Room, err
