@@ -33,7 +33,7 @@ func newCourteous(conn net.Conn) net.Conn {
 
 func (c *courteous) work() {
 	working <- struct{}{}
-	runtime.Gosched() // Go runs a goroutine that a channel has woken before those that the network has, such as the crowd's
+	runtime.Gosched()                         // Go runs a goroutine that a channel has woken before those that the network has, such as the crowd's
 	if c.works.Store(true); c.closed.Load() { // nothing may follow that would end its work
 		c.rest()
 	}
