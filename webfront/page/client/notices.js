@@ -48,6 +48,7 @@ export class Notices {
     if (!this.able || Notification.permission !== "granted" || !document.hidden && document.hasFocus() && room === this.chat.state.current) {
       return;
     }
+    /** @type {Notification} */
     let notice;
     try {
       notice = new Notification(title, { body: by ? by + ": " + text : text, tag: room });

@@ -7,6 +7,13 @@ import { say } from "./words.js";
 
 /** @param {Pool[]} [pools] */
 export function otherPools(pools = []) {
-  return pools.length > 0 && el("section", { class: "choices pools", "aria-label": say("Other pools") }, el("small", {}, say("Other pools")),
-    ...pools.map((p) => el("a", { href: p.url, dir: "auto" }, p.name)));
+  return (
+    pools.length > 0 &&
+    el(
+      "section",
+      { class: "choices pools", "aria-label": say("Other pools") },
+      el("small", {}, say("Other pools")),
+      ...pools.map((p) => el("a", { href: p.url, dir: "auto" }, p.name)),
+    )
+  );
 }
