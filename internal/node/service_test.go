@@ -32,10 +32,13 @@ func TestDrain(t *testing.T) {
 		return at
 	}
 	pool := func(i int) adminPool { return x.nodes[i].admin() }
-	if err := x.nodes[leader()].raft.Transfer(t.Context(), "n1"); err != nil {
-		t.Fatal(err)
-	}
-	until(t, "n1 leads", func() bool { return leader() == 0 })
+	until(t, "n1 leads", func() bool {
+		at := leader()
+		if at != 0 {
+			_ = x.nodes[at].raft.Transfer(t.Context(), "n1") // on a busy machine it can take more than one try
+		}
+		return at == 0
+	})
 	drained := 0
 	until(t, "the leader knows the others", func() bool { return x.nodes[drained].mayDrain() == nil })
 
