@@ -197,6 +197,7 @@ soak: ## long simulations of the pool with faults and wrong disks; the crash mat
 	$(GO) test -count=1 -timeout 30m -run TestRightDisks ./raftnode -rightdisks.seeds=200
 	$(GO) test -count=1 -timeout 60m $(RACE) -run TestSeeds ./raftnode/sim -sim.seeds=200 -v
 	$(GO) test -count=1 -timeout 120m -run TestSeeds ./raftnode/sim -sim.seeds=5000 -v
+	$(GO) test -count=1 -timeout 60m -run TestSites ./raftnode/sim -sim.sites=1000 -v
 
 FUZZTIME ?= 60s
 

@@ -1,64 +1,97 @@
 package raftnode
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/log/event"
 )
 
-// TestPlan takes steps until none is left. A lower-case letter is a voter that answers, a capital a voter that is
-// gone, a digit from 1 a standby that has the log, a digit from 6 a standby that does not.
+// TestPlan takes steps until none is left. A node is its site, a number, and marks: v votes, c is chosen, i is idle, g is gone,
+// b is behind.
 func TestPlan(t *testing.T) {
-	for _, c := range []struct{ pool, steps, end string }{
-		{"abc1", "", "abc1"},
-		{"Abc1", "+1 -A", "bc1"},
-		{"Abc6", "", "Abc6"}, // no standby that can take over
-		{"Abc", "", "Abc"},
-		{"Abcd", "-A", "bcd"}, // the state after a leader that failed after its first step
-		{"abcd", "", "abcd"},
-		{"ABcde", "-A -B", "cde"},
-		{"Abcde", "", "Abcde"}, // can lose another voter
-		{"Abcde1", "+1 -A", "bcde1"},
-		{"ABcde12", "-A -B", "cde12"},
-		{"ab1", "", "ab1"},
-		{"Ab1", "", "Ab1"}, // has no quorum, so there is no leader to plan
-		{"a1", "", "a1"},   // an operator's choice
+	for _, c := range []struct{ pool, steps string }{
+		{"a1vc a2vc a3vc a4", ""},
+		{"a1vcg a2vc a3vc a4", "+a4 -a1"},
+		{"a1vcg a2vc a3vc a4b", ""},
+		{"a1vcg a2vc a3vc a4v", "-a1"}, // after a leader that failed after its first step
+		{"a1vcg a2vc a3vc a4vc", "-a1"},
+		{"a1vc a2vc a3vc a4vc", ""},
+		{"a1vcg a2vcg a3vc a4vc a5vc", "-a1 -a2"},
+		{"a1vcg a2vc a3vc a4vc a5vc", ""}, // can lose another voter
+		{"a1vcg a2vcg a3vc b4vc b5vc a6 a7", "+a6 -a1 +a7 -a2"},
+		{"a1vcg a2vc a3", ""}, // has no quorum, so there is no leader to plan
+		{"a1vc a2", ""},
+
+		{"b1 a2vcg a3vc a4vc a5", "+a5 -a2"},
+		{"b1 a2vcg a3vc a4vc", ""},
+		{"b1 a2vc a3vc b4vcg a5", "+b1 -b4"},
+		{"a1i a2vcg a3vc a4vc a5", "+a5 -a2"},
+		{"a1i a2vcg a3vc a4vc", "+a1 -a2"},
+		{"a1cg a2vc a3vc a4vg a5", "+a5 -a4"},
+
+		{"a1c a2vc a3vc a4v", "+a1 -a4"},
+		{"a1cb a2vc a3vc a4v", ""},
+		{"a1c a2c a3vc a4vc a5vc", "+a1 +a2"},
+		{"a1c a2cg a3vc a4v a5vi", "+a1 -a5"},
+		{"a1c a2vcg a3vc a4v", "+a1 -a2"},
+		{"a1vc a2vcb a3vcb a4v", ""}, // the others could not go on without the stand-in
+		{"a1cg a2vc a3v b4c b5vc b6v c7vc", "+b4 -b6"},
+		{"a1c a2vc a3v b4vcg b5vc c6vc", "+a1 -a3"},
 	} {
-		pool, steps := c.pool, []string{}
-		for range 10 {
-			var members []Member
-			for _, r := range pool {
-				members = append(members, Member{ID: event.NodeID(string(r)), Voter: !strings.ContainsRune("6789", r) && !standby(pool, steps, r)})
-			}
-			s := plan(members,
-				func(m Member) bool { return m.ID >= "A" && m.ID <= "Z" },
-				func(m Member) bool { return m.ID >= "1" && m.ID <= "5" })
-			if s == (step{}) {
-				break
-			}
-			if s.promote != "" {
-				steps = append(steps, "+"+string(s.promote))
-			} else {
-				steps = append(steps, "-"+string(s.demote))
-				pool = strings.ReplaceAll(pool, string(s.demote), "")
-			}
+		var seats []seat
+		for word := range strings.FieldsSeq(c.pool) {
+			has := func(marks string) bool { return strings.ContainsAny(word[2:], marks) }
+			seats = append(seats, seat{Member{ID: event.NodeID(word[:2]), Site: word[:1], Voter: has("v")}, has("c"), has("i"), has("g"), !has("gb")})
 		}
-		if got := strings.Join(steps, " "); got != c.steps || pool != c.end {
-			t.Errorf("%s: steps %q to %s, want %q to %s", c.pool, got, pool, c.steps, c.end)
+		var steps []string
+		for s := plan(seats); s != (step{}) && len(steps) < 10; s = plan(seats) {
+			id, votes := s.promote+s.demote, s.promote != ""
+			seats[slices.IndexFunc(seats, func(s seat) bool { return s.ID == id })].Voter = votes
+			steps = append(steps, map[bool]string{true: "+", false: "-"}[votes]+string(id))
+		}
+		if got := strings.Join(steps, " "); got != c.steps {
+			t.Errorf("%s: steps %q, want %q", c.pool, got, c.steps)
 		}
 	}
 }
 
-// standby reports whether a digit was not promoted yet.
-func standby(_ string, steps []string, r rune) bool {
-	if r < '1' || r > '5' {
-		return false
-	}
-	for _, s := range steps {
-		if s == "+"+string(r) {
-			return false
+// n4 stands in for n3.
+func TestRechosen(t *testing.T) {
+	members := []Member{{ID: "n1", Voter: true}, {ID: "n2", Voter: true}, {ID: "n3"}, {ID: "n4", Voter: true}, {ID: "n5"}}
+	chosen := []event.NodeID{"n1", "n2", "n3"}
+	for want, got := range map[string][]event.NodeID{
+		"[n1 n2 n4]": rechosen(chosen, members, "n3", false),
+		"[n1 n2 n3]": rechosen(chosen, members, "n5", false),
+		"[n1 n2 n5]": rechosen(rechosen(chosen, members, "n5", true), members, "n3", false),
+	} {
+		if fmt.Sprint(got) != want {
+			t.Errorf("got %v, want %s", got, want)
 		}
 	}
-	return true
+}
+
+// n1 leads. Each word has the nodes that call n1, n2 and n3; "-" is a node that tells nothing.
+func TestBetterLeader(t *testing.T) {
+	members := []Member{{ID: "1", Voter: true}, {ID: "2", Voter: true}, {ID: "3", Voter: true}}
+	for who, want := range map[string]event.NodeID{
+		"23 13 12": "",
+		"- 13 12":  "2", // nobody calls the leader
+		"2 13 12":  "2", // n3 cannot call it
+		"2 1 -":    "",  // n3 is down
+		"2 1 12":   "",  // n3 can call nobody
+		"- 1 1":    "",  // no other node could be elected
+	} {
+		c := calls{}
+		for i, word := range strings.Fields(who) {
+			for _, r := range word {
+				c[members[i].ID] = append(c[members[i].ID], event.NodeID(r))
+			}
+		}
+		if got := c.better(members, "1", func(event.NodeID) bool { return true }); got != want {
+			t.Errorf("%s: %q, want %q", who, got, want)
+		}
+	}
 }

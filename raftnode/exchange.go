@@ -232,6 +232,9 @@ func (v *vouching) talk(ctx context.Context, to event.NodeID) {
 		v.heed(x.Claim)
 		v.hear(to, suffrage.Heard{Claim: x.Claim, Verdict: *x.Verdict})
 		v.weigh()
+		if v.node.places.refuses(to) { // a firewall may let this stream go on and admit no new one: then this node is no caller
+			return
+		}
 		v.pause(ctx)
 	}
 }

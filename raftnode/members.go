@@ -26,6 +26,7 @@ const (
 type Member struct {
 	ID    event.NodeID
 	Addr  string
+	Site  string // empty: it names none, or has never called this node
 	Voter bool
 	State State
 	// Index is the last entry up to which the member's log is known to equal the leader's. The leader knows it for
@@ -44,6 +45,7 @@ func (n *Node) Status() []Member {
 	var out []Member
 	for _, s := range n.raft.GetConfiguration().Configuration().Servers {
 		m := Member{ID: event.NodeID(s.ID), Addr: string(s.Address), Voter: s.Suffrage == raft.Voter, LastContact: -1}
+		m.Site = n.vouch.siteOf(m.ID)
 		switch {
 		case m.ID == n.cfg.ID:
 			m.Index, m.LastContact = n.cfg.Log.LastIndex(), 0
@@ -150,7 +152,16 @@ func (n *Node) AddVoter(ctx context.Context, id event.NodeID, addr string) error
 }
 
 // Promote gives a standby a vote. It waits until the standby has all entries that are committed now and answers promptly.
+// A stand-in keeps its vote for good.
 func (n *Node) Promote(ctx context.Context, id event.NodeID) error {
+	if err := n.awaitLog(ctx, id); err != nil {
+		return err
+	}
+	return n.choose(ctx, id, true, n.promote)
+}
+
+// awaitLog waits until a member can vote.
+func (n *Node) awaitLog(ctx context.Context, id event.NodeID) error {
 	s := n.member(id)
 	switch {
 	case s == nil:
@@ -166,7 +177,7 @@ func (n *Node) Promote(ctx context.Context, id event.NodeID) error {
 		}
 		c := n.contacts.of(s.ID, n.raft.CurrentTerm())
 		if c.match >= want && time.Since(c.last) < n.cfg.Timers.Lease && n.vouch.ready(id) {
-			break
+			return nil
 		}
 		if n.vouch.contradicts(id) {
 			return fmt.Errorf("promote %s: %w. Keep its data directory, and start it with an empty one", id, ErrOtherEvents)
@@ -179,6 +190,17 @@ func (n *Node) Promote(ctx context.Context, id event.NodeID) error {
 				id, c.match, want, time.Since(c.last).Round(time.Millisecond), ctx.Err())
 		}
 	}
+}
+
+// promote is Promote without a change of the choice.
+func (n *Node) promote(ctx context.Context, id event.NodeID) error {
+	if err := n.awaitLog(ctx, id); err != nil {
+		return err
+	}
+	s := n.member(id)
+	if s == nil || s.Suffrage == raft.Voter { // another change came first
+		return nil
+	}
 	err := n.change(ctx, fmt.Sprintf("promote %s", id), func(t time.Duration) raft.Future {
 		return n.raft.AddVoter(s.ID, s.Address, 0, t)
 	})
@@ -187,6 +209,25 @@ func (n *Node) Promote(ctx context.Context, id event.NodeID) error {
 		time.Sleep(10 * time.Millisecond)
 	}
 	return err
+}
+
+// Demote takes the vote of a voter, which stays in the pool as a standby; one that has lent its vote does not get it back. The
+// last voter keeps its vote. A leader that is to be demoted first transfers the leadership, as with Remove.
+func (n *Node) Demote(ctx context.Context, id event.NodeID) error {
+	if err := n.stepAside(ctx, id); err != nil {
+		return fmt.Errorf("demote %s: %w", id, err)
+	}
+	return n.choose(ctx, id, false, n.demote)
+}
+
+// demote is Demote without a change of the choice.
+func (n *Node) demote(ctx context.Context, id event.NodeID) error {
+	if err := n.stepAside(ctx, id); err != nil {
+		return fmt.Errorf("demote %s: %w", id, err)
+	}
+	return n.change(ctx, "demote "+string(id), func(t time.Duration) raft.Future {
+		return n.raft.DemoteVoter(raft.ServerID(id), 0, t)
+	})
 }
 
 // Remove removes a node from the pool. A node of the same name must not return with an empty directory as a voter:
@@ -199,8 +240,10 @@ func (n *Node) Remove(ctx context.Context, id event.NodeID) error {
 	if err := n.stepAside(ctx, id); err != nil {
 		return fmt.Errorf("remove %s: %w", id, err)
 	}
-	return n.change(ctx, fmt.Sprintf("remove %s", id), func(t time.Duration) raft.Future {
-		return n.raft.RemoveServer(raft.ServerID(id), 0, t)
+	return n.choose(ctx, id, false, func(ctx context.Context, id event.NodeID) error {
+		return n.change(ctx, fmt.Sprintf("remove %s", id), func(t time.Duration) raft.Future {
+			return n.raft.RemoveServer(raft.ServerID(id), 0, t)
+		})
 	})
 }
 

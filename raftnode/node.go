@@ -121,9 +121,13 @@ type Config struct {
 	// Now is the clock of this machine; nil: the usual one.
 	Now func() event.Time
 
-	// ReplaceAfter is how long a voter may be silent before the leader gives its vote to a standby; 0: never. It
+	// ReplaceAfter is how long a voter may be silent before the leader lends its vote to a standby; 0: never. It
 	// should be longer than a restart takes, so that an upgrade does not move votes.
 	ReplaceAfter time.Duration
+	// Site is where this node stands. A vote is lent only within its site; nodes that name none are one site.
+	Site string
+	// Choice remembers whose votes are lent. nil: they do not come back.
+	Choice Choice
 
 	// The callbacks may be called before Open has returned: a pool of one node has a leader at once.
 
@@ -172,7 +176,8 @@ type Node struct {
 	refusal  atomic.Pointer[error] // why this node must not run
 	metrics  *metrics
 	door     door
-	yielded  sync.Map // event.NodeID to time.Time: when this node, which was to be avoided, gave it the leadership
+	yielded  sync.Map      // event.NodeID to time.Time: when this node, which was to be avoided, gave it the leadership
+	choosing chan struct{} // has an element during withChoice
 	disk     inUse
 
 	ctx       context.Context // ends when Shutdown begins
@@ -201,10 +206,13 @@ func Open(cfg Config) (*Node, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	if cfg.Choice == nil {
+		cfg.Choice = noChoice{}
+	}
 	if cfg.ID == "" || cfg.Log == nil || cfg.Network == nil || cfg.Fatal == nil || cfg.Advertise == "" {
 		return nil, errors.New("raftnode: ID, Log, Network, Advertise and Fatal are required")
 	}
-	n := &Node{cfg: cfg, logger: cfg.Logger, raftDown: make(chan struct{})}
+	n := &Node{cfg: cfg, logger: cfg.Logger, raftDown: make(chan struct{}), choosing: make(chan struct{}, 1)}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if err := n.open(); err != nil {
 		n.cancel()
@@ -283,9 +291,7 @@ func (n *Node) open() error {
 	n.work.Go(n.readmitting)
 	n.work.Go(n.relocating)
 	n.work.Go(n.watchLoop)
-	if n.cfg.ReplaceAfter > 0 {
-		n.work.Go(n.autopilot)
-	}
+	n.work.Go(n.autopilot)
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"net"
 	"slices"
 	"sync"
@@ -68,6 +69,13 @@ func (p *places) note(id event.NodeID, addr string, answered bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.last[id] = place{addr, answered}
+}
+
+// refuses reports whether the last call to a node has failed.
+func (p *places) refuses(id event.NodeID) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return !p.last[id].answered
 }
 
 // hear stores the addresses that another node reports about further nodes.
@@ -160,6 +168,17 @@ func (n *Node) answers(id event.NodeID, addr string) bool {
 	return err == nil
 }
 
+// Runs reports whether another member has called this node for some seconds, so that it is not just starting, and
+// accepts a call now.
+func (n *Node) Runs(id event.NodeID) bool {
+	v, s := n.vouch, n.member(id)
+	v.mu.Lock()
+	p := v.live[id]
+	calls := p != nil && p.conns > 0 && time.Since(p.at) < vouchFresh && time.Since(p.since) >= vouchFresh
+	v.mu.Unlock()
+	return s != nil && calls && n.answers(id, string(s.Address))
+}
+
 // saidBy returns the address that a node reports for itself, or nothing if it has not called yet.
 func (v *vouching) saidBy(id event.NodeID) string {
 	v.mu.Lock()
@@ -212,10 +231,10 @@ func (v *vouching) learn(from event.NodeID, x exchange) {
 	if v.node.ready.Load() != nil {
 		v.node.places.hear(x.Seen)
 	}
-	if len(x.Notice) == 0 || len(x.Notice) > maxNotice {
-		return
-	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.told[from] = x.Notice
+	v.callers[from] = callers{slices.Collect(maps.Keys(x.Seen)), time.Now()}
+	if len(x.Notice) > 0 && len(x.Notice) <= maxNotice {
+		v.told[from] = x.Notice
+	}
 }

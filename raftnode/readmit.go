@@ -61,9 +61,9 @@ func (n *Node) help(m Member, step suffrage.Step) bool {
 	switch step {
 	case suffrage.Demote:
 		what = "take the vote of the lost disk away"
-		err = n.Demote(ctx, m.ID)
+		err = n.demote(ctx, m.ID)
 	case suffrage.Promote:
-		err = n.Promote(ctx, m.ID)
+		err = n.promote(ctx, m.ID)
 	default:
 		return false
 	}

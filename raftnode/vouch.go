@@ -69,6 +69,7 @@ type vouching struct {
 	inbound   map[net.Conn]struct{}
 	notice    json.RawMessage                  // see Tell
 	told      map[event.NodeID]json.RawMessage // notices of other nodes
+	callers   map[event.NodeID]callers         // see whoCalls
 	lists     map[event.NodeID][]event.NodeID  // memberships of other nodes
 	untrusted map[event.NodeID]string          // see Presence.Certificate
 	wake      chan struct{}                    // closed when the standing of a node has changed
@@ -92,7 +93,7 @@ func newVouching(n *Node) *vouching {
 	return &vouching{node: n, process: newName(), started: time.Now(), past: map[event.NodeID]suffrage.Record{}, heard: map[event.NodeID]heard{},
 		tried: map[event.NodeID]bool{}, live: map[event.NodeID]*process{}, calls: map[event.NodeID]context.CancelFunc{},
 		appeals: map[string]appeal{}, inbound: map[net.Conn]struct{}{}, told: map[event.NodeID]json.RawMessage{}, wake: make(chan struct{}),
-		lists: map[event.NodeID][]event.NodeID{}, untrusted: map[event.NodeID]string{}}
+		lists: map[event.NodeID][]event.NodeID{}, untrusted: map[event.NodeID]string{}, callers: map[event.NodeID]callers{}}
 }
 
 // load reads what this node knows about its own vote. kept is the result of the check of the log, nil if the log has
@@ -262,7 +263,7 @@ func (v *vouching) alone() bool {
 // claim returns the claim of this node. The caller has locked mu.
 func (v *vouching) claim() suffrage.Claim {
 	n := v.node
-	c := suffrage.Claim{Node: n.cfg.ID, Addr: n.cfg.Advertise, Process: v.process, Disk: v.row.Disk, Earned: v.row.Earned, Lost: v.row.Lost,
+	c := suffrage.Claim{Node: n.cfg.ID, Addr: n.cfg.Advertise, Site: n.cfg.Site, Process: v.process, Disk: v.row.Disk, Earned: v.row.Earned, Lost: v.row.Lost,
 		Out: v.row.Out, Cut: v.row.Cut, Formation: v.row.Formation, Dispute: v.row.Dispute, Contradicts: v.row.Contradicts, Doubted: v.doubted, Leads: n.leading(), Rally: v.rally,
 		Votes: v.confirmed, Recovers: v.plan != nil, Recovered: v.row.Recovered, Joined: v.row.Joined}
 	c.Term, _ = n.stable.GetUint64([]byte(raftTermKey)) // 0 if there is none; damage ends the node elsewhere

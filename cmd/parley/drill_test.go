@@ -4,12 +4,12 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -315,57 +315,61 @@ func (p *drillPool) equalLogs() []byte {
 // TestPausedNode stops the process of a follower for longer than the pool waits. The pool records the node as lost,
 // which ends its sessions with one event. When the process continues, it closes the connections of its clients,
 // because they are in no room any more, and accepts them again in a new incarnation.
+//
+// On a busy machine the pool may also change its leader, or lose other nodes, so the test follows one incarnation.
 func TestPausedNode(t *testing.T) {
 	p := startPool(t, 3)
-	leader := p.leader()
-	at := 0
-	for p.nodes[at] == leader {
-		at++
+	at := (slices.Index(p.nodes, p.leader()) + 1) % len(p.nodes)
+	name, other := p.nodes[at], p.nodes[(at+1)%len(p.nodes)]
+	session := func(text string) (c *siptest.Client) {
+		p.until("post "+text, 2*time.Minute, func() bool {
+			if c = p.connect(at, "alice", "00000000a11c"); c == nil {
+				return false
+			}
+			opened := c
+			t.Cleanup(func() { opened.Close() })
+			return c.Post(p.lobby, text) == 200
+		})
+		return c
 	}
-	name := p.nodes[at]
-	c := p.connect(at, "alice", "00000000a11c")
-	if c == nil {
-		t.Fatal("alice cannot sign in")
+	// incarnations returns those of the node that events of a kind name, or nothing if the pool cannot answer now.
+	incarnations := func(kind string) (all []int) {
+		out, _ := exec.Command(p.program, "log", "dump", "--json", "--dir", p.dir, "--server", other, "--kind", kind).Output()
+		for line := range bytes.Lines(out) {
+			var e struct {
+				Node        string
+				Incarnation int
+			}
+			if json.Unmarshal(line, &e) == nil && e.Node == name {
+				all = append(all, e.Incarnation)
+			}
+		}
+		return all
 	}
-	if st := c.Post(p.lobby, "before the pause"); st != 200 {
-		t.Fatalf("post before the pause: %d", st)
-	}
+	c := session("before the pause")
 	p.mu.Lock()
 	proc := p.procs[name].Process
 	p.mu.Unlock()
 	if err := proc.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	dump := func(kind string) string {
-		out, err := exec.Command(p.program, "log", "dump", "--json", "--dir", p.dir, "--server", leader, "--kind", kind).Output()
-		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-			t.Logf("log dump: %v: %s", err, exit.Stderr)
+	var paused int
+	p.until("node_lost of the paused node", 2*time.Minute, func() bool {
+		lost := incarnations("node_lost")
+		if len(lost) == 0 {
+			return false
 		}
-		if err != nil {
-			return ""
-		}
-		return string(out)
-	}
-	p.until("node_lost of the paused node", 2*time.Minute, func() bool { return strings.Contains(dump("node_lost"), `"node":"`+name+`"`) })
+		paused = slices.Max(lost)
+		started := incarnations("node_started")
+		return len(started) > 0 && slices.Max(started) == paused
+	})
 	if err := proc.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
+	p.until("new incarnation", 2*time.Minute, func() bool { return slices.Contains(incarnations("node_started"), paused+1) })
 	c.ExpectClosed()
 	if err := c.Err(); err != nil {
 		t.Fatalf("the connection of a lost session stays open: %v", err)
 	}
-	p.until("a new session on the node that woke", 2*time.Minute, func() bool {
-		again := p.connect(at, "alice", "00000000a11c")
-		if again == nil {
-			return false
-		}
-		defer again.Close()
-		return again.Post(p.lobby, "after the pause") == 200
-	})
-	if n := strings.Count(dump("node_started"), `"node":"`+name+`"`); n != 2 {
-		t.Errorf("%s started %d incarnations, want 2", name, n)
-	}
-	if n := strings.Count(dump("node_lost"), "\n"); n != 1 {
-		t.Errorf("%d node_lost events, want 1:\n%s", n, dump("node_lost"))
-	}
+	session("after the pause")
 }

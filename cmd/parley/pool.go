@@ -4,14 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"parley/internal/base/class"
 	"parley/internal/client"
+	"parley/internal/setup/config"
 	"parley/internal/setup/pooldir"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -33,6 +31,7 @@ func (a *app) poolInitCmd() *cobra.Command {
 		Args:    cobra.NoArgs,
 	}
 	cmd.Flags().StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address at which clients and other nodes reach the node's machine; give this option once for each node")
+	cmd.Flags().StringToStringVar(&o.Sites, "site", nil, "`NODE=NAME`: the site at which the node stands; give this option once for each node. Of two sites the larger one gets the votes, or else that of n1")
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	cmd.Flags().StringVar(&o.Domain, "domain", "contoso.test", "SIP `DOMAIN` of the pool")
 	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
@@ -48,8 +47,8 @@ func (a *app) poolInitCmd() *cobra.Command {
 		if o.Names, err = pooldir.ParseNames(o.Names); err != nil {
 			return usagef("pool init: --name: %w", err)
 		}
-		if len(hosts) > 0 && !cmd.Flags().Changed("nodes") {
-			o.Nodes = len(hosts)
+		if named := max(len(hosts), len(o.Sites)); named > 0 && !cmd.Flags().Changed("nodes") {
+			o.Nodes = named
 		}
 		if err := o.Check(); err != nil {
 			return usagef("pool init: %w", err)
@@ -104,94 +103,6 @@ func (a *app) printNodeConfig(node, file string) error {
 	return nil
 }
 
-func (a *app) poolStatusCmd() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "status",
-		Short: "Show all nodes: the leader, how far each has read the log, and its sessions",
-		Long: "Show all nodes: which is the leader, how far each has read the log, and how many sessions each has.\n" +
-			"Each node's problems go to standard error.\n" +
-			"The exit code is 3 if no node answers, or if the pool accepts no commands because it has no leader or its nodes have\n" +
-			"committed different events.",
-		Args: cobra.NoArgs,
-	}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		c := a.pool()
-		nodes, err := c.Status(cmd.Context())
-		if err != nil {
-			return failed("pool status", err)
-		}
-		c.Complete(cmd.Context(), nodes)
-		if a.json {
-			if err := emitAll(a, nodes); err != nil {
-				return err
-			}
-			return led(nodes)
-		}
-		a.table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS", func(row func(...any)) {
-			for _, n := range nodes {
-				row(n.Node, shownState(n), n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients)
-			}
-		})
-		a.warn(warnings(nodes)...)
-		return led(nodes)
-	}
-	return cmd
-}
-
-// shownState returns the state of a node for a table, with the reasons why it accepts no clients.
-func shownState(n admin.NodeStatus) string {
-	if n.Idle {
-		n.State += ",idle"
-	}
-	if n.Drained {
-		n.State += ",drained"
-	}
-	return n.State
-}
-
-// warnings returns the problems of all nodes. A problem that several nodes have is there once, with their names.
-func warnings(nodes []admin.NodeStatus) (out []string) {
-	var problems []string
-	of := map[string][]string{}
-	for _, n := range nodes {
-		for _, p := range distinct(n.Problems) {
-			if of[p] == nil {
-				problems = append(problems, p)
-			}
-			of[p] = append(of[p], string(n.Node))
-		}
-	}
-	for _, p := range problems {
-		out = append(out, strings.Join(of[p], ", ")+": "+p)
-	}
-	return out
-}
-
-// distinct returns the problems of a node without those whose reason an earlier one has too: without a leader, several checks of a
-// node fail for the same reason. A problem is the name of a check, a colon and the reason.
-func distinct(problems []string) (out []string) {
-	for _, p := range problems {
-		_, reason, _ := strings.Cut(p, ": ")
-		if !slices.ContainsFunc(out, func(earlier string) bool { return strings.HasSuffix(earlier, ": "+reason) }) {
-			out = append(out, p)
-		}
-	}
-	return out
-}
-
-// led returns an error if the pool accepts no commands.
-func led(nodes []admin.NodeStatus) error {
-	switch {
-	case slices.ContainsFunc(nodes, admin.NodeStatus.Disputes):
-		return class.Errorf(errUnavailable, "pool status: the pool accepts no commands, because its nodes have committed different events")
-	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader }):
-		return nil
-	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Committed > 0 }):
-		return class.Errorf(errUnavailable, "pool status: the pool has no leader, and accepts no commands until a majority of its voters runs")
-	}
-	return class.Errorf(errUnavailable, "pool status: the pool has not formed yet; the warnings of its nodes say what is missing")
-}
-
 // memberChange is the answer to a change of the membership.
 type memberChange struct {
 	Action string       `json:"action"`
@@ -241,7 +152,7 @@ func (a *app) changeMember(cmd *cobra.Command, what string, r client.Request) er
 }
 
 func (a *app) poolAddCmd() *cobra.Command {
-	var addr, host string
+	var addr, host, site string
 	var names []string
 	var voter bool
 	var f changeFlags
@@ -258,6 +169,7 @@ func (a *app) poolAddCmd() *cobra.Command {
 	cmd.Flags().StringVar(&addr, "addr", "", "`HOST:PORT` at which other nodes reach the node (listen.peer in its configuration)")
 	cmd.Flags().StringVar(&host, "host", "", "name or IP `ADDRESS` of the machine of the node; needs --dir")
 	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp+"; the other nodes get it at the next renewal; needs --dir")
+	cmd.Flags().StringVar(&site, "site", "", "`NAME` of the site at which the node stands; needs --dir")
 	cmd.Flags().BoolVar(&voter, "voter", false, "wait up to 5 minutes for the node to catch up, then give it a vote")
 	f.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -270,8 +182,11 @@ func (a *app) poolAddCmd() *cobra.Command {
 		if addr != "" && len(names) > 0 {
 			return usagef("pool add: --name is for a new certificate, and a node with --addr already has one")
 		}
-		if addr != "" && host != "" {
-			return usagef("pool add: use --host with --dir to write a new configuration, or --addr for a node that already has one")
+		if addr != "" && host+site != "" {
+			return usagef("pool add: use --host and --site with --dir to write a new configuration, or --addr for a node that already has one")
+		}
+		if err := config.CheckSite(site); err != nil {
+			return usagef("pool add: %w", err)
 		}
 		if addr == "" {
 			p, err := pooldir.Open(a.dir)
@@ -286,7 +201,7 @@ func (a *app) poolAddCmd() *cobra.Command {
 				if err := p.AddNames(names); err != nil {
 					return fmt.Errorf("pool add: %w", err)
 				}
-				n, peer, err := p.AddNode(args[0], host, time.Now())
+				n, peer, err := p.AddNode(args[0], host, site, time.Now())
 				a.warnPermitted(p)
 				if err != nil && !errors.Is(err, pooldir.ErrExists) {
 					return fmt.Errorf("pool add: %w", err)
@@ -302,7 +217,14 @@ func (a *app) poolAddCmd() *cobra.Command {
 		if r.Slow = voter; voter {
 			defer a.waits(catchUp, "pool add", args[0])()
 		}
-		return a.changeMember(cmd, "pool add", r)
+		if err := a.changeMember(cmd, "pool add", r); err != nil || f.whatIf || a.dir == "" {
+			return err
+		}
+		p, err := a.openPool("pool add")
+		if err != nil {
+			return err
+		}
+		return p.MarkAdded(args[0])
 	}
 	return cmd
 }

@@ -235,7 +235,9 @@ func portsCmd(ts *testscript.TestScript, _ bool, args []string) {
 		nodes, err = strconv.Atoi(args[0])
 		ts.Check(err)
 	}
-	ts.Setenv("BASE", fmt.Sprint(freeport.Program.Ports(ts.Value(testKey{}).(*testing.T), 10*nodes)-10))
+	first := freeport.Program.Ports(ts.Value(testKey{}).(*testing.T), 10*nodes)
+	ts.Setenv("BASE", fmt.Sprint(first-10))
+	ts.Setenv("PEER1", fmt.Sprint("127.0.0.1:", first+3)) // where the other nodes reach n1
 }
 
 // untilCmd runs parley until it succeeds, or until its standard error has a text:

@@ -108,10 +108,13 @@ func (c *Client) Complete(ctx context.Context, nodes []admin.NodeStatus) {
 		}
 		var st admin.NodeStatus
 		if err := other.Do(ctx, Get(nil, "node"), &st); err != nil {
-			nodes[i].State = admin.StateDown
+			if len(n.Problems) == 0 { // otherwise the asked node knows that it runs
+				nodes[i].State = admin.StateDown
+			}
 			continue
 		}
 		st.Node, st.State, st.Lag = n.Node, n.State, head-min(head, st.Applied)
+		st.Site, st.Vote, st.Problems = n.Site, n.Vote, append(n.Problems, st.Problems...)
 		nodes[i] = st
 	}
 }

@@ -107,7 +107,7 @@ func (n *Node) leaderAnswers(ctx context.Context) error {
 		err = ctx.Err()
 	}
 	if errors.Is(err, chat.ErrUnavailable) || ctx.Err() != nil {
-		return fmt.Errorf("%s leads the pool but does not answer, and posts wait: look at its log messages, and at the network between it and %s: %w", id, n.id, err)
+		return fmt.Errorf("%s leads the pool but does not answer, and posts wait: look at its log messages, and at the network between it and %s; `parley pool transfer` lets another node lead: %w", id, n.id, err)
 	}
 	return nil // a refusal is an answer too
 }

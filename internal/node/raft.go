@@ -30,6 +30,7 @@ func (n *Node) openRaft() error {
 	for _, p := range n.cfg.Peers {
 		founders = append(founders, raftnode.Server{ID: event.NodeID(p.ID), Addr: p.Addr, Standby: p.Standby})
 	}
+	n.agent = &duties.Agent{Config: &n.cfg, Sequencer: n.seq, Views: n.views, Vault: n.vault, Logger: n.logger, Do: n.Do}
 	t := n.cfg.Raft
 	n.raft, err = raftnode.Open(raftnode.Config{
 		ID:  n.id,
@@ -46,6 +47,8 @@ func (n *Node) openRaft() error {
 		Timers:        raftnode.Timers{Heartbeat: t.HeartbeatTimeout, Election: t.ElectionTimeout, Lease: t.LeaderLease, Commit: t.CommitTimeout},
 		StoreDeadline: t.StoreDeadline,
 		ReplaceAfter:  t.ReplaceVoterAfter,
+		Site:          n.cfg.Site,
+		Choice:        n.agent,
 		OnLead: func(ctx context.Context) {
 			select {
 			case <-n.raftUp:
@@ -70,7 +73,7 @@ func (n *Node) openRaft() error {
 		return datadir.Damaged(n.cfg.Data, err)
 	}
 	n.members = members.New(&n.cfg, n.raft, n.views.State)
-	n.agent = &duties.Agent{Config: &n.cfg, Raft: n.raft, Sequencer: n.seq, Views: n.views, Vault: n.vault, Logger: n.logger, Do: n.Do}
+	n.agent.Raft = n.raft
 	held, err := datadir.Hold(n.cfg.Data)
 	if err != nil {
 		return err

@@ -84,6 +84,7 @@ const (
 	KindPoolRecovered     Kind = 85
 	KindFormatRaised      Kind = 86
 	KindCommandKeySet     Kind = 87
+	KindVotersChosen      Kind = 88
 
 	KindSignedIn       Kind = 100
 	KindSignedOut      Kind = 101
@@ -169,6 +170,7 @@ var kinds = map[Kind]row{
 	KindPoolRecovered:        of[PoolRecovered]("pool_recovered").since("v0.2"),
 	KindFormatRaised:         of[FormatRaised]("format_raised").since("v0.3"),
 	KindCommandKeySet:        of[CommandKeySet]("command_key_set").since("v0.3"),
+	KindVotersChosen:         of[VotersChosen]("voters_chosen").since("v0.3"),
 }
 
 type row struct {

@@ -38,3 +38,12 @@ func (e *NodeLost) code(c *wire.Coder) {
 	wire.Uint(c, 1, &e.Incarnation)
 	wire.Str(c, 2, &e.Reason)
 }
+
+// VotersChosen names the voters that operators chose, before the pool moves the vote of a silent one. An empty list says that all
+// votes are back.
+type VotersChosen struct{ Nodes []NodeID }
+
+// Kind implements Event.
+func (*VotersChosen) Kind() Kind { return KindVotersChosen }
+
+func (e *VotersChosen) code(c *wire.Coder) { wire.Strs(c, 1, &e.Nodes) }

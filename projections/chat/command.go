@@ -98,6 +98,7 @@ var commands = []row{
 	command(85, admins(roles.PoolItself), (*decider).recordRecovery),
 	command(86, admins(roles.PoolItself), (*decider).raiseFormat),
 	command(87, admins(roles.PoolItself), (*decider).renewCommandKey),
+	command(88, admins(roles.PoolItself), (*decider).chooseVoters),
 
 	command(100, users(roles.ActAsUser), (*decider).signIn),
 	command(101, users(roles.UserChange), (*decider).signOut),

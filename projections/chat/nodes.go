@@ -48,6 +48,11 @@ type SetActiveServers struct{ Nodes []event.NodeID }
 
 func (m *SetActiveServers) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Nodes) }
 
+// ChooseVoters records the voters that operators chose, while other nodes have their votes. An empty list ends that.
+type ChooseVoters struct{ Nodes []event.NodeID }
+
+func (m *ChooseVoters) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Nodes) }
+
 func (d *decider) startNode(c *StartNode) (Decision, error) {
 	if d.Node == "" {
 		return Decision{}, Refuse(CodeInternal, "internal error: a node starts without a name")
@@ -100,6 +105,14 @@ func (d *decider) setActiveServers(c *SetActiveServers) (Decision, error) {
 	return d.one("", &event.ActiveServersSet{Nodes: nodes}, Result{})
 }
 
+func (d *decider) chooseVoters(c *ChooseVoters) (Decision, error) {
+	nodes := slices.Compact(slices.Sorted(slices.Values(c.Nodes)))
+	if slices.Equal(nodes, d.s.ChosenVoters()) {
+		return Decision{}, nil
+	}
+	return d.one("", &event.VotersChosen{Nodes: nodes}, Result{})
+}
+
 func (s *State) nodeStarted(e *event.Envelope, v *event.NodeStarted, save Saver) error {
 	if e.Node == "" || v.Incarnation == 0 {
 		return contradiction("node %q starts incarnation %d: a node needs a name, and its first incarnation is 1", e.Node, v.Incarnation)
@@ -132,3 +145,6 @@ func (s *State) Nodes() iter.Seq[Node] { return s.nodes.All() }
 
 // ActiveServers returns the nodes that accept new connections. An empty list means all.
 func (s *State) ActiveServers() []event.NodeID { return s.reg.ActiveServers() }
+
+// ChosenVoters returns the voters that operators chose. It is empty while these are the nodes that vote.
+func (s *State) ChosenVoters() []event.NodeID { return s.reg.ChosenVoters() }

@@ -127,6 +127,14 @@ func (x *transcript) poolCommand(w *words) Command {
 			c.Nodes = append(c.Nodes, event.NodeID(n))
 		}
 		return c
+	case "choose-voters":
+		c := &ChooseVoters{}
+		for _, n := range w.plain[1:] {
+			c.Nodes = append(c.Nodes, event.NodeID(n))
+		}
+		return c
+	case "record-recovery":
+		return &RecordRecovery{Recovery: event.PoolRecovered{Kept: []event.NodeID{event.NodeID(w.arg(1))}}}
 	case "place-pool":
 		return &PlacePool{Site: string(scope(1))}
 	}
@@ -166,6 +174,8 @@ func (x *transcript) poolShow(w *words) bool {
 		for e := range x.s.Endpoints() {
 			row(e)
 		}
+	case "voters":
+		x.print("%v", x.s.ChosenVoters())
 	case "active":
 		x.print("%v", x.s.ActiveServers())
 	case "invitations":

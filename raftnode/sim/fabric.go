@@ -25,6 +25,7 @@ type fabric struct {
 	ports   map[event.NodeID]*port
 	cut     map[link]bool
 	hung    map[event.NodeID]bool // these nodes accept streams, but neither read nor write
+	walled  map[event.NodeID]bool // no new stream reaches these nodes
 	conns   map[*conn]struct{}
 	changed chan struct{} // closed and replaced when a link or a port changes
 }
@@ -33,7 +34,7 @@ type link struct{ from, to event.NodeID }
 
 func newFabric(rng *rand.Rand, delay time.Duration) *fabric {
 	return &fabric{rng: rng, delay: delay, ports: map[event.NodeID]*port{}, cut: map[link]bool{}, hung: map[event.NodeID]bool{}, conns: map[*conn]struct{}{},
-		changed: make(chan struct{})}
+		walled: map[event.NodeID]bool{}, changed: make(chan struct{})}
 }
 
 // update makes a change and wakes all streams.
@@ -54,7 +55,7 @@ func (f *fabric) update(change func()) {
 
 func (f *fabric) sever(from, to event.NodeID) { f.update(func() { f.cut[link{from, to}] = true }) }
 func (f *fabric) hang(id event.NodeID)        { f.update(func() { f.hung[id] = true }) }
-func (f *fabric) heal()                       { f.update(func() { clear(f.cut); clear(f.hung) }) }
+func (f *fabric) heal()                       { f.update(func() { clear(f.cut); clear(f.hung); clear(f.walled) }) }
 
 func (f *fabric) open(from, to event.NodeID) bool {
 	f.mu.Lock()
@@ -120,7 +121,7 @@ func (p *port) Dial(ctx context.Context, to event.NodeID, _ string, protocol raf
 	for {
 		p.f.mu.Lock()
 		target, self, changed := p.f.ports[to], p.unplugged, p.f.changed
-		open := !p.f.cut[link{p.id, to}] && !p.f.cut[link{to, p.id}]
+		open := !p.f.cut[link{p.id, to}] && !p.f.cut[link{to, p.id}] && !p.f.walled[to]
 		p.f.mu.Unlock()
 		switch {
 		case self:

@@ -7,7 +7,10 @@ import (
 	"maps"
 	"time"
 
+	"parley/log/event"
+	"parley/projections/chat"
 	"parley/raftnode"
+	"parley/raftnode/sequencer"
 )
 
 // Member makes the leader change the membership of a node: a standby gets a vote, a voter loses it, or a member is
@@ -52,6 +55,28 @@ func (in *instance) member(n *node) (raftnode.Member, bool) {
 	}
 	return raftnode.Member{}, false
 }
+
+// Voters implements raftnode.Choice.
+func (in *instance) Voters(ctx context.Context) ([]event.NodeID, error) {
+	err := in.runner.WaitFor(ctx, in.log.Head().Offset)
+	return in.rooms.Current().ChosenVoters(), err
+}
+
+// SetVoters implements raftnode.Choice.
+func (in *instance) SetVoters(ctx context.Context, nodes []event.NodeID) error {
+	done := make(chan error, 1)
+	self := chat.Origin{By: event.NodePrincipal(in.node.id), Trusted: true}
+	in.seq.Enqueue(chat.Request{Origin: self, Command: &chat.ChooseVoters{Nodes: nodes}}, func(_ sequencer.Outcome[chat.Result], err error) { done <- err })
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Idle implements raftnode.Choice.
+func (*instance) Idle(event.NodeID) bool { return false }
 
 // reunite restores the original membership after the last fault. It repeats this until the end, because earlier
 // changes that timed out may still take effect.

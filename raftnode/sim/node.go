@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -118,12 +119,21 @@ func (w *World) build(n *node) (*instance, error) {
 	for i, f := range w.nodes {
 		founders = append(founders, raftnode.Server{ID: f.id, Addr: string(f.id), Standby: i >= w.cfg.Nodes-w.cfg.Standbys})
 	}
+	site, choice := "home", raftnode.Choice(in)
+	if i := slices.Index(w.nodes, n) - (w.cfg.Nodes - w.cfg.Standbys); i >= 0 && i < w.cfg.Remote {
+		site = "remote"
+	}
+	if w.cfg.wandering {
+		site, choice = "", nil
+	}
 	r, err := raftnode.Open(raftnode.Config{
 		ID: n.id, Stable: n.disk.votes, Place: n.disk.place, Network: w.fabric.attach(n.id), Advertise: string(n.id), Bootstrap: founders, Log: in.log,
 		Timers: raftnode.Timers{Commit: 50 * time.Millisecond, RPC: time.Second, Silent: 2 * time.Second,
 			SnapshotEntries: 64, SnapshotInterval: time.Second}, // frequent snapshots, so that restarts use them
 		Logger:       w.logger(n),
 		ReplaceAfter: w.cfg.Replace,
+		Site:         site,
+		Choice:       choice,
 		Storing:      in.storing,
 		OnLead:       in.lead,
 		OnChange: func() {

@@ -70,12 +70,14 @@ type Config struct {
 	Queue    int // maximum number of commands in the leader's queue; 0: the sequencer's default
 	Seed     uint64
 	Replace  time.Duration // see raftnode.Config.ReplaceAfter
+	Remote   int           // how many of the standbys, the first ones, are at a second site
 
 	// Bugs for the test of the checks.
 	lyingDisks bool // the log's disk does not sync
 	forgetful  bool // the rules do not recognise a retry
 	amnesia    bool // nodes lose their rows about votes
 	stray      bool // nodes send to the current leader, not to the leader of the lane
+	wandering  bool // the autopilot knows neither sites nor whose votes are lent
 }
 
 // World is a simulated pool and its clients.

@@ -60,6 +60,7 @@ type Mark struct {
 type Claim struct {
 	Node    event.NodeID `json:"node"`
 	Addr    string       `json:"addr"`
+	Site    string       `json:"site,omitempty"`
 	Process string       `json:"process"` // random, new at each start
 	Disk    Disk         `json:"disk"`
 
@@ -235,6 +236,7 @@ func (v Verdict) Fine() bool {
 // Record is what a node has stored on its own disk about another node, from that node's claims.
 type Record struct {
 	Addr    string   `json:"addr"`
+	Site    string   `json:"site,omitempty"`
 	Process string   `json:"process"`
 	Disk    Disk     `json:"disk"`
 	Last    Position `json:"last"` // the end of its log in the last claim
@@ -263,12 +265,12 @@ func (r Record) Judge(c Claim) Verdict {
 }
 
 // Learn returns what to store after a claim without an objection. If the other node runs on an empty disk, or on a
-// wrong one that has promised nothing beyond the disk before it, only its address is stored: the earlier disk may come
+// wrong one that has promised nothing beyond the disk before it, only its place is stored: the earlier disk may come
 // back, and its promises still count.
 func (r Record) Learn(c Claim) Record {
 	if c.Empty() || !c.Earned && c.Idle && c.Last.Index <= r.Last.Index && !r.Last.Before(c.Last) {
-		r.Addr = c.Addr
+		r.Addr, r.Site = c.Addr, c.Site
 		return r
 	}
-	return Record{Addr: c.Addr, Process: c.Process, Disk: c.Disk, Last: c.Last}
+	return Record{Addr: c.Addr, Site: c.Site, Process: c.Process, Disk: c.Disk, Last: c.Last}
 }

@@ -109,6 +109,8 @@ type Member struct {
 	HTTPS string // of its API; empty if this node does not know it
 	State string // leader, voter, standby, down
 	Admin string // where administrators reach its API; empty: at HTTPS
+	Site  string
+	Vote  string // see NodeStatus
 }
 
 // NodeStatus is the status of a node, a line of `pool status --json`.
@@ -128,6 +130,22 @@ type NodeStatus struct {
 	Unchecked []string     `json:"unchecked,omitempty" doc:"checks of its /readyz that could not look, with the reason"`
 
 	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`
+
+	Site string `json:"site,omitempty" doc:"where it stands"`
+	Vote string `json:"vote,omitempty" doc:"also of a node that is down: yes, no; lent: it gets its vote back when it has caught up; stand-in: it votes until then"`
+}
+
+// The values of NodeStatus.Vote.
+const (
+	VoteYes     = "yes"
+	VoteNo      = "no"
+	VoteLent    = "lent"
+	VoteStandIn = "stand-in"
+)
+
+// Votes reports whether the node counts for the quorum. Before version 0.3 that is not known of a node that is down.
+func (s NodeStatus) Votes() bool {
+	return s.Vote == VoteYes || s.Vote == VoteStandIn || s.Vote == "" && (s.State == StateLeader || s.State == StateVoter)
 }
 
 // FirstRelease reports whether the node runs version 0.1, which reports neither Ready nor Problems, and cannot be drained or restarted
@@ -196,6 +214,8 @@ type Options struct {
 	// Remote asks another node for its status, once it has applied the event at an offset (0: at once); see Nodes. nil:
 	// the status of other nodes is unknown, and they confirm nothing.
 	Remote func(ctx context.Context, m Member, at event.Offset) (NodeStatus, error)
+	// Runs reports whether another node answers on its port for nodes; nil: one whose API does not answer is down.
+	Runs func(event.NodeID) bool
 	// Look brings the problems of this node up to date before its status is told; nil: they are.
 	Look func(ctx context.Context)
 	// MayStart returns why this node would not start again, or nil. It is asked before a restart; nil: nothing is checked.

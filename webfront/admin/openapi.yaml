@@ -1200,6 +1200,9 @@ components:
         sessions:
           description: sessions in rooms on this node
           type: integer
+        site:
+          description: where it stands
+          type: string
         state:
           description: 'leader, voter, standby, down; outside: the asked node does not belong to the pool'
           type: string
@@ -1209,6 +1212,9 @@ components:
             type: string
           type: array
         version:
+          type: string
+        vote:
+          description: 'also of a node that is down: yes, no; lent: it gets its vote back when it has caught up; stand-in: it votes until then'
           type: string
       type: object
     Policy:

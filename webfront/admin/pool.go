@@ -223,8 +223,7 @@ func (a *API) getStatus(w http.ResponseWriter, r *http.Request) error {
 	return answer.JSON(w, http.StatusOK, all)
 }
 
-// statuses asks all nodes for their status, because only a node knows how far it is. A node that does not answer is
-// down.
+// statuses asks all nodes for their status, because only a node knows how far it is.
 func (a *API) statuses(ctx context.Context) []NodeStatus {
 	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
 	defer cancel()
@@ -232,32 +231,9 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 	out := make([]NodeStatus, len(members))
 	var wg sync.WaitGroup
 	for i, m := range members {
-		out[i] = NodeStatus{Node: m.ID, State: m.State}
-		if m.ID == a.Options.Node {
-			wg.Go(func() {
-				st := a.node(ctx)
-				st.Node, st.State = m.ID, m.State
-				out[i] = st
-			})
-			continue
-		}
-		if a.Remote == nil || m.HTTPS == "" {
-			continue
-		}
 		wg.Go(func() {
-			st, err := a.Remote(ctx, m, 0)
-			if err != nil {
-				if ue := (*url.Error)(nil); errors.As(err, &ue) {
-					err = ue.Err // without the address of the request
-				}
-				out[i].State, out[i].Problems = StateDown, []string{fmt.Sprintf("does not answer %s (%v): start it if it is down, or check the network", a.Options.Node, err)}
-				return
-			}
-			st.Node, st.State = m.ID, m.State
-			if st.State == StateDown { // it has just answered
-				st.State = StateVoter
-			}
-			out[i] = st
+			out[i] = a.statusOf(ctx, m)
+			out[i].Node, out[i].Site, out[i].Vote = m.ID, m.Site, m.Vote
 		})
 	}
 	wg.Wait()
@@ -271,6 +247,36 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 		}
 	}
 	return out
+}
+
+// statusOf asks a member for its status. It is down if it answers neither there nor on its port for nodes.
+func (a *API) statusOf(ctx context.Context, m Member) (st NodeStatus) {
+	switch {
+	case m.ID == a.Options.Node:
+		st = a.node(ctx)
+	case a.Remote == nil || m.HTTPS == "":
+	default:
+		var err error
+		st, err = a.Remote(ctx, m, 0)
+		if ue := (*url.Error)(nil); errors.As(err, &ue) {
+			err = ue.Err // without the address of the request
+		}
+		switch {
+		case err == nil:
+		case a.Runs != nil && a.Runs(m.ID):
+			st = NodeStatus{Problems: []string{fmt.Sprintf("runs, but its HTTPS port %s does not answer %s (%v): nodes need it too, so check the network", m.HTTPS, a.Options.Node, err)}}
+		default:
+			return NodeStatus{State: StateDown, Problems: []string{fmt.Sprintf("does not answer %s (%v): start it if it is down, or check the network", a.Options.Node, err)}}
+		}
+		if m.State == StateDown { // it has just answered
+			m.State = StateVoter
+			if m.Vote == VoteNo || m.Vote == VoteLent {
+				m.State = StateStandby
+			}
+		}
+	}
+	st.State = m.State
+	return st
 }
 
 // AddMember is the body of POST /members.

@@ -37,16 +37,22 @@ func TestStatus(t *testing.T) {
 		{ID: "n5", State: admin.StateStandby}, // added later: this node does not know its address
 	}
 	got := fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	if w := "[{n1 leader 2 2 7 test 0 0 false false false [] 0} {n2 voter 1 9 8 v 7 0 false false false [] 0} {n3 down 0 0 0  0 0 false false false [does not answer n1 (no answer): start it if it is down, or check the network] 0} " +
-		"{n4 voter 9 9 0 v 0 0 false false false [] 0} {n5 standby 0 0 9  0 0 false false false [] 0}]"; got != w {
+	if w := "[{n1 leader 2 2 7 test 0 0 false false false [] 0  } {n2 voter 1 9 8 v 7 0 false false false [] 0  } {n3 down 0 0 0  0 0 false false false [does not answer n1 (no answer): start it if it is down, or check the network] 0  } " +
+		"{n4 voter 9 9 0 v 0 0 false false false [] 0  } {n5 standby 0 0 9  0 0 false false false [] 0  }]"; got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}
 	if looked != 1 {
 		t.Errorf("the node looked %d times at itself before it told its status", looked)
 	}
+	f.api.Runs = func(id event.NodeID) bool { return id == "n3" } // only its HTTPS port is closed
+	f.pool.Nodes[3].Vote, f.pool.Nodes[3].Site = admin.VoteLent, "west"
+	all := want[[]admin.NodeStatus](f, 200, "GET", "/status", "")
+	if n3, n4 := all[2], all[3]; n3.State != admin.StateVoter || !strings.Contains(fmt.Sprint(n3.Problems), "HTTPS port x:2") || n4.State != admin.StateStandby || n4.Site != "west" {
+		t.Errorf("%+v", all)
+	}
 	f.pool.Nodes = []admin.Member{{ID: "n5", State: admin.StateLeader}} // n1 was removed, and still runs
 	got = fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	if w := "[{n5 leader 0 0 0  0 0 false false false [] 0} {n1 outside 2 2 0 test 0 0 false false false [] 0}]"; got != w {
+	if w := "[{n5 leader 0 0 0  0 0 false false false [] 0  } {n1 outside 2 2 0 test 0 0 false false false [] 0  }]"; got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}
 }

@@ -116,6 +116,7 @@ func everyKind() []event.Event {
 		&event.AccountUnbound{User: "sip:bob@contoso.test"},
 		&event.CommandKeySet{Key: []byte("0123456789abcdef")},
 		&event.Marked{ForRoom: room, Followed: true, Opened: true, Read: 42, Skipped: []uint64{7, 40}},
+		&event.VotersChosen{Nodes: []event.NodeID{"n1", "n2", "n3"}},
 	}
 }
 

@@ -61,6 +61,7 @@ func (a *Agent) form(ctx context.Context) error {
 func (a *Agent) watchPeers(ctx context.Context) {
 	var before map[event.NodeID]bool // silent at the last check
 	for range wait.Ticks(ctx, 500*time.Millisecond) {
+		st := a.State() // before the silence is measured: an incarnation that starts later was not silent
 		gone := map[event.NodeID]string{}
 		silent := map[event.NodeID]bool{}
 		members := map[event.NodeID]bool{a.Node(): true}
@@ -76,7 +77,7 @@ func (a *Agent) watchPeers(ctx context.Context) {
 		if err := a.keepFormat(ctx); err != nil && ctx.Err() == nil {
 			a.Logger.Warn("the format of the pool or its key for commands could not be renewed; this node tries again", "error", err)
 		}
-		for node := range a.State().Nodes() {
+		for node := range st.Nodes() {
 			id, reason := node.ID, gone[node.ID]
 			if !members[id] {
 				reason = "removed from the pool"

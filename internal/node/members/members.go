@@ -36,13 +36,28 @@ func New(cfg *config.Config, raft *raftnode.Node, state func() *chat.State) *Poo
 
 // Members returns the members of the pool, with the addresses that the nodes have sent.
 func (p *Pool) Members() (out []admin.Member) {
+	chosen := p.state().ChosenVoters()
 	for _, m := range p.raft.Status() {
-		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State)})
+		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State),
+			Site: m.Site, Vote: voteOf(m, chosen)})
 	}
 	if out == nil {
 		return p.founders()
 	}
 	return out
+}
+
+// voteOf compares the vote of a member with what operators chose.
+func voteOf(m raftnode.Member, chosen []event.NodeID) string {
+	switch own := slices.Contains(chosen, m.ID); {
+	case m.Voter && (own || len(chosen) == 0):
+		return admin.VoteYes
+	case m.Voter:
+		return admin.VoteStandIn
+	case own:
+		return admin.VoteLent
+	}
+	return admin.VoteNo
 }
 
 // founders are the members of a pool that has not formed yet.

@@ -119,7 +119,7 @@ func Examine(f Facts) []Finding {
 	if len(out) > 0 {
 		return out
 	}
-	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, clocks, certificates, disks, feeds, backups, settings} {
+	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, votes, sites, clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
 	}
 	return out
@@ -226,43 +226,6 @@ func members(f Facts, out *findings) {
 		if !slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Node == id }) {
 			out.bad("members", id, "the pool does not have it: start it and run `parley pool add %[1]s`, or `parley pool remove %[1]s` if it is gone for good", id)
 		}
-	}
-}
-
-func quorum(f Facts, out *findings) {
-	known := f.known()
-	if len(known) == 0 || slices.ContainsFunc(f.Nodes, admin.NodeStatus.Disputes) { // the finding of health says what to do first
-		return
-	}
-	spare := slices.MaxFunc(known, func(a, b admin.Machine) int { return cmp.Compare(a.SpareVoters, b.SpareVoters) }).SpareVoters
-	away, voters := len(known) < len(f.Machines), 0
-	for _, n := range f.Nodes {
-		away = away || n.State == admin.StateDown
-		if n.State == admin.StateLeader || n.State == admin.StateVoter {
-			voters++
-		}
-	}
-	switch {
-	case spare < 0 && !away:
-		out.bad("quorum", "", "all nodes run, but too few can vote, and posts wait: if that stays so, see docs/runbook.md, A lost majority")
-	case spare < 0:
-		out.bad("quorum", "", "the pool has no majority, and posts wait: start the nodes that are down")
-	case spare == 0 && away:
-		out.bad("quorum", "", "if one more voter fails, posts wait: start the nodes that are down")
-	case spare == 0 && voters > 2:
-		out.bad("quorum", "", "if one more voter fails, posts wait: one voter is running, but does not take part. Look at its log messages")
-	case spare == 0 && len(f.Nodes) == 1:
-		out.ok("quorum", "the pool has one node: while it is down, nobody can chat")
-	case spare == 0:
-		out.bad("quorum", "", "if one voter fails, posts wait: have at least three voters (`parley pool add`, `parley pool promote`)")
-	case away:
-		out.ok("quorum", "the nodes that answer say that the pool can lose %d more of its voters. One that has just stopped may be among these", spare)
-	case voters%2 == 0:
-		out.bad("quorum", "", "%d voters can lose no more of them than %d, and if half of them are at one site, its loss stops the pool: choose an odd number with `parley pool voters`", voters, voters-1)
-	case spare == 1:
-		out.ok("quorum", "the pool can lose one voter")
-	default:
-		out.ok("quorum", "the pool can lose %d voters", spare)
 	}
 }
 

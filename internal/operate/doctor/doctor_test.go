@@ -21,6 +21,7 @@ func healthy() Facts {
 		n := admin.NodeStatus{Node: id, State: admin.StateVoter, Version: "1.0", Ready: true}
 		f.Nodes, f.Machines = append(f.Nodes, n), append(f.Machines, m)
 	}
+	f.Nodes[0].State = admin.StateLeader
 	return f
 }
 

@@ -38,13 +38,13 @@ func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
 			return v, fmt.Errorf("the pool has no node %s", name)
 		case all[at].State == admin.StateDown || !all[at].Ready:
 			return v, fmt.Errorf("%s is not ready: %s", name, reason(all[at]))
-		case all[at].State == admin.StateStandby:
+		case all[at].State == admin.StateStandby || all[at].Vote == admin.VoteStandIn:
 			v.Promote = append(v.Promote, all[at].Node)
 		}
 		led = led || all[at].State == admin.StateLeader
 	}
 	for _, n := range all {
-		if n.State != admin.StateStandby && n.State != admin.StateOutside && !slices.Contains(names, string(n.Node)) {
+		if (n.State != admin.StateStandby || n.Vote == admin.VoteLent) && n.State != admin.StateOutside && !slices.Contains(names, string(n.Node)) {
 			v.Demote = append(v.Demote, n.Node)
 		}
 	}

@@ -42,6 +42,9 @@ func (c *Config) Check(now time.Time) error {
 	k := &checker{}
 	c.checkNames(k)
 	c.checkHost(k)
+	if err := CheckSite(c.Site); err != nil {
+		k.add("site", "%v", err)
+	}
 	c.checkListen(k)
 	c.checkNetwork(k)
 	c.checkPeers(k)

@@ -27,6 +27,9 @@ type Config struct {
 	// Name or IP address of this machine, at which clients and the other nodes reach this node. The node tells the
 	// pool, so set it here only. Empty: the addresses that it listens on.
 	Host string `koanf:"host"`
+	// Where this node stands, such as a data centre: up to 63 of a-z, 0-9, "-", "_" and ".". The vote of a silent voter stays at its
+	// site, and `parley pool status` says what the loss of each site would mean. It has no effect on policies.
+	Site string `koanf:"site"`
 	// Address of the chat page as users see it, such as https://chat.contoso.test. SIP clients and the OpenID Connect service are
 	// sent there. Set it behind a proxy or load balancer. Empty: the address under which this node is reached.
 	PublicURL string `koanf:"public_url"`
@@ -193,8 +196,8 @@ type Raft struct {
 	CommitTimeout time.Duration `koanf:"commit_timeout"`
 	// How long a write to the log may hang before this node ends its process, so that another can lead.
 	StoreDeadline time.Duration `koanf:"store_deadline"`
-	// How long a voter may be silent before its vote goes to a standby that has caught up; 0: never. Longer than a
-	// restart takes. The voter is a standby when it comes back.
+	// How long a voter may be silent before its vote is lent to a standby of its site that has caught up; 0: never.
+	// The voter gets it back when it returns.
 	ReplaceVoterAfter time.Duration `koanf:"replace_voter_after"`
 }
 

@@ -56,3 +56,11 @@ func (c *Config) Self() Peer {
 	}
 	return Peer{}
 }
+
+// CheckSite returns why a text is neither empty nor the name of a site.
+func CheckSite(name string) error {
+	if len(name) > 63 || strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-_.") != "" {
+		return fmt.Errorf(`%.70q is not the name of a site; use up to 63 of a-z, 0-9, "-", "_" and "."`, name)
+	}
+	return nil
+}

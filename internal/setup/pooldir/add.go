@@ -69,7 +69,7 @@ func (p *Pool) node(id string) Node {
 // AddNode writes the certificate and the configuration of an additional node and returns its peer address. host is
 // its machine; it is empty in a pool on one machine. If the node already has a directory, AddNode returns it with
 // ErrExists.
-func (p *Pool) AddNode(id, host string, now time.Time) (Node, string, error) {
+func (p *Pool) AddNode(id, host, site string, now time.Time) (Node, string, error) {
 	addr, err := p.PeerAddr(id, host)
 	if err != nil {
 		return Node{}, "", err
@@ -79,7 +79,10 @@ func (p *Pool) AddNode(id, host string, now time.Time) (Node, string, error) {
 		if host != "" {
 			return n, "", fmt.Errorf("the node already has a configuration, %s; if the node has moved, change host in it and run `parley pool renew`", n.Config)
 		}
-		if err := os.Remove(filepath.Join(p.Dir, id, markerFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if c, err := n.Load(nil); err == nil && site != "" && c.Site != site {
+			return n, "", fmt.Errorf("the node already has a configuration, %s; change site in it", n.Config)
+		}
+		if err := p.MarkAdded(id); err != nil {
 			return n, "", err
 		}
 		return n, addr, fmt.Errorf("%s: %w", n.Config, ErrExists)
@@ -88,6 +91,10 @@ func (p *Pool) AddNode(id, host string, now time.Time) (Node, string, error) {
 	if err != nil {
 		return n, "", err
 	}
+	if first, err := p.Nodes[0].Load(nil); err == nil && first.Site != "" && site == "" {
+		return n, "", fmt.Errorf("the nodes of this pool name their sites; give that of %s with --site NAME", id)
+	}
+	o.Sites = map[string]string{id: site}
 	names := certNames(o.Domain, id, o.host(i), o.Names)
 	ca, err := p.authority(names, now)
 	if err != nil {

@@ -16,7 +16,8 @@ import (
 // nodes that have all moved do not find each other. A single node that has moved needs no list: the others are where they were.
 func (p *Pool) peers() (now []config.Peer, apart bool, err error) {
 	var listed []config.Peer
-	for i, n := range p.Nodes {
+	var sites []string
+	for _, n := range p.Nodes {
 		c, err := n.Load(nil)
 		if err != nil {
 			return nil, false, err
@@ -24,8 +25,11 @@ func (p *Pool) peers() (now []config.Peer, apart bool, err error) {
 		if c.Host == "" { // its address is not in its configuration
 			return nil, false, nil
 		}
-		now = append(now, config.Peer{ID: c.Node, Addr: c.Reached(c.Listen.Peer), Standby: i >= Voters(len(p.Nodes))})
-		listed = append(listed, c.Peers...)
+		now = append(now, config.Peer{ID: c.Node, Addr: c.Reached(c.Listen.Peer), Standby: true})
+		listed, sites = append(listed, c.Peers...), append(sites, c.Site)
+	}
+	for _, i := range voters(sites) {
+		now[i].Standby = false
 	}
 	known := slices.ContainsFunc(listed, func(l config.Peer) bool {
 		return slices.ContainsFunc(now, func(n config.Peer) bool { return n.ID == l.ID && n.Addr == l.Addr })

@@ -17,7 +17,7 @@ func TestRenewAfterAMove(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := p.AddNode("n4", "192.0.2.4", now); err != nil {
+	if _, _, err := p.AddNode("n4", "192.0.2.4", "", now); err != nil {
 		t.Fatal(err)
 	}
 	if p, err = Open(p.Dir); err != nil {

@@ -70,6 +70,8 @@ type Options struct {
 	Names []string
 	// SamePorts: all nodes have the ports of n1. Each needs a host of its own.
 	SamePorts bool
+	// Sites has the site of each node by its name, or of none.
+	Sites map[string]string
 	// PoolURI is the SIP URI of the pool; empty: sip:parley@ and the domain.
 	PoolURI string
 	// Exists: the nodes get the data of a pool, and never form a new one.
@@ -105,7 +107,7 @@ func (o Options) Check() error {
 	if top := o.BasePort + portsPerNode*o.Nodes + portOps; o.BasePort < 1 || top > 65535 {
 		return fmt.Errorf("base port %d is out of range; use 1024 to %d", o.BasePort, 65535-portsPerNode*o.Nodes-portOps)
 	}
-	return checkHosts(o)
+	return cmp.Or(checkHosts(o), checkSites(o))
 }
 
 func checkHosts(o Options) error {
@@ -292,6 +294,9 @@ demo: true # adds users alice, bob, carol, dave and erin with the password "parl
 {{- if .Host}}
 host: "{{.Host}}" # where clients and the other nodes reach this machine
 {{- end}}
+{{- with index .Sites .Node}}
+site: "{{.}}"
+{{- end}}
 listen:{{if .Wide}} # on every address of this machine; put one before the port to listen there only{{end}}
   sip: {{.Addr 0}} # TCP and UDP
   sips: {{.Addr 1}}
@@ -372,7 +377,7 @@ func address(o Options, node, service int) string {
 func nodeConfig(o Options, i int, hash string, signs bool) []byte {
 	d := configData{Options: o, Node: nodeName(i), Admin: AdminName, Hash: hash, Signs: signs, index: i}
 	for p := 1; p <= o.Nodes && i <= o.Nodes; p++ {
-		d.Peers = append(d.Peers, config.Peer{ID: nodeName(p), Addr: address(o, p, portPeer), Standby: p > Voters(o.Nodes)})
+		d.Peers = append(d.Peers, config.Peer{ID: nodeName(p), Addr: address(o, p, portPeer), Standby: !o.votes(p)})
 	}
 	var b bytes.Buffer
 	if err := configTmpl.Execute(&b, d); err != nil {
@@ -456,6 +461,14 @@ func (p *Pool) MarkRemoved(id string) error {
 		return nil
 	}
 	return file{filepath.Join(id, markerFile), 0o644, nil}.write(p.Dir)
+}
+
+// MarkAdded undoes MarkRemoved.
+func (p *Pool) MarkAdded(id string) error {
+	if name := filepath.Join(p.Dir, id, markerFile); p.Has(id) && exists(name) {
+		return os.Remove(name)
+	}
+	return nil
 }
 
 // CA returns the path of the certificate of the pool's authority.

@@ -151,7 +151,7 @@ func TestAddNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, addr, err := p.AddNode("n5", "", time.Now())
+	n, addr, err := p.AddNode("n5", "", "", time.Now())
 	if err != nil || addr != "127.0.0.1:20053" {
 		t.Fatal(n, addr, err)
 	}
@@ -162,11 +162,11 @@ func TestAddNode(t *testing.T) {
 	if err := c.Check(time.Now()); err != nil {
 		t.Error(err)
 	}
-	if _, again, err := p.AddNode("n5", "", time.Now()); !errors.Is(err, ErrExists) || again != addr {
+	if _, again, err := p.AddNode("n5", "", "", time.Now()); !errors.Is(err, ErrExists) || again != addr {
 		t.Errorf("again: %s %v", again, err)
 	}
 	for _, id := range []string{"x", "n0", "n9", "n01", ""} {
-		if _, _, err := p.AddNode(id, "", time.Now()); err == nil {
+		if _, _, err := p.AddNode(id, "", "", time.Now()); err == nil {
 			t.Errorf("%q was added", id)
 		}
 	}
@@ -189,7 +189,7 @@ func TestAddNode(t *testing.T) {
 	if err := p.MarkRemoved("../n5"); err != nil {
 		t.Error(err)
 	}
-	if _, _, err := p.AddNode("n5", "", time.Now()); !errors.Is(err, ErrExists) || ids() != "n1n2n3n5" {
+	if _, _, err := p.AddNode("n5", "", "", time.Now()); !errors.Is(err, ErrExists) || ids() != "n1n2n3n5" {
 		t.Error("a node that returns:", ids(), err)
 	}
 }

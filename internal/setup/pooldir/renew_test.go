@@ -125,7 +125,7 @@ func TestFurtherNames(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, addr, err := p.AddNode("n2", "two.c.test", now); err != nil || addr != "two.c.test:20013" || !slices.Equal(p.Permitted, []string{"two.c.test"}) {
+	if _, addr, err := p.AddNode("n2", "two.c.test", "", now); err != nil || addr != "two.c.test:20013" || !slices.Equal(p.Permitted, []string{"two.c.test"}) {
 		t.Fatal(addr, p.Permitted, err)
 	}
 	if err := p.AddNames([]string{"192.0.2.99"}); err != nil {

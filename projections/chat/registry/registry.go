@@ -44,10 +44,11 @@ type Token struct {
 	Revision    event.Offset
 }
 
-// place is the one row for site and active nodes.
+// place is the one row for site, active nodes and chosen voters.
 type place struct {
 	site   string
 	active []event.NodeID
+	voters []event.NodeID
 }
 
 // Registry has the add-ins, administrators, tokens, additional SIP addresses, accepting nodes and the site of a pool.
@@ -133,6 +134,9 @@ func (r *Registry) Endpoints() iter.Seq[Endpoint] { return r.endpoints.All() }
 // ActiveServers returns the nodes that accept new connections. An empty list means all.
 func (r *Registry) ActiveServers() []event.NodeID { return r.place().active }
 
+// ChosenVoters returns the voters that operators chose, while other nodes have their votes.
+func (r *Registry) ChosenVoters() []event.NodeID { return r.place().voters }
+
 // Site returns the site of the pool, "" if it has none.
 func (r *Registry) Site() string { return r.place().site }
 
@@ -204,6 +208,15 @@ func (r *Registry) Fold(e *event.Envelope, save table.Saver) (known bool, err er
 		p := r.place()
 		p.active = v.Nodes
 		r.places.Put(save, &p)
+	case *event.VotersChosen:
+		p := r.place()
+		p.voters = v.Nodes
+		r.places.Put(save, &p)
+	case *event.PoolRecovered: // the operator has chosen anew
+		if p := r.place(); len(p.voters) > 0 {
+			p.voters = nil
+			r.places.Put(save, &p)
+		}
 	case *event.PoolPlaced:
 		p := r.place()
 		p.site = v.Site
@@ -235,4 +248,8 @@ func (a *Admin) code(c *wire.Coder) { wire.Str(c, 1, &a.Name); wire.Strs(c, 2, &
 
 func (e *Endpoint) code(c *wire.Coder) { wire.Str(c, 1, &e.Address); wire.Str(c, 2, &e.DisplayName) }
 
-func (p *place) code(c *wire.Coder) { wire.Str(c, 1, &p.site); wire.Strs(c, 2, &p.active) }
+func (p *place) code(c *wire.Coder) {
+	wire.Str(c, 1, &p.site)
+	wire.Strs(c, 2, &p.active)
+	wire.Strs(c, 3, &p.voters)
+}

@@ -1,0 +1,132 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"parley/log/event"
+	"parley/webfront/admin"
+)
+
+func quorum(f Facts, out *findings) {
+	known := f.known()
+	if len(known) == 0 || slices.ContainsFunc(f.Nodes, admin.NodeStatus.Disputes) { // the finding of health says what to do first
+		return
+	}
+	spare := spareVoters(f.Nodes, known)
+	away, voters := len(known) < len(f.Machines), 0
+	for _, n := range f.Nodes {
+		away = away || n.State == admin.StateDown
+		if n.State == admin.StateLeader || n.State == admin.StateVoter {
+			voters++
+		}
+	}
+	switch {
+	case spare < 0 && !away:
+		out.bad("quorum", "", "all nodes run, but too few can vote, and posts wait: if that stays so, see docs/runbook.md, A lost majority")
+	case spare < 0:
+		out.bad("quorum", "", "the pool has no majority, and posts wait: start the nodes that are down")
+	case spare == 0 && away:
+		out.bad("quorum", "", "if one more voter fails, posts wait: start the nodes that are down")
+	case spare == 0 && voters > 2:
+		out.bad("quorum", "", "if one more voter fails, posts wait: one voter is running, but does not take part. Look at its log messages")
+	case spare == 0 && len(f.Nodes) == 1:
+		out.ok("quorum", "the pool has one node: while it is down, nobody can chat")
+	case spare == 0:
+		out.bad("quorum", "", "if one voter fails, posts wait: have at least three voters (`parley pool add`, `parley pool promote`)")
+	case away:
+		out.ok("quorum", "the nodes that answer say that the pool can lose %d more of its voters. One that has just stopped may be among these", spare)
+	case voters%2 == 0:
+		out.bad("quorum", "", "%d voters can lose no more of them than %d, and if half of them are at one site, its loss stops the pool: choose an odd number with `parley pool voters`", voters, voters-1)
+	case spare == 1:
+		out.ok("quorum", "the pool can lose one voter")
+	default:
+		out.ok("quorum", "the pool can lose %d voters", spare)
+	}
+}
+
+// spareVoters returns how many more voters the pool can lose, as its leader says: another node may have an old membership.
+func spareVoters(nodes []admin.NodeStatus, known []admin.Machine) int {
+	leader := which(nodes, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader })
+	if len(leader) == 0 {
+		return -1
+	}
+	if i := slices.IndexFunc(known, func(m admin.Machine) bool { return m.Node == leader[0] }); i >= 0 {
+		return known[i].SpareVoters
+	}
+	return slices.MinFunc(known, func(a, b admin.Machine) int { return cmp.Compare(a.SpareVoters, b.SpareVoters) }).SpareVoters
+}
+
+// which returns the names of the nodes that pass a test.
+func which(nodes []admin.NodeStatus, test func(admin.NodeStatus) bool) (out []event.NodeID) {
+	for _, n := range nodes {
+		if test(n) {
+			out = append(out, n.Node)
+		}
+	}
+	return out
+}
+
+// votes finds votes that are not where they belong.
+func votes(f Facts, out *findings) {
+	active := which(f.Nodes, func(n admin.NodeStatus) bool { return n.Ready && !n.Idle && !n.Votes() })
+	for _, n := range f.Nodes {
+		switch {
+		case n.Vote == admin.VoteLent:
+			out.bad("votes", n.Node, "it has given up its vote until it is back and has caught up; `parley pool demote %s` makes it a standby for good", n.Node)
+		case n.Vote == admin.VoteStandIn:
+			out.bad("votes", n.Node, "it votes in place of another node until that is back; `parley pool voters` chooses the voters anew")
+		case n.Votes() && n.Idle && n.Site == "" && len(active) > 0:
+			out.bad("votes", n.Node, "it is idle and votes, unlike %s: if it is at another site, posts depend on that site. Choose the voters with `parley pool voters`, or set site on every node", event.And(active))
+		}
+	}
+}
+
+// Losses says for each site what its loss would mean now. It is empty if no node names a site. That the pool needs the site with
+// most of the votes is OK: the operator has chosen that.
+func Losses(nodes []admin.NodeStatus) (out []Finding) {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool { return n.State == admin.StateOutside })
+	voters, bySite := 0, map[string]int{}
+	for _, n := range nodes {
+		vote := 0
+		if n.Votes() {
+			vote = 1
+		}
+		voters += vote
+		bySite[n.Site] += vote
+	}
+	delete(bySite, "")
+	for _, site := range slices.Sorted(maps.Keys(bySite)) {
+		left := slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool { return n.Site == site || n.State == admin.StateDown })
+		able := len(which(left, func(n admin.NodeStatus) bool { return n.Votes() && !n.Reports("vote") }))
+		ok, then := true, "the pool goes on"
+		switch here := bySite[site]; {
+		case able > voters/2:
+			if !slices.ContainsFunc(left, func(n admin.NodeStatus) bool { return !n.Idle }) {
+				then += ", but SIP clients cannot sign in until `parley pool servers set --swap`"
+			}
+		case len(left) == 0:
+			then = "nobody can chat: no node runs elsewhere"
+		case here > voters/2:
+			then = "posts wait until it is back or the pool is recovered (docs/runbook.md, Two sites)"
+		case 2*here == voters:
+			ok, then = false, "posts wait: choose an odd number of voters with `parley pool voters`"
+		default:
+			ok, then = false, "posts wait, because voters elsewhere are down or catching up"
+		}
+		out = append(out, Finding{Check: "sites", OK: ok, Text: fmt.Sprintf("If site %s is lost, with %d of %d votes, %s", site, bySite[site], voters, then)})
+	}
+	return out
+}
+
+func sites(f Facts, out *findings) {
+	losses := Losses(f.Nodes)
+	*out = append(*out, losses...)
+	for _, n := range f.Nodes {
+		if len(losses) > 0 && n.Site == "" && n.State != admin.StateDown && n.State != admin.StateOutside {
+			out.bad("sites", n.Node, "no site is named, so it counts as a site of its own: set site in its configuration, and restart it")
+		}
+	}
+}
