@@ -304,7 +304,7 @@ func TestProxyGoodbye(t *testing.T) {
 
 // OPTIONS has the status of an INVITE, and a connection with only probes stays.
 func TestDispatcher(t *testing.T) {
-	s := serve(t, nil)
+	s := serve(t, challenged)
 	w := s.wire()
 	for _, c := range []struct {
 		change func()
@@ -321,6 +321,9 @@ func TestDispatcher(t *testing.T) {
 		if c.change(); w.probe("proxy.test") != c.status {
 			t.Errorf("want %d", c.status)
 		}
+	}
+	if m := s.wire().proxied("alice", 1).try(enrolling); m.Status() != 503 {
+		t.Errorf("%s", m)
 	}
 	last := time.Now()
 	w.probe("proxy.test")

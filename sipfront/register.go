@@ -35,11 +35,12 @@ func (c *client) register(m *flow.Message, req *sip.Request) {
 		c.refuse(m, 403, "Third-Party Registration", "wrong_from")
 		return
 	}
-	if c.admit(m, st) == "" {
+	// A client that is signed in may renew its registration. Others get no challenge, which would tie them to this node.
+	if !c.signedIn() && expires > 0 && !c.front.active(st) {
+		c.busy(m, "not_active")
 		return
 	}
-	if c.in == nil && expires > 0 && !c.front.active(st) { // a client that is signed in may renew its registration
-		c.busy(m, "not_active")
+	if c.admit(m, st) == "" {
 		return
 	}
 	now := time.Now()

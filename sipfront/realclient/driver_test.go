@@ -56,6 +56,8 @@ func missing() error {
 // node is one line of the sandbox's ready message.
 type node struct {
 	Node, SIP, SIPS, Data string
+
+	kill func() // of a node that a test has started
 }
 
 // pool is a running sandbox.

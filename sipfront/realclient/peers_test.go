@@ -105,6 +105,40 @@ func baresipSays(t *testing.T, port int, text string) {
 	}
 }
 
+// startBaresip signs a user in. says writes to the room, which is its only contact. It shows messages only with a user interface.
+func startBaresip(t *testing.T, user, password, server, room string) (b *peer, says func(string)) {
+	t.Helper()
+	control := freePort(t)
+	b = launch(t, map[string]string{
+		"accounts": fmt.Sprintf("<sip:%s@contoso.test;transport=tcp>;auth_pass=%s;outbound=\"sip:%s;transport=tcp\";regint=600\n", user, password, server),
+		"contacts": fmt.Sprintf("\"Hall\" <%s>\n", room),
+		"config": fmt.Sprintf("module_path /usr/lib/baresip/modules\nsip_listen 127.0.0.1:%d\nmodule stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\n"+
+			"module_app menu.so\nmodule_app contact.so\nmodule ctrl_tcp.so\nctrl_tcp_listen 127.0.0.1:%d\n", freePort(t), control),
+	}, "baresip", "-f", ".")
+	b.expect("200 OK")
+	return b, func(text string) { baresipSays(t, control, text) }
+}
+
+// startLinphone signs a user in. linphonec does not create the directory for its database, and cannot send without the database.
+func startLinphone(t *testing.T, user, password, server string) *peer {
+	t.Helper()
+	route := "<sip:" + server + ";transport=tcp"
+	return launch(t, map[string]string{".local/share/linphone/there": "", "rc": fmt.Sprintf("[sip]\nsip_port=0\nsip_tcp_port=%d\nsip_tls_port=0\nregister_only_when_network_is_up=0\ndefault_proxy=0\n"+
+		"[proxy_0]\nreg_proxy=%s>\nreg_route=%[2]s;lr>\nreg_identity=sip:%s@contoso.test\nreg_expires=600\nreg_sendregister=1\npublish=0\n"+
+		"[auth_info_0]\nusername=%[3]s\npasswd=%s\nrealm=contoso.test\ndomain=contoso.test\n", freePort(t), route, user, password)}, "linphonec", "-c", "rc")
+}
+
+// address returns the SIP address of a room.
+func (p *pool) address(t *testing.T, name string) string {
+	t.Helper()
+	out, err := exec.Command(p.parley, "room", "get", name, "--dir", p.dir, "--json").Output()
+	_, room, ok := strings.Cut(string(out), `"sip":"`)
+	if room, _, _ = strings.Cut(room, `"`); err != nil || !ok {
+		t.Fatalf("room get: %v %s", err, out)
+	}
+	return room
+}
+
 // Two ordinary SIP clients chat with a pidgin-sipe user in one room, on two nodes of a pool with passwords. One of
 // them signs out for a while, and then gets the messages of the room again without writing there.
 func TestPeers(t *testing.T) {
@@ -121,39 +155,16 @@ func TestPeers(t *testing.T) {
 	})
 	p.admin(t, "user", "new", "carol", "--password", password)
 	p.admin(t, "category", "set", "Work", "--allowed-members-add", "carol")
-	out, err := exec.Command(p.parley, "room", "get", "Hall", "--dir", p.dir, "--json").Output()
-	_, room, ok := strings.Cut(string(out), `"sip":"`)
-	if room, _, _ = strings.Cut(room, `"`); err != nil || !ok {
-		t.Fatalf("room get: %v %s", err, out)
-	}
+	room := p.address(t, "Hall")
 	alice := p.signIn(t, "alice", p.nodes[0], "tcp", "-p", "Geheim-1")
 	alice.rooms()
 	alice.Join("Hall")
 
-	// baresip signs in as "bob" and writes to its only contact. It shows messages only with a user interface. Its
-	// third port is for TLS.
-	control := 0
-	bob := func() *peer {
-		control = freePort(t)
-		b := launch(t, map[string]string{
-			"accounts": fmt.Sprintf("<sip:bob@contoso.test;transport=tcp>;auth_pass=%s;outbound=\"sip:%s;transport=tcp\";regint=600\n", password, p.nodes[0].SIP),
-			"contacts": fmt.Sprintf("\"Hall\" <%s>\n", room),
-			"config": fmt.Sprintf("module_path /usr/lib/baresip/modules\nsip_listen 127.0.0.1:%d\nmodule stdio.so\nmodule_tmp uuid.so\nmodule_tmp account.so\n"+
-				"module_app menu.so\nmodule_app contact.so\nmodule ctrl_tcp.so\nctrl_tcp_listen 127.0.0.1:%d\n", freePort(t), control),
-		}, "baresip", "-f", ".")
-		b.expect("200 OK")
-		return b
-	}
-	baresip := bob()
-
-	// linphonec does not create the directory for its database, and cannot send without the database.
-	route := "<sip:" + p.nodes[1].SIP + ";transport=tcp"
-	linphone := launch(t, map[string]string{".local/share/linphone/there": "", "rc": fmt.Sprintf("[sip]\nsip_port=0\nsip_tcp_port=%d\nsip_tls_port=0\nregister_only_when_network_is_up=0\ndefault_proxy=0\n"+
-		"[proxy_0]\nreg_proxy=%s>\nreg_route=%s;lr>\nreg_identity=sip:carol@contoso.test\nreg_expires=600\nreg_sendregister=1\npublish=0\n"+
-		"[auth_info_0]\nusername=carol\npasswd=%s\nrealm=contoso.test\ndomain=contoso.test\n", freePort(t), route, route, password)}, "linphonec", "-c", "rc")
+	baresip, says := startBaresip(t, "bob", password, p.nodes[0].SIP, room)
+	linphone := startLinphone(t, "carol", password, p.nodes[1].SIP)
 
 	w := p.word()
-	baresipSays(t, control, w+" from baresip")
+	says(w+" from baresip")
 	alice.Do("wait-msg-from bob ^" + w + " from baresip$")
 	time.Sleep(5 * time.Second) // linphonec does not report that it has registered
 	linphone.write("chat " + room + " " + w + " from linphone")
@@ -165,11 +176,11 @@ func TestPeers(t *testing.T) {
 
 	baresip.end()
 	alice.Do("wait-user-gone ^sip:bob@contoso.test$")
-	baresip = bob()
+	baresip, says = startBaresip(t, "bob", password, p.nodes[0].SIP, room)
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 	alice.Send("say " + w + " welcome back")
 	baresip.expect("alice: " + w + " welcome back")
-	baresipSays(t, control, w+" thanks")
+	says(w+" thanks")
 	linphone.expect("bob: " + w + " thanks")
 	alice.Quit()
 }

@@ -37,15 +37,15 @@ func founded(t *testing.T, nodes int, namespace, dir string, set ...string) *poo
 		if err := os.WriteFile(file, []byte(conf), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		p.serve(t, file)
+		kill := p.serve(t, file)
 		addr := func(service int) string { return fmt.Sprint("127.0.0.1:", base+10*i+service) }
-		p.nodes = append(p.nodes, node{Node: name, SIP: addr(0), SIPS: addr(1), Data: "http://" + addr(4)})
+		p.nodes = append(p.nodes, node{Node: name, SIP: addr(0), SIPS: addr(1), Data: "http://" + addr(4), kill: kill})
 	}
 	return p
 }
 
-// serve runs a node until the test ends. It returns when the node is ready.
-func (p *pool) serve(t *testing.T, file string) {
+// serve runs a node until the test ends. kill ends it earlier, without a warning.
+func (p *pool) serve(t *testing.T, file string) (kill func()) {
 	cmd := p.command(p.parley, "serve", "--config", file)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -57,6 +57,9 @@ func (p *pool) serve(t *testing.T, file string) {
 	}
 	go io.Copy(p.log, bufio.NewReader(out)) //nolint:errcheck // until the node ends
 	t.Cleanup(func() {
+		if cmd.ProcessState != nil { // killed
+			return
+		}
 		if err := cmd.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 			t.Error(err)
 		}
@@ -66,6 +69,7 @@ func (p *pool) serve(t *testing.T, file string) {
 			t.Errorf("%s: %v\n%s", file, err, p.log)
 		}
 	})
+	return func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
 }
 
 // furnish waits for the pool and creates its users and a room. password returns the password for a user's name; "" means none.
