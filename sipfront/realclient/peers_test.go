@@ -164,7 +164,7 @@ func TestPeers(t *testing.T) {
 	linphone := startLinphone(t, "carol", password, p.nodes[1].SIP)
 
 	w := p.word()
-	says(w+" from baresip")
+	says(w + " from baresip")
 	alice.Do("wait-msg-from bob ^" + w + " from baresip$")
 	time.Sleep(5 * time.Second) // linphonec does not report that it has registered
 	linphone.write("chat " + room + " " + w + " from linphone")
@@ -180,7 +180,7 @@ func TestPeers(t *testing.T) {
 	alice.Do("wait-user ^sip:bob@contoso.test$")
 	alice.Send("say " + w + " welcome back")
 	baresip.expect("alice: " + w + " welcome back")
-	says(w+" thanks")
+	says(w + " thanks")
 	linphone.expect("bob: " + w + " thanks")
 	alice.Quit()
 }
