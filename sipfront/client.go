@@ -41,7 +41,8 @@ type client struct {
 	signin   signin.Flow
 	failures int // number of wrong passwords
 	bucket   *bucket
-	work     *readers // see after
+	work     *readers   // see after
+	proxy    *proxyName // of the flow, in its first client; nil: it has shown none
 
 	probe probe // only used by tick
 

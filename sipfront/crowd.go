@@ -20,7 +20,6 @@ type crowd struct {
 	link    *link // nil: the flow is no front end's
 
 	// only used by the reader goroutine
-	proxy   proxyName       // zero: none has shown itself
 	someone event.Principal // the first user who has signed in
 	several bool            // another one has too
 }
@@ -116,9 +115,6 @@ func (c *client) whose(m *flow.Message) *client {
 		}
 		c.crowd.Store(w)
 		c.conn.Carry(w.count + 1)
-	}
-	if w.proxy.hop == "" && m.Proxied() {
-		w.proxy = proxyNameOf(m)
 	}
 	var best *client
 	most := 0

@@ -103,6 +103,7 @@ func New(cfg Config, b Backend) (*Front, error) {
 	}
 	f.flows = flow.NewServer(cfg.Limits, (*handler)(f))
 	f.ledger = newLedger(f)
+	f.farewells.waiting, f.farewells.newest = map[proxyName]farewell{}, map[proxyName]*flow.Conn{}
 	f.desk = commands.Desk{Pool: b, Files: cfg.Files, DisplayName: cfg.DisplayName, RoomPages: cfg.RoomPages, ChatURI: f.chatURI, Logger: f.log, Context: f.ctx,
 		Read: f.reader.run}
 	f.load = newLoad(cfg.DeliveriesPerSec)

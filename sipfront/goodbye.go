@@ -36,6 +36,7 @@ type farewells struct {
 	mu      sync.RWMutex
 	waiting map[proxyName]farewell
 	bytes   int
+	newest  map[proxyName]*flow.Conn
 }
 
 // farewell has the goodbyes for one proxy.
@@ -52,8 +53,11 @@ const (
 
 // keep stores goodbyes for the dialogs of a flow that was closed. first is its first client.
 func (s *farewells) keep(first *client) {
-	w := first.crowd.Load()
-	if w == nil || w.proxy.hop == "" {
+	if first.proxy == nil {
+		return
+	}
+	defer s.forget(first)
+	if !first.shared() {
 		return
 	}
 	service := "<" + first.front.chatURI(first.front.backend.State()) + ">"
@@ -63,12 +67,12 @@ func (s *farewells) keep(first *client) {
 			if d.plain {
 				plain = d
 			} else {
-				s.add(w.proxy, flow.Signed(d.goodbye(), c.signer()))
+				s.add(*first.proxy, flow.Signed(d.goodbye(), c.signer()))
 			}
 		}
 		if d := plain; d != nil {
 			dest := d.series(c.requestHead(d.target, d.routes, newTag()), service)
-			s.add(w.proxy, flow.Signed(c.conn.Last(dest, leftRooms), c.signer()))
+			s.add(*first.proxy, flow.Signed(c.conn.Last(dest, leftRooms), c.signer()))
 		}
 	}
 }
@@ -79,26 +83,41 @@ func (s *farewells) add(to proxyName, goodbye []byte) {
 	if s.bytes+len(goodbye) > maxFarewells {
 		return
 	}
-	if s.waiting == nil {
-		s.waiting = map[proxyName]farewell{}
-	}
 	had := s.waiting[to]
 	s.waiting[to] = farewell{append(had.all, goodbye), had.bytes + len(goodbye), time.Now()}
 	s.bytes += len(goodbye)
 }
 
-// deliver sends the goodbyes that wait for the proxy which has passed a request on, or has sent it as a probe.
-func (s *farewells) deliver(c *flow.Conn, m *flow.Message) {
-	if !m.Request() || !c.Shared() && !m.Is("OPTIONS") {
+// deliver sends the goodbyes that wait for the proxy which has passed a request on, or has sent it as a probe. first is the
+// first client of the flow.
+func (s *farewells) deliver(first *client, m *flow.Message) {
+	probe := first.in == nil && m.Is("OPTIONS")
+	if !m.Request() || !probe && !(first.shared() && (first.link() != nil || m.Proxied())) {
 		return
 	}
 	s.mu.RLock()
-	waiting := s.bytes > 0 && s.waiting[proxyNameOf(m)].bytes > 0
+	due := first.proxy == nil || s.bytes > 0 && s.waiting[proxyNameOf(m)].bytes > 0
 	s.mu.RUnlock()
-	if waiting {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		c.SendAll(s.takeLocked(proxyNameOf(m)))
+	if !due {
+		return
+	}
+	name := proxyNameOf(m)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if first.proxy == nil {
+		first.proxy, s.newest[name] = &name, first.conn
+	}
+	first.conn.SendAll(s.takeLocked(name))
+}
+
+// forget is called when a flow has been closed. Its proxy may have been faster with the next one than we with noticing.
+func (s *farewells) forget(first *client) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if name := *first.proxy; s.newest[name] == first.conn {
+		delete(s.newest, name)
+	} else if next := s.newest[name]; next != nil && next.Open() {
+		next.SendAll(s.takeLocked(name))
 	}
 }
 

@@ -259,7 +259,7 @@ func TestProxyGuesses(t *testing.T) {
 
 // A client that would not see its connection close gets a goodbye: when the node stops, and when its proxy is back.
 func TestProxyGoodbye(t *testing.T) {
-	for _, how := range []string{"stop", "lost node", "lost connection"} {
+	for _, how := range []string{"stop", "lost node", "lost connection", "lost connection, noticed late"} {
 		s := serve(t, nil)
 		w := s.wire()
 		w.proxied("bob", 2).enter()
@@ -275,6 +275,11 @@ func TestProxyGoodbye(t *testing.T) {
 			go s.front.Drain(t.Context()) //nolint:errcheck // the goodbyes are what counts
 		case "lost node":
 			s.must(&chat.StartNode{Version: "test"})
+		case "lost connection, noticed late":
+			next := s.wire()
+			next.probe("proxy.test")
+			w.conn.Close()
+			w = next
 		default:
 			w.conn.Close()
 			eventually(t, "parted", func() bool { return !s.joined(lobby, "alice") && !s.joined(lobby, "bob") })
@@ -295,7 +300,7 @@ func TestProxyGoodbye(t *testing.T) {
 			}
 			bye = bye || m.Method() == "BYE" && m.Header("Route") == route
 			text = text || strings.Contains(string(m.Body), "has lost you")
-			if how == "lost connection" && strings.Contains(strings.ToLower(m.String()), "lobby") {
+			if strings.HasPrefix(how, "lost connection") && strings.Contains(strings.ToLower(m.String()), "lobby") {
 				t.Errorf("a goodbye names a room: %s", m)
 			}
 		}

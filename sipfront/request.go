@@ -24,7 +24,7 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 	first := c.App.(*client)
 	f := first.front
 	cl := first.whose(m)
-	f.farewells.deliver(c, m)
+	f.farewells.deliver(first, m)
 	if cl == nil {
 		if m.Request() && !m.Is("ACK") {
 			f.metrics.rejected.WithLabelValues("too_many_users").Inc()
