@@ -130,11 +130,14 @@ func (s *State) Load(rows iter.Seq2[[]byte, []byte]) error {
 
 // Hash returns the SHA-256 over all rows in key order, each key and value preceded by its length. It is equal on all
 // nodes at the same offset. It reads the whole state.
-func (s *State) Hash() [32]byte {
+func (s *State) Hash() [32]byte { return s.HashInSteps(func() {}) }
+
+// HashInSteps is Hash, and calls step before each row.
+func (s *State) HashInSteps(step func()) [32]byte {
 	h := sha256.New()
 	var n [8]byte
 	for k, v := range s.rows() {
-		if !s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
+		if step(); !s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
 			switch k[0] {
 			case rowSignIn, rowEnding, rowMark:
 				continue

@@ -27,6 +27,7 @@ import (
 	"slices"
 	"sync"
 
+	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -38,9 +39,12 @@ const (
 	keyOffset = "offset"
 )
 
-// DefaultEvery is the number of events between two snapshots. A new owner applies at most that many events before its
-// receipt, which takes less than a second.
+// DefaultEvery is the number of events between two snapshots of a small state. A new owner applies at most that many events
+// before its receipt, which takes less than a second.
 const DefaultEvery = 100_000
+
+// writtenPerEvent makes the snapshots of a large state rarer. Applying the events after one then takes about as long as loading it.
+const writtenPerEvent = 512
 
 // newest is how many of the newest snapshots are always kept.
 const newest = 4
@@ -111,9 +115,17 @@ func Open(o Options) (*Store, error) {
 	}
 	slices.Sort(s.have)
 	if n := len(s.have); n > 0 {
-		s.next = s.have[n-1] + o.Every
+		s.next = s.after(s.have[n-1])
 	}
 	return s, nil
+}
+
+// after returns when the snapshot after that at an offset is due.
+func (s *Store) after(at event.Offset) event.Offset {
+	if f, err := os.Stat(filepath.Join(s.o.Dir, name(at))); err == nil {
+		return at + max(s.o.Every, s.o.Every*event.Offset(f.Size())/(DefaultEvery*writtenPerEvent))
+	}
+	return at + s.o.Every
 }
 
 func name(at event.Offset) string { return fmt.Sprintf("%s%020d", prefix, at) }
@@ -138,18 +150,18 @@ func (s *Store) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-s.work:
-			s.takeDue(now)
+			s.takeDue(ctx, now)
 		}
 	}
 }
 
-func (s *Store) takeDue(now *chat.State) {
+func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	if now.Offset() < s.due() {
 		return // offered while the previous one was written
 	}
-	if err := s.Take(now); err != nil {
+	if err := s.take(now, wait.Gently(ctx.Done())); err != nil {
 		s.o.Logger.Warn("a snapshot of the room state could not be written", keyOffset, now.Offset(), keyError, err)
 	}
 	s.prune()
@@ -187,12 +199,15 @@ func (s *Store) due() event.Offset {
 }
 
 // Take writes a snapshot of a state that nobody changes.
-func (s *Store) Take(now *chat.State) (err error) {
+func (s *Store) Take(now *chat.State) error { return s.take(now, func() {}) }
+
+// take calls step before each row.
+func (s *Store) take(now *chat.State, step func()) (err error) {
 	at := now.Offset()
 	defer func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if s.next = max(s.next, at+s.o.Every); err == nil && !slices.Contains(s.have, at) {
+		if s.next = max(s.next, s.after(at)); err == nil && !slices.Contains(s.have, at) {
 			s.have = append(s.have, at)
 			slices.Sort(s.have)
 		}
@@ -203,13 +218,13 @@ func (s *Store) Take(now *chat.State) (err error) {
 		return err
 	}
 	// Not synced: after a power cut the file may be damaged, and its hash detects that.
-	if err := errors.Join(write(f, s.o.Version, now), f.Close()); err != nil {
+	if err := errors.Join(write(f, s.o.Version, now, step), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(final+tmpExt))
 	}
 	return os.Rename(final+tmpExt, final)
 }
 
-func write(f io.Writer, version int, now *chat.State) error {
+func write(f io.Writer, version int, now *chat.State, step func()) error {
 	sum := sha256.New()
 	w := bufio.NewWriterSize(io.MultiWriter(f, sum), 1<<18)
 	var n [8]byte
@@ -221,6 +236,7 @@ func write(f io.Writer, version int, now *chat.State) error {
 		return err
 	}
 	for k, v := range now.RowsToRead() {
+		step()
 		binary.BigEndian.PutUint32(n[:4], uint32(len(k)))
 		binary.BigEndian.PutUint32(n[4:], uint32(len(v)))
 		for _, b := range [][]byte{n[:], k, v} {

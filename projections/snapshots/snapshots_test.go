@@ -3,6 +3,7 @@ package snapshots
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -151,7 +152,7 @@ func TestSomeAreKeptForGood(t *testing.T) {
 	dir := t.TempDir()
 	s := p.open(t, dir)
 	for o := event.Offset(20); o <= 2000; o += 10 {
-		s.takeDue(p.at(o))
+		s.takeDue(t.Context(), p.at(o))
 	}
 	f, err := os.Stat(filepath.Join(dir, name(2000)))
 	if err != nil {
@@ -220,4 +221,17 @@ func TestDamaged(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.found(t, p.open(t, dir), 5, 0)
+}
+
+func TestLargeStatesAreWrittenLessOften(t *testing.T) {
+	for size, want := range map[int64]event.Offset{1 << 20: 7 + DefaultEvery, 512_000_000: 7 + 1_000_000} {
+		dir := t.TempDir()
+		file := filepath.Join(dir, name(7))
+		if err := errors.Join(os.WriteFile(file, nil, 0o600), os.Truncate(file, size)); err != nil {
+			t.Fatal(err)
+		}
+		if s, err := Open(Options{Dir: dir}); err != nil || s.due() != want {
+			t.Errorf("after a snapshot of %d bytes: %v, the next is due at %d, want %d", size, err, s.due(), want)
+		}
+	}
 }

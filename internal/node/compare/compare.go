@@ -46,7 +46,7 @@ type Comparer struct {
 // ahead is how far in the future the compared offset is on a busy pool: all nodes must get the question before they reach it.
 const ahead = 2 * time.Second
 
-// hashWithin limits the hashing after the wait: the largest allowed state takes some 10 s on every node.
+// hashWithin limits the hashing after the wait: the largest allowed state takes some 10 s on every node, and 35 with its pauses.
 const hashWithin = time.Minute
 
 // Run compares regularly until ctx ends, with metrics in r. It returns an error if it has put the node into quarantine.
@@ -163,7 +163,7 @@ func (c *Comparer) digest(ctx context.Context, at event.Offset) (admin.Digest, e
 	case err == nil:
 		hash := c.Hash
 		if hash == nil {
-			hash = (*chat.State).Hash
+			hash = func(s *chat.State) [32]byte { return s.HashInSteps(wait.Gently(c.rounds.stopped())) }
 		}
 		d.Chain, d.State = s.Chain().String(), fmt.Sprintf("%x", hash(s))
 		return d, nil

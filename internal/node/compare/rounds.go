@@ -17,6 +17,7 @@ type rounds struct {
 	mu      sync.Mutex
 	lasts   time.Duration     // how long a round takes in questions; 0: there are no rounds
 	invited chan event.Offset // by the question of another node
+	done    <-chan struct{}   // closed when there are no more
 	began   time.Time
 	at      event.Offset
 	digest  func() (admin.Digest, error) // at that offset; nil before the first question
@@ -26,7 +27,7 @@ type rounds struct {
 func (r *rounds) all(ctx context.Context, every time.Duration) iter.Seq[event.Offset] {
 	invited := make(chan event.Offset, 1)
 	r.mu.Lock()
-	r.lasts, r.invited = every/2, invited
+	r.lasts, r.invited, r.done = every/2, invited, ctx.Done()
 	r.mu.Unlock()
 	return func(yield func(event.Offset) bool) {
 		for more := true; more; {
@@ -40,6 +41,13 @@ func (r *rounds) all(ctx context.Context, every time.Duration) iter.Seq[event.Of
 			}
 		}
 	}
+}
+
+// stopped returns a channel that is closed when the node stops.
+func (r *rounds) stopped() <-chan struct{} {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.done
 }
 
 // begin begins a round at an offset, and returns it. If another node was faster, it returns the offset of that one.

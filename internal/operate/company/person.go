@@ -16,8 +16,8 @@ import (
 const (
 	// answerWithin is how long a client waits for an answer: the timer F of SIP.
 	answerWithin = 32 * time.Second
-	// refreshEvery is half of the default Session-Expires.
-	refreshEvery = 15 * time.Minute
+	// refreshEvery is the period of keep-alives that a node asks for.
+	refreshEvery = 2 * time.Minute
 	// visibleRooms show their history after the first sign-in. The model has 2.25.
 	visibleRooms = 2
 	// page is how many messages a client asks for at a time.

@@ -17,6 +17,7 @@ type phone struct {
 	user    event.Principal
 	tls     *tls.Config
 	conn    *siptest.Client
+	pings   int
 	refusal atomic.Pointer[busy] // of the present request
 }
 
@@ -75,7 +76,10 @@ func (p *phone) search(room int, word string) error {
 }
 
 func (p *phone) refresh() error {
-	p.conn.Update()
+	p.conn.Write([]byte("\r\n\r\n"))
+	if p.pings++; p.pings%7 == 0 { // within half of the default Session-Expires
+		p.conn.Update()
+	}
 	return p.outcome()
 }
 

@@ -1,0 +1,27 @@
+package wait
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// The times are those of synctest's clock.
+func TestGently(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		work := func(d time.Duration, hurry <-chan struct{}) time.Duration {
+			began, step := time.Now(), Gently(hurry)
+			for range d / (100 * time.Microsecond) {
+				time.Sleep(100 * time.Microsecond)
+				step()
+			}
+			return time.Since(began).Round(time.Second)
+		}
+		closed := make(chan struct{})
+		close(closed)
+		if short, long, hurried := work(time.Second, nil), work(10*time.Second, nil), work(time.Second, closed); short != 4*time.Second ||
+			long > 33*time.Second || hurried != time.Second {
+			t.Errorf("a second of work took %v, ten took %v, and one in a hurry %v", short, long, hurried)
+		}
+	})
+}
