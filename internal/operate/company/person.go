@@ -125,7 +125,7 @@ func (p *person) live(ctx context.Context, entered func()) {
 		}
 		if err != nil {
 			p.crowd.owed.Add(1)
-			p.moveOn(ctx, err)
+			p.moveOn(ctx, err, 0)
 			p.connect(ctx, false)
 			p.crowd.note(func(t *Tally) { t.Dropped, t.Back = t.Dropped+1, time.Now().UnixNano() })
 			p.crowd.owed.Add(-1)
@@ -175,11 +175,12 @@ func (p *person) insist(ctx context.Context, step Step, request func() error) er
 	}
 }
 
-// moveOn gives up a connection, pauses, and chooses another node.
-func (p *person) moveOn(ctx context.Context, cause error) {
+// moveOn gives up a connection, pauses, and chooses another node. The pause doubles with each failure in a row, up to 16 to 80 s, as
+// RFC 5626 section 4.5 asks of clients.
+func (p *person) moveOn(ctx context.Context, cause error, failures int) {
 	p.device.hangUp()
 	p.crowd.note(func(*Tally) { p.crowd.trouble = cause })
-	_ = wait.Sleep(ctx, time.Duration(busyFor(""))) // the callers watch ctx
+	_ = wait.Sleep(ctx, time.Duration(busyFor(""))<<min(failures, 4)) // the callers watch ctx
 	if n := len(p.crowd.plan.Nodes); !p.crowd.plan.Stay && n > 1 {
 		p.node = (p.node + 1 + rand.IntN(n-1)) % n
 	}
@@ -187,8 +188,12 @@ func (p *person) moveOn(ctx context.Context, cause error) {
 
 // connect makes new connections until the person is in their rooms and has missed nothing, or ctx ends.
 func (p *person) connect(ctx context.Context, first bool) {
-	for err := p.enter(ctx, first); err != nil && ctx.Err() == nil; err = p.enter(ctx, first) {
-		p.moveOn(ctx, err)
+	for failures := 0; ; failures++ {
+		err := p.enter(ctx, first)
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		p.moveOn(ctx, err, failures)
 	}
 }
 
