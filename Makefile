@@ -163,7 +163,7 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	@cd "$(BIN)" && rm -f clamav-daemon_*.deb && apt-get download -qq clamav-daemon 2>/dev/null && dpkg-deb -x clamav-daemon_*.deb clamav # installed, it would fetch signatures
 	$(GO) test -count=1 -run 'TestClamd$$' ./webfront/files -clamd "$(abspath $(BIN))/clamav/usr/sbin/clamd" -v
 	@[ -x "$(BIN)/versitygw" ] || CGO_ENABLED=0 GOBIN="$(abspath $(BIN))" $(GO) install -p 2 $(VERSITY)
-	$(GO) test -count=1 -timeout 15m -run 'TestS3$$' ./webfront/realbrowser -s3gateway "$(abspath $(BIN))/versitygw" -v
+	$(GO) test -count=1 -timeout 15m -run TestS3 ./webfront/realbrowser -s3gateway "$(abspath $(BIN))/versitygw" -v
 	@command -v nginx >/dev/null && command -v haproxy >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq nginx haproxy >/dev/null
 	$(GO) test -count=1 -timeout 15m -run 'TestRealProxies$$' ./webfront/realbrowser -proxies -v
 	@command -v pebble-challtestsrv >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq pebble >/dev/null

@@ -90,6 +90,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has damaged data, or its state differs from that of other nodes"
           description: "`parley pool status` and the log of the node say what differs. Replace the data of the node that is wrong."
+      - alert: ParleyBackupOld
+        expr: time() - max by (job) (parley_backup_last_success_timestamp_seconds) > 1.5 * max by (job) (parley_backup_interval_seconds > 0)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "A scheduled backup of {{ $labels.job }} is missing"
+          description: "`parley doctor` says how old the newest one is, and why the last attempt has failed."
       - alert: ParleyFeedBehind
         expr: time() - (parley_compliance_oldest_waiting_timestamp_seconds > 0) > 26 * 3600
         for: 5m

@@ -18,6 +18,7 @@ import (
 	"parley/internal/setup/config"
 	"parley/internal/setup/pki"
 	"parley/internal/setup/pooldir"
+	"parley/internal/written"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat/roles"
@@ -28,25 +29,31 @@ func (a *app) backupCmd() *cobra.Command {
 	return group("backup", "Back up a pool, and make a new pool from a backup", a.backupCreateCmd(), a.backupVerifyCmd(), a.backupRestoreCmd())
 }
 
+const bucketHelp = "BACKUP may be s3://BUCKET/DIR. Server and keys are then in the variables AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID,\n" +
+	"AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_CA_BUNDLE."
+
 func (a *app) backupCreateCmd() *cobra.Command {
 	var data, recipients []string
 	var passphrase, keyFile string
-	var full bool
+	var fullEvery string
+	var o backup.Creating
 	cmd := &cobra.Command{
 		Use:   "create BACKUP",
-		Short: "Back up a pool into a directory; later runs only add what is new",
+		Short: "Back up a pool into a directory or a bucket; later runs only add what is new",
 		Long: "Back up a pool into the directory BACKUP. The first run copies everything. Each later run\n" +
 			"adds what is new: one file for the events, and another for the files that users have shared. The pool keeps running. The backup\n" +
 			"contains everything up to a single point in the log. Removed texts are in it until the node has erased them, which waits\nfor all feeds; the command says if that is so.\n\n" +
 			"With a passphrase or a public key, the backup is encrypted in the age format. Only encrypted backups\n" +
 			"include the pool's signing keys. Without these keys, a restored pool needs new passwords for all accounts. The keys are read from the\n" +
-			"pool's directory (--dir) or from --signing-key. Anybody who has an unencrypted backup file can read all messages in it.\n\n" + roleNeeded(roles.BackupRun),
+			"pool's directory (--dir) or from --signing-key. Anybody who has an unencrypted backup file can read all messages in it.\n\n" + bucketHelp + "\n\n" + roleNeeded(roles.BackupRun),
 		Example: "  parley backup create --dir pool --passphrase-file secret /backup/parley",
 		Args:    cobra.ExactArgs(1),
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&data, "data", nil, dataHelp)
-	f.BoolVar(&full, "full", false, "copy everything again; older files can then be removed")
+	f.BoolVar(&o.Full, "full", false, "copy everything again; older files can then be removed")
+	f.StringVar(&fullEvery, "full-every", "", "as --full, if the last complete backup is as old as `DURATION`, such as \"7 days\"")
+	f.IntVar(&o.Keep, "keep", 0, "then remove all but the last `N` complete backups and the files that they and later ones need; default: remove nothing")
 	f.StringVar(&passphrase, "passphrase-file", "", "encrypt with the passphrase in the first line of `FILE`")
 	f.StringArrayVar(&recipients, "recipient", nil, "encrypt for this public `KEY` (age1…), as printed by age-keygen; repeatable")
 	f.StringVar(&keyFile, "signing-key", "", "`FILE` with the pool's signing keys; default: pool.key in --dir")
@@ -57,11 +64,19 @@ func (a *app) backupCreateCmd() *cobra.Command {
 		if passphrase != "" && len(recipients) > 0 {
 			return usagef("backup create: --passphrase-file and --recipient cannot be used together")
 		}
-		set, err := backup.Open(args[0])
+		if fullEvery != "" {
+			var err error
+			if o.FullEvery, err = written.Duration(fullEvery); err != nil {
+				return usagef("backup create: --full-every: %w", err)
+			}
+		}
+		if o.Keep < 0 || o.FullEvery < 0 {
+			return usagef("backup create: --keep and --full-every cannot be negative")
+		}
+		set, err := backup.OpenAt(cmd.Context(), args[0])
 		if err != nil {
 			return fmt.Errorf("backup create: %w", err)
 		}
-		o := backup.Creating{Full: full}
 		if o.Lock, err = backup.NewLock(passphrase, recipients); err != nil {
 			return fmt.Errorf("backup create: %w", err)
 		}
@@ -107,7 +122,7 @@ func (a *app) backupCreateCmd() *cobra.Command {
 		}
 		p.done()
 		if err != nil && !complete {
-			if out.Name != "" {
+			if out.Name != "" && !errors.Is(err, backup.ErrPrune) {
 				return fmt.Errorf("%w; %s has the log, but the files that users share are missing: run the command again", err, out.Name)
 			}
 			return err
@@ -137,6 +152,9 @@ func (a *app) showCreated(out backup.Created, keys bool, lacks string) error {
 		if out.RemovedFiles > 0 {
 			r["shared_removed"] = out.RemovedFiles
 		}
+		if len(out.Removed) > 0 {
+			r["removed"] = out.Removed
+		}
 		if lacks != "" {
 			r["signing_key_missing"] = lacks
 		}
@@ -150,6 +168,9 @@ func (a *app) showCreated(out backup.Created, keys bool, lacks string) error {
 	}
 	a.sayShared(out.Shared)
 	a.sayRemoved(out)
+	if n := len(out.Removed); n > 0 {
+		a.say("%d old files were removed", n)
+	}
 	switch {
 	case out.Name == "":
 		if out.Shared == nil || out.Shared.Name == "" {
@@ -244,7 +265,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		Long: "Check a backup: every event and the chain over all events, and the files that users share. No pool is needed, and nothing is written.\n" +
 			"The command prints how many users and rooms a restore would bring back, and two hashes: of the log (chain) and of the state. To compare the hashes\n" +
 			"with the pool's, run `parley log state --at OFFSET`, where OFFSET is the last event that was checked.\n" +
-			"Exit code 4: the backup is damaged or incomplete.",
+			"Exit code 4: the backup is damaged or incomplete.\n\n" + bucketHelp,
 		Args: cobra.ExactArgs(1),
 	}
 	k.add(cmd)
@@ -258,7 +279,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
-		set, err := backup.Open(args[0])
+		set, err := backup.OpenAt(cmd.Context(), args[0])
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
@@ -307,7 +328,7 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 			"or at an earlier time (--at). DIR must be new or empty. The command fills DIR with what `parley pool init` writes:\n" +
 			"configurations, certificates, an admin credential, and the data of each node.\n\n" +
 			"The new pool has a history and certificates of its own. Old and new nodes never join each other. The new pool's compliance\n" +
-			"feeds are paused, because they would write to the same archives as the old pool's feeds.",
+			"feeds are paused, because they would write to the same archives as the old pool's feeds.\n\n" + bucketHelp,
 		Example: "  parley backup restore --passphrase-file secret /backup/parley --dir new --host n1=192.0.2.1 --host n2=192.0.2.2 --host n3=192.0.2.3",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -352,7 +373,7 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 		if o.Dir, err = filepath.Abs(a.dir); err != nil {
 			return err
 		}
-		set, err := backup.Open(args[0])
+		set, err := backup.OpenAt(cmd.Context(), args[0])
 		if err != nil {
 			return fmt.Errorf("backup restore: %w", err)
 		}

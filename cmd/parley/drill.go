@@ -209,7 +209,7 @@ func (a *app) drillSandbox(cmd *cobra.Command, o drillRun) (*drill.Sandbox, erro
 	if err != nil {
 		return nil, err
 	}
-	set, err := backup.Open(o.backup)
+	set, err := backup.OpenAt(cmd.Context(), o.backup)
 	if err != nil {
 		return nil, err
 	}

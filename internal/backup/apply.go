@@ -39,7 +39,7 @@ func (s *Set) Apply(ctx context.Context, m Moment, key *Key, store func(log.Reco
 	}
 	var audit event.Auditor
 	for _, p := range path {
-		keys, err := read(p.Name, key, func(e *log.Record) error {
+		keys, err := s.read(p.Name, key, func(e *log.Record) error {
 			if err := ctx.Err(); err != nil {
 				return err
 			}

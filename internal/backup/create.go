@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"time"
 
 	"parley/internal/base/class"
@@ -17,7 +15,12 @@ import (
 
 // Creating says what Create writes.
 type Creating struct {
-	Full bool   // begin at the first event, not after the last file
+	Full bool // begin at the first event, not after the last file
+	// FullEvery sets Full if the newest complete backup is that old, or if a file is missing. 0: never.
+	FullEvery time.Duration
+	// Keep is how many complete backups stay, with the files that continue them, after a run without an error. 0: all.
+	Keep int
+
 	Lock *Lock  // nil: not encrypted
 	Keys []byte // the pool's signing keys, which open its passwords; they are stored only if there is a Lock
 	// Copy writes the entries after a mark, in the form of the function Copy, and then the contents of the files that were shared after
@@ -36,15 +39,37 @@ type Created struct {
 
 	Unerased     Unerased // removals whose texts the backup may have
 	RemovedFiles int      // files of removed messages that it has got
+
+	Removed []string // old files of the backup
 }
 
 // Create adds files to the backup. It continues the newest ones. If there is an error after the log was copied, the result has the
 // file with the log.
 func (s *Set) Create(o Creating) (out Created, err error) {
+	o.Full = o.Full || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
+	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0) {
+		// A pool that was restored with these settings must not replace the backups of the old one.
+		if err := o.Copy(last.To, last.To.Event, io.Discard); err != nil {
+			return out, err
+		}
+	}
+	if out, err = s.add(o); err != nil || o.Keep == 0 || out.Shared == nil {
+		return out, err
+	}
+	if out.Removed, err = s.prune(o.Keep); err != nil {
+		return out, fmt.Errorf("the backup is complete, but %w: %w", ErrPrune, err)
+	}
+	return out, nil
+}
+
+// ErrPrune says that only the removal of old files has failed.
+var ErrPrune = errors.New("old files could not be removed")
+
+func (s *Set) add(o Creating) (out Created, err error) {
 	last := s.Last()
 	var from Mark
 	var shared event.Offset
-	if err := o.prepareLock(last); err != nil {
+	if err := o.prepareLock(s.store, last); err != nil {
 		return out, err
 	}
 	if last != nil && !o.Full {
@@ -53,15 +78,9 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 		}
 		from, shared = last.To, s.covered()
 	}
-	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
-		return out, err
-	}
-	if err := removeUnfinished(s.Dir); err != nil {
-		return out, err
-	}
 	in := copying(func(w io.Writer) error { return o.Copy(from, shared, w) })
 	defer func() { err = in.end(err) }()
-	w, err := create(s.Dir, from, o.Lock, o.Keys)
+	w, err := s.create(from, extension, o.Lock, o.Keys)
 	if err != nil {
 		return out, err
 	}
@@ -82,11 +101,7 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 		if err != nil {
 			return out, err
 		}
-		info, err := os.Stat(name)
-		if err != nil {
-			return out, err
-		}
-		out.Part, out.Bytes, out.Unerased = Part{name, h}, info.Size(), e.Unerased
+		out.Part, out.Bytes, out.Unerased = Part{Name: name, Header: h}, w.size, e.Unerased
 	}
 	h.From = Mark{Event: shared}
 	err = s.receiveShared(in.Reader, &o, h, &out)
@@ -125,14 +140,14 @@ func (in *incoming) end(err error) error {
 }
 
 // prepareLock refuses to continue an encrypted backup without encryption, or with a passphrase that does not open it.
-func (o *Creating) prepareLock(last *Part) error {
+func (o *Creating) prepareLock(st store, last *Part) error {
 	continued := ""
 	if last != nil && last.Encrypted && !o.Full {
 		continued = last.Name
 	}
 	switch {
 	case o.Lock != nil:
-		return o.Lock.prepare(continued)
+		return o.Lock.prepare(st, continued)
 	case continued != "":
 		return fmt.Errorf("%s is encrypted, so the next file must be encrypted too: give the same passphrase or recipient, or make a new complete backup with --full", continued)
 	}
@@ -166,18 +181,4 @@ func (w *Writer) receive(r *bufio.Reader, progress func(int64)) (e end, err erro
 
 func unknownKind(kind byte) error {
 	return class.Errorf(event.ErrCorrupt, "the node sent data of a kind that this program does not know (%q); use the version that the node runs", kind)
-}
-
-// abandoned is how long a file must not have grown to be one of an interrupted run. Another run may be under way.
-const abandoned = time.Hour
-
-// removeUnfinished removes what interrupted runs have left.
-func removeUnfinished(dir string) error {
-	names, err := filepath.Glob(filepath.Join(dir, ".unfinished-*"))
-	for _, n := range names {
-		if info, missing := os.Stat(n); missing == nil && time.Since(info.ModTime()) > abandoned {
-			err = errors.Join(err, os.Remove(n))
-		}
-	}
-	return err
 }

@@ -1,5 +1,5 @@
-// Package backup copies the committed log of a pool into a directory, checks such a backup, and makes a new pool from
-// it.
+// Package backup copies the committed log of a pool into a directory or a bucket, also on a schedule, checks such a backup, and
+// makes a new pool from it.
 //
 // The first file of a backup contains the log from the beginning, and each later file continues where the previous file
 // ended. Raft entries are copied byte for byte, so the hash chain can be verified. Files that users have shared in

@@ -9,13 +9,11 @@ import (
 	"fmt"
 	"hash"
 	"io"
-	"os"
 	"path/filepath"
 
 	"github.com/klauspost/compress/zstd"
 
 	"parley/internal/base/class"
-	"parley/internal/base/durable"
 	"parley/log"
 	"parley/log/event"
 	"parley/log/wire"
@@ -64,19 +62,21 @@ func (h *Header) line() ([]byte, error) {
 // Writer writes a file of a backup. The file gets its name only when it is complete.
 type Writer struct {
 	h      Header
-	file   *os.File
+	file   draft
+	size   int64            // so far
 	layers []io.WriteCloser // the innermost first
 	out    io.Writer
 	sum    hash.Hash
 }
 
-// create begins a file in dir that continues at a mark.
-func create(dir string, from Mark, lock *Lock, keys []byte) (w *Writer, err error) {
-	f, err := os.CreateTemp(dir, ".unfinished-*")
+// create begins a file that continues at a mark.
+func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *Writer, err error) {
+	file, err := s.store.create(from, extension)
 	if err != nil {
 		return nil, err
 	}
-	w = &Writer{h: Header{Format: 1, From: from, Encrypted: lock != nil}, file: f, sum: sha256.New()}
+	w := &Writer{h: Header{Format: 1, From: from, Encrypted: lock != nil}, file: file, sum: sha256.New()}
+	f := counted{file, &w.size}
 	defer func() {
 		if err != nil {
 			w.Abort()
@@ -111,6 +111,17 @@ func create(dir string, from Mark, lock *Lock, keys []byte) (w *Writer, err erro
 	return w, nil
 }
 
+// counted counts the bytes that are written.
+type counted struct {
+	io.Writer
+	n *int64
+}
+
+func (c counted) Write(b []byte) (int, error) {
+	*c.n += int64(len(b))
+	return c.Writer.Write(b)
+}
+
 // finish ends the file and gives it its name.
 func (w *Writer) finish(domain string, to Mark, shared *Shared) (name string, err error) {
 	defer func() {
@@ -135,44 +146,33 @@ func (w *Writer) finish(domain string, to Mark, shared *Shared) (name string, er
 	if _, err := w.file.WriteAt(line, 0); err != nil {
 		return "", err
 	}
-	if err := errors.Join(w.file.Sync(), w.file.Close()); err != nil {
-		return "", err
-	}
-	dir := filepath.Dir(w.file.Name())
-	name = filepath.Join(dir, fileName(&w.h))
-	if err := os.Rename(w.file.Name(), name); err != nil {
-		return "", err
-	}
-	return name, durable.Sync(dir)
+	return w.file.commit(&w.h)
 }
 
 // Abort removes an unfinished file.
-func (w *Writer) Abort() {
-	_ = w.file.Close() // it may be closed already
-	_ = os.Remove(w.file.Name())
-}
+func (w *Writer) Abort() { w.file.Abort() }
 
 // readHeader reads the first line of a file.
-func readHeader(name string) (h Header, err error) {
-	f, err := os.Open(name)
+func readHeader(st store, name string) (h Header, err error) {
+	f, err := st.open(name)
 	if err != nil {
 		return h, err
 	}
 	defer f.Close() //nolint:errcheck // it was only read
-	h, _, err = headerOf(f)
+	h, _, err = headerOf(f, name)
 	return h, err
 }
 
-func headerOf(f *os.File) (h Header, line []byte, err error) {
+func headerOf(f io.Reader, name string) (h Header, line []byte, err error) {
 	line = make([]byte, headerBytes)
 	if _, err := io.ReadFull(f, line); err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 		return h, nil, err
 	}
 	switch err := json.Unmarshal(line, &h); {
 	case err != nil || h.Format < 1:
-		return h, nil, damaged(f.Name(), "its first line is not valid")
+		return h, nil, damaged(name, "its first line is not valid")
 	case h.Format > fileFormat:
-		return h, nil, class.Errorf(log.ErrVersion, "%s was written by a newer version of parley: it has format %d, and this program reads formats up to %d. Use that version", f.Name(), h.Format, fileFormat)
+		return h, nil, class.Errorf(log.ErrVersion, "%s was written by a newer version of parley: it has format %d, and this program reads formats up to %d. Use that version", name, h.Format, fileFormat)
 	}
 	return h, line, nil
 }
@@ -207,9 +207,9 @@ func damaged(name, why string) error {
 
 // read calls entry for each entry of a file, and returns the signing keys in it. The data of the entry is valid only
 // during the call. If entry returns errEnough, the rest is not read.
-func read(name string, key *Key, entry func(*log.Record) error) (keys []byte, err error) {
+func (s *Set) read(name string, key *Key, entry func(*log.Record) error) (keys []byte, err error) {
 	var dec wire.Decoder
-	err = readItems(name, key, func(kind byte, b []byte) error {
+	err = s.readItems(name, key, func(kind byte, b []byte) error {
 		switch kind {
 		case itemEntry:
 			var e record
@@ -241,13 +241,19 @@ func unknownItem(name string, kind byte) error {
 
 // readItems calls visit for each item of a file, and checks the checksum at its end. The content of an item is valid only during
 // the call.
-func readItems(name string, key *Key, visit func(kind byte, content []byte) error) error {
-	f, err := os.Open(name)
+func (s *Set) readItems(name string, key *Key, visit func(kind byte, content []byte) error) (err error) {
+	file, err := s.store.open(name)
 	if err != nil {
 		return err
 	}
-	defer f.Close() //nolint:errcheck // it was only read
-	h, line, err := headerOf(f)
+	defer file.Close() //nolint:errcheck // it was only read
+	f := &watched{Reader: file}
+	defer func() {
+		if err != nil && f.err != nil { // the file is not damaged because the network is
+			err = f.err
+		}
+	}()
+	h, line, err := headerOf(f, name)
 	if err != nil {
 		return err
 	}
@@ -284,6 +290,20 @@ func readItems(name string, key *Key, visit func(kind byte, content []byte) erro
 		}
 		_ = writeItem(sum, kind, b) // a hash returns no errors
 	}
+}
+
+// watched remembers why a file could not be read to its end.
+type watched struct {
+	io.Reader
+	err error
+}
+
+func (w *watched) Read(b []byte) (int, error) {
+	n, err := w.Reader.Read(b)
+	if err != nil && err != io.EOF {
+		w.err = err
+	}
+	return n, err
 }
 
 // errEnough ends the reading of a backup before its end.

@@ -98,7 +98,7 @@ func passphraseKey(passphrase string) (*Key, error) {
 
 // prepare makes the lock ready for the files of a run. They have the key of the encrypted file that they continue; last is
 // its name, "" if there is none. It fails if the passphrase does not open that file.
-func (l *Lock) prepare(last string) error {
+func (l *Lock) prepare(st store, last string) error {
 	if l.passphrase == "" {
 		return nil
 	}
@@ -107,7 +107,7 @@ func (l *Lock) prepare(last string) error {
 		if err != nil {
 			return err
 		}
-		if err := key.fits(last); err != nil {
+		if err := key.fits(st, last); err != nil {
 			return err
 		}
 		if id, ok := key.opened.(*age.HybridIdentity); ok {
@@ -182,13 +182,13 @@ func open(name string, r io.Reader, identities ...age.Identity) (io.Reader, erro
 }
 
 // fits checks that the key opens a file.
-func (k *Key) fits(name string) error {
-	f, err := os.Open(name)
+func (k *Key) fits(st store, name string) error {
+	f, err := st.open(name)
 	if err != nil {
 		return err
 	}
 	defer f.Close() //nolint:errcheck // it was only read
-	h, _, err := headerOf(f)
+	h, _, err := headerOf(f, name)
 	if err != nil {
 		return err
 	}

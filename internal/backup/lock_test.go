@@ -51,7 +51,7 @@ func TestPassphrase(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		h, err := readHeader(out.Name)
+		h, err := readHeader(directory(""), out.Name)
 		if err != nil || h.SealedKey == 0 {
 			t.Fatalf("%v, %+v", err, h)
 		}
@@ -89,7 +89,7 @@ func TestPassphraseOfVersion1(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := lock.prepare(s.Last().Name); err != nil || len(lock.sealed) == 0 {
+	if err := lock.prepare(directory(""), s.Last().Name); err != nil || len(lock.sealed) == 0 {
 		t.Errorf("continued: %v, a key of %d bytes", err, len(lock.sealed))
 	}
 }

@@ -2,14 +2,10 @@ package backup
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"parley/internal/base/class"
@@ -35,6 +31,7 @@ func fileName(h *Header) string {
 type Part struct {
 	Name string // with its directory
 	Header
+	Written time.Time // zero in the result of Create
 }
 
 // Set is a backup: the files in a directory. The directory may have several files that begin at the first event; each
@@ -43,29 +40,24 @@ type Set struct {
 	Dir    string
 	Parts  []Part // by their ends, the newest last
 	Shared []Part // the files with contents of files that users share, in the same order
+
+	store store
 }
 
 // Open reads which files a backup has. A directory that does not exist yet has none.
-func Open(dir string) (*Set, error) {
-	s := &Set{Dir: dir}
-	entries, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+func Open(dir string) (*Set, error) { return openIn(directory(dir), dir) }
+
+func openIn(st store, dir string) (*Set, error) {
+	s := &Set{Dir: dir, store: st}
+	all, err := st.list()
+	if err != nil {
 		return nil, err
 	}
-	for _, e := range entries {
-		ext := filepath.Ext(e.Name())
-		if ext != extension && ext != sharedExtension || strings.HasPrefix(e.Name(), ".") {
-			continue
-		}
-		name := filepath.Join(dir, e.Name())
-		h, err := readHeader(name)
-		if err != nil {
-			return nil, err
-		}
-		if ext == extension {
-			s.Parts = append(s.Parts, Part{name, h})
+	for _, p := range all {
+		if filepath.Ext(p.Name) == extension {
+			s.Parts = append(s.Parts, p)
 		} else {
-			s.Shared = append(s.Shared, Part{name, h})
+			s.Shared = append(s.Shared, p)
 		}
 	}
 	for _, parts := range [][]Part{s.Parts, s.Shared} {

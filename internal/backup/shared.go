@@ -205,7 +205,7 @@ func (s *Set) receiveShared(r *bufio.Reader, o *Creating, h Header, out *Created
 		switch kind {
 		case itemContent, itemPiece:
 			if w == nil {
-				if w, err = create(s.Dir, h.From, o.Lock, nil); err != nil {
+				if w, err = s.create(h.From, sharedExtension, o.Lock, nil); err != nil {
 					return err
 				}
 			}
@@ -221,11 +221,14 @@ func (s *Set) receiveShared(r *bufio.Reader, o *Creating, h Header, out *Created
 				return err
 			}
 			h.Shared = &e.Shared
-			out.Shared, out.RemovedFiles = &Part{Header: h}, e.Removed
+			p := &Part{Header: h}
 			if w != nil {
-				out.Shared.Name, err = w.finish(h.Domain, h.To, h.Shared)
+				if p.Name, err = w.finish(h.Domain, h.To, h.Shared); err != nil {
+					return err
+				}
 			}
-			return err
+			out.Shared, out.RemovedFiles = p, e.Removed
+			return nil
 		default:
 			return unknownKind(kind)
 		}
@@ -281,7 +284,7 @@ func (s *Set) Contents(ctx context.Context, r *Applied, key *Key, into *blobs.St
 			if belongs(p) != own || !own && out.Lacking == 0 {
 				continue
 			}
-			err := readContents(ctx, p.Name, key, func(sum blobs.Sum) (content, error) {
+			err := s.readContents(ctx, p.Name, key, func(sum blobs.Sum) (content, error) {
 				if want[sum] == 0 || into == nil {
 					return compared{sha256.New()}, nil
 				}
@@ -299,7 +302,7 @@ func (s *Set) Contents(ctx context.Context, r *Applied, key *Key, into *blobs.St
 }
 
 // readContents passes each content in a file on, and checks it.
-func readContents(ctx context.Context, name string, key *Key, begin func(blobs.Sum) (content, error), done func(blobs.Sum)) error {
+func (s *Set) readContents(ctx context.Context, name string, key *Key, begin func(blobs.Sum) (content, error), done func(blobs.Sum)) error {
 	var sum blobs.Sum
 	var to content
 	end := func() error {
@@ -318,7 +321,7 @@ func readContents(ctx context.Context, name string, key *Key, begin func(blobs.S
 		}
 		return err
 	}
-	err := readItems(name, key, func(kind byte, b []byte) (err error) {
+	err := s.readItems(name, key, func(kind byte, b []byte) (err error) {
 		switch {
 		case kind == itemContent && len(b) == len(sum):
 			if err := errors.Join(end(), ctx.Err()); err != nil {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"parley/internal/backup"
 	"parley/internal/disks/disk"
 	"parley/internal/node/health"
 	"parley/internal/node/members"
@@ -95,7 +94,7 @@ func (n *Node) adminOptions() admin.Options {
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		History: n.views.History, Traces: n.views.Finder, Index: n.views.Postings.Rows, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{Check: n.archives.Check, Replay: n.archives.Replay, Remote: admin.PeerFeeds(n.identity.PeerClient)},
-		Backups: backup.Source{Log: n.log, Files: n.files, Index: n.views.Files.Rows, Indexed: n.views.Files.WaitFor, Behind: n.archives.Feeds.Behind},
+		Backups: n.backupSource(),
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys
@@ -115,6 +114,7 @@ func (n *Node) machine(ctx context.Context, m admin.Member) (admin.Machine, erro
 		return n.nodes.Machine(ctx, m)
 	}
 	out := admin.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
+	out.Backup = n.backupStatus()
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total
 	}

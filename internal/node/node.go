@@ -23,6 +23,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/audit"
+	"parley/internal/backup"
 	"parley/internal/disks/datadir"
 	"parley/internal/doors/admission"
 	"parley/internal/doors/proxies"
@@ -102,6 +103,7 @@ type parts struct {
 	archives *archives.Archives
 	prover   *audit.Prover
 	comparer *compare.Comparer
+	backups  *backup.Schedule   // nil: none is configured
 	provider *provider.Provider // nil: none is configured
 	acme     *acme.Keeper       // nil without tls.acme
 	health   *ops.Monitor

@@ -52,7 +52,7 @@ func open(cfg config.Config, logger *slog.Logger) (*Node, error) {
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)
 	n.registry.MustRegister(n.admission.Collectors()...)
-	for _, step := range []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openFiles, n.openReaders, n.openProvider, n.openPublic, n.openWeb} {
+	for _, step := range []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openFiles, n.openReaders, n.openProvider, n.openBackups, n.openPublic, n.openWeb} {
 		if err := step(); err != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), closeWithin)
 			defer cancel()

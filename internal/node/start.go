@@ -45,6 +45,10 @@ func (n *Node) start(ctx context.Context) error {
 	if n.acme != nil {
 		n.background(n.acme.Run)
 	}
+	n.registry.MustRegister(n.backups.Collectors()...)
+	if n.backups != nil {
+		n.background(n.backups.Run)
+	}
 	n.retain()
 	n.scrub()
 	close(n.ready)

@@ -23,6 +23,14 @@ type Backups interface {
 	Copy(ctx context.Context, after string, files *event.Offset, w io.Writer) error
 }
 
+// ScheduledBackup is the state of the backups that the leader makes.
+type ScheduledBackup struct {
+	To      string `json:"to" doc:"the directory, or s3://BUCKET/DIR"`
+	Every   int64  `json:"every_seconds" doc:"the time between two backups"`
+	Last    int64  `json:"last" doc:"up to when the backup has the log, in seconds since 1970; 0: there is none"`
+	Failing bool   `json:"failing" doc:"the last attempt has failed; the health check backup says why"`
+}
+
 // BackupPiece is a part of the copy. The client joins the parts.
 type BackupPiece struct {
 	Data []byte `json:"data"`

@@ -24,6 +24,8 @@ type Machine struct {
 	GrowthPerDay      uint64       `json:"growth_per_day" doc:"bytes by which log and derived data grew a day in the last week, as an estimate; without shared files"`
 	SpareVoters       int          `json:"spare_voters" doc:"how many more voters the pool can lose; less than 0: it has no majority"`
 	Unusual           []string     `json:"unusual,omitempty" doc:"settings that are unusual, and what they mean"`
+
+	Backup *ScheduledBackup `json:"backup,omitempty" doc:"only of the leader, if the nodes make backups"`
 }
 
 // machineWithin is how long to wait for another node.

@@ -1026,6 +1026,10 @@ components:
         asked_ms:
           description: the clock of the node that asked it, halfway between the question and the answer
           type: integer
+        backup:
+          allOf:
+            - $ref: '#/components/schemas/ScheduledBackup'
+          description: only of the leader, if the nodes make backups
         certificate_not_after:
           description: when its certificate ends, in seconds since 1970
           type: integer
@@ -1580,6 +1584,21 @@ components:
         revoked_from:
           description: 'size of the first checkpoint that is not valid; default: the present size of the log'
           type: integer
+      type: object
+    ScheduledBackup:
+      properties:
+        every_seconds:
+          description: the time between two backups
+          type: integer
+        failing:
+          description: the last attempt has failed; the health check backup says why
+          type: boolean
+        last:
+          description: 'up to when the backup has the log, in seconds since 1970; 0: there is none'
+          type: integer
+        to:
+          description: the directory, or s3://BUCKET/DIR
+          type: string
       type: object
     Self:
       properties:

@@ -1,6 +1,7 @@
 package realbrowser
 
 import (
+	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"flag"
@@ -293,5 +294,68 @@ func TestS3(t *testing.T) {
 	})
 	if b.object("lost") == "" {
 		t.Error("a file that was not removed is gone")
+	}
+}
+
+// The leader backs the pool up to a real S3 server, with a file of several parts, and removes old backups. A pool is restored from there.
+func TestS3Backups(t *testing.T) {
+	if *gateway == "" {
+		t.Skip("no S3 server: make peers has one")
+	}
+	b, dir := newBucket(t), t.TempDir()
+	t.Setenv("AWS_ENDPOINT_URL_S3", "http://"+b.addr)
+	t.Setenv("AWS_ACCESS_KEY_ID", "parley")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "open sesame")
+	t.Setenv("AWS_REGION", "us-east-1")
+	t.Setenv("AWS_SESSION_TOKEN", "")
+	passphrase := filepath.Join(dir, "passphrase")
+	if err := os.WriteFile(passphrase, []byte("secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p := start(t)
+	n := p.startPool(t)
+	parley := func(args ...string) string {
+		out, err := exec.Command(p.parley, args...).CombinedOutput()
+		return fmt.Sprint(string(out), err)
+	}
+	u := client(t, n.front(), "alice")
+	var list struct{ Rooms []struct{ ID string } }
+	u.ask("GET", "/rooms?find=lobby", "", nil, &list)
+	for range 2 {
+		content := make([]byte, 17<<20)
+		_, _ = rand.Read(content)
+		till(t, "the upload", func() bool {
+			status, _, _ := u.upload("/rooms/"+list.Rooms[0].ID, "big: "+string(content))
+			return status == http.StatusOK
+		})
+	}
+	const address = "s3://parley/our pool+1"
+	if out := parley("backup", "create", "--dir", p.dir, "--passphrase-file", passphrase, address); !strings.Contains(out, "2 files that users share") {
+		t.Fatal(out)
+	}
+	old, err := filepath.Glob(filepath.Join(b.dir, "our pool+1", "*"))
+	if err != nil || len(old) != 2 {
+		t.Fatal(old, err)
+	}
+	for i := range n.cmd {
+		text, err := os.ReadFile(n.config(i))
+		if err := errors.Join(err, os.WriteFile(n.config(i), fmt.Appendf(text, "\nbackup: {dir: our pool+1, every: 1s, full_every: 1s, keep: 1, passphrase_file: %q,\n"+
+			"  s3: {endpoint: \"http://%s\", bucket: parley}}\n", passphrase, b.addr), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		n.kill(i)
+	}
+	for i := range n.cmd {
+		n.start(i)
+	}
+	till(t, "the old backup is removed", func() bool { _, err := os.Stat(old[0]); return errors.Is(err, fs.ErrNotExist) })
+	till(t, "doctor tells the age", func() bool {
+		return strings.Contains(parley("doctor", "--dir", p.dir), "the newest backup in "+address+" is")
+	})
+	for i := range n.cmd {
+		n.kill(i)
+	}
+	if out := parley("backup", "restore", "--passphrase-file", passphrase, address, "--dir", filepath.Join(dir, "new"), "--json"); !strings.Contains(out, `"shared_files":2,"shared_missing":0`) {
+		t.Error(out)
 	}
 }

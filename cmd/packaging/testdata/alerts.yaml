@@ -75,3 +75,18 @@ tests:
           - {labels: '{alertname="ParleyNoReserve", job="parley", severity="warning"}', value: 1}
           - {labels: '{alertname="ParleyCertificateEnds", job="parley", severity="warning"}', value: 1}
           - {labels: '{alertname="ParleyDiskLow", job="parley", severity="warning"}', value: 1}
+  - name: backups, of which only the leader knows
+    interval: 1m
+    input_series:
+      - {series: 'parley_backup_interval_seconds{job="kept", instance="n1"}', values: 600x60}
+      - {series: 'parley_backup_last_success_timestamp_seconds{job="kept", instance="n1"}', values: 0x60}
+      - {series: 'parley_backup_last_success_timestamp_seconds{job="kept", instance="n2"}', values: 0+60x60}
+      - {series: 'parley_backup_interval_seconds{job="without", instance="n1"}', values: 0x60}
+      - {series: 'parley_backup_last_success_timestamp_seconds{job="without", instance="n1"}', values: 0x60}
+      - {series: 'parley_backup_interval_seconds{job="stopped", instance="n1"}', values: 600x60}
+      - {series: 'parley_backup_last_success_timestamp_seconds{job="stopped", instance="n1"}', values: 60x60}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="ParleyBackupOld", job="stopped"}', value: 1}

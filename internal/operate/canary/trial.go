@@ -26,7 +26,7 @@ type Trial struct {
 
 // Run does the trial. It refuses the backup of another pool, in which everything would differ.
 func (t Trial) Run(ctx context.Context, c *client.Client) (r Result, err error) {
-	set, err := backup.Open(t.Backup)
+	set, err := backup.OpenAt(ctx, t.Backup)
 	if err != nil {
 		return r, err
 	}

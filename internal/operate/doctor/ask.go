@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
 	"slices"
 	"time"
 
@@ -36,7 +35,7 @@ func Ask(ctx context.Context, c *client.Client) (f Facts, err error) {
 // NewestBackup looks at the last file of a backup, and whether the pool can continue it: it must have the event with which it ends, and
 // not have been restored from it.
 func NewestBackup(ctx context.Context, c *client.Client, dir string, nodes []admin.NodeStatus) (*Backup, error) {
-	set, err := backup.Open(dir)
+	set, err := backup.OpenAt(ctx, dir)
 	if err == nil {
 		err = set.Gap()
 	}
@@ -51,11 +50,7 @@ func NewestBackup(ctx context.Context, c *client.Client, dir string, nodes []adm
 	if last == nil {
 		return b, nil
 	}
-	info, err := os.Stat(last.Name)
-	if err != nil {
-		return nil, err
-	}
-	b.Last = info.ModTime()
+	b.Last = last.Written
 	end := last.To.Event
 	if end == 0 {
 		return b, nil

@@ -64,6 +64,8 @@ type Config struct {
 	Retention Retention `koanf:"retention"`
 	// Files that users share in rooms.
 	Files Files `koanf:"files"`
+	// Backups that the leader makes by itself. Every node has the same settings.
+	Backup Backup `koanf:"backup"`
 	// How much one user may do.
 	Limits Limits `koanf:"limits"`
 	// Another service through which people can sign in to the chat page.
@@ -300,6 +302,26 @@ type Files struct {
 	S3 S3 `koanf:"s3"`
 }
 
+// Backup says where and when the pool is backed up.
+type Backup struct {
+	// Directory of the backup, on a disk that all nodes share; or with backup.s3 in the bucket. Each pool needs its own. Without both the nodes make no backups.
+	Dir string `koanf:"dir"`
+	// Bucket that has the backup.
+	S3 S3 `koanf:"s3"`
+	// How often what is new is added to the backup. The first one is made at once.
+	Every time.Duration `koanf:"every"`
+	// Time of day in UTC from which backup.every counts.
+	At string `koanf:"at"`
+	// How often everything is copied again. 0: never.
+	FullEvery time.Duration `koanf:"full_every"`
+	// How many complete backups stay, with what was added to them. Older files are removed. 0: all stay.
+	Keep int `koanf:"keep"`
+	// File whose first line is the passphrase that encrypts the backup. Readable by the server's user only.
+	PassphraseFile string `koanf:"passphrase_file"`
+	// Public keys (age1…) for which the backup is encrypted, instead of a passphrase. The nodes cannot read it then.
+	Recipients []string `koanf:"recipients"`
+}
+
 // S3 is a bucket on a server that speaks the S3 protocol. Every node has the same settings.
 type S3 struct {
 	// Address of the S3 server, such as https://s3.contoso.test, or of the bucket. With http:// nothing is encrypted on its way. Empty: there is no bucket.
@@ -431,6 +453,7 @@ func Default() Config {
 		Scrub:     Scrub{Every: 24 * time.Hour, CompareEvery: 10 * time.Minute},
 		Retention: Retention{Every: 15 * time.Minute},
 		Files:     Files{Blocked: []string{"bat", "cmd", "com", "cpl", "exe", "hta", "jar", "jse", "lnk", "msi", "msp", "pif", "ps1", "reg", "scr", "vbe", "vbs", "wsf", "wsh"}, S3: S3{Region: "us-east-1"}},
+		Backup:    Backup{Every: 24 * time.Hour, At: "02:00", FullEvery: 7 * 24 * time.Hour, Keep: 4, S3: S3{Region: "us-east-1"}},
 		OIDC:      OIDC{Claim: "email", Scopes: []string{"openid", "profile", "email"}},
 		SIP: SIP{
 			Authentication:          []string{"kerberos", "ntlm", "digest"},

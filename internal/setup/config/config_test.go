@@ -281,11 +281,14 @@ func TestCheck(t *testing.T) {
 		"service without a client": {func(c *config.Config) {
 			c.OIDC = config.OIDC{Issuer: "https://login.test", ClientSecretFile: c.TLS.Cert, CAFile: "/nowhere"}
 		}, "oidc.client_id oidc.claim oidc.scopes oidc.client_secret_file oidc.ca_file"},
-		"service without TLS":     {func(c *config.Config) { c.OIDC.Issuer, c.OIDC.ClientID = "http://login.test", "parley" }, "oidc.issuer"},
-		"collector without http":  {func(c *config.Config) { c.Tracing.Collector = "127.0.0.1:4318" }, "tracing.collector"},
-		"more than all commands":  {func(c *config.Config) { c.Tracing.Part = 50 }, "tracing.part"},
-		"client without service":  {func(c *config.Config) { c.OIDC.ClientID = "parley" }, "oidc.issuer"},
-		"service is no address":   {func(c *config.Config) { c.OIDC.Issuer, c.OIDC.ClientID = "login.test\x00", "parley" }, "oidc.issuer"},
+		"service without TLS":    {func(c *config.Config) { c.OIDC.Issuer, c.OIDC.ClientID = "http://login.test", "parley" }, "oidc.issuer"},
+		"collector without http": {func(c *config.Config) { c.Tracing.Collector = "127.0.0.1:4318" }, "tracing.collector"},
+		"more than all commands": {func(c *config.Config) { c.Tracing.Part = 50 }, "tracing.part"},
+		"client without service": {func(c *config.Config) { c.OIDC.ClientID = "parley" }, "oidc.issuer"},
+		"service is no address":  {func(c *config.Config) { c.OIDC.Issuer, c.OIDC.ClientID = "login.test\x00", "parley" }, "oidc.issuer"},
+		"wrong backups": {func(c *config.Config) {
+			c.Backup = config.Backup{Dir: "s3://b/d", At: "2am", Keep: -1, Recipients: []string{"AGE-SECRET-KEY-1"}}
+		}, "backup.dir backup.every backup.at backup.keep backup.recipients"},
 		"bucket without a server": {func(c *config.Config) { c.Files.S3.Bucket = "parley" }, "files.s3.endpoint"},
 		"bucket without keys": {func(c *config.Config) {
 			c.Files.S3 = config.S3{Endpoint: "s3.test", Bucket: "Parley", SecretKeyFile: c.TLS.Cert, CAFile: "/nowhere"}

@@ -180,7 +180,10 @@ func (c *Config) resolve(dir string) error {
 		return fmt.Errorf("resolve %s: %w", dir, err)
 	}
 	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile}
-	paths = append(paths, c.Files.S3.paths()...)
+	paths = slices.Concat(paths, c.Files.S3.paths(), c.Backup.S3.paths(), []*string{&c.Backup.PassphraseFile})
+	if c.Backup.S3.Endpoint == "" {
+		paths = append(paths, &c.Backup.Dir)
+	}
 	paths = append(paths, &c.TLS.PublicCert, &c.TLS.PublicKey, &c.TLS.ACME.CAFile, &c.TLS.ACME.HMACKeyFile)
 	for i := range c.Feeds {
 		paths = append(paths, &c.Feeds[i].Dir)

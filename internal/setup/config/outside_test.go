@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/webfront/files/s3"
 )
@@ -70,5 +71,21 @@ func TestMailTokens(t *testing.T) {
 	m.OAuth.ClientID = "other"
 	if _, err := m.Tokens()(t.Context()); err == nil || !strings.Contains(err.Error(), "invalid_client") {
 		t.Errorf("another client: %v", err)
+	}
+}
+
+func TestBackupSlots(t *testing.T) {
+	for _, c := range []struct {
+		every         time.Duration
+		at, now, want string
+	}{
+		{24 * time.Hour, "02:00", "03-10 01:59", "03-09 02:00"},
+		{24 * time.Hour, "02:00", "03-10 02:00", "03-10 02:00"},
+		{6 * time.Hour, "23:30", "03-10 12:00", "03-10 11:30"},
+	} {
+		now, err := time.Parse("2006-01-02 15:04", "2026-"+c.now)
+		if got := (&Backup{Every: c.every, At: c.at}).Slot(now.In(time.FixedZone("", 3600))).UTC().Format("01-02 15:04"); err != nil || got != c.want {
+			t.Errorf("%+v: %s, %v", c, got, err)
+		}
 	}
 }

@@ -1,0 +1,78 @@
+package backup
+
+import (
+	"errors"
+	"io/fs"
+	"slices"
+	"time"
+)
+
+// fullIsDue reports whether the newest complete backup is as old as every, or does not lead to the newest file.
+func (s *Set) fullIsDue(every time.Duration, now time.Time) bool {
+	full := s.complete()
+	if len(full) == 0 || s.Gap() != nil {
+		return true
+	}
+	// A run at the same hour is not left out because the last one took some minutes.
+	return now.Sub(full[len(full)-1].end()) >= every-min(every/20, time.Hour)
+}
+
+// end returns the time of the last event in a file.
+func (p *Part) end() time.Time { return time.Unix(0, int64(p.To.At)) }
+
+// complete returns the files that begin at the first event, the newest last.
+func (s *Set) complete() []Part {
+	return slices.DeleteFunc(slices.Clone(s.Parts), func(p Part) bool { return p.From.Entry > 0 })
+}
+
+// needless returns the files that are older than the last keep complete backups, and that no newer file needs; the newest first, so that
+// an interrupted removal leaves no gap.
+func (s *Set) needless(keep int) (old []Part) {
+	full := s.complete()
+	if len(full) <= keep || s.Gap() != nil {
+		return nil
+	}
+	oldest := full[len(full)-keep].To.Entry
+	kept, ends := map[string]bool{}, map[string]bool{}
+	for _, end := range slices.Backward(s.Parts) {
+		if end.To.Entry >= oldest && !kept[end.Name] {
+			for _, p := range s.back(end) {
+				kept[p.Name], ends[p.To.String()] = true, true
+			}
+		}
+	}
+	needed := func(p Part) bool { return p.To.Entry >= oldest || ends[p.To.String()] }
+	missing := 0
+	for _, p := range s.Shared {
+		if needed(p) && p.Shared != nil {
+			missing = max(missing, p.Shared.Missing)
+		}
+	}
+	for _, p := range slices.Backward(s.Shared) {
+		// One that lacks fewer contents than a newer one may have the only copy of some.
+		if !needed(p) && p.Shared != nil && p.Shared.Missing >= missing {
+			old = append(old, p)
+		}
+	}
+	for _, p := range slices.Backward(s.Parts) {
+		if !kept[p.Name] {
+			old = append(old, p)
+		}
+	}
+	return old
+}
+
+// prune removes needless files, and returns their names. It goes by what the store has now.
+func (s *Set) prune(keep int) (removed []string, err error) {
+	now, err := openIn(s.store, s.Dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range now.needless(keep) {
+		if err := s.store.remove(p.Name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return removed, err
+		}
+		removed = append(removed, p.Name)
+	}
+	return removed, nil
+}

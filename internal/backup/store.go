@@ -1,0 +1,111 @@
+package backup
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"parley/internal/base/durable"
+)
+
+// store is where the files of a backup are. Their names are whole paths or addresses.
+type store interface {
+	list() ([]Part, error)
+	open(name string) (io.ReadCloser, error)
+	// create begins a file that continues at a mark.
+	create(from Mark, extension string) (draft, error)
+	remove(name string) error
+}
+
+// draft is a file that nobody sees before commit. Its header can be written last.
+type draft interface {
+	io.Writer
+	io.WriterAt
+	commit(h *Header) (name string, err error)
+	Abort()
+}
+
+// ours reports whether the name of a file, without its directory, is that of a part of a backup.
+func ours(base string) bool {
+	ext := filepath.Ext(base)
+	return (ext == extension || ext == sharedExtension) && !strings.HasPrefix(base, ".")
+}
+
+// directory is a store on a disk. One that does not exist yet has no files.
+type directory string
+
+func (d directory) list() (parts []Part, err error) {
+	entries, err := os.ReadDir(string(d))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for _, e := range entries {
+		if !ours(e.Name()) {
+			continue
+		}
+		p := Part{Name: filepath.Join(string(d), e.Name())}
+		if p.Header, err = readHeader(d, p.Name); err != nil {
+			return nil, err
+		}
+		info, err := os.Stat(p.Name)
+		if err != nil {
+			return nil, err
+		}
+		p.Written = info.ModTime()
+		parts = append(parts, p)
+	}
+	return parts, nil
+}
+
+func (directory) open(name string) (io.ReadCloser, error) { return os.Open(name) }
+
+func (directory) remove(name string) error { return os.Remove(name) }
+
+func (d directory) create(Mark, string) (draft, error) {
+	if err := os.MkdirAll(string(d), 0o700); err != nil {
+		return nil, err
+	}
+	if err := removeUnfinished(string(d)); err != nil {
+		return nil, err
+	}
+	f, err := os.CreateTemp(string(d), ".unfinished-*")
+	return temporary{f}, err
+}
+
+// abandoned is how long a file must not have grown to be one of an interrupted run. Another run may be under way.
+const abandoned = time.Hour
+
+// removeUnfinished removes what interrupted runs have left.
+func removeUnfinished(dir string) error {
+	names, err := filepath.Glob(filepath.Join(dir, ".unfinished-*"))
+	for _, n := range names {
+		if info, missing := os.Stat(n); missing == nil && time.Since(info.ModTime()) > abandoned {
+			err = errors.Join(err, os.Remove(n))
+		}
+	}
+	return err
+}
+
+// temporary is the draft of a directory.
+type temporary struct{ *os.File }
+
+func (f temporary) commit(h *Header) (string, error) {
+	if err := errors.Join(f.Sync(), f.Close()); err != nil {
+		return "", err
+	}
+	dir := filepath.Dir(f.Name())
+	name := filepath.Join(dir, fileName(h))
+	if err := os.Rename(f.Name(), name); err != nil {
+		return "", err
+	}
+	return name, durable.Sync(dir)
+}
+
+func (f temporary) Abort() {
+	_ = f.Close() // it may be closed already
+	_ = os.Remove(f.Name())
+}

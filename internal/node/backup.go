@@ -1,0 +1,40 @@
+package node
+
+import (
+	"fmt"
+
+	"parley/internal/backup"
+	"parley/internal/doors/gate"
+	"parley/webfront/admin"
+)
+
+func (n *Node) backupSource() backup.Source {
+	return backup.Source{Log: n.log, Files: n.files, Index: n.views.Files.Rows, Indexed: n.views.Files.WaitFor, Behind: n.archives.Feeds.Behind}
+}
+
+// openBackups prepares the backups that this node makes while it leads, if there are any.
+func (n *Node) openBackups() error {
+	c := n.cfg.Backup
+	if !c.Scheduled() {
+		return nil
+	}
+	bucket, err := c.S3.Open()
+	if err != nil {
+		return fmt.Errorf("backup.s3: %w", err)
+	}
+	n.backups = &backup.Schedule{Config: c, Place: backup.Place{Dir: c.Dir, Bucket: bucket}, KeyFile: n.cfg.SigningKey, Source: n.backupSource(),
+		Leads: n.agent.IsLeader, Who: n.agent.Request(nil).Origin, Logger: n.logger,
+		Inspection: func() *gate.Inspection {
+			return &gate.Inspection{Submit: n.Do, Events: n.log.Read, May: func() error { return nil }}
+		}}
+	return nil
+}
+
+// backupStatus returns nil unless this node makes backups now.
+func (n *Node) backupStatus() *admin.ScheduledBackup {
+	b := n.backups
+	if b == nil || !n.agent.IsLeader() {
+		return nil
+	}
+	return &admin.ScheduledBackup{To: b.Place.String(), Every: int64(b.Config.Every.Seconds()), Last: max(0, b.Last().Unix()), Failing: b.Err() != nil}
+}
