@@ -41,6 +41,10 @@ install: $(BIN)/parley $(BIN)/parley-verify ## install below PREFIX (/usr/local)
 package: $(BIN)/parley $(BIN)/parley-verify ## write a .deb, an .rpm and a .tar.gz into dist/
 	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(BIN)" "$(DIST)" $(GO) $(NFPM)
 
+.PHONY: image
+image: $(BIN)/parley $(BIN)/parley-verify ## write a container image into dist/, with umoci and skopeo
+	@VERSION="$(VERSION)" cmd/packaging/image.sh "$(BIN)" "$(DIST)" $(GO)
+
 .PHONY: man
 man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
@@ -168,6 +172,9 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -timeout 15m -run 'TestRealProxies$$' ./webfront/realbrowser -proxies -v
 	@command -v pebble-challtestsrv >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq pebble >/dev/null
 	$(GO) test -count=1 -timeout 15m -run 'TestPebble$$' ./internal/node -pebble
+	@command -v umoci >/dev/null && command -v skopeo >/dev/null && command -v curl >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq umoci skopeo curl >/dev/null
+	@rm -rf "$(BIN)/image" && $(MAKE) --no-print-directory image DIST="$(BIN)/image"
+	$(GO) test -count=1 -timeout 15m -run 'TestImage$$' ./cmd/packaging -image "$(abspath $(BIN))"/image/*.image.tar -v
 	@$(MAKE) --no-print-directory upgrade
 
 # The commits of the releases 0.1 and 0.2.

@@ -421,7 +421,7 @@ func (k *checker) secret(key, file string) {
 	}
 	if st, err := os.Stat(file); err != nil {
 		k.add(key, "%v", err)
-	} else if st.Mode().Perm()&0o077 != 0 {
+	} else if pki.Exposed(st.Mode()) {
 		k.add(key, "%s can be read by others (mode %04o); chmod 600", file, st.Mode().Perm())
 	}
 }

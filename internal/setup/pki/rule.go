@@ -44,7 +44,7 @@ func ReadOwn(node, caFile, certFile, keyFile string, now time.Time) (Own, error)
 	if err != nil {
 		return Own{}, err
 	}
-	if st, err := os.Stat(keyFile); err == nil && st.Mode().Perm()&0o077 != 0 {
+	if st, err := os.Stat(keyFile); err == nil && Exposed(st.Mode()) {
 		return Own{}, class.Errorf(ErrKey, "%s can be read by others (mode %04o); chmod 600", keyFile, st.Mode().Perm())
 	}
 	between := x509.NewCertPool()
@@ -170,3 +170,7 @@ func pair(certFile, keyFile string, certs, keys saved, now time.Time) (*tls.Cert
 	}
 	return out, nil
 }
+
+// Exposed reports whether the mode of a file with a secret lets others read it. 0440 passes: Kubernetes gives secrets to root and the
+// group of the pod.
+func Exposed(m os.FileMode) bool { return m.Perm()&0o077 != 0 && m.Perm() != 0o440 }

@@ -1,0 +1,49 @@
+# A pool of three nodes on one machine, for Docker 26 or later; see docs/containers.md. With the image loaded:
+#
+#   docker compose run --rm admin pool init --domain contoso.test --name chat.contoso.test --host n1=n1 --host n2=n2 --host n3=n3
+#   docker compose up --detach
+#   docker compose run --rm admin pool status
+name: parley
+
+x-container: &container
+  image: ${PARLEY_IMAGE:-parley:latest}
+  pull_policy: never # it is in no registry
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+
+x-node: &node
+  <<: *container
+  environment: {PARLEY_DATA: /var/lib/parley/data}
+  restart: unless-stopped
+  stop_grace_period: 30s
+  ulimits: {nofile: 65536}
+
+services:
+  admin: # the command line, with the pool's directory
+    <<: *container
+    profiles: [admin]
+    environment: {PARLEY_DIR: /var/lib/parley/pool}
+    volumes:
+      - {type: volume, source: pool, target: /var/lib/parley}
+  n1:
+    <<: *node
+    ports: ["15010-15012:15010-15012", "15010:15010/udp"]
+    volumes:
+      - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n1}}
+      - {type: volume, source: n1, target: /var/lib/parley}
+  n2:
+    <<: *node
+    ports: ["15020-15022:15020-15022", "15020:15020/udp"]
+    volumes:
+      - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n2}}
+      - {type: volume, source: n2, target: /var/lib/parley}
+  n3:
+    <<: *node
+    ports: ["15030-15032:15030-15032", "15030:15030/udp"]
+    volumes:
+      - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n3}}
+      - {type: volume, source: n3, target: /var/lib/parley}
+
+volumes: {pool: {}, n1: {}, n2: {}, n3: {}}
