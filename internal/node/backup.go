@@ -6,6 +6,7 @@ import (
 	"parley/internal/backup"
 	"parley/internal/doors/gate"
 	"parley/webfront/admin"
+	"parley/webfront/ops"
 )
 
 func (n *Node) backupSource() backup.Source {
@@ -27,6 +28,19 @@ func (n *Node) openBackups() error {
 		Inspection: func() *gate.Inspection {
 			return &gate.Inspection{Submit: n.Do, Events: n.log.Read, May: func() error { return nil }}
 		}}
+	return nil
+}
+
+// backupProblem is the health of scheduled backups.
+func (n *Node) backupProblem() error {
+	switch err := n.backups.Err(); {
+	case err != nil:
+		return err
+	case !n.agent.IsLeader():
+		return ops.Unchecked("the leader makes the backups")
+	case n.backups.Last().IsZero():
+		return ops.Unchecked("the first backup is not complete yet")
+	}
 	return nil
 }
 

@@ -36,11 +36,11 @@ func TestScheduledBackups(t *testing.T) {
 		return 0
 	}
 	leader("warns", func(n *Node) bool {
-		err := n.backups.Err()
+		err := n.backupProblem()
 		return err != nil && strings.Contains(err.Error(), "SlowDown")
 	})
 	server.Down(false)
-	first := leader("has a backup", func(n *Node) bool { return n.backups.Err() == nil && !n.backups.Last().IsZero() })
+	first := leader("has a backup", func(n *Node) bool { return n.backupProblem() == nil })
 	x.stop(first)
 	stopped := time.Now()
 	next := x.nodes[leader("goes on", func(n *Node) bool { return n.backups.Last().After(stopped) })]

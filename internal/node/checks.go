@@ -76,7 +76,7 @@ func (n *Node) checks() []ops.Check {
 		out = append(out, ops.Check{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })})
 	}
 	if n.backups != nil {
-		out = append(out, ops.Check{Name: "backup", Warn: true, Logged: true, Run: quick(n.backups.Err)})
+		out = append(out, ops.Check{Name: "backup", Warn: true, Logged: true, Run: quick(n.backupProblem)})
 	}
 	for _, r := range n.views.Runners() {
 		out = append(out, ops.Check{Name: "projection-" + r.Name(), Logged: true, Run: quick(func() error { return health.Projection(r.Err()) })})

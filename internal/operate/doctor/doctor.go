@@ -369,8 +369,8 @@ func backups(f Facts, out *findings) {
 		switch b := m.Backup; {
 		case b == nil || b.Failing: // health tells
 		case b.Last == 0:
-			out.bad("backup", m.Node, "the first backup to %s is not complete yet: look again later", b.To)
-		case m.ClockMS/1000-b.Last > 2*b.Every:
+			out.unknown("backup", m.Node, "the first backup to %s is not complete yet", b.To)
+		case m.ClockMS/1000-b.Last > b.Every*3/2+30*60: // as the alert
 			out.bad("backup", m.Node, "the newest backup in %s is of %s: look at the log messages of the node", b.To, time.Unix(b.Last, 0).UTC().Format(time.RFC3339))
 		default:
 			out.ok("backup", "the newest backup in %s is %v old", b.To, time.Duration(max(0, m.ClockMS/1000-b.Last))*time.Second)
