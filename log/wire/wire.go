@@ -56,6 +56,13 @@ func Marshal(m Message) []byte {
 	return c.out
 }
 
+// MarshalChecked is Marshal, and fails if the result could not be read again.
+func MarshalChecked(m Message) ([]byte, error) {
+	var c Coder
+	m.Code(&c)
+	return c.out, c.err
+}
+
 // Unmarshal reads the wire format b into m. Fields that m does not visit are ignored. Byte slices in m do not alias b.
 func Unmarshal(b []byte, m Message) error {
 	return new(Coder).Read(b, m.Code)

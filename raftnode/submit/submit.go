@@ -87,7 +87,11 @@ func local(lane *sequencer.Lane[chat.Request, chat.Result], watch Watch) router.
 // remote sends requests to the leader on another node.
 func remote(s *raftnode.Stream) router.Lane[chat.Request, chat.Outcome] {
 	return func(q chat.Request, done func(chat.Outcome, error)) {
-		payload := wire.Marshal(&q)
+		payload, err := wire.MarshalChecked(&q)
+		if err != nil { // the leader would take it for a request of a newer version
+			done(chat.Outcome{}, chat.Refuse(chat.CodeInvalid, "the request is not valid: %v", err))
+			return
+		}
 		if len(payload) > raftnode.MaxForward {
 			done(chat.Outcome{}, chat.Refuse(chat.CodeTooLarge, "the command has %d bytes, the limit is %d: divide it into smaller parts", len(payload), raftnode.MaxForward))
 			return

@@ -168,3 +168,11 @@ func TestTooLargeToForward(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestTextThatIsNotUTF8(t *testing.T) {
+	var got error
+	remote(nil)(chat.Request{Command: &chat.Post{Text: "caf\xe9"}}, func(_ chat.Outcome, err error) { got = err })
+	if !errors.Is(got, chat.ErrInvalid) || !strings.Contains(got.Error(), "not UTF-8") {
+		t.Error(got)
+	}
+}
