@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -53,8 +54,12 @@ func (p *pool) FindMessages(ctx context.Context, q search.MessageQuery, visible 
 		if err != nil {
 			return nil, err
 		}
-		for _, m := range list {
-			if strings.Contains(m.Text, q.Text) && len(found) < q.Limit {
+		for _, m := range slices.Backward(list) {
+			text := " " + q.Text
+			if q.Parts == search.AnyPart {
+				text = q.Text
+			}
+			if strings.Contains(" "+m.Text, text) && len(found) < q.Limit && (q.Before == 0 || m.Offset < q.Before) {
 				found = append(found, search.Hit{Offset: m.Offset, Room: r.ID, MessageID: m.ID})
 			}
 		}
@@ -579,6 +584,27 @@ func TestSearch(t *testing.T) {
 	}
 	if searches != 5 {
 		t.Errorf("%d searches are in the log, want 5", searches)
+	}
+}
+
+// A search finds either all beginnings of words, or all parts of words.
+func TestSearchPagesAreOfOneKind(t *testing.T) {
+	h := newHouse(t)
+	bob := h.tab(t).signIn("bob")
+	for i := range 25 {
+		bob.ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: fmt.Sprint(i, "a"), Text: "mount firefox"}, nil, 200)
+		bob.ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: fmt.Sprint(i, "b"), Text: "umount firefox"}, nil, 200)
+	}
+	for text, want := range map[string]int{"mount": 25, "fox": 50} {
+		hits := 0
+		for before, more := event.Offset(0), true; more; more = before != 0 {
+			var got Found
+			bob.ask("GET", fmt.Sprintf("/messages?text=%s&before=%d", text, before), nil, &got, 200)
+			hits, before = hits+len(got.Hits), got.Before
+		}
+		if hits != want {
+			t.Errorf("%s: %d hits, want %d", text, hits, want)
+		}
 	}
 }
 

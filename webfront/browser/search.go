@@ -135,7 +135,7 @@ func (c *call) asked(st *chat.State, q url.Values) (gate.Asked, error) {
 	return asked, nil
 }
 
-// find looks for words that begin with the given ones. If that finds too little it looks inside of words too.
+// find looks for words that begin with the given ones. If all of those do not fill a page, it looks inside of words too.
 func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery) ([]search.Hit, error) {
 	seen := map[event.RoomID]bool{}
 	visible := func(id event.RoomID) bool {
@@ -149,6 +149,12 @@ func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery
 	hits, err := c.front.cfg.Pool.FindMessages(ctx, ask, visible)
 	if err != nil || len(hits) == ask.Limit {
 		return hits, err
+	}
+	if first := ask; ask.Before != 0 { // all pages of a search are of one kind, or the last would suggest that the others lack nothing
+		first.Before = 0
+		if all, err := c.front.cfg.Pool.FindMessages(ctx, first, visible); err == nil && len(all) == ask.Limit {
+			return hits, nil
+		}
 	}
 	ask.Parts = search.AnyPart
 	return c.front.cfg.Pool.FindMessages(ctx, ask, visible)
