@@ -44,20 +44,24 @@ func follows(st *chat.State, user event.Principal) map[event.RoomID]string {
 	return all
 }
 
-// follow stores or deletes the setting that the user of d follows a room.
-func (f *Front) follow(d *dialog, room event.RoomID, address string, on bool) {
-	if _, is := follows(f.backend.State(), d.user)[room]; is == on {
+// follow stores the setting that the user of d follows a room.
+func (f *Front) follow(d *dialog, room event.RoomID, address string) {
+	if _, is := follows(f.backend.State(), d.user)[room]; is {
 		return
 	}
-	var cmd chat.Command = &chat.PublishSetting{Setting: event.Setting{Category: followed, Instance: place(room), Content: string(room) + " " + address}}
-	if !on {
-		cmd = &chat.RemoveSetting{Category: followed, Instance: place(room)}
-	}
+	cmd := &chat.PublishSetting{Setting: event.Setting{Category: followed, Instance: place(room), Content: string(room) + " " + address}}
 	f.backend.Submit(chat.Request{Origin: f.origin(d), Command: cmd}, func(_ chat.Outcome, err error) {
 		if err != nil { // another device was faster, or the pool is busy: it will be stored with the user's next message there
 			f.log.Debug("a followed room could not be stored", slog.String(keyError, err.Error()))
 		}
 	})
+}
+
+// unfollow deletes that setting, and calls done with the offset from which on it is gone. The leader is asked in any case,
+// because the setting may be on its way.
+func (f *Front) unfollow(d *dialog, room event.RoomID, done func(event.Offset)) {
+	cmd := &chat.RemoveSetting{Category: followed, Instance: place(room)}
+	f.backend.Submit(chat.Request{Origin: f.origin(d), Command: cmd}, func(o chat.Outcome, _ error) { done(o.Offset) }) // there may be none
 }
 
 // ordinary reports whether a request comes from a client that does not know rooms.
@@ -91,7 +95,7 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 					return
 				}
 				if code := chat.AsRefusal(err).Code; code == chat.CodeForbidden || code == chat.CodeNotFound {
-					c.front.follow(d, id, "", false)
+					c.front.unfollow(d, id, func(event.Offset) {})
 				}
 				c.front.end(d, event.PartClosed, "refused")
 			})

@@ -259,7 +259,7 @@ func (t *typing) enter() error {
 	select {
 	case err := <-done:
 		if err == nil {
-			t.c.front.follow(t.d, t.room, t.own, true)
+			t.c.front.follow(t.d, t.room, t.own)
 		}
 		return err
 	case <-t.c.front.stop:
@@ -295,11 +295,10 @@ func (t *typing) join(done func(error)) {
 func (t *typing) leave() {
 	f := t.c.front
 	gone := func(at event.Offset) {
-		f.follow(t.d, t.room, "", false)
-		t.accept()
-		t.c.shard.after(at, func(s *shard) {
-			s.unsubscribe(t.d, t.room)
-			s.say(t.d, "You have left the room.", s.reply)
+		t.c.shard.after(at, func(s *shard) { s.unsubscribe(t.d, t.room) })
+		f.unfollow(t.d, t.room, func(unfollowed event.Offset) { // or a client that registers at once would be in the room again
+			t.accept()
+			t.c.shard.after(max(at, unfollowed), func(s *shard) { s.say(t.d, "You have left the room.", s.reply) })
 		})
 	}
 	id := commands.ID(t.d.user, t.d.endpoint, t.room, t.env, t.seq, 0, t.body)
