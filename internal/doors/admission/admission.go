@@ -108,7 +108,9 @@ func (q *Queue) Wait(ctx context.Context, k Kind, n int, patience time.Duration)
 	q.metrics.waiting[k].Inc()
 	round, ok := <-w.turn
 	q.metrics.waiting[k].Dec()
-	if !ok {
+	if !ok && patience == Forever { // its caller has given up, and nobody is refused
+		return chat.Refuse(chat.CodeUnavailable, "stopped waiting: %v", ctx.Err())
+	} else if !ok {
 		return q.refuse(k)
 	}
 	round.Done()
