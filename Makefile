@@ -130,7 +130,7 @@ format: $(PAGE_TOOLS) ## format the Go code and the page's scripts
 
 .PHONY: deps
 deps: ## install what the tests with real clients and of XML need (Debian, root); elsewhere say what is missing
-	@if pkg-config --exists purple glib-2.0 libxml-2.0 2>/dev/null && command -v gcc >/dev/null && command -v xmllint >/dev/null && command -v samba-tool >/dev/null && command -v kinit >/dev/null && command -v ip >/dev/null && command -v systemd-analyze >/dev/null && command -v rpm >/dev/null && command -v chromedriver >/dev/null && command -v tsc >/dev/null && ls /usr/lib/purple-2/libsipe.so >/dev/null 2>&1; then :; \
+	@if pkg-config --exists purple glib-2.0 libxml-2.0 2>/dev/null && command -v gcc >/dev/null && command -v xmllint >/dev/null && command -v samba-tool >/dev/null && command -v kinit >/dev/null && command -v ip >/dev/null && command -v systemd-analyze >/dev/null && command -v rpm >/dev/null && command -v sqlite3 >/dev/null && command -v chromedriver >/dev/null && command -v tsc >/dev/null && ls /usr/lib/purple-2/libsipe.so >/dev/null 2>&1; then :; \
 	elif [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq $(APT) >/dev/null; \
 	else echo "the tests with real clients and of XML need these Debian packages: $(APT)"; [ -z "$$CI" ] || exit 1; fi

@@ -58,7 +58,7 @@ func bareMemory(ctx context.Context, o *options) (kib float64, err error) {
 	}
 	defer conns.close()
 	after, err := p.do(order{Do: "collect"})
-	return float64(after.RSS-before.RSS) / 1024 / float64(o.idle), err
+	return float64(max(after.RSS-before.RSS, 4096)) / 1024 / float64(o.idle), err // a few connections may need no new page
 }
 
 // growth is the memory of a node for each client, in KiB.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -135,7 +136,7 @@ func withPebble(t *testing.T, plain bool) {
 	page, err := tls.Dial("tcp", stays.Addresses().HTTPS, trust)
 	fatal(t, err)
 	defer page.Close()
-	web := &http.Client{Transport: &http.Transport{DialTLS: func(string, string) (net.Conn, error) { return page, nil }}} //nolint:staticcheck // it must not dial
+	web := &http.Client{Transport: &http.Transport{DialTLSContext: func(context.Context, string, string) (net.Conn, error) { return page, nil }}} // it must not dial
 	use := func(text string) {
 		t.Helper()
 		resp, err := web.Get("https://" + publicName + "/")
