@@ -13,6 +13,7 @@ import (
 
 	"parley/internal/postings"
 	"parley/internal/written/rtf"
+	"parley/internal/written/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
@@ -155,6 +156,28 @@ type selection struct {
 	query event.Query
 	id    uint64       // 0: any
 	among postings.IDs // nil: all messages are read
+
+	typed []words.Pattern // in place of the text of query
+}
+
+// asUsers makes the words mean what they mean in the search of users: "C++" is not any c, as it is to a filter. Words that are
+// wanted as they are written, or that have only punctuation, stay a filter.
+func (sel *selection) asUsers() {
+	switch q := &sel.query; {
+	case q.CaseSensitive:
+	case q.Match == event.MatchExact:
+		sel.typed = words.Phrase(q.Text)
+	default:
+		sel.typed = words.Patterns(q.Text, words.Inside)
+	}
+	if len(sel.typed) > 0 {
+		sel.query.Text = ""
+	}
+}
+
+// has reports whether the texts of a message have the typed words.
+func (sel *selection) has(texts []string) bool {
+	return len(sel.typed) == 0 || words.Finds(sel.typed, sel.query.Match == event.MatchOr, []byte(words.Fold(strings.Join(texts, "\n"))))
 }
 
 // selection converts the query for a room.
@@ -235,10 +258,10 @@ func (a *API) find(ctx context.Context, s *chat.State, room chat.Room, sel selec
 		for first, last := range sel.among.Ranges(&room) {
 			for m, err := range a.messages(ctx, s, room.ID, cmp.Or(sel.id, first), cmp.Or(sel.id, last)) {
 				var texts []string
-				if sel.query.Text != "" {
+				if sel.query.Text != "" || len(sel.typed) > 0 {
 					texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
 				}
-				if (err != nil || means.Means(m.By, m.At, texts...)) && !yield(m, err) {
+				if (err != nil || means.Means(m.By, m.At, texts...) && sel.has(texts)) && !yield(m, err) {
 					return
 				}
 			}
@@ -252,7 +275,7 @@ func (a *API) getMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return a.showMessages(w, r, s, room, slices.Values([]chat.Room{room}), func(_ *chat.Room, m Message) any { return m })
+	return a.showMessages(w, r, s, room, slices.Values([]chat.Room{room}), false, func(_ *chat.Room, m Message) any { return m })
 }
 
 func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) (err error) {
@@ -268,12 +291,12 @@ func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) (err error)
 		}
 		rooms = slices.Values([]chat.Room{only})
 	}
-	return a.showMessages(w, r, s, only, rooms, func(room *chat.Room, m Message) any { return FoundMessage{m, room.Info.Name, m.By, m.Body} })
+	return a.showMessages(w, r, s, only, rooms, true, func(room *chat.Room, m Message) any { return FoundMessage{m, room.Info.Name, m.By, m.Body} })
 }
 
 // showMessages answers with a line for each message of some rooms that the request selects. only is the room that the
-// request names, if it names one.
-func (a *API) showMessages(w http.ResponseWriter, r *http.Request, s *chat.State, only chat.Room, rooms iter.Seq[chat.Room], line func(*chat.Room, Message) any) error {
+// request names, if it names one. With search, its words are those of a search, and not a filter.
+func (a *API) showMessages(w http.ResponseWriter, r *http.Request, s *chat.State, only chat.Room, rooms iter.Seq[chat.Room], search bool, line func(*chat.Room, Message) any) error {
 	limit, err := limitOf(r.URL.Query())
 	if err != nil {
 		return err
@@ -285,6 +308,9 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, s *chat.State
 	sel, err := q.selection(w, s, only)
 	if err != nil {
 		return err
+	}
+	if search {
+		sel.asUsers()
 	}
 	if err := a.recordAs(r, questionOf(r), only.ID); err != nil {
 		return err
@@ -319,8 +345,8 @@ func showMessage(room string, m *found) Message {
 	for _, l := range m.Links {
 		links, out.Links = append(links, MessageLink{l.Kind, l.Name, l.URI}), &links
 	}
-	if words, other := rtf.Other(m.RTF, m.Text); other {
-		out.RTFWords = words
+	if said, other := rtf.Other(m.RTF, m.Text); other {
+		out.RTFWords = said
 	}
 	return out
 }

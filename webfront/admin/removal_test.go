@@ -363,3 +363,37 @@ func TestMessageShowsAllTexts(t *testing.T) {
 	}
 	p.refused(400, chat.CodeInvalid, "GET", "/messages?filter=+", "")
 }
+
+// The words of a search mean what they mean to users. Those of a filter find more.
+func TestSearchedWordsMeanThemselves(t *testing.T) {
+	for _, f := range []*fixture{newFixture(t), fixtureOf(t, admintest.NewBefore03(t, ""))} {
+		f.town()
+		p := f.place("Desk", true)
+		for _, text := range []string{"I like C++", "nice code", "c++ next year :-)", "the year after next", "go by e-mail", "good mail", "umount отчёт"} {
+			p.say("alice", text)
+		}
+		for _, c := range []struct{ path, words, more, want string }{
+			{"", "C++", "", "[1 3]"},
+			{"", "C++", "&user_uri=bob", "[]"},
+			{"", "C++", "&case_sensitive=true", "[1]"},
+			{"", "next year", "", "[3 4]"},
+			{"", `"next year"`, "", "[3]"},
+			{"", "next year", "&match_clause=exact", "[3]"},
+			{"", `"next year" go`, "&match_clause=or", "[3 5]"},
+			{"", "e-mail", "", "[5]"},
+			{"", "mount ОТЧЕТ", "", "[7]"},
+			{"", ":-)", "", "[3]"},
+			{"/rooms/Desk", "C++", "", "[1 2 3]"},
+			{"/rooms/Desk", `"next year"`, "", "[3 4]"},
+			{"/rooms/Desk", "go", "", "[5 6]"},
+		} {
+			var got []uint64
+			for _, m := range streamed[admin.Message](f, c.path+"/messages?filter="+url.QueryEscape(c.words)+c.more) {
+				got = append(got, m.ID)
+			}
+			if fmt.Sprint(got) != c.want {
+				t.Errorf("%+v: found %v", c, got)
+			}
+		}
+	}
+}

@@ -146,7 +146,7 @@ func messages() []Verb {
 			Method: http.MethodGet, Path: "/rooms/{}/messages", Right: roles.MessageRead,
 			Options: append(query(matching...), resultSize)},
 		{Words: "message search", Arg: Several, ArgWord: "WORDS", ArgFlag: "filter", ArgKey: "filter", Short: "Find messages in all rooms", Lines: true, Slow: true,
-			Long:   "It finds what `parley message get --filter` finds, room by room, also in earlier versions of messages. It reads all messages that\n--room, --user, --since and --until leave, so without these it takes long in a large pool.\nThe log records the search before any message is shown.",
+			Long:   "The words mean what they mean in the search of users: C++ and go are just that, and '\"next year\"' is a phrase. It looks room by room,\nalso inside of longer words, in links and in earlier versions of messages. It reads all messages that\n--room, --user, --since and --until leave, so without these it takes long in a large pool.\nThe log records the search before any message is shown.",
 			Method: http.MethodGet, Path: "/messages", Right: roles.MessageRead,
 			Options: append(query(Option{Name: "room", Value: "ROOM", Help: "only in this room"},
 				Option{Name: "user", Field: "user_uri", Kind: Words, Value: "AUTHORS", Help: "only messages by these authors, separated by commas"},
