@@ -397,6 +397,9 @@ func messageLine(o map[string]json.RawMessage) []byte {
 	if show.Plain(o["unlogged"]) == "true" {
 		line = append(line, "  in no history"...)
 	}
+	if show.Plain(o["by_admin"]) == "true" {
+		line = append(line, "  text by an administrator"...)
+	}
 	if by := show.Plain(o["imported_by"]); by != "" {
 		line = fmt.Appendf(line, "  imported by %s", by)
 	}
