@@ -113,9 +113,10 @@ export class Search {
  * refused returns why a search has failed.
  * @param {Error} error
  */
-function refused(error) {
+export function refused(error) {
   if (error instanceof Refusal && error.code === "invalid") {
-    return say("Search for one or a few words.") + " " + say("You can add {0}.", "from:bob, in:Lobby, before:2024-12-31, after:2024-12-31, has:file");
+    const more = say("You can add {0}.", "from:bob, in:Lobby, before:2024-12-31, after:2024-12-31, has:file");
+    return `${say("Search for one or a few words.")} ${more} (${error.message})`;
   }
   return error.message;
 }
@@ -148,7 +149,7 @@ function excerpt(message, wanted) {
  * @param {string} text @param {string} wanted
  * @returns {[number, number][]}
  */
-function places(text, wanted) {
+export function places(text, wanted) {
   // Without its accents a text has another length, so each letter remembers its place.
   let plain = "";
   /** @type {number[]} */

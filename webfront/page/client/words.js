@@ -15,11 +15,28 @@ export const locales = navigator.languages.filter((l) => {
 /** compare orders names as the user's language does. */
 export const { compare } = new Intl.Collator(locales);
 
+// Letters that the server's search takes for others: Latin, Greek and Cyrillic ones, Hebrew final forms, and Arabic and Persian ones.
+const variants = new Map(
+  [
+    "ßss æae œoe þth øo łl đd ðd ħh ıi ’' ςσ ґг",
+    "\u05da\u05db \u05dd\u05de \u05df\u05e0 \u05e3\u05e4 \u05e5\u05e6",
+    "\u0671\u0627 \u0649\u064a \u06cc\u064a \u06d2\u064a \u0629\u0647 \u06c1\u0647 \u06d5\u0647 \u06a9\u0643",
+  ]
+    .flatMap((pairs) => pairs.split(" "))
+    .map((pair) => [pair[0], pair.slice(1)]),
+);
+
 /**
- * fold returns a text without case and accents, to compare what users type.
+ * fold returns a text without case, accents and the usual variants of letters, to compare what users type.
  * @param {string} s
  */
-export const fold = (s) => s.normalize("NFKD").toLowerCase().replace(/\p{Mn}/gu, "");
+export const fold = (s) =>
+  s
+    .normalize("NFKD")
+    .toLowerCase()
+    .replace(/[\p{Mn}\p{Cf}\u0640]/gu, "")
+    .replace(/[ァ-ヶ]/gu, (c) => String.fromCharCode(c.charCodeAt(0) - 0x60))
+    .replace(/\P{ASCII}/gu, (c) => variants.get(c) ?? c);
 
 const right = ["ar", "fa", "he", "ur"]; // written from right to left
 
