@@ -48,7 +48,10 @@ func TestSigned(t *testing.T) {
 	}
 	b.Expect(lobby, "hello")
 	a.Register() // again, with the same keys
-	a.Update()
+	a.Write([]byte("\r\n\r\n"))
+	if a.Update(); a.Pongs() != 1 {
+		t.Errorf("%d answers to a keep-alive, which has no signature", a.Pongs())
+	}
 	if st := a.Post(board, "no"); st != 403 && st != 404 { // a refusal
 		t.Errorf("%d", st)
 	}

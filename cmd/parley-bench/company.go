@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/compliance"
 	"parley/internal/base/wait"
 	"parley/internal/operate/company"
 	"parley/internal/setup/pooldir"
@@ -75,7 +77,7 @@ func companyBench(ctx context.Context, o *options, r *report) error {
 	if err := f.start(ctx); err != nil {
 		return err
 	}
-	if err := f.cost(r, fmt.Sprintf("making %d accounts and %d rooms", m.Accounts, len(m.Rooms)), f.furnish); err != nil {
+	if err := f.cost(r, fmt.Sprintf("making %d accounts and %d rooms", m.Accounts, len(m.Rooms)), func() error { return f.furnish(ctx) }); err != nil {
 		return err
 	}
 	if _, err := f.phase(ctx, r, day{name: fmt.Sprintf("signing %d people in", m.Connected)}); err != nil {
@@ -135,11 +137,19 @@ func (f *firm) startNode(ctx context.Context, i int) (err error) {
 	return err
 }
 
-func (f *firm) furnish() error {
+// furnish makes the company, and waits for the feed: its people do not come while it is being imported.
+func (f *firm) furnish(ctx context.Context) error {
 	if _, err := f.nodes[0].do(order{Do: "company make", N: f.percent}); err != nil {
 		return err
 	}
 	_, err := orderAll(f.nodes, order{Do: "company see"})
+	for _, n := range f.nodes {
+		for lag := math.Inf(1); err == nil && lag > compliance.DefaultMaxEvents; {
+			if lag, err = n.metric(ctx, feedLag); err == nil {
+				err = wait.Moment(ctx)
+			}
+		}
+	}
 	return err
 }
 
@@ -267,6 +277,7 @@ func (f *firm) sumUp(r *report, d day, killed time.Time) (holds bool, err error)
 	}
 	state("refused because the pool was busy", float64(t.Refused), "requests", nil)
 	state("lost by their clients", float64(t.Dropped), "connections", nil)
+	holds = holds && t.Dropped == 0
 	if d.kill {
 		state("longest wait of the others, from post to last reader", longest.Seconds()*1000, "ms", atMost("value", 2000))
 		state("all are back", time.Unix(0, t.Back).Sub(killed).Seconds(), "s", nil)

@@ -163,7 +163,7 @@ func (s *signature) text(m *Message, random, number string) string {
 // sign adds a signature to an outgoing message. Calls are not concurrent.
 func (s *signature) sign(b []byte) []byte {
 	head, body, ok := bytes.Cut(b, []byte("\r\n\r\n"))
-	if !ok {
+	if !ok || len(head) == 0 {
 		return b // a keep-alive
 	}
 	lines := strings.Split(string(head), "\r\n")
