@@ -48,11 +48,16 @@ const (
 	open   edge = iota // anything
 	closed             // no letter
 	alone              // nor what makes another word of a short one: "it's" has no s, "C++" no C, and 1.5 no 5
+	number             // nothing that makes another number of it: v2.6 has 2.6, but 12.6 and 1.2.6 do not
 )
 
 var (
 	quoted = regexp.MustCompile(`(?:^|[\s,;(])"([^"]*)"`)
 	typed  = regexp.MustCompile(`(?:\d(?:,\d)*|[^\s,;、。])+`)
+
+	// A number with dots, such as a version, is not short although its parts are.
+	dottedStart = regexp.MustCompile(`^\d\d?\.\d`)
+	dottedEnd   = regexp.MustCompile(`\d\.\d\d?$`)
 )
 
 // Patterns returns the words of a search, and its phrases in quotes.
@@ -127,11 +132,17 @@ func (p *Pattern) add(text string, part Part) {
 			need.Part = max(need.Part, from)
 			return open
 		}
+		if i == 0 && part == Inside && dottedStart.MatchString(text) {
+			c.left = number
+			continue // the other terms are enough for an index, in which too many have these digits
+		}
 		if i == 0 && strings.HasPrefix(text, t) {
 			c.left = edgeFor(Inside)
 		}
 		if i == len(terms)-1 && strings.HasSuffix(text, t) {
-			c.right = edgeFor(Beginning)
+			if c.right = edgeFor(Beginning); part >= Beginning && dottedEnd.MatchString(text) {
+				c.right = closed
+			}
 		}
 		p.Needs = append(p.Needs, need)
 	}
@@ -195,13 +206,13 @@ func (c *piece) mayFollow(text []byte) bool {
 		return true
 	}
 	r, size := utf8.DecodeLastRune(text)
-	if c.left == alone && len(text) > size {
+	if c.left >= alone && len(text) > size {
 		second, _ := utf8.DecodeLastRune(text[:len(text)-size])
 		if r == '\'' && classOf(second) == letter || r == '.' && unicode.IsDigit(second) && digit(c.text[0]) {
 			return false
 		}
 	}
-	return classOf(r) != letter
+	return classOf(r) != letter || c.left == number && !unicode.IsDigit(r)
 }
 
 func (c *piece) mayPrecede(text []byte) bool {
@@ -209,8 +220,8 @@ func (c *piece) mayPrecede(text []byte) bool {
 		return true
 	}
 	if c.right == alone {
-		number := digit(c.text[len(c.text)-1])
-		if number && len(text) > 1 && text[0] == '.' && digit(text[1]) || !number && (text[0] == '#' || bytes.HasPrefix(text, []byte("++"))) {
+		numeric := digit(c.text[len(c.text)-1])
+		if numeric && len(text) > 1 && text[0] == '.' && digit(text[1]) || !numeric && (text[0] == '#' || bytes.HasPrefix(text, []byte("++"))) {
 			return false
 		}
 	}
