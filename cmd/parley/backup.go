@@ -289,6 +289,9 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		if err == nil {
 			shared, err = set.Contents(cmd.Context(), r, key, nil)
 		}
+		if err == nil && shared.Lacking > 0 && m == (backup.Moment{}) {
+			err = set.SharedGap(r)
+		}
 		p.done()
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
@@ -312,7 +315,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 // sayLacking says which shared files a backup does not have.
 func (a *app) sayLacking(x backup.Contents) {
 	if x.Lacking > 0 {
-		a.say("NOTE: the backup lacks %d files that users share. An earlier version made it, or they were removed before it was made, or no node had them", x.Lacking)
+		a.say("NOTE: the backup lacks %d files that users share. A .files of it is lost, or they were removed before it was made, or no node had them", x.Lacking)
 	}
 }
 
@@ -428,6 +431,6 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 	a.say("Next steps (docs/backup.md has the commands):")
 	a.say("1. Stop the nodes of the old pool on these machines, and move their data away. Keep it")
 	a.say("2. Copy each node's directory to its machine, and start all nodes together")
-	a.say("3. Give clients the new CA certificate. When the pool runs, remove the data that you have copied: %s", filepath.Join(r.Pool.Dir, "*", "data"))
+	a.say("3. Give the new CA certificate to the proxies, and to the clients unless they get a public one. When the pool runs, remove the data that you have copied: %s", filepath.Join(r.Pool.Dir, "*", "data"))
 	return nil
 }

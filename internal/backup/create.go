@@ -46,8 +46,9 @@ type Created struct {
 // Create adds files to the backup. It continues the newest ones. If there is an error after the log was copied, the result has the
 // file with the log.
 func (s *Set) Create(o Creating) (out Created, err error) {
-	o.Full = o.Full || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
-	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0) {
+	rekeyed := !o.Full && o.Lock.replaces(s.Last()) // the new key alone must restore everything
+	o.Full = o.Full || rekeyed || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
+	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0 || rekeyed) {
 		// A pool that was restored with these settings must not replace the backups of the old one.
 		if err := o.Copy(last.To, last.To.Event, io.Discard); err != nil {
 			return out, err

@@ -34,6 +34,8 @@ type Header struct {
 	To        Mark   `json:"to"`
 	Encrypted bool   `json:"encrypted"`
 	SealedKey int    `json:"sealed_key,omitempty"` // bytes of the key after this line, which is encrypted with the passphrase
+	// Recipients is a hash of the public keys for which the file is encrypted. Files before 0.3 have none.
+	Recipients string `json:"recipients,omitempty"`
 
 	Shared *Shared `json:"shared_files,omitempty"` // only if the file has the contents of files that users share
 }
@@ -87,6 +89,7 @@ func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *W
 	}
 	var under io.Writer = f
 	if lock != nil {
+		w.h.Recipients = lock.mark
 		if w.h.SealedKey = len(lock.sealed); w.h.SealedKey > 0 {
 			w.h.Format = fileFormat
 		}

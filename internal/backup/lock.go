@@ -3,10 +3,13 @@ package backup
 import (
 	"bufio"
 	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"filippo.io/age"
@@ -23,6 +26,7 @@ type Lock struct {
 	recipients []age.Recipient
 	passphrase string // "": the recipients are public keys of the user
 	sealed     []byte // the key for the recipients, encrypted with the passphrase
+	mark       string // for Header.Recipients
 }
 
 // Key decrypts files. nil: there is none.
@@ -60,7 +64,14 @@ func NewLock(passphraseFile string, recipients []string) (*Lock, error) {
 	if len(l.recipients) == 0 {
 		return nil, nil
 	}
+	sum := sha256.Sum256([]byte(strings.Join(slices.Sorted(slices.Values(recipients)), " ")))
+	l.mark = hex.EncodeToString(sum[:8])
 	return &l, nil
+}
+
+// replaces reports whether the lock is for other recipients than an encrypted file is known to be. l and last may be nil.
+func (l *Lock) replaces(last *Part) bool {
+	return l != nil && last != nil && l.mark != "" && (last.SealedKey > 0 || last.Recipients != "" && last.Recipients != l.mark)
 }
 
 // NewKey returns the key for a file with a passphrase, or for a file with private keys of age-keygen. It returns nil
@@ -174,7 +185,7 @@ func open(name string, r io.Reader, identities ...age.Identity) (io.Reader, erro
 	var none *age.NoIdentityMatchError
 	switch {
 	case errors.As(err, &none):
-		return nil, class.Errorf(ErrKey, "%s was encrypted with another passphrase or key; give that one", name)
+		return nil, class.Errorf(ErrKey, "%s was encrypted with another passphrase or key; give that one. The file of --identity may have several keys", name)
 	case err != nil:
 		return nil, damaged(name, err.Error())
 	}

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/base/class"
 	"parley/internal/disks/datadir"
 	"parley/log"
 	"parley/log/blobs"
@@ -293,12 +294,28 @@ func (s *Set) Contents(ctx context.Context, r *Applied, key *Key, into *blobs.St
 				out.Lacking -= want[sum]
 				delete(want, sum)
 			})
-			if err != nil {
+			if err != nil && (own || !errors.Is(err, ErrKey)) { // older files may be for an earlier key
 				return out, err
 			}
 		}
 	}
 	return out, nil
+}
+
+// SharedGap returns an error if shared files exist after the applied events, which are all of the backup, and no file with contents
+// reaches their uploads. Before format 0.3 that is no error, as it was none in the versions of that time.
+func (s *Set) SharedGap(r *Applied) error {
+	covered, n := s.covered(), 0
+	for upload := range r.uploads {
+		if upload > covered {
+			n++
+		}
+	}
+	if n == 0 || !r.State.Uses(event.Format03) {
+		return nil
+	}
+	return class.Errorf(event.ErrCorrupt, "the backup is incomplete: users shared %d files after event %d, but no %s continues there. It is lost, or its run has not ended or "+
+		"got none of the contents. Copy it back, or run `parley backup create`", n, covered, sharedExtension)
 }
 
 // readContents passes each content in a file on, and checks it.

@@ -204,8 +204,19 @@ func TestSharedDamage(t *testing.T) {
 	if c, _, err := s.contents(Moment{}, nil); err != nil || c != (Contents{Files: 1, Lacking: 1}) {
 		t.Errorf("without the file: %+v, %v", c, err)
 	}
-	if n, _ := s.backup(Creating{}); n != 1 {
-		t.Errorf("%d contents, want the lost one", n)
+	gap := func() error {
+		set := reopen(t, s.dir)
+		r, err := set.Apply(t.Context(), Moment{}, nil, nil, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return set.SharedGap(r)
+	}
+	if err := gap(); !errors.Is(err, event.ErrCorrupt) {
+		t.Errorf("the loss is not noticed: %v", err)
+	}
+	if n, _ := s.backup(Creating{}); n != 1 || gap() != nil {
+		t.Errorf("%d contents, want the lost one: %v", n, gap())
 	}
 }
 
@@ -289,5 +300,38 @@ func TestDamagedTable(t *testing.T) {
 	got, err := reopen(t, to).Apply(t.Context(), Moment{}, nil, nil, nil)
 	if err != nil || got.Event != out.To.Event || got.Event < last/4 || got.Event >= last {
 		t.Errorf("%+v of %d events, %v", out.To, last, err)
+	}
+}
+
+// After a change of the recipients the new key alone restores everything that the nodes have.
+func TestNewRecipient(t *testing.T) {
+	s := newSharing(t)
+	s.upload("plan")
+	s.upload("photo")
+	for i, has := range []int{2, 3} {
+		id, err := age.GenerateX25519Identity()
+		if err != nil {
+			t.Fatal(err)
+		}
+		lock, err := NewLock("", []string{id.Recipient().String()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 2 {
+			s.pool.Must(t, chat.Origin{By: "admin:boss", Node: "n1", Trusted: true}, &chat.CreateCategory{Info: event.CategoryInfo{Name: rand.Text()}})
+			s.backup(Creating{Lock: lock})
+		}
+		if n := len(reopen(t, s.dir).complete()); n != i+1 {
+			t.Errorf("%d complete backups for %d keys", n, i+1)
+		}
+		if c, _, err := s.contents(Moment{}, &Key{identities: []age.Identity{id}}); err != nil || c != (Contents{Files: has, Lacking: i}) {
+			t.Fatalf("key %d: %+v, %v", i, c, err)
+		}
+		s.upload("table")
+		if i == 0 {
+			if err := s.store.Remove(sha256.Sum256([]byte("photo"))); err != nil {
+				t.Fatal(err)
+			}
+		}
 	}
 }
