@@ -37,7 +37,9 @@ func (a *app) client() (*client.Client, error) {
 		if c.Listen.HTTPS == "" {
 			return nil, fmt.Errorf("%s has no address for HTTPS; set listen.https", a.configFile)
 		}
-		o.Server = client.Reachable(c.AdminAPI())
+		if o.Server = client.Reachable(c.AdminAPI()); c.Listen.Admin != "" {
+			o.Before = client.Reachable(c.Reached(c.Listen.HTTPS))
+		}
 	}
 	if o.Server == "" && o.Dir == "" {
 		dir, err := a.sandboxDir()

@@ -79,7 +79,7 @@ var terms = []struct{ word, means string }{
 	{"projection", "data that a node computes from the log, such as the message history or a search index"},
 	{"receipt", "the event that records a finished delivery, with the hash of its file"},
 	{"session", "one device of a user in one room"},
-	{"site", "a name for the location of a pool; `parley pool set --site NAME` sets it"},
+	{"site", "where a node stands (site in its configuration); the site of `parley pool set` is only a label of the whole pool"},
 	{"standby", "a node that has all data and serves clients, but does not count for the majority"},
 	{"story", "a long message with a title"},
 	{"voter", "a node that counts for the majority; the pool accepts posts while more than half of the voters are running"},

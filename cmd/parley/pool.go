@@ -209,6 +209,7 @@ func (a *app) poolAddCmd() *cobra.Command {
 				if err := a.printNodeConfig(n.ID, n.Config); err != nil {
 					return err
 				}
+				a.warn(p.Lacking(n)...)
 				addr = peer
 			}
 		}

@@ -19,7 +19,7 @@ func (a *app) testCmd() *cobra.Command {
 }
 
 func (a *app) testMessageCmd() *cobra.Command {
-	var target, receiverTarget, senderFile, receiverFile string
+	var target, receiverTarget, senderFile, receiverFile, caFile string
 	var secure bool
 	t := synthetic.Message{}
 	cmd := &cobra.Command{
@@ -27,13 +27,15 @@ func (a *app) testMessageCmd() *cobra.Command {
 		Short: "Sign two users in, let them join a room and exchange two messages, and say how long it took",
 		Long: "Run a test in which two users sign in, join a room, exchange two messages, leave and sign out. Print how long the test took.\n" +
 			"If --dir names the directory of a sandbox or a demo pool, you need no other options: alice and bob meet in the room\n" +
-			"Lobby. They connect to different nodes if the pool has more than one.",
+			"Lobby. They connect to different nodes if the pool has more than one.\n" +
+			"With --tls and --target, the test gets the certificate that users get for that name, and also trusts the authorities of this machine.",
 		Args: cobra.NoArgs,
 	}
 	f := cmd.Flags()
 	f.StringVar(&target, "target", "", "SIP `HOST:PORT` to which the sender connects")
 	f.StringVar(&receiverTarget, "receiver-target", "", "SIP `HOST:PORT` to which the receiver connects (default: the same as for the sender, or another node of the pool in --dir)")
 	f.BoolVar(&secure, "tls", false, "use TLS, and trust the certificate authority of the pool in --dir")
+	f.StringVar(&caFile, "ca-file", "", "`FILE` with further certificate authorities to trust, such as the root of the company; implies --tls")
 	f.StringVar(&t.Sender, "sender-sip-address", "", "`ADDRESS` of the sender")
 	f.StringVar(&t.Receiver, "receiver-sip-address", "", "`ADDRESS` of the receiver")
 	f.StringVar(&senderFile, "sender-password-file", "", "`FILE` with the sender's password")
@@ -41,6 +43,7 @@ func (a *app) testMessageCmd() *cobra.Command {
 	f.StringVar(&t.Room, "chat-room-uri", "", "ma-chan `URI` of the room (default: the demo Lobby, or any room found)")
 	f.DurationVar(&t.Timeout, "timeout", 10*time.Second, "maximum `TIME` for each step of the test")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		secure = secure || caFile != ""
 		dir, err := a.testDir(target)
 		if err != nil {
 			return err
@@ -64,7 +67,7 @@ func (a *app) testMessageCmd() *cobra.Command {
 			}
 		}
 		if secure && len(t.Targets) > 0 {
-			if t.TLS, err = testTLS(dir); err != nil {
+			if t.TLS, err = testTLS(dir, target+receiverTarget != "", caFile); err != nil {
 				return fmt.Errorf("test message: %w", err)
 			}
 		}
@@ -126,12 +129,18 @@ func (a *app) testDir(target string) (*pooldir.Pool, error) {
 	return p, nil
 }
 
-// testTLS trusts the pool's own authority. Each node must have a certificate for the host at which it is called.
-func testTLS(p *pooldir.Pool) (*tls.Config, error) {
-	if p == nil {
-		return pki.Client("")
+// testTLS calls a target that the user has named as clients do. The nodes of a directory are asked for their own certificates.
+func testTLS(p *pooldir.Pool, named bool, caFile string) (*tls.Config, error) {
+	var trusted []string
+	if p != nil {
+		trusted = append(trusted, p.CA())
 	}
-	return pki.Client(p.CA())
+	if caFile != "" {
+		trusted = append(trusted, caFile)
+	} else if p != nil && !named {
+		return pki.Client(p.CA())
+	}
+	return pki.UserClient(trusted...)
 }
 
 func (a *app) runTestMessage(t *synthetic.Message) error {
@@ -145,6 +154,9 @@ func (a *app) runTestMessage(t *synthetic.Message) error {
 		for _, s := range res.Steps {
 			a.say("  %-32s %8.1f ms", s.Step, s.MS)
 		}
+	}
+	if strings.Contains(res.Error, "signed by unknown authority") {
+		res.Error += "; give the root that clients trust with --ca-file. If this stays, the chain in tls.public_cert is incomplete, or that certificate is for other names"
 	}
 	if res.Error != "" {
 		return fmt.Errorf("test message: %s: %s", res.Diagnosis, res.Error)

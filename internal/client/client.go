@@ -62,6 +62,9 @@ const askEvery = 200 * time.Millisecond
 // ErrUntrusted says that no node that answers has a certificate that is trusted.
 var ErrUntrusted = errors.New("certificate not trusted")
 
+// ErrElsewhere says that a node has the admin API on another port.
+var ErrElsewhere = errors.New("the admin API is on another port")
+
 // Timeouts. For a change, a node may wait some seconds for a leader.
 const (
 	dialTimeout   = 3 * time.Second
@@ -86,6 +89,9 @@ type Client struct {
 	http  *http.Client
 	slow  *http.Client // for streams
 
+	// before has the URL of listen.https for that of listen.admin. A node that has not restarted since it got the setting answers there.
+	before map[string]string
+
 	credentials string // as in the options
 	broken      error  // see Failing
 }
@@ -97,13 +103,14 @@ var nodeName = regexp.MustCompile(`^n[0-9]+$`)
 type Options struct {
 	Warn        func(text string) // gets the warnings of nodes about requests; may be nil
 	Server      string            // URL or HOST:PORT; with Dir it can also be the name of a node
+	Before      string            // HOST:PORT of listen.https, if Server is the address in listen.admin
 	Credentials string            // file with an admin token
 	Dir         string            // directory of a sandbox or of pool init
 }
 
 // New finds the nodes and the credential.
 func New(o Options) (*Client, error) {
-	c := &Client{dir: o.Dir, credentials: o.Credentials, warn: o.Warn}
+	c := &Client{dir: o.Dir, credentials: o.Credentials, warn: o.Warn, before: map[string]string{}}
 	caFile := ""
 	if o.Dir != "" {
 		p, err := pooldir.Open(o.Dir)
@@ -123,7 +130,10 @@ func New(o Options) (*Client, error) {
 				c.names = append(c.names, n.ID)
 			}
 			if cfg.Listen.HTTPS != "" && (o.Server == "" || o.Server == n.ID) {
-				c.urls = append(c.urls, "https://"+Reachable(cfg.AdminAPI()))
+				u := "https://" + Reachable(cfg.AdminAPI())
+				if c.urls = append(c.urls, u); cfg.Listen.Admin != "" {
+					c.before[u] = "https://" + Reachable(cfg.Reached(cfg.Listen.HTTPS))
+				}
 			}
 		}
 	}
@@ -136,7 +146,9 @@ func New(o Options) (*Client, error) {
 		if err != nil {
 			return nil, err
 		}
-		c.urls = []string{u}
+		if c.urls = []string{u}; o.Before != "" {
+			c.before[u] = "https://" + o.Before
+		}
 	}
 	if len(c.urls) == 0 {
 		return nil, fmt.Errorf("no node in %s has an HTTPS address; set listen.https in its configuration", o.Dir)
@@ -347,9 +359,9 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 		}
 	}
 	var failed []*unavailable
-	var untrusted error // other nodes may have a certificate that is trusted
+	var unfit error // other nodes may have a certificate that is trusted, or the API at the known address
 	for _, base := range c.urls {
-		resp, err := c.send(ctx, h, base, r, body)
+		resp, err := c.sendToNode(ctx, h, base, r, body)
 		if err == nil {
 			err = use(resp)
 			resp.Body.Close() //nolint:errcheck // the body was read, or is not needed
@@ -360,8 +372,8 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 		}
 		var u *unavailable
 		switch {
-		case errors.Is(err, ErrUntrusted):
-			untrusted = err
+		case errors.Is(err, ErrUntrusted) || errors.Is(err, ErrElsewhere):
+			unfit = err
 			continue
 		case !errors.As(err, &u):
 			return err
@@ -377,8 +389,8 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 	if slices.ContainsFunc(failed, func(u *unavailable) bool { return u.answered }) {
 		return class.Errorf(errNotNow, "no node can do this now: %s; `parley pool status` shows the nodes", summary(failed))
 	}
-	if untrusted != nil {
-		return untrusted
+	if unfit != nil {
+		return unfit
 	}
 	if len(c.urls) == 1 && failed[0].why == notHTTPS {
 		return class.Errorf(ErrUnavailable, "%s: %s", failed[0].host, notHTTPS)
@@ -427,7 +439,22 @@ func summary(failed []*unavailable) string {
 	return strings.Join(out, "; ")
 }
 
-// send sends the request to one node. It returns only successful answers; the caller must close the body.
+// sendToNode is send, also to the address that the node had before listen.admin.
+func (c *Client) sendToNode(ctx context.Context, h *http.Client, base string, r Request, body []byte) (*http.Response, error) {
+	resp, err := c.send(ctx, h, base, r, body)
+	silent := func(err error) bool {
+		u, ok := errors.AsType[*unavailable](err)
+		return ok && !u.answered
+	}
+	if before := c.before[base]; before != "" && silent(err) {
+		if resp, err := c.send(ctx, h, before, r, body); !silent(err) && !errors.Is(err, ErrElsewhere) {
+			return resp, err
+		}
+	}
+	return resp, err
+}
+
+// send sends the request to one address. It returns only successful answers; the caller must close the body.
 func (c *Client) send(ctx context.Context, h *http.Client, base string, r Request, body []byte) (*http.Response, error) {
 	segments := make([]string, len(r.Path))
 	for i, s := range r.Path {
@@ -485,6 +512,9 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 	}
 	if p.Status == http.StatusNotFound && strings.HasPrefix(p.Detail, "no such resource: ") { // the text of all versions
 		return nil, class.Errorf(p, "the node at %s does not know this request (%s); it probably runs an older version than this program: see docs/runbook.md, Upgrading", req.URL.Host, p.Detail)
+	}
+	if p.Detail == admin.Elsewhere {
+		return nil, class.Errorf(ErrElsewhere, "%s: %s, with which the node was started", req.URL.Host, p.Detail)
 	}
 	if p.Status == http.StatusUnauthorized {
 		return nil, class.Errorf(p, "%s does not accept the credential: it is unknown, expired or revoked; give another one with --credentials FILE", base)

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -404,5 +405,39 @@ func TestLongProblem(t *testing.T) {
 	err := s.client(s.serve(h)).Do(t.Context(), getPool, nil)
 	if p := new(admin.Problem); !errors.As(err, &p) || len(p.Rows) != len(rows) {
 		t.Errorf("got %d rows, %.100v", len(p.Rows), err)
+	}
+}
+
+// While listen.admin is put in, nodes are found on the port with which they were started.
+func TestAdminPortIsNew(t *testing.T) {
+	s := newSite(t)
+	api := s.serve(s.api)
+	moved := s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(404)
+		fmt.Fprintf(w, `{"status":404,"code":"not_found","detail":%q}`, admin.Elsewhere)
+	}))
+	file := s.dir.Nodes[0].Config
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range []struct {
+		https, admin string
+		want         error
+	}{{api, closed(t), nil}, {moved, api, nil}, {moved, closed(t), ErrUnavailable}, {moved, "", ErrElsewhere}} {
+		changed := regexp.MustCompile(`(?m)^  https: .*`).ReplaceAll(text, fmt.Appendf(nil, "  https: %q\n  admin: %q", x.https, x.admin))
+		if err := os.WriteFile(file, changed, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		c, err := New(Options{Dir: s.dir.Dir, Server: "n1"})
+		if err == nil {
+			err = c.Do(t.Context(), getPool, nil)
+		}
+		if !errors.Is(err, x.want) {
+			t.Errorf("%+v: %v", x, err)
+		}
+	}
+	if err := s.client(moved, api).Do(t.Context(), getPool, nil); err != nil {
+		t.Errorf("the next node is not asked: %v", err)
 	}
 }

@@ -114,7 +114,7 @@ func (n *Node) machine(ctx context.Context, m admin.Member) (admin.Machine, erro
 		return n.nodes.Machine(ctx, m)
 	}
 	out := admin.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
-	out.Backup = n.backupStatus()
+	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total
 	}

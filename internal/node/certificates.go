@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/disks/datadir"
 	"parley/internal/node/acme"
+	"parley/internal/node/health"
 	"parley/internal/setup/config"
 	"parley/internal/setup/pki"
 	"parley/log/event"
@@ -20,7 +21,8 @@ import (
 func (n *Node) openPublic() (err error) {
 	switch t := &n.cfg.TLS; {
 	case t.PublicCert != "":
-		n.identity.Public, err = pki.LoadPublic(t.PublicFiles())
+		cert, key := t.PublicFiles()
+		n.identity.Public, err = pki.LoadPublic(cert, key, n.cfg.PublicHost())
 	case len(t.ACME.Names) > 0:
 		err = n.openACME()
 	default:
@@ -59,11 +61,20 @@ func (n *Node) openACME() error {
 	return nil
 }
 
-// publicEnd returns when the certificate for clients ends, as a Unix time. 0: there is none.
+// publicProblem is the health of the certificate for clients.
+func (n *Node) publicProblem() error {
+	host := n.cfg.PublicHost()
+	if len(n.cfg.TrustedProxies) > 0 && !n.identity.IsFor(host) { // the name may be the proxy's alone
+		host = ""
+	}
+	return health.PublicCertificate(n.identity.Public, host)
+}
+
+// publicEnd returns when the certificate for clients or its chain ends, as a Unix time. 0: there is none.
 func (n *Node) publicEnd() int64 {
 	if n.identity.Public != nil {
 		if c, _ := n.identity.Public(); c != nil {
-			return c.Leaf.NotAfter.Unix()
+			return pki.FirstToEnd(c).NotAfter.Unix()
 		}
 	}
 	return 0

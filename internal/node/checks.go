@@ -54,7 +54,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "disk", Run: quick(health.Disk(n.cfg.Data).Problem)},
 		{Name: "clock", Warn: true, Run: withOthers(quick(n.members.Clock))},
 		{Name: "certificate", Logged: true, Run: quick(func() error { return health.Certificate(n.identity) })},
-		{Name: "public-certificate", Warn: true, Run: quick(func() error { return health.PublicCertificate(n.identity.Public) })}, // failing would take all nodes out at once
+		{Name: "public-certificate", Warn: true, Run: quick(n.publicProblem)}, // failing would take all nodes out at once
 		{Name: "feeds", Warn: true, Run: quick(n.archives.Failing)},
 		{Name: "archive-files", Warn: true, Logged: true, Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
 		{Name: "archive", Warn: true, Run: quick(n.archives.Silencing)},

@@ -118,7 +118,7 @@ func (n *Node) openHTTPS() (err error) {
 func forNodes(api http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if len(r.TLS.VerifiedChains) == 0 {
-			answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, "the admin API is not at this address: use the one in listen.admin"))
+			answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, admin.Elsewhere))
 			return
 		}
 		api.ServeHTTP(w, r)

@@ -38,6 +38,9 @@ import (
 // Prefix begins the path of all routes.
 const Prefix = "/api/v1"
 
+// Elsewhere is the detail of the problem with which listen.https answers while the API is at listen.admin.
+const Elsewhere = "the admin API is not at this address: use the one in listen.admin"
+
 // maxBody is the default limit for the body of a request in bytes. A list of 10,000 principals fits.
 const maxBody = 1 << 20
 

@@ -25,7 +25,8 @@ type Machine struct {
 	SpareVoters       int          `json:"spare_voters" doc:"how many more voters the pool can lose; less than 0: it has no majority"`
 	Unusual           []string     `json:"unusual,omitempty" doc:"settings that are unusual, and what they mean"`
 
-	Backup *ScheduledBackup `json:"backup,omitempty" doc:"only of the leader, if the nodes make backups"`
+	Alike  map[string]string `json:"alike,omitempty" doc:"a summary of settings that all nodes should have in common"`
+	Backup *ScheduledBackup  `json:"backup,omitempty" doc:"only of the leader, if the nodes make backups"`
 }
 
 // machineWithin is how long to wait for another node.

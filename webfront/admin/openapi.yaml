@@ -1023,6 +1023,11 @@ components:
       type: object
     Machine:
       properties:
+        alike:
+          additionalProperties:
+            type: string
+          description: a summary of settings that all nodes should have in common
+          type: object
         asked_ms:
           description: the clock of the node that asked it, halfway between the question and the answer
           type: integer

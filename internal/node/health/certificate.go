@@ -41,8 +41,9 @@ func certProblem(end, now time.Time, files error) error {
 // Certificate reports a certificate that ends soon, or files with a new one that cannot be used.
 func Certificate(id *pki.Identity) error { return certProblem(id.NotAfter(), time.Now(), id.Err()) }
 
-// PublicCertificate reports a certificate for clients that ends soon, or why there is no newer one. public may be nil.
-func PublicCertificate(public pki.Public) error {
+// PublicCertificate reports a certificate for clients that ends soon or lacks the name host, or why there is no newer one. public may
+// be nil, and host empty.
+func PublicCertificate(public pki.Public, host string) error {
 	if public == nil {
 		return nil
 	}
@@ -50,7 +51,20 @@ func PublicCertificate(public pki.Public) error {
 	if cert == nil {
 		return err
 	}
-	return publicProblem(cert.Leaf, time.Now(), err)
+	if err == nil && host != "" && cert.Leaf.VerifyHostname(host) != nil {
+		return fmt.Errorf("the certificate for clients is for %s, so those that ask for %s, the host of public_url, do not get it: use one with that name",
+			strings.Join(cert.Leaf.DNSNames, ", "), host)
+	}
+	if err := publicProblem(cert.Leaf, time.Now(), err); err != nil {
+		return err
+	}
+	if c := pki.FirstToEnd(cert); c != cert.Leaf && publicProblem(c, time.Now(), nil) != nil {
+		return fmt.Errorf("the chain of the certificate for clients has %q, which is valid only until %s: replace or remove it", c.Subject, c.NotAfter.UTC().Format(time.RFC3339))
+	}
+	if err := pki.Unchained(cert); err != nil {
+		return ops.Unchecked(err.Error())
+	}
+	return nil
 }
 
 // publicProblem warns in the last quarter of a certificate's life, at most 30 days long: automatic renewals come before that.

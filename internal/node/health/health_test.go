@@ -2,7 +2,11 @@ package health
 
 import (
 	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"errors"
 	"fmt"
 	"net/http/httptest"
@@ -117,6 +121,36 @@ func TestPublicProblem(t *testing.T) {
 		cert := &x509.Certificate{DNSNames: []string{"a.test"}, NotBefore: now.Add(c.left - c.life), NotAfter: now.Add(c.left)}
 		if got := fmt.Sprint(publicProblem(cert, now, c.newer)); got != c.want {
 			t.Errorf("%+v: %s", c, got)
+		}
+	}
+}
+
+// The check is not ok for a certificate with which clients may not get in.
+func TestPublicNameAndChain(t *testing.T) {
+	now := time.Now()
+	public, key, _ := ed25519.GenerateKey(rand.Reader)
+	issuer := func(days int) []byte {
+		der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{Subject: pkix.Name{CommonName: "Issuing"}, NotBefore: now.AddDate(-5, 0, 0), NotAfter: now.AddDate(0, 0, days)},
+			&x509.Certificate{Subject: pkix.Name{CommonName: "Root"}}, public, key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return der
+	}
+	leaf := &x509.Certificate{DNSNames: []string{"a.test"}, RawIssuer: []byte("Issuing"), NotBefore: now, NotAfter: now.AddDate(0, 0, 90)}
+	for _, c := range []struct {
+		chain      [][]byte
+		host, want string
+	}{
+		{[][]byte{nil, issuer(60)}, "a.test", ""},
+		{[][]byte{nil, issuer(60)}, "b.test", "those that ask for b.test"},
+		{[][]byte{nil, issuer(10)}, "", `has "CN=Issuing", which is valid only until`},
+		{[][]byte{nil, issuer(-1)}, "", `has "CN=Issuing", which is valid only until`},
+		{[][]byte{nil}, "", "not checked: the file lacks the certificate of the issuer"},
+	} {
+		err := PublicCertificate(func() (*tls.Certificate, error) { return &tls.Certificate{Leaf: leaf, Certificate: c.chain}, nil }, c.host)
+		if got := readyz(err); (err == nil) != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s, want %s", got, c.want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/setup/config"
 	"parley/log/event"
 	"parley/webfront/admin"
 )
@@ -284,7 +285,8 @@ func certificates(f Facts, out *findings) {
 		}
 	}
 	first = slices.MinFunc(public, func(a, b admin.Machine) int { return cmp.Compare(a.PublicCertificate, b.PublicCertificate) })
-	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s", time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly), first.Node)
+	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s; `parley test message --tls --target NAME:PORT` tries it as a client does",
+		time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly), first.Node)
 }
 
 func disks(f Facts, out *findings) {
@@ -373,7 +375,7 @@ func backups(f Facts, out *findings) {
 		case m.ClockMS/1000-b.Last > b.Every*3/2+30*60: // as the alert
 			out.bad("backup", m.Node, "the newest backup in %s is of %s: look at the log messages of the node", b.To, time.Unix(b.Last, 0).UTC().Format(time.RFC3339))
 		default:
-			out.ok("backup", "the newest backup in %s is %v old", b.To, time.Duration(max(0, m.ClockMS/1000-b.Last))*time.Second)
+			out.ok("backup", "the newest backup in %s is %v old, as %s remembers; `--backup` looks at its files", b.To, time.Duration(max(0, m.ClockMS/1000-b.Last))*time.Second, m.Node)
 		}
 	}
 	switch b := f.Backup; {
@@ -395,12 +397,15 @@ func backups(f Facts, out *findings) {
 }
 
 func settings(f Facts, out *findings) {
-	before := out.bads()
+	before, alike := out.bads(), map[string]map[string]string{}
+	for _, m := range f.Machines {
+		alike[string(m.Node)] = m.Alike
+	}
 	for _, m := range f.Machines {
 		if m.Error != "" && !down(f, m.Node) { // otherwise its health says so
 			out.bad("settings", m.Node, "its clock, disk and settings are not known: %s", strings.TrimSpace(m.Error))
 		}
-		for _, text := range m.Unusual {
+		for _, text := range slices.Concat(m.Unusual, config.Unlike(string(m.Node), alike)) {
 			out.bad("settings", m.Node, "%s", text)
 		}
 	}

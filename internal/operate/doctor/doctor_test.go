@@ -53,6 +53,9 @@ func TestExamine(t *testing.T) {
 		"one node lacks the public certificate": {func(f *Facts) {
 			f.Machines[0].PublicCertificate, f.Machines[1].PublicCertificate = now.Unix()+1e6, now.Unix()+1e6
 		}, "certificates/n3/no certificate for browsers"},
+		"the leader makes no backups, and n3 is too old to tell": {func(f *Facts) {
+			f.Machines[0].Alike, f.Machines[1].Alike = map[string]string{"backup": ""}, map[string]string{"backup": "s3://b/chat"}
+		}, "settings/n1/backup: n1 has none, and n2 has s3://b/chat"},
 		"two versions": {func(f *Facts) { f.Nodes[1].Version = "1.1" }, "versions/n1, n3/runs 1.0\nversions/n2/runs 1.1"},
 		"a voter does not take part": {func(f *Facts) {
 			for i := range f.Machines {
@@ -131,6 +134,7 @@ func TestOKMeansChecked(t *testing.T) {
 		{func(f *Facts) { f.Nodes[0].Problems = []string{"certificate: new files cannot be used"} }, "certificates", `^$`},
 		{func(f *Facts) { f.Nodes[1].Unchecked = []string{"nodes-agree: not yet"} }, "health", `^ok .*; not checked everywhere: nodes-agree `},
 		{func(f *Facts) { f.Feeds[0].Untried = true }, "feeds", `^[?] .*n1: not checked: archive has delivered nothing.*\n$`},
+		{func(f *Facts) { f.Backup, f.Machines[0].Backup = nil, &admin.ScheduledBackup{Last: now.Unix()} }, "backup", `^ok .* as n1 remembers; `},
 		{func(f *Facts) { f.Backup.Unmatched = errors.New("forbidden") }, "backup", `\n[?] .*whether it is of this pool: forbidden\n$`},
 	} {
 		f, got := healthy(), ""

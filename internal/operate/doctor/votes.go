@@ -108,8 +108,9 @@ func Losses(nodes []admin.NodeStatus) (out []Finding) {
 				then += ", but SIP clients cannot sign in until `parley pool servers set --swap`"
 			}
 		case len(left) == 0:
-			then = "nobody can chat: no node runs elsewhere"
+			ok, then = here == voters && len(bySite) == 1, "nobody can chat: no node runs elsewhere"
 		case here > voters/2:
+			ok = slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Site == site && n.State != admin.StateDown }) // or it is lost
 			then = "posts wait until it is back or the pool is recovered (docs/runbook.md, Two sites)"
 		case 2*here == voters:
 			ok, then = false, "posts wait: choose an odd number of voters with `parley pool voters`"

@@ -16,6 +16,7 @@ func TestVotesAndSites(t *testing.T) {
 		"av av av":         {"true  If site a is lost, with 3 of 3 votes, nobody can chat"},
 		"av av av bi":      {"true  If site a is lost, with 3 of 3 votes, posts wait until", "true  If site b is lost, with 0 of 3 votes, the pool goes on"},
 		"av bv cvd":        {"false  If site a is lost, with 1 of 3 votes, posts wait, because", "false  If site b", "true  If site c"},
+		"avd avd bv":       {"false  If site a is lost, with 2 of 3 votes, posts wait until", "false  If site b is lost, with 1 of 3 votes, nobody can chat"},
 		"av av bv bv":      {"false  If site a is lost, with 2 of 4 votes, posts wait: choose", "false  If site b"},
 		"avi avi avi b":    {"true  If site a", "true  If site b is lost, with 0 of 3 votes, the pool goes on, but SIP clients"},
 		"av av -v":         {"true  If site a", "false n3 no site is named"},

@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"parley/internal/client"
+	"parley/internal/operate/doctor"
 	"parley/internal/setup/pki"
 	"parley/internal/setup/pooldir"
+	"parley/webfront/admin"
 )
 
 func TestFind(t *testing.T) {
@@ -159,5 +161,12 @@ func TestRunWithoutAPool(t *testing.T) {
 	rep, err := (&Pool{api: api}).Run(t.Context(), All(), 2)
 	if err != nil || rep.Passed || len(rep.Runs) != 1 || rep.Drills[0].Failed != 1 || rep.Drills[0].Count(0) != "?" || rep.Drills[0].Gaps()[2] != "-" || !rep.DoctorBefore[0].ToDo() {
 		t.Errorf("%+v, %v", rep, err)
+	}
+}
+
+func TestCopyHasNoPasswords(t *testing.T) {
+	found := doctor.Examine(doctor.Facts{Nodes: []admin.NodeStatus{{Node: "n1", Version: "0.3.0", Problems: []string{"passwords: no key", "disk: full"}}}})
+	if excusePasswords(found); found[0].ToDo() || !found[1].ToDo() {
+		t.Error(found)
 	}
 }

@@ -102,7 +102,20 @@ func (p *Pool) examine(ctx context.Context) []doctor.Finding {
 		return doctor.Unreached(err)
 	}
 	f.Written = p.nodes
-	return doctor.Examine(f)
+	found := doctor.Examine(f)
+	if p.sandbox != nil && p.sandbox.restored {
+		excusePasswords(found)
+	}
+	return found
+}
+
+// excusePasswords takes back the finding that a copy of a pool cannot open the passwords: it is made without the keys.
+func excusePasswords(found []doctor.Finding) {
+	for i, x := range found {
+		if x.Check == "health" && strings.HasPrefix(x.Text, "passwords: ") {
+			found[i].Skipped, found[i].Text = true, "passwords: not checked: the copy is made without the keys of the pool"
+		}
+	}
 }
 
 // fail adds a problem to the result, unless err is nil.

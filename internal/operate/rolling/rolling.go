@@ -126,6 +126,9 @@ func (r *Restart) Node(ctx context.Context, id event.NodeID) error {
 			r.Say(id, "is ready after "+time.Since(began).Round(100*time.Millisecond).String())
 			return nil
 		}
+		if errors.Is(err, client.ErrElsewhere) {
+			return fmt.Errorf("it runs again, but cannot be asked whether it is ready: %w", err)
+		}
 		if time.Since(began) > r.Within {
 			if err == nil {
 				err = errors.New(strings.Join(n.Problems, "; "))

@@ -18,6 +18,14 @@ func (c *Config) PageURL() string {
 	return strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(c.PublicURL), "/"), ":443")
 }
 
+// PublicHost returns the host of public_url, or nothing.
+func (c *Config) PublicHost() string {
+	if u, err := url.Parse(c.PublicURL); err == nil {
+		return u.Hostname()
+	}
+	return ""
+}
+
 // Proxies returns the networks of trusted_proxies, without those that Check refuses.
 func (c *Config) Proxies() (out []netip.Prefix) {
 	for _, text := range c.TrustedProxies {

@@ -130,9 +130,11 @@ func (c *Config) Warnings(now time.Time) (out []string) {
 	if public, err := pki.ReadPublic(certFile, keyFile, now); err == nil {
 		cert := public.Leaf
 		add(cert.NotAfter.Sub(cert.NotBefore) > pki.MaxLife, "tls.public_cert: %s is valid for more than 825 days, so iOS and macOS refuse it", certFile)
-		if u, err := url.Parse(c.PublicURL); err == nil && u.Host != "" {
-			add(cert.VerifyHostname(u.Hostname()) != nil, "tls.public_cert: %s does not name %s, the host of public_url, but %s", certFile, u.Hostname(), strings.Join(cert.DNSNames, ", "))
-		}
+		host, unchained := c.PublicHost(), pki.Unchained(public)
+		add(host != "" && cert.VerifyHostname(host) != nil, "tls.public_cert: %s does not name %s, the host of public_url, but %s", certFile, host, strings.Join(cert.DNSNames, ", "))
+		add(unchained != nil, "tls.public_cert: %s: %v", certFile, unchained)
+		first := pki.FirstToEnd(public)
+		add(now.After(first.NotAfter), "tls.public_cert: %s has the certificate %q in its chain, which has expired; replace or remove it", certFile, first.Subject)
 	}
 	return out
 }

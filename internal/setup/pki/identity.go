@@ -75,6 +75,25 @@ func Client(caFile string) (c *tls.Config, err error) {
 	return c, err
 }
 
+// UserClient returns the configuration of a client that gets the certificate which users get. It trusts the system's authorities, and
+// those in the files.
+func UserClient(caFiles ...string) (*tls.Config, error) {
+	roots, err := x509.SystemCertPool()
+	if err != nil {
+		roots = x509.NewCertPool()
+	}
+	for _, file := range caFiles {
+		certs, err := ReadCertificates(file)
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range certs {
+			roots.AddCert(c)
+		}
+	}
+	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}, nil
+}
+
 // justMade is the age up to which an authority cannot have a pool with nodes that were added.
 const justMade = 15 * time.Second
 
@@ -100,6 +119,9 @@ func (id *Identity) Err() error {
 
 // NotAfter returns when the certificate expires.
 func (id *Identity) NotAfter() time.Time { return id.get().Cert.Leaf.NotAfter }
+
+// IsFor reports whether the node's own certificate has a name.
+func (id *Identity) IsFor(name string) bool { return id.get().Cert.Leaf.VerifyHostname(name) == nil }
 
 // Server returns the configuration of a listener for all clients, with TLS 1.2 or later. Clients need no certificate,
 // but one that a client sends is verified against the pool's authority.

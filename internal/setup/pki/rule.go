@@ -1,7 +1,6 @@
 package pki
 
 import (
-	"bytes"
 	"crypto/ecdsa"
 	"crypto/rsa"
 	"crypto/tls"
@@ -162,8 +161,16 @@ func pair(certFile, keyFile string, certs, keys saved, now time.Time) (*tls.Cert
 	for chain := []*x509.Certificate{leaf}; len(out.Certificate) < len(chain); {
 		last := chain[len(out.Certificate)]
 		out.Certificate = append(out.Certificate, last.Raw)
-		for _, c := range certs.certs {
-			if bytes.Equal(c.RawSubject, last.RawIssuer) && !hasKey(c, key) && !slices.ContainsFunc(chain, c.Equal) {
+		issuers := slices.DeleteFunc(slices.Clone(certs.certs), func(c *x509.Certificate) bool { return hasKey(c, key) || !issued(c, last) })
+		invalid := func(c *x509.Certificate) bool { return margin(c) < 0 }
+		if valid := slices.DeleteFunc(slices.Clone(issuers), invalid); len(valid) > 0 {
+			issuers = valid
+		} else if len(issuers) > 0 && last == leaf { // further up, clients may have a root that makes it needless
+			return nil, fmt.Errorf("%s has the certificate of its issuer %q, which is valid only from %s to %s; replace it with the present one", certFile,
+				issuers[0].Subject, issuers[0].NotBefore.UTC().Format(time.RFC3339), issuers[0].NotAfter.UTC().Format(time.RFC3339))
+		}
+		for _, c := range issuers {
+			if !slices.ContainsFunc(chain, c.Equal) {
 				chain = append(chain, c)
 			}
 		}

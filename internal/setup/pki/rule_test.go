@@ -74,6 +74,10 @@ func TestPublicFiles(t *testing.T) {
 	utf16 := func(s string) string { return "\xff\xfe" + strings.Join(strings.Split(s, ""), "\x00") + "\x00" }
 	other := func(c x509.Certificate) [2]string { s := by(issuing, c); return [2]string{s.certPEM(), s.keyPEM()} }
 	names, now := []string{"chat.example.test"}, time.Now()
+	stale := *issuing.Certificate // the same name and key
+	stale.NotBefore, stale.NotAfter = now.Add(-2*time.Hour), now.Add(-time.Hour)
+	expired := string(encodePEM("CERTIFICATE", must(x509.CreateCertificate(rand.Reader, &stale, root.Certificate, issuing.key.Public(), root.key))))
+	namesake := by(root, x509.Certificate{Subject: issuing.Subject, IsCA: true}).certPEM()
 	sec1 := encodePEM("EC PRIVATE KEY", must(x509.MarshalECPrivateKey(web.key.(*ecdsa.PrivateKey))))
 	old := pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Headers: map[string]string{"Proc-Type": "4,ENCRYPTED", "DEK-Info": "AES-128-CBC,00"}, Bytes: []byte{1}})
 	for name, c := range map[string]struct {
@@ -91,6 +95,9 @@ func TestPublicFiles(t *testing.T) {
 		"attributes of bags": {files: [2]string{"Bag Attributes\n    friendlyName: M\xfcller\n" + chain, key}},
 		"DER":                {files: [2]string{string(web.Raw) + string(issuing.Raw), string(web.keyDER())}},
 		"key with its curve": {files: [2]string{chain, string(encodePEM("EC PARAMETERS", []byte{6})) + string(sec1)}},
+		"an old issuer too":  {files: [2]string{leaf + expired + between, key}},
+		"another issuer too": {files: [2]string{leaf + namesake + between, key}},
+		"expired issuer":     {[2]string{leaf + expired, key}, `issuer "CN=Issuing", which is valid only`},
 		"cut off":            {[2]string{chain[:len(chain)-100], key}, "damaged or cut off"},
 		"empty":              {[2]string{"", key}, "has no certificate"},
 		"exchanged":          {[2]string{key, chain}, "has no certificate"},
@@ -114,6 +121,8 @@ func TestPublicFiles(t *testing.T) {
 		case c.refusal != "":
 			if err == nil || !strings.Contains(err.Error(), c.refusal) || strings.Contains(err.Error(), "\n") {
 				t.Errorf("%s: %v, want %q", name, err, c.refusal)
+			} else if _, to, ok := strings.Cut(err.Error(), " -out "); ok && !strings.HasPrefix(to, dir) {
+				t.Errorf("%s: the advice writes %s, which may be a file of the node", name, to)
 			}
 		case err != nil:
 			t.Errorf("%s: %v", name, err)
@@ -236,15 +245,20 @@ func TestPublicIsShownByName(t *testing.T) {
 	id := must(LoadIdentity(ca, cert, key))
 	root, issuing, web := company()
 	file := put(t, filepath.Join(w.dir, "web"), web.certPEM()+issuing.certPEM()+web.keyPEM())
-	id.Public = must(LoadPublic(file, file))
+	id.Public = must(LoadPublic(file, file, ""))
 	browser, tool := must(Client(put(t, filepath.Join(w.dir, "root"), root.certPEM()))), must(Client(ca))
-	plain := &tls.Config{RootCAs: tool.RootCAs}
+	plain, user := &tls.Config{RootCAs: tool.RootCAs}, must(UserClient(ca, filepath.Join(w.dir, "root")))
+	stranger := must(UserClient(ca))
+	if stranger.ServerName = "contoso.test"; call(t, id.Server(), stranger) == nil {
+		t.Error("a user's client has got the node's own certificate for a public name")
+	}
 	for _, c := range []struct {
 		server, client *tls.Config
 		name           string
 	}{
 		{id.Server(), browser, "chat.example.test"}, {id.WebServer("n1"), browser, "Chat.Example.Test"}, {id.WebServer("n1"), browser, "a.nodes.example.test"},
 		{id.Server(), browser, "contoso.test"}, {id.Server(), tool, "contoso.test"}, {id.WebServer("n1"), tool, "contoso.test"}, {id.OwnServer(), plain, "contoso.test"},
+		{id.Server(), user, "chat.example.test"}, {id.Server(), user, "localhost"},
 		{id.Server(), plain, "127.0.0.1"}, {id.WebServer("n1"), plain, "localhost"}, {id.WebServer("n1"), plain, "n1"}, {id.PeerServer(), id.PeerClient("n1"), "n1"},
 	} {
 		client := c.client.Clone()
@@ -266,6 +280,43 @@ func TestPublicIsShownByName(t *testing.T) {
 		}
 	}
 	await(web, true)
-	put(t, file, next.certPEM()+next.keyPEM())
+	put(t, file, next.certPEM()+issuing.certPEM()+next.keyPEM())
 	await(next, false)
+}
+
+// A running node keeps its certificate if the next one would lock its clients out.
+func TestRenewalKeepsClients(t *testing.T) {
+	root, issuing, _ := company()
+	load := func(names string, parent *signed, chain string) *tls.Certificate {
+		s := by(parent, x509.Certificate{DNSNames: strings.Fields(names)})
+		return must(ParsePublic("x", []byte(s.certPEM()+chain+s.keyPEM()), time.Now()))
+	}
+	for _, c := range []struct{ old, next, host, refusal string }{
+		{"chat.a.test", "intranet.a.test", "", "is for intranet.a.test instead of chat.a.test;"},
+		{"chat.a.test sip.a.test", "sip.a.test", "chat.a.test", "instead of chat.a.test;"},
+		{"*.a.test", "intranet.a.test", "chat.a.test", "instead of chat.a.test;"},
+		{"chat.a.test sip.a.test", "chat.a.test", "chat.a.test", ""},
+		{"*.a.test", "chat.a.test", "", ""},
+		{"*.a.test", "*.a.test", "", ""},
+		{"chat.a.test", "*.a.test", "chat.a.test", ""},
+		{"sip.a.test", "sip.a.test", "chat.a.test", ""},
+		{"intranet.a.test", "chat.a.test", "chat.a.test", ""},
+	} {
+		err := replaces(load(c.next, issuing, issuing.certPEM()), load(c.old, issuing, issuing.certPEM()), c.host)
+		if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+	if err := replaces(load("a.test", root, ""), load("a.test", root, root.certPEM()), ""); err != nil {
+		t.Errorf("a root has signed both: %v", err)
+	}
+
+	old, next := by(issuing, x509.Certificate{DNSNames: []string{"a.test"}}), by(issuing, x509.Certificate{DNSNames: []string{"a.test"}})
+	file := put(t, filepath.Join(t.TempDir(), "web"), old.certPEM()+issuing.certPEM()+old.keyPEM())
+	public := must(LoadPublic(file, file, ""))
+	put(t, file, next.certPEM()+next.keyPEM())
+	time.Sleep(reloadEvery)
+	if c, err := public(); !c.Leaf.Equal(old.Certificate) || err == nil || !strings.Contains(err.Error(), `lacks the certificate of the issuer "CN=Issuing"`) {
+		t.Errorf("without the chain: %v", err)
+	}
 }

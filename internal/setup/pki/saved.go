@@ -62,14 +62,14 @@ var (
 
 // parseSaved reads PEM in any encoding of text, or DER. name is for errors.
 func parseSaved(name string, b []byte) (s saved, err error) {
-	const p7b = "%s is a PKCS #7 file (P7B); convert it: openssl pkcs7 -print_certs %s-in %[1]s -out cert.pem"
+	const p7b = "%s is a PKCS #7 file (P7B); convert it: openssl pkcs7 -print_certs %s-in %[1]s -out %[1]s.pem"
 	text := string(b)
 	if !strings.Contains(text, "-----BEGIN ") {
 		switch head := b[:min(len(b), 32)]; {
 		case bytes.Contains(head, oidSignedData):
 			return s, fmt.Errorf(p7b, name, "-inform DER ")
 		case bytes.Contains(head, oidData):
-			return s, fmt.Errorf("%s is a PKCS #12 file (PFX); convert it to PEM without a password: openssl pkcs12 -nodes -in %[1]s -out cert.pem", name)
+			return s, fmt.Errorf("%s is a PKCS #12 file (PFX); convert it to PEM without a password: openssl pkcs12 -nodes -in %[1]s -out %[1]s.pem", name)
 		case bytes.Contains(head, oidPBES2):
 			return saved{encrypted: true}, nil
 		}
@@ -149,7 +149,7 @@ func (s saved) key(name string) (crypto.Signer, error) {
 	case len(s.keys) > 0:
 		return s.keys[0], nil
 	case s.encrypted:
-		return nil, fmt.Errorf("%s is encrypted, and a server cannot ask for the passphrase; remove it: openssl pkey -in %[1]s -out plain.pem", name)
+		return nil, fmt.Errorf("%s is encrypted, and a server cannot ask for the passphrase; remove it: openssl pkey -in %[1]s -out %[1]s.plain", name)
 	case s.damaged != nil:
 		return nil, s.damaged
 	}

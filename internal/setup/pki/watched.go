@@ -70,9 +70,19 @@ func (w *watched[T]) get() (T, error) {
 // Public returns the certificate for browsers and SIP clients, nil while there is none, and why a newer one is missing.
 type Public func() (*tls.Certificate, error)
 
-// LoadPublic follows the files of a certificate for browsers and SIP clients.
-func LoadPublic(certFile, keyFile string) (Public, error) {
-	w, err := watch(func(now time.Time) (*tls.Certificate, error) { return ReadPublic(certFile, keyFile, now) }, certFile, keyFile)
+// LoadPublic follows the files of a certificate for browsers and SIP clients. host is that of public_url, or empty.
+func LoadPublic(certFile, keyFile, host string) (Public, error) {
+	var old *tls.Certificate
+	w, err := watch(func(now time.Time) (*tls.Certificate, error) {
+		next, err := ReadPublic(certFile, keyFile, now)
+		if err == nil && old != nil {
+			err = replaces(next, old, host)
+		}
+		if err == nil {
+			old = next
+		}
+		return next, err
+	}, certFile, keyFile)
 	return func() (*tls.Certificate, error) {
 		c, err := w.get()
 		if err != nil {

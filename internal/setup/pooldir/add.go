@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -127,4 +128,14 @@ func (p *Pool) AddNode(id, host, site string, now time.Time) (Node, string, erro
 		return n, "", err
 	}
 	return n, addr, c.Check(now)
+}
+
+// Lacking returns a warning if the first node has settings that an added one has not: AddNode writes only those of Init.
+func (p *Pool) Lacking(n Node) []string {
+	keys, _ := config.Lacking(n.Config, p.Nodes[0].Config) // `config check` tells of files that cannot be read
+	keys = slices.DeleteFunc(keys, func(key string) bool { return key == "peers" || key == "pool_exists" || key == "demo" })
+	if len(keys) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s lacks settings that %s has: %s; add them, with the files that they name, before you start the node", n.Config, p.Nodes[0].ID, strings.Join(keys, ", "))}
 }

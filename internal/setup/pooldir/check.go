@@ -21,7 +21,7 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 	} else if apart {
 		out = append(out, Finding{Node: p.Nodes[0], Warning: "peers: no configuration has the present address of any node there, so the nodes do not find each other if all have moved; `parley pool renew` writes the addresses"})
 	}
-	taken := map[string]string{}
+	taken, alike := map[string]string{}, map[string]map[string]string{}
 	var first config.Config
 	for i, n := range p.Nodes {
 		c, err := n.Load(nil)
@@ -37,6 +37,7 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 		for _, w := range c.Warnings(now) {
 			out = append(out, Finding{Node: n, Warning: w})
 		}
+		alike[n.ID] = c.Alike()
 		if i == 0 {
 			first = c
 		}
@@ -52,6 +53,11 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 				add(l.key, "%s is also an address of node %s; give one of the two another host or another port", addr, other)
 			}
 			taken[addr] = c.Node
+		}
+	}
+	for _, n := range p.Nodes {
+		for _, w := range config.Unlike(n.ID, alike) {
+			out = append(out, Finding{Node: n, Warning: w})
 		}
 	}
 	return out, nil

@@ -1,0 +1,61 @@
+package pooldir
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestSettingsDiffer(t *testing.T) {
+	p, err := Init(t.TempDir(), Options{Nodes: 3, Domain: "a.test", BasePort: 20000}, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, more := range []string{
+		"public_url: https://chat.a.test\ntrusted_proxies: [192.0.2.1]\n",
+		"public_url: https://Chat.a.test/\ntrusted_proxies: [192.0.2.2]\nbackup: {dir: here}\n",
+		"public_url: https://talk.a.test\nbackup: {dir: there}\n",
+	} {
+		b, err := os.ReadFile(p.Nodes[i].Config)
+		if err == nil {
+			err = os.WriteFile(p.Nodes[i].Config, append(b, more...), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	found, err := p.Check(time.Now())
+	var got []string
+	for _, f := range found {
+		got = append(got, f.Warning)
+	}
+	if err != nil || !slices.Equal(got, []string{
+		"backup: n1 has none, and n2 has a directory; give all nodes the same",
+		"public_url: n3 has https://talk.a.test, and n1 has https://chat.a.test; give all nodes the same",
+		"trusted_proxies: n3 has none, and n1 has this setting; give all nodes the same",
+	}) {
+		t.Errorf("%q, %v", got, err)
+	}
+}
+
+func TestAddedNodeLacksSettings(t *testing.T) {
+	for _, demo := range []bool{false, true} {
+		p, err := Init(t.TempDir(), Options{Nodes: 1, Domain: "a.test", BasePort: 20000, Demo: demo}, time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		n, _, err := p.AddNode("n2", "", "", time.Now())
+		if err != nil || p.Lacking(n) != nil {
+			t.Fatal(err, p.Lacking(n))
+		}
+		b, err := os.ReadFile(p.Nodes[0].Config)
+		if err == nil {
+			err = os.WriteFile(p.Nodes[0].Config, []byte(strings.Replace(string(b), "tls:\n", "backup: {dir: b}\ntls:\n  public_cert: chat.pem\n", 1)), 0o600)
+		}
+		if got := p.Lacking(n); err != nil || len(got) != 1 || !strings.Contains(got[0], "n1 has: backup, tls.public_cert;") {
+			t.Error(got, err)
+		}
+	}
+}
