@@ -29,7 +29,7 @@ func (s *Set) complete() []Part {
 // an interrupted removal leaves no gap.
 func (s *Set) needless(keep int) (old []Part) {
 	full := s.complete()
-	if len(full) <= keep || s.Gap() != nil {
+	if len(full) < keep || s.Gap() != nil {
 		return nil
 	}
 	oldest := full[len(full)-keep].To.Entry

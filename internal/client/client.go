@@ -524,7 +524,12 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 
 func (c *Client) classify(base string, err error) error {
 	var ue *url.Error
+	asked := strings.TrimPrefix(base, "https://")
+	failed := asked
 	if errors.As(err, &ue) {
+		if to, e := url.Parse(ue.URL); e == nil && to.Host != "" && errors.As(err, new(*net.OpError)) {
+			failed = to.Host
+		}
 		err = ue.Err
 	}
 	var cert *tls.CertificateVerificationError
@@ -553,5 +558,8 @@ func (c *Client) classify(base string, err error) error {
 	if errors.As(err, new(tls.RecordHeaderError)) || strings.Contains(why, "HTTP response to HTTPS client") {
 		why = notHTTPS
 	}
-	return &unavailable{strings.TrimPrefix(base, "https://"), why, false, 0}
+	if failed != asked {
+		return &unavailable{asked, "the request is for " + failed + ", which does not answer: " + why, true, 0}
+	}
+	return &unavailable{asked, why, false, 0}
 }

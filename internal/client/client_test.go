@@ -441,3 +441,12 @@ func TestAdminPortIsNew(t *testing.T) {
 		t.Errorf("the next node is not asked: %v", err)
 	}
 }
+
+// A node that sends the request on to one that does not answer has answered.
+func TestRedirectedInVain(t *testing.T) {
+	s, gone := newSite(t), closed(t)
+	err := s.client(s.serve(http.RedirectHandler("https://"+gone+"/", http.StatusTemporaryRedirect)), gone).Do(t.Context(), getPool, nil)
+	if !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "is for "+gone+", which does not answer") || strings.Contains(err.Error(), "start the pool") {
+		t.Error(err)
+	}
+}

@@ -39,7 +39,7 @@ func (n *Node) backupProblem() error {
 	case !n.agent.IsLeader():
 		return ops.Unchecked("the leader makes the backups")
 	case n.backups.Last().IsZero():
-		return ops.Unchecked("the first backup is not complete yet")
+		return ops.Unchecked("this leader has not made or found a backup yet")
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 	"parley/internal/setup/config"
 	"parley/internal/setup/pki"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
@@ -245,10 +246,10 @@ func TestBehindBalancer(t *testing.T) {
 
 	t.Run("readyz", func(t *testing.T) {
 		b, n := x.balanced(t, "192.0.2.6"), x.nodes[2]
-		says := func(want string) func() bool {
+		says := func(query, want string) func() bool {
 			return func() bool {
 				n.health.Look(t.Context())
-				resp, err := b.client.Get("https://" + n.Addresses().HTTPS + "/readyz")
+				resp, err := b.client.Get("https://" + n.Addresses().HTTPS + "/readyz" + query)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -257,8 +258,17 @@ func TestBehindBalancer(t *testing.T) {
 				return fmt.Sprint(resp.StatusCode, " ", string(text)) == want
 			}
 		}
-		until(t, "ready", says("200 ok"))
+		until(t, "ready", says("", "200 ok"))
+		until(t, "ready for SIP", says("?sip", "200 ok"))
 		until(t, "drained", func() bool { return n.admin().Drain(t.Context()) == nil })
-		until(t, "not ready", says("503 failed"))
+		until(t, "not ready", says("", "503 failed"))
+
+		n = x.nodes[0]
+		until(t, "the drained node is the active server", func() bool {
+			_, err := n.Do(t.Context(), chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true}, Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n3"}}})
+			return err == nil && n.members.NoActiveServer() != nil
+		})
+		until(t, "idle", says("?sip", "503 idle\n"))
+		until(t, "ready for browsers", says("", "200 ok"))
 	})
 }

@@ -127,7 +127,7 @@ func forNodes(api http.Handler) http.Handler {
 
 // serveHTTPS serves a port that may be behind a load balancer.
 func (n *Node) serveHTTPS(ln net.Listener, h http.Handler) {
-	ready := n.health.Ready()
+	ready := n.readiness()
 	n.serveHTTP(httpd.TLS(n.proxies.Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.logger), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" { // with any method: HAProxy asks with OPTIONS
 			ready.ServeHTTP(w, r)
@@ -135,6 +135,22 @@ func (n *Node) serveHTTPS(ln net.Listener, h http.Handler) {
 		}
 		h.ServeHTTP(w, r)
 	}))
+}
+
+// readiness tells a load balancer whether to send browsers and bots here, or with ?sip new SIP clients.
+func (n *Node) readiness() http.Handler {
+	web, sip := n.health.Ready("active-servers", "connections"), n.health.Ready()
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case !r.URL.Query().Has("sip"):
+			web.ServeHTTP(w, r)
+		case n.isReady() && n.members.Idle():
+			w.Header().Set("Cache-Control", "no-store")
+			http.Error(w, "idle", http.StatusServiceUnavailable)
+		default:
+			sip.ServeHTTP(w, r)
+		}
+	})
 }
 
 func (n *Node) serveHTTP(ln net.Listener, h http.Handler) {

@@ -36,9 +36,9 @@ func Guarded(metrics prometheus.Gatherer, m *Monitor, hash [sha256.Size]byte) ht
 	})
 }
 
-// Ready returns a page that says only whether the node was ready at the last run of the checks.
-func (m *Monitor) Ready() http.Handler {
-	return answer(func(context.Context) bool { return m.ready(time.Now()) })
+// Ready returns a page that says only whether the node was ready at the last run of the checks, other than those named.
+func (m *Monitor) Ready(without ...string) http.Handler {
+	return answer(func(context.Context) bool { return m.ready(time.Now(), without...) })
 }
 
 // has reports whether a token has a hash. The hash may be that of a file or a line with the token, which has a line end.

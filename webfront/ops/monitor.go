@@ -131,11 +131,11 @@ func (m *Monitor) list(which func(error) bool) (out []string) {
 }
 
 // ready reports whether no check failed in the last run, and whether there was one lately.
-func (m *Monitor) ready(now time.Time) bool {
+func (m *Monitor) ready(now time.Time, without ...string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for i, c := range m.checks {
-		if err := m.state[i].err; failed(err) && !c.warns(err) {
+		if err := m.state[i].err; failed(err) && !c.warns(err) && !slices.Contains(without, c.Name) {
 			return false
 		}
 	}

@@ -371,7 +371,7 @@ func backups(f Facts, out *findings) {
 		switch b := m.Backup; {
 		case b == nil || b.Failing: // health tells
 		case b.Last == 0:
-			out.unknown("backup", m.Node, "the first backup to %s is not complete yet", b.To)
+			out.unknown("backup", m.Node, "this leader has not made or found a backup in %s yet", b.To)
 		case m.ClockMS/1000-b.Last > b.Every*3/2+30*60: // as the alert
 			out.bad("backup", m.Node, "the newest backup in %s is of %s: look at the log messages of the node", b.To, time.Unix(b.Last, 0).UTC().Format(time.RFC3339))
 		default:

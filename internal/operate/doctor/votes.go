@@ -100,7 +100,7 @@ func Losses(nodes []admin.NodeStatus) (out []Finding) {
 	delete(bySite, "")
 	for _, site := range slices.Sorted(maps.Keys(bySite)) {
 		left := slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool { return n.Site == site || n.State == admin.StateDown })
-		able := len(which(left, func(n admin.NodeStatus) bool { return n.Votes() && !n.Reports("vote") }))
+		able := len(which(left, func(n admin.NodeStatus) bool { return n.Votes() && !n.Reports("vote") && !n.Reports("leader") }))
 		ok, then := true, "the pool goes on"
 		switch here := bySite[site]; {
 		case able > voters/2:

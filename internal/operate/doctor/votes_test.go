@@ -9,13 +9,14 @@ import (
 	"parley/webfront/admin"
 )
 
-// A node is its site ("-": none) and marks: v votes, s stands in, l has lent its vote, i is idle, d is down.
+// A node is its site ("-": none) and marks: v votes, s stands in, l has lent its vote, i is idle, d is down, c is cut off.
 func TestVotesAndSites(t *testing.T) {
 	for pool, want := range map[string][]string{
 		"-v -v -v -":       nil,
 		"av av av":         {"true  If site a is lost, with 3 of 3 votes, nobody can chat"},
 		"av av av bi":      {"true  If site a is lost, with 3 of 3 votes, posts wait until", "true  If site b is lost, with 0 of 3 votes, the pool goes on"},
 		"av bv cvd":        {"false  If site a is lost, with 1 of 3 votes, posts wait, because", "false  If site b", "true  If site c"},
+		"avc avc bvc":      {"true  If site a", "false  If site b is lost, with 1 of 3 votes, posts wait"},
 		"avd avd bv":       {"false  If site a is lost, with 2 of 3 votes, posts wait until", "false  If site b is lost, with 1 of 3 votes, nobody can chat"},
 		"av av bv bv":      {"false  If site a is lost, with 2 of 4 votes, posts wait: choose", "false  If site b"},
 		"avi avi avi b":    {"true  If site a", "true  If site b is lost, with 0 of 3 votes, the pool goes on, but SIP clients"},
@@ -30,6 +31,8 @@ func TestVotesAndSites(t *testing.T) {
 				switch mark {
 				case 'i':
 					n.Idle = true
+				case 'c':
+					n.Problems = []string{"leader: none"}
 				case 'd':
 					n.State, n.Ready = admin.StateDown, false
 				default:

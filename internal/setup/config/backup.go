@@ -1,6 +1,7 @@
 package config
 
 import (
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -19,13 +20,17 @@ func (b *Backup) Slot(now time.Time) time.Time {
 	return now.Add(-shift).Truncate(b.Every).Add(shift)
 }
 
-func (b *Backup) check(k *checker) {
+// check checks the settings. data is the data directory of the node.
+func (b *Backup) check(k *checker, data string) {
 	b.S3.check(k, "backup.s3")
 	if !b.Scheduled() {
 		return
 	}
 	if strings.Contains(b.Dir, "s3:/") {
 		k.add("backup.dir", "name a bucket in backup.s3, and here only the directory in it")
+	}
+	if rel, err := filepath.Rel(data, b.Dir); b.S3.Endpoint == "" && filepath.IsAbs(data) && err == nil && filepath.IsLocal(rel) {
+		k.add("backup.dir", "%s is in the data directory, and would be lost with it; use another disk", b.Dir)
 	}
 	if b.Every < time.Second {
 		k.add("backup.every", "%v is out of range; use 1s or more", b.Every)

@@ -71,7 +71,7 @@ func (c *Config) Check(now time.Time) error {
 	c.checkOIDC(k)
 	c.checkTracing(k)
 	c.Files.S3.check(k, "files.s3")
-	c.Backup.check(k)
+	c.Backup.check(k, c.Data)
 	c.checkTLS(k, now)
 	return errors.Join(k.problems...)
 }

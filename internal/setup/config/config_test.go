@@ -289,6 +289,7 @@ func TestCheck(t *testing.T) {
 		"wrong backups": {func(c *config.Config) {
 			c.Backup = config.Backup{Dir: "s3://b/d", At: "2am", Keep: -1, Recipients: []string{"AGE-SECRET-KEY-1"}}
 		}, "backup.dir backup.every backup.at backup.keep backup.recipients"},
+		"backups in the data":     {func(c *config.Config) { c.Backup.Dir = filepath.Join(c.Data, "backup") }, "backup.dir"},
 		"bucket without a server": {func(c *config.Config) { c.Files.S3.Bucket = "parley" }, "files.s3.endpoint"},
 		"bucket without keys": {func(c *config.Config) {
 			c.Files.S3 = config.S3{Endpoint: "s3.test", Bucket: "Parley", SecretKeyFile: c.TLS.Cert, CAFile: "/nowhere"}

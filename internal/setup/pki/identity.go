@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/hex"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -22,13 +23,22 @@ type Identity struct {
 	files  *watched[Own]
 }
 
-// LoadIdentity reads the three files. Later files must be those of the same node.
+// LoadIdentity reads the three files. Later files must be those of the same node, and keep one of the authorities, as a start
+// on the same data directory requires.
 func LoadIdentity(caFile, certFile, keyFile string) (*Identity, error) {
-	node := ""
+	var node string
+	var trusted []string
 	files, err := watch(func(now time.Time) (Own, error) {
 		own, err := ReadOwn(node, caFile, certFile, keyFile, now)
+		if err != nil {
+			return own, err
+		}
+		next, err := Authorities(caFile)
+		if err == nil && trusted != nil && !Overlap(trusted, next) {
+			err = fmt.Errorf("%s has none of the authorities that it had, so the files are those of another pool; to replace the authority, first have both in that file on all nodes", caFile)
+		}
 		if err == nil {
-			node = own.Cert.Leaf.Subject.CommonName
+			node, trusted = own.Cert.Leaf.Subject.CommonName, next
 		}
 		return own, err
 	}, caFile, certFile, keyFile)
@@ -211,4 +221,9 @@ func Authorities(file string) (out []string, err error) {
 	}
 	slices.Sort(out)
 	return slices.Compact(out), err
+}
+
+// Overlap reports whether two results of Authorities have one in common.
+func Overlap(a, b []string) bool {
+	return slices.ContainsFunc(a, func(one string) bool { return slices.Contains(b, one) })
 }

@@ -320,3 +320,22 @@ func TestRenewalKeepsClients(t *testing.T) {
 		t.Errorf("without the chain: %v", err)
 	}
 }
+
+// A running node refuses the files of another pool. Its authority is replaced in two steps.
+func TestAnotherPool(t *testing.T) {
+	w, other := newTown(t), newTown(t)
+	ca, cert, key := w.files("n1", w.ca)
+	id, now := must(LoadIdentity(ca, cert, key)), time.Now()
+	id.files.now = func() time.Time { return now }
+	_, otherCert, otherKey := other.files("n1", other.ca)
+	put(t, cert, string(must(os.ReadFile(otherCert))))
+	put(t, key, string(must(os.ReadFile(otherKey))))
+	old, next := string(w.ca.CertPEM()), string(other.ca.CertPEM())
+	for i, authorities := range []string{next, old + next, next} {
+		put(t, ca, authorities)
+		now = now.Add(2 * reloadEvery)
+		if err := id.Err(); (err != nil) != (i == 0) || err != nil && !strings.Contains(err.Error(), "another pool") {
+			t.Errorf("step %d: %v", i, err)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"parley/internal/setup/config"
+	"parley/internal/setup/pki"
 )
 
 // Finding is a problem with a node of the directory.
@@ -22,6 +23,7 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 		out = append(out, Finding{Node: p.Nodes[0], Warning: "peers: no configuration has the present address of any node there, so the nodes do not find each other if all have moved; `parley pool renew` writes the addresses"})
 	}
 	taken, alike := map[string]string{}, map[string]map[string]string{}
+	ours, _ := pki.Authorities(p.CA()) // without them there is nothing to compare
 	var first config.Config
 	for i, n := range p.Nodes {
 		c, err := n.Load(nil)
@@ -36,6 +38,9 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 		}
 		for _, w := range c.Warnings(now) {
 			out = append(out, Finding{Node: n, Warning: w})
+		}
+		if trusted, err := pki.Authorities(c.TLS.CA); err == nil && ours != nil && !pki.Overlap(trusted, ours) {
+			out = append(out, Finding{Node: n, Warning: fmt.Sprintf("tls.ca: %s has none of the authorities in %s; is it a file of another pool?", c.TLS.CA, p.CA())})
 		}
 		alike[n.ID] = c.Alike()
 		if i == 0 {

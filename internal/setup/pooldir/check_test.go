@@ -2,6 +2,7 @@ package pooldir
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -57,5 +58,23 @@ func TestAddedNodeLacksSettings(t *testing.T) {
 		if got := p.Lacking(n); err != nil || len(got) != 1 || !strings.Contains(got[0], "n1 has: backup, tls.public_cert;") {
 			t.Error(got, err)
 		}
+	}
+}
+
+func TestFilesOfAnotherPool(t *testing.T) {
+	var pools [2]*Pool
+	for i := range pools {
+		var err error
+		if pools[i], err = Init(t.TempDir(), Options{Nodes: 1, Domain: "a.test", BasePort: 20000}, time.Now()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range []string{CAFile, "cert.pem", "key.pem"} {
+		if err := os.Rename(filepath.Join(pools[1].Dir, "n1", name), filepath.Join(pools[0].Dir, "n1", name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if found, err := pools[0].Check(time.Now()); err != nil || len(found) != 1 || !strings.Contains(found[0].Warning, "another pool") {
+		t.Error(found, err)
 	}
 }
