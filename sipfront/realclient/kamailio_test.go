@@ -1,6 +1,7 @@
 package realclient
 
 import (
+	"bufio"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/md5"
@@ -33,8 +34,32 @@ func TestKamailio(t *testing.T) {
 	if !*kamailio {
 		t.Skip("only with -kamailio: make peers")
 	}
+	t.Run("dead node", deadNode)
 	t.Run("proxy", func(t *testing.T) { behindKamailio(t, false) })
 	t.Run("registrar", func(t *testing.T) { behindKamailio(t, true) })
+}
+
+// A sign-in for which only a dead node is left gets 503, also before a probe has found that node dead.
+func deadNode(t *testing.T) {
+	dir := t.TempDir()
+	front := node{SIP: fmt.Sprint("127.0.0.1:", freePort(t)), SIPS: fmt.Sprint("127.0.0.1:", freePort(t))}
+	selfSigned(t, dir)
+	if err := os.Link(filepath.Join(dir, "front.pem"), filepath.Join(dir, "ca.pem")); err != nil {
+		t.Fatal(err)
+	}
+	p := &pool{dir: dir, nodes: []node{{SIPS: fmt.Sprint("127.0.0.1:", freePort(t))}}}
+	p.startKamailio(t, dir, front, false)
+	c, err := net.Dial("tcp", front.SIP)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	_ = c.SetDeadline(time.Now().Add(waitTime))
+	fmt.Fprintf(c, "REGISTER sip:contoso.test SIP/2.0\r\nVia: SIP/2.0/TCP %s;branch=z9hG4bK1\r\nFrom: <sip:alice@contoso.test>;tag=1;epid=1\r\n"+
+		"To: <sip:alice@contoso.test>\r\nCall-ID: 1\r\nCSeq: 1 REGISTER\r\nContent-Length: 0\r\n\r\n", c.LocalAddr())
+	if status, err := bufio.NewReader(c).ReadString('\n'); !strings.HasPrefix(status, "SIP/2.0 503 ") {
+		t.Errorf("the answer is %q, not 503: %v", status, err)
+	}
 }
 
 func behindKamailio(t *testing.T, asserting bool) {
@@ -118,9 +143,15 @@ func (p *pool) sipeOn(t *testing.T, host string, front node, transport string) *
 			defer c.mu.Unlock()
 			return strings.Join(c.all, "\n")
 		},
-		comeBack: func() { // as Pidgin does by itself
-			c.Send("connect")
-			c.Do("wait-signed-on")
+		comeBack: func() { // as Pidgin does by itself: it connects again after each network error, and only then
+			for end := time.Now().Add(waitTime); time.Now().Before(end); time.Sleep(time.Second) {
+				c.mark()
+				c.Send("connect")
+				if c.Expect(`^(signed-on$|error\tconnection\tnetwork\t)`) == "signed-on" {
+					return
+				}
+			}
+			t.Fatalf("%s is refused again and again", host)
 		}}
 }
 
