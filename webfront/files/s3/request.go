@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
+	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 )
 
 // request is about an object, or about the bucket if it has no name.
@@ -158,7 +159,9 @@ func (b *Bucket) send(ctx context.Context, r request, timer *time.Timer) (*http.
 	}
 	sum := hex.EncodeToString(r.sum[:])
 	out.Header.Set("X-Amz-Content-Sha256", sum)
-	if err := b.signer.SignHTTP(ctx, aws.Credentials{AccessKeyID: keys.AccessKey, SecretAccessKey: keys.Secret, SessionToken: keys.SessionToken},
+	// A signer that is kept would use an old secret all day: its cache goes by the access key alone.
+	signer := v4.NewSigner(func(o *v4.SignerOptions) { o.DisableURIPathEscaping = true }) // as S3 wants it
+	if err := signer.SignHTTP(ctx, aws.Credentials{AccessKeyID: keys.AccessKey, SecretAccessKey: keys.Secret, SessionToken: keys.SessionToken},
 		out, sum, "s3", b.cfg.Region, time.Now()); err != nil {
 		return nil, err
 	}

@@ -17,8 +17,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
-
 	"parley/internal/base/retry"
 )
 
@@ -50,14 +48,13 @@ type Keys struct{ AccessKey, Secret, SessionToken string }
 type Bucket struct {
 	cfg     Config
 	client  http.Client
-	signer  *v4.Signer
 	found   atomic.Pointer[Addressing] // nil: not known yet
 	failing atomic.Bool
 }
 
 // New returns a bucket. It is asked for nothing yet.
 func New(c Config) *Bucket {
-	b := &Bucket{cfg: c, signer: v4.NewSigner(func(o *v4.SignerOptions) { o.DisableURIPathEscaping = true }), // as S3 wants it
+	b := &Bucket{cfg: c,
 		client: http.Client{Transport: retry.Transport(c.Transport), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}}
 	if c.Addressing != "" || !b.ownHost() {
 		b.found.Store(new(cmp.Or(c.Addressing, InPath)))

@@ -15,6 +15,9 @@ import (
 	"testing/iotest"
 	"time"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
+	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
+
 	"parley/webfront/files/s3"
 	"parley/webfront/files/s3/s3test"
 )
@@ -177,5 +180,29 @@ func TestLargeObject(t *testing.T) {
 	}
 	if passes = 0; verify() == nil {
 		t.Error("read without any progress")
+	}
+}
+
+// A new secret for the same access key signs the next request.
+func TestNewSecret(t *testing.T) {
+	secret := ""
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		at, _ := time.Parse("20060102T150405Z", r.Header.Get("X-Amz-Date"))
+		sum := r.Header.Get("X-Amz-Content-Sha256")
+		want, _ := http.NewRequest(r.Method, "http://"+r.Host+r.RequestURI, nil)
+		want.Header.Set("X-Amz-Content-Sha256", sum)
+		err := v4.NewSigner().SignHTTP(r.Context(), aws.Credentials{AccessKeyID: "key", SecretAccessKey: strings.TrimPrefix(r.URL.Path, "/bucket/")}, want, sum, "s3", "r", at)
+		if err != nil || want.Header.Get("Authorization") != r.Header.Get("Authorization") {
+			w.WriteHeader(http.StatusForbidden)
+		}
+	}))
+	defer server.Close()
+	u, _ := url.Parse(server.URL)
+	b := s3.New(s3.Config{Endpoint: u, Bucket: "bucket", Region: "r", Transport: server.Client().Transport,
+		Keys: func() (s3.Keys, error) { return s3.Keys{AccessKey: "key", Secret: secret}, nil }})
+	for _, secret = range []string{"old", "new"} {
+		if err := b.Has(t.Context(), secret); err != nil {
+			t.Errorf("%s: %v", secret, err)
+		}
 	}
 }
