@@ -55,7 +55,7 @@ type Search struct {
 	rooms, messages       *index
 	roomsRun, messagesRun *projections.Runner
 	within                time.Duration
-	release               func()
+	release               *context.CancelFunc // a pointer, because Search is comparable since 0.2
 }
 
 // New opens the indexes in dir, creates missing ones, and follows the log until ctx ends or Close is called.
@@ -82,7 +82,7 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 		release()
 	}
 	return &Search{
-		rooms: rooms, messages: messages, within: o.Within, release: release,
+		rooms: rooms, messages: messages, within: o.Within, release: &release,
 		roomsRun: projections.Follow(ctx, src, rooms, projections.RunnerOptions{Name: "search_" + roomsName, Logger: o.Logger}),
 		messagesRun: projections.Follow(ctx, held{src, released.Done()}, messages, projections.RunnerOptions{
 			Name: "search_" + messagesName, Logger: o.Logger, MaxRun: 5 * projections.DefaultRun, Linger: o.Linger}),
