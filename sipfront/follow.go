@@ -3,6 +3,7 @@ package sipfront
 import (
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"log/slog"
 	"strings"
 
@@ -59,9 +60,14 @@ func (f *Front) follow(d *dialog, room event.RoomID, address string) {
 
 // unfollow deletes that setting, and calls done with the offset from which on it is gone. The leader is asked in any case,
 // because the setting may be on its way.
-func (f *Front) unfollow(d *dialog, room event.RoomID, done func(event.Offset)) {
+func (f *Front) unfollow(d *dialog, room event.RoomID, done func(event.Offset, error)) {
 	cmd := &chat.RemoveSetting{Category: followed, Instance: place(room)}
-	f.backend.Submit(chat.Request{Origin: f.origin(d), Command: cmd}, func(o chat.Outcome, _ error) { done(o.Offset) }) // there may be none
+	f.backend.Submit(chat.Request{Origin: f.origin(d), Command: cmd}, func(o chat.Outcome, err error) {
+		if errors.Is(err, chat.ErrNotFound) { // there was none
+			err = nil
+		}
+		done(o.Offset, err)
+	})
 }
 
 // ordinary reports whether a request comes from a client that does not know rooms.
@@ -95,7 +101,7 @@ func (c *client) comeBack(m *flow.Message, st *chat.State, user event.Principal)
 					return
 				}
 				if code := chat.AsRefusal(err).Code; code == chat.CodeForbidden || code == chat.CodeNotFound {
-					c.front.unfollow(d, id, func(event.Offset) {})
+					c.front.unfollow(d, id, func(event.Offset, error) {}) // the next registration tries again
 				}
 				c.front.end(d, event.PartClosed, "refused")
 			})

@@ -296,7 +296,11 @@ func (t *typing) leave() {
 	f := t.c.front
 	gone := func(at event.Offset) {
 		t.c.shard.after(at, func(s *shard) { s.unsubscribe(t.d, t.room) })
-		f.unfollow(t.d, t.room, func(unfollowed event.Offset) { // or a client that registers at once would be in the room again
+		f.unfollow(t.d, t.room, func(unfollowed event.Offset, err error) { // or a client that registers at once would be in the room again
+			if err != nil {
+				t.answer(err)
+				return
+			}
 			t.accept()
 			t.c.shard.after(max(at, unfollowed), func(s *shard) { s.say(t.d, "You have left the room.", s.reply) })
 		})
