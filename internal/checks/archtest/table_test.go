@@ -221,6 +221,7 @@ var table = []row{
 	{pkg: "internal/disks/*", may: []string{"all"}, never: []ban{noNode, noOperate, noIntake}},
 	{pkg: "internal/written", may: []string{"log/event"}},
 	{pkg: "internal/base/class"},
+	{pkg: "internal/base/ldapconn", may: []string{"internal/base/class"}},
 	{pkg: "internal/base/wait"},
 	{pkg: "internal/base/durable"},
 	{pkg: "internal/base/retry"},
