@@ -39,7 +39,7 @@ func Export(ctx context.Context, s *chat.State, messages History, sel Selection,
 		sel.Level = All
 	}
 	e := &exporter{s: s, messages: messages, sel: sel, w: NewWriter(emit)}
-	head := Header{Row: RowHeader, Format: Format, Version: Version, Domain: s.Domain(), PoolURI: s.PoolURI(), Offset: s.Offset(), At: s.At().String(),
+	head := Header{Domain: s.Domain(), PoolURI: s.PoolURI(), Offset: s.Offset(), At: s.At().String(),
 		Level: sel.Level, Scope: []string{}}
 	for _, id := range sel.Scope {
 		c, ok := s.Category(id)
@@ -54,7 +54,7 @@ func Export(ctx context.Context, s *chat.State, messages History, sel Selection,
 	if err := e.narrow(); err != nil {
 		return err
 	}
-	if err := e.w.put(RowHeader, head); err != nil {
+	if err := e.w.Put(&head); err != nil {
 		return err
 	}
 	for _, kind := range order {
@@ -68,7 +68,7 @@ func Export(ctx context.Context, s *chat.State, messages History, sel Selection,
 			return err
 		}
 	}
-	return e.w.end()
+	return e.w.End()
 }
 
 type exporter struct {

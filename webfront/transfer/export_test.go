@@ -2,6 +2,3 @@ package transfer
 
 // Row writes a row, for tests that make their own files.
 func (w *Writer) Row(kind string, row any) error { return w.put(kind, row) }
-
-// End writes the last row.
-func (w *Writer) End() error { return w.end() }

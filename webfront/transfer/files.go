@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"hash"
-	"io"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -58,20 +57,7 @@ func (e *exporter) pieces(ctx context.Context, f projected.File) error {
 		return err
 	}
 	defer content.Close() //nolint:errcheck // read only
-	row := File{Row: RowFile, ID: id, Room: room, Extension: f.Extension, Size: f.Size, SHA256: hex.EncodeToString(f.SHA256)}
-	buf := make([]byte, min(f.Size, pieceBytes))
-	for {
-		row.Content = buf[:min(f.Size-row.Offset, pieceBytes)]
-		if _, err := io.ReadFull(content, row.Content); err != nil {
-			return err
-		}
-		if err := e.w.put(RowFile, row); err != nil {
-			return err
-		}
-		if row.Offset += uint64(len(row.Content)); row.Offset == f.Size {
-			return nil
-		}
-	}
+	return e.w.PutFile(File{ID: id, Room: room, Extension: f.Extension, Size: f.Size, SHA256: hex.EncodeToString(f.SHA256)}, content)
 }
 
 // incoming is the file whose pieces are being read.

@@ -6,18 +6,8 @@
 package transfer
 
 import (
-	"bufio"
-	"bytes"
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"hash"
-	"io"
 	"slices"
 	"strings"
-	"unicode"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -78,19 +68,32 @@ const (
 	RowRoom          = "room"
 	RowFile          = "file"
 	RowMessage       = "message"
+	RowSource        = "source"
+	RowNote          = "note"
 	RowEnd           = "end"
 )
 
 // order is the order of the rows.
 var order = []string{RowHeader, RowUnit, RowUser, RowGroup, RowPolicy, RowGrant, RowConfiguration, RowCompliance, RowEndpoint, RowAddIn,
-	RowCategory, RowRoom, RowFile, RowMessage, RowEnd}
+	RowCategory, RowRoom, RowFile, RowMessage, RowSource, RowNote, RowEnd}
 
-// Kinds returns the kinds of rows between the first and the last row, in order.
-func Kinds() []string { return slices.Clone(order[1 : len(order)-1]) }
+// stage returns the place of a kind of rows in the order, or -1. Kinds with the same place may be mixed.
+func stage(kind string) int {
+	switch kind {
+	case RowMessage:
+		kind = RowFile
+	case RowNote:
+		kind = RowSource
+	}
+	return slices.Index(order, kind)
+}
+
+// Kinds returns the kinds of rows that an export has between the first and the last row, in order.
+func Kinds() []string { return slices.Clone(order[1:slices.Index(order, RowSource)]) }
 
 // has says which rows a level includes.
 var has = map[Level][]string{
-	All:           order[1 : len(order)-1],
+	All:           Kinds(),
 	Users:         {RowUnit, RowUser, RowGroup},
 	Categories:    {RowCategory},
 	RoomDirectory: {RowAddIn, RowRoom},
@@ -112,6 +115,8 @@ type (
 		Level   Level        `json:"level"`
 		Scope   []string     `json:"scope" doc:"names of the categories; empty: all"`
 		Since   string       `json:"start_date" doc:"only messages posted at this time or later; empty: all"`
+
+		ConvertedFrom string `json:"converted_from,omitempty" doc:"the other product, if a converter has written the file"`
 	}
 	// Unit is an organisational unit.
 	Unit struct {
@@ -242,6 +247,22 @@ type (
 		Width  uint64         `json:"width,omitempty" doc:"the same"`
 		Height uint64         `json:"height,omitempty" doc:"the same"`
 	}
+	// Source is what a converter has found of a room in its source.
+	Source struct {
+		Row      string       `json:"row"`
+		Room     event.RoomID `json:"room" doc:"an id"`
+		Messages int          `json:"messages" doc:"how many the source has: those of the file and those left out"`
+	}
+	// Note counts things that were left out or changed, for one reason.
+	Note struct {
+		Row      string       `json:"row,omitempty"`
+		Room     event.RoomID `json:"room,omitempty" doc:"an id; empty: of no room of the file"`
+		What     string       `json:"what" doc:"a noun in the singular, such as message, file or role"`
+		Reason   string       `json:"reason"`
+		Count    int          `json:"count"`
+		LeftOut  bool         `json:"left_out" doc:"false: they came in, but not as they were"`
+		Examples []string     `json:"examples,omitempty" doc:"ids or names of some"`
+	}
 	// End is the last row.
 	End struct {
 		Row    string         `json:"row"`
@@ -249,206 +270,3 @@ type (
 		SHA256 string         `json:"sha256" doc:"hexadecimal, of all bytes before this line"`
 	}
 )
-
-// Writer writes an export file.
-type Writer struct {
-	emit   func(line []byte) error
-	sum    hash.Hash
-	counts map[string]int
-}
-
-// NewWriter returns a writer that passes each line, without its end, to emit.
-func NewWriter(emit func(line []byte) error) *Writer {
-	return &Writer{emit: emit, sum: sha256.New(), counts: map[string]int{}}
-}
-
-func (w *Writer) put(kind string, row any) error {
-	b, err := encode(row)
-	if err != nil {
-		return err
-	}
-	w.sum.Write(b)
-	w.sum.Write([]byte{'\n'})
-	if kind != RowHeader {
-		w.counts[kind]++
-	}
-	return w.emit(b)
-}
-
-func (w *Writer) end() error {
-	b, err := encode(End{RowEnd, w.counts, hex.EncodeToString(w.sum.Sum(nil))})
-	if err != nil {
-		return err
-	}
-	return w.emit(b)
-}
-
-func encode(v any) ([]byte, error) {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
-		return nil, fmt.Errorf("write a row: %w", err)
-	}
-	return bytes.TrimSuffix(b.Bytes(), []byte{'\n'}), nil
-}
-
-// Reader reads an export file and checks the order and number of its rows and the hash.
-type Reader struct {
-	Header Header
-	Counts map[string]int // of the rows so far
-	Lines  uint32         // so far
-
-	in    *bufio.Reader
-	sum   hash.Hash
-	stage int
-	ended bool
-}
-
-// ErrDamaged is the class of errors about files that are incomplete, altered, or no export files.
-var ErrDamaged = errors.New("the export file is damaged")
-
-func damaged(line uint32, format string, args ...any) error {
-	return fmt.Errorf("line %d: %s: %w", line, fmt.Sprintf(format, args...), ErrDamaged)
-}
-
-// noExport is the error for a file without the header of an export. It is of the class ErrDamaged.
-type noExport struct{}
-
-func (noExport) Error() string {
-	return "this is not a file that `parley data export` has written, or its first line is damaged"
-}
-
-func (noExport) Is(class error) bool { return class == ErrDamaged }
-
-// NewReader reads the header.
-func NewReader(r io.Reader) (*Reader, error) {
-	a := &Reader{in: bufio.NewReaderSize(r, 256<<10), sum: sha256.New(), Counts: map[string]int{}}
-	b, err := a.line()
-	if err != nil {
-		return nil, err
-	}
-	if json.Unmarshal(b, &a.Header) != nil || a.Header.Row != RowHeader || a.Header.Format != Format {
-		return nil, noExport{}
-	}
-	if a.Header.Version != Version {
-		return nil, chat.Refuse(chat.CodeInvalid, "the export file has version %d of the format, and this program reads only version %d; use the version of parley that wrote it", a.Header.Version, Version)
-	}
-	a.sum.Write(b)
-	a.sum.Write([]byte{'\n'})
-	return a, nil
-}
-
-// line reads a line, without its end. The last one may lack it: some programs save text so.
-func (a *Reader) line() ([]byte, error) {
-	var b []byte
-	a.Lines++
-	for {
-		part, err := a.in.ReadSlice('\n')
-		b = append(b, part...)
-		switch {
-		case len(b) > MaxLine:
-			return nil, damaged(a.Lines, "it is longer than %d bytes", MaxLine)
-		case err == nil:
-			return b[:len(b)-1], nil
-		case errors.Is(err, bufio.ErrBufferFull):
-		case errors.Is(err, io.EOF) && len(b) > 0:
-			return b, nil
-		case errors.Is(err, io.EOF):
-			return nil, damaged(a.Lines, "the file ends too early")
-		default:
-			return nil, fmt.Errorf("read the export file: %w", err)
-		}
-	}
-}
-
-// Row is a row of the file.
-type Row struct {
-	Line  uint32
-	Kind  string
-	Value any // *Unit, *User, ...; nil if Bad has an error
-	Bad   string
-}
-
-// values makes a value for each kind of row.
-var values = map[string]func() any{
-	RowUnit: func() any { return new(Unit) }, RowUser: func() any { return new(User) }, RowGroup: func() any { return new(Group) },
-	RowPolicy: func() any { return new(Policy) }, RowGrant: func() any { return new(Grant) }, RowConfiguration: func() any { return new(Configuration) },
-	RowCompliance: func() any { return new(Compliance) }, RowEndpoint: func() any { return new(Endpoint) }, RowAddIn: func() any { return new(AddIn) },
-	RowCategory: func() any { return new(Category) }, RowRoom: func() any { return new(Room) }, RowFile: func() any { return new(File) },
-	RowMessage: func() any { return new(Message) },
-}
-
-// Next returns the next row, or io.EOF after the last one if the file is complete. An invalid row is returned with Bad,
-// so that all bad rows can be reported. Damage of the file is an error.
-func (a *Reader) Next() (Row, error) {
-	if a.ended {
-		return Row{}, io.EOF
-	}
-	b, err := a.line()
-	if err != nil {
-		return Row{}, err
-	}
-	row := Row{Line: a.Lines}
-	var head struct {
-		Row string `json:"row"`
-	}
-	if err := json.Unmarshal(b, &head); err != nil {
-		row.Bad = "it is not a JSON object: " + err.Error()
-		return row, a.take(b)
-	}
-	if head.Row == RowEnd {
-		return a.finish(b)
-	}
-	row.Kind = head.Row
-	stage := slices.Index(order, head.Row)
-	switch {
-	case stage <= 0:
-		row.Bad = fmt.Sprintf("%q is not a kind of rows", head.Row)
-	case stage < a.stage:
-		row.Bad = fmt.Sprintf("a row of kind %q comes after one of kind %q; keep the rows in the order of the export", head.Row, order[a.stage])
-	default:
-		a.stage = stage
-		row.Value = values[head.Row]()
-		d := json.NewDecoder(bytes.NewReader(b))
-		d.DisallowUnknownFields()
-		if err := d.Decode(row.Value); err != nil {
-			row.Value, row.Bad = nil, strings.TrimPrefix(err.Error(), "json: ")
-		}
-	}
-	a.Counts[head.Row]++
-	return row, a.take(b)
-}
-
-func (a *Reader) take(b []byte) error {
-	a.sum.Write(b)
-	a.sum.Write([]byte{'\n'})
-	return nil
-}
-
-// finish compares the last row with what was read.
-func (a *Reader) finish(b []byte) (Row, error) {
-	var end End
-	if err := json.Unmarshal(b, &end); err != nil {
-		return Row{}, damaged(a.Lines, "the last row: %v", err)
-	}
-	for _, kind := range order {
-		if end.Counts[kind] != a.Counts[kind] {
-			return Row{}, damaged(a.Lines, "the last row says that the file has %d rows of kind %q, but it has %d", end.Counts[kind], kind, a.Counts[kind])
-		}
-	}
-	if sum := hex.EncodeToString(a.sum.Sum(nil)); sum != end.SHA256 {
-		return Row{}, damaged(a.Lines, "wrong checksum: the rows have the SHA-256 %s, but the last row says %s", sum, end.SHA256)
-	}
-	for { // editors may add empty lines at the end
-		switch c, err := a.in.ReadByte(); {
-		case errors.Is(err, io.EOF):
-			a.ended = true
-			return Row{}, io.EOF
-		case err != nil:
-			return Row{}, fmt.Errorf("read the export: %w", err)
-		case !unicode.IsSpace(rune(c)):
-			return Row{}, damaged(a.Lines+1, "there is data after the last row")
-		}
-	}
-}
