@@ -20,7 +20,7 @@ import (
 )
 
 func (a *app) dataCmd() *cobra.Command {
-	return group("data", "Export and import users, categories, rooms and messages", a.dataExportCmd(), a.dataImportCmd())
+	return group("data", "Export and import users, categories, rooms and messages", a.dataExportCmd(), a.dataImportCmd(), a.dataConvertCmd())
 }
 
 // fileName returns the file of a verb: the argument, or --file-name as in Microsoft's cmdlets.

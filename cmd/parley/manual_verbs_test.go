@@ -29,7 +29,7 @@ const noRole = "none: it is local"
 // withoutAPI are the verbs that do not use the admin API.
 var withoutAPI = map[string]string{"sandbox": noRole, "serve": noRole, "man": noRole, "version": noRole, "config check": noRole, "config reference": noRole,
 	"pool init": noRole, "pool recover": noRole, "pool renew": noRole, "pool dns": noRole, "pool key new": noRole, "backup verify": noRole,
-	"backup restore": noRole, "drill list": noRole, "drill verify": noRole, "test message": "none: it signs in as two users"}
+	"backup restore": noRole, "data convert": noRole, "drill list": noRole, "drill verify": noRole, "test message": "none: it signs in as two users"}
 
 // verbArguments are for the verbs that ask nothing with the arguments of their usage line. A word that begins with @ is a file.
 var verbArguments = map[string]string{"user import": "@users.csv", "group import": "@names.csv", "ou import": "@names.csv", "data import": "@names.csv",

@@ -67,11 +67,14 @@ func (a *app) waits(format string, args ...any) (stop func() bool) {
 }
 
 // pass shows how many rows of one pass over a file are done. Each pass has its own bar.
-func (p *progress) pass(name string, done, rows int64) {
+func (p *progress) pass(name string, done, rows int64) { p.stage("rows, "+name, done, rows) }
+
+// stage is pass for any unit, which also tells the stages apart.
+func (p *progress) stage(name string, done, total int64) {
 	if p.now != name && p.bar != nil {
 		_ = p.bar.Finish()
 		p.bar = nil
 	}
 	p.now = name
-	p.count(done, rows, "rows, "+name)
+	p.count(done, total, name)
 }

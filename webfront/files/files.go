@@ -216,7 +216,7 @@ func (s *Service) Finish(ctx context.Context, k Key, name string) (Content, erro
 		return Content{}, errEnded
 	}
 	if u.done == nil {
-		c := Content{Size: u.size, Kind: kindOf(u.w.Reader())}
+		c := Content{Size: u.size, Kind: KindOf(u.w.Reader())}
 		if err := s.allowed(name, c.Kind); err != nil {
 			s.forget(k, u)
 			return c, err

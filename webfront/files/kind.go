@@ -30,7 +30,8 @@ type Kind struct {
 // Shown are the types of pictures that browsers show and that cannot contain scripts.
 var Shown = []string{"image/gif", "image/jpeg", "image/png", "image/webp"}
 
-func kindOf(r *io.SectionReader) Kind {
+// KindOf tells what a content is.
+func KindOf(r *io.SectionReader) Kind {
 	k := Kind{Type: "application/octet-stream"}
 	m, err := mimetype.DetectReader(r)
 	if err != nil {

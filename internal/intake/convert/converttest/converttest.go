@@ -1,0 +1,101 @@
+// Package converttest runs a conversion in tests, and reads the file that it has written.
+package converttest
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"parley/internal/intake/convert"
+	"parley/webfront/transfer"
+)
+
+// Domain is the domain that the conversions are for.
+const Domain = "contoso.test"
+
+// File is the result of a conversion, with the rows of its file.
+type File struct {
+	convert.Result
+	Units      []transfer.Unit
+	Users      []transfer.User
+	Groups     []transfer.Group
+	AddIns     []transfer.AddIn
+	Categories []transfer.Category
+	Rooms      []transfer.Room
+	Files      []transfer.File
+	Messages   []transfer.Message
+	Sources    []transfer.Source
+}
+
+// Try converts a source. If that fails, it checks that no file is left.
+func Try(t testing.TB, read convert.Source, path string) (convert.Result, error) {
+	t.Helper()
+	dir := t.TempDir()
+	res, err := convert.Run(t.Context(), read, convert.Options{From: "test", Path: path, Domain: Domain, Out: filepath.Join(dir, "out.jsonl")})
+	if left, _ := os.ReadDir(dir); err != nil && len(left) > 0 || len(left) > 1 {
+		t.Errorf("the conversion has left %v behind (%v)", left, err)
+	}
+	return res, err
+}
+
+// Convert converts a source, and fails the test unless a whole file is written.
+func Convert(t testing.TB, read convert.Source, path string) *File {
+	t.Helper()
+	res, err := Try(t, read, path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	in, err := os.Open(res.File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer in.Close() //nolint:errcheck // it was only read
+	r, err := transfer.NewReader(in)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for f := (&File{Result: res}); ; {
+		row, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return f
+		}
+		if err != nil || row.Bad != "" {
+			t.Fatalf("line %d: %s %v", row.Line, row.Bad, err)
+		}
+		f.add(row.Value)
+	}
+}
+
+func (f *File) add(row any) {
+	switch v := row.(type) {
+	case *transfer.Unit:
+		f.Units = append(f.Units, *v)
+	case *transfer.User:
+		f.Users = append(f.Users, *v)
+	case *transfer.Group:
+		f.Groups = append(f.Groups, *v)
+	case *transfer.AddIn:
+		f.AddIns = append(f.AddIns, *v)
+	case *transfer.Category:
+		f.Categories = append(f.Categories, *v)
+	case *transfer.Room:
+		f.Rooms = append(f.Rooms, *v)
+	case *transfer.File:
+		f.Files = append(f.Files, *v)
+	case *transfer.Message:
+		f.Messages = append(f.Messages, *v)
+	case *transfer.Source:
+		f.Sources = append(f.Sources, *v)
+	}
+}
+
+// Counted returns counts by "what: why".
+func Counted(counts []convert.Count) map[string]int {
+	out := map[string]int{}
+	for _, c := range counts {
+		out[c.What+": "+c.Why] = c.N
+	}
+	return out
+}
