@@ -208,3 +208,15 @@ func TestCheck(t *testing.T) {
 		t.Error("a text is taken for a certificate")
 	}
 }
+
+func TestIDs(t *testing.T) {
+	guid, sid := []byte("\x04\x03\x02\x01\x06\x05\x08\x07\x09\x0a\x0b\x0c\x0d\x0e\x0f\x10"), []byte("\x01\x02\x00\x00\x00\x00\x00\x05\x20\x00\x00\x00\x20\x02\x00\x00")
+	if got := GUID(guid) + " " + SID(sid); got != "01020304-0506-0708-090a-0b0c0d0e0f10 S-1-5-32-544" {
+		t.Error(got)
+	}
+	for n := range 16 {
+		if got := GUID(guid[:n]) + SID(sid[:n]); got != "" {
+			t.Errorf("%d bytes: %s", n, got)
+		}
+	}
+}
