@@ -15,7 +15,8 @@ import (
 type Case struct {
 	Rooms  []event.RoomID
 	People []event.Principal
-	Format string // of the files, as for Cut.In
+	During event.Tenures // narrows People, if addresses have changed
+	Format string        // of the files, as for Cut.In
 	asked  Asked
 	later  map[batch]Later
 	newer  map[batch]Later // by author
@@ -62,11 +63,14 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 		if err != nil {
 			return nil, err
 		}
+		if q.SelectedOnly && len(found) > 1 && slices.ContainsFunc(found, event.Principal.Parked) {
+			return nil, fmt.Errorf("several people have had the address %q: %q: %w", name, found, named.ErrMany)
+		}
 		c.People = append(c.People, found...)
 	}
 	slices.Sort(c.Rooms)
-	slices.Sort(c.People)
-	c.Rooms, c.People = slices.Compact(c.Rooms), slices.Compact(c.People)
+	c.Rooms = slices.Compact(c.Rooms)
+	c.People, c.During = names.Tenures(c.People...).Split()
 	if err := c.follow(ctx, src, head); err != nil {
 		return nil, err
 	}
@@ -105,11 +109,11 @@ func (c *Case) late(e *event.Envelope) {
 	in := func(posted event.Time) bool { return posted >= c.asked.Since && posted <= c.asked.Until }
 	switch v := e.Event.(type) {
 	case *event.MessageImported:
-		if key := (batch{e.Room, v.Author, e.By}); in(v.PostedAt) {
+		if key := (batch{e.Room, v.Author, e.By}); in(v.PostedAt) && (c.During.Allows(v.Author, v.PostedAt) || c.During.Has(e.By, e.At)) {
 			c.later[key] = c.later[key].and(e.At)
 		}
 	case *event.Posted:
-		if key := (batch{e.Room, e.By, e.By}); v.Replaces.Any() && in(v.Replaces.At) {
+		if key := (batch{e.Room, e.By, e.By}); v.Replaces.Any() && in(v.Replaces.At) && c.During.Allows(e.By, e.At) {
 			c.newer[key] = c.newer[key].and(e.At)
 		}
 	}
@@ -209,7 +213,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 			need.open(c.named[r]) // it was removed before, or is made later
 		}
 	}
-	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), isCase: true, full: c.Format == event.Format03}
+	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, isCase: true, full: c.Format == event.Format03}
 	if c.asked.SelectedOnly {
 		filter.from = first
 	}

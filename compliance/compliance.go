@@ -191,9 +191,7 @@ type Person struct {
 
 // Person finds a principal in the state before the present event.
 func (c Cut) Person(p event.Principal) Person {
-	out := Person{Principal: p, DisplayName: p.Address()}
-	_, isUser := strings.CutPrefix(string(p), "sip:")
-	out.Internal = !isUser || strings.HasSuffix(string(p), "@"+c.dir.state.Domain())
+	out := c.Stranger(p)
 	if u, ok := c.dir.state.User(p); ok {
 		out.Known, out.Email = true, u.Info.Email
 		out.GivenName, out.Surname, out.Company = u.Info.GivenName, u.Info.Surname, u.Info.Company
@@ -202,6 +200,12 @@ func (c Cut) Person(p event.Principal) Person {
 		}
 	}
 	return out
+}
+
+// Stranger is Person for somebody else than the account with the address: see event.MessageImported.Former.
+func (c Cut) Stranger(p event.Principal) Person {
+	_, isUser := strings.CutPrefix(string(p), "sip:")
+	return Person{Principal: p, DisplayName: p.Address(), Internal: !isUser || strings.HasSuffix(string(p), "@"+c.dir.state.Domain())}
 }
 
 // Place is a room with its data at an event.

@@ -14,6 +14,7 @@ type Filter struct {
 	categories map[event.CategoryID]bool
 	kinds      map[string]bool
 	people     map[event.Principal]bool
+	during     event.Tenures // narrows people
 	// from, unless 0, is the first event of a case that tells nothing of other events: it knows only the sessions that
 	// selected events have opened.
 	from   event.Offset
@@ -97,11 +98,11 @@ func (f *Filter) anybody() bool { return f == nil || len(f.people) == 0 }
 
 // by reports whether an event is by a person of the filter. An imported message is by its author and by who imported it.
 func (f *Filter) by(e event.Envelope) bool {
-	if f.anybody() || f.people[e.By] {
+	if f.anybody() || f.people[e.By] && f.during.Allows(e.By, e.At) {
 		return true
 	}
 	v, ok := e.Event.(*event.MessageImported)
-	return ok && f.people[v.Author]
+	return ok && f.people[v.Author] && f.during.Allows(v.Author, v.PostedAt)
 }
 
 // wants reports whether an event is for the feed. before is the state before it.

@@ -41,6 +41,7 @@ type MessageQuery struct {
 	Parts   Parts             // without effect on phrases
 	Rooms   []event.RoomID    // only in these rooms; empty: in all
 	By      []event.Principal // only by these authors; empty: by all
+	During  event.Tenures     // narrows By to the times when the addresses were those of the people; empty: always
 	From    event.Time        // at or after; 0: open
 	To      event.Time        // before; 0: open
 	Before  event.Offset      // before this offset, for the next page; 0: from the newest
@@ -133,6 +134,7 @@ func (q *MessageQuery) selection() (*selection, error) {
 		return nil, invalid("the words to find have %d bytes; the maximum is %d", len(q.Text), MaxQueryBytes)
 	}
 	s := selecting(q.Rooms, q.By)
+	s.during = q.During
 	switch q.Match {
 	case AllWords, AnyWord:
 		s.patterns = words.Patterns(q.Text, words.Part(q.Parts))

@@ -23,6 +23,7 @@ type selection struct {
 	any      bool            // one of the patterns is enough
 	rooms    map[string]bool // by their tags; empty: all
 	authors  []string        // tags; empty: all
+	during   event.Tenures   // narrows authors
 	file     bool
 	from, to event.Time // both included
 	text     []byte     // for has
@@ -94,7 +95,32 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 		c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(periodTag(s.from), after(periodTag(s.to)), visit) })
 		c.exact = false // the first and the last period have others too
 	}
+	if len(s.during) > 0 {
+		c.keepDuring(s.during)
+	}
 	return c
+}
+
+// keepDuring drops what others have written under the authors' addresses. That takes the rows, so it comes last.
+func (c *candidates) keepDuring(during event.Tenures) {
+	kept := roaring.New()
+	for _, address := range during.Addresses() {
+		one := *c
+		if one.keep(authorTag(address)); slices.Contains(during, event.Tenure{Address: address}) {
+			kept.Or(one.docs)
+		} else {
+			for it := one.docs.Iterator(); one.err == nil && it.HasNext(); {
+				doc := it.Next()
+				one.err = c.row(doc, func(_ event.Offset, r row) {
+					if during.Has(address, r.at) {
+						kept.Add(doc)
+					}
+				})
+			}
+		}
+		c.err = one.err
+	}
+	c.docs = kept
 }
 
 // keep keeps the documents with any of some terms.

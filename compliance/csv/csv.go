@@ -128,7 +128,7 @@ func (a *Adapter) guards(cut compliance.Cut) bool {
 }
 
 func (a *Adapter) row(b []byte, cut compliance.Cut, act string, x render.Act) []byte {
-	person, place := cut.Person(x.By), compliance.Place{}
+	person, place := x.Actor(cut), compliance.Place{}
 	if x.Room != "" {
 		place = x.Place(cut)
 	}

@@ -265,7 +265,7 @@ func (d *document) message(a render.Act, typ string, t text) {
 	if t.imported != 0 {
 		b, said = attr(b, "imported", t.imported.String()), t.at
 	}
-	p := d.cut.Person(a.By)
+	p := a.Actor(d.cut)
 	b = append(b, ">\n        <Sender"...)
 	b = attr(b, "UserName", p.DisplayName)
 	b = attr(b, "id", strconv.FormatInt(senderID(a.By), 10))

@@ -56,7 +56,7 @@ func (o *opened) first(e *event.Head) {
 // Opens reports whether the file context may have the label of an event. It has a body only of a room that the files describe.
 func Opens(e event.Event) bool {
 	switch e.(type) {
-	case *event.UserCreated, *event.UserChanged, *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved, *event.CategoryCreated, *event.CategoryChanged,
+	case *event.UserCreated, *event.UserChanged, *event.UserRenamed, *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved, *event.CategoryCreated, *event.CategoryChanged,
 		*event.FileUploaded, *event.MessagesPurged, *event.FeedSet, *event.FeedReceipt:
 		return true
 	}
@@ -103,6 +103,9 @@ func (n namings) follow(e *event.Head, p parts) {
 		n[string(v.User)] = x
 	case *event.UserChanged:
 		n[string(v.User)] = x
+	case *event.UserRenamed:
+		delete(n, string(v.User))
+		n[string(v.To)] = x
 	case *event.UserRemoved:
 		delete(n, string(v.User))
 	case *event.RoomCreated, *event.RoomChanged:

@@ -96,10 +96,11 @@ type Proof struct {
 // Case says what an auditor has selected, and which files have it. It need not be trusted: the events between Since and Until
 // are all in the entries, and the files must say exactly what they say about these rooms and people.
 type Case struct {
-	Rooms   []event.RoomID    `json:"rooms"`  // empty: all
-	People  []event.Principal `json:"people"` // empty: all
-	Since   event.Time        `json:"since"`  // nanoseconds since 1970; 0: from the first event
-	Until   event.Time        `json:"until"`  // 0: up to the checkpoint
+	Rooms   []event.RoomID    `json:"rooms"`            // empty: all
+	People  []event.Principal `json:"people"`           // empty: all
+	During  event.Tenures     `json:"during,omitempty"` // if addresses have changed: when those of People are selected
+	Since   event.Time        `json:"since"`            // nanoseconds since 1970; 0: from the first event
+	Until   event.Time        `json:"until"`            // 0: up to the checkpoint
 	Options map[string]string `json:"options,omitempty"`
 	Later   *CaseLater        `json:"imported_later,omitempty"`
 	Newer   *CaseLater        `json:"corrected_later,omitempty"` // messages of the case that their authors corrected or withdrew after it

@@ -192,7 +192,7 @@ func (c *comparison) reach(o event.Offset) error {
 				c.files.New = c.vouched.changes()
 			}
 			if c.proof.Case != nil {
-				c.files.Selection.People, c.files.Case = c.proof.Case.People, true
+				c.files.Selection.People, c.files.Selection.During, c.files.Case = c.proof.Case.People, c.proof.Case.During, true
 			}
 			if c.files.Settings.Adapter == "" {
 				return c.stop(FileProof, "does not name the adapter of feed %s, and the log does not either", feed)
@@ -348,7 +348,7 @@ func (s *Said) ofCase(p *Proof, e *event.Head) {
 		s.Unshown.Add(e.Kind())
 	}
 	m, ok := event.MessageOf(&e.Envelope)
-	if ok && len(c.People) > 0 && !slices.Contains(c.People, m.By) {
+	if ok && len(c.People) > 0 && !(slices.Contains(c.People, m.By) && c.During.Allows(m.By, m.At)) {
 		s.Others++
 	}
 	if ok && m.Importer == "" && m.Replaces.Any() && m.Replaces.At < c.Since {

@@ -58,6 +58,16 @@ type Act struct {
 	Replaced bool           // a removal has put a text in the place of the messages
 
 	created *event.RoomInfo // if the event creates the room
+
+	former bool // By is no longer the author's address
+}
+
+// Actor returns who did it. The act must be of the present event of the cut.
+func (a *Act) Actor(cut compliance.Cut) compliance.Person {
+	if a.former {
+		return cut.Stranger(a.By)
+	}
+	return cut.Person(a.By)
 }
 
 // Replacing says for people which message a correction replaces, or which one its author has withdrawn; "" for other messages.
@@ -91,7 +101,7 @@ func Acts(cut compliance.Cut, e event.Envelope, f func(Act)) error {
 			return nil
 		}
 		a.What, a.By, a.MessageID, a.Erased = Chat, v.Author, v.MessageID, e.Erased
-		a.PostedAt, a.Importer, a.Source = v.PostedAt, e.By, v.Source
+		a.PostedAt, a.Importer, a.Source, a.former = v.PostedAt, e.By, v.Source, v.Former
 		a.Title, a.Text, a.RTF, a.Alert, a.Links, a.Replaces = v.Title, v.Text, v.RTF, v.Alert, v.Links, v.Replaces
 	case *event.HistoryRead:
 		a.What, a.Endpoint, a.Text = Read, v.Endpoint, asked(v)
@@ -281,7 +291,7 @@ func (c *conversations) add(a Act) {
 			conv.enter(c.cut)
 		}
 	}
-	p := c.cut.Person(a.By)
+	p := a.Actor(c.cut)
 	if old := conv.People[a.By]; old == nil || *old != p { // most people have not changed since their last act
 		conv.People[a.By] = &p
 	}

@@ -5,12 +5,14 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat/named"
+	"parley/projections/chat/people"
 )
 
 // Source is the part of *log.Log that this package needs.
@@ -181,7 +183,15 @@ func (x *Index) Names(ctx context.Context, log Source, head event.Offset, of ...
 	for _, name := range of {
 		spellings = append(spellings, names.Spellings(name)...)
 	}
-	err = x.Find(1, head, All{anyOf(spellings, nameKey)}).Each(ctx, log, func(e *event.Envelope) error { names.Learn(e); return nil })
+	err = x.Find(1, head, All{anyOf(spellings, nameKey)}, All{Kinds(named.Moves()...)}).Each(ctx, log, func(e *event.Envelope) error { names.Learn(e); return nil })
+	if kinds := people.Kinds(); err == nil && slices.ContainsFunc(of, names.Moved) {
+		err = x.Find(1, head, All{Kinds(kinds...)}).Each(ctx, log, func(e *event.Envelope) error {
+			if slices.Contains(kinds, e.Kind()) {
+				names.Follow(e)
+			}
+			return nil
+		})
+	}
 	if err != nil {
 		return nil, fmt.Errorf("find the rooms and people: %w", err)
 	}

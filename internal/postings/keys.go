@@ -64,6 +64,8 @@ func keysOf(e *event.Envelope, visit func(key)) {
 		}
 	case *event.SignedOut:
 		person(v.User)
+	case *event.UserRenamed:
+		person(v.User)
 	case *event.AccountUnbound:
 		person(v.User)
 	case *event.SignInsRefused:
@@ -89,7 +91,7 @@ func anyOf[T any](list []T, keyOf func(T) key) (out Any) {
 	return out
 }
 
-// People holds for what people did, for their imported messages, and where they were signed out, unbound or refused.
+// People holds for what people did, for their imported messages, and where they were renamed, signed out, unbound or refused.
 func People(list ...event.Principal) Any {
 	return anyOf(list, func(p event.Principal) key { return hashed(tagPerson, p) })
 }

@@ -3,7 +3,6 @@ package postings
 import (
 	"context"
 	"iter"
-	"slices"
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
@@ -41,7 +40,8 @@ func (x *Index) Messages(ctx context.Context, log Log, s *chat.State, rooms []ev
 			return nil, err
 		}
 	}
-	people, in := People(q.Authors...), Rooms(rooms...)
+	authors := s.People().Find(q.Authors...)
+	people, in := People(authors.Addresses()...), Rooms(rooms...)
 	found := x.Find(before+1, min(last, s.Offset()), All{people, in, Kinds(event.KindPosted)})
 	found.Add(x.Find(1, s.Offset(), All{Dated(q.From, q.To), people, in}))
 	if found.Len()*logCost > count(s, rooms) {
@@ -50,7 +50,7 @@ func (x *Index) Messages(ctx context.Context, log Log, s *chat.State, rooms []ev
 	out := IDs{}
 	return out, found.Each(ctx, log, func(e *event.Envelope) error {
 		m, ok := event.MessageOf(e)
-		if !ok || q.From != 0 && m.At < q.From || q.To != 0 && m.At > q.To || len(q.Authors) > 0 && !slices.Contains(q.Authors, m.By) {
+		if !ok || q.From != 0 && m.At < q.From || q.To != 0 && m.At > q.To || !authors.Allows(m.By, m.At) {
 			return nil
 		}
 		if out[e.Room] == nil {

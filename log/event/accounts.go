@@ -14,6 +14,7 @@ type UserInfo struct {
 	GivenName string `json:",omitempty" hidden:"label"`
 	Surname   string `json:",omitempty" hidden:"label"`
 	Company   string `json:",omitempty" hidden:"label"`
+	ID        UserID `json:",omitempty" since:"v0.3"` // from a directory or another pool; empty: the account keeps its id, and a new one gets one from its event
 }
 
 // Code visits the fields.
@@ -26,6 +27,7 @@ func (i *UserInfo) Code(c *wire.Coder) {
 	wire.Str(c, 6, &i.GivenName)
 	wire.Str(c, 7, &i.Surname)
 	wire.Str(c, 8, &i.Company)
+	wire.Str(c, 9, &i.ID)
 }
 
 // Secret has the hashes to check a password, never the password. It is an erasable body. Sealed has all hashes, and
@@ -34,8 +36,9 @@ func (i *UserInfo) Code(c *wire.Coder) {
 type Secret struct {
 	Realm     string
 	HA1SHA256 []byte
-	HA1MD5    []byte // empty if MD5 is switched off
-	Sealed    []byte `json:",omitempty"`
+	HA1MD5    []byte    // empty if MD5 is switched off
+	Sealed    []byte    `json:",omitempty"`
+	User      Principal `json:",omitempty" since:"v0.3"` // the address that the hashes were made with, if the account was renamed since
 }
 
 // Code visits the fields.
@@ -44,6 +47,7 @@ func (s *Secret) Code(c *wire.Coder) {
 	c.Bytes(2, &s.HA1SHA256)
 	c.Bytes(3, &s.HA1MD5)
 	c.Bytes(4, &s.Sealed)
+	wire.Str(c, 5, &s.User)
 }
 
 // UserCreated creates an account.

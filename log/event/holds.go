@@ -13,9 +13,10 @@ type HoldInfo struct {
 	Rooms      []RoomID     `hidden:"label"` // messages in these rooms, or in rooms of these Categories
 	Categories []CategoryID `hidden:"label"` // the category of the room when the message was posted, or its present one
 	Authors    []Principal  `hidden:"label"`
-	From       Time         `hidden:"label"` // posted at or after
-	To         Time         `hidden:"label"` // posted at or before
-	FromOffset Offset       `hidden:"label"` // recorded by this event or a later one
+	From       Time         `hidden:"label"`                                // posted at or after
+	To         Time         `hidden:"label"`                                // posted at or before
+	FromOffset Offset       `hidden:"label"`                                // recorded by this event or a later one
+	AsOf       Time         `json:",omitempty" hidden:"label" since:"v0.3"` // Authors are the people whom the addresses meant at this time; 0: all who had them when the hold was set
 }
 
 // Code visits the fields.
@@ -27,6 +28,7 @@ func (i *HoldInfo) Code(c *wire.Coder) {
 	wire.Int(c, 5, &i.From)
 	wire.Int(c, 6, &i.To)
 	wire.Uint(c, 7, &i.FromOffset)
+	wire.Int(c, 8, &i.AsOf)
 }
 
 // HoldSet sets a legal hold or replaces its definition. It keeps existing and future messages.

@@ -36,6 +36,9 @@ const (
 	KindUserCreated Kind = 30
 	KindUserChanged Kind = 31
 	KindUserRemoved Kind = 32
+	KindUserRenamed Kind = 39
+
+	KindFormerAddressImported Kind = 48
 
 	KindGroupCreated Kind = 33
 	KindGroupChanged Kind = 34
@@ -113,6 +116,7 @@ var kinds = map[Kind]row{
 	KindUserCreated:          of[UserCreated]("user_created"),
 	KindUserChanged:          of[UserChanged]("user_changed"),
 	KindUserRemoved:          of[UserRemoved]("user_removed"),
+	KindUserRenamed:          of[UserRenamed]("user_renamed").since("v0.3"),
 	KindGroupCreated:         of[GroupCreated]("group_created"),
 	KindGroupChanged:         of[GroupChanged]("group_changed"),
 	KindGroupRemoved:         of[GroupRemoved]("group_removed"),
@@ -171,6 +175,8 @@ var kinds = map[Kind]row{
 	KindFormatRaised:         of[FormatRaised]("format_raised").since("v0.3"),
 	KindCommandKeySet:        of[CommandKeySet]("command_key_set").since("v0.3"),
 	KindVotersChosen:         of[VotersChosen]("voters_chosen").since("v0.3"),
+
+	KindFormerAddressImported: of[FormerAddressImported]("former_address_imported").since("v0.3"),
 }
 
 type row struct {

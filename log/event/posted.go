@@ -87,6 +87,7 @@ type MessageImported struct {
 
 	Replaces Replaced `json:",omitzero" since:"v0.2"`  // in a correction or a withdrawal
 	ByAdmin  bool     `json:",omitempty" since:"v0.3"` // an administrator of that pool has put this text in the place of the author's
+	Former   bool     `json:",omitempty" since:"v0.3"` // the account that has the author's address now is another person's
 }
 
 func (*MessageImported) Kind() Kind { return KindMessageImported }
@@ -100,6 +101,7 @@ func (e *MessageImported) code(c *wire.Coder) {
 	wire.Str(c, 6, &e.Source)
 	c.Sub(7, e.Replaces.Code)
 	c.Bool(8, &e.ByAdmin)
+	c.Bool(15, &e.Former)
 	e.Traits.code(c)
 }
 func (e *MessageImported) codeBody(c *wire.Coder) {

@@ -195,7 +195,7 @@ func (d *decider) sparesAdmins(c Command) error {
 		touched = []event.Principal{c.User}
 	case *ImportDirectory:
 		for i := range c.Rows {
-			touched = append(touched, event.UserPrincipal(c.Rows[i].Address))
+			touched = append(touched, event.UserPrincipal(c.Rows[i].Address), d.s.people.Account(event.UserID(c.Rows[i].ID)))
 		}
 	}
 	for _, p := range touched {

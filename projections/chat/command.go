@@ -106,6 +106,8 @@ var commands = []row{
 	command(103, admins(roles.PoolItself), (*decider).recordRefusedSignIns),
 	command(104, admins(roles.UserChange), (*decider).unbindAccount),
 
+	command(110, admins(roles.DataImport), (*decider).importFormerAddresses),
+
 	command(130, users(roles.ActAsUser), (*decider).changeMark),
 }
 

@@ -69,7 +69,7 @@ func (d *decider) correct(c *Correct) (Decision, error) {
 		return Decision{}, refuse(CodeUnavailable, "messages of the room were changed at the same time; try again")
 	case old.MessageID == 0 || old.MessageID > t.lastMessage || old.Offset == 0 || old.Offset > d.s.Offset():
 		return Decision{}, inRoom(room, CodeNotFound, "cannot correct the message: it is not in the history of the room")
-	case old.By != d.By || old.Imported:
+	case !d.s.Wrote(d.By, old.By, old.At) || old.Imported:
 		return Decision{}, refuse(CodeForbidden, "only its author can do that, and only in the pool where it was posted").Breaks("R16", d.By)
 	case old.Replaces.Withdrawn:
 		return Decision{}, refuse(CodeConflict, "its author has deleted it").Breaks("R16", d.By)

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"regexp"
@@ -46,6 +47,7 @@ type ChangeUser struct {
 	Info     event.UserInfo
 	Secret   event.Secret
 	Revision event.Offset
+	To       event.Principal // the new address, for which Secret is made; empty: it stays
 }
 
 func (m *ChangeUser) Code(c *wire.Coder) {
@@ -53,6 +55,7 @@ func (m *ChangeUser) Code(c *wire.Coder) {
 	c.Sub(2, m.Info.Code)
 	c.Sub(3, m.Secret.Code)
 	wire.Uint(c, 4, &m.Revision)
+	wire.Str(c, 5, &m.To)
 }
 
 // RemoveUser removes an account.
@@ -167,6 +170,12 @@ func (d *decider) follow(what string, p *plan.Plan, r Result) (Decision, error) 
 		return Decision{}, err
 	}
 	out := Decision{Result: r}
+	for _, was := range p.Renamed() {
+		for x := range d.s.SessionsOf(was) {
+			out.Events = append(out.Events, d.parted(&x, event.PartSignedOut))
+		}
+	}
+	out.Events = append(out.Events, d.recategorize(p, changes)...)
 	for _, e := range changes {
 		out.Events = append(out.Events, d.draft("", e))
 	}
@@ -222,8 +231,7 @@ func (d *decider) checkKnown(what string, list []event.Principal) error {
 }
 
 // putUser creates or changes an account.
-func (d *decider) putUser(what string, who event.Principal, info event.UserInfo, secret event.Secret) (Decision, error) {
-	p := plan.NewPlan(d.s.dir)
+func (d *decider) putUser(what string, p *plan.Plan, who event.Principal, info event.UserInfo, secret event.Secret) (Decision, error) {
 	if f := p.PutUser(who, info, secret); f != nil {
 		return Decision{}, faulty(what, f)
 	}
@@ -234,7 +242,7 @@ func (d *decider) createUser(c *CreateUser) (Decision, error) {
 	if d.s.dir.User(c.User) != nil {
 		return Decision{}, faulty("create the user", plan.Refuse(plan.Conflict, "D2", c.User, "%s exists already", c.User))
 	}
-	return d.putUser("create the user", c.User, c.Info, c.Secret)
+	return d.putUser("create the user", d.s.plan(), c.User, c.Info, c.Secret)
 }
 
 // changeUser replaces the fields. The sessions end of a user who is disabled, or who loses rights with a move to
@@ -248,19 +256,26 @@ func (d *decider) changeUser(c *ChangeUser) (Decision, error) {
 	if err := stale(what, "user get", c.Revision, u.Revision); err != nil {
 		return Decision{}, err
 	}
-	out, err := d.putUser(what, c.User, c.Info, c.Secret)
+	p, who, info := d.s.plan(), cmp.Or(c.To, c.User), c.Info
+	if info.ID = cmp.Or(info.ID, u.Info.ID); who != c.User {
+		if err := d.s.planRename(what, p, c.User, who); err != nil {
+			return Decision{}, err
+		}
+	}
+	out, err := d.putUser(what, p, who, info, c.Secret)
 	if err != nil || directory.NoSecret(&c.Secret) {
 		return out, err
 	}
 	// The same password again is recorded too, because it ends the user's sign-ins. In an import it is no change.
-	changed := d.draft("", &event.UserChanged{User: c.User, Info: c.Info, Secret: c.Secret})
+	changed := d.draft("", &event.UserChanged{User: who, Info: info, Secret: c.Secret})
 	out.Events = slices.DeleteFunc(out.Events, func(e event.Draft) bool { return e.Event.Kind() == event.KindUserChanged })
-	out.Events = slices.Insert(out.Events, 0, changed)
+	renamed := slices.IndexFunc(out.Events, func(e event.Draft) bool { return e.Event.Kind() == event.KindUserRenamed })
+	out.Events = slices.Insert(out.Events, renamed+1, changed)
 	return out, nil
 }
 
 func (d *decider) removeUser(c *RemoveUser) (Decision, error) {
-	p := plan.NewPlan(d.s.dir)
+	p := d.s.plan()
 	if f := p.RemoveUser(c.User); f != nil {
 		return Decision{}, faulty("remove the user", f)
 	}
@@ -277,7 +292,7 @@ func (d *decider) createGroup(c *CreateGroup) (Decision, error) {
 	if d.s.dir.Group(id) != nil {
 		return Decision{}, faulty(what, plan.Refuse(plan.Conflict, "D2", event.GroupPrincipal(id), "there is already a group with the id %s", id))
 	}
-	p := plan.NewPlan(d.s.dir)
+	p := d.s.plan()
 	if f := p.PutGroup(id, c.Info); f != nil {
 		return Decision{}, faulty(what, f)
 	}
@@ -304,7 +319,7 @@ func (d *decider) changeGroup(c *ChangeGroup) (Decision, error) {
 	if err := stale(what, "group get", c.Revision, g.Revision); err != nil {
 		return Decision{}, err
 	}
-	p := plan.NewPlan(d.s.dir)
+	p := d.s.plan()
 	f := p.PutGroup(c.ID, c.Info)
 	switch {
 	case f != nil:
@@ -341,7 +356,7 @@ func changeMembers(p *plan.Plan, c *ChangeGroup) *plan.Fault {
 }
 
 func (d *decider) removeGroup(c *RemoveGroup) (Decision, error) {
-	p := plan.NewPlan(d.s.dir)
+	p := d.s.plan()
 	if f := p.RemoveGroup(c.ID); f != nil {
 		return Decision{}, faulty("remove the group", f)
 	}
@@ -362,7 +377,7 @@ func (d *decider) createUnit(c *CreateUnit) (Decision, error) {
 }
 
 func (d *decider) putUnit(what string, id event.UnitID, info event.UnitInfo) (Decision, error) {
-	p := plan.NewPlan(d.s.dir)
+	p := d.s.plan()
 	if f := p.PutUnit(id, info); f != nil {
 		return Decision{}, faulty(what, f)
 	}
@@ -382,7 +397,7 @@ func (d *decider) changeUnit(c *ChangeUnit) (Decision, error) {
 }
 
 func (d *decider) removeUnit(c *RemoveUnit) (Decision, error) {
-	p := plan.NewPlan(d.s.dir)
+	p := d.s.plan()
 	if f := p.RemoveUnit(c.ID); f != nil {
 		return Decision{}, faulty("remove the unit", f)
 	}
@@ -393,7 +408,7 @@ func (d *decider) importDirectory(c *ImportDirectory) (Decision, error) {
 	if len(c.Rows) > MaxImportRows {
 		return Decision{}, faulty("import the directory", plan.Refuse(plan.TooLarge, "D6", "", "there are %d rows; the maximum in one command is %d", len(c.Rows), MaxImportRows))
 	}
-	p := plan.NewPlan(d.s.dir)
+	p := d.s.plan()
 	if r := badRows(len(c.Rows), bulk.Import(p, c.Rows, d.env.NewID)); r != nil {
 		return Decision{}, r
 	}
@@ -424,8 +439,8 @@ func (s *State) CheckImport(rows []ImportRow) error {
 		n++
 		return fmt.Sprintf("%s%012x", triedID, n)
 	}
-	p := plan.NewPlan(s.dir)
-	bad := bulk.Import(p, rows, newID)
+	p := s.plan()
+	bad := bulk.Check(p, rows, newID)
 	for _, b := range bad {
 		b.Fault.Text = triedIDs.ReplaceAllStringFunc(b.Fault.Text, func(id string) string { return triedName(p, id) })
 		if strings.Contains(string(b.Fault.Who), triedID) {
@@ -486,9 +501,14 @@ func (s *State) DistinguishedName(p event.Principal) string { return plan.DN(s.d
 
 // foldDirectory folds an event of accounts, groups and units.
 func (s *State) foldDirectory(e *event.Envelope, save Saver) error {
+	var name string
+	if v, ok := e.Event.(*event.UserRemoved); ok {
+		name = s.dir.User(v.User).Info.DisplayName
+	}
 	if err := s.dir.Fold(*e, save); err != nil {
 		return fmt.Errorf("%w: %w", ErrContradiction, err)
 	}
+	s.foldPeople(e, name, save)
 	if v, ok := e.Event.(*event.UserCreated); ok {
 		s.noteAccount(s.dir.User(v.User))
 	}

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/log/event"
@@ -34,6 +35,8 @@ func (s *State) Ended(user event.Principal, proven event.Offset) bool {
 func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 	switch v := e.Event.(type) {
 	case *event.UserChanged:
+		return v.User, false
+	case *event.UserRenamed:
 		return v.User, false
 	case *event.UserRemoved:
 		return v.User, false
@@ -127,9 +130,19 @@ func (s *State) stillProven(r *Request) error {
 // withEndings adds to a decision what follows from the ends of access in it.
 func (d *decider) withEndings(out Decision) (Decision, error) {
 	var users []event.Principal
+	var was map[event.Principal]event.Principal // the addresses that renamed accounts have in the state, by their new ones
 	for i := range out.Events {
-		if ev := out.Events[i].Event; ev.Kind() != event.KindUserRemoved { // everything goes with an account
-			users = append(users, d.s.endedBy(ev, false)...)
+		switch v := out.Events[i].Event.(type) {
+		case *event.UserRemoved: // everything goes with an account
+		case *event.UserRenamed:
+			if was == nil {
+				was = map[event.Principal]event.Principal{}
+			}
+			was[v.To] = cmp.Or(was[v.User], v.User)
+		case *event.UserChanged:
+			users = append(users, d.s.endedBy(&event.UserChanged{User: cmp.Or(was[v.User], v.User), Info: v.Info, Secret: v.Secret}, false)...)
+		default:
+			users = append(users, d.s.endedBy(v, false)...)
 		}
 	}
 	if len(users) == 0 {
@@ -145,10 +158,13 @@ func (d *decider) withEndings(out Decision) (Decision, error) {
 // endAccess adds the events that end the sessions of users, their tokens for the admin API, and the settings of their
 // sign-ins. The users are sorted.
 func (d *decider) endAccess(out *Decision, users []event.Principal) error {
-	parted := map[Session]bool{}
+	parted, renamed := map[Session]bool{}, map[event.Principal]bool{}
 	for _, e := range out.Events {
-		if v, ok := e.Event.(*event.Parted); ok {
+		switch v := e.Event.(type) {
+		case *event.Parted:
 			parted[Session{Room: e.Room, User: e.By, Endpoint: v.Endpoint, Node: e.Node}] = true
+		case *event.UserRenamed:
+			renamed[v.User] = true
 		}
 	}
 	for _, u := range users {
@@ -169,7 +185,7 @@ func (d *decider) endAccess(out *Decision, users []event.Principal) error {
 	}
 	for _, u := range users {
 		for p := range d.s.Settings(u) {
-			if p.Category == SignInSetting && len(out.Events) < event.MaxBatchEvents { // Fold ends the sign-ins of the others too
+			if p.Category == SignInSetting && !renamed[u] && len(out.Events) < event.MaxBatchEvents { // Fold ends the sign-ins of the others too
 				out.Events = append(out.Events, d.settingRemoved(u, p.Instance))
 			}
 		}

@@ -120,6 +120,11 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.roomRemoved(e, save)
 	case *event.UserRemoved:
 		return s.userRemoved(e, v, save)
+	case *event.UserRenamed:
+		return s.userRenamed(e, v, save)
+	case *event.FormerAddressImported:
+		s.foldPeople(e, "", save)
+		return nil
 	case *event.GroupRemoved:
 		return s.groupRemoved(e, v, save)
 	case *event.Marked:

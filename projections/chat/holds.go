@@ -96,7 +96,7 @@ func (d *decider) setHold(c *SetHold) (Decision, error) {
 		return Decision{}, changed(fmt.Sprintf("legal hold %q", c.Hold), "hold get", c.Revision, old.Revision)
 	case !active && c.Revision != 0:
 		return Decision{}, Refuse(CodeConflict, "cannot change legal hold %q: it was released after you read it; leave out the revision to set it again", c.Hold).Breaks("R13", "")
-	case active && sameHold(&old.Info, &info):
+	case active && sameHold(&old.Info, &info) && (info.AsOf == old.Info.AsOf || slices.Equal(old.People(&d.s.people), (&holds.Hold{Info: info}).People(&d.s.people))):
 		return Decision{}, nil
 	case count >= MaxHolds:
 		return Decision{}, Refuse(CodeTooLarge, "cannot set legal hold %q: there are %d active holds, which is the maximum; release one first", c.Hold, count)
@@ -313,7 +313,7 @@ func (s *State) Holds() *holds.Holds { return &s.holds }
 // Keeps returns what the active holds keep in a room.
 func (s *State) Keeps(room event.RoomID) []event.Keep {
 	if r := s.rooms.Get(room); r != nil {
-		return s.holds.Keeps(room, r.Info.Category)
+		return s.holds.KeepsOf(&s.people, room, r.Info.Category)
 	}
 	return nil
 }

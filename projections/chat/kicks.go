@@ -109,7 +109,7 @@ func (l *losing) ofUser(u event.Principal) {
 }
 
 func (l *losing) look(x *Session) {
-	if l.s.over(x) {
+	if l.s.over(x) || l.p.After(x.User) != x.User { // a rename ends all sessions
 		return
 	}
 	u, known := l.after[x.User]

@@ -390,7 +390,7 @@ func (d *decider) importMessages(c *ImportMessages) (Decision, error) {
 			bad.add(i, inRoom(c.Room, CodeInvalid, "message %d comes after message %d; sort the messages by id", m.ID, before))
 		case m.ID > last:
 			out.Events = append(out.Events, d.draft(c.Room, &event.MessageImported{MessageID: m.ID, Author: m.Author, PostedAt: m.PostedAt, Alert: m.Alert, Traits: m.Traits,
-				Story: m.Story, Source: c.Source, Text: m.Text, RTF: m.RTF, Title: m.Title, Links: m.Links, Replaces: m.Replaces, ByAdmin: m.ByAdmin}))
+				Story: m.Story, Source: c.Source, Text: m.Text, RTF: m.RTF, Title: m.Title, Links: m.Links, Replaces: m.Replaces, ByAdmin: m.ByAdmin, Former: d.s.former(m.Author, m.PostedAt)}))
 		}
 		before = max(before, m.ID)
 	}

@@ -201,7 +201,7 @@ func (s *State) Enabled(p event.Principal) bool {
 }
 
 func (s *State) enabled(u *User) bool {
-	if !u.Info.Enabled {
+	if !u.Info.Enabled || u.URI.Parked() {
 		return false
 	}
 	on, decided := s.book.Enabled(u.URI)

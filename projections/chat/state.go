@@ -9,6 +9,7 @@ import (
 	"parley/projections/chat/invites"
 	"parley/projections/chat/keys"
 	"parley/projections/chat/memory"
+	"parley/projections/chat/people"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/registry"
 	"parley/projections/chat/table"
@@ -22,6 +23,7 @@ type State struct {
 	commandKeys commandKeys
 
 	dir        *directory.Directory // accounts, groups and units
+	people     people.Book          // who had which address
 	categories table.Keyed[event.CategoryID, category]
 	rooms      table.Keyed[event.RoomID, Room]
 	tallies    table.Keyed[event.RoomID, tally]
@@ -82,6 +84,7 @@ func (h *head) code(c *wire.Coder) {
 func NewState() *State {
 	return &State{
 		dir:        directory.New(rowUser, rowGroup, rowUnit, rowMember),
+		people:     people.New(rowOwner),
 		categories: table.NewHashed(rowCategory, 0, func(g *category) event.CategoryID { return g.ID }, (*category).code),
 		rooms:      table.NewHashed(rowRoom, 0, func(r *Room) event.RoomID { return r.ID }, (*Room).code),
 		tallies:    table.NewKeyed(rowTally, 0, func(t *tally) event.RoomID { return t.room }, (*tally).code),
@@ -131,7 +134,7 @@ const ShareAfter = 50_000
 // Clone returns an independent copy in O(1). Only the owner of s may call it.
 func (s *State) Clone() *State {
 	c := *s
-	c.dir = s.dir.Copy()
+	c.dir, c.people = s.dir.Copy(), s.people.Copy()
 	c.categories = s.categories.Copy()
 	c.rooms = s.rooms.Copy()
 	c.tallies = s.tallies.Copy()

@@ -60,8 +60,9 @@ const (
 	rowEnding  byte = 51
 	rowBinding byte = 52
 	rowMark    byte = 53
+	rowOwner   byte = 54
 
-	rowLast = rowMark
+	rowLast = rowOwner
 )
 
 var (
@@ -80,6 +81,7 @@ func (s *State) tables() map[byte]table.Rows {
 		rowGrant: s.grants, rowSession: (*sessionTable)(s), rowSetting: s.settings, rowNode: s.nodes, rowKey: s.keys.Rows(),
 		rowSeen: &s.memory, rowCommandKeys: &s.commandKeys, rowSignIn: s.signIns, rowEnding: s.endings, rowBinding: s.bindings, rowMark: s.marks,
 	}
+	all[rowOwner] = s.people.Rows()
 	all[rowFeed], all[rowClock] = s.feeds.Rows()
 	all[rowInvitation], all[rowInbox] = s.box.Rows()
 	maps.Copy(all, s.book.Tables(policyRows))
@@ -139,7 +141,7 @@ func (s *State) HashInSteps(step func()) [32]byte {
 	for k, v := range s.rows() {
 		if step(); !s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
 			switch k[0] {
-			case rowSignIn, rowEnding, rowMark:
+			case rowSignIn, rowEnding, rowOwner, rowMark:
 				continue
 			case rowSetting: // without its room
 				_ = table.Decode(k, v, func(*PublishedSetting) []byte { return k }, (*PublishedSetting).code, func(p *PublishedSetting) {
@@ -194,6 +196,7 @@ func (s *State) reindex() error {
 		s.categoryNames.Set(event.FoldName(g.Info.Name), g.ID)
 		return true
 	})
+	s.people.Link(s.userText())
 	s.linkGrants()
 	s.linkSessions()
 	s.linkMarks()

@@ -22,7 +22,7 @@ import (
 const Name = "mentions"
 
 // version of the rows. Increase it when they change.
-const version = 2
+const version = 3
 
 // message is what a row of a message has.
 type message struct {
@@ -50,8 +50,8 @@ func (m *message) Code(c *wire.Coder) {
 	wire.Subs(c, 4, &m.mentions, (*mention).code)
 }
 
-// Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: nothing.
-// A name is the principal of a user. 'a', offset (8 bytes), principal: whether the account exists from then on. 'd': the pool's domain.
+// Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: its time (8 bytes).
+// A name is the principal that a user had then. 'a', offset (8 bytes), principal: whether the account exists from then on. 'd': the pool's domain.
 const (
 	rowAccount = 'a'
 	rowDomain  = 'd'
@@ -129,6 +129,8 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 		return w.Set([]byte{rowDomain}, []byte(v.Domain))
 	case *event.UserCreated:
 		return account(v.User, true)
+	case *event.UserRenamed:
+		return errors.Join(account(v.User, false), account(v.To, true))
 	case *event.UserRemoved:
 		return account(v.User, false)
 	}
@@ -177,7 +179,7 @@ func (m *Mentions) Apply(w projections.Writer, e event.Envelope) error {
 		return nil
 	}
 	for _, is := range row.mentions {
-		if err := w.Set(nameKey(is.name, e.Room, is.id), nil); err != nil {
+		if err := w.Set(nameKey(is.name, e.Room, is.id), binary.BigEndian.AppendUint64(nil, uint64(p.At))); err != nil {
 			return err
 		}
 	}
@@ -241,14 +243,29 @@ func forget(w projections.Writer, e *event.Envelope, removed func(event.MessageR
 // ErrNotRunning is returned by reads before a Store has loaded the projection.
 var ErrNotRunning = errors.New("the list of mentions is not loaded yet; try again")
 
-// Of visits the messages that mention a user, until visit returns false.
+// Of visits the messages that mention an address, until visit returns false.
 func (m *Mentions) Of(user event.Principal, visit func(event.RoomID, uint64) bool) error {
+	return m.OfPerson(event.Tenures{{Address: user}}, visit)
+}
+
+// OfPerson is Of for the addresses that somebody has had.
+func (m *Mentions) OfPerson(person event.Tenures, visit func(event.RoomID, uint64) bool) (err error) {
 	r := m.rows.Load()
 	if r == nil {
 		return ErrNotRunning
 	}
-	prefix := append(append([]byte{rowName}, user...), 0)
-	return (*r).Scan(prefix, append(slices.Clone(prefix), 0xff), func(k, _ []byte) bool {
-		return visit(event.RoomID(k[len(prefix):len(k)-9]), binary.BigEndian.Uint64(k[len(k)-8:]))
-	})
+	more := true
+	for _, user := range person.Addresses() {
+		prefix := append(append([]byte{rowName}, user...), 0)
+		err = (*r).Scan(prefix, append(slices.Clone(prefix), 0xff), func(k, v []byte) bool {
+			if len(v) == 8 && person.Has(user, event.Time(binary.BigEndian.Uint64(v))) {
+				more = visit(event.RoomID(k[len(prefix):len(k)-9]), binary.BigEndian.Uint64(k[len(k)-8:]))
+			}
+			return more
+		})
+		if err != nil || !more {
+			break
+		}
+	}
+	return err
 }

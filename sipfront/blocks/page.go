@@ -151,7 +151,8 @@ func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messa
 
 // Record is a message of the history.
 func (s Site) Record(st *chat.State, uri string, room event.RoomID, m *history.Message) xccos.Post {
-	return xccos.Post{ChanURI: uri, Author: string(m.By), Display: displayName(st, m.By), Alert: m.Alert,
+	author, name := st.Author(m.By, m.At)
+	return xccos.Post{ChanURI: uri, Author: string(author), Display: name, Alert: m.Alert,
 		ChatID: m.ID, TS: xccos.FormatTime(m.At), Text: s.with(told(m.Story, m.Title, m.Text, m.Replaces), m.Links, room, m.ID), RTF: m.RTF}
 }
 

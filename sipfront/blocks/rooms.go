@@ -15,7 +15,9 @@ import (
 func Whole(st *chat.State, r *chat.Room) xccos.ChanIB {
 	b := block(st, r)
 	b.Disabled, b.Revision = strconv.FormatBool(r.Info.Disabled), uint64(r.Revision)
-	b.Audit = &xccos.Audit{CreatedBy: string(r.CreatedBy), CreatedOn: xccos.FormatTime(r.CreatedAt), UpdatedBy: string(r.UpdatedBy),
+	creator, _ := st.Author(r.CreatedBy, r.CreatedAt)
+	updater, _ := st.Author(r.UpdatedBy, r.UpdatedAt)
+	b.Audit = &xccos.Audit{CreatedBy: string(creator), CreatedOn: xccos.FormatTime(r.CreatedAt), UpdatedBy: string(updater),
 		UpdatedOn: xccos.FormatTime(r.UpdatedAt)}
 	return b
 }

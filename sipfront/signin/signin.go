@@ -5,6 +5,7 @@ package signin
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"log/slog"
@@ -282,7 +283,11 @@ func (s *Server) checkDigest(f *Flow, r *Request, p *digest.Credentials) Answer 
 	case digest.BadURI:
 		return Answer{Status: 400, Reason: "Digest URI Differs", Cause: string(verdict)}
 	}
-	if names := passwords.Names(r.User); !slices.Contains(names, p.Username) || len(hashes.SHA256) == 1 && p.Username != names[0] {
+	if hashes.User != "" && !slices.Contains(passwords.Names(hashes.User), p.Username) {
+		return Answer{Status: 403, Reason: "Forbidden", Cause: "user_name", Code: 4012, Wrong: true,
+			Text: "The address has changed. Change your password on the chat page, or keep the earlier address as the user name"}
+	}
+	if names := passwords.Names(cmp.Or(hashes.User, r.User)); !slices.Contains(names, p.Username) || len(hashes.SHA256) == 1 && p.Username != names[0] {
 		// The name is part of the hash, and there is no stored hash for this spelling.
 		return Answer{Status: 403, Reason: "The User Name Is " + names[0], Cause: "user_name", Code: 4012,
 			Text: "Write the user name as " + names[0], Wrong: true}

@@ -171,7 +171,7 @@ type ImportRow struct {
 	Kind        string    `json:"kind" doc:"user, group or ou"`
 	Remove      bool      `json:"remove,omitempty" doc:"remove the object"`
 	Address     string    `json:"address,omitempty" doc:"of an account"`
-	ID          string    `json:"id,omitempty" doc:"GUID of a group or unit"`
+	ID          string    `json:"id,omitempty" doc:"GUID; an account that has it gets the address"`
 	Name        *string   `json:"name,omitempty"`
 	Unit        *string   `json:"unit,omitempty" doc:"distinguished name of the organisational unit; for a unit, its parent"`
 	DisplayName *string   `json:"display_name,omitempty"`

@@ -7,6 +7,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 	"parley/projections/chat/roles"
 	"parley/webfront/answer"
 	"parley/webfront/objects"
@@ -33,9 +34,10 @@ func (a *API) listHolds(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := []objects.Hold{}
-	for h := range a.Pool.State().Holds().All() {
+	s := a.Pool.State()
+	for h := range s.Holds().All() {
 		if !h.Released || r.URL.Query().Get("released") == "true" {
-			out = append(out, objects.ShowHold(h))
+			out = append(out, objects.ShowHoldIn(s, h))
 		}
 	}
 	return answer.JSON(w, http.StatusOK, out[:min(limit, len(out))])
@@ -57,11 +59,12 @@ func (a *API) getHold(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) answerHold(w http.ResponseWriter, name string) error {
-	h, ok := a.Pool.State().Holds().Hold(name)
+	s := a.Pool.State()
+	h, ok := s.Holds().Hold(name)
 	if !ok {
 		return chat.Refuse(chat.CodeNotFound, "there is no hold %q", name)
 	}
-	return answer.JSON(w, http.StatusOK, objects.ShowHold(h))
+	return answer.JSON(w, http.StatusOK, objects.ShowHoldIn(s, h))
 }
 
 func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.HoldChange) error {
@@ -77,7 +80,7 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			return err
 		}
 		return a.submit(w, r, o, cmd, func(chat.Outcome) error {
-			warnOfStrangers(w, s, cmd.Info.Authors)
+			warnOfStrangers(w, s, (&holds.Hold{Info: cmd.Info}).Authors(s.People()))
 			return a.answerHold(w, name)
 		})
 	}

@@ -144,7 +144,7 @@ const WarningHeader = "Parley-Warning"
 // whose messages are yet to be imported.
 func warnOfStrangers(w http.ResponseWriter, s *chat.State, authors []event.Principal) {
 	for _, p := range authors {
-		if _, ok := s.User(p); !ok {
+		if _, ok := s.User(p); !ok && !p.Parked() {
 			w.Header().Add(WarningHeader, fmt.Sprintf("%+q has no account in this pool; check the spelling", p.Address()))
 			return
 		}
@@ -245,10 +245,11 @@ func (a *API) messages(ctx context.Context, s *chat.State, room event.RoomID, fi
 
 // filter returns the selection's query for the texts of messages. All nodes of a pool select the same.
 func (sel *selection) filter(s *chat.State) *match.Query {
+	m := match.New(sel.query).By(s.People().Find(sel.query.Authors...))
 	if s.Uses(event.Format03) {
-		return match.New(sel.query).AsSearch()
+		return m.AsSearch()
 	}
-	return match.New(sel.query)
+	return m
 }
 
 // find returns the messages of a room that are selected.

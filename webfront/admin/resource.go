@@ -154,6 +154,9 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 			return err
 		}
 		return rs.a.submit(w, r, o, cmd, func(out chat.Outcome) error {
+			if rs.Altered != nil {
+				return rs.answer(w, r, http.StatusOK, rs.Altered(cmd), out.Offset)
+			}
 			return rs.answer(w, r, http.StatusOK, id, out.Offset)
 		})
 	}
@@ -218,6 +221,10 @@ func subject(e event.Envelope) string {
 		return string(v.Group)
 	case *event.UnitChanged:
 		return string(v.Unit)
+	case *event.UserRenamed:
+		return string(v.To)
+	case *event.UserChanged:
+		return string(v.User)
 	}
 	return ""
 }

@@ -135,16 +135,16 @@ func (f *Front) authenticate(c *call, credential string) error {
 		return err
 	}
 	st := f.cfg.Pool.State()
-	in, ok := st.SignIn(t.user, t.id())
+	in, ok := st.SignInFrom(t.user, t.id())
 	sum := t.sum()
 	if !ok || !hmac.Equal(in.SHA256, sum[:]) || in.Expired(event.Time(time.Now().UnixNano())) {
 		return errSignIn
 	}
 	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.
-	if account, _ := st.User(t.user); in.Proof != "" && in.Proof != t.proof(&account.Secret) {
+	if account, _ := st.User(in.User); in.Proof != "" && in.Proof != t.proof(&account.Secret) {
 		return errSignIn
 	}
-	c.in = in
+	c.in, c.ticket.user = in, in.User
 	return nil
 }
 

@@ -159,7 +159,7 @@ func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, er
 		case !m.Replaces.Any() && versions[m.Newest] != nil:
 			shown = c.front.edited(st, m, versions[m.Newest])
 		case m.Newest != 0:
-			shown = Message{ID: m.ID, At: m.At.UTC(), By: personOf(st, m.By), Hidden: true}
+			shown = Message{ID: m.ID, At: m.At.UTC(), By: authorOf(st, m.By, m.At), Hidden: true}
 		}
 		out = append(out, shown)
 	}

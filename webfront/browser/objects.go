@@ -21,10 +21,16 @@ type Person struct {
 
 func personOf(st *chat.State, p event.Principal) Person {
 	u, _ := st.User(p)
-	if u.Info.DisplayName == "" {
-		return Person{p.Address(), strings.TrimPrefix(p.Address(), "admin:")} // administrators have no accounts
-	}
-	return Person{p.Address(), u.Info.DisplayName}
+	return person(p, u.Info.DisplayName)
+}
+
+// authorOf returns who had an address at a time.
+func authorOf(st *chat.State, p event.Principal, at event.Time) Person {
+	return person(st.Author(p, at))
+}
+
+func person(p event.Principal, name string) Person {
+	return Person{p.Address(), cmp.Or(name, strings.TrimPrefix(p.Address(), "admin:"))} // administrators have no accounts
 }
 
 // Me is the user who has signed in, with the limits that matter to clients.
@@ -122,7 +128,7 @@ type Message struct {
 }
 
 func posted(st *chat.State, e *event.Envelope, p *event.Posted) Message {
-	return Message{ID: p.MessageID, At: e.At.UTC(), By: personOf(st, e.By), Title: p.Title, Text: p.Text, Alert: p.Alert, Files: filesOf(p.Links),
+	return Message{ID: p.MessageID, At: e.At.UTC(), By: authorOf(st, e.By, e.At), Title: p.Title, Text: p.Text, Alert: p.Alert, Files: filesOf(p.Links),
 		Replaces: p.Replaces.Original(), Withdrawn: p.Replaces.Withdrawn, Traits: p.Traits, Spans: st.Spans(p.Text, e.By, e.Offset)}
 }
 
@@ -140,8 +146,13 @@ func (f *Front) spansOf(st *chat.State, m *history.Message) []spans.Span {
 }
 
 func (f *Front) kept(st *chat.State, m *history.Message) Message {
-	out := Message{ID: m.ID, At: m.At.UTC(), By: personOf(st, m.By), Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin, Files: filesOf(m.Links),
+	out := Message{ID: m.ID, At: m.At.UTC(), By: authorOf(st, m.By, m.At), Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin, Files: filesOf(m.Links),
 		Replaces: m.Replaces.Original(), Withdrawn: m.Replaces.Withdrawn, Traits: m.Traits, Spans: f.spansOf(st, m)}
+	for i, s := range out.Spans {
+		if s.Type == spans.Mention {
+			out.Spans[i].Address = authorOf(st, event.Principal("sip:"+s.Address), m.At).Address
+		}
+	}
 	if m.Importer != "" {
 		p := personOf(st, m.Importer)
 		out.Importer = &p

@@ -40,6 +40,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		if ev.ByAdmin {
 			l.add("by_admin", true)
 		}
+		if ev.Former {
+			l.add("former", true)
+		}
 	case *event.TokenIssued: // without the hash of the token
 		l.add("token", ev.Token)
 		l.add("admin", ev.Admin)

@@ -116,6 +116,8 @@ func everyKind() []event.Event {
 		&event.AccountUnbound{User: "sip:bob@contoso.test"},
 		&event.CommandKeySet{Key: []byte("0123456789abcdef")},
 		&event.Marked{ForRoom: room, Followed: true, Opened: true, Read: 42, Skipped: []uint64{7, 40}},
+		&event.UserRenamed{User: "sip:bob@contoso.test", To: "sip:robert@contoso.test", Info: event.UserInfo{DisplayName: "Bob", Enabled: true}},
+		&event.FormerAddressImported{User: "sip:bob@contoso.test", Until: 1_600_000_000_000_000_000, ID: "00000000-0000-4000-8000-0000000000b1", DisplayName: "Bob"},
 		&event.VotersChosen{Nodes: []event.NodeID{"n1", "n2", "n3"}},
 	}
 }

@@ -110,7 +110,7 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 		}
 		q.To = min(q.To, last)
 	}
-	people, rooms, kinds := postings.People(m.users...), postings.Rooms(slices.Collect(maps.Keys(m.rooms))...), postings.Kinds(slices.Collect(maps.Keys(m.kinds))...)
+	people, rooms, kinds := postings.People(m.users.Addresses()...), postings.Rooms(slices.Collect(maps.Keys(m.rooms))...), postings.Kinds(slices.Collect(maps.Keys(m.kinds))...)
 	selected := []postings.All{{people, rooms, kinds}}
 	if m.readers != nil {
 		var followed []postings.All
@@ -176,7 +176,7 @@ type matcher struct {
 	names   *named.Names
 	learned event.Offset // up to which names has the log
 	rooms   map[event.RoomID]bool
-	users   []event.Principal
+	users   event.Tenures
 	readers *readers // nil: all events, not only reads
 	kinds   map[event.Kind]bool
 }
@@ -231,14 +231,28 @@ func (m *matcher) find(q Query) error {
 		if err != nil {
 			return err
 		}
-		m.users = append(m.users, found...)
+		m.users = append(m.users, m.names.Tenures(found...)...)
 	}
 	return nil
 }
 
-// meanwhile adds a room that gets one of the names while the log is followed.
+// meanwhile adds a room that gets one of the names while the log is followed, and follows the users to new addresses.
 func (m *matcher) meanwhile(e *event.Envelope) {
-	switch e.Event.(type) {
+	leaves := func(address event.Principal) (selected bool) {
+		for i := range m.users {
+			if t := &m.users[i]; t.Address == address && t.To == 0 {
+				t.To, selected = e.At, true
+			}
+		}
+		return selected
+	}
+	switch v := e.Event.(type) {
+	case *event.UserRenamed:
+		if leaves(v.User) {
+			m.users = append(m.users, event.Tenure{Address: v.To, From: e.At + 1})
+		}
+	case *event.UserRemoved:
+		leaves(v.User)
 	case *event.RoomCreated, *event.RoomChanged:
 		m.names.Learn(e)
 		for _, name := range m.q.Rooms {
@@ -251,7 +265,7 @@ func (m *matcher) meanwhile(e *event.Envelope) {
 }
 
 func (m *matcher) show(e *event.Envelope, emit func([]byte) error) error {
-	if m.rooms != nil && e.Offset > m.learned {
+	if e.Offset > m.learned {
 		m.meanwhile(e)
 	}
 	ofRoom := m.rooms == nil || m.rooms[e.Room]
@@ -284,21 +298,23 @@ func (m *matcher) pass(e *event.Envelope, emit func([]byte) error) error {
 	return emit(Line(e, m.domain))
 }
 
-// by reports whether one of the users acted, wrote the message that an administrator imported, was signed out, or was refused a
+// by reports whether one of the users acted, wrote the message that an administrator imported, was renamed or signed out, or was refused a
 // sign-in. postings.People must hold for these events.
 func (m *matcher) by(e *event.Envelope) bool {
-	var other event.Principal
+	other, at := event.Principal(""), e.At
 	switch v := e.Event.(type) {
 	case *event.MessageImported:
-		other = v.Author
+		other, at = v.Author, v.PostedAt
+	case *event.UserRenamed:
+		other = v.User
 	case *event.SignedOut:
 		other = v.User
 	case *event.AccountUnbound:
 		other = v.User
 	case *event.SignInsRefused:
-		return slices.Contains(m.users, e.By) || slices.ContainsFunc(v.Attempts, func(a event.Attempts) bool { return slices.Contains(m.users, a.User) })
+		return m.users.Has(e.By, at) || slices.ContainsFunc(v.Attempts, func(a event.Attempts) bool { return m.users.Has(a.User, at) })
 	}
-	return slices.Contains(m.users, e.By) || slices.Contains(m.users, other)
+	return m.users.Has(e.By, e.At) || m.users.Has(other, at)
 }
 
 // IsGUID reports whether s is a GUID in lower case.

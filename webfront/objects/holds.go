@@ -56,6 +56,12 @@ func ShowHold(h holds.Hold) Hold {
 		Released: h.Released, ReleasedBy: h.ReleasedBy, ReleasedAt: at(h.ReleasedAt), ReleaseReason: h.Why, Revision: h.Revision}
 }
 
+// ShowHoldIn is ShowHold with the addresses that the authors have in a state.
+func ShowHoldIn(s *chat.State, h holds.Hold) Hold {
+	h.Info.Authors = h.Authors(s.People())
+	return ShowHold(h)
+}
+
 // filled returns an empty list for nil.
 func filled[T any](list []T) []T { return append([]T{}, list...) }
 
@@ -78,6 +84,9 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 		var err error
 		if i.Authors, err = Authors(s, *c.UserURI); err != nil { // also for removed accounts, because their messages exist
 			return nil, err
+		}
+		if i.AsOf = 0; len(i.Authors) > 0 && s.Uses(event.Format03) {
+			i.AsOf = s.At()
 		}
 	}
 	for _, t := range []struct {

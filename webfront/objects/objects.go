@@ -92,6 +92,7 @@ type Resource[V, J, C any, P Changer[C]] struct {
 	Alter                       func(s *chat.State, o V, c *C, revision event.Offset) (chat.Command, error)
 	Drop                        func(o V, q url.Values) (chat.Command, error)
 	Made                        func(s *chat.State, c *C, out chat.Result) string // id of the new object
+	Altered                     func(chat.Command) string                         // id of the object after a command of Alter; nil: ID finds it
 }
 
 // bare removes the pool from an identity in Microsoft's form POOL\NAME.

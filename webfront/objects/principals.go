@@ -127,8 +127,11 @@ func Address(s *chat.State, name string) (event.Principal, error) {
 	return p, nil
 }
 
-// Author reads who wrote messages: what Address takes, or the display name of one account.
+// Author reads who wrote messages: what Address takes, or the id or display name of one person, who may have left.
 func Author(s *chat.State, name string) (event.Principal, error) {
+	if p := s.People().Name(event.UserID(Lower(name))); p != "" {
+		return p, nil
+	}
 	p, err := Address(s, name)
 	if _, known := s.User(p); known || strings.ContainsAny(name, "@:") {
 		return p, err
@@ -137,6 +140,13 @@ func Author(s *chat.State, name string) (event.Principal, error) {
 	for u := range s.Users() {
 		if want := plainName(name); want != "" && plainName(u.Info.DisplayName) == want {
 			found = append(found, u.URI)
+		}
+	}
+	if want := plainName(name); want != "" && len(found) == 0 {
+		for o := range s.People().Former() {
+			if plainName(o.Name) == want && !slices.Contains(found, s.People().Name(o.ID)) {
+				found = append(found, s.People().Name(o.ID))
+			}
 		}
 	}
 	switch len(found) {

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"slices"
@@ -15,29 +16,33 @@ import (
 
 // User is an account in the API, without its password.
 type User struct {
-	User                 event.Principal `json:"user"`
-	DisplayName          string          `json:"display_name"`
-	Email                string          `json:"email"`
-	EnablePersistentChat bool            `json:"enable_persistent_chat" doc:"setting of the account; a policy may still forbid persistent chat"`
-	MayChat              bool            `json:"may_chat" doc:"may use persistent chat, according to the account and the policy that applies"`
-	Policy               event.Scope     `json:"policy" doc:"policy that is granted to the user; empty: none"`
-	PasswordSet          bool            `json:"password_set"`
-	OIDCIssuer           string          `json:"oidc_issuer,omitempty" doc:"OpenID Connect service to whose user the account is bound"`
-	OIDCSubject          string          `json:"oidc_subject,omitempty" doc:"that user"`
-	Name                 string          `json:"name" doc:"relative name in the unit"`
-	GivenName            string          `json:"given_name"`
-	Surname              string          `json:"surname"`
-	Company              string          `json:"company"`
-	Unit                 string          `json:"unit" doc:"distinguished name of the organisational unit; empty: the top"`
-	MemberOf             []Who           `json:"member_of" doc:"groups, directly"`
-	DistinguishedName    string          `json:"distinguished_name"`
-	Revision             event.Offset    `json:"revision"`
+	User                 event.Principal   `json:"user"`
+	ID                   event.UserID      `json:"id" doc:"stays when the address changes; that of the directory, if the account is from one"`
+	FormerAddresses      []event.Principal `json:"former_addresses,omitempty" doc:"of this person, the earliest first"`
+	EarlierOwners        []event.Principal `json:"earlier_owners,omitempty" doc:"other people who have had this address"`
+	DisplayName          string            `json:"display_name"`
+	Email                string            `json:"email"`
+	EnablePersistentChat bool              `json:"enable_persistent_chat" doc:"setting of the account; a policy may still forbid persistent chat"`
+	MayChat              bool              `json:"may_chat" doc:"may use persistent chat, according to the account and the policy that applies"`
+	Policy               event.Scope       `json:"policy" doc:"policy that is granted to the user; empty: none"`
+	PasswordSet          bool              `json:"password_set"`
+	OIDCIssuer           string            `json:"oidc_issuer,omitempty" doc:"OpenID Connect service to whose user the account is bound"`
+	OIDCSubject          string            `json:"oidc_subject,omitempty" doc:"that user"`
+	Name                 string            `json:"name" doc:"relative name in the unit"`
+	GivenName            string            `json:"given_name"`
+	Surname              string            `json:"surname"`
+	Company              string            `json:"company"`
+	Unit                 string            `json:"unit" doc:"distinguished name of the organisational unit; empty: the top"`
+	MemberOf             []Who             `json:"member_of" doc:"groups, directly"`
+	DistinguishedName    string            `json:"distinguished_name"`
+	Revision             event.Offset      `json:"revision"`
 }
 
 // UserChange is the body of POST and PATCH. Missing fields stay as they are. A new account is enabled by default, and
 // cannot sign in with a password until it has one.
 type UserChange struct {
 	User                 *string `json:"user,omitempty" doc:"POST only: SIP address, or a name in the pool's domain"`
+	Address              *string `json:"address,omitempty" doc:"PATCH only: the new address of the same person"`
 	DisplayName          *string `json:"display_name,omitempty"`
 	Email                *string `json:"email,omitempty"`
 	EnablePersistentChat *bool   `json:"enable_persistent_chat,omitempty"`
@@ -56,7 +61,7 @@ const MaxPassword = 1024
 // Users is a type of object.
 func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 	return &Resource[chat.User, User, UserChange, *UserChange]{
-		Path: "/users", Key: "user", Noun: "user", Identity: "SIP address, or a name in the pool's domain",
+		Path: "/users", Key: "user", Noun: "user", Identity: "SIP address, a name in the pool's domain, or id",
 		Read: roles.UserRead, Create: roles.UserChange, Change: roles.UserChange, Remove: roles.UserChange,
 		Lists: "Accounts, by address", Makes: "Create an account", Alters: "Change an account; a disabled user leaves all rooms",
 		Drops: "Remove an account with its sessions and roles", AsObjects: true,
@@ -74,8 +79,8 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		Revision: func(u chat.User) event.Offset { return u.Revision },
 		Show:     showUser,
 		Make: func(s *chat.State, c *UserChange) (chat.Command, error) {
-			if c.User == nil {
-				return nil, chat.Refuse(chat.CodeInvalid, "a new user needs a SIP address")
+			if c.User == nil || c.Address != nil {
+				return nil, chat.Refuse(chat.CodeInvalid, "a new user needs a SIP address, in the field user")
 			}
 			u, err := Address(s, *c.User)
 			if err != nil {
@@ -93,19 +98,54 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		},
 		Alter: func(s *chat.State, u chat.User, c *UserChange, revision event.Offset) (chat.Command, error) {
 			if c.User != nil {
-				return nil, chat.Refuse(chat.CodeInvalid, "an address cannot be changed; create a new user").About(u.URI)
+				return nil, chat.Refuse(chat.CodeInvalid, "the field user is for new accounts; give a new address as address").About(u.URI)
 			}
-			info, secret, err := env.account(s, c, u.URI, u.Info)
-			return &chat.ChangeUser{User: u.URI, Info: info, Secret: secret, Revision: revision}, err
+			to, err := newAddress(s, u.URI, c.Address)
+			if err != nil {
+				return nil, err
+			}
+			info, secret, err := env.account(s, c, cmp.Or(to, u.URI), u.Info)
+			return &chat.ChangeUser{User: u.URI, To: to, Info: info, Secret: secret, Revision: revision}, err
 		},
-		Drop: func(u chat.User, _ url.Values) (chat.Command, error) { return &chat.RemoveUser{User: u.URI}, nil },
+		Altered: func(c chat.Command) string { return string(cmp.Or(c.(*chat.ChangeUser).To, c.(*chat.ChangeUser).User)) },
+		Drop:    func(u chat.User, _ url.Values) (chat.Command, error) { return &chat.RemoveUser{User: u.URI}, nil },
 	}
+}
+
+// newAddress reads the address that an account is to get, "" if it keeps its own.
+func newAddress(s *chat.State, old event.Principal, text *string) (event.Principal, error) {
+	if text == nil {
+		return "", nil
+	}
+	to, err := Address(s, *text)
+	if err != nil || to == old {
+		return "", err
+	}
+	return to, s.MayRename() // asked here too, because a leader of version 0.2 would ignore the address
+}
+
+// past returns the other addresses of an account, and the other owners of its address.
+func past(s *chat.State, u event.Principal) (addresses, owners []event.Principal) {
+	book := s.People()
+	for _, o := range book.Addresses(book.ID(u)) {
+		if o.Address != u && !slices.Contains(addresses, o.Address) {
+			addresses = append(addresses, o.Address)
+		}
+	}
+	for _, o := range book.Owners(u) {
+		if other := book.Name(o.ID); other != u && !slices.Contains(owners, other) {
+			owners = append(owners, other)
+		}
+	}
+	return addresses, owners
 }
 
 func showUser(v View, u chat.User) User {
 	s := v.State
 	bound, _ := s.Binding(u.URI)
-	return User{User: u.URI, OIDCIssuer: bound.Issuer, OIDCSubject: bound.Subject, DisplayName: u.Info.DisplayName, Email: u.Info.Email, EnablePersistentChat: u.Info.Enabled,
+	addresses, owners := past(s, u.URI)
+	return User{User: u.URI, ID: s.People().ID(u.URI), FormerAddresses: addresses, EarlierOwners: owners,
+		OIDCIssuer: bound.Issuer, OIDCSubject: bound.Subject, DisplayName: u.Info.DisplayName, Email: u.Info.Email, EnablePersistentChat: u.Info.Enabled,
 		MayChat: s.Enabled(u.URI), Policy: s.Policies().Granted(u.URI), PasswordSet: !directory.NoSecret(&u.Secret),
 		Name: u.Info.Name, GivenName: u.Info.GivenName, Surname: u.Info.Surname, Company: u.Info.Company,
 		Unit: unitName(s, u.Info.Unit), MemberOf: v.list(s.Directory().MemberOf(u.URI)),
@@ -113,6 +153,9 @@ func showUser(v View, u chat.User) User {
 }
 
 func findUser(s *chat.State, identity string) (chat.User, error) {
+	if u, ok := s.UserByID(event.UserID(Lower(identity))); ok {
+		return u, nil
+	}
 	p, err := Address(s, identity)
 	if err != nil {
 		return chat.User{}, err

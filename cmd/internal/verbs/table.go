@@ -260,10 +260,12 @@ func directory() []Verb {
 	unit := func(what string) Option {
 		return Option{Name: "unit", Value: "DN", Help: "put the " + what + " into this organisational unit; \"\" for none"}
 	}
-	out := object{word: "user", noun: "user", arg: "ADDRESS", find: "SIP address, or a name in the pool's domain", path: "/users", nameKey: "user", nameFlag: "identity",
+	out := object{word: "user", noun: "user", arg: "ADDRESS", find: "SIP address, a name in the pool's domain, or id", path: "/users", nameKey: "user", nameFlag: "identity",
 		read: roles.UserRead, create: roles.UserChange,
 		makes: "Make an account", shows: "Show an account, or all that match the filters", alters: "Change an account", drops: "Remove an account with its sessions and roles", question: "Remove user %s, with all roles?",
-		long: map[string]string{"set": "A password, even the same one again, ends all sign-ins, tokens and connections of the user at once. So does taking chat from the user.",
+		long: map[string]string{"set": "A password, even the same one again, ends all sign-ins, tokens and connections of the user at once. So does taking chat from the user.\n\n" +
+			"With --address the person keeps roles, groups, marks, holds, tokens and messages, and signs in again. SIP Digest needs the earlier\n" +
+			"address as its user name until the password is set again.",
 			"new": "An account without a password cannot sign in with Digest or NTLM. An address without a domain gets the pool's domain."},
 		body: objects.UserChange{},
 		fields: []Option{
@@ -273,6 +275,7 @@ func directory() []Verb {
 			{Name: "common-name", Field: "name", Value: "NAME", Help: "name of the account in its organisational unit (the CN of its distinguished name)"}, {Name: "given-name", Value: "NAME", Help: "given name"},
 			{Name: "surname", Value: "NAME", Help: "surname"}, {Name: "company", Value: "NAME", Help: "company"}, unit("account"), asObject,
 		},
+		onSet: []Option{{Name: "address", Value: "ADDRESS", Help: "new address of the same person"}},
 		onGet: append(query(Option{Name: "filter", Value: "WORDS", Help: "only users with these words in their address or display name"}, Option{Name: "member-of", Value: "PRINCIPAL", Help: "only direct and indirect members of this group (its name), unit (its distinguished name) or domain (domain:NAME)"},
 			Option{Name: "policy", Value: "NAME", Help: "only users with this policy"}, Option{Name: "enabled", Kind: Flag, Help: "only users who may use chat rooms; --enabled=false: only users who may not"}), both(asObject)),
 		columns: []Column{{"USER", "user"}, {"NAME", "display_name"}, {"EMAIL", "email"}, {"CHAT", "may_chat"}, {"POLICY", "policy"}, {"PASSWORD", "password_set"}},

@@ -109,7 +109,7 @@ func (c *Cut) acts(e *event.Head) []act {
 		a.replaces = v.Replaces
 		a.erased, a.lost = e.Erased, c.lost[e.Offset]
 	case *event.MessageImported:
-		a.what, a.by, a.id, a.alert = chat, c.scene.person(v.Author), v.MessageID, v.Alert
+		a.what, a.by, a.id, a.alert = chat, c.scene.author(v), v.MessageID, v.Alert
 		a.says(v.Title, v.Text, v.RTF, v.Links)
 		a.replaces = v.Replaces
 		a.erased, a.lost = e.Erased, c.lost[e.Offset]

@@ -42,6 +42,9 @@ func (s *Scene) Follow(e *event.Head) {
 		s.people[v.User] = v.Info
 	case *event.UserChanged:
 		s.people[v.User] = v.Info
+	case *event.UserRenamed:
+		delete(s.people, v.User)
+		s.people[v.To] = v.Info
 	case *event.UserRemoved:
 		delete(s.people, v.User)
 	case *event.RoomCreated:
@@ -113,8 +116,17 @@ type person struct {
 	internal bool
 }
 
-func (s *Scene) person(p event.Principal) person {
-	u := s.people[p]
+func (s *Scene) person(p event.Principal) person { return s.personWith(p, s.people[p]) }
+
+// author returns the author of an imported message.
+func (s *Scene) author(v *event.MessageImported) person {
+	if v.Former {
+		return s.personWith(v.Author, event.UserInfo{})
+	}
+	return s.person(v.Author)
+}
+
+func (s *Scene) personWith(p event.Principal, u event.UserInfo) person {
 	return person{u, p, cmp.Or(u.DisplayName, p.Address()), !strings.HasPrefix(string(p), "sip:") || strings.HasSuffix(string(p), "@"+s.domain)}
 }
 
@@ -150,11 +162,13 @@ type Selection struct {
 	Categories []event.CategoryID // or in rooms that were in these categories
 	Kinds      []string           // only these kinds
 	People     []event.Principal  // only what they did, wrote or imported
+	During     event.Tenures      // if not empty: only while they had these addresses
 }
 
 // Equal reports whether two selections are the same. Names do not matter.
 func (x *Selection) Equal(y *Selection) bool {
-	return slices.Equal(x.Rooms, y.Rooms) && slices.Equal(x.Categories, y.Categories) && slices.Equal(x.Kinds, y.Kinds) && slices.Equal(x.People, y.People)
+	return slices.Equal(x.Rooms, y.Rooms) && slices.Equal(x.Categories, y.Categories) && slices.Equal(x.Kinds, y.Kinds) && slices.Equal(x.People, y.People) &&
+		slices.Equal(x.During, y.During)
 }
 
 // called returns a name with the id, or the id alone if the name is not known.
@@ -183,11 +197,33 @@ func (x *Selection) Describe(s *Scene) string {
 	if len(x.People) > 0 {
 		var who []string
 		for _, p := range x.People {
-			who = append(who, p.Address())
+			who = append(who, p.Address()+x.periods(p))
 		}
 		out = append(out, "by "+strings.Join(who, " or "))
 	}
 	return strings.Join(out, " and only ")
+}
+
+// periods says in words when an address is selected; "": always.
+func (x *Selection) periods(p event.Principal) string {
+	var all []string
+	for _, t := range x.During {
+		switch {
+		case t.Address != p:
+		case t.Always():
+			return ""
+		case t.From == 0:
+			all = append(all, "until "+t.To.String())
+		case t.To == 0:
+			all = append(all, "from "+t.From.String())
+		default:
+			all = append(all, "from "+t.From.String()+" until "+t.To.String())
+		}
+	}
+	if len(x.During) == 0 {
+		return ""
+	}
+	return " (" + cmp.Or(strings.Join(all, ", and "), "never") + ")"
 }
 
 func (x *Selection) anywhere() bool { return len(x.Rooms)+len(x.Categories) == 0 }
@@ -203,11 +239,11 @@ func (x *Selection) kind(k event.Kind) bool {
 
 // cutOff returns the selected sessions that the loss or the restart of a node ends.
 func (x *Selection) cutOff(s *Scene, e *event.Head) []session {
-	return slices.DeleteFunc(s.cutOff(e), func(y session) bool { return !x.room(s, y.room) || !x.person(y.user) })
+	return slices.DeleteFunc(s.cutOff(e), func(y session) bool { return !x.room(s, y.room) || !x.person(y.user, e.At) })
 }
 
-func (x *Selection) person(p event.Principal) bool {
-	return len(x.People) == 0 || slices.Contains(x.People, p)
+func (x *Selection) person(p event.Principal, at event.Time) bool {
+	return len(x.People) == 0 || slices.Contains(x.People, p) && x.During.Allows(p, at)
 }
 
 // has reports whether the archive has an event. s is the scene before it.
@@ -217,7 +253,7 @@ func (x *Selection) has(s *Scene, e *event.Head) bool {
 	case *event.NodeLost, *event.NodeStarted: // they end sessions, which counts as parted
 		return kind && x.anywhere() && len(x.People) == 0 || (kind || x.kind(event.KindParted)) && len(x.cutOff(s, e)) > 0
 	}
-	if m, ok := event.MessageOf(&e.Envelope); !x.person(e.By) && (!ok || !x.person(m.By)) {
+	if m, ok := event.MessageOf(&e.Envelope); !x.person(e.By, e.At) && (!ok || !x.person(m.By, m.At)) {
 		return false
 	}
 	switch v := e.Event.(type) {

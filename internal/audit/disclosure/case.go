@@ -115,7 +115,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	asked, texts := c.Asked(), c.file(proof.FileTexts)
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
-		about:  proof.Case{Rooms: c.Rooms, People: c.People, Since: asked.Since, Until: asked.Until}}
+		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until}}
 	w.index = asked.Index
 	w.signed = map[string]hash.Hash{proof.FileEntries: w.entries.to.hash, proof.FileContext: w.context.to.hash}
 	for _, o := range c.Settings.Options {

@@ -126,6 +126,9 @@ func (v *vouching) tell(cut compliance.Cut, e *event.Envelope, people []event.Pr
 		delete(v.people, x.User)
 	case *event.UserChanged:
 		delete(v.people, x.User)
+	case *event.UserRenamed:
+		delete(v.people, x.User)
+		delete(v.people, x.To)
 	case *event.UserRemoved:
 		delete(v.people, x.User)
 	case *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved:

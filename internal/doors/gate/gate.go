@@ -127,7 +127,7 @@ func (g Gate) About(ctx context.Context, room event.RoomID, id uint64) (*history
 		return nil, err
 	}
 	m := &list[0]
-	if m.By != g.who.By || m.ByAdmin || m.Importer != "" {
+	if !g.pool.State().Wrote(g.who.By, m.By, m.At) || m.ByAdmin || m.Importer != "" {
 		m.DropBody()
 	}
 	return m, nil

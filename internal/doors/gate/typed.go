@@ -78,7 +78,8 @@ func (a *Asked) Recorded() event.Query {
 	return q
 }
 
-// authors returns whom names mean: the account with such an address, or else all with these words in their names. The address
+// authors returns whom names mean: the account with such an address, or else all with these words in their names, also those who have left.
+// The address
 // always counts, because imported messages may be by people without an account. It stops after more than chat.MaxAuthors.
 func authors(st *chat.State, names []string) (out []event.Principal) {
 	var wanted [][]words.Pattern
@@ -97,13 +98,24 @@ func authors(st *chat.State, names []string) (out []event.Principal) {
 			out = append(out, p)
 		}
 	}
+	called := func(name string) bool {
+		folded := []byte(words.Fold(name))
+		return slices.ContainsFunc(wanted, func(all []words.Pattern) bool { return words.Finds(all, false, folded) })
+	}
 	for u := range st.Users() {
 		if len(wanted) == 0 || len(out) > chat.MaxAuthors {
 			break
 		}
-		name := []byte(words.Fold(u.Info.DisplayName))
-		if slices.ContainsFunc(wanted, func(all []words.Pattern) bool { return words.Finds(all, false, name) }) {
+		if called(u.Info.DisplayName) {
 			out = append(out, u.URI)
+		}
+	}
+	for o := range st.People().Former() {
+		if len(wanted) == 0 || len(out) > chat.MaxAuthors {
+			break
+		}
+		if called(o.Name) {
+			out = append(out, st.People().Name(o.ID))
 		}
 	}
 	return out

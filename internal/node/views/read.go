@@ -78,6 +78,7 @@ func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids 
 
 // find asks the search index. The error of an answer that may lack hits is a *gate.Incomplete.
 func (v *Views) find(ctx context.Context, q search.MessageQuery, visible func(event.RoomID) bool) (search.Result, error) {
+	q.By, q.During = v.State().People().Find(q.By...).Split()
 	res, err := v.Search.Find(ctx, q, visible)
 	if err == nil && (res.Behind || res.TimeOver) {
 		return res, &gate.Incomplete{Behind: res.Behind, Next: res.Next}
@@ -146,5 +147,5 @@ func (v *Views) MentionsOf(user event.Principal, visit func(event.RoomID, uint64
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	return errors.Join(v.Mentions.WaitFor(ctx, at), v.Mentions.Rows.Of(user, visit))
+	return errors.Join(v.Mentions.WaitFor(ctx, at), v.Mentions.Rows.OfPerson(v.State().People().Find(user), visit))
 }

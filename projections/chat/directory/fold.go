@@ -31,7 +31,7 @@ func (u *Unit) code(c *wire.Coder) {
 // Folds reports whether Fold handles an event.
 func Folds(e event.Event) bool {
 	switch e.(type) {
-	case *event.UserCreated, *event.UserChanged, *event.UserRemoved, *event.GroupCreated, *event.GroupChanged,
+	case *event.UserCreated, *event.UserChanged, *event.UserRenamed, *event.UserRemoved, *event.GroupCreated, *event.GroupChanged,
 		*event.GroupRemoved, *event.UnitCreated, *event.UnitChanged, *event.UnitRemoved:
 		return true
 	}
@@ -57,6 +57,8 @@ func (d *Directory) Fold(e event.Envelope, save table.Saver) error {
 			u.Secret = old.Secret
 		}
 		return d.putUser(save, old, u)
+	case *event.UserRenamed:
+		return d.renameUser(save, v, e.Offset)
 	case *event.UserRemoved:
 		return d.removeUser(save, v.User, e.Offset)
 	case *event.GroupCreated:
@@ -151,6 +153,35 @@ func (d *Directory) putUser(save table.Saver, old *User, u User) error {
 	}
 	d.move(u.URI, was.Info.Unit, u.Info.Unit, was.Info.Name, u.Info.Name)
 	d.users.Put(save, &u)
+	return nil
+}
+
+// renameUser moves an account with its number, its password and its memberships.
+func (d *Directory) renameUser(save table.Saver, v *event.UserRenamed, at event.Offset) error {
+	old := d.users.Get(v.User)
+	if old == nil || d.users.Get(v.To) != nil {
+		return fmt.Errorf("there is no user %s, or user %s exists already", v.User, v.To)
+	}
+	u := User{URI: v.To, Info: v.Info, Secret: old.Secret, Revision: at}
+	if _, _, err := d.place(&u.Info.Unit); err != nil {
+		return err
+	}
+	if u.Secret.User == v.To {
+		u.Secret.User = ""
+	} else if u.Secret.User == "" && !NoSecret(&u.Secret) {
+		u.Secret.User = v.User
+	}
+	groups := d.MemberOf(v.User)
+	if err := d.removeUser(save, v.User, at); err != nil {
+		return err
+	}
+	d.addresses.Set(v.To, at, true)
+	if err := d.putUser(save, &User{number: old.number, in: []Ref{d.Intern(event.DomainPrincipal(Domain(v.To)))}}, u); err != nil {
+		return err
+	}
+	for _, g := range groups {
+		d.addMember(save, g, v.To)
+	}
 	return nil
 }
 

@@ -201,6 +201,21 @@ func (b *Box) DropUser(user event.Principal, save table.Saver) {
 	b.inboxes.Remove(save, user)
 }
 
+// Rename moves the invitations and counters of an account to its new address.
+func (b *Box) Rename(from, to event.Principal, save table.Saver) {
+	all, box := b.Of(from, 0), b.inbox(from)
+	b.DropUser(from, save)
+	b.DropUser(to, save) // an address can have been invited before it had an account
+	for _, i := range all {
+		i.User = to
+		b.rows.Put(save, &i)
+		b.byRoom.Set(&i)
+	}
+	if box.user = to; box.last != 0 {
+		b.inboxes.Put(save, &box)
+	}
+}
+
 func (i *Invitation) code(c *wire.Coder) {
 	wire.Str(c, 1, &i.User)
 	wire.Str(c, 2, &i.Room)

@@ -18,6 +18,7 @@ import (
 // Query is a query prepared for many messages.
 type Query struct {
 	q          event.Query
+	during     event.Tenures       // narrows the authors
 	literal    []string            // the words between blanks, or the text as one phrase
 	indexed    []string            // the same as Words returns it; none if case matters
 	unaccented []string            // literal without accents
@@ -50,6 +51,13 @@ func New(q event.Query) *Query {
 		}
 	}
 	return m
+}
+
+// By selects the messages of people, in the place of the query's authors.
+func (m *Query) By(people event.Tenures) *Query {
+	out := *m
+	out.q.Authors, out.during = people.Split()
+	return &out
 }
 
 // AsSearch also selects all that the search of users finds since version 0.3, which ignores accents and variants of letters
@@ -115,7 +123,7 @@ func (m *Query) Means(author event.Principal, at event.Time, texts ...string) bo
 	switch {
 	case m.q.From != 0 && at < m.q.From, m.q.To != 0 && at > m.q.To:
 		return false
-	case len(m.q.Authors) > 0 && !slices.Contains(m.q.Authors, author):
+	case len(m.q.Authors) > 0 && !(slices.Contains(m.q.Authors, author) && m.during.Allows(author, at)):
 		return false
 	case len(m.literal) == 0:
 		return true

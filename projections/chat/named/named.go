@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"parley/log/event"
+	"parley/projections/chat/people"
 )
 
 // Errors of Names.
@@ -25,6 +26,10 @@ type Names struct {
 	known  map[event.Principal]bool
 	people map[string][]event.Principal // by the folded principal, because the names of administrators can have capitals
 	shown  titles[event.Principal]      // display names
+
+	moved  map[event.Principal]bool // addresses that somebody has lost, or got by a rename
+	book   people.Book              // see Follow
+	called titles[moment]           // display names, as Follow has seen them
 }
 
 // title is a name of a room or a person.
@@ -52,7 +57,8 @@ func (l *titles[T]) add(name string, owner T) {
 
 // New returns an empty Names.
 func New() *Names {
-	return &Names{rooms: map[event.RoomID]bool{}, known: map[event.Principal]bool{}, people: map[string][]event.Principal{}}
+	return &Names{rooms: map[event.RoomID]bool{}, known: map[event.Principal]bool{}, people: map[string][]event.Principal{},
+		moved: map[event.Principal]bool{}, book: people.New(0)}
 }
 
 // Fact says that a name belongs to a person or to a room.
@@ -84,6 +90,12 @@ func Facts(e *event.Envelope, visit func(Fact)) {
 		visit(Fact{Name: v.Info.DisplayName, Title: true, Person: v.User})
 	case *event.UserChanged:
 		visit(Fact{Name: v.Info.DisplayName, Title: true, Person: v.User})
+	case *event.UserRenamed:
+		person(v.To)
+		visit(Fact{Name: v.Info.DisplayName, Title: true, Person: v.To})
+	case *event.FormerAddressImported:
+		person(v.User)
+		visit(Fact{Name: v.DisplayName, Title: true, Person: v.User})
 	case *event.AdminChanged:
 		person(v.Admin)
 	case *event.TokenIssued:
@@ -95,8 +107,15 @@ func Facts(e *event.Envelope, visit func(Fact)) {
 
 // Learn takes the names from an event. Events can come again.
 func (n *Names) Learn(e *event.Envelope) {
-	if v, ok := e.Event.(*event.PoolFormed); ok {
+	switch v := e.Event.(type) {
+	case *event.PoolFormed:
 		n.domain = v.Domain
+	case *event.UserRenamed:
+		n.moved[v.User], n.moved[v.To] = true, true
+	case *event.UserRemoved:
+		n.moved[v.User] = true
+	case *event.FormerAddressImported:
+		n.moved[v.User] = true
 	}
 	Facts(e, func(f Fact) {
 		switch {
@@ -149,38 +168,6 @@ func (n *Names) Rooms(name string) ([]event.RoomID, error) {
 		return nil, fmt.Errorf("the name %q can mean the rooms %q: %w", name, all, ErrMany)
 	}
 	return found, nil
-}
-
-// People returns who a name can mean. A person is an address, admin:NAME, node:NAME, a name alone, which means the user of the
-// pool's domain and the administrator, or the display name of one person.
-func (n *Names) People(name string) ([]event.Principal, error) {
-	var found []event.Principal
-	for _, p := range n.principals(strings.TrimSpace(name)) {
-		found = append(found, n.people[event.FoldName(string(p))]...)
-	}
-	if len(found) > 0 {
-		return found, nil
-	}
-	found, _ = find(n.shown, name)
-	switch len(found) {
-	case 0:
-		return nil, fmt.Errorf("person %q: %w", name, ErrUnknown)
-	case 1:
-		return found, nil
-	}
-	return nil, fmt.Errorf("the name %q can mean %q: %w", name, found, ErrMany)
-}
-
-func (n *Names) principals(name string) []event.Principal {
-	switch p := event.Principal(event.FoldName(name)); {
-	case name == "":
-		return nil
-	case strings.HasPrefix(string(p), "admin:") || strings.HasPrefix(string(p), "node:"):
-		return []event.Principal{p}
-	case strings.ContainsAny(name, "@:"):
-		return []event.Principal{event.UserPrincipal(name)}
-	}
-	return []event.Principal{event.UserPrincipal(name + "@" + n.domain), event.Principal("admin:" + name)}
 }
 
 // find returns the owners of a name. If there are none, spaces are compared as a page shows them, where several look like one.

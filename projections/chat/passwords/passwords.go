@@ -7,6 +7,7 @@ package passwords
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hkdf"
@@ -36,9 +37,10 @@ import (
 // each accepted spelling of the name and the password. The first is for the address and the composed password (NFC).
 type Hashes struct {
 	Realm  string
-	SHA256 [][]byte // Digest: H(name:realm:password), RFC 7616 section 3.4.2
-	MD5    [][]byte // the same for old clients; empty if that is switched off
-	NT     [][]byte // NTLM: MD4 of the password in UTF-16 ([MS-NLMP] section 3.3.2); empty: NTLM does not work for the account
+	User   event.Principal // the address in the hashes for Digest, if the account was renamed since
+	SHA256 [][]byte        // Digest: H(name:realm:password), RFC 7616 section 3.4.2
+	MD5    [][]byte        // the same for old clients; empty if that is switched off
+	NT     [][]byte        // NTLM: MD4 of the password in UTF-16 ([MS-NLMP] section 3.3.2); empty: NTLM does not work for the account
 }
 
 func (h *Hashes) code(c *wire.Coder) {
@@ -127,7 +129,7 @@ func Hash(user event.Principal, realm, password string, withMD5 bool) Hashes {
 
 // Match reports whether a password is the user's.
 func (h *Hashes) Match(user event.Principal, password string) bool {
-	typed, match := Hash(user, h.Realm, password, false), 0
+	typed, match := Hash(cmp.Or(h.User, user), h.Realm, password, false), 0
 	for _, stored := range h.SHA256 {
 		match |= subtle.ConstantTimeCompare(stored, typed.SHA256[0])
 	}
@@ -216,7 +218,7 @@ func (v *Vault) Secret(user event.Principal, realm, password string, withMD5 boo
 // returned as they are. An account without a password has none.
 func (v *Vault) Open(user event.Principal, s *event.Secret) (Hashes, error) {
 	if len(s.Sealed) == 0 {
-		h := Hashes{Realm: s.Realm}
+		h := Hashes{Realm: s.Realm, User: s.User}
 		if len(s.HA1SHA256) > 0 {
 			h.SHA256 = [][]byte{s.HA1SHA256}
 		}
@@ -237,12 +239,12 @@ func (v *Vault) Open(user event.Principal, s *event.Secret) (Hashes, error) {
 			return Hashes{}, ErrNoKey
 		}
 	}
-	h := Hashes{Realm: s.Realm}
+	h := Hashes{Realm: s.Realm, User: s.User}
 	rest := s.Sealed[len(k.id):]
 	if len(rest) < k.aead.NonceSize() {
 		return h, fmt.Errorf("the stored password of %s cannot be read: %w", user, event.ErrCorrupt)
 	}
-	plain, err := k.aead.Open(nil, rest[:k.aead.NonceSize()], rest[k.aead.NonceSize():], []byte(string(user)+"\n"+s.Realm))
+	plain, err := k.aead.Open(nil, rest[:k.aead.NonceSize()], rest[k.aead.NonceSize():], []byte(string(cmp.Or(s.User, user))+"\n"+s.Realm))
 	if err != nil {
 		return h, fmt.Errorf("the stored password of %s cannot be read: %w", user, event.ErrCorrupt)
 	}

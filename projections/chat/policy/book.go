@@ -236,6 +236,14 @@ func (b *Book) Fold(ev event.Event, at event.Offset, save table.Saver) (known bo
 // Forget removes the grant of a removed account.
 func (b *Book) Forget(save table.Saver, user event.Principal) { b.grants.Remove(save, user) }
 
+// Rename moves the grant of an account to its new address.
+func (b *Book) Rename(save table.Saver, from, to event.Principal) {
+	if g := b.grants.Get(from); g != nil {
+		b.grants.Remove(save, from)
+		b.grants.Put(save, &Grant{to, g.Scope})
+	}
+}
+
 func (p *Policy) code(c *wire.Coder) {
 	wire.Str(c, 1, &p.Scope)
 	c.Sub(2, p.Info.Code)

@@ -161,6 +161,25 @@ func (r *Registry) Forget(save table.Saver, p event.Principal) {
 	}
 }
 
+// Rename moves the roles and tokens of an account to its new address.
+func (r *Registry) Rename(save table.Saver, from, to event.Principal) {
+	if a := r.admins.Get(from); a != nil {
+		r.admins.Remove(save, from)
+		r.admins.Put(save, &Admin{to, a.Roles})
+	}
+	var moved []Token
+	r.tokens.Scan(func(t *Token) bool {
+		if t.Admin == from {
+			moved = append(moved, *t)
+		}
+		return true
+	})
+	for _, t := range moved {
+		t.Admin = to
+		r.tokens.Put(save, &t)
+	}
+}
+
 // Fold applies an event of these tables; known is false for other events. An error means that the event cannot have
 // happened, and the registry is unchanged.
 func (r *Registry) Fold(e *event.Envelope, save table.Saver) (known bool, err error) {

@@ -42,8 +42,9 @@ const (
 	HasMembers
 )
 
-// Row is one account, group or organisational unit of an import. Accounts are found by Address, groups by ID, or by
-// Name if the row has no ID, and units by ID, or by Unit and Name. A row of a group or unit needs a name.
+// Row is one account, group or organisational unit of an import. Accounts are found by ID or else by Address, groups by
+// ID, or by Name if the row has no ID, and units by ID, or by Unit and Name. A row of a group or unit needs a name. An account
+// that is found by ID gets the Address, if the row has one.
 //
 // Units, members and groups are given in the forms that plan.Resolve accepts.
 type Row struct {
@@ -52,7 +53,7 @@ type Row struct {
 	Remove bool // remove the object; the other fields are ignored
 
 	Address string // of an account, with or without "sip:"
-	ID      string // GUID of a group or unit; a new object gets it; empty: found by name
+	ID      string // GUID; a new object gets it, and so does an account that has none from a directory; empty: found by name
 	Has     Fields
 
 	Name        string // of a group or unit; relative name (cn) of an account
@@ -111,6 +112,15 @@ type importer struct {
 
 // Import adds all rows to the plan and returns the invalid ones, by line. If there are any, the plan must not be used.
 func Import(p *plan.Plan, rows []Row, newID func() string) []BadRow {
+	return planAll(p, rows, newID, false)
+}
+
+// Check is Import for all rows of a file, which commands may then import in parts.
+func Check(p *plan.Plan, rows []Row, newID func() string) []BadRow {
+	return planAll(p, rows, newID, true)
+}
+
+func planAll(p *plan.Plan, rows []Row, newID func() string, whole bool) []BadRow {
 	m := &importer{Plan: p, newID: newID, done: map[event.Principal]bool{}, lists: map[*Row][]event.Principal{}}
 	all := make([]*Row, 0, len(rows))
 	for i := range rows {
@@ -118,7 +128,9 @@ func Import(p *plan.Plan, rows []Row, newID func() string) []BadRow {
 	}
 	down := slices.Clone(all) // from the top of the tree down
 	slices.SortStableFunc(down, func(a, b *Row) int { return cmp.Compare(depth(a.Unit), depth(b.Unit)) })
+	m.rename(all, whole)
 	m.each(down, false, KindUnit, m.unit)
+	m.each(all, false, KindUser, m.freeName)
 	m.each(all, false, KindUser, m.user)
 	m.each(all, false, KindGroup, m.group)
 	m.each(all, false, KindGroup, m.keepMembers) // remove members before adding others, so that members may change places without forming a cycle
@@ -225,9 +237,12 @@ func (m *importer) unit(r *Row) *plan.Fault {
 }
 
 func (m *importer) user(r *Row) *plan.Fault {
-	who := event.UserPrincipal(r.Address)
+	who := m.account(r)
 	if f := m.once(who); f != nil {
 		return f
+	}
+	if r.Address == "" && !directory.NoSecret(&r.Secret) {
+		return plan.Refuse(plan.Invalid, "D1", who, "a row with a password needs the address")
 	}
 	info := event.UserInfo{Enabled: true}
 	if u := m.User(who); u != nil {
@@ -240,6 +255,7 @@ func (m *importer) user(r *Row) *plan.Fault {
 		}
 		info.Unit = unit
 	}
+	info.ID = m.identify(r, who, info.ID)
 	set(r, HasName, &info.Name, r.Name)
 	set(r, HasDisplayName, &info.DisplayName, r.DisplayName)
 	set(r, HasEmail, &info.Email, r.Email)
@@ -337,7 +353,7 @@ func (m *importer) addMembers(r *Row) *plan.Fault {
 }
 
 func (m *importer) join(r *Row) *plan.Fault {
-	who := event.UserPrincipal(r.Address)
+	who := m.account(r)
 	if r.Kind == KindGroup {
 		who = event.GroupPrincipal(m.findGroup(r).ID)
 	}
@@ -360,7 +376,10 @@ func (m *importer) join(r *Row) *plan.Fault {
 func (m *importer) remove(r *Row) *plan.Fault {
 	switch r.Kind {
 	case KindUser:
-		who := event.UserPrincipal(r.Address)
+		who := m.account(r)
+		if id := m.userID(r); id.FromDirectory() && m.ID(who).FromDirectory() && m.ID(who) != id {
+			return plan.Refuse(plan.NotFound, "D3", who, "there is no user with the id %s; %s is another person", id, who)
+		}
 		if f := m.once(who); f != nil {
 			return f
 		}

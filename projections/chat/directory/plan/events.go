@@ -10,11 +10,10 @@ import (
 )
 
 // Events returns the events of the plan in an order in which they can be folded. The caller puts the events that end
-// sessions between changes and removals, so that the log still knows the users then. Changes without effect lead to no
+// sessions between changes and removals, so that the log still knows the users then; those of Renamed end first. Changes without effect lead to no
 // event.
 func (p *Plan) Events() (changes, removals []event.Event) {
-	changes = append(p.unitChanges(), p.userChanges()...)
-	changes = append(changes, p.groupChanges()...)
+	changes = slices.Concat(p.renames(), p.unitChanges(), p.userChanges(), p.groupChanges())
 	for _, id := range slices.Sorted(maps.Keys(p.groups)) {
 		if old := p.d.Group(id); old != nil && p.groups[id] == nil {
 			removals = append(removals, &event.GroupRemoved{Group: id, Name: old.Info.Name})

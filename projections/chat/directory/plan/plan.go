@@ -8,12 +8,13 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/people"
 )
 
 // Plan is a directory with planned changes. It is used for one decision. Other goroutines may read its Directory
 // meanwhile.
 type Plan struct {
-	d      *directory.Directory
+	d      renamed
 	users  map[event.Principal]*directory.User // as planned; nil: removed
 	groups map[event.GroupID]*directory.Group
 	units  map[event.UnitID]*directory.Unit
@@ -28,11 +29,14 @@ type Plan struct {
 	groupNames map[string]event.GroupID                   // "": the name is free
 	unitNames  map[string]event.UnitID
 	entryNames map[string]event.Principal
+
+	people *people.Book                     // nil: ids are not checked, and nobody is renamed
+	ids    map[event.UserID]event.Principal // of the accounts that are put
 }
 
 // NewPlan returns a plan without changes.
 func NewPlan(d *directory.Directory) *Plan {
-	return &Plan{d: d, users: map[event.Principal]*directory.User{}, groups: map[event.GroupID]*directory.Group{}, units: map[event.UnitID]*directory.Unit{},
+	return &Plan{d: renamed{Directory: d}, users: map[event.Principal]*directory.User{}, groups: map[event.GroupID]*directory.Group{}, units: map[event.UnitID]*directory.Unit{},
 		userIn: map[event.Principal][]directory.Ref{}, nodeIn: map[directory.Ref][]directory.Ref{}, gone: map[directory.Ref]bool{}, refs: map[event.Principal]directory.Ref{},
 		members:    map[event.GroupID]map[event.Principal]bool{},
 		groupNames: map[string]event.GroupID{}, unitNames: map[string]event.UnitID{}, entryNames: map[string]event.Principal{}}
@@ -273,10 +277,14 @@ func removed(who event.Principal) *Fault {
 	return Refuse(Conflict, "D2", who, "one command cannot both remove and create %s", who)
 }
 
+func badAddress(who event.Principal) *Fault {
+	return Refuse(Invalid, "D1", who, "the address %q is not valid; use \"sip:user@domain\" in lower case", who)
+}
+
 // PutUser creates an account or replaces its fields. An empty secret keeps the old one.
 func (p *Plan) PutUser(who event.Principal, info event.UserInfo, secret event.Secret) *Fault {
 	if !IsUser(who) {
-		return Refuse(Invalid, "D1", who, "the address %q is not valid; use \"sip:user@domain\" in lower case", who)
+		return badAddress(who)
 	}
 	if f := lines(MaxNameBytes, [2]string{"the display name", info.DisplayName}, [2]string{"the e-mail address", info.Email},
 		[2]string{"the name in the directory", info.Name}, [2]string{"the given name", info.GivenName}, [2]string{"the surname", info.Surname},
@@ -293,6 +301,9 @@ func (p *Plan) PutUser(who event.Principal, info event.UserInfo, secret event.Se
 		return f
 	}
 	if f := p.entryFree(who, info.Unit, info.Name); f != nil {
+		return f
+	}
+	if f := p.checkID(who, info.ID); f != nil {
 		return f
 	}
 	old := p.User(who)

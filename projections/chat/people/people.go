@@ -1,0 +1,299 @@
+// Package people knows who had which address, and until when. Events name a person by the address of the time, so an address
+// and a time tell the person. It goes by time and not by offset, because imported messages are older than their events.
+//
+// Everything follows from the events, also the ids of accounts that were made before there were ids.
+package people
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"math"
+	"slices"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections/chat/table"
+)
+
+// present is the Until of the address that an account has now.
+const present = event.Time(math.MaxInt64)
+
+// Owner says that an address was a person's up to a time. So is everything under that address after the owner before: a pool
+// does not know when the authors of imported messages got their addresses.
+type Owner struct {
+	Address event.Principal
+	Until   event.Time // included
+	ID      event.UserID
+	Since   event.Time // when the account got the address; 0: it had it in another system
+	Name    string     // display name of a person without an account
+}
+
+// Present reports whether an account has the address now.
+func (o *Owner) Present() bool { return o.Until == present }
+
+func (o *Owner) code(c *wire.Coder) {
+	wire.Str(c, 1, &o.Address)
+	wire.Int(c, 2, &o.Until)
+	wire.Str(c, 3, &o.ID)
+	wire.Int(c, 4, &o.Since)
+	wire.Str(c, 5, &o.Name)
+}
+
+func (o *Owner) parts() []string {
+	return []string{string(o.Address), fmt.Sprintf("%016x", int64(o.Until))}
+}
+
+func (o *Owner) addressHint() uint64 { return table.Hint(string(o.Address), len("sip:")) }
+
+// idHint takes the end of the id, because the ids that pools make begin alike.
+func (o *Owner) idHint() uint64 { return table.Hint(string(o.ID), 28) }
+
+func byAddress(a, b *Owner) bool {
+	return a.Address < b.Address || a.Address == b.Address && a.Until < b.Until
+}
+
+func byID(a, b *Owner) bool {
+	return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Until, b.Until), cmp.Compare(a.Address, b.Address)) < 0
+}
+
+// Book has the owners of all addresses. It is a copy-on-write value: Copy takes O(1).
+type Book struct {
+	rows table.Tupled[Owner]
+	byID table.Index[Owner] // derived
+}
+
+// New returns an empty book whose rows have a prefix.
+func New(prefix byte) Book {
+	return Book{table.NewTupled(prefix, (*Owner).addressHint, byAddress, (*Owner).parts, (*Owner).code), table.NewIndex((*Owner).idHint, byID)}
+}
+
+// Copy returns an independent copy in O(1). Only the owner of b may call it.
+func (b *Book) Copy() Book { return Book{b.rows.Copy(), b.byID.Copy()} }
+
+// Rows returns the table.
+func (b *Book) Rows() table.Rows { return b.rows }
+
+// Link builds what is derived, after the rows are loaded. share may replace an address by an equal one that is shared.
+func (b *Book) Link(share func(*event.Principal)) {
+	all := make([]*Owner, 0, b.rows.Len())
+	b.rows.Scan(func(o *Owner) bool {
+		share(&o.Address)
+		all = append(all, o)
+		return true
+	})
+	b.byID.Fill(all, func(*Owner) {})
+}
+
+// Kinds returns the kinds of events that Fold follows.
+func Kinds() []event.Kind {
+	return []event.Kind{event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindUserRemoved, event.KindFormerAddressImported}
+}
+
+// Fold follows an event that the directory has accepted, and ignores other kinds. name is the display name of an account that
+// the event removes.
+func (b *Book) Fold(e *event.Envelope, name string, save table.Saver) {
+	switch v := e.Event.(type) {
+	case *event.UserCreated:
+		id := v.Info.ID
+		if id == "" {
+			id = event.MakeUserID(fmt.Sprint(v.User, " ", e.Offset, " ", int64(e.At)))
+		}
+		b.put(save, Owner{Address: v.User, Until: present, ID: id, Since: e.At})
+	case *event.UserChanged:
+		if was := b.ID(v.User); v.Info.ID != "" && v.Info.ID != was {
+			b.change(save, was, func(o *Owner) { o.ID = v.Info.ID })
+		}
+	case *event.UserRenamed:
+		b.put(save, Owner{Address: v.To, Until: present, ID: b.leave(save, v.User, e.At), Since: e.At})
+	case *event.UserRemoved:
+		b.change(save, b.leave(save, v.User, e.At), func(o *Owner) { o.Name = name })
+	case *event.FormerAddressImported:
+		b.add(save, Owner{Address: v.User, Until: v.Until, ID: v.ID, Name: v.DisplayName})
+	}
+}
+
+// leave ends the present owner's time with an address, and returns the owner's id.
+func (b *Book) leave(save table.Saver, address event.Principal, at event.Time) event.UserID {
+	o, _ := b.At(address, present)
+	b.drop(save, &o)
+	if o.Until = at; !address.Parked() { // nobody writes under a parked address
+		b.add(save, o)
+	}
+	return o.ID
+}
+
+// add puts a row unless the address has one with the same end: nobody has written in a period without a length.
+func (b *Book) add(save table.Saver, o Owner) {
+	if b.rows.Get(&o) == nil {
+		b.put(save, o)
+	}
+}
+
+func (b *Book) put(save table.Saver, o Owner) {
+	b.rows.Put(save, &o)
+	b.byID.Set(&o)
+}
+
+func (b *Book) drop(save table.Saver, o *Owner) {
+	b.rows.Drop(save, o)
+	b.byID.Remove(o)
+}
+
+func (b *Book) change(save table.Saver, id event.UserID, change func(*Owner)) {
+	for _, o := range b.Addresses(id) {
+		b.drop(save, &o)
+		change(&o)
+		b.put(save, o)
+	}
+}
+
+// At returns who an address stood for at a time.
+func (b *Book) At(address event.Principal, at event.Time) (o Owner, ok bool) {
+	b.rows.From(&Owner{Address: address, Until: at}, func(next *Owner) bool {
+		if ok = next.Address == address; ok {
+			o = *next
+		}
+		return false
+	})
+	return o, ok
+}
+
+// ID returns the id of the account with an address, "" if there is none.
+func (b *Book) ID(address event.Principal) event.UserID {
+	o, _ := b.At(address, present)
+	return o.ID
+}
+
+// Account returns the address of the account with an id, "" if there is none.
+func (b *Book) Account(id event.UserID) (address event.Principal) {
+	b.byID.From(&Owner{ID: id, Until: present}, func(o *Owner) bool {
+		if o.ID == id {
+			address = o.Address
+		}
+		return false
+	})
+	return address
+}
+
+// Owners returns who has had an address, the earliest first.
+func (b *Book) Owners(address event.Principal) (out []Owner) {
+	b.rows.From(&Owner{Address: address}, func(o *Owner) bool {
+		if o.Address == address {
+			out = append(out, *o)
+		}
+		return o.Address == address
+	})
+	return out
+}
+
+// Addresses returns the addresses that a person has had, the earliest first.
+func (b *Book) Addresses(id event.UserID) (out []Owner) {
+	b.byID.From(&Owner{ID: id}, func(o *Owner) bool {
+		if o.ID == id {
+			out = append(out, *o)
+		}
+		return o.ID == id
+	})
+	return out
+}
+
+// Former returns the addresses that people no longer have, by address and time.
+func (b *Book) Former() iter.Seq[Owner] {
+	return func(yield func(Owner) bool) {
+		b.rows.Scan(func(o *Owner) bool { return o.Present() || yield(*o) })
+	}
+}
+
+// Name returns an address that means this person now, and nobody else: that of the account, else the last one, parked if others
+// have had it too. It is "" for an unknown id.
+func (b *Book) Name(id event.UserID) event.Principal {
+	all := b.Addresses(id)
+	if len(all) == 0 {
+		return ""
+	}
+	last := all[len(all)-1]
+	if !last.Present() && slices.ContainsFunc(b.Owners(last.Address), func(o Owner) bool { return o.ID != id }) {
+		return last.Address.Park(id)
+	}
+	return last.Address
+}
+
+// Meant returns whom an address meant at a time: the account that had it then, else all who had it before, else the first who got
+// it. A parked address means the person with its id. The result is empty for an address that no known person has had.
+func (b *Book) Meant(address event.Principal, at event.Time) (ids []event.UserID) {
+	if id := address.ParkedID(); id != "" && len(b.Addresses(id)) > 0 {
+		return []event.UserID{id}
+	}
+	for _, o := range b.Owners(address) {
+		if o.Until > at && (o.Since <= at || len(ids) == 0) {
+			return []event.UserID{o.ID}
+		}
+		if o.Until <= at && !slices.Contains(ids, o.ID) {
+			ids = append(ids, o.ID)
+		}
+	}
+	return ids
+}
+
+// Now is the time for Meant that is after all events.
+const Now = present - 1
+
+// Tenures returns under which addresses people have written, and when.
+func (b *Book) Tenures(ids ...event.UserID) (out event.Tenures) {
+	for _, id := range ids {
+		for _, o := range b.Addresses(id) {
+			if !o.Address.Parked() {
+				out = append(out, b.tenure(&o))
+			}
+		}
+	}
+	return out
+}
+
+func (b *Book) tenure(o *Owner) event.Tenure {
+	t := event.Tenure{Address: o.Address}
+	for _, other := range b.Owners(o.Address) {
+		if other.Until < o.Until {
+			t.From = other.Until + 1
+		}
+	}
+	if !o.Present() {
+		t.To = o.Until
+	}
+	return t
+}
+
+// Find returns the tenures of the people whom some addresses mean now. An address that no account has also stands for itself
+// after its last owner, because imported messages may be by anybody. The result is sorted, and empty only without addresses.
+func (b *Book) Find(addresses ...event.Principal) (out event.Tenures) {
+	for _, p := range addresses {
+		out = append(out, b.Tenures(b.Meant(p, Now)...)...)
+		if b.ID(p) == "" && !p.Parked() {
+			out = append(out, b.tenure(&Owner{Address: p, Until: present}))
+		}
+	}
+	if len(out) == 0 { // only parked addresses of nobody
+		for _, p := range addresses {
+			out = append(out, event.Tenure{Address: p})
+		}
+	}
+	return Join(out)
+}
+
+// Join sorts tenures, and makes one of those that touch or overlap.
+func Join(all event.Tenures) (out event.Tenures) {
+	slices.SortFunc(all, func(a, b event.Tenure) int {
+		return cmp.Or(cmp.Compare(a.Address, b.Address), cmp.Compare(a.From, b.From))
+	})
+	for _, t := range all {
+		last := len(out) - 1
+		switch {
+		case last < 0 || out[last].Address != t.Address || out[last].To != 0 && out[last].To+1 < t.From:
+			out = append(out, t)
+		case out[last].To != 0 && (t.To == 0 || t.To > out[last].To):
+			out[last].To = t.To
+		}
+	}
+	return out
+}
