@@ -57,6 +57,7 @@ const (
 	RowHeader        = "header"
 	RowUnit          = "ou"
 	RowUser          = "user"
+	RowFormerAddress = "former_address"
 	RowGroup         = "group"
 	RowPolicy        = "policy"
 	RowGrant         = "grant"
@@ -74,7 +75,7 @@ const (
 )
 
 // order is the order of the rows.
-var order = []string{RowHeader, RowUnit, RowUser, RowGroup, RowPolicy, RowGrant, RowConfiguration, RowCompliance, RowEndpoint, RowAddIn,
+var order = []string{RowHeader, RowUnit, RowUser, RowFormerAddress, RowGroup, RowPolicy, RowGrant, RowConfiguration, RowCompliance, RowEndpoint, RowAddIn,
 	RowCategory, RowRoom, RowFile, RowMessage, RowSource, RowNote, RowEnd}
 
 // stage returns the place of a kind of rows in the order, or -1. Kinds with the same place may be mixed.
@@ -94,7 +95,7 @@ func Kinds() []string { return slices.Clone(order[1:slices.Index(order, RowSourc
 // has says which rows a level includes.
 var has = map[Level][]string{
 	All:           Kinds(),
-	Users:         {RowUnit, RowUser, RowGroup},
+	Users:         {RowUnit, RowUser, RowFormerAddress, RowGroup},
 	Categories:    {RowCategory},
 	RoomDirectory: {RowAddIn, RowRoom},
 	Content:       {RowFile, RowMessage},
@@ -138,6 +139,7 @@ type (
 		GivenName   string          `json:"given_name,omitempty"`
 		Surname     string          `json:"surname,omitempty"`
 		Company     string          `json:"company,omitempty"`
+		ID          event.UserID    `json:"id,omitempty" doc:"lasting id; a converter gives only that of a directory"`
 	}
 	// Group is a group with its direct members.
 	Group struct {

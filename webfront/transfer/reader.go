@@ -96,7 +96,8 @@ type Row struct {
 // values makes a value for each kind of row.
 var values = map[string]func() any{
 	RowUnit: func() any { return new(Unit) }, RowUser: func() any { return new(User) }, RowGroup: func() any { return new(Group) },
-	RowPolicy: func() any { return new(Policy) }, RowGrant: func() any { return new(Grant) }, RowConfiguration: func() any { return new(Configuration) },
+	RowFormerAddress: func() any { return new(FormerAddress) },
+	RowPolicy:        func() any { return new(Policy) }, RowGrant: func() any { return new(Grant) }, RowConfiguration: func() any { return new(Configuration) },
 	RowCompliance: func() any { return new(Compliance) }, RowEndpoint: func() any { return new(Endpoint) }, RowAddIn: func() any { return new(AddIn) },
 	RowCategory: func() any { return new(Category) }, RowRoom: func() any { return new(Room) }, RowFile: func() any { return new(File) },
 	RowMessage: func() any { return new(Message) }, RowSource: func() any { return new(Source) }, RowNote: func() any { return new(Note) },
