@@ -333,3 +333,18 @@ func TestFormerAddressesOfAnotherSystem(t *testing.T) {
 		wantCode(t, err, CodeInvalid)
 	}
 }
+
+// A hold can be set before an import, when nobody knows yet how many people have had the address.
+func TestHoldBeforeItsPeople(t *testing.T) {
+	p, _ := demoPool(t)
+	p.must(admin, &SetHold{Hold: "h", Info: event.HoldInfo{Authors: []event.Principal{user("pat")}, AsOf: p.s.At()}})
+	held := func(at event.Time) bool {
+		return slices.ContainsFunc(p.s.Holds().KeepsOf(p.s.People(), "", ""), func(k event.Keep) bool { return k.Covers(1, user("pat"), at) })
+	}
+	create := &CreateUser{User: user("pat")}
+	for i, c := range []Command{&ImportFormerAddresses{List: []event.FormerAddressImported{{User: user("pat"), Until: 100}}}, create, &RemoveUser{User: user("pat")}, create} {
+		if p.must(admin, c); !held(100) || !held(101) || held(p.now) != (i < 3) {
+			t.Errorf("after step %d: %t %t %t", i, held(100), held(101), held(p.now))
+		}
+	}
+}

@@ -9,25 +9,31 @@ import (
 	"parley/projections/chat/people"
 )
 
-// meant returns the people whom an author of the hold stands for; none if no known person has had the address.
-func (h *Hold) meant(b *people.Book, author event.Principal) (ids []event.UserID) {
-	if h.Info.AsOf != 0 || author.Parked() {
-		return b.Meant(author, h.Info.AsOf)
+// meant returns the people whom an author of the hold stands for. An address that the pool did not know then stands for its
+// owners in imported history, and for the first account that gets it. open says that there has been no such account yet.
+func (h *Hold) meant(b *people.Book, author event.Principal) (ids []event.UserID, open bool) {
+	at, owners := cmp.Or(h.Info.AsOf, h.At), b.Owners(author)
+	known := slices.ContainsFunc(owners, func(o people.Owner) bool { return cmp.Or(o.Since, o.Imported) <= at })
+	if known && h.Info.AsOf != 0 || author.Parked() {
+		ids = b.Meant(author, at)
+		return ids, len(ids) == 0
 	}
-	// The hold was set when an address stood for all who had it. The time of its last change is not stored.
-	for _, o := range b.Owners(author) {
-		if len(ids) == 0 || o.Since <= h.At || h.Revision != h.Since {
-			ids = append(ids, o.ID)
+	// Before format 0.3 an address stood for all who had it, and the time of a hold's last change was not stored.
+	all := h.Info.AsOf == 0 && h.Revision != h.Since
+	open = !known
+	for _, o := range owners {
+		if all || open || o.Since <= at {
+			ids, open = append(ids, o.ID), open && o.Since == 0
 		}
 	}
-	return ids
+	return ids, open
 }
 
 // Authors returns the addresses that mean the authors of the hold now, ascending.
 func (h *Hold) Authors(b *people.Book) (out []event.Principal) {
 	for _, author := range h.Info.Authors {
-		ids := h.meant(b, author)
-		if len(ids) == 0 {
+		ids, open := h.meant(b, author)
+		if open {
 			out = append(out, author)
 		}
 		for _, id := range ids {
@@ -42,9 +48,9 @@ func (h *Hold) Authors(b *people.Book) (out []event.Principal) {
 func (h *Hold) People(b *people.Book) event.Tenures {
 	var out event.Tenures
 	for _, author := range h.Info.Authors {
-		if all := b.Tenures(h.meant(b, author)...); len(all) > 0 {
-			out = append(out, all...)
-		} else {
+		ids, open := h.meant(b, author)
+		all := b.Tenures(ids...)
+		if out = append(out, all...); open || len(all) == 0 { // an empty list would stand for everybody
 			out = append(out, event.Tenure{Address: author})
 		}
 	}

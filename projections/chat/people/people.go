@@ -22,11 +22,12 @@ const present = event.Time(math.MaxInt64)
 // Owner says that an address was a person's up to a time. So is everything under that address after the owner before: a pool
 // does not know when the authors of imported messages got their addresses.
 type Owner struct {
-	Address event.Principal
-	Until   event.Time // included
-	ID      event.UserID
-	Since   event.Time // when the account got the address; 0: it had it in another system
-	Name    string     // display name of a person without an account
+	Address  event.Principal
+	Until    event.Time // included
+	ID       event.UserID
+	Since    event.Time // when the account got the address; 0: it had it in another system
+	Imported event.Time // in that case: when the pool learned of it
+	Name     string     // display name of a person without an account
 }
 
 // Present reports whether an account has the address now.
@@ -38,6 +39,7 @@ func (o *Owner) code(c *wire.Coder) {
 	wire.Str(c, 3, &o.ID)
 	wire.Int(c, 4, &o.Since)
 	wire.Str(c, 5, &o.Name)
+	wire.Int(c, 6, &o.Imported)
 }
 
 func (o *Owner) parts() []string {
@@ -109,7 +111,7 @@ func (b *Book) Fold(e *event.Envelope, name string, save table.Saver) {
 	case *event.UserRemoved:
 		b.change(save, b.leave(save, v.User, e.At), func(o *Owner) { o.Name = name })
 	case *event.FormerAddressImported:
-		b.add(save, Owner{Address: v.User, Until: v.Until, ID: v.ID, Name: v.DisplayName})
+		b.add(save, Owner{Address: v.User, Until: v.Until, ID: v.ID, Imported: e.At, Name: v.DisplayName})
 	}
 }
 
@@ -219,14 +221,14 @@ func (b *Book) Name(id event.UserID) event.Principal {
 	return last.Address
 }
 
-// Meant returns whom an address meant at a time: the account that had it then, else all who had it before, else the first who got
-// it. A parked address means the person with its id. The result is empty for an address that no known person has had.
+// Meant returns whom an address meant at a time: the account that had it then, else all who had it before. A parked address
+// means the person with its id.
 func (b *Book) Meant(address event.Principal, at event.Time) (ids []event.UserID) {
 	if id := address.ParkedID(); id != "" && len(b.Addresses(id)) > 0 {
 		return []event.UserID{id}
 	}
 	for _, o := range b.Owners(address) {
-		if o.Until > at && (o.Since <= at || len(ids) == 0) {
+		if o.Until > at && o.Since != 0 && o.Since <= at {
 			return []event.UserID{o.ID}
 		}
 		if o.Until <= at && !slices.Contains(ids, o.ID) {
