@@ -922,7 +922,7 @@ components:
         given_name:
           type: string
         id:
-          description: GUID of a group or unit
+          description: GUID; an account that has it gets the address
           type: string
         kind:
           description: user, group or ou
@@ -1781,12 +1781,25 @@ components:
           type: string
         distinguished_name:
           type: string
+        earlier_owners:
+          description: other people who have had this address
+          items:
+            type: string
+          type: array
         email:
           type: string
         enable_persistent_chat:
           description: setting of the account; a policy may still forbid persistent chat
           type: boolean
+        former_addresses:
+          description: of this person, the earliest first
+          items:
+            type: string
+          type: array
         given_name:
+          type: string
+        id:
+          description: stays when the address changes; that of the directory, if the account is from one
           type: string
         may_chat:
           description: may use persistent chat, according to the account and the policy that applies
@@ -1824,6 +1837,9 @@ components:
       type: object
     UserChange:
       properties:
+        address:
+          description: 'PATCH only: the new address of the same person'
+          type: string
         company:
           type: string
         display_name:

@@ -120,7 +120,7 @@ func TestDomainIsFound(t *testing.T) {
 
 // The user of a query is also the author of messages that somebody else imported.
 func TestImportedAuthor(t *testing.T) {
-	m := &matcher{users: []event.Principal{"sip:bob@d.test"}}
+	m := &matcher{users: event.Tenures{{Address: "sip:bob@d.test"}}}
 	for author, want := range map[event.Principal]bool{"sip:bob@d.test": true, "sip:carol@d.test": false} {
 		shown := false
 		e := &event.Envelope{Offset: 1, Meta: event.Meta{By: "admin:ops", Room: room}, Event: &event.MessageImported{Author: author}}
