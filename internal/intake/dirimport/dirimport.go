@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"parley/internal/written"
+	"parley/internal/written/sheet"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -129,7 +130,7 @@ func FormatIn(r io.Reader, encoding string) Format {
 			break
 		}
 	}
-	if known, _ := formOf(head).headerIn(head); known > 0 {
+	if sheet.HasHeader(head, isColumn) {
 		return FormatCSV
 	}
 	return ""

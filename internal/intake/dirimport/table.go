@@ -1,10 +1,7 @@
 package dirimport
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
-	"encoding/csv"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -14,64 +11,49 @@ import (
 	"strings"
 
 	"parley/internal/written"
+	"parley/internal/written/sheet"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/directory/dn"
 )
 
-// headRows is the maximum number of rows before the header of a table.
-const headRows = 20
+func isColumn(name string) bool { return columnOf(name) != "" }
 
-// readCSV reads a table (RFC 4180) in the forms that spreadsheets, PowerShell and the consoles of directories write.
+// readCSV reads a table.
 func readCSV(in *reading) {
 	text, err := in.text()
 	if err != nil {
 		in.yield(chat.ImportRow{}, err)
 		return
 	}
-	buf := bufio.NewReaderSize(text, 64<<10)
-	head, err := buf.Peek(32 << 10)
-	if err != nil && !errors.Is(err, io.EOF) {
+	r, err := sheet.NewReader(text, isColumn)
+	if err != nil {
 		in.yield(chat.ImportRow{}, in.failed("read the header of the CSV", err))
 		return
 	}
-	form := formOf(head)
-	end := &lastByte{r: buf}
-	r := form.reader(end)
-	r.ReuseRecord = true
 	t := &table{in: in}
 	for {
-		record, err := r.Read()
-		line := uint32(1)
-		if len(record) > 0 {
-			at, _ := r.FieldPos(0)
-			line = uint32(at)
-		}
-		var pe *csv.ParseError
+		record, line, err := r.Read()
+		var faulty *sheet.RowError
 		switch {
 		case errors.Is(err, io.EOF):
 			if t.head == nil {
 				in.yield(chat.ImportRow{}, errors.New("read the header of the CSV: the file is empty"))
 				return
 			}
-			if t.short != nil && end.last != '\n' && !in.give(chat.ImportRow{}, t.short) {
+			if t.short != nil && !r.EndsLine() && !in.give(chat.ImportRow{}, t.short) {
 				return
 			}
 			in.finish()
 			return
-		case errors.As(err, &pe):
-			if !in.give(chat.ImportRow{}, &RowError{uint32(pe.StartLine), faultyCell(pe)}) {
+		case errors.As(err, &faulty):
+			if !t.bad(uint32(faulty.Line), faulty.Err) {
 				return
 			}
-			continue
 		case err != nil:
 			in.yield(chat.ImportRow{}, in.failed("read CSV", err))
 			return
-		}
-		switch {
-		case blank(record):
-		case t.head == nil && line < form.header:
 		case t.head == nil:
 			if t.head, err = newHeader(record); err == nil {
 				err = t.check()
@@ -80,116 +62,10 @@ func readCSV(in *reading) {
 				in.yield(chat.ImportRow{}, fmt.Errorf("line %d: %w", line, err))
 				return
 			}
-		case slices.EqualFunc(record, t.head.names, func(a, b string) bool { return written.Trim(a) == b }): // two tables in one file
-		default:
-			if !t.row(record, line) {
-				return
-			}
+		case !t.row(record, uint32(line)):
+			return
 		}
 	}
-}
-
-// lastByte remembers the last byte of a text.
-type lastByte struct {
-	r    io.Reader
-	last byte
-}
-
-// Read implements io.Reader.
-func (l *lastByte) Read(p []byte) (int, error) {
-	n, err := l.r.Read(p)
-	if n > 0 {
-		l.last = p[n-1]
-	}
-	return n, err
-}
-
-// faultyCell explains why a row cannot be divided into cells.
-func faultyCell(e *csv.ParseError) error {
-	switch {
-	case errors.Is(e.Err, csv.ErrQuote):
-		return fmt.Errorf("a quoted cell is not closed, or the file is cut off (noticed in line %d, column %d); a quotation mark inside a quoted cell must be doubled", e.Line, e.Column)
-	case errors.Is(e.Err, csv.ErrBareQuote):
-		return fmt.Errorf("there is a quotation mark inside a cell (line %d, column %d); put the whole cell in quotation marks, and double those inside", e.Line, e.Column)
-	}
-	return e.Err
-}
-
-// form describes how a table is written.
-type form struct {
-	comma  rune
-	spaced bool   // there are spaces before quotation marks
-	header uint32 // line of the header
-}
-
-func (f form) reader(r io.Reader) *csv.Reader {
-	c := csv.NewReader(r)
-	c.Comma, c.FieldsPerRecord, c.TrimLeadingSpace = f.comma, -1, f.spaced
-	return c
-}
-
-// formOf finds the separator and the header at the start of a table: those with the most known columns.
-func formOf(head []byte) form {
-	first, _, _ := bytes.Cut(head, []byte("\n"))
-	said := strings.ToLower(strings.Trim(string(first), "\" ,;\t"))
-	best, most := form{comma: ',', header: 1}, 0
-	for _, comma := range []rune{',', ';', '\t', '|'} {
-		if said == "sep=" && strings.Count(string(first), string(comma)) == 0 || strings.HasPrefix(said, "sep=") && len(said) == 5 && rune(said[4]) != comma {
-			continue
-		}
-		for _, spaced := range []bool{false, true} {
-			if spaced && comma == '\t' {
-				continue // it would treat empty cells as spaces
-			}
-			f := form{comma: comma, spaced: spaced}
-			if known, line := f.headerIn(head); known > most {
-				best, most = f, known
-				best.header = line
-			}
-		}
-	}
-	return best
-}
-
-// headerIn returns the largest number of known columns in a possible header of this form, and its line.
-func (f form) headerIn(head []byte) (most int, line uint32) {
-	r := f.reader(bytes.NewReader(head))
-	for range headRows {
-		record, err := r.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			continue
-		}
-		known, filled := 0, 0
-		for _, c := range record {
-			if c = written.Trim(c); c != "" {
-				filled++
-			}
-			if columnOf(c) != "" {
-				known++
-			}
-		}
-		if known > most && (known > 1 || filled == 1 || known == filled) {
-			at, _ := r.FieldPos(0)
-			most, line = known, uint32(at)
-		}
-		if most > 1 && known < most { // rows after a header have values
-			break
-		}
-	}
-	return most, line
-}
-
-// blank reports whether a row has no data: it is empty, or a line that PowerShell, a spreadsheet or a copied web page
-// has added.
-func blank(record []string) bool {
-	first := strings.ToLower(written.Trim(record[0]))
-	if strings.HasPrefix(first, "#type ") || strings.HasPrefix(first, "sep=") || strings.HasPrefix(first, "```") {
-		return true
-	}
-	return !slices.ContainsFunc(record, func(c string) bool { return written.Trim(c) != "" })
 }
 
 // table is the state of reading a table.
