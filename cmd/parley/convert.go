@@ -10,11 +10,13 @@ import (
 	"parley/internal/intake/convert"
 	"parley/internal/intake/exportfile"
 	"parley/internal/intake/lync"
+	"parley/internal/intake/mgc"
 )
 
 // sources are the systems that `data convert` reads, by the value of --from.
 var sources = map[string]convert.Source{
-	"lyncxml": lync.Read,
+	"lyncxml":         lync.Read,
+	"persistent-chat": mgc.Read,
 }
 
 func (a *app) dataConvertCmd() *cobra.Command {

@@ -251,12 +251,17 @@ func Nameless(number string) event.Principal {
 	return event.UserPrincipal(fmt.Sprintf("principal-%d@persistent-chat.invalid", n))
 }
 
-// people writes the account of the last sender with an address.
+// people writes the account of the last sender with an address. Those who had stopped before that one began are other people.
 func (a *archive) people(address event.Principal) {
 	ids := slices.Sorted(maps.Keys(a.senders[address]))
 	slices.SortStableFunc(ids, func(x, y string) int { return a.senders[address][x].last.Compare(a.senders[address][y].last) })
 	owner := a.senders[address][ids[len(ids)-1]]
 	if s := owner.attributes; s["internal"] != "false" {
 		a.w.User(transfer.User{User: address, DisplayName: s["UserName"], Email: s["email"], GivenName: s["givenName"], Surname: s["surname"], Company: s["company"]})
+	}
+	for _, id := range ids {
+		if s := a.senders[address][id]; s.last.Before(owner.first) {
+			a.w.FormerAddress(transfer.FormerAddress{User: address, Until: convert.Time(s.last), DisplayName: s.attributes["UserName"]})
+		}
 	}
 }

@@ -20,6 +20,7 @@ type File struct {
 	convert.Result
 	Units      []transfer.Unit
 	Users      []transfer.User
+	Former     []transfer.FormerAddress
 	Groups     []transfer.Group
 	AddIns     []transfer.AddIn
 	Categories []transfer.Category
@@ -74,6 +75,8 @@ func (f *File) add(row any) {
 		f.Units = append(f.Units, *v)
 	case *transfer.User:
 		f.Users = append(f.Users, *v)
+	case *transfer.FormerAddress:
+		f.Former = append(f.Former, *v)
 	case *transfer.Group:
 		f.Groups = append(f.Groups, *v)
 	case *transfer.AddIn:
