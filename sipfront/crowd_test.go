@@ -79,14 +79,15 @@ func (g *gateway) carry(c net.Conn, down bool) {
 		who, _, _ = strings.Cut(who, "@")
 		who += " " + epid
 		g.mu.Lock()
-		to := g.server
+		to, text := g.server, b.Bytes()
 		if down {
 			to = g.clients[who]
 		} else {
 			g.clients[who] = c
+			text = bytes.Replace(text, []byte("/TCP 127.0.0.1;"), []byte("/TCP "+c.RemoteAddr().String()+";"), 1) // as in the Via of a real client
 		}
 		if to != nil {
-			to.Write(b.Bytes()) //nolint:errcheck // the client may have disconnected
+			to.Write(text) //nolint:errcheck // the client may have disconnected
 		}
 		g.mu.Unlock()
 	}
@@ -173,6 +174,19 @@ func TestGatewayDevices(t *testing.T) {
 		check(t, all...)
 		all = all[1:]
 	}
+}
+
+// A device that was refused comes back on a new connection to the gateway, and its first handshake succeeds. pidgin-sipe
+// takes a further challenge for a wrong password, and gives up.
+func TestGatewayAfterRefusal(t *testing.T) {
+	s := signed(t)
+	g := s.gateway()
+	through := func(o *siptest.Options) { o.Addr = g.Addr().String() }
+	s.client("bob", through)
+	if m := s.dial("alice", through, byNTLM, func(o *siptest.Options) { o.Password = "wrong" }).Register(); m == nil || m.Status() != 401 {
+		t.Fatalf("a wrong password: %v", m)
+	}
+	s.client("alice", through, byNTLM)
 }
 
 // Names without a sign-in use memory only for a short time, and too many at the same time are refused.

@@ -45,7 +45,8 @@ func (c *client) likeness(m *flow.Message, k *mark) int {
 		return sameKeys
 	case k.epid != "" && k.epid != own.epid:
 		return otherDevice
-	case c.signer() != nil || c.in == nil && c.signin.Asked(): // two programs on one computer have one epid, but keys of their own
+	case c.signer() != nil, c.in == nil && (c.signin.Asked() || k.epid != "" && c.shared()):
+		// Two programs on one computer have one epid, but handshakes and keys of their own. So has each connection to a proxy.
 		if k.epid == own.epid && (k.way == own.way || k.callID == own.callID) {
 			return sameName
 		}
