@@ -77,6 +77,30 @@ func (p *phone) hear() string {
 	return from + " " + string(m.Body)
 }
 
+// A user who is told that the room is left must not be in it again at the next registration.
+func TestLeaveThatCannotBeStored(t *testing.T) {
+	s := serve(t, nil)
+	alice := s.phone("alice")
+	alice.write(lobbyAddress, "hello")
+	eventually(t, "alice follows the lobby", func() bool { return len(s.ofKind(event.KindSettingPublished)) > 0 })
+	s.refused.Store(new(func(c chat.Command) bool { _, is := c.(*chat.RemoveSetting); return is }))
+	if st := alice.write(lobbyAddress, "leave"); st != 503 {
+		t.Fatalf("the room is still followed, and the answer is %d", st)
+	}
+	s.refused.Store(nil)
+	for range 2 { // the second time there is nothing to remove
+		if st := alice.write(lobbyAddress, "leave"); st != 200 || len(alice.got) > 0 {
+			t.Fatalf("%d, after %v", st, alice.got)
+		}
+		if got := alice.hear(); !strings.HasSuffix(got, " You have left the room.") {
+			t.Errorf("%q", got)
+		}
+	}
+	for setting := range s.State().Settings(aliceURI) {
+		t.Errorf("%+v is left", setting)
+	}
+}
+
 // Any client that can send MESSAGE can use a room, together with all other kinds of clients.
 func TestOrdinaryClient(t *testing.T) {
 	s := serve(t, nil)

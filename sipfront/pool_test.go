@@ -54,6 +54,8 @@ type pool struct {
 	gate   sync.RWMutex // while a test has locked it, nothing is decided
 	seen   atomic.Int64 // number of requests
 
+	refused atomic.Pointer[func(chat.Command) bool] // not nil: like down, for these commands
+
 	mu       sync.Mutex
 	messages map[event.RoomID][]history.Message
 	events   []event.Envelope
@@ -251,7 +253,7 @@ func (p *pool) decide(batch []queued) {
 	var run []event.Envelope
 	var after []func()
 	for _, q := range batch {
-		if p.down.Load() {
+		if refused := p.refused.Load(); p.down.Load() || refused != nil && (*refused)(q.r.Command) {
 			after = append(after, func() { q.done(chat.Outcome{}, chat.Refuse(chat.CodeUnavailable, "no leader")) })
 			continue
 		}
