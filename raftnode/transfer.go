@@ -23,6 +23,8 @@ var errHandingOver = fmt.Errorf("%w any more: it is transferring the leadership 
 // ErrSilent says that a node cannot take the leadership because it does not answer. This node continues to lead.
 var ErrSilent = errors.New("has not answered")
 
+var errOnlyVoter = errors.New("there is no other voter")
+
 // door admits entries to raft. It is shut during a transfer of the leadership, because the successor needs all entries.
 type door struct {
 	mu     sync.Mutex
@@ -115,6 +117,20 @@ func (n *Node) Transfer(ctx context.Context, id event.NodeID) error {
 	return nil
 }
 
+// Resign returns when this node does not lead. On a busy machine a transfer can miss a time limit, so it tries again until ctx
+// ends. The pauses let the entries through that an attempt has held up.
+func (n *Node) Resign(ctx context.Context) error {
+	for {
+		err := n.Transfer(ctx, "")
+		if err == nil || !n.IsLeader() {
+			return nil
+		}
+		if errors.Is(err, errOnlyVoter) || wait.Sleep(ctx, yieldEvery) != nil {
+			return err
+		}
+	}
+}
+
 func (n *Node) handOver(ctx context.Context, id event.NodeID) error {
 	term := n.raft.CurrentTerm()
 	to, err := n.successor(ctx, id, term)
@@ -205,7 +221,7 @@ func (n *Node) successor(ctx context.Context, id event.NodeID, term uint64) (*ra
 			return best, nil
 		}
 		if candidates == 0 {
-			return nil, errors.New("there is no other voter")
+			return nil, errOnlyVoter
 		}
 		select {
 		case <-changed:

@@ -69,6 +69,29 @@ func TestTransferGoesToAVoterThatAnswers(t *testing.T) {
 	})
 }
 
+// A leader resigns although the first transfer fails. One that nobody can follow says so at once.
+func TestResign(t *testing.T) {
+	inBubble(t, names(3), func(t *testing.T, b *bubble) {
+		l := b.leader()
+		b.same(l)
+		time.Sleep(time.Second)
+		first, err := l.successor(t.Context(), "", l.Term())
+		must(t, err)
+		b.nodes[event.NodeID(first.ID)].port.freeze(true)
+		defer b.nodes[event.NodeID(first.ID)].port.freeze(false)
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		if err := l.Resign(ctx); err != nil || l.IsLeader() {
+			t.Errorf("%s hangs, and the third voter does not get the leadership: %v", first.ID, err)
+		}
+	})
+	inBubble(t, names(1), func(t *testing.T, b *bubble) {
+		if err := b.leader().Resign(t.Context()); !errors.Is(err, errOnlyVoter) {
+			t.Errorf("the only voter: %v", err)
+		}
+	})
+}
+
 // Entries that are under way during a transfer are committed or refused. The successor leads in the next term, so one
 // request was enough.
 func TestTransferUnderLoad(t *testing.T) {

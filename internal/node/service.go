@@ -85,19 +85,19 @@ func (n *Node) openService() error {
 // drainWithin limits a drain. Clients are spread over up to 5 s, and each has a second to read the last answers.
 const drainWithin = 30 * time.Second
 
+// resignWithin is how long a leader that is to be drained tries to give the leadership away.
+const resignWithin = 20 * time.Second
+
 // Drain makes the node give the leadership away and serve no clients until Resume or the next start.
 func (p adminPool) Drain(ctx context.Context) error {
 	n := p.n
 	if err := n.mayDrain(); err != nil {
 		return err
 	}
-	if n.raft.IsLeader() {
-		hand, cancel := context.WithTimeout(ctx, handOverWithin)
-		err := n.raft.Transfer(hand, "")
-		cancel()
-		if err != nil && n.raft.IsLeader() {
-			return chat.Refuse(chat.CodeConflict, "%s cannot be drained: it leads the pool, and no other node takes the leadership: %v", n.id, err)
-		}
+	hand, stop := context.WithTimeout(ctx, resignWithin)
+	defer stop()
+	if err := n.raft.Resign(hand); err != nil {
+		return chat.Refuse(chat.CodeConflict, "%s cannot be drained: it leads the pool, and no other node takes the leadership: %v", n.id, err)
 	}
 	n.serving.Lock()
 	defer n.serving.Unlock()
