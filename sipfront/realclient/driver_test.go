@@ -102,20 +102,22 @@ func (t *tail) String() string {
 	return string(t.buf)
 }
 
-// The sandbox is shared by all tests of a run and started by the first test that needs it.
+// The programs and the sandbox are shared by all tests of a run. The first test that needs them builds or starts them.
 var shared struct {
-	sync.Once
-	pool *pool
-	skip string
-	err  error
+	build, start       sync.Once
+	pool               *pool
+	skip               string
+	buildErr, startErr error
 }
 
 func TestMain(m *testing.M) {
 	code := m.Run()
 	if p := shared.pool; p != nil {
-		if err := p.stop(); err != nil {
-			fmt.Fprintf(os.Stderr, "sandbox: %v\n%s\n", err, p.log)
-			code = max(code, 1)
+		if p.cmd != nil && shared.startErr == nil {
+			if err := p.stop(); err != nil {
+				fmt.Fprintf(os.Stderr, "sandbox: %v\n%s\n", err, p.log)
+				code = max(code, 1)
+			}
 		}
 		if err := os.RemoveAll(filepath.Dir(p.dir)); err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -125,44 +127,47 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// sandbox returns the running pool of four nodes.
-func sandbox(t *testing.T) *pool {
+// programs returns the paths of the client and of parley.
+func programs(t *testing.T) (client, parley string) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("a whole pool and the real client take longer than -short")
 	}
-	shared.Do(func() {
+	shared.build.Do(func() {
 		if err := missing(); err != nil {
 			shared.skip = fmt.Sprintf("%v; as root: apt-get install %s", err, packages)
 			return
 		}
-		shared.pool, shared.err = start()
+		tmp, err := os.MkdirTemp("", "parley-realclient-")
+		if err == nil {
+			shared.pool = &pool{parley: filepath.Join(tmp, "parley"), dir: filepath.Join(tmp, "pool"), log: new(tail), exited: make(chan error, 1)}
+			err = shared.pool.build(tmp)
+		}
+		shared.buildErr = err
 	})
 	switch {
 	case shared.skip != "" && os.Getenv("CI") == "true":
 		t.Fatal(shared.skip)
 	case shared.skip != "":
 		t.Skip(shared.skip)
-	case shared.err != nil:
-		t.Fatal(shared.err)
+	case shared.buildErr != nil:
+		t.Fatal(shared.buildErr)
+	}
+	return shared.pool.client, shared.pool.parley
+}
+
+// sandbox returns the running pool of four nodes.
+func sandbox(t *testing.T) *pool {
+	t.Helper()
+	programs(t)
+	shared.start.Do(func() { shared.startErr = shared.pool.run() })
+	if shared.startErr != nil {
+		t.Fatal(shared.startErr)
 	}
 	return shared.pool
 }
 
-func start() (*pool, error) {
-	tmp, err := os.MkdirTemp("", "parley-realclient-")
-	if err != nil {
-		return nil, err
-	}
-	p := &pool{parley: filepath.Join(tmp, "parley"), dir: filepath.Join(tmp, "pool"),
-		log: new(tail), exited: make(chan error, 1)}
-	if err := p.run(tmp); err != nil {
-		return nil, errors.Join(err, os.RemoveAll(tmp))
-	}
-	return p, nil
-}
-
-func (p *pool) run(tmp string) error {
+func (p *pool) build(tmp string) error {
 	// The program is built here, so that an old binary in the source directory is not used.
 	src := filepath.Join(tmp, "client")
 	if err := os.CopyFS(src, os.DirFS("client")); err != nil {
@@ -179,6 +184,10 @@ func (p *pool) run(tmp string) error {
 			return fmt.Errorf("%s: %w\n%s", build, err, out)
 		}
 	}
+	return nil
+}
+
+func (p *pool) run() error {
 	base, err := freeBase(4)
 	if err != nil {
 		return err

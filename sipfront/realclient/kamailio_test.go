@@ -1,7 +1,6 @@
 package realclient
 
 import (
-	"bufio"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/md5"
@@ -49,16 +48,33 @@ func deadNode(t *testing.T) {
 	}
 	p := &pool{dir: dir, nodes: []node{{SIPS: fmt.Sprint("127.0.0.1:", freePort(t))}}}
 	p.startKamailio(t, dir, front, false)
-	c, err := net.Dial("tcp", front.SIP)
+	if status, err := ask(front, "REGISTER"); status != 503 {
+		t.Errorf("the answer is %d, not 503: %v", status, err)
+	}
+}
+
+// ask sends a request of alice without credentials, and returns the status of the answer.
+func ask(at node, method string) (status int, err error) {
+	c, err := net.Dial("tcp", at.SIP)
 	if err != nil {
-		t.Fatal(err)
+		return 0, err
 	}
 	defer c.Close()
 	_ = c.SetDeadline(time.Now().Add(waitTime))
-	fmt.Fprintf(c, "REGISTER sip:contoso.test SIP/2.0\r\nVia: SIP/2.0/TCP %s;branch=z9hG4bK1\r\nFrom: <sip:alice@contoso.test>;tag=1;epid=1\r\n"+
-		"To: <sip:alice@contoso.test>\r\nCall-ID: 1\r\nCSeq: 1 REGISTER\r\nContent-Length: 0\r\n\r\n", c.LocalAddr())
-	if status, err := bufio.NewReader(c).ReadString('\n'); !strings.HasPrefix(status, "SIP/2.0 503 ") {
-		t.Errorf("the answer is %q, not 503: %v", status, err)
+	fmt.Fprintf(c, "%s sip:contoso.test SIP/2.0\r\nVia: SIP/2.0/TCP %s;branch=z9hG4bK1\r\nFrom: <sip:alice@contoso.test>;tag=1;epid=1\r\n"+
+		"To: <sip:alice@contoso.test>\r\nCall-ID: 1\r\nCSeq: 1 %[1]s\r\nContent-Length: 0\r\n\r\n", method, c.LocalAddr())
+	_, err = fmt.Fscanf(c, "SIP/2.0 %d", &status)
+	return status, err
+}
+
+// probe waits until nodes answer OPTIONS with a status: 200 if they take clients, else 503.
+func probe(t *testing.T, want int, nodes ...node) {
+	t.Helper()
+	for _, n := range nodes {
+		await(t, fmt.Sprint(n.Node, " answers ", want), func() bool {
+			status, _ := ask(n, "OPTIONS")
+			return status == want
+		})
 	}
 }
 
@@ -70,12 +86,18 @@ func behindKamailio(t *testing.T, asserting bool) {
 	if asserting {
 		asserts, atPool, scheme = "[contoso.test]", "", `"scheme":"asserted:`+frontName+`/tls"`
 	}
+	// A node without a leader sends clients away. On a busy machine that must not happen between the steps of the test.
+	for _, timer := range []string{"HEARTBEAT_TIMEOUT", "ELECTION_TIMEOUT", "LEADER_LEASE"} {
+		t.Setenv("PARLEY_RAFT_"+timer, "2s")
+	}
 	p := founded(t, 3, "", filepath.Join(dir, "pool"),
 		fmt.Sprintf("front_ends: [{name: %s, ca_file: %q, address: %q, asserts: %s}]", frontName, filepath.Join(dir, "front.pem"), front.SIPS, asserts))
 	p.furnish(t, func(string) string { return atPool })
 	p.admin(t, "user", "new", "carol", "--password", secret)
 	p.admin(t, "category", "set", "Work", "--allowed-members-add", "carol")
+	probe(t, 200, p.nodes...)
 	p.admin(t, "pool", "servers", "set", "--active-servers-set", "n1") // all four devices will lose their node
+	probe(t, 503, p.nodes[1:]...)
 	p.startKamailio(t, dir, front, asserting)
 
 	room := p.address(t, "Hall")
@@ -85,6 +107,7 @@ func behindKamailio(t *testing.T, asserting bool) {
 		phone(t, linphone, func(text string) { linphone.write("chat " + room + " " + text) })}
 	p.talk(t, all)
 	p.admin(t, "pool", "servers", "set", "--active-servers-set", "n1,n2,n3")
+	probe(t, 200, p.nodes...)
 
 	p.nodes[0].kill()
 	p.recover(t, "a killed node", all)
@@ -191,6 +214,8 @@ func (p *pool) recover(t *testing.T, after string, all []*device) {
 	for _, d := range all {
 		await(t, d.name+" is told of "+after, d.told)
 	}
+	p.admin(t, "room", "set", "Hall", "--description", "after "+after) // it waits for a leader
+	probe(t, 200, p.nodes[1])
 	carol := p.signIn(t, "carol", p.nodes[1], "tcp", "-p", secret)
 	carol.rooms()
 	carol.Join("Hall")

@@ -120,10 +120,11 @@ func startBaresip(t *testing.T, user, password, server, room string) (b *peer, s
 }
 
 // startLinphone signs a user in. linphonec does not create the directory for its database, and cannot send without the database.
+// On a host without a default route its monitor of the network would take it offline after 5 seconds, without a word.
 func startLinphone(t *testing.T, user, password, server string) *peer {
 	t.Helper()
 	route := "<sip:" + server + ";transport=tcp"
-	return launch(t, map[string]string{".local/share/linphone/there": "", "rc": fmt.Sprintf("[sip]\nsip_port=0\nsip_tcp_port=%d\nsip_tls_port=0\nregister_only_when_network_is_up=0\ndefault_proxy=0\n"+
+	return launch(t, map[string]string{".local/share/linphone/there": "", "rc": fmt.Sprintf("[sip]\nsip_port=0\nsip_tcp_port=%d\nsip_tls_port=0\nauto_net_state_mon=0\nregister_only_when_network_is_up=0\ndefault_proxy=0\n"+
 		"[proxy_0]\nreg_proxy=%s>\nreg_route=%[2]s;lr>\nreg_identity=sip:%s@contoso.test\nreg_expires=600\nreg_sendregister=1\npublish=0\n"+
 		"[auth_info_0]\nusername=%[3]s\npasswd=%s\nrealm=contoso.test\ndomain=contoso.test\n", freePort(t), route, user, password)}, "linphonec", "-c", "rc")
 }

@@ -19,8 +19,8 @@ import (
 // for the section sip of each node's configuration.
 func founded(t *testing.T, nodes int, namespace, dir string, set ...string) *pool {
 	t.Helper()
-	s := sandbox(t) // only for the built programs
-	p := &pool{client: s.client, parley: s.parley, dir: dir, namespace: namespace, log: new(tail)}
+	client, parley := programs(t)
+	p := &pool{client: client, parley: parley, dir: dir, namespace: namespace, log: new(tail)}
 	base, err := freeBase(nodes)
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +179,7 @@ func TestPassword(t *testing.T) {
 
 // The same with Kerberos tickets of an Active Directory. The node needs only a keytab.
 func TestTicket(t *testing.T) {
-	sandbox(t)
+	programs(t)
 	for _, tool := range []string{"samba-tool", "samba", "kinit", "ip"} {
 		if _, err := exec.LookPath(tool); err != nil || os.Getuid() != 0 {
 			why := fmt.Sprintf("an Active Directory needs root and Debian's samba-ad-dc, winbind, krb5-user and iproute2: %v", err)
