@@ -13,6 +13,7 @@ package sipfront
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -201,7 +202,7 @@ func (f *Front) Serve(ctx context.Context) error {
 			conf := l.TLS
 			if l.Network == "tcp" {
 				conf = nil
-			} else if len(f.cfg.FrontEnds) > 0 {
+			} else if len(f.cfg.FrontEnds) > 0 || conf.ClientAuth == tls.VerifyClientCertIfGiven { // a proxy shows its own, listed or not
 				conf = askingAnybody(conf)
 			}
 			errs <- f.flows.Serve(l.tcp, tlsFloor(conf), l)

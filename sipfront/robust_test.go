@@ -441,6 +441,19 @@ func certificate(t *testing.T) (tls.Certificate, *x509.CertPool) {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, roots
 }
 
+// A proxy that is not listed shows a certificate of another authority, as OpenSSL does whenever it is asked for one.
+func TestTLSWithForeignCertificate(t *testing.T) {
+	cert, roots := certificate(t)
+	foreign, _ := certificate(t)
+	s := serve(t, func(c *sipfront.Config) {
+		c.Listeners = []sipfront.Listener{{Network: "tls", Addr: "127.0.0.1:0",
+			TLS: &tls.Config{Certificates: []tls.Certificate{cert}, ClientAuth: tls.VerifyClientCertIfGiven, ClientCAs: roots}}}
+	})
+	s.client("alice", func(o *siptest.Options) {
+		o.TLS = &tls.Config{RootCAs: roots, GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &foreign, nil }}
+	})
+}
+
 // The same over TLS, with 1.2 as the minimum version and a time limit for the handshake.
 func TestTLS(t *testing.T) {
 	t.Parallel()
