@@ -1,6 +1,7 @@
 package realclient
 
 import (
+	"bufio"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/md5"
@@ -34,6 +35,7 @@ func TestKamailio(t *testing.T) {
 		t.Skip("only with -kamailio: make peers")
 	}
 	t.Run("dead node", deadNode)
+	t.Run("last node", lastNode)
 	t.Run("proxy", func(t *testing.T) { behindKamailio(t, false) })
 	t.Run("registrar", func(t *testing.T) { behindKamailio(t, true) })
 }
@@ -53,7 +55,44 @@ func deadNode(t *testing.T) {
 	}
 }
 
-// ask sends a request of alice without credentials, and returns the status of the answer.
+// A phone whose node has died is told once, also if it answers the notice with a receipt, as Linphone does, and no node is left.
+func lastNode(t *testing.T) {
+	dir := t.TempDir()
+	front := node{SIP: fmt.Sprint("127.0.0.1:", freePort(t)), SIPS: fmt.Sprint("127.0.0.1:", freePort(t))}
+	selfSigned(t, dir)
+	p := founded(t, 1, "", filepath.Join(dir, "pool"))
+	probe(t, 200, p.nodes...)
+	p.startKamailio(t, dir, front, false)
+	probe(t, 200, front)
+	c, err := net.Dial("tcp", front.SIP)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	_ = c.SetDeadline(time.Now().Add(waitTime))
+	request(c, "REGISTER")
+	notices, lines := 0, bufio.NewScanner(c)
+	for notices < 2 && lines.Scan() {
+		switch line := lines.Text(); {
+		case strings.HasPrefix(line, "SIP/2.0 401 "): // the phone has its node
+			p.nodes[0].kill()
+		case strings.Contains(line, "MESSAGE sip:"):
+			notices++
+			request(c, "MESSAGE")
+		}
+	}
+	if notices != 1 || os.IsTimeout(lines.Err()) {
+		t.Errorf("%d notices, not one and then the end of the connection: %v", notices, lines.Err())
+	}
+}
+
+// request sends a request of alice without credentials.
+func request(c net.Conn, method string) {
+	fmt.Fprintf(c, "%s sip:contoso.test SIP/2.0\r\nVia: SIP/2.0/TCP %s;branch=z9hG4bK%s\r\nFrom: <sip:alice@contoso.test>;tag=1\r\n"+
+		"To: <sip:alice@contoso.test>\r\nCall-ID: %[3]s\r\nCSeq: 1 %[1]s\r\nContent-Length: 0\r\n\r\n", method, c.LocalAddr(), rand.Text())
+}
+
+// ask sends a request on a new connection, and returns the status of the answer.
 func ask(at node, method string) (status int, err error) {
 	c, err := net.Dial("tcp", at.SIP)
 	if err != nil {
@@ -61,8 +100,7 @@ func ask(at node, method string) (status int, err error) {
 	}
 	defer c.Close()
 	_ = c.SetDeadline(time.Now().Add(waitTime))
-	fmt.Fprintf(c, "%s sip:contoso.test SIP/2.0\r\nVia: SIP/2.0/TCP %s;branch=z9hG4bK1\r\nFrom: <sip:alice@contoso.test>;tag=1;epid=1\r\n"+
-		"To: <sip:alice@contoso.test>\r\nCall-ID: 1\r\nCSeq: 1 %[1]s\r\nContent-Length: 0\r\n\r\n", method, c.LocalAddr())
+	request(c, method)
 	_, err = fmt.Fscanf(c, "SIP/2.0 %d", &status)
 	return status, err
 }
