@@ -69,6 +69,13 @@ type Reader interface {
 	Scan(first, end []byte, visit func(key, value []byte) bool) error
 }
 
+// BackReader is implemented by the Reader of a Store.
+type BackReader interface {
+	Reader
+	// ScanBack is Scan from the last row to the first.
+	ScanBack(first, end []byte, visit func(key, value []byte) bool) error
+}
+
 // Projection turns events into rows. It has no memory between events, unless it is also a Loader and a Forker.
 type Projection interface {
 	Name() string                           // unique in its Store, without NUL

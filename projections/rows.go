@@ -340,6 +340,15 @@ func (r *rows) Get(key []byte) ([]byte, bool, error) {
 
 // Scan implements Reader.
 func (r *rows) Scan(first, end []byte, visit func(key, value []byte) bool) error {
+	return r.scan(first, end, drain, visit)
+}
+
+// ScanBack implements BackReader.
+func (r *rows) ScanBack(first, end []byte, visit func(key, value []byte) bool) error {
+	return r.scan(first, end, drainBack, visit)
+}
+
+func (r *rows) scan(first, end []byte, drain func(*pebble.Iterator, func(key, value []byte) bool) error, visit func(key, value []byte) bool) error {
 	if err := r.s.enter(); err != nil {
 		return err
 	}
@@ -387,7 +396,16 @@ func (s *Store) scan(lower, upper []byte, visit func(key, value []byte) bool) er
 }
 
 func drain(it *pebble.Iterator, visit func(key, value []byte) bool) error {
-	for ok := it.First(); ok; ok = it.Next() {
+	return step(it, it.First(), it.Next, visit)
+}
+
+func drainBack(it *pebble.Iterator, visit func(key, value []byte) bool) error {
+	return step(it, it.Last(), it.Prev, visit)
+}
+
+// step visits rows from the present one, if there is one, and closes the iterator.
+func step(it *pebble.Iterator, ok bool, next func() bool, visit func(key, value []byte) bool) error {
+	for ; ok; ok = next() {
 		v, err := it.ValueAndErr()
 		if err != nil {
 			return errors.Join(fmt.Errorf("cannot read the views: %w", err), it.Close())

@@ -73,7 +73,7 @@ func (e *Posted) codeBody(c *wire.Coder) {
 // MessageImported adds a message of an export file to the room Meta.Room. Author and PostedAt come from the file.
 // Meta.By imported it, and the envelope has the time of the import.
 type MessageImported struct {
-	MessageID uint64 // as in the file; greater than the ids before it in this room, perhaps with a gap
+	MessageID uint64 // greater than the ids before it in this room, perhaps with a gap
 	Author    Principal
 	PostedAt  Time
 	Alert     bool
@@ -88,6 +88,7 @@ type MessageImported struct {
 	Replaces Replaced `json:",omitzero" since:"v0.2"`  // in a correction or a withdrawal
 	ByAdmin  bool     `json:",omitempty" since:"v0.3"` // an administrator of that pool has put this text in the place of the author's
 	Former   bool     `json:",omitempty" since:"v0.3"` // the account that has the author's address now is another person's
+	SourceID uint64   `json:",omitempty" since:"v0.3"` // its id in the file, if that is not MessageID
 }
 
 func (*MessageImported) Kind() Kind { return KindMessageImported }
@@ -101,6 +102,7 @@ func (e *MessageImported) code(c *wire.Coder) {
 	wire.Str(c, 6, &e.Source)
 	c.Sub(7, e.Replaces.Code)
 	c.Bool(8, &e.ByAdmin)
+	wire.Uint(c, 9, &e.SourceID)
 	c.Bool(15, &e.Former)
 	e.Traits.code(c)
 }
@@ -127,7 +129,8 @@ type ChatMessage struct {
 	Links    []Link
 	Traits
 	Replaces Replaced
-	ByAdmin  bool // see MessageImported
+	ByAdmin  bool   // see MessageImported
+	SourceID uint64 // the same
 }
 
 // MessageOf returns the message that an event added to a room. An imported message has the author and time of its
@@ -138,7 +141,7 @@ func MessageOf(e *Envelope) (m ChatMessage, ok bool) {
 		return ChatMessage{ID: v.MessageID, By: e.By, At: e.At, Alert: v.Alert, Unlogged: v.Unlogged, Story: v.Story,
 			Text: v.Text, RTF: v.RTF, Title: v.Title, Links: v.Links, Traits: v.Traits, Replaces: v.Replaces}, true
 	case *MessageImported:
-		return ChatMessage{ID: v.MessageID, By: v.Author, Importer: e.By, At: v.PostedAt, ByAdmin: v.ByAdmin, Alert: v.Alert, Story: v.Story,
+		return ChatMessage{ID: v.MessageID, By: v.Author, Importer: e.By, At: v.PostedAt, ByAdmin: v.ByAdmin, SourceID: v.SourceID, Alert: v.Alert, Story: v.Story,
 			Text: v.Text, RTF: v.RTF, Title: v.Title, Links: v.Links, Traits: v.Traits, Replaces: v.Replaces}, true
 	}
 	return ChatMessage{}, false

@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -19,8 +18,6 @@ const (
 	MaxQueryBytes     = 1024
 	MaxAuthors        = 100  // in one query
 	MaxImportMessages = 2000 // in one command
-
-	maxImportedText = 64_000 // bytes: the largest limit that a configuration may set for a story
 )
 
 // fileLink marks a link to a file in the text of a message.
@@ -58,6 +55,10 @@ type ReadHistory struct {
 	Last uint64
 	From uint64
 	UpTo uint64
+
+	// Counted says that the caller has found at most MaxHistory messages from From to UpTo, so that the range is not shortened,
+	// however many ids it has. Since format 0.3.
+	Counted bool
 }
 
 func (m *ReadHistory) Code(c *wire.Coder) {
@@ -65,6 +66,7 @@ func (m *ReadHistory) Code(c *wire.Coder) {
 	wire.Uint(c, 2, &m.Last)
 	wire.Uint(c, 3, &m.From)
 	wire.Uint(c, 4, &m.UpTo)
+	c.Bool(5, &m.Counted)
 }
 
 // SearchMessages records that By searched rooms and was shown Found messages. By must have the right to read every room: the
@@ -86,52 +88,6 @@ func (m *SearchMessages) Code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Found)
 	wire.Subs(c, 5, &m.Shown, (*event.Hit).Code)
 	c.Bool(6, &m.Everywhere)
-}
-
-// ImportMessages puts messages of an export file into a room, by ascending id, at most MaxImportMessages. Messages whose id
-// is not above the newest one of the room are skipped, so an import can be repeated; the caller has compared them. If one
-// message is invalid none is imported, and Refusal.Rows lists the invalid ones.
-type ImportMessages struct {
-	Room     event.RoomID
-	Source   string // the pool they come from
-	Messages []ImportedMessage
-}
-
-func (m *ImportMessages) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Str(c, 2, &m.Source)
-	wire.Subs(c, 3, &m.Messages, (*ImportedMessage).code)
-}
-
-// ImportedMessage is a message of an export file.
-type ImportedMessage struct {
-	ID       uint64
-	Author   event.Principal // needs no account in this pool
-	PostedAt event.Time
-	Alert    bool
-	Story    bool
-	Text     string
-	RTF      string
-	Title    string
-	Links    []event.Link
-	event.Traits
-	Replaces event.Replaced // without an offset, which only the other pool has
-	ByAdmin  bool           // the text is an administrator's
-}
-
-func (m *ImportedMessage) code(c *wire.Coder) {
-	wire.Uint(c, 1, &m.ID)
-	wire.Str(c, 2, &m.Author)
-	wire.Int(c, 3, &m.PostedAt)
-	c.Bool(4, &m.Alert)
-	c.Bool(5, &m.Story)
-	wire.Str(c, 6, &m.Text)
-	wire.Str(c, 7, &m.RTF)
-	wire.Str(c, 8, &m.Title)
-	wire.Subs(c, 9, &m.Links, (*event.Link).Code)
-	c.Sub(10, m.Replaces.Code)
-	c.Bool(11, &m.ByAdmin)
-	m.CodeTraits(c)
 }
 
 // post decides a message (rules R6 and R14).
@@ -300,6 +256,9 @@ func (d *decider) historyRange(c *ReadHistory, last uint64) (from, to uint64) {
 	if from > to {
 		return 0, 0
 	}
+	if c.Counted {
+		return from, to
+	}
 	return from, min(to, from+n-1)
 }
 
@@ -362,79 +321,6 @@ func (d *decider) searchMessages(c *SearchMessages) (Decision, error) {
 		Shown: hits, Everywhere: c.Everywhere}, out)
 }
 
-func (d *decider) importMessages(c *ImportMessages) (Decision, error) {
-	r := d.s.rooms.Get(c.Room)
-	if r == nil {
-		return Decision{}, inRoom(c.Room, CodeNotFound, "cannot import the messages: there is no room %s", c.Room)
-	}
-	if len(c.Messages) > MaxImportMessages {
-		return Decision{}, inRoom(c.Room, CodeTooLarge, "cannot import %d messages into room %q in one command; the maximum is %d", len(c.Messages), r.Info.Name, MaxImportMessages)
-	}
-	if err := checkLine("the name of the source", c.Source, MaxNameBytes); err != nil {
-		return Decision{}, err
-	}
-	if g := d.s.categories.Get(r.Info.Category); g != nil && !g.Info.ChatHistory && len(c.Messages) > 0 {
-		f := inRoom(c.Room, CodeConflict, "cannot import messages into room %q: its category turns the history off", r.Info.Name)
-		f.Rule = "R14"
-		return Decision{}, f
-	}
-	var bad faults
-	out, last, before := Decision{Result: Result{Room: c.Room}}, d.s.lastMessage(c.Room), uint64(0)
-	for i := range c.Messages {
-		m := &c.Messages[i]
-		switch f := checkImported(m, d.env.At); {
-		case f != nil:
-			f.Room = c.Room
-			bad.add(i, f)
-		case m.ID <= before:
-			bad.add(i, inRoom(c.Room, CodeInvalid, "message %d comes after message %d; sort the messages by id", m.ID, before))
-		case m.ID > last:
-			out.Events = append(out.Events, d.draft(c.Room, &event.MessageImported{MessageID: m.ID, Author: m.Author, PostedAt: m.PostedAt, Alert: m.Alert, Traits: m.Traits,
-				Story: m.Story, Source: c.Source, Text: m.Text, RTF: m.RTF, Title: m.Title, Links: m.Links, Replaces: m.Replaces, ByAdmin: m.ByAdmin, Former: d.s.former(m.Author, m.PostedAt)}))
-		}
-		before = max(before, m.ID)
-	}
-	out.Result.Changed = uint64(len(out.Events))
-	if err := bad.refusal(fmt.Sprintf("import the messages into room %q", r.Info.Name)); err != nil {
-		return Decision{}, err
-	}
-	return out, nil
-}
-
-// checkImported refuses a message that is invalid under any configuration: other limits may have applied when it was posted.
-func checkImported(m *ImportedMessage, now event.Time) *Refusal {
-	switch {
-	case m.ID == 0:
-		return Refuse(CodeInvalid, "a message has no id")
-	case m.ID >= 1<<62:
-		return Refuse(CodeInvalid, "message %d: the id is too large", m.ID)
-	case !isUser(m.Author) || checkLine("author", string(m.Author), MaxPrincipalBytes) != nil:
-		return Refuse(CodeInvalid, "message %d: the author %q is not an address; use \"sip:user@domain\" in lower case", m.ID, m.Author).About(m.Author)
-	case m.PostedAt > now:
-		return Refuse(CodeInvalid, "message %d: its time %s is in the future", m.ID, m.PostedAt)
-	case m.Replaces.MessageID >= m.ID || m.Replaces.First >= m.ID || m.Replaces.Offset != 0 || !m.Replaces.Any() && m.Replaces != (event.Replaced{}):
-		return Refuse(CodeInvalid, "message %d replaces a message that is not an earlier one of the room", m.ID)
-	case m.Replaces.Withdrawn && (m.Text != "" || len(m.Links) > 0):
-		return Refuse(CodeInvalid, "message %d withdraws a message, and must not have a text or links", m.ID)
-	case m.Text == "" && !hasFile(m.Links) && !m.Replaces.Withdrawn || !utf8.ValidString(m.Text) || !utf8.ValidString(m.RTF):
-		return Refuse(CodeInvalid, "message %d has no text, or the text is not UTF-8", m.ID)
-	case len(m.Text) > maxImportedText:
-		return Refuse(CodeTooLarge, "message %d: the text has %d bytes; the maximum is %d", m.ID, len(m.Text), maxImportedText)
-	case len(m.RTF) > MaxRTFBytes:
-		return Refuse(CodeTooLarge, "message %d: the RTF form of the text has %d bytes; the maximum is %d", m.ID, len(m.RTF), MaxRTFBytes)
-	case len(m.Links) > MaxLinks:
-		return Refuse(CodeTooLarge, "message %d has %d links; the maximum is %d", m.ID, len(m.Links), MaxLinks)
-	case (m.Title != "") != m.Story || len(m.Title) > MaxNameBytes || checkLine("title", m.Title, MaxNameBytes) != nil:
-		return Refuse(CodeInvalid, "message %d: a story needs a title of one line, and other messages must not have a title", m.ID)
-	}
-	for _, l := range m.Links {
-		if l.URI == "" || checkLine("link", l.URI, maxImportedText) != nil || checkLine("link", l.Name, maxImportedText) != nil {
-			return Refuse(CodeInvalid, "message %d has a link whose address is missing, or whose address or name is not one line", m.ID)
-		}
-	}
-	return checkTraits(&m.Traits, m.ID)
-}
-
 func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
 	if s.rooms.Get(e.Room) == nil {
 		return contradiction("there is no room %s", e.Room)
@@ -447,21 +333,6 @@ func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
 		return contradiction("message %d replaces the later message %d in room %s", v.MessageID, v.Replaces.MessageID, e.Room)
 	}
 	t.came(e.Offset, v.MessageID, v.Replaces)
-	s.tallies.Put(save, t)
-	s.holds.Came(save, e)
-	return nil
-}
-
-func (s *State) messageImported(e *event.Envelope, v *event.MessageImported, save Saver) error {
-	if s.rooms.Get(e.Room) == nil {
-		return contradiction("there is no room %s", e.Room)
-	}
-	t := s.tally(e.Room)
-	if v.MessageID <= t.lastMessage {
-		return contradiction("the imported message %d comes after message %d in room %s", v.MessageID, t.lastMessage, e.Room)
-	}
-	t.came(e.Offset, v.MessageID, v.Replaces)
-	t.imported = v.MessageID
 	s.tallies.Put(save, t)
 	s.holds.Came(save, e)
 	return nil

@@ -17,6 +17,7 @@ type Room struct {
 	Info         event.RoomInfo
 	LastMessage  uint64 // id of the newest message, 0: none
 	LastNew      uint64 // id of the newest one that is neither a correction nor a withdrawal; 0: it is LastMessage
+	LastImported uint64 // id of the newest imported one. 0: there is none, so ids are in the order of posting
 	Participants int    // users (not endpoints) with a session
 	Quiet        bool   // over the participant update limit: no rosters, no join and part notices
 	FileBytes    uint64 // of all its files
@@ -26,6 +27,7 @@ type Room struct {
 	UpdatedAt    event.Time
 	Revision     event.Offset // of the last change of fields or roles
 	aside        aside        // of the newest messages
+	runs         []uint64     // first and last id of each import; the last one ends at LastImported. Shared: do not change it
 }
 
 // Aside returns which messages after one are not new to anybody: corrections, withdrawals, and messages that were withdrawn. It knows
@@ -420,7 +422,7 @@ func (s *State) ForgetTexts(id event.RoomID) {
 func (s *State) room(r *Room) Room {
 	v := *r
 	if t := s.tallies.Get(r.ID); t != nil {
-		v.LastNew, v.aside = t.lastNew, t.aside
+		v.LastNew, v.aside, v.LastImported, v.runs = t.lastNew, t.aside, t.imported, t.runs
 		v.LastMessage, v.Participants, v.Quiet, v.FileBytes = t.lastMessage, t.participants, t.quiet, t.fileBytes
 	}
 	return v
@@ -487,6 +489,7 @@ type tally struct {
 	lastNew      uint64       // as in Room
 	revised      event.Offset // of the newest event that replaced or removed messages
 	aside        aside        // as in Room
+	runs         []uint64     // as in Room
 }
 
 func (t *tally) code(c *wire.Coder) {
@@ -499,6 +502,7 @@ func (t *tally) code(c *wire.Coder) {
 	wire.Uint(c, 7, &t.lastNew)
 	wire.Uint(c, 8, &t.revised)
 	c.Fixed(9, t.aside[:])
+	wire.Uints(c, 10, &t.runs)
 }
 
 // came counts a message.

@@ -1,14 +1,18 @@
 // Package history returns the messages of a room, with their texts, for any range of ids. It is a projection, whose
 // rows are sorted by room and message id, so that a range is read in one scan. The package does not check rights.
 //
+// Ids are in the order of the log. An import may add older messages, so other rows have the order of posting: see Timeline.
+//
 // The messages of rooms whose history is off (Posted.Unlogged) are not stored. When a message is removed or purged, its
-// row is deleted, or the text in the row is overwritten with the replacement text.
+// row is deleted, or the text in the row is overwritten with the replacement text. A tombstone without a text stays as long as
+// the room, so that no import brings the message back.
 //
 // During a rebuild, the text of a removed message may already be erased from the log. Such a message first gets a row
 // without a text. The later removal event then deletes or replaces that row as usual.
 package history
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -25,7 +29,7 @@ import (
 const Name = "history"
 
 // version of the rows. Increase it when they change.
-const version = 5
+const version = 6
 
 // Message is a message as it was posted. An imported one has the author and time of its export file.
 type Message struct {
@@ -43,6 +47,7 @@ type Message struct {
 	event.Traits
 
 	Importer event.Principal // who imported it; empty: the author posted it
+	SourceID uint64          // its id in the file that it was imported from, if that is not ID
 
 	ByAdmin  bool           // an administrator has replaced the author's text by this one
 	Replaces event.Replaced // in a correction or a withdrawal
@@ -64,14 +69,18 @@ func (m *Message) Code(c *wire.Coder) {
 	wire.Str(c, 11, &m.Importer)
 	c.Sub(12, m.Replaces.Code)
 	c.Bool(13, &m.ByAdmin)
+	wire.Uint(c, 14, &m.SourceID)
 	m.CodeTraits(c)
 }
+
+// IDInFile returns the id that the message had where it was posted. With the time and the author it identifies the message in every pool.
+func (m *Message) IDInFile() uint64 { return cmp.Or(m.SourceID, m.ID) }
 
 // Of returns the message that an event added to a room, as it was before any later event.
 func Of(e *event.Envelope) Message {
 	p, _ := event.MessageOf(e)
 	m := Message{ID: p.ID, Offset: e.Offset, At: p.At, By: p.By, Text: p.Text, RTF: p.RTF, Alert: p.Alert, Erased: e.Erased, Story: p.Story,
-		Title: p.Title, Links: p.Links, Traits: p.Traits, Importer: p.Importer, ByAdmin: p.ByAdmin, Replaces: p.Replaces}
+		Title: p.Title, Links: p.Links, Traits: p.Traits, Importer: p.Importer, SourceID: p.SourceID, ByAdmin: p.ByAdmin, Replaces: p.Replaces}
 	if e.Erased {
 		m.DropBody()
 	}
@@ -126,6 +135,8 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 		return remove(w, e, r)
 	case *event.MessagesPurged:
 		return purge(w, e, r)
+	case *event.RoomRemoved:
+		return forget(w, e.Room)
 	}
 	p, ok := event.MessageOf(&e)
 	if ok && p.Replaces.Any() { // also if the history is off: what was replaced is not shown when it is on again
@@ -140,7 +151,32 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 		return fmt.Errorf("internal error: a message in room %s has no id", e.Room)
 	}
 	m := Of(&e)
-	return w.Set(key(e.Room, p.ID), wire.Marshal(&m))
+	return errors.Join(w.Set(key(e.Room, p.ID), wire.Marshal(&m)), w.Set(placeKey(kept, e.Room, m.Place()), placeRow(&m, Present)))
+}
+
+// bury deletes a message, and leaves a tombstone.
+func bury(w projections.Writer, room event.RoomID, m *Message, why Fate) error {
+	return errors.Join(w.Delete(key(room, m.ID)), w.Delete(placeKey(kept, room, m.Place())), w.Set(placeKey(buried, room, m.Place()), placeRow(m, why)))
+}
+
+// forget deletes what is left of a removed room, whose messages were removed before. An import may make a room with its id again.
+func forget(w projections.Writer, room event.RoomID) error {
+	rows, ok := w.(projections.ReadWriter)
+	if !ok {
+		return errors.New("internal error: a removal needs a projections.ReadWriter")
+	}
+	var keys [][]byte
+	var err error
+	for _, kind := range []string{latest, buried} {
+		err = cmp.Or(err, rows.Scan([]byte(kind+string(room)+"\x00"), []byte(kind+string(room)+"\x01"), func(k, _ []byte) bool {
+			keys = append(keys, slices.Clone(k))
+			return true
+		}))
+	}
+	for _, k := range keys {
+		err = cmp.Or(err, w.Delete(k))
+	}
+	return err
 }
 
 // errRemoval says that a removal names a message of this room with the offset of another event.
@@ -190,7 +226,7 @@ func remove(w projections.Writer, e event.Envelope, r *event.MessagesRemoved) er
 	for i := range gone {
 		k, m := key(e.Room, gone[i].ID), &gone[i]
 		if !r.Replaced {
-			err = w.Delete(k)
+			err = bury(w, e.Room, m, Removed)
 		} else {
 			m.Text, m.ByAdmin, m.Story, m.Erased, m.Replaces.Withdrawn = r.Text, true, false, false, false
 			err = w.Set(k, wire.Marshal(m))
@@ -211,18 +247,23 @@ func purge(w projections.Writer, e event.Envelope, p *event.MessagesPurged) erro
 	if p.First.MessageID > p.Last.MessageID {
 		return nil
 	}
-	var gone [][]byte
+	var gone []Message
 	err := each(rows, e.Room, p.First.MessageID, p.Last.MessageID, func(m Message) (bool, error) {
 		if p.Names(event.MessageRef{MessageID: m.ID, Offset: m.Offset}, m.By, m.At) {
-			gone = append(gone, key(e.Room, m.ID))
+			m.DropBody()
+			gone = append(gone, m)
 		}
 		return true, nil
 	})
 	if err != nil {
 		return err
 	}
-	for _, k := range gone {
-		if err := w.Delete(k); err != nil {
+	why := Expired
+	if p.Days == 0 {
+		why = Removed
+	}
+	for i := range gone {
+		if err := bury(w, e.Room, &gone[i], why); err != nil {
 			return err
 		}
 	}
@@ -265,8 +306,15 @@ func key(room event.RoomID, id uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(append(k, room...), 0), id)
 }
 
-// newestKey is the key of the id of a message's newest version. id is that of the first version. No room begins with its first byte.
-func newestKey(room event.RoomID, id uint64) []byte { return key("\x01"+room, id) }
+// The first bytes of the keys of other rows. No room begins with them.
+const (
+	latest = "\x01" // see newestKey
+	kept   = "\x02" // a message in the order of posting; see placeKey
+	buried = "\x03" // the same for a message that is gone
+)
+
+// newestKey is the key of the id of a message's newest version. id is that of the first version.
+func newestKey(room event.RoomID, id uint64) []byte { return key(latest+room, id) }
 
 // setNewest sets the newest version of each message in a list.
 func setNewest(rows projections.Reader, room event.RoomID, list []Message) error {

@@ -23,6 +23,8 @@ const orderVersion = 1
 // the next, ids ascend with time. Only imported messages are marked, because posts are never older.
 //
 // The key of a mark is that of the message, and the value its time, 8 bytes big-endian.
+//
+// Nodes do not run it: they ask a Timeline. It stays for programs of version 0.2.
 type Order struct {
 	rows atomic.Pointer[projections.Reader]
 	last newest // used by Apply only

@@ -210,6 +210,8 @@ type Options struct {
 	NewID       func() string // returns a new GUID in lower case
 	// History returns the messages of a room with first <= id <= last, including those of all events in State.
 	History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
+	// Timeline returns the order of posting of those messages; nil: rooms are in the order of ids, and take no older messages.
+	Timeline func(ctx context.Context) (history.Timeline, error)
 	// Traces finds messages that are in no history, and other texts that a removal takes; nil: only the history counts.
 	Traces *traces.Finder
 	// Index finds events of Log for the questions of auditors; nil: they read all of it.

@@ -48,7 +48,7 @@ func newFixture(t *testing.T, change ...func(*admin.Options)) *fixture {
 func fixtureOf(t *testing.T, p *admintest.Pool, change ...func(*admin.Options)) *fixture {
 	t.Helper()
 	prover := new(fakeProver)
-	o := admin.Options{Prover: prover, Pool: p, Log: p.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: p.Now, NewID: p.NewID, History: p.History, Traces: p.Traces, Index: p.Index,
+	o := admin.Options{Prover: prover, Pool: p, Log: p.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: p.Now, NewID: p.NewID, Timeline: p.Timeline, History: p.History, Traces: p.Traces, Index: p.Index,
 		DigestMD5: true, Credentials: []admin.Credential{{Name: "boss", SHA256: hashOf(token)}}}
 	for _, c := range change {
 		c(&o)

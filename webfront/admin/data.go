@@ -77,6 +77,7 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 		return a.Index.Messages(r.Context(), a.Log, s, rooms, event.Query{From: sel.Since})
 	}
 	out := answer.NewStream(w)
+	sel.Timeline = a.Timeline
 	return out.End(transfer.Export(r.Context(), s, a.History, sel, out.Line))
 }
 
@@ -91,7 +92,7 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := answer.NewStream(w)
-	target := transfer.Target{State: a.Pool.State, Scratch: a.Pool.Scratch, Origin: o, History: a.History, Now: a.Now, NewID: a.NewID, Files: a.Files,
+	target := transfer.Target{State: a.Pool.State, Scratch: a.Pool.Scratch, Origin: o, History: a.History, Timeline: a.Timeline, Now: a.Now, NewID: a.NewID, Files: a.Files,
 		Submit: func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
 			return a.persist(ctx, chat.Request{Origin: part(o, step), Command: c})
 		}}

@@ -252,19 +252,76 @@ func (sel *selection) filter(s *chat.State) *match.Query {
 	return m
 }
 
-// find returns the messages of a room that are selected.
-func (a *API) find(ctx context.Context, s *chat.State, room chat.Room, sel selection) iter.Seq2[found, error] {
-	means := sel.filter(s)
+// byID returns the candidates of a selection in the order of their ids.
+func (a *API) byID(ctx context.Context, s *chat.State, room chat.Room, sel selection) iter.Seq2[found, error] {
 	return func(yield func(found, error) bool) {
 		for first, last := range sel.among.Ranges(&room) {
 			for m, err := range a.messages(ctx, s, room.ID, cmp.Or(sel.id, first), cmp.Or(sel.id, last)) {
-				var texts []string
-				if sel.query.Text != "" || len(sel.typed) > 0 {
-					texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
-				}
-				if (err != nil || means.Means(m.By, m.At, texts...) && sel.has(texts)) && !yield(m, err) {
+				if !yield(m, err) {
 					return
 				}
+			}
+		}
+	}
+}
+
+// byTime returns them in the order of posting.
+func (a *API) byTime(ctx context.Context, s *chat.State, room chat.Room, sel selection) iter.Seq2[found, error] {
+	if room.LastImported == 0 || a.Timeline == nil || sel.id != 0 || sel.among != nil && sel.among[room.ID] == nil {
+		return a.byID(ctx, s, room, sel)
+	}
+	return func(yield func(found, error) bool) {
+		t, err := a.Timeline(ctx)
+		if err != nil {
+			yield(found{}, err)
+			return
+		}
+		var unlogged []history.Message // they were posted here, so they ascend
+		trail := s.Holds().Trail(room.ID)
+		next := trail.First.MessageID
+		before := func(p history.Place) bool {
+			for {
+				for len(unlogged) == 0 && a.Traces != nil && next != 0 && next <= trail.Last.MessageID {
+					if unlogged, err = a.Traces.Unlogged(ctx, s, room.ID, next, min(next+pageIDs-1, trail.Last.MessageID)); err != nil {
+						yield(found{}, err)
+						return false
+					}
+					next += pageIDs
+				}
+				if len(unlogged) == 0 || unlogged[0].Place().Compare(p) > 0 {
+					return true
+				}
+				if !yield(found{unlogged[0], true}, nil) {
+					return false
+				}
+				unlogged = unlogged[1:]
+			}
+		}
+		for m, err := range t.Read(ctx, a.History, room.ID, sel.query.From, sel.query.To) {
+			if m.ID <= room.LastMessage && !(before(m.Place()) && yield(found{m, false}, err)) { // later ones are after the record
+				return
+			}
+		}
+		before(history.During(0, 0).Last)
+	}
+}
+
+// find returns the messages of a room that are selected, in the order of their ids.
+func (a *API) find(ctx context.Context, s *chat.State, room chat.Room, sel selection) iter.Seq2[found, error] {
+	return sel.of(s, a.byID(ctx, s, room, sel))
+}
+
+// of returns the candidates that are selected.
+func (sel *selection) of(s *chat.State, candidates iter.Seq2[found, error]) iter.Seq2[found, error] {
+	means := sel.filter(s)
+	return func(yield func(found, error) bool) {
+		for m, err := range candidates {
+			var texts []string
+			if sel.query.Text != "" || len(sel.typed) > 0 {
+				texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
+			}
+			if (err != nil || means.Means(m.By, m.At, texts...) && sel.has(texts)) && !yield(m, err) {
+				return
 			}
 		}
 	}
@@ -327,7 +384,7 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, s *chat.State
 	}
 	out, n := answer.NewStream(w), 0
 	for room := range rooms {
-		for m, err := range a.find(r.Context(), s, room, sel) {
+		for m, err := range sel.of(s, a.byTime(r.Context(), s, room, sel)) {
 			if n++; err != nil || n > limit {
 				return out.End(err)
 			}

@@ -43,6 +43,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		if ev.Former {
 			l.add("former", true)
 		}
+		if ev.SourceID != 0 {
+			l.add("source_id", ev.SourceID)
+		}
 	case *event.TokenIssued: // without the hash of the token
 		l.add("token", ev.Token)
 		l.add("admin", ev.Admin)

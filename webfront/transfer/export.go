@@ -27,6 +27,8 @@ type Selection struct {
 	Files *files.Service     // also the files that messages link to; nil: without files
 	// Candidates returns the messages of some rooms that may be at or after Since. It may be nil.
 	Candidates func(rooms []event.RoomID) (postings.IDs, error)
+	// Timeline returns the order of posting; nil: messages are in the order of their ids.
+	Timeline func(context.Context) (history.Timeline, error)
 }
 
 // pageMessages is the number of ids in one read.
@@ -142,7 +144,12 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		case kind == RowFile && e.sel.Files != nil:
 			err = e.files(ctx, r)
 		case kind == RowMessage:
-			err = e.each(ctx, r, func(m *history.Message) error { return e.w.put(kind, message(r.ID, m, e.sel.Files != nil)) })
+			err = e.each(ctx, r, func(m *history.Message) error {
+				if err := e.asInFile(ctx, r.ID, m); err != nil {
+					return err
+				}
+				return e.w.put(kind, message(r.ID, m, e.sel.Files != nil))
+			})
 		}
 		if err != nil {
 			return err
@@ -191,39 +198,81 @@ func (e *exporter) units() error {
 
 // each visits the messages of a room that are exported.
 func (e *exporter) each(ctx context.Context, r chat.Room, visit func(*history.Message) error) error {
-	for first, last := range e.among.Ranges(&r) {
-		if err := e.eachOf(ctx, r, first, last, visit); err != nil {
+	for m, err := range e.all(ctx, r) {
+		if err != nil {
+			return err
+		}
+		if m.At < e.sel.Since || m.Erased {
+			continue
+		}
+		if m.Newest != 0 { // in the other pool users would see what was replaced
+			newest, err := e.messages(ctx, r.ID, m.Newest, m.Newest)
+			if err != nil {
+				return err
+			}
+			if len(newest) == 0 || newest[0].Erased {
+				continue
+			}
+		}
+		if err := visit(&m); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// eachOf is each for a range of ids.
-func (e *exporter) eachOf(ctx context.Context, r chat.Room, first, last uint64, visit func(*history.Message) error) error {
-	for ; first <= last; first += pageMessages {
-		page, err := e.messages(ctx, r.ID, first, min(first+pageMessages-1, last))
+// all returns the candidates of a room in the order of posting. Nodes of version 0.2 import only ascending ids, so a pool that
+// may have one keeps to that order.
+func (e *exporter) all(ctx context.Context, r chat.Room) iter.Seq2[history.Message, error] {
+	return func(yield func(history.Message, error) bool) {
+		if r.LastImported != 0 && e.sel.Timeline != nil && e.s.Uses(event.Format03) {
+			t, err := e.sel.Timeline(ctx)
+			if err != nil {
+				yield(history.Message{}, err)
+				return
+			}
+			for m, err := range t.Read(ctx, e.messages, r.ID, e.sel.Since, 0) {
+				if m.ID <= r.LastMessage && !yield(m, err) {
+					return
+				}
+			}
+			return
+		}
+		for first, last := range e.among.Ranges(&r) {
+			for ; first <= last; first += pageMessages {
+				page, err := e.messages(ctx, r.ID, first, min(first+pageMessages-1, last))
+				if err != nil {
+					yield(history.Message{}, err)
+					return
+				}
+				for _, m := range page {
+					if !yield(m, nil) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// asInFile gives an imported message, and the versions that it names, the ids of the file that they came from. By these every pool
+// knows them again.
+func (e *exporter) asInFile(ctx context.Context, room event.RoomID, m *history.Message) error {
+	if m.ID = m.IDInFile(); m.Importer == "" {
+		return nil
+	}
+	for _, id := range []*uint64{&m.Replaces.MessageID, &m.Replaces.First} {
+		if *id == 0 {
+			continue
+		}
+		earlier, err := e.messages(ctx, room, *id, *id)
 		if err != nil {
 			return err
 		}
-		for i := range page {
-			m := &page[i]
-			if m.At < e.sel.Since || m.Erased {
-				continue
-			}
-			if m.Newest != 0 { // in the other pool users would see what was replaced
-				newest, err := e.messages(ctx, r.ID, m.Newest, m.Newest)
-				if err != nil {
-					return err
-				}
-				if len(newest) == 0 || newest[0].Erased {
-					continue
-				}
-			}
-			if err := visit(m); err != nil {
-				return err
-			}
+		if len(earlier) > 0 {
+			*id = earlier[0].IDInFile()
 		}
+		*id = min(*id, m.ID-1) // of a version that is gone, only that it was earlier
 	}
 	return nil
 }

@@ -108,7 +108,7 @@ func file(lines []string) *bytes.Reader {
 }
 
 func target(p *admintest.Pool) transfer.Target {
-	return transfer.Target{State: p.State, Scratch: p.Scratch, Origin: boss, History: p.History, Now: p.Now, NewID: p.NewID,
+	return transfer.Target{State: p.State, Scratch: p.Scratch, Origin: boss, History: p.History, Timeline: p.Timeline, Now: p.Now, NewID: p.NewID,
 		Submit: func(ctx context.Context, _ string, c chat.Command) (chat.Outcome, error) {
 			return p.Submit(ctx, chat.Request{Origin: boss, Command: c})
 		}}
@@ -390,7 +390,7 @@ func TestBadRows(t *testing.T) {
 		case row["text"] == "message 3":
 			row["author"] = "nobody"
 		case row["text"] == "message 599":
-			row["message_id"] = 1
+			row["message_id"] = 0
 		}
 	})
 	to := later(t)

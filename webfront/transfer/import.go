@@ -12,6 +12,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
+	"parley/projections/history"
 	"parley/webfront/files"
 )
 
@@ -26,9 +27,11 @@ type Target struct {
 	Submit  func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error)
 	Origin  chat.Origin
 	History History
-	Now     func() event.Time
-	NewID   func() string
-	Files   *files.Service // nil: a file with shared files is refused
+	// Timeline returns when it has the messages of State; nil: messages whose id is not above their room's newest are skipped.
+	Timeline func(context.Context) (history.Timeline, error)
+	Now      func() event.Time
+	NewID    func() string
+	Files    *files.Service // nil: a file with shared files is refused
 }
 
 // Result is the result of an import, or of its check.
@@ -268,6 +271,9 @@ func step(line uint32, c chat.Command) string {
 	what := fmt.Sprintf("%T line %d", c, line)
 	if d, ok := c.(*chat.ImportDirectory); ok && d.Rows[0].Has&bulk.HasMembers != 0 {
 		what += " members" // the groups of these lines were submitted before, without members
+	}
+	if m, ok := c.(*chat.ImportMessages); ok && m.Sifted {
+		what += fmt.Sprintf(" after %d", m.After) // a repeated import has other messages at this line
 	}
 	return what
 }

@@ -15,9 +15,6 @@ type messages struct {
 	batch []chat.ImportedMessage
 	lines []uint32
 	bytes int
-	last  uint64                     // id of the newest message of the room so far
-	page  map[uint64]history.Message // messages of the pool with ids from on
-	from  uint64
 }
 
 // batchBytes is the maximum size of a command. An entry of the log has 16 MiB.
@@ -30,9 +27,7 @@ func (m *messages) add(ctx context.Context, p *pass, line uint32, v *Message) er
 			return err
 		}
 	}
-	if room != m.room {
-		m.room, m.page, m.last = room, nil, 0
-	}
+	m.room = room
 	at, err := postedAt(v.PostedAt)
 	if err != nil {
 		return p.fault(line, err)
@@ -48,17 +43,8 @@ func (m *messages) add(ctx context.Context, p *pass, line uint32, v *Message) er
 		}
 		im.Replaces = event.Replaced{MessageID: x.MessageID, At: at, First: x.First, Withdrawn: x.Withdrawn}
 	}
-	r, ok := p.now().Room(room)
-	if !ok {
+	if _, ok := p.now().Room(room); !ok {
 		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %s", v.Room))
-	}
-	if v.MessageID <= m.last {
-		return p.fault(line, chat.Refuse(chat.CodeInvalid, "message %d of room %q comes after message %d; sort the messages of a room by id", v.MessageID, r.Info.Name, m.last))
-	}
-	m.last = v.MessageID
-	if v.MessageID <= r.LastMessage {
-		p.res.Skipped++
-		return m.compare(ctx, p, line, r, &im)
 	}
 	m.batch, m.lines = append(m.batch, im), append(m.lines, line)
 	m.bytes += len(im.Text) + len(im.RTF) + 200
@@ -74,25 +60,36 @@ func postedAt(text string) (event.Time, error) {
 	return event.Time(at.UnixNano()), nil
 }
 
-// compare refuses a message if the pool has another one with its id: the two rooms have diverged. A missing one was
-// removed and is not restored.
-func (m *messages) compare(ctx context.Context, p *pass, line uint32, r chat.Room, im *chat.ImportedMessage) error {
-	if m.page == nil || im.ID < m.from || im.ID >= m.from+pageMessages {
-		m.page, m.from = map[uint64]history.Message{}, im.ID
-		page, err := p.t.History(ctx, r.ID, m.from, m.from+pageMessages-1)
-		if err != nil {
-			return err
+// sift leaves the messages in a command that its room has never had, and returns their lines.
+func (p *pass) sift(ctx context.Context, c *chat.ImportMessages, lines []uint32) (left []uint32, err error) {
+	s, all := p.now(), c.Messages
+	room, _ := s.Room(c.Room)
+	if p.t.Timeline == nil {
+		for i := 0; i < len(all) && all[i].ID <= room.LastMessage; i++ {
+			p.res.Skipped++
 		}
-		for _, h := range page {
-			m.page[h.ID] = h
+		return lines, nil
+	}
+	t, err := p.t.Timeline(ctx)
+	if err != nil {
+		return nil, err
+	}
+	fates, err := t.Sift(s, c)
+	for i := 0; i < len(fates) && err == nil; i++ {
+		switch fates[i] {
+		case history.Added:
+			left = append(left, lines[i])
+		case history.Differs:
+			f := chat.Refuse(chat.CodeConflict, "message %d of room %q is not the one that this pool has with that number; import into another pool", all[i].ID, room.Info.Name)
+			f.Rule, f.Room, f.Principal = "R13", c.Room, all[i].Author
+			err = p.fault(lines[i], f)
+		case history.TooEarly:
+			err = p.fault(lines[i], chat.Refuse(chat.CodeUnsupported, "room %q has messages with higher ids; all nodes need version 0.3 or later to import others before them", room.Info.Name))
+		default:
+			p.res.Skipped++
 		}
 	}
-	if h, ok := m.page[im.ID]; ok && !h.Erased && (h.By != im.Author || h.At != im.PostedAt || h.Text != im.Text) {
-		f := chat.Refuse(chat.CodeConflict, "message %d of room %q is not the one that this pool has with that number; import into another pool", im.ID, r.Info.Name)
-		f.Rule, f.Room, f.Principal = "R13", r.ID, im.Author
-		return p.fault(line, f)
-	}
-	return nil
+	return left, err
 }
 
 func (m *messages) flush(ctx context.Context, p *pass) error {
@@ -102,10 +99,14 @@ func (m *messages) flush(ctx context.Context, p *pass) error {
 		return nil
 	}
 	c := &chat.ImportMessages{Room: m.room, Source: p.from, Messages: batch}
+	lines, err := p.sift(ctx, c, lines)
+	if err != nil || len(lines) == 0 {
+		return err
+	}
 	if p.state == nil {
 		return p.give(ctx, lines[0], c)
 	}
-	err := p.fold(c)
+	err = p.fold(c)
 	if f, ok := err.(*chat.Refusal); ok {
 		for i := range f.Rows { // the command counts its own messages
 			if n := int(f.Rows[i].Line); n >= 1 && n <= len(lines) {

@@ -124,7 +124,7 @@ var table = []row{
 	{pkg: "projections/chat/directory/*", pure: true,
 		may:   []string{"log/event", "log/wire", "projections/chat/table", "projections/chat/directory", "projections/chat/directory/dn", "projections/chat/directory/plan", "projections/chat/people"},
 		never: []ban{{"projections/chat", "the rules ask it; it does not know the rules"}}},
-	{pkg: "projections/history", may: []string{"projections", "log", "log/event", "log/wire"},
+	{pkg: "projections/history", may: []string{"projections", "projections/chat", "log", "log/event", "log/wire"},
 		never: []ban{noRaft, noSIP, {"search", "history is text in room order; searching is another projection"}, noWeb}},
 	{pkg: "projections/files", may: []string{"projections", "projections/chat", "log/event", "log/wire"},
 		never: []ban{noRaft, noSIP, {"log/blobs", "what the log says of files does not depend on where their contents are"}, noWeb}},

@@ -28,13 +28,26 @@ func (v *Views) History(ctx context.Context, room event.RoomID, first, last uint
 	return v.Messages.Rows.Messages(room, first, last)
 }
 
-// Period also waits for the history. While a node builds the order of messages, old imported messages may be missed.
-func (v *Views) Period(ctx context.Context, room event.RoomID, from, to event.Time, back bool, most int) ([]history.Range, error) {
-	if err := v.Messages.WaitFor(ctx, v.State().Offset()); err != nil {
+// Timeline implements history.Timelines.
+func (v *Views) Timeline(ctx context.Context) (history.Timeline, error) {
+	return v.Messages.Rows.Timeline(), v.Messages.WaitFor(ctx, v.State().Offset())
+}
+
+// Period returns the ids of a period in a room without imported messages. For other rooms fronts ask the Timeline.
+func (v *Views) Period(ctx context.Context, room event.RoomID, from, to event.Time, _ bool, _ int) ([]history.Range, error) {
+	t, err := v.Timeline(ctx)
+	if err != nil {
 		return nil, err
 	}
-	v.briefly(ctx, v.Order.WaitFor)
-	return v.Messages.Rows.Period(v.Order.Rows, room, from, to, back, most)
+	first, err := t.Places(room, history.During(from, to), false, 1)
+	if err != nil || len(first) == 0 {
+		return nil, err
+	}
+	last, err := t.Places(room, history.During(from, to), true, 1)
+	if err != nil || len(last) == 0 {
+		return nil, err
+	}
+	return []history.Range{{First: first[0].ID, Last: last[0].ID}}, nil
 }
 
 // FindRooms searches rooms by text.

@@ -20,7 +20,6 @@ type Table struct {
 	Files    *View[*files.Files]
 	Mentions *View[*mentions.Mentions]
 	Receipts *View[*receipts.Receipts]
-	Order    *View[*history.Order]
 	Traces   *View[*traces.Index]
 	Postings *View[*postings.Index]
 
@@ -36,7 +35,6 @@ func newTable(log postings.Source) (t Table) {
 	t.Files = enter(&t, files.New(), 0)
 	t.Mentions = enter(&t, mentions.New(), texts)
 	t.Receipts = enter(&t, receipts.New(), 0)
-	t.Order = enter(&t, history.NewOrder(), 0)
 	t.Traces = enter(&t, new(traces.Index), texts)
 	t.Postings = enter(&t, postings.New(log, postings.Block), 0)
 	return t

@@ -226,6 +226,11 @@ func (p *Pool) State() *chat.State {
 // Scratch returns a copy of the newest state.
 func (p *Pool) Scratch() *chat.State { return p.State() }
 
+// Timeline implements history.Timelines.
+func (p *Pool) Timeline(ctx context.Context) (history.Timeline, error) {
+	return p.history.Timeline(), p.read.WaitFor(ctx, p.State().Offset())
+}
+
 // History returns messages of a room.
 func (p *Pool) History(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error) {
 	if err := p.read.WaitFor(ctx, p.State().Offset()); err != nil {

@@ -1,0 +1,188 @@
+package history
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Fate says whether a message of a file is imported, or why not.
+type Fate uint8
+
+// The fates. Tombstones store their numbers.
+const (
+	Added    Fate = iota // the room has never had it
+	Present              // with the same text
+	Differs              // present, with another text
+	Replaced             // present, but an administrator has replaced its text
+	Removed              // by an administrator
+	Expired              // purged by the retention of its category
+	TooEarly             // its id is not above the room's newest, and the pool does not use format 0.3
+)
+
+// String returns the fate for people.
+func (f Fate) String() string {
+	return [...]string{"added", "present", "present with another text", "replaced by an administrator", "removed by an administrator",
+		"erased by retention", "refused until all nodes have version 0.3"}[f]
+}
+
+// trace is a message that a room has, or had.
+type trace struct {
+	id   uint64
+	fate Fate
+	by   event.Principal // of a tombstone
+}
+
+// Sift returns the fate of each message of a command, and leaves only those in it that are to be added. A message is identified by its
+// time, its author and its id in the file. The timeline must have the messages of the state.
+func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
+	room, _ := s.Room(c.Room)
+	times := make([]event.Time, 0, len(c.Messages))
+	for i := range c.Messages {
+		m := &c.Messages[i]
+		if times = append(times, m.PostedAt); m.Replaces.Any() {
+			times = append(times, m.Replaces.At)
+		}
+	}
+	slices.Sort(times)
+	known := map[Place][]trace{} // by time and id in the file
+	for _, kind := range []string{kept, buried} {
+		if err := t.traces(kind, c, times, known); err != nil {
+			return nil, err
+		}
+	}
+	fates, added := make([]Fate, len(c.Messages)), make([]chat.ImportedMessage, 0, len(c.Messages))
+	for i, m := range c.Messages {
+		was, is, err := t.identify(c.Room, known[Place{m.PostedAt, m.ID}], m.Author)
+		switch {
+		case err != nil:
+		case was.fate == Added && m.ID != 0 && m.ID <= room.LastMessage && !s.Uses(event.Format03):
+			was.fate = TooEarly
+		case was.fate == Added:
+			err = t.link(c, &room, &m, known)
+			added = append(added, m)
+		case was.fate != Present || is.Text == m.Text:
+		case is.ByAdmin || is.Erased:
+			was.fate = Replaced
+		default:
+			was.fate = Differs
+		}
+		if err != nil {
+			return nil, err
+		}
+		fates[i] = was.fate
+	}
+	c.Messages, c.Sifted, c.After = added, true, room.LastImported
+	return fates, nil
+}
+
+// seekAfter is the number of rows of other times after which a seek is cheaper than reading on.
+const seekAfter = 32
+
+// traces collects the rows of one kind that the messages of a command may be or replace. times are theirs, ascending.
+func (t Timeline) traces(kind string, c *chat.ImportMessages, times []event.Time, known map[Place][]trace) (bad error) {
+	var ids map[uint64]bool // a room may have any number of messages of one time
+	for more := len(times) > 0; more && bad == nil; {
+		in, others := Span{Place{times[0], 0}, Place{times[len(times)-1], math.MaxUint64}}, 0
+		more = false
+		err := t.scan(kind, c.Room, in, false, func(p Place, row []byte) bool {
+			for times[0] < p.At {
+				times = times[1:]
+			}
+			if times[0] != p.At {
+				others++
+				more = others == seekAfter
+				return !more
+			}
+			if others = 0; ids == nil {
+				ids = idsOf(c)
+			}
+			source, n := binary.Uvarint(row)
+			if n <= 0 || kind == buried && (len(row) == n || Fate(row[n]) != Removed && Fate(row[n]) != Expired) {
+				bad = fmt.Errorf("the place of message %d of room %s cannot be read: %w", p.ID, c.Room, event.ErrCorrupt)
+				return false
+			}
+			x, at := trace{id: p.ID, fate: Present}, Place{p.At, cmp.Or(source, p.ID)}
+			if kind == buried {
+				x.fate, x.by = Fate(row[n]), event.Principal(row[n+1:])
+			}
+			if ids[at.ID] {
+				known[at] = append(known[at], x)
+			}
+			return true
+		})
+		bad = cmp.Or(bad, err)
+	}
+	return bad
+}
+
+func idsOf(c *chat.ImportMessages) map[uint64]bool {
+	ids := make(map[uint64]bool, len(c.Messages))
+	for i := range c.Messages {
+		ids[c.Messages[i].ID], ids[c.Messages[i].Replaces.MessageID] = true, true
+	}
+	return ids
+}
+
+// identify returns the one of some traces that is by an author, with its message if that is present. Its fate is Added if there is none.
+func (t Timeline) identify(room event.RoomID, among []trace, by event.Principal) (trace, Message, error) {
+	for _, x := range among {
+		var m Message
+		if x.fate == Present {
+			var err error
+			if m, err = t.message(room, x.id); err != nil {
+				return trace{}, m, err
+			}
+			if x.by = m.By; m.ID == 0 { // just now
+				x.fate, x.by = Removed, by
+			}
+		}
+		if x.by == by {
+			return x, m, nil
+		}
+	}
+	return trace{}, Message{}, nil
+}
+
+// message returns a message. Its ID is 0 if there is none.
+func (t Timeline) message(room event.RoomID, id uint64) (Message, error) {
+	rows, err := t.rows()
+	if err != nil {
+		return Message{}, err
+	}
+	k := key(room, id)
+	v, ok, err := rows.Get(k)
+	if err != nil || !ok {
+		return Message{}, err
+	}
+	return decode(k, v)
+}
+
+// link finds the ids that the earlier versions of a message have in the room. If the room has never had them, their ids in the file
+// will do as long as they mean no other message.
+func (t Timeline) link(c *chat.ImportMessages, room *chat.Room, m *chat.ImportedMessage, known map[Place][]trace) error {
+	r := &m.Replaces
+	if !r.Any() {
+		return nil
+	}
+	was, earlier, err := t.identify(c.Room, known[Place{r.At, r.MessageID}], m.Author)
+	if m.Earlier, m.First = was.id, earlier.Replaces.Original(); err != nil || was.id != 0 || c.Renumber || r.MessageID > room.LastMessage {
+		return err
+	}
+	rows, err := t.rows()
+	if err != nil {
+		return err
+	}
+	for _, k := range [][]byte{key(c.Room, r.MessageID), key(c.Room, r.Original()), newestKey(c.Room, r.Original())} {
+		if _, taken, err := rows.Get(k); err != nil || taken {
+			return err
+		}
+	}
+	m.Earlier, m.First = r.MessageID, r.First
+	return nil
+}
