@@ -17,9 +17,14 @@ type Case struct {
 	People []event.Principal
 	During event.Tenures // narrows People, if addresses have changed
 	Format string        // of the files, as for Cut.In
+	// ByPosting says that the case has the imported messages that were posted in its time, whenever they were imported. See GoByPosting.
+	ByPosting bool
+
 	asked  Asked
 	later  map[batch]Later
-	newer  map[batch]Later // by author
+	newer  map[batch]Later        // by author
+	ends   map[batch]event.Offset // the last event of each of later
+	end    event.Offset           // with ByPosting: the last event of its time
 	gone   *gone
 	read   event.Offset                  // up to which gone and later are known
 	before *chat.State                   // once the log is read: the state before first
@@ -47,7 +52,8 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 	if err != nil {
 		return nil, err
 	}
-	c := &Case{asked: q, gone: newGone(head + 1), before: at, named: map[event.RoomID]event.Offset{}, later: map[batch]Later{}, newer: map[batch]Later{}}
+	c := &Case{asked: q, gone: newGone(head + 1), before: at, named: map[event.RoomID]event.Offset{}, later: map[batch]Later{}, newer: map[batch]Later{},
+		ends: map[batch]event.Offset{}}
 	for _, name := range q.Rooms {
 		found, err := names.Rooms(name)
 		if err != nil {
@@ -88,10 +94,10 @@ type Later struct {
 }
 
 func (l Later) and(at event.Time) Later {
-	if l.Messages++; l.First == 0 {
+	if l.Messages++; l.First == 0 || at < l.First {
 		l.First = at
 	}
-	l.Last = at
+	l.Last = max(l.Last, at)
 	return l
 }
 
@@ -110,7 +116,9 @@ func (c *Case) late(e *event.Envelope) {
 	switch v := e.Event.(type) {
 	case *event.MessageImported:
 		if key := (batch{e.Room, v.Author, e.By}); in(v.PostedAt) && (c.During.Allows(v.Author, v.PostedAt) || c.During.Has(e.By, e.At)) {
-			c.later[key] = c.later[key].and(e.At)
+			c.later[key], c.ends[key] = c.later[key].and(e.At), e.Offset
+		} else if v.Replaces.Any() && in(v.Replaces.At) && v.PostedAt > c.asked.Until && c.During.Allows(v.Author, v.PostedAt) {
+			c.newer[key] = c.newer[key].and(v.PostedAt)
 		}
 	case *event.Posted:
 		if key := (batch{e.Room, e.By, e.By}); v.Replaces.Any() && in(v.Replaces.At) && c.During.Allows(e.By, e.At) {
@@ -120,15 +128,47 @@ func (c *Case) late(e *event.Envelope) {
 }
 
 // Later counts the messages by the people and in the rooms of the case that were posted in its period, but imported
-// after it. After Export the count includes the imports up to the checkpoint.
-func (c *Case) Later() Later { return c.sum(c.later) }
+// after it. After Export the count includes the imports up to the checkpoint. With ByPosting the case lacks none.
+func (c *Case) Later() Later {
+	if c.ByPosting {
+		return Later{}
+	}
+	return c.sum(c.later)
+}
+
+// GoByPosting makes a case of a period select imported messages by the time of their posting. last is the last event of the period,
+// or the one before it if it has none. It returns the last event that the case needs, of a log with size events. now is a state that has them.
+//
+// A case whose rooms have no imported messages stays as it is, so that its reader needs no newer verifier.
+func (c *Case) GoByPosting(ctx context.Context, src Source, now *chat.State, last, size event.Offset) (event.Offset, error) {
+	if c.asked.Since == 0 && c.asked.Until == 0 {
+		return last, nil
+	}
+	if err := c.follow(ctx, src, size); err != nil {
+		return 0, err
+	}
+	c.end = last
+	for k, o := range c.ends {
+		if c.selects(k) {
+			c.ByPosting, last = true, max(last, o)
+		}
+	}
+	for r := range now.Rooms() {
+		c.ByPosting = c.ByPosting || r.LastImported != 0 && (len(c.Rooms) == 0 || slices.Contains(c.Rooms, r.ID))
+	}
+	return last, nil
+}
 
 // Corrected counts, in the same way, the messages that their authors corrected or withdrew after the period.
 func (c *Case) Corrected() Later { return c.sum(c.newer) }
 
+func (c *Case) selects(k batch) bool {
+	return (len(c.Rooms) == 0 || slices.Contains(c.Rooms, k.room)) && (len(c.People) == 0 || slices.Contains(c.People, k.author) || slices.Contains(c.People, k.by))
+}
+
 func (c *Case) sum(all map[batch]Later) (out Later) {
 	for k, l := range all {
-		if len(c.Rooms) > 0 && !slices.Contains(c.Rooms, k.room) || len(c.People) > 0 && !slices.Contains(c.People, k.author) && !slices.Contains(c.People, k.by) {
+		if !c.selects(k) {
 			continue
 		}
 		if out.Messages += l.Messages; out.First == 0 || l.First < out.First {
@@ -217,16 +257,22 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	if c.asked.SelectedOnly {
 		filter.from = first
 	}
+	if c.ByPosting {
+		filter.period = &event.Period{Since: c.asked.Since, Until: c.asked.Until}
+	}
 	log, lost, state := without{src, c.gone}, map[event.Offset]event.Envelope{}, at
 	for first <= last {
 		need.begun = map[event.RoomID]bool{}
-		cut, run, err := NewCut(CaseFeed, first, last, state, log, filter)
+		until, events, bytes := last, 0, 0
+		if first <= c.end { // no conversation goes on after the time of the case
+			until = c.end
+		}
+		cut, run, err := NewCut(CaseFeed, first, until, state, log, filter)
 		if err != nil {
 			return nil, err
 		}
 		cut.whole = true
 		cut = cut.In(c.Format)
-		until, events, bytes := last, 0, 0
 		for e, err := range run {
 			if err == nil {
 				err = ctx.Err()

@@ -9,6 +9,7 @@ import (
 	"io"
 	"iter"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -61,6 +62,19 @@ func (l *ledger) exportAs(t *testing.T, k *compliance.Kind, options []event.Feed
 	}
 	c, err := compliance.Find(t.Context(), l, q, size, nil)
 	must(err)
+	return l.write(t, k, options, c, last)
+}
+
+func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOption, c *compliance.Case, last event.Offset) (fstest.MapFS, note.Verifier) {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	size := event.Offset(len(l.events))
+	var err error
 	dir, settings := fstest.MapFS{}, event.FeedInfo{Adapter: k.Name, Options: options}
 	signed, key := l.sign(t)
 	by, _ := signer(t)
@@ -356,6 +370,62 @@ func TestImportedLater(t *testing.T) {
 	dir, key := l.export(t, &csv.Kind, nil, nil, 1, before)
 	if r, err := proof.Verify(dir, nil, key); err != nil || len(r.Findings) > 0 || r.Case.Later == nil || r.Case.Later.Messages != all.Messages {
 		t.Errorf("%v %+v", err, r)
+	}
+}
+
+// A case by the time of posting has the imported messages of its period, whenever they came, and nothing else from after it.
+func TestCaseByPosting(t *testing.T) {
+	w, _ := adaptertest.Scene()
+	adaptertest.Late(w)
+	before, then := w.Head(), w.State().At()
+	adaptertest.Imported(w)
+	l := newLedger(t, w, 0)
+	const posted = event.Time(1600000000123456789)
+	for _, x := range []struct {
+		q          compliance.Asked
+		last       event.Offset
+		has, lacks string
+	}{
+		{compliance.Asked{First: 1, Since: posted + 1, Until: posted + 1e9}, 0, "marked", "the old pool|old story|on it goes"},
+		{compliance.Asked{First: 1, Until: posted + 2e9, People: []string{"bob"}}, 0, "old story", "the old pool|marked"},
+		{compliance.Asked{First: 1, Until: then}, before, "the old pool", "on it goes"},
+		{compliance.Asked{First: before + 1, Since: then + 1}, w.Head(), "on it goes", "the old pool"},
+	} {
+		for _, k := range []*compliance.Kind{&csv.Kind, &jsonl.Kind, &eml.Kind, &lyncxml.Kind, &actiance.Kind} {
+			for _, x.q.SelectedOnly = range []bool{false, true} {
+				c, err := compliance.Find(t.Context(), l, x.q, w.Head(), nil)
+				if err != nil {
+					t.Fatal(err)
+				}
+				last, err := c.GoByPosting(t.Context(), l, w.State(), x.last, w.Head())
+				if err != nil {
+					t.Fatal(err)
+				}
+				dir, key := l.write(t, k, nil, c, last)
+				r, err := proof.Verify(dir, nil, key)
+				if err != nil || len(r.Findings) > 0 || !r.Case.ByPosting || r.Case.Later != nil {
+					t.Fatalf("%s, %+v: %v %+v", k.Name, x.q, err, r)
+				}
+				if texts := dir[proof.FileTexts].Data; !bytes.Contains(texts, []byte(x.has)) || regexp.MustCompile(x.lacks).Match(texts) {
+					t.Errorf("%s, %+v: the texts are %q", k.Name, x.q, texts)
+				}
+				if x.q.Since != posted+1 || x.q.SelectedOnly {
+					continue
+				}
+				p, err := proof.ParseProof(dir[proof.FileProof].Data)
+				if err != nil {
+					t.Fatal(err)
+				}
+				p.Case.Since = posted // a pool that claims one more message than the files have
+				if dir[proof.FileProof].Data, err = p.Encode(); err != nil {
+					t.Fatal(err)
+				}
+				whole(t, dir)
+				if r, err := proof.Verify(dir, nil, key); err != nil || len(r.Findings) == 0 {
+					t.Errorf("%s: a missing message is not found: %v", k.Name, err)
+				}
+			}
+		}
 	}
 }
 

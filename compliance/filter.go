@@ -18,6 +18,7 @@ type Filter struct {
 	// from, unless 0, is the first event of a case that tells nothing of other events: it knows only the sessions that
 	// selected events have opened.
 	from   event.Offset
+	period *event.Period // of a case that goes by the time of posting
 	isCase bool
 	full   bool // the case is in format 0.3
 }
@@ -109,6 +110,9 @@ func (f *Filter) by(e event.Envelope) bool {
 func (f *Filter) wants(before *chat.State, e event.Envelope) bool {
 	if f == nil {
 		return true
+	}
+	if f.period != nil && !f.period.Has(&e, f.people[e.By]) {
+		return false
 	}
 	kind := len(f.kinds) == 0 || f.kinds[e.Kind().String()]
 	switch e.Event.(type) {

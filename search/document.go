@@ -23,6 +23,7 @@ const (
 	tagFile   = "\x03"
 	tagPeriod = "\x04"
 	tagBlock  = "\x05"
+	tagImport = "\x06" // alone, and with the era of the message
 	firstTerm = " "
 )
 
@@ -30,7 +31,9 @@ const (
 	periodBits = 46 // a period has 2^46 ns, or 20 hours
 	// A block has 2^13 events. Bleve keeps documents in no order, so a search reads and sorts the matches of one block at a time.
 	blockBits = 13
-	idBytes   = 6
+	// Imported messages are in no order of time, so a search reads and sorts those of one era at a time: 2^48 ns, or 3 days.
+	eraBits = 48
+	idBytes = 6
 )
 
 func roomTag(r event.RoomID) string      { return string(appendRoom([]byte(tagRoom), r)) }
@@ -38,6 +41,15 @@ func authorTag(p event.Principal) string { return tagAuthor + string(p) }
 func blockTag(o event.Offset) string     { return tagBlock + documentID(o>>blockBits) }
 func periodTag(t event.Time) string {
 	return string(binary.BigEndian.AppendUint32([]byte(tagPeriod), uint32((uint64(t)^1<<63)>>periodBits)))
+}
+
+func eraTag(t event.Time) string {
+	return string(binary.BigEndian.AppendUint16([]byte(tagImport), uint16(t>>eraBits)))
+}
+
+// eraOf is the inverse of eraTag: it returns the first moment of the era.
+func eraOf(tag string) event.Time {
+	return event.Time(int16(offsetOf(tag[len(tagImport):]))) << eraBits
 }
 
 // documentID returns ids that sort like offsets.
@@ -117,6 +129,9 @@ func messageDocument(e *event.Envelope, m *event.ChatMessage) *document.Document
 	}
 	for _, t := range []string{roomTag(e.Room), authorTag(m.By), periodTag(m.At), blockTag(e.Offset)} {
 		f.terms[t] = present
+	}
+	if e.Kind() == event.KindMessageImported {
+		f.terms[tagImport], f.terms[eraTag(m.At)] = present, present
 	}
 	if files {
 		f.terms[tagFile] = present

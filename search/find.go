@@ -1,12 +1,10 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"parley/internal/written/words"
@@ -44,8 +42,8 @@ type MessageQuery struct {
 	During  event.Tenures     // narrows By to the times when the addresses were those of the people; empty: always
 	From    event.Time        // at or after; 0: open
 	To      event.Time        // before; 0: open
-	Before  event.Offset      // before this offset, for the next page; 0: from the newest
-	After   event.Offset      // with Oldest: after this offset; 0: from the oldest
+	Before  event.Offset      // older than the message or event at this offset, for the next page; 0: from the newest
+	After   event.Offset      // with Oldest: newer than that one; 0: from the oldest
 	Oldest  bool              // oldest first
 	Limit   int               // 0: 25; at most MaxMessages
 	HasFile bool              // only messages with a file
@@ -74,7 +72,7 @@ type Result struct {
 	Next event.Offset
 }
 
-// Find returns matching messages, newest first. visible, if not nil, says which rooms the caller may read; if these are
+// Find returns matching messages by the time of posting, newest first. visible, if not nil, says which rooms the caller may read; if these are
 // few, name them in the query too. A query that selects by nothing but rooms is an ErrInvalidQuery. Options.Within and
 // the deadline of ctx bound the time, and the result says if they did.
 func (s *Search) Find(ctx context.Context, q MessageQuery, visible func(event.RoomID) bool) (Result, error) {
@@ -165,13 +163,11 @@ func (s *Search) find(ctx context.Context, q *MessageQuery, which *selection, vi
 	if q.Limit > 0 {
 		f.limit = min(q.Limit, MaxMessages)
 	}
-	if q.Oldest {
-		f.first = q.After + 1
-	} else if q.Before > 0 {
-		f.last = q.Before - 1
+	err := f.begin(s.src)
+	if err == nil && errors.Is(ctx.Err(), context.Canceled) {
+		err = ctx.Err()
 	}
-	err := ctx.Err()
-	if !errors.Is(err, context.Canceled) {
+	if err == nil {
 		err = s.messages.read(func(all []*segment) error {
 			if err := f.page(ctx, all); err != nil {
 				return err
@@ -186,114 +182,4 @@ func (s *Search) find(ctx context.Context, q *MessageQuery, which *selection, vi
 		err = fmt.Errorf("cannot search the messages: %w", err)
 	}
 	return f.Result, err
-}
-
-// finder is one search. It goes through the blocks in order and stops when the page is full, so it never looks at most
-// segments.
-type finder struct {
-	Result
-	q           *MessageQuery
-	which       *selection
-	visible     func(event.RoomID) bool
-	first, last event.Offset // the page is between them
-	limit       int
-	of          map[*segment]*candidates
-}
-
-func (f *finder) candidates(ctx context.Context, s *segment) *candidates {
-	if f.of[s] == nil {
-		f.of[s] = f.which.candidates(ctx, s)
-	}
-	return f.of[s]
-}
-
-// place is a block in a segment, or a document.
-type place struct {
-	offset event.Offset
-	in     *segment
-	doc    uint32
-}
-
-func (f *finder) sort(places []place) {
-	slices.SortFunc(places, func(a, b place) int { return cmp.Compare(a.offset, b.offset) })
-	if !f.q.Oldest {
-		slices.Reverse(places)
-	}
-}
-
-// page finds the hits. It always gets on a little before it looks at ctx, so that a search can be continued to its end.
-func (f *finder) page(ctx context.Context, all []*segment) error {
-	const rest = 1<<blockBits - 1
-	var blocks, docs []place
-	for _, s := range all {
-		for _, b := range s.blocks {
-			if b+rest >= f.first && b <= f.last {
-				blocks = append(blocks, place{offset: b, in: s})
-			}
-		}
-	}
-	f.sort(blocks)
-	for i, b := range blocks {
-		var err error
-		if docs, err = f.appendBlock(ctx, docs, b); err != nil {
-			return err
-		}
-		if i+1 < len(blocks) && blocks[i+1].offset == b.offset {
-			continue
-		}
-		f.sort(docs)
-		for _, d := range docs {
-			if err := d.in.row(d.doc, f.check); err != nil || len(f.Hits) == f.limit {
-				return err
-			}
-			if f.Next = d.offset; ctx.Err() != nil {
-				return ctx.Err()
-			}
-		}
-		if docs, f.Next = docs[:0], b.offset; f.q.Oldest {
-			f.Next += rest
-		}
-		if i+1 < len(blocks) && ctx.Err() != nil {
-			return ctx.Err()
-		}
-	}
-	return nil
-}
-
-// appendBlock appends the candidates in a block of a segment.
-func (f *finder) appendBlock(ctx context.Context, docs []place, block place) ([]place, error) {
-	c := *f.candidates(ctx, block.in)
-	if c.docs.IsEmpty() || c.err != nil {
-		return docs, c.err
-	}
-	c.keep(blockTag(block.offset))
-	for it := c.docs.Iterator(); c.err == nil && it.HasNext(); {
-		doc := it.Next()
-		var id []byte
-		id, c.err = c.DocID(uint64(doc))
-		if o := offsetOf(id); o >= f.first && o <= f.last {
-			docs = append(docs, place{o, block.in, doc})
-		}
-	}
-	return docs, c.err
-}
-
-func (f *finder) check(o event.Offset, r row) {
-	if f.which.has(r) {
-		if room := r.roomID(); f.visible == nil || f.visible(room) {
-			f.Hits = append(f.Hits, Hit{Offset: o, Room: room, MessageID: r.id})
-		}
-	}
-}
-
-func (f *finder) count(ctx context.Context, all []*segment) error {
-	for _, s := range all {
-		c := f.candidates(ctx, s)
-		if c.exact && c.err == nil {
-			f.Total += c.docs.GetCardinality()
-		} else if err := c.each(ctx, f.which, func(event.Offset, row) { f.Total++ }); err != nil {
-			return err
-		}
-	}
-	return nil
 }

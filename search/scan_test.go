@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -46,7 +47,14 @@ func (c *chatter) author() event.Principal {
 }
 
 // moment returns a time around 1970, since imported messages can have any.
-func (c *chatter) moment() event.Time { return event.Time(c.IntN(400)-20) * event.Time(6*time.Hour) }
+
+// moment returns a time of the first hundred days, or one among those of the log.
+func (c *chatter) moment() event.Time {
+	if c.IntN(4) == 0 {
+		return c.log.Now() - event.Time(c.IntN(30))
+	}
+	return event.Time(c.IntN(400)-20) * event.Time(6*time.Hour)
+}
 
 func (c *chatter) text(n int) string {
 	odd := []string{"C++", "c", "C#", "e-mail", "mail", "it's", "s", "1.5", "5", "500€", "€", "東京", "京", "東京都", "👍🏽", "Café", "CAFE", "отчёт", "ОТЧЕТ", "회의를", "회의", "ประชุม"}
@@ -64,7 +72,7 @@ func (c *chatter) text(n int) string {
 	return b.String()
 }
 
-// write adds an entry of messages, some of them corrections, and of other events, which spread them over several blocks.
+// write adds an entry of posted and imported messages, some of them corrections, and of other events, which spread them over several blocks.
 func (c *chatter) write() {
 	var drafts []event.Draft
 	for range 1 + c.IntN(200) {
@@ -82,12 +90,16 @@ func (c *chatter) write() {
 			c.all = slices.Delete(c.all, old, old+1)
 		}
 		m.text = []byte(words.Fold(text))
-		c.all, drafts = append(c.all, m), append(drafts, event.Draft{Meta: event.Meta{By: "admin:root", Room: m.Room}, Event: e})
+		d := event.Draft{Meta: event.Meta{By: "admin:root", Room: m.Room}, Event: e}
+		if c.IntN(2) == 0 {
+			m.at, d.By, d.Event = c.log.Now(), m.by, &event.Posted{MessageID: m.MessageID, Text: e.Text, Links: e.Links, Replaces: e.Replaces}
+		}
+		c.all, drafts = append(c.all, m), append(drafts, d)
 	}
 	for range c.IntN(1200) {
 		drafts = append(drafts, event.Draft{Meta: event.Meta{By: "sip:a@x", Room: "r"}, Event: &event.Parted{}})
 	}
-	if room, until := c.room(), max(c.moment()/8, 1); c.IntN(6) == 0 {
+	if room, until := c.room(), max(c.moment()%event.Time(300*time.Hour), 1); c.IntN(6) == 0 {
 		drafts = append(drafts, removal(room, event.MessagesRemoved{Until: until}))
 		c.all = slices.DeleteFunc(c.all, func(m scanned) bool { return m.Room == room && m.at <= until })
 	}
@@ -128,14 +140,22 @@ func (c *chatter) scan(q MessageQuery, visible func(event.RoomID) bool) (res Res
 	if q.Match == Phrase {
 		patterns = words.Phrase(q.Text)
 	}
+	var passed moment
+	if run, _ := c.log.Read(max(q.Before, 1), 1); q.Before != 0 {
+		passed = moment{run[0].At, q.Before}
+		if m, ok := event.MessageOf(&run[0]); ok {
+			passed.at = m.At
+		}
+	}
 	for _, m := range c.all {
+		side := moment{m.at, m.Offset}.compare(passed)
 		switch {
 		case len(q.Rooms) > 0 && !slices.Contains(q.Rooms, m.Room), len(q.By) > 0 && !slices.Contains(q.By, m.by):
 		case q.From != 0 && m.at < q.From, q.To != 0 && m.at >= q.To, q.HasFile && !m.file:
 		case q.Text != "" && !words.Finds(patterns, q.Match == AnyWord, m.text):
 		default:
 			res.Total++
-			if visible(m.Room) && (q.Oldest && m.Offset > q.After || !q.Oldest && (q.Before == 0 || m.Offset < q.Before)) {
+			if visible(m.Room) && (q.Before == 0 || q.Oldest && side > 0 || !q.Oldest && side < 0) {
 				res.Hits = append(res.Hits, m.Hit)
 			}
 		}
@@ -147,7 +167,7 @@ func (c *chatter) scan(q MessageQuery, visible func(event.RoomID) bool) (res Res
 	return res
 }
 
-// Random queries find what a plain scan finds in the rooms that the asker may read. So does a search whose time is always
+// Random queries find what a plain scan finds in the rooms that the asker may read, in the order of posting. So does a search whose time is always
 // over, if it is continued where it ended.
 func TestSearchEqualsScan(t *testing.T) {
 	const perLog = 1000
@@ -163,6 +183,7 @@ func TestSearchEqualsScan(t *testing.T) {
 				c.write()
 				projectionstest.Wait(t, s, c.log.Appended())
 			}
+			slices.SortStableFunc(c.all, func(a, b scanned) int { return cmp.Compare(a.at, b.at) })
 			late, cancel := context.WithDeadline(t.Context(), time.Time{})
 			defer cancel()
 			n, found, continued := min(perLog, *scanQueries-seed*perLog), 0, 0

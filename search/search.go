@@ -52,6 +52,7 @@ type Options struct {
 
 // Search has the two indexes with their runners.
 type Search struct {
+	src                   projections.Source
 	rooms, messages       *index
 	roomsRun, messagesRun *projections.Runner
 	within                time.Duration
@@ -82,7 +83,7 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 		release()
 	}
 	return &Search{
-		rooms: rooms, messages: messages, within: o.Within, release: &release,
+		src: src, rooms: rooms, messages: messages, within: o.Within, release: &release,
 		roomsRun: projections.Follow(ctx, src, rooms, projections.RunnerOptions{Name: "search_" + roomsName, Logger: o.Logger}),
 		messagesRun: projections.Follow(ctx, held{src, released.Done()}, messages, projections.RunnerOptions{
 			Name: "search_" + messagesName, Logger: o.Logger, MaxRun: 5 * projections.DefaultRun, Linger: o.Linger}),

@@ -25,6 +25,7 @@ type segment struct {
 // summary is what searches remember of a segment.
 type summary struct {
 	blocks []event.Offset // the first offset of each block that it has messages of, ascending
+	eras   []event.Time   // the first moment of each era that it has imported messages of
 
 	mu    sync.Mutex
 	terms []byte // those of texts, each between two line feeds; nil until a search needs them
@@ -72,6 +73,10 @@ func (m *summaries) open(now *scorch.IndexSnapshot) (all []*segment, err error) 
 				s.blocks = append(s.blocks, offsetOf(tag[len(tagBlock):])<<blockBits)
 				return true
 			})
+			err = errors.Join(err, s.walk(tagImport+"\x00", after(tagImport), func(tag string) bool {
+				s.eras = append(s.eras, eraOf(tag))
+				return true
+			}))
 			if err != nil {
 				return nil, err
 			}

@@ -333,6 +333,19 @@ func revealed(r *proof.Report) string {
 
 // later says which messages somebody may miss in a case, because they were posted in its time.
 func later(r *proof.Report) string {
+	if c := r.Case; c != nil && c.ByPosting {
+		out := "; it has imported messages by the time of their posting"
+		if c.Since != 0 {
+			out += ", from " + c.Since.String()
+		}
+		if c.Until != 0 {
+			out += ", until " + c.Until.String()
+		}
+		if r.Selection == nil && int64(r.Last) < r.Checkpoint.Size {
+			out += fmt.Sprintf("; only the pool's signature says that none of them was imported after event %d", r.Last)
+		}
+		return out
+	}
 	if r.Case == nil || r.Case.Later == nil {
 		return ""
 	}

@@ -80,6 +80,14 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 		find("is of a case with only the selected events, so it can lack events of any time")
 		return out
 	}
+	if c := r.Case; c != nil && c.ByPosting { // its events may go on after its time, and imports in them be of any time
+		if f := s.from; f.at != 0 && f.at < c.Since {
+			find("has the messages that were posted from %s on, so it can lack those since %s", c.Since, f.text)
+		}
+		if t := s.to; c.Until != 0 && max(t.at, s.from.at) > c.Until {
+			find("has the messages that were posted until %s, so it can lack later ones", c.Until)
+		}
+	}
 	if f := s.from; f.offset != 0 && r.First > f.offset || f.at != 0 && r.First > 1 && r.From >= f.at && (r.Before == 0 || r.Before >= f.at) {
 		find("begins with event %d, at %s, so it can lack events since %s", r.First, r.From, f.text)
 	}

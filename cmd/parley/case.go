@@ -31,7 +31,10 @@ The directory includes a proof that the selection is complete. Anybody can check
 If a message has been removed from the pool, for example because it expired, the export lists it without its text and marks it as erased.
 It does the same with the words of a search that was also in other rooms than those of --room, once the pool writes format 0.3.
 
-For that proof, the directory has every event of the selected time, also those of other rooms and people, and the earlier and later events
+An imported message counts by the time of its posting.
+
+For that proof, the directory has every event of the selected time and up to the last import of one of its messages,
+also those of other rooms and people, and the earlier and later events
 that its files depend on. It has the names that its files show, and these, which they may not show:
 
   of everybody in the files: all names, the mail address and the company (eml and actiance also list who was only present)

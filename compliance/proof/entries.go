@@ -190,7 +190,7 @@ func (v *verifier) parts() {
 	if v.vouched != nil {
 		early, late = false, false // it has no events around its time
 	}
-	if early || late || r.From != 0 && r.From < c.Since || c.Until != 0 && r.To > c.Until {
+	if early || late || r.From != 0 && r.From < c.Since || c.Until != 0 && r.To > c.Until && !c.ByPosting {
 		v.find(FileProof, "the events %d to %d, %s to %s, are not exactly those of the time that was asked for", r.First, r.Last, r.From, r.To)
 	}
 	for i, l := range []*CaseLater{c.Later, c.Newer} {

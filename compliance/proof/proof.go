@@ -96,15 +96,17 @@ type Proof struct {
 // Case says what an auditor has selected, and which files have it. It need not be trusted: the events between Since and Until
 // are all in the entries, and the files must say exactly what they say about these rooms and people.
 type Case struct {
-	Rooms   []event.RoomID    `json:"rooms"`            // empty: all
-	People  []event.Principal `json:"people"`           // empty: all
-	During  event.Tenures     `json:"during,omitempty"` // if addresses have changed: when those of People are selected
-	Since   event.Time        `json:"since"`            // nanoseconds since 1970; 0: from the first event
-	Until   event.Time        `json:"until"`            // 0: up to the checkpoint
-	Options map[string]string `json:"options,omitempty"`
-	Later   *CaseLater        `json:"imported_later,omitempty"`
-	Newer   *CaseLater        `json:"corrected_later,omitempty"` // messages of the case that their authors corrected or withdrew after it
-	Parts   []CasePart        `json:"parts"`
+	Rooms  []event.RoomID    `json:"rooms"`            // empty: all
+	People []event.Principal `json:"people"`           // empty: all
+	During event.Tenures     `json:"during,omitempty"` // if addresses have changed: when those of People are selected
+	Since  event.Time        `json:"since"`            // nanoseconds since 1970; 0: from the first event
+	Until  event.Time        `json:"until"`            // 0: up to the checkpoint
+	// ByPosting says that imported messages are selected by the time of their posting. The entries then go on to the last such import.
+	ByPosting bool              `json:"by_posting,omitempty"`
+	Options   map[string]string `json:"options,omitempty"`
+	Later     *CaseLater        `json:"imported_later,omitempty"`
+	Newer     *CaseLater        `json:"corrected_later,omitempty"` // messages of the case that their authors corrected or withdrew after it
+	Parts     []CasePart        `json:"parts"`
 }
 
 // CaseLater counts messages that were posted in the time of a case and are not in it, because they were imported after it.

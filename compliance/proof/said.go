@@ -194,6 +194,9 @@ func (c *comparison) reach(o event.Offset) error {
 			if c.proof.Case != nil {
 				c.files.Selection.People, c.files.Selection.During, c.files.Case = c.proof.Case.People, c.proof.Case.During, true
 			}
+			if x := c.proof.Case; x != nil && x.ByPosting {
+				c.files.Selection.Period = &event.Period{Since: x.Since, Until: x.Until}
+			}
 			if c.files.Settings.Adapter == "" {
 				return c.stop(FileProof, "does not name the adapter of feed %s, and the log does not either", feed)
 			}
@@ -351,7 +354,7 @@ func (s *Said) ofCase(p *Proof, e *event.Head) {
 	if ok && len(c.People) > 0 && !(slices.Contains(c.People, m.By) && c.During.Allows(m.By, m.At)) {
 		s.Others++
 	}
-	if ok && m.Importer == "" && m.Replaces.Any() && m.Replaces.At < c.Since {
+	if ok && (m.Importer == "" || c.ByPosting) && m.Replaces.Any() && m.Replaces.At < c.Since {
 		s.Earlier++
 	}
 }

@@ -36,19 +36,23 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 	}
 	head := p.Views.State().Offset()
 	first, _, none := p.between(q.Since, q.Until, head)
-	if none != nil {
-		first = head
+	if none != nil && !errors.Is(none, chat.ErrNotFound) {
+		return lacks, none
 	}
+	first = min(first, head)
+	salted := q.Version > 1 && p.Views.State().Uses(event.Format03)
+	byPosting := salted || q.SelectedOnly // verifiers of earlier formats do not know it
 	c, err := compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
 		Index: p.Index}, head, p.Base)
 	if err != nil {
 		return lacks, err
 	}
-	if l := c.Later(); none != nil && l.Messages > 0 {
-		return lacks, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
-	}
-	if none != nil {
+	switch l := c.Later(); {
+	case none == nil:
+	case l.Messages == 0:
 		return lacks, none
+	case !byPosting:
+		return lacks, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
 	}
 	if err := begin(); err != nil {
 		return lacks, err
@@ -61,6 +65,9 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 		return lacks, err
 	}
 	_, last, err := p.between(q.Since, q.Until, event.Offset(size)) // this request is an event too
+	if byPosting && (err == nil || errors.Is(err, chat.ErrNotFound)) {
+		last, err = c.GoByPosting(ctx, p.Log, p.Views.State(), last, event.Offset(size))
+	}
 	if err != nil {
 		return lacks, err
 	}
@@ -72,7 +79,7 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 	if err != nil {
 		return lacks, err
 	}
-	out := disclosure.Case{Case: c, Last: last, Settings: info, Adapter: adapter, Salted: q.Version > 1 && now.Uses(event.Format03),
+	out := disclosure.Case{Case: c, Last: last, Settings: info, Adapter: adapter, Salted: salted,
 		Checkpoint: signed, Size: size, Key: key, Keys: keys, Earlier: q.Earlier, Out: write,
 		Uploaded: func(id event.FileID) (event.Offset, error) {
 			f, _, err := p.Files.Get(id)
@@ -116,7 +123,8 @@ func (p *Prover) share(ctx context.Context, f *event.FileUploaded, size event.Of
 	return 0, errors.Join(err, from.Close())
 }
 
-// between returns the events of a time, in a log of size events. It is an error if there are none.
+// between returns the events of a time, in a log of size events. If there are none, last is first-1, and the error is of class
+// chat.ErrNotFound.
 func (p *Prover) between(since, until event.Time, size event.Offset) (first, last event.Offset, err error) {
 	first, last = 1, size
 	if until != 0 && since > until {
@@ -137,7 +145,7 @@ func (p *Prover) between(since, until event.Time, size event.Offset) (first, las
 		last = min(o, size)
 	}
 	if first > last {
-		return 0, 0, chat.Refuse(chat.CodeNotFound, "the log has no events in this time")
+		return first, last, chat.Refuse(chat.CodeNotFound, "the log has no events in this time")
 	}
 	return first, last, nil
 }

@@ -57,7 +57,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 		}
 	case *event.MessageImported:
 		person(v.Author)
-		visit(day(v.PostedAt))
+		if visit(day(v.PostedAt)); v.Replaces.Any() {
+			visit(day(v.Replaces.At))
+		}
 	case *event.MessageSearched:
 		for _, id := range v.Rooms {
 			room(id)

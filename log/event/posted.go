@@ -146,3 +146,16 @@ func MessageOf(e *Envelope) (m ChatMessage, ok bool) {
 	}
 	return ChatMessage{}, false
 }
+
+// Period is the time of a case, both ends included. 0 is an open end.
+type Period struct{ Since, Until Time }
+
+// Has reports whether an event is of the period. An imported message is of the time of its posting, and for those who ask about its
+// importer also of the time of its import.
+func (p Period) Has(e *Envelope, importer bool) bool {
+	has := func(t Time) bool { return t >= p.Since && (p.Until == 0 || t <= p.Until) }
+	if m, ok := e.Event.(*MessageImported); ok {
+		return has(m.PostedAt) || importer && has(e.At)
+	}
+	return has(e.At)
+}

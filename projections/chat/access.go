@@ -385,10 +385,10 @@ func (s *State) Role(room event.RoomID, p event.Principal) event.Role {
 }
 
 // Earlier returns the id of the newest message of a room that is from before a member's time: one that was posted before the
-// membership began, or imported. It is 0 if there is none.
+// membership began, or imported before format 0.3; later imports are in Room.Imports. It is 0 if there is none.
 func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
 	var imported uint64
-	if t := s.tallies.Get(room); t != nil {
+	if t := s.tallies.Get(room); t != nil && len(t.runs) == 0 {
 		imported = t.imported
 	}
 	earlier, found := s.lastMessage(room), false

@@ -232,6 +232,9 @@ func (s *State) messageImported(e *event.Envelope, v *event.MessageImported, sav
 
 // beginRun notes that the next id is imported. Nothing changes while a run goes on, because its end is t.imported.
 func (t *tally) beginRun() {
+	if len(t.runs) == 0 && t.imported != 0 { // before format 0.3, when everything up to an import counted as read
+		t.runs = []uint64{1}
+	}
 	switch {
 	case len(t.runs) == 0:
 		t.runs = []uint64{t.lastMessage + 1}

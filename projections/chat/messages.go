@@ -56,7 +56,7 @@ type ReadHistory struct {
 	From uint64
 	UpTo uint64
 
-	// Counted says that the caller has found at most MaxHistory messages from From to UpTo, so that the range is not shortened,
+	// Counted says that the caller has limited the number of messages from From to UpTo, so that the range is not shortened,
 	// however many ids it has. Since format 0.3.
 	Counted bool
 }

@@ -301,6 +301,18 @@ func TestRulesOfTheProtocol(t *testing.T) {
 			s.must(admin, &ChangeRoom{ID: room, Info: event.RoomInfo{Name: "Desk", Category: final}})
 			s.refused(as("alice"), c, CodeForbidden, "R16", alice)
 		}},
+		{"R17", "of two imports that were compared with the same room, the second must be compared again", func(s *scene) {
+			room := s.make(event.RoomInfo{Name: "Desk"})
+			c := &ImportMessages{Room: room, Sifted: true, Messages: []ImportedMessage{{ID: 5, Author: alice, PostedAt: 1, Text: "once"}}}
+			c.After = s.must(admin, c).Result.Last - 1
+			if _, _, err := s.do(admin, c); err == nil || AsRefusal(err).Rule != "R17" {
+				s.t.Fatalf("the same again: %v", err)
+			}
+			c.After, c.Messages[0].ID = 5, 2
+			if e := s.must(admin, c).Events[0].Event.(*event.MessageImported); e.MessageID != 6 || e.SourceID != 2 {
+				s.t.Fatalf("%+v", e)
+			}
+		}},
 	} {
 		t.Run(rule.id, func(t *testing.T) {
 			p, g := demoPool(t, "alice", "bob", "carol")

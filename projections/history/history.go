@@ -156,7 +156,8 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 
 // bury deletes a message, and leaves a tombstone.
 func bury(w projections.Writer, room event.RoomID, m *Message, why Fate) error {
-	return errors.Join(w.Delete(key(room, m.ID)), w.Delete(placeKey(kept, room, m.Place())), w.Set(placeKey(buried, room, m.Place()), placeRow(m, why)))
+	return errors.Join(w.Delete(key(room, m.ID)), w.Delete(placeKey(kept, room, m.Place())),
+		w.Set(placeKey(buried, room, m.Place()), placeRow(m, why)), w.Set(key(stood+room, m.ID), binary.BigEndian.AppendUint64(nil, uint64(m.At))))
 }
 
 // forget deletes what is left of a removed room, whose messages were removed before. An import may make a room with its id again.
@@ -167,7 +168,7 @@ func forget(w projections.Writer, room event.RoomID) error {
 	}
 	var keys [][]byte
 	var err error
-	for _, kind := range []string{latest, buried} {
+	for _, kind := range []string{latest, buried, stood} {
 		err = cmp.Or(err, rows.Scan([]byte(kind+string(room)+"\x00"), []byte(kind+string(room)+"\x01"), func(k, _ []byte) bool {
 			keys = append(keys, slices.Clone(k))
 			return true
@@ -311,6 +312,7 @@ const (
 	latest = "\x01" // see newestKey
 	kept   = "\x02" // a message in the order of posting; see placeKey
 	buried = "\x03" // the same for a message that is gone
+	stood  = "\x04" // the time of that message, by its id: a client may go on from there
 )
 
 // newestKey is the key of the id of a message's newest version. id is that of the first version.
@@ -375,6 +377,22 @@ func (h *History) From(room event.RoomID, id uint64) (m Message, err error) {
 	}
 	err = each(*rows, room, id, math.MaxUint64, func(first Message) (bool, error) { m = first; return false, nil })
 	if err != nil {
+		return m, fmt.Errorf("cannot read the history of room %s: %w", room, err)
+	}
+	return m, nil
+}
+
+// UpTo returns the last message of a room with an id of at most id. Its ID is 0 if there is none.
+func (h *History) UpTo(room event.RoomID, id uint64) (m Message, bad error) {
+	rows, err := h.Timeline().rows()
+	if err != nil {
+		return m, err
+	}
+	err = rows.ScanBack(key(room, 0), append(key(room, id), 0), func(k, v []byte) bool {
+		m, bad = decode(k, v)
+		return false
+	})
+	if err := errors.Join(err, bad); err != nil {
 		return m, fmt.Errorf("cannot read the history of room %s: %w", room, err)
 	}
 	return m, nil

@@ -12,6 +12,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections"
+	"parley/projections/chat"
 )
 
 // Place is where a message stands in the order of posting: by its time, and among those of one time by its id.
@@ -118,61 +119,92 @@ func (t Timeline) Places(room event.RoomID, in Span, back bool, n int) (out []Pl
 	return out, err
 }
 
-// nearest returns the place of the first message with an id of at least id, or with back of the last one with at most id. Its ID
-// is 0 if there is none.
-func (t Timeline) nearest(room event.RoomID, id uint64, back bool) (Place, error) {
-	if !back {
-		m, err := t.h.From(room, id)
+// Find returns the place of a message, also of one that is gone. For an id that the history has never had it returns a place just
+// after the message with the next lower id, or before all.
+func (t Timeline) Find(room event.RoomID, id uint64) (Place, error) {
+	m, err := t.h.UpTo(room, id)
+	if err != nil || m.ID == id {
 		return m.Place(), err
 	}
 	rows, err := t.rows()
 	if err != nil {
 		return Place{}, err
 	}
-	var m Message
-	var bad error
-	err = rows.ScanBack(key(room, 0), append(key(room, id), 0), func(k, v []byte) bool {
-		m, bad = decode(k, v)
-		return false
-	})
-	return m.Place(), errors.Join(err, bad)
+	at, ok, err := rows.Get(key(stood+room, id))
+	if ok && len(at) == 8 {
+		m.At = event.Time(binary.BigEndian.Uint64(at))
+	}
+	return Place{m.At, id}, err
 }
 
-// Find returns the place of a message. For one that is not in the history it returns a place that no message has: just after
-// the message with the next lower id, or else just before that with the next higher one.
-func (t Timeline) Find(room event.RoomID, id uint64) (Place, error) {
-	p, err := t.nearest(room, id, true)
-	if err == nil && p.ID == 0 {
-		p, err = t.nearest(room, id, false)
+// Beyond returns the span after a message, or with back the one before it. With the id 0, and backwards with one that the room has
+// not reached, it is everything; forwards with such an id it is what comes later.
+func (t Timeline) Beyond(room *chat.Room, id uint64, back bool) (Span, error) {
+	in := During(0, 0)
+	if id == 0 || back && id > room.LastMessage {
+		return in, nil
 	}
-	return Place{p.At, id}, err
+	if id > room.LastMessage { // the client has heard it from another node
+		return t.afterAll(room.ID, id)
+	}
+	p, err := t.Find(room.ID, id)
+	if back {
+		in.Last = p.Previous()
+	} else {
+		in.First = p.Next()
+	}
+	return in, err
+}
+
+// Around returns the span that begins n messages before one. It is everything if there are no more than those.
+func (t Timeline) Around(room *chat.Room, id uint64, n int) (Span, error) {
+	in := During(0, 0)
+	before, err := t.Beyond(room, id, true)
+	if err != nil {
+		return in, err
+	}
+	earlier, err := t.Places(room.ID, before, true, n+1)
+	if len(earlier) > n {
+		in.First = earlier[n].Next()
+	}
+	return in, err
+}
+
+// afterAll returns the span of the messages with ids above one that were not posted before any other.
+func (t Timeline) afterAll(room event.RoomID, id uint64) (Span, error) {
+	in := During(0, 0)
+	last, err := t.Places(room, in, true, 1)
+	if len(last) > 0 {
+		in.First = Place{last[0].At, id + 1}
+	}
+	return in, err
 }
 
 // Missed returns what a client lacks that has all messages up to an id: the span from the next id on, without the messages that
-// were posted before the one with that id, however late they were imported. With 0 it is everything.
-func (t Timeline) Missed(room event.RoomID, id uint64) (Span, error) {
-	all := During(0, 0)
-	if id == 0 {
-		return all, nil
+// were posted before the one with that id, however late they were imported.
+func (t Timeline) Missed(room *chat.Room, id uint64) (Span, error) {
+	in, err := t.Beyond(room, id, false)
+	if err != nil || id == 0 {
+		return in, err
 	}
-	next, err := t.nearest(room, id+1, false)
-	if err != nil || next.ID == 0 {
-		return Span{all.Last, all.First}, err
+	next, err := t.h.From(room.ID, id+1)
+	if err == nil && next.ID == 0 {
+		return t.afterAll(room.ID, id)
 	}
-	had, err := t.nearest(room, id, true)
-	if all.First = next; had.ID != 0 && had.Compare(next) > 0 {
-		all.First = had.Next()
+	if in.Has(next.Place()) {
+		in.First = next.Place()
 	}
-	return all, err
+	return in, err
 }
 
-// Ranges returns the fewest ranges of ids that have the messages at some places and no others, ascending.
-func (t Timeline) Ranges(room event.RoomID, places []Place) (out []Range, err error) {
+// Ranges returns the fewest ranges of ids that have the messages at some places and no others, ascending. None has more than
+// width ids.
+func (t Timeline) Ranges(room event.RoomID, places []Place, width uint64) (out []Range, err error) {
 	for _, p := range slices.SortedFunc(slices.Values(places), func(a, b Place) int { return cmp.Compare(a.ID, b.ID) }) {
-		if n := len(out); n > 0 {
-			next := Place{ID: out[n-1].Last + 1}
+		if n := len(out); n > 0 && p.ID-out[n-1].First < width {
+			next := Message{ID: out[n-1].Last + 1}
 			if next.ID != p.ID {
-				if next, err = t.nearest(room, next.ID, false); err != nil {
+				if next, err = t.h.From(room, next.ID); err != nil {
 					return nil, err
 				}
 			}
@@ -198,7 +230,7 @@ func (t Timeline) Read(ctx context.Context, read func(ctx context.Context, room 
 			places, err := t.Places(room, in, false, readAtOnce)
 			var ranges []Range
 			if err == nil {
-				ranges, err = t.Ranges(room, places)
+				ranges, err = t.Ranges(room, places, math.MaxUint64)
 			}
 			var page []Message
 			for i := 0; i < len(ranges) && err == nil; i++ {

@@ -164,7 +164,7 @@ func (m *Mentions) Apply(w projections.Writer, e event.Envelope) error {
 		return nil
 	}
 	row := message{offset: e.Offset, by: p.By, at: p.At}
-	if !p.Unlogged && !e.Erased && !p.ByAdmin {
+	if !p.Unlogged && !e.Erased && !p.ByAdmin && p.Importer == "" { // history notifies nobody
 		all, _ := m.Spans(p.Text, p.By, e.Offset)
 		for _, user := range spans.Mentioned(all) {
 			row.mentions = append(row.mentions, mention{user, p.ID})

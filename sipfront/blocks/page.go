@@ -30,6 +30,9 @@ type Page struct {
 	last    uint64
 	Part    int    // of the answer for a room, from 0: a period can have several ranges of ids
 	rest    uint64 // where the next part begins, if the answer does not have it; 0: there is none
+
+	plan    *history.Plan // see PagesByTime
+	limited bool
 }
 
 // PageOf reads a client's request for the last messages of a room, or for those from a message on, which is included.
@@ -130,7 +133,16 @@ func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messa
 	if room.Exceeded && (p.Part > 0 || p.rest > 0) {
 		room.Total = r.LastMessage
 	}
-	var posts []xccos.Post
+	if posts := p.posts(st, shown); p.back == p.reverse {
+		room.Posts = append(room.Posts, posts...)
+	} else {
+		room.Posts = append(posts, room.Posts...)
+	}
+	return next
+}
+
+// posts returns messages in the order in which the client wants them.
+func (p *Page) posts(st *chat.State, shown []history.Message) (posts []xccos.Post) {
 	for i := range shown {
 		m := &shown[i]
 		if m.Erased {
@@ -141,12 +153,7 @@ func (p *Page) Add(room *xccos.ChanIB, st *chat.State, first, last uint64, messa
 	if p.reverse {
 		slices.Reverse(posts)
 	}
-	if p.back == p.reverse {
-		room.Posts = append(room.Posts, posts...)
-	} else {
-		room.Posts = append(posts, room.Posts...)
-	}
-	return next
+	return posts
 }
 
 // Record is a message of the history.

@@ -66,7 +66,7 @@ type RoomQuery struct {
 type MessageQuery struct {
 	Room    event.RoomID
 	Query   event.Query
-	From    uint64 // first id of the result: the smallest, or with Newest the largest; 0: no limit
+	From    uint64 // first id of the result: the smallest, or with Newest the largest; 0: no limit. See also blocks.Past
 	Newest  bool   // newest first
 	Limit   int
 	Now     bool // do not wait until the newest posts can be found: an earlier query of the same search has waited

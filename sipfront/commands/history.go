@@ -27,7 +27,62 @@ func (d *Desk) context(k *Call) {
 		k.fail(refusal)
 		return
 	}
-	d.pages(k, []blocks.Page{blocks.PageOf(k.Item, room, d.Pool.State().Limits().DefaultChatHistory)})
+	limit := d.Pool.State().Limits().DefaultChatHistory
+	if !d.ordersByTime(room) {
+		d.pages(k, []blocks.Page{blocks.PageOf(k.Item, room, limit)})
+		return
+	}
+	d.read(func(ctx context.Context) {
+		pages, err := d.byTime(ctx, k, room, k.data().Chans[0].URI, history.During(0, 0), limit)
+		if err != nil {
+			d.broken(k, "history", err)
+			return
+		}
+		d.pages(k, pages)
+	})
+}
+
+// ordersByTime reports whether a room has imported messages, so that its ids may not be in the order of posting.
+func (d *Desk) ordersByTime(room event.RoomID) bool {
+	_, can := d.Pool.(history.Timelines)
+	r, _ := d.Pool.State().Room(room)
+	return can && r.LastImported != 0
+}
+
+// byTime plans the answer for such a room. in are the dates of the query, and limit is how many messages it gets if it has no number.
+//
+// A client that catches up asks for the id after its last one. So going forwards from an id leaves out older history with higher ids.
+func (d *Desk) byTime(ctx context.Context, k *Call, id event.RoomID, uri string, in history.Span, limit uint64) ([]blocks.Page, error) {
+	st, q := d.Pool.State(), cmp.Or(k.data().Context, new(xccos.BCQ))
+	room, _ := st.Room(id)
+	t, err := d.Pool.(history.Timelines).Timeline(ctx)
+	last := k.Item.ID == xccos.CmdBCContext
+	back, count := last || q.NewestFirst, q.Limit
+	switch {
+	case err != nil:
+	case last:
+		count = q.Last
+	case q.MsgID == nil:
+	case q.MsgID.ID > blocks.Past:
+		in, err = t.Beyond(&room, q.MsgID.ID-blocks.Past, back)
+	case !back:
+		in, err = t.Missed(&room, max(q.MsgID.ID, 1)-1)
+	default:
+		if in = history.During(0, 0); q.MsgID.ID <= room.LastMessage {
+			in.Last, err = t.Find(id, max(q.MsgID.ID, 1))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if count != nil && count.N > 0 {
+		limit = uint64(count.N)
+	}
+	plan, err := t.Plan(st, id, in, back, int(min(limit, chat.MaxHistory)))
+	if err != nil {
+		return nil, err
+	}
+	return blocks.PagesByTime(plan, uri, back, q.ReturnNewest, last), nil
 }
 
 // roomsOf returns the rooms of a query for messages, without duplicates.
@@ -114,6 +169,15 @@ func (d *Desk) byDate(k *Call) {
 		var pages []blocks.Page
 		st := d.Pool.State()
 		for _, room := range rooms {
+			if d.ordersByTime(room) {
+				parts, err := d.byTime(ctx, k, room, d.spelling(k, room), history.During(from, to), chat.MaxHistory)
+				if err != nil {
+					d.broken(k, "history", err)
+					return
+				}
+				pages = append(pages, parts...)
+				continue
+			}
 			var ranges []history.Range
 			var err error
 			switch {
@@ -182,7 +246,11 @@ func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.
 				d.broken(k, "history", err)
 				return
 			}
-			messages[i] = history.Current(list)
+			if p := &pages[i]; p.ByTime() { // the first part has the messages of all
+				messages[i-p.Part] = append(messages[i-p.Part], list...)
+			} else {
+				messages[i] = history.Current(list)
+			}
 		}
 		k.Reply(at, func(st *chat.State) (*xccos.Data, *chat.Refusal) {
 			for i := range pages {
@@ -193,12 +261,17 @@ func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.
 			var rooms []xccos.ChanIB
 			var next uint64
 			for i, budget := 0, blocks.Budget(); i < len(pages); i++ {
-				if p := &pages[i]; p.Part == 0 {
+				p := &pages[i]
+				if p.Part == 0 {
 					rooms = append(rooms, xccos.ChanIB{URI: p.URI})
-				} else if next > 0 {
-					continue // the answer is full
+				} else if next > 0 || p.ByTime() {
+					continue // the answer is full, or has this part
 				}
-				next = pages[i].Add(&rooms[len(rooms)-1], st, reads[i].First, reads[i].Last, messages[i], budget)
+				if room := &rooms[len(rooms)-1]; p.ByTime() {
+					next = p.AddByTime(room, st, messages[i], budget)
+				} else {
+					next = p.Add(room, st, reads[i].First, reads[i].Last, messages[i], budget)
+				}
 			}
 			return blocks.Pages(rooms, next), nil
 		})

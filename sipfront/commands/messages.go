@@ -58,6 +58,7 @@ type foundIn struct {
 	total    uint64
 	more     bool
 	timeOver bool
+	byTime   bool // the room has imported messages
 }
 
 // searchMessages searches messages by words and authors. The query and the shown messages are an event, and the reply
@@ -147,6 +148,7 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 		ask.From = max(s.q.MsgID.ID, 1)
 	}
 	ask.Now, s.waited = s.waited, true
+	f.byTime = d.ordersByTime(room)
 	shown := 0
 	keep := func(m *history.Message) bool {
 		if s.query.CaseSensitive && s.query.Text != "" && !means.Means(m.By, m.At, match.Texts(m.Title, m.Text, "", m.Links)...) {
@@ -178,12 +180,21 @@ func (d *Desk) find(ctx context.Context, s *searching, room event.RoomID, budget
 			}
 			return f, nil
 		}
-		if ask.From = ids[len(ids)-1] + 1; ask.Newest {
-			if ask.From = ids[len(ids)-1] - 1; ask.From == 0 {
-				return f, nil
-			}
+		if ask.From = f.next(ids[len(ids)-1], ask.Newest); ask.From == 0 {
+			return f, nil
 		}
 	}
+}
+
+// next returns where a search goes on after a hit, 0 if there can be no more.
+func (f *foundIn) next(id uint64, back bool) uint64 {
+	switch {
+	case f.byTime:
+		return blocks.Past + id
+	case back:
+		return id - 1
+	}
+	return id + 1
 }
 
 // cased returns the words whose case is checked. Quotes around phrases are not in the messages.
@@ -210,9 +221,7 @@ func (s *searching) data(st *chat.State, hits []gate.Hit) *xccos.Data {
 			b.Posts = append(b.Posts, s.site.Record(st, uri, s.rooms[i], &hits[0].Message))
 		}
 		if n := len(b.Posts); b.Exceeded && n > 0 {
-			if next = b.Posts[n-1].ChatID + 1; s.q.NewestFirst {
-				next = b.Posts[n-1].ChatID - 1
-			}
+			next = s.found[i].next(b.Posts[n-1].ChatID, s.q.NewestFirst)
 		}
 		if s.q.ReturnNewest != s.q.NewestFirst {
 			slices.Reverse(b.Posts)

@@ -270,6 +270,9 @@ func (a *API) byTime(ctx context.Context, s *chat.State, room chat.Room, sel sel
 	if room.LastImported == 0 || a.Timeline == nil || sel.id != 0 || sel.among != nil && sel.among[room.ID] == nil {
 		return a.byID(ctx, s, room, sel)
 	}
+	if ids := sel.among[room.ID]; ids != nil && ids.GetCardinality() <= sortedAtMost {
+		return sorted(a.byID(ctx, s, room, sel), ids.Contains)
+	}
 	return func(yield func(found, error) bool) {
 		t, err := a.Timeline(ctx)
 		if err != nil {
@@ -303,6 +306,31 @@ func (a *API) byTime(ctx context.Context, s *chat.State, room chat.Room, sel sel
 			}
 		}
 		before(history.During(0, 0).Last)
+	}
+}
+
+// sortedAtMost is how many candidates are sorted in memory. For more, the room's period is read in the order of posting.
+const sortedAtMost = 4096
+
+// sorted returns those of some messages whose ids are wanted, in the order of posting.
+func sorted(all iter.Seq2[found, error], wanted func(id uint64) bool) iter.Seq2[found, error] {
+	return func(yield func(found, error) bool) {
+		var list []found
+		for m, err := range all {
+			if err != nil {
+				yield(m, err)
+				return
+			}
+			if wanted(m.ID) {
+				list = append(list, m)
+			}
+		}
+		slices.SortFunc(list, func(a, b found) int { return a.Place().Compare(b.Place()) })
+		for _, m := range list {
+			if !yield(m, nil) {
+				return
+			}
+		}
 	}
 }
 

@@ -40,7 +40,12 @@ func (c *call) botListen() error {
 	}
 	defer c.hangUp(l)
 	out := answer.NewStream(c.w)
-	if last, err = c.catchUp(out, room.ID, last); err != nil {
+	if t, ok := c.timelines(&room); ok {
+		last, err = c.catchUpByTime(out, t, room.ID, last, last >= room.LastMessage)
+	} else {
+		last, err = c.catchUp(out, room.ID, last)
+	}
+	if err != nil {
 		return out.End(err)
 	}
 	_ = out.Flush() // the stream notices if the program has gone
@@ -88,5 +93,48 @@ func (c *call) catchUp(out *answer.Stream, room event.RoomID, last uint64) (uint
 			return r.LastMessage, nil
 		}
 		last = h.Last
+	}
+}
+
+// catchUpByTime is catchUp for a room with imported messages. It sends those that were posted after the one with an id, so no
+// history that was imported meanwhile. current: that id was the room's highest, and the program lacks only higher ones.
+func (c *call) catchUpByTime(out *answer.Stream, from history.Timelines, room event.RoomID, last uint64, current bool) (uint64, error) {
+	var in history.Span
+	for begun := false; ; begun = true {
+		st := c.front.cfg.Pool.State()
+		r, _ := st.Room(room)
+		if current && !begun && last >= r.LastMessage {
+			return last, nil
+		}
+		t, err := from.Timeline(c.r.Context())
+		switch {
+		case err != nil || begun:
+		case current:
+			in, err = t.Missed(&r, last)
+		default:
+			in, err = t.Beyond(&r, last, false)
+		}
+		if err == nil {
+			err = c.front.cfg.Admission.Wait(c.r.Context(), admission.Read, 1, admission.Forever)
+		}
+		if err != nil {
+			return last, err
+		}
+		list, more, err := c.page(st, t, room, in, false, chat.MaxHistory)
+		if err != nil {
+			return last, err
+		}
+		for i := range list {
+			m := &list[i]
+			if last, in.First = max(last, m.ID), m.Place().Next(); m.Newest != 0 {
+				continue
+			}
+			if err := out.Add(Heard{c.front.kept(st, m), room}); err != nil {
+				return last, err
+			}
+		}
+		if !more {
+			return max(last, r.LastMessage), nil
+		}
 	}
 }

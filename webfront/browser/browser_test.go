@@ -398,19 +398,19 @@ func TestUnreadForNewMembers(t *testing.T) {
 		t.Errorf("bob has read %d of %d", r.Read, r.Last)
 	}
 	h.Must(t, root, &chat.ImportMessages{Room: h.rooms["Board"], Messages: []chat.ImportedMessage{{ID: 4, Author: "sip:alice@contoso.test", PostedAt: 1, Text: "old"}}})
-	if r := board(bob); r.Read != 4 {
-		t.Errorf("after the import bob has read %d of %d", r.Read, r.Last)
+	if r := board(bob); r.Read != 2 || !slices.Equal(r.Imports, [][2]uint64{{4, 4}}) {
+		t.Errorf("after the import bob has read %d of %d, and %v are imported", r.Read, r.Last, r.Imports)
 	}
 
 	// Imported messages say who imported them, in the room and in the search.
 	var h4 History
-	bob.ask("GET", "/rooms/"+string(h.rooms["Board"])+"/history?after=2", nil, &h4, 200)
+	bob.ask("GET", "/rooms/"+string(h.rooms["Board"])+"/history?before=2", nil, &h4, 200)
 	var found Found
 	bob.ask("GET", "/messages?text=old", nil, &found, 200)
-	if len(h4.Messages) != 2 || h4.Messages[0].Importer != nil || len(found.Hits) != 1 {
+	if len(h4.Messages) != 2 || h4.Messages[1].Importer != nil || len(found.Hits) != 1 {
 		t.Fatalf("%+v, found %+v", h4, found)
 	}
-	for _, m := range []Message{h4.Messages[1], found.Hits[0].Message} {
+	for _, m := range []Message{h4.Messages[0], found.Hits[0].Message} {
 		if m.By.Name != "Alice" || m.Importer == nil || m.Importer.Name != "root" {
 			t.Errorf("imported: %+v, importer %v", m, m.Importer)
 		}

@@ -112,8 +112,11 @@ func (c *call) versions(room event.RoomID, list []history.Message) (map[uint64]*
 	all := make(map[uint64]*history.Message, len(list))
 	var later []uint64
 	for i := range list {
-		m := &list[i]
-		if all[m.ID] = m; !m.Replaces.Any() && m.Newest > list[len(list)-1].ID {
+		all[list[i].ID] = &list[i]
+	}
+	for i := range list {
+		m, last := &list[i], &list[len(list)-1]
+		if !m.Replaces.Any() && m.Newest != 0 && all[m.Newest] == nil && (m.Newest > last.ID || m.Importer != "" || last.Importer != "") {
 			later = append(later, m.Newest)
 		}
 	}
@@ -159,7 +162,7 @@ func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, er
 		case !m.Replaces.Any() && versions[m.Newest] != nil:
 			shown = c.front.edited(st, m, versions[m.Newest])
 		case m.Newest != 0:
-			shown = Message{ID: m.ID, At: m.At.UTC(), By: authorOf(st, m.By, m.At), Hidden: true}
+			shown = Message{ID: m.ID, At: m.At.UTC(), By: authorOf(st, m.By, m.At), Importer: shown.Importer, Hidden: true}
 		}
 		out = append(out, shown)
 	}

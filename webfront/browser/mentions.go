@@ -50,7 +50,7 @@ func (p *page) addMentions(st *chat.State, t *Told) {
 		if r := &t.Rooms[i]; len(p.mentions[r.ID]) > 0 && !st.Mark(user, r.ID).Opened {
 			room, _ := st.Room(r.ID)
 			r.Read = min(r.Read, p.mentions[r.ID][0]-1)
-			r.Aside = room.Aside(r.Read)
+			r.Aside, r.Imports = room.Aside(r.Read), room.Imports(r.Read)
 		}
 	}
 	t.Mentions = p.mentions

@@ -80,7 +80,7 @@ func typeName(of reflect.Type) string {
 	switch of.Kind() {
 	case reflect.Pointer:
 		return typeName(of.Elem())
-	case reflect.Slice:
+	case reflect.Slice, reflect.Array:
 		return typeName(of.Elem()) + "[]"
 	case reflect.String:
 		return "string"

@@ -245,6 +245,7 @@ func screenOf(ctx context.Context, l Log, room event.RoomID, events postings.Can
 	if err != nil {
 		return nil, err
 	}
+	history.Sort(all)
 	out := make([]Message, 0, min(n, len(all)))
 	for _, m := range all[max(0, len(all)-n):] {
 		var names []string

@@ -163,6 +163,7 @@ type Selection struct {
 	Kinds      []string           // only these kinds
 	People     []event.Principal  // only what they did, wrote or imported
 	During     event.Tenures      // if not empty: only while they had these addresses
+	Period     *event.Period      // only events of this time, which for an imported message is that of its posting; nil: all
 }
 
 // Equal reports whether two selections are the same. Names do not matter.
@@ -248,6 +249,9 @@ func (x *Selection) person(p event.Principal, at event.Time) bool {
 
 // has reports whether the archive has an event. s is the scene before it.
 func (x *Selection) has(s *Scene, e *event.Head) bool {
+	if x.Period != nil && !x.Period.Has(&e.Envelope, slices.Contains(x.People, e.By)) {
+		return false
+	}
 	kind := x.kind(e.Kind())
 	switch e.Event.(type) {
 	case *event.NodeLost, *event.NodeStarted: // they end sessions, which counts as parted

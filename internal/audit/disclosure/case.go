@@ -25,7 +25,7 @@ const Piece = 1 << 20
 // Case is a case to be written.
 type Case struct {
 	*compliance.Case
-	Last     event.Offset   // the last event of its time
+	Last     event.Offset   // the last event of its time, or the last import of a message of that time
 	Settings event.FeedInfo // the format and its options
 	Adapter  func(compliance.FS) (compliance.Adapter, error)
 	Salted   bool // give it the name of the format that earlier verifiers do not know, and files of format 0.3
@@ -115,7 +115,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	asked, texts := c.Asked(), c.file(proof.FileTexts)
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
-		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until}}
+		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
 	w.index = asked.Index
 	w.signed = map[string]hash.Hash{proof.FileEntries: w.entries.to.hash, proof.FileContext: w.context.to.hash}
 	for _, o := range c.Settings.Options {

@@ -89,7 +89,7 @@ func (g Gate) Read(ask *chat.ReadHistory, done func(Read, error)) {
 		}
 		r := &o.Result
 		done(Read{Offset: o.Offset, First: r.First, Last: r.Last, gate: g, repeated: r.Duplicate && !g.who.ID.IsZero(),
-			ask: chat.ReadHistory{Room: ask.Room, From: r.First, UpTo: r.Last, Last: r.Last - r.First + 1}}, nil)
+			ask: chat.ReadHistory{Room: ask.Room, From: r.First, UpTo: r.Last, Last: r.Last - r.First + 1, Counted: ask.Counted}}, nil)
 	}
 	if g.who.ID.IsZero() {
 		g.submit(ask, answer)

@@ -13,6 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/search"
+	"parley/sipfront/blocks"
 	"parley/sipfront/commands"
 )
 
@@ -76,11 +77,12 @@ func (v *Views) FindMessages(ctx context.Context, q commands.MessageQuery) (ids 
 	if q.Query.To != 0 {
 		m.To = q.Query.To + 1 // the index excludes the end
 	}
-	if q.From > 0 { // start at the place of that message, even if it does not exist any more
-		m.After, m.Before, err = v.offsetsAround(q.Room, q.From)
-	}
-	if err != nil {
-		return nil, 0, err
+	if q.From > 0 {
+		passed, err := v.passed(q.Room, q.From, q.Newest)
+		if err != nil {
+			return nil, 0, err
+		}
+		m.After, m.Before = passed.Offset, passed.Offset
 	}
 	res, err := v.find(ctx, m, nil)
 	for _, h := range res.Hits {
@@ -99,20 +101,20 @@ func (v *Views) find(ctx context.Context, q search.MessageQuery, visible func(ev
 	return res, answerable(err)
 }
 
-// offsetsAround returns the offset of the last event before a message of a room, and that of the first message after it.
-func (v *Views) offsetsAround(room event.RoomID, id uint64) (before, after event.Offset, err error) {
-	m, err := v.Messages.Rows.From(room, id)
-	if err != nil {
-		return 0, 0, err
-	}
+// passed returns the message next to the one at which a search begins, which need not exist any more. Its offset is 0 if there is none.
+func (v *Views) passed(room event.RoomID, from uint64, back bool) (history.Message, error) {
 	switch {
-	case m.ID == 0: // no message from there on
-		return event.Offset(1<<63 - 1), 0, nil
-	case m.ID > id:
-		return m.Offset - 1, m.Offset, nil
+	case from > blocks.Past:
+		from -= blocks.Past
+	case back:
+		from++
+	default:
+		from--
 	}
-	next, err := v.Messages.Rows.From(room, id+1)
-	return m.Offset - 1, next.Offset, err
+	if back {
+		return v.Messages.Rows.From(room, from)
+	}
+	return v.Messages.Rows.UpTo(room, from)
 }
 
 // matchOf returns the search index's name for a way to match.

@@ -59,6 +59,8 @@ func (h *Hub) note(e *event.Envelope, before *chat.State) {
 		} else {
 			g.LastNew = ev.MessageID
 		}
+	case *event.MessageImported:
+		h.growth(e.Room).imported = true
 	case *event.MessagesRemoved, *event.MessagesPurged:
 		h.growth(e.Room).Revised = 1
 	case *event.RoomCreated:
@@ -164,6 +166,9 @@ func (h *Hub) sendDigests() {
 	defer h.mu.Unlock()
 	for room, g := range h.grown {
 		for l := range h.watching.of(room) {
+			if g.imported { // lists must know which ids are not unread
+				h.digest(l).Stale[room] = true
+			}
 			if g.Revised != 0 || !h.hearing.has(room, l) {
 				d := h.digest(l)
 				d.Grown = append(d.Grown, g)

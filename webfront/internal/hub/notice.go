@@ -38,6 +38,7 @@ type Growth struct {
 	Last, LastNew uint64          // ids of the newest message, and of the newest that replaces none; 0: there was none
 	Corrections   []*event.Posted // and withdrawals
 	Revised       uint64          // messages from this id on may have been corrected or removed; 0: none
+	imported      bool
 }
 
 // Form is a way to encode notices.

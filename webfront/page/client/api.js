@@ -9,8 +9,9 @@ import { say } from "./words.js";
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
- *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], invited?: boolean, followed: boolean,
- *   history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean, manager?: boolean}} Listed
+ *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
+ *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
+ *   manager?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[], spans?: Span[],
  *   importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string, version?: number, hidden?: boolean}} Message

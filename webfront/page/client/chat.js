@@ -259,7 +259,11 @@ export class Chat {
       case "invited":
         t.rooms?.forEach((r) => {
           this.state.dropMentions(r.id, (id) => id <= r.read && !r.skipped?.includes(id)); // they were seen on another device
+          const imported = (r.imports?.at(-1)?.[1] ?? 0) > (this.state.rooms.get(r.id)?.imports?.at(-1)?.[1] ?? 0);
           this.state.setRoom(r);
+          if (imported && this.state.timelines.get(r.id)?.imported()) {
+            this.refill(r.id);
+          }
         });
         break;
       case "gone":

@@ -60,7 +60,7 @@ export class MessageList {
     /** @type {Message | null} */
     let before = null;
     let date = "";
-    let marked = newAfter === 0 || (line.cut && line.messages[0]?.id > newAfter + 1); // there is no line, or it is further up
+    let marked = newAfter === 0 || (line.cut && line.above(newAfter + 1)); // there is no line, or it is further up
     const waiting = new Map(line.unsent.map((d) => [d.replaces, d]));
     for (const m of line.visible) {
       const at = new Date(m.at);
@@ -69,7 +69,7 @@ export class MessageList {
         all.push(el("h2", { class: "day" }, day(at)));
         before = null;
       }
-      if (!marked && m.id > newAfter && m.by.address !== me.address) {
+      if (!marked && m.id > newAfter && !m.importer && m.by.address !== me.address) {
         marked = true;
         all.push(el("p", { class: "mark" }, say("New")));
         before = null;

@@ -31,7 +31,7 @@ export class ReadPosition {
     if (!line || !this.placed) {
       return { ids: [], live: false };
     }
-    const ids = line.visible.filter((m) => m.id > this.shownUpTo && m.by.address !== this.user).map((m) => m.id);
+    const ids = line.visible.filter((m) => m.id > this.shownUpTo && !m.importer && m.by.address !== this.user).map((m) => m.id);
     return { ids, live: ids.length > 0 && ids.length <= line.live && ids[ids.length - 1] <= line.newest };
   }
 
@@ -67,7 +67,9 @@ export class ReadPosition {
     if (ids.length === 0) {
       return undefined;
     }
-    return hidden ? line.visible.find((m) => m.id > line.room.read && m.by.address !== this.user)?.id : Math.min(...this.arrivals.map((a) => a.id));
+    return hidden
+      ? line.visible.find((m) => m.id > line.room.read && !m.importer && m.by.address !== this.user)?.id
+      : Math.min(...this.arrivals.map((a) => a.id));
   }
 
   /**
@@ -108,7 +110,7 @@ export class ReadPosition {
   meet(line, mentions, side) {
     const all = mentions.map((id) => {
       const place = this.placeOf(line, id);
-      return { id, place, side: side(place) ?? (place < line.messages[0]?.id ? "above" : "below") };
+      return { id, place, side: side(place) ?? (line.above(place) ? "above" : "below") };
     });
     return { seen: all.filter((m) => m.side === "in").map((m) => m.id), above: all.filter((m) => m.side === "above").map((m) => m.place) };
   }
@@ -118,12 +120,14 @@ export class ReadPosition {
    * down to the last one in view. Corrections have no place of their own: they are read when all messages are.
    * @param {Timeline} line @param {{atEnd: boolean, lastInView: () => number}} view
    */
-  readUpTo({ room, apart }, view) {
+  readUpTo(line, view) {
+    const { room, apart } = line;
     const end = view.atEnd && !apart;
     if (room.read >= room.last || (!end && this.target !== null && !this.targetIsMention)) {
       return room.read; // a link skips messages
     }
-    const last = Math.max(room.read, end ? this.shownUpTo : view.lastInView());
+    const seen = end ? this.shownUpTo : view.lastInView();
+    const last = !end && room.by_time && line.byTime(line.find(seen)) ? room.read : Math.max(room.read, seen);
     return room.last_new <= last ? room.last : last;
   }
 }

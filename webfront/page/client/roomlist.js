@@ -3,6 +3,7 @@
 import { el, renew } from "./dom.js";
 import { otherPools } from "./pools.js";
 import { Search } from "./search.js";
+import { unseen } from "./timeline.js";
 import { compare, fold, say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room */
@@ -101,7 +102,10 @@ export class RoomList {
 }
 
 /**
- * unread returns the number of unread messages, without corrections and without those that their authors have deleted.
+ * unread returns the number of unread messages, without imported ones, corrections, and those that their authors have deleted.
  * @param {Room} r
  */
-export const unread = (r) => (r.history && r.last_new > r.read ? r.last - r.read - new Set((r.aside ?? []).filter((id) => id > r.read && id <= r.last)).size : 0);
+export function unread(r) {
+  const posted = (/** @type {number} */ id) => id > r.read && id <= r.last && !r.imports?.some(([from, to]) => id >= from && id <= to);
+  return r.history && r.last_new > r.read ? unseen(r, r.read) - new Set(r.aside?.filter(posted)).size : 0;
+}

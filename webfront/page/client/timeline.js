@@ -1,6 +1,6 @@
-// The messages of one room, in the order of their ids. Live messages have ids that rise by one, so a missing one is noticed and
-// fetched. A timeline is one part of the history, without holes. It has a limit: messages far from those in view are given up, and are
-// fetched again when the user scrolls there.
+// The messages of one room, in the order of posting: that of their ids, but for imported ones. Live messages have ids that rise by one,
+// so a missing one is noticed and fetched. A timeline is one part of the history, without holes. It has a limit: messages far from those
+// in view are given up, and are fetched again when the user scrolls there.
 
 import { ask, roomPath } from "./api.js";
 
@@ -23,6 +23,19 @@ const atOnce = 500; // messages that the server gives in one answer
  */
 const shows = (m) => JSON.stringify([m.text, m.files ?? [], Boolean(m.erased), Boolean(m.withdrawn), Boolean(m.by_admin), m.version]);
 
+/**
+ * unseen returns how many ids of a room after one are not those of imported messages.
+ * @param {import("./api.js").Room} room @param {number} id
+ */
+export const unseen = ({ last, imports = [] }, id) =>
+  imports.reduce((n, [from, to]) => n - Math.max(Math.min(to, last) - Math.max(from - 1, id), 0), last - id);
+
+/**
+ * earlier compares the times of two messages. They are in UTC, without zeros at the end of a fraction, and finer than a Date.
+ * @param {Message} a @param {Message} b
+ */
+const earlier = (a, b) => Number(a.at.slice(0, -1) > b.at.slice(0, -1)) - Number(a.at.slice(0, -1) < b.at.slice(0, -1));
+
 /** Timeline keeps what this tab knows of a room's messages. */
 export class Timeline {
   /** @param {import("./api.js").Room} room */
@@ -44,6 +57,7 @@ export class Timeline {
     /** @type {number | null} id of a message: those around it are still to be fetched, and take the place of these */
     this.wanted = null;
     this.outdated = false; // while there was no connection, messages may have been removed or replaced
+    this.stale = false; // messages were imported, which may belong between these
     this.breaks = 0; // of the connection: an answer from before one may be outdated too
     this.part = 0; // changes when other messages take the place of these: answers that come later do not belong here
     /** @type {Set<((list: Message[]) => void)[]>} for each answer that is on its way, the removals that have overtaken it */
@@ -62,8 +76,9 @@ export class Timeline {
     if (fresh.length > 0) {
       const last = this.messages.at(-1);
       this.messages.push(...fresh);
-      if (last && fresh[0].id < last.id) {
-        this.messages.sort((a, b) => a.id - b.id);
+      const order = (/** @type {Message} */ a, /** @type {Message} */ b) => (this.byTime(a) || this.byTime(b)) && earlier(a, b) || a.id - b.id;
+      if (last && order(fresh[0], last) < 0) {
+        this.messages.sort(order);
       }
       fresh.forEach((m) => this.correct(m));
     }
@@ -99,6 +114,27 @@ export class Timeline {
     }
   }
 
+  /** @param {Message | undefined} m @returns whether its id says nothing about its place */
+  byTime(m) {
+    return Boolean(this.room.by_time && m?.importer);
+  }
+
+  /** @param {Message} m @returns whether it is in the part without holes, and not after messages that are still to be fetched */
+  fetched(m) {
+    return m.id <= this.newest || this.byTime(m);
+  }
+
+  /** @param {number} id of a message that was posted in this pool @returns whether it comes before those that are here */
+  above(id) {
+    const [first] = this.messages;
+    return this.byTime(first) ? this.cut && id < (this.messages.find((m) => !m.importer)?.id ?? 0) : id < first?.id;
+  }
+
+  /** firstUnread is the first id after the read ones that is not of an imported message. */
+  get firstUnread() {
+    return (this.room.imports ?? []).reduce((id, [from, to]) => (id >= from && id <= to ? to + 1 : id), this.room.read + 1);
+  }
+
   /** visible has the messages that are shown. */
   get visible() {
     return this.messages.filter((m) => !m.hidden);
@@ -122,8 +158,10 @@ export class Timeline {
     if (this.messages.length <= most || !this.begun) {
       return;
     }
-    const all = this.messages.filter((m) => m.id <= this.newest || !this.room.history); // those after a gap are being fetched
-    const at = this.room.history ? all.findIndex((m) => m.id >= id) : -1; // the newest ones, if nothing can be fetched again
+    const all = this.messages.filter((m) => this.fetched(m) || !this.room.history); // those after a gap are being fetched
+    const exactly = this.byTime(this.find(id));
+    const reached = (/** @type {Message} */ m) => (exactly || this.byTime(m) ? m.id === id : m.id >= id);
+    const at = this.room.history ? all.findIndex(reached) : -1; // the newest ones, if nothing can be fetched again
     const from = Math.max(Math.min((at < 0 ? all.length : at) - kept / 2, all.length - kept), 0);
     this.messages = all.slice(from, from + kept);
     if (from > 0) {
@@ -132,7 +170,7 @@ export class Timeline {
     }
     if (from + kept < all.length) {
       this.apart = true;
-      this.newest = Math.min(this.newest, this.messages[kept - 1].id);
+      this.newest = Math.min(this.newest, this.messages.filter((m) => !this.byTime(m)).at(-1)?.id ?? 0);
     }
   }
 
@@ -147,7 +185,7 @@ export class Timeline {
     } else {
       this.room.aside = [...(this.room.aside ?? []).filter((id) => id > this.room.read), m.id, ...(m.withdrawn ? [m.replaces] : [])];
     }
-    if (this.apart || this.room.history && m.id <= this.newest && m.id < this.messages[0]?.id) {
+    if (this.apart || this.room.history && m.id <= this.newest && this.above(m.id)) {
       this.correct(m);
       return true;
     }
@@ -186,7 +224,8 @@ export class Timeline {
   /**
    * ask reads a part of the history. null: other messages have taken the place of these meanwhile.
    * @param {string} query
-   * @returns {Promise<{messages: Message[], first: number, last: number} | null>}
+   * @returns {Promise<{messages: Message[], first: number, last: number, whole: boolean, reach: number} | null>} whole: there is nothing
+   *   older; reach: what newest is with these messages
    */
   async ask(query) {
     const { part, breaks, overtakers } = this;
@@ -195,20 +234,28 @@ export class Timeline {
     overtakers.add(removals);
     const h = await ask("GET", roomPath(this.room.id) + "/history?" + query).finally(() => overtakers.delete(removals));
     removals.forEach((remove) => remove(h.messages));
+    Object.assign(h, h.by_time ?? { whole: h.first <= 1, reach: h.last });
+    if (h.by_time) {
+      this.room.by_time = true;
+    }
     return part !== this.part ? null : breaks === this.breaks ? h : this.ask(query);
   }
 
   /** @param {number} limit of messages after those that are here. The server takes after=0 for the newest ones. */
   askNext(limit) {
+    const last = this.room.by_time && this.messages.filter((m) => this.fetched(m)).at(-1);
+    if (last) {
+      return this.ask("limit=" + limit + "&after=" + last.id);
+    }
     return this.ask("limit=" + limit + (this.newest > 0 ? "&after=" + this.newest : "&before=" + (limit + 1)));
   }
 
   async fetchNew() {
     const { part } = this;
     if (!this.begun) {
-      const unread = this.skips || this.room.read === 0 ? 0 : this.room.last - this.room.read;
+      const unread = this.skips || this.room.read === 0 ? 0 : unseen(this.room, this.room.read);
       if (unread > unreadAtOnce) {
-        await this.fetchAround(this.room.read + 1);
+        await this.fetchAround(this.firstUnread);
         return;
       }
       const h = await this.ask("limit=" + Math.max(unread + 20, 50));
@@ -216,10 +263,12 @@ export class Timeline {
         return;
       }
       this.begun = true;
-      this.whole = h.first <= 1;
-      this.messages = this.messages.filter((m) => m.id > h.last); // those heard earlier may be outdated, or have a hole after them
+      this.whole = h.whole;
+      this.messages = this.messages.filter((m) => m.id > h.reach); // those heard earlier may be outdated, or have a hole after them
       this.add(h.messages);
-      this.newest = Math.max(this.newest, h.last);
+      this.newest = Math.max(this.newest, h.reach);
+    } else if (this.room.by_time && (this.outdated || this.messages.length === 0 && this.newest < this.room.last)) {
+      await this.reviewByTime();
     } else if (this.outdated) {
       await this.review();
     }
@@ -233,10 +282,10 @@ export class Timeline {
         this.newest = this.room.last;
         return;
       }
-      this.newest = Math.max(this.newest, h.last);
+      this.newest = Math.max(this.newest, h.reach);
       if (this.messages.length > most && this.newest < this.room.last) {
         this.apart = true; // the user goes on where these begin
-        this.messages = this.messages.filter((m) => m.id <= this.newest);
+        this.messages = this.messages.filter((m) => this.fetched(m));
       }
     }
   }
@@ -259,6 +308,38 @@ export class Timeline {
     h.messages.forEach((m) => this.correct(m));
   }
 
+  /** reviewByTime is review for a room with imported messages, which may have come between those that are here. */
+  async reviewByTime() {
+    const { breaks } = this;
+    const here = this.messages.filter((m) => this.fetched(m));
+    const limit = Math.min(here.length + 100, atOnce);
+    const h = await this.ask("limit=" + limit + (here.length > 0 ? "&around=" + here[here.length >> 1].id : ""));
+    if (!h) {
+      return;
+    }
+    this.outdated = breaks !== this.breaks;
+    this.whole = h.whole;
+    this.apart ||= h.reach < this.newest;
+    const was = new Map(this.messages.map((m) => [m.id, m]));
+    const heard = this.messages.filter((m) => m.id > h.reach && !m.importer && !this.apart);
+    this.messages = [];
+    this.add(h.messages.map((m) => [was.get(m.id)].find((old) => old && shows(old) === shows(m)) ?? m));
+    this.add(heard);
+    this.newest = h.reach;
+    this.apart &&= this.newest < this.room.last;
+  }
+
+  /**
+   * imported notes that the room has got history. A few messages are fetched again at once, because nobody can scroll to more.
+   * @returns whether to fill
+   */
+  imported() {
+    this.whole = false;
+    this.stale = true;
+    this.outdated ||= this.begun && this.messages.length < 50;
+    return this.outdated;
+  }
+
   /**
    * around fetches the messages around one. If there is no such message any more, it fetches the nearest ones.
    * @param {number} id
@@ -278,7 +359,11 @@ export class Timeline {
 
   /** @param {number} id */
   async fetchAround(id) {
-    let h = await this.ask("limit=100&before=" + (id + 50));
+    const { by_time: known } = this.room;
+    let h = await this.ask(known ? "limit=100&around=" + id : "limit=100&before=" + (id + 50));
+    if (h && this.room.by_time && !known) {
+      h = await this.ask("limit=100&around=" + id);
+    }
     if (h?.last === 0) { // no message has reached this id
       h = await this.ask("limit=100");
     }
@@ -293,9 +378,9 @@ export class Timeline {
     this.outdated = false;
     this.add(h.messages);
     this.begun = true;
-    this.whole = h.first <= 1;
+    this.whole = h.whole;
     this.cut = false;
-    this.newest = h.last || (this.room.history ? 0 : this.room.last); // 0: the room was empty, or keeps no history
+    this.newest = h.reach || (this.room.history ? 0 : this.room.last); // 0: the room was empty, or keeps no history
     this.apart = this.newest < this.room.last;
   }
 
@@ -322,7 +407,7 @@ export class Timeline {
     const h = await this.askNext(100);
     if (h && after === this.newest) {
       this.add(h.messages);
-      this.newest = Math.max(this.newest, h.last);
+      this.newest = Math.max(this.newest, h.reach);
       this.apart = h.last > 0 && this.newest < this.room.last;
     }
   }
@@ -330,13 +415,13 @@ export class Timeline {
   /** older fetches older messages. */
   async older() {
     const first = this.messages[0]?.id ?? 0;
-    if (this.whole || first <= 1) {
+    if (this.whole || first <= (this.room.by_time ? 0 : 1)) {
       this.whole = true;
       return;
     }
     const h = await this.ask("limit=100&before=" + first);
     if (h && first === this.messages[0]?.id) {
-      this.whole = h.first <= 1 || h.messages.length === 0; // nothing is kept there
+      this.whole = h.whole || h.messages.length === 0; // nothing is kept there
       this.add(h.messages);
     }
   }
@@ -373,8 +458,8 @@ export class Timeline {
    */
   latest(skips = false) {
     this.skips = skips;
-    const unread = this.cut && this.messages[0]?.id > this.room.read + 1; // and not here any more
-    if (this.apart || this.room.history && (unread || this.room.last - this.newest > unreadAtOnce)) {
+    const unread = this.cut && this.above(this.firstUnread); // and not here any more
+    if (this.apart || this.room.history && (unread || this.stale && !skips || unseen(this.room, this.newest) > unreadAtOnce)) {
       this.forget();
     } else if (this.wanted !== null) {
       this.leave();
@@ -386,6 +471,7 @@ export class Timeline {
     this.leave();
     this.messages = [];
     this.outdated = false;
+    this.stale = false;
     this.begun = false;
     this.newest = 0;
     this.whole = false;

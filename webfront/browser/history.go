@@ -1,0 +1,144 @@
+package browser
+
+import (
+	"net/http"
+	"strconv"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/webfront/answer"
+)
+
+// History is a part of a room's messages, oldest first.
+type History struct {
+	Messages []Message `json:"messages"`
+	First    uint64    `json:"first"` // ids that were read, to go on before or after; 0: none
+	Last     uint64    `json:"last"`
+	ByTime   *ByTime   `json:"by_time,omitempty"` // only in a room with imported messages
+}
+
+// ByTime says where a part of the history stands if its ids do not tell.
+type ByTime struct {
+	Whole bool   `json:"whole"` // there is nothing older
+	Reach uint64 `json:"reach"` // no message that was posted in this pool with an id up to this one comes after the part
+}
+
+const historyPage = 50
+
+// readHistory returns messages of a room: the newest, those before one (before=ID), or those after one (after=ID), in the
+// order of posting. A room with imported messages also has those around one (around=ID). Each read is an event, so the log
+// says who has seen what.
+func (c *call) readHistory() error {
+	room, err := c.room()
+	if err != nil {
+		return err
+	}
+	q := c.r.URL.Query()
+	number := func(name string) (n uint64) {
+		if v := q.Get(name); v != "" && err == nil {
+			if n, err = strconv.ParseUint(v, 10, 63); err != nil {
+				err = chat.Refuse(chat.CodeInvalid, "%s=%q is not a number", name, v)
+			}
+		}
+		return n
+	}
+	before, after, around, limit := number("before"), number("after"), number("around"), number("limit")
+	if err != nil {
+		return err
+	}
+	if limit == 0 || limit > chat.MaxHistory {
+		limit = historyPage
+	}
+	if t, ok := c.timelines(&room); ok {
+		return c.readByTime(t, room.ID, before, after, around, int(limit))
+	}
+	read := &chat.ReadHistory{Room: room.ID, Last: limit}
+	switch {
+	case before == 1:
+		return answer.JSON(c.w, http.StatusOK, History{Messages: []Message{}})
+	case before > 0:
+		read.UpTo, read.From = before-1, max(before, limit+1)-limit
+	case after > 0:
+		read.From, read.UpTo = after+1, after+limit
+	}
+	h, list, err := c.history(read)
+	if err != nil {
+		return err
+	}
+	if h.Messages, err = c.inPlace(room.ID, list); err != nil {
+		return err
+	}
+	return answer.JSON(c.w, http.StatusOK, h)
+}
+
+// byTime reports whether the history of a room is read by its timeline. Nodes and pages of version 0.2 know only ids.
+func byTime(st *chat.State, r *chat.Room) bool {
+	return r.LastImported != 0 && st.Uses(event.Format03) && st.ShowsHistory(r.ID)
+}
+
+// timelines returns the source of the order of posting, if a room needs it.
+func (c *call) timelines(r *chat.Room) (history.Timelines, bool) {
+	t, ok := c.front.cfg.Pool.(history.Timelines)
+	return t, ok && byTime(c.front.cfg.Pool.State(), r)
+}
+
+// readByTime is readHistory for a room with imported messages.
+func (c *call) readByTime(from history.Timelines, id event.RoomID, before, after, around uint64, limit int) error {
+	st := c.front.cfg.Pool.State()
+	room, _ := st.Room(id)
+	t, err := from.Timeline(c.r.Context())
+	if err != nil {
+		return err
+	}
+	var in history.Span
+	back := before != 0 || after == 0 && (around == 0 || around > room.LastMessage)
+	switch {
+	case back:
+		in, err = t.Beyond(&room, before, true)
+	case after != 0:
+		in, err = t.Beyond(&room, after, false)
+	default:
+		in, err = t.Around(&room, around, limit/2)
+	}
+	if err != nil {
+		return err
+	}
+	list, more, err := c.page(st, t, id, in, back, limit)
+	if err != nil {
+		return err
+	}
+	h := History{ByTime: &ByTime{Whole: back && !more || !back && in == history.During(0, 0)}}
+	if back && before == 0 || !back && !more {
+		h.ByTime.Reach = room.LastMessage
+	}
+	for i := range list {
+		if list[i].Importer == "" {
+			h.ByTime.Reach = max(h.ByTime.Reach, list[i].ID)
+		}
+	}
+	if len(list) > 0 {
+		h.First, h.Last = list[0].ID, list[len(list)-1].ID
+	}
+	if h.Messages, err = c.inPlace(id, list); err != nil {
+		return err
+	}
+	return answer.JSON(c.w, http.StatusOK, h)
+}
+
+// page reads the first messages of a span, or with back the last ones, and reports whether it has more.
+func (c *call) page(st *chat.State, t history.Timeline, room event.RoomID, in history.Span, back bool, limit int) (list []history.Message, more bool, err error) {
+	plan, err := t.Plan(st, room, in, back, limit)
+	if err != nil {
+		return nil, false, err
+	}
+	for i := range plan.Reads {
+		_, part, err := c.history(&plan.Reads[i])
+		if err != nil {
+			return nil, false, err
+		}
+		list = append(list, part...)
+	}
+	list, more = plan.Page(list)
+	return list, more && st.ShowsHistory(room), nil
+}
