@@ -44,6 +44,10 @@ const (
 	// Bleve merges no segment with this many documents again, so a message is written a few times, however long the log gets.
 	closedSegment = 500_000
 
+	// Bleve counts smaller segments as this large. With its own 2,000, a few posts a second would have it write up to that many
+	// documents again after each batch.
+	smallSegment = 20
+
 	// closeWait bounds how long Close waits for Bleve to write. The rest is read again.
 	closeWait = 10 * time.Second
 
@@ -237,7 +241,7 @@ func config() map[string]any {
 	// The index can be rebuilt from the log, so Batch need not wait for the disk. If another process has it open, that
 	// is an error after a second.
 	return map[string]any{"unsafe_batch": true, "bolt_timeout": "1s",
-		"scorchMergePlanOptions": map[string]any{"MaxSegmentSize": 2 * closedSegment}}
+		"scorchMergePlanOptions": map[string]any{"MaxSegmentSize": 2 * closedSegment, "FloorSegmentSize": smallSegment}}
 }
 
 // recovered returns a function to defer, which turns a panic into an error, because Bleve does not check its files. That

@@ -134,8 +134,9 @@ type membership interface {
 	Reach(u *User, buf []directory.Ref) []directory.Ref
 }
 
-// reachHint is the capacity for the principals that contain a user. It is enough for a rights check without allocation.
-const reachHint = 96
+// reachHint is the capacity for the principals that contain a user. It is enough for a rights check without allocation, also
+// with the 200 groups that a person of a large company is in.
+const reachHint = 256
 
 // filter is a small Bloom filter: may returns false for most numbers that are not in a list.
 type filter uint64

@@ -26,9 +26,12 @@ type tree[T any] struct{ *btree.BTreeG[T] }
 
 func (t tree[T]) Copy() Tree[T] { return tree[T]{t.BTreeG.Copy()} }
 
+// degree keeps the nodes small: the first change after a copy of the tree copies every node on its path.
+const degree = 10
+
 // NewTree returns an empty tree without locks. One goroutine owns it.
 func NewTree[T any](less func(a, b T) bool) Tree[T] {
-	return tree[T]{btree.NewBTreeGOptions(less, btree.Options{NoLocks: true})}
+	return tree[T]{btree.NewBTreeGOptions(less, btree.Options{Degree: degree, NoLocks: true})}
 }
 
 // Map has values in the order of their keys. A copy takes O(1).
@@ -48,4 +51,4 @@ type ordered[K cmp.Ordered, V any] struct{ *btree.Map[K, V] }
 func (m ordered[K, V]) Copy() Map[K, V] { return ordered[K, V]{m.Map.Copy()} }
 
 // NewMap returns an empty map. One goroutine owns it.
-func NewMap[K cmp.Ordered, V any]() Map[K, V] { return ordered[K, V]{btree.NewMap[K, V](0)} }
+func NewMap[K cmp.Ordered, V any]() Map[K, V] { return ordered[K, V]{btree.NewMap[K, V](degree)} }
