@@ -83,15 +83,27 @@ func companyBench(ctx context.Context, o *options, r *report) error {
 	if _, err := f.phase(ctx, r, day{name: fmt.Sprintf("signing %d people in", m.Connected)}); err != nil {
 		return err
 	}
-	holds, err := f.phase(ctx, r, day{name: "the day", Period: o.day, Rate: o.rates[0]})
-	for _, rate := range o.rates[1:] {
-		if holds && err == nil {
-			holds, err = f.phase(ctx, r, day{name: fmt.Sprintf("%v times the posts", rate), Period: o.day / 10, Rate: rate})
+	held, missed := 0.0, math.Inf(1)
+	for i, rate := range o.rates {
+		d := day{name: fmt.Sprintf("%v times the posts", rate), Period: o.day / 10, Rate: rate}
+		if i == 0 {
+			d.name, d.Period = "the day", o.day
+		} else if rate <= held || rate >= missed {
+			continue
+		}
+		switch holds, err := f.phase(ctx, r, d); {
+		case err != nil:
+			return err
+		case holds:
+			held = rate
+		default:
+			missed = rate
 		}
 	}
-	if o.kill && err == nil {
-		_, err = f.phase(ctx, r, day{name: "a killed leader", Period: o.day / 2, Rate: o.rates[0], kill: true})
+	if !o.kill {
+		return nil
 	}
+	_, err := f.phase(ctx, r, day{name: "a killed leader", Period: o.day / 2, Rate: o.rates[0], kill: true})
 	return err
 }
 

@@ -120,7 +120,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.IntVar(&o.percent, "scale", 10, "company: size in `PERCENT` of the model, 1 to 100")
 	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
 	o.rates = []float64{1}
-	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8 (default 1). The first is that of the day; the others are played for a tenth of it each, until one misses the targets", o.setRates)
+	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). The first is that of the day; each other one is played for a tenth of it if it is above those that met the targets and below those that missed them", o.setRates)
 	fs.BoolVar(&o.kill, "kill", false, "company: in the end play half a day more, and kill the leader early in it")
 	var names []string
 	for rest := args; ; { // options may be before and after the name
