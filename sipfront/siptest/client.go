@@ -84,8 +84,9 @@ type Client struct {
 	signature atomic.Pointer[signature] // nil: messages are not signed
 	unsigned  atomic.Bool
 
-	wmu sync.Mutex
-	w   *bufio.Writer
+	wmu    sync.Mutex
+	w      *bufio.Writer
+	unsent bool // w may have answers; only the reader uses it
 
 	mu      sync.Mutex
 	cond    sync.Cond
@@ -264,8 +265,19 @@ func (c *Client) waitLocked(what string, ok func() bool) bool {
 }
 
 // read is the client's goroutine.
+// answering is the connection for its reader. It sends the answers to all requests so far before it waits for more.
+type answering struct{ *Client }
+
+func (c answering) Read(b []byte) (int, error) {
+	if c.unsent {
+		c.unsent = false
+		c.flush()
+	}
+	return c.conn.Read(b)
+}
+
 func (c *Client) read() {
-	r := bufio.NewReaderSize(c.conn, 4096)
+	r := bufio.NewReaderSize(answering{c}, 4096)
 	for {
 		pongs := 0
 		m, err := ReadMessage(r, &pongs)
@@ -282,7 +294,8 @@ func (c *Client) read() {
 		if m.Status() != 0 {
 			c.answered(m)
 		} else {
-			c.request(m, r.Buffered() > 0)
+			c.unsent = r.Buffered() > 0
+			c.request(m, c.unsent)
 		}
 	}
 }
@@ -415,6 +428,14 @@ func (c *Client) write(b []byte, flush bool) {
 		err = c.w.Flush()
 	}
 	if err != nil {
+		c.conn.Close() //nolint:errcheck // the reader detects it
+	}
+}
+
+func (c *Client) flush() {
+	c.wmu.Lock()
+	defer c.wmu.Unlock()
+	if c.w.Flush() != nil {
 		c.conn.Close() //nolint:errcheck // the reader detects it
 	}
 }

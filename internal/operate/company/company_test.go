@@ -72,6 +72,8 @@ func TestCheck(t *testing.T) {
 		"last one lost":    {nil, []message{a, b}, "post 2 in room 0 reached"},
 		"first one lost":   {nil, []message{b, c}, "message 1 was missing"},
 		"delivered twice":  {nil, []message{a, b, b, c}, "2 was delivered after message 2"},
+		"sent again":       {nil, []message{a, b, a, c}, ""},
+		"sent again later": {[]message{a, b}, []message{a, c}, ""},
 		"out of order":     {nil, []message{a, c, b}, "3 was delivered after message 1"},
 		"posted twice":     {nil, []message{a, b, c, {0, 4, "c 2"}}, "post 2 is doubled"},
 		"another sequence": {nil, []message{a, {0, 2, "c 2"}, {0, 3, "b 1"}}, "post 1 is doubled"},
@@ -83,7 +85,7 @@ func TestCheck(t *testing.T) {
 			if i > 0 {
 				read, live = nil, []message{a, b, c}
 			}
-			part, s := newTally(day), new(seat)
+			part, s := newTally(day), &seat{repeated: a.text}
 			for j, msg := range slices.Concat(read, live) {
 				part.count(day, person, s, msg, j >= len(read), 0)
 			}

@@ -143,8 +143,16 @@ func (p *person) lost() bool {
 func (p *person) act(ctx context.Context, n int, again bool) error {
 	switch a := p.crowd.day[n]; a.Kind {
 	case Post:
-		sent := time.Now().UnixNano()
-		err := p.insist(ctx, "", func() error { return p.device.post(p.crowd.played+n, a.Room, a.Text) })
+		sent, repeats := time.Now().UnixNano(), again
+		err := p.insist(ctx, "", func() error {
+			if repeats {
+				p.mu.Lock()
+				p.seats[slices.Index(p.rooms, a.Room)].repeated = a.Text
+				p.mu.Unlock()
+			}
+			repeats = true
+			return p.device.post(p.crowd.played+n, a.Room, a.Text)
+		})
 		if err == nil && !again {
 			p.crowd.note(func(t *Tally) { t.Posts[n].Sent = sent })
 		}

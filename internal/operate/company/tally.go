@@ -18,6 +18,8 @@ type message struct {
 type seat struct {
 	had  uint64 // all messages up to this id
 	live uint64 // id of the last one that the present connection has delivered; 0: none
+
+	repeated string // the text that the person has last sent here a second time; a SIP client then gets its copy again
 }
 
 // take notes a message, delivered or read from the history, and reports whether it is new. The two may overlap after a
@@ -82,6 +84,9 @@ func (t *Tally) fault(format string, args ...any) {
 
 // count notes that a person got a message, and reports whether it is a new one. at is 0 if the person was not there for it.
 func (t *Tally) count(day []Act, person int, s *seat, m message, live bool, at int64) bool {
+	if inTurn := s.live != 0 && m.id == s.live+1; m.text == s.repeated && m.id <= s.had && !inTurn {
+		return false
+	}
 	fresh, err := s.take(m.id, live)
 	if err != nil {
 		t.fault("person %d in room %d: %v", person, m.room, err)
