@@ -101,7 +101,7 @@ func (n *Node) openBrowser() {
 	f := browser.New(browser.Config{Node: n.id, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Mentions: n.views.MentionsOf, Spans: n.views.Mentions.Rows.Spans,
 		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics,
-		Peers: n.webPeers, CutOff: func() bool { return !n.backend().Available() }, PublicURL: n.cfg.PageURL(), OtherPools: n.otherPages()})
+		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), OtherPools: n.otherPages()})
 	n.browser.Store(f)
 	n.background(f.Run)
 }
@@ -132,9 +132,18 @@ type backend struct {
 func (n *Node) backend() backend { return backend{n, n.views} }
 
 // Available reports whether requests can succeed. It is false if there has been no leader for longer than sip.leader_wait.
-func (b backend) Available() bool {
-	from := b.noLeaderFrom.Load()
-	return from == 0 || time.Since(time.Unix(0, from)) < b.cfg.SIP.LeaderWait
+func (b backend) Available() bool { return !b.leaderless(b.cfg.SIP.LeaderWait) }
+
+// cutOffAfter outlasts the elections of a pool that is too busy. If all its nodes sent their browsers away then, it would get busier.
+const cutOffAfter = 15 * time.Second
+
+// cutOff reports whether other nodes would probably serve browsers better.
+func (n *Node) cutOff() bool { return n.leaderless(max(cutOffAfter, n.cfg.SIP.LeaderWait)) }
+
+// leaderless reports whether the node has known no leader for some time.
+func (n *Node) leaderless(d time.Duration) bool {
+	from := n.noLeaderFrom.Load()
+	return from != 0 && time.Since(time.Unix(0, from)) >= d
 }
 
 // webBackend is the node as browsers see it.

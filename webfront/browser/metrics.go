@@ -9,6 +9,7 @@ import (
 // Metrics measures the fronts of a node, which follow each other when it is drained and taken back.
 type Metrics struct {
 	streams *prometheus.GaugeVec
+	ended   *prometheus.CounterVec
 	deliver prometheus.Histogram
 }
 
@@ -16,6 +17,7 @@ type Metrics struct {
 func NewMetrics() *Metrics {
 	m := &Metrics{
 		streams: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_browser_streams", Help: "Open streams of events now, by client: tabs of the chat page, and bots."}, []string{"client"}),
+		ended:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_browser_streams_ended_total", Help: "Streams of events that the node has ended, by the reason that it told their clients."}, []string{"reason"}),
 		deliver: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_browser_deliver_seconds",
 			Help:    "From a post's time stamp to its hand-over to the network for one stream; of posts that go together, the oldest.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60}}),
@@ -27,7 +29,7 @@ func NewMetrics() *Metrics {
 
 // Collectors returns the metrics, to be registered.
 func (m *Metrics) Collectors() []prometheus.Collector {
-	return []prometheus.Collector{m.streams, m.deliver}
+	return []prometheus.Collector{m.streams, m.ended, m.deliver}
 }
 
 func (m *Metrics) streamsOf(door event.Door) prometheus.Gauge {

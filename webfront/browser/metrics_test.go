@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// Open pages, the delay of a post and a wrong password are measured.
+// Open and ended pages, the delay of a post and a wrong password are measured.
 func TestMetrics(t *testing.T) {
 	h := newHouse(t)
 	r := prometheus.NewRegistry()
@@ -37,6 +37,10 @@ func TestMetrics(t *testing.T) {
 	has("parley_browser_deliver_seconds_count 1")
 	h.tab(t).ask("POST", "/session", Credentials{Address: "bob", Password: "guess"}, nil, 401)
 	has(`parley_sign_ins_refused_total{cause="wrong",door="page"} 1`)
+	bob := h.tab(t).signIn("bob")
+	bob.listen()
+	bob.ask("DELETE", "/session", nil, nil, 204)
+	has(`parley_browser_streams_ended_total{reason="signed_out"} 1`)
 	h.server.CloseClientConnections()
 	has(`parley_browser_streams{client="page"} 0`)
 }

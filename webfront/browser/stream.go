@@ -62,7 +62,12 @@ func (c *call) hangUp(l *hub.Listener) {
 //
 // The request's goroutine rests here. It keeps a stack of 16 KiB instead of 8 if it uses more than 3.2 KiB of it meanwhile, so the
 // work is done in functions that return (parley-bench memory).
-func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Notice) []byte) hub.Reason {
+func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Notice) []byte) (reason hub.Reason) {
+	defer func() {
+		if reason != "" {
+			c.front.cfg.Metrics.ended.WithLabelValues(string(reason)).Inc()
+		}
+	}()
 	if guarded, ok := c.w.(whileSignedIn); ok {
 		c.w = guarded.ResponseWriter // write checks it itself, to tell the reason
 	}
