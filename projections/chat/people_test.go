@@ -77,7 +77,7 @@ func (x *staff) hire(address event.Principal) *human {
 	h.room = x.room(x.general, h.name, event.PrivacyClosed, event.Access{Principal: address, Role: event.RoleMember})
 	h.group = x.must(admin, &CreateGroup{Info: event.GroupInfo{Name: "of " + h.name}, Members: me}).Result.Group
 	h.wall = x.must(admin, &CreateCategory{Info: event.CategoryInfo{Name: "not " + h.name, Allowed: []event.Principal{Everyone}, Denied: me}}).Result.Category
-	x.must(admin, &SetPolicy{Scope: event.Scope("user:" + h.name), Info: event.PolicyInfo{Enabled: true}})
+	x.must(admin, &SetPolicy{Scope: event.Scope("user:" + h.name), Info: event.PolicyInfo{Enabled: true}, Create: true})
 	x.must(admin, &GrantPolicy{Scope: event.Scope("user:" + h.name), Users: me})
 	x.must(admin, &IssueToken{Admin: address, SHA256: fmt.Appendf(nil, "%32d", n), Description: h.name, Roles: roleSet(roles.Auditor)})
 	x.must(admin, &SetHold{Hold: h.name, Info: event.HoldInfo{Authors: me, AsOf: x.s.At()}})
