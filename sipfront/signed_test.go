@@ -161,3 +161,18 @@ func TestFirstChallenge(t *testing.T) {
 		}
 	}
 }
+
+// A new address ends the connections. The password stays, but its hashes for Digest have the earlier name.
+func TestSignInAfterRename(t *testing.T) {
+	s := signed(t)
+	before := s.client("alice", byNTLM)
+	before.Join(lobby)
+	s.must(&chat.ChangeUser{User: aliceURI, To: "sip:alicia@" + domain, Info: event.UserInfo{Enabled: true}})
+	before.ExpectClosed()
+	check(t, before, s.client("alicia", byNTLM), s.client("alicia", func(o *siptest.Options) { o.Login = "alice" }))
+	for _, name := range []string{"alicia", "alice"} {
+		if c := s.dial(name).SignIn(); c.Err() == nil {
+			t.Errorf("%s has signed in with Digest", name)
+		}
+	}
+}

@@ -9,11 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/sipfront/siptest"
 	"parley/webfront/admin"
 	"parley/webfront/browser"
 	"parley/webfront/objects"
@@ -71,13 +69,8 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	another := c.both("alice", 0, 0, rooms)
 	another.ask("POST", room+"/posts", browser.Post{Key: "4", Text: "plan-4"})
 
-	for _, o := range []siptest.Options{{NTLM: true}, {Login: "alice"}, {}} { // the old password
-		o.Addr, o.User, o.Password, o.Timeout = c.n.Addresses().SIP, "alicia@contoso.test", "parley", 30*time.Second
-		device := siptest.Dial(o).SignIn()
-		if err := device.Err(); (err == nil) != (o.NTLM || o.Login != "") {
-			t.Errorf("NTLM %t, login %q: %v", o.NTLM, o.Login, err)
-		}
-		device.Close()
+	if status, answer := ask("POST", browser.BotPrefix+room+"/token", "Basic YWxpY2lhOnBhcmxleQ==", ""); status != http.StatusCreated { // alicia, with her old password
+		t.Error(answer)
 	}
 	bob.ask("POST", room+"/enter", nil)
 	if err := c.n.views.Settle(t.Context()); err != nil {
@@ -115,7 +108,7 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	for name, want := range map[string]string{"alicia": "13", "alice": "4"} {
 		var found browser.Found
 		c.send(bob, "GET", bob.url+"/messages?text="+url.QueryEscape("from:"+name), "", &found)
-		_, search := ask("GET", admin.Prefix+"/messages?user_uri="+name, "Bearer "+c.token, "")
+		_, search := ask("GET", admin.Prefix+"/messages?filter=plan&user_uri="+name, "Bearer "+c.token, "")
 		_, dump := ask("GET", admin.Prefix+"/log/events?user="+name, "Bearer "+c.token, "")
 		for door, answer := range map[string]string{"from:": fmt.Sprint(found.Hits), "message search": search, "log dump": dump} {
 			if got := plans(answer); got != want {

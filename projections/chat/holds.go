@@ -313,7 +313,7 @@ func (s *State) Holds() *holds.Holds { return &s.holds }
 // Keeps returns what the active holds keep in a room.
 func (s *State) Keeps(room event.RoomID) []event.Keep {
 	if r := s.rooms.Get(room); r != nil {
-		return s.holds.KeepsOf(&s.people, room, r.Info.Category)
+		return s.holds.KeepsOf(room, r.Info.Category)
 	}
 	return nil
 }

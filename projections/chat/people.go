@@ -263,5 +263,5 @@ func (d *decider) importFormerAddresses(c *ImportFormerAddresses) (out Decision,
 // foldPeople follows an event that may change whose an address is or was.
 func (s *State) foldPeople(e *event.Envelope, name string, save Saver) {
 	s.people.Fold(e, name, save)
-	s.holds.PeopleChanged()
+	s.holds.Follow(&s.people, e)
 }

@@ -304,7 +304,7 @@ func TestPeopleOfAnOlderPool(t *testing.T) {
 	if u, _ := p.s.UserByID(id); u.URI != user("patty") || id.FromDirectory() {
 		t.Errorf("the id %q is that of %q", id, u.URI)
 	}
-	keeps := p.s.Holds().KeepsOf(p.s.People(), "", "")
+	keeps := p.s.Holds().KeepsOf("", "")
 	for n, at := range times {
 		if held := slices.ContainsFunc(keeps, func(k event.Keep) bool { return k.Covers(1, user("pat"), at) }); held != (n < 2) {
 			t.Errorf("owner %d is held: %t", n, held)
@@ -339,7 +339,7 @@ func TestHoldBeforeItsPeople(t *testing.T) {
 	p, _ := demoPool(t)
 	p.must(admin, &SetHold{Hold: "h", Info: event.HoldInfo{Authors: []event.Principal{user("pat")}, AsOf: p.s.At()}})
 	held := func(at event.Time) bool {
-		return slices.ContainsFunc(p.s.Holds().KeepsOf(p.s.People(), "", ""), func(k event.Keep) bool { return k.Covers(1, user("pat"), at) })
+		return slices.ContainsFunc(p.s.Holds().KeepsOf("", ""), func(k event.Keep) bool { return k.Covers(1, user("pat"), at) })
 	}
 	create := &CreateUser{User: user("pat")}
 	for i, c := range []Command{&ImportFormerAddresses{List: []event.FormerAddressImported{{User: user("pat"), Until: 100}}}, create, &RemoveUser{User: user("pat")}, create} {

@@ -138,7 +138,9 @@ func (s *State) foldPool(e *event.Envelope, save Saver) (known bool, err error) 
 		known, err = s.reg.Fold(e, save)
 	}
 	if !known && err == nil {
-		known, err = s.holds.Fold(e, save)
+		if known, err = s.holds.Fold(e, save); known && err == nil {
+			s.holds.Follow(&s.people, e)
+		}
 	}
 	if !known && err == nil {
 		known, err = s.feeds.Fold(e, save)

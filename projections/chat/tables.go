@@ -197,6 +197,7 @@ func (s *State) reindex() error {
 		return true
 	})
 	s.people.Link(s.userText())
+	s.holds.Link(&s.people)
 	s.linkGrants()
 	s.linkSessions()
 	s.linkMarks()

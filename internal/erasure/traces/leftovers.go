@@ -99,9 +99,9 @@ func (h *holdings) in(room event.RoomID) ([]event.Keep, error) {
 	if _, ok := h.s.Room(room); ok {
 		return h.s.Keeps(room), nil
 	}
-	keeps, from := h.s.Holds().KeepsOf(h.s.People(), room, ""), prefix(rowCategory, room)
+	keeps, from := h.s.Holds().KeepsOf(room, ""), prefix(rowCategory, room)
 	err := h.rows.Scan(from, append(slices.Clip(from), 0xff), func(k, _ []byte) bool { // ids are ASCII
-		keeps = append(keeps, h.s.Holds().KeepsOf(h.s.People(), room, event.CategoryID(k[len(from):]))...)
+		keeps = append(keeps, h.s.Holds().KeepsOf(room, event.CategoryID(k[len(from):]))...)
 		return true
 	})
 	return keeps, err

@@ -3,7 +3,6 @@ package holds
 import (
 	"cmp"
 	"slices"
-	"sync"
 
 	"parley/log/event"
 	"parley/projections/chat/people"
@@ -57,30 +56,77 @@ func (h *Hold) People(b *people.Book) event.Tenures {
 	return people.Join(out)
 }
 
-// found has the People of the active holds. A pass of the retention needs them for each room, so they are worked out once, by the
-// first copy of the state that is asked.
+// found is the People of an active hold. It is kept, because a pass of the retention needs it for each room.
 type found struct {
-	once   sync.Once
-	always map[string][]event.Principal
-	timed  map[string]event.Tenures
+	always    []event.Principal
+	timed     event.Tenures
+	addresses []event.Principal // all on whose owners it depends, ascending
 }
 
-// PeopleChanged must be called when the book that KeepsOf gets may have changed.
-func (h *Holds) PeopleChanged() { h.found = new(found) }
+func (h *Holds) find(b *people.Book, r *Hold) {
+	all := r.People(b)
+	f := &found{addresses: slices.Concat(all.Addresses(), r.Info.Authors)}
+	slices.Sort(f.addresses)
+	for _, t := range all {
+		if t.Always() {
+			f.always = append(f.always, t.Address)
+		} else {
+			f.timed = append(f.timed, t)
+		}
+	}
+	h.found.Set(r.Name, f)
+}
+
+// Link builds what is derived, after the rows and the book are loaded.
+func (h *Holds) Link(b *people.Book) {
+	h.rows.Scan(func(r *Hold) bool {
+		if !r.Released {
+			h.find(b, r)
+		}
+		return true
+	})
+}
+
+// Follow updates what is derived, after an event has been folded into the holds or the book.
+func (h *Holds) Follow(b *people.Book, e *event.Envelope) {
+	var about []people.Owner
+	switch v := e.Event.(type) {
+	case *event.HoldSet:
+		h.find(b, h.rows.Get(v.Hold))
+	case *event.HoldReleased:
+		h.found.Delete(v.Hold)
+	case *event.UserCreated:
+		about = b.Addresses(b.ID(v.User))
+	case *event.UserChanged: // with another id, the person may have more addresses
+		about = b.Addresses(b.ID(v.User))
+	case *event.UserRenamed:
+		about = append(b.Addresses(b.ID(v.To)), people.Owner{Address: v.User})
+	case *event.UserRemoved:
+		about = []people.Owner{{Address: v.User}}
+	case *event.FormerAddressImported:
+		about = b.Addresses(v.ID)
+	}
+	var stale []string
+	h.found.Scan(func(name string, f *found) bool {
+		if slices.ContainsFunc(about, func(o people.Owner) bool { _, has := slices.BinarySearch(f.addresses, o.Address); return has }) {
+			stale = append(stale, name)
+		}
+		return len(about) > 0
+	})
+	for _, name := range stale {
+		h.find(b, h.rows.Get(name))
+	}
+}
 
 // KeepsOf is Keeps for people instead of addresses. An address that was an author's only for a time has an entry of its own.
-func (h *Holds) KeepsOf(b *people.Book, room event.RoomID, category event.CategoryID) (out []event.Keep) {
-	all, f := h.Keeps(room, category), h.found
-	if len(all) == 0 {
-		return nil
-	}
-	f.once.Do(func() { f.fill(h, b) })
-	for _, k := range all {
-		if len(k.Authors) == 0 || len(f.always[k.Hold]) > 0 {
-			k.Authors = f.always[k.Hold]
+func (h *Holds) KeepsOf(room event.RoomID, category event.CategoryID) (out []event.Keep) {
+	for _, k := range h.Keeps(room, category) {
+		f, _ := h.found.Get(k.Hold)
+		if len(k.Authors) == 0 || len(f.always) > 0 {
+			k.Authors = f.always
 			out = append(out, k)
 		}
-		for _, t := range f.timed[k.Hold] {
+		for _, t := range f.timed {
 			part := k
 			part.Authors, part.From, part.To = []event.Principal{t.Address}, max(k.From, t.From), min(cmp.Or(k.To, t.To), cmp.Or(t.To, k.To))
 			if part.To == 0 || part.From <= part.To {
@@ -89,21 +135,4 @@ func (h *Holds) KeepsOf(b *people.Book, room event.RoomID, category event.Catego
 		}
 	}
 	return out
-}
-
-func (f *found) fill(h *Holds, b *people.Book) {
-	f.always, f.timed = map[string][]event.Principal{}, map[string]event.Tenures{}
-	h.rows.Scan(func(r *Hold) bool {
-		if r.Released {
-			return true
-		}
-		for _, t := range r.People(b) {
-			if t.Always() {
-				f.always[r.Name] = append(f.always[r.Name], t.Address)
-			} else {
-				f.timed[r.Name] = append(f.timed[r.Name], t)
-			}
-		}
-		return true
-	})
 }

@@ -107,7 +107,7 @@ type Holds struct {
 	rows   table.Keyed[string, Hold]
 	moves  table.Tupled[move]
 	trails table.Keyed[event.RoomID, Trail]
-	found  *found
+	found  table.Map[string, *found] // derived, by name
 }
 
 // Prefixes are the row prefixes of the three tables.
@@ -119,7 +119,7 @@ func New(p Prefixes) Holds {
 		rows:   table.NewKeyed(p.Hold, 0, func(h *Hold) string { return h.Name }, (*Hold).code),
 		moves:  table.NewTupled(p.Move, (*move).hint, movesByRoom, (*move).parts, (*move).code),
 		trails: table.NewKeyed(p.Trail, 0, func(t *Trail) event.RoomID { return t.Room }, (*Trail).code),
-		found:  new(found),
+		found:  table.NewMap[string, *found](),
 	}
 }
 
@@ -129,7 +129,9 @@ func (h *Holds) Tables(p Prefixes) map[byte]table.Rows {
 }
 
 // Copy returns an independent copy in O(1). Only the owner of h may call it.
-func (h *Holds) Copy() Holds { return Holds{h.rows.Copy(), h.moves.Copy(), h.trails.Copy(), h.found} }
+func (h *Holds) Copy() Holds {
+	return Holds{h.rows.Copy(), h.moves.Copy(), h.trails.Copy(), h.found.Copy()}
+}
 
 // Hold returns a hold, also one that was released.
 func (h *Holds) Hold(name string) (Hold, bool) { return h.rows.Value(name) }
@@ -212,7 +214,6 @@ func (h *Holds) Fold(e *event.Envelope, save table.Saver) (known bool, err error
 			row.By, row.At, row.Since = old.By, old.At, old.Since
 		}
 		h.rows.Put(save, &row)
-		h.PeopleChanged()
 	case *event.HoldReleased:
 		old := h.rows.Get(v.Hold)
 		if old == nil || old.Released {
