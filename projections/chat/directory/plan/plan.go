@@ -297,6 +297,9 @@ func (p *Plan) PutUser(who event.Principal, info event.UserInfo, secret event.Se
 	if planned, ok := p.users[who]; ok && planned == nil {
 		return removed(who)
 	}
+	if who.Parked() { // see renamed.User
+		info.Name = ""
+	}
 	if f := p.checkUnit(info.Unit); f != nil {
 		return f
 	}
