@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -170,7 +171,7 @@ func (d *dataExport) disableRooms(ctx context.Context, c *client.Client, rooms [
 func (a *app) dataImportCmd() *cobra.Command {
 	var changes changeFlags
 	file, report := textFlag{kind: "FILE"}, textFlag{kind: "FILE"}
-	var dryRun bool
+	var dryRun, overwrite bool
 	cmd := &cobra.Command{
 		Use:   "import FILE",
 		Short: "Import a file that `parley data export` has written",
@@ -187,6 +188,8 @@ func (a *app) dataImportCmd() *cobra.Command {
 			fs.Var(&file, o.Name, help(o))
 		case "report":
 			fs.Var(&report, o.Name, help(o))
+		case "overwrite":
+			fs.BoolVar(&overwrite, o.Name, false, help(o))
 		case "dry-run":
 			fs.BoolVar(&dryRun, o.Name, false, help(o))
 		}
@@ -198,7 +201,7 @@ func (a *app) dataImportCmd() *cobra.Command {
 			return err
 		}
 		changes.whatIf = changes.whatIf || dryRun
-		res, err := a.importFile(cmd.Context(), name, &changes)
+		res, err := a.importFile(cmd.Context(), name, overwrite, &changes)
 		if report.String() != "" {
 			if reportErr := exportfile.Report(report.String(), "Import", name, time.Now(), res.Counts, err); err == nil {
 				err = reportErr
@@ -223,7 +226,7 @@ func (a *app) dataImportCmd() *cobra.Command {
 	return cmd
 }
 
-func (a *app) importFile(ctx context.Context, name string, changes *changeFlags) (res transfer.Result, err error) {
+func (a *app) importFile(ctx context.Context, name string, overwrite bool, changes *changeFlags) (res transfer.Result, err error) {
 	c, err := a.client()
 	if err != nil {
 		return res, err
@@ -236,15 +239,18 @@ func (a *app) importFile(ctx context.Context, name string, changes *changeFlags)
 		defer os.Remove(temp) //nolint:errcheck // it is in the directory for temporary files
 		name = temp
 	}
-	rows, err := exportfile.Count(name)
+	p := a.progress("data import")
+	defer p.done()
+	rows, err := exportfile.Count(name, p.bytes("read"))
 	if err != nil {
 		return res, err
 	}
 	req := changes.request(http.MethodPost, nil, "data", "import")
 	req.Unconfirmed = a.unconfirmed("data import")
-	req.Upload = func() (io.ReadCloser, error) { return exportfile.Open(name) }
-	p := a.progress("data import")
-	defer p.done()
+	req.Upload = func() (io.ReadCloser, error) { return exportfile.Open(name, p.bytes("send")) }
+	if overwrite {
+		req.Query = url.Values{"overwrite": {"true"}, "what_if": {strconv.FormatBool(changes.whatIf)}}
+	}
 	if err := importStream(ctx, c, req, p, rows, &res); err != nil {
 		return res, err
 	}

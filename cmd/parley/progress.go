@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/schollz/progressbar/v3"
@@ -20,6 +21,8 @@ type progress struct {
 	bar  *progressbar.ProgressBar
 	next time.Time
 	now  string // name of the current pass
+
+	mu sync.Mutex // for stage and done: an upload is read by another goroutine
 }
 
 func (a *app) progress(what string) *progress {
@@ -56,6 +59,8 @@ func (p *progress) count(done, total int64, unit string) {
 
 // done removes the bar.
 func (p *progress) done() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if p.bar != nil {
 		_ = p.bar.Finish()
 	}
@@ -69,8 +74,15 @@ func (a *app) waits(format string, args ...any) (stop func() bool) {
 // pass shows how many rows of one pass over a file are done. Each pass has its own bar.
 func (p *progress) pass(name string, done, rows int64) { p.stage("rows, "+name, done, rows) }
 
+// bytes returns a function that shows how much of a file a pass has read.
+func (p *progress) bytes(name string) func(done, size int64) {
+	return func(done, size int64) { p.stage("MiB, "+name, done>>20, size>>20) }
+}
+
 // stage is pass for any unit, which also tells the stages apart.
 func (p *progress) stage(name string, done, total int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if p.now != name && p.bar != nil {
 		_ = p.bar.Finish()
 		p.bar = nil

@@ -505,6 +505,9 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 	defer resp.Body.Close() //nolint:errcheck // the body was read
 	p := &admin.Problem{}
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxProblem)).Decode(p); err != nil || p.Detail == "" {
+		if resp.StatusCode == http.StatusRequestEntityTooLarge {
+			return nil, fmt.Errorf("%s answered %s: a proxy limits the size of requests; name a node itself with --server, or see docs/moving-in.md", base, resp.Status)
+		}
 		return nil, fmt.Errorf("%s answered %s, which is not an answer of the admin API; give the HTTPS address of a node (listen.https)", base, resp.Status)
 	}
 	if errors.Is(p, chat.ErrUnavailable) {

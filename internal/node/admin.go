@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/google/uuid"
@@ -94,7 +95,7 @@ func (n *Node) adminOptions() admin.Options {
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{Check: n.archives.Check, Replay: n.archives.Replay, Remote: admin.PeerFeeds(n.identity.PeerClient)},
-		Backups: n.backupSource(),
+		Backups: n.backupSource(), Spool: n.spool,
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys
@@ -103,6 +104,15 @@ func (n *Node) adminOptions() admin.Options {
 		o.Credentials = append(o.Credentials, admin.Credential{Name: c.Name, SHA256: c.SHA256})
 	}
 	return o
+}
+
+// spool keeps imports on the data's disk. The one for temporary files is often small, or in memory.
+func (n *Node) spool() (dir string, free uint64) {
+	room, err := disk.Of(n.cfg.Data)
+	if err != nil { // not all systems tell
+		room.Free = math.MaxInt64
+	}
+	return n.cfg.Data, room.Free
 }
 
 // machine returns what a node knows about its machine.

@@ -242,6 +242,8 @@ type Options struct {
 	Backups Backups
 	// Files has the files that users share; nil: they are neither exported nor imported.
 	Files *files.Service
+	// Spool returns the directory for a file while it is imported, and its free bytes; nil: the one for temporary files.
+	Spool func() (dir string, free uint64)
 	// Receipts returns the offset up to which all compliance feeds have receipts; nil: no limit.
 	Receipts func() event.Offset
 	// DigestMD5 also stores the MD5 hash of passwords.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"os"
 	"slices"
@@ -43,7 +44,8 @@ func (a *API) dataRoutes() []route {
 				{Name: "scope", Many: true, Doc: "only these categories, their rooms and messages"},
 				{Name: "start_date", Kind: "date-time", Doc: "only messages posted at or after this time"},
 				{Name: "files", Kind: "boolean", Doc: "also export the files that these messages link to"}}},
-		{method: "POST", path: "/data/import", right: roles.DataImport, imports: true, lines: true, out: transfer.Result{}, maxBody: maxArchive, params: []param{whatIf}, handle: a.importData,
+		{method: "POST", path: "/data/import", right: roles.DataImport, imports: true, lines: true, out: transfer.Result{}, maxBody: maxArchive, handle: a.importData,
+			params:  []param{whatIf, {Name: "overwrite", Kind: "boolean", Doc: "add-ins, categories and rooms of a converted file replace those with their id or name"}},
 			summary: "Import an export file as a whole or not at all; answers with lines of progress, then the result or a problem with all bad rows. It can be repeated"},
 	}
 }
@@ -82,7 +84,7 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
-	file, sum, err := spool(r.Body)
+	file, sum, err := a.spool(r.Body)
 	if err != nil {
 		return err
 	}
@@ -93,6 +95,7 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := answer.NewStream(w)
 	target := transfer.Target{State: a.Pool.State, Scratch: a.Pool.Scratch, Origin: o, History: a.History, Timeline: a.Timeline, Now: a.Now, NewID: a.NewID, Files: a.Files,
+		Overwrite: r.URL.Query().Get("overwrite") == "true",
 		Submit: func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
 			return a.persist(ctx, chat.Request{Origin: part(o, step), Command: c})
 		}}
@@ -140,17 +143,25 @@ func progress(s *answer.Stream) func(pass string, rows int) {
 	}
 }
 
-// spool copies a body into a deleted temporary file, so that it can be read twice. It also returns the hash, because
+// spool copies a body into a deleted temporary file, so that it can be read several times. It also returns the hash, because
 // the same key with another file is another import.
-func spool(body io.Reader) (*os.File, []byte, error) {
-	f, err := os.CreateTemp("", "parley-import-*")
+func (a *API) spool(body io.Reader) (*os.File, []byte, error) {
+	dir, free := "", uint64(math.MaxInt64)
+	if a.Spool != nil {
+		dir, free = a.Spool()
+	}
+	f, err := os.CreateTemp(dir, "parley-import-*")
 	if err != nil {
 		return nil, nil, fmt.Errorf("store the export file while it is checked: %w", err)
 	}
+	most := &io.LimitedReader{R: body, N: int64(free / 2)} // its content needs at least as much again
 	sum := sha256.New()
 	err = os.Remove(f.Name())
 	if err == nil {
-		_, err = io.Copy(io.MultiWriter(f, sum), body)
+		_, err = io.Copy(io.MultiWriter(f, sum), most)
+	}
+	if err == nil && most.N == 0 {
+		err = chat.Refuse(chat.CodeTooLarge, "the export file needs more than half of the %d MiB that are free on the disk of this node; make room, or import it in pieces", free>>20)
 	}
 	if err == nil {
 		_, err = f.Seek(0, io.SeekStart)

@@ -45,10 +45,11 @@ func (c *Category) info(i event.CategoryInfo, ids *mapping) event.CategoryInfo {
 
 func (p *pass) category(s *chat.State, v *Category) chat.Command {
 	old, ok := s.Category(v.ID)
-	if !ok {
+	if !ok && p.overwrites() {
 		old, ok = s.CategoryByName(v.Name)
 	}
 	info := v.info(old.Info, &p.ids)
+	info.Name = p.freeName(RowCategory, v.Name, otherThan(s, "", old.ID))
 	switch {
 	case !ok:
 		return &chat.CreateCategory{ID: v.ID, Info: info}
@@ -62,5 +63,5 @@ func (p *pass) category(s *chat.State, v *Category) chat.Command {
 	if string(wire.Marshal(&was)) == string(wire.Marshal(&info)) {
 		return nil
 	}
-	return &chat.ChangeCategory{ID: old.ID, Info: info, Revision: old.Revision}
+	return p.change(RowCategory, old.Info.Name, &chat.ChangeCategory{ID: old.ID, Info: info, Revision: old.Revision})
 }

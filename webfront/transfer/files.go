@@ -87,8 +87,17 @@ func (p *pass) file(ctx context.Context, line uint32, v *File) error {
 		if err != nil {
 			return err
 		}
+		was, _, err := p.t.Files.Get(v.ID)
+		if err != nil {
+			return err
+		}
+		// The messages of a removed file are not restored either. But one that an interrupted import has left without its
+		// message is removed after a day too.
 		r, _ := p.now().Room(room)
-		in.known = exists || removed && r.LastMessage > 0 // then the messages that linked to it are not restored either
+		if in.known = exists; removed && r.LastMessage > 0 && (was.Dropped || was.Messages > 0) {
+			in.known = true
+			p.notes.add(Note{Room: room, What: RowFile, Reason: "it was removed in this pool", Count: 1, LeftOut: true, Examples: []string{v.ID.Name(v.Extension)}})
+		}
 		if p.state == nil {
 			p.t.Files.Forget(in.key) // of an import that was interrupted
 		}
@@ -148,6 +157,8 @@ func (p *pass) store(ctx context.Context, v *File, c *chat.ImportFile) (bool, er
 	done, err := p.t.Files.Finish(ctx, in.key, v.ID.Name(v.Extension))
 	var refusal *chat.Refusal
 	if errors.As(err, &refusal) && refusal.Code != chat.CodeUnavailable {
+		p.notes.add(Note{Room: in.key.Room, What: RowFile, Reason: "the pool does not accept it", Count: 1, LeftOut: true,
+			Examples: []string{v.ID.Name(v.Extension) + ": " + refusal.Text}})
 		if len(p.res.Refused) < maxRefused {
 			p.res.Refused = append(p.res.Refused, v.ID.Name(v.Extension)+": "+refusal.Text)
 		}

@@ -118,6 +118,7 @@ type (
 		Since   string       `json:"start_date" doc:"only messages posted at this time or later; empty: all"`
 
 		ConvertedFrom string `json:"converted_from,omitempty" doc:"the other product, if a converter has written the file"`
+		Renumber      bool   `json:"renumber,omitempty" doc:"the ids of messages have large gaps, and the pool is to give its own"`
 	}
 	// Unit is an organisational unit.
 	Unit struct {

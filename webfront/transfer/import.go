@@ -32,6 +32,8 @@ type Target struct {
 	Now      func() event.Time
 	NewID    func() string
 	Files    *files.Service // nil: a file with shared files is refused
+	// Overwrite lets the add-ins, categories and rooms of a converted file replace those of the pool, as those of an export do.
+	Overwrite bool
 }
 
 // Result is the result of an import, or of its check.
@@ -46,12 +48,16 @@ type Result struct {
 	Skipped int            `json:"skipped" doc:"messages that exist already or were removed"`
 
 	Refused []string `json:"files_refused,omitempty" doc:"shared files that this pool does not accept, and why; their messages were imported"`
+	Notes   []Note   `json:"notes,omitempty" doc:"what the converter or the import has left out or changed, and why"`
 
 	Unconfirmed string `json:"unconfirmed,omitempty" doc:"nodes that have not applied it yet, and why"`
 }
 
-// maxBad is the maximum number of bad rows in an error.
-const maxBad = 10_000
+// The maximum number of bad rows in an error, and the number at which a check gives up.
+const (
+	maxBad  = 10_000
+	tooMany = 10 * maxBad
+)
 
 // Import imports a file into a pool. First it tries all of it on a copy of the state: if a row is invalid nothing
 // changes, and the error is a *chat.Refusal with all bad rows. Rows that change nothing lead to no event, so an import
@@ -59,16 +65,20 @@ const maxBad = 10_000
 // "check" and "import".
 func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, progress func(pass string, rows int)) (Result, error) {
 	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress}
-	res, err := check.run(ctx, file)
+	a, err := NewReader(file)
+	if err != nil {
+		return Result{}, refuse(err)
+	}
+	res, err := check.run(ctx, a)
 	if err != nil || dryRun || res.Events == 0 {
 		res.DryRun = dryRun
 		return res, err
 	}
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return Result{}, fmt.Errorf("read the export file again: %w", err)
+	if a, err = readAgain(file); err != nil {
+		return Result{}, err
 	}
 	second := &pass{name: "import", t: t, progress: progress}
-	done, err := second.run(ctx, file)
+	done, err := second.run(ctx, a)
 	if err != nil {
 		return done, Stopped("import", second.done(), res.Rows, "rows", err)
 	}
@@ -103,6 +113,8 @@ type pass struct {
 	bad   []chat.RowFault
 	first *chat.Refusal
 	from  string
+	guest string // the product that the file was converted from; empty: it is an export
+	notes notes
 
 	mu      sync.Mutex // guards what concurrent commands change: res.Offset, failed and open
 	failed  error
@@ -127,15 +139,15 @@ func (p *pass) now() *chat.State {
 }
 
 // run reads the whole file.
-func (p *pass) run(ctx context.Context, file io.Reader) (Result, error) {
-	a, err := NewReader(file)
-	if err != nil {
-		return Result{}, refuse(err)
-	}
+func (p *pass) run(ctx context.Context, a *Reader) (Result, error) {
+	p.guest = shortened(a.Header.ConvertedFrom, 40)
 	p.from, p.slots, p.ids, p.open = a.Header.Domain, make(chan struct{}, inFlight), newMapping(), map[uint32]bool{}
 	p.res = Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset}
-	for {
+	for len(p.bad) < tooMany {
 		row, err := a.Next()
+		if err == nil {
+			err = ctx.Err()
+		}
 		if err == nil && row.Kind != p.lastStage {
 			err = p.flush(ctx, p.lastStage)
 			p.lastStage = row.Kind
@@ -160,6 +172,7 @@ func (p *pass) run(ctx context.Context, file io.Reader) (Result, error) {
 	if len(p.bad) > 0 {
 		return Result{}, p.refusal()
 	}
+	p.res.Notes = p.notes.all
 	return p.res, nil
 }
 
@@ -381,6 +394,8 @@ func (p *pass) take(ctx context.Context, row Row) error {
 		return p.file(ctx, row.Line, v)
 	case *Message:
 		return p.messages.add(ctx, p, row.Line, v)
+	case *Note:
+		return p.note(row.Line, v)
 	case *Room:
 		if c = p.room(s, v); c != nil {
 			return p.launch(ctx, row.Line, c)

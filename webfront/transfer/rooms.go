@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"maps"
 
 	"parley/log/event"
@@ -76,10 +77,12 @@ func (p *pass) room(s *chat.State, v *Room) chat.Command {
 		then[p.ids.principal(who)] |= role
 	}
 	old, ok := s.Room(v.ID)
-	if !ok {
+	if !ok && p.overwrites() {
 		old, ok = s.RoomByName(v.Name)
 	}
 	info := v.info(old.Info, &p.ids)
+	info.Name = p.freeName(RowRoom, v.Name, otherThan(s, old.ID, ""))
+	p.dropRoles(s, cmp.Or(old.ID, v.ID), &info, then)
 	if !ok {
 		cmd := &chat.CreateRoom{ID: v.ID, Info: info}
 		for _, who := range sorted(then) {
@@ -105,5 +108,5 @@ func (p *pass) room(s *chat.State, v *Room) chat.Command {
 	if old.Info == info && len(cmd.Access) == 0 {
 		return nil
 	}
-	return cmd
+	return p.change(RowRoom, old.Info.Name, cmd)
 }

@@ -76,17 +76,38 @@ func (d *directoryRows) unit(p *pass, line uint32, v *Unit) {
 			p.ids.units[v.ID] = u.ID
 		}
 	}
+	if p.guest != "" && dir.Unit(mapped(p.ids.units, v.ID)) != nil {
+		return
+	}
 	d.rows = append(d.rows, chat.ImportRow{Line: line, Kind: bulk.KindUnit, ID: string(mapped(p.ids.units, v.ID)), Name: v.Name, Unit: place(parent),
 		Description: v.Description, Has: bulk.HasName | bulk.HasUnit | bulk.HasDescription})
 }
 
 func (d *directoryRows) user(p *pass, line uint32, v *User) {
+	if dir := p.now().Directory(); p.guest != "" {
+		if dir.User(v.User) != nil {
+			return
+		}
+		if dir.EntryByName(mapped(p.ids.units, v.Unit), v.Name) != "" { // a namesake has it now
+			v.Name = ""
+		}
+		p.made("account", string(v.User))
+	}
 	d.rows = append(d.rows, chat.ImportRow{Line: line, Kind: bulk.KindUser, Address: v.User.Address(), Name: v.Name, Unit: place(mapped(p.ids.units, v.Unit)),
 		DisplayName: v.DisplayName, Email: v.Email, GivenName: v.GivenName, Surname: v.Surname, Company: v.Company, Enabled: v.Enabled,
 		Has: bulk.HasName | bulk.HasUnit | bulk.HasDisplayName | bulk.HasEmail | bulk.HasGivenName | bulk.HasSurname | bulk.HasCompany | bulk.HasEnabled})
 }
 
 func (d *directoryRows) group(p *pass, line uint32, v *Group) {
+	if dir := p.now().Directory(); p.guest != "" {
+		if dir.Group(v.ID) != nil {
+			return
+		}
+		v.Name = p.freeName(RowGroup, v.Name, func(name string) bool {
+			return dir.GroupByName(name) != nil || dir.EntryByName(mapped(p.ids.units, v.Unit), name) != ""
+		})
+		p.made(RowGroup, v.Name)
+	}
 	row := chat.ImportRow{Line: line, Kind: bulk.KindGroup, ID: string(mapped(p.ids.groups, v.ID)), Name: v.Name, Unit: place(mapped(p.ids.units, v.Unit)),
 		Description: v.Description, Email: v.Email, Has: bulk.HasName | bulk.HasUnit | bulk.HasDescription | bulk.HasEmail}
 	d.rows = append(d.rows, row)
@@ -103,6 +124,9 @@ func (d *directoryRows) flush(ctx context.Context, p *pass) error {
 		for j, m := range d.members[i].Members {
 			d.members[i].Members[j] = string(p.ids.principal(event.Principal(m)))
 		}
+	}
+	if p.guest != "" && len(d.members) > 0 {
+		d.rows, d.members = nil, innerFirst(d.members)
 	}
 	for _, part := range []*[]chat.ImportRow{&d.rows, &d.members} {
 		for _, c := range chunks(*part) {
@@ -268,9 +292,13 @@ func (p *pass) compliance(s *chat.State, v *Compliance) (chat.Command, error) {
 func (p *pass) addIn(s *chat.State, v *AddIn) chat.Command {
 	info := event.AddInInfo{Name: v.Name, URL: v.URL}
 	old, ok := s.AddIn(v.ID)
-	if !ok {
+	if !ok && p.overwrites() {
 		old, ok = s.AddInByName(v.Name)
 	}
+	info.Name = p.freeName(RowAddIn, v.Name, func(name string) bool {
+		other, taken := s.AddInByName(name)
+		return taken && other.ID != old.ID
+	})
 	switch {
 	case !ok:
 		return &chat.CreateAddIn{ID: v.ID, Info: info}
@@ -280,7 +308,7 @@ func (p *pass) addIn(s *chat.State, v *AddIn) chat.Command {
 	if old.Info == info {
 		return nil
 	}
-	return &chat.ChangeAddIn{ID: old.ID, Info: info, Revision: old.Revision}
+	return p.change(RowAddIn, old.Info.Name, &chat.ChangeAddIn{ID: old.ID, Info: info, Revision: old.Revision})
 }
 
 // grants collects the users of a policy.

@@ -436,6 +436,7 @@ var DataImportOptions = []Option{
 	{Name: "file-name", Value: "FILE", Help: "file to read, as an alternative to the argument; - is standard input"},
 	{Name: "report", Value: "FILE", Help: "write a report about the import into this file, as an HTML page"},
 	{Name: "dry-run", Kind: Switch, Help: "the same as --what-if"},
+	{Name: "overwrite", Kind: Switch, Help: "let the add-ins, categories and rooms of a converted file replace those of the pool that have their id or name"},
 }
 
 // All returns all verbs that only send a request.

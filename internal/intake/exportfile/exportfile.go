@@ -16,7 +16,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"parley/internal/written"
 	"parley/webfront/transfer"
 )
 
@@ -124,41 +123,41 @@ func Keep(in io.Reader) (name string, err error) {
 	return f.Name(), err
 }
 
-// Open opens an export for reading. A shell or an editor may have saved it in UTF-16 or with other line ends. Open
-// restores the original text, because the hash in the last row is of that text.
-func Open(name string) (io.ReadCloser, error) {
+// Open opens an export as it is saved. progress gets the number of bytes that have been read.
+func Open(name string, progress func(done, size int64)) (io.ReadCloser, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
-	text, err := written.NewReader(f, "")
+	info, err := f.Stat()
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	return struct {
-		io.Reader
-		io.Closer
-	}{text, f}, nil
+	return &watched{ReadCloser: f, size: info.Size(), progress: progress}, nil
 }
 
-// Count returns the number of rows between the first and the last one, for the display of progress.
-func Count(name string) (rows int64, err error) {
-	f, err := Open(name)
+type watched struct {
+	io.ReadCloser
+	done, size int64
+	progress   func(done, size int64)
+}
+
+func (w *watched) Read(b []byte) (int, error) {
+	n, err := w.ReadCloser.Read(b)
+	w.done += int64(n)
+	w.progress(w.done, w.size)
+	return n, err
+}
+
+// Count returns the number of rows between the first and the last one. It refuses what is no export or is truncated, so that
+// gigabytes are not sent in vain.
+func Count(name string, progress func(done, size int64)) (rows int64, err error) {
+	f, err := Open(name, progress)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close() //nolint:errcheck // it was only read
-	buf := make([]byte, 1<<20)
-	for {
-		n, err := f.Read(buf)
-		rows += int64(bytes.Count(buf[:n], []byte{'\n'}))
-		if errors.Is(err, io.EOF) {
-			return max(rows-2, 0), nil
-		}
-		if err != nil {
-			return 0, err
-		}
-	}
+	return transfer.CountRows(f)
 }
 
 // Summary returns the counts as text, in the order of an export.

@@ -1,40 +1,28 @@
 package exportfile
 
 import (
-	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
-// An export that was saved by PowerShell's > or an editor has its original text again.
-func TestOpen(t *testing.T) {
-	const text = "{\"row\":\"header\"}\n{\"row\":\"user\",\"name\":\"a\ufeffb\"}\n{\"row\":\"end\"}\n"
+func TestCount(t *testing.T) {
+	const text = `{"row":"header","format":"parley-data","version":1}` + "\n" + `{"row":"user","name":"end"}` + "\n" + `{"row": "end"}` + "\n"
 	wide := "\xff\xfe"
-	for _, c := range text {
-		if c == '\n' {
-			wide += "\r\x00"
-		}
-		wide += string([]byte{byte(c), byte(c >> 8)})
+	for _, c := range strings.ReplaceAll(text, "\n", "\r\n") {
+		wide += string([]byte{byte(c), 0})
 	}
-	for _, saved := range []string{text, "\ufeff" + text, wide} {
+	for saved, fault := range map[string]string{text: "", "\ufeff" + text + "\n": "", wide: "",
+		text[:len(text)-4]: "truncated", wide[:len(wide)-40]: "truncated", "kind,address\n": "not a file", "PK\x03\x04": "not a file"} {
 		name := filepath.Join(t.TempDir(), "archive")
 		if err := os.WriteFile(name, []byte(saved), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		f, err := Open(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, err := io.ReadAll(f)
-		if string(got) != text || err != nil {
-			t.Errorf("%.20q reads %q, %v", saved, got, err)
-		}
-		if err := f.Close(); err != nil {
-			t.Error(err)
-		}
-		if n, err := Count(name); n != 1 || err != nil {
-			t.Errorf("%.20q has %d rows, %v", saved, n, err)
+		var read int64
+		n, err := Count(name, func(done, _ int64) { read = done })
+		if fault == "" && (n != 1 || err != nil || read != int64(len(saved))) || fault != "" && (err == nil || !strings.Contains(err.Error(), fault)) {
+			t.Errorf("%.20q has %d rows in %d bytes, %v", saved, n, read, err)
 		}
 	}
 }

@@ -1,0 +1,66 @@
+package transfer
+
+import (
+	"slices"
+	"strings"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Limits of notes, so that a result has a limit too.
+const (
+	maxReasons   = 500
+	maxExamples  = 10
+	maxNoteBytes = 500 // of each text
+)
+
+// notes adds up what was left out or changed, by the converter or by the import.
+type notes struct {
+	all   []Note // of no single room
+	rooms map[event.RoomID][]Note
+}
+
+func (n *notes) add(x Note) {
+	if x.Count == 0 {
+		return
+	}
+	room := x.Room
+	x.Row, x.Room = "", ""
+	if n.all = added(n.all, x); room == "" {
+		return
+	}
+	if n.rooms == nil {
+		n.rooms = map[event.RoomID][]Note{}
+	}
+	n.rooms[room] = added(n.rooms[room], x)
+}
+
+func added(list []Note, x Note) []Note {
+	i := slices.IndexFunc(list, func(y Note) bool { return x.What == y.What && x.Reason == y.Reason && x.LeftOut == y.LeftOut })
+	if i < 0 {
+		i, list = len(list), append(list, Note{What: x.What, Reason: x.Reason, LeftOut: x.LeftOut})
+	}
+	sum := &list[i]
+	sum.Count += x.Count
+	for _, e := range x.Examples[:min(len(x.Examples), maxExamples-len(sum.Examples))] {
+		sum.Examples = append(sum.Examples, shortened(e, maxNoteBytes))
+	}
+	return list
+}
+
+// shortened returns at most n bytes of a text, in whole characters.
+func shortened(text string, n int) string { return strings.ToValidUTF8(text[:min(len(text), n)], "") }
+
+// note takes a converter's note.
+func (p *pass) note(line uint32, v *Note) error {
+	switch {
+	case v.What == "" || v.Reason == "" || v.Count < 0 || v.Count > 1<<40:
+		return p.fault(line, chat.Refuse(chat.CodeInvalid, "a note needs what, a reason, and a count that is not negative"))
+	case len(p.notes.all) >= maxReasons && p.dry:
+		return p.fault(line, chat.Refuse(chat.CodeTooLarge, "the notes have more than %d different reasons; put what differs into their examples", maxReasons))
+	}
+	v.Room, v.What, v.Reason = mapped(p.ids.rooms, v.Room), shortened(v.What, maxNoteBytes), shortened(v.Reason, maxNoteBytes)
+	p.notes.add(*v)
+	return nil
+}
