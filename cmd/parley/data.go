@@ -16,6 +16,7 @@ import (
 	"parley/internal/base/class"
 	"parley/internal/client"
 	"parley/internal/intake/exportfile"
+	"parley/internal/written/plain"
 	"parley/projections/chat/roles"
 	"parley/webfront/transfer"
 )
@@ -139,7 +140,7 @@ func (d *dataExport) run(ctx context.Context, q url.Values) error {
 		}
 	}
 	if d.report != "" {
-		if err := exportfile.Report(d.report, "Export", d.file, time.Now(), out.Counts, nil); err != nil {
+		if err := exportfile.Report(d.report, "Export", d.file, time.Now(), transfer.Result{Counts: out.Counts}, nil); err != nil {
 			return err
 		}
 	}
@@ -174,11 +175,12 @@ func (a *app) dataImportCmd() *cobra.Command {
 	var dryRun, overwrite bool
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Import a file that `parley data export` has written",
-		Long: "Import a file that `parley data export` has written; - is standard input. Use --what-if to preview what would change.\n\n" +
+		Short: "Import a file that `parley data export` or `parley data convert` has written",
+		Long: "Import a file that `parley data export` or `parley data convert` has written (docs/moving-in.md); - is standard input.\n\n" +
 			"The whole file is checked first. If it is damaged or one row is bad, nothing changes, and every bad row is printed with its line number.\n" +
-			"An object of the pool is overwritten if the file contains an object with the same name. Objects that already match the file are not changed,\nso you can repeat an import. " +
-			"If an import was interrupted, repeat it. Imported accounts have no passwords.\n\n" + roleNeeded(roles.DataImport),
+			"An export overwrites the objects of the pool that have the same name. A converted file only adds what is missing. Imported accounts have no passwords.\n" +
+			"In the end the messages are read back, and each room of the file is compared with the pool; --what-if does only that and the check.\n" +
+			"If an import was interrupted, repeat it: each message comes in once.\n\n" + roleNeeded(roles.DataImport),
 		Args: cobra.MaximumNArgs(1),
 	}
 	fs := cmd.Flags()
@@ -203,27 +205,54 @@ func (a *app) dataImportCmd() *cobra.Command {
 		changes.whatIf = changes.whatIf || dryRun
 		res, err := a.importFile(cmd.Context(), name, overwrite, &changes)
 		if report.String() != "" {
-			if reportErr := exportfile.Report(report.String(), "Import", name, time.Now(), res.Counts, err); err == nil {
+			if reportErr := exportfile.Report(report.String(), "Import", name, time.Now(), res, err); err == nil {
 				err = reportErr
 			}
 		}
 		if err != nil {
+			a.sayRooms(res)
 			return fmt.Errorf("data import %s: %w", name, explain(err))
 		}
 		if a.json {
 			return a.emit(res)
 		}
-		if res.DryRun {
-			a.say("what if: %d rows are good and would lead to %d events%s", res.Rows, res.Events, exportfile.Summary(res.Counts))
-			return nil
-		}
-		if n := len(res.Refused); n > 0 {
-			a.say("%d files were refused, their messages are imported; the first is %s", n, res.Refused[0])
-		}
-		a.say("%d rows, %d events (the last is %d), %d messages were there already%s", res.Rows, res.Events, res.Offset, res.Skipped, exportfile.Summary(res.Counts))
+		a.sayImported(res)
 		return nil
 	}
 	return cmd
+}
+
+func (a *app) sayImported(res transfer.Result) {
+	if res.DryRun {
+		a.say("what if: %d rows are good and would lead to %d events%s", res.Rows, res.Events, exportfile.Summary(res.Counts))
+	} else {
+		a.say("%d rows, %d events (the last is %d), %d messages were there already%s", res.Rows, res.Events, res.Offset, res.Present, exportfile.Summary(res.Counts))
+	}
+	for _, n := range res.Notes {
+		a.say("%s", plain.Line(exportfile.Sentence(n)))
+	}
+	a.sayRooms(res)
+}
+
+// roomsShown is how many rooms are printed. The report and --json have all.
+const roomsShown = 30
+
+// sayRooms prints the two sides of the rooms, those that differ first.
+func (a *app) sayRooms(res transfer.Result) {
+	if len(res.Rooms) == 0 || a.json || a.quiet {
+		return
+	}
+	rooms := exportfile.WorstFirst(res.Rooms)
+	a.table("ROOM IN MESSAGES FIRST LAST SHA-256 RESULT", func(row func(...any)) {
+		for _, r := range rooms[:min(len(rooms), roomsShown)] {
+			row(r.Name, "source", r.Source.Messages, exportfile.Brief(r.Source.First), exportfile.Brief(r.Source.Last), fmt.Sprintf("%.16s", r.Source.SHA256), "")
+			row("", "pool", r.Pool.Messages, exportfile.Brief(r.Pool.First), exportfile.Brief(r.Pool.Last), fmt.Sprintf("%.16s", r.Pool.SHA256), exportfile.Verdict(r))
+		}
+	})
+	if n := len(rooms) - roomsShown; n > 0 {
+		a.say("and %d more rooms; --report FILE and --json have all", n)
+	}
+	a.say("%s", exportfile.Total(rooms))
 }
 
 func (a *app) importFile(ctx context.Context, name string, overwrite bool, changes *changeFlags) (res transfer.Result, err error) {

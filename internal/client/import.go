@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"parley/internal/base/class"
+	"parley/webfront/transfer"
 )
 
 // importTries is how many nodes may be lost during an import before it ends.
@@ -16,16 +17,25 @@ const importTries = 3
 // lost meanwhile, lost is called and the next node goes on: it gets the same request, and skips what is done.
 func (c *Client) Import(ctx context.Context, r Request, rows int64, progress func(pass string, done, rows int64), lost func(error), res any) error {
 	type step struct {
-		Pass string `json:"pass"`
-		Done int64  `json:"rows_done"`
+		Pass string               `json:"pass"`
+		Done int64                `json:"rows_done"`
+		Room *transfer.Comparison `json:"room"`
+	}
+	var rooms []transfer.Comparison
+	if data, ok := res.(*transfer.Result); ok {
+		defer func() { data.Rooms = append(rooms, data.Rooms...) }()
 	}
 	for try, done := 1, int64(0); ; try++ {
 		ended := false
+		rooms = nil
 		err := c.Stream(ctx, r, func(line []byte) error {
 			return Each(func(at step) error {
 				if at.Pass == "" {
 					ended = true
 					return json.Unmarshal(line, res)
+				}
+				if at.Room != nil {
+					rooms = append(rooms, *at.Room)
 				}
 				if progress(at.Pass, at.Done, rows); at.Pass == "import" {
 					done = max(done, at.Done)

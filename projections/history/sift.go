@@ -42,14 +42,7 @@ type trace struct {
 // time, its author and its id in the file. The timeline must have the messages of the state.
 func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 	room, _ := s.Room(c.Room)
-	times := make([]event.Time, 0, len(c.Messages))
-	for i := range c.Messages {
-		m := &c.Messages[i]
-		if times = append(times, m.PostedAt); m.Replaces.Any() {
-			times = append(times, m.Replaces.At)
-		}
-	}
-	slices.Sort(times)
+	times := timesOf(c)
 	known := map[Place][]trace{} // by time and id in the file
 	for _, kind := range []string{kept, buried} {
 		if err := t.traces(kind, c, times, known); err != nil {
@@ -79,6 +72,31 @@ func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 	}
 	c.Messages, c.Sifted, c.After = added, true, room.LastImported
 	return fates, nil
+}
+
+// Matching returns the places of the room's messages that may be those of a command: they have such a time and id in the file.
+func (t Timeline) Matching(c *chat.ImportMessages) (places []Place, err error) {
+	known := make(map[Place][]trace, len(c.Messages))
+	err = t.traces(kept, c, timesOf(c), known)
+	for at, all := range known {
+		for _, x := range all {
+			places = append(places, Place{at.At, x.id})
+		}
+	}
+	return places, err
+}
+
+// timesOf returns the times of the messages of a command, and of those that they replace, ascending.
+func timesOf(c *chat.ImportMessages) []event.Time {
+	times := make([]event.Time, 0, len(c.Messages))
+	for i := range c.Messages {
+		m := &c.Messages[i]
+		if times = append(times, m.PostedAt); m.Replaces.Any() {
+			times = append(times, m.Replaces.At)
+		}
+	}
+	slices.Sort(times)
+	return times
 }
 
 // seekAfter is the number of rows of other times after which a seek is cheaper than reading on.

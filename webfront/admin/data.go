@@ -32,8 +32,17 @@ const maxArchive = 64 << 30
 
 // ImportProgress is the progress of an import.
 type ImportProgress struct {
-	Pass string `json:"pass" doc:"check or import"`
+	Pass string `json:"pass" doc:"check, import or compare"`
 	Rows int    `json:"rows_done"`
+}
+
+// roomsInResult limits the length of the result's line.
+const roomsInResult = 1000
+
+// comparedRoom is a line of progress with a room that is not in the result.
+type comparedRoom struct {
+	ImportProgress
+	Room *transfer.Comparison `json:"room"`
 }
 
 func (a *API) dataRoutes() []route {
@@ -100,6 +109,11 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 			return a.persist(ctx, chat.Request{Origin: part(o, step), Command: c})
 		}}
 	res, err := transfer.Import(r.Context(), file, target, asksWhatIf(r), progress(out))
+	for ; len(res.Rooms) > roomsInResult || len(res.Rooms) > 0 && err != nil; res.Rooms = res.Rooms[1:] {
+		if err := out.Add(comparedRoom{ImportProgress{"compare", res.Rows}, &res.Rooms[0]}); err != nil {
+			return out.End(err)
+		}
+	}
 	if err != nil {
 		return out.End(err)
 	}

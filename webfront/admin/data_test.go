@@ -61,6 +61,18 @@ func TestDataImport(t *testing.T) {
 	}
 }
 
+// A file is refused if the node has no room for it and for its content.
+func TestImportWithoutRoom(t *testing.T) {
+	from := newFixture(t)
+	from.talk()
+	all := from.do("GET", "/data/export", "").Body.String()
+	f := newFixture(t)
+	f.api.Spool = func() (string, uint64) { return t.TempDir(), uint64(len(all)) }
+	if p := f.refused(413, chat.CodeTooLarge, "POST", "/data/import", all); !strings.Contains(p.Detail, "free on the disk") {
+		t.Errorf("%+v", p)
+	}
+}
+
 // An import goes on with the next leader. If it cannot, the error says how far it came, and a repetition completes it.
 func TestImportWithoutLeader(t *testing.T) {
 	from := newFixture(t)

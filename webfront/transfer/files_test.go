@@ -142,6 +142,32 @@ func TestLargeFiles(t *testing.T) {
 		}
 	}
 
+	// An import was interrupted before its messages, and the files were removed a day later, while people talked.
+	late := later(t)
+	waiting, x := shared(t, late), target(late)
+	x.Files, x.Submit = waiting, func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
+		if _, ok := c.(*chat.ImportMessages); ok {
+			return chat.Outcome{}, chat.Refuse(chat.CodeUnavailable, "no leader")
+		}
+		return target(late).Submit(ctx, step, c)
+	}
+	if _, err := transfer.Import(t.Context(), file(with), x, false, func(string, int) {}); err == nil {
+		t.Fatal("it was not interrupted")
+	}
+	late.Must(t, alice, &chat.Join{Rooms: []event.RoomID{lobby.ID}})
+	late.Must(t, alice, &chat.Post{Room: lobby.ID, Text: "where is it all?"})
+	due, err := waiting.Due(t.Context(), late.Now().UTC().Add(2*projected.Unposted))
+	if err != nil || len(due) != 1 {
+		t.Fatal(due, err)
+	}
+	late.Must(t, chat.Origin{By: "node:n1", Node: "n1", Trusted: true}, due[0])
+	if _, err := bring(late, waiting, file(with)); err != nil {
+		t.Fatal(err)
+	}
+	if exists, _, err := waiting.Known(t.Context(), notes); !exists || err != nil {
+		t.Errorf("the repeated import has not brought the file: %v", err)
+	}
+
 	// A file that the pool does not accept is told. The others and all messages come.
 	strict := later(t)
 	if res, err := bring(strict, shared(t, strict, "log"), file(with)); err != nil || len(res.Refused) != 1 || !strings.HasPrefix(res.Refused[0], string(notes)) || res.Rows != len(with)-2 {

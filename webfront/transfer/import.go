@@ -46,9 +46,14 @@ type Result struct {
 	Source  string         `json:"source" doc:"domain of the pool that was exported"`
 	AsOf    event.Offset   `json:"as_of" doc:"offset of its log at the export"`
 	Skipped int            `json:"skipped" doc:"messages that exist already or were removed"`
+	Added   int            `json:"added" doc:"messages that were added, or would be with what_if"`
+	Present int            `json:"present" doc:"of the skipped ones, those that the pool has with the same text; notes count the others"`
 
 	Refused []string `json:"files_refused,omitempty" doc:"shared files that this pool does not accept, and why; their messages were imported"`
 	Notes   []Note   `json:"notes,omitempty" doc:"what the converter or the import has left out or changed, and why"`
+
+	// Rooms compares the file with the pool, if the target has a Timeline.
+	Rooms []Comparison `json:"rooms,omitempty" doc:"the last 1,000; the others, and all before a problem, come first, each as room in a line of progress"`
 
 	Unconfirmed string `json:"unconfirmed,omitempty" doc:"nodes that have not applied it yet, and why"`
 }
@@ -62,28 +67,36 @@ const (
 // Import imports a file into a pool. First it tries all of it on a copy of the state: if a row is invalid nothing
 // changes, and the error is a *chat.Refusal with all bad rows. Rows that change nothing lead to no event, so an import
 // can be repeated, also to finish one that was interrupted. progress gets the number of rows done in each of the passes
-// "check" and "import".
+// "check", "import" and "compare". If the last one finds messages missing, there is a result and an error.
 func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, progress func(pass string, rows int)) (Result, error) {
 	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress}
 	a, err := NewReader(file)
 	if err != nil {
 		return Result{}, refuse(err)
 	}
-	res, err := check.run(ctx, a)
-	if err != nil || dryRun || res.Events == 0 {
-		res.DryRun = dryRun
-		return res, err
+	last := check
+	if err := check.run(ctx, a); err != nil {
+		return Result{DryRun: dryRun}, err
 	}
-	if a, err = readAgain(file); err != nil {
-		return Result{}, err
+	if !dryRun && check.res.Events > 0 {
+		if a, err = readAgain(file); err != nil {
+			return Result{}, err
+		}
+		last = &pass{name: "import", t: t, progress: progress}
+		if err := last.run(ctx, a); err != nil {
+			return last.res, Stopped("import", last.done(), check.res.Rows, "rows", err)
+		}
 	}
-	second := &pass{name: "import", t: t, progress: progress}
-	done, err := second.run(ctx, a)
-	if err != nil {
-		return done, Stopped("import", second.done(), res.Rows, "rows", err)
+	if t.Timeline != nil {
+		if err := last.compare(ctx, file, check.state); err != nil {
+			return last.res, fmt.Errorf("compare the pool with the file; repeat the import to try again: %w", err)
+		}
 	}
-	done.Events = res.Events
-	return done, nil
+	res := last.res
+	if res.Events, res.DryRun, res.Notes = check.res.Events, dryRun, last.notes.all; dryRun {
+		return res, nil
+	}
+	return res, incomplete(res.Rooms)
 }
 
 // Stopped says how far work of several commands came before an error.
@@ -98,7 +111,7 @@ func Stopped(work string, done, all int, things string, err error) error {
 	return &told
 }
 
-// inFlight is the maximum number of commands about rooms that are submitted at the same time.
+// inFlight is the maximum number of commands about rooms and their messages that are submitted at the same time.
 const inFlight = 16
 
 // pass is one reading of the file.
@@ -116,7 +129,9 @@ type pass struct {
 	guest string // the product that the file was converted from; empty: it is an export
 	notes notes
 
-	mu      sync.Mutex // guards what concurrent commands change: res.Offset, failed and open
+	renumber bool // see Header
+
+	mu      sync.Mutex // guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open
 	failed  error
 	open    map[uint32]bool // first rows of the commands that are submitted and not committed
 	next    uint32          // the row that is read next
@@ -126,7 +141,8 @@ type pass struct {
 	dir       directoryRows
 	grants    grants
 	incoming  incoming
-	messages  messages
+	round     round
+	sources   sources
 	ids       mapping
 	lastStage string
 }
@@ -139,8 +155,9 @@ func (p *pass) now() *chat.State {
 }
 
 // run reads the whole file.
-func (p *pass) run(ctx context.Context, a *Reader) (Result, error) {
-	p.guest = shortened(a.Header.ConvertedFrom, 40)
+func (p *pass) run(ctx context.Context, a *Reader) error {
+	p.guest, p.renumber = shortened(a.Header.ConvertedFrom, 40), a.Header.Renumber
+	p.sources = sources{rows: map[event.RoomID]int{}, leftOut: map[event.RoomID]int{}}
 	p.from, p.slots, p.ids, p.open = a.Header.Domain, make(chan struct{}, inFlight), newMapping(), map[uint32]bool{}
 	p.res = Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset}
 	for len(p.bad) < tooMany {
@@ -163,17 +180,17 @@ func (p *pass) run(ctx context.Context, a *Reader) (Result, error) {
 		}
 		if err != nil {
 			p.flights.Wait()
-			return p.res, refuse(err)
+			return refuse(err)
 		}
 		p.res.Rows++
 		p.next = row.Line + 1
 		p.progress(p.name, p.done())
 	}
-	if len(p.bad) > 0 {
-		return Result{}, p.refusal()
+	err := p.addUp()
+	if err == nil && len(p.bad) > 0 {
+		err = p.refusal()
 	}
-	p.res.Notes = p.notes.all
-	return p.res, nil
+	return err
 }
 
 // done returns how many rows are done. Those after them are not, except for some that are imported at the same time.
@@ -192,8 +209,8 @@ func (p *pass) done() int {
 	if len(p.grants.users) > 0 {
 		first = min(first, p.grants.line)
 	}
-	if len(p.messages.lines) > 0 {
-		first = min(first, p.messages.lines[0])
+	if len(p.round.batches) > 0 {
+		first = min(first, p.round.batches[0].lines[0])
 	}
 	return max(int(first)-firstRow, 0)
 }
@@ -336,11 +353,16 @@ func (p *pass) launch(ctx context.Context, line uint32, c chat.Command) error {
 	if p.state != nil {
 		return p.give(ctx, line, c)
 	}
+	return p.fly(line, func() (chat.Outcome, error) { return p.t.Submit(ctx, step(line, c), c) })
+}
+
+// fly runs submit beside the pass.
+func (p *pass) fly(line uint32, submit func() (chat.Outcome, error)) error {
 	p.submitted(line)
 	p.slots <- struct{}{}
 	p.flights.Go(func() {
 		defer func() { <-p.slots }()
-		out, err := p.t.Submit(ctx, step(line, c), c)
+		out, err := submit()
 		if err != nil {
 			err = fmt.Errorf("line %d: %w", line, err)
 		}
@@ -362,12 +384,12 @@ func (p *pass) flush(ctx context.Context, kind string) error {
 	case RowFile:
 		err = p.incoming.whole(p)
 	case RowMessage:
-		err = p.messages.flush(ctx, p)
+		err = p.messages(ctx)
 	}
 	p.flights.Wait()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return errors.Join(err, p.failed)
+	return cmp.Or(err, p.failed)
 }
 
 // take turns a row into commands, or collects it for flush.
@@ -393,7 +415,9 @@ func (p *pass) take(ctx context.Context, row Row) error {
 	case *File:
 		return p.file(ctx, row.Line, v)
 	case *Message:
-		return p.messages.add(ctx, p, row.Line, v)
+		return p.message(ctx, row.Line, v)
+	case *Source:
+		p.sources.counted = append(p.sources.counted, row)
 	case *Note:
 		return p.note(row.Line, v)
 	case *Room:

@@ -2,111 +2,144 @@ package transfer
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"slices"
 	"time"
 
+	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
 )
 
-// messages collects the messages of a room.
-type messages struct {
-	room  event.RoomID
-	batch []chat.ImportedMessage
-	lines []uint32
-	bytes int
+// The size of a round of messages. A post waits for at most one round, so it is small.
+const (
+	roundMessages = 256
+	roundBytes    = 1 << 20
+)
+
+// round collects the next messages of a file by room.
+type round struct {
+	batches         []*batch
+	messages, bytes int
 }
 
-// batchBytes is the maximum size of a command. An entry of the log has 16 MiB.
-const batchBytes = 2 << 20
+// batch has messages of one room, and their lines.
+type batch struct {
+	room  event.RoomID
+	list  []chat.ImportedMessage
+	lines []uint32
+}
 
-func (m *messages) add(ctx context.Context, p *pass, line uint32, v *Message) error {
-	room := mapped(p.ids.rooms, v.Room)
-	if room != m.room || len(m.batch) == chat.MaxImportMessages || m.bytes > batchBytes {
-		if err := m.flush(ctx, p); err != nil {
-			return err
-		}
-	}
-	m.room = room
-	at, err := postedAt(v.PostedAt)
+func (r *round) add(room event.RoomID, line uint32, v *Message) error {
+	m, err := v.imported()
 	if err != nil {
-		return p.fault(line, err)
+		return err
 	}
-	im := chat.ImportedMessage{ID: v.MessageID, Author: v.Author, PostedAt: at, Alert: v.Alert, Story: v.Story,
-		Text: v.Text, RTF: v.RTF, Title: v.Title, ByAdmin: v.ByAdmin, Traits: v.Traits}
-	for _, l := range v.Links {
-		im.Links = append(im.Links, event.Link{Kind: l.Kind, URI: l.URI, Name: l.Name, Size: l.Size, Type: l.Type, Width: l.Width, Height: l.Height})
+	i := slices.IndexFunc(r.batches, func(b *batch) bool { return b.room == room })
+	if i < 0 {
+		i, r.batches = len(r.batches), append(r.batches, &batch{room: room})
 	}
-	if x := v.Replaces; x != nil {
-		if at, err = postedAt(x.PostedAt); err != nil {
-			return p.fault(line, err)
-		}
-		im.Replaces = event.Replaced{MessageID: x.MessageID, At: at, First: x.First, Withdrawn: x.Withdrawn}
+	b := r.batches[i]
+	b.list, b.lines = append(b.list, m), append(b.lines, line)
+	r.messages++
+	r.bytes += len(m.Text) + len(m.RTF)
+	for _, l := range m.Links {
+		r.bytes += len(l.URI) + len(l.Name)
 	}
-	if _, ok := p.now().Room(room); !ok {
-		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %s", v.Room))
-	}
-	m.batch, m.lines = append(m.batch, im), append(m.lines, line)
-	m.bytes += len(im.Text) + len(im.RTF) + 200
 	return nil
+}
+
+func (r *round) full() bool { return r.messages >= roundMessages || r.bytes >= roundBytes }
+
+// imported returns the message for the rules.
+func (v *Message) imported() (m chat.ImportedMessage, err error) {
+	m = chat.ImportedMessage{ID: v.MessageID, Author: v.Author, Alert: v.Alert, Story: v.Story, Text: v.Text, RTF: v.RTF, Title: v.Title, ByAdmin: v.ByAdmin, Traits: v.Traits}
+	for _, l := range v.Links {
+		m.Links = append(m.Links, event.Link{Kind: l.Kind, URI: l.URI, Name: l.Name, Size: l.Size, Type: l.Type, Width: l.Width, Height: l.Height})
+	}
+	if m.PostedAt, err = postedAt(v.PostedAt); err == nil && v.Replaces != nil {
+		x := v.Replaces
+		m.Replaces = event.Replaced{MessageID: x.MessageID, First: x.First, Withdrawn: x.Withdrawn}
+		m.Replaces.At, err = postedAt(x.PostedAt)
+	}
+	return m, err
 }
 
 // postedAt reads the time of a message.
 func postedAt(text string) (event.Time, error) {
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil || at.Year() < 1970 || at.Year() > 2261 {
-		return 0, chat.Refuse(chat.CodeInvalid, "posted_at %q is not a valid time", text)
+		return 0, chat.Refuse(chat.CodeInvalid, "posted_at %.60q is not a valid time", text)
 	}
 	return event.Time(at.UnixNano()), nil
 }
 
-// sift leaves the messages in a command that its room has never had, and returns their lines.
-func (p *pass) sift(ctx context.Context, c *chat.ImportMessages, lines []uint32) (left []uint32, err error) {
-	s, all := p.now(), c.Messages
-	room, _ := s.Room(c.Room)
-	if p.t.Timeline == nil {
-		for i := 0; i < len(all) && all[i].ID <= room.LastMessage; i++ {
-			p.res.Skipped++
-		}
-		return lines, nil
+func (p *pass) message(ctx context.Context, line uint32, v *Message) error {
+	room := mapped(p.ids.rooms, v.Room)
+	if _, ok := p.now().Room(room); !ok {
+		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %.60s", v.Room))
 	}
-	t, err := p.t.Timeline(ctx)
-	if err != nil {
-		return nil, err
+	p.sources.rows[room]++
+	if err := p.round.add(room, line, v); err != nil {
+		return p.fault(line, err)
 	}
-	fates, err := t.Sift(s, c)
-	for i := 0; i < len(fates) && err == nil; i++ {
-		switch fates[i] {
-		case history.Added:
-			left = append(left, lines[i])
-		case history.Differs:
-			f := chat.Refuse(chat.CodeConflict, "message %d of room %q is not the one that this pool has with that number; import into another pool", all[i].ID, room.Info.Name)
-			f.Rule, f.Room, f.Principal = "R13", c.Room, all[i].Author
-			err = p.fault(lines[i], f)
-		case history.TooEarly:
-			err = p.fault(lines[i], chat.Refuse(chat.CodeUnsupported, "room %q has messages with higher ids; all nodes need version 0.3 or later to import others before them", room.Info.Name))
-		default:
-			p.res.Skipped++
-		}
+	if p.round.full() {
+		return p.messages(ctx)
 	}
-	return left, err
+	return nil
 }
 
-func (m *messages) flush(ctx context.Context, p *pass) error {
-	batch, lines := m.batch, m.lines
-	m.batch, m.lines, m.bytes = nil, nil, 0
-	if len(batch) == 0 {
-		return nil
+// messages checks the messages of a round, or commits them while the next round is read.
+func (p *pass) messages(ctx context.Context) error {
+	p.flights.Wait() // a room's messages are compared with those that it has
+	if p.failed != nil {
+		return p.failed
 	}
-	c := &chat.ImportMessages{Room: m.room, Source: p.from, Messages: batch}
-	lines, err := p.sift(ctx, c, lines)
+	for len(p.round.batches) > 0 {
+		b := p.round.batches[0]
+		p.round.batches = p.round.batches[1:]
+		var err error
+		if p.dry {
+			err = p.check(ctx, b)
+		} else {
+			err = p.fly(b.lines[0], func() (chat.Outcome, error) { return p.commit(ctx, b) })
+		}
+		if err != nil {
+			return err
+		}
+	}
+	p.round = round{}
+	return nil
+}
+
+func (p *pass) check(ctx context.Context, b *batch) error {
+	c, fates, err := p.sift(ctx, b)
+	if err != nil {
+		return err
+	}
+	p.count(fates)
+	room, _ := p.state.Room(b.room)
+	var lines []uint32 // of the messages that are left
+	for i, fate := range fates {
+		switch m := &b.list[i]; {
+		case fate == history.Added:
+			lines = append(lines, b.lines[i])
+		case fate == history.TooEarly:
+			err = p.fault(b.lines[i], chat.Refuse(chat.CodeUnsupported, "room %q has messages with higher ids; all nodes need version 0.3 or later to import others before them", room.Info.Name))
+		case fate == history.Differs && p.guest == "": // a source that is still in use may have been edited between two pieces
+			f := chat.Refuse(chat.CodeConflict, "message %d of room %q is not the one that this pool has with that number; import into another pool", m.ID, room.Info.Name)
+			f.Rule, f.Room, f.Principal = "R13", b.room, m.Author
+			err = p.fault(b.lines[i], f)
+		}
+	}
 	if err != nil || len(lines) == 0 {
 		return err
 	}
-	if p.state == nil {
-		return p.give(ctx, lines[0], c)
+	if err = p.fold(c); err == nil {
+		return nil
 	}
-	err = p.fold(c)
 	if f, ok := err.(*chat.Refusal); ok {
 		for i := range f.Rows { // the command counts its own messages
 			if n := int(f.Rows[i].Line); n >= 1 && n <= len(lines) {
@@ -114,8 +147,81 @@ func (m *messages) flush(ctx context.Context, p *pass) error {
 			}
 		}
 	}
-	if err != nil {
-		return p.fault(lines[0], err)
+	return p.fault(lines[0], err)
+}
+
+// How often, and after what pause, a batch is compared again because another import into its room has come between.
+const (
+	siftTries = 1000
+	siftPause = 20 * time.Millisecond
+)
+
+// commit adds the messages of a batch that their room has never had.
+func (p *pass) commit(ctx context.Context, b *batch) (out chat.Outcome, err error) {
+	for try := 1; ; try++ {
+		c, fates, err := p.sift(ctx, b)
+		if err == nil && len(c.Messages) > 0 {
+			out, err = p.t.Submit(ctx, step(b.lines[0], c), c)
+		}
+		if err == nil {
+			p.count(fates)
+			return out, nil
+		}
+		if f, ok := errors.AsType[*chat.Refusal](err); !ok || f.Rule != chat.RuleImport || try == siftTries || wait.Sleep(ctx, siftPause) != nil {
+			return out, err
+		}
 	}
-	return nil
+}
+
+func (p *pass) count(fates []history.Fate) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, fate := range fates {
+		switch fate {
+		case history.Added:
+			p.res.Added++
+		case history.Present:
+			p.res.Present++
+			fallthrough
+		default:
+			p.res.Skipped++
+		}
+	}
+}
+
+// sift returns the command with the messages of a batch that their room has never had, and the fate of each.
+func (p *pass) sift(ctx context.Context, b *batch) (*chat.ImportMessages, []history.Fate, error) {
+	s, c := p.now(), &chat.ImportMessages{Room: b.room, Source: p.from, Messages: b.list, Renumber: p.renumber}
+	if p.t.Timeline == nil {
+		fates, err := siftByID(ctx, p.t.History, s, c)
+		return c, fates, err
+	}
+	t, err := p.t.Timeline(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	fates, err := t.Sift(s, c)
+	if err != nil {
+		return nil, nil, fmt.Errorf("compare the messages with their room: %w", err)
+	}
+	return c, fates, nil
+}
+
+// siftByID is Timeline.Sift for a target without a timeline. A message that is missing below the room's newest counts as removed.
+func siftByID(ctx context.Context, read History, s *chat.State, c *chat.ImportMessages) (fates []history.Fate, err error) {
+	room, _ := s.Room(c.Room)
+	for ; len(c.Messages) > 0 && c.Messages[0].ID != 0 && c.Messages[0].ID <= room.LastMessage; c.Messages = c.Messages[1:] {
+		m := &c.Messages[0]
+		switch here, err := read(ctx, c.Room, m.ID, m.ID); {
+		case err != nil:
+			return nil, err
+		case len(here) == 0 || here[0].Erased:
+			fates = append(fates, history.Removed)
+		case here[0].By != m.Author || here[0].At != m.PostedAt || here[0].Text != m.Text:
+			fates = append(fates, history.Differs)
+		default:
+			fates = append(fates, history.Present)
+		}
+	}
+	return append(fates, slices.Repeat([]history.Fate{history.Added}, len(c.Messages))...), nil
 }

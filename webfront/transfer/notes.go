@@ -61,6 +61,29 @@ func (p *pass) note(line uint32, v *Note) error {
 		return p.fault(line, chat.Refuse(chat.CodeTooLarge, "the notes have more than %d different reasons; put what differs into their examples", maxReasons))
 	}
 	v.Room, v.What, v.Reason = mapped(p.ids.rooms, v.Room), shortened(v.What, maxNoteBytes), shortened(v.Reason, maxNoteBytes)
-	p.notes.add(*v)
+	if p.notes.add(*v); v.LeftOut && v.What == RowMessage {
+		p.sources.leftOut[v.Room] += v.Count
+	}
+	return nil
+}
+
+// sources has the messages of each room, as a converter has counted them and as the file has them.
+type sources struct {
+	rows, leftOut map[event.RoomID]int
+	counted       []Row // of the kind RowSource
+}
+
+// addUp refuses a file that lacks messages of its source without saying why.
+func (p *pass) addUp() error {
+	for _, row := range p.sources.counted {
+		v := row.Value.(*Source)
+		room := mapped(p.ids.rooms, v.Room)
+		if rows, left := p.sources.rows[room], p.sources.leftOut[room]; rows+left != v.Messages {
+			f := chat.Refuse(chat.CodeInvalid, "the source has %d messages in room %.60s, but the file has %d, and notes of %d that were left out; convert it again", v.Messages, v.Room, rows, left)
+			if err := p.fault(row.Line, f); err != nil {
+				return err
+			}
+		}
+	}
 	return nil
 }

@@ -5,16 +5,13 @@ package exportfile
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"html/template"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"time"
 
 	"parley/webfront/transfer"
 )
@@ -169,42 +166,4 @@ func Summary(counts map[string]int) string {
 		}
 	}
 	return out
-}
-
-// page is the template of Report.
-var page = template.Must(template.New("report").Parse(`<!DOCTYPE html>
-<html lang="en"><head><meta charset="utf-8"><title>{{.What}} of {{.File}}</title></head>
-<body><h1>{{.What}} of {{.File}}</h1><p>{{.At}}</p>
-{{if .Error}}<p>Failed: {{.Error}}</p>{{else}}<p>Done.</p>{{end}}
-<table><tr><th>Kind</th><th>Rows</th></tr>
-{{range .Counts}}<tr><td>{{.Kind}}</td><td>{{.N}}</td></tr>
-{{end}}</table></body></html>
-`))
-
-// Report writes a page that says what an export or import did, or why it failed.
-func Report(name, what, of string, now time.Time, counts map[string]int, failed error) error {
-	type count struct {
-		Kind string
-		N    int
-	}
-	data := struct {
-		What, File, At, Error string
-		Counts                []count
-	}{What: what, File: of, At: now.UTC().Format(time.RFC3339)}
-	if failed != nil {
-		data.Error = failed.Error()
-	}
-	for _, kind := range transfer.Kinds() {
-		if counts[kind] > 0 {
-			data.Counts = append(data.Counts, count{kind, counts[kind]})
-		}
-	}
-	var b bytes.Buffer
-	if err := page.Execute(&b, data); err != nil {
-		return fmt.Errorf("write report: %w", err)
-	}
-	if err := os.WriteFile(name, b.Bytes(), 0o644); err != nil {
-		return fmt.Errorf("write report: %w", err)
-	}
-	return nil
 }

@@ -1,0 +1,119 @@
+package exportfile
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"html/template"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/webfront/transfer"
+)
+
+// Sentence returns a note for people.
+func Sentence(n transfer.Note) string {
+	how := "note"
+	if n.LeftOut {
+		how = "left out"
+	}
+	text := fmt.Sprintf("%s: %s %d: %s", how, n.What, n.Count, n.Reason)
+	if len(n.Examples) > 0 {
+		text += " (such as " + strings.Join(n.Examples[:min(len(n.Examples), 3)], "; ") + ")"
+	}
+	return text
+}
+
+// Brief returns the time of a message in seconds, and its id.
+func Brief(m transfer.Posted) string {
+	at, err := time.Parse(time.RFC3339Nano, m.PostedAt)
+	if err != nil { // there is none
+		return ""
+	}
+	return fmt.Sprintf("%s #%d", at.Format(time.RFC3339), m.MessageID)
+}
+
+// Verdict says how the two sides of a room compare.
+func Verdict(r transfer.Comparison) (text string) {
+	switch {
+	case r.Doubled > 0:
+		text = fmt.Sprintf("%d DOUBLED, %d missing", r.Doubled, r.Missing)
+	case r.Missing > 0:
+		text = fmt.Sprintf("%d MISSING", r.Missing)
+	case !r.Equal:
+		text = "differs, for known reasons"
+	default:
+		text = "equal"
+	}
+	if n := r.Found - r.Source.Messages; n > 0 {
+		text += fmt.Sprintf("; the converter left %d of %d out", n, r.Found)
+	}
+	return text
+}
+
+// WorstFirst returns the rooms that differ before the others.
+func WorstFirst(rooms []transfer.Comparison) []transfer.Comparison {
+	rank := func(r transfer.Comparison) int {
+		return slices.Index([]bool{r.Missing+r.Doubled > 0, !r.Equal, r.Found > r.Source.Messages, r.Found > 0, true}, true)
+	}
+	return slices.SortedStableFunc(slices.Values(rooms), func(a, b transfer.Comparison) int { return cmp.Compare(rank(a), rank(b)) })
+}
+
+// Total sums the comparison of all rooms up.
+func Total(rooms []transfer.Comparison) string {
+	var equal, found, source, pool int
+	for _, r := range rooms {
+		if r.Equal {
+			equal++
+		}
+		found, source, pool = found+r.Found, source+r.Source.Messages, pool+r.Pool.Messages
+	}
+	return fmt.Sprintf("%d of %d rooms are equal; the source has %d messages, the file %d, and %d of these were read back from the pool", equal, len(rooms), found, source, pool)
+}
+
+// page is the template of Report.
+var page = template.Must(template.New("report").Funcs(template.FuncMap{"verdict": Verdict, "total": Total, "sentence": Sentence}).Parse(`<!DOCTYPE html>
+<html lang="en"><head><meta charset="utf-8"><title>{{.What}} of {{.File}}</title>
+<style>body{font-family:sans-serif}table{border-collapse:collapse}th,td{border:1px solid #999;padding:.2em .5em;text-align:left;vertical-align:top}
+code{display:block;width:32ch;overflow-wrap:anywhere}.differs{background:#fdd}</style></head>
+<body><h1>{{.What}} of {{.File}}</h1><p>{{.At}}</p>
+{{if .Error}}<p>Failed: {{.Error}}</p>{{else if .DryRun}}<p>Only checked and compared; nothing was changed.</p>{{else}}<p>Done.</p>{{end}}
+{{with .Rooms}}<p>{{total .}}.</p>{{end}}
+<table><tr><th>Kind</th><th>Rows</th></tr>
+{{range $kind := .Kinds}}{{with index $.Counts $kind}}<tr><td>{{$kind}}</td><td>{{.}}</td></tr>
+{{end}}{{end}}</table>
+{{with .Notes}}<h2>Left out or changed</h2>
+<table><tr><th>What</th><th>Count</th><th>Left out</th><th>Reason</th><th>Examples</th></tr>
+{{range .}}<tr><td>{{.What}}</td><td>{{.Count}}</td><td>{{if .LeftOut}}yes{{else}}no{{end}}</td><td>{{.Reason}}</td><td>{{range .Examples}}{{.}}<br>{{end}}</td></tr>
+{{end}}</table>{{end}}
+{{with .Rooms}}<h2>Rooms</h2>
+<table><tr><th rowspan="2">Room</th><th rowspan="2">Result</th><th colspan="4">Source</th><th colspan="4">Pool</th></tr>
+<tr>{{range 2}}<th>Messages</th><th>First</th><th>Last</th><th>SHA-256</th>{{end}}</tr>
+{{range .}}<tr{{if not .Equal}} class="differs"{{end}}><td>{{.Name}}<br><small>{{.Room}}</small></td><td>{{verdict .}}{{range .Notes}}<br>{{sentence .}}{{end}}</td>{{template "side" .Source}}{{template "side" .Pool}}</tr>
+{{end}}</table>{{end}}</body></html>
+{{define "side"}}<td>{{.Messages}}</td>{{template "posted" .First}}{{template "posted" .Last}}<td><code>{{.SHA256}}</code></td>{{end -}}
+{{define "posted"}}<td>{{if .PostedAt}}{{.PostedAt}}<br>#{{.MessageID}} by {{.Author}}{{end}}</td>{{end -}}
+`))
+
+// Report writes a page that says what an export or import did, or why it failed.
+func Report(name, what, of string, now time.Time, res transfer.Result, failed error) error {
+	res.Rooms = WorstFirst(res.Rooms)
+	data := struct {
+		transfer.Result
+		What, File, At, Error string
+		Kinds                 []string
+	}{Result: res, What: what, File: of, At: now.UTC().Format(time.RFC3339), Kinds: transfer.Kinds()}
+	if failed != nil {
+		data.Error = failed.Error()
+	}
+	var b bytes.Buffer
+	if err := page.Execute(&b, data); err != nil {
+		return fmt.Errorf("write report: %w", err)
+	}
+	if err := os.WriteFile(name, b.Bytes(), 0o644); err != nil {
+		return fmt.Errorf("write report: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,227 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"strconv"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+)
+
+// Comparison has the messages of one room as the file has them, and as they were read back from the pool. The pool's other
+// messages in the room, of other pieces or of people who talk there, are on neither side.
+type Comparison struct {
+	Room    event.RoomID `json:"room" doc:"its id in the pool"`
+	Name    string       `json:"name"`
+	Found   int          `json:"found" doc:"messages in the source, with those that the converter has left out"`
+	Source  Tally        `json:"source"`
+	Pool    Tally        `json:"pool"`
+	Equal   bool         `json:"equal" doc:"both sides have the same hash"`
+	Missing int          `json:"missing,omitempty" doc:"messages that the pool has never had"`
+	Doubled int          `json:"doubled,omitempty" doc:"messages that it has more than once"`
+	Notes   []Note       `json:"notes,omitempty"`
+}
+
+// Tally sums messages up.
+type Tally struct {
+	Messages int    `json:"messages"`
+	First    Posted `json:"first,omitzero" doc:"by the time of posting"`
+	Last     Posted `json:"last,omitzero"`
+	SHA256   string `json:"sha256" doc:"see docs/export-format.md"`
+}
+
+// Posted names a message without telling its text.
+type Posted struct {
+	MessageID uint64          `json:"message_id" doc:"in the file"`
+	PostedAt  string          `json:"posted_at"`
+	Author    event.Principal `json:"author"`
+}
+
+// identity is what a message is known by in a room.
+type identity struct {
+	at event.Time
+	id uint64
+	by event.Principal
+}
+
+func (x identity) compare(y identity) int {
+	return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.id, y.id))
+}
+
+// tally makes a Tally.
+type tally struct {
+	messages    int
+	first, last identity
+	sum         hash.Hash
+}
+
+func (t *tally) add(m identity, title, text string) {
+	if t.messages == 0 || m.compare(t.first) < 0 {
+		t.first = m
+	}
+	if t.messages == 0 || m.compare(t.last) > 0 {
+		t.last = m
+	}
+	t.messages++
+	fmt.Fprintf(t.sum, "%d %d %s %d %d\n%s%s\n", m.id, int64(m.at), string(m.by), len(title), len(text), title, text)
+}
+
+func (t *tally) result() Tally {
+	out := Tally{Messages: t.messages, SHA256: hex.EncodeToString(t.sum.Sum(nil))}
+	if t.messages > 0 {
+		out.First, out.Last = Posted{t.first.id, t.first.at.String(), t.first.by}, Posted{t.last.id, t.last.at.String(), t.last.by}
+	}
+	return out
+}
+
+// sides is a Comparison that is being made.
+type sides struct {
+	Comparison
+	source, pool tally
+}
+
+// comparer is the last reading of the file.
+type comparer struct {
+	*pass             // the one before it, for its ids and notes
+	named *chat.State // has all rooms of the file, also after a check
+	rooms map[event.RoomID]*sides
+	order []*sides
+}
+
+// compare reads the file's messages back from the pool, and adds what it finds to the result of the pass.
+func (p *pass) compare(ctx context.Context, file io.ReadSeeker, named *chat.State) error {
+	a, err := readAgain(file)
+	if err != nil {
+		return err
+	}
+	a.skipFiles = true
+	c := &comparer{pass: p, named: named, rooms: map[event.RoomID]*sides{}}
+	for ended := false; !ended; {
+		row, err := a.Next()
+		switch v := row.Value.(type) {
+		case *Room:
+			c.room(mapped(p.ids.rooms, v.ID))
+		case *Message:
+			err = p.round.add(mapped(p.ids.rooms, v.Room), row.Line, v)
+		}
+		if ended = errors.Is(err, io.EOF); err != nil && !ended {
+			return err
+		}
+		if ended || p.round.full() {
+			for _, b := range p.round.batches {
+				if err := c.batch(ctx, b); err != nil {
+					return err
+				}
+			}
+			p.round = round{}
+		}
+		p.progress("compare", min(int(a.Lines)-1, p.res.Rows))
+	}
+	for _, r := range c.order {
+		r.Source, r.Pool, r.Notes = r.source.result(), r.pool.result(), p.notes.rooms[r.Room]
+		r.Found, r.Equal = r.Source.Messages+p.sources.leftOut[r.Room], r.Source == r.Pool
+		p.res.Rooms = append(p.res.Rooms, r.Comparison)
+	}
+	return nil
+}
+
+func (c *comparer) room(id event.RoomID) *sides {
+	if c.rooms[id] == nil {
+		r, _ := c.named.Room(id)
+		c.rooms[id] = &sides{Comparison{Room: id, Name: r.Info.Name}, tally{sum: sha256.New()}, tally{sum: sha256.New()}}
+		c.order = append(c.order, c.rooms[id])
+	}
+	return c.rooms[id]
+}
+
+func (c *comparer) batch(ctx context.Context, b *batch) error {
+	s, r := c.t.State(), c.room(b.room)
+	t, err := c.t.Timeline(ctx)
+	if err != nil {
+		return err
+	}
+	stored, err := c.readBack(ctx, t, b)
+	if err != nil {
+		return fmt.Errorf("read the messages of room %q back: %w", r.Name, err)
+	}
+	var unlike []chat.ImportedMessage
+	days := c.named.Retention(b.room)
+	due := c.t.Now() - event.Time(days)*event.Time(24*time.Hour)
+	for i := range b.list {
+		m := &b.list[i]
+		who := identity{m.PostedAt, m.ID, m.Author}
+		r.source.add(who, m.Title, m.Text)
+		copies := stored[who]
+		for _, h := range copies {
+			r.pool.add(identity{h.At, h.IDInFile(), h.By}, h.Title, h.Text)
+		}
+		if len(copies) > 1 {
+			r.Doubled++
+		}
+		if len(copies) == 0 || copies[0].Title != m.Title || copies[0].Text != m.Text {
+			unlike = append(unlike, *m)
+		}
+		if days > 0 && m.PostedAt < due && (len(copies) > 0 || c.dry) {
+			c.noteMessage(r, m, "it is older than its category keeps messages, so retention will erase it unless it is held", false)
+		}
+	}
+	if len(unlike) == 0 {
+		return ctx.Err()
+	}
+	fates, err := t.Sift(s, &chat.ImportMessages{Room: b.room, Messages: unlike})
+	for i, fate := range fates {
+		switch fate {
+		case history.Added, history.TooEarly:
+			r.Missing++
+		case history.Present: // with another title
+			fate = history.Differs
+			fallthrough
+		default:
+			c.noteMessage(r, &unlike[i], fate.String(), true)
+		}
+	}
+	return cmp.Or(err, ctx.Err())
+}
+
+func (c *comparer) noteMessage(r *sides, m *chat.ImportedMessage, why string, leftOut bool) {
+	c.notes.add(Note{Room: r.Room, What: RowMessage, Reason: why, Count: 1, LeftOut: leftOut, Examples: []string{strconv.FormatUint(m.ID, 10) + " in " + r.Name}})
+}
+
+// readBack returns the pool's messages that have the identity of one of a batch. It reads them as an export would.
+func (c *comparer) readBack(ctx context.Context, t history.Timeline, b *batch) (map[identity][]*history.Message, error) {
+	places, err := t.Matching(&chat.ImportMessages{Room: b.room, Messages: b.list})
+	if err != nil {
+		return nil, err
+	}
+	ranges, err := t.Ranges(b.room, places)
+	stored := make(map[identity][]*history.Message, len(places))
+	for i := 0; i < len(ranges) && err == nil; i++ {
+		var page []history.Message
+		page, err = c.t.History(ctx, b.room, ranges[i].First, ranges[i].Last)
+		for j := range page {
+			who := identity{page[j].At, page[j].IDInFile(), page[j].By}
+			stored[who] = append(stored[who], &page[j])
+		}
+	}
+	return stored, err
+}
+
+// incomplete returns an error if the pool lacks messages of the file for no known reason, or has some twice.
+func incomplete(rooms []Comparison) error {
+	for _, r := range rooms {
+		if r.Missing > 0 || r.Doubled > 0 {
+			return chat.Refuse(chat.CodeConflict, "the pool differs from the file after the import: room %q lacks %d messages and has %d more than once; "+
+				"the report has all rooms, and a repeated import adds what is missing", r.Name, r.Missing, r.Doubled)
+		}
+	}
+	return nil
+}
