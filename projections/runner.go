@@ -41,6 +41,8 @@ type RunnerOptions struct {
 	// Linger is how long the first event at the end of the log waits for others to share its Apply. A call of WaitFor
 	// ends it.
 	Linger time.Duration
+	// AfterImports lets an expensive projection rest while an import outruns it.
+	AfterImports bool
 }
 
 // Runner reads a log into a Sink, on its own goroutine.
@@ -62,6 +64,7 @@ type Runner struct {
 	foreign  bool       // guarded by applying: the sink belongs to another log and is to be reset
 
 	rebuilding atomic.Bool
+	imports    importWatch // only for the goroutine
 
 	mu      sync.Mutex // guards the fields below
 	waiters waiters
@@ -238,6 +241,9 @@ func (r *Runner) advance() {
 func (r *Runner) follow(ctx context.Context) error {
 	for {
 		err := r.await(ctx)
+		for err == nil && r.o.AfterImports && r.imports.outruns(time.Now(), r.src.Head().Offset, r.Lag()) {
+			err = wait.Sleep(ctx, importRest)
+		}
 		if err == nil {
 			err = r.step(ctx)
 		}
@@ -327,6 +333,9 @@ func (r *Runner) step(ctx context.Context) error {
 	run, err := r.read(cp.Offset+1, r.o.MaxRun)
 	if err != nil || len(run) == 0 {
 		return err
+	}
+	if r.o.AfterImports {
+		r.imports.saw(run)
 	}
 	if !r.o.PerEntry || len(run) == r.o.MaxRun {
 		return r.apply(run)

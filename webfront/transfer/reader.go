@@ -161,6 +161,8 @@ func (a *Reader) Next() (Row, error) {
 	row := Row{Line: a.Lines, Kind: a.last}
 	if a.skipFiles && bytes.HasPrefix(b, []byte(`{"row":"file",`)) {
 		row.Kind = RowFile
+	} else if m := plainMessage(b); m != nil && a.last == RowMessage {
+		row.Value = m
 	} else if row.Value, err = decode(b, a.last); err != nil { // most rows are like the one before, and are parsed once
 		if row = a.other(b); row.Kind == RowEnd {
 			return a.finish(b)
