@@ -13,6 +13,7 @@
 //	parley-bench backup      how much a backup slows down the node that sends it, while people post
 //	parley-bench search      CPU time and size of the search index, and the time of searches; baseline: SQLite's FTS5
 //	parley-bench newnode     time, memory and disk for a node that begins with an empty disk; baseline: the other nodes
+//	parley-bench movein      the move from a generated Persistent Chat database while people post; baseline: reading its file, and no import
 //	parley-bench all         all of these
 //	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
 //
@@ -57,6 +58,7 @@ type options struct {
 	audited  int // compliance: events in the long log
 	messages int // search: messages in the index
 	history  int // newnode: messages in the pool
+	moved    int // movein: messages in the old server
 	scale    int // divides sizes that have no option; only for tests of this program
 
 	percent int           // company: size, in per cent of the model
@@ -78,7 +80,7 @@ type bench struct {
 }
 
 var benches = []bench{{"commit", commitBench}, {"posts", postsBench}, {"fanout", fanoutBench}, {"signing", signingBench}, {"rejoin", rejoinBench}, {"memory", memoryBench},
-	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}, {"search", searchBench}, {"newnode", newNodeBench}}
+	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}, {"search", searchBench}, {"newnode", newNodeBench}, {"movein", moveInBench}}
 
 func main() {
 	if os.Getenv(childEnv) != "" {
@@ -89,7 +91,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-const usage = `usage: parley-bench commit|posts|fanout|signing|rejoin|memory|stall|compliance|backup|search|newnode|all|company [--short] [--json] [--write FILE] [options]
+const usage = `usage: parley-bench commit|posts|fanout|signing|rejoin|memory|stall|compliance|backup|search|newnode|movein|all|company [--short] [--json] [--write FILE] [options]
 
 `
 
@@ -116,6 +118,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.IntVar(&o.audited, "audited", 0, "compliance: events in the long log")
 	fs.IntVar(&o.messages, "messages", 0, "search: messages in the index")
 	fs.IntVar(&o.history, "history", 0, "newnode: messages in the pool")
+	fs.IntVar(&o.moved, "moved", 0, "movein: messages in the old server; the import that is killed has a tenth")
 	fs.StringVar(&o.text, "text", "", "search: `FILE` with real text, a message in each line; made-up messages otherwise")
 	fs.IntVar(&o.percent, "scale", 10, "company: size in `PERCENT` of the model, 1 to 100")
 	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
@@ -208,6 +211,7 @@ func (o *options) defaults(short bool) {
 	set(&o.stream, 800, 600)
 	set(&o.audited, 1_000_000, 500_000)
 	set(&o.history, 1_000_000, 200_000)
+	set(&o.moved, 5_000_000, 200_000)
 	set(&o.messages, 2_000_000, 200_000)
 }
 
