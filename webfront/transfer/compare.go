@@ -202,7 +202,7 @@ func (c *comparer) readBack(ctx context.Context, t history.Timeline, b *batch) (
 	if err != nil {
 		return nil, err
 	}
-	ranges, err := t.Ranges(b.room, places)
+	ranges, err := t.Ranges(b.room, places, pageMessages)
 	stored := make(map[identity][]*history.Message, len(places))
 	for i := 0; i < len(ranges) && err == nil; i++ {
 		var page []history.Message
