@@ -221,6 +221,34 @@ components:
           description: remove messages posted at or before this time, RFC 3339; required
           type: string
       type: object
+    Comparison:
+      properties:
+        doubled:
+          description: messages that it has more than once
+          type: integer
+        equal:
+          description: both sides have the same hash
+          type: boolean
+        found:
+          description: messages in the source, with those that the converter has left out
+          type: integer
+        missing:
+          description: messages that the pool has never had
+          type: integer
+        name:
+          type: string
+        notes:
+          items:
+            $ref: '#/components/schemas/Note'
+          type: array
+        pool:
+          $ref: '#/components/schemas/Tally'
+        room:
+          description: its id in the pool
+          type: string
+        source:
+          $ref: '#/components/schemas/Tally'
+      type: object
     Compliance:
       properties:
         adapter_name:
@@ -1226,6 +1254,29 @@ components:
           description: 'also of a node that is down: yes, no; lent: it gets its vote back when it has caught up; stand-in: it votes until then'
           type: string
       type: object
+    Note:
+      properties:
+        count:
+          type: integer
+        examples:
+          description: ids or names of some
+          items:
+            type: string
+          type: array
+        left_out:
+          description: 'false: they came in, but not as they were'
+          type: boolean
+        reason:
+          type: string
+        room:
+          description: 'an id; empty: of no room of the file'
+          type: string
+        row:
+          type: string
+        what:
+          description: a noun in the singular, such as message, file or role
+          type: string
+      type: object
     Policy:
       properties:
         description:
@@ -1288,6 +1339,16 @@ components:
           type: string
         site:
           description: 'empty: none'
+          type: string
+      type: object
+    Posted:
+      properties:
+        author:
+          type: string
+        message_id:
+          description: in the file
+          type: integer
+        posted_at:
           type: string
       type: object
     Problem:
@@ -1425,6 +1486,9 @@ components:
       type: object
     Result:
       properties:
+        added:
+          description: messages that were added, or would be with what_if
+          type: integer
         as_of:
           description: offset of its log at the export
           type: integer
@@ -1443,9 +1507,22 @@ components:
           items:
             type: string
           type: array
+        notes:
+          description: what the converter or the import has left out or changed, and why
+          items:
+            $ref: '#/components/schemas/Note'
+          type: array
         offset:
           description: 'offset of the last event; 0: none'
           type: integer
+        present:
+          description: of the skipped ones, those that the pool has with the same text; notes count the others
+          type: integer
+        rooms:
+          description: the last 1,000; the others, and all before a problem, come first, each as room in a line of progress
+          items:
+            $ref: '#/components/schemas/Comparison'
+          type: array
         rows:
           type: integer
         skipped:
@@ -1664,6 +1741,20 @@ components:
         offset:
           type: integer
         user:
+          type: string
+      type: object
+    Tally:
+      properties:
+        first:
+          allOf:
+            - $ref: '#/components/schemas/Posted'
+          description: by the time of posting
+        last:
+          $ref: '#/components/schemas/Posted'
+        messages:
+          type: integer
+        sha256:
+          description: see docs/export-format.md
           type: string
       type: object
     Token:
@@ -2992,6 +3083,11 @@ paths:
         - description: return what the change would write, without writing it
           in: query
           name: what_if
+          schema:
+            type: boolean
+        - description: add-ins, categories and rooms of a converted file replace those with their id or name
+          in: query
+          name: overwrite
           schema:
             type: boolean
         - $ref: '#/components/parameters/IdempotencyKey'
