@@ -32,7 +32,7 @@ var withoutAPI = map[string]string{"sandbox": noRole, "serve": noRole, "man": no
 	"backup restore": noRole, "data convert": noRole, "drill list": noRole, "drill verify": noRole, "test message": "none: it signs in as two users"}
 
 // verbArguments are for the verbs that ask nothing with the arguments of their usage line. A word that begins with @ is a file.
-var verbArguments = map[string]string{"user import": "@users.csv", "group import": "@names.csv", "ou import": "@names.csv", "data import": "@names.csv",
+var verbArguments = map[string]string{"user import": "@users.csv", "group import": "@names.csv", "ou import": "@names.csv", "data import": "@rows.jsonl",
 	"data export": "@export", "backup create": "@backup", "pool canary": "@", "pool add": "n9 --addr 127.0.0.1:9", "feed cut": "x --max-events 1",
 	"feed release": "x --mails 1 --reason x", "feed replay": "x --out @replay", "feed prove": "--feed x --out @proof", "case export": "--out @case",
 	"log state": "--at 1"}
@@ -54,7 +54,8 @@ func firstRoute(t *testing.T) func(c *cobra.Command, words string) string {
 	t.Cleanup(server.Close)
 	dir := t.TempDir()
 	for name, content := range map[string]string{"token": "x", "users.csv": "address\nalice@contoso.test\n", "names.csv": "name\nx\n",
-		"ca.pem": string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))} {
+		"rows.jsonl": `{"row":"header","format":"parley-data","version":1}` + "\n" + `{"row":"end"}`,
+		"ca.pem":     string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
