@@ -91,6 +91,7 @@ var table = []row{
 	{pkg: "internal/doors/signins", may: []string{"projections/chat", "log/event"}},
 	{pkg: "internal/written/words", pure: true, libs: []string{bleve, norm, "github.com/blevesearch/segment"}},
 	{pkg: "internal/written/spans", pure: true, libs: []string{norm}, may: []string{"log/event"}},
+	{pkg: "internal/written/mrkdwn", pure: true, libs: []string{"github.com/kyokomi/emoji/v2"}, may: []string{"internal/written/spans", "log/event"}},
 	{pkg: "internal/written/filename", pure: true, libs: []string{norm}},
 	{pkg: "internal/doors/rates", pure: true, may: []string{"projections/chat", "log/event"}},
 	{pkg: "log/wire", pure: true, libs: []string{protobuf},

@@ -24,7 +24,7 @@ func link(before, text string) Span {
 	}
 	end := 0
 	if was == '<' { // RFC 3986 appendix C, and <address|label> of hooks
-		end = strings.IndexFunc(text, delimits)
+		end = strings.IndexFunc(text, Delimits)
 	}
 	if end <= 0 || text[end] != '>' && text[end] != '|' {
 		trailing := ".,;:!?'*([{" + inner
@@ -49,8 +49,8 @@ func prefix(text string) int {
 	return 0
 }
 
-// delimits reports whether no link has a character. Persian and Indic words need the joiners.
-func delimits(r rune) bool {
+// Delimits reports whether no link has a character. Persian and Indic words need the joiners.
+func Delimits(r rune) bool {
 	return unicode.IsSpace(r) || unicode.IsControl(r) || strings.ContainsRune("<>\"`|", r) || unicode.Is(unicode.Cf, r) && !unicode.Is(unicode.Join_Control, r)
 }
 
@@ -62,7 +62,7 @@ func reach(text string) int {
 	was := rune(0)
 	for i, r := range text {
 		switch {
-		case delimits(r), r >= utf8.RuneSelf && (unicode.IsPunct(r) || unicode.IsSymbol(r)) && !strings.ContainsRune(inner, r):
+		case Delimits(r), r >= utf8.RuneSelf && (unicode.IsPunct(r) || unicode.IsSymbol(r)) && !strings.ContainsRune(inner, r):
 			return i
 		case (r == ',' || r == ';') && prefix(text[i+1:]) > len("www."):
 			return i

@@ -1,0 +1,117 @@
+package mrkdwn_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"parley/internal/written/mrkdwn"
+	"parley/internal/written/spans"
+	"parley/log/event"
+)
+
+var known = map[string]string{"@U1": "ann", "@U2": "bob@partner.test", "@U3": "田中", "#C1": "night-shift"}
+
+func names(reference string) string { return known[reference] }
+
+func accounts(name string) (user event.Principal, found, more bool) {
+	for reference, account := range known {
+		if reference[0] == '@' {
+			found, more = found || account == name, more || strings.HasPrefix(account, name)
+		}
+	}
+	return event.Principal("sip:" + name), found, more
+}
+
+var escape = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace
+
+var samples = [][2]string{
+	{"plain *bold* _it_ ~no~", "plain *bold* _it_ ~no~"},
+	{"a &lt; b &amp;&amp; &amp;lt; &quot; &#39;", "a < b && &lt; &quot; &#39;"},
+	{"&lt;@U1&gt; is typed", "<@U1> is typed"},
+	{"<@U1>: ask <@U2|robert>, <@U9|gone> or <@U9>", "@ann: ask @bob@partner.test, @gone or @U9"},
+	{"hi<@U1>x <@U1><@U2> <@U1>'s (<@U1>) <@U3>さん", "hi @ann x @ann @bob@partner.test @ann's (@ann) @田中さん"},
+	{"<#C1|old-name> <#C9|other> <#C9|> <#C9>", "#night-shift #other #C9 #C9"},
+	{"<!here> <!channel|channel> <!everyone> <!subteam^S1|@ops> <!subteam^S1>", "@here @channel @everyone @ops @S1"},
+	{"<!date^1392734382^{date}|18 Feb 2014> <!DOCTYPE html>", "18 Feb 2014 <!DOCTYPE html>"},
+	{"see <https://example.com/?a=1&amp;b=2>.", "see https://example.com/?a=1&b=2."},
+	{"<https://example.com/a.> x<https://example.com>y", "<https://example.com/a.> x<https://example.com>y"},
+	{"<https://example.com/a b|the plan | new>", "the plan | new <https://example.com/a%20b>"},
+	{"<https://evil.test|https://bank.test>", "https://bank.test <https://evil.test>"},
+	{"<http://example.com|example.com>", "http://example.com"},
+	{"<mailto:a@b.test|a@b.test> <mailto:a@b.test> <tel:123|123> <mailto:a@b.test|write>", "a@b.test a@b.test 123 write <mailto:a@b.test>"},
+	{"<ftp://host/x> <xs:element> 1 < 2 > 0 <b> <> <@> <", "ftp://host/x <xs:element> 1 < 2 > 0 <b> <> <@> <"},
+	{"ok:+1::skin-tone-3: :ours::tada: :flag-de: :v::skin-tone-6:", "ok👍🏼 :ours:🎉 🇩🇪 ✌🏿"},
+	{":man-shrugging::skin-tone-2:", "🤷🏻\u200d♂️"},
+	{"std::thread::spawn fe80:a::1 12:100:3", "std::thread::spawn fe80:a::1 12:100:3"},
+	{"`:tada:` ```\n:tada: <https://example.com> &lt;\n``` :tada:", "`:tada:` ```\n:tada: https://example.com <\n``` 🎉"},
+}
+
+func TestText(t *testing.T) {
+	for _, s := range samples {
+		if got := mrkdwn.Text(s[0], names); got != s[1] {
+			t.Errorf("%q\n is %q\nnot %q", s[0], got, s[1])
+		}
+	}
+	if got := mrkdwn.Text("<@U1|ann> <#C1>", nil); got != "@ann #C1" {
+		t.Errorf("without names: %q", got)
+	}
+}
+
+// Whatever stands around them, the server finds the links and mentions of the markup, and no others. What was typed comes back.
+func TestSameLinksAndMentions(t *testing.T) {
+	typed := strings.Split("a|Z|7| |\n|.|,|'|-|_|+|/|(|)|*|&|<|>|&lt;|é|\u0301|さん|님|ש|🙂|\u200b", "|")
+	for seed := range uint64(3000) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		text := func() (s string) {
+			for range random.IntN(4) {
+				s += typed[random.IntN(len(typed))]
+			}
+			return s
+		}
+		if s := text() + text(); mrkdwn.Text(escape(s), names) != s {
+			t.Fatalf("seed %d: %q is %q", seed, s, mrkdwn.Text(escape(s), names))
+		}
+		markup, want := escape(text()), []string(nil)
+		for range 1 + random.IntN(4) {
+			user := []string{"@U1", "@U2", "@U3"}[random.IntN(3)]
+			url := "https://example.com/" + []string{"", "a.", "a_(b)", "a)", "?a=1&b=2", "資料", "x'"}[random.IntN(7)]
+			switch random.IntN(3) {
+			case 0:
+				markup, want = markup+"<"+user+">", append(want, known[user])
+			case 1:
+				markup, want = markup+"<"+escape(url)+">", append(want, url)
+			case 2:
+				markup, want = markup+"<"+escape(url)+"|"+escape(text())+">", append(want, url)
+			}
+			markup += escape(text())
+		}
+		var got []string
+		result := mrkdwn.Text(markup, names)
+		for _, s := range spans.Parse(result, accounts) {
+			if s.Type != spans.Text {
+				got = append(got, s.URL+s.Address)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Fatalf("seed %d: %q is %q, which has %q, not %q", seed, markup, result, got, want)
+		}
+	}
+}
+
+func FuzzText(f *testing.F) {
+	for _, s := range samples {
+		f.Add(s[0])
+	}
+	f.Fuzz(func(t *testing.T, markup string) {
+		got := mrkdwn.Text(markup, names)
+		if utf8.ValidString(markup) && !utf8.ValidString(got) || len(got) > 8*len(markup) {
+			t.Fatalf("%q is %q", markup, got)
+		}
+		if !strings.Contains(markup, ":") && mrkdwn.Text(escape(markup), names) != markup {
+			t.Fatalf("%q does not come back", markup)
+		}
+	})
+}
