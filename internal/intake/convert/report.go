@@ -54,6 +54,14 @@ func (w *Writer) Skip(room event.RoomID, why, example string) {
 // texts; example tells where this one is in the source, and does not quote what people wrote.
 func (w *Writer) LeftOut(what, why, example string) { w.count(reason{"", what, why, true}, example) }
 
+// LeftOutMany is LeftOut for n things in one place.
+func (w *Writer) LeftOutMany(n int, what, why, example string) {
+	if n > 0 {
+		w.LeftOut(what, why, example)
+		w.counts[reason{"", what, why, true}].Count += n - 1
+	}
+}
+
 // Changed is LeftOut for a thing that the file has, but not as the source has it.
 func (w *Writer) Changed(what, why, example string) { w.count(reason{"", what, why, false}, example) }
 

@@ -40,8 +40,15 @@ var (
 	// bracketed is marked inside of code, where Slack still makes links.
 	bracketed = regexp.MustCompile("<(?:[@#!]|[A-Za-z][A-Za-z0-9+.-]*:)[^<>]+>")
 
-	unescape = strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">").Replace // Slack has no other entities
+	escaper   = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;") // Slack has no other entities
+	unescaper = strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">")
 )
+
+// Escape returns the markup for a plain text.
+func Escape(text string) string { return escaper.Replace(text) }
+
+// Unescape reverses Escape.
+func Unescape(markup string) string { return unescaper.Replace(markup) }
 
 // cut appends the pieces of markup.
 func cut(all []piece, markup string, names Names, code bool) []piece {
@@ -54,7 +61,7 @@ func cut(all []piece, markup string, names Names, code bool) []piece {
 		if found[0] == ':' && at[0] > 0 && at[1] < len(markup) && inWord(markup[at[0]-1]) && inWord(markup[at[1]]) {
 			continue // std::thread::spawn, fe80:a::1
 		}
-		all, done = withText(all, unescape(markup[done:at[0]])), at[1]
+		all, done = withText(all, Unescape(markup[done:at[0]])), at[1]
 		switch found[0] {
 		case '<':
 			all = reference(all, found[1:len(found)-1], names)
@@ -64,7 +71,7 @@ func cut(all []piece, markup string, names Names, code bool) []piece {
 			all = withText(all, emojis(found))
 		}
 	}
-	return withText(all, unescape(markup[done:]))
+	return withText(all, Unescape(markup[done:]))
 }
 
 func inWord(c byte) bool { return c == ':' || '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
@@ -78,7 +85,7 @@ func withText(all []piece, text string) []piece {
 
 // reference appends what stands in angle brackets: a target, and perhaps a label after a bar.
 func reference(all []piece, inside string, names Names) []piece {
-	target, label, _ := strings.Cut(unescape(inside), "|")
+	target, label, _ := strings.Cut(Unescape(inside), "|")
 	switch target[0] {
 	case '@':
 		if name := names(target); name != "" {
@@ -108,7 +115,7 @@ func reference(all []piece, inside string, names Names) []piece {
 		return append(all, piece{spans.Link, url})
 	case label != "":
 		return withText(all, label+" <"+target+">")
-	case target != unescape(inside) || strings.HasPrefix(rest, "//"):
+	case target != Unescape(inside) || strings.HasPrefix(rest, "//"):
 		return withText(all, target)
 	}
 	return withText(all, "<"+target+">") // <xs:element>, from a program that does not escape

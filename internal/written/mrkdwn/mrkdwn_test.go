@@ -25,8 +25,6 @@ func accounts(name string) (user event.Principal, found, more bool) {
 	return event.Principal("sip:" + name), found, more
 }
 
-var escape = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace
-
 var samples = [][2]string{
 	{"plain *bold* _it_ ~no~", "plain *bold* _it_ ~no~"},
 	{"a &lt; b &amp;&amp; &amp;lt; &quot; &#39;", "a < b && &lt; &quot; &#39;"},
@@ -71,10 +69,10 @@ func TestSameLinksAndMentions(t *testing.T) {
 			}
 			return s
 		}
-		if s := text() + text(); mrkdwn.Text(escape(s), names) != s {
-			t.Fatalf("seed %d: %q is %q", seed, s, mrkdwn.Text(escape(s), names))
+		if s := text() + text(); mrkdwn.Text(mrkdwn.Escape(s), names) != s {
+			t.Fatalf("seed %d: %q is %q", seed, s, mrkdwn.Text(mrkdwn.Escape(s), names))
 		}
-		markup, want := escape(text()), []string(nil)
+		markup, want := mrkdwn.Escape(text()), []string(nil)
 		for range 1 + random.IntN(4) {
 			user := []string{"@U1", "@U2", "@U3"}[random.IntN(3)]
 			url := "https://example.com/" + []string{"", "a.", "a_(b)", "a)", "?a=1&b=2", "資料", "x'"}[random.IntN(7)]
@@ -82,11 +80,11 @@ func TestSameLinksAndMentions(t *testing.T) {
 			case 0:
 				markup, want = markup+"<"+user+">", append(want, known[user])
 			case 1:
-				markup, want = markup+"<"+escape(url)+">", append(want, url)
+				markup, want = markup+"<"+mrkdwn.Escape(url)+">", append(want, url)
 			case 2:
-				markup, want = markup+"<"+escape(url)+"|"+escape(text())+">", append(want, url)
+				markup, want = markup+"<"+mrkdwn.Escape(url)+"|"+mrkdwn.Escape(text())+">", append(want, url)
 			}
-			markup += escape(text())
+			markup += mrkdwn.Escape(text())
 		}
 		var got []string
 		result := mrkdwn.Text(markup, names)
@@ -110,7 +108,7 @@ func FuzzText(f *testing.F) {
 		if utf8.ValidString(markup) && !utf8.ValidString(got) || len(got) > 8*len(markup) {
 			t.Fatalf("%q is %q", markup, got)
 		}
-		if !strings.Contains(markup, ":") && mrkdwn.Text(escape(markup), names) != markup {
+		if !strings.Contains(markup, ":") && mrkdwn.Text(mrkdwn.Escape(markup), names) != markup {
 			t.Fatalf("%q does not come back", markup)
 		}
 	})

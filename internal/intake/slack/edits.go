@@ -1,0 +1,221 @@
+package slack
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"parley/internal/intake/convert"
+	"parley/webfront/transfer"
+)
+
+// change has the fields by which an entry records an edit or a deletion, if the workspace keeps those. Then TS is when that happened, and
+// Text the new text. The other fields have several names, depending on the kind and the age of the export.
+type change struct {
+	Subtype string
+	TS      number
+	Text    string
+
+	OriginalTS number `json:"original_ts"`
+	DeletedTS  number `json:"deleted_ts"`
+	Previous   *message
+	Original   *message
+	Before     *message `json:"previous_message"`
+	After      *message `json:"message"`
+	EditorID   string   `json:"editor_id"`
+	EditedBy   string   `json:"edited_by"`
+	DeletedBy  string   `json:"deleted_by"`
+}
+
+func (x *change) isRecord() bool { return x.Subtype == "message_changed" || x.deletes() }
+
+func (x *change) deletes() bool { return x.Subtype == "message_deleted" }
+
+// before returns the message as it was.
+func (x *change) before() *message { return cmp.Or(x.Previous, x.Original, x.Before, &message{}) }
+
+// after returns the message as it is then.
+func (x *change) after() *message { return cmp.Or(x.After, &message{change: change{Text: x.Text}}) }
+
+// subject returns the time of the message that a record is about. It is 0 if the record names none, or leaves the text as it was.
+func (x *change) subject() stamp {
+	if !x.deletes() && x.after().Text == x.before().Text {
+		return 0
+	}
+	return cmp.Or(x.OriginalTS, x.before().TS, x.DeletedTS, x.after().TS).stamp()
+}
+
+// edits turns the records of a conversation into corrections and withdrawals. The first record of a message has its first text. Its own
+// entry has the last one, and the files.
+type edits struct {
+	*conversion
+	room    *room
+	of      map[stamp]*history // by the time of the message
+	records []*record          // those to come, in the order of the files
+}
+
+type record struct {
+	version
+	deletes bool
+	before  version // that it replaces
+}
+
+// history has the records of one message.
+type history struct {
+	first   version
+	records []*record // in the order of time
+	author  *person
+	entry   bool              // the message's own entry has stood in for the last record
+	last    *transfer.Message // the last record until then; the export may begin after the message
+}
+
+func (h *history) newest() *record { return h.records[len(h.records)-1] }
+
+// version is one text of a message. The id of the first one is its time. Times of edits are whole seconds, which may be those of
+// messages, so later versions have their ids in ranges above.
+type version struct {
+	id uint64
+	at stamp
+}
+
+const (
+	recordIDs = 1 << stampBits
+	entryIDs  = 2 << stampBits
+)
+
+// findEdits counts the entries of a conversation, and puts its records in order.
+func (c *conversion) findEdits(r *room) (*edits, error) {
+	e := &edits{conversion: c, room: r, of: map[stamp]*history{}}
+	for _, day := range r.days {
+		err := each(c.ctx, day, func(x *change) error {
+			c.w.Expect(r.id, 1)
+			if !x.isRecord() || x.subject() == 0 {
+				return nil
+			}
+			first := x.subject()
+			h := cmp.Or(e.of[first], &history{first: version{uint64(first), first}})
+			rec := &record{version: version{at: max(x.TS.stamp(), first)}, deletes: x.deletes()}
+			e.of[first], h.records, e.records = h, append(h.records, rec), append(e.records, rec)
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	e.number()
+	return e, nil
+}
+
+// number gives each record an id, and the version that it replaces.
+func (e *edits) number() {
+	byTime := func(a, b *record) int { return cmp.Compare(a.at, b.at) }
+	var all []*record
+	for _, first := range slices.Sorted(maps.Keys(e.of)) {
+		records := e.of[first].records
+		slices.SortStableFunc(records, byTime)
+		if i := slices.IndexFunc(records, func(r *record) bool { return r.deletes }); i >= 0 { // no edit brings a deleted text back
+			deletion := records[i]
+			deletion.at = records[len(records)-1].at
+			copy(records[i:], records[i+1:])
+			records[len(records)-1] = deletion
+		}
+		all = append(all, records...)
+	}
+	slices.SortStableFunc(all, byTime)
+	var id uint64
+	for _, r := range all {
+		id = max(id+1, recordIDs+uint64(r.at))
+		r.id = id
+	}
+	for _, h := range e.of {
+		before := h.first
+		for _, r := range h.records {
+			r.before, before = before, r.version
+		}
+	}
+}
+
+// record adds the version that a record makes, and with the first record the first version.
+func (e *edits) record(m *message, at stamp) error {
+	h := e.of[m.subject()]
+	if m.subject() == 0 {
+		e.w.Skip(e.room.id, "it records an edit that has changed no text, or names no message", e.room.place(at))
+		return nil
+	}
+	if h == nil || len(e.records) == 0 {
+		return errors.New("the file has changed during the conversion; convert a copy that nobody writes to")
+	}
+	r := e.records[0]
+	e.records = e.records[1:]
+	if h.author == nil {
+		all := []*message{m.before(), m.after(), m}
+		h.author = e.author(all[max(0, slices.IndexFunc(all, func(m *message) bool { return m.User+m.BotID != "" }))])
+	}
+	if by := cmp.Or(m.EditorID, m.EditedBy, m.DeletedBy); by != "" && by != h.author.ID {
+		e.w.Changed("edit or deletion", "somebody else has made it, and it stands as the author's", e.room.place(at)+" by "+by)
+	}
+	if r.before == h.first {
+		if err := e.add(e.version(h, m.before(), h.first, version{})); err != nil {
+			return err
+		}
+	}
+	content := m.after()
+	if r.deletes {
+		content = nil
+	}
+	if r == h.newest() && h.entry {
+		return nil
+	}
+	v, err := e.version(h, content, r.version, r.before)
+	if err != nil || r == h.newest() {
+		h.last = &v
+		return err
+	}
+	return e.w.Message(v)
+}
+
+// current takes the entry of a message that has records.
+func (e *edits) current(h *history, m *message) error {
+	last := h.newest()
+	is, before := last.version, last.before
+	switch {
+	case last.deletes || h.entry:
+		e.w.Skip(e.room.id, "the records of its edits or its deletion have it too", e.room.place(h.first.at))
+		return nil
+	case m.Edited != nil && m.Edited.TS.stamp()/1e6 > last.at/1e6: // after the end of the export's period
+		is, before = version{entryIDs + h.first.id, m.Edited.TS.stamp()}, last.version
+	default:
+		h.entry, h.last = true, nil
+	}
+	h.author = cmp.Or(h.author, e.author(m))
+	return e.add(e.version(h, m, is, before))
+}
+
+// version returns the row of a version. Without content it is a withdrawal.
+func (e *edits) version(h *history, content *message, is, before version) (transfer.Message, error) {
+	v, err := e.row(e.room, cmp.Or(content, &message{}), h.author, is)
+	if content != nil && v.Text == "" && len(v.Links) == 0 { // other versions refer to it
+		v.Text = "[no text]"
+	}
+	if before.id != 0 {
+		v.Replaces = &transfer.Replaced{MessageID: before.id, PostedAt: convert.Time(before.at.time()), Withdrawn: content == nil}
+		if before != h.first {
+			v.Replaces.First = h.first.id
+		}
+	}
+	return v, err
+}
+
+// end adds the last versions for which no entry has stood in.
+func (e *edits) end() error {
+	for _, first := range slices.Sorted(maps.Keys(e.of)) {
+		if last := e.of[first].last; last != nil {
+			e.w.Expect(e.room.id, 1) // the first version is one more than the records
+			if err := e.w.Message(*last); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,56 @@
+// Package slack reads an export of Slack for `parley data convert` (docs/moving-in.md). It asks no server, and unpacks nothing.
+//
+// Memory grows with the people, the conversations, the names of the export's files and the recorded edits of one conversation, not
+// with the messages.
+package slack
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"parley/internal/intake/convert"
+)
+
+// conversion is one run.
+type conversion struct {
+	ctx    context.Context
+	w      *convert.Writer
+	export *export
+
+	people map[string]*person // by Slack's id
+	rooms  map[string]*room   // by Slack's id
+
+	done, total int64 // bytes of messages
+}
+
+// Read is the convert.Source for an export, as a zip or unpacked.
+func Read(ctx context.Context, path string, w *convert.Writer) error { return With("")(ctx, path, w) }
+
+// With is Read with the name of a file that gives people other addresses than the export does.
+func With(addresses string) convert.Source {
+	return func(ctx context.Context, path string, w *convert.Writer) error {
+		e, err := openExport(ctx, path, w.Defer)
+		if err != nil {
+			return err
+		}
+		c := &conversion{ctx: ctx, w: w, export: e, people: map[string]*person{}, rooms: map[string]*room{}}
+		spaces, err := c.readPeople(addresses)
+		if err != nil {
+			return err
+		}
+		if err := c.readRooms(spaces); err != nil {
+			return err
+		}
+		for _, id := range slices.Sorted(maps.Keys(c.rooms)) {
+			if err := c.readMessages(c.rooms[id]); err != nil {
+				return err
+			}
+		}
+		c.addPeople()
+		for _, name := range e.unused() {
+			w.LeftOut("file of the export", "no message has it, and it has no messages", name)
+		}
+		return nil
+	}
+}
