@@ -104,8 +104,10 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 	case RowUser:
 		return putAll(e.w, kind, s.Users(), func(u chat.User) any {
 			i := u.Info
-			return User{RowUser, u.URI, i.DisplayName, i.Email, i.Enabled, i.Unit, i.Name, i.GivenName, i.Surname, i.Company, ""}
+			return User{RowUser, u.URI, i.DisplayName, i.Email, i.Enabled, i.Unit, i.Name, i.GivenName, i.Surname, i.Company, e.exportedID(u.URI)}
 		})
+	case RowFormerAddress:
+		return e.formerAddresses()
 	case RowGroup:
 		return putAll(e.w, kind, d.Groups(), func(g directory.Group) any {
 			i := g.Info

@@ -152,6 +152,7 @@ func content(t *testing.T, lines []string) (out []string) {
 func TestRoundTrip(t *testing.T) {
 	from := admintest.New(t, "")
 	town(t, from, 600) // more than a page
+	from.Must(t, boss, &chat.RemoveUser{User: "sip:dave@contoso.test"})
 	lines := export(t, from, transfer.Selection{})
 	seen := map[string]bool{}
 	for _, l := range lines {

@@ -139,6 +139,7 @@ type pass struct {
 	slots   chan struct{}
 
 	dir       directoryRows
+	people    peopleRows
 	grants    grants
 	incoming  incoming
 	round     round
@@ -166,7 +167,9 @@ func (p *pass) run(ctx context.Context, a *Reader) error {
 			err = ctx.Err()
 		}
 		if err == nil && row.Kind != p.lastStage {
-			err = p.flush(ctx, p.lastStage)
+			if row.Kind != RowFormerAddress || p.lastStage != RowUser { // these are imported together
+				err = p.flush(ctx, p.lastStage)
+			}
 			p.lastStage = row.Kind
 		}
 		if errors.Is(err, io.EOF) {
@@ -205,6 +208,9 @@ func (p *pass) done() int {
 		if len(rows) > 0 {
 			first = min(first, rows[0].Line)
 		}
+	}
+	if len(p.people.users) > 0 {
+		first = min(first, p.people.users[0].line)
 	}
 	if len(p.grants.users) > 0 {
 		first = min(first, p.grants.line)
@@ -377,7 +383,9 @@ func (p *pass) fly(line uint32, submit func() (chat.Outcome, error)) error {
 func (p *pass) flush(ctx context.Context, kind string) error {
 	var err error
 	switch kind {
-	case RowGroup, RowUser, RowUnit:
+	case RowUser, RowFormerAddress:
+		err = p.people.flush(ctx, p)
+	case RowGroup, RowUnit:
 		err = p.dir.flush(ctx, p)
 	case RowGrant:
 		err = p.grants.flush(ctx, p)
@@ -405,8 +413,10 @@ func (p *pass) take(ctx context.Context, row Row) error {
 		p.dir.unit(p, row.Line, v)
 		return nil
 	case *User:
-		p.dir.user(p, row.Line, v)
+		p.people.users = append(p.people.users, atLine[*User]{row.Line, v})
 		return nil
+	case *FormerAddress:
+		return p.people.former(p, row.Line, v)
 	case *Group:
 		p.dir.group(p, row.Line, v)
 		return nil

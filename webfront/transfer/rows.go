@@ -16,6 +16,7 @@ import (
 // overwritten and keeps its id.
 type mapping struct {
 	units      map[event.UnitID]event.UnitID
+	users      map[event.Principal]event.Principal
 	groups     map[event.GroupID]event.GroupID
 	addIns     map[event.AddInID]event.AddInID
 	categories map[event.CategoryID]event.CategoryID
@@ -23,7 +24,7 @@ type mapping struct {
 }
 
 func newMapping() mapping {
-	return mapping{map[event.UnitID]event.UnitID{}, map[event.GroupID]event.GroupID{}, map[event.AddInID]event.AddInID{},
+	return mapping{map[event.UnitID]event.UnitID{}, map[event.Principal]event.Principal{}, map[event.GroupID]event.GroupID{}, map[event.AddInID]event.AddInID{},
 		map[event.CategoryID]event.CategoryID{}, map[event.RoomID]event.RoomID{}}
 }
 
@@ -41,7 +42,7 @@ func (m *mapping) principal(p event.Principal) event.Principal {
 	if id, ok := p.Unit(); ok {
 		return event.UnitPrincipal(mapped(m.units, id))
 	}
-	return p
+	return mapped(m.users, p)
 }
 
 func (m *mapping) principals(ps []event.Principal) []event.Principal {
@@ -93,7 +94,7 @@ func (d *directoryRows) user(p *pass, line uint32, v *User) {
 		}
 		p.made("account", string(v.User))
 	}
-	d.rows = append(d.rows, chat.ImportRow{Line: line, Kind: bulk.KindUser, Address: v.User.Address(), Name: v.Name, Unit: place(mapped(p.ids.units, v.Unit)),
+	d.rows = append(d.rows, chat.ImportRow{Line: line, Kind: bulk.KindUser, ID: string(v.ID), Address: v.User.Address(), Name: v.Name, Unit: place(mapped(p.ids.units, v.Unit)),
 		DisplayName: v.DisplayName, Email: v.Email, GivenName: v.GivenName, Surname: v.Surname, Company: v.Company, Enabled: v.Enabled,
 		Has: bulk.HasName | bulk.HasUnit | bulk.HasDisplayName | bulk.HasEmail | bulk.HasGivenName | bulk.HasSurname | bulk.HasCompany | bulk.HasEnabled})
 }
@@ -328,6 +329,7 @@ func (g *grants) add(ctx context.Context, p *pass, line uint32, v *Grant) error 
 		}
 		g.scope, g.line = v.Scope, line
 	}
+	v.User = p.ids.principal(v.User)
 	if _, ok := p.now().User(v.User); !ok {
 		f := chat.Refuse(chat.CodeNotFound, "there is no user %s", v.User)
 		f.Principal = v.User
