@@ -104,7 +104,7 @@ func TestIndexChangesNoAnswer(t *testing.T) {
 			with.pool.Indexed(t)
 			got, want := streamed[map[string]any](with, path), streamed[map[string]any](without, path)
 			got, want = got[1:len(got)-1], want[1:len(want)-1] // the header has the offset, and the end a hash of it
-			if !reflect.DeepEqual(got, want) || got[len(got)-1]["row"] != "message" || read[0] > read[1]/2 {
+			if !reflect.DeepEqual(got, want) || got[len(got)-1]["row"] != "message" || read[0] > 2*len(got) {
 				t.Errorf("%s: %d and %d messages were read; with the index:\n%v\nwithout:\n%v", path, read[0], read[1], got, want)
 			}
 		}
