@@ -53,6 +53,9 @@ func TestFromSlack(t *testing.T) {
 	for range 2 {
 		parley(t, 0, "--dir", dir, "data", "import", file, "--force")
 	}
+	if lobby := parley(t, 0, "--dir", dir, "--json", "room", "get", "Lobby"); !strings.Contains(lobby, `"privacy":"open"`) {
+		t.Errorf("the pool's own room has changed: %s", lobby)
+	}
 
 	news := []string{"09:00:00 Patricia: @bob see the plan <https://example.com> (mention bob@contoso.test) (link https://example.com) (plan.txt: the plan) (empty.txt: )",
 		"09:00:01 Alice: on Friday (edited)", "09:00:02 Alice:  (deleted)", "09:00:03 CI: passed 🎉"}

@@ -132,6 +132,7 @@ func TestBadInput(t *testing.T) {
 		{dayOf(hello[:len(hello)-1]), "ends too early"},
 		{dayOf(hello[:20]), day + ", entry 1: the file ends too early"},
 		{dayOf(hello + hello), "more after the end"},
+		{dayOf("// edited\n" + hello), "not valid JSON"},
 		{dayOf(`{"ok":false}`), "not a list"},
 		{dayOf(`[{"ts":"1.1","user":7}]`), "no number in the place of user"},
 		{dayOf("[{\"ts\":\"1.1\",\"text\":\"Gr\xfc\xdfe\"}]"), "UTF-8"},

@@ -30,6 +30,8 @@ func each[T any](ctx context.Context, f *entry, take func(*T) error) error {
 		return nil
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		err = errors.New("the file ends too early; download or unpack the export again")
+	case errors.As(err, new(*json.SyntaxError)):
+		err = fmt.Errorf("this is not valid JSON: %w", err)
 	case errors.As(err, &wrong):
 		err = fmt.Errorf("an export of Slack has no %s in the place of %s", wrong.Value, cmp.Or(strings.ToLower(wrong.Field), "an entry"))
 	}

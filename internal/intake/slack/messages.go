@@ -69,9 +69,11 @@ func (c *conversion) take(r *room, edits *edits, m *message) error {
 	if root := m.ThreadTS.stamp(); root != 0 && root != at {
 		c.w.Changed("reply", "rooms have no threads, so it stands among the messages at its time", r.place(at))
 	}
+	reactions := 0
 	for _, x := range m.Reactions {
-		c.w.LeftOutMany(max(int(x.Count), len(x.Users)), "reaction", "rooms cannot show reactions", r.place(at))
+		reactions += max(int(x.Count), len(x.Users)) // a long list of users is cut
 	}
+	c.w.LeftOutMany(reactions, "reaction", "rooms cannot show reactions", r.place(at))
 	if h := edits.of[at]; h != nil {
 		return edits.current(h, m)
 	}

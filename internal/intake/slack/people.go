@@ -118,6 +118,7 @@ func (c *conversion) readAddresses(file string) error {
 			named[name] = append(named[name], p)
 		}
 	}
+	given := false
 	for i, line := range strings.Split(text, "\n") {
 		fields := strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`,;"`, r) })
 		if len(fields) == 0 || i == 0 && !strings.Contains(line, "@") && named[event.FoldName(fields[0])] == nil { // a heading
@@ -133,7 +134,10 @@ func (c *conversion) readAddresses(file string) error {
 		case who[0].address != "" && who[0].address != address:
 			return fmt.Errorf("%s, line %d: an earlier line gives %q the address %s", file, i+1, fields[0], who[0].address.Address())
 		}
-		who[0].address = address
+		who[0].address, given = address, true
+	}
+	if !given {
+		return fmt.Errorf("%s has no addresses", file)
 	}
 	return nil
 }

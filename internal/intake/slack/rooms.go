@@ -60,6 +60,7 @@ func (c *conversion) readRooms(spaces []*workspace) error {
 				if r.ID == "" {
 					return errors.New("a conversation has no id")
 				}
+				r.Name = strings.TrimSpace(r.Name)
 				r.space, r.direct, r.Private = s, l.direct, r.Private || l.private
 				listed = append(listed, r)
 				return nil

@@ -150,7 +150,8 @@ func TestAddresses(t *testing.T) {
 	for _, text := range []string{"U3,c@contoso.test\nbob@partner.test,b", "\ufeffSlack;Pool\r\n\"Carol\";\"sip:C@contoso.test\"\r\n\r\nu2\tb\r\n"} {
 		same(t, said(converttest.Convert(t, slack.With(table(text)), export)), "c: @b")
 	}
-	for text, want := range map[string]string{"U3,c\nU8,x": "line 2: 0 users", "ann@contoso.test,a": "line 1: 2 users", "U3": "line 1: write", "U3,c\ncarol,d": "an earlier line"} {
+	for text, want := range map[string]string{"U3,c\nU8,x": "line 2: 0 users", "ann@contoso.test,a": "line 1: 2 users", "U3": "line 1: write",
+		"slack,pool\n": "has no addresses", "U3,c\ncarol,d": "an earlier line"} {
 		if _, err := converttest.Try(t, slack.With(table(text)), export); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
 		}
