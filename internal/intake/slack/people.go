@@ -222,6 +222,11 @@ func (c *conversion) mention(id string, author *person) string {
 func (c *conversion) addPeople() {
 	for _, id := range slices.Sorted(maps.Keys(c.people)) {
 		p := c.people[id]
+		if p.Deleted && !p.stand { // an account would hand their messages to the next owner of the address
+			until := max(p.last, p.Updated.stamp(), 1)
+			c.w.FormerAddress(transfer.FormerAddress{User: p.address, Until: convert.Time(until.time()), DisplayName: p.name()})
+			continue
+		}
 		u := transfer.User{User: p.address, DisplayName: p.name(), GivenName: p.Profile.FirstName, Surname: p.Profile.LastName, Enabled: p.active()}
 		if _, ok := convert.Address(p.Profile.Email, ""); ok && p.active() {
 			u.Email = p.Profile.Email

@@ -139,8 +139,12 @@ func TestPeople(t *testing.T) {
 		accounts = append(accounts, fmt.Sprint(short(u.User), " ", u.DisplayName, " ", u.Enabled))
 	}
 	same(t, accounts, "ann.lee.b1 Ann Lee false", "ann Ann Lee true", "bob@partner.test Bob true", "bot.b1 Bot B1 false", "carol.u3 Carol true",
-		"dave Dave false", "deploy.u6 Deploy false", "gus@guest.test gus true", "old.ann.u7 Ann Other false", "slack.u9 Ida false", "slack.unknown Unknown false",
+		"deploy.u6 Deploy false", "gus@guest.test gus true", "old.ann.u7 Ann Other false", "slack.u9 Ida false", "slack.unknown Unknown false",
 		"slack.uslackbot Slackbot false")
+	want := transfer.FormerAddress{Row: transfer.RowFormerAddress, User: "sip:dave@contoso.test", Until: f.Messages[2].PostedAt, DisplayName: "Dave"}
+	if len(f.Former) != 1 || f.Former[0] != want {
+		t.Errorf("former addresses: %+v", f.Former)
+	}
 	counts(t, f, map[string]int{"no e-mail address": 1, "another one has its e-mail": 1, "users.json lacks": 2})
 }
 
