@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 
 // tiny are sizes that only test that the benches work; the figures have no meaning.
 func tiny(t *testing.T, out io.Writer) *options {
-	return &options{rounds: 1, restarts: 1, period: 100 * time.Millisecond, members: 5, posts: 20, events: 600, storm: 5, idle: 10, readers: 5, stream: 600, audited: 20_000, messages: 1000, history: 500, moved: 3000, scale: 40,
+	return &options{rounds: 1, restarts: 1, period: 100 * time.Millisecond, members: 5, posts: 20, events: 600, storm: 5, idle: 10, readers: 5, stream: 600, audited: 20_000, messages: 1000, history: 500, moved: 12_000, scale: 40,
 		dir: t.TempDir(), json: true, out: out, log: testLog{t}}
 }
 

@@ -13,16 +13,17 @@ import (
 	"parley/projections/history"
 )
 
-// The size of a round of messages. A post waits for at most one round, so it is small.
+// The size of a round of messages. A post waits for the round before it, so rounds are small while people are in rooms.
 const (
-	roundMessages = 256
-	roundBytes    = 1 << 20
+	smallRound = 256
+	roundBytes = 1 << 20
 )
 
 // round collects the next messages of a file by room.
 type round struct {
 	batches         []*batch
 	messages, bytes int
+	small           bool
 }
 
 // batch has messages of one room, and their lines.
@@ -51,7 +52,16 @@ func (r *round) add(room event.RoomID, line uint32, v *Message) error {
 	return nil
 }
 
-func (r *round) full() bool { return r.messages >= roundMessages || r.bytes >= roundBytes }
+func (r *round) full() bool {
+	return r.messages == chat.MaxImportMessages || r.small && r.messages == smallRound || r.bytes >= roundBytes
+}
+
+func anybodyIn(s *chat.State) bool {
+	for range s.Sessions() {
+		return true
+	}
+	return false
+}
 
 // imported returns the message for the rules.
 func (v *Message) imported() (m chat.ImportedMessage, err error) {
@@ -81,7 +91,9 @@ func (p *pass) message(ctx context.Context, line uint32, v *Message) error {
 	if _, ok := p.now().Room(room); !ok {
 		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %.60s", v.Room))
 	}
-	p.sources.rows[room]++
+	if p.sources.rows[room]++; p.round.messages == 0 {
+		p.round.small = !p.dry && anybodyIn(p.now())
+	}
 	if err := p.round.add(room, line, v); err != nil {
 		return p.fault(line, err)
 	}
