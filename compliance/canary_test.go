@@ -108,8 +108,11 @@ func newMarked(t *testing.T) *marked {
 	node(&chat.StartNode{Version: "test"})
 	node(&chat.RenewCommandKey{Key: [16]byte{7}})
 
+	origin := func() event.Origin {
+		return event.Origin{Directory: x(), DN: x(), AddressFrom: x(), SID: x(), Entry: x()}
+	}
 	user := func() event.UserInfo {
-		return event.UserInfo{DisplayName: x(), Email: x() + "@contoso.test", Enabled: true, Name: x(), GivenName: x(), Surname: x(), Company: x()}
+		return event.UserInfo{DisplayName: x(), Email: x() + "@contoso.test", Enabled: true, Name: x(), GivenName: x(), Surname: x(), Company: x(), Origin: origin()}
 	}
 	secret := func() event.Secret {
 		return event.Secret{Realm: adaptertest.Domain, HA1SHA256: m.hash(), HA1MD5: m.hash()[:16]}
@@ -173,12 +176,16 @@ func newMarked(t *testing.T) *marked {
 	addIn := admin(&chat.CreateAddIn{Info: event.AddInInfo{Name: x(), URL: "https://" + x()}}).AddIn
 	admin(&chat.ChangeAddIn{ID: addIn, Info: event.AddInInfo{Name: x(), URL: "https://" + x()}})
 	admin(&chat.RemoveAddIn{ID: addIn})
-	group := admin(&chat.CreateGroup{Info: event.GroupInfo{Name: x(), Description: x(), Email: x() + "@contoso.test"}}).Group
-	admin(&chat.ChangeGroup{ID: group, Info: event.GroupInfo{Name: x(), Description: x(), Email: x() + "@contoso.test"}})
+	group := admin(&chat.CreateGroup{Info: event.GroupInfo{Name: x(), Description: x(), Email: x() + "@contoso.test", Origin: origin()}}).Group
+	admin(&chat.ChangeGroup{ID: group, Info: event.GroupInfo{Name: x(), Description: x(), Email: x() + "@contoso.test", Origin: origin()}})
 	admin(&chat.RemoveGroup{ID: group})
-	unit := admin(&chat.CreateUnit{Info: event.UnitInfo{Name: x(), Description: x()}}).Unit
-	admin(&chat.ChangeUnit{ID: unit, Info: event.UnitInfo{Name: x(), Description: x()}})
+	unit := admin(&chat.CreateUnit{Info: event.UnitInfo{Name: x(), Description: x(), Origin: origin()}}).Unit
+	admin(&chat.ChangeUnit{ID: unit, Info: event.UnitInfo{Name: x(), Description: x(), Origin: origin()}})
 	admin(&chat.RemoveUnit{ID: unit})
+	source := x()
+	admin(&chat.SetDirectory{Directory: source, Info: event.DirectoryInfo{URL: x(), BindDN: x(), Base: x(), CA: x(), AddressFrom: []string{x()}}, Secret: event.Secret{Sealed: m.hash()}})
+	node(&chat.SyncDirectory{DirectorySynced: event.DirectorySynced{Directory: source, Mark: event.DirectoryMark{Server: x(), Invocation: x()}}, Serial: uint64(m.Head())})
+	admin(&chat.RemoveDirectory{Directory: source})
 	admin(&chat.RecordRead{What: "log.read", Filter: "/log/events?room=" + x()})
 	admin(&chat.RecordRefusal{What: "message.remove", Rule: "H1", Reason: x(), Request: x()})
 	admin(&chat.IssueToken{Token: event.TokenID(adaptertest.Empty), Admin: "admin:root", SHA256: bytes.Repeat([]byte{1}, 32), Description: x()})

@@ -97,6 +97,13 @@ groups:
         annotations:
           summary: "A scheduled backup of {{ $labels.job }} is missing"
           description: "`parley doctor` says how old the newest one is, and why the last attempt has failed."
+      - alert: ParleyDirectoryOld
+        expr: time() - max by (job, directory) (parley_directory_last_success_timestamp_seconds) > 2 * max by (job, directory) (parley_directory_interval_seconds > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Directory {{ $labels.directory }} of {{ $labels.job }} has had no good run lately, so leavers may still chat"
+          description: "`parley directory get {{ $labels.directory }}` says why the last run has failed, or what it asks."
       - alert: ParleyFeedBehind
         expr: time() - (parley_compliance_oldest_waiting_timestamp_seconds > 0) > 26 * 3600
         for: 5m

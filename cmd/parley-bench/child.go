@@ -48,12 +48,12 @@ type childConfig struct {
 
 // order is a command for the child.
 type order struct {
-	Do     string    // usage, collect, fill, directory, see, chat, https, raw, write, save, convert, stored WORK, company WORK, stop
+	Do     string    // usage, collect, fill, directory, see, chat, https, raw, write, save, convert, ldap, stored WORK, company WORK, stop
 	N      int       // events to commit (fill, chat), users (directory), messages (write), per cent (company make)
 	Echo   bool      // raw: answer every 512 bytes with the same number of bytes
-	Data   []byte    // write: one message
+	Data   []byte    // write: one message; ldap: the CA
 	Answer int       // write: size of the answer to a message, in bytes
-	Dir    string    // stored: directory of the log; save: that of the backup; convert: of the dump
+	Dir    string    // stored: directory of the log; save: that of the backup; convert: of the dump; ldap: the URL
 	Pool   string    // save: directory of the pool
 	At     time.Time // company play: when the day begins
 	Day    day       // company prepare
@@ -229,6 +229,8 @@ func (c *child) obey(o order, a *answer) (err error) {
 		err = c.chat(context.Background(), o.N)
 	case "convert":
 		err = convertDump(context.Background(), o.Dir)
+	case "ldap":
+		err = bareRead(context.Background(), o.Dir, o.Data)
 	case "https":
 		a.Addr = serveBare()
 	case "raw":

@@ -14,6 +14,7 @@
 //	parley-bench search      CPU time and size of the search index, and the time of searches; baseline: SQLite's FTS5
 //	parley-bench newnode     time, memory and disk for a node that begins with an empty disk; baseline: the other nodes
 //	parley-bench movein      the move from a generated Persistent Chat database while people post; baseline: reading its file, and no import
+//	parley-bench ldap        time and CPU time of runs of a company's LDAP directory; baseline: only reading it
 //	parley-bench all         all of these
 //	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
 //
@@ -80,7 +81,7 @@ type bench struct {
 }
 
 var benches = []bench{{"commit", commitBench}, {"posts", postsBench}, {"fanout", fanoutBench}, {"signing", signingBench}, {"rejoin", rejoinBench}, {"memory", memoryBench},
-	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}, {"search", searchBench}, {"newnode", newNodeBench}, {"movein", moveInBench}}
+	{"stall", stallBench}, {"compliance", complianceBench}, {"backup", backupBench}, {"search", searchBench}, {"newnode", newNodeBench}, {"movein", moveInBench}, {"ldap", ldapBench}}
 
 func main() {
 	if os.Getenv(childEnv) != "" {
@@ -91,7 +92,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-const usage = `usage: parley-bench commit|posts|fanout|signing|rejoin|memory|stall|compliance|backup|search|newnode|movein|all|company [--short] [--json] [--write FILE] [options]
+const usage = `usage: parley-bench commit|posts|fanout|signing|rejoin|memory|stall|compliance|backup|search|newnode|movein|ldap|all|company [--short] [--json] [--write FILE] [options]
 
 `
 

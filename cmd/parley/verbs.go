@@ -26,7 +26,8 @@ import (
 func (a *app) objectCmds() []*cobra.Command {
 	more := map[string][]*cobra.Command{
 		"user": {a.directoryImportCmd("user")}, "group": {a.directoryImportCmd("group")}, "ou": {a.directoryImportCmd("ou")},
-		"config": {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},
+		"directory": {a.directorySyncCmd()},
+		"config":    {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},
 		"pool": {a.poolInitCmd(), a.poolStatusCmd(), a.poolTopCmd(), a.poolAddCmd(),
 			a.poolMemberCmd("remove", "Remove a node from the pool; its process and its data directory stay", http.MethodDelete),
 			a.poolMemberCmd("promote", "Make a standby a voter", http.MethodPost, "promote"),
@@ -178,6 +179,12 @@ func (r *verbRun) option(o *verbs.Option) {
 				return nil, fmt.Errorf("%s: read password: %w", r.cmd.CommandPath(), err)
 			}
 			return p, nil
+		}
+	case verbs.Certificates:
+		file := fs.String(o.Name, "", "`FILE` "+o.Help)
+		r.given[o.Name] = func() (any, error) {
+			text, err := readCA(*file)
+			return text, failed(r.v.Words+": --"+o.Name, err)
 		}
 	default:
 		p := &textFlag{kind: o.Value}

@@ -95,7 +95,7 @@ func (n *Node) adminOptions() admin.Options {
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{Check: n.archives.Check, Replay: n.archives.Replay, Remote: admin.PeerFeeds(n.identity.PeerClient)},
-		Backups: n.backupSource(), Spool: n.spool,
+		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys

@@ -70,6 +70,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},
+		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
 		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
 	}
 	if n.provider != nil {
@@ -125,7 +126,7 @@ func (n *Node) registerMetrics() {
 		ConstLabels: prometheus.Labels{"version": build.Version, "revision": build.Commit, "goversion": build.Go}}, func() float64 { return 1 }))
 	n.registry.MustRegister(slices.Concat(n.raft.Collectors(), n.views.Collectors(), n.signIns.Collectors(), n.browserMetrics.Collectors())...)
 	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
-		n.log.Metrics(), n.members, health.Disk(n.cfg.Data),
+		n.log.Metrics(), n.members, n.directories, health.Disk(n.cfg.Data),
 		gauge("parley_requests_waiting", "Requests of users, administrators and this node that have no answer yet.",
 			func() float64 { return float64(n.router.Waiting()) }),
 		gauge("parley_certificate_not_after_seconds", "When the certificate of this node ends, as a Unix time.",

@@ -31,6 +31,7 @@ import (
 	"parley/internal/node/acme"
 	"parley/internal/node/archives"
 	"parley/internal/node/compare"
+	"parley/internal/node/directories"
 	"parley/internal/node/duties"
 	"parley/internal/node/health"
 	"parley/internal/node/members"
@@ -108,6 +109,8 @@ type parts struct {
 	acme     *acme.Keeper       // nil without tls.acme
 	health   *ops.Monitor
 	pulse    health.Pulse
+
+	directories *directories.Runner
 }
 
 // fail ends the node after an error; the other nodes of the pool continue. If the data directory is gone, see strand.

@@ -18,6 +18,7 @@ import (
 	"parley/internal/doors/signins"
 	"parley/internal/node/archives"
 	"parley/internal/node/compare"
+	"parley/internal/node/directories"
 	"parley/internal/node/health"
 	"parley/internal/node/tracing"
 	"parley/internal/node/views"
@@ -154,5 +155,7 @@ func (n *Node) openReaders() error {
 	n.prover = &audit.Prover{Node: n.id, Log: n.log, Index: n.views.Postings.Rows, Views: n.views, Base: n.views.Snapshots.Before, Receipts: n.views.Receipts.Rows,
 		Files: n.files, Keys: pki.KeyFile(n.cfg.SigningKey), Static: n.cfg.Feeds, Adapter: n.archives.Adapter}
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
+	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Leads: n.agent.IsLeader, Vault: n.vault, Admission: n.admission,
+		Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}
 	return n.archives.Open(n.registry)
 }

@@ -40,6 +40,7 @@ func (n *Node) start(ctx context.Context) error {
 	})
 	n.vital(n.erase)
 	n.background(n.agent.EraseLeftovers)
+	n.background(n.directories.Run)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })
 	n.wg.Go(func() { n.members.HearOfGuesses(ctx, n.nodes, &n.guard) })
 	if n.acme != nil {

@@ -15,7 +15,12 @@ type UserInfo struct {
 	Surname   string `json:",omitempty" hidden:"label"`
 	Company   string `json:",omitempty" hidden:"label"`
 	ID        UserID `json:",omitempty" since:"v0.3"` // from a directory or another pool; empty: the account keeps its id, and a new one gets one from its event
+
+	Origin Origin `json:",omitzero" since:"v0.3" hidden:"label"`
 }
+
+// Active reports whether neither an administrator nor its directory has disabled the account.
+func (i *UserInfo) Active() bool { return i.Enabled && !i.Origin.Off }
 
 // Code visits the fields.
 func (i *UserInfo) Code(c *wire.Coder) {
@@ -28,6 +33,7 @@ func (i *UserInfo) Code(c *wire.Coder) {
 	wire.Str(c, 7, &i.Surname)
 	wire.Str(c, 8, &i.Company)
 	wire.Str(c, 9, &i.ID)
+	c.Sub(12, i.Origin.Code)
 }
 
 // Secret has the hashes to check a password, never the password. It is an erasable body. Sealed has all hashes, and

@@ -54,6 +54,8 @@ type GroupInfo struct {
 	Description string `hidden:"body"`
 	Email       string `hidden:"label"`
 	Unit        UnitID // the unit that the group is in; empty: the top
+
+	Origin Origin `json:",omitzero" since:"v0.3" hidden:"label"`
 }
 
 // Code visits the fields.
@@ -62,6 +64,7 @@ func (i *GroupInfo) Code(c *wire.Coder) {
 	wire.Str(c, 2, &i.Description)
 	wire.Str(c, 3, &i.Email)
 	wire.Str(c, 4, &i.Unit)
+	c.Sub(5, i.Origin.Code)
 }
 
 // GroupCreated creates a group. Members are users and groups.
@@ -90,6 +93,8 @@ type UnitInfo struct {
 	Name        string `hidden:"label"` // unique among the units with the same parent, ignoring case
 	Description string `hidden:"body"`
 	Parent      UnitID // empty: the top
+
+	Origin Origin `json:",omitzero" since:"v0.3" hidden:"label"`
 }
 
 // Code visits the fields.
@@ -97,6 +102,7 @@ func (i *UnitInfo) Code(c *wire.Coder) {
 	wire.Str(c, 1, &i.Name)
 	wire.Str(c, 2, &i.Description)
 	wire.Str(c, 3, &i.Parent)
+	c.Sub(4, i.Origin.Code)
 }
 
 // UnitCreated creates an organisational unit.

@@ -96,6 +96,10 @@ const (
 	KindAccountUnbound Kind = 104
 
 	KindMarked Kind = 130
+
+	KindDirectorySet     Kind = 140
+	KindDirectoryRemoved Kind = 141
+	KindDirectorySynced  Kind = 142
 )
 
 // kinds has one row for each kind: its type and its name, and the first version that has it if that is not v0.1.
@@ -129,6 +133,9 @@ var kinds = map[Kind]row{
 	KindAccountBound:         of[AccountBound]("account_bound").since("v0.3"),
 	KindAccountUnbound:       of[AccountUnbound]("account_unbound").since("v0.3"),
 	KindMarked:               of[Marked]("marked").since("v0.3"),
+	KindDirectorySet:         of[DirectorySet]("directory_set").since("v0.3"),
+	KindDirectoryRemoved:     of[DirectoryRemoved]("directory_removed").since("v0.3"),
+	KindDirectorySynced:      of[DirectorySynced]("directory_synced").since("v0.3"),
 	KindSettingPublished:     of[SettingPublished]("setting_published"),
 	KindSettingRemoved:       of[SettingRemoved]("setting_removed"),
 	KindFeedClaimed:          of[FeedClaimed]("feed_claimed"),

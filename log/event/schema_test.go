@@ -100,7 +100,7 @@ func (s *schema) checkEvent(raw, body []byte, erased bool, v Envelope, whole boo
 	bodies := map[Kind]string{KindFeedReleased: "FeedReleasedBody",
 		KindPosted: "PostedBody", KindMessageSearched: "QueryBody", KindMessagesRemoved: "QueryBody", KindUserCreated: "Secret", KindUserChanged: "Secret",
 		KindAdminRead: "AdminReadBody", KindAdminRefused: "AdminRefusedBody", KindMessageImported: "PostedBody",
-		KindSignedIn: "SignedInBody", KindSignInsRefused: "SignInsRefusedBody", KindAccountBound: "AccountBoundBody", KindCommandKeySet: "CommandKeyBody"}
+		KindSignedIn: "SignedInBody", KindSignInsRefused: "SignInsRefusedBody", KindAccountBound: "AccountBoundBody", KindCommandKeySet: "CommandKeyBody", KindDirectorySet: "Secret"}
 	if bodies[v.Kind()] == "" {
 		return fmt.Errorf("name the message of the body of %s here and in event.proto", v.Kind())
 	}

@@ -109,6 +109,10 @@ var commands = []row{
 	command(110, admins(roles.DataImport), (*decider).importFormerAddresses),
 
 	command(130, users(roles.ActAsUser), (*decider).changeMark),
+
+	command(140, admins(roles.DirectoryChange), (*decider).setDirectory),
+	command(141, admins(roles.DirectoryChange), (*decider).removeDirectory),
+	command(142, admins(roles.PoolItself), (*decider).syncDirectory),
 }
 
 // row is one command of the table.

@@ -61,7 +61,7 @@ func MayEnd(e *event.Envelope) (user event.Principal, anybody bool) {
 func (s *State) endedBy(ev event.Event, erased bool) []event.Principal {
 	switch v := ev.(type) {
 	case *event.UserChanged:
-		if u := s.dir.User(v.User); u != nil && (u.Info.Enabled && !v.Info.Enabled || !directory.NoSecret(&v.Secret) || erased) {
+		if u := s.dir.User(v.User); u != nil && (u.Info.Active() && !v.Info.Active() || !directory.NoSecret(&v.Secret) || erased) {
 			return []event.Principal{u.URI}
 		}
 	case *event.UserRemoved:

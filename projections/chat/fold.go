@@ -127,6 +127,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return nil
 	case *event.GroupRemoved:
 		return s.groupRemoved(e, v, save)
+	case *event.DirectorySet, *event.DirectoryRemoved, *event.DirectorySynced:
+		return s.foldSource(e, save)
 	case *event.Marked:
 		return s.marked(e, v, save)
 	case *event.SettingPublished, *event.SettingRemoved:

@@ -202,7 +202,7 @@ func (s *State) Enabled(p event.Principal) bool {
 }
 
 func (s *State) enabled(u *User) bool {
-	if !u.Info.Enabled || u.URI.Parked() {
+	if !u.Info.Active() || u.URI.Parked() {
 		return false
 	}
 	on, decided := s.book.Enabled(u.URI)

@@ -24,6 +24,7 @@ type State struct {
 
 	dir        *directory.Directory // accounts, groups and units
 	people     people.Book          // who had which address
+	sources    table.Keyed[string, Source]
 	categories table.Keyed[event.CategoryID, category]
 	rooms      table.Keyed[event.RoomID, Room]
 	tallies    table.Keyed[event.RoomID, tally]
@@ -85,6 +86,7 @@ func NewState() *State {
 	return &State{
 		dir:        directory.New(rowUser, rowGroup, rowUnit, rowMember),
 		people:     people.New(rowOwner),
+		sources:    table.NewKeyed(rowSource, 0, func(x *Source) string { return x.Name }, (*Source).code),
 		categories: table.NewHashed(rowCategory, 0, func(g *category) event.CategoryID { return g.ID }, (*category).code),
 		rooms:      table.NewHashed(rowRoom, 0, func(r *Room) event.RoomID { return r.ID }, (*Room).code),
 		tallies:    table.NewKeyed(rowTally, 0, func(t *tally) event.RoomID { return t.room }, (*tally).code),
@@ -135,6 +137,7 @@ const ShareAfter = 50_000
 func (s *State) Clone() *State {
 	c := *s
 	c.dir, c.people = s.dir.Copy(), s.people.Copy()
+	c.sources = s.sources.Copy()
 	c.categories = s.categories.Copy()
 	c.rooms = s.rooms.Copy()
 	c.tallies = s.tallies.Copy()

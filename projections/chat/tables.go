@@ -62,7 +62,9 @@ const (
 	rowMark    byte = 53
 	rowOwner   byte = 54
 
-	rowLast = rowOwner
+	rowSource byte = 60
+
+	rowLast = rowSource
 )
 
 var (
@@ -82,6 +84,7 @@ func (s *State) tables() map[byte]table.Rows {
 		rowSeen: &s.memory, rowCommandKeys: &s.commandKeys, rowSignIn: s.signIns, rowEnding: s.endings, rowBinding: s.bindings, rowMark: s.marks,
 	}
 	all[rowOwner] = s.people.Rows()
+	all[rowSource] = s.sources
 	all[rowFeed], all[rowClock] = s.feeds.Rows()
 	all[rowInvitation], all[rowInbox] = s.box.Rows()
 	maps.Copy(all, s.book.Tables(policyRows))

@@ -240,6 +240,8 @@ type Options struct {
 	FeedOps FeedOps
 	// Backups copies the log; nil: this node makes no backups.
 	Backups Backups
+	// Directories reads LDAP directories; nil: this node reads none.
+	Directories Directories
 	// Files has the files that users share; nil: they are neither exported nor imported.
 	Files *files.Service
 	// Spool returns the directory for a file while it is imported, and its free bytes; nil: the one for temporary files.
@@ -304,7 +306,7 @@ func New(o Options) (*API, error) {
 // routes is the table of all routes.
 func (a *API) routes() []route {
 	return slices.Concat(a.poolRoutes(), a.feedRoutes(), serve(a, objects.Rooms(&a.env)), a.messageRoutes(), a.holdRoutes(), serve(a, objects.Categories()), serve(a, objects.AddIns()),
-		a.eligibleRoutes(), serve(a, objects.Users(&a.env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()), a.directoryRoutes(),
+		a.eligibleRoutes(), serve(a, objects.Users(&a.env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()), a.directoryRoutes(), a.sourceRoutes(),
 		serve(a, objects.Policies()), a.grantRoutes(), serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),
 		a.adminRoutes(), serve(a, a.tokens()), a.logRoutes(), a.proofRoutes(), a.caseRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes())
 }

@@ -180,7 +180,7 @@ func TestRoutesArePrivate(t *testing.T) {
 			r.TLS = state
 			w := httptest.NewRecorder()
 			f.api.ServeHTTP(w, r)
-			allowed := name == "node" && (rt.Path == "/node" || rt.Path == "/node/digest" || rt.Path == "/node/guesses" || rt.Path == "/node/machine" || rt.Path == "/node/keys" || rt.Path == "/node/feeds")
+			allowed := name == "node" && (rt.Path == "/node" || rt.Path == "/node/digest" || rt.Path == "/node/guesses" || rt.Path == "/node/directories" || rt.Path == "/node/machine" || rt.Path == "/node/keys" || rt.Path == "/node/feeds")
 			if (w.Code != 401) != allowed {
 				t.Errorf("%s %s as %s: %d", rt.Method, rt.Path, name, w.Code)
 			}

@@ -405,6 +405,94 @@ components:
           description: version of the program; states are compared only between equal versions
           type: string
       type: object
+    Directory:
+      properties:
+        accounts:
+          description: at the last good run, as the next fields
+          type: integer
+        address_from:
+          description: 'empty: msRTCSIP-PrimaryUserAddress, proxyAddresses, mail'
+          items:
+            type: string
+          type: array
+        age_seconds:
+          description: since the last good run
+          type: integer
+        base:
+          type: string
+        bind_dn:
+          type: string
+        ca_set:
+          description: it has certificates of its own to trust; otherwise those of the system count
+          type: boolean
+        confirm:
+          description: the code that lets a stopped run go on
+          type: string
+        directory:
+          type: string
+        every:
+          description: 'time between runs; 0s: only when asked'
+          type: string
+        groups:
+          type: integer
+        last_error:
+          description: 'why the last run failed or stopped; empty: it was good'
+          type: string
+        last_good_run:
+          description: when the last run ended after which the pool agreed with the directory
+          format: date-time
+          type: string
+        last_run:
+          description: when the last run ended
+          format: date-time
+          type: string
+        odd:
+          description: entries that were set aside, or not taken as they are
+          type: integer
+        revision:
+          type: integer
+        set_aside:
+          description: the first 100 of them
+          items:
+            $ref: '#/components/schemas/OddEntry'
+          type: array
+        state:
+          description: ok, failing, stopped (it waits for a confirmation), or waiting (no run is known)
+          type: string
+        units:
+          type: integer
+        unresolved:
+          description: denied groups with members that the pool cannot know
+          items:
+            $ref: '#/components/schemas/OddEntry'
+          type: array
+        url:
+          type: string
+      type: object
+    DirectoryChange:
+      properties:
+        address_from:
+          description: attributes that can have the SIP address; the first with a value counts
+          items:
+            type: string
+          type: array
+        base:
+          type: string
+        bind_dn:
+          type: string
+        ca:
+          description: 'certificates to trust, in PEM; empty: those of the system'
+          type: string
+        every:
+          description: 'time between runs; default 5m; 0: only when asked'
+          type: string
+        password:
+          description: needed again with another url, bind_dn or ca
+          type: string
+        url:
+          description: ldaps://HOST, or ldap://HOST for StartTLS
+          type: string
+      type: object
     DirectoryImported:
       properties:
         changed:
@@ -418,6 +506,77 @@ components:
         unconfirmed:
           description: nodes that have not applied it yet, and why
           type: string
+        what_if:
+          type: boolean
+      type: object
+    DirectoryRun:
+      properties:
+        accounts:
+          description: in the directory, as the next two
+          type: integer
+        changed:
+          description: events
+          type: integer
+        changes:
+          description: the first 200, for people
+          items:
+            type: string
+          type: array
+        confirm:
+          description: the code that confirms them
+          type: string
+        created:
+          description: accounts, groups and units
+          type: integer
+        directory:
+          type: string
+        disabled:
+          type: integer
+        enabled:
+          type: integer
+        groups:
+          type: integer
+        joined:
+          description: new memberships
+          type: integer
+        left:
+          description: memberships that end
+          type: integer
+        odd:
+          description: entries that were set aside, or not taken as they are
+          type: integer
+        offset:
+          description: 'of the last event; 0: none'
+          type: integer
+        questions:
+          description: what needs a confirmation
+          items:
+            type: string
+          type: array
+        renamed:
+          description: accounts with a new address
+          type: integer
+        set_aside:
+          description: the first 100 of them
+          items:
+            $ref: '#/components/schemas/OddEntry'
+          type: array
+        stopped:
+          description: it has questions that were not confirmed, and changed nothing; the counts say what it would do
+          type: boolean
+        unconfirmed:
+          description: nodes that have not applied it yet, and why
+          type: string
+        units:
+          type: integer
+        unresolved:
+          description: denied groups with members that the pool cannot know
+          items:
+            $ref: '#/components/schemas/OddEntry'
+          type: array
+        updated:
+          description: accounts, groups and units with other changes
+          type: integer
         what_if:
           type: boolean
       type: object
@@ -774,6 +933,9 @@ components:
     Group:
       properties:
         description:
+          type: string
+        directory:
+          description: LDAP directory that keeps the group up to date
           type: string
         distinguished_name:
           type: string
@@ -1277,6 +1439,13 @@ components:
           description: a noun in the singular, such as message, file or role
           type: string
       type: object
+    OddEntry:
+      properties:
+        dn:
+          type: string
+        why:
+          type: string
+      type: object
     Policy:
       properties:
         description:
@@ -1373,7 +1542,7 @@ components:
             $ref: '#/components/schemas/ProblemRow'
           type: array
         rule:
-          description: 'the rule that is broken: R1 to R16 for rooms, D1 to D8 for the directory, V1 to V6 for all requests, A1: a role is missing, H1: a legal hold'
+          description: 'the rule that is broken: R1 to R16 for rooms, D1 to D9 for the directory, V1 to V6 for all requests, A1: a role is missing, H1: a legal hold'
           type: string
         status:
           type: integer
@@ -1743,6 +1912,15 @@ components:
         user:
           type: string
       type: object
+    SyncDirectory:
+      properties:
+        confirm:
+          description: 'the code of a run that stopped: go on if the questions are still the same'
+          type: string
+        force:
+          description: go on whatever the questions are
+          type: boolean
+      type: object
     Tally:
       properties:
         first:
@@ -1868,6 +2046,12 @@ components:
       properties:
         company:
           type: string
+        directory:
+          description: LDAP directory that keeps the account up to date
+          type: string
+        disabled_in_directory:
+          description: it is disabled there, or gone
+          type: boolean
         display_name:
           type: string
         distinguished_name:
@@ -3104,6 +3288,141 @@ paths:
       x-right: data.import
       x-roles:
         - administrator
+  /directories:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Directory'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: LDAP directories with their last runs, by name
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
+  /directories/{directory}:
+    delete:
+      parameters:
+        - in: path
+          name: directory
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Removed'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Remove an LDAP directory; its accounts, groups and units stay
+      x-right: directory.change
+      x-roles:
+        - administrator
+    get:
+      parameters:
+        - in: path
+          name: directory
+          required: true
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Directory'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: One LDAP directory
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
+    put:
+      parameters:
+        - in: path
+          name: directory
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DirectoryChange'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Directory'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Add or change an LDAP directory; nothing is stored unless the bind works and the base exists
+      x-right: directory.change
+      x-roles:
+        - administrator
+  /directories/{directory}/sync:
+    post:
+      parameters:
+        - in: path
+          name: directory
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/SyncDirectory'
+        required: true
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                $ref: '#/components/schemas/DirectoryRun'
+          description: one JSON object per line
+        "307":
+          description: only the leader can; ask at Location
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Read an LDAP directory now, and make the pool agree; answers with lines of progress, then the result
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
   /directory/import:
     post:
       parameters:
@@ -4563,6 +4882,26 @@ paths:
         - administrator
         - auditor
         - operator
+  /node/directories:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Directory'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: What this node knows of the runs of LDAP directories
+      x-nodes: other nodes may ask with their certificate
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
   /node/feeds:
     get:
       responses:

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
@@ -41,6 +42,8 @@ func (s schemas) of(t reflect.Type) any {
 		return map[string]any{"oneOf": []any{map[string]any{"type": "string"}, s.of(reflect.TypeFor[objects.WhoObject]())}}
 	case reflect.TypeFor[json.RawMessage]():
 		return map[string]any{"type": "object"}
+	case reflect.TypeFor[time.Time]():
+		return map[string]any{"type": "string", "format": "date-time"}
 	case reflect.TypeFor[[]byte]():
 		return map[string]any{"type": "string", "contentEncoding": "base64"}
 	}

@@ -24,7 +24,7 @@ type Problem struct {
 	Status    int             `json:"status"`
 	Detail    string          `json:"detail" doc:"description in one line"`
 	Code      string          `json:"code" doc:"class of the error, such as not_found"`
-	Rule      string          `json:"rule,omitempty" doc:"the rule that is broken: R1 to R16 for rooms, D1 to D8 for the directory, V1 to V6 for all requests, A1: a role is missing, H1: a legal hold"`
+	Rule      string          `json:"rule,omitempty" doc:"the rule that is broken: R1 to R16 for rooms, D1 to D9 for the directory, V1 to V6 for all requests, A1: a role is missing, H1: a legal hold"`
 	Principal event.Principal `json:"principal,omitempty" doc:"the principal that the error is about"`
 	Room      event.RoomID    `json:"room,omitempty"`
 	Rows      []ProblemRow    `json:"rows,omitempty" doc:"all bad rows of an import, or the first hundred messages under legal holds"`

@@ -144,7 +144,7 @@ func (l *line) plain(v reflect.Value) {
 			l.add("password_set", !f.IsZero())
 		case name == "info" || v.Type().Field(i).Anonymous:
 			l.plain(f)
-		case f.IsZero() && strings.HasSuffix(v.Type().Field(i).Tag.Get("json"), ",omitempty"): // a field that was added later
+		case f.IsZero() && strings.Contains(v.Type().Field(i).Tag.Get("json"), ",omit"): // a field that was added later
 		default:
 			l.add(name, valueOf(f))
 		}

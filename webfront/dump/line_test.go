@@ -119,6 +119,10 @@ func everyKind() []event.Event {
 		&event.UserRenamed{User: "sip:bob@contoso.test", To: "sip:robert@contoso.test", Info: event.UserInfo{DisplayName: "Bob", Enabled: true}},
 		&event.FormerAddressImported{User: "sip:bob@contoso.test", Until: 1_600_000_000_000_000_000, ID: "00000000-0000-4000-8000-0000000000b1", DisplayName: "Bob"},
 		&event.VotersChosen{Nodes: []event.NodeID{"n1", "n2", "n3"}},
+		&event.DirectorySet{Directory: "corp", Info: event.DirectoryInfo{URL: "ldaps://dc1", BindDN: "CN=reader", Base: "DC=test", Every: 300}, Secret: event.Secret{Sealed: []byte("sealed-secret")}},
+		&event.DirectorySynced{Directory: "corp", Mark: event.DirectoryMark{Server: "CN=DC1", Invocation: "i1", USN: 4711}, Confirmed: true},
+		&event.UserChanged{User: "sip:bob@contoso.test", Info: event.UserInfo{Enabled: true, Origin: event.Origin{Directory: "corp", DN: "CN=Bob,DC=test", Off: true}}},
+		&event.DirectoryRemoved{Directory: "corp"},
 	}
 }
 

@@ -22,6 +22,7 @@ type Group struct {
 	Unit              string          `json:"unit" doc:"distinguished name of the organisational unit; empty: the top"`
 	Members           []Who           `json:"members" doc:"direct members"`
 	MemberOf          []Who           `json:"member_of" doc:"groups, directly"`
+	Directory         string          `json:"directory,omitempty" doc:"LDAP directory that keeps the group up to date"`
 	Users             int             `json:"users" doc:"number of users in it, including those of its groups"`
 	DistinguishedName string          `json:"distinguished_name"`
 	Revision          event.Offset    `json:"revision"`
@@ -72,7 +73,7 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 		Revision: func(g directory.Group) event.Offset { return g.Revision },
 		Show: func(v View, g directory.Group) Group {
 			p, d := event.GroupPrincipal(g.ID), v.State.Directory()
-			out := Group{Group: p, ID: g.ID, Name: g.Info.Name, Description: g.Info.Description, Email: g.Info.Email, Unit: unitName(v.State, g.Info.Unit),
+			out := Group{Group: p, ID: g.ID, Name: g.Info.Name, Description: g.Info.Description, Email: g.Info.Email, Directory: g.Info.Origin.Directory, Unit: unitName(v.State, g.Info.Unit),
 				Members: v.list(slices.Collect(d.Members(p))), MemberOf: v.list(d.MemberOf(p)), DistinguishedName: v.State.DistinguishedName(p), Revision: g.Revision}
 			for range d.UsersIn(p) {
 				out.Users++

@@ -24,6 +24,8 @@ type User struct {
 	Email                string            `json:"email"`
 	EnablePersistentChat bool              `json:"enable_persistent_chat" doc:"setting of the account; a policy may still forbid persistent chat"`
 	MayChat              bool              `json:"may_chat" doc:"may use persistent chat, according to the account and the policy that applies"`
+	Directory            string            `json:"directory,omitempty" doc:"LDAP directory that keeps the account up to date"`
+	DisabledInDirectory  bool              `json:"disabled_in_directory,omitempty" doc:"it is disabled there, or gone"`
 	Policy               event.Scope       `json:"policy" doc:"policy that is granted to the user; empty: none"`
 	PasswordSet          bool              `json:"password_set"`
 	OIDCIssuer           string            `json:"oidc_issuer,omitempty" doc:"OpenID Connect service to whose user the account is bound"`
@@ -146,6 +148,7 @@ func showUser(v View, u chat.User) User {
 	addresses, owners := past(s, u.URI)
 	return User{User: u.URI, ID: s.People().ID(u.URI), FormerAddresses: addresses, EarlierOwners: owners,
 		OIDCIssuer: bound.Issuer, OIDCSubject: bound.Subject, DisplayName: u.Info.DisplayName, Email: u.Info.Email, EnablePersistentChat: u.Info.Enabled,
+		Directory: u.Info.Origin.Directory, DisabledInDirectory: u.Info.Origin.Off,
 		MayChat: s.Enabled(u.URI), Policy: s.Policies().Granted(u.URI), PasswordSet: !directory.NoSecret(&u.Secret),
 		Name: u.Info.Name, GivenName: u.Info.GivenName, Surname: u.Info.Surname, Company: u.Info.Company,
 		Unit: unitName(s, u.Info.Unit), MemberOf: v.list(s.Directory().MemberOf(u.URI)),
@@ -202,6 +205,9 @@ func (e *Env) account(s *chat.State, c *UserChange, u event.Principal, i event.U
 	Set(&i.DisplayName, c.DisplayName)
 	Set(&i.Email, c.Email)
 	Set(&i.Enabled, c.EnablePersistentChat)
+	if _, live := s.Source(i.Origin.Directory); !live && c.EnablePersistentChat != nil { // no run will ever enable it
+		i.Origin.Off = false
+	}
 	Set(&i.GivenName, c.GivenName)
 	Set(&i.Surname, c.Surname)
 	Set(&i.Company, c.Company)

@@ -31,6 +31,8 @@ type Check struct {
 	Warn bool
 	// Logged: a failure is logged where it is noticed, and not by the Monitor.
 	Logged bool
+	// Detail, if set, returns what ?verbose adds to a check that passes.
+	Detail func() string
 }
 
 // Warning makes an error that does not keep the node from being ready.
@@ -52,6 +54,15 @@ func failed(err error) bool { return err != nil && !unchecked(err) }
 
 // warns reports whether the node is ready in spite of an error of the check.
 func (c Check) warns(err error) bool { return c.Warn || errors.As(err, new(warning)) }
+
+func (c Check) detail() string {
+	if c.Detail != nil {
+		if text := c.Detail(); text != "" {
+			return ": " + text
+		}
+	}
+	return ""
+}
 
 // Handler serves /metrics, /livez, /readyz and /debug/pprof/. The health pages work like those of etcd: status 200 or
 // 503, ?verbose lists the checks, ?exclude=NAME (repeatable) omits one.
@@ -99,7 +110,7 @@ func health(page string, checks []Check) http.Handler {
 				fmt.Fprintf(&b, "[?]%s not checked: excluded\n", c.Name)
 				delete(excluded, c.Name)
 			case errs[i] == nil:
-				fmt.Fprintf(&b, "[+]%s ok\n", c.Name)
+				fmt.Fprintf(&b, "[+]%s ok%s\n", c.Name, c.detail())
 			case unchecked(errs[i]):
 				fmt.Fprintf(&b, "[?]%s not checked: %s\n", c.Name, flat(errs[i]))
 			case c.warns(errs[i]):

@@ -104,7 +104,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 	case RowUser:
 		return putAll(e.w, kind, s.Users(), func(u chat.User) any {
 			i := u.Info
-			return User{RowUser, u.URI, i.DisplayName, i.Email, i.Enabled, i.Unit, i.Name, i.GivenName, i.Surname, i.Company, e.exportedID(u.URI)}
+			return User{RowUser, u.URI, i.DisplayName, i.Email, i.Active(), i.Unit, i.Name, i.GivenName, i.Surname, i.Company, e.exportedID(u.URI)}
 		})
 	case RowFormerAddress:
 		return e.formerAddresses()

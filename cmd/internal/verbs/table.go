@@ -17,6 +17,7 @@ func Groups() []Group {
 		{"room", "Chat rooms"}, {"message", "Messages: find, read, remove or replace them"}, {"category", "Categories: sets of rooms with common settings and allowed users"},
 		{"hold", "Legal holds: messages that nobody can remove"},
 		{"addin", "Add-ins: web pages that a room shows beside the conversation"}, {"user", "Accounts of users"}, {"group", "Groups, whose members are users and other groups"},
+		{"directory", "LDAP directories that accounts, groups and units come from"},
 		{"ou", "Organisational units, which contain accounts and groups"}, {"policy", "Policies: which users may use chat rooms"},
 		{"config", "Limits of the pool, and configuration files of nodes"}, {"compliance", "Archive all rooms as XML, with the settings of Microsoft's Persistent Chat Server"},
 		{"endpoint", "Additional SIP addresses of the pool, for older clients"}, {"admin", "Administrators and their roles"},
@@ -441,7 +442,7 @@ var DataImportOptions = []Option{
 
 // All returns all verbs that only send a request.
 func All() []Verb {
-	return slices.Concat(rooms(), messages(), categories(), holds(), addIns(), directory(), policies(), poolVerbs())
+	return slices.Concat(rooms(), messages(), categories(), holds(), addIns(), directory(), sources(), policies(), poolVerbs())
 }
 
 // Flags returns the names of the options with the values true and false, so that both --x true and --x=true are accepted.

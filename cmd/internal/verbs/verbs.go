@@ -19,15 +19,16 @@ type Kind int
 
 // The kinds.
 const (
-	Text     Kind = iota
-	Words         // several texts, separated by commas or in repeated options
-	Flag          // true or false; without a value it is true
-	Switch        // an option without a value
-	Number        // a number from Min to Max
-	List          // a list that can be changed with --X-add, --X-remove and --X-set
-	Time          // RFC 3339, or a date with or without a time, in UTC
-	End           // the same, but a date without a time is the end of that day
-	Password      // --X and --X-file
+	Text         Kind = iota
+	Words             // several texts, separated by commas or in repeated options
+	Flag              // true or false; without a value it is true
+	Switch            // an option without a value
+	Number            // a number from Min to Max
+	List              // a list that can be changed with --X-add, --X-remove and --X-set
+	Time              // RFC 3339, or a date with or without a time, in UTC
+	End               // the same, but a date without a time is the end of that day
+	Password          // --X and --X-file
+	Certificates      // a file, whose certificates are sent in PEM
 )
 
 // Option is an option of a verb.

@@ -74,6 +74,7 @@ var elsewhere = map[string]string{
 	"get /node/keys": "none: nodes ask each other", "get /keys": "pool key list", "post /keys": "pool key rotate",
 	"get /node/digest":  "none: nodes ask each other",
 	"get /node/machine": "none: nodes ask each other", "get /machines": "doctor",
+	"get /node/directories": "none: nodes ask each other", "post /directories/{}/sync": "directory sync",
 	"get /node/guesses": "none: nodes ask each other",
 	"get /data/export":  "data export", "post /data/import": "data import", "post /directory/import": "user, group and ou import", "post /admin-tokens": "admin token new",
 }
@@ -143,7 +144,7 @@ func TestVerbsAreTheAPI(t *testing.T) {
 			} else {
 				s = field(o.Key())
 			}
-			want := map[Kind]string{Text: "string", Words: "array", Flag: "boolean", Switch: "boolean", Number: "integer", List: "object", Time: "string", End: "string", Password: "string"}[o.Kind]
+			want := map[Kind]string{Text: "string", Words: "array", Flag: "boolean", Switch: "boolean", Number: "integer", List: "object", Time: "string", End: "string", Password: "string", Certificates: "string"}[o.Kind]
 			if s.Type != want || o.Kind == List && s.Properties["remove"] == nil {
 				t.Errorf("%s --%s: takes %s, %s has %s", v.Words, o.Name, want, route, s.Type)
 			}

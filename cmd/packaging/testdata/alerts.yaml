@@ -75,6 +75,18 @@ tests:
           - {labels: '{alertname="ParleyNoReserve", job="parley", severity="warning"}', value: 1}
           - {labels: '{alertname="ParleyCertificateEnds", job="parley", severity="warning"}', value: 1}
           - {labels: '{alertname="ParleyDiskLow", job="parley", severity="warning"}', value: 1}
+  - name: directories
+    interval: 1m
+    input_series:
+      - {series: 'parley_directory_interval_seconds{job="parley", instance="n1", directory="read"}', values: 300x60}
+      - {series: 'parley_directory_last_success_timestamp_seconds{job="parley", instance="n1", directory="read"}', values: 0+60x60}
+      - {series: 'parley_directory_interval_seconds{job="parley", instance="n1", directory="stopped"}', values: 300x60}
+      - {series: 'parley_directory_last_success_timestamp_seconds{job="parley", instance="n1", directory="stopped"}', values: 60x60}
+    promql_expr_test:
+      - expr: count by (alertname, directory) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="ParleyDirectoryOld", directory="stopped"}', value: 1}
   - name: backups, of which only the leader knows
     interval: 1m
     input_series:

@@ -68,6 +68,7 @@ var testOnly = map[string][]string{
 	"webfront/files/s3/s3test":               nil,
 	"internal/intake/convert/converttest":    nil,
 	"internal/intake/mgc/mgctest":            {"cmd/parley-bench"},
+	"internal/intake/ldapread/ldaptest":      {"cmd/parley-bench"},
 	"internal/checks/freeport":               nil,
 	"internal/checks/released":               nil,
 	"internal/checks/traits":                 nil,
@@ -195,7 +196,7 @@ var table = []row{
 	{pkg: "compliance/*", may: []string{"compliance", "compliance/render", "log/event"},
 		never: []ban{noRaft, noSIP, noWeb, {pebble, "its output is a pure function of what the feed hands it"}}},
 
-	{pkg: "webfront/*", may: []string{"internal/doors/admission", "internal/doors/httpd", "internal/postings", "webfront/internal/hub", "internal/written", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/written/words", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
+	{pkg: "webfront/*", may: []string{"internal/doors/admission", "internal/doors/httpd", "internal/postings", "webfront/internal/hub", "internal/written", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/written/words", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/directory/dn", "internal/base/ldapconn", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
 		never: []ban{noRaft, noSIP, {pebble, "pages read projections, not rows"}}},
 	{pkg: "webfront/internal/hub", may: []string{"internal/doors/delivery", "internal/written/spans", "log/event", "projections/chat", "projections/notices"},
 		never: []ban{noRaft, noSIP, {"encoding/json", "listeners encode, each on its own goroutine"}}},
@@ -213,7 +214,9 @@ var table = []row{
 	{pkg: "cmd/internal/*", may: []string{"all"}, never: []ban{noNode}},
 
 	// The top floor, from above. No room may import it, because no row of a room has it.
-	{pkg: "internal/node", may: []string{"all"}, never: []ban{noOperate, noIntake}},
+	{pkg: "internal/node", may: []string{"all"}, never: []ban{noOperate}},
+	{pkg: "internal/node/directories", may: []string{"all"}, never: []ban{noNode, noOperate}}, // the one thing that a node reads by itself
+	{pkg: "internal/intake/ldapread/ldaptest", may: []string{"internal/setup/pki"}},
 	{pkg: "internal/node/*", may: []string{"all", "internal/node/views"}, never: []ban{noNode, noOperate, noIntake}},
 	{pkg: "internal/operate/*", may: []string{"all"}, never: []ban{noNode}},
 	{pkg: "internal/intake/convert/converttest", may: []string{"internal/intake/convert", "webfront/transfer"}},

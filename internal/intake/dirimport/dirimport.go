@@ -1,5 +1,6 @@
 // Package dirimport reads accounts, groups and organisational units from files that a directory service, such as Active
-// Directory, has exported in CSV or LDIF. It returns them as rows for the command chat.ImportDirectory.
+// Directory, has exported in CSV or LDIF. It returns them as rows for the command chat.ImportDirectory. A Listing
+// reads the entries of an LDAP server by the same rules.
 //
 // The package only parses, and its memory use is bounded. It opens no files and makes no requests. The rules of package
 // chat decide what the rows change; chat.State.CheckImport checks the rows without changing anything.
@@ -22,9 +23,7 @@ import (
 	"parley/projections/chat/directory/bulk"
 )
 
-// Source provides the accounts, groups and units of another directory as rows. The files of this package are sources.
-// A live directory, for example with LDAP, can be one too, by converting its entries to rows. The rows are imported
-// as one command, so users' rights never depend on whether that directory answers.
+// Source provides the accounts, groups and units in a file as rows.
 //
 // Rows yields the rows in any order. After an error of type *RowError it continues; any other error is its last value.
 type Source interface {
@@ -76,6 +75,13 @@ func (o *Options) now() time.Time {
 		return o.Now()
 	}
 	return time.Now()
+}
+
+func (o *Options) addressFrom() []string {
+	if len(o.AddressFrom) > 0 {
+		return o.AddressFrom
+	}
+	return DefaultAddress
 }
 
 // DefaultAddress are the LDIF attributes that can have SIP addresses: the attribute of Microsoft's server, one that may also
@@ -190,7 +196,7 @@ func (in *reading) failed(what string, err error) error {
 func (in *reading) wanted() map[string]bool {
 	out := map[string]bool{}
 	for _, name := range strings.Fields("dn version changetype control objectclass objectguid entryuuid objectsid primarygroupid primarygrouptoken samaccountname uid " +
-		"member uniquemember description displayname mail givenname sn company search result ref") {
+		originator + " member uniquemember description displayname mail givenname sn company search result ref") {
 		out[name] = true
 	}
 	for name := range offWhen {

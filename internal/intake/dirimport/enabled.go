@@ -33,13 +33,26 @@ var offWhen = map[string]func(value string, now time.Time) (off bool, err error)
 	"orclisenabled":                  no,              // Oracle
 }
 
+// originator is the attribute with the SID of a person's real account in another forest.
+const originator = "msrtcsip-originatorsid"
+
+// standsIn reports whether the entry stands for a user of another forest. It is a disabled account (in a resource forest) or a
+// contact (in a central forest), and only msRTCSIP-UserEnabled says whether the person may chat.
+func (e *entry) standsIn() bool {
+	return e.first(originator) != "" && e.first("msrtcsip-userenabled") != ""
+}
+
 // enabled reports whether the account can be used now, and whether the entry has any such attribute.
 func (e *entry) enabled(now time.Time) (on, known bool, err error) {
 	on = true
+	standsIn := e.standsIn()
 	for _, a := range e.attributes {
 		judge := offWhen[a.name]
+		if judge == nil || standsIn && a.name != "msrtcsip-userenabled" {
+			continue
+		}
 		value := written.Bare(a.value)
-		if judge == nil || value == "" {
+		if value == "" {
 			continue
 		}
 		off, err := judge(value, now)
@@ -63,8 +76,11 @@ func no(v string, _ time.Time) (bool, error) {
 
 func accountControl(v string, _ time.Time) (bool, error) {
 	flags, err := strconv.ParseInt(v, 0, 64) // Active Directory writes it as a signed number
+	if err != nil {
+		return false, fmt.Errorf("%q is not a number", v)
+	}
 	const disabled = 0x2
-	return flags&disabled != 0, err
+	return flags&disabled != 0, nil
 }
 
 // fileTime reads a time in units of 100 nanoseconds since 1601. 0 and the largest number mean never.
@@ -102,13 +118,18 @@ func lockedForGood(v string, _ time.Time) (bool, error) {
 
 // generalizedTime reads 20240229235959Z (RFC 4517 section 3.3.13). Minutes and seconds may be missing.
 func generalizedTime(v string, now time.Time) (bool, error) {
+	t, err := parseGeneralized(v)
+	return err == nil && !t.After(now), err
+}
+
+func parseGeneralized(v string) (time.Time, error) {
 	digits, zone := v, ""
 	if i := strings.IndexAny(v, ".,Z+-"); i >= 0 {
 		digits, zone = v[:i], strings.TrimLeft(v[i:], ".,0123456789")
 	}
 	form := "20060102150405"
 	if len(digits) < 10 || len(digits) > len(form) {
-		return false, fmt.Errorf("%q is not a time like 20240229235959Z", v)
+		return time.Time{}, fmt.Errorf("%q is not a time like 20240229235959Z", v)
 	}
 	form = form[:len(digits)]
 	if zone != "" {
@@ -116,9 +137,9 @@ func generalizedTime(v string, now time.Time) (bool, error) {
 	}
 	t, err := time.Parse(form, digits+zone)
 	if err != nil {
-		return false, fmt.Errorf("%q is not a time like 20240229235959Z", v)
+		return time.Time{}, fmt.Errorf("%q is not a time like 20240229235959Z", v)
 	}
-	return !t.After(now), nil
+	return t, nil
 }
 
 // date reads the day of a time in any form. It returns an error if the text has two meanings and only one of them is

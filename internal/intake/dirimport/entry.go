@@ -1,13 +1,13 @@
 package dirimport
 
 import (
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"parley/internal/base/ldapconn"
 	"parley/internal/written"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -40,14 +40,17 @@ func (e *entry) all(name string) (values []string) {
 	return values
 }
 
+// first returns the first of all. name is in lower case.
 func (e *entry) first(name string) string {
 	for _, a := range e.attributes {
 		if a.name == name && a.option == "" {
 			return a.value
 		}
 	}
-	if v := e.all(name); len(v) > 0 {
-		return v[0]
+	for _, a := range e.attributes {
+		if a.name == name {
+			return a.value
+		}
 	}
 	return ""
 }
@@ -135,6 +138,8 @@ func (e *entry) kind() (kind bulk.Kind, why string) {
 	case e.is("computer", "msds-managedserviceaccount", "msds-groupmanagedserviceaccount"), strings.HasSuffix(e.first("samaccountname"), "$"),
 		e.is("posixaccount") && strings.HasSuffix(e.first("uid"), "$"):
 		return "", "a machine"
+	case e.is("contact") && e.standsIn():
+		return bulk.KindUser, ""
 	case e.is("contact"):
 		return "", "a contact of an address book"
 	case e.is("organizationalunit", "container", "builtindomain", "organization", "locality"):
@@ -195,16 +200,7 @@ func (in *reading) person(row chat.ImportRow, e *entry) (chat.ImportRow, string,
 	if err := setOptional(&row, e, "displayname", "mail", "givenname", "sn", "company"); err != nil {
 		return row, "", err
 	}
-	from := in.o.AddressFrom
-	if len(from) == 0 {
-		from = DefaultAddress
-	}
-	for _, name := range from {
-		if row.Address = addressIn(name, e.all(name)); row.Address != "" {
-			break
-		}
-	}
-	if row.Address == "" {
+	if row.Address, _ = e.address(in.o.addressFrom()); row.Address == "" {
 		return row, NoAddress, nil
 	}
 	on, known, err := e.enabled(in.o.now())
@@ -212,6 +208,16 @@ func (in *reading) person(row chat.ImportRow, e *entry) (chat.ImportRow, string,
 		row.Enabled, row.Has = on, row.Has|bulk.HasEnabled
 	}
 	return row, "", err
+}
+
+// address returns the SIP address from the first of these attributes that has one, and that attribute.
+func (e *entry) address(from []string) (address, attribute string) {
+	for _, name := range from {
+		if address = addressIn(name, e.all(name)); address != "" {
+			return address, name
+		}
+	}
+	return "", ""
 }
 
 // NoAddress is the reason for ignoring an account that may have its address in another attribute.
@@ -237,7 +243,7 @@ func addressIn(name string, values []string) string {
 	return found
 }
 
-// guid returns the entry's GUID from objectGUID, whose first three parts have another byte order, or from entryUUID.
+// guid returns the entry's GUID from objectGUID or from entryUUID.
 func guid(e *entry) (string, error) {
 	if id := e.first("entryuuid"); id != "" {
 		return strings.ToLower(written.Bare(id)), nil
@@ -249,13 +255,8 @@ func guid(e *entry) (string, error) {
 	if plain := strings.ToLower(strings.Trim(written.Bare(text), "{}")); len(plain) == 36 && strings.Count(plain, "-") == 4 {
 		return plain, nil
 	}
-	raw := []byte(text)
-	if len(raw) != 16 {
-		return "", fmt.Errorf("objectGUID has %d bytes instead of 16", len(raw))
+	if len(text) != 16 {
+		return "", fmt.Errorf("objectGUID has %d bytes instead of 16", len(text))
 	}
-	for _, part := range [][]byte{raw[0:4], raw[4:6], raw[6:8]} {
-		slices.Reverse(part)
-	}
-	h := hex.EncodeToString(raw)
-	return h[:8] + "-" + h[8:12] + "-" + h[12:16] + "-" + h[16:20] + "-" + h[20:], nil
+	return ldapconn.GUID([]byte(text)), nil
 }

@@ -201,8 +201,12 @@ func (v *Vault) Secret(user event.Principal, realm, password string, withMD5 boo
 	if err != nil {
 		panic(err) // cannot fail for a few short fields
 	}
+	return event.Secret{Realm: realm, Sealed: v.seal([]byte(string(user)+"\n"+realm), plain)}
+}
+
+// seal encrypts something that can be opened only for bound.
+func (v *Vault) seal(bound, plain []byte) []byte {
 	k := &(*v.keys.Load())[0]
-	bound := []byte(string(user) + "\n" + realm)
 	// The nonce is derived from the content, so that the same password of a user always gives the same secret, and a
 	// repeated import changes nothing.
 	mac := hmac.New(sha256.New, k.nonce)
@@ -211,7 +215,7 @@ func (v *Vault) Secret(user event.Principal, realm, password string, withMD5 boo
 	mac.Write(plain)
 	nonce := mac.Sum(nil)[:k.aead.NonceSize()]
 	sealed := append(k.id[:len(k.id):len(k.id)], nonce...)
-	return event.Secret{Realm: realm, Sealed: k.aead.Seal(sealed, nonce, plain, bound)}
+	return k.aead.Seal(sealed, nonce, plain, bound)
 }
 
 // Open returns the hashes of a secret. Unsealed secrets, from a pool without a key or from an older version, are
@@ -227,28 +231,45 @@ func (v *Vault) Open(user event.Principal, s *event.Secret) (Hashes, error) {
 		}
 		return h, nil
 	}
-	if v == nil {
-		return Hashes{}, ErrNoKey
-	}
-	k := v.find(s.Sealed)
-	if k == nil {
-		if err := v.read(); err != nil {
-			return Hashes{}, err
-		}
-		if k = v.find(s.Sealed); k == nil {
-			return Hashes{}, ErrNoKey
-		}
-	}
 	h := Hashes{Realm: s.Realm, User: s.User}
-	rest := s.Sealed[len(k.id):]
-	if len(rest) < k.aead.NonceSize() {
-		return h, fmt.Errorf("the stored password of %s cannot be read: %w", user, event.ErrCorrupt)
-	}
-	plain, err := k.aead.Open(nil, rest[:k.aead.NonceSize()], rest[k.aead.NonceSize():], []byte(string(cmp.Or(s.User, user))+"\n"+s.Realm))
+	plain, err := v.open(string(user), []byte(string(cmp.Or(s.User, user))+"\n"+s.Realm), s.Sealed)
 	if err != nil {
-		return h, fmt.Errorf("the stored password of %s cannot be read: %w", user, event.ErrCorrupt)
+		return Hashes{}, err
 	}
 	return h, new(wire.Coder).Read(plain, h.code)
+}
+
+// open undoes seal. whose is for messages.
+func (v *Vault) open(whose string, bound, sealed []byte) ([]byte, error) {
+	if v == nil {
+		return nil, ErrNoKey
+	}
+	k := v.find(sealed)
+	if k == nil {
+		if err := v.read(); err != nil {
+			return nil, err
+		}
+		if k = v.find(sealed); k == nil {
+			return nil, ErrNoKey
+		}
+	}
+	if rest := sealed[len(k.id):]; len(rest) >= k.aead.NonceSize() {
+		if plain, err := k.aead.Open(nil, rest[:k.aead.NonceSize()], rest[k.aead.NonceSize():], bound); err == nil {
+			return plain, nil
+		}
+	}
+	return nil, fmt.Errorf("the stored password of %s cannot be read: %w", whose, event.ErrCorrupt)
+}
+
+// Conceal seals a password that the pool itself sends to another server, for an account there. v must not be nil.
+func (v *Vault) Conceal(account, password string) event.Secret {
+	return event.Secret{Sealed: v.seal([]byte("\x00"+account), []byte(password))}
+}
+
+// Reveal undoes Conceal.
+func (v *Vault) Reveal(account string, s *event.Secret) (string, error) {
+	plain, err := v.open("the directory", []byte("\x00"+account), s.Sealed)
+	return string(plain), err
 }
 
 func (v *Vault) find(sealed []byte) *key {

@@ -98,6 +98,8 @@ const (
 	UserRead   Action = "user.read"
 	UserChange Action = "user.change" // users, groups, organisational units, import
 
+	DirectoryChange Action = "directory.change" // set and rm: whoever names the directory decides who signs in as whom
+
 	PolicyRead          Action = "policy.read"
 	PolicyChange        Action = "policy.change"
 	PolicyGrant         Action = "policy.grant"
@@ -136,7 +138,7 @@ var granted = map[Action][]Role{
 
 	MessageRead: {Auditor}, MessageRemove: nil, ActAsUser: nil,
 
-	UserRead: {Auditor, UserAdministrator}, UserChange: {UserAdministrator},
+	UserRead: {Auditor, UserAdministrator}, UserChange: {UserAdministrator}, DirectoryChange: nil,
 
 	PolicyRead: {Auditor, UserAdministrator}, PolicyChange: nil, PolicyGrant: {UserAdministrator},
 	ConfigurationRead: {Auditor, Operator}, ConfigurationChange: nil,
@@ -190,6 +192,7 @@ var words = map[Action]string{
 	MessageRead: "read messages", MessageRemove: "remove messages of others", ActAsUser: "join, post or read as a user",
 
 	UserRead: "see users, groups and units", UserChange: "create, change or remove users, groups and units",
+	DirectoryChange: "set or remove the directories that users come from",
 
 	PolicyRead: "see policies", PolicyChange: "create, change or remove policies", PolicyGrant: "grant policies to users",
 	ConfigurationRead: "see the limits of the pool", ConfigurationChange: "change the limits of the pool",

@@ -40,6 +40,7 @@ const (
 	HasCompany
 	HasEnabled
 	HasMembers
+	HasOrigin
 )
 
 // Row is one account, group or organisational unit of an import. Accounts are found by ID or else by Address, groups by
@@ -70,6 +71,11 @@ type Row struct {
 	Members  []string // of a group: exactly these, if Has includes them
 	MemberOf []string // groups to which the account or group is added
 	Lenient  bool     // ignore Members that do not exist, such as the computers of another directory
+
+	// Only runs of a live directory have these.
+	Origin  event.Origin
+	Leaves  []string // groups, as principals, from which the account or group is removed
+	Joining []string // principals that are added to the group with the ID. Such a row says nothing else, and a group can have several
 }
 
 // Code visits the fields.
@@ -93,6 +99,9 @@ func (r *Row) Code(c *wire.Coder) {
 	wire.Strs(c, 17, &r.Members)
 	wire.Strs(c, 18, &r.MemberOf)
 	c.Bool(19, &r.Lenient)
+	c.Sub(24, r.Origin.Code)
+	wire.Strs(c, 25, &r.Leaves)
+	wire.Strs(c, 26, &r.Joining)
 }
 
 // BadRow is an invalid row.
@@ -133,6 +142,8 @@ func planAll(p *plan.Plan, rows []Row, newID func() string, whole bool) []BadRow
 	m.each(all, false, KindUser, m.freeName)
 	m.each(all, false, KindUser, m.user)
 	m.each(all, false, KindGroup, m.group)
+	m.each(all, false, KindGroup, m.leave)
+	m.each(all, false, KindUser, m.leave)
 	m.each(all, false, KindGroup, m.keepMembers) // remove members before adding others, so that members may change places without forming a cycle
 	m.each(all, false, KindGroup, m.addMembers)
 	m.each(all, false, KindGroup, m.join)
@@ -233,6 +244,7 @@ func (m *importer) unit(r *Row) *plan.Fault {
 	}
 	info.Name, info.Parent = r.Name, parent
 	set(r, HasDescription, &info.Description, r.Description)
+	set(r, HasOrigin, &info.Origin, r.Origin)
 	return m.PutUnit(id, info)
 }
 
@@ -263,6 +275,7 @@ func (m *importer) user(r *Row) *plan.Fault {
 	set(r, HasSurname, &info.Surname, r.Surname)
 	set(r, HasCompany, &info.Company, r.Company)
 	set(r, HasEnabled, &info.Enabled, r.Enabled)
+	set(r, HasOrigin, &info.Origin, r.Origin)
 	return m.PutUser(who, info, r.Secret)
 }
 
@@ -292,6 +305,9 @@ func (m *importer) another(r *Row, found *directory.Group, unit event.UnitID) *p
 }
 
 func (m *importer) group(r *Row) *plan.Fault {
+	if len(r.Joining) > 0 {
+		return nil
+	}
 	var id event.GroupID
 	var info event.GroupInfo
 	g := m.findGroup(r)
@@ -318,6 +334,7 @@ func (m *importer) group(r *Row) *plan.Fault {
 	info.Name = r.Name
 	set(r, HasDescription, &info.Description, r.Description)
 	set(r, HasEmail, &info.Email, r.Email)
+	set(r, HasOrigin, &info.Origin, r.Origin)
 	return m.PutGroup(id, info)
 }
 
@@ -344,6 +361,11 @@ func (m *importer) keepMembers(r *Row) *plan.Fault {
 }
 
 func (m *importer) addMembers(r *Row) *plan.Fault {
+	for _, who := range r.Joining {
+		if f := m.AddMember(event.GroupID(r.ID), event.Principal(who)); f != nil {
+			return f
+		}
+	}
 	for _, who := range m.lists[r] {
 		if f := m.AddMember(m.findGroup(r).ID, who); f != nil {
 			return f
@@ -352,11 +374,25 @@ func (m *importer) addMembers(r *Row) *plan.Fault {
 	return nil
 }
 
-func (m *importer) join(r *Row) *plan.Fault {
-	who := m.account(r)
+// member returns the account or group of a row.
+func (m *importer) member(r *Row) event.Principal {
 	if r.Kind == KindGroup {
-		who = event.GroupPrincipal(m.findGroup(r).ID)
+		return event.GroupPrincipal(m.findGroup(r).ID)
 	}
+	return m.account(r)
+}
+
+func (m *importer) leave(r *Row) *plan.Fault {
+	for _, group := range r.Leaves {
+		id, _ := event.Principal(group).Group()
+		if f := m.RemoveMember(id, m.member(r)); f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+func (m *importer) join(r *Row) *plan.Fault {
 	for _, text := range r.MemberOf {
 		group, f := plan.Resolve(m, text)
 		if f != nil {
@@ -366,7 +402,7 @@ func (m *importer) join(r *Row) *plan.Fault {
 		if !ok {
 			return plan.Refuse(plan.Invalid, "D4", group, "%s is not a group", group)
 		}
-		if f := m.AddMember(id, who); f != nil {
+		if f := m.AddMember(id, m.member(r)); f != nil {
 			return f
 		}
 	}

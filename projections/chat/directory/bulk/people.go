@@ -45,7 +45,7 @@ func (m *importer) rename(rows []*Row, whole bool) {
 		}
 		switch other := m.ID(who); {
 		case other == id || !other.FromDirectory():
-		case whole && !listed[who] && m.User(who).Info.Enabled:
+		case whole && !listed[who] && m.User(who).Info.Active():
 			m.bad = append(m.bad, BadRow{r.Line, plan.Refuse(plan.Conflict, "D2", who,
 				"%s is the address of another person, with the id %s; disable, rename or remove that account first", who, other)})
 		default:
