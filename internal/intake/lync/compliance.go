@@ -47,8 +47,10 @@ func Read(ctx context.Context, source string, w *convert.Writer) error {
 	a := &archive{w: w, rooms: map[event.RoomID]*transfer.Room{}, senders: map[event.Principal]map[string]*sender{}}
 	for i, name := range names {
 		w.Progress(int64(i), int64(len(names)))
-		if err := cmp.Or(ctx.Err(), a.file(name)); err != nil {
+		if err := cmp.Or(ctx.Err(), a.file(name)); err != nil && name != source {
 			return fmt.Errorf("%s: %w", name, err)
+		} else if err != nil {
+			return err
 		}
 	}
 	w.Category(transfer.Category{ID: category, Name: "Compliance files", Allowed: []event.Principal{event.DomainPrincipal(w.Domain())}, ChatHistory: true})
