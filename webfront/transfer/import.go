@@ -141,6 +141,7 @@ type pass struct {
 	dir       directoryRows
 	people    peopleRows
 	grants    grants
+	hollow    hollowUnits
 	incoming  incoming
 	round     round
 	sources   sources
@@ -406,6 +407,11 @@ func (p *pass) take(ctx context.Context, row Row) error {
 		return p.fault(row.Line, chat.Refuse(chat.CodeInvalid, "%s", row.Bad))
 	}
 	s := p.now()
+	if p.guest != "" {
+		if err := p.hollow.check(s, &p.ids, row.Value); err != nil {
+			return p.fault(row.Line, err)
+		}
+	}
 	var c chat.Command
 	var err error
 	switch v := row.Value.(type) {
