@@ -123,7 +123,7 @@ func (w *Writer) run(read Source, o *Options, out *transfer.Writer) (err error) 
 	if err := read(w.ctx, o.Path, w); err != nil {
 		return err
 	}
-	if err := out.Put(&transfer.Header{Domain: w.domain, Level: transfer.All, Scope: []string{}, ConvertedFrom: o.From}); err != nil {
+	if err := out.Put(&transfer.Header{Domain: w.domain, Level: transfer.All, Scope: []string{}, ConvertedFrom: o.From, Renumber: true}); err != nil {
 		return err
 	}
 	for _, write := range []func(*transfer.Writer) error{w.writeObjects, w.writeFiles, w.writeMessages, w.writeReport} {
