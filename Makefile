@@ -151,11 +151,13 @@ faults: ## faults in a pool of processes: how soon health, metrics and status te
 	$(GO) test -count=1 -timeout 30m -run TestFaults ./internal/operate/drill -faults.all -v
 
 .PHONY: peers
-peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, Prometheus reads the alerts, a user signs in through LemonLDAP::NG, versitygw has the files, a user of Firefox chats, nginx, HAProxy and Kamailio stand in front; pools of the releases are upgraded (installs them on Debian as root)
+peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, people come from OpenLDAP, Prometheus reads the alerts, a user signs in through LemonLDAP::NG, versitygw has the files, a user of Firefox chats, nginx, HAProxy and Kamailio stand in front; pools of the releases are upgraded (installs them on Debian as root)
 	@command -v baresip >/dev/null && command -v linphonec >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq baresip linphone-cli >/dev/null
 	$(GO) test -count=1 -timeout 15m -run TestPeers ./sipfront/realclient -peers -v
 	@dpkg-query -W kamailio-tls-modules >/dev/null 2>&1 || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq kamailio kamailio-tls-modules >/dev/null
 	$(GO) test -count=1 -timeout 15m -run TestKamailio ./sipfront/realclient -kamailio -v
+	@command -v slapadd >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends slapd >/dev/null
+	$(GO) test -count=1 -timeout 15m -run TestOpenLDAP ./sipfront/realclient -slapd -v
 	@command -v promtool >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq prometheus >/dev/null
 	$(GO) test -count=1 -run TestAlerts ./cmd/packaging -v
 	@dpkg-query -W $(LEMON) >/dev/null 2>&1 || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(LEMON) >/dev/null

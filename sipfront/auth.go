@@ -19,7 +19,7 @@ const maxFailures = 5
 // asked converts a request into the form of package signin.
 func (c *client) asked(m *flow.Message, st *chat.State, user event.Principal) *signin.Request {
 	u, _ := st.User(user)
-	return &signin.Request{Message: m, User: user, Secret: &u.Secret, Domain: st.Domain(), Realm: quoteText(c.front.realm(st)),
+	return &signin.Request{Message: m, User: user, Secret: &u.Secret, Origin: u.Info.Origin, Domain: st.Domain(), Realm: quoteText(c.front.realm(st)),
 		Now: time.Now(), Tag: newTag}
 }
 

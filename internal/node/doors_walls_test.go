@@ -32,8 +32,8 @@ var pageWalls = []string{
 	`POST /chat/v1/session {"address":"{user}","password":"` + firstPassword + `"}`, `POST /bots/v1/rooms/{room}/token`,
 }
 
-// providerWalls only lead a browser elsewhere. This pool has no provider.
-var providerWalls = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/done"}
+// providerWalls only sign a browser in through another service. This pool has none.
+var providerWalls = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/done", "POST /chat/v1/session/kerberos"}
 
 // otherWalls are in no table of the product. The last two are only for other nodes.
 var otherWalls = []string{"/", "/rooms", "/files/v1/{sum}", "/search/v1/messages"}

@@ -3,11 +3,14 @@ package node
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"fmt"
+	"log/slog"
 	"net/netip"
 	"strings"
 	"time"
 
+	"parley/internal/doors/logins"
 	"parley/internal/node/views"
 	"parley/internal/setup/config"
 	"parley/internal/setup/pki"
@@ -97,13 +100,38 @@ func (n *Node) fqdn() string {
 }
 
 // openBrowser lets browsers in.
-func (n *Node) openBrowser() {
-	f := browser.New(browser.Config{Node: n.id, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
+func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
+	f := browser.New(browser.Config{Node: n.id, Tickets: tickets, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Mentions: n.views.MentionsOf, Spans: n.views.Mentions.Rows.Spans,
 		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics,
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), OtherPools: n.otherPages()})
 	n.browser.Store(f)
 	n.background(f.Run)
+}
+
+// webTickets returns browser.Config.Tickets.
+func (n *Node) webTickets() (func([]byte) (*logins.Ticket, error), error) {
+	if n.cfg.NegotiateKeytab == "" {
+		return nil, nil
+	}
+	acceptor, err := kerberos.LoadHTTP(n.cfg.NegotiateKeytab)
+	if err != nil {
+		return nil, fmt.Errorf("negotiate_keytab: %w", err)
+	}
+	return func(token []byte) (*logins.Ticket, error) {
+		switch u, err := acceptor.Negotiate(token, time.Now()); {
+		case err == nil:
+			return &logins.Ticket{Names: u.Names, SID: u.SID}, nil
+		case errors.Is(err, kerberos.ErrKeytab):
+			n.logger.Error("a browser's Kerberos ticket cannot be decrypted; check that negotiate_keytab is for the page's name and its account's current password",
+				slog.String("error", err.Error()))
+			return nil, kerberos.ErrKeytab
+		case errors.Is(err, kerberos.ErrMalformed):
+			return nil, nil
+		default:
+			return nil, err
+		}
+	}, nil
 }
 
 func (n *Node) webPeers() (out []browser.Peer) {

@@ -70,10 +70,14 @@ func (n *Node) openService() error {
 	if n.stopping {
 		return nil
 	}
+	tickets, err := n.webTickets()
+	if err != nil {
+		return err
+	}
 	if err := n.openFront(); err != nil {
 		return err
 	}
-	n.openBrowser()
+	n.openBrowser(tickets)
 	n.members.Drained.Store(false)
 	if n.away.Swap(nil) != nil {
 		n.takeBack()

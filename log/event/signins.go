@@ -10,7 +10,7 @@ type Door string
 
 // The doors.
 const (
-	DoorPage     Door = "page"     // the chat page, with a password
+	DoorPage     Door = "page"     // the chat page, with a password or a Kerberos ticket
 	DoorProvider Door = "provider" // the chat page, through OpenID Connect
 	DoorBot      Door = "bot"      // a token for one room
 	DoorSIP      Door = "sip"
@@ -25,7 +25,7 @@ const (
 type SignedIn struct {
 	SignIn   SignInID
 	Door     Door
-	Scheme   string   // of SIP, with the transport, as in "digest/udp": digest, ntlm, kerberos, asserted:FRONT-END, or none on a listener without challenges
+	Scheme   string   // of SIP, with the transport, as in "digest/udp": digest, ntlm, kerberos, asserted:FRONT-END, or none on a listener without challenges. At other doors bind, kerberos or empty
 	Endpoint Endpoint // that its joins, posts and reads have
 	ForRoom  RoomID   // of a token
 	SHA256   []byte   // of the secret in a cookie or token, which is random and is stored nowhere
@@ -79,6 +79,8 @@ const (
 	CauseNotEnabled   Cause = "not_enabled"   // there is no account, or it may not use persistent chat
 	CauseUnverified   Cause = "unverified"    // the service does not vouch for the address
 	CauseOtherSubject Cause = "other_subject" // the account is bound to somebody else
+	CauseDirectory    Cause = "directory"     // the account is locked, disabled or expired there, or its password is
+	CauseUnchecked    Cause = "unchecked"     // no directory could be asked
 )
 
 // Code visits the fields.

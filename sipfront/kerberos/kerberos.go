@@ -27,11 +27,11 @@ const maxToken = 48 << 10
 // Acceptor checks tickets.
 type Acceptor struct {
 	file string
+	web  bool // it takes tickets for each service HTTP/HOST in the file
 
 	mu     sync.Mutex
 	keys   *keytab.Keytab
 	name   types.PrincipalName
-	realm  string
 	stamp  time.Time // modification time of the file
 	looked time.Time
 	seen   [2]map[[16]byte]struct{} // authenticators of the current and the previous period
@@ -44,24 +44,29 @@ func Load(file, host string) (*Acceptor, error) {
 	if err := a.read(); err != nil {
 		return nil, err
 	}
-	found := false
-	for _, e := range a.keys.Entries {
+	var found bool
+	if a.name, found = principalOf(a.keys, "sip", host); !found {
+		return nil, fmt.Errorf("%s has no key for a service sip/HOST, where HOST is the full name of this machine (docs/signin.md): export one", file)
+	}
+	return a, nil
+}
+
+// principalOf returns the name class/host in a keytab, otherwise the first one of the class.
+func principalOf(k *keytab.Keytab, class, host string) (name types.PrincipalName, found bool) {
+	for _, e := range k.Entries {
 		p := e.Principal
-		if len(p.Components) != 2 || !strings.EqualFold(p.Components[0], "sip") {
+		if len(p.Components) != 2 || !strings.EqualFold(p.Components[0], class) {
 			continue
 		}
 		mine := strings.EqualFold(p.Components[1], host)
 		if !found || mine {
-			a.name, a.realm = types.PrincipalName{NameType: p.NameType, NameString: p.Components}, p.Realm
+			name = types.PrincipalName{NameType: p.NameType, NameString: p.Components}
 		}
 		if found = true; mine {
 			break
 		}
 	}
-	if !found {
-		return nil, fmt.Errorf("%s has no key for a service sip/HOST, where HOST is the full name of this machine (docs/signin.md): export one", file)
-	}
-	return a, nil
+	return name, found
 }
 
 func (a *Acceptor) read() error {
@@ -83,6 +88,7 @@ func (a *Acceptor) Target() string { return strings.Join(a.name.NameString, "/")
 // User is the user of a ticket.
 type User struct {
 	Names []string  // addresses: the principal, and the address of the user in the domain's directory
+	SID   string    // of the user in Active Directory; empty: the ticket has none
 	Until time.Time // end of the ticket
 	Keys  *Keys
 }
@@ -134,7 +140,8 @@ func (a *Acceptor) Accept(token []byte, now time.Time) (*User, error) {
 	if u.Keys, err = newKeys(key, uint64(q.Authenticator.SeqNumber)); err != nil {
 		return nil, err
 	}
-	if upn := upnOf(&q.Ticket, keys, &a.name); upn != "" {
+	var upn string
+	if upn, u.SID = identity(&q.Ticket, keys, a.nameFor(&q.Ticket, keys)); upn != "" {
 		u.Names = append(u.Names, upn)
 	}
 	return u, nil
@@ -182,7 +189,7 @@ func (a *Acceptor) decrypt(t *messages.Ticket, now time.Time) (*keytab.Keytab, e
 	a.mu.Lock()
 	keys := a.keys
 	a.mu.Unlock()
-	err := open(t, keys, &a.name)
+	err := open(t, keys, a.nameFor(t, keys))
 	if err == nil {
 		return keys, nil
 	}
@@ -196,7 +203,7 @@ func (a *Acceptor) decrypt(t *messages.Ticket, now time.Time) (*keytab.Keytab, e
 	fresh := a.keys
 	a.mu.Unlock()
 	if fresh != keys {
-		if err = open(t, fresh, &a.name); err == nil {
+		if err = open(t, fresh, a.nameFor(t, fresh)); err == nil {
 			return fresh, nil
 		}
 	}
@@ -212,18 +219,24 @@ func open(t *messages.Ticket, k *keytab.Keytab, name *types.PrincipalName) (err 
 	return t.DecryptEncPart(k, name)
 }
 
-// upnOf returns the user's address in Active Directory, from the privilege attribute certificate (PAC) of the ticket.
-func upnOf(t *messages.Ticket, k *keytab.Keytab, name *types.PrincipalName) (upn string) {
+// identity returns the user's address and SID in Active Directory, from the privilege attribute certificate (PAC) of the ticket.
+func identity(t *messages.Ticket, k *keytab.Keytab, name *types.PrincipalName) (upn, sid string) {
 	defer func() {
 		if recover() != nil { // see unmarshal
-			upn = ""
+			upn, sid = "", ""
 		}
 	}()
 	is, p, err := t.GetPACType(k, name, slog.NewLogLogger(slog.DiscardHandler, slog.LevelInfo)) // it logs parts that it cannot read, such as compressed claims
-	if !is || err != nil || p.UPNDNSInfo == nil {
-		return ""
+	if !is || err != nil {
+		return "", ""
 	}
-	return p.UPNDNSInfo.UPN
+	if p.UPNDNSInfo != nil {
+		upn = p.UPNDNSInfo.UPN
+	}
+	if v := p.KerbValidationInfo; v != nil {
+		sid = fmt.Sprint(v.LogonDomainID.String(), "-", v.UserID)
+	}
+	return upn, sid
 }
 
 // maxSeen limits the stored authenticators of a period. With more of them the previous period is forgotten early.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -151,6 +152,55 @@ func TestAccept(t *testing.T) {
 	}
 }
 
+// A page takes tickets for each of its names, in SPNEGO or bare, and none for SIP.
+func TestNegotiate(t *testing.T) {
+	file, now := filepath.Join(t.TempDir(), "keytab"), time.Now()
+	k := keytabOf(t, file, "one")
+	if _, err := LoadHTTP(file); err == nil || !strings.Contains(err.Error(), "HTTP/HOST") {
+		t.Errorf("a keytab for SIP: %v", err)
+	}
+	const sip, chat, n1 = 2, 3, 4
+	for _, name := range []string{"HTTP/chat.contoso.test", "HTTP/n1.contoso.test"} {
+		if err := k.AddEntry(name, realm, "two", time.Unix(1, 0), 2, etypeID.AES256_CTS_HMAC_SHA1_96); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if b, err := k.Marshal(); err != nil || os.WriteFile(file, b, 0o600) != nil {
+		t.Fatal("the keytab cannot be written: ", err)
+	}
+	a, err := LoadHTTP(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	token := func(entry int, host string) []byte { // with the key of an entry
+		kdc := keytab.New()
+		kdc.Entries = append(kdc.Entries, k.Entries[entry])
+		kdc.Entries[0].Principal.Components = strings.Split(service, "/")
+		b, _ := ticket(t, kdc, now.Add(time.Hour), now, func(tkt *messages.Ticket) { tkt.SName.NameString = []string{"HTTP", host} })
+		return b
+	}
+	wrapped := func(inner []byte) []byte {
+		der := func(tag byte, parts ...[]byte) []byte {
+			b := bytes.Join(parts, nil)
+			return slices.Concat([]byte{tag}, asn1tools.MarshalLengthBytes(len(b)), b)
+		}
+		microsoft := der(6, []byte{0x2a, 0x86, 0x48, 0x82, 0xf7, 0x12, 1, 2, 2})
+		return der(0x60, der(6, []byte{0x2b, 6, 1, 5, 5, 2}), der(0xa0, der(0x30, der(0xa0, der(0x30, microsoft)), der(0xa2, der(4, inner)))))
+	}
+	good := wrapped(token(n1, "N1.contoso.test"))
+	for i, c := range []struct {
+		token []byte
+		want  error
+	}{
+		{good[:len(good)-1], ErrMalformed}, {good, nil}, {good, ErrReplay}, {token(chat, "chat.contoso.test"), nil},
+		{wrapped(token(sip, "n1.contoso.test")), ErrKeytab}, {wrapped([]byte("NTLMSSP\x00\x01")), ErrMalformed}, {nil, ErrMalformed},
+	} {
+		if _, err := a.Negotiate(c.token, now); !errors.Is(err, c.want) {
+			t.Errorf("%d: %v, want %v", i, err, c.want)
+		}
+	}
+}
+
 func TestLoad(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "keytab")
 	for _, content := range []string{"", "no keytab", "\x05\x02\x00\x00\xff\xff"} {
@@ -215,7 +265,8 @@ func TestLargeTicketWithCompressedClaims(t *testing.T) {
 	})
 	a, err := Load(file, "n1.contoso.test")
 	must(nil, err)
-	if u, err := a.Accept(token, now); len(token) < 48_000 || err != nil || u.Names[len(u.Names)-1] != "testuser1@test.gokrb5" {
+	if u, err := a.Accept(token, now); len(token) < 48_000 || err != nil || u.Names[len(u.Names)-1] != "testuser1@test.gokrb5" ||
+		u.SID != "S-1-5-21-3167651404-3865080224-2280184895-1105" {
 		t.Errorf("%d bytes: %+v, %v", len(token), u, err)
 	}
 }

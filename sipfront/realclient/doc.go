@@ -2,6 +2,9 @@
 // controlled by a script (client/purplechat.c, see README.md). The tests use only the parley program and none of its Go
 // packages: they build cmd/parley, start the sandbox and connect to its ports.
 //
+// The tests with Samba's Active Directory are here too, because it is provisioned only once: Kerberos for this client and for
+// Chromium, passwords by a bind, and what the reading of a directory does to open rooms.
+//
 // The tests need gcc, make, pkg-config and some Debian packages, which are listed in the function named "missing". If
 // any of them is not installed, the tests are skipped with a message, or fail if CI=true is set in the environment.
 package realclient

@@ -55,7 +55,7 @@ func missing() error {
 
 // node is one line of the sandbox's ready message.
 type node struct {
-	Node, SIP, SIPS, Data string
+	Node, SIP, SIPS, HTTPS, Data string
 
 	kill func() // of a node that a test has started
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -39,7 +38,7 @@ func founded(t *testing.T, nodes int, namespace, dir string, set ...string) *poo
 		}
 		kill := p.serve(t, file)
 		addr := func(service int) string { return fmt.Sprint("127.0.0.1:", base+10*i+service) }
-		p.nodes = append(p.nodes, node{Node: name, SIP: addr(0), SIPS: addr(1), Data: "http://" + addr(4), kill: kill})
+		p.nodes = append(p.nodes, node{Node: name, SIP: addr(0), SIPS: addr(1), HTTPS: "https://" + addr(2), Data: "http://" + addr(4), kill: kill})
 	}
 	return p
 }
@@ -72,8 +71,8 @@ func (p *pool) serve(t *testing.T, file string) (kill func()) {
 	return func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
 }
 
-// furnish waits for the pool and creates its users and a room. password returns the password for a user's name; "" means none.
-func (p *pool) furnish(t *testing.T, password func(user string) string) {
+// ready waits for the pool.
+func (p *pool) ready(t *testing.T) {
 	t.Helper()
 	for deadline := time.Now().Add(readyTime); ; time.Sleep(200 * time.Millisecond) {
 		out, err := p.command(p.parley, "user", "get", "--dir", p.dir).CombinedOutput()
@@ -84,6 +83,12 @@ func (p *pool) furnish(t *testing.T, password func(user string) string) {
 			t.Fatalf("the pool is not ready: %v\n%s\n%s", err, out, p.log)
 		}
 	}
+}
+
+// furnish waits for the pool and creates its users and a room. password returns the password for a user's name; "" means none.
+func (p *pool) furnish(t *testing.T, password func(user string) string) {
+	t.Helper()
+	p.ready(t)
 	for _, u := range []string{"alice", "bob"} {
 		args := []string{"user", "new", u}
 		if pw := password(u); pw != "" {
@@ -175,37 +180,4 @@ func TestPassword(t *testing.T) {
 
 	wrong := p.launch(t, "alice", p.nodes[1], "tcp", "-p", "geheim")
 	wrong.Do("wait-error Authentication failed")
-}
-
-// The same with Kerberos tickets of an Active Directory. The node needs only a keytab.
-func TestTicket(t *testing.T) {
-	programs(t)
-	for _, tool := range []string{"samba-tool", "samba", "kinit", "ip"} {
-		if _, err := exec.LookPath(tool); err != nil || os.Getuid() != 0 {
-			why := fmt.Sprintf("an Active Directory needs root and Debian's samba-ad-dc, winbind, krb5-user and iproute2: %v", err)
-			if os.Getenv("CI") == "true" {
-				t.Fatal(why)
-			}
-			t.Skip(why)
-		}
-	}
-	domain, namespace := t.TempDir(), fmt.Sprint("parley-", os.Getpid())
-	t.Cleanup(func() {
-		if out, err := exec.Command("sh", "activedirectory.sh", "stop", domain, namespace).CombinedOutput(); err != nil {
-			t.Errorf("%v\n%s", err, out)
-		}
-	})
-	if out, err := exec.Command("sh", "activedirectory.sh", "start", domain, namespace).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	dir := filepath.Join(t.TempDir(), "pool")
-	p := founded(t, 1, namespace, dir, "kerberos_keytab: "+filepath.Join(domain, "sip.keytab"))
-	if err := os.Symlink(filepath.Join(domain, "krb5.conf"), filepath.Join(dir, "krb5.conf")); err != nil {
-		t.Fatal(err)
-	}
-	p.furnish(t, func(string) string { return "" })
-	alice := p.signIn(t, "alice", p.nodes[0], "tcp", "-a", "krb5", "-p", "Parley-1")
-	bob := p.signIn(t, "bob", p.nodes[0], "tls", "-a", "auto", "-p", "Parley-1")
-	converse(t, p, alice, bob)
-	leave(t, alice, bob)
 }

@@ -85,6 +85,7 @@ type Request struct {
 	Message *flow.Message
 	User    event.Principal // user that the request names
 	Secret  *event.Secret   // of that account; empty if there is none
+	Origin  event.Origin    // of that account
 	Domain  string          // domain of the pool
 	Realm   string          // realm for Digest; valid in a quoted string
 	Now     time.Time
@@ -269,6 +270,9 @@ func (s *Server) checkDigest(f *Flow, r *Request, p *digest.Credentials) Answer 
 		return s.unreadable(r, err)
 	}
 	s.old.answered(f, r, p.Old())
+	if len(hashes.SHA256) == 0 && r.Origin.Directory != "" {
+		return s.inDirectory(f, r)
+	}
 	secret := digest.Secret{Realm: hashes.Realm, SHA256: hashes.SHA256, MD5: hashes.MD5}
 	verdict := s.digest.Verify(&f.Digest, p, &secret, string(r.Message.Method), string(r.Message.URI), r.Now)
 	switch verdict {
@@ -317,6 +321,9 @@ func (s *Server) answerNTLM(f *Flow, r *Request, cred *sipae.Credentials) Answer
 	if err != nil {
 		return s.unreadable(r, err)
 	}
+	if len(hashes.SHA256) == 0 && r.Origin.Directory != "" {
+		return s.inDirectory(f, r)
+	}
 	if len(hashes.NT) == 0 && len(hashes.SHA256) > 0 {
 		s.Logger.Warn("an account has no password for NTLM; set the password again", slog.String("user", string(r.User)))
 		return Answer{Status: 403, Reason: "Forbidden", Cause: "no_ntlm_password", Code: 4008,
@@ -342,6 +349,14 @@ func (s *Server) answerNTLM(f *Flow, r *Request, cred *sipae.Credentials) Answer
 	s.Guard.Right(r.User, f.source(r.User), r.Now)
 	f.associate(a, NTLM, r)
 	return Answer{}
+}
+
+// inDirectory refuses NTLM and Digest for an account whose password only its directory has: the client sends a hash, and a bind needs
+// the password. The refusal tells that the account exists, so it counts as a guess.
+func (s *Server) inDirectory(f *Flow, r *Request) Answer {
+	s.Guard.Wrong(r.User, f.source(r.User), r.Now)
+	return Answer{Status: 403, Reason: "The Directory's Password Does Not Work Here", Cause: "directory_password", Code: 4008, Wrong: true,
+		Text: "The password of the directory does not work with this client. Sign in with Kerberos, or ask an administrator for a password for chat"}
 }
 
 // source returns the origin of a password for the guard.
@@ -371,7 +386,11 @@ func (s *Server) answerKerberos(f *Flow, r *Request, cred *sipae.Credentials) An
 		}
 		return refused("kerberos", err.Error())
 	}
-	if !slices.ContainsFunc(u.Names, func(n string) bool { return event.UserPrincipal(n) == r.User }) {
+	mine := slices.ContainsFunc(u.Names, func(n string) bool { return event.UserPrincipal(n) == r.User })
+	if r.Origin.SID != "" { // a login need not be like its user's address, and may be like somebody else's
+		mine = u.SID == r.Origin.SID
+	}
+	if !mine {
 		return refused("ticket_of_other", "the Kerberos ticket is for "+strings.Join(u.Names, " or ")+", not for this address")
 	}
 	a := sipae.New("Kerberos", s.Tickets.Target(), r.Tag(), u.Keys)

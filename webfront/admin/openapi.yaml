@@ -1897,7 +1897,7 @@ components:
           description: name of the room of a bot's token; its GUID if the room was removed
           type: string
         scheme:
-          description: 'of SIP: digest, ntlm, kerberos or none, and the transport, such as digest/tcp'
+          description: 'of SIP: digest, ntlm, kerberos or none, and the transport, such as digest/tcp. At other doors bind if a directory has checked the password, or kerberos'
           type: string
         since:
           type: string

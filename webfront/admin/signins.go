@@ -16,7 +16,7 @@ import (
 type SignIn struct {
 	ID       string         `json:"id"`
 	Door     event.Door     `json:"door" doc:"page: the chat page, with a password; provider: with OpenID Connect; bot: a token for a room; sip; admin: a token for this API"`
-	Scheme   string         `json:"scheme" doc:"of SIP: digest, ntlm, kerberos or none, and the transport, such as digest/tcp"`
+	Scheme   string         `json:"scheme" doc:"of SIP: digest, ntlm, kerberos or none, and the transport, such as digest/tcp. At other doors bind if a directory has checked the password, or kerberos"`
 	Address  string         `json:"address" doc:"of the client when it signed in; empty if the pool did not record it"`
 	Client   string         `json:"client" doc:"the user agent; of a token for this API the description, if the caller may read administrators"`
 	Endpoint event.Endpoint `json:"endpoint" doc:"that its joins, posts and reads have in the log"`

@@ -65,8 +65,8 @@ type Token struct {
 func (f *Front) issueToken(w http.ResponseWriter, r *http.Request) error {
 	name, password, _ := r.BasicAuth()
 	st := f.cfg.Pool.State()
-	user := userOf(name, st.Domain())
-	if err := f.checkPassword(w, r, st, event.DoorBot, user, password); err != nil {
+	user, scheme, err := f.identify(w, r, st, event.DoorBot, name, password)
+	if err != nil {
 		return err
 	}
 	room, ok := st.Room(event.RoomID(strings.ToLower(r.PathValue("room"))))
@@ -79,7 +79,7 @@ func (f *Front) issueToken(w http.ResponseWriter, r *http.Request) error {
 		}
 		return chat.Refuse(chat.CodeNotFound, "there is no room %q that %s may enter", r.PathValue("room"), user.Address())
 	}
-	t, err := f.begin(r, st, user, &chat.SignIn{Door: event.DoorBot, Room: room.ID})
+	t, err := f.begin(r, st, user, &chat.SignIn{Door: event.DoorBot, Scheme: scheme, Room: room.ID})
 	if err != nil {
 		return err
 	}

@@ -21,6 +21,7 @@ import (
 
 	"parley/internal/base/wait"
 	"parley/internal/doors/admission"
+	"parley/internal/doors/logins"
 	"parley/internal/doors/signins"
 	"parley/internal/written/spans"
 	"parley/log/event"
@@ -63,6 +64,9 @@ type Config struct {
 	// Unchallenged lets clients on this host sign in without a password. It is for the sandbox.
 	Unchallenged bool
 	Provider     *provider.Provider // another service through which users can sign in; nil: there is none
+	// Tickets checks the token of HTTP Negotiate. It returns nothing for one without a Kerberos ticket, and errors that are for
+	// users. nil: no tickets are taken.
+	Tickets func(token []byte) (*logins.Ticket, error)
 	// CreateAccounts creates an account for a user of the pool's domain who signs in through the provider and has none.
 	CreateAccounts bool
 	Files          *files.Service // nil: users cannot share files
@@ -89,6 +93,10 @@ type Front struct {
 	beat     time.Duration                 // heartbeat, but for tests
 	advanced atomic.Pointer[chan struct{}] // closed by the next run of events
 
+	directories logins.Directories
+	binds       chan struct{} // has an element for each password that a directory checks
+	guessing    locks         // by account and source
+
 	mu      sync.Mutex
 	devices map[key]*device
 	idle    map[*device]struct{}    // those without a stream
@@ -102,6 +110,7 @@ func New(c Config) *Front {
 		c.Metrics = NewMetrics()
 	}
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State), beat: heartbeat,
+		directories: logins.Directories{Vault: c.Vault}, binds: make(chan struct{}, maxBinds),
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
 	f.advanced.Store(new(make(chan struct{})))
 	mux := &routes{ServeMux: http.NewServeMux()}
@@ -134,7 +143,13 @@ func New(c Config) *Front {
 	}
 	f.botRoutes(mux)
 	f.providerRoutes(mux)
-	mux.HandleFunc("POST "+Prefix+"/session", f.signIn)
+	for path, signIn := range map[string]func(http.ResponseWriter, *http.Request) error{"/session": f.signIn, "/session/kerberos": f.negotiate} {
+		mux.HandleFunc("POST "+Prefix+path, func(w http.ResponseWriter, r *http.Request) {
+			if err := signIn(w, r); err != nil {
+				f.fail(w, r, err)
+			}
+		})
+	}
 	mux.HandleFunc("GET "+Prefix+"/session", f.offer)
 	f.routes = mux.patterns
 	mux.HandleFunc(Prefix+"/", func(w http.ResponseWriter, r *http.Request) {

@@ -8,7 +8,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
-	"log/slog"
 	"net"
 	"net/http"
 	"strconv"
@@ -19,7 +18,6 @@ import (
 	"parley/internal/doors/signins"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/passwords"
 	"parley/webfront/answer"
 )
 
@@ -94,6 +92,8 @@ type Offer struct {
 	Me     *Me    `json:"me,omitempty"` // the browser has signed in
 	// Users can sign in without a password. Only clients on the sandbox's own host are told.
 	Users []Person `json:"users,omitempty"`
+	// Kerberos says that a browser can sign in with its ticket.
+	Kerberos bool `json:"kerberos,omitempty"`
 	// Provider is the name of another service through which users can sign in.
 	Provider string `json:"provider,omitempty"`
 	Said     string `json:"said,omitempty"` // why the last sign-in through the provider failed
@@ -110,7 +110,7 @@ type OtherPool struct {
 
 func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	st := f.cfg.Pool.State()
-	o := Offer{Domain: st.Domain(), Said: said(w, r), PublicURL: f.cfg.PublicURL, Pools: f.cfg.OtherPools}
+	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: said(w, r), PublicURL: f.cfg.PublicURL, Pools: f.cfg.OtherPools}
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}
@@ -162,35 +162,17 @@ type Credentials struct {
 	Password string `json:"password"`
 }
 
-// userOf returns the user for a typed name: an address, a name without a domain, or DOMAIN\name.
-func userOf(typed, domain string) event.Principal {
-	name := strings.TrimSpace(typed)
-	if i := strings.LastIndexByte(name, '\\'); i >= 0 {
-		name = name[i+1:]
-	}
-	if name != "" && !strings.Contains(name, "@") {
-		name += "@" + domain
-	}
-	return event.UserPrincipal(name)
-}
-
-func (f *Front) signIn(w http.ResponseWriter, r *http.Request) {
-	if err := f.trySignIn(w, r); err != nil {
-		f.fail(w, r, err)
-	}
-}
-
-func (f *Front) trySignIn(w http.ResponseWriter, r *http.Request) error {
+func (f *Front) signIn(w http.ResponseWriter, r *http.Request) error {
 	var in Credentials
 	if err := answer.Read(r, &in); err != nil {
 		return err
 	}
 	st := f.cfg.Pool.State()
-	user := userOf(in.Address, st.Domain())
-	if err := f.checkPassword(w, r, st, event.DoorPage, user, in.Password); err != nil {
+	user, scheme, err := f.identify(w, r, st, event.DoorPage, in.Address, in.Password)
+	if err != nil {
 		return err
 	}
-	if err := f.start(w, r, st, user, &chat.SignIn{Door: event.DoorPage}); err != nil {
+	if err := f.start(w, r, st, user, &chat.SignIn{Door: event.DoorPage, Scheme: scheme}); err != nil {
 		return err
 	}
 	return answer.JSON(w, http.StatusOK, meOf(f.cfg.Pool.State(), user))
@@ -251,35 +233,6 @@ func (f *Front) begin(r *http.Request, st *chat.State, user event.Principal, in 
 func breaks(err error, rule string) bool {
 	var ref *chat.Refusal
 	return errors.As(err, &ref) && ref.Rule == rule
-}
-
-// checkPassword returns nil if the password is the user's, or if the client needs none.
-func (f *Front) checkPassword(w http.ResponseWriter, r *http.Request, st *chat.State, door event.Door, user event.Principal, password string) error {
-	if f.unchallenged(r) && password == "" {
-		return nil
-	}
-	name, loopback := host(r)
-	source, now := passwords.Source(name, loopback, user), time.Now()
-	if pause := f.cfg.Guard.Pause(user, source, now); pause > 0 {
-		seconds := strconv.Itoa(int((pause + time.Second - 1) / time.Second))
-		w.Header().Set("Retry-After", seconds)
-		f.cfg.SignIns.Refused(door, event.CausePaused, user, r.RemoteAddr)
-		return chat.Refuse(answer.CodeTooMany, "too many wrong passwords: try again in %s s", seconds)
-	}
-	account, _ := st.User(user)
-	hashes, err := f.cfg.Vault.Open(user, &account.Secret)
-	if err != nil {
-		f.cfg.Logger.Error("a password cannot be checked", slog.String("user", string(user)), slog.String("error", err.Error()))
-		return chat.Refuse(chat.CodeUnavailable, "this server cannot check passwords: ask an administrator")
-	}
-	if !hashes.Match(user, password) {
-		f.cfg.Guard.Wrong(user, source, now)
-		f.cfg.SignIns.Refused(door, event.CauseWrong, user, r.RemoteAddr)
-		// The same answer whether the address or the password is wrong.
-		return &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the address or the password is wrong"}
-	}
-	f.cfg.Guard.Right(user, source, now)
-	return nil
 }
 
 // endSignIn ends the sign-in of a request on all nodes, with its streams and its sessions in rooms.

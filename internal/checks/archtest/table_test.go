@@ -89,6 +89,7 @@ var table = []row{
 	{pkg: "internal/doors/httpd", may: []string{"internal/doors/admission", "projections/chat", "webfront/answer"}},
 	{pkg: "internal/doors/proxies"},
 	{pkg: "internal/doors/delivery"},
+	{pkg: "internal/doors/logins", may: []string{"internal/base/ldapconn", "projections/chat", "projections/chat/passwords", "log/event"}},
 	{pkg: "internal/doors/signins", may: []string{"projections/chat", "log/event"}},
 	{pkg: "internal/written/words", pure: true, libs: []string{bleve, norm, "github.com/blevesearch/segment"}},
 	{pkg: "internal/written/spans", pure: true, libs: []string{norm}, may: []string{"log/event"}},
@@ -196,7 +197,7 @@ var table = []row{
 	{pkg: "compliance/*", may: []string{"compliance", "compliance/render", "log/event"},
 		never: []ban{noRaft, noSIP, noWeb, {pebble, "its output is a pure function of what the feed hands it"}}},
 
-	{pkg: "webfront/*", may: []string{"internal/doors/admission", "internal/doors/httpd", "internal/postings", "webfront/internal/hub", "internal/written", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/written/words", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/directory/dn", "internal/base/ldapconn", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
+	{pkg: "webfront/*", may: []string{"internal/base/ldapconn", "internal/doors/logins", "internal/doors/admission", "internal/doors/httpd", "internal/postings", "webfront/internal/hub", "internal/written", "internal/written/spans", "internal/erasure/traces", "internal/written/rtf", "internal/written/words", "internal/doors/gate", "internal/doors/signins", "log/wire", "log/blobs", "projections/files", "projections/mentions", "webfront/files", "webfront/files/preview", "webfront/files/s3", "webfront/provider", "webfront/answer", "webfront/dump", "webfront/past", "webfront/transfer", "webfront/objects", "projections", "projections/chat", "projections/chat/named", "projections/chat/directory", "projections/chat/passwords", "projections/chat/directory/bulk", "projections/chat/directory/dn", "internal/base/ldapconn", "projections/chat/policy", "projections/chat/roles", "projections/chat/registry", "projections/chat/match", "projections/chat/holds", "projections/history", "projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search", "log/event"},
 		never: []ban{noRaft, noSIP, {pebble, "pages read projections, not rows"}}},
 	{pkg: "webfront/internal/hub", may: []string{"internal/doors/delivery", "internal/written/spans", "log/event", "projections/chat", "projections/notices"},
 		never: []ban{noRaft, noSIP, {"encoding/json", "listeners encode, each on its own goroutine"}}},

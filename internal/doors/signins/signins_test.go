@@ -79,11 +79,11 @@ func TestWaitingSourcesAreLogged(t *testing.T) {
 func TestFlood(t *testing.T) {
 	p, r := newPool(t, 500)
 	doors := []event.Door{event.DoorPage, event.DoorProvider, event.DoorBot, event.DoorSIP, event.DoorAdmin}
-	causes := []event.Cause{event.CauseWrong, event.CausePaused, event.CauseNotEnabled, event.CauseUnverified, event.CauseOtherSubject}
+	causes := []event.Cause{event.CauseWrong, event.CausePaused, event.CauseNotEnabled, event.CauseUnverified, event.CauseOtherSubject, event.CauseDirectory, event.CauseUnchecked}
 	now, n := time.Now(), 0
 	for range 600 {
 		for range 100 {
-			r.Refused(doors[n%5], causes[n/5%5], name(n%997), fmt.Sprintf("10.0.%d.%d:5060", n/256%256, n%256))
+			r.Refused(doors[n%5], causes[n/5%len(causes)], name(n%997), fmt.Sprintf("10.0.%d.%d:5060", n/256%256, n%256))
 			n++
 		}
 		now = now.Add(time.Second)

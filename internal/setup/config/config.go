@@ -33,6 +33,9 @@ type Config struct {
 	// Address of the chat page as users see it, such as https://chat.contoso.test. SIP clients and the OpenID Connect service are
 	// sent there. Set it behind a proxy or load balancer. Empty: the address under which this node is reached.
 	PublicURL string `koanf:"public_url"`
+	// Keytab with the key of the service HTTP/HOST for each name under which users open the chat page, so that their browsers sign in
+	// with Kerberos tickets. It is read again when it changes. Empty: the page asks for no ticket.
+	NegotiateKeytab string `koanf:"negotiate_keytab"`
 	// Addresses or networks of proxies and load balancers, such as 10.0.0.5 or 10.0.0.0/28. They are believed when they name the
 	// client's address, in X-Forwarded-For, in Forwarded or with the PROXY protocol. Nobody else is.
 	TrustedProxies []string `koanf:"trusted_proxies"`

@@ -179,7 +179,7 @@ func (c *Config) resolve(dir string) error {
 	if err != nil {
 		return fmt.Errorf("resolve %s: %w", dir, err)
 	}
-	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile}
+	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab, &c.NegotiateKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile}
 	paths = slices.Concat(paths, c.Files.S3.paths(), c.Backup.S3.paths(), []*string{&c.Backup.PassphraseFile})
 	if c.Backup.S3.Endpoint == "" {
 		paths = append(paths, &c.Backup.Dir)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/log/event"
+	"parley/sipfront/kerberos"
 )
 
 // AdminAPI returns the address at which administrators reach this node.
@@ -59,6 +60,11 @@ func (c *Config) checkNetwork(k *checker) {
 		k.add("listen.admin", "the other nodes call this one at listen.https; set that too")
 	}
 	k.pageURL("public_url", c.PublicURL)
+	if c.NegotiateKeytab != "" {
+		if _, err := kerberos.LoadHTTP(c.NegotiateKeytab); err != nil {
+			k.add("negotiate_keytab", "%v", err)
+		}
+	}
 	for i, text := range c.TrustedProxies {
 		if _, err := parseNetwork(text); err != nil {
 			k.add(fmt.Sprintf("trusted_proxies[%d]", i), "%v", err)

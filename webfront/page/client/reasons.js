@@ -12,6 +12,7 @@ import { say } from "./words.js";
 const known = () => {
   const left = say("You are no longer in this room.");
   const places = say("You may not create rooms in this category.");
+  const change = say("Your password has expired. Change it on your computer first.");
   return {
     R1: left,
     R2: places,
@@ -35,6 +36,11 @@ const known = () => {
     "nobody has this name": say("Nobody has this name."),
     "sign in first": say("You have been signed out."),
     "the address or the password is wrong": say("The address or the password is wrong."),
+    "the directory says that the account is locked": say("Your account is locked. Try again later, or ask an administrator."),
+    "the directory says that the password has expired": change,
+    "the directory says that the password must be changed first": change,
+    "the password cannot be checked, because the directory does not answer: try again later":
+      say("Your password cannot be checked, because the directory does not answer. Try again later."),
     "there is no such file": say("This file no longer exists."),
     "there is no such room": say("There is no such room."),
   };

@@ -2,11 +2,12 @@
 
 import { ask, Refusal } from "./api.js";
 import { el, fill } from "./dom.js";
+import { byTicket } from "./kerberos.js";
 import { otherPools } from "./pools.js";
 import { say } from "./words.js";
 
 /** @typedef {{domain: string, me?: import("./api.js").Me, users?: import("./api.js").Person[],
- *   provider?: string, said?: string, public_url?: string, other_pools?: import("./pools.js").Pool[]}} Offer */
+ *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, other_pools?: import("./pools.js").Pool[]}} Offer */
 
 /**
  * offer asks who has signed in here, and how one can sign in. It tries until the server answers.
@@ -27,9 +28,10 @@ export async function offer() {
  * signIn shows the form and returns when a user has signed in.
  * @param {Offer} offer
  * @param {string} [why] shown above the form
+ * @param {boolean} [unasked] a Kerberos ticket is tried first, and the form is shown only if that fails or takes long
  * @returns {Promise<import("./api.js").Me>}
  */
-export function signIn(offer, why = "") {
+export function signIn(offer, why = "", unasked = false) {
   return new Promise((done) => {
     const said = el("p", { role: "alert", class: "said" }, offer.said || why);
     const address = el("input", { id: "address", name: "address", autocomplete: "username", autocapitalize: "none", spellcheck: "false", required: true,
@@ -56,9 +58,29 @@ export function signIn(offer, why = "") {
       say("Sign in with {0}", offer.provider));
     const others = (offer.users ?? []).map((u) =>
       el("button", { type: "button", onclick: () => attempt(u.address, "") }, u.name));
-    fill(document.body, el("main", { class: "signin" }, el("h1", {}, "parley"), said, elsewhere, form, otherPools(offer.other_pools),
-      others.length > 0 && el("section", { "aria-label": say("Try it out") }, el("p", {}, say("This is a sandbox. Sign in without a password as:")),
-        el("div", { class: "choices" }, ...others))));
-    address.focus();
+    /** @param {string} none what is said if the browser has no ticket */
+    const ticket = async (none) => {
+      const got = await byTicket();
+      if (typeof got === "string") {
+        fill(said, got || none);
+      } else {
+        done(got);
+      }
+      return typeof got !== "string";
+    };
+    const computer = offer.kerberos && el("button", { type: "button", onclick: () => ticket(say("This browser cannot sign you in by itself. Use your password.")) },
+      say("Sign in as the user of this computer"));
+    const show = () => {
+      fill(document.body, el("main", { class: "signin" }, el("h1", {}, "parley"), said, computer, elsewhere, form, otherPools(offer.other_pools),
+        others.length > 0 && el("section", { "aria-label": say("Try it out") }, el("p", {}, say("This is a sandbox. Sign in without a password as:")),
+          el("div", { class: "choices" }, ...others))));
+      address.focus();
+    };
+    if (offer.kerberos && unasked) {
+      // Away from the office a browser can look for a controller for a long time.
+      Promise.race([ticket(offer.said ?? ""), new Promise((late) => setTimeout(late, 3000))]).then((signedIn) => signedIn || show());
+    } else {
+      show();
+    }
   });
 }

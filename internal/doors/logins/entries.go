@@ -1,0 +1,57 @@
+package logins
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/go-ldap/ldap/v3"
+
+	"parley/internal/base/ldapconn"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// maxEntries is how many entries with one login are looked at.
+const maxEntries = 10
+
+// search returns entries with their ids.
+func search(c *ldapconn.Conn, base string, scope int, filter string) ([]*ldap.Entry, error) {
+	found, err := c.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, Filter: filter, SizeLimit: maxEntries, EnforceSizeLimit: true,
+		Attributes: []string{"objectGUID", "objectSid", "entryUUID", "ipaUniqueID", "nsUniqueId"}})
+	if err != nil {
+		return nil, c.Explain(err)
+	}
+	return found.Entries, nil
+}
+
+func accountOf(st *chat.State, e *ldap.Entry) (event.Principal, bool) {
+	if u, ok := st.UserByID(idOf(e)); ok {
+		return u.URI, true
+	}
+	return bySID(st, sidOf(e))
+}
+
+func sidOf(e *ldap.Entry) string { return ldapconn.SID(e.GetEqualFoldRawAttributeValue("objectSid")) }
+
+func idOf(e *ldap.Entry) event.UserID {
+	text := e.GetEqualFoldAttributeValue
+	id := cmp.Or(ldapconn.GUID(e.GetEqualFoldRawAttributeValue("objectGUID")), text("entryUUID"), text("ipaUniqueID"), text("nsUniqueId"))
+	if h := strings.ReplaceAll(strings.ToLower(id), "-", ""); len(h) == 32 {
+		return event.UserID(h[:8] + "-" + h[8:12] + "-" + h[12:16] + "-" + h[16:20] + "-" + h[20:])
+	}
+	return ""
+}
+
+// idFilter finds an id in each of its forms.
+func idFilter(id event.UserID) string {
+	h := strings.ReplaceAll(string(id), "-", "")
+	if !event.IsGUID(string(id)) {
+		return "(!(objectClass=*))"
+	}
+	raw := ""
+	for _, i := range []int{3, 2, 1, 0, 5, 4, 7, 6, 8, 9, 10, 11, 12, 13, 14, 15} {
+		raw += `\` + h[2*i:2*i+2]
+	}
+	return fmt.Sprintf("(|(objectGUID=%s)(entryUUID=%[2]s)(ipaUniqueID=%[2]s)(nsUniqueId=%s-%s-%s-%s))", raw, id, h[:8], h[8:16], h[16:24], h[24:])
+}

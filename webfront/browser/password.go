@@ -1,0 +1,189 @@
+package browser
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/internal/base/ldapconn"
+	"parley/internal/doors/admission"
+	"parley/internal/doors/logins"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
+	"parley/webfront/answer"
+)
+
+const (
+	maxBinds   = 16               // passwords that a node has directories check at a time
+	bindWithin = 15 * time.Second // with the wait for a turn; the page gives up after 20
+)
+
+var (
+	// errWrong is the same answer whether the address or the password is wrong.
+	errWrong       = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the address or the password is wrong"}
+	errNoDirectory = &chat.Refusal{Code: chat.CodeUnavailable, Text: "the password cannot be checked, because the directory does not answer: try again later"}
+)
+
+// userOf returns the user for a typed name: an address, a name without a domain, or DOMAIN\name.
+func userOf(typed, domain string) event.Principal {
+	name := strings.TrimSpace(typed)
+	if i := strings.LastIndexByte(name, '\\'); i >= 0 {
+		name = name[i+1:]
+	}
+	if name != "" && !strings.Contains(name, "@") {
+		name += "@" + domain
+	}
+	return event.UserPrincipal(name)
+}
+
+// guess is the check of one password.
+type guess struct {
+	*Front
+	w        http.ResponseWriter
+	r        *http.Request
+	st       *chat.State
+	door     event.Door
+	password string
+
+	user   event.Principal // as far as it is known
+	scheme string          // for the log; empty: the pool's own password
+}
+
+// identify returns the user for a typed name if the password is theirs, or if the client needs none, and the scheme for the log.
+func (f *Front) identify(w http.ResponseWriter, r *http.Request, st *chat.State, door event.Door, typed, password string) (event.Principal, string, error) {
+	g := &guess{Front: f, w: w, r: r, st: st, door: door, password: password, user: userOf(typed, st.Domain())}
+	err := g.check(typed)
+	return g.user, g.scheme, err
+}
+
+func (g *guess) check(typed string) error {
+	if g.unchallenged(g.r) && g.password == "" {
+		return nil
+	}
+	if err := g.paused(); err != nil {
+		return err
+	}
+	_, known := g.st.User(g.user)
+	if g.password == "" || !logins.Any(g.st) || known && !logins.Keeps(g.st, g.user) {
+		return g.judge(g.ownPassword())
+	}
+	// DOMAIN\name is a login, also where another person has the name in their address.
+	isLogin := !known || strings.Contains(typed, `\`)
+	if !isLogin && g.ownPassword() == nil { // it need not wait for a directory that is slow
+		return g.judge(nil)
+	}
+	return g.askDirectory(typed, isLogin)
+}
+
+// askDirectory finds the user of a login, and has the password checked. That takes time, so it looks for a pause again after each
+// wait: guesses that are sent together must not all pass before the first one is counted.
+func (g *guess) askDirectory(typed string, isLogin bool) error {
+	if err := g.wait(g.r, admission.SignIn, 4); err != nil { // it costs a handshake of TLS
+		return err
+	}
+	// The directory counts a wrong password also if the client has gone, so the guard must learn of it too.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(g.r.Context()), bindWithin)
+	defer cancel()
+	select {
+	case g.binds <- struct{}{}:
+		defer func() { <-g.binds }()
+	case <-ctx.Done():
+		return g.judge(errors.New("too many sign-ins wait for the directory"))
+	}
+	if err := g.paused(); err != nil {
+		return err
+	}
+	if isLogin {
+		switch user, err := g.directories.Account(ctx, g.st, typed); {
+		case err == nil:
+			g.user = user
+		case !errors.Is(err, logins.ErrWrong) && g.ownPassword() != nil:
+			return g.judge(err)
+		}
+	}
+	defer g.guessing.lock(string(g.user) + " " + g.source())()
+	if err := g.paused(); err != nil {
+		return err
+	}
+	if g.ownPassword() == nil {
+		return g.judge(nil)
+	}
+	g.scheme = "bind"
+	return g.judge(g.directories.Check(ctx, g.st, g.user, g.password))
+}
+
+func (g *guess) source() string {
+	name, loopback := host(g.r)
+	return passwords.Source(name, loopback, g.user)
+}
+
+// paused refuses a password unseen after too many wrong ones.
+func (g *guess) paused() error {
+	pause := g.cfg.Guard.Pause(g.user, g.source(), time.Now())
+	if pause <= 0 {
+		return nil
+	}
+	seconds := strconv.Itoa(int((pause + time.Second - 1) / time.Second))
+	g.w.Header().Set("Retry-After", seconds)
+	g.cfg.SignIns.Refused(g.door, event.CausePaused, g.user, g.r.RemoteAddr)
+	return chat.Refuse(answer.CodeTooMany, "too many wrong passwords: try again in %s s", seconds)
+}
+
+// ownPassword returns nil if the password is the one that the pool has for the user.
+func (g *guess) ownPassword() error {
+	account, _ := g.st.User(g.user)
+	hashes, err := g.cfg.Vault.Open(g.user, &account.Secret)
+	if err != nil {
+		g.cfg.Logger.Error("a password cannot be checked", slog.String("user", string(g.user)), slog.String("error", err.Error()))
+		return chat.Refuse(chat.CodeUnavailable, "this server cannot check passwords: ask an administrator")
+	}
+	if !hashes.Match(g.user, g.password) {
+		return logins.ErrWrong
+	}
+	return nil
+}
+
+// judge counts and records the result of a check, and returns what the client is told.
+func (g *guess) judge(result error) error {
+	var account *ldapconn.AccountError
+	cause, told, counts := event.CauseWrong, errWrong, true
+	switch {
+	case result == nil:
+		g.cfg.Guard.Right(g.user, g.source(), time.Now())
+		return nil
+	case errors.As(result, new(*chat.Refusal)):
+		return result
+	case errors.Is(result, logins.ErrWrong):
+	case errors.As(result, &account):
+		cause, told = event.CauseDirectory, chat.Refuse(chat.CodeForbidden, "the directory says that %s", account.Reason)
+	case errors.Is(result, logins.ErrElsewhere):
+		cause, told = event.CauseUnchecked, chat.Refuse(chat.CodeForbidden, "%v: ask an administrator", result)
+	default:
+		g.cfg.Logger.Warn("a directory cannot check a password", slog.String("error", result.Error()))
+		u, _ := g.st.User(g.user)
+		// It is no wrong password, unless the pool has one of its own, which could else be guessed at leisure.
+		cause, told, counts = event.CauseUnchecked, errNoDirectory, len(u.Secret.Sealed)+len(u.Secret.HA1SHA256) > 0
+	}
+	if counts {
+		g.cfg.Guard.Wrong(g.user, g.source(), time.Now())
+	}
+	g.cfg.SignIns.Refused(g.door, cause, g.user, g.r.RemoteAddr)
+	return told
+}
+
+// locks has a lock for each key.
+type locks struct{ held sync.Map }
+
+func (l *locks) lock(key string) (unlock func()) {
+	mine := make(chan struct{})
+	for other, held := l.held.LoadOrStore(key, mine); held; other, held = l.held.LoadOrStore(key, mine) {
+		<-other.(chan struct{})
+	}
+	return func() { l.held.Delete(key); close(mine) }
+}
