@@ -171,6 +171,9 @@ func newMarked(t *testing.T) *marked {
 	node(&chat.RecordRefusedSignIns{First: 1, Last: 2, Attempts: []event.Attempts{{User: mallory, Door: event.DoorPage, Cause: event.CauseWrong, Address: x(), Count: 1}}})
 
 	admin(&chat.ChangeUser{User: mallory, Info: user(), Secret: secret()})
+	admin(&chat.CreateUser{User: "sip:trent@contoso.test", Info: user()})
+	admin(&chat.ChangeUser{User: "sip:trent@contoso.test", To: "sip:walter@contoso.test", Info: user()})
+	admin(&chat.ImportFormerAddresses{List: []event.FormerAddressImported{{User: "sip:oscar@contoso.test", Until: 1, DisplayName: x()}}})
 	admin(&chat.ChangeCategory{ID: other, Info: category()})
 	admin(&chat.RemoveRoom{ID: admin(&chat.CreateRoom{Info: room()}).Room})
 	addIn := admin(&chat.CreateAddIn{Info: event.AddInInfo{Name: x(), URL: "https://" + x()}}).AddIn

@@ -176,8 +176,8 @@ func TestVerbsAreTheAPI(t *testing.T) {
 		}
 		if c, ok := d.Paths[path][method].RequestBody.Content["application/json"]; ok {
 			for name := range d.resolve(c.Schema).Properties {
-				// A new object has no revision, and an object with an identity keeps it.
-				if !u.fields[name] && (name != "revision" || method != "post") && (name != "identity" && name != "user" || method != "patch") {
+				// A new object has no revision and no new address, and an object with an identity keeps it.
+				if !u.fields[name] && (name != "revision" && name != "address" || method != "post") && (name != "identity" && name != "user" || method != "patch") {
 					t.Errorf("%s: no verb gives the field %s", route, name)
 				}
 			}
