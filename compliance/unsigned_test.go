@@ -109,6 +109,14 @@ func TestUnsigned(t *testing.T) {
 		{"chain", "another, which this format does not show", inCSV, key, func(u unsigned) { u.Chain[0]++ }, func(r *proof.Report) bool { return r.Said.Adapter == "csv" }},
 		{"case.rooms", "all", inCSV, key, func(u unsigned) { u.Case.Rooms = nil }, nil},
 		{"case.people", "fewer", inCSV, key, func(u unsigned) { u.Case.People = u.Case.People[:1] }, nil},
+		{"case.during.address", "only one of the people", inCSV, key, func(u unsigned) { u.Case.During = event.Tenures{{Address: u.Case.People[0]}} }, nil},
+		{"case.during.from", "after its messages", inCSV, key, func(u unsigned) {
+			u.Case.During = event.Tenures{{Address: u.Case.People[0], From: u.Case.Until + 1}, {Address: u.Case.People[1]}}
+		}, nil},
+		{"case.during.to", "before its messages", inCSV, key, func(u unsigned) {
+			u.Case.During = event.Tenures{{Address: u.Case.People[0], To: 1}, {Address: u.Case.People[1]}}
+		}, nil},
+		{"case.by_posting", "claimed", inJSON, key, func(u unsigned) { u.Case.ByPosting = true }, func(r *proof.Report) bool { return r.Case.ByPosting }},
 		{"case.since", "earlier", inCSV, key, func(u unsigned) { u.Case.Since -= 1e9 }, nil},
 		{"case.until", "later", inCSV, key, func(u unsigned) { u.Case.Until += 1e10 }, nil},
 		{"case.options", "the file is guarded, and says so", inCSV, key, func(u unsigned) { u.Case.Options = map[string]string{"guard": "true"} },

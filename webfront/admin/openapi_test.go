@@ -218,7 +218,7 @@ func TestRoutesAreDescribed(t *testing.T) {
 		for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map {
 			t = t.Elem()
 		}
-		if t.Kind() != reflect.Struct || seen[t.String()] || t == reflect.TypeFor[objects.Who]() {
+		if t.Kind() != reflect.Struct || seen[t.String()] || t == reflect.TypeFor[objects.Who]() || t == reflect.TypeFor[time.Time]() {
 			return
 		}
 		seen[t.String()] = true
