@@ -236,7 +236,9 @@ func measured(t *testing.T, root, ops string) {
 			t.Errorf("%s: %d metrics", file, len(found))
 		}
 		for _, m := range found {
-			named[m] = file
+			if !strings.HasPrefix(m, "parley_directory_") { // only a pool with a directory has these
+				named[m] = file
+			}
 		}
 	}
 	for begin := time.Now(); ; time.Sleep(100 * time.Millisecond) { // some appear when the node has heard from the others

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"parley/log/event"
+	"parley/projections/chat"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 	"parley/webfront/admin"
@@ -157,11 +159,16 @@ func (v *visitor) adminWalls(silent func(route, answer string)) (offered []strin
 		}
 	}
 	for name, value := range map[string]string{"{add_in}": "walls", "{unit}": "OU=walls,DC=contoso,DC=test", "{hold}": "walls", "{endpoint}": "chat@" + doorsDomain, "{admin}": "boss",
-		"{scope}": "global", "{token}": v.tokenID} {
+		"{scope}": "global", "{token}": v.tokenID, "{directory}": "walls"} {
 		v.names[name] = value
 	}
 	v.must(`POST /add-ins {"name":"{add_in}","url":"https://contoso.test/"}`, `POST /units {"name":"{unit}"}`, `POST /endpoints {"sip_address":"sip:{endpoint}"}`,
 		`PUT /holds/{hold} {"rooms":["vault"]}`)
+	directory := &chat.SetDirectory{Directory: "walls", Secret: event.Secret{Sealed: make([]byte, 32)}, // its route would ask the server
+		Info: event.DirectoryInfo{URL: "ldaps://ldap.contoso.test", BindDN: "CN=walls", Base: "DC=contoso,DC=test"}}
+	if _, err := v.node.Do(v.t.Context(), chat.Request{Origin: chat.Origin{By: "admin:boss", Trusted: true}, Command: directory}); err != nil {
+		v.t.Fatal(err)
+	}
 	for entry := range strings.SplitSeq(adminWalls, ";") {
 		words := strings.Fields(entry)
 		for _, method := range words[1:] {

@@ -17,15 +17,10 @@ import (
 // User is an account in the API, without its password.
 type User struct {
 	User                 event.Principal   `json:"user"`
-	ID                   event.UserID      `json:"id" doc:"stays when the address changes; that of the directory, if the account is from one"`
-	FormerAddresses      []event.Principal `json:"former_addresses,omitempty" doc:"of this person, the earliest first"`
-	EarlierOwners        []event.Principal `json:"earlier_owners,omitempty" doc:"other people who have had this address"`
 	DisplayName          string            `json:"display_name"`
 	Email                string            `json:"email"`
 	EnablePersistentChat bool              `json:"enable_persistent_chat" doc:"setting of the account; a policy may still forbid persistent chat"`
 	MayChat              bool              `json:"may_chat" doc:"may use persistent chat, according to the account and the policy that applies"`
-	Directory            string            `json:"directory,omitempty" doc:"LDAP directory that keeps the account up to date"`
-	DisabledInDirectory  bool              `json:"disabled_in_directory,omitempty" doc:"it is disabled there, or gone"`
 	Policy               event.Scope       `json:"policy" doc:"policy that is granted to the user; empty: none"`
 	PasswordSet          bool              `json:"password_set"`
 	OIDCIssuer           string            `json:"oidc_issuer,omitempty" doc:"OpenID Connect service to whose user the account is bound"`
@@ -38,6 +33,11 @@ type User struct {
 	MemberOf             []Who             `json:"member_of" doc:"groups, directly"`
 	DistinguishedName    string            `json:"distinguished_name"`
 	Revision             event.Offset      `json:"revision"`
+	ID                   event.UserID      `json:"id" doc:"stays when the address changes; that of the directory, if the account is from one"`
+	FormerAddresses      []event.Principal `json:"former_addresses,omitempty" doc:"of this person, the earliest first"`
+	EarlierOwners        []event.Principal `json:"earlier_owners,omitempty" doc:"other people who have had this address"`
+	Directory            string            `json:"directory,omitempty" doc:"LDAP directory that keeps the account up to date"`
+	DisabledInDirectory  bool              `json:"disabled_in_directory,omitempty" doc:"it is disabled there, or gone"`
 }
 
 // UserChange is the body of POST and PATCH. Missing fields stay as they are. A new account is enabled by default, and
