@@ -17,6 +17,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
+	"parley/projections/history"
 	"parley/webfront/answer"
 	"parley/webfront/objects"
 )
@@ -487,6 +488,9 @@ func (a *API) restartMember(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) rebuildProjection(w http.ResponseWriter, r *http.Request) error {
 	name := r.PathValue("projection")
+	if name == history.OrderName { // a projection of its own in 0.2
+		name = history.Name
+	}
 	find := func() int {
 		return slices.IndexFunc(a.Pool.Projections(), func(p ProjectionStatus) bool { return p.Projection == name })
 	}
