@@ -12,7 +12,6 @@ import (
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat/named"
-	"parley/projections/chat/people"
 )
 
 // Source is the part of *log.Log that this package needs.
@@ -184,7 +183,7 @@ func (x *Index) Names(ctx context.Context, log Source, head event.Offset, of ...
 		spellings = append(spellings, names.Spellings(name)...)
 	}
 	err = x.Find(1, head, All{anyOf(spellings, nameKey)}, All{Kinds(named.Moves()...)}).Each(ctx, log, func(e *event.Envelope) error { names.Learn(e); return nil })
-	if kinds := people.Kinds(); err == nil && slices.ContainsFunc(of, names.Moved) {
+	if kinds := named.MovingKinds(); err == nil && slices.ContainsFunc(of, names.Moved) {
 		err = x.Find(1, head, All{Kinds(kinds...)}).Each(ctx, log, func(e *event.Envelope) error {
 			if slices.Contains(kinds, e.Kind()) {
 				names.Follow(e)

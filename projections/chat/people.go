@@ -6,8 +6,8 @@ import (
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/directory/plan"
-	"parley/projections/chat/people"
 	"parley/projections/chat/table"
+	"parley/projections/internal/people"
 )
 
 // A person is not an address. The tables of the state go by the present address, and a rename moves their rows. Events and

@@ -13,9 +13,9 @@ import (
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/passwords"
-	"parley/projections/chat/people"
 	"parley/projections/chat/registry"
 	"parley/projections/chat/roles"
+	"parley/projections/internal/people"
 )
 
 // human is what a test knows of a person. All that the person was given has the person's name.

@@ -9,10 +9,10 @@ import (
 	"parley/projections/chat/invites"
 	"parley/projections/chat/keys"
 	"parley/projections/chat/memory"
-	"parley/projections/chat/people"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/registry"
 	"parley/projections/chat/table"
+	"parley/projections/internal/people"
 )
 
 // State is the state of the pool's rooms, users and configuration at an offset of the log. It is a copy-on-write value:

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/projections/chat/people"
+	"parley/projections/internal/people"
 )
 
 // meant returns the people whom an author of the hold stands for. An address that the pool did not know then stands for its

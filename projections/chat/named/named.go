@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/projections/chat/people"
+	"parley/projections/internal/people"
 )
 
 // Errors of Names.

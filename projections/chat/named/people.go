@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/projections/chat/people"
+	"parley/projections/internal/people"
 )
 
 // Most people keep their address for good, so Learn is enough to find them. For the others, Names must follow all accounts.
@@ -107,3 +107,6 @@ func (n *Names) principals(name string) []event.Principal {
 	}
 	return []event.Principal{event.UserPrincipal(name + "@" + n.domain), event.Principal("admin:" + name)}
 }
+
+// MovingKinds returns the kinds of events that tell who had which address.
+func MovingKinds() []event.Kind { return people.Kinds() }

@@ -8,7 +8,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/people"
+	"parley/projections/internal/people"
 )
 
 // Plan is a directory with planned changes. It is used for one decision. Other goroutines may read its Directory

@@ -7,7 +7,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/people"
+	"parley/projections/internal/people"
 )
 
 // renamed is a directory as it is after the renames of a plan. They come before all other changes, so the rest of the plan
