@@ -331,6 +331,17 @@ func (c *Client) Stream(ctx context.Context, r Request, line func([]byte) error)
 	})
 }
 
+// Download sends the request and copies the answer, which is a file, to w.
+func (c *Client) Download(ctx context.Context, r Request, w io.Writer) error {
+	return c.try(ctx, c.slow, r, func(resp *http.Response) error {
+		_, err := io.Copy(w, resp.Body)
+		if _, local := errors.AsType[*os.PathError](err); err != nil && !local && ctx.Err() == nil {
+			return class.Errorf(ErrBroken, "the answer of %s broke off; if the node ended it, its log says why: %w", resp.Request.URL.Host, err)
+		}
+		return err
+	})
+}
+
 func (c *Client) try(ctx context.Context, h *http.Client, r Request, use func(*http.Response) error) error {
 	if c.broken != nil {
 		return c.broken
