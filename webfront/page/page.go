@@ -78,7 +78,20 @@ func load() (all map[string]file, version string) {
 	if err != nil {
 		panic(err) // the files are in the program
 	}
+	all["page.css"] = sheet(all)
 	return all, hex.EncodeToString(h.Sum(nil)[:8])
+}
+
+// sheet joins the style sheets, base.css first, so that one request fetches them all.
+func sheet(all map[string]file) file {
+	joined := slices.Clone(all["base.css"].plain)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if path.Ext(name) == ".css" && name != "base.css" {
+			joined = append(joined, all[name].plain...)
+			delete(all, name)
+		}
+	}
+	return file{all["base.css"].mime, joined, compress(joined)}
 }
 
 // preloads lets the browser fetch all modules at once. Translations, which are named after their language, come when they are needed.

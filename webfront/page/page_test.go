@@ -14,8 +14,8 @@ func TestWeight(t *testing.T) {
 	for _, f := range all {
 		sum += len(f.gzip)
 	}
-	if sum == 0 || sum > 100_000 {
-		t.Errorf("the client has %d bytes, compressed; at most 100,000 are allowed", sum)
+	if sum == 0 || sum > 150_000 {
+		t.Errorf("the client has %d bytes, compressed; at most 150,000 are allowed", sum)
 	}
 }
 

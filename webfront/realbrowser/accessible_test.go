@@ -57,7 +57,7 @@ func TestAccessible(t *testing.T) {
 	b.find(`//dialog//button[.="Close"]`)
 	check(b, "a picture")
 	b.click(`//dialog//button[.="Close"]`)
-	b.click(`//button[@aria-label="Notices"]`)
+	b.account("Notices")
 	check(b, "notices")
 	b.click(`//dialog//button[.="Cancel"]`)
 	b.click(`//button[.="Create room"]`)

@@ -221,7 +221,7 @@ func missed(reader *browser, write func(string)) {
 
 // shortWay goes from the header to the box with a few keys, however many messages there are, and from the search back to the box.
 func shortWay(t *testing.T, b *browser) {
-	b.run(nil, `document.querySelector("main header button[aria-pressed]").focus()`)
+	b.run(nil, `document.querySelector("main header [aria-label=More]").focus()`)
 	var way []string
 	for range 3 {
 		b.press(tabKey)
@@ -261,7 +261,7 @@ func touch(t *testing.T, b *browser) {
 	b.device(390, 844, true)
 	b.enter(box, "first"+enterKey+"second")
 	b.click(send)
-	b.find(article("first\nsecond") + `//button[.="Edit"]`)
+	b.find(article("first\nsecond") + `//button[@aria-label="Edit"]`)
 	var copied string
 	b.run(&copied, `const s = getSelection(); s.selectAllChildren(document.querySelector("[aria-label=Messages]")); const text = s.toString(); s.removeAllRanges(); return text`)
 	if !strings.Contains(copied, "first\nsecond") || strings.Contains(copied, "Edit") || strings.Contains(copied, "Delete") {

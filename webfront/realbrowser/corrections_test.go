@@ -40,13 +40,13 @@ func TestCorrections(t *testing.T) {
 	// A correction that was begun stays, like a draft, and takes no files.
 	alice.enter(box, "?")
 	alice.click(article("x at nine"))
-	alice.click(article("x at nine") + `//button[.="Edit"]`)
+	alice.click(article("x at nine") + `//button[@aria-label="Edit"]`)
 	alice.call("POST", "/alert/dismiss", nil, nil)
 	alice.call("POST", "/refresh", nil, nil)
 	alice.find(article("x never mind"))
 	alice.wait("the correction after a reload", func() bool { return value() == "x never mind?" })
-	alice.click(signOut)
-	alice.call("POST", "/alert/dismiss", nil, nil)
+	alice.account("Sign out")
+	alice.answer("Cancel")
 	var files int
 	alice.run(&files, `const data = new DataTransfer();
 		data.items.add(new File(["x"], "image.png", { type: "image/png" }));
@@ -58,7 +58,7 @@ func TestCorrections(t *testing.T) {
 
 	alice.enter(box, "!"+escapeKey+"a draft")
 	alice.click(article("x never mind"))
-	alice.click(article("x never mind") + `//button[.="Edit"]`)
+	alice.click(article("x never mind") + `//button[@aria-label="Edit"]`)
 	if got := value(); got != "x never mind" {
 		t.Errorf("the button edits %q", got)
 	}
@@ -72,28 +72,25 @@ func TestCorrections(t *testing.T) {
 	// Without a connection, and on a phone.
 	alice.offline(true)
 	alice.click(article("x see yuo"))
-	alice.click(article("x see yuo") + `//button[.="Edit"]`)
+	alice.click(article("x see yuo") + `//button[@aria-label="Edit"]`)
 	alice.enter(box, "\uE009a\uE009x see you"+enterKey)
 	alice.find(messages + `//article[@aria-busy="true"][p[.="x see you"]]`)
 	alice.offline(false)
 	alice.find(article("x see you") + edited)
 	alice.device(390, 844, true)
-	const first = `document.querySelector("article.own header button:last-child")`
-	for range 2 { // the first tap only shows the buttons
-		alice.tap(first)
-		alice.wait("the buttons", func() (visible bool) {
-			if err := alice.try("GET", "/alert/text", nil, nil); err == nil {
-				return true
-			}
-			alice.run(&visible, `return getComputedStyle(`+first+`).opacity === "1"`)
-			return visible
-		})
-	}
-	alice.call("POST", "/alert/dismiss", nil, nil)
+	const first = `document.querySelector("article.own [aria-label=Delete]")`
+	alice.tap(`document.querySelector("article.own > p")`) // the first tap only shows the buttons
+	alice.wait("the buttons", func() (visible bool) {
+		alice.run(&visible, `return getComputedStyle(`+first+`.parentElement).opacity === "1"`)
+		return visible
+	})
+	alice.tap(first)
+	alice.find(`//dialog[contains(., "archive")]`)
+	alice.answer("Cancel")
 	alice.click(article("x at nine"))
 	alice.offline(true)
-	alice.click(article("x at nine") + `//button[.="Delete"]`)
-	alice.call("POST", "/alert/accept", nil, nil)
+	alice.click(article("x at nine") + `//button[@aria-label="Delete"]`)
+	alice.answer("Delete")
 	alice.find(messages + `//article[@aria-busy="true"][contains(., "Deleting")]`)
 	var days []string
 	alice.run(&days, `return [...document.querySelectorAll("h2.day")].map((h) => h.textContent)`)
@@ -131,13 +128,13 @@ func TestCorrections(t *testing.T) {
 	bob.run(nil, `[...document.querySelectorAll("article")].find((a) => a.textContent.endsWith("line 5")).scrollIntoView({ block: "center" })`)
 	before := top()
 	alice.click(article("x see you"))
-	alice.click(article("x see you") + `//button[.="Edit"]`)
+	alice.click(article("x see you") + `//button[@aria-label="Edit"]`)
 	alice.enter(box, " \uE008"+enterKey+enterKey+enterKey+"\uE008soon"+enterKey)
 	bob.find(messages + `//article[contains(., "soon")]`)
 	if y := top(); y != before {
 		t.Errorf("the text moves from %d to %d", before, y)
 	}
-	alice.click(messages + `//article[contains(., "soon")]//button[.="Edit"]`)
+	alice.click(messages + `//article[contains(., "soon")]//button[@aria-label="Edit"]`)
 	alice.enter(box, "\uE009a\uE009x see you"+enterKey)
 	bob.find(article("x see you"))
 
@@ -146,13 +143,13 @@ func TestCorrections(t *testing.T) {
 	bob.inView("line 59")
 	bob.click(`//nav[@aria-label="Rooms"]//a[@aria-label="Operations"]`)
 	bob.find(`//h1[.="Operations"]`)
-	alice.click(article("x see you") + `//button[.="Edit"]`)
+	alice.click(article("x see you") + `//button[@aria-label="Edit"]`)
 	alice.enter(box, ", @bob"+enterKey)
 	bob.click(`//nav//a[@aria-label="Lobby"][contains(@aria-description, "mentions you")]`)
 	bob.inView("x see you, @bob")
 
 	// A message that was changed on another device meanwhile: both texts are shown, and the user chooses.
-	alice.click(messages + `//article[contains(., "x see you, @bob")]//button[.="Edit"]`)
+	alice.click(messages + `//article[contains(., "x see you, @bob")]//button[@aria-label="Edit"]`)
 	alice.run(nil, `const id = [...document.querySelectorAll("article")].find((a) => a.textContent.includes("x see you, @bob")).id.slice(1);
 		return fetch("/chat/v1/rooms/" + location.hash.slice(1).split("/")[0] + "/posts/" + id,
 			{ method: "PUT", headers: { "Content-Type": "application/json" }, body: '{"key":"phone","text":"x from the phone"}' }).then(() => null)`)
@@ -168,7 +165,7 @@ func TestCorrections(t *testing.T) {
 			constructor(title, { body }) { super(); this.title = title; window.notice = body; }
 			close() { window.notice = ""; }
 		}`)
-	bob.click(`//button[@aria-label="Notices"]`)
+	bob.account("Notices")
 	bob.enter(`//input[@id=//label[contains(., "one of these words")]/@for]`, "tug"+enterKey)
 	bob.click(`//nav[@aria-label="Rooms"]//a[@aria-label="Operations"]`)
 	alice.enter(box, "\uE009a\uE009x a tug"+enterKey)
@@ -181,17 +178,16 @@ func TestCorrections(t *testing.T) {
 		})
 	}
 	notice("Alice: x a tug")
-	bob.enter(`//input[@type="search"]`, "x a tug")
+	bob.search("x a tug")
 	bob.find(`//*[@aria-label="Search results"]//span[.="x a tug"]`)
 	alice.enter(box, upKey+"boat"+enterKey)
 	notice("Alice: x a tugboat")
 	bob.find(`//*[@aria-label="Search results"]//span[.="x a tugboat"]`)
 	alice.click(article("x a tugboat"))
-	alice.click(article("x a tugboat") + `//button[.="Delete"]`)
-	alice.call("POST", "/alert/accept", nil, nil)
+	alice.click(article("x a tugboat") + `//button[@aria-label="Delete"]`)
+	alice.answer("Delete")
 	notice("")
 	bob.find(`//*[@aria-label="Search results"][not(contains(., "tugboat"))]`)
-	bob.enter(`//input[@type="search"]`, escapeKey)
 	bob.click(lobby)
 
 	// An administrator replaces a message while a page has no connection.
@@ -205,9 +201,9 @@ func TestCorrections(t *testing.T) {
 	bob.find(article("x from the office"))
 
 	// Words that were replaced are not found.
-	bob.enter(`//input[@type="search"]`, "see yuo")
+	bob.search("see yuo")
 	bob.find(`//*[@role="status"][.="No messages found."]`)
-	bob.enter(`//input[@type="search"]`, "\uE009a\uE009x never mind")
+	bob.enter(`//input[@aria-label="Words"]`, "\uE009a\uE009x never mind"+enterKey)
 	bob.click(`//*[@aria-label="Search results"]//a[contains(., "x never mind!")]`)
 	bob.find(article("x never mind!") + `[contains(@class, "target")]`)
 
@@ -219,7 +215,7 @@ func TestCorrections(t *testing.T) {
 		}
 	}
 	offered := func() (n int) {
-		alice.run(&n, `return [...document.querySelectorAll(".messages button")].filter((b) => ["Edit", "Delete"].includes(b.textContent)).length`)
+		alice.run(&n, `return [...document.querySelectorAll(".messages button")].filter((b) => ["Edit", "Delete"].includes(b.ariaLabel ?? b.textContent)).length`)
 		return n
 	}
 	if offered() == 0 {

@@ -50,7 +50,7 @@ func share(t *testing.T, p *place, from, to *browser) {
 	// A text that waits for the connection can be taken back.
 	from.enter(box, "w never"+enterKey)
 	from.click(messages + `//article[@aria-busy="true"][p[.="w never"]]//button[.="Delete"]`)
-	from.call("POST", "/alert/accept", nil, nil)
+	from.answer("Delete")
 
 	// A text does not wait for the files of an earlier message. The page shows both in the order in which they are sent.
 	from.enter(box, "w meanwhile"+enterKey)
@@ -161,8 +161,8 @@ func share(t *testing.T, p *place, from, to *browser) {
 	to.click(article("w holiday") + `//img`)
 	to.find(`//dialog[@aria-label="sun & sea.jpg"]`)
 	from.click(article("w holiday") + `/p`)
-	from.click(article("w holiday") + `//button[.="Delete"]`)
-	from.call("POST", "/alert/accept", nil, nil)
+	from.click(article("w holiday") + `//button[@aria-label="Delete"]`)
+	from.answer("Delete")
 	to.wait("the end of the picture", func() (gone bool) {
 		to.run(&gone, `return !document.querySelector("dialog")`)
 		return gone

@@ -86,16 +86,16 @@ func TestKeyboard(t *testing.T) {
 		}
 	}
 	fits("a room")
-	b.click(`//button[.="Settings"]`)
+	b.click(`//button[@aria-label="Settings"]`)
 	b.find(`//dialog//h1`)
 	fits("the settings")
 	b.press(escapeKey)
 	b.click(`//button[@aria-label="Back to the rooms"]`)
 	fits("the list of rooms")
-	b.click(`//button[@aria-label="Notices"]`)
+	b.account("Notices")
 	fits("notices")
 	b.press(escapeKey)
-	b.click(signOut)
+	b.account("Sign out")
 	b.find(signIn)
 	fits("the sign-in")
 }

@@ -16,24 +16,18 @@ func TestLinks(t *testing.T) {
 	alice.click(roomLink(1))
 	alice.find(article(newest(1)))
 
-	// What a search has found goes with it.
-	alice.enter(`//input[@aria-label="Search"]`, "ship")
-	alice.find(`//button[.="More"]`)
-	alice.find(`//*[@aria-label="Search results"]//small[contains(., "imported by ")][contains(., ":")]`) // with the time
-	alice.find(messages + `//article[contains(@aria-label, ", imported by ")]//small[starts-with(., "imported by ")]`)
-	alice.enter(`//input[@aria-label="Search"]`, escapeKey)
-	var left int
-	alice.run(&left, `return document.querySelector("[aria-label='Search results']").children.length`)
-	if left > 0 {
-		t.Errorf("%d parts of the results stay after the search", left)
-	}
+	// Who has imported the messages is said once, and with each result of a search.
+	alice.find(messages + `[count(p[contains(., "were imported by ")]) = 1]/article[contains(@aria-label, ", imported by ")]`)
+	alice.search("ship")
+	alice.click(`//button[.="More"]`)
+	alice.find(`//*[@aria-label="Search results"][p="Messages found: 40+"]//small[starts-with(., "imported by ")]`)
 
 	const room = "00000000-0000-4000-8000-000000000001"
 	follow := func(id, shown int) {
 		t.Helper()
 		alice.run(nil, `location.hash = arguments[0]`, fmt.Sprintf("%s/%d", room, id))
 		alice.wait(fmt.Sprintf("message %d in view", shown), func() (in bool) {
-			alice.run(&in, `const e = document.getElementById(arguments[0])?.getBoundingClientRect(), view = document.querySelector("[aria-label=Messages]").getBoundingClientRect();
+			alice.run(&in, `const e = document.getElementById(arguments[0])?.getBoundingClientRect(), view = document.querySelector("[aria-label=Messages]")?.getBoundingClientRect();
 				return Boolean(e) && e.top >= view.top - 1 && e.bottom <= view.bottom + 1`, fmt.Sprintf("m%d", shown))
 			return in
 		})

@@ -2,6 +2,7 @@ package realbrowser
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +15,6 @@ const (
 	signIn   = `//button[.="Sign in"]`
 	lobby    = `//nav[@aria-label="Rooms"]//a[@aria-label="Lobby"]`
 	box      = `//textarea[@aria-label="Message"]`
-	signOut  = `//button[.="Sign out"]`
 	send     = `//button[.="Send"]`
 	messages = `//*[@role="region"][@aria-label="Messages"]`
 )
@@ -30,6 +30,26 @@ const (
 // article is the XPath of a message with a text.
 func article(text string) string {
 	return fmt.Sprintf(`%s//article[p[.="%s"]][not(@aria-busy="true")]`, messages, text)
+}
+
+// account chooses from the menu Account.
+func (b *browser) account(item string) {
+	b.t.Helper()
+	b.click(`//button[@aria-label="Account"]`)
+	b.click(`//*[@role="menu"]/button[.="` + item + `"]`)
+}
+
+// answer presses a button of the dialog that asks a question.
+func (b *browser) answer(button string) {
+	b.t.Helper()
+	b.click(`(//dialog[@open][form])[last()]//footer/button[.="` + button + `"]`)
+}
+
+// search looks for messages, from the box above the rooms.
+func (b *browser) search(text string) {
+	b.t.Helper()
+	b.enter(`//input[@type="search"]`, text)
+	b.click(`//nav//a[starts-with(., "Search messages")]`)
 }
 
 // shown returns the texts of the messages with a prefix that a page shows, in order.
@@ -76,8 +96,8 @@ func TestChat(t *testing.T) {
 		bob.find(article(fmt.Sprintf("x from bob %d", i)))
 	}
 	alice.find(messages + `//article[@aria-busy="true"][p[.="x from alice 2"]]`)
-	alice.click(signOut)
-	alice.call("POST", "/alert/dismiss", nil, nil) // or the messages would be lost
+	alice.account("Sign out")
+	alice.answer("Cancel") // or the messages would be lost
 	if got := p.posted(t, "x from alice"); len(got) > 0 {
 		t.Fatalf("the network was not away: %q", got)
 	}
@@ -129,7 +149,7 @@ func TestChat(t *testing.T) {
 		b := open(t, p.driver, p.page(2), "ar-EG,en")
 		b.find(`/html[@dir="rtl"][@lang="ar"]//button[.="تسجيل الدخول"]`)
 
-		// English texts begin at the same place, also beside the time of a message.
+		// English texts stand below the name, at the right.
 		b.click(`//button[.="Carol"]`)
 		b.click(`//a[@aria-label="Lobby"]`)
 		for _, text := range []string{"u first", "u second"} {
@@ -140,9 +160,9 @@ func TestChat(t *testing.T) {
 		b.run(&begin, `return [...document.querySelectorAll("article > p")].slice(-2).map((p) => {
 			const text = document.createRange();
 			text.selectNodeContents(p);
-			return text.getBoundingClientRect().left;
+			return text.getBoundingClientRect().right;
 		})`)
-		if begin[0] != begin[1] {
+		if math.Abs(begin[0]-begin[1]) > 1 {
 			t.Errorf("English texts on an Arabic page begin at %v", begin)
 		}
 	})
@@ -154,7 +174,7 @@ func TestChat(t *testing.T) {
 
 	// Without a connection the user stays signed in, and the page says so.
 	alice.offline(true)
-	alice.click(signOut)
+	alice.account("Sign out")
 	alice.find(`//*[@role="alert"][contains(., "still signed in")]`)
 	alice.offline(false)
 	alice.find(`//*[@role="status"][@class="status"][.=""]`) // the connection is back
@@ -166,8 +186,8 @@ func TestChat(t *testing.T) {
 		window.again = () => { Object.assign(window, { fetch, setTimeout }); timers.forEach((f) => f()); }`)
 	alice.enter(box, "from whom?"+enterKey)
 	alice.find(messages + `//article[@aria-busy="true"][p[.="from whom?"]]`)
-	alice.click(signOut)
-	alice.call("POST", "/alert/accept", nil, nil)
+	alice.account("Sign out")
+	alice.answer("Sign out")
 	alice.click(`//button[.="Carol"]`)
 	alice.click(lobby)
 	alice.find(article("x late"))
@@ -180,7 +200,7 @@ func TestChat(t *testing.T) {
 	if listeners(alice) == 0 {
 		t.Error("the page listens to nothing")
 	}
-	alice.click(signOut)
+	alice.account("Sign out")
 	alice.find(signIn)
 	if n := listeners(alice); n > 0 {
 		t.Errorf("after the sign-out, %d listeners are left", n)
@@ -230,9 +250,10 @@ func create(t *testing.T, manager, member *browser) {
 	member.click(lobby)
 	member.click(`//nav` + lunch + `[@aria-description="draft"]`)
 	member.enter(box, backspaceKey)
-	member.enter(`//input[@aria-label="Search"]`, "HÜNGR")
+	member.search("HÜNGR")
 	member.find(`//*[@aria-label="Search results"]//span[.="z who is hungry?"]/mark[.="hungr"]`)
-	member.enter(`//input[@aria-label="Search"]`, escapeKey)
+	member.call("POST", "/back", nil, nil)
+	member.find(article("z who is hungry?"))
 }
 
 // composition types with an input method: the Enter that confirms a Japanese conversion does not send the text, and Korean

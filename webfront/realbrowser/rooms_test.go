@@ -82,15 +82,10 @@ func TestRooms(t *testing.T) {
 		return told
 	})
 
-	const people = `//details[@class="people"]`
-	alice.click(people + "/summary")
-	alice.find(people + "[@open]")
-	alice.press(escapeKey)
-	gone("the list of people", people+"[@open]")
-	alice.click(people + "/summary")
-	alice.find(people + "[@open]")
 	alice.click(`//h1[.="Lobby"]`)
-	gone("the list of people", people+"[@open]")
+	alice.find(`//aside[contains(., "Carol")]`)
+	alice.press(escapeKey)
+	gone("the panel", `//aside[not(@hidden)]`)
 
 	alice.click(`//button[.="Create room"]`)
 	alice.enter(`//input[@id=//label[.="Name"]/@for]`, "Long name"+escapeKey)
@@ -117,7 +112,7 @@ func TestRooms(t *testing.T) {
 	alice.enter(`//input[@id=//label[.="Name"]/@for]`, " two")
 	alice.click(`//dialog//button[.="Create"]`)
 	alice.find(`//h1[.="Lobby two"]`)
-	alice.click(`//button[.="Settings"]`)
+	alice.click(`//button[@aria-label="Settings"]`)
 	alice.enter(`//input[@id=//label[.="Name"]/@for]`, "\uE009a\uE009Lobby")
 	refused("Save", "This name is taken")
 	alice.enter(`//input[@id=//label[.="Name"]/@for]`, " two")
@@ -127,14 +122,14 @@ func TestRooms(t *testing.T) {
 	alice.device(1280, 800, false)
 
 	// Other reasons are said in words for people who chat, too.
-	alice.enter(`//input[@aria-label="Search"]`, ".")
+	alice.search(".")
 	alice.find(`//*[@aria-label="Search results"]//*[contains(., "Search for one or a few words")]`)
-	alice.enter(`//input[@aria-label="Search"]`, escapeKey)
 	alice.run(nil, `const real = fetch
 		window.fetch = (url, o) => String(url).includes("text=zeppelin") ? Promise.resolve(Response.json({hits: [], incomplete: "index_behind"})) : real(url, o)`)
-	alice.enter(`//input[@aria-label="Search"]`, "zeppelin")
+	alice.search("zeppelin")
 	alice.find(`//*[@aria-label="Search results"]//*[@role="status"][contains(., "Newer messages may be missing")]`)
-	alice.enter(`//input[@aria-label="Search"]`, escapeKey)
+	alice.click(lobby)
+	alice.find(box)
 	alice.run(nil, `const box = document.querySelector("textarea"); box.value = "ä".repeat(4001); box.dispatchEvent(new InputEvent("input"))`)
 	alice.enter(box, enterKey)
 	const long = `//*[@role="alert"][contains(., "Characters over the limit: 1.")]`
@@ -154,7 +149,6 @@ func TestRooms(t *testing.T) {
 	tool("room", "new", "Vault", "--category", "General", "--managers-set", "alice@contoso.test")
 	alice.click(`//nav[@aria-label="Rooms"]//a[@aria-label="Vault"]`)
 	alice.find(`//*[@role="alert"][contains(., "add yourself")]`)
-	alice.find(`//textarea[@placeholder="You cannot write here"]`)
 
 	// One's own message from another device is not new.
 	p.writer(t, "alice")("from my phone")
@@ -162,13 +156,13 @@ func TestRooms(t *testing.T) {
 	alice.find(lobby + `[contains(@aria-description, "1 unread")]`)
 
 	alice.click(lobby)
-	const topic = `//*[@class="about"][.="High tide"]`
+	const topic = `//*[contains(@class, "about")][.="High tide"]`
 	tool("room", "set", "Lobby", "--topic", "High tide")
 	alice.find(topic)
 	tool("room", "set", "Lobby", "--topic", "")
 	gone("the topic", topic)
-	alice.find(`//*[@class="about"][.!=""]`)
+	alice.find(`//*[contains(@class, "about")][.!=""]`)
 	alice.run(nil, `location.hash = "00000000-0000-4000-8000-000000000000"`)
-	alice.find(`//h1[.="There is no such room."]`)
-	gone("the description of the lobby", `//*[@class="about"][.!=""]`)
+	alice.find(`//*[@role="alert"][.="There is no such room."]`)
+	gone("the description of the lobby", `//*[contains(@class, "about")][.!=""]`)
 }

@@ -74,7 +74,7 @@ func TestManyTabs(t *testing.T) {
 
 	// After a sign-out in one tab, the others show the form too.
 	alice.quiet = true // the browser reports the refusal as an error
-	alice.click(signOut)
+	alice.account("Sign out")
 	alice.find(signIn)
 	to(first)
 	alice.find(signIn)

@@ -11,5 +11,5 @@ for (let why = "", last = ""; ; ) {
   const mine = !last || how.me?.address === last; // otherwise somebody else has signed in, in another tab
   const me = mine && how.me || await signIn(how, why, !last); // who has signed out is not signed in again unasked
   last = me.address;
-  why = await new Chat(me, how.other_pools).run();
+  why = await new Chat(me, how).run();
 }

@@ -1,15 +1,19 @@
 // The chat page: what the user sees, and what happens when the server tells something.
 
+import { aboutTab } from "./about.js";
 import { actFor, ask, Refusal, roomPath } from "./api.js";
 import { Attachments } from "./attachments.js";
 import { Connection } from "./connection.js";
 import { Conversation } from "./conversation.js";
-import { el, fill } from "./dom.js";
+import { button, el, fill } from "./dom.js";
 import { Drafts } from "./drafts.js";
+import { Frame } from "./frame.js";
 import { Notices } from "./notices.js";
 import { Outbox } from "./outbox.js";
+import { sure } from "./parts.js";
 import { closeRemoved } from "./picture.js";
 import { RoomList } from "./roomlist.js";
+import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
 import { State } from "./state.js";
 import { say } from "./words.js";
@@ -28,8 +32,8 @@ const readEvery = (people) => Math.min(Math.max(2000, 100 * people), 10_000);
 
 /** Chat is the page of a user who has signed in. */
 export class Chat {
-  /** @param {import("./api.js").Me} me @param {import("./pools.js").Pool[]} [pools] the organisation's other ones */
-  constructor(me, pools) {
+  /** @param {import("./api.js").Me} me @param {import("./signin.js").Offer} offer */
+  constructor(me, offer) {
     this.state = new State(me);
     this.drafts = new Drafts(me.address, (id) => this.state.rooms.get(id)?.name ?? id);
     /** @type {Map<string, {timer: number, at: number, told: string}>} what the server was told: the last message that was read, and skipped mentions */
@@ -43,7 +47,7 @@ export class Chat {
     this.notices = new Notices(this);
     this.status = el("p", { role: "status", class: "status" });
     this.spoken = el("p", { "aria-live": "polite", class: "unseen" });
-    this.list = new RoomList(this, pools);
+    this.list = new RoomList(this);
     this.listeners = new AbortController(); // on the window, until the user is signed out
     const uploaded = () => {
       this.conversation.show();
@@ -61,9 +65,13 @@ export class Chat {
       saw: (id, mentions) => this.saw(id, mentions),
       refill: (id) => this.refill(id),
       back: () => this.open(null),
-      follow: () => this.follow(),
       settings: () => this.edit(this.state.current),
     });
+    this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () => this.signOut());
+    this.frame.views.search = (text) => new Search(this.state, text);
+    this.frame.account.push(() => [{ name: say("Notices"), icon: "bell", run: () => this.notices.choose() }]);
+    this.conversation.panel.tabs.about = aboutTab(this.state);
+    this.conversation.header.buttons.push((room) => button(room.followed ? say("Following") : say("Follow"), () => this.follow()));
     /** @type {(why: string) => void} */
     this.end = () => {};
   }
@@ -74,7 +82,8 @@ export class Chat {
     const ended = new Promise((done) => (this.end = done));
     actFor(this.state.me.address);
     localStorage.setItem("parley user", this.state.me.address); // tells the other tabs
-    this.view = el("div", { class: "chat" }, this.list.view, this.conversation.view, this.status, this.spoken);
+    this.view = this.frame.view;
+    this.view.append(this.status, this.spoken);
     fill(document.body, this.view);
     const moved = () => {
       const [room, message] = place();
@@ -172,7 +181,7 @@ export class Chat {
   }
 
   async signOut() {
-    if (this.drafts.any() && !confirm(say("Some messages are not sent yet and will be lost. Sign out?"))) {
+    if (this.drafts.any() && !(await sure(say("Some messages are not sent yet and will be lost. Sign out?"), say("Sign out"), { danger: true }))) {
       return;
     }
     if (this.state.current) {
@@ -309,7 +318,7 @@ export class Chat {
    */
   changed(room, messages, text) {
     this.notices.changed(room, messages, text);
-    this.list.search.changed(room, messages, text);
+    this.frame.shown?.changed?.(room, messages, text);
   }
 
   /** @param {import("./api.js").Told} t */
@@ -329,11 +338,12 @@ export class Chat {
     if (!this.state.current || !this.state.rooms.has(this.state.current)) {
       const wide = matchMedia("(min-width: 45em)").matches; // a phone begins with the list
       const [room, message] = place();
-      const first = room ?? (wide ? (this.drafts.lastRoom() ?? this.list.first()?.id) : null);
+      const first = room ?? (wide && !this.frame.routed ? (this.drafts.lastRoom() ?? this.list.first()?.id) : null);
       this.state.current = null;
       if (first) {
         this.open(first, message);
       } else {
+        this.frame.show();
         this.conversation.show();
       }
       this.provisioned();
@@ -393,7 +403,7 @@ export class Chat {
       history.pushState(null, "", id ? "#" + id : location.pathname);
     }
     this.tidy();
-    this.view?.classList.toggle("inroom", id !== null);
+    this.frame.show();
     if (id) {
       if (!message) {
         this.state.timelines.get(id)?.latest();
@@ -449,7 +459,7 @@ export class Chat {
         const advice = this.state.rooms.get(id)?.manager
           ? say("Only members may enter this room. You manage it: add yourself to its members in the settings.")
           : say("You may not enter this room. Ask one of its managers.");
-        this.conversation.tell(e.status === 403 ? advice : e.message);
+        this.conversation.refuse(say("You cannot read this room"), e.status === 403 ? advice : e.message);
         return;
       }
       // Without a connection the next one enters the room again.

@@ -3,6 +3,7 @@
 import { bytes, pasted } from "./attachments.js";
 import { button, el, fill } from "./dom.js";
 import { Suggestions } from "./mentions.js";
+import { iconButton } from "./parts.js";
 import { say } from "./words.js";
 
 /** @typedef {Pick<import("./api.js").Message, "id" | "version" | "text" | "files">} Original a message that the user corrects */
@@ -18,7 +19,7 @@ export class Composer {
    * @param {import("./attachments.js").Attachments} attachments
    * @param {object} on
    * @param {(what: import("./outbox.js").Content) => void} on.send a message or a correction
-   * @param {(m: Original) => boolean} on.withdraw the user has emptied a message; false: it stays
+   * @param {(m: Original) => Promise<boolean>} on.withdraw the user has emptied a message; false: it stays
    * @param {() => boolean} on.editLast the user wants to edit the last message; false: there is none
    * @param {() => void} on.editing a correction has begun or ended
    * @param {(why: string) => void} on.tell
@@ -40,12 +41,12 @@ export class Composer {
       this.#attach([...(pick.files ?? [])]);
       pick.value = "";
     });
-    this.attachButton = button("", () => pick.click(), { class: "icon clip", "aria-label": say("Attach files"), title: say("Attach files") });
+    this.attachButton = iconButton("clip", say("Attach files"), () => pick.click());
     this.sendButton = el("button", { type: "submit", class: "main" }, say("Send"));
     this.sendButton.addEventListener("mousedown", (e) => e.preventDefault()); // the focus, and a phone's keyboard, stay with the box
     const cancel = button(say("Cancel"), () => this.#endEdit());
     this.editBar = el("p", { class: "editing", hidden: true }, el("span", {}, say("Edit your message")), cancel);
-    const parts = [this.editBar, this.suggestions.view, attachments.view, pick, this.attachButton, this.box, this.sendButton];
+    const parts = [this.editBar, this.suggestions.view, attachments.view, pick, this.box, this.attachButton, this.sendButton];
     this.view = el("form", { class: "composer" }, ...parts);
     this.view.addEventListener("submit", (e) => {
       e.preventDefault();
@@ -245,9 +246,9 @@ export class Composer {
   }
 
   /** @param {import("./drafts.js").Edit} edit @param {string} text */
-  #save(edit, text) {
+  async #save(edit, text) {
     const empty = !text && edit.files.length === 0;
-    if (empty ? this.on.withdraw({ ...edit, text: edit.was }) : this.#fits(text)) {
+    if (empty ? await this.on.withdraw({ ...edit, text: edit.was }) : this.#fits(text)) {
       this.#endEdit();
       if (!empty && text !== edit.was) {
         this.on.send({ text, files: edit.files, replaces: edit.id, withdraws: false, version: edit.version });

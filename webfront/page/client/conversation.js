@@ -2,10 +2,12 @@
 // hands what the user sends to the outbox. The parts do not know each other.
 
 import { Composer } from "./composer.js";
-import { button, el, fill } from "./dom.js";
+import { button, el, fill, renew } from "./dom.js";
 import { Header } from "./header.js";
 import { mayCorrect } from "./message.js";
 import { MessageList } from "./messagelist.js";
+import { Panel } from "./panel.js";
+import { empty, sure, toast } from "./parts.js";
 import { ReadPosition } from "./position.js";
 import { say } from "./words.js";
 
@@ -24,14 +26,15 @@ export class Conversation {
    * @param {(room: import("./api.js").Room, upTo: number) => void} on.read the user has read so far
    * @param {(room: string, mentions: number[]) => void} on.saw these were in view
    * @param {(room: string) => void} on.refill the timeline lacks messages
-   * @param {() => void} on.back @param {() => void} on.follow @param {() => void} on.settings
+   * @param {() => void} on.back @param {() => void} on.settings
    */
   constructor(state, outbox, signal, on) {
     this.state = state;
     this.outbox = outbox;
     this.on = on;
     this.position = new ReadPosition(state.me.address, null);
-    this.header = new Header(on, signal);
+    this.panel = new Panel(() => this.show());
+    this.header = new Header(on, this.panel);
     this.composer = new Composer(state, outbox.drafts, outbox.attachments, {
       send: (what) => this.#send(what),
       withdraw: (m) => this.#withdraw(m),
@@ -48,12 +51,23 @@ export class Conversation {
       discard: (d) => this.#discard(d),
       tell: (why) => this.tell(why),
       scrolled: () => this.#scrolled(),
-      leave: (forward) => (forward ? this.composer : this.header.follow).focus({ preventScroll: true }),
+      leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),
     });
     this.above = el("a", { class: "button above", hidden: true });
     this.newest = button(say("Newest messages ↓"), () => this.toNewest(), { class: "newest", hidden: true });
     this.said = el("p", { role: "alert", class: "said" });
-    this.view = el("main", {}, this.header.view, this.above, this.list.view, this.newest, this.said, this.composer.view);
+    this.instead = el("div", { class: "instead" }); // of the messages and the box
+    this.view = el(
+      "main",
+      { class: "conversation" },
+      this.header.view,
+      this.instead,
+      this.above,
+      this.list.view,
+      this.newest,
+      this.said,
+      this.composer.view,
+    );
     this.composer.takeFilesFrom(this.view);
     addEventListener("focus", () => this.#read(), { signal });
     new ResizeObserver(() => this.list.atEnd && this.position.placed && this.#toEnd()).observe(this.list.view);
@@ -69,6 +83,7 @@ export class Conversation {
     this.position = new ReadPosition(this.state.me.address, target);
     this.list.clear();
     fill(this.said, "");
+    fill(this.instead);
     this.newest.hidden = true;
     this.above.hidden = true;
     if (this.state.room) {
@@ -93,8 +108,25 @@ export class Conversation {
   tell(why) {
     if (this.state.room) {
       fill(this.said, why);
-    } else {
-      this.header.showInstead(why);
+    } else if (why) {
+      toast(why);
+    }
+  }
+
+  /**
+   * refuse says why the user cannot read the room, until the user is in it. Messages that the page has stay in view.
+   * @param {string} title @param {string} text @param {...import("./dom.js").Child} buttons
+   */
+  refuse(title, text, ...buttons) {
+    const { line, current } = this.state;
+    if (line?.visible.length || line?.unsent.length || this.outbox.drafts.writing(current ?? "")) {
+      this.tell(text);
+      return;
+    }
+    this.state.people.delete(current ?? "");
+    fill(this.instead, empty("lock", title, el("span", { role: "alert" }, text), ...buttons));
+    if (!this.state.room) {
+      this.header.showInstead(say("Room"));
     }
   }
 
@@ -102,15 +134,25 @@ export class Conversation {
   show() {
     const { list, position } = this;
     const { room, line, current, people } = this.state;
-    this.view.classList.toggle("empty", !room);
+    this.view.classList.toggle("roomless", !room);
+    this.panel.show(room);
+    if (!current) {
+      const browse = el("a", { class: "button main", href: "#/browse" }, say("Find rooms to join"));
+      this.header.showInstead(say("Choose a room"));
+      renew(
+        this.instead,
+        empty("chat", say("Welcome, {0}", this.state.me.name), say("Rooms keep what is said, so you can catch up at any time."), browse),
+      );
+    } else if (people.has(current)) {
+      fill(this.instead);
+    }
     if (!room) {
-      this.header.showInstead(current ? "" : say("Choose a room"));
       return;
     }
     const news = position.news(line);
     this.#read(); // what was in view before the news
     position.divide(room, news, { atEnd: list.atEnd, away: away(), hasMark: list.mark !== null });
-    this.header.show(room, people.get(room.id)?.values() ?? []);
+    this.header.show(room);
     this.composer.show(room);
     if (!line) {
       return;
@@ -258,12 +300,14 @@ export class Conversation {
   }
 
   /** @param {import("./composer.js").Original} m is deleted if the user confirms it */
-  #withdraw(m) {
-    const sure = confirm(say("Delete this message?"));
-    if (sure) {
+  async #withdraw(m) {
+    const room = this.state.current;
+    const detail = say("Others will no longer see it here. The archive of your organisation keeps it.");
+    const agreed = (await sure(say("Delete this message?"), say("Delete"), { detail, danger: true })) && room === this.state.current;
+    if (agreed) {
       this.#send({ text: m.text, files: m.files ?? [], replaces: m.id, withdraws: true, version: m.version ?? m.id });
     }
-    return sure;
+    return agreed;
   }
 
   /** editLast edits the user's last message, and reports whether there is one. One that is being sent can be edited in a moment. */
@@ -298,8 +342,8 @@ export class Conversation {
   }
 
   /** @param {Draft} d */
-  #discard(d) {
-    if (d.replaces || confirm(say("Delete this message?"))) {
+  async #discard(d) {
+    if (d.replaces || (await sure(say("Delete this message?"), say("Delete"), { danger: true }))) {
       this.outbox.discard(d);
       this.show();
     }

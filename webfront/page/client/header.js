@@ -1,43 +1,97 @@
-// The head of a room: its name and topic, who is there, and what the user can do with the room.
+// The head of a room: its name and topic, who can read it, and what the user can do with it.
 
-import { button, el, fill, renew } from "./dom.js";
-import { compare, say } from "./words.js";
+import { el, fill, renew } from "./dom.js";
+import { icon } from "./icons.js";
+import { iconButton, menuButton } from "./parts.js";
+import { say } from "./words.js";
+
+/** @typedef {import("./api.js").Room & {direct?: unknown}} Room @typedef {import("./parts.js").Item} Item */
+
+/** @param {Room} room */
+export const roomSign = (room) =>
+  room.direct ? "chat" : room.auditorium ? "megaphone" : room.privacy === "secret" ? "secret" : room.privacy === "closed" ? "lock" : "hash";
+
+/** @param {Room} room */
+export const roomIcon = (room) => icon(roomSign(room));
+
+/** @param {Room} room */
+export function roomKind(room) {
+  const privacy = { open: say("Public"), closed: say("Private"), secret: say("Secret") }[room.privacy];
+  return [privacy, room.auditorium && say("Auditorium")].filter(Boolean).join(" · ");
+}
 
 export class Header {
-  /** @param {Record<"back" | "follow" | "settings", () => void>} on @param {AbortSignal} signal ends its listeners on the window */
-  constructor(on, signal) {
-    this.title = el("h1", { dir: "auto" });
-    this.about = el("p", { class: "about", dir: "auto" });
-    this.people = el("details", { class: "people" });
-    this.follow = button("", on.follow, { class: "short star" });
-    this.settings = button(say("Settings"), on.settings, { class: "short sliders" });
-    const back = button("‹", on.back, { class: "back", "aria-label": say("Back to the rooms") });
-    this.view = el("header", {}, back, el("div", { class: "titles" }, this.title, this.about), this.people, this.follow, this.settings);
-    addEventListener("keydown", (e) => e.key === "Escape" && this.#closePeople(), { signal });
-    addEventListener("pointerdown", (e) => e.composedPath().includes(this.people) || this.#closePeople(), { signal });
+  /** @type {((room: Room) => Element | false)[]} more buttons */
+  buttons = [];
+  /** @type {((room: Room) => Item[])[]} the parts of the menu More */
+  items = [];
+  /** @type {Room | null} */
+  #room = null;
+
+  /** @param {Record<"back" | "settings", () => void>} on @param {import("./panel.js").Panel} panel */
+  constructor(on, panel) {
+    this.panel = panel;
+    this.title = el("h1", { class: "cut" });
+    this.kind = el("span", { class: "badge" });
+    this.about = el("p", { class: "about cut", dir: "auto" });
+    this.tools = el("div", { class: "tools" });
+    this.settings = iconButton("settings", say("Settings"), on.settings);
+    this.more = menuButton("more", say("More"), () => this.#menu());
+    const titles = el(
+      "div",
+      { class: "titles", onclick: () => this.#room && panel.toggle("about") },
+      el("div", {}, this.title, this.kind),
+      this.about,
+    );
+    const back = iconButton("back", say("Back to the rooms"), on.back, { class: "back" });
+    this.view = el("header", {}, back, titles, this.tools, this.settings, this.more);
   }
 
-  /** @param {import("./api.js").Room} room @param {Iterable<import("./api.js").Person>} here */
-  show(room, here) {
-    fill(this.title, room.name);
-    fill(this.about, room.topic ?? room.description ?? "");
-    fill(this.follow, room.followed ? say("Following") : say("Follow"));
-    this.follow.setAttribute("aria-pressed", String(room.followed));
+  /** @param {Room} room */
+  show(room) {
+    if (room.id !== this.#room?.id) {
+      fill(this.tools); // equal buttons would stay, and act on the room before
+    }
+    this.#room = room;
+    renew(this.title, roomIcon(room), el("bdi", {}, room.name));
+    this.kind.textContent = roomKind(room);
+    this.kind.hidden = !this.kind.textContent;
+    this.about.textContent = this.about.title = room.topic ?? room.description ?? "";
     this.settings.hidden = !room.manager;
-    const people = [...here].sort((a, b) => compare(a.name, b.name)).map((p) => el("li", { title: p.address, dir: "auto" }, p.name));
-    renew(this.people, el("summary", {}, say("{0} here", people.length || room.people)), el("ul", {}, ...people));
+    const focused = [...this.tools.children].findIndex((b) => b === document.activeElement);
+    renew(this.tools, ...this.buttons.flatMap((make) => make(room) || []), ...this.panel.of(room).map((key) => this.#tab(key, room)));
+    /** @type {HTMLElement | undefined} */ (this.tools.children[focused])?.focus(); // a button that has changed is another element
+    for (const b of this.tools.querySelectorAll("[data-tab]")) {
+      b.setAttribute("aria-pressed", String(b.getAttribute("data-tab") === this.panel.chosen));
+    }
+  }
+
+  /** @type {Map<string, HTMLButtonElement>} the buttons of the panel's tabs */
+  #tabs = new Map();
+
+  /** @param {string} key @param {Room} room */
+  #tab(key, room) {
+    const tab = this.panel.tabs[key];
+    const view = this.#tabs.get(key) ?? iconButton(tab.icon, tab.name, () => this.panel.toggle(key), { "data-tab": key });
+    this.#tabs.set(key, view);
+    view.dataset.count = String(tab.count?.(room) || "");
+    return view;
+  }
+
+  #menu() {
+    const { panel } = this;
+    const room = this.#room;
+    if (!room) {
+      return [];
+    }
+    const tabs = panel.of(room).map((key) => ({ name: panel.tabs[key].name, icon: panel.tabs[key].icon, run: () => panel.toggle(key) }));
+    return /** @type {Item[]} */ ([...tabs, "-", ...this.items.flatMap((part) => part(room))]);
   }
 
   /** @param {string} text in the place of a room */
   showInstead(text) {
+    this.#room = null;
     fill(this.title, text);
     fill(this.about);
-  }
-
-  #closePeople() {
-    if (this.people.open && this.people.contains(document.activeElement)) {
-      this.people.querySelector("summary")?.focus();
-    }
-    this.people.open = false;
   }
 }

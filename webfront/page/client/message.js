@@ -2,7 +2,9 @@
 
 import { Attachment, shared } from "./attachments.js";
 import { button, el } from "./dom.js";
+import { icon } from "./icons.js";
 import { attached, slow, uploads } from "./outbox.js";
+import { iconButton, initials, menuButton, toast } from "./parts.js";
 import { drawn, names } from "./spans.js";
 import { locales, say } from "./words.js";
 
@@ -18,7 +20,7 @@ import { locales, say } from "./words.js";
 const correctable = 24 * 3600_000; // so long the server accepts corrections
 
 // Formats are made once: that takes longer than to draw the message.
-const clock = new Intl.DateTimeFormat(locales, { hour: "2-digit", minute: "2-digit" });
+const clock = new Intl.DateTimeFormat(locales, { hour: "numeric", minute: "2-digit" });
 const moment = new Intl.DateTimeFormat(locales, { dateStyle: "medium", timeStyle: "medium" });
 
 /** @param {Message} m */
@@ -44,20 +46,54 @@ export function messageView(m, room, me, on, look) {
   const header = el(
     "header",
     {},
-    el("strong", { dir: "auto", title: m.by.address }, m.by.name),
+    look.follows ? el("strong", {}, m.by.name) : author(m.by),
     el("a", { href: "#" + room.id + "/" + m.id, title: say("Link to this message") }, time),
-    imported && el("small", { dir: "auto" }, imported),
-    mayCorrect(m, room, me) && actions(m, on),
+    imported && el("small", { title: imported }, icon("archive")),
+    m.alert && el("span", { class: "badge warn" }, icon("alert"), say("Important")),
   );
-  const attributes = { id: "m" + m.id, tabindex: "-1", class: classes.join(" "), "aria-label": [m.by.name, imported].filter(Boolean).join(", ") };
-  return el("article", attributes, header, m.title && el("h3", { dir: "auto" }, m.title), body(m), changeNote(m), shared(m.files, on.tell));
+  const label = [m.by.name, m.alert && say("Important"), imported].filter(Boolean).join(", ");
+  return el(
+    "article",
+    { id: "m" + m.id, tabindex: "-1", class: classes.join(" "), "aria-label": label },
+    initials(m.by),
+    header,
+    m.title && el("h3", { dir: "auto" }, m.title),
+    body(m),
+    changeNote(m),
+    shared(m.files, on.tell),
+    actions(m, room, me, on),
+  );
 }
 
-/** @param {Message} m @param {MessageActions} on */
-function actions(m, on) {
-  const edit = !m.title && button(say("Edit"), () => on.edit(m));
-  const withdraw = button(say("Delete"), () => on.withdraw(m));
-  return el("span", { class: "correct" }, edit, withdraw);
+/** @param {Person} by */
+const author = (by) => el("button", { type: "button", class: "author cut", dir: "auto", title: by.address, "data-person": by.address }, by.name);
+
+/** @param {Message} m @param {Room} room @param {Person} me @param {MessageActions} on */
+function actions(m, room, me, on) {
+  const mine = mayCorrect(m, room, me);
+  return el(
+    "div",
+    { class: "actions" },
+    mine && !m.title && iconButton("edit", say("Edit"), () => on.edit(m)),
+    mine && iconButton("trash", say("Delete"), () => on.withdraw(m)),
+    menuButton("more", say("More actions"), () => more(m, room, on)),
+  );
+}
+
+/** @param {Message} m @param {Room} room @param {MessageActions} on @returns {import("./parts.js").Item[]} */
+function more(m, room, on) {
+  const copy = async (/** @type {string} */ text) => {
+    try {
+      await navigator.clipboard.writeText(text);
+      toast(say("Copied"));
+    } catch {
+      on.tell(say("The browser does not let this page copy."));
+    }
+  };
+  return [
+    { name: say("Copy link"), icon: "link", run: () => copy(new URL("/#" + room.id + "/" + m.id, location.href).href) },
+    m.text !== "" && { name: say("Copy text"), icon: "copy", run: () => copy(m.text) },
+  ];
 }
 
 /** @param {Message} m */
@@ -71,7 +107,7 @@ function body(m) {
 /** @param {Message} m */
 function changeNote(m) {
   if (m.by_admin || !m.edited || m.withdrawn || m.erased) {
-    return m.by_admin && el("small", { class: "edited" }, say("An administrator has replaced this message."));
+    return m.by_admin && el("small", { class: "replaced" }, say("An administrator has replaced this message."));
   }
   const edited = new Date(m.edited);
   const when = new Date(m.at).toDateString() === edited.toDateString() ? clock : moment; // the date only if it is another one
@@ -93,7 +129,8 @@ export function unsentView(d, line, me, on) {
   return el(
     "article",
     { id: "m" + d.key, class: "own unsent" + (failed ? " failed" : ""), "aria-label": me.name, "aria-busy": !failed },
-    el("header", {}, el("strong", { dir: "auto" }, me.name), el("small", {}, progress(d))),
+    initials(me),
+    el("header", {}, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", {}, progress(d))),
     d.text && el("p", { dir: "auto" }, d.withdraws ? el("del", {}, d.text) : d.text),
     ...d.files.map((f) => el("p", { dir: "auto" }, f.name, f instanceof Attachment && f.progress)),
     (failed || slow(d)) && el("p", { class: "choices" }, ...choices),

@@ -1,6 +1,8 @@
 // The list of a room's messages: their days and groups, what is in view, and the way through them by keyboard and by touch.
 
 import { el, fill, renew } from "./dom.js";
+import { roomIcon } from "./header.js";
+import { icon } from "./icons.js";
 import { mayCorrect, messageView, unsentView } from "./message.js";
 import { uploads } from "./outbox.js";
 import { locales, say } from "./words.js";
@@ -56,10 +58,11 @@ export class MessageList {
   #elements(scene) {
     const { line, me, newAfter } = scene;
     /** @type {Element[]} */
-    const all = line.begun && line.whole ? [el("p", { class: "begin" }, say("This is the beginning of {0}.", line.room.name))] : [];
+    const all = line.begun && line.whole ? [beginning(line.room)] : [];
     /** @type {Message | null} */
     let before = null;
     let date = "";
+    let importer = "";
     let marked = newAfter === 0 || (line.cut && line.above(newAfter + 1)); // there is no line, or it is further up
     const waiting = new Map(line.unsent.map((d) => [d.replaces, d]));
     for (const m of line.visible) {
@@ -67,6 +70,11 @@ export class MessageList {
       if (date !== at.toDateString()) {
         date = at.toDateString();
         all.push(el("h2", { class: "day" }, day(at)));
+        before = null;
+      }
+      if (m.importer && m.importer.address !== importer) {
+        importer = m.importer.address;
+        all.push(el("p", { class: "imported" }, icon("archive"), say("Messages with this sign were imported by {0}.", m.importer.name)));
         before = null;
       }
       if (!marked && m.id > newAfter && !m.importer && m.by.address !== me.address) {
@@ -92,7 +100,7 @@ export class MessageList {
     const known = this.#views.get(m);
     const group = before && before.by.address === m.by.address && before.importer?.address === m.importer?.address && this.#views.get(before);
     const at = new Date(m.at).getTime();
-    const begins = m.title || m.id === target || known?.nth === 0; // a group that has begun stays, when older messages come
+    const begins = m.title || m.alert || m.id === target || known?.nth === 0; // a group that has begun stays, when older messages come
     const joined = group && !begins && at - group.since < together && group.nth + 1 < inOneGroup ? group : null;
     const look = { follows: joined !== null, target: m.id === target, edits: m.id === editing };
     const shows = [...Object.values(look), m.version, m.text, m.spans, m.files, m.withdrawn, m.erased, m.by_admin, mayCorrect(m, line.room, me)];
@@ -162,7 +170,8 @@ export class MessageList {
   bring(e, part) {
     const view = this.view.getBoundingClientRect();
     const at = e.getBoundingClientRect();
-    this.view.scrollTop += at.top - view.top - part * Math.max(0, view.height - at.height);
+    const covered = parseFloat(getComputedStyle(this.view).scrollPaddingTop) || 0; // by the date
+    this.view.scrollTop += at.top - view.top - covered - part * Math.max(0, view.height - covered - at.height);
   }
 
   toEnd() {
@@ -224,7 +233,7 @@ function revealByTap(list) {
     visible = e.pointerType === "touch" ? [...list.querySelectorAll("article:is(:hover, :focus-within)")].map((a) => a.id) : null;
   };
   const clicked = (/** @type {MouseEvent} */ e) => {
-    const control = e.target instanceof Element && e.target.closest("article > header button, article.follows > header a");
+    const control = e.target instanceof Element && e.target.closest("article > .actions button, article.follows > header a");
     if (control && visible && !visible.includes(control.closest("article")?.id ?? "")) {
       e.preventDefault();
       e.stopPropagation();
@@ -242,6 +251,16 @@ function revealByTap(list) {
 function reach(message, yes) {
   message?.querySelectorAll("a, button").forEach((link) => (yes ? link.removeAttribute("tabindex") : link.setAttribute("tabindex", "-1")));
 }
+
+/** @param {import("./api.js").Room} room */
+const beginning = (room) =>
+  el(
+    "div",
+    { class: "begin" },
+    roomIcon(room),
+    el("p", {}, say("This is the beginning of {0}.", room.name)),
+    room.description ? el("p", { class: "dim", dir: "auto" }, room.description) : null,
+  );
 
 /** @param {Date} at */
 function day(at) {

@@ -1,8 +1,9 @@
 // The list of rooms, with a box to search.
 
-import { el, renew } from "./dom.js";
-import { otherPools } from "./pools.js";
-import { Search } from "./search.js";
+import { el, fill, renew } from "./dom.js";
+import { roomIcon } from "./header.js";
+import { icon } from "./icons.js";
+import { searchEntry } from "./search.js";
 import { unseen } from "./timeline.js";
 import { compare, fold, say } from "./words.js";
 
@@ -10,19 +11,17 @@ import { compare, fold, say } from "./words.js";
 
 /** RoomList is the navigation. */
 export class RoomList {
-  /** @param {import("./chat.js").Chat} chat @param {import("./pools.js").Pool[]} [pools] */
-  constructor(chat, pools) {
+  /** @param {import("./chat.js").Chat} chat */
+  constructor(chat) {
     this.chat = chat;
-    this.search = new Search(chat);
-    this.box = el("input", { type: "search", "aria-label": say("Search"), placeholder: say("Search (Ctrl+K)"), autocomplete: "off", dir: "auto",
+    this.search = el("div", { onclick: () => setTimeout(() => this.clear()) });
+    this.box = el("input", { type: "search", "aria-label": say("Search"), placeholder: say("Search"), autocomplete: "off", dir: "auto",
       oninput: () => this.typed(), onkeydown: (/** @type {KeyboardEvent} */ e) => this.key(e) });
     this.items = el("ul", { class: "rooms" });
     /** @type {WeakMap<Room, {says: string, item: Element}>} */
     this.lines = new WeakMap();
-    this.view = el("nav", { "aria-label": say("Rooms") }, el("header", {}, el("strong", { dir: "auto" }, chat.state.me.name),
-      el("button", { type: "button", class: "icon bell", "aria-label": say("Notices"), title: say("Notices"), onclick: () => chat.notices.choose() }),
-      el("button", { type: "button", onclick: () => chat.signOut() }, say("Sign out"))), this.box, this.items, this.search.view,
-    el("button", { type: "button", class: "create", onclick: () => chat.edit(null) }, say("Create room")), otherPools(pools));
+    this.view = el("div", { class: "roomlist" }, el("h2", {}, say("Rooms")), this.items, this.search,
+      el("button", { type: "button", class: "entry", onclick: () => chat.edit(null) }, icon("plus"), say("Create room")));
   }
 
   /** first returns the room to begin with: one with unread messages, otherwise the one with the most people. */
@@ -36,7 +35,7 @@ export class RoomList {
     const mine = [...this.chat.state.rooms.values()].filter((r) => !text || fold(r.name).includes(text)).sort((a, b) => compare(a.name, b.name));
     renew(this.items, ...mine.map((r) => this.item(r)));
     const all = [...this.chat.state.rooms.values()].reduce((n, r) => n + unread(r), 0);
-    document.title = (all > 0 ? "(" + all + ") " : "") + "parley";
+    this.chat.frame.count(all);
   }
 
   /**
@@ -65,9 +64,9 @@ export class RoomList {
    */
   draw(r, n, me, failed, draft, invited) {
     const marks = [invited && say("New"), failed && "!", draft && "✎", me && "@", n > 99 ? "99+" : n > 0 && n].filter(Boolean);
-    return el("li", {}, el("a", { href: "#" + r.id, title: r.description, "aria-current": r.id === this.chat.state.current && "page", class: (n > 0 || me) && "unread",
+    return el("li", {}, el("a", { href: "#" + r.id, title: r.description, "aria-current": r.id === this.chat.state.current && "page", class: n > 0 || me ? "entry unread" : "entry",
       "aria-label": r.name, "aria-description": marks.length > 0 && [invited && say("New"), failed && say("not sent"), draft && say("draft"), n > 0 && say("{0} unread", n), me && say("mentions you")].filter(Boolean).join(", "), onclick: () => this.choose(r) },
-    el("span", { class: "name", dir: "auto" }, r.name), marks.length > 0 && el("span", { class: me || failed ? "count me" : n > 0 || invited ? "count" : "count draft", "data-count": marks.join(" ") })));
+    roomIcon(r), el("span", { class: "name cut", dir: "auto" }, r.name), marks.length > 0 && el("span", { class: me || failed ? "count me" : n > 0 || invited ? "count" : "count draft", "data-count": marks.join(" ") })));
   }
 
   /** @param {Room} r */
@@ -75,6 +74,10 @@ export class RoomList {
     if (!this.chat.state.rooms.has(r.id)) {
       this.chat.state.setRoom(r);
     }
+    this.clear();
+  }
+
+  clear() {
     this.box.value = "";
     this.typed();
   }
@@ -87,7 +90,7 @@ export class RoomList {
 
   typed() {
     this.show();
-    this.search.look(this.box.value);
+    fill(this.search, this.box.value.trim() && searchEntry(this.box.value.trim()));
   }
 
   /** @param {KeyboardEvent} e */
@@ -96,7 +99,7 @@ export class RoomList {
       this.box.value = "";
       this.typed();
     } else if (e.key === "Enter" && !e.isComposing) {
-      /** @type {HTMLElement | null} */ (this.view.querySelector("a:not(.pools a)"))?.click();
+      /** @type {HTMLElement | null} */ (this.view.querySelector("a"))?.click();
     }
   }
 }

@@ -1,76 +1,93 @@
-// What the search box finds: rooms by name, and messages by the words in them.
+// The search for messages, as a view of the main area. Its address has the whole question.
 
 import { ask, Refusal } from "./api.js";
-import { el, fill } from "./dom.js";
+import { button, el, fill } from "./dom.js";
+import { filterBar, parse, written } from "./filters.js";
+import { roomIcon } from "./header.js";
+import { icon } from "./icons.js";
+import { empty, initials } from "./parts.js";
 import { fold, locales, say } from "./words.js";
 
-/** @typedef {import("./api.js").Room} Room @typedef {{room: string, name: string, message: import("./api.js").Message}} Hit */
+/** @typedef {{room: string, name: string, message: import("./api.js").Message}} Hit */
 
-const pause = 350; // milliseconds after the last letter: each search is recorded
-const operators = /(?<!\S)(from|in|before|after|has):(["“„«][^"“”»]*["“”»]|\S+)/gu;
-const moment = new Intl.DateTimeFormat(locales, { dateStyle: "short", timeStyle: "short" });
+const moment = new Intl.DateTimeFormat(locales, { dateStyle: "medium", timeStyle: "short" });
 
-/** Search shows what was found below the list of rooms. */
+/** @param {string} text */
+const address = (text) => "#/search/" + new URLSearchParams({ text }).toString().slice("text=".length).replaceAll("+", "%20");
+
+/**
+ * searchEntry is the line of the side bar that leads to the search.
+ * @param {string} text
+ */
+export const searchEntry = (text) =>
+  el("a", { class: "entry", href: address(text) }, icon("search"), el("span", { class: "cut" }, say("Search messages for “{0}”", text)));
+
+/** Search asks once for each address, and not while the user types: each search is recorded. */
 export class Search {
-  /** @param {import("./chat.js").Chat} chat */
-  constructor(chat) {
-    this.chat = chat;
-    this.view = el("div", { class: "found", role: "region", "aria-label": say("Search results") });
-    this.turn = 0;
-    this.timer = 0;
-    /** @type {Room[]} */
-    this.rooms = [];
-    /** @type {Hit[]} */
-    this.hits = [];
-    this.before = 0;
-    this.incomplete = "";
-    this.text = "";
+  title = say("Search");
+  icon = /** @type {const} */ ("search");
+  /** @type {Hit[]} */
+  #hits = [];
+  #before = 0;
+  #incomplete = "";
+  #status = el("p", { role: "status", class: "dim" });
+  #list = el("ul", { class: "hits" });
+  #end = el("div");
+
+  /** @param {import("./state.js").State} state @param {string} text */
+  constructor(state, text) {
+    this.state = state;
+    this.text = text.trim();
+    const { words, filters } = parse(this.text);
+    const box = el("input", { class: "grow", "aria-label": say("Words"), placeholder: say("Words"), dir: "auto", enterkeyhint: "search" });
+    box.value = words;
+    const go = (/** @type {import("./filters.js").Filter[]} */ chosen) => {
+      const to = written({ words: box.value, filters: chosen });
+      if (to === this.text) {
+        this.#ask(0);
+      } else {
+        location.hash = address(to);
+      }
+    };
+    const onsubmit = (/** @type {Event} */ e) => {
+      e.preventDefault();
+      go(filters);
+    };
+    this.view = el(
+      "div",
+      { class: "found" },
+      el("form", { class: "choices", role: "search", onsubmit }, box, el("button", { type: "submit", class: "main" }, say("Search"))),
+      filterBar(filters, state, go),
+      el("section", { "aria-label": say("Search results") }, this.#status, this.#list, this.#end),
+    );
+    this.#ask(0);
   }
 
-  /** @param {string} text */
-  look(text) {
-    clearTimeout(this.timer);
-    this.turn++;
-    this.text = text.trim();
-    if (!this.text) {
-      this.rooms = [];
-      this.hits = [];
-      this.before = 0;
-      this.incomplete = "";
-      this.show("");
+  /** @param {number} before where the search goes on; 0: it begins */
+  async #ask(before) {
+    const { words, filters } = parse(this.text);
+    if (!words && filters.every(([operator]) => operator === "in")) {
+      fill(this.#end, empty("search", say("Search for one or a few words."), say("It finds messages and files in all rooms that you may read.")));
       return;
     }
-    this.timer = setTimeout(() => this.ask(this.turn), pause);
-  }
-
-  /** path returns the question for messages. Its days are those of the user's time zone, with the summer time of the first. */
-  path() {
+    // Days are those of the user's time zone, with the summer time of the first.
     const day = new Date(this.text.match(/\d{4}-\d\d-\d\d/u)?.[0] ?? Date.now());
-    return "/messages?" + new URLSearchParams({ text: this.text, utc_offset: String(Math.round(-day.getTimezoneOffset()) || 0) });
-  }
-
-  /** @param {number} turn */
-  async ask(turn) {
-    const text = encodeURIComponent(this.text);
-    const [rooms, found] = await Promise.allSettled([ask("GET", "/rooms?find=" + text), ask("GET", this.path())]);
-    if (turn !== this.turn) {
-      return; // the user went on typing
-    }
-    this.rooms = rooms.status === "fulfilled" ? rooms.value.rooms : [];
-    this.hits = found.status === "fulfilled" ? found.value.hits : [];
-    this.before = found.status === "fulfilled" ? found.value.before ?? 0 : 0;
-    this.incomplete = found.status === "fulfilled" ? found.value.incomplete ?? "" : "";
-    this.show(found.status === "rejected" ? refused(found.reason) : this.status());
-  }
-
-  async more() {
-    const turn = this.turn;
-    const found = await ask("GET", this.path() + "&before=" + this.before).catch(() => null);
-    if (found && turn === this.turn) {
-      this.hits.push(...found.hits);
-      this.before = found.before ?? 0;
-      this.incomplete = found.incomplete ?? "";
-      this.show(this.status());
+    const query = new URLSearchParams({ text: this.text, utc_offset: String(Math.round(-day.getTimezoneOffset()) || 0), before: String(before) });
+    fill(this.#status, say("Searching…"));
+    fill(this.#end);
+    try {
+      const found = await ask("GET", "/messages?" + query);
+      const known = before ? this.#hits : [];
+      this.#hits = [...known, ...found.hits];
+      this.#before = found.before ?? 0;
+      this.#incomplete = found.incomplete ?? "";
+      this.#show();
+      if (before) {
+        this.#list.querySelectorAll("a")[known.length]?.focus(); // the button is gone
+      }
+    } catch (e) {
+      fill(this.#status, refused(/** @type {Error} */ (e)));
+      fill(this.#end, before > 0 && button(say("Try again"), () => this.#ask(before)));
     }
   }
 
@@ -79,34 +96,50 @@ export class Search {
    * @param {string} room @param {number[]} messages @param {string} [text]
    */
   changed(room, messages, text) {
-    const hits = this.hits.filter((h) => h.room === room && (messages.includes(h.message.id) || messages.includes(h.message.version ?? 0)));
+    const hits = this.#hits.filter((h) => h.room === room && (messages.includes(h.message.id) || messages.includes(h.message.version ?? 0)));
     if (hits.length > 0) {
       hits.forEach((h) => (h.message.text = text ?? ""));
-      this.hits = this.hits.filter((h) => text || !hits.includes(h));
-      this.show(this.status());
+      this.#hits = this.#hits.filter((h) => text || !hits.includes(h));
+      this.#show();
     }
   }
 
-  /** status returns what there is to say about the hits. */
-  status() {
-    if (this.incomplete === "index_behind") {
+  #show() {
+    const n = this.#hits.length;
+    const none = n === 0 && !this.#incomplete;
+    fill(this.#status, none ? say("No messages found.") : this.#doubt() || say("Messages found: {0}", this.#before ? n + "+" : n));
+    this.#status.classList.toggle("unseen", none);
+    fill(this.#list, ...this.#hits.map((h) => hitView(h, this.text, this.state.rooms.get(h.room))));
+    fill(
+      this.#end,
+      none && empty("search", say("Nothing found"), say("Try fewer or shorter words, or remove a filter.")),
+      this.#before > 0 && button(say("More"), () => this.#ask(this.#before)),
+    );
+  }
+
+  /** doubt says why hits may be missing. */
+  #doubt() {
+    if (this.#incomplete === "index_behind") {
       return say("The search is still catching up. Newer messages may be missing.");
     }
-    if (this.incomplete) {
-      return say("The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.");
-    }
-    return this.hits.length === 0 ? say("No messages found.") : "";
+    return this.#incomplete && say("The search took too long. Older messages may be missing: choose More, or add a word, a person or a room.");
   }
+}
 
-  /** @param {string} said */
-  show(said) {
-    const others = this.rooms.filter((r) => !this.chat.state.rooms.has(r.id));
-    fill(this.view, others.length > 0 && el("h2", {}, say("Other rooms")), others.length > 0 && el("ul", { class: "rooms" }, ...others.map((r) => this.chat.list.item(r))),
-      this.text && el("h2", {}, say("Messages")), this.text && el("p", { role: "status" }, said),
-      this.text && el("ul", { class: "hits" }, ...this.hits.map((h) => el("li", {}, el("a", { href: "#" + h.room + "/" + h.message.id },
-        el("small", {}, [h.name, h.message.by.name, moment.format(new Date(h.message.at)), h.message.importer && say("imported by {0}", h.message.importer.name)].filter(Boolean).join(" · ")), el("span", { dir: "auto" }, ...excerpt(h.message, this.text)))))),
-      this.before > 0 && el("button", { type: "button", onclick: () => this.more() }, say("More")));
-  }
+/**
+ * hitView shows a message apart from its conversation, as an item of a list that leads there.
+ * @param {Hit} hit @param {string} [words] are marked @param {import("./api.js").Room} [room] gives the sign beside its name
+ */
+export function hitView({ room: id, name, message: m }, words = "", room = undefined) {
+  const about = el(
+    "div",
+    {},
+    el("strong", { dir: "auto" }, m.by.name),
+    name && el("small", {}, room && roomIcon(room), el("bdi", {}, name)),
+    el("small", {}, el("time", { datetime: m.at }, moment.format(new Date(m.at)))),
+    m.importer && el("small", {}, say("imported by {0}", m.importer.name)),
+  );
+  return el("li", {}, el("a", { href: "#" + id + "/" + m.id }, initials(m.by), about, el("span", { dir: "auto" }, ...excerpt(m, words))));
 }
 
 /**
@@ -130,8 +163,8 @@ function excerpt(message, wanted) {
   const text = [message.text, ...(message.files ?? []).map((f) => f.name)].filter(Boolean).join(" · ");
   const found = places(text, wanted);
   const first = found[0]?.[0] ?? 0;
-  const from = first < 60 ? 0 : first - 40;
-  const to = Math.min(text.length, from + 160);
+  const from = first < 160 ? 0 : first - 80;
+  const to = Math.min(text.length, from + 320);
   /** @type {import("./dom.js").Child[]} */
   const parts = [from > 0 && "…"];
   let end = from;
@@ -160,13 +193,17 @@ export function places(text, wanted) {
     at.push(...Array(folded.length).fill(index));
   }
   at.push(text.length);
-  return fold(wanted).replace(operators, " ").split(/[\s"“”„«»]+/u).filter(Boolean).flatMap((word) => {
-    /** @type {number[]} */
-    const all = [];
-    for (let i = plain.indexOf(word); i >= 0; i = plain.indexOf(word, i + word.length)) {
-      all.push(i);
-    }
-    const begin = all.filter((i) => !/[\p{L}\p{N}]$/u.test(plain.slice(0, i)));
-    return (begin.length > 0 ? begin : all).map((i) => /** @type {[number, number]} */ ([at[i], at[i + word.length]]));
-  }).sort((a, b) => a[0] - b[0]);
+  return fold(parse(wanted).words)
+    .split(/[\s"“”„«»]+/u)
+    .filter(Boolean)
+    .flatMap((word) => {
+      /** @type {number[]} */
+      const all = [];
+      for (let i = plain.indexOf(word); i >= 0; i = plain.indexOf(word, i + word.length)) {
+        all.push(i);
+      }
+      const begin = all.filter((i) => !/[\p{L}\p{N}]$/u.test(plain.slice(0, i)));
+      return (begin.length > 0 ? begin : all).map((i) => /** @type {[number, number]} */ ([at[i], at[i + word.length]]));
+    })
+    .sort((a, b) => a[0] - b[0]);
 }

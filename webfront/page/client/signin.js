@@ -3,10 +3,11 @@
 import { ask, Refusal } from "./api.js";
 import { el, fill } from "./dom.js";
 import { byTicket } from "./kerberos.js";
+import { initials } from "./parts.js";
 import { otherPools } from "./pools.js";
 import { say } from "./words.js";
 
-/** @typedef {{domain: string, me?: import("./api.js").Me, users?: import("./api.js").Person[],
+/** @typedef {{domain: string, organisation?: string, me?: import("./api.js").Me, users?: import("./api.js").Person[],
  *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, other_pools?: import("./pools.js").Pool[]}} Offer */
 
 /**
@@ -34,8 +35,17 @@ export async function offer() {
 export function signIn(offer, why = "", unasked = false) {
   return new Promise((done) => {
     const said = el("p", { role: "alert", class: "said" }, offer.said || why);
-    const address = el("input", { id: "address", name: "address", autocomplete: "username", autocapitalize: "none", spellcheck: "false", required: true,
-      placeholder: offer.domain ? "name@" + offer.domain : "" });
+    const address = el("input", {
+      id: "address",
+      name: "address",
+      "aria-describedby": "address-hint",
+      dir: "ltr",
+      autocomplete: "username",
+      autocapitalize: "none",
+      spellcheck: "false",
+      required: true,
+      placeholder: offer.domain ? "name@" + offer.domain : "",
+    });
     const password = el("input", { id: "password", name: "password", type: "password", autocomplete: "current-password" });
     const button = el("button", { type: "submit", class: "main" }, say("Sign in"));
     /** @param {string} user @param {string} secret */
@@ -49,15 +59,37 @@ export function signIn(offer, why = "", unasked = false) {
         password.select(); // what the user types takes the place of a wrong one
       }
     };
-    const form = el("form", { onsubmit: (/** @type {SubmitEvent} */ e) => {
-      e.preventDefault();
-      attempt(address.value, password.value);
-    } },
-    el("label", { for: "address" }, say("Address")), address, el("label", { for: "password" }, say("Password")), password, button);
-    const elsewhere = offer.provider && el("a", { class: "button", href: (offer.public_url ?? "") + "/chat/v1/provider?to=" + encodeURIComponent(location.pathname + location.search + location.hash) },
-      say("Sign in with {0}", offer.provider));
+    const form = el(
+      "form",
+      {
+        onsubmit: (/** @type {SubmitEvent} */ e) => {
+          e.preventDefault();
+          attempt(address.value, password.value);
+        },
+      },
+      el(
+        "div",
+        { class: "field" },
+        el("label", { for: "address" }, say("Address")),
+        address,
+        el("small", { id: "address-hint" }, say("As for e-mail, or just your user name.")),
+      ),
+      el("div", { class: "field" }, el("label", { for: "password" }, say("Password")), password),
+      button,
+    );
+    const elsewhere =
+      offer.provider &&
+      el(
+        "a",
+        {
+          class: "button",
+          href: (offer.public_url ?? "") + "/chat/v1/provider?to=" + encodeURIComponent(location.pathname + location.search + location.hash),
+        },
+        say("Sign in with {0}", offer.provider),
+      );
     const others = (offer.users ?? []).map((u) =>
-      el("button", { type: "button", onclick: () => attempt(u.address, "") }, u.name));
+      el("button", { type: "button", onclick: () => attempt(u.address, "") }, initials(u, "small"), u.name),
+    );
     /** @param {string} none what is said if the browser has no ticket */
     const ticket = async (none) => {
       const got = await byTicket();
@@ -68,12 +100,43 @@ export function signIn(offer, why = "", unasked = false) {
       }
       return typeof got !== "string";
     };
-    const computer = offer.kerberos && el("button", { type: "button", onclick: () => ticket(say("This browser cannot sign you in by itself. Use your password.")) },
-      say("Sign in as the user of this computer"));
+    const computer =
+      offer.kerberos &&
+      el(
+        "button",
+        { type: "button", onclick: () => ticket(say("This browser cannot sign you in by itself. Use your password.")) },
+        say("Sign in as the user of this computer"),
+      );
     const show = () => {
-      fill(document.body, el("main", { class: "signin" }, el("h1", {}, "parley"), said, computer, elsewhere, form, otherPools(offer.other_pools),
-        others.length > 0 && el("section", { "aria-label": say("Try it out") }, el("p", {}, say("This is a sandbox. Sign in without a password as:")),
-          el("div", { class: "choices" }, ...others))));
+      const name = offer.organisation || offer.domain || "parley";
+      document.title = name;
+      const header = el(
+        "header",
+        {},
+        el("span", { class: "logo" }),
+        el("h1", { dir: "auto" }, name),
+        el("p", { class: "dim" }, say("Sign in to the chat")),
+      );
+      fill(
+        document.body,
+        el(
+          "main",
+          { class: "signin" },
+          header,
+          said,
+          computer,
+          elsewhere,
+          form,
+          otherPools(offer.other_pools),
+          others.length > 0 &&
+            el(
+              "section",
+              { "aria-label": say("Try it out") },
+              el("p", { class: "dim" }, say("This is a sandbox. Sign in without a password as:")),
+              el("div", { class: "choices" }, ...others),
+            ),
+        ),
+      );
       address.focus();
     };
     if (offer.kerberos && unasked) {

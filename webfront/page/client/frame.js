@@ -1,0 +1,115 @@
+// The layout of the page: the side bar, and beside it the conversation with its panel, or another view.
+
+import { el, fill } from "./dom.js";
+import { icon } from "./icons.js";
+import { iconButton, initials, menu } from "./parts.js";
+import { otherPools } from "./pools.js";
+import { say } from "./words.js";
+
+/**
+ * @typedef {object} View what the main area shows in place of a room, at the address #/NAME or #/NAME/REST
+ * @property {string} title
+ * @property {import("./icons.js").Icon} icon
+ * @property {Element} view
+ * @property {() => void} [close]
+ * @property {(room: string, messages: number[], text?: string) => void} [changed] messages have a new text, or none
+ */
+
+export class Frame {
+  /** @type {Record<string, (rest: string) => View>} by name */
+  views = Object.create(null);
+  /** @type {(() => import("./parts.js").Item[])[]} the parts of the menu Account */
+  account = [];
+  /** @type {View | null} */
+  shown = null;
+  tools = el("div", { class: "tools" }); // buttons beside the name of the organisation
+  #main = el("main", { class: "view" });
+  #address = ""; // of the view that is shown
+  #unread = 0;
+
+  /**
+   * @param {import("./state.js").State} state
+   * @param {import("./signin.js").Offer} offer
+   * @param {{box: HTMLElement, view: HTMLElement}} list of rooms
+   * @param {import("./conversation.js").Conversation} conversation
+   * @param {AbortSignal} signal ends its listeners on the window
+   * @param {() => void} signOut
+   */
+  constructor(state, offer, list, conversation, signal, signOut) {
+    this.state = state;
+    this.conversation = conversation;
+    this.organisation = offer.organisation || offer.domain;
+    const { me } = state;
+    const items = () => [...this.account.flatMap((part) => part()), "-", { name: say("Sign out"), icon: "leave", run: signOut }];
+    const account = el(
+      "button",
+      { type: "button", class: "entry account", "aria-label": say("Account"), "aria-haspopup": "menu" },
+      initials(me),
+      el("span", { class: "grow" }, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", { class: "cut" }, me.address)),
+      icon("up"),
+    );
+    account.addEventListener("click", () => menu(account, /** @type {import("./parts.js").Item[]} */ (items())));
+    const side = el(
+      "nav",
+      { class: "side", "aria-label": say("Rooms") },
+      el("header", {}, el("span", { class: "logo" }), el("strong", { class: "cut", dir: "auto" }, this.organisation), this.tools),
+      el("div", { class: "finder" }, icon("search"), list.box, el("kbd", { "aria-hidden": true }, say("Ctrl K"))),
+      list.view,
+      el("footer", {}, otherPools(offer.other_pools), account),
+    );
+    this.view = el("div", { class: "chat" }, side, conversation.view, conversation.panel.view);
+    addEventListener("hashchange", () => this.show(), { signal });
+    signal.addEventListener("abort", () => this.shown?.close?.());
+  }
+
+  /** routed reports whether the page's address names a view. */
+  get routed() {
+    return location.hash.startsWith("#/") && location.hash.split("/")[1] in this.views;
+  }
+
+  /** show puts into the main area what the address names. */
+  show() {
+    const address = this.routed ? location.hash : "";
+    if (address !== this.#address) {
+      this.#address = address;
+      this.shown?.close?.();
+      const [, name, ...rest] = address.split("/");
+      this.shown = address ? this.views[name](decoded(rest.join("/"))) : null;
+      this.#draw(this.shown);
+    }
+    this.view.classList.toggle("inroom", this.shown !== null || this.state.current !== null);
+    this.count(this.#unread);
+  }
+
+  /** @param {View | null} shown */
+  #draw(shown) {
+    const [from, to] = shown ? [this.conversation.view, this.#main] : [this.#main, this.conversation.view];
+    from.replaceWith(to);
+    if (!shown) {
+      fill(this.#main);
+      return;
+    }
+    const title = el("h1", { class: "cut", tabindex: "-1" }, icon(shown.icon), shown.title);
+    const back = iconButton("back", say("Back to the rooms"), () => (location.hash = ""), { class: "back" });
+    fill(this.#main, el("header", {}, back, el("div", { class: "titles" }, title)), el("div", { class: "content" }, shown.view));
+    const field = matchMedia("(pointer: coarse)").matches ? null : shown.view.querySelector("input"); // a keyboard would cover the view
+    this.view.classList.add("inroom");
+    (field ?? title).focus();
+  }
+
+  /** @param {number} unread messages, for the title of the tab */
+  count(unread) {
+    this.#unread = unread;
+    const names = [this.shown?.title ?? this.state.room?.name, this.organisation];
+    document.title = (unread > 0 ? `(${unread}) ` : "") + names.filter(Boolean).join(" · ");
+  }
+}
+
+/** @param {string} part of an address, which anybody may have typed */
+function decoded(part) {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}
