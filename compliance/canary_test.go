@@ -189,7 +189,10 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.SetDirectory{Directory: source, Info: event.DirectoryInfo{URL: x(), BindDN: x(), Base: x(), CA: x(), AddressFrom: []string{x()}}, Secret: event.Secret{Sealed: m.hash()}})
 	node(&chat.SyncDirectory{DirectorySynced: event.DirectorySynced{Directory: source, Mark: event.DirectoryMark{Server: x(), Invocation: x()}}, Serial: uint64(m.Head())})
 	admin(&chat.RemoveDirectory{Directory: source})
-	admin(&chat.RecordRead{What: "log.read", Filter: "/log/events?room=" + x()})
+	admin(&chat.RecordRead{What: "log.read", Filter: "/log/events?room=" + x(), Purpose: x(), Shown: &[]event.Hit{{Room: event.RoomID(adaptertest.Empty), MessageID: 1}}})
+	explained := trusted(&chat.CreateUnit{Info: event.UnitInfo{Name: x()}})
+	explained.Reason, explained.Node = x(), "n1"
+	m.Must(explained)
 	admin(&chat.RecordRefusal{What: "message.remove", Rule: "H1", Reason: x(), Request: x()})
 	admin(&chat.IssueToken{Token: event.TokenID(adaptertest.Empty), Admin: "admin:root", SHA256: bytes.Repeat([]byte{1}, 32), Description: x()})
 	policy, site := event.Scope("user:"+x()), event.Scope("site:"+x())

@@ -3,6 +3,8 @@ package search
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/blevesearch/bleve/v2/document"
 	index_api "github.com/blevesearch/bleve_index_api"
@@ -10,6 +12,7 @@ import (
 
 	"parley/internal/written/words"
 	"parley/log/event"
+	"parley/projections/chat/match"
 )
 
 // The document of a message has one field. Its terms are those of the text, and tags. They have no positions and no
@@ -24,6 +27,7 @@ const (
 	tagPeriod = "\x04"
 	tagBlock  = "\x05"
 	tagImport = "\x06" // alone, and with the era of the message
+	tagAside  = "\x07" // only auditors find the document
 	firstTerm = " "
 )
 
@@ -59,9 +63,12 @@ func documentID(o event.Offset) string {
 	return string(b[8-idBytes:])
 }
 
-// offsetOf is the inverse of documentID.
+// asideID is the id of the document for auditors, which a message has if users find less of it or nothing.
+func asideID(o event.Offset) string { return documentID(o) + "a" }
+
+// offsetOf is the inverse of documentID and asideID.
 func offsetOf[T string | []byte](id T) (o event.Offset) {
-	for i := range len(id) {
+	for i := range min(len(id), idBytes) {
 		o = o<<8 | event.Offset(id[i])
 	}
 	return o
@@ -109,18 +116,27 @@ func (r *row) roomID() event.RoomID {
 // present is the frequency of every term: none, which takes the least space.
 var present = &index_api.TokenFreq{}
 
-// messageDocument does without Bleve's mapping and analyzers, which cost more than the indexing itself.
-func messageDocument(e *event.Envelope, m *event.ChatMessage) *document.Document {
-	text, files := m.Text, false
-	if m.Title != "" {
-		text = m.Title + "\n" + text
-	}
+// textsOf returns the folded text in which users search, and that for auditors. The second also has the links and the words of the RTF
+// form, if these say more.
+func textsOf(m *event.ChatMessage) (users, auditors string) {
+	all, n := match.Texts(m.Title, m.Text, m.RTF, m.Links), 2
 	for _, l := range m.Links {
 		if l.Kind == event.LinkFile {
-			text, files = text+"\n"+l.Name, true
+			n++
 		}
 	}
-	text = words.Fold(text)
+	users = words.Fold(strings.TrimPrefix(strings.Join(all[:n], "\n"), "\n"))
+	spaced := func(text string) string { return " " + strings.Join(strings.Fields(text), " ") + " " }
+	for _, other := range all[n:] {
+		if other != "" && !strings.Contains(spaced(users), spaced(words.Fold(other))) {
+			return users, words.Fold(strings.Join(all, "\n"))
+		}
+	}
+	return users, users
+}
+
+// messageDocument does without Bleve's mapping and analyzers, which cost more than the indexing itself.
+func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside bool) *document.Document {
 	f := &field{terms: make(index_api.TokenFrequencies, min(len(text)/5, 100)+4), row: make([]byte, 0, len(text)+32)}
 	f.row = binary.BigEndian.AppendUint64(binary.AppendUvarint(f.row, m.ID), uint64(m.At))
 	f.row = appendPacked(appendRoom(f.row, e.Room), text)
@@ -133,8 +149,12 @@ func messageDocument(e *event.Envelope, m *event.ChatMessage) *document.Document
 	if e.Kind() == event.KindMessageImported {
 		f.terms[tagImport], f.terms[eraTag(m.At)] = present, present
 	}
-	if files {
+	if slices.ContainsFunc(m.Links, func(l event.Link) bool { return l.Kind == event.LinkFile }) {
 		f.terms[tagFile] = present
+	}
+	if aside {
+		f.terms[tagAside] = present
+		return document.NewDocument(asideID(e.Offset)).AddField(f)
 	}
 	return document.NewDocument(documentID(e.Offset)).AddField(f)
 }

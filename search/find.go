@@ -127,12 +127,35 @@ func (s *Search) reaches(ctx context.Context, o event.Offset) bool {
 	return o <= s.messagesRun.Offset()+catchUpEvents && s.messagesRun.WaitFor(ctx, o) == nil
 }
 
-func (q *MessageQuery) selection() (*selection, error) {
+// Audit returns the first matching messages, up to most: also earlier versions, those of rooms without history, and those that have
+// the words only in a link or in their RTF form. A query that selects by nothing is valid. The hits are complete up to the event at an
+// offset, but for the texts that administrators have put in the place of others.
+func (s *Search) Audit(ctx context.Context, q MessageQuery, most int) (hits []Hit, upTo event.Offset, err error) {
+	which, err := q.selectionFor(false)
+	if err != nil {
+		return nil, 0, err
+	}
+	f := finder{q: &q, which: which, of: map[*segment]*candidates{}, last: math.MaxUint64, limit: most}
+	if err = f.begin(s.src); err == nil {
+		err = s.messages.readUpTo(func(all []*segment, last event.Offset) error {
+			upTo = last
+			return f.page(ctx, all)
+		})
+	}
+	if err != nil {
+		return nil, 0, fmt.Errorf("cannot search the messages: %w", err)
+	}
+	return f.Hits, upTo, nil
+}
+
+func (q *MessageQuery) selection() (*selection, error) { return q.selectionFor(true) }
+
+func (q *MessageQuery) selectionFor(users bool) (*selection, error) {
 	if len(q.Text) > MaxQueryBytes {
 		return nil, invalid("the words to find have %d bytes; the maximum is %d", len(q.Text), MaxQueryBytes)
 	}
 	s := selecting(q.Rooms, q.By)
-	s.during = q.During
+	s.during, s.forUsers = q.During, users
 	switch q.Match {
 	case AllWords, AnyWord:
 		s.patterns = words.Patterns(q.Text, words.Part(q.Parts))
@@ -142,7 +165,7 @@ func (q *MessageQuery) selection() (*selection, error) {
 		return nil, invalid("there is no match with the number %d", q.Match)
 	}
 	switch n := len(s.patterns); {
-	case n == 0 && (q.Text != "" || len(q.By) == 0 && !q.HasFile && q.From == 0 && q.To == 0):
+	case n == 0 && (q.Text != "" || users && len(q.By) == 0 && !q.HasFile && q.From == 0 && q.To == 0):
 		return nil, invalid("there is no word to find; add one with a letter or a digit")
 	case n > maxWords:
 		return nil, invalid("there are %d words to find; the maximum is %d", n, maxWords)

@@ -120,7 +120,8 @@ var errFull = errors.New("the page is full")
 
 // pass takes the next candidate. Only then does a search look at ctx, so that it can be continued to its end.
 func (f *finder) pass(ctx context.Context, c candidate) error {
-	if f.Next = c.offset; c.hit.Offset != 0 {
+	again := len(f.Hits) > 0 && f.Hits[len(f.Hits)-1].Offset == c.offset // by its other document
+	if f.Next = c.offset; c.hit.Offset != 0 && !again {
 		if f.Hits = append(f.Hits, c.hit); len(f.Hits) == f.limit {
 			return errFull
 		}

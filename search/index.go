@@ -359,6 +359,7 @@ func (i *index) remove(batch *bleve.Batch, e event.Envelope) (changed bool, err 
 	}
 	for _, o := range gone {
 		batch.Delete(documentID(o))
+		batch.Delete(asideID(o))
 	}
 	return len(gone) > 0, nil
 }

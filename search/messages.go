@@ -10,34 +10,61 @@ import (
 	"github.com/blevesearch/bleve/v2/mapping"
 
 	"parley/log/event"
+	"parley/projections"
 )
 
 const (
 	messagesName    = "messages"
-	messagesVersion = 6
+	messagesVersion = 7
 )
 
-func messagesKind() kind {
+func messagesKind(log projections.Source) kind {
 	return kind{
 		name: messagesName, version: messagesVersion,
 		mapping: func() (mapping.IndexMapping, error) { return newMapping(nil) }, // see messageDocument
-		fold:    foldMessage, removed: removedMessages,
+		fold:    func(b *bleve.Batch, e event.Envelope) (bool, error) { return foldMessage(log, b, e) },
+		removed: removedMessages,
 	}
 }
 
-func foldMessage(b *bleve.Batch, e event.Envelope) (bool, error) {
+func foldMessage(log projections.Source, b *bleve.Batch, e event.Envelope) (bool, error) {
 	m, ok := event.MessageOf(&e)
 	if !ok {
 		return false, nil
 	}
 	changed := m.Replaces.Offset != 0
-	if changed { // users find the newest version only
+	if changed { // users find the newest version only. The rules let nobody correct a message that was removed
 		b.Delete(documentID(m.Replaces.Offset))
+		if err := setAside(log, b, m.Replaces.Offset); err != nil {
+			return false, err
+		}
 	}
-	if m.Unlogged || e.Erased || m.Replaces.Withdrawn {
+	if e.Erased || m.Replaces.Withdrawn {
 		return changed, nil
 	}
-	return true, b.IndexAdvanced(messageDocument(&e, &m))
+	users, auditors := textsOf(&m)
+	var err error
+	if !m.Unlogged {
+		err = b.IndexAdvanced(messageDocument(&e, &m, users, false))
+	}
+	if m.Unlogged || auditors != users {
+		err = errors.Join(err, b.IndexAdvanced(messageDocument(&e, &m, auditors, true)))
+	}
+	return true, err
+}
+
+// setAside indexes an earlier message for auditors.
+func setAside(log projections.Source, b *bleve.Batch, o event.Offset) error {
+	run, err := log.Read(o, 1)
+	if err != nil || len(run) == 0 || run[0].Erased {
+		return err
+	}
+	m, ok := event.MessageOf(&run[0])
+	if !ok {
+		return nil
+	}
+	_, text := textsOf(&m)
+	return b.IndexAdvanced(messageDocument(&run[0], &m, text, true))
 }
 
 // errRemoval says that a removal names a message of the room with the offset of another event.
@@ -56,9 +83,9 @@ func removedMessages(in *segment, e event.Envelope, gone func(event.Offset)) err
 		}
 		return within(in, e.Room, &event.Keep{To: until}, func(o event.Offset, _ row) { gone(o) })
 	}
-	ids, documents := make(map[event.Offset]uint64, len(r.Messages)), make([]string, len(r.Messages))
-	for i, ref := range r.Messages {
-		ids[ref.Offset], documents[i] = ref.MessageID, documentID(ref.Offset)
+	ids, documents := make(map[event.Offset]uint64, len(r.Messages)), make([]string, 0, 2*len(r.Messages))
+	for _, ref := range r.Messages {
+		ids[ref.Offset], documents = ref.MessageID, append(documents, documentID(ref.Offset), asideID(ref.Offset))
 	}
 	docs, err := in.Segment().DocNumbers(documents)
 	if err != nil {

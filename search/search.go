@@ -5,8 +5,8 @@
 // An index that does not open, belongs to another log, or has a different format version is deleted and rebuilt from
 // the log while the node runs. Until the rebuild ends, search results are incomplete, and those of Search.Find say so.
 //
-// The index of messages has their texts in the form in which they are compared (words.Fold). Messages that were
-// posted while their category had the chat history off, and erased messages, are not indexed. Removed messages are
+// The index of messages has their texts in the form in which they are compared (words.Fold). Only Search.Audit finds
+// earlier versions, and messages that were posted while their category had the chat history off. Removed messages are
 // deleted from the index. A node can copy that index from another one (Search.Send, Search.Receive).
 package search
 
@@ -74,7 +74,7 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 	if err != nil {
 		return nil, err
 	}
-	messages, err := openIndex(filepath.Join(dir, messagesName), messagesKind(), o.Logger)
+	messages, err := openIndex(filepath.Join(dir, messagesName), messagesKind(src), o.Logger)
 	if err != nil {
 		return nil, errors.Join(err, rooms.Close())
 	}

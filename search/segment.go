@@ -11,6 +11,8 @@ import (
 	segment_api "github.com/blevesearch/scorch_segment_api/v2"
 
 	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections"
 )
 
 // segment is a part of the index of messages, as one search sees it. Bleve never changes a segment, except that it marks
@@ -38,7 +40,12 @@ type summaries struct {
 }
 
 // read passes the segments of the index to a function. They, and all that is read from them, are valid until it returns.
-func (i *index) read(do func([]*segment) error) (err error) {
+func (i *index) read(do func([]*segment) error) error {
+	return i.readUpTo(func(all []*segment, _ event.Offset) error { return do(all) })
+}
+
+// readUpTo is read that also passes the last event that the segments are known to have.
+func (i *index) readUpTo(do func([]*segment, event.Offset) error) (err error) {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
 	if i.closed {
@@ -54,7 +61,12 @@ func (i *index) read(do func([]*segment) error) (err error) {
 	if err != nil {
 		return err
 	}
-	return do(all)
+	var cp projections.Checkpoint
+	row, err := now.GetInternal(checkpointKey)
+	if err = errors.Join(err, wire.Unmarshal(row, &cp)); err != nil {
+		return err
+	}
+	return do(all, cp.Offset)
 }
 
 // open returns the segments of a snapshot, and forgets all others.

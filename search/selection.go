@@ -25,6 +25,7 @@ type selection struct {
 	authors  []string        // tags; empty: all
 	during   event.Tenures   // narrows authors
 	file     bool
+	forUsers bool       // without the documents for auditors
 	from, to event.Time // both included
 	text     []byte     // for has
 }
@@ -63,6 +64,11 @@ type candidates struct {
 // candidates narrows down no further when ctx has ended.
 func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 	c := &candidates{segment: in, docs: in.DocNumbersLive(), exact: true}
+	if s.forUsers {
+		aside := *c
+		aside.keep(tagAside)
+		c.docs, c.err = roaring.AndNot(c.docs, aside.docs), aside.err
+	}
 	if len(s.authors) > 0 {
 		c.keep(s.authors...)
 	}

@@ -49,6 +49,7 @@ type app struct {
 	log            *slog.Logger                             // takes warnings and hints while stderr is a log in JSON
 
 	configFile, server, credentials, dir string
+	purpose                              string
 	json, quiet                          bool
 }
 
@@ -262,6 +263,7 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(a.stderr)
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
+	a.askPurpose(root)
 	explainTerms(root)
 	classifyArgs(root)
 	readFlags(root)

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/cmd/internal/show"
+	"parley/cmd/internal/verbs"
 	"parley/internal/base/class"
 	"parley/internal/client"
 	"parley/internal/setup/config"
@@ -27,7 +28,7 @@ import (
 
 // client connects to the pool that the global flags name. Without any of them it uses the default sandbox, if there is one.
 func (a *app) client() (*client.Client, error) {
-	o := client.Options{Server: a.server, Credentials: a.credentials, Dir: a.dir,
+	o := client.Options{Server: a.server, Credentials: a.credentials, Dir: a.dir, Purpose: a.purpose,
 		Warn: func(text string) { a.warn(text) }}
 	if o.Server == "" && o.Dir == "" && a.configFile != "" {
 		c, err := config.Load(config.Sources{File: a.configFile, Environ: a.environ})
@@ -55,6 +56,15 @@ func (a *app) client() (*client.Client, error) {
 		o.Dir = dir
 	}
 	return client.New(o)
+}
+
+// askPurpose gives --purpose to the commands outside the table of verbs whose reads the log records.
+func (a *app) askPurpose(root *cobra.Command) {
+	for _, words := range []string{"log dump", "log tail", "log state", "case export", "feed prove", "feed replay", "data export", "backup create"} {
+		cmd, _, err := root.Find(strings.Fields(words))
+		a.must(err)
+		cmd.Flags().StringVar(&a.purpose, verbs.Purpose.Name, "", "`TEXT` that says "+verbs.Purpose.Help)
+	}
 }
 
 // pool is client for a verb that has nothing to do before its first request, which then fails if there is no pool.

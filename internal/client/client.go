@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -93,6 +94,7 @@ type Client struct {
 	before map[string]string
 
 	credentials string // as in the options
+	purpose     string // the same
 	broken      error  // see Failing
 }
 
@@ -106,11 +108,12 @@ type Options struct {
 	Before      string            // HOST:PORT of listen.https, if Server is the address in listen.admin
 	Credentials string            // file with an admin token
 	Dir         string            // directory of a sandbox or of pool init
+	Purpose     string            // of the reads, for their records; may be empty
 }
 
 // New finds the nodes and the credential.
 func New(o Options) (*Client, error) {
-	c := &Client{dir: o.Dir, credentials: o.Credentials, warn: o.Warn, before: map[string]string{}}
+	c := &Client{dir: o.Dir, credentials: o.Credentials, purpose: o.Purpose, warn: o.Warn, before: map[string]string{}}
 	caFile := ""
 	if o.Dir != "" {
 		p, err := pooldir.Open(o.Dir)
@@ -472,6 +475,11 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 		segments[i] = url.PathEscape(s)
 	}
 	u := base + admin.Prefix + "/" + strings.Join(segments, "/")
+	if c.purpose != "" && r.Method == http.MethodGet {
+		query := url.Values{"purpose": {c.purpose}}
+		maps.Copy(query, r.Query)
+		r.Query = query
+	}
 	if len(r.Query) > 0 {
 		u += "?" + r.Query.Encode()
 	}

@@ -38,6 +38,37 @@ func (c Candidates) Len() uint64 { return c.offsets.GetCardinality() }
 // Add adds others.
 func (c Candidates) Add(others Candidates) { c.offsets.Or(others.offsets) }
 
+// Pop removes the last n, and returns them.
+func (c Candidates) Pop(n uint64) Candidates {
+	out := Candidates{c.offsets.Clone()}
+	if c.Len() > n {
+		first, _ := c.offsets.Select(c.Len() - n) // it is there
+		out.offsets.RemoveRange(0, first)
+	}
+	c.offsets.AndNot(out.offsets)
+	return out
+}
+
+// InRoom returns the offsets of the events of some kinds in a room, up to last, ascending. It reads only those that are not indexed yet.
+func (x *Index) InRoom(ctx context.Context, log Source, room event.RoomID, last event.Offset, kinds ...event.Kind) (out []event.Offset, err error) {
+	_, end := x.end()
+	end = min(end, last)
+	indexed := x.Find(1, end, All{Rooms(room), Kinds(kinds...)})
+	if indexed.Len() == uint64(end) { // the index could not be read: the first event is in no room
+		indexed, end = Range(1, 0), 0
+	}
+	for it := indexed.offsets.Iterator(); it.HasNext(); {
+		out = append(out, event.Offset(it.Next()))
+	}
+	err = Range(end+1, last).Each(ctx, log, func(e *event.Envelope) error {
+		if e.Room == room && slices.Contains(kinds, e.Kind()) {
+			out = append(out, e.Offset)
+		}
+		return nil
+	})
+	return out, err
+}
+
 // One read has at most pageEvents. It passes over up to maxGap events between two candidates, which is cheaper than another read.
 const (
 	pageEvents = 512

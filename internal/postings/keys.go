@@ -20,6 +20,7 @@ const (
 	tagDay                        // see day
 	tagName                       // see nameKey: events that give a name to somebody else than had it last
 	tagRoomNames                  // those of tagName that name a room
+	tagAdmins                     // events of the administrators that have no account
 )
 
 func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }
@@ -50,6 +51,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	visit(tagKind | key(e.Kind()))
 	person(e.By)
 	room(e.Room)
+	if strings.HasPrefix(string(e.By), "admin:") {
+		visit(tagAdmins)
+	}
 	switch v := e.Event.(type) {
 	case *event.Posted:
 		if v.Replaces.Any() {
@@ -63,6 +67,10 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	case *event.MessageSearched:
 		for _, id := range v.Rooms {
 			room(id)
+		}
+	case *event.MessagesShown:
+		for _, h := range v.Shown {
+			room(h.Room)
 		}
 	case *event.SignedOut:
 		person(v.User)
@@ -97,6 +105,9 @@ func anyOf[T any](list []T, keyOf func(T) key) (out Any) {
 func People(list ...event.Principal) Any {
 	return anyOf(list, func(p event.Principal) key { return hashed(tagPerson, p) })
 }
+
+// Admins holds for what administrators did that are named admin:NAME.
+func Admins() Any { return Any{{tagAdmins, tagAdmins}} }
 
 // Rooms holds for the events in rooms, and for searches in them.
 func Rooms(list ...event.RoomID) Any {

@@ -12,6 +12,17 @@ type AdminRead struct {
 	Filter string // body: the query, such as "kind=posted&room=Lobby"; it may contain message text
 
 	OnlyRoom RoomID `json:",omitempty" since:"v0.3"` // the query is about the messages of this room, whatever it calls the room
+
+	Purpose string `json:",omitempty" since:"v0.3"` // body: why, in the administrator's words
+	Listed  bool   `json:",omitempty" since:"v0.3"` // the answer had no messages but those in the MessagesShown that follows, if one does
+}
+
+// MessagesShown lists the messages whose texts administrator Meta.By got by the AdminRead just before it.
+type MessagesShown struct{ Shown []Hit }
+
+// ReasonGiven says why administrator Meta.By made a change. It is the last event of that command.
+type ReasonGiven struct {
+	Reason string `hidden:"body"`
 }
 
 // AdminRefused says that administrator Meta.By tried what a rule forbids: a role is missing, or a legal hold keeps the
@@ -35,13 +46,21 @@ type TokenIssued struct {
 // TokenRevoked ends a token.
 type TokenRevoked struct{ Token TokenID }
 
-func (*AdminRead) Kind() Kind    { return KindAdminRead }
-func (*AdminRefused) Kind() Kind { return KindAdminRefused }
-func (*TokenIssued) Kind() Kind  { return KindTokenIssued }
-func (*TokenRevoked) Kind() Kind { return KindTokenRevoked }
+func (*AdminRead) Kind() Kind     { return KindAdminRead }
+func (*AdminRefused) Kind() Kind  { return KindAdminRefused }
+func (*MessagesShown) Kind() Kind { return KindMessagesShown }
+func (*ReasonGiven) Kind() Kind   { return KindReasonGiven }
+func (*TokenIssued) Kind() Kind   { return KindTokenIssued }
+func (*TokenRevoked) Kind() Kind  { return KindTokenRevoked }
 
-func (e *AdminRead) code(c *wire.Coder)     { wire.Str(c, 1, &e.What); wire.Str(c, 2, &e.OnlyRoom) }
-func (e *AdminRead) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Filter) }
+func (e *AdminRead) code(c *wire.Coder) {
+	wire.Str(c, 1, &e.What)
+	wire.Str(c, 2, &e.OnlyRoom)
+	c.Bool(3, &e.Listed)
+}
+func (e *AdminRead) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Filter); wire.Str(c, 2, &e.Purpose) }
+func (e *MessagesShown) code(c *wire.Coder) { wire.Subs(c, 1, &e.Shown, (*Hit).Code) }
+func (e *ReasonGiven) code(c *wire.Coder)   { wire.Str(c, 1, &e.Reason) }
 func (e *AdminRefused) code(c *wire.Coder) {
 	wire.Str(c, 1, &e.What)
 	wire.Str(c, 2, &e.Rule)

@@ -56,6 +56,8 @@ const (
 	KindMessageImported Kind = 45
 	KindAdminRefused    Kind = 46
 	KindFilesRemoved    Kind = 47
+	KindReasonGiven     Kind = 158
+	KindMessagesShown   Kind = 159
 
 	KindFeedClaimed  Kind = 50
 	KindFeedCut      Kind = 51
@@ -174,6 +176,8 @@ var kinds = map[Kind]row{
 	KindTextsErased:          of[TextsErased]("texts_erased").since("v0.3"),
 	KindAdminRead:            of[AdminRead]("admin_read"),
 	KindAdminRefused:         of[AdminRefused]("admin_refused").since("v0.2"),
+	KindReasonGiven:          of[ReasonGiven]("reason_given").since("v0.3"),
+	KindMessagesShown:        of[MessagesShown]("messages_shown").since("v0.3"),
 	KindTokenIssued:          of[TokenIssued]("token_issued"),
 	KindTokenRevoked:         of[TokenRevoked]("token_revoked"),
 	KindMessageImported:      of[MessageImported]("message_imported"),

@@ -25,12 +25,22 @@ type RecordRead struct {
 	What     string
 	Filter   string
 	OnlyRoom event.RoomID // as in the event; since format 0.3
+	Purpose  string       // the same
+	Shown    *[]event.Hit // the same; nil: not listed. A pointer, so that commands can be compared
 }
 
 func (m *RecordRead) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.What)
 	wire.Str(c, 2, &m.Filter)
 	wire.Str(c, 3, &m.OnlyRoom)
+	wire.Str(c, 4, &m.Purpose)
+	listed := m.Shown != nil
+	if c.Bool(5, &listed); listed {
+		if m.Shown == nil {
+			m.Shown = new([]event.Hit)
+		}
+		wire.Subs(c, 6, m.Shown, (*event.Hit).Code)
+	}
 }
 
 // RecordRefusal records that a rule has stopped an administrator.
@@ -117,7 +127,28 @@ func (d *decider) recordRead(c *RecordRead) (Decision, error) {
 	if err := checkLine("the query of the request", c.Filter, most); err != nil {
 		return Decision{}, err
 	}
-	return d.one("", &event.AdminRead{What: c.What, Filter: c.Filter, OnlyRoom: c.OnlyRoom}, Result{})
+	if err := checkLine("the purpose", c.Purpose, MaxDescriptionBytes); err != nil {
+		return Decision{}, err
+	}
+	out := Decision{Events: []event.Draft{d.draft("", &event.AdminRead{What: c.What, Filter: c.Filter, OnlyRoom: c.OnlyRoom, Purpose: c.Purpose, Listed: c.Shown != nil})}}
+	if c.Shown != nil && len(*c.Shown) > 0 {
+		out.Events = append(out.Events, d.draft("", &event.MessagesShown{Shown: *c.Shown}))
+	}
+	return out, nil
+}
+
+// withReason adds the reason of an administrator to a decision that changes something.
+func (d *decider) withReason(out Decision) (Decision, error) {
+	if d.Reason == "" || !d.Trusted {
+		return out, nil
+	}
+	if err := checkLine("the reason", d.Reason, MaxDescriptionBytes); err != nil {
+		return Decision{}, err
+	}
+	if len(out.Events) > 0 {
+		out.Events = append(out.Events, d.draft(out.Events[len(out.Events)-1].Room, &event.ReasonGiven{Reason: d.Reason}))
+	}
+	return out, nil
 }
 
 func (d *decider) recordRefusal(c *RecordRefusal) (Decision, error) {

@@ -194,6 +194,7 @@ type Origin struct {
 	Roles       roles.Set       // with Trusted: the administrator's roles; 0: the pool itself, which may do everything
 	Proven      event.Offset    // of the state against which the credentials of By were checked; 0: there were none
 	Key         Key             // that the client has sent with the request, if any
+	Reason      string          // that an administrator gives for a change, if any; since format 0.3
 }
 
 func (o *Origin) code(c *wire.Coder) {
@@ -208,6 +209,7 @@ func (o *Origin) code(c *wire.Coder) {
 	c.Fixed(11, o.Key.Name[:])
 	c.Fixed(12, o.Key.Request[:])
 	c.Bool(13, &o.Key.Step)
+	wire.Str(c, 14, &o.Reason)
 }
 
 // Request is a command with its origin. Nodes queue, forward and decide requests.

@@ -67,7 +67,10 @@ func decide(s *State, r Request, env Env) (Decision, error) {
 	if err != nil {
 		return out, err
 	}
-	return d.withEndings(out)
+	if out, err = d.withEndings(out); err != nil {
+		return out, err
+	}
+	return d.withReason(out)
 }
 
 // decider decides one command. Each command has a method (see commands).

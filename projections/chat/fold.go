@@ -140,7 +140,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.FilesRemoved:
 		s.filesRemoved(e, v, save)
 		return nil
-	case *event.FileDownloaded, *event.MessageSearched, *event.AdminRead, *event.AdminRefused:
+	case *event.FileDownloaded, *event.MessageSearched, *event.AdminRead, *event.AdminRefused, *event.ReasonGiven, *event.MessagesShown:
 		return nil
 	case *event.TextsErased:
 		return nil

@@ -49,11 +49,17 @@ func (a *API) origin(r *http.Request, body []byte) (chat.Origin, error) {
 	if len(key) > maxKey {
 		return chat.Origin{}, chat.Refuse(chat.CodeInvalid, "%s is longer than %d bytes", KeyHeader, maxKey)
 	}
-	if key == "" {
-		return a.originOf(callerOf(r), a.NewID()), nil
-	}
-	o := a.originOf(callerOf(r), key, r.Method, r.URL.Path, string(body))
 	q := r.URL.Query()
+	o := a.originOf(callerOf(r), key, r.Method, r.URL.Path, string(body))
+	if key == "" {
+		o = a.originOf(callerOf(r), a.NewID())
+	}
+	if ask, _ := r.Context().Value(askedKey{}).(asked); ask.route.takesReason() {
+		o.Reason = strings.TrimSpace(q.Get(reason.Name))
+	}
+	if key == "" {
+		return o, nil
+	}
 	for _, p := range []param{whatIf, asObject, poolParam} { // they do not change what is done
 		q.Del(p.Name)
 	}
@@ -196,6 +202,11 @@ func (a *API) repeated(r *http.Request, o chat.Origin, notFound error) (event.En
 	run, err := a.Log.Read(out.Offset, 1)
 	if err != nil {
 		return event.Envelope{}, err
+	}
+	if len(run) > 0 && run[0].Kind() == event.KindReasonGiven {
+		if run, err = a.Log.Read(out.Offset-1, 1); err != nil {
+			return event.Envelope{}, err
+		}
 	}
 	if len(run) == 0 {
 		return event.Envelope{}, notFound

@@ -2601,6 +2601,11 @@ paths:
           name: files
           schema:
             type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -2672,6 +2677,11 @@ paths:
           name: version
           schema:
             type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -2739,6 +2749,11 @@ paths:
           name: pool
           schema:
             type: string
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -2772,6 +2787,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -2835,6 +2855,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -2868,6 +2893,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -3248,6 +3278,11 @@ paths:
           name: files
           schema:
             type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -3825,6 +3860,11 @@ paths:
           name: texts
           schema:
             type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -3891,6 +3931,11 @@ paths:
           name: to
           schema:
             type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -3968,6 +4013,11 @@ paths:
           name: size
           schema:
             type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -4410,6 +4460,11 @@ paths:
           name: follow
           schema:
             type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -4436,6 +4491,11 @@ paths:
           name: to
           schema:
             type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -4467,6 +4527,11 @@ paths:
           name: messages
           schema:
             type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -4817,6 +4882,11 @@ paths:
         - description: only in this room
           in: query
           name: room
+          schema:
+            type: string
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
           schema:
             type: string
       responses:
@@ -5413,6 +5483,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         "200":
@@ -5509,6 +5584,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
@@ -5581,6 +5661,11 @@ paths:
           name: id
           schema:
             type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
       responses:
         "200":
           content:
@@ -5609,6 +5694,11 @@ paths:
           name: what_if
           schema:
             type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:

@@ -71,14 +71,22 @@ func (a *API) record(r *http.Request) error {
 
 // recordAs is record for a question that is not only in the address, or that is about the messages of one room. room may be empty.
 func (a *API) recordAs(r *http.Request, question string, room event.RoomID) error {
+	return a.recordShown(r, question, room, nil)
+}
+
+// recordShown is recordAs for an answer that is ready, and has no messages but those listed. shown is nil if there is no list.
+func (a *API) recordShown(r *http.Request, question string, room event.RoomID, shown *[]event.Hit) error {
 	ask, _ := r.Context().Value(askedKey{}).(asked)
-	o := a.originOf(ask.caller, "read", question, a.hour())
+	why := strings.TrimSpace(r.URL.Query().Get(purpose.Name))
+	o := a.originOf(ask.caller, "read", question, why, a.hour())
 	if !dump.Monitors(question) {
 		o.ID = event.CommandID{}
 	}
 	cmd := &chat.RecordRead{What: string(ask.route.right), Filter: question}
 	if a.Pool.State().Uses(event.Format03) {
-		cmd.OnlyRoom = room
+		cmd.OnlyRoom, cmd.Purpose, cmd.Shown = room, why, shown
+	} else if why != "" { // the older event has no field for it
+		cmd.Filter += map[bool]string{false: "?", true: "&"}[strings.Contains(question, "?")] + url.Values{purpose.Name: {why}}.Encode()
 	}
 	return ask.inspection.Record(r.Context(), o, cmd)
 }
@@ -90,7 +98,9 @@ func questionOf(r *http.Request) string {
 		q = escaped
 	}
 	q = strings.TrimPrefix(q, Prefix)
-	if e := r.URL.Query().Encode(); e != "" {
+	query := r.URL.Query()
+	query.Del(purpose.Name)
+	if e := query.Encode(); e != "" {
 		q += "?" + e
 	}
 	return q

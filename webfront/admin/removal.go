@@ -127,8 +127,10 @@ func (x *removal) lists(ctx context.Context, s *chat.State, from, to uint64) (re
 }
 
 func (x *removal) erasing(commands []*chat.EraseTexts) (reqs []chat.Request) {
+	o := x.o
+	o.Reason = "" // it stands with the removal of the messages
 	for _, c := range commands {
-		reqs = append(reqs, chat.Request{Origin: part(x.o, fmt.Sprint("texts ", c.Events)), Command: c})
+		reqs = append(reqs, chat.Request{Origin: part(o, fmt.Sprint("texts ", c.Events)), Command: c})
 	}
 	return reqs
 }

@@ -61,7 +61,25 @@ var (
 	resultSize = param{Name: "result_size", Kind: "integer", Doc: "maximum number of results, 0 to 2147483647; default: all"}
 	poolParam  = param{Name: "pool", Doc: "fail unless this is the domain of the pool"}
 	asObject   = param{Name: "as_object", Kind: "boolean", Doc: "return principals as objects with details, not as strings"}
+	purpose    = param{Name: "purpose", Doc: "why you read this, one line of at most 1024 bytes; the log records it with the read"}
+	reason     = param{Name: "reason", Doc: "why you do this, one line of at most 1024 bytes; the log records it with the change"}
 )
+
+// explained adds the parameters with which administrators say why: a purpose to each recorded route, and a reason to the changes that can
+// erase messages.
+func explained(table []route) []route {
+	for i := range table {
+		switch rt := &table[i]; {
+		case rt.recorded:
+			rt.params = append(slices.Clip(rt.params), purpose)
+		case rt.takesReason():
+			rt.params = append(slices.Clip(rt.params), reason)
+		}
+	}
+	return table
+}
+
+func (rt *route) takesReason() bool { return rt != nil && roles.Erases(rt.right) }
 
 // askedKey is the context key for the caller and the query.
 type askedKey struct{}
@@ -157,6 +175,9 @@ func (a *API) wait(rt *route, r *http.Request) error {
 func (rt *route) check(q url.Values) error {
 	for name, values := range q {
 		i := slices.IndexFunc(rt.params, func(p param) bool { return p.Name == name })
+		if i < 0 && name == purpose.Name && rt.method == http.MethodGet { // a command sends it with all its requests
+			continue
+		}
 		if i < 0 {
 			return chat.Refuse(chat.CodeInvalid, "%s %s has no parameter %q", rt.method, rt.path, name)
 		}

@@ -123,6 +123,9 @@ func everyKind() []event.Event {
 		&event.DirectorySynced{Directory: "corp", Mark: event.DirectoryMark{Server: "CN=DC1", Invocation: "i1", USN: 4711}, Confirmed: true},
 		&event.UserChanged{User: "sip:bob@contoso.test", Info: event.UserInfo{Enabled: true, Origin: event.Origin{Directory: "corp", DN: "CN=Bob,DC=test", Off: true}}},
 		&event.DirectoryRemoved{Directory: "corp"},
+		&event.AdminRead{What: "message.read", Filter: "/search?filter=tide", Purpose: "inquiry 7", Listed: true},
+		&event.MessagesShown{Shown: []event.Hit{{Room: room, MessageID: 4}}},
+		&event.ReasonGiven{Reason: "a card number"},
 	}
 }
 

@@ -442,7 +442,8 @@ var DataImportOptions = []Option{
 
 // All returns all verbs that only send a request.
 func All() []Verb {
-	return slices.Concat(rooms(), messages(), categories(), holds(), addIns(), directory(), sources(), policies(), poolVerbs())
+	all := slices.Concat(rooms(), messages(), categories(), holds(), addIns(), directory(), sources(), policies(), poolVerbs())
+	return explained(all)
 }
 
 // Flags returns the names of the options with the values true and false, so that both --x true and --x=true are accepted.

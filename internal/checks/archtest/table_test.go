@@ -181,7 +181,7 @@ var table = []row{
 	{pkg: "sipfront/realclient", never: []ban{{"", "the judge from outside knows the program, the client and nothing of ours"}}},
 	{pkg: "webfront/realbrowser", never: []ban{{"", "it knows the program and the pages, as a user does"}}},
 
-	{pkg: "search", may: []string{"internal/written/words", "projections", "log", "log/event", "log/wire"}, libs: []string{bleve, bbolt}, never: []ban{noRaft, noSIP, noWeb}},
+	{pkg: "search", may: []string{"projections/chat/match", "internal/written/words", "projections", "log", "log/event", "log/wire"}, libs: []string{bleve, bbolt}, never: []ban{noRaft, noSIP, noWeb}},
 
 	{pkg: "internal/written/rtf", pure: true, libs: []string{codePages, codePages + "/charmap", codePages + "/japanese", codePages + "/korean",
 		codePages + "/simplifiedchinese", codePages + "/traditionalchinese", codePages + "/unicode"}},

@@ -167,6 +167,9 @@ func (a Action) Known() bool {
 	return ok
 }
 
+// Erases reports whether an action can erase messages, at once or by a retention.
+func Erases(a Action) bool { return a == MessageRemove || a == RoomRemove || a == CategoryChange }
+
 // For returns the roles that may do an action. Nobody may do an unknown action.
 func For(a Action) []Role {
 	more, ok := granted[a]
