@@ -19,8 +19,8 @@ import (
 	"parley/webfront/admin"
 )
 
-// ldapBench lets a pool read a company's directory from a server in this process, twice. The baseline is a client that only reads
-// the same attributes with the same library.
+// ldapBench lets a node read a company's directory from a server in this process, twice. The baseline is a client that only reads
+// the same attributes with the library alone.
 func ldapBench(ctx context.Context, o *options, r *report) error {
 	people, groups := 150_000/o.scale/o.scale, 20_000/o.scale/o.scale
 	server, err := ldaptest.Start()
@@ -30,12 +30,12 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 	defer server.Close()
 	server.Change(func(c *ldaptest.Content) { fillDirectory(c, people, groups) })
 	cfg := childConfig{Dir: filepath.Join(o.dir, "ldap")}
-	nodes, err := spawnPool(ctx, o, cfg, 1, 1)
-	defer func() { killAll(nodes) }()
+	node, err := spawnNode(ctx, cfg, o.log)
 	if err != nil {
 		return err
 	}
-	o.progress("ldap: a bare read")
+	defer node.kill()
+	o.progress("ldap: a bare read; profiles of the node are at http://%s/debug/pprof/", node.hello.Ops)
 	bare, err := spawn(ctx, childConfig{}, o.log)
 	if err != nil {
 		return err
@@ -52,9 +52,9 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 	if err := api.Do(ctx, client.Request{Method: http.MethodPut, Path: []string{"directories", "corp"}, Body: set}, new(admin.Directory)); err != nil {
 		return err
 	}
-	// sync returns the time of a run, and the most CPU time and memory that a node has used.
+	// sync returns the time of a run, and the CPU time and memory that the node has used.
 	sync := func(created int) (took, cpu time.Duration, peak int64, err error) {
-		before, err := orderAll(nodes, order{Do: "company status"})
+		before, err := node.do(order{Do: "company status"})
 		if err != nil {
 			return 0, 0, 0, err
 		}
@@ -66,11 +66,8 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 		if took = time.Since(began); run.Accounts != people || run.Groups != groups || run.Created < created || created == 0 && run.Changed > 0 {
 			return 0, 0, 0, fmt.Errorf("ldap: the run has %d accounts, %d groups and %d events", run.Accounts, run.Groups, run.Changed)
 		}
-		after, err := orderAll(nodes, order{Do: "company status"})
-		for i := range after {
-			cpu, peak = max(cpu, after[i].CPU-before[i].CPU), max(peak, after[i].Peak)
-		}
-		return took, cpu, peak, err
+		after, err := node.do(order{Do: "company status"})
+		return took, after.CPU - before.CPU, after.Peak, err
 	}
 	o.progress("ldap: the first run")
 	first, _, peak, err := sync(people + groups)
@@ -86,7 +83,7 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 	one := func(value, baseline time.Duration) series {
 		return series{value: []float64{value.Seconds()}, baseline: []float64{baseline.Seconds()}}
 	}
-	return errors.Join(r.add(name+"the first run", "s", "s for a bare read", one(first, read.Took), atMost("value", 60), fmt.Sprintf("peak memory of the leader %d MiB", peak>>20)),
+	return errors.Join(r.add(name+"the first run", "s", "s for a bare read", one(first, read.Took), atMost("value", 60), fmt.Sprintf("peak memory of the node %d MiB", peak>>20)),
 		r.add(name+"processor time of a run without changes", "s", "s for a bare read", one(cpu, read.CPU), atMost("value", 15), ""))
 }
 

@@ -9,11 +9,13 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/url"
 	"strings"
 	"time"
 
+	ber "github.com/go-asn1-ber/asn1-ber"
 	"github.com/go-ldap/ldap/v3"
 
 	"parley/internal/base/class"
@@ -73,6 +75,7 @@ type Conn struct {
 	*ldap.Conn
 	url  string
 	raw  net.Conn
+	tap  *tap
 	ctx  context.Context
 	stop func() bool
 }
@@ -96,27 +99,27 @@ func Dial(ctx context.Context, s Server) (*Conn, error) {
 	c.stop = context.AfterFunc(ctx, func() { c.raw.Close() })
 	_ = c.raw.SetDeadline(deadline) // it fails only on a closed connection, and then so does the handshake
 
-	var distrust error // StartTLS keeps only the text of an error
-	config := &tls.Config{ServerName: u.Hostname(), InsecureSkipVerify: true, VerifyConnection: func(state tls.ConnectionState) error {
+	var distrust error
+	secure := tls.Client(c.raw, &tls.Config{ServerName: u.Hostname(), InsecureSkipVerify: true, VerifyConnection: func(state tls.ConnectionState) error {
 		distrust = verify(state.PeerCertificates, u.Hostname(), roots)
 		return distrust
-	}}
-	if u.Scheme == "ldaps" {
-		secure := tls.Client(c.raw, config)
+	}})
+	if u.Scheme == "ldap" {
+		err = startTLS(c.raw)
+	}
+	if err == nil {
 		err = secure.Handshake()
-		c.Conn = ldap.NewConn(secure, true)
-		c.Start()
-	} else {
-		c.Conn = ldap.NewConn(c.raw, false)
-		c.Start()
-		err = c.StartTLS(config)
 	}
 	if err == nil {
 		_ = c.raw.SetDeadline(time.Time{})
+		c.tap = newTap(secure)
+		c.Conn = ldap.NewConn(c.tap, true)
+		c.Start()
 		c.SetTimeout(timeout)
 		return c, nil
 	}
-	c.Close()
+	c.stop()
+	c.raw.Close()
 	switch {
 	case distrust != nil:
 		return nil, class.Errorf(ErrCertificate, "the certificate of %s %w", s.URL, distrust)
@@ -124,6 +127,22 @@ func Dial(ctx context.Context, s Server) (*Conn, error) {
 		return nil, c.unreachable(errors.New("timed out"))
 	}
 	return nil, class.Errorf(ErrUnreachable, "%s does not begin TLS (%s): it needs a certificate, and ldaps:// goes with port 636, ldap:// with 389", s.URL, words(err))
+}
+
+// startTLS asks the server to begin TLS (RFC 4511, 4.14). The library's StartTLS would leave no place for the tap.
+func startTLS(c net.Conn) error {
+	request, operation := ber.NewSequence(""), ber.Encode(ber.ClassApplication, ber.TypeConstructed, ldap.ApplicationExtendedRequest, nil, "")
+	operation.AppendChild(ber.NewString(ber.ClassContext, ber.TypePrimitive, 0, "1.3.6.1.4.1.1466.20037", ""))
+	request.AppendChild(ber.NewInteger(ber.ClassUniversal, ber.TypePrimitive, ber.TagInteger, 1, ""))
+	request.AppendChild(operation)
+	if _, err := c.Write(request.Bytes()); err != nil {
+		return err
+	}
+	answer, err := ber.ReadPacket(io.LimitReader(c, 64<<10))
+	if err != nil {
+		return err
+	}
+	return ldap.GetLDAPError(answer)
 }
 
 // verify checks a chain as crypto/tls does, with one addition: where the operator has named the CA, a certificate without

@@ -37,7 +37,7 @@ type Options struct {
 	limits limits // zero: the usual ones
 }
 
-// Compare plans a run, and tries it on scratch, which is then as the pool would be.
+// Compare plans a run, and tries it on scratch, which it changes.
 func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, error) {
 	before := scratch.Clone()
 	c := &comparison{Options: o, list: list, before: before, dir: before.Directory(), after: scratch,
@@ -77,6 +77,7 @@ type comparison struct {
 	displaced []*item // accounts of others that lose their address
 	older     []*item // whose entries are older than what the pool has from them
 	waiting   batch
+	untried   bool // see join
 }
 
 // item is an account, group or unit of the pool, of the directory, or of both.

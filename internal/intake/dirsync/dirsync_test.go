@@ -166,7 +166,8 @@ func check(t testing.TB, seed uint64) {
 	var denied []event.Principal
 	for round := range 8 {
 		w.change([]float64{1, .1, .4}[round%3])
-		before, steps := s.Clone(), compare().Steps
+		before, planned := s.Clone(), compare()
+		steps := planned.Steps
 		cut := len(steps) > 0 && w.rng.IntN(4) == 0
 		if cut {
 			steps = steps[:w.rng.IntN(len(steps))]
@@ -188,6 +189,9 @@ func check(t testing.TB, seed uint64) {
 		}
 		if cut {
 			continue
+		}
+		if events := int(s.Offset() - before.Offset()); events != planned.Report.Changed {
+			t.Fatalf("seed %d, round %d: %d events, and the report says %d", seed, round, events, planned.Report.Changed)
 		}
 		for i, p := range w.people {
 			u, _ := s.UserByID(event.UserID(id(2, i)))

@@ -60,9 +60,10 @@ func (c *comparison) order() error {
 	for _, it := range c.move(moved) {
 		c.add(it, it.row(it.joins), c.weight(it))
 	}
-	c.create()
-	c.flush()
+	later := c.create()
+	c.join(later, false)
 	c.remove()
+	c.join(later, true)
 	return c.waiting.err
 }
 
@@ -107,10 +108,10 @@ func (c *comparison) move(moved []*item) (rest []*item) {
 	return rest
 }
 
-// create adds the new people. Each begins in the groups that are denied somewhere. The others only give rights, and are filled
-// afterwards, because a group that gets a few members in each command has an event in each.
-func (c *comparison) create() {
-	later := map[*item][]string{}
+// create adds the new people. Each begins in the groups that are denied somewhere. The others only give rights, and are left for
+// later, because a group that gets a few members in each command has an event in each.
+func (c *comparison) create() (later map[*item][]string) {
+	later = map[*item][]string{}
 	for _, it := range c.accounts {
 		if it.was != "" {
 			continue
@@ -125,11 +126,22 @@ func (c *comparison) create() {
 		}
 		c.add(it, it.row(denied), rowWeight+len(denied))
 	}
+	return later
+}
+
+// join puts the new people into the new groups, or into the others. The former is most of a first run, and is not tried: members.go
+// has settled all that could be refused, and no question or later command depends on it.
+func (c *comparison) join(later map[*item][]string, newGroups bool) {
+	c.untried = newGroups
 	for _, g := range c.groups {
+		if (g.was == "") != newGroups {
+			continue
+		}
 		for some := range slices.Chunk(later[g], c.limits.step) {
 			c.add(g, bulk.Row{Kind: bulk.KindGroup, ID: g.id, Joining: some}, rowWeight+len(some))
 		}
 	}
+	c.flush()
 }
 
 // remove removes the groups and units that are gone, if nothing in the pool refers to them.
@@ -216,10 +228,14 @@ func (c *comparison) flush() {
 		return
 	}
 	step := &chat.SyncDirectory{DirectorySynced: event.DirectorySynced{Directory: c.Source.Name, Mark: c.list.Mark}, Serial: c.Source.Serial + uint64(len(c.Steps)), Rows: b.rows}
+	if c.Steps = append(c.Steps, step); c.untried {
+		c.Report.Changed += 1 + len(b.rows) // directory_synced, and an event for each group
+		return
+	}
 	n, err := transfer.Try(c.after, chat.Origin{By: event.NodePrincipal("scratch"), Trusted: true}, step, c.Now, c.NewID)
 	if f, ok := errors.AsType[*chat.Refusal](err); ok && len(f.Rows) > 0 {
 		err = chat.Refuse(f.Code, "the pool cannot take %s: %s", b.about[f.Rows[0].Line-1], f.Rows[0].Text)
 	}
-	c.Steps, c.waiting.err = append(c.Steps, step), err
+	c.waiting.err = err
 	c.Report.Changed += n
 }

@@ -94,7 +94,7 @@ func (r *reader) pages(base string, paged func(int) error) error {
 	req := &ldap.SearchRequest{BaseDN: base, Scope: ldap.ScopeWholeSubtree, Attributes: r.list.Attributes(), Controls: []ldap.Control{paging},
 		Filter: "(|(objectClass=" + strings.Join(dirimport.Classes, ")(objectClass=") + "))"}
 	for pages := 1; ; pages++ {
-		page, err := r.c.Search(req)
+		page, err := r.c.SearchMany(req)
 		if err != nil {
 			return r.c.Explain(err)
 		}

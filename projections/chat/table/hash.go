@@ -138,6 +138,14 @@ func (x *Hash) put(slot, row any, key string, h uint64, level int) any {
 		s.slots[h%fanOut] = x.put(s.slots[h%fanOut], row, key, h>>hashBits, level+1)
 		return s
 	case *crowd:
+		hash := x.hash(key)
+		for i := range s.n { // most changes replace a row, and need not read the others
+			if s.hashes[i] == hash && x.key(s.rows[i]) == key {
+				c := *s
+				c.rows[i] = row
+				return &c
+			}
+		}
 		rows = s.all(nil)
 	default:
 		if x.key(slot) == key {
