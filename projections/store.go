@@ -22,7 +22,7 @@ import (
 type Options struct {
 	FS         vfs.FS        // nil: the disk
 	Logger     *slog.Logger  // nil: no log
-	CacheBytes int64         // block cache; 0: 256 MiB
+	CacheBytes int64         // block cache; 0: 96 MiB
 	SyncEvery  time.Duration // how much derived data a power cut may cost; 0: 1 s
 	MaxRun     int           // events in one batch while catching up; 0: DefaultRun
 }
@@ -57,7 +57,7 @@ func OpenStore(dir string, o Options) (*Store, error) {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	if o.CacheBytes <= 0 {
-		o.CacheBytes = 256 << 20
+		o.CacheBytes = 96 << 20
 	}
 	if o.SyncEvery <= 0 {
 		o.SyncEvery = time.Second

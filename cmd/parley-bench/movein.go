@@ -28,18 +28,22 @@ const (
 	kills    = 5
 )
 
-// moveInBench converts a generated database of Persistent Chat and imports it into a node on which people post. Then it kills
-// the node during another import. It fails unless each message is in the pool once.
+// moveInBench converts a generated database of Persistent Chat and imports it. It imports a smaller one while people post, and
+// again into a node that it kills. It fails unless each message is in the pool once.
 func moveInBench(ctx context.Context, o *options, r *report) error {
 	old, err := oldServer(ctx, o, "whole", o.moved)
 	if err != nil {
 		return err
 	}
-	moved, err := moveIn(ctx, o, old)
-	if err != nil {
+	moved, err := moveIn(ctx, o, old, false)
+	if err = errors.Join(err, os.Remove(old.file)); err != nil {
 		return err
 	}
 	small, err := oldServer(ctx, o, "tenth", max(o.moved/10, min(o.moved, 20_000)))
+	if err != nil {
+		return err
+	}
+	beside, err := moveIn(ctx, o, small, true)
 	if err != nil {
 		return err
 	}
@@ -59,8 +63,10 @@ func moveInBench(ctx context.Context, o *options, r *report) error {
 	add("the same: peak memory", "MiB", "MiB of dump", mib(old.converted), float64(old.bytes)/(1<<20), atMost("value", 512))
 	add("importing them: sent, checked, committed and read back", "messages/s", reading, rate(moved.took), rate(old.read), atLeast("value", 20_000))
 	add("the same: peak memory of the node", "MiB", "MiB before", mib(moved.after), mib(moved.before), atMost("value", 512))
-	add(fmt.Sprintf("%d posts/s meanwhile: median", talkRate), "ms", "ms before", ms(percentile(moved.with.waits, 50)), ms(percentile(moved.without.waits, 50)), atMost("ratio", 2))
-	add("the same: p99", "ms", "ms before", ms(percentile(moved.with.waits, 99)), ms(percentile(moved.without.waits, 99)), nil)
+	add(fmt.Sprintf("importing %d while people post %d times a second", small.messages, talkRate), "messages/s", "messages/s while nobody posts",
+		float64(small.messages)/beside.took.Seconds(), rate(moved.took), atLeast("value", 20_000))
+	add("a post meanwhile: median", "ms", "ms before", ms(percentile(beside.with.waits, 50)), ms(percentile(beside.without.waits, 50)), atMost("ratio", 2))
+	add("the same: p99", "ms", "ms before", ms(percentile(beside.with.waits, 99)), ms(percentile(beside.without.waits, 99)), nil)
 	add(fmt.Sprintf("an import that is killed %d times and repeated", kills), "messages in the pool", "in the source", float64(once), float64(small.messages), nil)
 	return errors.Join(errs...)
 }
@@ -124,20 +130,22 @@ type move struct {
 	with, without talked
 }
 
-func moveIn(ctx context.Context, o *options, d dump) (m move, err error) {
+func moveIn(ctx context.Context, o *options, d dump, talking bool) (m move, err error) {
 	dir := filepath.Join(o.dir, "movein")
 	p, err := spawnNode(ctx, childConfig{Dir: dir, Users: talkers, Rooms: 1}, o.log)
 	if err != nil {
 		return m, err
 	}
-	defer func() { p.kill(); err = errors.Join(err, os.RemoveAll(dir), os.Remove(d.file)) }()
+	defer func() { p.kill(); err = errors.Join(err, os.RemoveAll(dir)) }()
 	o.progress("movein: importing; profiles are at http://%s/debug/pprof/", p.hello.Ops)
 	people, err := connect(ctx, p.hello.SIP, talkers, []string{roomURI(0)}, func() {})
 	if err != nil {
 		return m, err
 	}
 	defer hangUp(people)
-	if m.without, err = talk(ctx, o, p, people, func() error { return nil }); err != nil {
+	if !talking {
+		people = nil // they stay in their room
+	} else if m.without, err = talk(ctx, o, p, people, func() error { return nil }); err != nil {
 		return m, err
 	}
 	if m.before, err = p.do(order{Do: "company status"}); err != nil {

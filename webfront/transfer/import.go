@@ -144,6 +144,7 @@ type pass struct {
 	hollow    hollowUnits
 	incoming  incoming
 	round     round
+	pace      pace
 	sources   sources
 	ids       mapping
 	lastStage string

@@ -13,11 +13,8 @@ import (
 	"parley/projections/history"
 )
 
-// The size of a round of messages. A post waits for the round before it, so rounds are small while people are in rooms.
-const (
-	smallRound = 256
-	roundBytes = 1 << 20
-)
+// roundBytes is the size at which a round of messages ends.
+const roundBytes = 1 << 20
 
 // round collects the next messages of a file by room.
 type round struct {
@@ -56,13 +53,6 @@ func (r *round) full() bool {
 	return r.messages == chat.MaxImportMessages || r.small && r.messages == smallRound || r.bytes >= roundBytes
 }
 
-func anybodyIn(s *chat.State) bool {
-	for range s.Sessions() {
-		return true
-	}
-	return false
-}
-
 // imported returns the message for the rules.
 func (v *Message) imported() (m chat.ImportedMessage, err error) {
 	m = chat.ImportedMessage{ID: v.MessageID, Author: v.Author, Alert: v.Alert, Story: v.Story, Text: v.Text, RTF: v.RTF, Title: v.Title, ByAdmin: v.ByAdmin, Traits: v.Traits}
@@ -91,9 +81,7 @@ func (p *pass) message(ctx context.Context, line uint32, v *Message) error {
 	if _, ok := p.now().Room(room); !ok {
 		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %.60s", v.Room))
 	}
-	if p.sources.rows[room]++; p.round.messages == 0 {
-		p.round.small = !p.dry && anybodyIn(p.now())
-	}
+	p.sources.rows[room]++
 	if err := p.round.add(room, line, v); err != nil {
 		return p.fault(line, err)
 	}
@@ -109,10 +97,13 @@ func (p *pass) messages(ctx context.Context) error {
 	if p.failed != nil {
 		return p.failed
 	}
+	small, err := p.rest(ctx)
+	if err != nil {
+		return err
+	}
 	for len(p.round.batches) > 0 {
 		b := p.round.batches[0]
 		p.round.batches = p.round.batches[1:]
-		var err error
 		if p.dry {
 			err = p.check(ctx, b)
 		} else {
@@ -122,7 +113,7 @@ func (p *pass) messages(ctx context.Context) error {
 			return err
 		}
 	}
-	p.round = round{}
+	p.round = round{small: small}
 	return nil
 }
 
