@@ -41,7 +41,7 @@ var unwritten = map[string]string{
 	".Scanner": "the program", ".Adapter": "the program", ".Kinds": "the program", ".Scheme": "the program", ".ExpireType": "a fixed list", ".AdapterType": "a fixed list",
 	".Feed": "the id of a feed", ".ArchiveFeeds": "ids of feeds", ".AddIn": "a GUID", "feed_receipt.Name": "the feed and offsets", ".Refused.Name": "the feed and offsets",
 	".Realm": "the pool's", ".Old": "a public key", ".New": "a public key", ".Signatures": "public",
-	"messages_removed.Query.Text": "not recorded",
+	"messages_removed.Query.Text": "not recorded", ".Emoji": "a fixed list",
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,

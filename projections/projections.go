@@ -60,6 +60,13 @@ type ReadWriter interface {
 	Scan(first, end []byte, visit func(key, value []byte) bool) error
 }
 
+// Updater is implemented by the Writer of a Store, for rows whose value depends on the one before. It costs one read of the store.
+// Such rows must not be changed by Set or Delete.
+type Updater interface {
+	// Update replaces a value by what change returns for it. nil stands for no row. change may update other rows.
+	Update(key []byte, change func(old []byte) ([]byte, error)) error
+}
+
 // Reader reads the rows of one projection. Any goroutine may use it at any time. After a rebuild it reads the new rows.
 type Reader interface {
 	// Get returns a copy of the value, and whether it exists.

@@ -18,6 +18,7 @@ type writer struct {
 
 	bytes   []byte // keys and values of the changes
 	changes []change
+	updated map[string][]byte // the values that Update has set in this run
 }
 
 // writers keeps their buffers.
@@ -40,6 +41,26 @@ func (w *writer) Set(key, value []byte) error { w.add(key, value, false); return
 
 // Delete implements Writer.
 func (w *writer) Delete(key []byte) error { w.add(key, nil, true); return nil }
+
+// Update implements Updater.
+func (w *writer) Update(key []byte, change func(old []byte) ([]byte, error)) (err error) {
+	value, known := w.updated[string(key)]
+	if !known {
+		value, _, err = w.s.get(slices.Concat(w.prefix, key))
+	}
+	if err == nil {
+		value, err = change(value)
+	}
+	if err != nil {
+		return err
+	}
+	if w.updated == nil {
+		w.updated = map[string][]byte{}
+	}
+	w.updated[string(key)] = value
+	w.add(key, value, value == nil)
+	return nil
+}
 
 // flush moves the changes into the batch.
 func (w *writer) flush() (err error) {

@@ -398,6 +398,14 @@ func messageLine(o map[string]json.RawMessage) []byte {
 	for _, trait := range traits.Listed() {
 		line = fmt.Appendf(line, "  has %q", trait)
 	}
+	if show.Plain(o["pinned"]) == "true" {
+		line = append(line, "  pinned"...)
+	}
+	var reactions []event.Reaction
+	_ = json.Unmarshal(o["reactions"], &reactions) // most messages have none
+	for _, r := range reactions {
+		line = fmt.Appendf(line, "  %d × %s", len(r.By), r.Emoji)
+	}
 	if words := show.Plain(o["rtf_words"]); words != "" {
 		line = fmt.Appendf(line, "  as RTF %q", words)
 	}
@@ -461,5 +469,3 @@ func (a *app) completeNames(object string) cobra.CompletionFunc {
 
 // errNotConfirmed says that the user has not confirmed, so nothing was done.
 var errNotConfirmed = errors.New("not confirmed; nothing was done")
-
-//lint:file-ignore SA9005 event.Traits may have no fields

@@ -13,8 +13,8 @@
 //     none.
 //   - If a message links to a file, the elements FileTransferStarted and FileTransferEnded follow the message. Both
 //     give the name under which the pool stores the file, and the Status of FileTransferEnded is Completed.
-//   - The format has no elements for reads of the history, searches, removals and topics. The package writes these acts as
-//     messages, with a description in square brackets as Content.
+//   - The format has no elements for reads of the history, searches, removals, topics, reactions and pins. The package writes
+//     these acts as messages, with a description in square brackets as Content.
 //   - A message that was imported from another pool is not in the Conversation of its room. For each room and each day
 //     (UTC) on which imported messages were posted, there is a separate Conversation with the times of the posts. The
 //     Content of such a message begins with its origin in square brackets: the other pool, who imported the message,
@@ -214,6 +214,8 @@ func (a *Adapter) conversation(b []byte, cut compliance.Cut, c *render.Conversat
 			w.act("Message", p, x.At, [2]string{"Content", "[file downloaded: " + x.Text + "]"})
 		case render.Read:
 			w.act("Message", p, x.At, [2]string{"Content", "[history read: " + x.Text + "]"})
+		case render.Reaction, render.Pin: // with a word of likeMark, which delivered files have fixed
+			w.act("Message", p, x.At, [2]string{"Content", "[history: " + x.Text + "]"})
 		default:
 			w.act("Message", p, x.At, [2]string{"Content", "[" + x.Told() + "]"})
 		}

@@ -79,7 +79,8 @@ const (
 )
 
 var acts = map[render.What]string{render.Join: "join", render.Part: "part", render.Chat: "chat", render.Read: "read", render.Search: "search", render.Removal: "removal",
-	render.Upload: "upload", render.Download: "download", render.Name: "name", render.Topic: "topic", render.Description: "description"}
+	render.Upload: "upload", render.Download: "download", render.Name: "name", render.Topic: "topic", render.Description: "description",
+	render.Reaction: "reaction", render.Pin: "pin"}
 
 // Deliver implements compliance.Adapter. It writes while it reads.
 func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {

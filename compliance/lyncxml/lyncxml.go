@@ -17,7 +17,7 @@
 //   - The RTF form of a post is written only if Config.RTF is set or it differs from the text, because the original format
 //     has no place for it.
 //   - What a room saw and the format has no type for is a BACKCHAT too, whose id is 0: the words of such an RTF form, names
-//     of files, links, topics, and the text that has replaced messages. So a CHAT is always a message.
+//     of files, links, topics, reactions, pins, and the text that has replaced messages. So a CHAT is always a message.
 //   - A search is written as a BACKCHAT, the format's type for a read of the history,
 //     in every room that was searched. For a story (a post with a title), the content attribute
 //     holds the text and another attribute holds the title.
@@ -215,6 +215,9 @@ func (d *document) add(e event.Envelope) error {
 			d.message(a, typeDownload, text{content: a.Text})
 		case render.Read, render.Search, render.Name, render.Topic, render.Description:
 			d.message(a, typeBackchat, text{content: a.Told()})
+		case render.Reaction, render.Pin:
+			a.MessageID = 0 // only a CHAT has an id
+			d.message(a, typeBackchat, text{content: a.Text})
 		case render.Removal:
 			if a.Replaced && d.cut.Full() {
 				d.message(a, typeBackchat, text{content: a.Text})

@@ -31,6 +31,8 @@ const (
 	Name
 	Topic
 	Description
+	Reaction // to a message, or one that is taken back
+	Pin      // or the end of one
 )
 
 // Act is something that happened in the conversation of a room.
@@ -41,7 +43,7 @@ type Act struct {
 	Room      event.RoomID
 	By        event.Principal
 	Endpoint  event.Endpoint
-	MessageID uint64 // of a message
+	MessageID uint64 // of a message, or of the one that has got a reaction or a pin
 	Title     string // of a story
 	Text      string // of a message; the name of a file in the pool's store; the new text of a room; otherwise a description of the act for people
 	RTF       string
@@ -113,6 +115,10 @@ func Acts(cut compliance.Cut, e event.Envelope, f func(Act)) error {
 			}
 		}
 		return nil
+	case *event.Reacted:
+		a.What, a.Endpoint, a.MessageID, a.Erased, a.Text = Reaction, v.Endpoint, v.MessageID, e.Erased, reacted(v, e.Erased)
+	case *event.Pinned:
+		a.What, a.Endpoint, a.MessageID, a.Text = Pin, v.Endpoint, v.MessageID, pinned(v)
 	case *event.FileUploaded:
 		a.What, a.Endpoint, a.Text = Upload, v.Endpoint, v.File.Name(v.Extension)
 	case *event.FileDownloaded:
@@ -140,7 +146,7 @@ func Acts(cut compliance.Cut, e event.Envelope, f func(Act)) error {
 	}
 	if a.What == Chat && cut.Full() {
 		m, _ := event.MessageOf(&e)
-		a.Notes = notes(&m)
+		a.Notes = notes(&m, e.Event)
 	}
 	f(a)
 	return nil
@@ -184,6 +190,25 @@ func searched(v *event.MessageSearched, erased bool) string {
 		return fmt.Sprintf("%s: %d found in all readable rooms", out, v.Found)
 	}
 	return fmt.Sprintf("%s: %d found in %d rooms", out, v.Found, len(v.Rooms))
+}
+
+func reacted(v *event.Reacted, erased bool) string {
+	what, emoji := "reacted with", v.Emoji
+	if v.Undone {
+		what = "took back the reaction"
+	}
+	if erased {
+		emoji = "(erased)"
+	}
+	return fmt.Sprintf("%s %s to message %d of %s", what, emoji, v.MessageID, v.PostedAt)
+}
+
+func pinned(v *event.Pinned) string {
+	what := "pinned"
+	if v.Undone {
+		what = "unpinned"
+	}
+	return fmt.Sprintf("%s message %d of %s", what, v.MessageID, v.PostedAt)
 }
 
 func removed(v *event.MessagesRemoved) string {

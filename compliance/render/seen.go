@@ -29,13 +29,14 @@ const (
 )
 
 // notes returns the notes of a message.
-func notes(m *event.ChatMessage) (out []Note) {
+func notes(m *event.ChatMessage, e event.Event) (out []Note) {
 	if m.ByAdmin {
 		out = append(out, Note{NoteReplaced, "this text is by an administrator, not by the author"})
 	}
 	for _, trait := range m.Listed() {
 		out = append(out, Note{NoteTrait, trait})
 	}
+	out = append(out, brought(e)...)
 	if words, other := rtf.Other(m.RTF, m.Text); other {
 		out = append(out, Note{NoteWords, words}, Note{NoteRTF, m.RTF})
 	}
@@ -45,6 +46,28 @@ func notes(m *event.ChatMessage) (out []Note) {
 		} else if l.Name != "" && l.Name != l.URI || !strings.Contains(m.Text, l.URI) {
 			out = append(out, Note{NoteLink, fmt.Sprintf("%s (%s)", l.Name, l.URI)})
 		}
+	}
+	return out
+}
+
+// brought returns the notes for what an imported message had in its source. In posted ones those are events or traits.
+func brought(e event.Event) (out []Note) {
+	v, ok := e.(*event.MessageImported)
+	if !ok {
+		return nil
+	}
+	if a := v.Answers; a.MessageID != 0 {
+		out = append(out, Note{NoteTrait, fmt.Sprintf("answers=%d of %s", a.MessageID, a.At)})
+	}
+	if v.Pinned {
+		out = append(out, Note{NoteTrait, "pinned=true"})
+	}
+	for _, r := range v.Reactions {
+		words := []string{"reaction=" + r.Emoji}
+		for _, by := range r.By {
+			words = append(words, by.Address())
+		}
+		out = append(out, Note{NoteTrait, strings.Join(words, " ")})
 	}
 	return out
 }

@@ -102,6 +102,9 @@ const (
 	KindDirectorySet     Kind = 140
 	KindDirectoryRemoved Kind = 141
 	KindDirectorySynced  Kind = 142
+
+	KindReacted Kind = 143
+	KindPinned  Kind = 144
 )
 
 // kinds has one row for each kind: its type and its name, and the first version that has it if that is not v0.1.
@@ -134,6 +137,8 @@ var kinds = map[Kind]row{
 	KindSignInsRefused:       of[SignInsRefused]("sign_ins_refused").since("v0.3"),
 	KindAccountBound:         of[AccountBound]("account_bound").since("v0.3"),
 	KindAccountUnbound:       of[AccountUnbound]("account_unbound").since("v0.3"),
+	KindReacted:              of[Reacted]("reacted").since("v0.3"),
+	KindPinned:               of[Pinned]("pinned").since("v0.3"),
 	KindMarked:               of[Marked]("marked").since("v0.3"),
 	KindDirectorySet:         of[DirectorySet]("directory_set").since("v0.3"),
 	KindDirectoryRemoved:     of[DirectoryRemoved]("directory_removed").since("v0.3"),

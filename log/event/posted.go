@@ -89,6 +89,10 @@ type MessageImported struct {
 	ByAdmin  bool     `json:",omitempty" since:"v0.3"` // an administrator of that pool has put this text in the place of the author's
 	Former   bool     `json:",omitempty" since:"v0.3"` // the account that has the author's address now is another person's
 	SourceID uint64   `json:",omitempty" since:"v0.3"` // its id in the file, if that is not MessageID
+
+	Answers   Answered   `json:",omitzero" since:"v0.3"`  // in place of ReplyTo, if the room did not have that message yet
+	Pinned    bool       `json:",omitempty" since:"v0.3"` // it was pinned there
+	Reactions []Reaction `json:",omitempty" since:"v0.3"` // body: those that it had there
 }
 
 func (*MessageImported) Kind() Kind { return KindMessageImported }
@@ -103,6 +107,8 @@ func (e *MessageImported) code(c *wire.Coder) {
 	c.Sub(7, e.Replaces.Code)
 	c.Bool(8, &e.ByAdmin)
 	wire.Uint(c, 9, &e.SourceID)
+	c.Sub(10, e.Answers.Code)
+	c.Bool(11, &e.Pinned)
 	c.Bool(15, &e.Former)
 	e.Traits.code(c)
 }
@@ -111,6 +117,7 @@ func (e *MessageImported) codeBody(c *wire.Coder) {
 	wire.Str(c, 2, &e.RTF)
 	wire.Str(c, 3, &e.Title)
 	wire.Subs(c, 4, &e.Links, (*Link).Code)
+	wire.Subs(c, 5, &e.Reactions, (*Reaction).Code)
 	e.BodyTraits.codeBody(c)
 }
 

@@ -99,7 +99,7 @@ func (s *schema) checkEvent(raw, body []byte, erased bool, v Envelope, whole boo
 	}
 	bodies := map[Kind]string{KindFeedReleased: "FeedReleasedBody",
 		KindPosted: "PostedBody", KindMessageSearched: "QueryBody", KindMessagesRemoved: "QueryBody", KindUserCreated: "Secret", KindUserChanged: "Secret",
-		KindAdminRead: "AdminReadBody", KindAdminRefused: "AdminRefusedBody", KindMessageImported: "PostedBody",
+		KindAdminRead: "AdminReadBody", KindAdminRefused: "AdminRefusedBody", KindMessageImported: "ImportedBody",
 		KindSignedIn: "SignedInBody", KindSignInsRefused: "SignInsRefusedBody", KindAccountBound: "AccountBoundBody", KindCommandKeySet: "CommandKeyBody", KindDirectorySet: "Secret"}
 	if bodies[v.Kind()] == "" {
 		return fmt.Errorf("name the message of the body of %s here and in event.proto", v.Kind())
@@ -169,6 +169,8 @@ func addFields(t *testing.T) {
 	}
 	body := new(Posted)
 	source = withFields(t, source, reflect.ValueOf(body).Elem(), "PostedBody", body.codeBody)
+	imported := new(MessageImported)
+	source = withFields(t, source, reflect.ValueOf(imported).Elem(), "ImportedBody", imported.codeBody)
 	if source != string(b) {
 		if err := os.WriteFile("event.proto", []byte(source), 0o644); err != nil {
 			t.Fatal(err)

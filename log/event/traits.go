@@ -15,6 +15,7 @@ import (
 // Its own fields are numbers and switches. They are never erased, and every proof shows them.
 type Traits struct {
 	BodyTraits
+	ReplyTo uint64 `json:"reply_to,omitempty" since:"v0.3" doc:"id of the message that this one answers"`
 }
 
 // BodyTraits has the traits that are erased with the text of the message.
@@ -22,7 +23,7 @@ type BodyTraits struct{}
 
 // Traits are visited among the fields of each shape, which keeps the numbers up to 15 for itself. Both types share 16 to 63.
 
-func (t *Traits) code(c *wire.Coder)         {}
+func (t *Traits) code(c *wire.Coder)         { wire.Uint(c, 16, &t.ReplyTo) }
 func (t *BodyTraits) codeBody(c *wire.Coder) {}
 
 // CodeTraits visits all traits, for commands and rows.

@@ -113,6 +113,10 @@ var commands = []row{
 	command(140, admins(roles.DirectoryChange), (*decider).setDirectory),
 	command(141, admins(roles.DirectoryChange), (*decider).removeDirectory),
 	command(142, admins(roles.PoolItself), (*decider).syncDirectory),
+
+	command(143, users(roles.ActAsUser), (*decider).react),
+	command(144, users(roles.ActAsUser), (*decider).setPin),
+	command(145, users(roles.ActAsUser), (*decider).readMessages),
 }
 
 // row is one command of the table.

@@ -26,6 +26,8 @@ func remembered(c Command, a, b uint64) (r Result) {
 		r.Room = c.Room
 	case *ReadHistory:
 		r.Room, r.First, r.Last = c.Room, a, b
+	case *ReadMessages: // only the first run is remembered
+		r.Room, r.Last = c.Room, b
 	case *PublishSetting:
 		r.Version = a
 	case *StartNode, *ClaimFeed:

@@ -44,6 +44,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 		return err
 	}
 	s.foldEnding(&e, ended, save)
+	s.foldPins(&e, save)
 	if awaited {
 		s.feeds.Note(&e, s.head.awaited, save)
 		s.head.awaited = e.Offset
@@ -93,7 +94,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return nil
 	case *event.Posted:
 		return s.posted(e, v, save)
-	case *event.HistoryRead:
+	case *event.HistoryRead, *event.Reacted, *event.Pinned:
 		if s.rooms.Get(e.Room) == nil {
 			return contradiction("there is no room %s", e.Room)
 		}

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"unicode/utf8"
@@ -60,6 +61,13 @@ type ImportedMessage struct {
 	ByAdmin  bool           // the text is an administrator's
 
 	Earlier, First uint64 // the ids that Replaces.MessageID and Replaces.First have in the room, if Sift has found them
+
+	// ReplyTo is an id of the file here. AnsweredAt is the time of that message, and Answered its id in the room, if Sift has found it.
+	AnsweredAt event.Time
+	Answered   uint64
+
+	Pinned    bool
+	Reactions []event.Reaction
 }
 
 func (m *ImportedMessage) code(c *wire.Coder) {
@@ -76,7 +84,11 @@ func (m *ImportedMessage) code(c *wire.Coder) {
 	c.Bool(11, &m.ByAdmin)
 	wire.Uint(c, 12, &m.Earlier)
 	wire.Uint(c, 13, &m.First)
+	wire.Int(c, 14, &m.AnsweredAt)
+	wire.Uint(c, 15, &m.Answered)
 	m.CodeTraits(c)
+	c.Bool(64, &m.Pinned)
+	wire.Subs(c, 65, &m.Reactions, (*event.Reaction).Code)
 }
 
 func (d *decider) importMessages(c *ImportMessages) (Decision, error) {
@@ -115,8 +127,9 @@ func (d *decider) importMessages(c *ImportMessages) (Decision, error) {
 		case anyOrder || m.ID > t.lastMessage:
 			e := &event.MessageImported{MessageID: m.ID, Author: m.Author, PostedAt: m.PostedAt, Alert: m.Alert, Traits: m.Traits,
 				Story: m.Story, Source: c.Source, Text: m.Text, RTF: m.RTF, Title: m.Title, Links: m.Links, Replaces: m.Replaces, ByAdmin: m.ByAdmin,
-				Former: d.s.former(m.Author, m.PostedAt)}
+				Former: d.s.former(m.Author, m.PostedAt), Pinned: m.Pinned, Reactions: m.Reactions}
 			if anyOrder {
+				ids.answer(e, m)
 				ids.number(e, m)
 			}
 			out.Events, out.Result.Last = append(out.Events, d.draft(c.Room, e)), e.MessageID
@@ -167,6 +180,22 @@ func (n *numbering) number(e *event.MessageImported, m *ImportedMessage) {
 	n.given[version{m.ID, m.PostedAt}] = e
 }
 
+// answer does the same for the message that a reply answers. If the room lacks that one, the event names it as the file does, and
+// the history finds it when it has come.
+func (n *numbering) answer(e *event.MessageImported, m *ImportedMessage) {
+	if m.ReplyTo == 0 {
+		return
+	}
+	switch given := n.given[version{m.ReplyTo, m.AnsweredAt}]; {
+	case given != nil:
+		e.ReplyTo = given.MessageID
+	case m.Answered != 0 && m.Answered <= n.before:
+		e.ReplyTo = m.Answered
+	default:
+		e.ReplyTo, e.Answers = 0, event.Answered{MessageID: m.ReplyTo, At: m.AnsweredAt}
+	}
+}
+
 func (n *numbering) use(id uint64) uint64 {
 	n.last, n.used = id, append(n.used, id)
 	return id
@@ -209,7 +238,7 @@ func checkImported(m *ImportedMessage, now event.Time) *Refusal {
 			return Refuse(CodeInvalid, "message %d has a link whose address is missing, or whose address or name is not one line", m.ID)
 		}
 	}
-	return checkTraits(&m.Traits, m.ID)
+	return cmp.Or(checkAnnotations(m), checkTraits(&m.Traits, m.ID))
 }
 
 func (s *State) messageImported(e *event.Envelope, v *event.MessageImported, save Saver) error {

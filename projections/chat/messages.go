@@ -69,6 +69,15 @@ func (m *ReadHistory) Code(c *wire.Coder) {
 	c.Bool(5, &m.Counted)
 }
 
+// ReadMessages asks for at most MaxHistory messages of a room that need not follow each other, such as pinned ones. Each run of ids
+// is a read. Result.Last is the highest id to show.
+type ReadMessages struct {
+	Room event.RoomID
+	IDs  []uint64
+}
+
+func (m *ReadMessages) Code(c *wire.Coder) { wire.Str(c, 1, &m.Room); wire.Uints(c, 2, &m.IDs) }
+
 // SearchMessages records that By searched rooms and was shown Found messages. By must have the right to read every room: the
 // caller checks State.Rights and State.ShowsHistory before it searches. Nothing is shown of the rooms in Result.Refused.
 type SearchMessages struct {
@@ -111,16 +120,24 @@ func (d *decider) postAs(c *Post, replaces event.Replaced) (Decision, error) {
 			return Decision{}, err
 		}
 	}
-	if cat.Info.ArchiveLag != 0 && d.s.feeds.Behind(c.Room, cat.ID, &cat.Info, d.s.head.awaited, d.env.At) != "" {
+	if d.unarchived(r, cat) {
 		return Decision{}, inRoom(c.Room, CodeNotArchived, "cannot post to room %s while its archive is behind; try again later", c.Room)
 	}
 	id := d.s.lastMessage(c.Room) + 1
+	if c.ReplyTo >= id || replaces.Any() && c.ReplyTo >= replaces.Original() {
+		return Decision{}, inRoom(c.Room, CodeInvalid, "cannot answer message %d: it is not an earlier message of the room", c.ReplyTo)
+	}
 	if f := checkTraits(&c.Traits, id); f != nil {
 		f.Room = c.Room
 		return Decision{}, f
 	}
 	return d.one(c.Room, &event.Posted{Endpoint: d.Endpoint, MessageID: id, Alert: c.Alert, Text: c.Text, RTF: c.RTF, Traits: c.Traits,
 		Story: c.Story, Title: c.Title, Links: c.Links, Unlogged: !cat.Info.ChatHistory, Replaces: replaces}, Result{Room: c.Room, MessageID: id})
+}
+
+// unarchived reports whether nothing may be said in a room, because its archive is behind.
+func (d *decider) unarchived(r *Room, cat *category) bool {
+	return cat.Info.ArchiveLag != 0 && d.s.feeds.Behind(r.ID, cat.ID, &cat.Info, d.s.head.awaited, d.env.At) != ""
 }
 
 // hasFile reports whether a file is among the links of a message. Such a message needs no text.
@@ -241,6 +258,29 @@ func (d *decider) readHistory(c *ReadHistory) (Decision, error) {
 		e.First, e.Last = d.historyRange(c, last)
 	}
 	return d.one(c.Room, e, Result{Room: c.Room, First: e.First, Last: e.Last})
+}
+
+func (d *decider) readMessages(c *ReadMessages) (Decision, error) {
+	if len(c.IDs) > MaxHistory {
+		return Decision{}, inRoom(c.Room, CodeTooLarge, "cannot read %d messages at once; the maximum is %d", len(c.IDs), MaxHistory)
+	}
+	all, err := d.readHistory(&ReadHistory{Room: c.Room})
+	if err != nil {
+		return Decision{}, err
+	}
+	out := Decision{Result: Result{Room: c.Room}}
+	var run *event.HistoryRead
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(c.IDs))) {
+		if id == 0 || id > all.Result.Last {
+			continue
+		}
+		if run == nil || id != run.Last+1 {
+			run = &event.HistoryRead{Endpoint: d.Endpoint, First: id}
+			out.Events = append(out.Events, d.draft(c.Room, run))
+		}
+		run.Asked, run.Last, out.Result.Last = run.Asked+1, id, id
+	}
+	return out, nil
 }
 
 func (d *decider) historyRange(c *ReadHistory, last uint64) (from, to uint64) {

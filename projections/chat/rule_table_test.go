@@ -313,6 +313,8 @@ func TestRulesOfTheProtocol(t *testing.T) {
 				s.t.Fatalf("%+v", e)
 			}
 		}},
+		{"R18", "whoever may enter a room reacts with one emoji to a message that is there", reactingRule},
+		{"R19", "who may post pins, and so do managers; a pin ends with its message", pinningRule},
 	} {
 		t.Run(rule.id, func(t *testing.T) {
 			p, g := demoPool(t, "alice", "bob", "carol")

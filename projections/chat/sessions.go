@@ -353,3 +353,9 @@ func (s *State) Roster(room event.RoomID) []Participant {
 	}
 	return roster
 }
+
+// Heard reports whether a session was open at an event, and so has got the message that this one posted.
+func (s *State) Heard(room event.RoomID, user event.Principal, endpoint event.Endpoint, node event.NodeID, posted event.Offset) bool {
+	x := s.session(room, user, endpoint, node)
+	return x != nil && x.Since < posted
+}

@@ -28,6 +28,7 @@ type State struct {
 	categories table.Keyed[event.CategoryID, category]
 	rooms      table.Keyed[event.RoomID, Room]
 	tallies    table.Keyed[event.RoomID, tally]
+	pinboards  table.Keyed[event.RoomID, pinboard]
 	grants     table.Tupled[grant]
 	sessions   table.Tupled[Session]
 	settings   table.Tupled[PublishedSetting]
@@ -90,6 +91,7 @@ func NewState() *State {
 		categories: table.NewHashed(rowCategory, 0, func(g *category) event.CategoryID { return g.ID }, (*category).code),
 		rooms:      table.NewHashed(rowRoom, 0, func(r *Room) event.RoomID { return r.ID }, (*Room).code),
 		tallies:    table.NewKeyed(rowTally, 0, func(t *tally) event.RoomID { return t.room }, (*tally).code),
+		pinboards:  table.NewKeyed(rowPins, 0, func(b *pinboard) event.RoomID { return b.room }, (*pinboard).code),
 		grants:     table.NewTupled(rowGrant, (*grant).hint, grantsByRoom, (*grant).parts, (*grant).code),
 		sessions:   table.NewTupled(rowSession, (*Session).hint, sessionsByRoom, (*Session).parts, (*Session).code),
 		settings: table.NewTupled(rowSetting, (*PublishedSetting).hint, settingsByUser, (*PublishedSetting).parts,
@@ -140,7 +142,7 @@ func (s *State) Clone() *State {
 	c.sources = s.sources.Copy()
 	c.categories = s.categories.Copy()
 	c.rooms = s.rooms.Copy()
-	c.tallies = s.tallies.Copy()
+	c.tallies, c.pinboards = s.tallies.Copy(), s.pinboards.Copy()
 	c.grants = s.grants.Copy()
 	c.sessions = s.sessions.Copy()
 	c.settings, c.settingsIn = s.settings.Copy(), s.settingsIn.Copy()

@@ -52,6 +52,8 @@ const (
 	rowMove  byte = 31
 	rowTrail byte = 32
 
+	rowPins byte = 35
+
 	rowCommandKeys byte = 39
 
 	rowKey byte = 40
@@ -83,6 +85,7 @@ func (s *State) tables() map[byte]table.Rows {
 		rowGrant: s.grants, rowSession: (*sessionTable)(s), rowSetting: s.settings, rowNode: s.nodes, rowKey: s.keys.Rows(),
 		rowSeen: &s.memory, rowCommandKeys: &s.commandKeys, rowSignIn: s.signIns, rowEnding: s.endings, rowBinding: s.bindings, rowMark: s.marks,
 	}
+	all[rowPins] = s.pinboards
 	all[rowOwner] = s.people.Rows()
 	all[rowSource] = s.sources
 	all[rowFeed], all[rowClock] = s.feeds.Rows()

@@ -48,6 +48,7 @@ type Message struct {
 
 	Importer event.Principal // who imported it; empty: the author posted it
 	SourceID uint64          // its id in the file that it was imported from, if that is not ID
+	Answers  event.Answered  // see event.MessageImported. Messages sets ReplyTo by it
 
 	ByAdmin  bool           // an administrator has replaced the author's text by this one
 	Replaces event.Replaced // in a correction or a withdrawal
@@ -70,6 +71,9 @@ func (m *Message) Code(c *wire.Coder) {
 	c.Sub(12, m.Replaces.Code)
 	c.Bool(13, &m.ByAdmin)
 	wire.Uint(c, 14, &m.SourceID)
+	if m.Answers.MessageID != 0 || c.Raw(15) != nil { // few messages have it, and Sub needs memory
+		c.Sub(15, m.Answers.Code)
+	}
 	m.CodeTraits(c)
 }
 
@@ -81,6 +85,9 @@ func Of(e *event.Envelope) Message {
 	p, _ := event.MessageOf(e)
 	m := Message{ID: p.ID, Offset: e.Offset, At: p.At, By: p.By, Text: p.Text, RTF: p.RTF, Alert: p.Alert, Erased: e.Erased, Story: p.Story,
 		Title: p.Title, Links: p.Links, Traits: p.Traits, Importer: p.Importer, SourceID: p.SourceID, ByAdmin: p.ByAdmin, Replaces: p.Replaces}
+	if v, ok := e.Event.(*event.MessageImported); ok {
+		m.Answers = v.Answers
+	}
 	if e.Erased {
 		m.DropBody()
 	}
@@ -137,6 +144,9 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 		return purge(w, e, r)
 	case *event.RoomRemoved:
 		return forget(w, e.Room)
+	}
+	if err := react(w, &e); err != nil {
+		return err
 	}
 	p, ok := event.MessageOf(&e)
 	if ok && p.Replaces.Any() { // also if the history is off: what was replaced is not shown when it is on again
@@ -236,7 +246,7 @@ func remove(w projections.Writer, e event.Envelope, r *event.MessagesRemoved) er
 			return err
 		}
 	}
-	return nil
+	return dropReactions(rows, e.Room, gone)
 }
 
 // purge deletes the messages that a purge names. It reads only the range of the purge.
@@ -268,7 +278,7 @@ func purge(w projections.Writer, e event.Envelope, p *event.MessagesPurged) erro
 			return err
 		}
 	}
-	return nil
+	return dropReactions(rows, e.Room, gone)
 }
 
 // scanner is what a projections.Reader and a projections.ReadWriter have in common.
@@ -313,6 +323,9 @@ const (
 	kept   = "\x02" // a message in the order of posting; see placeKey
 	buried = "\x03" // the same for a message that is gone
 	stood  = "\x04" // the time of that message, by its id: a client may go on from there
+
+	counted = "\x10" // the Reactions to a message
+	reacted = "\x11" // see reactorKey
 )
 
 // newestKey is the key of the id of a message's newest version. id is that of the first version.
@@ -361,7 +374,7 @@ func (h *History) Messages(room event.RoomID, first, last uint64) ([]Message, er
 	var out []Message
 	err := each(*rows, room, first, last, func(m Message) (bool, error) { out = append(out, m); return true, nil })
 	if err == nil {
-		err = setNewest(*rows, room, out)
+		err = cmp.Or(setNewest(*rows, room, out), h.Timeline().setReplies(room, out))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the history of room %s: %w", room, err)

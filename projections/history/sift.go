@@ -58,6 +58,9 @@ func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 			was.fate = TooEarly
 		case was.fate == Added:
 			err = t.link(c, &room, &m, known)
+			if answered := known[Place{m.AnsweredAt, m.ReplyTo}]; len(answered) > 0 {
+				m.Answered = answered[0].id
+			}
 			added = append(added, m)
 		case was.fate != Present || is.Text == m.Text:
 		case is.ByAdmin || is.Erased:
@@ -86,13 +89,16 @@ func (t Timeline) Matching(c *chat.ImportMessages) (places []Place, err error) {
 	return places, err
 }
 
-// timesOf returns the times of the messages of a command, and of those that they replace, ascending.
+// timesOf returns the times of the messages of a command, and of those that they replace or answer, ascending.
 func timesOf(c *chat.ImportMessages) []event.Time {
 	times := make([]event.Time, 0, len(c.Messages))
 	for i := range c.Messages {
 		m := &c.Messages[i]
 		if times = append(times, m.PostedAt); m.Replaces.Any() {
 			times = append(times, m.Replaces.At)
+		}
+		if m.ReplyTo != 0 {
+			times = append(times, m.AnsweredAt)
 		}
 	}
 	slices.Sort(times)
@@ -142,7 +148,8 @@ func (t Timeline) traces(kind string, c *chat.ImportMessages, times []event.Time
 func idsOf(c *chat.ImportMessages) map[uint64]bool {
 	ids := make(map[uint64]bool, len(c.Messages))
 	for i := range c.Messages {
-		ids[c.Messages[i].ID], ids[c.Messages[i].Replaces.MessageID] = true, true
+		m := &c.Messages[i]
+		ids[m.ID], ids[m.Replaces.MessageID], ids[m.ReplyTo] = true, true, true
 	}
 	return ids
 }

@@ -64,7 +64,7 @@ func placeRow(m *Message, fate Fate) []byte {
 	return v
 }
 
-// Timeline answers where messages stand in the order of posting. It gives no texts, so all fronts may ask it.
+// Timeline answers where messages stand in the order of posting, and who has reacted to them. It gives no texts, so all fronts may ask it.
 type Timeline struct{ h *History }
 
 // Timelines is implemented by pools whose rooms can have messages in any order.

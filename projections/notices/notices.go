@@ -41,6 +41,16 @@ type (
 		Event   *event.Envelope
 		Message *event.Posted
 	}
+	// Reacted says that somebody has reacted to a message, or has taken that back.
+	Reacted struct {
+		By event.Principal
+		*event.Reacted
+	}
+	// Pinned says that somebody has pinned or unpinned a message.
+	Pinned struct {
+		By event.Principal
+		*event.Pinned
+	}
 	// Joined says that a user has come into the room, on the first device.
 	Joined struct{ User event.Principal }
 	// Left says that users have left the room, on the last device.
@@ -123,6 +133,10 @@ func (b *builder) add(e *event.Envelope) {
 	switch ev := e.Event.(type) {
 	case *event.Posted:
 		b.tell(e, Notice{Room: e.Room, News: &Posted{e, ev}})
+	case *event.Reacted:
+		b.tell(e, Notice{Room: e.Room, News: &Reacted{e.By, ev}})
+	case *event.Pinned:
+		b.tell(e, Notice{Room: e.Room, News: &Pinned{e.By, ev}})
 	case *event.Joined:
 		p := occupancy{e.Room, e.By}
 		if b.told[p] || b.before.Participates(p.room, p.user) || !b.after.Participates(p.room, p.user) {

@@ -76,6 +76,9 @@ type Message struct {
 	Links    *[]MessageLink `json:"links,omitempty" doc:"its files and other links"` // a pointer, so that messages can be compared
 	RTFWords string         `json:"rtf_words,omitempty" doc:"what its RTF form says, if that is something else than body"`
 	Unlogged bool           `json:"unlogged,omitempty" doc:"the history was off: only the log has the message"`
+
+	Pinned    bool              `json:"pinned,omitempty" doc:"only of a first version"`
+	Reactions *[]event.Reaction `json:"reactions,omitempty" doc:"only of a first version; those that were taken back are in the log"`
 }
 
 // MessageLink is a file or another link in a message.
@@ -416,7 +419,11 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, s *chat.State
 			if n++; err != nil || n > limit {
 				return out.End(err)
 			}
-			if err := out.Add(line(&room, showMessage(chat.RoomURI(s.Domain(), room.ID), &m))); err != nil {
+			shown := showMessage(chat.RoomURI(s.Domain(), room.ID), &m)
+			if err := a.annotate(r.Context(), s, room.ID, &shown); err != nil {
+				return out.End(err)
+			}
+			if err := out.Add(line(&room, shown)); err != nil {
 				return nil // the client has gone
 			}
 		}

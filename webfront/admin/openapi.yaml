@@ -885,8 +885,19 @@ components:
           type: integer
         offset:
           type: integer
+        pinned:
+          description: only of a first version
+          type: boolean
+        reactions:
+          description: only of a first version; those that were taken back are in the log
+          items:
+            $ref: '#/components/schemas/Reaction'
+          type: array
         replaces:
           description: message_id of the message that this one corrects, or that its author has withdrawn
+          type: integer
+        reply_to:
+          description: id of the message that this one answers
           type: integer
         room:
           type: string
@@ -1310,8 +1321,19 @@ components:
           type: integer
         offset:
           type: integer
+        pinned:
+          description: only of a first version
+          type: boolean
+        reactions:
+          description: only of a first version; those that were taken back are in the log
+          items:
+            $ref: '#/components/schemas/Reaction'
+          type: array
         replaces:
           description: message_id of the message that this one corrects, or that its author has withdrawn
+          type: integer
+        reply_to:
+          description: id of the message that this one answers
           type: integer
         room:
           type: string
@@ -1610,6 +1632,16 @@ components:
         what_if:
           description: nothing was purged; the other fields say what would be
           type: boolean
+      type: object
+    Reaction:
+      properties:
+        by:
+          description: their addresses at that time
+          items:
+            type: string
+          type: array
+        emoji:
+          type: string
       type: object
     RemoveMessages:
       properties:

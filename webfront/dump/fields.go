@@ -46,6 +46,15 @@ func (l *line) fields(ev event.Event, erased bool) {
 		if ev.SourceID != 0 {
 			l.add("source_id", ev.SourceID)
 		}
+		if ev.Answers.MessageID != 0 {
+			l.add("answers", valueOf(reflect.ValueOf(ev.Answers)))
+		}
+		if ev.Pinned {
+			l.add("pinned", true)
+		}
+		if len(ev.Reactions) > 0 {
+			l.add("reactions", ev.Reactions)
+		}
 	case *event.TokenIssued: // without the hash of the token
 		l.add("token", ev.Token)
 		l.add("admin", ev.Admin)

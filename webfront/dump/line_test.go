@@ -126,6 +126,10 @@ func everyKind() []event.Event {
 		&event.AdminRead{What: "message.read", Filter: "/search?filter=tide", Purpose: "inquiry 7", Listed: true},
 		&event.MessagesShown{Shown: []event.Hit{{Room: room, MessageID: 4}}},
 		&event.ReasonGiven{Reason: "a card number"},
+		&event.Reacted{Subject: event.Subject{MessageID: 7, MessageOffset: 12, PostedAt: 1e18}, Endpoint: "e1", Emoji: "👍", Undone: true, Under: "sip:bob@contoso.test"},
+		&event.Pinned{Subject: event.Subject{MessageID: 7, MessageOffset: 12, PostedAt: 1e18}, Endpoint: "e1"},
+		&event.MessageImported{MessageID: 8, Author: "sip:bob@contoso.test", PostedAt: 1e18, Text: "yes", Answers: event.Answered{MessageID: 3, At: 9e17}, Pinned: true,
+			Reactions: []event.Reaction{{Emoji: "👍", By: []event.Principal{"sip:alice@contoso.test"}}}},
 	}
 }
 

@@ -122,6 +122,9 @@ type Message struct {
 
 	Title string    `json:"title,omitempty" doc:"title of a story"`
 	Files *[]string `json:"files,omitempty" doc:"names of its files"` // a pointer, so that messages can be compared
+
+	Pinned    bool              `json:"pinned,omitempty"`
+	Reactions *[]event.Reaction `json:"reactions,omitempty"`
 }
 
 // DefaultScreen is the number of messages that a client shows when it joins a room.
@@ -182,7 +185,7 @@ func DetailBy(ctx context.Context, index *postings.Index, l Log, s *chat.State, 
 		}
 	}
 	sort.Slice(out.Sights, func(i, j int) bool { return out.Sights[i].User < out.Sights[j].User })
-	if out.Screen, err = screenOf(ctx, l, r.ID, index.Find(1, s.Offset(), postings.All{postings.Rooms(r.ID)}), screen); err != nil {
+	if out.Screen, err = screenOf(ctx, l, s, r.ID, index.Find(1, s.Offset(), postings.All{postings.Rooms(r.ID)}), screen); err != nil {
 		return err
 	}
 	if err := emit(Summary(s)); err != nil {
@@ -223,7 +226,7 @@ func roomOf(s *chat.State, r chat.Room) Room {
 }
 
 // screenOf applies the history projection to the room's events.
-func screenOf(ctx context.Context, l Log, room event.RoomID, events postings.Candidates, n int) ([]Message, error) {
+func screenOf(ctx context.Context, l Log, s *chat.State, room event.RoomID, events postings.Candidates, n int) ([]Message, error) {
 	h, rows := history.New(), newRows()
 	last := uint64(0)
 	if err := h.Load(rows, 0); err != nil {
@@ -256,7 +259,13 @@ func screenOf(ctx context.Context, l Log, room event.RoomID, events postings.Can
 			}
 		}
 		out = append(out, Message{ID: m.ID, Offset: m.Offset, At: m.At.String(), By: m.By, Body: m.Text, Erased: m.Erased, ImportedBy: m.Importer,
-			Replaces: m.Replaces.MessageID, Withdrawn: m.Replaces.Withdrawn, Newest: m.Newest, ByAdmin: m.ByAdmin, Title: m.Title, Files: files, Traits: m.Traits})
+			Replaces: m.Replaces.MessageID, Withdrawn: m.Replaces.Withdrawn, Newest: m.Newest, ByAdmin: m.ByAdmin, Title: m.Title, Files: files, Traits: m.Traits,
+			Pinned: s.IsPinned(room, m.ID)})
+		if reactions, err := h.Timeline().AllReactions(room, m.ID); err != nil {
+			return nil, err
+		} else if len(reactions) > 0 {
+			out[len(out)-1].Reactions = &reactions
+		}
 	}
 	return out, nil
 }

@@ -1,6 +1,8 @@
 package past
 
 import (
+	"cmp"
+	"slices"
 	"sort"
 
 	"parley/projections"
@@ -15,7 +17,7 @@ type rows struct {
 
 var (
 	_ projections.ReadWriter = (*rows)(nil)
-	_ projections.Reader     = (*rows)(nil)
+	_ projections.BackReader = (*rows)(nil)
 )
 
 func newRows() *rows { return &rows{values: make(map[string][]byte)} }
@@ -36,6 +38,15 @@ func (r *rows) Delete(key []byte) error {
 		delete(r.values, string(key))
 	}
 	return nil
+}
+
+// Update implements projections.Updater.
+func (r *rows) Update(key []byte, change func(old []byte) ([]byte, error)) error {
+	value, err := change(r.values[string(key)])
+	if value == nil {
+		return cmp.Or(err, r.Delete(key))
+	}
+	return r.Set(key, value)
 }
 
 // Get implements projections.Reader.
@@ -60,4 +71,16 @@ func (r *rows) Scan(first, end []byte, visit func(key, value []byte) bool) error
 		}
 	}
 	return nil
+}
+
+// ScanBack implements projections.BackReader.
+func (r *rows) ScanBack(first, end []byte, visit func(key, value []byte) bool) error {
+	var keys [][]byte
+	err := r.Scan(first, end, func(k, _ []byte) bool { keys = append(keys, k); return true })
+	for _, k := range slices.Backward(keys) {
+		if !visit(k, r.values[string(k)]) {
+			break
+		}
+	}
+	return err
 }

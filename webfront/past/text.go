@@ -77,6 +77,14 @@ func marks(m *Message) string {
 			all = append(all, "has the file "+plain.Quote(name))
 		}
 	}
+	if m.Pinned {
+		all = append(all, "is pinned")
+	}
+	if m.Reactions != nil {
+		for _, r := range *m.Reactions {
+			all = append(all, fmt.Sprintf("has %d × %s", len(r.By), r.Emoji))
+		}
+	}
 	if m.Erased {
 		all = append(all, "was erased")
 	}

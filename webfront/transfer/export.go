@@ -146,12 +146,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		case kind == RowFile && e.sel.Files != nil:
 			err = e.files(ctx, r)
 		case kind == RowMessage:
-			err = e.each(ctx, r, func(m *history.Message) error {
-				if err := e.asInFile(ctx, r.ID, m); err != nil {
-					return err
-				}
-				return e.w.put(kind, message(r.ID, m, e.sel.Files != nil))
-			})
+			err = e.history(ctx, r)
 		}
 		if err != nil {
 			return err
@@ -196,6 +191,25 @@ func (e *exporter) units() error {
 		}
 	}
 	return nil
+}
+
+// history writes the messages of a room.
+func (e *exporter) history(ctx context.Context, r chat.Room) error {
+	annotate, err := e.annotator(ctx, r)
+	if err != nil {
+		return err
+	}
+	return e.each(ctx, r, func(m *history.Message) error {
+		id := m.ID
+		if err := e.asInFile(ctx, r.ID, m); err != nil {
+			return err
+		}
+		row := message(r.ID, m, e.sel.Files != nil)
+		if err := annotate(id, m, &row); err != nil {
+			return err
+		}
+		return e.w.put(RowMessage, row)
+	})
 }
 
 // each visits the messages of a room that are exported.

@@ -232,6 +232,10 @@ type (
 		event.Traits
 		Replaces *Replaced `json:"replaces,omitempty" doc:"in a correction or a withdrawal"`
 		ByAdmin  bool      `json:"by_admin,omitempty" doc:"an administrator has put this text in the place of the author's"`
+
+		ReplyPostedAt string           `json:"reply_posted_at,omitempty" doc:"with reply_to: posted_at of that message"`
+		Pinned        bool             `json:"pinned,omitempty" doc:"only of a first version"`
+		Reactions     []event.Reaction `json:"reactions,omitempty" doc:"the same"`
 	}
 	// Replaced is the message that a correction replaces, or that its author has withdrawn.
 	Replaced struct {

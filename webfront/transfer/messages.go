@@ -42,7 +42,7 @@ func (r *round) add(room event.RoomID, line uint32, v *Message) error {
 	b := r.batches[i]
 	b.list, b.lines = append(b.list, m), append(b.lines, line)
 	r.messages++
-	r.bytes += len(m.Text) + len(m.RTF)
+	r.bytes += len(m.Text) + len(m.RTF) + reactionBytes(&m)
 	for _, l := range m.Links {
 		r.bytes += len(l.URI) + len(l.Name)
 	}
@@ -63,6 +63,9 @@ func (v *Message) imported() (m chat.ImportedMessage, err error) {
 		x := v.Replaces
 		m.Replaces = event.Replaced{MessageID: x.MessageID, First: x.First, Withdrawn: x.Withdrawn}
 		m.Replaces.At, err = postedAt(x.PostedAt)
+	}
+	if err == nil {
+		err = v.annotate(&m)
 	}
 	return m, err
 }

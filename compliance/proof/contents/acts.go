@@ -24,6 +24,8 @@ const (
 	renamed     what = "name"
 	topic       what = "topic"
 	description what = "description"
+	reaction    what = "reaction"
+	pin         what = "pin"
 	other       what = "" // no act in a room: only in a case as csv, under the kind of the event
 )
 
@@ -129,6 +131,15 @@ func (c *Cut) acts(e *event.Head) []act {
 			}
 		}
 		return out
+	case *event.Reacted:
+		verb, emoji := map[bool]string{false: "reacted with", true: "took back the reaction"}[v.Undone], v.Emoji
+		if a.erased, a.lost = e.Erased, c.lost[e.Offset]; a.erased {
+			emoji = "(erased)"
+		}
+		a.what, a.endpoint, a.id, a.text = reaction, v.Endpoint, v.MessageID, fmt.Sprintf("%s %s to message %d of %s", verb, emoji, v.MessageID, v.PostedAt)
+	case *event.Pinned:
+		verb := map[bool]string{false: "pinned", true: "unpinned"}[v.Undone]
+		a.what, a.endpoint, a.id, a.text = pin, v.Endpoint, v.MessageID, fmt.Sprintf("%s message %d of %s", verb, v.MessageID, v.PostedAt)
 	case *event.FileUploaded:
 		a.what, a.endpoint, a.text = upload, v.Endpoint, stored(v.File, v.Extension)
 	case *event.FileDownloaded:

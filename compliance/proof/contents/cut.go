@@ -102,7 +102,7 @@ func (c *Cut) everyKind() bool {
 // Texts reports whether the archive shows the body of an event of some kind. Passwords are in no archive.
 func Texts(adapter string, e event.Event) bool {
 	switch v := e.(type) {
-	case *event.Posted, *event.MessageImported, *event.MessageSearched:
+	case *event.Posted, *event.MessageImported, *event.MessageSearched, *event.Reacted:
 		return true
 	case *event.RoomCreated:
 		if v.NewTopic || v.NewDescription {
@@ -143,7 +143,7 @@ func Unshown(adapter string, e *event.Envelope) bool {
 	}
 	switch v := e.Event.(type) {
 	case *event.Joined, *event.Parted, *event.Posted, *event.MessageImported, *event.HistoryRead, *event.FileUploaded, *event.FileDownloaded,
-		*event.MessagesRemoved, *event.MessagesPurged:
+		*event.MessagesRemoved, *event.MessagesPurged, *event.Reacted, *event.Pinned:
 		return false
 	case *event.MessageSearched:
 		return len(v.Rooms) == 0

@@ -40,7 +40,7 @@ func (c *Cut) inLync(a *act) bool {
 
 // types are the types of messages. Of removals there are only those with a replacement, and only since format 0.3.
 var types = map[what]string{join: "JOIN", part: "PART", chat: "CHAT", read: "BACKCHAT", search: "BACKCHAT", upload: "FILEUPLOAD", download: "FILEDOWNLOAD",
-	renamed: "BACKCHAT", topic: "BACKCHAT", description: "BACKCHAT", removal: "BACKCHAT"}
+	renamed: "BACKCHAT", topic: "BACKCHAT", description: "BACKCHAT", removal: "BACKCHAT", reaction: "BACKCHAT", pin: "BACKCHAT"}
 
 func (c *Cut) conversationsXML(talks []*conversation) []item {
 	const root, one = "Conversations", "Conversations/Conversation"
@@ -94,7 +94,11 @@ func (c *Cut) message(name string, a *act) []item {
 	m.add("type", types[a.what])
 	text := a.told()
 	m.add("content", carried(text))
-	m.add("id", fmt.Sprint(a.id))
+	if a.what == chat {
+		m.add("id", fmt.Sprint(a.id))
+	} else {
+		m.add("id", "0")
+	}
 	if carried(text) != text {
 		m.add("content64", base64.StdEncoding.EncodeToString([]byte(text)))
 	}

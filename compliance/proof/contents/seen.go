@@ -38,6 +38,9 @@ func (c *Cut) notes(a *act, except string) (out []note) {
 	for _, f := range traits(m.Traits).fields {
 		out = append(out, note{noteTrait, f.name + "=" + f.value})
 	}
+	if v, ok := a.event.Event.(*event.MessageImported); ok {
+		out = append(out, brought(v)...)
+	}
 	if a.otherRTF {
 		out = append(out, note{noteWords, a.words}, note{noteRTF, a.rtf})
 	}
@@ -51,6 +54,24 @@ func (c *Cut) notes(a *act, except string) (out []note) {
 		}
 	}
 	return slices.DeleteFunc(out, func(n note) bool { return n.kind == except })
+}
+
+// brought returns the notes for what an imported message had in its source, those that can be erased last.
+func brought(v *event.MessageImported) (out []note) {
+	if v.Answers.MessageID != 0 {
+		out = append(out, note{noteTrait, fmt.Sprint("answers=", v.Answers.MessageID, " of ", v.Answers.At)})
+	}
+	if v.Pinned {
+		out = append(out, note{noteTrait, "pinned=true"})
+	}
+	for _, r := range v.Reactions {
+		var who strings.Builder
+		for _, by := range r.By {
+			who.WriteString(" " + by.Address())
+		}
+		out = append(out, note{noteTrait, "reaction=" + r.Emoji + who.String()})
+	}
+	return out
 }
 
 // traits returns the traits that are set, those that can be erased last.

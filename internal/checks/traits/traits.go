@@ -28,5 +28,3 @@ func Expect(t testing.TB, place, message, text string, want event.Traits) {
 		t.Errorf("%s: want %q with the traits %v, got %s", place, text, want.Listed(), message)
 	}
 }
-
-//lint:file-ignore SA9005 event.Traits may have no fields

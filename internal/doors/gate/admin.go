@@ -98,7 +98,7 @@ func (x *Inspection) ShowUpTo(ctx context.Context, last event.Offset) error {
 
 func hasMessage(e *event.Envelope) bool {
 	switch v := e.Event.(type) {
-	case *event.Posted, *event.MessageImported, *event.FileUploaded:
+	case *event.Posted, *event.MessageImported, *event.FileUploaded, *event.Reacted:
 		return true
 	case *event.MessagesRemoved:
 		return v.Replaced

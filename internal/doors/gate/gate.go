@@ -8,6 +8,7 @@ package gate
 import (
 	"context"
 	"crypto/rand"
+	"slices"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -117,6 +118,26 @@ func (r *Read) Messages(ctx context.Context) ([]history.Message, error) {
 		return nil, refusal
 	}
 	return list, nil
+}
+
+// Some returns those of some messages of a room that are kept, by id. It is for messages that do not follow each other.
+func (g Gate) Some(ctx context.Context, room event.RoomID, ids []uint64) (out []history.Message, err error) {
+	known, _ := g.pool.State().Room(room) // the leader knows at least these, so it records them
+	ids = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(ids))), func(id uint64) bool { return id > known.LastMessage })
+	if r, err := g.record(ctx, &chat.ReadMessages{Room: room, IDs: ids}); err != nil || r.Last == 0 {
+		return nil, err
+	}
+	for _, id := range ids {
+		one, err := g.pool.History(ctx, room, id, id)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, one...)
+	}
+	if refusal := May(g.pool.State(), room, g.who.By); refusal != nil {
+		return nil, refusal
+	}
+	return out, nil
 }
 
 // About returns who posted a message and when, and what it replaces; nil if it is not kept. That is no read: the message has its text,

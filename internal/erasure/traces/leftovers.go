@@ -10,7 +10,8 @@ import (
 )
 
 // Leftovers returns the commands that erase texts which belong to nothing any more: the topics and descriptions of removed
-// rooms, and replacement texts that no message has. It leaves those that a hold covers. An empty room means all rooms.
+// rooms, replacement texts that no message has, and reactions to messages that are gone.
+// It leaves those that a hold covers. An empty room means all rooms.
 func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID) (out []*chat.EraseTexts, err error) {
 	rows, err := f.rows(ctx, s)
 	if err != nil {
@@ -39,9 +40,14 @@ func (f *Finder) Leftovers(ctx context.Context, s *chat.State, room event.RoomID
 }
 
 // used reports whether the room of a text still exists, and for a replacement text, whether a message has it.
+// A reaction is used while a hold keeps its message.
 func (f *Finder) used(ctx context.Context, s *chat.State, room event.RoomID, t *trace) (bool, error) {
 	if r, ok := s.Room(room); !ok || r.CreatedAt > t.at { // an import can make another room with the same id
 		return false, nil
+	}
+	if id := t.reaction.MessageID; id != 0 {
+		list, err := f.History(ctx, room, id, id)
+		return len(list) == 1 && !list[0].ByAdmin, err
 	}
 	if !t.replacement {
 		return true, nil

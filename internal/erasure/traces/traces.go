@@ -1,14 +1,16 @@
 // Package traces finds what a removal must take besides the messages in the history: messages of rooms without history,
-// the words of searches and reads, replacement texts, and the topics and descriptions of removed rooms. Its projection
+// the words of searches and reads, replacement texts, the emoji of reactions, and the topics and descriptions of removed rooms. Its projection
 // knows where these are, so that nobody has to read the whole log.
 package traces
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -28,7 +30,8 @@ const version = 1
 // Rows. Numbers have 8 bytes, big-endian.
 const (
 	rowUnlogged = 'u' // room, NUL, message id: trace of a message that is in no history
-	rowText     = 't' // room, NUL, offset: trace of a topic, a description or a replacement text
+	rowText     = 't' // room, NUL, offset: trace of a topic, a description, a replacement text, or a reaction whose message may be gone
+	rowReaction = 'r' // room, NUL, message id, offset: trace of any other reaction
 	rowQuestion = 'q' // NUL, offset: question
 	rowCategory = 'c' // room, NUL, a category that it is or was in
 	rowErasure  = 'e' // NUL: offset of the newest event.TextsErased of a room
@@ -53,6 +56,7 @@ type trace struct {
 	by          event.Principal
 	at          event.Time
 	replacement bool
+	reaction    event.Subject // its message; zero: the event is no reaction
 }
 
 func (t *trace) Code(c *wire.Coder) {
@@ -60,6 +64,7 @@ func (t *trace) Code(c *wire.Coder) {
 	wire.Str(c, 2, &t.by)
 	wire.Int(c, 3, &t.at)
 	c.Bool(4, &t.replacement)
+	c.Sub(5, t.reaction.Code)
 }
 
 // scanner is a projections.Reader or a projections.ReadWriter.
@@ -124,13 +129,16 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		if v.Unlogged {
 			return w.Set(key(rowUnlogged, e.Room, v.MessageID), wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At}))
 		}
+	case *event.Reacted:
+		k := binary.BigEndian.AppendUint64(key(rowReaction, e.Room, v.MessageID), uint64(e.Offset))
+		return w.Set(k, wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At, reaction: v.Subject}))
 	case *event.RoomCreated:
 		return noteRoom(w, &e, &v.Info)
 	case *event.RoomChanged:
 		return noteRoom(w, &e, &v.Info)
 	case *event.MessagesRemoved:
 		if e.Salted && v.Text != "" && v.Text != chat.DefaultReplacement {
-			if err := w.Set(key(rowText, e.Room, e.Offset), wire.Marshal(&trace{e.Offset, e.By, e.At, true})); err != nil {
+			if err := w.Set(key(rowText, e.Room, e.Offset), wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At, replacement: true})); err != nil {
 				return err
 			}
 		}
@@ -182,6 +190,22 @@ func forget(w projections.Writer, e *event.Envelope, first, last uint64) error {
 	})
 	for i := 0; i < len(gone) && err == nil; i++ {
 		err = w.Delete(key(rowUnlogged, e.Room, gone[i]))
+	}
+	return cmp.Or(err, orphan(rows, e.Room, first, last, removed))
+}
+
+// orphan makes leftovers of the reactions to the messages that a removal names.
+func orphan(rows projections.ReadWriter, room event.RoomID, first, last uint64, removed func(event.MessageRef, event.Principal, event.Time) bool) error {
+	var keys [][]byte
+	var left []trace
+	err := each(rows, key(rowReaction, room, first), append(key(rowReaction, room, last), 0xff), func(k []byte, t *trace) error {
+		if t.reaction.RemovedBy(removed) {
+			keys, left = append(keys, slices.Clone(k)), append(left, *t)
+		}
+		return nil
+	})
+	for i := 0; i < len(keys) && err == nil; i++ {
+		err = errors.Join(rows.Delete(keys[i]), rows.Set(key(rowText, room, left[i].offset), wire.Marshal(&left[i])))
 	}
 	return err
 }

@@ -13,8 +13,9 @@ import { say } from "./words.js";
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
  *   manager?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string}} Span
- * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[], spans?: Span[],
- *   importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string, version?: number, hidden?: boolean}} Message
+ * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
+ *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
+ *   version?: number, hidden?: boolean}} Message
  */
 /**
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server

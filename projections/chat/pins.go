@@ -1,0 +1,129 @@
+package chat
+
+import (
+	"slices"
+
+	"parley/log/event"
+	"parley/log/wire"
+)
+
+// MaxPins is how many messages of a room can be pinned.
+const MaxPins = 100
+
+// RulePin is the rule of who may pin.
+const RulePin = "R19"
+
+// Pin is a pinned message.
+type Pin struct {
+	event.Subject
+	By event.Principal // who pinned it; empty: it was imported with its pin
+	At event.Time
+}
+
+func (p *Pin) code(c *wire.Coder) {
+	p.Subject.Code(c)
+	wire.Str(c, 4, &p.By)
+	wire.Int(c, 5, &p.At)
+}
+
+// pinboard has the pins of a room. A room without pins has none.
+type pinboard struct {
+	room event.RoomID
+	pins []Pin
+}
+
+func (b *pinboard) code(c *wire.Coder) {
+	wire.Str(c, 1, &b.room)
+	wire.Subs(c, 2, &b.pins, (*Pin).code)
+}
+
+// Pins returns the pins of a room, the oldest first. The list is shared: do not change it.
+func (s *State) Pins(room event.RoomID) []Pin {
+	b, _ := s.pinboards.Value(room)
+	return b.pins
+}
+
+// IsPinned reports whether the message with this first version is pinned.
+func (s *State) IsPinned(room event.RoomID, id uint64) bool {
+	return slices.ContainsFunc(s.Pins(room), func(p Pin) bool { return p.MessageID == id })
+}
+
+// MayPin reports whether these rights allow pinning and unpinning (R19).
+func (r Rights) MayPin() bool { return r.Post || r.Manager && r.ReadHistory }
+
+// SetPin pins a message, or unpins it. If it is so already, there is no event.
+type SetPin struct {
+	Room event.RoomID
+	To   Target
+	Undo bool
+}
+
+func (m *SetPin) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	c.Sub(2, m.To.code)
+	c.Bool(3, &m.Undo)
+}
+
+func (d *decider) setPin(c *SetPin) (Decision, error) {
+	what := map[bool]string{false: "pin the message", true: "unpin the message"}[c.Undo]
+	rights, err := d.annotating(what, RulePin, c.Room, &c.To)
+	switch {
+	case err != nil:
+		return Decision{}, err
+	case !rights.MayPin():
+		return Decision{}, inRoom(c.Room, CodeForbidden, "cannot %s: in an auditorium only presenters and managers may", what).Breaks(RulePin, d.By)
+	case d.s.IsPinned(c.Room, c.To.MessageID) != c.Undo:
+		return Decision{Result: Result{Room: c.Room}}, nil
+	case !c.Undo && len(d.s.Pins(c.Room)) >= MaxPins:
+		return Decision{}, inRoom(c.Room, CodeTooLarge, "cannot %s: a room can have %d pins; unpin another one first", what, MaxPins).Breaks(RulePin, d.By)
+	}
+	return d.one(c.Room, &event.Pinned{Subject: c.To.Subject, Endpoint: d.Endpoint, Undone: c.Undo}, Result{Room: c.Room})
+}
+
+// foldPins follows an event that the state has accepted. A pin ends with its message. Of more than MaxPins, which only imports
+// bring, the oldest goes.
+func (s *State) foldPins(e *event.Envelope, save Saver) {
+	switch v := e.Event.(type) {
+	case *event.Pinned:
+		if s.unpinMessage(save, e.Room, v.MessageID); !v.Undone {
+			s.pin(save, e.Room, Pin{v.Subject, e.By, e.At})
+		}
+	case *event.Posted:
+		if v.Replaces.Withdrawn {
+			s.unpinMessage(save, e.Room, v.Replaces.Original())
+		}
+	case *event.MessageImported:
+		if v.Replaces.Withdrawn {
+			s.unpinMessage(save, e.Room, v.Replaces.Original())
+		} else if v.Pinned {
+			s.pin(save, e.Room, Pin{Subject: event.Subject{MessageID: v.MessageID, MessageOffset: e.Offset, PostedAt: v.PostedAt}, At: e.At})
+		}
+	case *event.MessagesRemoved, *event.MessagesPurged:
+		if len(s.Pins(e.Room)) > 0 {
+			removal := event.RemovalOf(e)
+			s.unpin(save, e.Room, func(p Pin) bool { return p.RemovedBy(removal) })
+		}
+	case *event.RoomRemoved:
+		s.unpin(save, e.Room, func(Pin) bool { return true })
+	}
+}
+
+func (s *State) pin(save Saver, room event.RoomID, p Pin) {
+	all := append(slices.Clone(s.Pins(room)), p)
+	s.pinboards.Put(save, &pinboard{room, all[max(0, len(all)-MaxPins):]})
+}
+
+func (s *State) unpinMessage(save Saver, room event.RoomID, id uint64) {
+	s.unpin(save, room, func(p Pin) bool { return p.MessageID == id })
+}
+
+func (s *State) unpin(save Saver, room event.RoomID, which func(Pin) bool) {
+	was := s.Pins(room)
+	switch left := slices.DeleteFunc(slices.Clone(was), which); len(left) {
+	case len(was):
+	case 0:
+		s.pinboards.Remove(save, room)
+	default:
+		s.pinboards.Put(save, &pinboard{room, left})
+	}
+}

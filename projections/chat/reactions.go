@@ -1,0 +1,130 @@
+package chat
+
+import (
+	"regexp"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections/chat/directory/plan"
+)
+
+// Limits of the reactions to one message.
+const (
+	MaxEmoji     = 50 // different ones
+	MaxReactions = 10_000
+)
+
+// RuleReact is the rule of who may react, and to what.
+const RuleReact = "R18"
+
+// Target is a message as the caller's node has found it in its history, which the state does not have. Its MessageID is 0 if users
+// cannot see what its author wrote: it is missing, withdrawn, or replaced by an administrator.
+type Target struct {
+	event.Subject
+	Seen event.Offset // the history had all events up to here
+}
+
+func (t *Target) code(c *wire.Coder) { t.Subject.Code(c); wire.Uint(c, 4, &t.Seen) }
+
+// React puts an emoji of the caller below a message, or takes it back. The state has no reactions, so the caller says what its history
+// has, and leaves out a command that would change nothing.
+type React struct {
+	Room  event.RoomID
+	To    Target
+	Emoji string
+	Undo  bool
+
+	Others, Total uint64          // other emoji that the message has, and all its reactions
+	Under         event.Principal // with Undo: the address in the reaction,
+	At            event.Time      // and its time
+}
+
+func (m *React) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	c.Sub(2, m.To.code)
+	wire.Str(c, 3, &m.Emoji)
+	c.Bool(4, &m.Undo)
+	wire.Uint(c, 5, &m.Others)
+	wire.Uint(c, 6, &m.Total)
+	wire.Str(c, 7, &m.Under)
+	wire.Int(c, 8, &m.At)
+}
+
+// Parts of an emoji (Unicode Technical Standard 51, section 1.4.9). A pictograph is any character of the blocks that have emoji, so
+// that those of later versions of Unicode pass too.
+const (
+	pictograph = `[©®‼⁉™ℹ↔-↙↩↪⌚⌛⌨⏏⏩-⏳⏸-⏺Ⓜ▪▫▶◀◻-◾☀-➿⤴⤵⬅-⬇⬛⬜⭐⭕〰〽㊗㊙\x{1F000}-\x{1F1E5}\x{1F200}-\x{1FAFF}]\x{FE0F}?[\x{1F3FB}-\x{1F3FF}]?`
+	country    = `[\x{1F1E6}-\x{1F1FF}]{2}`
+	region     = `\x{1F3F4}[\x{E0030}-\x{E007A}]{3,6}\x{E007F}`
+	keycap     = `[0-9#*]\x{FE0F}?\x{20E3}`
+)
+
+var oneEmoji = regexp.MustCompile(`^(?:` + pictograph + `(?:\x{200D}` + pictograph + `){0,3}|` + country + `|` + region + `|` + keycap + `)$`)
+
+// IsEmoji reports whether a text is one emoji.
+func IsEmoji(text string) bool { return oneEmoji.MatchString(text) }
+
+// react decides a reaction (R18).
+func (d *decider) react(c *React) (Decision, error) {
+	if _, err := d.annotating("react", RuleReact, c.Room, &c.To); err != nil {
+		return Decision{}, err
+	}
+	e := &event.Reacted{Subject: c.To.Subject, Endpoint: d.Endpoint, Emoji: c.Emoji, Undone: c.Undo}
+	switch {
+	case !IsEmoji(c.Emoji):
+		return Decision{}, inRoom(c.Room, CodeInvalid, "cannot react with %.40q: a reaction is one emoji, such as 👍", c.Emoji).Breaks(RuleReact, d.By)
+	case c.Undo && !d.s.Wrote(d.By, c.Under, c.At):
+		return Decision{}, inRoom(c.Room, CodeForbidden, "cannot take back the reaction of somebody else").Breaks(RuleReact, d.By)
+	case c.Undo && c.Under != d.By:
+		e.Under = c.Under
+	case !c.Undo && (c.Others >= MaxEmoji || c.Total >= MaxReactions):
+		return Decision{}, inRoom(c.Room, CodeTooLarge, "cannot react: a message can have %d different emoji, and %d reactions in all", MaxEmoji, MaxReactions).Breaks(RuleReact, d.By)
+	}
+	return d.one(c.Room, e, Result{Room: c.Room})
+}
+
+// annotating checks what reactions and pins have in common: the caller is in the room, and the message is there to be seen.
+func (d *decider) annotating(what, rule string, room event.RoomID, to *Target) (Rights, error) {
+	r, rights, err := d.admit(what, room)
+	if err != nil {
+		return rights, err
+	}
+	cat, t := d.s.categories.Get(r.Info.Category), d.s.tally(room)
+	switch {
+	case !rights.ReadHistory:
+		err = d.keptOut(what, room)
+	case !d.s.Joined(room, d.By, d.Endpoint, d.Node):
+		err = inRoom(room, CodeNotJoined, "cannot %s: %s is not in room %s; join it first", what, d.By, room).Breaks(rule, d.By)
+	case !cat.Info.ChatHistory:
+		err = inRoom(room, CodeForbidden, "cannot %s: the room keeps no messages, because its category turns the history off", what).Breaks("R14", d.By)
+	case to.Seen < t.revised:
+		err = inRoom(room, CodeUnavailable, "cannot %s: messages of the room were changed at the same time; try again", what).Breaks(rule, d.By)
+	case to.MessageID == 0 || to.MessageID > t.lastMessage || to.MessageOffset == 0 || to.MessageOffset > d.s.Offset():
+		err = inRoom(room, CodeNotFound, "cannot %s: the message is not in the room, or was deleted", what).Breaks(rule, d.By)
+	case d.unarchived(r, cat):
+		err = inRoom(room, CodeNotArchived, "cannot %s in room %s while its archive is behind; try again later", what, room)
+	}
+	return rights, err
+}
+
+// checkAnnotations refuses invalid reactions and pins of an imported message.
+func checkAnnotations(m *ImportedMessage) *Refusal {
+	if m.Replaces.Any() && (m.Pinned || len(m.Reactions) > 0) {
+		return Refuse(CodeInvalid, "message %d replaces another one; give its reactions and its pin to the first version", m.ID)
+	}
+	total := 0
+	for _, r := range m.Reactions {
+		if total += len(r.By); !IsEmoji(r.Emoji) {
+			return Refuse(CodeInvalid, "message %d: the reaction %.40q is not one emoji", m.ID, r.Emoji)
+		}
+		for _, by := range r.By {
+			if !plan.IsUser(by) || checkLine("reaction", string(by), MaxPrincipalBytes) != nil {
+				return Refuse(CodeInvalid, "message %d has a reaction by %.60q, which is not an address; use \"sip:user@domain\" in lower case", m.ID, by)
+			}
+		}
+	}
+	if len(m.Reactions) > MaxEmoji || total > MaxReactions {
+		return Refuse(CodeTooLarge, "message %d has %d reactions with %d emoji; the maximum is %d with %d", m.ID, total, len(m.Reactions), MaxReactions, MaxEmoji)
+	}
+	return nil
+}

@@ -1,0 +1,230 @@
+package history
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections"
+)
+
+// Reactions belong to the first version of a message. Each has a row, and one more row counts them, so that a page of history costs
+// the same however many there are. Both kinds are changed only by Update.
+
+// Reactions counts the reactions to a message.
+type Reactions struct {
+	Offset event.Offset // of the last change
+	Counts []Count      // in the order in which the emoji came
+}
+
+// Count says how many people have reacted with an emoji.
+type Count struct {
+	Emoji  string // as the first of them spelled it
+	People uint64
+}
+
+// Code reads or writes a row.
+func (r *Reactions) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &r.Offset)
+	wire.Subs(c, 2, &r.Counts, func(n *Count, c *wire.Coder) { wire.Str(c, 1, &n.Emoji); wire.Uint(c, 2, &n.People) })
+}
+
+// Find returns where an emoji is in Counts, -1 if it is not.
+func (r *Reactions) Find(emoji string) int {
+	emoji = bare(emoji)
+	return slices.IndexFunc(r.Counts, func(n Count) bool { return bare(n.Emoji) == emoji })
+}
+
+// bare returns an emoji without the selectors of its colourful form, which some keyboards add and others do not.
+func bare(emoji string) string { return strings.ReplaceAll(emoji, "\ufe0f", "") }
+
+// Reactor is one reaction.
+type Reactor struct {
+	Emoji string          // for Reactions.Find
+	By    event.Principal // the address at that time
+	At    event.Time      // of an imported one: that of its message
+}
+
+// reactorKey is that of the message, then the address, NUL and the emoji. The value is the time.
+func reactorKey(room event.RoomID, id uint64, by event.Principal, emoji string) []byte {
+	return append(append(append(key(reacted+room, id), by...), 0), bare(emoji)...)
+}
+
+var errUpdater = errors.New("internal error: a reaction needs a projections.Updater")
+
+// react applies the reactions that an event has, if any.
+func react(w projections.Writer, e *event.Envelope) error {
+	switch v := e.Event.(type) {
+	case *event.Reacted:
+		if !e.Erased { // otherwise a later event removes the message
+			return count(w, e, v.MessageID, e.At, v.Undone, event.Reaction{Emoji: v.Emoji, By: []event.Principal{cmp.Or(v.Under, e.By)}})
+		}
+	case *event.MessageImported:
+		if len(v.Reactions) > 0 {
+			return count(w, e, v.MessageID, v.PostedAt, false, v.Reactions...)
+		}
+	}
+	return nil
+}
+
+// count adds reactions, or takes them away. One that is so already does not count.
+func count(w projections.Writer, e *event.Envelope, id uint64, at event.Time, undo bool, list ...event.Reaction) error {
+	rows, ok := w.(projections.Updater)
+	if !ok {
+		return errUpdater
+	}
+	var value []byte
+	if !undo {
+		value = binary.BigEndian.AppendUint64(nil, uint64(at))
+	}
+	return rows.Update(key(counted+e.Room, id), func(old []byte) ([]byte, error) {
+		var sum Reactions
+		if err := wire.Unmarshal(old, &sum); err != nil {
+			return nil, err
+		}
+		for _, r := range list {
+			for _, by := range r.By {
+				err := rows.Update(reactorKey(e.Room, id, by, r.Emoji), func(had []byte) ([]byte, error) {
+					if (had != nil) == undo {
+						sum.change(r.Emoji, undo)
+					}
+					return value, nil
+				})
+				if err != nil {
+					return nil, err
+				}
+			}
+		}
+		sum.Offset = e.Offset // the row stays without reactions, so that clients know what is newer
+		return wire.Marshal(&sum), nil
+	})
+}
+
+func (r *Reactions) change(emoji string, less bool) {
+	switch i := r.Find(emoji); {
+	case i < 0 && !less:
+		r.Counts = append(r.Counts, Count{emoji, 1})
+	case i < 0:
+	case !less:
+		r.Counts[i].People++
+	case r.Counts[i].People == 1:
+		r.Counts = slices.Delete(r.Counts, i, i+1)
+	default:
+		r.Counts[i].People--
+	}
+}
+
+// dropReactions deletes the reactions to some messages, which ascend by id.
+func dropReactions(rows projections.ReadWriter, room event.RoomID, gone []Message) (err error) {
+	if len(gone) == 0 {
+		return nil
+	}
+	var keys [][]byte
+	for _, kind := range []event.RoomID{counted, reacted} {
+		first := key(kind+room, gone[0].ID)
+		err = cmp.Or(err, rows.Scan(first, key(kind+room, gone[len(gone)-1].ID+1), func(k, _ []byte) bool {
+			id := binary.BigEndian.Uint64(k[len(first)-8:])
+			if _, is := slices.BinarySearchFunc(gone, id, func(m Message, id uint64) int { return cmp.Compare(m.ID, id) }); is {
+				keys = append(keys, slices.Clone(k))
+			}
+			return true
+		}))
+		if len(keys) == 0 {
+			return err
+		}
+	}
+	w, ok := rows.(projections.Updater)
+	if !ok {
+		return errUpdater
+	}
+	for _, k := range keys {
+		err = cmp.Or(err, w.Update(k, func([]byte) ([]byte, error) { return nil, nil }))
+	}
+	return err
+}
+
+// scanReactions visits rows of reactions until visit fails or wants no more.
+func (t Timeline) scanReactions(first, end []byte, visit func(k, v []byte) (more bool, err error)) (bad error) {
+	rows := t.h.rows.Load()
+	if rows == nil {
+		return ErrNotRunning
+	}
+	err := (*rows).Scan(first, end, func(k, v []byte) (more bool) {
+		more, bad = visit(k, v)
+		return more && bad == nil
+	})
+	if err := errors.Join(err, bad); err != nil {
+		return fmt.Errorf("cannot read the reactions: %w", err)
+	}
+	return nil
+}
+
+// Reactions returns the counts of those messages with first <= id <= last that have ever had reactions.
+func (t Timeline) Reactions(room event.RoomID, first, last uint64) (map[uint64]Reactions, error) {
+	out := map[uint64]Reactions{}
+	return out, t.scanReactions(key(counted+room, first), append(key(counted+room, last), 0), func(k, v []byte) (bool, error) {
+		var r Reactions
+		err := wire.Unmarshal(v, &r)
+		out[binary.BigEndian.Uint64(k[len(k)-8:])] = r
+		return true, err
+	})
+}
+
+// Reactors returns at most that many reactions to a message, by address. Unless by is empty, it returns only those under that address.
+func (t Timeline) Reactors(room event.RoomID, id uint64, by event.Principal, most int) (out []Reactor, err error) {
+	first, end := key(reacted+room, id), key(reacted+room, id+1)
+	skip := len(first)
+	if by != "" {
+		first = reactorKey(room, id, by, "")
+		end = append(slices.Clip(first), 0xff) // UTF-8 has no such byte
+	}
+	err = t.scanReactions(first, end, func(k, v []byte) (bool, error) {
+		by, emoji, ok := strings.Cut(string(k[skip:]), "\x00")
+		if !ok || len(v) != 8 {
+			return false, fmt.Errorf("a reaction to message %d of room %s has a wrong form: %w", id, room, event.ErrCorrupt)
+		}
+		out = append(out, Reactor{emoji, event.Principal(by), event.Time(binary.BigEndian.Uint64(v))})
+		return len(out) < most, nil
+	})
+	return out, err
+}
+
+// AllReactions returns the reactions to a message with everybody's address, nil if it has none.
+func (t Timeline) AllReactions(room event.RoomID, id uint64) (out []event.Reaction, err error) {
+	sums, err := t.Reactions(room, id, id)
+	sum := sums[id]
+	if err != nil || len(sum.Counts) == 0 {
+		return nil, err
+	}
+	for _, n := range sum.Counts {
+		out = append(out, event.Reaction{Emoji: n.Emoji})
+	}
+	all, err := t.Reactors(room, id, "", math.MaxInt)
+	for _, r := range all {
+		if i := sum.Find(r.Emoji); i >= 0 { // otherwise it has come just now
+			out[i].By = append(out[i].By, r.By)
+		}
+	}
+	return slices.DeleteFunc(out, func(r event.Reaction) bool { return r.By == nil }), err
+}
+
+// setReplies completes the imported messages of a list that came before those which they answer.
+func (t Timeline) setReplies(room event.RoomID, list []Message) (err error) {
+	for i := 0; i < len(list) && err == nil; i++ {
+		if m := &list[i]; m.Answers.MessageID != 0 {
+			err = t.scan(kept, room, During(m.Answers.At, m.Answers.At), false, func(p Place, row []byte) bool {
+				if source, _ := binary.Uvarint(row); cmp.Or(source, p.ID) == m.Answers.MessageID && p.ID != m.ID {
+					m.ReplyTo = p.ID
+				}
+				return m.ReplyTo == 0
+			})
+		}
+	}
+	return err
+}

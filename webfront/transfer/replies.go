@@ -1,0 +1,70 @@
+package transfer
+
+import (
+	"context"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+)
+
+// annotator returns a function that gives the row of a message in a room what it answers, its pin and its reactions. id is that of
+// the message in this pool.
+func (e *exporter) annotator(ctx context.Context, r chat.Room) (func(id uint64, m *history.Message, row *Message) error, error) {
+	var t history.Timeline
+	var reacted map[uint64]history.Reactions
+	var err error
+	if e.sel.Timeline != nil {
+		if t, err = e.sel.Timeline(ctx); err == nil {
+			reacted, err = t.Reactions(r.ID, 0, r.LastMessage)
+		}
+	}
+	return func(id uint64, m *history.Message, row *Message) (err error) {
+		if !m.Replaces.Any() { // a correction has some only if its first version is gone
+			if row.Pinned = e.s.IsPinned(r.ID, id); len(reacted[id].Counts) > 0 {
+				row.Reactions, err = t.AllReactions(r.ID, id)
+			}
+		}
+		if err != nil {
+			return err
+		}
+		answered, err := e.answered(ctx, r.ID, m)
+		if row.ReplyTo = answered.MessageID; row.ReplyTo != 0 {
+			row.ReplyPostedAt = answered.At.String()
+		}
+		return err
+	}, err
+}
+
+// answered names the message that one answers, as files do. It is zero if that message is gone.
+func (e *exporter) answered(ctx context.Context, room event.RoomID, m *history.Message) (event.Answered, error) {
+	if m.Answers.MessageID != 0 || m.ReplyTo == 0 {
+		return m.Answers, nil
+	}
+	list, err := e.messages(ctx, room, m.ReplyTo, m.ReplyTo)
+	if err != nil || len(list) == 0 {
+		return event.Answered{}, err
+	}
+	return event.Answered{MessageID: list[0].IDInFile(), At: list[0].At}, nil
+}
+
+// annotate is the reverse of annotator.
+func (v *Message) annotate(m *chat.ImportedMessage) (err error) {
+	if m.Pinned, m.Reactions = v.Pinned, v.Reactions; v.ReplyTo == 0 {
+		return nil
+	}
+	if m.AnsweredAt, err = postedAt(v.ReplyPostedAt); err != nil {
+		return chat.Refuse(chat.CodeInvalid, "reply_to needs reply_posted_at, the posted_at of that message; %.60q is not a valid time", v.ReplyPostedAt)
+	}
+	return nil
+}
+
+// reactionBytes returns the size of the reactions of a message in a command.
+func reactionBytes(m *chat.ImportedMessage) (n int) {
+	for _, r := range m.Reactions {
+		for _, by := range r.By {
+			n += len(by) + 2
+		}
+	}
+	return n
+}
