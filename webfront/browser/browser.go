@@ -81,6 +81,8 @@ type Config struct {
 	PublicURL  string      // of the page, as https://HOST; empty: the one in each request
 	OtherPools []OtherPool // that the page links to
 	Metrics    *Metrics    // nil: nobody reads them
+	// Organisation is the name that the page shows; empty: the domain.
+	Organisation string
 }
 
 // Front serves browsers.

@@ -75,6 +75,8 @@ type Room struct {
 	Files       bool         `json:"files,omitempty"`       // the user may share files
 	Corrections bool         `json:"corrections,omitempty"` // the user may correct and delete own messages
 	Manager     bool         `json:"manager,omitempty"`
+	AddIn       string       `json:"add_in,omitempty"` // name of the page that is shown beside the conversation, for those who may enter
+	AddInURL    string       `json:"add_in_url,omitempty"`
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -89,11 +91,16 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	case !m.Followed:
 		read = r.LastMessage // what others wrote in a room that is not the user's own is not unread
 	}
+	var addIn event.AddInInfo
+	if a, ok := st.AddIn(event.AddInID(r.Info.AddIn)); ok && rights.Join {
+		addIn = a.Info
+	}
 	return Room{ID: r.ID, Name: r.Info.Name, Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read), Imports: r.Imports(read), ByTime: byTime(st, r),
 		Invited: !m.Opened && rights.Member && st.Invited(r.ID, user), Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
-		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager}
+		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
+		AddIn: addIn.Name, AddInURL: addIn.URL}
 }
 
 func byName(a, b Room) int {

@@ -100,6 +100,8 @@ type Offer struct {
 	// PublicURL is the address of the page for everybody. A sign-in through the provider begins and ends there.
 	PublicURL string      `json:"public_url,omitempty"`
 	Pools     []OtherPool `json:"other_pools,omitempty"`
+	// Organisation is the name of those who run the pool; empty: it is not set.
+	Organisation string `json:"organisation,omitempty"`
 }
 
 // OtherPool is another pool of the organisation, with accounts and rooms of its own.
@@ -110,7 +112,8 @@ type OtherPool struct {
 
 func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	st := f.cfg.Pool.State()
-	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: said(w, r), PublicURL: f.cfg.PublicURL, Pools: f.cfg.OtherPools}
+	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: said(w, r), PublicURL: f.cfg.PublicURL, Pools: f.cfg.OtherPools,
+		Organisation: f.cfg.Organisation}
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}

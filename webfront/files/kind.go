@@ -18,13 +18,14 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/policy"
+	"parley/webfront/files/preview"
 )
 
 // Kind is what a content is, whatever the name of the file says.
 type Kind struct {
 	Type          string // media type, without parameters
 	Extension     string // usual for the type, without the dot
-	Width, Height uint64 // of a picture that browsers show, in pixels
+	Width, Height uint64 // of a picture as browsers show it, in pixels
 }
 
 // Shown are the types of pictures that browsers show and that cannot contain scripts.
@@ -47,6 +48,9 @@ func KindOf(r *io.SectionReader) Kind {
 	}
 	if c, _, err := image.DecodeConfig(r); err == nil && c.Width > 0 && c.Height > 0 {
 		k.Width, k.Height = uint64(c.Width), uint64(c.Height)
+	}
+	if k.Type == "image/jpeg" && preview.Sideways(io.NewSectionReader(r, 0, r.Size())) {
+		k.Width, k.Height = k.Height, k.Width
 	}
 	return k
 }

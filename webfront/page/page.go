@@ -21,9 +21,10 @@ import (
 var files embed.FS
 
 // policy lets the page run its own modules only. Texts of users can never become markup or scripts.
+// Frames are for add-ins, whose addresses administrators set.
 // The one trusted type is the address of the worker in client/kerberos.js.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; manifest-src 'self'; " +
-	"base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types ticket"
+	"frame-src https: http:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types ticket"
 
 // file is a file of the client, ready to send.
 type file struct {

@@ -102,7 +102,7 @@ func share(t *testing.T, p *place, from, to *browser) {
 		to.run(&width, `return arguments[0].naturalWidth`, map[string]string{elementKey: large})
 		return width == 1600
 	})
-	to.click(`//dialog//button[.="Close"]`)
+	to.click(`//dialog//button[@aria-label="Close"]`)
 	if n := downloads(); n <= small {
 		t.Errorf("%d downloads before a picture was opened, and %d after", small, n)
 	}

@@ -126,12 +126,16 @@ func (b *browser) find(selector string) string {
 
 func (b *browser) click(selector string) {
 	b.t.Helper()
-	for {
-		err := b.try("POST", "/element/"+b.find(selector)+"/click", nil, nil)
+	for scrolled := false; ; {
+		e := b.find(selector)
+		err := b.try("POST", "/element/"+e+"/click", nil, nil)
 		if err == nil {
 			return
 		}
-		if !strings.Contains(err.Error(), "stale element") { // the page has just changed
+		if !scrolled && strings.Contains(err.Error(), "click intercepted") { // the driver scrolls a message only as far as below the date
+			b.run(nil, `arguments[0].scrollIntoView({ block: "center" })`, map[string]string{elementKey: e})
+			scrolled = true
+		} else if !strings.Contains(err.Error(), "stale element") { // the page has just changed
 			b.t.Fatal(err)
 		}
 	}

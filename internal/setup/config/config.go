@@ -30,6 +30,8 @@ type Config struct {
 	// Where this node stands, such as a data centre: up to 63 of a-z, 0-9, "-", "_" and ".". The vote of a silent voter stays at its
 	// site, and `parley pool status` says what the loss of each site would mean. It has no effect on policies.
 	Site string `koanf:"site"`
+	// Name of the organisation, such as Contoso. The chat page shows it at the sign-in and above the rooms. Empty: the domain.
+	Organisation string `koanf:"organisation"`
 	// Address of the chat page as users see it, such as https://chat.contoso.test. SIP clients and the OpenID Connect service are
 	// sent there. Set it behind a proxy or load balancer. Empty: the address under which this node is reached.
 	PublicURL string `koanf:"public_url"`

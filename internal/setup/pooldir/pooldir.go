@@ -290,6 +290,9 @@ domain: "{{.Domain}}"
 pool_uri: "{{.URI}}"
 {{- if .Demo}}
 demo: true # adds users alice, bob, carol, dave and erin with the password "parley" when the pool forms
+{{- if eq .Domain "contoso.test"}}
+organisation: Contoso
+{{- end}}
 {{- end}}
 {{- if .Host}}
 host: "{{.Host}}" # where clients and the other nodes reach this machine

@@ -26,6 +26,9 @@ const (
 	// mostPixels limits the memory for a picture to about 200 MB.
 	mostPixels = 50_000_000
 
+	// headSize is how many bytes at the beginning of a JPEG are searched for what the camera says.
+	headSize = 128 << 10
+
 	kept    = 256       // small versions in memory, of about 100 kB each
 	keptFor = time.Hour // those that are used rarely
 )
@@ -96,7 +99,7 @@ func (m *Maker) Of(p Picture) ([]byte, error) {
 
 // reduce returns a small version, nil if the picture cannot be read.
 func reduce(content io.Reader, kind string) []byte {
-	head := make([]byte, 128<<10)
+	head := make([]byte, headSize)
 	n, _ := io.ReadFull(content, head) // a short picture has less
 	head = head[:n]
 	from, _, err := image.Decode(io.MultiReader(bytes.NewReader(head), content))
@@ -139,4 +142,29 @@ func exif(head []byte) []byte {
 		at = end
 	}
 	return nil
+}
+
+// Sideways reports whether a JPEG is shown with its width and height exchanged, as a photo from a phone that was held upright.
+func Sideways(content io.Reader) bool {
+	const tiffAt, entrySize, orientation = 10, 12, 0x112
+	head := make([]byte, headSize)
+	n, _ := io.ReadFull(content, head) // a short picture has less
+	segment := exif(head[:n])
+	if len(segment) < tiffAt+8 {
+		return false
+	}
+	tiff := segment[tiffAt:]
+	var order binary.ByteOrder = binary.BigEndian
+	if tiff[0] == 'I' {
+		order = binary.LittleEndian
+	}
+	directory := tiff[min(uint64(order.Uint32(tiff[4:])), uint64(len(tiff)-2)):]
+	entries := directory[2:]
+	for left := order.Uint16(directory); left > 0 && len(entries) >= entrySize; left, entries = left-1, entries[entrySize:] {
+		if order.Uint16(entries) == orientation {
+			value := order.Uint16(entries[8:])
+			return value >= 5 && value <= 8 // rows are columns
+		}
+	}
+	return false
 }

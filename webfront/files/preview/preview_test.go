@@ -8,6 +8,7 @@ import (
 	"image/jpeg"
 	"image/png"
 	"io"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -108,5 +109,27 @@ func TestPictureItself(t *testing.T) {
 	}
 	if opened.Load() != 1 {
 		t.Errorf("a damaged picture was read %d times", opened.Load())
+	}
+}
+
+// Orientations 5 to 8 exchange width and height, in both orders of bytes. No damage to the segment makes the reader fail.
+func TestSideways(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for start, order := range map[string]binary.AppendByteOrder{"MM\x00*": binary.BigEndian, "II*\x00": binary.LittleEndian} {
+		for orientation := range uint16(10) {
+			tiff := order.AppendUint32([]byte("Exif\x00\x00"+start), 8)
+			for _, n := range []uint16{2, 0x100, 3, 0, 0, 6, 0, 0x112, 3, 0, 0, orientation, 0} { // two entries: the width comes first
+				tiff = order.AppendUint16(tiff, n)
+			}
+			head := append(binary.BigEndian.AppendUint16([]byte("\xff\xd8\xff\xe1"), uint16(len(tiff)+2)), tiff...)
+			if got, want := Sideways(bytes.NewReader(head)), orientation >= 5 && orientation <= 8; got != want {
+				t.Errorf("%.2s, orientation %d: sideways is %t", start, orientation, got)
+			}
+			for range 100 {
+				damaged := bytes.Clone(head)
+				damaged[random.IntN(len(damaged))] = byte(random.IntN(256) >> random.IntN(4))
+				Sideways(bytes.NewReader(damaged))
+			}
+		}
 	}
 }

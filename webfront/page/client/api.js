@@ -11,7 +11,7 @@ import { say } from "./words.js";
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
- *   manager?: boolean}} Listed
+ *   manager?: boolean, add_in?: string, add_in_url?: string}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,

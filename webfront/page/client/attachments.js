@@ -2,7 +2,7 @@
 
 import { ask, newKey, Refusal, roomPath } from "./api.js";
 import { el, renew } from "./dom.js";
-import { enlarge } from "./picture.js";
+import { icon } from "./icons.js";
 import { locales, say } from "./words.js";
 
 /** @typedef {import("./api.js").Shared} Shared */
@@ -105,9 +105,9 @@ export class Attachment {
   get view() {
     const { name, size } = this;
     const part = this.why || this.waits || (this.sent < size ? say("{0} of {1}", bytes(this.sent), bytes(size)) : bytes(size));
-    return el("li", { class: this.why ? "failed" : null }, el("span", { dir: "auto", class: "name" }, name), el("small", {}, part),
+    return el("li", { class: this.why ? "failed" : null }, icon("file"), el("span", { dir: "auto", class: "name" }, name), el("small", {}, part),
       this.progress,
-      el("button", { type: "button", "aria-label": say("Remove {0}", name), "data-key": this.key }, "×"));
+      el("button", { type: "button", class: "icon", "aria-label": say("Remove {0}", name), "data-key": this.key }, icon("close")));
   }
 }
 
@@ -128,7 +128,7 @@ export class Attachments {
       this.waiting.set(room, files.map((f) => this.restore(room, f)));
     }
     this.view = el("ul", { class: "attachments", "aria-label": say("Files"), onclick: (/** @type {MouseEvent} */ e) => {
-      const key = e.target instanceof HTMLElement ? e.target.dataset.key : null;
+      const key = e.target instanceof Element ? e.target.closest("button")?.dataset.key : null;
       if (key) {
         this.remove(key);
       }
@@ -236,38 +236,6 @@ export function pasted(data) {
   const files = [...data?.files ?? []];
   const text = data?.getData("text/plain").trim() ?? "";
   return !text || text.split("\n").every((line) => files.some((f) => line.trim().endsWith(f.name))) ? files : [];
-}
-
-/**
- * shared shows the files of a message.
- * @param {Shared[] | undefined} files
- * @param {(why: string) => void} failed
- */
-export function shared(files, failed) {
-  return files?.length ? el("ul", { class: "files" }, ...files.map((f) => {
-    const path = `/files/${f.id}/${encodeURIComponent(f.name)}`;
-    const href = "/chat/v1" + path;
-    const about = el("small", {}, bytes(f.size));
-    if (!f.id) {
-      return el("li", {}, el("span", { dir: "auto" }, f.name), about);
-    }
-    // The browser does not say why a download fails.
-    const why = () => ask("GET", path + "?check", undefined, { patience: 300_000 }).catch((e) => failed(e.message));
-    return el("li", {}, el("a", { href, download: f.name, dir: "auto", onclick: f.width ? (/** @type {MouseEvent} */ e) => {
-      e.preventDefault();
-      enlarge(f.name, href, why);
-    } : why },
-      f.width ? el("img", { src: href + "?show", alt: f.name, ...fitted(f.width, f.height ?? f.width), loading: "lazy" }) : f.name), !f.width && about);
-  })) : null;
-}
-
-/**
- * fitted returns the size at which a picture is shown. The page keeps the place free until the picture is loaded.
- * @param {number} width @param {number} height
- */
-function fitted(width, height) {
-  const part = Math.min(1, 384 / width, 288 / height);
-  return { width: Math.max(1, Math.round(width * part)), height: Math.max(1, Math.round(height * part)) };
 }
 
 /** @param {number} n */

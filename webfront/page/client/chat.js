@@ -318,7 +318,7 @@ export class Chat {
    */
   changed(room, messages, text) {
     this.notices.changed(room, messages, text);
-    this.frame.shown?.changed?.(room, messages, text);
+    this.frame.changed(room, messages, text);
   }
 
   /** @param {import("./api.js").Told} t */

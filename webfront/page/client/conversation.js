@@ -1,8 +1,10 @@
 // The room that is shown. It puts the header, the list of messages and the composer together, scrolls as the read position says, and
 // hands what the user sends to the outbox. The parts do not know each other.
 
+import { addInTab } from "./addin.js";
 import { Composer } from "./composer.js";
 import { button, el, fill, renew } from "./dom.js";
+import { filesTab } from "./files.js";
 import { Header } from "./header.js";
 import { mayCorrect } from "./message.js";
 import { MessageList } from "./messagelist.js";
@@ -34,6 +36,8 @@ export class Conversation {
     this.on = on;
     this.position = new ReadPosition(state.me.address, null);
     this.panel = new Panel(() => this.show());
+    this.panel.tabs.files = filesTab(state, (why) => this.tell(why));
+    this.panel.tabs.addin = addInTab();
     this.header = new Header(on, this.panel);
     this.composer = new Composer(state, outbox.drafts, outbox.attachments, {
       send: (what) => this.#send(what),

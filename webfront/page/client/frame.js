@@ -97,6 +97,15 @@ export class Frame {
     (field ?? title).focus();
   }
 
+  /**
+   * changed tells the view and the panel that messages have a new text, or none.
+   * @param {string} room @param {number[]} messages @param {string} [text]
+   */
+  changed(room, messages, text) {
+    this.shown?.changed?.(room, messages, text);
+    this.conversation.panel.content?.changed?.(room, messages, text);
+  }
+
   /** @param {number} unread messages, for the title of the tab */
   count(unread) {
     this.#unread = unread;

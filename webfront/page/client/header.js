@@ -62,7 +62,7 @@ export class Header {
     renew(this.tools, ...this.buttons.flatMap((make) => make(room) || []), ...this.panel.of(room).map((key) => this.#tab(key, room)));
     /** @type {HTMLElement | undefined} */ (this.tools.children[focused])?.focus(); // a button that has changed is another element
     for (const b of this.tools.querySelectorAll("[data-tab]")) {
-      b.setAttribute("aria-pressed", String(b.getAttribute("data-tab") === this.panel.chosen));
+      b.setAttribute("aria-pressed", String(b.getAttribute("data-tab") === this.panel.key));
     }
   }
 
@@ -91,7 +91,7 @@ export class Header {
   /** @param {string} text in the place of a room */
   showInstead(text) {
     this.#room = null;
-    fill(this.title, text);
+    fill(this.title, el("span", {}, text));
     fill(this.about);
   }
 }

@@ -1,7 +1,8 @@
 // How one message looks: one that the server has, and one that is on its way. What its buttons do is up to the caller.
 
-import { Attachment, shared } from "./attachments.js";
+import { Attachment } from "./attachments.js";
 import { button, el } from "./dom.js";
+import { shared } from "./files.js";
 import { icon } from "./icons.js";
 import { attached, slow, uploads } from "./outbox.js";
 import { iconButton, initials, menuButton, toast } from "./parts.js";

@@ -6,31 +6,39 @@ import { say } from "./words.js";
 
 /**
  * @typedef {import("./api.js").Room} Room
- * @typedef {{view: Element, update?: (room: Room) => void, close?: () => void}} Content update is called whenever the room is drawn
+ * @typedef {Pick<import("./frame.js").View, "view" | "close" | "changed"> & {update?: (room: Room) => void}} Content
+ *   update is called whenever the room is drawn
  * @typedef {object} Tab
  * @property {import("./icons.js").Icon} icon
  * @property {string} name
  * @property {(room: Room) => unknown} [offered] false: the room does not have it
+ * @property {boolean} [eager] it opens with the room if there is space beside it, until the user closes it there
  * @property {(room: Room) => number} [count] stands beside its icon
  * @property {(room: Room) => Content} open
  */
 
 const order = ["about", "pins", "files", "addin"];
 
+const covers = () => matchMedia("(max-width: 64em)").matches; // there is no space beside the conversation
+
 export class Panel {
   /** @type {Record<string, Tab>} */
   tabs = {};
-  /** chosen is the key of the tab that the user wants to see. A wide window has the space for one from the start. */
-  chosen = matchMedia("(min-width: 110em)").matches ? "about" : "";
-  view = el("aside", { class: "panel", hidden: true, onkeydown: (/** @type {KeyboardEvent} */ e) => e.key === "Escape" && this.#close() });
-  /** @type {{key: string, room: string, content: Content} | null} */
-  #shown = null;
+  key = ""; // of the tab that is shown
+  /** @type {Content | null} */
+  content = null;
+  view = el("aside", { class: "panel", hidden: true, onkeydown: (/** @type {KeyboardEvent} */ e) => e.key === "Escape" && this.toggle(this.key) });
+  #room = "";
+  #chosen = matchMedia("(min-width: 110em)").matches ? "about" : ""; // a wide window has the space for one from the start
+  #decided = new Set(); // rooms in which the user has opened or closed a tab
   /** @type {Element | null} has the focus again when the panel is closed */
   #opener = null;
 
-  /** @param {() => void} changed the user has chosen a tab, or none */
-  constructor(changed) {
-    this.changed = changed;
+  /** @param {() => void} chosen the user has chosen a tab, or none */
+  constructor(chosen) {
+    this.chosen = chosen;
+    // A link to a message of the room would lead behind the panel.
+    this.view.addEventListener("click", (e) => covers() && e.target instanceof Element && e.target.closest("a[href^='#']") && this.toggle(this.key));
   }
 
   /** @param {Room} room @returns the keys of its tabs */
@@ -40,41 +48,46 @@ export class Panel {
 
   /** @param {string} key of a tab that is opened, or closed if it is open */
   toggle(key) {
-    this.#opener = document.activeElement;
-    this.chosen = this.#shown?.key === key ? "" : key;
-    this.changed();
-    this.view.querySelector("h2")?.focus();
-  }
-
-  #close() {
-    this.chosen = "";
-    this.changed();
-    if (this.#opener instanceof HTMLElement) {
-      this.#opener.focus();
+    if (!this.view.contains(document.activeElement)) {
+      this.#opener = document.activeElement;
     }
+    this.#chosen = this.key === key ? "" : key;
+    this.#decided.add(this.#room);
+    this.chosen();
+    /** @type {HTMLElement | null} */ (this.view.querySelector("h2") ?? this.#opener)?.focus();
   }
 
   /** @param {Room} [room] */
   show(room) {
-    if (this.#shown && this.#shown.room !== room?.id && matchMedia("(max-width: 64em)").matches) {
-      this.chosen = ""; // it would cover the next room
+    const moved = this.#room !== (room?.id ?? "");
+    this.#room = room?.id ?? "";
+    if (moved && covers()) {
+      this.#chosen = "";
     }
-    const key = room && this.of(room).includes(this.chosen) ? this.chosen : "";
-    if (room && this.#shown?.key === key && this.#shown.room === room.id) {
-      this.#shown.content.update?.(room);
+    const keys = room ? this.of(room) : [];
+    const eager = keys.find((k) => this.tabs[k].eager && !covers() && !this.#decided.has(this.#room));
+    const key = eager ?? (keys.includes(this.#chosen) ? this.#chosen : "");
+    if (moved || key !== this.key) {
+      this.key = key;
+      this.content?.close?.();
+      this.content = room && key ? this.tabs[key].open(room) : null;
+      this.#draw();
+    } else if (room) {
+      this.content?.update?.(room);
+    }
+  }
+
+  #draw() {
+    this.view.hidden = !this.content;
+    this.view.dataset.tab = this.key;
+    if (!this.content) {
+      fill(this.view);
       return;
     }
-    this.#shown?.content.close?.();
-    this.#shown = room && key ? { key, room: room.id, content: this.tabs[key].open(room) } : null;
-    this.view.hidden = !this.#shown;
-    fill(this.view);
-    if (this.#shown) {
-      const { name } = this.tabs[key];
-      const close = iconButton("close", say("Close"), () => this.#close());
-      this.view.setAttribute("aria-label", name);
-      this.view.dataset.tab = key;
-      const content = el("div", { class: "content", tabindex: "0" }, this.#shown.content.view);
-      fill(this.view, el("header", {}, el("h2", { class: "grow cut", tabindex: "-1" }, name), close), content);
-    }
+    const { name } = this.tabs[this.key];
+    const close = iconButton("close", say("Close"), () => this.toggle(this.key));
+    const header = el("header", {}, el("h2", { class: "grow cut", tabindex: "-1" }, name), close);
+    this.view.setAttribute("aria-label", name);
+    fill(this.view, header, el("div", { class: "content", tabindex: "0" }, this.content.view));
   }
 }

@@ -1,9 +1,10 @@
-import "./browser.mjs";
+import { seeds } from "./browser.mjs";
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Refusal } from "../client/api.js";
+import { parse, written } from "../client/filters.js";
 import { places, refused } from "../client/search.js";
 
 test("the words of a hit are marked in all their usual forms", () => {
@@ -27,3 +28,16 @@ test("the words of a hit are marked in all their usual forms", () => {
 test("a refused search shows the reason", () => {
   assert.match(refused(new Refusal(400, "invalid", "before:gestern is not a day")), /^Search for one .*before:gestern is not a day/u);
 });
+
+test("filters are the operators of the text, and words in quotes are none", () => {
+  const query = parse('late FROM:bob "in:transit now" in:„Night Shift“ has:file');
+  assert.equal(query.words, 'late "in:transit now"');
+  assert.deepEqual(query.filters.map(String), ["from,bob", "in,Night Shift", "has,file"]);
+});
+
+test("a search keeps its filters, whatever the words are", () =>
+  seeds(200, async (draw) => {
+    const some = (parts) => Array.from({ length: 1 + draw(4) }, () => parts[draw(parts.length)]).join("");
+    const filters = Array.from({ length: draw(3) }, () => [draw(2) ? "in" : "from", some(["a", " ", "é", "in:", "@", "#"])]);
+    assert.deepEqual(parse(written({ words: some(['"', "x", " ", "„", "»"]), filters })).filters, filters);
+  }));
