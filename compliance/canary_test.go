@@ -42,6 +42,7 @@ var unwritten = map[string]string{
 	".Feed": "the id of a feed", ".ArchiveFeeds": "ids of feeds", ".AddIn": "a GUID", "feed_receipt.Name": "the feed and offsets", ".Refused.Name": "the feed and offsets",
 	".Realm": "the pool's", ".Old": "a public key", ".New": "a public key", ".Signatures": "public",
 	"messages_removed.Query.Text": "not recorded", ".Emoji": "a fixed list",
+	"preferences_set.Theme": "a fixed list", "preferences_set.Language": "the tag of a language",
 }
 
 // marked is a pool with marked texts. Those with "canary" are in other rooms or in none. Those with "sibling" are in the lobby,
@@ -165,6 +166,7 @@ func newMarked(t *testing.T) *marked {
 	m.do(mallory, &chat.DownloadFile{Room: board, File: file, Extension: extension})
 	admin(&chat.ImportMessages{Room: board, Source: "old.test", Messages: []chat.ImportedMessage{{ID: 99, Author: mallory, PostedAt: 1, Story: true, Title: x(), Text: x(), RTF: `{\rtf1 ` + x() + `}`, Links: links(), Traits: m.traits()}}})
 	setting := event.Setting{Category: x(), Instance: 1, ExpireType: "static", Content: x()}
+	m.do(mallory, &chat.SetPreferences{Fields: []string{"words"}, To: event.Preferences{Words: []string{x()}}})
 	m.do(mallory, &chat.PublishSetting{Setting: setting})
 	m.do(mallory, &chat.RemoveSetting{Category: setting.Category, Instance: 1})
 	m.do(mallory, &chat.SignIn{ID: "0123456789abcdef", Door: event.DoorProvider, SHA256: bytes.Repeat([]byte{2}, 32), Expires: 1 << 62, Address: x(), Client: x(), Issuer: "https://" + x(), Subject: x()})

@@ -97,7 +97,8 @@ const (
 	KindAccountBound   Kind = 103
 	KindAccountUnbound Kind = 104
 
-	KindMarked Kind = 130
+	KindMarked         Kind = 130
+	KindPreferencesSet Kind = 148
 
 	KindDirectorySet     Kind = 140
 	KindDirectoryRemoved Kind = 141
@@ -140,6 +141,7 @@ var kinds = map[Kind]row{
 	KindReacted:              of[Reacted]("reacted").since("v0.3"),
 	KindPinned:               of[Pinned]("pinned").since("v0.3"),
 	KindMarked:               of[Marked]("marked").since("v0.3"),
+	KindPreferencesSet:       of[PreferencesSet]("preferences_set").since("v0.3"),
 	KindDirectorySet:         of[DirectorySet]("directory_set").since("v0.3"),
 	KindDirectoryRemoved:     of[DirectoryRemoved]("directory_removed").since("v0.3"),
 	KindDirectorySynced:      of[DirectorySynced]("directory_synced").since("v0.3"),

@@ -2,15 +2,38 @@ package event
 
 import "parley/log/wire"
 
-// Marked replaces what Meta.By has of a room: whether the user follows it, and how far the user has read. That is the user's own
-// business and no event of the room, so Meta.Room is empty and proofs do not show the fields.
+// Marked replaces what Meta.By has of a room: whether it is in the user's list, and how far the user has read. That is the user's
+// own business and no event of the room, so Meta.Room is empty and proofs do not show the fields.
 type Marked struct {
 	ForRoom  RoomID   `hidden:"label"`
 	Followed bool     `hidden:"label"`
 	Opened   bool     `hidden:"label"` // Read counts
 	Read     uint64   `hidden:"label"` // the last message read
 	Skipped  []uint64 `hidden:"label"` // messages up to Read that mention the user and were not in view, in order
+
+	Standing Standing `json:",omitempty" hidden:"label"`
+	Notify   Notify   `json:",omitempty" hidden:"label"`
+	Rewinds  uint32   `json:",omitempty" hidden:"label"` // how often the user has marked messages as unread
 }
+
+// Standing says why a user who has a read mark does not have the room in the list. Empty: the user has joined it.
+type Standing string
+
+// The standings.
+const (
+	StandingVisitor Standing = "visitor" // has only looked in; a role lists the room
+	StandingLeft    Standing = "left"    // has taken it out of the list despite a role
+)
+
+// Notify says of which messages a user wants to be told. Empty: the default applies.
+type Notify string
+
+// The levels.
+const (
+	NotifyAll      Notify = "all"
+	NotifyMentions Notify = "mentions"
+	NotifyNone     Notify = "none" // the room is muted
+)
 
 // Kind implements Event.
 func (*Marked) Kind() Kind { return KindMarked }
@@ -21,4 +44,31 @@ func (e *Marked) code(c *wire.Coder) {
 	c.Bool(3, &e.Opened)
 	wire.Uint(c, 4, &e.Read)
 	wire.Uints(c, 5, &e.Skipped)
+	wire.Str(c, 6, &e.Standing)
+	wire.Str(c, 7, &e.Notify)
+	wire.Uint(c, 8, &e.Rewinds)
 }
+
+// Preferences are what a user has chosen for all devices. An empty field leaves the choice to the device.
+type Preferences struct {
+	Words    []string `hidden:"label"` // the user is told of messages with one of them
+	Theme    string   `hidden:"label"`
+	Language string   `hidden:"label"`
+	Notify   Notify   `hidden:"label"` // in rooms without a level of their own
+}
+
+// Code visits the fields.
+func (p *Preferences) Code(c *wire.Coder) {
+	wire.Strs(c, 1, &p.Words)
+	wire.Str(c, 2, &p.Theme)
+	wire.Str(c, 3, &p.Language)
+	wire.Str(c, 4, &p.Notify)
+}
+
+// PreferencesSet replaces the preferences of Meta.By.
+type PreferencesSet Preferences
+
+// Kind implements Event.
+func (*PreferencesSet) Kind() Kind { return KindPreferencesSet }
+
+func (e *PreferencesSet) code(c *wire.Coder) { (*Preferences)(e).Code(c) }

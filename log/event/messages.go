@@ -117,6 +117,8 @@ type MessagesRemoved struct {
 	Replaced bool         // Text replaces each message
 	Text     string       `hidden:"body"`
 	Query    Query        // how the listed messages were found; its text is the body
+
+	UpTo uint64 `json:",omitempty" since:"v0.3"` // with Until: id of the last message that goes and was not imported; 0: unknown
 }
 
 // Invitation tells a user about the membership in a room. IDs count up for each user, from 1.
@@ -158,6 +160,7 @@ func (e *MessagesRemoved) code(c *wire.Coder) {
 	c.Bool(3, &e.Replaced)
 	wire.Str(c, 4, &e.Text)
 	c.Sub(5, e.Query.code)
+	wire.Uint(c, 6, &e.UpTo)
 }
 func (e *MessagesRemoved) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Query.Text) }
 func (e *Invited) code(c *wire.Coder)             { wire.Subs(c, 1, &e.Invitations, (*Invitation).Code) }

@@ -18,6 +18,7 @@ type CategoryInfo struct {
 	ArchiveFeeds  []string `json:",omitempty"`              // feeds that count for it; empty: all that archive the room
 	FileQuota     uint64   `json:",omitempty" since:"v0.2"` // bytes that the files of its rooms may have together; 0: no limit
 	NoCorrections bool     `json:",omitempty" since:"v0.2"` // authors cannot correct or delete messages in its rooms; negative, because earlier events lack it
+	Direct        bool     `json:",omitempty" since:"v0.3"` // the people whom it admits can have direct conversations in it
 }
 
 // Code visits the fields.
@@ -35,6 +36,7 @@ func (i *CategoryInfo) Code(c *wire.Coder) {
 	wire.Strs(c, 13, &i.ArchiveFeeds)
 	wire.Uint(c, 14, &i.FileQuota)
 	c.Bool(15, &i.NoCorrections)
+	c.Bool(16, &i.Direct)
 }
 
 // CategoryCreated creates a category.
@@ -92,6 +94,7 @@ type RoomInfo struct {
 	Disabled    bool
 	Topic       string `json:",omitempty" since:"v0.2" hidden:"body"`
 	FileQuota   uint64 `json:",omitempty" since:"v0.2"` // bytes that its files may have together; 0: no limit
+	Direct      uint64 `json:",omitempty" since:"v0.3"` // it is a direct conversation, begun with this number of people; 0: it is none
 }
 
 // Code visits the fields.
@@ -106,6 +109,7 @@ func (i *RoomInfo) Code(c *wire.Coder) {
 	c.Bool(8, &i.Disabled)
 	wire.Str(c, 9, &i.Topic)
 	wire.Uint(c, 10, &i.FileQuota)
+	wire.Uint(c, 13, &i.Direct)
 }
 
 // Role is a set of roles of a principal in a room.

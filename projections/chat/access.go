@@ -384,8 +384,8 @@ func (s *State) Role(room event.RoomID, p event.Principal) event.Role {
 	return 0
 }
 
-// Earlier returns the id of the newest message of a room that is from before a member's time: one that was posted before the
-// membership began, or imported before format 0.3; later imports are in Room.Imports. It is 0 if there is none.
+// Earlier returns the id of the newest message of a room that is from before a member's or manager's time: one that was posted
+// before the role was given, or imported before format 0.3; later imports are in Room.Imports. It is 0 if there is none.
 func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
 	var imported uint64
 	if t := s.tallies.Get(room); t != nil && len(t.runs) == 0 {
@@ -400,15 +400,17 @@ func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
 			}
 		}
 	}
-	for _, p := range through {
-		if g := s.grants.Get(&grant{room: room, principal: p}); g != nil && g.role&event.RoleMember != 0 {
-			earlier, found = min(earlier, g.after), true
+	for _, role := range []event.Role{event.RoleMember, event.RoleManager} {
+		for _, p := range through {
+			if g := s.grants.Get(&grant{room: room, principal: p}); g != nil && g.role&role != 0 {
+				earlier, found = min(earlier, g.after), true
+			}
+		}
+		if found {
+			return max(earlier, imported)
 		}
 	}
-	if !found {
-		return imported
-	}
-	return max(earlier, imported)
+	return imported
 }
 
 // sharedIn returns a copy of the shared grants of a room. It is empty for a room that does not exist yet.

@@ -109,6 +109,9 @@ var commands = []row{
 	command(110, admins(roles.DataImport), (*decider).importFormerAddresses),
 
 	command(130, users(roles.ActAsUser), (*decider).changeMark),
+	command(148, users(roles.ActAsUser), (*decider).setPreferences),
+	command(149, users(roles.ActAsUser), (*decider).markAllRead),
+	command(150, users(roles.ActAsUser), (*decider).openDirect),
 
 	command(140, admins(roles.DirectoryChange), (*decider).setDirectory),
 	command(141, admins(roles.DirectoryChange), (*decider).removeDirectory),

@@ -38,7 +38,7 @@ func remembered(c Command, a, b uint64) (r Result) {
 		r.First, r.Last = a, b
 	case *ReceiptFeed:
 		r.Epoch, r.First, r.Last = c.Receipt.Epoch, uint64(c.Receipt.First), uint64(c.Receipt.Last)
-	case *CreateRoom:
+	case *CreateRoom, *OpenDirect:
 		r.Room = event.RoomID(unpackID(a, b))
 	case *ChangeRoom:
 		r.Room = c.ID

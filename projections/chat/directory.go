@@ -539,6 +539,7 @@ func (s *State) userRemoved(e *event.Envelope, v *event.UserRemoved, save Saver)
 	for _, p := range slices.Collect(s.Settings(v.User)) {
 		s.settings.Drop(save, &p)
 	}
+	s.preferences.Remove(save, v.User)
 	s.book.Forget(save, v.User)
 	s.reg.Forget(save, v.User)
 	s.box.DropUser(v.User, save)

@@ -132,6 +132,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.foldSource(e, save)
 	case *event.Marked:
 		return s.marked(e, v, save)
+	case *event.PreferencesSet:
+		return s.preferencesSet(e, v, save)
 	case *event.SettingPublished, *event.SettingRemoved:
 		return s.foldSetting(e, save)
 	case *event.SignedIn, *event.SignedOut, *event.SignInsRefused, *event.AccountBound, *event.AccountUnbound:

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"cmp"
+	"errors"
 	"iter"
 	"slices"
 	"strconv"
@@ -27,11 +28,14 @@ type Mark struct {
 	Skipped  []uint64 // shared: do not change it
 	At       event.Time
 	Version  uint32 // grows with each Marked that changes the read position
+	Rewinds  uint32
+	Standing event.Standing
+	Notify   event.Notify
 	Followed bool
 	Opened   bool
 }
 
-func (m *Mark) empty() bool { return !m.Followed && !m.Opened }
+func (m *Mark) empty() bool { return !m.Followed && !m.Opened && m.Notify == "" }
 
 func (m *Mark) readsAs(o *Mark) bool {
 	return m.Opened == o.Opened && m.Read == o.Read && slices.Equal(m.Skipped, o.Skipped)
@@ -55,6 +59,9 @@ func (m *Mark) code(c *wire.Coder) {
 	wire.Uint(c, 6, &m.Version)
 	c.Bool(7, &m.Followed)
 	c.Bool(8, &m.Opened)
+	wire.Str(c, 9, &m.Standing)
+	wire.Str(c, 10, &m.Notify)
+	wire.Uint(c, 11, &m.Rewinds)
 }
 
 func (m *Mark) userHint() uint64 { return table.Hint(string(m.User), skipScheme) }
@@ -83,6 +90,11 @@ const (
 	MarkUnfollow
 	MarkRead   // up to Read, but for Skipped
 	MarkForget // the read position
+	MarkVisit  // as MarkRead, but it does not put the room into the list
+	MarkJoin   // puts the room into the list, with nothing unread
+	MarkLeave  // takes it out
+	MarkUnread // the messages after Read
+	MarkNotify
 )
 
 // ChangeMark changes a mark of By. Give the command that MarkCommand makes of it.
@@ -91,6 +103,7 @@ type ChangeMark struct {
 	Change  MarkChange
 	Read    uint64
 	Skipped []uint64
+	Notify  event.Notify
 }
 
 func (m *ChangeMark) Code(c *wire.Coder) {
@@ -98,22 +111,48 @@ func (m *ChangeMark) Code(c *wire.Coder) {
 	wire.Uint(c, 2, &m.Change)
 	wire.Uint(c, 3, &m.Read)
 	wire.Uints(c, 4, &m.Skipped)
+	wire.Str(c, 5, &m.Notify)
 }
 
 // changed returns a mark after a change, and whether it differs.
 func (s *State) changed(old Mark, c *ChangeMark) (m Mark, differs bool) {
 	m = old
+	room, _ := s.Room(m.Room)
+	join := func() { // from where the user was, if the room was in the list by a role
+		m.advance(s.ReadUpTo(&room, m.User), nil)
+		m.Standing = ""
+	}
 	switch c.Change {
 	case MarkFollow, MarkUnfollow:
 		m.Followed = c.Change == MarkFollow
-	case MarkRead:
-		room, _ := s.Room(m.Room)
+	case MarkRead, MarkVisit:
+		switch listed := s.Listed(&room, m.User); {
+		case listed && room.Info.Direct != 0: // a new message has brought it back
+			m.Standing = ""
+		case !listed && !m.Opened && c.Change == MarkVisit && s.Uses(event.Format03):
+			m.Standing = event.StandingVisitor
+		}
 		m.Skipped = slices.DeleteFunc(slices.Clone(m.Skipped), func(id uint64) bool { return id <= c.Read }) // this device has been there
 		m.advance(min(c.Read, room.LastMessage), c.Skipped)
 	case MarkForget:
-		m.Opened, m.Read, m.Skipped = false, 0, nil
+		m.Opened, m.Read, m.Skipped, m.Standing = false, 0, nil, ""
+	case MarkJoin:
+		join()
+		m.advance(0, c.Skipped)
+	case MarkLeave:
+		m.Opened, m.Read, m.Skipped, m.Followed, m.Standing = true, room.LastMessage, nil, false, event.StandingVisitor
+		if rights := s.Rights(m.Room, m.User); rights.Member || rights.Manager {
+			m.Standing = event.StandingLeft
+		}
+	case MarkUnread:
+		if join(); c.Read < m.Read {
+			m.Read, m.Rewinds = c.Read, m.Rewinds+1
+			m.advance(0, nil) // drops what was skipped after it
+		}
+	case MarkNotify:
+		m.Notify = c.Notify
 	}
-	return m, m.Followed != old.Followed || !m.readsAs(&old)
+	return m, m.Followed != old.Followed || m.Standing != old.Standing || m.Notify != old.Notify || m.Rewinds != old.Rewinds || !m.readsAs(&old)
 }
 
 func (d *decider) changeMark(c *ChangeMark) (Decision, error) {
@@ -122,6 +161,9 @@ func (d *decider) changeMark(c *ChangeMark) (Decision, error) {
 	}
 	if !d.s.Rights(c.Room, d.By).See {
 		return Decision{}, inRoom(c.Room, CodeNotFound, "cannot change the mark: there is no room %s", c.Room)
+	}
+	if err := checkNotify(c.Notify); err != nil {
+		return Decision{}, err
 	}
 	m, differs := d.s.changed(d.s.Mark(d.By, c.Room), c)
 	if !differs {
@@ -132,7 +174,31 @@ func (d *decider) changeMark(c *ChangeMark) (Decision, error) {
 			return Decision{}, err
 		}
 	}
-	return d.one("", &event.Marked{ForRoom: m.Room, Followed: m.Followed, Opened: m.Opened, Read: m.Read, Skipped: m.Skipped}, Result{})
+	return d.one("", &event.Marked{ForRoom: m.Room, Followed: m.Followed, Opened: m.Opened, Read: m.Read, Skipped: m.Skipped,
+		Standing: m.Standing, Notify: m.Notify, Rewinds: m.Rewinds}, Result{})
+}
+
+// MarkAllRead marks at most MaxJoinRooms rooms as read by By, each up to its id in Read, with their mentions. It leaves out rooms that
+// By does not see, and puts none into the list.
+type MarkAllRead struct {
+	Rooms []event.RoomID
+	Read  []uint64
+}
+
+func (m *MarkAllRead) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Rooms); wire.Uints(c, 2, &m.Read) }
+
+func (d *decider) markAllRead(c *MarkAllRead) (out Decision, err error) {
+	if len(c.Rooms) > MaxJoinRooms || len(c.Rooms) != len(c.Read) || len(sorted(c.Rooms)) != len(c.Rooms) {
+		return out, Refuse(CodeInvalid, "cannot mark the rooms as read: name at most %d, each once and with a message", MaxJoinRooms)
+	}
+	for i, id := range c.Rooms {
+		one, err := d.changeMark(&ChangeMark{Room: id, Change: MarkVisit, Read: c.Read[i]})
+		if err != nil && !errors.Is(err, ErrNotFound) {
+			return Decision{}, err
+		}
+		out.Events = append(out.Events, one.Events...)
+	}
+	return out, nil
 }
 
 func (d *decider) mayFollow() error {
@@ -149,6 +215,7 @@ func (s *State) marked(e *event.Envelope, v *event.Marked, save Saver) error {
 	old := s.Mark(e.By, v.ForRoom)
 	m := old
 	m.Followed, m.Opened, m.Read, m.Skipped, m.At = v.Followed, v.Opened, v.Read, v.Skipped, e.At
+	m.Standing, m.Notify, m.Rewinds = v.Standing, v.Notify, v.Rewinds
 	if !m.readsAs(&old) {
 		m.Version = max(m.Version, s.outdateSettings(save, &m)) + 1
 	}

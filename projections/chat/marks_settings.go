@@ -99,7 +99,7 @@ func (s *State) remark(save Saver, at event.Time, p *PublishedSetting, content r
 	if m.At = at; p.Category == roomxml.Follow {
 		m.Followed, all = len(all) > 0, nil
 	} else if len(all) == 0 || !typed {
-		m.Opened, m.Read, m.Skipped = false, 0, nil
+		m.Opened, m.Read, m.Skipped, m.Standing = false, 0, nil, ""
 	}
 	for _, o := range all {
 		l := content
@@ -176,7 +176,7 @@ func (s *State) Content(p *event.Setting, m *Mark) string {
 // MarkCommand returns c, or before format 0.3 a command about a setting that does the same; nil if none is needed. That one can
 // meet a conflict: then ask a newer state.
 func (s *State) MarkCommand(user event.Principal, c *ChangeMark) Command {
-	if s.Uses(event.Format03) {
+	if s.Uses(event.Format03) || c.Change > MarkJoin { // no setting says that: it is refused
 		return c
 	}
 	m, differs := s.changed(s.Mark(user, c.Room), c)

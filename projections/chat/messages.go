@@ -147,6 +147,9 @@ func hasFile(links []event.Link) bool {
 
 // silent refuses a caller who may read a room, but not post (R6).
 func (d *decider) silent(what string, r *Room) *Refusal {
+	if r.Info.Direct != 0 {
+		return inRoom(r.ID, CodeForbidden, "cannot %s: the category no longer allows direct conversations", what).Breaks(RuleDirect, d.By)
+	}
 	if r.Info.Type == event.RoomAuditorium {
 		return inRoom(r.ID, CodeForbidden, "cannot %s: only presenters may post in room %s, and %s is not one; a manager of the room can add presenters", what, r.ID, d.By).Breaks("R6", d.By)
 	}

@@ -147,6 +147,7 @@ func (s *State) userRenamed(e *event.Envelope, v *event.UserRenamed, save Saver)
 		m.User = to
 		s.putMark(save, &m)
 	}
+	s.movePreferences(save, v.User, to)
 	s.book.Rename(save, v.User, to)
 	s.reg.Rename(save, v.User, to)
 	s.box.Rename(v.User, to, save)

@@ -139,7 +139,7 @@ func (m *machine) request() Request {
 			Version: rapid.Uint64Range(0, 2).Draw(m.t, "version"),
 			Content: roomxml.New(category, RoomURI(testDomain, m.someRoom()), "x", rapid.Uint64Range(0, 1).Draw(m.t, "read"), nil)}})
 	case 7:
-		if change := MarkChange(rapid.IntRange(0, 6).Draw(m.t, "change")); change <= MarkForget {
+		if change := MarkChange(rapid.IntRange(0, 12).Draw(m.t, "change")); change <= MarkNotify {
 			return users(&ChangeMark{Room: m.someRoom(), Change: change, Read: 2, Skipped: []uint64{1}})
 		}
 		return users(&RemoveSetting{Category: pick(m.t, "category", []string{roomxml.Follow, roomxml.Read}), Instance: rapid.Uint64Range(0, 2).Draw(m.t, "instance")})

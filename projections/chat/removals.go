@@ -40,12 +40,14 @@ type ClearRoom struct {
 	Room  event.RoomID
 	Until event.Time
 	Look  Look
+	UpTo  uint64 // as in event.MessagesRemoved
 }
 
 func (m *ClearRoom) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Room)
 	wire.Int(c, 2, &m.Until)
 	c.Sub(3, m.Look.code)
+	wire.Uint(c, 4, &m.UpTo)
 }
 
 // PurgeMessages removes the expired messages in a range of a room: those up to a time, except messages under a legal hold.
@@ -146,7 +148,11 @@ func (d *decider) clearRoom(c *ClearRoom) (Decision, error) {
 	until := min(c.Until, d.env.At)
 	keeps := upTo(until, d.s.Keeps(c.Room))
 	if len(keeps) == 0 {
-		return d.one(c.Room, &event.MessagesRemoved{Until: until}, done)
+		e := &event.MessagesRemoved{Until: until}
+		if d.s.Uses(event.Format03) && until < d.env.At {
+			e.UpTo = c.UpTo
+		}
+		return d.one(c.Room, e, done)
 	}
 	held := d.unseen(keeps, &c.Look)
 	if err := held.Refusal("clear room", c.Room); err != nil {
@@ -216,9 +222,12 @@ func (s *State) messagesPurged(e *event.Envelope, v *event.MessagesPurged, save 
 	return nil
 }
 
-// revise notes that messages of a room were removed, so that a correction of one of them is not accepted.
+// revise notes that messages of a room were removed, so that they are not unread, and a correction of one is not accepted.
 func (s *State) revise(e *event.Envelope, save Saver) {
 	t := s.tally(e.Room)
 	t.revised = e.Offset
+	if s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
+		t.remove(s.removedBy(e))
+	}
 	s.tallies.Put(save, t)
 }

@@ -84,11 +84,11 @@ func (s *State) rightsBy(dir membership, r *Room, u *User) Rights {
 }
 
 // gate holds the fields of a room that decide about rights, so that a check compares no strings.
-type gate struct{ open, secret, auditorium, disabled bool }
+type gate struct{ open, secret, auditorium, disabled, direct bool }
 
 func gateOf(info *event.RoomInfo) gate {
 	return gate{open: info.Privacy == event.PrivacyOpen, secret: info.Privacy == event.PrivacySecret,
-		auditorium: info.Type == event.RoomAuditorium, disabled: info.Disabled}
+		auditorium: info.Type == event.RoomAuditorium, disabled: info.Disabled, direct: info.Direct != 0}
 }
 
 // hides reports whether a user with these rights may not know that the room exists.
@@ -110,7 +110,7 @@ func rightsIn(g gate, cat *category, user *User, in []directory.Ref, role event.
 		return r
 	}
 	r.Join, r.ReadHistory = enters, enters
-	r.Post = enters && (!g.auditorium || r.Presenter)
+	r.Post = enters && (!g.auditorium || r.Presenter) && (!g.direct || cat.Info.Direct)
 	return r
 }
 

@@ -28,13 +28,18 @@ type Room struct {
 	Revision     event.Offset // of the last change of fields or roles
 	aside        aside        // of the newest messages
 	runs         []uint64     // first and last id of each import; the last one ends at LastImported. Shared: do not change it
+	removed      []uint64     // first and last id of each range of Removed. Shared too
 }
 
-// Aside returns which messages after one are not new to anybody: corrections, withdrawals, and messages that were withdrawn. It knows
-// those among the last 256.
+// Aside returns which messages after one are not new to anybody: corrections, withdrawals, and messages that were withdrawn or
+// removed. It knows those among the last 256.
 func (r *Room) Aside(after uint64) (ids []uint64) {
+	removed := r.Removed(after)
 	for id := max(after, r.LastMessage-min(r.LastMessage, recent)) + 1; id <= r.LastMessage; id++ {
-		if r.aside.has(id) {
+		for len(removed) > 0 && removed[0][1] < id {
+			removed = removed[1:]
+		}
+		if r.aside.has(id) || len(removed) > 0 && removed[0][0] <= id {
 			ids = append(ids, id)
 		}
 	}
@@ -211,6 +216,9 @@ func (d *decider) createRoom(c *CreateRoom) (Decision, error) {
 	info.Type = or(info.Type, event.RoomNormal)
 	info.Privacy = or(info.Privacy, event.PrivacyClosed)
 	info.Invitations = or(info.Invitations, event.InvitationsInherit)
+	if err := d.checkDirect(id, nil, &info, c.Access); err != nil {
+		return Decision{}, err
+	}
 	if err := d.checkRoom(id, &info, ""); err != nil {
 		return Decision{}, err
 	}
@@ -279,6 +287,9 @@ func (d *decider) changeRoom(c *ChangeRoom) (Decision, error) {
 	if err := changed("room "+r.Info.Name, "room get", c.Revision, r.Revision); err != nil {
 		return Decision{}, err
 	}
+	if err := d.checkDirect(c.ID, &r.Info, &info, c.Access); err != nil {
+		return Decision{}, err
+	}
 	if err := d.checkRoom(c.ID, &info, r.Info.AddIn); err != nil {
 		return Decision{}, err
 	}
@@ -288,6 +299,9 @@ func (d *decider) changeRoom(c *ChangeRoom) (Decision, error) {
 	roles := make(map[event.Principal]event.Role, len(c.Access))
 	for _, a := range c.Access {
 		roles[a.Principal] = a.Role
+	}
+	if !d.Trusted && !d.s.keepsManager(r.ID, roles) {
+		return Decision{}, inRoom(c.ID, CodeInvalid, "cannot save room %q: it needs a manager; add another one first", info.Name).Breaks(RuleManager, "")
 	}
 	access := c.Access
 	if moves || info.Type != r.Info.Type {
@@ -301,6 +315,24 @@ func (d *decider) changeRoom(c *ChangeRoom) (Decision, error) {
 	}
 	out.Events = d.invite(out.Events, r.ID, &info, cat, c.Access)
 	return out, err
+}
+
+// RuleManager is the rule that users cannot leave a room without a manager.
+const RuleManager = "R21"
+
+// keepsManager reports whether a room has a manager after these changes of roles.
+func (s *State) keepsManager(room event.RoomID, roles map[event.Principal]event.Role) bool {
+	for _, role := range roles {
+		if role&event.RoleManager != 0 {
+			return true
+		}
+	}
+	for a := range s.Access(room) {
+		if _, changed := roles[a.Principal]; !changed && a.Role&event.RoleManager != 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // fitting extends the changes of roles as a move or a change of type requires: principals outside the new category lose
@@ -422,7 +454,7 @@ func (s *State) ForgetTexts(id event.RoomID) {
 func (s *State) room(r *Room) Room {
 	v := *r
 	if t := s.tallies.Get(r.ID); t != nil {
-		v.LastNew, v.aside, v.LastImported, v.runs = t.lastNew, t.aside, t.imported, t.runs
+		v.LastNew, v.aside, v.LastImported, v.runs, v.removed = t.lastNew, t.aside, t.imported, t.runs, t.removed
 		v.LastMessage, v.Participants, v.Quiet, v.FileBytes = t.lastMessage, t.participants, t.quiet, t.fileBytes
 	}
 	return v
@@ -490,6 +522,7 @@ type tally struct {
 	revised      event.Offset // of the newest event that replaced or removed messages
 	aside        aside        // as in Room
 	runs         []uint64     // as in Room
+	removed      []uint64     // as in Room
 }
 
 func (t *tally) code(c *wire.Coder) {
@@ -503,6 +536,7 @@ func (t *tally) code(c *wire.Coder) {
 	wire.Uint(c, 8, &t.revised)
 	c.Fixed(9, t.aside[:])
 	wire.Uints(c, 10, &t.runs)
+	wire.Uints(c, 11, &t.removed)
 }
 
 // came counts a message.

@@ -315,6 +315,15 @@ func TestRulesOfTheProtocol(t *testing.T) {
 		}},
 		{"R18", "whoever may enter a room reacts with one emoji to a message that is there", reactingRule},
 		{"R19", "who may post pins, and so do managers; a pin ends with its message", pinningRule},
+		{"R20", "a direct conversation needs a category that allows it for all its people, and nobody else gets in", directRule},
+		{"R21", "the last manager stays until there is another, or an administrator says otherwise", func(s *scene) {
+			room := s.make(event.RoomInfo{Name: "Desk"}, give(alice, manager))
+			if _, _, err := s.do(as("alice"), s.change(admin, room, nil, give(alice, member))); err == nil || AsRefusal(err).Rule != RuleManager {
+				s.t.Fatalf("the last one leaves: %v", err)
+			}
+			s.must(as("alice"), s.change(admin, room, nil, give(alice, 0), give(user("bob"), manager)))
+			s.must(admin, s.change(admin, room, nil, give(user("bob"), 0)))
+		}},
 	} {
 		t.Run(rule.id, func(t *testing.T) {
 			p, g := demoPool(t, "alice", "bob", "carol")

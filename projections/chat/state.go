@@ -45,6 +45,8 @@ type State struct {
 	box        invites.Box
 	holds      holds.Holds // legal holds, and what they need to know of messages
 
+	preferences table.Keyed[event.Principal, preferences]
+
 	// Derived from the tables above by reindex; neither saved nor hashed.
 	roomNames     table.Map[string, event.RoomID]
 	categoryNames table.Map[string, event.CategoryID]
@@ -106,6 +108,8 @@ func NewState() *State {
 		endings:  table.NewKeyed(rowEnding, skipScheme, func(e *ending) event.Principal { return e.user }, (*ending).code),
 		bindings: table.NewKeyed(rowBinding, skipScheme, func(b *Binding) event.Principal { return b.User }, (*Binding).code),
 
+		preferences: table.NewKeyed(rowPreferences, skipScheme, func(p *preferences) event.Principal { return p.user }, (*preferences).code),
+
 		book: policy.NewBook(policyRows),
 		reg:  registry.New(registryRows),
 		box:  invites.NewBox(rowInvitation, rowInbox),
@@ -148,6 +152,7 @@ func (s *State) Clone() *State {
 	c.settings, c.settingsIn = s.settings.Copy(), s.settingsIn.Copy()
 	c.marks, c.marksIn, c.markCounts = s.marks.Copy(), s.marksIn.Copy(), s.markCounts.Copy()
 	c.signIns, c.endings, c.bindings = s.signIns.Copy(), s.endings.Copy(), s.bindings.Copy()
+	c.preferences = s.preferences.Copy()
 	c.nodes = s.nodes.Copy()
 	c.feeds, c.keys = s.feeds.Copy(), s.keys.Copy()
 	c.memory = s.memory.Copy()

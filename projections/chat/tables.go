@@ -64,6 +64,8 @@ const (
 	rowMark    byte = 53
 	rowOwner   byte = 54
 
+	rowPreferences byte = 56
+
 	rowSource byte = 60
 
 	rowLast = rowSource
@@ -86,6 +88,7 @@ func (s *State) tables() map[byte]table.Rows {
 		rowSeen: &s.memory, rowCommandKeys: &s.commandKeys, rowSignIn: s.signIns, rowEnding: s.endings, rowBinding: s.bindings, rowMark: s.marks,
 	}
 	all[rowPins] = s.pinboards
+	all[rowPreferences] = s.preferences
 	all[rowOwner] = s.people.Rows()
 	all[rowSource] = s.sources
 	all[rowFeed], all[rowClock] = s.feeds.Rows()

@@ -492,6 +492,7 @@ func categoryInfo(w *words, i event.CategoryInfo) event.CategoryInfo {
 	i.Invitations = w.flag("invitations", i.Invitations)
 	i.FileUpload = w.flag("files", i.FileUpload)
 	i.NoCorrections = !w.flag("corrections", !i.NoCorrections)
+	i.Direct = w.flag("direct", i.Direct)
 	i.FileQuota = w.num("filequota", i.FileQuota)
 	i.RetentionDays = w.num("retention", i.RetentionDays)
 	i.ArchiveLag = int64(w.num("lag", uint64(i.ArchiveLag/1e9))) * 1e9

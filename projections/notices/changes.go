@@ -71,7 +71,7 @@ func (b *builder) categoryChanged(e *event.Envelope, changed map[event.RoomID]bo
 	was, known := b.before.Category(id)
 	now, there := b.after.Category(id)
 	if !known || !there || was.Info.Invitations == now.Info.Invitations && was.Info.FileUpload == now.Info.FileUpload &&
-		was.Info.ChatHistory == now.Info.ChatHistory && was.Info.NoCorrections == now.Info.NoCorrections {
+		was.Info.ChatHistory == now.Info.ChatHistory && was.Info.NoCorrections == now.Info.NoCorrections && was.Info.Direct == now.Info.Direct {
 		return
 	}
 	b.inUse(e, changed, func(r *chat.Room) bool { return r.Info.Category == id })

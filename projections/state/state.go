@@ -18,7 +18,7 @@ import (
 const Name = "state"
 
 // version of the rows and of the result of Fold. Increase it when either changes.
-const version = 11 // 2: how far feeds are behind, legal holds; 3: sealed passwords; 4: topics of rooms; 5: what targets of feeds have refused; 6: limits for files; 7: when members came; 8: corrections; 9: sign-ins; 10: marks; 11: owners of addresses
+const version = 12 // 2: how far feeds are behind, legal holds; 3: sealed passwords; 4: topics of rooms; 5: what targets of feeds have refused; 6: limits for files; 7: when members came; 8: corrections; 9: sign-ins; 10: marks; 11: owners of addresses; 12: removed messages
 
 // Rooms is the projection. Its current state can be read at any time, without a lock.
 type Rooms struct {

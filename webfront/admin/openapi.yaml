@@ -150,6 +150,9 @@ components:
           type: array
         description:
           type: string
+        direct_conversations:
+          description: the people whom it admits can have direct conversations in it
+          type: boolean
         file_bytes:
           description: size of the files of its rooms
           type: integer
@@ -198,6 +201,9 @@ components:
         description:
           description: what the category is for, at most 256 characters
           type: string
+        direct_conversations:
+          description: the people whom it admits can have direct conversations in it; off in a new category
+          type: boolean
         file_quota:
           description: 'maximum total size of the files of its rooms, such as 500 MB or 10GB; 0: no limit'
           type: string
@@ -1751,6 +1757,9 @@ components:
           type: string
         description:
           type: string
+        direct:
+          description: it is a direct conversation of its members
+          type: boolean
         disabled:
           type: boolean
         file_bytes:

@@ -75,6 +75,9 @@ func (x *removal) choose(ctx context.Context, sel selection) error {
 			if err := x.take(ctx, &m); err != nil {
 				return err
 			}
+			if c, ok := x.whole.(*chat.ClearRoom); ok && m.Importer == "" {
+				c.UpTo = max(c.UpTo, m.ID)
+			}
 		}
 		listed := x.whole == nil || m.Newest != 0 || m.Replaces.Any()
 		if listed {

@@ -130,6 +130,7 @@ func everyKind() []event.Event {
 		&event.Pinned{Subject: event.Subject{MessageID: 7, MessageOffset: 12, PostedAt: 1e18}, Endpoint: "e1"},
 		&event.MessageImported{MessageID: 8, Author: "sip:bob@contoso.test", PostedAt: 1e18, Text: "yes", Answers: event.Answered{MessageID: 3, At: 9e17}, Pinned: true,
 			Reactions: []event.Reaction{{Emoji: "👍", By: []event.Principal{"sip:alice@contoso.test"}}}},
+		&event.PreferencesSet{Words: []string{"outage"}, Theme: "dark", Language: "de", Notify: event.NotifyAll},
 	}
 }
 

@@ -31,6 +31,7 @@ type Category struct {
 	FileQuota      string           `json:"file_quota" doc:"maximum total size of the files of its rooms; empty: no limit"`
 	FileBytes      uint64           `json:"file_bytes" doc:"size of the files of its rooms"`
 	Revision       event.Offset     `json:"revision"`
+	Direct         bool             `json:"direct_conversations" doc:"the people whom it admits can have direct conversations in it"`
 }
 
 // CategoryChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's defaults: nobody
@@ -50,6 +51,7 @@ type CategoryChange struct {
 	ArchiveFeeds   *[]string   `json:"archive_feeds,omitempty" doc:"names of feeds; empty: all that archive the room"`
 	FileQuota      *string     `json:"file_quota,omitempty" doc:"maximum total size of the files of its rooms, such as 500 MB or 10GB; 0: no limit"`
 	Seen
+	Direct *bool `json:"direct_conversations,omitempty" doc:"the people whom it admits can have direct conversations in it; off in a new category"`
 }
 
 // Categories is a type of object.
@@ -96,7 +98,7 @@ func showCategory(v View, c chat.Category) Category {
 		AllowedMembers: v.list(c.Info.Allowed), DeniedMembers: v.list(c.Info.Denied), Creators: v.list(c.Info.Creators),
 		Invitations: c.Info.Invitations, FileUpload: c.Info.FileUpload, ChatHistory: c.Info.ChatHistory, Corrections: !c.Info.NoCorrections,
 		RetentionDays: c.Info.RetentionDays, ArchiveLag: time.Duration(c.Info.ArchiveLag).String(), ArchiveFeeds: append([]string{}, c.Info.ArchiveFeeds...), Silenced: v.State.Silence(c.ID, v.Now),
-		Rooms: rooms, FileQuota: ShowSize(c.Info.FileQuota), FileBytes: files, Revision: c.Revision}
+		Rooms: rooms, FileQuota: ShowSize(c.Info.FileQuota), FileBytes: files, Revision: c.Revision, Direct: c.Info.Direct}
 }
 
 // FindCategory finds a category by GUID or name. It also accepts Microsoft's form POOL\NAME.
@@ -111,6 +113,7 @@ func (c *CategoryChange) apply(s *chat.State, i event.CategoryInfo) (event.Categ
 	Set(&i.Invitations, c.Invitations)
 	Set(&i.FileUpload, c.FileUpload)
 	Set(&i.ChatHistory, c.ChatHistory)
+	Set(&i.Direct, c.Direct)
 	if c.Corrections != nil {
 		i.NoCorrections = !*c.Corrections
 	}

@@ -38,6 +38,7 @@ type Room struct {
 	UpdatedBy    event.Principal   `json:"updated_by"`
 	UpdatedAt    string            `json:"updated_at"`
 	Revision     event.Offset      `json:"revision"`
+	Direct       bool              `json:"direct,omitempty" doc:"it is a direct conversation of its members"`
 }
 
 // RoomChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's defaults.
@@ -105,7 +106,7 @@ func showRoom(v View, r chat.Room) Room {
 		AddIn: r.Info.AddIn, Disabled: r.Info.Disabled, Participants: r.Participants, LastMessage: r.LastMessage,
 		FileQuota: ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
 		CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(), UpdatedBy: r.UpdatedBy, UpdatedAt: r.UpdatedAt.String(),
-		Revision: r.Revision,
+		Revision: r.Revision, Direct: r.Info.Direct != 0,
 	}
 	if c, ok := s.Category(r.Info.Category); ok {
 		out.Category = c.Info.Name

@@ -22,12 +22,13 @@ type Category struct {
 	Retention   *uint64           `json:"retention_days,omitempty" doc:"0: for ever"`
 	FileQuota   *uint64           `json:"file_quota,omitempty" doc:"bytes; 0: no limit"`
 	Corrections *bool             `json:"corrections,omitempty"`
+	Direct      *bool             `json:"direct_conversations,omitempty"`
 }
 
 func categoryRow(c chat.Category) Category {
 	i, corrections := c.Info, !c.Info.NoCorrections
 	return Category{RowCategory, c.ID, i.Name, i.Description, ordered(i.Allowed), ordered(i.Denied), ordered(i.Creators),
-		i.Invitations, i.FileUpload, i.ChatHistory, &i.RetentionDays, &i.FileQuota, &corrections}
+		i.Invitations, i.FileUpload, i.ChatHistory, &i.RetentionDays, &i.FileQuota, &corrections, &i.Direct}
 }
 
 // info returns the properties of the category for this pool. The pool keeps those that the file does not have, such as the
@@ -37,6 +38,7 @@ func (c *Category) info(i event.CategoryInfo, ids *mapping) event.CategoryInfo {
 	i.Allowed, i.Denied, i.Creators = ids.principals(c.Allowed), ids.principals(c.Denied), ids.principals(c.Creators)
 	objects.Set(&i.RetentionDays, c.Retention)
 	objects.Set(&i.FileQuota, c.FileQuota)
+	objects.Set(&i.Direct, c.Direct)
 	if c.Corrections != nil {
 		i.NoCorrections = !*c.Corrections
 	}

@@ -28,12 +28,13 @@ type Room struct {
 	Presenters  []event.Principal `json:"presenters"`
 	CreatedBy   event.Principal   `json:"created_by" doc:"for information only"`
 	CreatedAt   string            `json:"created_at" doc:"the same"`
+	Direct      uint64            `json:"direct,omitempty" doc:"in a direct conversation: with how many people it began"`
 }
 
 func roomRow(s *chat.State, r chat.Room) Room {
 	i := r.Info
 	out := Room{Row: RowRoom, ID: r.ID, Name: i.Name, Description: i.Description, Topic: &i.Topic, FileQuota: &i.FileQuota, Category: i.Category, Type: i.Type, Privacy: i.Privacy,
-		Invitations: i.Invitations, AddIn: i.AddIn, Disabled: i.Disabled, CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(),
+		Invitations: i.Invitations, AddIn: i.AddIn, Disabled: i.Disabled, Direct: i.Direct, CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(),
 		Members: []event.Principal{}, Managers: []event.Principal{}, Presenters: []event.Principal{}}
 	for a := range s.Access(r.ID) {
 		for role, list := range out.lists() {
@@ -50,6 +51,7 @@ func (r *Room) info(i event.RoomInfo, ids *mapping) event.RoomInfo {
 	i.Name, i.Description, i.Category = r.Name, r.Description, mapped(ids.categories, r.Category)
 	i.Type, i.Privacy, i.Invitations, i.Disabled = r.Type, r.Privacy, r.Invitations, r.Disabled
 	i.AddIn = string(mapped(ids.addIns, event.AddInID(r.AddIn)))
+	i.Direct = r.Direct
 	objects.Set(&i.Topic, r.Topic)
 	objects.Set(&i.FileQuota, r.FileQuota)
 	return i

@@ -187,6 +187,7 @@ func categories() []Verb {
 			{Name: "archive-lag", Value: "DURATION", Help: "block posts while a compliance feed is further behind than this, 1s to 720h; 0s: never"},
 			fileQuota("the files in the category's rooms"),
 			{Name: "archive-feeds", Kind: Words, Value: "FEEDS", Help: "the compliance feeds that --archive-lag watches; \"\" for every feed that archives the room being posted to"},
+			{Name: "direct-conversations", Kind: Flag, Help: "let the allowed members write to each other directly, in secret rooms of this category"},
 		},
 		onNew: []Option{
 			{Name: "enable-invitations", Also: "invitations", Field: "invitations", Kind: Switch, Help: "send an invitation to users who become members of the category's rooms"},

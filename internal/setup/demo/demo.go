@@ -44,7 +44,7 @@ func Requests(domain string, secret SecretFunc) []chat.Request {
 	general := event.CategoryID(guid(domain, "category", "General"))
 	add("category General", &chat.CreateCategory{ID: general, Info: event.CategoryInfo{
 		Name: "General", Description: "Rooms for everyone", Allowed: []event.Principal{"*"}, Creators: []event.Principal{"*"},
-		Invitations: true, FileUpload: true, ChatHistory: true,
+		Invitations: true, FileUpload: true, ChatHistory: true, Direct: true,
 	}})
 	room := func(name, description string, typ event.RoomType, privacy event.Privacy, access ...event.Access) {
 		add("room "+name, &chat.CreateRoom{ID: event.RoomID(guid(domain, "room", name)), Access: access, Info: event.RoomInfo{
