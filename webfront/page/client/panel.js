@@ -30,7 +30,7 @@ export class Panel {
   view = el("aside", { class: "panel", hidden: true, onkeydown: (/** @type {KeyboardEvent} */ e) => e.key === "Escape" && this.toggle(this.key) });
   #room = "";
   #chosen = matchMedia("(min-width: 110em)").matches ? "about" : ""; // a wide window has the space for one from the start
-  #decided = new Set(); // rooms in which the user has opened or closed a tab
+  #declined = new Set(); // rooms in which the user has left an eager tab
   /** @type {Element | null} has the focus again when the panel is closed */
   #opener = null;
 
@@ -52,7 +52,9 @@ export class Panel {
       this.#opener = document.activeElement;
     }
     this.#chosen = this.key === key ? "" : key;
-    this.#decided.add(this.#room);
+    if (this.tabs[this.key]?.eager) {
+      this.#declined.add(this.#room);
+    }
     this.chosen();
     /** @type {HTMLElement | null} */ (this.view.querySelector("h2") ?? this.#opener)?.focus();
   }
@@ -65,7 +67,7 @@ export class Panel {
       this.#chosen = "";
     }
     const keys = room ? this.of(room) : [];
-    const eager = keys.find((k) => this.tabs[k].eager && !covers() && !this.#decided.has(this.#room));
+    const eager = keys.find((k) => this.tabs[k].eager && !covers() && !this.#declined.has(this.#room));
     const key = eager ?? (keys.includes(this.#chosen) ? this.#chosen : "");
     if (moved || key !== this.key) {
       this.key = key;
