@@ -78,7 +78,7 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 	dir, settings := fstest.MapFS{}, event.FeedInfo{Adapter: k.Name, Options: options}
 	signed, key := l.sign(t)
 	by, _ := signer(t)
-	d := disclosure.Case{Case: c, Last: last, Settings: settings, Checkpoint: signed, Size: int64(size), Key: by, Salted: l.events[size-1].Salted,
+	d := disclosure.Case{Case: c, Last: last, Settings: settings, Checkpoint: signed, Size: int64(size), Key: by, Page: l.page, Salted: l.events[size-1].Salted,
 		Adapter: func(fs compliance.FS) (compliance.Adapter, error) {
 			o := compliance.OptionsOf(&settings)
 			o.Bool("files")

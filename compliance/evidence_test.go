@@ -40,6 +40,7 @@ type ledger struct {
 	entries []*event.Entry
 	// delivered is the last event of the feed to prove; 0: the world knows
 	delivered event.Offset
+	page      string // of the cases that it writes
 }
 
 func newLedger(t *testing.T, w *adaptertest.World, erased event.Offset) *ledger {

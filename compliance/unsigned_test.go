@@ -145,6 +145,8 @@ func TestUnsigned(t *testing.T) {
 		{"case.corrected_later.last", "before the first", inCSV, key, func(u unsigned) {
 			u.Case.Newer = &proof.CaseLater{Messages: 7, First: u.Case.Until + 2, Last: u.Case.Until + 1}
 		}, nil},
+		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = proof.PageFormat }, nil},
+		{"case.page", "of no format", inCSV, key, func(u unsigned) { u.Case.Page = "none" }, nil},
 		{"case.parts.first", "later", inCSV, key, func(u unsigned) { u.Case.Parts[0].First++ }, nil},
 		{"case.parts.last", "earlier", inCSV, key, func(u unsigned) { u.Case.Parts[0].Last-- }, nil},
 		{"case.parts.last", "before its first", inCSV, key, func(u unsigned) {

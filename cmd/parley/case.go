@@ -24,10 +24,13 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var format, out, earlier string
 	var only bool
 	cmd := &cobra.Command{Use: "export", Short: "Write what selected people did in selected rooms, with a proof that nothing is missing", Args: cobra.NoArgs,
-		Long: `Export what selected people did, wrote and imported in selected rooms. The files go into a new directory, in one of the formats
-that feeds write (--format). You can also select rooms and people that have been removed or renamed.
+		Long: `Export what selected people did, wrote and imported in selected rooms. You can also select rooms and people that have been removed or renamed.
 
-The directory includes a proof that the selection is complete. Anybody can check it without a server: parley-verify --key pool.vkey DIR.
+--out NAME.zip writes one file, as the console does. It has a page that opens in any browser, with the conversations, and the shared files
+under their names (unless --option files=false). Any other --out is a new directory without a page. Both have the records in one of the
+formats that feeds write (--format).
+
+Both include a proof that the selection is complete. Anybody can check it without a server: parley-verify --key pool.vkey NAME.zip, or DIR.
 If a message has been removed from the pool, for example because it expired, the export lists it without its text and marks it as erased.
 It does the same with the words of a search that was also in other rooms than those of --room, once the pool writes format 0.3.
 
@@ -53,7 +56,8 @@ that confirm a guess of a message, also of an erased one. The command says how m
 
 With --selected-only the directory tells nothing of other events, old ones included, except that offsets and ids of messages show
 how many there were. Such a case proves what it has, but not that this is all.`,
-		Example: `  parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
+		Example: `  parley case export --user alice --since 2026-01-01 --out alice.zip
+  parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name, which means all rooms that ever had it; can be repeated; default: all")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or imported: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
@@ -62,10 +66,10 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml or actiance; only csv and jsonl include what happens outside rooms, such as what administrators read or were refused")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format (docs/compliance.md lists the options of each format); can be repeated")
 	cmd.Flags().BoolVar(&only, "selected-only", false, "tell nothing of other events, as for the other party of a dispute; such a case proves what it has, but not that this is all")
-	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof")
+	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if out == "" {
-			return usagef("case export: no directory; give a new one with --out DIR")
+			return usagef("case export: no directory; give a new one with --out DIR, or a new file with --out NAME.zip")
 		}
 		if err := f.times(cmd); err != nil {
 			return err
@@ -93,7 +97,13 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		if a.json {
 			return a.emit(w)
 		}
-		a.say("events %d to %d, %d files in %s, proven under a checkpoint of %d events", w.First, w.Last, w.Files, w.Dir, w.Size)
+		beside := func(what string) string { return strings.TrimRight(out, "/") + what }
+		if audit.IsZip(out) {
+			beside = func(what string) string { return out[:len(out)-len(".zip")] + what + ".zip" }
+			a.say("events %d to %d in %s, proven under a checkpoint of %d events. Unpack it and open index.html", w.First, w.Last, w.Dir, w.Size)
+		} else {
+			a.say("events %d to %d, %d files in %s, proven under a checkpoint of %d events", w.First, w.Last, w.Files, w.Dir, w.Size)
+		}
 		if only {
 			a.say("NOTE: the case has only the selected events, so it proves what it has, but not that this is all")
 		}
@@ -111,11 +121,11 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		}
 		if l := w.Later; l != nil {
 			a.say("NOTE: %d messages that were posted in this time are not there, because they were imported later. This command gets them, with what else was done in the time of their import:\n%s", l.Messages,
-				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": strings.TrimRight(out, "/") + "-imported"}))
+				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": beside("-imported")}))
 		}
 		if l := w.Newer; l != nil {
 			a.say("NOTE: %d messages of this case were corrected or withdrawn by their authors later. This command gets that, with what else was done in that time:\n%s", l.Messages,
-				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": strings.TrimRight(out, "/") + "-corrected"}))
+				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": beside("-corrected")}))
 		}
 		return nil
 	}

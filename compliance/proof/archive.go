@@ -10,8 +10,6 @@ import (
 	"io/fs"
 	"sort"
 	"strings"
-
-	"parley/log/event"
 )
 
 // archive compares the files with the receipts.
@@ -61,7 +59,7 @@ func (v *verifier) archive() error {
 			return err
 		}
 		shared := v.proof.Format != FormatFiles && strings.HasPrefix(name, SharedDir+"/") // said looks at them
-		if !d.IsDir() && !want[name] && !shared {
+		if !d.IsDir() && !want[name] && !shared && !Litter(name) {
 			v.find(name, "the proof does not cover it")
 		}
 		return nil
@@ -149,7 +147,8 @@ type Listing struct {
 
 // List reads the events in the directory of a proof. It checks nothing.
 func List(dir fs.FS) (out Listing, err error) {
-	v := &verifier{dir: dir, report: new(Report), rooms: make(map[event.RoomID]*Room), removals: newRemovals(), withdrawn: withdrawn{}}
+	dir, _ = proofIn(dir)
+	v := newVerifier(dir)
 	b, err := readSmall(dir, FileProof, maxProof)
 	if err != nil {
 		return out, err

@@ -218,9 +218,12 @@ func (v *verifier) parts() {
 	}
 }
 
+// earlierCheckpoint stands in findings for the file that the auditor has kept.
+const earlierCheckpoint = "earlier checkpoint"
+
 // continues checks that the checkpoint continues an earlier one.
 func (v *verifier) continues(since []byte) {
-	const where = "earlier checkpoint"
+	const where = earlierCheckpoint
 	if since == nil {
 		if s := v.proof.Since; s != nil && (s.Size > v.proof.Size || len(s.Consistency) > 64) {
 			v.find(FileProof, "its earlier checkpoint has %d events, which is not possible: the checkpoint has %d", s.Size, v.proof.Size)

@@ -107,6 +107,7 @@ type Case struct {
 	Later     *CaseLater        `json:"imported_later,omitempty"`
 	Newer     *CaseLater        `json:"corrected_later,omitempty"` // messages of the case that their authors corrected or withdrew after it
 	Parts     []CasePart        `json:"parts"`
+	Page      string            `json:"page,omitempty"` // the form of its page, such as PageFormat; empty: it has none
 }
 
 // CaseLater counts messages that were posted in the time of a case and are not in it, because they were imported after it.
@@ -182,6 +183,9 @@ func ParseProof(b []byte) (*Proof, error) {
 	}
 	if p.Case != nil && (p.Feed != CaseName || !slices.Contains(CaseAdapters, p.Adapter)) {
 		return nil, fmt.Errorf("%s names the feed %q and the format %q; a case has the feed %q and one of the formats %v", FileProof, p.Feed, p.Adapter, CaseName, CaseAdapters)
+	}
+	if p.Case != nil && p.Case.Page != "" && p.Case.Page != PageFormat {
+		return nil, fmt.Errorf("%s has a page of the format %q, but this program supports %q", FileProof, p.Case.Page, PageFormat)
 	}
 	if p.Case != nil && p.Format != FormatSelection && uint64(p.End) != min(uint64(p.Last)+1, uint64(p.Size)) {
 		return nil, fmt.Errorf("%s: the events must end with event %d, the one after the last event of the case, but end with event %d", FileProof, min(uint64(p.Last)+1, uint64(p.Size)), p.End)

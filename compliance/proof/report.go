@@ -30,6 +30,8 @@ type Report struct {
 
 	// Times of the events next to the range, to show that a period is covered: 0: there is none, or it is not known.
 	Before, After event.Time
+
+	Ignored int // files that are Litter
 }
 
 // Selection counts the events of a case that tells nothing of other events.
@@ -76,6 +78,7 @@ func (f Finding) String() string { return f.Where + ": " + f.What }
 
 // TimeOf returns the time of an event in the entries of a proof that was verified; 0: it is not there.
 func TimeOf(dir fs.FS, r *Report, o event.Offset) (at event.Time, err error) {
+	dir, _ = proofIn(dir)
 	f, err := dir.Open(FileEntries)
 	if err != nil {
 		return 0, err

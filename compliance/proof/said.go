@@ -17,6 +17,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/compliance/proof/contents"
+	"parley/compliance/proof/internal/page"
 	"parley/log/event"
 )
 
@@ -99,16 +100,9 @@ type delivery struct {
 
 // said compares the contents of the files with the events. The caller has checked the receipts and the hashes.
 func (v *verifier) said() (err error) {
-	r := v.report
-	c := &comparison{verifier: v, scene: contents.NewScene(), names: namings{}, count: newCounter(r), chain: event.Chain(*v.proof.Chain), shared: newSharing()}
+	r, c := v.report, v.comparison()
 	for i := range v.before {
 		e := &v.before[i]
-		if e.Offset < r.First {
-			c.scene.Follow(e)
-			c.names.follow(e, v.opened.of[e.Offset])
-		} else {
-			c.scene.Name(e)
-		}
 		v.removals.add(e)
 		if e.Offset > v.proof.End {
 			v.removed(e)
@@ -116,25 +110,14 @@ func (v *verifier) said() (err error) {
 		v.withdrawn.add(e)
 		c.shared.other(e)
 	}
-	entries, err := v.dir.Open(FileEntries)
-	if err != nil {
-		return err
+	if r.Case != nil && r.Case.Page != "" {
+		v.paging = &paging{Book: page.New(), scene: c.scene.Room}
 	}
-	defer func() { err = errors.Join(err, entries.Close()) }()
-	f, err := v.dir.Open(FileTexts)
-	if err != nil {
-		return v.missing(FileTexts, err)
-	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	c.texts = &texts{in: bufio.NewReaderSize(f, 1<<20)}
 	r.Said.Unsigned = v.proof.Adapter != ""
-	if err := c.all(bufio.NewReaderSize(entries, 1<<20)); errors.Is(err, errFound) {
+	if err := c.walk(); errors.Is(err, errFound) {
 		return nil
 	} else if err != nil {
 		return err
-	}
-	if more, err := c.texts.peek(); more || err != nil {
-		v.find(FileTexts, "has texts that belong to none of the events in the file %s", FileEntries)
 	}
 	if v.opened.rooms > 0 && !r.Said.Described {
 		v.find(FileContext, "has topics and descriptions of rooms, which the files do not show")
@@ -160,6 +143,47 @@ type comparison struct {
 	shared *sharing
 	next   int           // the present delivery
 	files  *contents.Cut // what its files must say; nil: it has not begun
+	// show, unless nil, gets each selected event. The files were compared before then.
+	show func(*event.Head) error
+}
+
+// comparison returns one that stands before the first event.
+func (v *verifier) comparison() *comparison {
+	c := &comparison{verifier: v, scene: contents.NewScene(), names: namings{}, count: newCounter(v.report), chain: event.Chain(*v.proof.Chain), shared: newSharing()}
+	for i := range v.before {
+		if e := &v.before[i]; e.Offset < v.report.First {
+			c.scene.Follow(e)
+			c.names.follow(e, v.opened.of[e.Offset])
+		} else {
+			c.scene.Name(e)
+		}
+	}
+	return c
+}
+
+// walk reads the events with their texts.
+func (c *comparison) walk() (err error) {
+	entries, err := c.dir.Open(FileEntries)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, entries.Close()) }()
+	f, err := c.dir.Open(FileTexts)
+	if err != nil {
+		return cmp.Or(c.missing(FileTexts, err), errFound)
+	}
+	defer func() { err = errors.Join(err, f.Close()) }()
+	if c.vouched != nil {
+		defer func(all Vouched) { *c.vouched = all }(*c.vouched) // tell forgets
+	}
+	c.texts = &texts{in: bufio.NewReaderSize(f, 1<<20)}
+	if err := c.all(bufio.NewReaderSize(entries, 1<<20)); err != nil {
+		return err
+	}
+	if more, err := c.texts.peek(); more || err != nil {
+		c.find(FileTexts, "has texts that belong to none of the events in the file %s", FileEntries)
+	}
+	return nil
 }
 
 func (c *comparison) stop(where, format string, args ...any) error {
@@ -208,6 +232,9 @@ func (c *comparison) reach(o event.Offset) error {
 		if o <= d.Last {
 			return nil
 		}
+		if c.show != nil {
+			continue
+		}
 		c.report.Said.selected(d.First, c.files.Selection, c.scene)
 		if err := c.compare(c.files, d); err != nil {
 			return err
@@ -234,6 +261,13 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	if err != nil {
 		return c.stop(FileTexts, "%v", err)
 	}
+	if c.show != nil {
+		if wanted {
+			err = c.show(e)
+		}
+		c.scene.Follow(e)
+		return err
+	}
 	if wanted {
 		if e.Newer {
 			c.newer, c.needsNewer = e, true
@@ -243,6 +277,9 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 			return err
 		}
 		c.report.Said.ofCase(c.proof, e)
+		if c.paging != nil {
+			c.paging.Learn(e, c.files.Entries(e))
+		}
 	} else if c.files.Case && c.files.Contents() {
 		c.shared.other(e)
 	}

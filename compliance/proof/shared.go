@@ -131,16 +131,30 @@ func (v *verifier) content(f upload, d *delivery, seen map[string]bool) error {
 		v.find(FileEntries, "the file that %s is called %q, which is not a valid file name", f.by, name)
 		return nil
 	}
-	seen[name] = true
-	s := &v.report.Said.Shared
-	in, err := v.dir.Open(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		if at := v.withdrawn[f.File]; at != 0 && at < d.at {
+	s, removed := &v.report.Said.Shared, v.withdrawn[f.File] != 0 && v.withdrawn[f.File] < d.at
+	if v.paging != nil { // the file has a name there, which a later message may give it
+		if seen[name] = v.out != nil; removed {
 			s.Removed++
 		} else {
-			s.Missing++
-			v.find(name, "is missing, although the archive has what users share: it is the file that %s", f.by)
+			v.paging.shared = append(v.paging.shared, f)
 		}
+		return nil
+	}
+	seen[name] = true
+	if _, err := fs.Stat(v.dir, name); removed && errors.Is(err, fs.ErrNotExist) {
+		s.Removed++
+		return nil
+	}
+	return v.sameContent(v.dir, name, f)
+}
+
+// sameContent compares a file in a directory with the SHA-256 of its upload.
+func (v *verifier) sameContent(dir fs.FS, name string, f upload) error {
+	s := &v.report.Said.Shared
+	in, err := dir.Open(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		s.Missing++
+		v.find(name, "is missing, although the archive has what users share: it is the file that %s", f.by)
 		return nil
 	}
 	if err != nil {
@@ -162,7 +176,7 @@ func (v *verifier) content(f upload, d *delivery, seen map[string]bool) error {
 // unshared finds contents that the feed did not have to archive.
 func (v *verifier) unshared(seen map[string]bool) error {
 	err := fs.WalkDir(v.dir, SharedDir, func(name string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() && !seen[name] {
+		if err == nil && !d.IsDir() && !seen[name] && !Litter(name) {
 			v.find(name, "the proof does not cover it")
 		}
 		return err

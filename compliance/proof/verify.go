@@ -15,16 +15,28 @@ import (
 // maxFindings bounds the report, for a directory that does not belong to its proof.
 const maxFindings = 10000
 
-// Verify checks the directory of a proof. All keys must have signed its checkpoint; the first is the pool's. since,
-// unless nil, is an earlier signed checkpoint of the pool, and Verify checks that the new one continues it.
+// Verify checks the directory of a proof, or of a case with a page. All keys must have signed its checkpoint; the first is the
+// pool's. since, unless nil, is an earlier signed checkpoint of the pool, and Verify checks that the new one continues it.
 //
 // An error means that the directory could not be read. Everything else is a finding.
 func Verify(dir fs.FS, since []byte, keys ...note.Verifier) (*Report, error) {
-	v := &verifier{dir: dir, report: new(Report), rooms: make(map[event.RoomID]*Room), removals: newRemovals(), withdrawn: withdrawn{}}
+	v := newVerifier(dir)
+	if ok, err := v.plain(); err != nil {
+		return nil, err
+	} else if !ok {
+		return v.report, nil
+	}
+	if below, ok := proofIn(dir); ok {
+		v.top, v.dir, v.within = dir, below, PageDir+"/"
+	}
 	if err := v.run(since, keys); err != nil {
 		return nil, err
 	}
 	return v.report, nil
+}
+
+func newVerifier(dir fs.FS) *verifier {
+	return &verifier{dir: dir, report: new(Report), rooms: make(map[event.RoomID]*Room), removals: newRemovals(), withdrawn: withdrawn{}}
 }
 
 type verifier struct {
@@ -53,6 +65,12 @@ type verifier struct {
 
 	rotations *Keys // nil: the pool has its first key
 	chain     chain
+
+	// For a case with a page.
+	top    fs.FS  // has dir as PageDir; nil: dir is all
+	within string // precedes the names of files in findings
+	paging *paging
+	out    func(name string, content io.Reader) error // not nil: the page is written, not checked
 }
 
 func (v *verifier) find(where, format string, args ...any) {
@@ -65,13 +83,16 @@ func (v *verifier) find(where, format string, args ...any) {
 		}
 	}
 	what := strings.TrimPrefix(fmt.Sprintf(format, args...), where) // the finding begins with it
+	if where != earlierCheckpoint {
+		where = v.within + where
+	}
 	v.report.Findings = append(v.report.Findings, Finding{where, strings.TrimLeft(what, ": ")})
 }
 
 // reason returns the text of an error about a file, for readers who do not know the errors of the system.
 func reason(err error) string {
 	if errors.Is(err, fs.ErrNotExist) {
-		return "is missing; give the whole directory, as `parley feed prove` or `parley case export` has written it"
+		return "is missing; give the whole zip file or directory, as `parley feed prove` or `parley case export` has written it"
 	}
 	text := strings.Replace(err.Error(), io.ErrUnexpectedEOF.Error(), io.EOF.Error(), 1)
 	if text == io.EOF.Error() || strings.Contains(text, ": "+io.EOF.Error()) {
@@ -80,10 +101,21 @@ func reason(err error) string {
 	return text
 }
 
+// run checks the proof, and then what is beside it, which only a sound proof can tell.
 func (v *verifier) run(since []byte, keys []note.Verifier) error {
-	if ok, err := v.plain(); !ok {
+	if err := v.check(since, keys); err != nil || len(v.report.Findings) > 0 {
 		return err
 	}
+	switch v.within = ""; {
+	case v.top != nil || v.out != nil:
+		return v.beside()
+	case v.paging != nil:
+		v.find("index.html", "is missing: this is only the folder %s of a case. Give the zip file, or the folder that has this one", PageDir)
+	}
+	return nil
+}
+
+func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	if ok, err := v.versions(); !ok {
 		return err
 	}
@@ -182,6 +214,9 @@ func (v *verifier) plain() (ok bool, err error) {
 		if err == nil && !d.IsDir() && !d.Type().IsRegular() {
 			v.find(name, "is a link or a device; a proof must have only files")
 			ok = false
+		}
+		if err == nil && !d.IsDir() && Litter(name) {
+			v.report.Ignored++
 		}
 		return err
 	})

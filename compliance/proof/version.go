@@ -31,6 +31,10 @@ func newer(name string, b []byte, known []string) error {
 	if f := formatOf(b); formatName.MatchString(f) && !slices.Contains(known, f) {
 		return fmt.Errorf("%s has the format %q: %w", name, f, ErrTooOld)
 	}
+	var v struct{ Case struct{ Page string } }
+	if json.Unmarshal(b, &v) == nil && formatName.MatchString(v.Case.Page) && v.Case.Page != PageFormat {
+		return fmt.Errorf("%s has a page of the format %q: %w", name, v.Case.Page, ErrTooOld)
+	}
 	return nil
 }
 

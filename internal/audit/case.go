@@ -1,10 +1,12 @@
 package audit
 
 import (
+	"archive/zip"
 	"context"
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"net/url"
@@ -19,8 +21,8 @@ import (
 	"parley/webfront/admin"
 )
 
-// WriteCase gets a case from a node and writes its directory. q selects the case, with the query parameters of the
-// admin API. earlier names a file with an earlier checkpoint, or is empty. After an error the directory is empty.
+// WriteCase gets a case from a node and writes its directory, or its zip file. q selects the case, with the query parameters of the
+// admin API. earlier names a file with an earlier checkpoint, or is empty. After an error the directory is empty, and there is no file.
 func WriteCase(ctx context.Context, c *client.Client, q url.Values, earlier, out string) (w Written, err error) {
 	if earlier != "" {
 		size, err := SizeOf(earlier)
@@ -28,6 +30,9 @@ func WriteCase(ctx context.Context, c *client.Client, q url.Values, earlier, out
 			return w, err
 		}
 		q.Set("earlier", strconv.FormatInt(size, 10))
+	}
+	if IsZip(out) {
+		return writeZip(ctx, c, q, earlier, out)
 	}
 	if err := vacant(out); err != nil {
 		return w, err
@@ -75,7 +80,55 @@ func WriteCase(ctx context.Context, c *client.Client, q url.Values, earlier, out
 	if err != nil {
 		return w, err
 	}
-	b, err := os.ReadFile(filepath.Join(out, proof.FileProof))
+	w, err = describe(os.DirFS(out), earlier, out)
+	w.Later, w.Newer, w.Unshown, w.Vouched = last.Later, last.Newer, last.Unshown, last.Vouched
+	return w, err
+}
+
+// IsZip reports whether a name asks for a zip file in place of a directory.
+func IsZip(out string) bool { return strings.EqualFold(filepath.Ext(out), ".zip") }
+
+// writeZip gives the file its name only when it is whole.
+func writeZip(ctx context.Context, c *client.Client, q url.Values, earlier, out string) (w Written, err error) {
+	if _, err := os.Lstat(out); err == nil {
+		return w, fmt.Errorf("%s exists; use a new name", out)
+	}
+	if err := os.MkdirAll(filepath.Dir(out), 0o750); err != nil {
+		return w, err
+	}
+	f, err := os.CreateTemp(filepath.Dir(out), filepath.Base(out)+".*.part")
+	if err != nil {
+		return w, err
+	}
+	defer func() {
+		if err = errors.Join(err, f.Close()); err == nil {
+			err = os.Rename(f.Name(), out)
+		}
+		if err != nil {
+			err = errors.Join(err, os.Remove(f.Name()))
+		}
+	}()
+	if err := c.Download(ctx, client.Get(q, "case", "zip"), f); err != nil {
+		return w, err
+	}
+	size, err := f.Seek(0, io.SeekCurrent)
+	if err != nil {
+		return w, err
+	}
+	z, err := zip.NewReader(f, size)
+	if err != nil {
+		return w, fmt.Errorf("the node ended its answer too early; try again: %w", err)
+	}
+	dir, err := fs.Sub(z, proof.PageDir)
+	if err == nil {
+		w, err = describe(dir, earlier, out)
+	}
+	return w, errors.Join(err, f.Chmod(0o640), f.Sync())
+}
+
+// describe reads the directory of a case, which the user knows as out.
+func describe(dir fs.FS, earlier, out string) (w Written, err error) {
+	b, err := fs.ReadFile(dir, proof.FileProof)
 	if err != nil {
 		return w, err
 	}
@@ -85,20 +138,26 @@ func WriteCase(ctx context.Context, c *client.Client, q url.Values, earlier, out
 	}
 	var listing proof.Listing
 	if p.Format != proof.FormatSelection {
-		if listing, err = proof.List(os.DirFS(out)); err != nil {
+		if listing, err = proof.List(dir); err != nil {
 			return w, err
 		}
 	}
-	checkpoint, err := os.ReadFile(filepath.Join(out, proof.FileCheckpoint))
+	checkpoint, err := fs.ReadFile(dir, proof.FileCheckpoint)
 	if err != nil {
 		return w, err
 	}
 	if err := continues(earlier, p, checkpoint); err != nil {
 		return w, err
 	}
-	files, err := filepath.Glob(filepath.Join(out, p.Feed+"-*"))
-	return Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Later: last.Later, Newer: last.Newer, Unshown: last.Unshown,
-		Rooms: p.Case.Rooms, Vouched: last.Vouched, Unsalted: listing.Unsalted}, err
+	files, err := fs.Glob(dir, p.Feed+"-*")
+	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
+	if l := p.Case.Later; l != nil {
+		w.Later = &admin.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+	}
+	if l := p.Case.Newer; l != nil {
+		w.Newer = &admin.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+	}
+	return w, err
 }
 
 // streamCase asks for a case in the newest format. Nodes of 0.2 refuse the parameter for that before they send anything.

@@ -37,6 +37,7 @@ type Prover struct {
 	Keys     pki.KeyFile
 	Static   []config.Feed // the feeds of the node's configuration
 	Adapter  func(settings *event.FeedInfo, fs compliance.FS, dir string) (compliance.Adapter, error)
+	Spool    func() (dir string, free uint64) // for a case while its page is drawn
 }
 
 // Views is what a node has derived from its log.

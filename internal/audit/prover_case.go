@@ -12,7 +12,9 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/proof"
+	"parley/compliance/proof/contents"
 	"parley/internal/audit/disclosure"
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
@@ -31,29 +33,11 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 	if _, err := adapter(compliance.NewMemory()); err != nil {
 		return lacks, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
-	if err := p.Views.Settle(ctx); err != nil {
-		return lacks, err
-	}
-	head := p.Views.State().Offset()
-	first, _, none := p.between(q.Since, q.Until, head)
-	if none != nil && !errors.Is(none, chat.ErrNotFound) {
-		return lacks, none
-	}
-	first = min(first, head)
-	salted := q.Version > 1 && p.Views.State().Uses(event.Format03)
-	byPosting := salted || q.SelectedOnly // verifiers of earlier formats do not know it
-	c, err := compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
-		Index: p.Index}, head, p.Base)
+	c, salted, err := p.find(ctx, &q)
 	if err != nil {
 		return lacks, err
 	}
-	switch l := c.Later(); {
-	case none == nil:
-	case l.Messages == 0:
-		return lacks, none
-	case !byPosting:
-		return lacks, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
-	}
+	byPosting := salted || q.SelectedOnly
 	if err := begin(); err != nil {
 		return lacks, err
 	}
@@ -88,7 +72,12 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 		Shared: func(f *event.FileUploaded, to io.Writer) (event.Offset, error) {
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
-	made, err := out.Write(ctx, p)
+	var made disclosure.Written
+	if q.Page {
+		made, err = p.withPage(ctx, &out)
+	} else {
+		made, err = out.Write(ctx, p)
+	}
 	if errors.Is(err, compliance.ErrErasedLater) {
 		return lacks, chat.Refuse(chat.CodeUnavailable, "a text was removed during the export: try again")
 	}
@@ -103,6 +92,81 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 	}
 	lacks.Unshown, lacks.Vouched = made.Unshown, made.Vouched
 	return lacks, nil
+}
+
+// find starts a case, or refuses one of a time without events. salted says that it gets the format 0.3.
+func (p *Prover) find(ctx context.Context, q *admin.CaseQuery) (c *compliance.Case, salted bool, err error) {
+	if err := p.Views.Settle(ctx); err != nil {
+		return nil, false, err
+	}
+	head := p.Views.State().Offset()
+	first, _, none := p.between(q.Since, q.Until, head)
+	if none != nil && !errors.Is(none, chat.ErrNotFound) {
+		return nil, false, none
+	}
+	first = min(first, head)
+	salted = q.Version > 1 && p.Views.State().Uses(event.Format03)
+	c, err = compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
+		Index: p.Index}, head, p.Base)
+	if err != nil {
+		return nil, false, err
+	}
+	switch l := c.Later(); {
+	case none == nil:
+	case l.Messages == 0:
+		return nil, false, none
+	case !salted && !q.SelectedOnly: // verifiers of earlier formats do not know the selection by posting
+		return nil, false, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
+	}
+	return c, salted, nil
+}
+
+// Count says how much a case has. It reads only the messages of the case, as far as the index has them.
+func (p *Prover) Count(ctx context.Context, q admin.CaseQuery) (n admin.CaseCount, err error) {
+	c, salted, err := p.find(ctx, &q)
+	if err != nil {
+		return n, err
+	}
+	head := p.Views.State().Offset()
+	_, last, _ := p.between(q.Since, q.Until, head) // find has refused what is wrong
+	byPosting, period := salted || q.SelectedOnly, event.Period{Since: q.Since, Until: q.Until}
+	chosen := func(who event.Principal, at event.Time) bool {
+		return len(c.People) == 0 || slices.Contains(c.People, who) && c.During.Allows(who, at)
+	}
+	of := func(kinds ...event.Kind) postings.All {
+		return postings.All{postings.Kinds(kinds...), postings.People(c.People...), postings.Rooms(c.Rooms...)}
+	}
+	found := p.Index.Find(c.Asked().First, last, of(event.KindPosted, event.KindMessageImported, event.KindFileUploaded))
+	if byPosting && q.Until != 0 {
+		found.Add(p.Index.Find(last+1, head, append(of(event.KindMessageImported), postings.Dated(q.Since, q.Until))))
+	}
+	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
+	err = found.Each(ctx, p.Log, func(e *event.Envelope) error {
+		m, message := event.MessageOf(e)
+		if len(c.Rooms) > 0 && !slices.Contains(c.Rooms, e.Room) || !chosen(e.By, e.At) && !(message && chosen(m.By, m.At)) ||
+			byPosting && !period.Has(e, slices.Contains(c.People, e.By)) {
+			return nil
+		}
+		linked := contents.Linked(e)
+		if f, ok := e.Event.(*event.FileUploaded); ok {
+			linked = append(linked, f.File)
+		}
+		for _, id := range linked {
+			f, ok, err := p.Files.Get(id)
+			if err != nil {
+				return err
+			}
+			if ok && f.Removed == 0 && f.Room == e.Room && files[id] == "" {
+				files[id], n.FileBytes = f.Room, n.FileBytes+f.Size
+			}
+		}
+		if message {
+			rooms[e.Room], authors[m.By], n.Messages = true, true, n.Messages+1
+		}
+		return nil
+	})
+	n.Rooms, n.People, n.Files = len(rooms), len(authors), len(files)
+	return n, err
 }
 
 // share writes the content of an uploaded file. If the file was removed up to the event size, it returns that event instead,

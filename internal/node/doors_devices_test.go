@@ -1,6 +1,7 @@
 package node
 
 import (
+	"archive/zip"
 	"bufio"
 	"bytes"
 	"crypto/rand"
@@ -10,6 +11,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"regexp"
@@ -370,6 +372,13 @@ func (v *visitor) inspect(path string) string {
 
 func decoded(text string) string {
 	var out []byte
+	if z, err := zip.NewReader(strings.NewReader(text), int64(len(text))); err == nil {
+		for _, f := range z.File {
+			b, _ := fs.ReadFile(z, f.Name)
+			out = append(out, b...)
+		}
+		return string(out)
+	}
 	for line := range strings.Lines(text) {
 		if piece, err := admin.PieceOf([]byte(strings.TrimSpace(line))); err == nil && len(piece) > 0 { // large, and too slow for a regular expression
 			out = append(out, piece...)

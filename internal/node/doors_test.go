@@ -73,6 +73,7 @@ func adminDoors() (all []door) {
 		{"/log/state", aMessage, "?at={posted}&room={room}"},
 		{"/data/export", aFile, "?scope={category}&files=true"},
 		{"/case", aMessage, "?format=jsonl&room={room}&since={began}&until={then}"},
+		{"/case/zip", aMessage, "?room={room}&since={began}&until={then}"},
 		{"/backup", aFile, "?files={start}"},
 		{"/feeds/{feed}/replay", archived, ""},
 		{"/feeds/{feed}/texts", archived, "?{proven}"},

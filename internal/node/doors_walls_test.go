@@ -44,7 +44,7 @@ var otherWalls = []string{"/", "/rooms", "/files/v1/{sum}", "/search/v1/messages
 var adminWalls = `
 	/active-servers GET PATCH; /add-ins GET POST; /add-ins/{add_in} GET PATCH DELETE; /admin-tokens GET POST; /admin-tokens/{token} GET DELETE;
 	/admins GET; /admins/{admin} GET PATCH; /categories GET POST; /categories/{category} GET PATCH DELETE; /categories/{category}/purge POST;
-	/checkpoint GET; /compliance GET POST; /compliance/{scope} GET PATCH DELETE; /configurations GET POST; /configurations/{scope} GET PATCH DELETE;
+	/case/count GET; /checkpoint GET; /compliance GET POST; /compliance/{scope} GET PATCH DELETE; /configurations GET POST; /configurations/{scope} GET PATCH DELETE;
 	/data/import POST; /directory/import POST; /eligible GET; /endpoints GET POST; /endpoints/{endpoint} GET DELETE;
 	/feeds GET; /feeds/{feed} GET PUT DELETE; /feeds/{feed}/cut POST; /feeds/{feed}/pause POST; /feeds/{feed}/proof GET; /feeds/{feed}/resume POST;
 	/feeds/{feed}/release POST;

@@ -2,8 +2,10 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"encoding/base64"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -11,6 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/answer"
+	"parley/webfront/internal/download"
 	"parley/webfront/objects"
 )
 
@@ -23,6 +26,21 @@ type CaseQuery struct {
 	Earlier       int64 // size of an earlier checkpoint, to prove that the log continues it; 0: none
 	SelectedOnly  bool  // tell nothing of other events
 	Version       int64 // the highest N of the format parley-case/N that the caller reads; 0 means 1
+	Page          bool  // with a page, as the zip file has it. The pieces of each file then follow each other
+}
+
+// CaseCount says how much a case has.
+type CaseCount struct {
+	Messages  int    `json:"messages" doc:"each correction and withdrawal counts"`
+	Rooms     int    `json:"rooms" doc:"with these messages"`
+	People    int    `json:"people" doc:"who wrote them"`
+	Files     int    `json:"files" doc:"that were shared, and that the pool still has"`
+	FileBytes uint64 `json:"file_bytes"`
+}
+
+// caseCounter is a Prover that can count a case without making it.
+type caseCounter interface {
+	Count(context.Context, CaseQuery) (CaseCount, error)
 }
 
 // ImportedLater counts messages of a case that were posted in its time, and imported after it.
@@ -48,65 +66,118 @@ type CaseLacks struct {
 }
 
 func (a *API) caseRoutes() []route {
-	return []route{{method: "GET", path: "/case", right: roles.LogRead, recorded: true, lines: true, out: FeedFile{}, handle: a.proving(a.exportCase),
-		summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
-		params: []param{{Name: "room", Many: true, Doc: "ma-chan URI, GUID, or a present or earlier name; default: all rooms"},
-			{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, or a bare NAME, which matches the user and the administrator of that name; default: everybody"},
-			{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"},
-			{Name: "format", Doc: "jsonl, csv, eml, lyncxml or actiance"}, {Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
-			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
-			{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other events; such a case does not prove that nothing is missing"},
-			{Name: "version", Kind: "integer", Doc: "2: a case that earlier verifiers cannot check gets the format parley-case/2, so that they say so; default: 1"}}}}
+	choice := []param{{Name: "room", Many: true, Doc: "ma-chan URI, GUID, or a present or earlier name; default: all rooms"},
+		{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, or a bare NAME, which matches the user and the administrator of that name; default: everybody"},
+		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
+	form := []param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml or actiance"}, {Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
+		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
+	only := []param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other events; such a case does not prove that nothing is missing"}}
+	return []route{
+		{method: "GET", path: "/case", right: roles.LogRead, recorded: true, lines: true, out: FeedFile{}, handle: a.ofCase(a.exportCase),
+			summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
+			params: slices.Concat(choice, form, only,
+				[]param{{Name: "version", Kind: "integer", Doc: "2: a case that earlier verifiers cannot check gets the format parley-case/2, so that they say so; default: 1"}})},
+		{method: "GET", path: "/case/zip", right: roles.LogRead, recorded: true, zip: true, handle: a.ofCase(a.zipCase), params: slices.Concat(choice, form, only),
+			summary: "A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted"},
+		{method: "GET", path: "/case/count", right: roles.LogRead, recorded: true, out: CaseCount{}, handle: a.ofCase(a.countCase), params: slices.Concat(choice, only),
+			summary: "How many messages, rooms, authors and files the zip file of a case would have"},
+	}
 }
 
-// exportCase reads the log, for at most maxRebuilds requests at once.
-func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p Prover) error {
+// ofCase returns a handler that reads the question for a case. The answer reads the log, for at most maxRebuilds requests at once.
+func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, Prover, CaseQuery) error) handler {
+	return a.proving(func(w http.ResponseWriter, r *http.Request, p Prover) error {
+		q, err := caseQueryOf(r)
+		if err != nil {
+			return err
+		}
+		select {
+		case a.rebuilds <- struct{}{}:
+			defer func() { <-a.rebuilds }()
+		default:
+			return chat.Refuse(chat.CodeUnavailable, "this node is already answering %d requests that read the whole log, which is the maximum: try again, or use another node", maxRebuilds)
+		}
+		return answer(w, r, p, q)
+	})
+}
+
+func caseQueryOf(r *http.Request) (q CaseQuery, err error) {
 	v := queryOf(r)
-	q := CaseQuery{Rooms: v.Values["room"], People: v.Values["user"], Format: objects.Lower(v.Get("format")),
-		Since: v.time("since"), Until: v.time("until"), Earlier: v.size("earlier")}
+	q = CaseQuery{Rooms: v.Values["room"], People: v.Values["user"], Format: objects.Lower(v.Get("format")),
+		Since: v.time("since"), Until: v.time("until"), Earlier: v.size("earlier"), Options: map[string]string{}}
 	if v.err != nil {
-		return v.err
+		return q, v.err
 	}
-	var err error
 	if q.Version, err = strconv.ParseInt(cmp.Or(v.Get("version"), "1"), 10, 64); err != nil || q.Version < 1 {
-		return chat.Refuse(chat.CodeInvalid, "version=%q is not the number of a format, such as 2", v.Get("version"))
+		return q, chat.Refuse(chat.CodeInvalid, "version=%q is not the number of a format, such as 2", v.Get("version"))
 	}
 	if q.SelectedOnly = v.Get("selected_only") == "true"; q.SelectedOnly && q.Earlier != 0 {
-		return chat.Refuse(chat.CodeInvalid, "selected_only and earlier cannot be used together: a consistency proof has hashes of other events")
+		return q, chat.Refuse(chat.CodeInvalid, "selected_only and earlier cannot be used together: a consistency proof has hashes of other events")
 	}
 	for _, o := range v.Values["option"] {
 		name, value, ok := strings.Cut(o, "=")
 		if !ok || name == "" {
-			return chat.Refuse(chat.CodeInvalid, "option %q is not NAME=VALUE", o)
-		}
-		if q.Options == nil {
-			q.Options = map[string]string{}
+			return q, chat.Refuse(chat.CodeInvalid, "option %q is not NAME=VALUE", o)
 		}
 		q.Options[name] = value
 	}
-	select {
-	case a.rebuilds <- struct{}{}:
-		defer func() { <-a.rebuilds }()
-	default:
-		return chat.Refuse(chat.CodeUnavailable, "this node is already answering %d requests that read the whole log, which is the maximum: try again, or use another node", maxRebuilds)
+	return q, nil
+}
+
+// zipVersion is the CaseQuery.Version of zip files. Only verifiers that know it can read them.
+const zipVersion = 2
+
+func (a *API) countCase(w http.ResponseWriter, r *http.Request, p Prover, q CaseQuery) error {
+	counter, ok := p.(caseCounter)
+	if !ok {
+		return chat.Refuse(chat.CodeUnavailable, "this node cannot count cases; ask another one")
 	}
+	q.Version = zipVersion
+	n, err := counter.Count(r.Context(), q)
+	if err == nil {
+		err = a.record(r)
+	}
+	if err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, n)
+}
+
+func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p Prover, q CaseQuery) error {
+	q.Page, q.Version, q.Format, q.Options["files"] = true, zipVersion, cmp.Or(q.Format, "csv"), cmp.Or(q.Options["files"], "true")
+	z := download.NewZip(w, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
+	_, err := p.Case(r.Context(), q, func() error { return a.record(r) }, a.showing(r, z.Piece))
+	if err != nil && z.Begun() && r.Context().Err() == nil {
+		a.Logger.Warn("the download of a case has broken off", keyErr, err)
+	}
+	return z.End(err)
+}
+
+// showing returns write for the pieces of a case. At the first one the end of the case is fixed, and the record must cover it.
+func (a *API) showing(r *http.Request, write func(name string, piece []byte) error) func(string, []byte) error {
+	shown := false
+	return func(name string, piece []byte) error {
+		if !shown {
+			if err := inspectionOf(r).ShowUpTo(r.Context(), a.Pool.Node().Committed); err != nil {
+				return err
+			}
+			shown = true
+		}
+		return write(name, piece)
+	}
+}
+
+func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p Prover, q CaseQuery) error {
 	var s *answer.Stream
-	var last event.Offset // of the log at the first piece, when the end of the case is fixed
 	lacks, err := p.Case(r.Context(), q, func() error {
 		if err := a.record(r); err != nil {
 			return err
 		}
 		s = answer.NewStream(w)
 		return nil
-	}, func(name string, piece []byte) error {
-		if last == 0 {
-			last = a.Pool.Node().Committed
-			if err := inspectionOf(r).ShowUpTo(r.Context(), last); err != nil {
-				return err
-			}
-		}
+	}, a.showing(r, func(name string, piece []byte) error {
 		return s.Add(FeedFile{File: name, Data: base64.StdEncoding.EncodeToString(piece)})
-	})
+	}))
 	if s == nil {
 		return err
 	}

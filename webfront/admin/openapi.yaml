@@ -109,6 +109,23 @@ components:
           contentEncoding: base64
           type: string
       type: object
+    CaseCount:
+      properties:
+        file_bytes:
+          type: integer
+        files:
+          description: that were shared, and that the pool still has
+          type: integer
+        messages:
+          description: each correction and withdrawal counts
+          type: integer
+        people:
+          description: who wrote them
+          type: integer
+        rooms:
+          description: with these messages
+          type: integer
+      type: object
     Category:
       properties:
         allowed_members:
@@ -2733,6 +2750,129 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: 'What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended'
+      x-recorded: true
+      x-right: log.read
+      x-roles:
+        - administrator
+        - auditor
+  /case/count:
+    get:
+      parameters:
+        - description: 'ma-chan URI, GUID, or a present or earlier name; default: all rooms'
+          in: query
+          name: room
+          schema:
+            items:
+              type: string
+            type: array
+        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
+          in: query
+          name: user
+          schema:
+            items:
+              type: string
+            type: array
+        - description: not earlier, RFC 3339
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: not later, RFC 3339
+          in: query
+          name: until
+          schema:
+            format: date-time
+            type: string
+        - description: tell nothing of other events; such a case does not prove that nothing is missing
+          in: query
+          name: selected_only
+          schema:
+            type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/CaseCount'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: How many messages, rooms, authors and files the zip file of a case would have
+      x-recorded: true
+      x-right: log.read
+      x-roles:
+        - administrator
+        - auditor
+  /case/zip:
+    get:
+      parameters:
+        - description: 'ma-chan URI, GUID, or a present or earlier name; default: all rooms'
+          in: query
+          name: room
+          schema:
+            items:
+              type: string
+            type: array
+        - description: 'who acted, or wrote or imported a message: an address, admin:NAME, or a bare NAME, which matches the user and the administrator of that name; default: everybody'
+          in: query
+          name: user
+          schema:
+            items:
+              type: string
+            type: array
+        - description: not earlier, RFC 3339
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: not later, RFC 3339
+          in: query
+          name: until
+          schema:
+            format: date-time
+            type: string
+        - description: jsonl, csv, eml, lyncxml or actiance
+          in: query
+          name: format
+          schema:
+            type: string
+        - description: option of the format, as NAME=VALUE
+          in: query
+          name: option
+          schema:
+            items:
+              type: string
+            type: array
+        - description: size of an earlier checkpoint, for a consistency proof
+          in: query
+          name: earlier
+          schema:
+            type: integer
+        - description: tell nothing of other events; such a case does not prove that nothing is missing
+          in: query
+          name: selected_only
+          schema:
+            type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/zip: {}
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted
       x-recorded: true
       x-right: log.read
       x-roles:

@@ -1,11 +1,14 @@
 package admin_test
 
 import (
+	"archive/zip"
+	"bytes"
 	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"testing"
@@ -69,6 +72,10 @@ func (p *fakeProver) Case(_ context.Context, q admin.CaseQuery, begin func() err
 	return lacks, p.broken
 }
 
+func (p *fakeProver) Count(_ context.Context, q admin.CaseQuery) (admin.CaseCount, error) {
+	return admin.CaseCount{Rooms: len(q.Rooms)}, p.broken
+}
+
 // A case is recorded before anything is sent, and only if it can be answered.
 func TestCase(t *testing.T) {
 	f := newFixture(t)
@@ -105,7 +112,19 @@ func TestCase(t *testing.T) {
 	if now := last(); now.Offset != before.Offset {
 		t.Errorf("a question without an answer is recorded: %+v", now.Event)
 	}
+	f.refused(404, chat.CodeNotFound, "GET", "/case/zip?room=nowhere", "")
+	zipped := f.do("GET", "/case/zip?room=A", "").Body.Bytes()
+	z, err := zip.NewReader(bytes.NewReader(zipped), int64(len(zipped)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := fs.ReadFile(z, "question"); !strings.HasSuffix(string(got), " csv map[files:true]") {
+		t.Errorf("by default a zip file has %s: %v", got, err)
+	}
 	f.prover.broken = errors.New("the disk is gone")
+	if w := f.do("GET", "/case/zip", ""); w.Code < 500 || w.Header().Get("Content-Disposition") != "" {
+		t.Errorf("a case that fails is saved: %d %v", w.Code, w.Header())
+	}
 	if got := body("/case?format=csv"); !strings.Contains(got, `{"problem":`) || strings.Contains(got, "ended") {
 		t.Error(got)
 	}

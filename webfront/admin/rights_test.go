@@ -184,7 +184,8 @@ func TestReadsAreRecorded(t *testing.T) {
 	path := map[string]string{"GET /log/events": "/log/events?kind=posted", "GET /rooms/{room}/messages": "/rooms/Lobby/messages?filter=one",
 		"GET /messages": "/messages?filter=one", "GET /data/export": "/data/export?level=user", "GET /backup": "/backup?after=x",
 		"GET /feeds/{feed}/proof": "/feeds/archive/proof?from=1", "GET /feeds/{feed}/texts": "/feeds/archive/texts?end=3&from=1&size=4&to=2", "GET /log/records": "/log/records?to=3", "GET /log/state": "/log/state?at=9",
-		"GET /feeds/{feed}/replay": "/feeds/j/replay?from=2", "GET /case": "/case?format=csv&room=Lobby"}
+		"GET /feeds/{feed}/replay": "/feeds/j/replay?from=2", "GET /case": "/case?format=csv&room=Lobby",
+		"GET /case/zip": "/case/zip?room=Lobby", "GET /case/count": "/case/count?room=Lobby"}
 	for _, rt := range admin.Routes(f.api) {
 		name := rt.Method + " " + rt.Path
 		p, listed := path[name]
@@ -203,7 +204,7 @@ func TestReadsAreRecorded(t *testing.T) {
 			t.Errorf("%s: %d events, the last is %+v", p, f.head()-before, f.last())
 		}
 		f.do(rt.Method, p, "", as(token)...)
-		hourly := name == "GET /feeds/{feed}/proof" || name == "GET /log/records" || name == "GET /log/state"
+		hourly := name == "GET /feeds/{feed}/proof" || name == "GET /log/records" || name == "GET /log/state" || name == "GET /case/count"
 		if (f.head() == before+1) != hourly {
 			t.Errorf("%s: asked twice, there are %d records", p, f.head()-before)
 		}

@@ -161,7 +161,7 @@ func (r *readers) shows(request string, has func(event.RoomID) bool) bool {
 // textless reports whether the answer to a request has no texts. has reports whether the events of a kind have some.
 func textless(path string, q url.Values, has func(kind string) bool) bool {
 	parts := strings.Split(strings.Trim(path, "/"), "/")
-	return path == "/log/records" || path == "/log/state" && q.Get("room") == "" || len(parts) == 3 && parts[0] == "feeds" && parts[2] == "proof" ||
+	return path == "/log/records" || path == "/case/count" || path == "/log/state" && q.Get("room") == "" || len(parts) == 3 && parts[0] == "feeds" && parts[2] == "proof" ||
 		path == "/log/events" && len(q["kind"]) > 0 && !slices.ContainsFunc(q["kind"], has)
 }
 

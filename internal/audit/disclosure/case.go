@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/mod/sumdb/tlog"
@@ -30,6 +31,8 @@ type Case struct {
 	Adapter  func(compliance.FS) (compliance.Adapter, error)
 	Salted   bool // give it the name of the format that earlier verifiers do not know, and files of format 0.3
 
+	Page string // the form of the page that will be beside it; empty: none
+
 	Checkpoint []byte // signed by Key
 	Size       int64
 	Key        note.Signer
@@ -40,8 +43,13 @@ type Case struct {
 	Shared func(f *event.FileUploaded, to io.Writer) (removed event.Offset, err error)
 	// Uploaded returns the event that has uploaded a file, or 0.
 	Uploaded func(event.FileID) (event.Offset, error)
-	// Out gets the files in pieces. Those of different files may alternate.
+	// Out gets the files in pieces. Those of different files may alternate, but see Unbroken.
 	Out func(name string, piece []byte) error
+}
+
+// Unbroken reports whether Out gets no piece of another such file between those of this one.
+func (c *Case) Unbroken(name string) bool {
+	return strings.HasPrefix(name, proof.CaseName+"-") || name == proof.FileEntries && !c.Asked().SelectedOnly
 }
 
 // Written says what a reader of a case may not expect.
@@ -115,7 +123,7 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	asked, texts := c.Asked(), c.file(proof.FileTexts)
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
-		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting}}
+		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting, Page: c.Page}}
 	w.index = asked.Index
 	w.signed = map[string]hash.Hash{proof.FileEntries: w.entries.to.hash, proof.FileContext: w.context.to.hash}
 	for _, o := range c.Settings.Options {
@@ -252,6 +260,9 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 		if err != nil {
 			return nil, err
 		}
+	}
+	if err := w.entries.Flush(); err != nil {
+		return nil, err
 	}
 	purges := map[event.Offset]bool{} // that are selected
 	need, err := w.files(ctx, r.End, func(cut compliance.Cut, e *event.Envelope) error {

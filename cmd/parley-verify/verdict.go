@@ -1,0 +1,368 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"parley/compliance/proof"
+	"parley/internal/written/plain"
+)
+
+// why returns the reason in quotation marks, if there is one.
+func why(reason string) string {
+	if reason == "" {
+		return ""
+	}
+	return fmt.Sprintf(": %q", reason)
+}
+
+// gaps says, in one line each, why the answer to "is everything that was said in the archive?" is not a plain yes.
+func gaps(r *proof.Report) (out []string) {
+	said := &r.Said
+	if r.Selection != nil {
+		out = append(out, "it has only the selected events, so it proves what it has, and not that this is all")
+	}
+	if !said.Compared {
+		out = append(out, "the contents of the files were not compared with the log: this proof has the first format, without texts")
+	}
+	if said.Unread > 0 {
+		by := ""
+		if said.Unsigned {
+			by = "according to proof.json, which nobody has signed, "
+		}
+		out = append(out, fmt.Sprintf("the contents of %d deliveries were not compared with the log: %s%s", said.Unread, by, said.UnreadWhy))
+	}
+	if said.Lost > 0 {
+		out = append(out, fmt.Sprintf("the texts of %d messages were erased from the log after the delivery, so nothing is left to compare those in the files with", said.Lost))
+	}
+	if said.LostOthers > 0 {
+		out = append(out, fmt.Sprintf("the texts of %d events that are no messages, such as topics and searches, were erased from the log after the delivery, so nothing is left to compare those in the files with", said.LostOthers))
+	}
+	if said.Omitted > 0 {
+		out = append(out, fmt.Sprintf("%d imported messages are missing, which earlier versions did not archive", said.Omitted))
+	}
+	if n := said.Shared.Filtered; n > 0 {
+		out = append(out, fmt.Sprintf("the archive lacks the contents of %d files that messages link to: the feed has files=true, but its kinds leave out file_uploaded", n))
+	}
+	if n := said.Shared.Unselected; n > 0 {
+		out = append(out, fmt.Sprintf("it lacks the contents of %d files that its messages link to: before format 0.3 a case has only those whose uploads it selects", n))
+	}
+	if n := len(r.Refused); n > 0 {
+		out = append(out, fmt.Sprintf("the archive lacks %d mails, which its server refused for good", n))
+	}
+	return out
+}
+
+// statement is what is proven, in clauses.
+type statement struct {
+	word    string   // "proven" or "proven in part"
+	what    string   // the feed or the case
+	options string   // of a case
+	when    string   // its events
+	filters []string // what was to be archived, from which event on
+	proven  string
+	but     []string // why it is proven only in part
+	notes   []string
+}
+
+// verdict is the statement on one line, as programs read it.
+func verdict(r *proof.Report) string {
+	s := state(r)
+	line := s.word + ": " + s.what + s.options + ", " + s.when
+	for _, f := range s.filters {
+		if strings.HasPrefix(f, "only ") {
+			line += ", " + f
+		} else {
+			line += "; " + f
+		}
+	}
+	line += ": " + s.proven
+	if len(s.but) > 0 {
+		line += ", but " + strings.Join(s.but, ", and ")
+	}
+	return strings.Join(append([]string{line}, s.notes...), "; ")
+}
+
+var (
+	fraction = regexp.MustCompile(`(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)\.\d{9}Z`)
+	guid     = regexp.MustCompile(`" \([0-9a-f-]{36}\)`)
+)
+
+// inLines is the statement for people: a short line for each clause, without GUIDs and fractions of seconds.
+func inLines(r *proof.Report) string {
+	const width = 100
+	s := state(r)
+	clauses := slices.Concat([]string{s.when}, s.filters, strings.SplitAfterN(s.proven, "nothing added, ", 2))
+	if paged(r) {
+		clauses = append(clauses, "the page says what the events say")
+	}
+	for _, gap := range s.but {
+		clauses = append(clauses, "but "+gap)
+	}
+	out := plain.Line(s.word + ": " + s.what + s.options)
+	for _, c := range append(clauses, s.notes...) {
+		line := " "
+		for word := range strings.FieldsSeq(plain.Line(guid.ReplaceAllString(fraction.ReplaceAllString(strings.TrimSuffix(c, ", "), "$1 $2 UTC"), `"`))) {
+			if len(line)+len(word) >= width && len(line) > 3 {
+				out, line = out+"\n"+line, "   "
+			}
+			line += " " + word
+		}
+		out += "\n" + line
+	}
+	return out
+}
+
+// paged reports whether a case has a page.
+func paged(r *proof.Report) bool { return r.Case != nil && r.Case.Page != "" }
+
+// state says what is proven, and what the feed was to archive.
+func state(r *proof.Report) statement {
+	s := statement{word: "proven", what: "feed " + r.Feed, but: gaps(r)}
+	if len(s.but) > 0 {
+		s.word += " in part"
+	}
+	if r.Case != nil {
+		s.what = "case as " + r.Said.Adapter
+		for i, name := range slices.Sorted(maps.Keys(r.Case.Options)) {
+			s.options += fmt.Sprintf("%s %s=%q", []string{" with", " and"}[min(i, 1)], name, r.Case.Options[name])
+		}
+	}
+	switch x := r.Selection; {
+	case x == nil:
+		s.when = fmt.Sprintf("events %d to %d, %s to %s", r.First, r.Last, r.From, r.To)
+	case x.Events == 0:
+		s.when = "no events"
+	default:
+		s.when = fmt.Sprintf("%d events, %s to %s", x.Events, r.From, r.To)
+	}
+	missing := "nothing missing"
+	for i, x := range r.Said.Selected {
+		only := "everything"
+		if x.Only != "" {
+			only, missing = "only "+x.Only, "nothing missing that this filter selects"
+		}
+		if i > 0 {
+			s.filters = append(s.filters, fmt.Sprintf("from event %d on %s", x.From, only))
+		} else if x.Only != "" {
+			s.filters = append(s.filters, only)
+		}
+	}
+	texts := "every text as it was posted"
+	var lacks notes
+	if x := r.Said.Lacks; len(x) > 0 {
+		texts, lacks = "the texts of messages as they were posted", notes{fmt.Sprintf("the files lack what their format, or its earlier form, cannot have: %s", x)}
+	}
+	if n := r.Said.Erased; n > 0 {
+		texts += fmt.Sprintf(" except for %d messages whose texts were erased before and are not in the files", n)
+	}
+	s.proven = "nothing added, " + texts + ", order exact"
+	switch {
+	case r.Selection != nil:
+		s.notes = slices.Concat(notes{vouched(r.Selection)}, lacks, others(r), unshared(r))
+	case len(s.but) > 0:
+		s.proven, s.notes = "every file is there and as it was delivered", slices.Concat(lacks, unshared(r), around(r))
+	default:
+		s.proven, s.notes = missing+", "+s.proven, slices.Concat(lacks, others(r), unshared(r), around(r))
+	}
+	return s
+}
+
+// notes collects clauses.
+type notes []string
+
+// count adds a clause with a number, unless that is 0.
+func (l *notes) count(n int, format string, more ...any) {
+	if n > 0 {
+		*l = append(*l, fmt.Sprintf(format, append([]any{n}, more...)...))
+	}
+}
+
+// others says what a reader may not expect of the selected events.
+func others(r *proof.Report) (out notes) {
+	said := &r.Said
+	out.count(said.Others, "%d messages are by others, and these people have imported them")
+	if x := said.Unshown; len(x) > 0 {
+		out = append(out, fmt.Sprintf("not in this format: %s. csv and jsonl have them", x))
+	}
+	out.count(said.Earlier, "%d messages replace or withdraw others that were posted before this time, so these are not in the case")
+	out.count(said.LeftOut.Moved, "%d messages in these rooms are left out, because the rooms were in another category then")
+	for _, by := range slices.Sorted(maps.Keys(said.Imported)) {
+		out.count(said.Imported[by], "%d messages were imported by %s, and the log does not show who wrote them", by)
+	}
+	out.count(said.ErasedOthers, "the texts of %d other events, such as topics and searches, were erased before and are not in the files")
+	out.count(said.Withheld, "%d searches were also in other rooms, so their words are withheld, and marked as erased in the files")
+	out.count(said.Unheld, "only the pool's signature says that no legal hold kept %d of the erased messages")
+	return out
+}
+
+// vouched says what rests only on the signature of a case that has nothing but the selected events.
+func vouched(x *proof.Selection) string {
+	const names = "only the pool's signature of the case vouches for names, and for which texts and files were removed"
+	if x.Vouched == 0 {
+		return names
+	}
+	return names + fmt.Sprintf(", and that %d of the events are in the log: their paths in the signed tree would give events from before format 0.3 away", x.Vouched)
+}
+
+// revealed says what the directory tells of events that are not in its files.
+func revealed(r *proof.Report) string {
+	if r.Selection != nil {
+		return "none. Offsets and ids of messages show how many there were"
+	}
+	out := "who did what, when and in which room"
+	if r.Said.Described {
+		out += "; the topics of the rooms that the files describe"
+	}
+	if r.Unsalted > 0 {
+		out += fmt.Sprintf(". %d events in this directory are from before format 0.3: they have names, topics and reasons as plain text, and hashes that confirm a guess of a message, also of an erased one", r.Unsalted)
+	}
+	return out
+}
+
+// around says what somebody may miss from outside of the range: in a case, later imports and corrections of its messages; in the proof
+// of a feed, earlier events that it may lack without a sign of it. The pool signs that a case has them all.
+func around(r *proof.Report) (out notes) {
+	c := r.Case
+	if c == nil {
+		if r.Said.Compared && r.First != 1 {
+			out = append(out, fmt.Sprintf("not proven: that the file context has all names, categories, sessions and settings of the feed from before event %d", r.First))
+		}
+		return out
+	}
+	if c.ByPosting {
+		period := "it has imported messages by the time of their posting"
+		if c.Since != 0 {
+			period += ", from " + c.Since.String()
+		}
+		if c.Until != 0 {
+			period += ", until " + c.Until.String()
+		}
+		if out = append(out, period); int64(r.Last) < r.Checkpoint.Size {
+			out = append(out, fmt.Sprintf("only the pool's signature says that none of them was imported after event %d", r.Last))
+		}
+	} else if l := c.Later; l != nil {
+		out.count(l.Messages, "%d messages that were posted in this time were imported later, from %s to %s, so they are not in the case", l.First, l.Last)
+	}
+	if l := c.Newer; l != nil {
+		out.count(l.Messages, "%d messages were corrected or withdrawn by their authors after this time, from %s to %s, and the case does not have that", l.First, l.Last)
+	}
+	return out
+}
+
+// unshared says which contents of shared files a case lacks.
+func unshared(r *proof.Report) (out notes) {
+	if x := r.Said.Shared; r.Case != nil {
+		out.count(x.Without, "without the contents of %d shared files, which need the option files=true")
+		out.count(x.Removed, "without the contents of %d shared files, which were removed before the export")
+		out.count(x.Foreign, "without the contents of %d shared files that messages link to, and that were not uploaded in their rooms")
+	}
+	return out
+}
+
+// summary prints what follows the verdict, for the auditor's records.
+func summary(w io.Writer, r *proof.Report, continues bool) {
+	if paged(r) { // the page has the rest
+		fmt.Fprintf(w, "rooms: %d with %d messages\n", len(r.Rooms), r.Said.Messages)
+		fmt.Fprintf(w, "files that users shared: %d with %d bytes, as uploaded\n", r.Said.Shared.Files, r.Said.Shared.Bytes)
+		fmt.Fprintf(w, "told of other events: %s\n", revealed(r))
+	} else {
+		details(w, r)
+	}
+	if r.Ignored > 0 {
+		fmt.Fprintf(w, "not checked: %d files or folders of macOS or Windows, such as .DS_Store and Thumbs.db\n", r.Ignored)
+	}
+	fmt.Fprintf(w, "checkpoint: %s, %d events, root %s\n", r.Checkpoint.Origin, r.Checkpoint.Size, r.Checkpoint.Root)
+	for _, x := range r.Rotations {
+		by := ""
+		if x.By != "" {
+			by = fmt.Sprintf(", by %s at %s", x.By, x.At)
+		}
+		fmt.Fprintf(w, "key replaced: %s by %s%s (event %d)%s\n", x.Old, x.New, by, x.Offset, why(x.Reason))
+		if x.RevokedFrom > 0 {
+			fmt.Fprintf(w, "key revoked: %s from event %d on. A thief of that key can also replace it: get the current key from the pool, and check with it\n", x.Old, x.RevokedFrom)
+		}
+	}
+	if r.Followed {
+		fmt.Fprintf(w, "signed with %s, a later key of the pool than the one that was given\n", r.Rotations[len(r.Rotations)-1].New)
+	}
+	if continues {
+		fmt.Fprintln(w, "the checkpoint continues the earlier one")
+	}
+}
+
+// details prints what the files have.
+func details(w io.Writer, r *proof.Report) {
+	posts := 0
+	for _, m := range r.Rooms {
+		posts += m.Posts
+	}
+	delivered := ", as delivered"
+	if r.Case != nil {
+		delivered = ""
+	}
+	fmt.Fprintf(w, "files: %d with %d bytes%s\n", r.Files, r.Bytes, delivered)
+	said := &r.Said
+	if said.Compared {
+		fmt.Fprintf(w, "people: %d\n", said.People)
+		if x := said.LeftOut; x.Events > 0 {
+			fmt.Fprintf(w, "left out by the filter: %d events, among them %d messages in %d rooms\n", x.Events, x.Messages, x.Rooms)
+		}
+	} else {
+		fmt.Fprintln(w, "not compared: the contents of the files. This proof has the first format, without texts. It shows that the files are those that were delivered, "+
+			"but not that they have every message, nor whether the feed had a filter")
+	}
+	if x := said.Shared; x.Files > 0 {
+		fmt.Fprintf(w, "files that users shared: %d with %d bytes, as uploaded\n", x.Files, x.Bytes)
+	}
+	if n := said.Shared.Without; n > 0 {
+		fmt.Fprintf(w, "files that users shared: %d, without their contents, which need the option files=true\n", n)
+	}
+	if n := said.Shared.Removed; n > 0 {
+		fmt.Fprintf(w, "files that users shared and that were removed before the delivery: %d\n", n)
+	}
+	for _, x := range r.Refused {
+		fmt.Fprintf(w, "refused by the mail server: %s: %s (event %d)\n", plain.Line(x.Name), plain.Line(x.Reason), x.Receipt)
+	}
+	fmt.Fprintf(w, "rooms: %d with %d messages\n", len(r.Rooms), posts)
+	for _, m := range r.Rooms {
+		name := ""
+		if m.Name != "" {
+			name = fmt.Sprintf(" %q", m.Name)
+		}
+		fmt.Fprintf(w, "  %s%s: %d events, %d messages\n", m.ID, name, m.Events, m.Posts)
+	}
+	if said.Erased > 0 {
+		fmt.Fprintf(w, "erased before the files were written: the texts of %d messages. The files do not have them\n", said.Erased)
+	}
+	if said.Lost > 0 {
+		fmt.Fprintf(w, "erased after the delivery: the texts of %d messages. The files have them as they were delivered, but whether they are as posted cannot be shown\n", said.Lost)
+	}
+	if r.Case != nil || said.LeftOut.Events > 0 {
+		fmt.Fprintf(w, "told of other events: %s\n", revealed(r))
+	}
+	if len(r.Removals) == 0 && said.Erased+said.ErasedOthers+said.LostOthers == 0 {
+		fmt.Fprintln(w, "texts erased: these events record none")
+	}
+	for _, x := range r.Removals {
+		what := fmt.Sprintf("all up to %s", x.Until)
+		if len(x.Messages) > 0 {
+			var ids []string
+			for _, m := range x.Messages {
+				ids = append(ids, fmt.Sprintf("%d (event %d)", m.MessageID, m.Offset))
+			}
+			what = strings.Join(ids, ", ")
+		}
+		if p := x.Purged; p != nil {
+			what = p.Text()
+		}
+		if x.Sealed {
+			what += " but those that legal holds may keep"
+		}
+		fmt.Fprintf(w, "texts erased: room %s, messages %s, by %s at %s (event %d)\n", x.Room, what, x.By, x.At, x.Offset)
+	}
+}

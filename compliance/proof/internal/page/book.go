@@ -1,0 +1,262 @@
+// Package page draws the page of a case, for people who have only a browser: index.html, and the conversations in the directory pages.
+//
+// A verifier compares the page of a case byte for byte with what this package draws from the proven events. So for the same events
+// its output must never change: another look, word or limit is another Format, drawn beside this one. For the same reason it uses
+// neither html/template nor other code that is free to improve.
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/compliance/proof/contents"
+	"parley/log/event"
+)
+
+// Format names the form of the page.
+const Format = "parley-page/1"
+
+// Weights are about the bytes that an entry has on a page.
+const (
+	entryWeight   = 300
+	pictureWeight = 8000
+	pageWeight    = 400_000    // a page ends when it has this much
+	heldWeight    = 20_000_000 // of the unfinished pages of all rooms; beyond it the fuller ones end early
+)
+
+// Book is the page of a case while it is drawn. It needs the selected events twice: first Learn for each, then Share for each file
+// whose content the case has, Begin, Add for each event, and End. It keeps the entries of unfinished pages, and some words about each
+// room, person, file and correction.
+type Book struct {
+	rooms    map[event.RoomID]*room
+	order    []*room // by name; what happened in no room is last
+	people   map[event.Principal]*author
+	messages int
+	erased   int
+	imported int
+	names    map[event.FileID]string // that the first link to a file gives it
+	files    map[event.FileID]*file
+	shared   []*file
+	taken    namesakes
+	held     int
+
+	nameOf func(event.RoomID) string
+	put    func(name string, b []byte) error
+}
+
+// room is a conversation.
+type room struct {
+	id       event.RoomID
+	name     string
+	number   int
+	left     int // entries to come
+	messages int
+	newer    map[uint64]version // by the id of the message that it replaces
+	places   map[uint64]int     // pages of the messages that others refer to; 0: not met
+	pages    []span
+	entries  []entry // of the unfinished page
+	weight   int
+}
+
+// version is a correction or a withdrawal.
+type version struct {
+	id        uint64
+	withdrawn bool
+}
+
+// span has the times of the first and the last entry of a page.
+type span struct{ from, to event.Time }
+
+type author struct {
+	name     string
+	messages int
+}
+
+type entry struct {
+	contents.Entry
+	offset  event.Offset
+	message *event.ChatMessage // nil: it is none
+	files   []event.FileID     // that the message links to, or the one that is uploaded or downloaded
+	source  string             // of an imported message
+	removal *event.Head        // that erased its text, if that is known
+}
+
+// New returns a book without events.
+func New() *Book {
+	return &Book{rooms: map[event.RoomID]*room{}, people: map[event.Principal]*author{}, names: map[event.FileID]string{}, files: map[event.FileID]*file{}, taken: namesakes{}}
+}
+
+// shown reports whether the page has an entry. What nodes do outside of rooms is only in the records.
+func shown(x *contents.Entry) bool {
+	return x.Room != "" || x.By != "" && !strings.HasPrefix(string(x.By), "node:")
+}
+
+// answered returns the id of the message that a note says is answered, or 0.
+func answered(n contents.Note) uint64 {
+	if text, ok := strings.CutPrefix(n.Text, "reply_to="); ok && n.Name == "Trait" {
+		id, _ := strconv.ParseUint(text, 10, 64)
+		return id
+	}
+	return 0
+}
+
+// Learn notes what earlier pages must know of a selected event with its entries.
+func (b *Book) Learn(e *event.Head, entries []contents.Entry) {
+	for _, x := range entries {
+		if !shown(&x) {
+			continue
+		}
+		r := b.rooms[x.Room]
+		if r == nil {
+			r = &room{id: x.Room, newer: map[uint64]version{}, places: map[uint64]int{}}
+			b.rooms[x.Room] = r
+		}
+		if r.left++; x.About != 0 {
+			r.places[x.About] = 0
+		}
+		if m, ok := event.MessageOf(&e.Envelope); ok && x.What == "chat" {
+			b.learnMessage(r, &x, &m, contents.Linked(&e.Envelope))
+		}
+	}
+}
+
+func (b *Book) learnMessage(r *room, x *contents.Entry, m *event.ChatMessage, files []event.FileID) {
+	if b.people[x.By] == nil {
+		b.people[x.By] = new(author)
+	}
+	b.people[x.By].name = x.Name
+	b.people[x.By].messages++
+	r.messages++
+	b.messages++
+	if x.Erased && !m.Replaces.Withdrawn {
+		b.erased++
+	}
+	if m.Importer != "" {
+		b.imported++
+	}
+	if old := m.Replaces; old.Any() {
+		r.newer[old.MessageID], r.places[old.MessageID], r.places[m.ID] = version{m.ID, old.Withdrawn}, 0, 0
+	}
+	for _, n := range x.Notes {
+		if id := answered(n); id != 0 {
+			r.places[id] = 0
+		}
+	}
+	for _, l := range m.Links {
+		if l.Kind == event.LinkFile {
+			b.names[files[0]], files = cmp.Or(b.names[files[0]], l.Name), files[1:]
+		}
+	}
+}
+
+// Begin ends the learning. nameOf returns the last name of a room, or "". put gets each page when it is complete.
+func (b *Book) Begin(nameOf func(event.RoomID) string, put func(name string, b []byte) error) {
+	b.nameOf, b.put = nameOf, put
+	for id, r := range b.rooms {
+		r.name = b.roomName(id)
+	}
+	b.order = slices.SortedFunc(maps.Values(b.rooms), func(x, y *room) int {
+		if x.id == "" || y.id == "" {
+			return cmp.Compare(y.id, x.id)
+		}
+		return cmp.Or(cmp.Compare(fold(x.name), fold(y.name)), cmp.Compare(x.id, y.id))
+	})
+	for i, r := range b.order {
+		r.number = i + 1
+	}
+}
+
+func (b *Book) roomName(id event.RoomID) string {
+	if id == "" {
+		return "Outside of rooms"
+	}
+	return cmp.Or(b.nameOf(id), string(id))
+}
+
+// Add draws a selected event with its entries. removal is the event that erased its text, or nil.
+func (b *Book) Add(e *event.Head, entries []contents.Entry, removal *event.Head) error {
+	for _, one := range entries {
+		r := b.rooms[one.Room]
+		if !shown(&one) || r == nil {
+			continue
+		}
+		x := entry{Entry: one, offset: e.Offset, removal: removal}
+		switch v := e.Event.(type) {
+		case *event.FileUploaded:
+			x.files = []event.FileID{v.File}
+		case *event.FileDownloaded:
+			x.files = []event.FileID{v.File}
+		case *event.MessageImported:
+			x.source = v.Source
+		}
+		if m, ok := event.MessageOf(&e.Envelope); ok && x.What == "chat" {
+			m.RTF = "" // its words are a note
+			x.message, x.files = &m, contents.Linked(&e.Envelope)
+			if _, referred := r.places[m.ID]; referred {
+				r.places[m.ID] = len(r.pages) + 1
+			}
+		}
+		weight := b.weigh(&x)
+		r.entries, r.left, r.weight, b.held = append(r.entries, x), r.left-1, r.weight+weight, b.held+weight
+		if r.left == 0 || r.weight >= pageWeight {
+			if err := b.finish(r); err != nil {
+				return err
+			}
+		}
+	}
+	if b.held > heldWeight {
+		return b.relieve()
+	}
+	return nil
+}
+
+func (b *Book) weigh(x *entry) int {
+	n := entryWeight + len(x.Text)
+	for _, note := range x.Notes {
+		n += len(note.Name) + len(note.Text)
+	}
+	if m := x.message; m != nil {
+		n += len(m.Title)
+		for _, l := range m.Links {
+			n += len(l.Name) + len(l.URI)
+		}
+		for _, id := range x.files {
+			if f := b.files[id]; f != nil && f.picture() {
+				n += pictureWeight
+			}
+		}
+	}
+	return n
+}
+
+// relieve ends the pages that have at least half of the mean weight, and so at least half of all weight.
+func (b *Book) relieve() error {
+	open := slices.DeleteFunc(slices.Clone(b.order), func(r *room) bool { return r.weight == 0 })
+	least := b.held / len(open) / 2
+	for _, r := range open {
+		if r.weight >= least {
+			if err := b.finish(r); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// finish ends the present page of a room. Imported messages stand at the time of their posting in it.
+func (b *Book) finish(r *room) error {
+	slices.SortStableFunc(r.entries, func(x, y entry) int { return cmp.Compare(x.At, y.At) })
+	r.pages = append(r.pages, span{r.entries[0].At, r.entries[len(r.entries)-1].At})
+	drawn := b.conversation(r)
+	r.entries, r.weight, b.held = nil, 0, b.held-r.weight
+	return b.put(pagesDir+r.file(len(r.pages)), drawn)
+}
+
+const pagesDir = "pages/"
+
+// file returns the name of a page of the room in pagesDir.
+func (r *room) file(page int) string { return fmt.Sprintf("room-%d-%d.html", r.number, page) }

@@ -1,0 +1,241 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"parley/log/event"
+)
+
+// Facts is what the verifier has found out about a case as a whole.
+type Facts struct {
+	Key     string // name and hash of the key that signed
+	Size    int64  // of the checkpoint
+	Root    string
+	Adapter string
+
+	Rooms        []event.RoomID
+	People       []event.Principal
+	During       event.Tenures
+	Since, Until event.Time
+	ByPosting    bool
+
+	Selection bool // it has only the selected events
+	Vouched   int  // of these, only the signature of the case vouches for
+	Unsalted  int  // events from before format 0.3
+	Unshown   int  // events that the format cannot have
+	Withheld  int  // searches without their words
+	Unheld    int  // erased messages that may have been under a hold
+
+	Earlier, CorrectedLater, ImportedLater int // messages
+	FilesRemoved, FilesLacking             int
+}
+
+// A list with more than coverRows rows has pages of its own, of listRows each.
+const (
+	coverRows = 100
+	listRows  = 1000
+)
+
+// End draws index.html.
+func (b *Book) End(f *Facts) error {
+	pool := strings.TrimSuffix(f.Key[:strings.LastIndex(f.Key, "+")], "/parley")
+	s := newSheet("Case from " + pool)
+	s.line(`<header><p class="over">Export of chat records</p><h1>Case from %s</h1>`, own(pool))
+	s.line(`<p class="dim">Unpack the whole zip file before you follow a link. The pages need no network, and run no scripts.</p></header>`)
+	s.line("<main>")
+	rooms := 0
+	for _, r := range b.order {
+		rooms += min(r.messages, 1)
+	}
+	s.line(`<ul class="figures">`)
+	for _, x := range []string{count(b.messages, "message", "messages"), count(rooms, "room with messages", "rooms with messages"),
+		count(len(b.people), "author", "authors"), count(len(b.shared), "file", "files")} {
+		n, what, _ := strings.Cut(x, " ")
+		s.line("<li><b>%s</b> %s</li>", n, what)
+	}
+	s.line("</ul>")
+	b.chosen(s, f)
+	for _, l := range []list{b.roomList(), b.fileList(), b.peopleList()} {
+		if err := b.list(s, l); err != nil {
+			return err
+		}
+	}
+	b.proven(s, f)
+	check(s, f)
+	s.line("</main>")
+	s.line(`<footer><p>Signed with the key %s, when the log had %s events. Their root hash is <code>%s</code>. The folder <code>proof</code> has the proof, and the records as %s.</p></footer>`,
+		own(f.Key), number(int(f.Size)), f.Root, f.Adapter)
+	return b.put("index.html", s.end())
+}
+
+// chosen says what the case selects.
+func (b *Book) chosen(s *sheet, f *Facts) {
+	var people, rooms []html
+	for _, p := range f.People {
+		var periods []string
+		for _, t := range f.During {
+			if t.Address == p && !t.Always() {
+				periods = append(periods, period(t.From, t.To))
+			}
+		}
+		if people = append(people, own(p.Address())); len(periods) > 0 {
+			people[len(people)-1] += markup(` <span class="dim">(with this address %s)</span>`, strings.Join(periods, ", and "))
+		}
+	}
+	for _, id := range f.Rooms {
+		rooms = append(rooms, own(b.roomName(id)))
+	}
+	s.line(`<h2>What was chosen</h2><dl>`)
+	s.line("<dt>People</dt><dd>%s</dd>", cmp.Or(join(people, ", "), "Everybody"))
+	s.line("<dt>Rooms</dt><dd>%s</dd>", cmp.Or(join(rooms, ", "), "All rooms"))
+	when := cmp.Or(period(f.Since, f.Until), "all that the log had at the export")
+	s.line("<dt>Time</dt><dd>%s</dd></dl>", strings.ToUpper(when[:1])+when[1:])
+}
+
+func period(from, to event.Time) string {
+	var out []string
+	if from != 0 {
+		out = append(out, "from "+moment(from))
+	}
+	if to != 0 {
+		out = append(out, "until "+moment(to))
+	}
+	return strings.Join(out, " ")
+}
+
+// list is a table. row draws a row for a page from which up leads to the top.
+type list struct {
+	name, title string
+	head, none  html
+	rows        int
+	row         func(i int, up string) html
+}
+
+func (b *Book) roomList() list {
+	return list{"rooms", "Conversations", `<th>Room</th><th>Time</th><th class="number">Messages</th>`, "The case has nothing that happened in a room.", len(b.order), func(i int, up string) html {
+		r := b.order[i]
+		all, pages := r.pages[0], []html{}
+		for n, p := range r.pages {
+			all = span{min(all.from, p.from), max(all.to, p.to)}
+			pages = append(pages, markup(`<li><a href="%s">%s</a></li>`, up+pagesDir+r.file(n+1), p))
+		}
+		when := markup("%s", all)
+		if len(pages) > 1 {
+			when = markup("<details><summary>%s, on %s pages</summary><ol>%s</ol></details>", when, number(len(pages)), join(pages, ""))
+		}
+		messages := number(r.messages)
+		if r.id == "" {
+			messages = ""
+		}
+		return markup(`<td><a href="%s">%s</a></td><td>%s</td><td class="number">%s</td>`, up+pagesDir+r.file(1), own(r.name), when, messages)
+	}}
+}
+
+func (b *Book) fileList() list {
+	return list{"files", "Files", `<th>Name in the folder files</th><th>SHA-256</th><th class="number">Size</th>`, "", len(b.shared), func(i int, up string) html {
+		f, bytes := b.shared[i], ""
+		name, sum := f.link(up, f.name), fmt.Sprintf("%x", f.sha256)
+		if !f.harmless() {
+			name += `<p class="fields">No link, because a file of this type may run a program</p>`
+		}
+		if f.size > 0 {
+			bytes = size(f.size)
+		}
+		return markup(`<td>%s</td><td class="hash"><code>%s<wbr>%s</code></td><td class="number">%s</td>`, name, sum[:len(sum)/2], sum[len(sum)/2:], bytes)
+	}}
+}
+
+func (b *Book) peopleList() list {
+	all := slices.Sorted(maps.Keys(b.people))
+	return list{"authors", "Authors", `<th>Name</th><th>Address</th><th class="number">Messages</th>`, "", len(all), func(i int, _ string) html {
+		return markup(`<td>%s</td><td>%s</td><td class="number">%s</td>`, own(b.people[all[i]].name), own(all[i].Address()), number(b.people[all[i]].messages))
+	}}
+}
+
+// list draws a list on the cover, or on pages to which the cover leads.
+func (b *Book) list(cover *sheet, l list) error {
+	table := func(s *sheet, from, to int, up string) {
+		s.line(`<table aria-label="%s"><thead><tr>%s</tr></thead><tbody>`, l.title, l.head)
+		for i := from; i < to; i++ {
+			s.line("<tr>%s</tr>", l.row(i, up))
+		}
+		s.line("</tbody></table>")
+	}
+	switch {
+	case l.rows == 0 && l.none == "":
+	case l.rows == 0:
+		cover.line("<h2>%s</h2><p>%s</p>", l.title, l.none)
+	case l.rows <= coverRows:
+		cover.line("<h2>%s</h2>", l.title)
+		table(cover, 0, l.rows, "")
+	default:
+		cover.line("<h2>%s</h2><ul>", l.title)
+		for from := 0; from < l.rows; from += listRows {
+			to, name := min(from+listRows, l.rows), fmt.Sprintf("%s%s-%d.html", pagesDir, l.name, from/listRows+1)
+			title := fmt.Sprintf("%s %s to %s", l.title, number(from+1), number(to))
+			cover.line(`<li><a href="%s">%s</a></li>`, name, title)
+			s := newSheet(title)
+			s.line(`<header><nav aria-label="Case"><a href="../index.html">Overview of the case</a></nav><h1>%s</h1></header><main>`, title)
+			table(s, from, to, "../")
+			s.line("</main>")
+			if err := b.put(name, s.end()); err != nil {
+				return err
+			}
+		}
+		cover.line("</ul>")
+	}
+	return nil
+}
+
+// proven says what a check proves, and what it does not.
+func (b *Book) proven(s *sheet, f *Facts) {
+	item := func(applies bool, text html) {
+		if applies {
+			s.line("<li>%s</li>", text)
+		}
+	}
+	counted := func(n int, text html) { item(n > 0, markup(text, number(n))) }
+	s.line(`<div class="columns"><section class="yes"><h2>What a check proves</h2><ul>`)
+	item(!f.Selection, "<b>Nothing is missing.</b> The case has every event of the chosen people, rooms and time that the server has recorded.")
+	item(true, "<b>Nothing was added or changed.</b> Each text, author, time and file is as the server recorded it, and each message keeps all its versions of that time.")
+	item(true, "<b>These pages say the same.</b> The check draws them again from the proven events, and compares each character.")
+	s.line(`</ul></section><section class="no"><h2>What it does not prove</h2><ul>`)
+	item(f.Selection, "<b>That this is all.</b> This case tells nothing of other events, so it cannot show that none is missing. Names and removals rest on the server’s signature alone.")
+	item(true, "<b>Who sat at the keyboard.</b> The server knows accounts, and its own clock.")
+	item(true, "<b>That the right things were chosen.</b> Compare the choice above with what you asked for.")
+	item(true, "<b>That the server’s owner never signed another history.</b> Only a checkpoint that you kept from before, or the signature of a witness, shows that.")
+	item(b.imported > 0, "<b>Who wrote imported messages.</b> The log shows only who imported them.")
+	s.line(`</ul></section></div><h2>Good to know</h2><ul>`)
+	item(len(f.People) > 0, "The case has what the chosen people did and wrote. What others answered is not in it.")
+	item(true, "Each correction and each withdrawal counts as a message.")
+	counted(b.erased, "Messages whose texts were removed before the export: <b>%s</b>. Their authors and times are still proven.")
+	counted(f.Unheld, "Removed messages of which only the server’s signature says that no legal hold kept them: <b>%s</b>.")
+	counted(b.imported, "Messages that were imported from another system: <b>%s</b>. Within a page they stand at the time of their posting, and the pages are in the order of the import.")
+	item(f.ByPosting, "Imported messages were chosen by the time of their posting. Only the server’s signature says that no more were imported later.")
+	counted(f.ImportedLater, "Messages of this time that were imported after it, and are not in the case: <b>%s</b>.")
+	counted(f.CorrectedLater, "Corrections and withdrawals of these messages that came after this time, and are not in the case: <b>%s</b>.")
+	counted(f.Earlier, "Corrections and withdrawals of messages from before this time: <b>%s</b>.")
+	counted(f.FilesRemoved, "Files that were removed before the export: <b>%s</b>.")
+	counted(f.FilesLacking, "Other files whose contents are not in the case: <b>%s</b>.")
+	counted(f.Withheld, "Searches whose words are withheld, because they were also in other rooms: <b>%s</b>.")
+	counted(f.Unshown, "Events that the format of the records cannot have, such as changes of settings: <b>%s</b>.")
+	counted(f.Vouched, "Events for which only the server’s signature of the case vouches: <b>%s</b>.")
+	item(true, "What the servers did by themselves outside of rooms is not on these pages.")
+	item(!f.Selection, "To show that nothing is missing, the folder <code>proof</code> also tells who did what and when in all other rooms, and who their members are.")
+	item(!f.Selection && f.Unsalted > 0, markup("It has events from before version 0.3: <b>%s</b>. These give away names and topics, and confirm a guess of a message.", number(f.Unsalted)))
+	s.line("</ul>")
+}
+
+func check(s *sheet, f *Facts) {
+	s.line(`<section id="check"><h2>How to check it</h2><p>Anybody can write a page like this one. Trust it only after this check, which needs no network.</p><ol>`)
+	s.line("<li><b>Get the server’s public key</b>, the file <code>pool.vkey</code>, from the organisation that runs it, and not together with this case. "+
+		"Whoever forges a case can also forge a key that fits it. That is why the key is not in here. The key that signed is called %s.</li>", markup("<code>%s</code>", f.Key))
+	s.line("<li><b>Get the program</b> <code>parley-verify</code>, version 0.3 or later, from a source that you trust. It is a part of the open chat server parley.</li>")
+	s.line("<li><b>Run it</b> with the zip file, or with the folder that you unpacked and read:<pre><code>parley-verify --key pool.vkey CASE.zip</code></pre></li>")
+	s.line("<li><b>Read its answer.</b> It must begin with the word <code>proven</code>, and says what is proven only in part. Otherwise each line names a file and what is wrong with it. Keep your own notes outside of the folder, because they count as added files.</li>")
+	s.line("</ol></section>")
+}

@@ -1,0 +1,187 @@
+package proof
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/sumdb/note"
+	"golang.org/x/text/unicode/norm"
+
+	"parley/compliance/proof/internal/page"
+	"parley/log/event"
+)
+
+// A case with a page has the directory of its proof in PageDir. Beside it are the page, and the shared files under their names.
+// Both follow from the proven events alone, so the verifier draws the page again and compares the bytes.
+const (
+	PageFormat = page.Format // the value of Case.Page that this version writes
+	PageDir    = "proof"
+)
+
+// WritePage checks the directory of a case whose Page is set, and calls out with each file that belongs beside PageDir. The shared
+// files are among them, so SharedDir does not belong into PageDir.
+func WritePage(dir fs.FS, key note.Verifier, out func(name string, content io.Reader) error) error {
+	v := newVerifier(dir)
+	v.out = out
+	if err := v.run(nil, []note.Verifier{key}); err != nil {
+		return err
+	}
+	if f := v.report.Findings; len(f) > 0 {
+		return fmt.Errorf("the case does not pass its own check: %s", f[0])
+	}
+	return nil
+}
+
+// proofIn returns the directory of the proof, and whether it is PageDir.
+func proofIn(dir fs.FS) (_ fs.FS, below bool) {
+	if _, err := fs.Stat(dir, PageDir+"/"+FileProof); err != nil {
+		return dir, false
+	}
+	sub, _ := fs.Sub(dir, PageDir) // the name is valid
+	return sub, true
+}
+
+// Litter reports whether macOS or Windows have added a file, when they showed or packed a directory. The verifier only counts such
+// files. No page leads to one, because no shared file gets such a name.
+func Litter(name string) bool {
+	base := strings.ToLower(path.Base(name))
+	return base == ".ds_store" || base == "thumbs.db" || base == "desktop.ini" || strings.HasPrefix(base, "._") || strings.Contains("/"+name, "/__MACOSX/")
+}
+
+// paging is the page of a case while it is checked or written.
+type paging struct {
+	*page.Book
+	scene  func(event.RoomID) string // the last names of rooms
+	shared []upload                  // whose contents the case must have
+}
+
+// beside checks or writes what is beside PageDir.
+func (v *verifier) beside() error {
+	if v.out != nil {
+		return v.draw(func(name string, b []byte) error { return v.out(name, bytes.NewReader(b)) }, v.copyShared)
+	}
+	there := map[string]string{} // by their composed names, because macOS decomposes them
+	if err := fs.WalkDir(v.top, ".", func(name string, d fs.DirEntry, err error) error {
+		switch composed := norm.NFC.String(name); {
+		case err != nil:
+			return err
+		case name == PageDir:
+			return fs.SkipDir
+		case d.IsDir() || Litter(name):
+		case there[composed] != "":
+			v.find(name, "is there twice, with its letters encoded in two ways")
+		default:
+			there[composed] = name
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	take := func(name string) string {
+		defer delete(there, name)
+		return cmp.Or(there[name], name)
+	}
+	if v.paging != nil {
+		if err := v.draw(func(name string, b []byte) error { return v.samePage(take(name), b) },
+			func(name string, f upload) error { return v.sameContent(v.top, take(name), f) }); err != nil {
+			return err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Values(there)) {
+		v.find(name, "the proof does not cover it")
+	}
+	return nil
+}
+
+// draw passes on the shared files under their names, and then the pages.
+func (v *verifier) draw(put func(name string, b []byte) error, share func(name string, f upload) error) error {
+	p, r := v.paging, v.report
+	for _, f := range p.shared {
+		if err := share(p.Share(f.FileUploaded), f); err != nil {
+			return err
+		}
+	}
+	p.Begin(p.scene, put)
+	again, scratch := *v, *r // the events were counted before
+	again.report, scratch.Said = &scratch, Said{}
+	c := again.comparison()
+	c.show = func(e *event.Head) error { return p.Add(e, c.files.Entries(e), c.remover(e)) }
+	if err := c.walk(); errors.Is(err, errFound) {
+		return errors.New("its files have changed while they were checked")
+	} else if err != nil {
+		return err
+	}
+	about, said, signer := r.Case, &r.Said, v.chain[len(v.chain)-1]
+	facts := page.Facts{Key: keyName(signer.Name(), signer.KeyHash()), Size: r.Checkpoint.Size, Root: r.Checkpoint.Root.String(), Adapter: said.Adapter,
+		Rooms: about.Rooms, People: about.People, During: about.During, Since: about.Since, Until: about.Until, ByPosting: about.ByPosting,
+		Selection: r.Selection != nil, Unsalted: r.Unsalted, Earlier: said.Earlier, Withheld: said.Withheld, Unheld: said.Unheld,
+		FilesRemoved: said.Shared.Removed, FilesLacking: said.Shared.Without + said.Shared.Foreign + said.Shared.Unselected}
+	for _, n := range said.Unshown {
+		facts.Unshown += n
+	}
+	if r.Selection != nil {
+		facts.Vouched = r.Selection.Vouched
+	}
+	if about.Later != nil {
+		facts.ImportedLater = about.Later.Messages
+	}
+	if about.Newer != nil {
+		facts.CorrectedLater = about.Newer.Messages
+	}
+	return p.End(&facts)
+}
+
+// remover returns the event that removed the text of a message, or nil if the proof does not show which one it was.
+func (c *comparison) remover(e *event.Head) *event.Head {
+	if !e.Erased {
+		return nil
+	}
+	for _, x := range c.removals.of(e, event.Offset(c.proof.Size)+1) {
+		if !c.opened.sealed(x) {
+			return x
+		}
+	}
+	return nil
+}
+
+// copyShared checks a shared file, and writes it under its name.
+func (v *verifier) copyShared(name string, f upload) error {
+	stored := SharedDir + "/" + f.File.Name(f.Extension)
+	if err := v.sameContent(v.dir, stored, f); err != nil {
+		return err
+	}
+	in, err := v.dir.Open(stored)
+	if err != nil {
+		return err
+	}
+	return errors.Join(v.out(name, in), in.Close())
+}
+
+// samePage compares a page with what it must be.
+func (v *verifier) samePage(name string, want []byte) error {
+	const quoted = 60 // bytes in a finding
+	f, err := v.top.Open(name)
+	if err != nil {
+		return v.missing(name, err)
+	}
+	got, err := io.ReadAll(io.LimitReader(f, int64(len(want)+quoted)))
+	if err := errors.Join(err, f.Close()); err != nil || bytes.Equal(got, want) {
+		return err
+	}
+	n := 0
+	for n < len(got) && n < len(want) && got[n] == want[n] {
+		n++
+	}
+	from := n - min(n, quoted/3)
+	quote := func(b []byte) string { return strings.ToValidUTF8(string(b[from:min(len(b), from+quoted)]), "") }
+	v.find(name, "is not the page that the proven events give: line %d has %q in place of %q", 1+bytes.Count(want[:n], []byte("\n")), quote(got), quote(want))
+	return nil
+}
