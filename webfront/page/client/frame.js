@@ -2,7 +2,7 @@
 
 import { el, fill } from "./dom.js";
 import { icon } from "./icons.js";
-import { iconButton, initials, menu } from "./parts.js";
+import { iconButton, initials, menuButton } from "./parts.js";
 import { otherPools } from "./pools.js";
 import { say } from "./words.js";
 
@@ -40,15 +40,15 @@ export class Frame {
     this.conversation = conversation;
     this.organisation = offer.organisation || offer.domain;
     const { me } = state;
+    /** @returns {import("./parts.js").Item[]} */
     const items = () => [...this.account.flatMap((part) => part()), "-", { name: say("Sign out"), icon: "leave", run: signOut }];
     const account = el(
-      "button",
-      { type: "button", class: "entry account", "aria-label": say("Account"), "aria-haspopup": "menu" },
+      "div",
+      { class: "entry account" },
       initials(me),
       el("span", { class: "grow" }, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", { class: "cut" }, me.address)),
-      icon("up"),
+      menuButton("up", say("Account"), items),
     );
-    account.addEventListener("click", () => menu(account, /** @type {import("./parts.js").Item[]} */ (items())));
     const side = el(
       "nav",
       { class: "side", "aria-label": say("Rooms") },

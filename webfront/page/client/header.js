@@ -84,7 +84,8 @@ export class Header {
     if (!room) {
       return [];
     }
-    const tabs = panel.of(room).map((key) => ({ name: panel.tabs[key].name, icon: panel.tabs[key].icon, run: () => panel.toggle(key) }));
+    const keys = panel.of(room).filter((key) => !this.#tabs.get(key)?.offsetWidth); // a phone has no space for their buttons
+    const tabs = keys.map((key) => ({ name: panel.tabs[key].name, icon: panel.tabs[key].icon, run: () => panel.toggle(key) }));
     return /** @type {Item[]} */ ([...tabs, "-", ...this.items.flatMap((part) => part(room))]);
   }
 

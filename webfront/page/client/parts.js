@@ -34,7 +34,7 @@ export function letters(name) {
  */
 export function initials({ address, name }, size = "") {
   const hash = [...address].reduce((h, c) => Math.imul(h ^ c.charCodeAt(0), 16777619), 2166136261);
-  return el("span", { class: "initials " + size, "aria-hidden": true, "data-letters": letters(name || address), "data-colour": hash >>> 29 });
+  return el("span", { class: "initials " + size, "aria-hidden": true, "data-letters": letters(name || address), "data-colour": (hash >>> 12) % 8 });
 }
 
 /**
