@@ -3,6 +3,7 @@ package sipfront
 import (
 	"sync"
 
+	"parley/internal/doors/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
@@ -25,11 +26,12 @@ type act struct {
 	before, after *chat.State
 	env           uint64 // id of its envelope
 	site          blocks.Site
+	quoted        func() *gate.Quoted // the message that it refers to; nil: there is none
 	forms         [2]form
-	line          line
+	lines         [2]line
 }
 
-// form is an INFO for other clients (0) or for pidgin-sipe (1).
+// form is an INFO for other clients (0) or for pidgin-sipe (1). For an act with a quote, 1 is for those who have heard that message.
 type form struct {
 	once sync.Once
 	p    *flow.Payload
@@ -45,11 +47,18 @@ type line struct {
 const contentType = "text/plain; charset=UTF-8"
 
 // newRun prepares the notices for a run of events.
-func newRun(node event.NodeID, site blocks.Site, batch []event.Envelope, before, after *chat.State) *run {
+func newRun(node event.NodeID, site blocks.Site, look lookUp, batch []event.Envelope, before, after *chat.State) *run {
 	return &run{last: batch[len(batch)-1].Offset, after: after, acts: sync.OnceValue(func() (acts []*act) {
 		for _, n := range notices.Of(node, batch, before, after) {
+			if untold(&n, after) {
+				continue
+			}
+			var quoted func() *gate.Quoted
+			if room, id := n.Room, refersTo(&n); id != 0 {
+				quoted = sync.OnceValue(func() *gate.Quoted { return new(look(room, id)) })
+			}
 			for n, more := fitting(n); ; n, more = fitting(*more) {
-				acts = append(acts, &act{Notice: n, before: before, after: after, site: site, env: envAt(batch[0].Offset, uint64(len(acts))+1)})
+				acts = append(acts, &act{Notice: n, before: before, after: after, site: site, quoted: quoted, env: envAt(batch[0].Offset, uint64(len(acts))+1)})
 				if more == nil {
 					break
 				}
@@ -91,9 +100,11 @@ func (a *act) posted() *notices.Posted {
 }
 
 // payload returns the INFO for a dialog.
-func (a *act) payload(sipe bool) *flow.Payload {
+func (a *act) payload(d *dialog) *flow.Payload {
 	v := 0
-	if sipe {
+	if a.heardBy(d) {
+		v = 1
+	} else if d.sipe {
 		switch a.News.(type) {
 		case *notices.Joined, *notices.Expelled: // the others are the same for all
 			v = 1
@@ -101,8 +112,8 @@ func (a *act) payload(sipe bool) *flow.Payload {
 	}
 	f := &a.forms[v]
 	f.once.Do(func() {
-		if a.posted() != nil {
-			f.p = a.post(nil)
+		if p := a.message(v == 1); p != nil {
+			f.p = a.post(p, nil)
 			return
 		}
 		id, data := a.notice(v == 1)
@@ -112,11 +123,9 @@ func (a *act) payload(sipe bool) *flow.Payload {
 }
 
 // post returns the INFO with a message. The dialog that sent the message gets it with a reference to its command.
-func (a *act) post(origin *xccos.Ref) *flow.Payload {
-	n := a.posted()
-	p := a.site.Post(a.after, n.Event, n.Message)
+func (a *act) post(p *xccos.Post, origin *xccos.Ref) *flow.Payload {
 	p.Origin = origin
-	return flow.NewPayload(contentType, xccos.AppendPost(make([]byte, 0, 600+len(n.Message.Text)+len(n.Message.RTF)), a.env, p))
+	return flow.NewPayload(contentType, xccos.AppendPost(make([]byte, 0, 600+len(p.Text)+len(p.RTF)), a.env, p))
 }
 
 // notice returns the name and the content of a notice that is no message.
@@ -157,11 +166,15 @@ func (a *act) expelled(n *notices.Expelled, sipe bool) (id string, data *xccos.D
 }
 
 // text returns the line for ordinary SIP clients; they get messages, and are told when they were removed from a room.
-func (a *act) text() (string, bool) {
-	switch n := a.News.(type) {
-	case *notices.Posted:
-		a.line.once.Do(func() { a.line.text = blocks.Line(a.site.Post(a.after, n.Event, n.Message)) })
-		return a.line.text, true
+func (a *act) text(d *dialog) (string, bool) {
+	switch a.News.(type) {
+	case *notices.Posted, *notices.Reacted, *notices.Pinned:
+		l, heard := &a.lines[0], a.heardBy(d)
+		if heard {
+			l = &a.lines[1]
+		}
+		l.once.Do(func() { l.text = blocks.Line(a.message(heard)) })
+		return l.text, true
 	case *notices.Expelled:
 		return "You are no longer in this room.", true
 	}

@@ -16,7 +16,7 @@ func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 	if len(batch) == 0 {
 		return
 	}
-	r := newRun(f.cfg.Node, blocks.SiteOf(f.cfg.RoomPages), batch, before, after)
+	r := newRun(f.cfg.Node, blocks.SiteOf(f.cfg.RoomPages), f.quoting(), batch, before, after)
 	lost := false
 	for i := range batch {
 		e := &batch[i]

@@ -330,7 +330,7 @@ func (p *pool) commit(at event.Time, drafts []event.Draft) []event.Envelope {
 		switch ev := e.Event.(type) {
 		case *event.Posted:
 			if !ev.Unlogged {
-				p.messages[e.Room] = append(p.messages[e.Room], history.Message{ID: ev.MessageID, Offset: e.Offset, At: e.At, By: e.By, Text: ev.Text, RTF: ev.RTF, Alert: ev.Alert, Story: ev.Story, Title: ev.Title})
+				p.messages[e.Room] = append(p.messages[e.Room], history.Message{ID: ev.MessageID, Offset: e.Offset, At: e.At, By: e.By, Text: ev.Text, RTF: ev.RTF, Alert: ev.Alert, Story: ev.Story, Title: ev.Title, Traits: ev.Traits})
 			}
 		case *event.MessageImported:
 			p.messages[e.Room] = append(p.messages[e.Room], history.Message{ID: ev.MessageID, Offset: e.Offset, At: ev.PostedAt, By: ev.Author, Text: ev.Text})

@@ -221,8 +221,8 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 	}
 	tell := func(d *dialog) {
 		if !d.plain {
-			post(d, a.payload(d.sipe))
-		} else if text, ok := a.text(); ok {
+			post(d, a.payload(d))
+		} else if text, ok := a.text(d); ok {
 			s.say(d, text, post)
 		} else {
 			return
@@ -252,7 +252,7 @@ func (s *shard) carryOut(a *act, after *chat.State) (delivered int) {
 				if ref := d.sent.take(after.CommandOf(news.Event)); ref != nil && d.plain {
 					continue // it shows what it sent by itself
 				} else if ref != nil {
-					s.post(d, a.post(ref))
+					s.post(d, a.post(a.message(false), ref))
 					delivered++
 					continue
 				}

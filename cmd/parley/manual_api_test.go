@@ -184,6 +184,11 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/rooms/{room}/posts", purpose: "Post; a request with the same key posts once", body: `{"key":"k1","text":"Hello"}`},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}", purpose: "Correct a message", body: `{"key":"k2","text":"Hello, all"}`},
 	{route: "GET /chat/v1/rooms/{room}/history", purpose: "Messages: the newest, or those `before` or `after` one", query: "?before=3&limit=50"},
+	{route: "GET /chat/v1/rooms/{room}/posts", purpose: "Some messages, such as those that `reply_to` and `pins` name", query: "?ids=1,2"},
+	{route: "PUT /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "React"},
+	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "Take a reaction back"},
+	{route: "PUT /chat/v1/rooms/{room}/pins/{message}", purpose: "Pin a message"},
+	{route: "DELETE /chat/v1/rooms/{room}/pins/{message}", purpose: "Unpin it"},
 	{route: "GET /chat/v1/messages", purpose: "[Search](web.md#search) all rooms, or one `room`. `utc_offset` is the zone of days, in minutes", query: "?text=hello&utc_offset=60"},
 	{route: "PUT /chat/v1/rooms/{room}/read", purpose: "Mark messages as read, up to one", body: `{"id":1}`},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},
@@ -198,6 +203,12 @@ var botExamples = []example{
 	{route: "POST /bots/v1/messages", purpose: "Post a text, or JSON", body: "Build 42 is green", shown: true},
 	{route: "GET /bots/v1/messages", purpose: "Listen: a line of JSON for each message", query: "?after=0", shown: true},
 	{route: "PUT /bots/v1/messages/{message}", purpose: "Correct a message", query: "?version=1", body: "Build 42 is red"},
+	{route: "PUT /bots/v1/messages/{message}/reactions/{emoji}", purpose: "React"},
+	{route: "DELETE /bots/v1/messages/{message}/reactions/{emoji}", purpose: "Take a reaction back"},
+	{route: "PUT /bots/v1/pins/{message}", purpose: "Pin a message"},
+	{route: "GET /bots/v1/pins", purpose: "Ids of the pinned messages"},
+	{route: "GET /bots/v1/history", purpose: "Some messages, by their ids", query: "?ids=1,2"},
+	{route: "DELETE /bots/v1/pins/{message}", purpose: "Unpin a message"},
 	{route: "DELETE /bots/v1/messages/{message}", purpose: "Withdraw a message"},
 	{route: "DELETE /bots/v1/token", purpose: "Revoke the token"},
 }
@@ -343,7 +354,7 @@ func TestExamplesPage(t *testing.T) {
 	jar, _ := cookiejar.New(nil) // it never fails
 	u := &apiUser{t, &http.Client{Jar: jar, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}},
 		map[string]string{"$NODE": "https://" + b.nodes[0].HTTPS, "$OPS": "http://" + b.nodes[0].Ops, "$TOKEN": strings.TrimSpace(string(token)),
-			"{name}": "Builds", "{room}": "Lobby", "{message}": "1", "{key}": "k4"}}
+			"{name}": "Builds", "{room}": "Lobby", "{message}": "1", "{key}": "k4", "{emoji}": "%F0%9F%91%8D"}}
 	until(t, "the node is ready", func() bool {
 		resp, err := u.client.Get(u.names["$OPS"] + "/readyz")
 		return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK

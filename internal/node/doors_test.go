@@ -55,12 +55,17 @@ func doors() (all []door) {
 		page(history, aMessage, "/rooms/{room}/history"),
 		page(history+" by id", aMessage, "/rooms/{room}/history?after=1&limit=1"),
 		page(history+" by a corrected message", aCorrection, "/rooms/{room}/history?before=2"),
+		page("GET /chat/v1/rooms/{room}/posts", aMessage, "/rooms/{room}/posts?ids=2"),
+		page("GET /chat/v1/rooms/{room}/posts by a corrected message", aCorrection, "/rooms/{room}/posts?ids=1"),
 		page("GET /chat/v1/messages", aMessage, "/messages?text=news"),
 		page("GET /chat/v1/messages by room", aMessage, "/messages?text=news&room={room}"),
 		page(file, aFile, "/files/{file}/a.txt"),
 		page(file+" by a range from the end", aFile, "/files/{file}/a.txt", "Range", "bytes=-1000000"),
 		page(file+" by an old range", aFile, "/files/{file}/a.txt", "Range", "bytes=9-", "If-Range", `"old"`),
 		page(file+" by a picture", aPicture, "/files/{picture}/a.png?show"),
+		door{"GET /bots/v1/history", aMessage, func(v *visitor) string {
+			return v.request(v.node, nil, v.bot, "GET", "/bots/v1/history?ids=2", "").text
+		}},
 		door{"GET /bots/v1/messages", aMessage, (*visitor).catchUp})
 }
 

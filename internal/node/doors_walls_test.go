@@ -28,6 +28,10 @@ var pageWalls = []string{
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,
 	`POST /chat/v1/rooms/{room}/files/{key} ?name=empty.txt&size=0`,
 	`POST /chat/v1/rooms/{room}/posts {"key":"1","text":"mine"}`, `PUT /chat/v1/rooms/{room}/posts/{message} {"key":"2","text":"still mine"}`,
+	`PUT /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}`, `DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}`,
+	`PUT /bots/v1/messages/{message}/reactions/{emoji}`, `DELETE /bots/v1/messages/{message}/reactions/{emoji}`,
+	`PUT /chat/v1/rooms/{room}/pins/{message}`, `GET /bots/v1/pins`, `DELETE /chat/v1/rooms/{room}/pins/{message}`,
+	`PUT /bots/v1/pins/{message}`, `DELETE /bots/v1/pins/{message}`,
 	`PUT /bots/v1/messages/{message} {"text":"mine too"}`, `DELETE /chat/v1/rooms/{room}/posts/{message} ?key=3`,
 	`POST /bots/v1/messages {"text":"a bot's"}`, `DELETE /bots/v1/messages/{message}`,
 	`POST /chat/v1/rooms/{room}/leave`, `DELETE /bots/v1/token`, `DELETE /chat/v1/session`,
@@ -124,6 +128,7 @@ func (v *visitor) pageWalls(silent func(route, answer string)) (offered []string
 		path, body := question(route, more)
 		room, _ := v.node.views.State().Room(v.room)
 		v.names["{message}"] = fmt.Sprint(room.LastMessage)
+		v.names["{emoji}"] = "%F0%9F%91%8D"
 		credentials := "Bearer " + v.bot
 		if strings.HasSuffix(route, "{room}/token") {
 			credentials = v.basic(firstPassword)

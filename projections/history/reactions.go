@@ -12,6 +12,7 @@ import (
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections"
+	"parley/projections/chat"
 )
 
 // Reactions belong to the first version of a message. Each has a row, and one more row counts them, so that a page of history costs
@@ -174,6 +175,48 @@ func (t Timeline) Reactions(room event.RoomID, first, last uint64) (map[uint64]R
 		out[binary.BigEndian.Uint64(k[len(k)-8:])] = r
 		return true, err
 	})
+}
+
+// ReactionsTo is Reactions for some messages, in any order.
+func (t Timeline) ReactionsTo(room event.RoomID, ids []uint64) (map[uint64]Reactions, error) {
+	out := map[uint64]Reactions{}
+	for ids = slices.Sorted(slices.Values(ids)); len(ids) > 0; {
+		n := 1
+		for n < len(ids) && ids[n]-ids[n-1] <= seekAfter {
+			n++
+		}
+		near, err := t.Reactions(room, ids[0], ids[n-1])
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range ids[:n] {
+			if r, ok := near[id]; ok {
+				out[id] = r
+			}
+		}
+		ids = ids[n:]
+	}
+	return out, nil
+}
+
+// Firsts returns the ids of the first versions of messages.
+func Firsts(list []Message) (ids []uint64) {
+	for i := range list {
+		ids = append(ids, cmp.Or(list[i].Replaces.Original(), list[i].ID))
+	}
+	return ids
+}
+
+// ReactorsAs returns the reactions of a user to a message, under all addresses that the user has had.
+func (t Timeline) ReactorsAs(s *chat.State, room event.RoomID, id uint64, user event.Principal) (out []Reactor, err error) {
+	for _, o := range s.People().Addresses(s.People().ID(user)) {
+		under, err := t.Reactors(room, id, o.Address, math.MaxInt)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, slices.DeleteFunc(under, func(r Reactor) bool { return !s.Wrote(user, r.By, r.At) })...)
+	}
+	return out, nil
 }
 
 // Reactors returns at most that many reactions to a message, by address. Unless by is empty, it returns only those under that address.

@@ -242,6 +242,9 @@ func (d *Desk) load(k *Call, at event.Offset, pages []blocks.Page, reads []gate.
 		messages := make([][]history.Message, len(pages))
 		for i := range pages {
 			list, err := reads[i].Messages(ctx)
+			if err == nil {
+				err = d.inWords(ctx, pages[i].Read.Room, &reads[i], list)
+			}
 			if err != nil {
 				d.broken(k, "history", err)
 				return

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 
+	"parley/internal/doors/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"
@@ -31,6 +32,13 @@ func (f *Front) botRoutes(mux *routes) {
 
 		"PUT " + BotPrefix + "/messages/{message}":    (*call).botCorrect,
 		"DELETE " + BotPrefix + "/messages/{message}": (*call).botWithdraw,
+
+		"PUT " + BotPrefix + "/messages/{message}/reactions/{emoji}":    (*call).react,
+		"DELETE " + BotPrefix + "/messages/{message}/reactions/{emoji}": (*call).react,
+		"GET " + BotPrefix + "/history":                                 inTurn(admission.Read, (*call).readSome),
+		"GET " + BotPrefix + "/pins":                                    (*call).botPins,
+		"PUT " + BotPrefix + "/pins/{message}":                          (*call).pin,
+		"DELETE " + BotPrefix + "/pins/{message}":                       (*call).pin,
 	} {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			f.serve(&call{front: f, w: w, r: r}, event.DoorBot, botToken(r), func(c *call) error {

@@ -34,6 +34,10 @@ func (c *call) botListen() error {
 			return chat.Refuse(chat.CodeInvalid, "after=%q is not the id of a message", after)
 		}
 	}
+	acts := c.r.URL.Query().Has("with")
+	if with := c.r.URL.Query().Get("with"); acts && with != "reactions" {
+		return chat.Refuse(chat.CodeInvalid, "with=%.40q is not known; with=reactions adds reactions and pins", with)
+	}
 	l, _, err := c.listen([]event.RoomID{room.ID}, false)
 	if err != nil {
 		return err
@@ -51,6 +55,9 @@ func (c *call) botListen() error {
 	_ = out.Flush() // the stream notices if the program has gone
 	why := c.stream(l, nil, []byte("\n"), func(n *hub.Notice) []byte {
 		p, ok := n.News.(*notices.Posted)
+		if !ok && acts && n.Room == room.ID {
+			return c.actLines(n)
+		}
 		if !ok || n.Room != room.ID || p.Message.MessageID <= last {
 			return nil
 		}
@@ -60,12 +67,26 @@ func (c *call) botListen() error {
 	return nil
 }
 
-func heardLine(m Heard) []byte {
+func heardLine(m any) []byte {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	_ = e.Encode(m) // plain fields
 	return b.Bytes()
+}
+
+// addHeard sends the newest versions among some messages of the history.
+func (c *call) addHeard(out *answer.Stream, room event.RoomID, list []history.Message) error {
+	var shown []Message
+	st := c.front.cfg.Pool.State()
+	for _, m := range history.Current(list) {
+		shown = append(shown, c.front.kept(st, &m))
+	}
+	err := c.annotate(room, shown)
+	for i := 0; i < len(shown) && err == nil; i++ {
+		err = out.Add(Heard{shown[i], room})
+	}
+	return err
 }
 
 // catchUp sends the messages after one that are kept, and returns the id of the last one.
@@ -83,11 +104,8 @@ func (c *call) catchUp(out *answer.Stream, room event.RoomID, last uint64) (uint
 		if err != nil {
 			return last, err
 		}
-		st := c.front.cfg.Pool.State()
-		for _, m := range history.Current(list) {
-			if err := out.Add(Heard{c.front.kept(st, &m), room}); err != nil {
-				return last, err
-			}
+		if err := c.addHeard(out, room, list); err != nil {
+			return last, err
 		}
 		if h.Last == 0 { // the room keeps no history
 			return r.LastMessage, nil
@@ -125,13 +143,10 @@ func (c *call) catchUpByTime(out *answer.Stream, from history.Timelines, room ev
 			return last, err
 		}
 		for i := range list {
-			m := &list[i]
-			if last, in.First = max(last, m.ID), m.Place().Next(); m.Newest != 0 {
-				continue
-			}
-			if err := out.Add(Heard{c.front.kept(st, m), room}); err != nil {
-				return last, err
-			}
+			last, in.First = max(last, list[i].ID), list[i].Place().Next()
+		}
+		if err := c.addHeard(out, room, list); err != nil {
+			return last, err
 		}
 		if !more {
 			return max(last, r.LastMessage), nil

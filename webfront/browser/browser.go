@@ -140,6 +140,11 @@ func New(c Config) *Front {
 		{"POST", "/rooms/{room}/posts", (*call).post},
 		{"PUT", "/rooms/{room}/posts/{message}", (*call).correct},
 		{"DELETE", "/rooms/{room}/posts/{message}", (*call).withdraw},
+		{"GET", "/rooms/{room}/posts", inTurn(admission.Read, (*call).readSome)},
+		{"PUT", "/rooms/{room}/posts/{message}/reactions/{emoji}", (*call).react},
+		{"DELETE", "/rooms/{room}/posts/{message}/reactions/{emoji}", (*call).react},
+		{"PUT", "/rooms/{room}/pins/{message}", (*call).pin},
+		{"DELETE", "/rooms/{room}/pins/{message}", (*call).pin},
 	} {
 		mux.HandleFunc(r.method+" "+Prefix+r.path, f.signedIn(r.handle))
 	}

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strconv"
@@ -37,9 +38,9 @@ func (c *call) replace(in *Post, withdraw bool) error {
 	if err != nil {
 		return err
 	}
-	id, err := strconv.ParseUint(c.r.PathValue("message"), 10, 63)
+	id, err := messageID(c.r.PathValue("message"))
 	if err != nil {
-		return chat.Refuse(chat.CodeInvalid, "%q is not the id of a message", c.r.PathValue("message"))
+		return err
 	}
 	if id > room.LastMessage {
 		if err := c.learn(); err != nil {
@@ -166,13 +167,14 @@ func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, er
 		}
 		out = append(out, shown)
 	}
-	return out, nil
+	return out, c.annotate(room, out)
 }
 
 // edited is the newest version of a message in the place of the first one.
 func (f *Front) edited(st *chat.State, first, newest *history.Message) Message {
 	out, at := f.kept(st, newest), newest.At.UTC()
 	out.ID, out.At, out.Edited, out.Version, out.Replaces = first.ID, first.At.UTC(), &at, newest.ID, 0
+	out.ReplyTo = cmp.Or(newest.ReplyTo, first.ReplyTo) // an imported correction may lack it
 	return out
 }
 

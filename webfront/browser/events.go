@@ -34,6 +34,8 @@ type Told struct {
 	Gone     []event.RoomID            `json:"gone,omitempty"`
 	Aside    map[event.RoomID][]uint64 `json:"aside,omitempty"`
 	Reason   string                    `json:"reason,omitempty"` // with end and expelled (docs/bots.md)
+
+	Reactions map[uint64]*Reactions `json:"reactions,omitempty"` // with the type reactions: all that these messages have now
 }
 
 // frame returns an event in the form of the stream (HTML standard, Server-sent events). Its id is the offset in the log.
@@ -97,7 +99,9 @@ func (p *page) encode(n *hub.Notice) (out []byte) {
 	st := p.front.cfg.Pool.State()
 	var own []Told
 	switch news := n.News.(type) {
-	case *notices.RoomChanged:
+	case *hub.Reactions:
+		return p.reacted(n, news)
+	case *notices.RoomChanged, *notices.Pinned:
 		own = p.room(st, "room", n.Room)
 	case *notices.RightsChanged:
 		if news.User == p.in.User {

@@ -91,6 +91,9 @@ func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, 
 	if err == nil {
 		post.Links, err = c.links(room, in.Files)
 	}
+	if err == nil {
+		post.ReplyTo, err = c.answered(room, in.ReplyTo)
+	}
 	return post, id, err
 }
 

@@ -77,6 +77,10 @@ type Room struct {
 	Manager     bool         `json:"manager,omitempty"`
 	AddIn       string       `json:"add_in,omitempty"` // name of the page that is shown beside the conversation, for those who may enter
 	AddInURL    string       `json:"add_in_url,omitempty"`
+
+	Pins     []uint64 `json:"pins,omitempty"` // ids of messages, the oldest pin first
+	MayPin   bool     `json:"may_pin,omitempty"`
+	MayReact bool     `json:"may_react,omitempty"`
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -95,12 +99,14 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	if a, ok := st.AddIn(event.AddInID(r.Info.AddIn)); ok && rights.Join {
 		addIn = a.Info
 	}
+	annotated := cat.Info.ChatHistory && st.Uses(event.Format03)
 	return Room{ID: r.ID, Name: r.Info.Name, Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read), Imports: r.Imports(read), ByTime: byTime(st, r),
 		Invited: !m.Opened && rights.Member && st.Invited(r.ID, user), Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
-		AddIn: addIn.Name, AddInURL: addIn.URL}
+		AddIn: addIn.Name, AddInURL: addIn.URL,
+		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory}
 }
 
 func byName(a, b Room) int {
@@ -134,6 +140,10 @@ type Message struct {
 	Edited  *time.Time `json:"edited,omitempty"`  // when it was posted
 	Version uint64     `json:"version,omitempty"` // its id
 	Hidden  bool       `json:"hidden,omitempty"`  // nothing is shown in this place
+
+	// Only in the history.
+	Reactions *Reactions `json:"reactions,omitempty"`
+	Pinned    bool       `json:"pinned,omitempty"`
 }
 
 func posted(st *chat.State, e *event.Envelope, p *event.Posted) Message {

@@ -21,6 +21,7 @@ var pageTypes = []struct {
 }{
 	{reflect.TypeFor[Person](), "Person"}, {reflect.TypeFor[Me](), "Me"}, {reflect.TypeFor[File](), "Shared"},
 	{reflect.TypeFor[Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"}, {reflect.TypeFor[Message](), "Message"},
+	{reflect.TypeFor[Reaction](), "Reaction"}, {reflect.TypeFor[Reactions](), "Reactions"},
 }
 
 // TestTypes compares the types in the page's scripts with the objects that the server sends.

@@ -23,7 +23,7 @@ const (
 )
 
 var names = [budgets]struct{ what, setting string }{
-	posts:   {"messages and files", "posts_per_minute"},
+	posts:   {"messages, reactions and files", "posts_per_minute"},
 	reads:   {"reads, searches and downloads", "reads_per_minute"},
 	changes: {"joins and other changes", "changes_per_minute"},
 }
@@ -79,7 +79,7 @@ func (l *Limiter) Take(o *chat.Origin, events []event.Draft, now event.Time) err
 // cost returns the budget that pays for a command, and how much.
 func cost(events []event.Draft) (budget int, n event.Time) {
 	switch events[0].Event.Kind() {
-	case event.KindPosted, event.KindFileUploaded:
+	case event.KindPosted, event.KindFileUploaded, event.KindReacted, event.KindPinned:
 		return posts, 1
 	case event.KindHistoryRead, event.KindMessageSearched, event.KindFileDownloaded:
 		return reads, 1

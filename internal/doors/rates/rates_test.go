@@ -50,7 +50,7 @@ func TestBudgets(t *testing.T) {
 	}
 	now += event.Time(time.Second / 2)
 	err := l.Take(alice, post, now)
-	if f := chat.AsRefusal(err); !errors.Is(err, chat.ErrTooFast) || f.RetryAfter != 10 || !strings.Contains(f.Text, "6 messages and files a minute (limits.posts_per_minute)") {
+	if f := chat.AsRefusal(err); !errors.Is(err, chat.ErrTooFast) || f.RetryAfter != 10 || !strings.Contains(f.Text, "6 messages, reactions and files a minute (limits.posts_per_minute)") {
 		t.Errorf("%+v", f)
 	}
 	if now += event.Time(10 * time.Second); taken(alice, post) != 1 {

@@ -68,6 +68,9 @@ type history struct {
 	author  *person
 	entry   bool              // the message's own entry has stood in for the last record
 	last    *transfer.Message // the last record until then; the export may begin after the message
+
+	firstRow *transfer.Message // it waits for the message's own entry,
+	has      annotations       // which has these
 }
 
 func (h *history) newest() *record { return h.records[len(h.records)-1] }
@@ -156,7 +159,8 @@ func (e *edits) record(m *message, at stamp) error {
 		e.w.Changed("edit or deletion", "somebody else has made it, and it stands as the author's", e.room.place(at)+" by "+by)
 	}
 	if r.before == h.first {
-		if err := e.add(e.version(h, m.before(), h.first, version{})); err != nil {
+		first, err := e.version(h, m.before(), h.first, version{})
+		if h.firstRow = &first; err != nil {
 			return err
 		}
 	}
@@ -198,6 +202,9 @@ func (e *edits) version(h *history, content *message, is, before version) (trans
 	if content != nil && v.Text == "" && len(v.Links) == 0 { // other versions refer to it
 		v.Text = "[no text]"
 	}
+	if content != nil {
+		annotations{thread: content.ThreadTS.stamp()}.to(&v, h.first.at)
+	}
 	if before.id != 0 {
 		v.Replaces = &transfer.Replaced{MessageID: before.id, PostedAt: convert.Time(before.at.time()), Withdrawn: content == nil}
 		if before != h.first {
@@ -207,10 +214,17 @@ func (e *edits) version(h *history, content *message, is, before version) (trans
 	return v, err
 }
 
-// end adds the last versions for which no entry has stood in.
+// end adds the first versions, and the last ones for which no entry has stood in.
 func (e *edits) end() error {
 	for _, first := range slices.Sorted(maps.Keys(e.of)) {
-		if last := e.of[first].last; last != nil {
+		h := e.of[first]
+		if h.firstRow != nil {
+			h.has.to(h.firstRow, first)
+			if err := e.w.Message(*h.firstRow); err != nil {
+				return err
+			}
+		}
+		if last := h.last; last != nil {
 			e.w.Expect(e.room.id, 1) // the first version is one more than the records
 			if err := e.w.Message(*last); err != nil {
 				return err

@@ -19,10 +19,8 @@ type message struct {
 	Comment     *struct{ User string } // on a file, until 2018
 	Edited      *struct{ TS number }
 	ThreadTS    number `json:"thread_ts"`
-	Reactions   []struct {
-		Count int32
-		Users []string
-	}
+	Reactions   []reaction
+	PinnedTo    []string `json:"pinned_to"`
 	Blocks      []json.RawMessage
 	Attachments []map[string]any
 	Files       []file
@@ -66,21 +64,17 @@ func (c *conversion) take(r *room, edits *edits, m *message) error {
 		c.w.Skip(r.id, "it is a notice of Slack, such as of a join, a new topic or a pin", r.place(at))
 		return nil
 	}
-	if root := m.ThreadTS.stamp(); root != 0 && root != at {
-		c.w.Changed("reply", "rooms have no threads, so it stands among the messages at its time", r.place(at))
-	}
-	reactions := 0
-	for _, x := range m.Reactions {
-		reactions += max(int(x.Count), len(x.Users)) // a long list of users is cut
-	}
-	c.w.LeftOutMany(reactions, "reaction", "rooms cannot show reactions", r.place(at))
+	has := c.annotationsOf(r, m, at)
 	if h := edits.of[at]; h != nil {
+		h.has = has
 		return edits.current(h, m)
 	}
 	if m.Edited != nil {
 		c.w.Changed(transfer.RowMessage, "it was edited, and the export has only its last text, which stands at the time of the first", r.place(at))
 	}
-	return c.add(c.row(r, m, c.author(m), version{uint64(at), at}))
+	v, err := c.row(r, m, c.author(m), version{uint64(at), at})
+	has.to(&v, at)
+	return c.add(v, err)
 }
 
 // add adds a row, unless making it has failed.

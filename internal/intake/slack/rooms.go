@@ -39,6 +39,7 @@ type room struct {
 	Archived bool     `json:"is_archived"`
 	Private  bool     `json:"is_private"`
 	Members  []string `json:"members"`
+	Pins     []pin
 	Topic    struct{ Value string }
 	Purpose  struct{ Value string }
 

@@ -244,7 +244,31 @@ func TestContent(t *testing.T) {
 	if m.MessageID != 1709283600000100 || !strings.HasPrefix(m.PostedAt, "2024-03-01T09:00:00.0001") || !slices.Equal(m.Links, want) {
 		t.Errorf("%+v", m)
 	}
-	counts(t, f, map[string]int{"reaction": 4, "reply": 1, "preview": 1, "only its last text": 1, "notice": 1, "of a thread was deleted": 1, "no text": 1})
+	counts(t, f, map[string]int{"does not say who": 2, "preview": 1, "only its last text": 1, "notice": 1, "of a thread was deleted": 1, "no text": 1})
+}
+
+func TestThreadsReactionsAndPins(t *testing.T) {
+	f := general(
+		`{"user":"U1","ts":"1709283600.000100","thread_ts":"1709283600.000100","text":"edited","pinned_to":["C1"],"reactions":[
+		  {"name":"+1::skin-tone-4","users":["U1","U2"],"count":2},{"name":"partyparrot","users":["U2"],"count":1},{"name":"flag-de","users":["U2"],"count":1}]}`,
+		`{"subtype":"message_changed","user":"U1","ts":"1709283700.000000","original_ts":"1709283600.000100","text":"edited","previous":{"text":"asked"}}`,
+		`{"user":"U2","ts":"1709283601.000000","thread_ts":"1709283600.000100","text":"answered","pinned_to":["C9"]}`,
+		`{"user":"U2","ts":"1709283602.000000","thread_ts":"1609459200.000001","text":"to one before the export"}`,
+	).with(files{"channels.json": `[{"id":"C1","name":"general","pins":[{"id":"1709283602.000000","type":"C"},{"id":"F1","type":"F"}]}]`}).converted(t)
+	var got []string
+	for _, m := range f.Messages {
+		line := fmt.Sprint(m.Text, " ", m.Pinned)
+		if m.ReplyTo != 0 {
+			line += fmt.Sprint(" answers ", m.ReplyTo, " of ", m.ReplyPostedAt[:10])
+		}
+		for _, r := range m.Reactions {
+			line += " " + r.Emoji + " " + short(r.By...)
+		}
+		got = append(got, line)
+	}
+	same(t, got, "asked true 👍🏽 ann bob@partner.test 🇩🇪 bob@partner.test", "answered false answers 1709283600000100 of 2024-03-01",
+		"to one before the export true answers 1609459200000001 of 2021-01-01", "edited false")
+	counts(t, f, map[string]int{"picture of the workspace": 1})
 }
 
 func TestFiles(t *testing.T) {

@@ -175,6 +175,9 @@ func (h *Hub) sendDigests() {
 			}
 		}
 	}
+	for _, n := range h.reactions {
+		h.sendReactions(n, h.crowds.Add)
+	}
 	for l, d := range h.due {
 		l.putIn(&Notice{Offset: h.state.Offset(), News: d}, h.crowds.Add)
 	}

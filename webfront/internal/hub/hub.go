@@ -42,12 +42,14 @@ type Hub struct {
 	watching index[event.RoomID] // those that get digests of the room
 	grown    map[event.RoomID]*Growth
 	due      map[*Listener]*Digest
+
+	reactions map[event.RoomID]*Notice // of large rooms, since the last tick
 }
 
 // New returns the hub of a node. newest returns the state after the last run that Applied has got, or a later one.
 func New(node event.NodeID, newest func() *chat.State) *Hub {
 	return &Hub{node: node, newest: newest, state: newest(), grown: map[event.RoomID]*Growth{}, due: map[*Listener]*Digest{},
-		crowds: delivery.Crowds((*Listener).poke), presence: delivery.Presence((*Listener).poke)}
+		reactions: map[event.RoomID]*Notice{}, crowds: delivery.Crowds((*Listener).poke), presence: delivery.Presence((*Listener).poke)}
 }
 
 // Applied queues a run of events with the states before and after it. Call it for each run, in the order of the log. It never

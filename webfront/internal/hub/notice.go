@@ -11,6 +11,7 @@ import (
 // keeps no old ones in memory: encoders take names and rights from the newest.
 type Notice struct {
 	Offset event.Offset
+	At     event.Time // of a notice of package notices
 	Room   event.RoomID
 	News   notices.News // a type of package notices, or one of those below
 	forms  [Bot + 1]struct {
@@ -67,6 +68,8 @@ func (n *Notice) size() int {
 		return fixed + len(news.Message.Text)
 	case *notices.MessagesRemoved:
 		return fixed + len(news.Text) + item*len(news.Messages)
+	case *Reactions:
+		return fixed + item*len(news.All)
 	case *Digest:
 		return fixed + item*(len(news.Grown)+len(news.Stale))
 	}

@@ -30,6 +30,7 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		}
 		h.tellUsers(e, named, before)
 		h.note(e, before)
+		h.notePins(e, before)
 		h.mu.Unlock()
 	}
 }
@@ -59,7 +60,11 @@ func newTo(at event.Offset, all iter.Seq[*Listener]) iter.Seq[*Listener] {
 
 // tell passes on a notice that SIP clients get too. The caller holds the lock, here and below.
 func (h *Hub) tell(of *notices.Notice) {
-	n := &Notice{Offset: of.Offset, Room: of.Room, News: of.News}
+	if news, ok := of.News.(*notices.Reacted); ok {
+		h.react(of, news)
+		return
+	}
+	n := &Notice{Offset: of.Offset, At: of.At, Room: of.Room, News: of.News}
 	audience, wake := h.hearing.of(of.Room), (*Listener).poke
 	switch {
 	case of.End != nil:

@@ -11,11 +11,13 @@ import { say } from "./words.js";
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
- *   manager?: boolean, add_in?: string, add_in_url?: string}} Listed
+ *   manager?: boolean, add_in?: string, add_in_url?: string, pins?: number[], may_pin?: boolean, may_react?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
- *   version?: number, hidden?: boolean}} Message
+ *   version?: number, hidden?: boolean, reactions?: Reactions, pinned?: boolean}} Message
+ * @typedef {{emoji: string, count: number, people?: Person[]}} Reaction
+ * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
  */
 /**
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server

@@ -1,0 +1,217 @@
+package browser
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/webfront/internal/hub"
+)
+
+// Reactions are those to one message.
+type Reactions struct {
+	Offset event.Offset `json:"offset"` // of their last change: the higher one is newer
+	List   []Reaction   `json:"list"`
+	Mine   *[]string    `json:"mine,omitempty"` // the user's emoji; nil: they are as before
+}
+
+// Reaction is an emoji below a message.
+type Reaction struct {
+	Emoji  string   `json:"emoji"`
+	Count  uint64   `json:"count"`
+	People []Person `json:"people,omitempty"` // all of them, or some
+}
+
+// namedAtMost is how many reactions to a message are shown with a name.
+const namedAtMost = 50
+
+func (f *Front) timeline(ctx context.Context) (history.Timeline, error) {
+	from, ok := f.cfg.Pool.(history.Timelines)
+	if !ok {
+		return history.Timeline{}, errors.ErrUnsupported
+	}
+	return from.Timeline(ctx)
+}
+
+// reactionsTo returns the reactions to those of some messages that have ever had any. With a user they have Mine.
+func (f *Front) reactionsTo(ctx context.Context, room event.RoomID, ids []uint64, user event.Principal) (map[uint64]*Reactions, error) {
+	t, err := f.timeline(ctx)
+	if errors.Is(err, errors.ErrUnsupported) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	sums, err := t.ReactionsTo(room, ids)
+	if err != nil {
+		return nil, err
+	}
+	st, out := f.cfg.Pool.State(), map[uint64]*Reactions{}
+	for id, sum := range sums {
+		r := &Reactions{Offset: sum.Offset, List: []Reaction{}}
+		for _, n := range sum.Counts {
+			r.List = append(r.List, Reaction{Emoji: n.Emoji, Count: n.People})
+		}
+		some, err := t.Reactors(room, id, "", namedAtMost)
+		if err != nil {
+			return nil, err
+		}
+		slices.SortStableFunc(some, func(a, b history.Reactor) int { return cmp.Compare(a.At, b.At) })
+		for _, x := range some {
+			if i := sum.Find(x.Emoji); i >= 0 {
+				r.List[i].People = append(r.List[i].People, authorOf(st, x.By, x.At))
+			}
+		}
+		if out[id] = r; user == "" {
+			continue
+		}
+		own, err := t.ReactorsAs(st, room, id, user)
+		if err != nil {
+			return nil, err
+		}
+		mine := []string{}
+		for _, x := range own {
+			if i := sum.Find(x.Emoji); i >= 0 {
+				mine = append(mine, sum.Counts[i].Emoji)
+			}
+		}
+		r.Mine = &mine
+	}
+	return out, nil
+}
+
+// annotate gives messages that the user has read their reactions and pins. A correction gets those of its first version.
+func (c *call) annotate(room event.RoomID, list []Message) error {
+	ids := make([]uint64, len(list))
+	for i := range list {
+		ids[i] = cmp.Or(list[i].Replaces, list[i].ID)
+	}
+	all, err := c.front.reactionsTo(c.r.Context(), room, ids, c.in.User)
+	st := c.front.cfg.Pool.State()
+	for i := range list {
+		if m := &list[i]; !m.Hidden && !m.Withdrawn {
+			m.Reactions, m.Pinned = all[ids[i]], st.IsPinned(room, ids[i])
+		}
+	}
+	return err
+}
+
+// reacted returns the event of a page for reactions. It has all that these messages have now, so it does not matter what the page
+// has missed or seen twice.
+func (p *page) reacted(n *hub.Notice, news *hub.Reactions) []byte {
+	return n.Encoded(hub.Page, func() []byte {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(p.r.Context()), answerWithin) // other pages get the same bytes
+		defer cancel()
+		var user event.Principal
+		if news.Own {
+			user = p.in.User
+		}
+		all, err := p.front.reactionsTo(ctx, n.Room, news.Messages, user)
+		if err != nil {
+			p.front.cfg.Logger.Warn("pages were not told of reactions", "error", err)
+			return nil
+		}
+		return frame(n.Offset, &Told{Type: "reactions", Room: n.Room, Reactions: all})
+	})
+}
+
+// react adds the emoji of the path to the message of the path, or with DELETE takes it back.
+func (c *call) react() error {
+	emoji, undo := c.r.PathValue("emoji"), c.r.Method == http.MethodDelete
+	return c.annotating(func(room event.RoomID, to chat.Target) (chat.Command, error) {
+		t, err := c.front.timeline(c.r.Context())
+		if err != nil {
+			return nil, err
+		}
+		sums, err := t.Reactions(room, to.MessageID, to.MessageID)
+		if err != nil {
+			return nil, err
+		}
+		own, err := t.ReactorsAs(c.front.cfg.Pool.State(), room, to.MessageID, c.in.User)
+		sum, cmd := sums[to.MessageID], &chat.React{Room: room, To: to, Emoji: emoji, Undo: undo}
+		at := sum.Find(emoji)
+		for i, n := range sum.Counts {
+			if cmd.Total += n.People; i != at {
+				cmd.Others++
+			}
+		}
+		i := slices.IndexFunc(own, func(x history.Reactor) bool { return at >= 0 && sum.Find(x.Emoji) == at })
+		switch {
+		case to.MessageID == 0 || !chat.IsEmoji(emoji): // the rules say why not
+		case i >= 0 != undo:
+			return nil, err
+		case undo:
+			cmd.Under, cmd.At = own[i].By, own[i].At
+		}
+		return cmd, err
+	})
+}
+
+// pin pins the message of the path, or with DELETE unpins it.
+func (c *call) pin() error {
+	return c.annotating(func(room event.RoomID, to chat.Target) (chat.Command, error) {
+		return &chat.SetPin{Room: room, To: to, Undo: c.r.Method == http.MethodDelete}, nil
+	})
+}
+
+// annotating gives a command for the message of the path, which may be named by any of its versions. A nil command means that all
+// is as it should be, so these requests can be repeated without a key.
+func (c *call) annotating(command func(event.RoomID, chat.Target) (chat.Command, error)) error {
+	room, err := c.room()
+	if err != nil {
+		return err
+	}
+	id, err := messageID(c.r.PathValue("message"))
+	if err == nil {
+		err = c.attendRoom(room.ID)
+	}
+	for begun, learnt := time.Now(), false; err == nil; learnt = true {
+		var to chat.Target
+		var cmd chat.Command
+		if to, err = c.target(room.ID, id); err == nil {
+			cmd, err = command(room.ID, to)
+		}
+		switch {
+		case err != nil:
+			return err
+		case !learnt && (cmd == nil || to.MessageID == 0): // this node may be behind
+			err = c.learn()
+			continue
+		case cmd != nil:
+			_, err = c.do(cmd, chat.HashID(rand.Text())) // with an id it can use a session on another node
+		}
+		if err == nil {
+			c.w.WriteHeader(http.StatusNoContent)
+			return nil
+		}
+		if errors.Is(err, chat.ErrUnavailable) && time.Since(begun) < replaceWithin { // messages were changed meanwhile
+			err = c.learn()
+		}
+	}
+	return err
+}
+
+func messageID(text string) (uint64, error) {
+	id, err := strconv.ParseUint(text, 10, 63)
+	if err != nil {
+		return 0, chat.Refuse(chat.CodeInvalid, "%.40q is not the id of a message", text)
+	}
+	return id, nil
+}
+
+// target returns a message for the rules of reactions and pins.
+func (c *call) target(room event.RoomID, id uint64) (chat.Target, error) {
+	to := chat.Target{Seen: c.front.cfg.Pool.State().Offset()} // the history is not behind it
+	first, newest, err := c.ends(room, id)
+	if newest != nil && !first.Replaces.Any() && !newest.Replaces.Withdrawn && !newest.ByAdmin && !newest.Erased {
+		to.Subject = event.Subject{MessageID: first.ID, MessageOffset: first.Offset, PostedAt: first.At}
+	}
+	return to, err
+}
