@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"parley/internal/operate/doctor"
+	"parley/internal/doctor"
 	"parley/internal/setup/pooldir"
 	"parley/log/event"
 )

@@ -18,7 +18,7 @@ import (
 )
 
 func (a *app) sandboxCmd() *cobra.Command {
-	o := pooldir.Options{Domain: "contoso.test", Demo: true}
+	o := pooldir.Options{Domain: "contoso.test", Demo: true, DemoAdmins: true}
 	var noChatter bool
 	cmd := &cobra.Command{
 		Use:   "sandbox [--dir DIR]",
@@ -124,6 +124,9 @@ func (a *app) welcome(p *pooldir.Pool, configs []config.Config, chatter bool) {
 	}
 	a.say("")
 	a.say("Chat: http://%s/", c.Listen.Ops)
+	if c.DemoAdmins {
+		a.say("Console: http://%s/admin (olivia is an administrator, audrey an auditor)", c.Listen.Ops)
+	}
 	a.say("")
 	a.say("Try: sign in with a SIP client at %s as alice@%s", c.Listen.SIP, c.Domain)
 	a.say("     parley --dir %s pool status", p.Dir)

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/internal/base/class"
-	"parley/internal/operate/doctor"
+	"parley/internal/doctor"
 	"parley/webfront/admin"
 )
 

@@ -96,6 +96,7 @@ func (n *Node) adminOptions() admin.Options {
 		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{Check: n.archives.Check, Replay: n.archives.Replay, Remote: admin.PeerFeeds(n.identity.PeerClient)},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
+		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys

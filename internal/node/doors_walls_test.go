@@ -38,8 +38,8 @@ var pageWalls = []string{
 	`POST /chat/v1/session {"address":"{user}","password":"` + firstPassword + `"}`, `POST /bots/v1/rooms/{room}/token`,
 }
 
-// providerWalls only sign a browser in through another service. This pool has none.
-var providerWalls = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/done", "POST /chat/v1/session/kerberos"}
+// providerWalls only sign a browser in through another service or by a link. This pool has none.
+var providerWalls = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/done", "POST /chat/v1/session/kerberos", "POST /chat/v1/session/link"}
 
 // otherWalls are in no table of the product. The last two are only for other nodes.
 var otherWalls = []string{"/", "/rooms", "/files/v1/{sum}", "/search/v1/messages"}
@@ -60,11 +60,13 @@ var adminWalls = `
 	/policies GET POST; /policies/{scope} GET PATCH DELETE; /policies/grant POST; /pool GET PATCH; /projections GET; /projections/{projection}/rebuild POST;
 	/rooms GET POST; /rooms/{room} GET PATCH DELETE; /rooms/{room}/clear POST; /rooms/{room}/messages/remove POST; /self GET; /status GET;
 	/units GET POST; /units/{unit} GET PATCH DELETE; /users GET POST; /users/{user} GET PATCH DELETE; /users/{user}/sign-ins GET DELETE;
+	/bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET; /rooms/{room}/why GET; /upkeep GET; /users/{user}/password-link POST;
 	/users/{user}/binding DELETE`
 
 // adminQuestions has the query or body of the requests that need one.
 var adminQuestions = map[string]string{
 	"GET /eligible":                      "?room={room}",
+	"GET /rooms/{room}/why":              "?user={user}",
 	"GET /node/digest":                   "?at={soon}",
 	"POST /leader":                       `{"to":"nobody"}`,
 	"POST /rooms/{room}/messages/remove": `{"filter":"news"}`,

@@ -25,6 +25,7 @@ import (
 // applied tells the fronts what has changed.
 func (n *Node) applied(run []event.Envelope, before, after *chat.State) {
 	defer n.tracer.Apply(run)()
+	n.lastHour.Applied(run)
 	if f := n.front.Load(); f != nil {
 		f.Applied(run, before, after)
 	}
@@ -103,7 +104,7 @@ func (n *Node) fqdn() string {
 func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 	f := browser.New(browser.Config{Node: n.id, Tickets: tickets, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Mentions: n.views.MentionsOf, Spans: n.views.Mentions.Rows.Spans,
-		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics,
+		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics, DigestMD5: n.cfg.SIP.DigestMD5,
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), Organisation: n.cfg.Organisation, OtherPools: n.otherPages()})
 	n.browser.Store(f)
 	n.background(f.Run)

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/node/pulse"
 	"parley/projections/chat"
 	"parley/sipfront"
 	"parley/webfront/browser"
@@ -19,6 +20,7 @@ type service struct {
 	away    atomic.Pointer[context.Context] // ends when the node is taken back; nil: it is not drained
 
 	browserMetrics *browser.Metrics
+	lastHour       pulse.Hour
 
 	serving  sync.Mutex         // locked while the fronts are opened or closed; guards the fields below
 	stopping bool               // the fronts are not opened any more

@@ -60,14 +60,19 @@ func (n *Node) openWeb() (err error) {
 	n.health = ops.NewMonitor(checks, n.logger)
 	n.registry.MustRegister(n.health)
 	n.background(n.health.Run)
+	n.background(func(ctx context.Context) { n.lastHour.Run(ctx, n.views.State) })
+	api, err := admin.New(n.adminOptions())
+	if err != nil {
+		return err
+	}
 	if a := n.cfg.Listen.Ops; a != "" {
 		if n.ops, err = listen(a, "operators", "listen.ops"); err != nil {
 			return err
 		}
 		h := http.MaxBytesHandler(ops.Handler(n.registry, checks), maxOpsBody)
 		if n.cfg.SIP.LoopbackWithoutChallenge {
-			// In the sandbox the page also works without TLS: no browser knows the sandbox's certificate.
-			h = n.pages(h)
+			// In the sandbox the pages also work without TLS: no browser knows the sandbox's certificate.
+			h = n.pages(administration(h, api, page.Console()))
 		}
 		n.serveHTTP(n.ops, h)
 	}
@@ -84,15 +89,12 @@ func (n *Node) openWeb() (err error) {
 	if n.cfg.Listen.HTTPS == "" {
 		return nil
 	}
-	return n.openHTTPS()
+	return n.openHTTPS(api)
 }
 
 // openHTTPS opens the port of browsers, bots and other nodes, and that of administrators if they have their own.
-func (n *Node) openHTTPS() (err error) {
-	var api http.Handler
-	if api, err = admin.New(n.adminOptions()); err != nil {
-		return err
-	}
+func (n *Node) openHTTPS(api http.Handler) (err error) {
+	console := page.Console()
 	if n.https, err = listen(n.cfg.Listen.HTTPS, "HTTPS clients", "listen.https"); err != nil {
 		return err
 	}
@@ -100,17 +102,16 @@ func (n *Node) openHTTPS() (err error) {
 		if n.adminAPI, err = listen(a, "administrators", "listen.admin"); err != nil {
 			return errors.Join(err, n.https.Close())
 		}
-		n.serveHTTPS(n.adminAPI, api)
-		api = forNodes(api)
+		n.serveHTTPS(n.adminAPI, administration(browser.ForConsole(http.HandlerFunc(n.chats), api), api, console))
+		api, console = forNodes(api), http.HandlerFunc(noConsole)
 	}
 	mux := http.NewServeMux()
-	mux.Handle(admin.Prefix+"/", api)
 	mux.Handle(files.Prefix, n.files)
 	mux.HandleFunc("GET "+views.IndexPath, n.views.ServeIndex)
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)
 	}
-	n.serveHTTPS(n.https, n.pages(mux))
+	n.serveHTTPS(n.https, n.pages(administration(mux, api, console)))
 	return nil
 }
 
@@ -168,24 +169,26 @@ func (n *Node) pages(others http.Handler) http.Handler {
 	mux.Handle("GET /{$}", files)
 	mux.Handle("GET /rooms", files)
 	mux.Handle("GET /assets/", files)
-	chats := func(w http.ResponseWriter, r *http.Request) {
-		if f := n.browser.Load(); f != nil {
-			f.ServeHTTP(w, r)
+	mux.HandleFunc(browser.Prefix+"/", n.chats)
+	mux.HandleFunc(browser.BotPrefix+"/", n.chats)
+	return mux
+}
+
+// chats serves the requests of the chat page and of bots.
+func (n *Node) chats(w http.ResponseWriter, r *http.Request) {
+	if f := n.browser.Load(); f != nil {
+		f.ServeHTTP(w, r)
+		return
+	}
+	// While this node is drained, another one answers: the page keeps the address at which it was opened. When the node
+	// is taken back, the page connects again.
+	if away := n.away.Load(); away != nil {
+		if to, ok := n.members.Substitute(); ok {
+			httpd.Relay(*away, w, r, to.HTTPS, n.nodes.Client(to.ID).Transport, n.logger)
 			return
 		}
-		// While this node is drained, another one answers: the page keeps the address at which it was opened. When the node
-		// is taken back, the page connects again.
-		if away := n.away.Load(); away != nil {
-			if to, ok := n.members.Substitute(); ok {
-				httpd.Relay(*away, w, r, to.HTTPS, n.nodes.Client(to.ID).Transport, n.logger)
-				return
-			}
-		}
-		answer.WriteProblem(w, chat.Refuse(chat.CodeUnavailable, "the node is starting: try again"))
 	}
-	mux.HandleFunc(browser.Prefix+"/", chats)
-	mux.HandleFunc(browser.BotPrefix+"/", chats)
-	return mux
+	answer.WriteProblem(w, chat.Refuse(chat.CodeUnavailable, "the node is starting: try again"))
 }
 
 // roomPages returns the URL of the pages where users manage rooms, "" if this node serves none.

@@ -76,6 +76,8 @@ func keysOf(e *event.Envelope, visit func(key)) {
 		person(v.User)
 	case *event.UserRenamed:
 		person(v.User)
+	case *event.PasswordLinkIssued:
+		person(v.User)
 	case *event.AccountUnbound:
 		person(v.User)
 	case *event.SignInsRefused:

@@ -97,8 +97,9 @@ const (
 	KindAccountBound   Kind = 103
 	KindAccountUnbound Kind = 104
 
-	KindMarked         Kind = 130
-	KindPreferencesSet Kind = 148
+	KindMarked             Kind = 130
+	KindPreferencesSet     Kind = 148
+	KindPasswordLinkIssued Kind = 153
 
 	KindDirectorySet     Kind = 140
 	KindDirectoryRemoved Kind = 141
@@ -194,6 +195,7 @@ var kinds = map[Kind]row{
 	KindCommandKeySet:        of[CommandKeySet]("command_key_set").since("v0.3"),
 	KindVotersChosen:         of[VotersChosen]("voters_chosen").since("v0.3"),
 
+	KindPasswordLinkIssued:    of[PasswordLinkIssued]("password_link_issued").since("v0.3"),
 	KindFormerAddressImported: of[FormerAddressImported]("former_address_imported").since("v0.3"),
 }
 

@@ -15,6 +15,7 @@ const (
 	DoorBot      Door = "bot"      // a token for one room
 	DoorSIP      Door = "sip"
 	DoorAdmin    Door = "admin" // the admin API
+	DoorLink     Door = "link"  // a link that lets a user set a password, and nothing else
 )
 
 // SignedIn says that Meta.By has signed in, or has got a token for a room.
@@ -101,6 +102,25 @@ type AccountBound struct {
 
 // AccountUnbound undoes AccountBound. The next sign-in through OpenID Connect binds the account again.
 type AccountUnbound struct{ User Principal }
+
+// PasswordLinkIssued says that whoever has a link may set the password of User. The link replaces an earlier one, and ends as a
+// sign-in does, so it works once.
+type PasswordLinkIssued struct {
+	User    Principal
+	SignIn  SignInID
+	SHA256  []byte // of the secret in the link, which is random and is stored nowhere
+	Expires Time
+}
+
+// Kind implements Event.
+func (*PasswordLinkIssued) Kind() Kind { return KindPasswordLinkIssued }
+
+func (e *PasswordLinkIssued) code(c *wire.Coder) {
+	wire.Str(c, 1, &e.User)
+	wire.Str(c, 2, &e.SignIn)
+	c.Bytes(3, &e.SHA256)
+	wire.Int(c, 4, &e.Expires)
+}
 
 func (*SignedIn) Kind() Kind       { return KindSignedIn }
 func (*SignedOut) Kind() Kind      { return KindSignedOut }

@@ -222,6 +222,8 @@ func (d *decider) sparesAdmins(c Command) error {
 		touched = []event.Principal{c.User}
 	case *SignOut:
 		touched = []event.Principal{c.User}
+	case *IssuePasswordLink:
+		touched = []event.Principal{c.User}
 	case *UnbindAccount:
 		touched = []event.Principal{c.User}
 	case *ImportDirectory:

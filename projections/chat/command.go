@@ -105,6 +105,7 @@ var commands = []row{
 	command(102, admins(roles.PoolItself), (*decider).closeSignIns),
 	command(103, admins(roles.PoolItself), (*decider).recordRefusedSignIns),
 	command(104, admins(roles.UserChange), (*decider).unbindAccount),
+	command(153, admins(roles.UserChange), (*decider).issuePasswordLink),
 
 	command(110, admins(roles.DataImport), (*decider).importFormerAddresses),
 

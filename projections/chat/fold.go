@@ -136,7 +136,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.preferencesSet(e, v, save)
 	case *event.SettingPublished, *event.SettingRemoved:
 		return s.foldSetting(e, save)
-	case *event.SignedIn, *event.SignedOut, *event.SignInsRefused, *event.AccountBound, *event.AccountUnbound:
+	case *event.SignedIn, *event.SignedOut, *event.SignInsRefused, *event.AccountBound, *event.AccountUnbound, *event.PasswordLinkIssued:
 		return s.foldSignIn(e, save)
 	case *event.FileUploaded:
 		return s.fileUploaded(e, v, save)

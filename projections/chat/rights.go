@@ -47,6 +47,13 @@ func (s *State) rights(r *Room, u *User) Rights {
 	return rightsIn(r.access.gate, s.categories.Get(r.Info.Category), u, in, s.roleOf(r, u)|r.access.shared.role(in))
 }
 
+// Admits reports whether a category allows an account and does not deny it (rule R1).
+func (s *State) Admits(category event.CategoryID, user event.Principal) bool {
+	c, u := s.categories.Get(category), s.dir.User(user)
+	var buf [reachHint]directory.Ref
+	return c != nil && u != nil && c.covers(u.URI, s.dir.Reach(u, buf[:0]))
+}
+
 // Histories returns the rooms that show a user their history, by id. It costs a fraction of Rights for each room.
 func (s *State) Histories(by event.Principal) iter.Seq[event.RoomID] {
 	return func(yield func(event.RoomID) bool) {

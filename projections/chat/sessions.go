@@ -359,3 +359,15 @@ func (s *State) Heard(room event.RoomID, user event.Principal, endpoint event.En
 	x := s.session(room, user, endpoint, node)
 	return x != nil && x.Since < posted
 }
+
+// PeoplePresent returns the number of users who are in a room.
+func (s *State) PeoplePresent() (n int) {
+	var last event.Principal
+	s.sessionsOf.Scan(func(x *Session) bool {
+		if x.User != last && !s.over(x) {
+			n, last = n+1, x.User
+		}
+		return true
+	})
+	return n
+}

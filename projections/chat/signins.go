@@ -354,6 +354,8 @@ func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
 		if x := s.signIn(v.User, v.SignIn); x != nil {
 			s.signIns.Drop(save, x)
 		}
+	case *event.PasswordLinkIssued:
+		return s.foldPasswordLink(e, v, save)
 	case *event.AccountBound:
 		s.bindings.Put(save, &Binding{User: v.User, Issuer: v.Issuer, Subject: v.Subject, Since: e.At})
 	case *event.AccountUnbound:
@@ -400,6 +402,13 @@ func (s *State) SignIn(user event.Principal, id event.SignInID) (SignedIn, bool)
 func (s *State) SignIns(user event.Principal) iter.Seq[SignedIn] {
 	return func(yield func(SignedIn) bool) {
 		s.signIns.From(&SignedIn{User: user}, func(x *SignedIn) bool { return x.User == user && yield(*x) })
+	}
+}
+
+// BotTokens returns the tokens that users have for rooms, by user. Some may have expired.
+func (s *State) BotTokens() iter.Seq[SignedIn] {
+	return func(yield func(SignedIn) bool) {
+		s.signIns.Scan(func(x *SignedIn) bool { return x.Door != event.DoorBot || yield(*x) })
 	}
 }
 

@@ -21,6 +21,8 @@ type caller struct {
 	who    event.Principal
 	roles  roles.Set
 	proven event.Offset // of the state that had the token; 0: it is in the configuration
+	// browser says that the credential is a sign-in of the chat page.
+	browser bool
 }
 
 // may refuses a request if the caller has no role for it.
@@ -84,11 +86,11 @@ func tokenOf(r *http.Request) string {
 
 // authenticate finds the administrator by the token of a request, among the credentials of the configuration and the
 // tokens that the pool has issued. A node that is not current accepts none of the latter, because some may be revoked.
-// Hashes are compared in constant time.
+// Hashes are compared in constant time. A request without a token may come from the console.
 func (a *API) authenticate(r *http.Request, current bool) (c caller, known bool) {
 	token := tokenOf(r)
 	if token == "" {
-		return c, false
+		return a.visitor(r, current)
 	}
 	sum := sha256.Sum256([]byte(token))
 	s := a.Pool.State()

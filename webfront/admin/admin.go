@@ -258,6 +258,17 @@ type Options struct {
 	SignIns *signins.Recorder
 	// Admission lets posts go before imports and reads; nil: nothing waits.
 	Admission *admission.Queue
+	// Visitor returns who has signed in on the chat page with the browser of a request, in the state that it returns too; nil: the
+	// API takes only tokens.
+	Visitor func(r *http.Request) (event.Principal, *chat.State, bool)
+	// Relay lets another node answer a request of a browser, which cannot follow a redirect there.
+	Relay func(w http.ResponseWriter, r *http.Request, to Member)
+	// PageURL returns the address of the chat page, without the last slash; nil: links to it cannot be made.
+	PageURL func() string
+	// Examine returns the findings of `parley doctor`; nil: there are none.
+	Examine func([]NodeStatus, []Machine, []FeedStatus) []Finding
+	// Minutes returns what this node has seen in the last hour; nil: nothing.
+	Minutes func() []Minute
 }
 
 // API is the handler.
@@ -269,6 +280,7 @@ type API struct {
 	credentials map[[sha256.Size]byte]string // name by hash of the token
 	confirm     time.Duration                // how long to wait until other nodes have applied a change
 	rebuilds    chan struct{}                // has an element for each past state that is being built
+	upkeep      upkeep
 }
 
 // maxRebuilds is the maximum number of past states that are built at the same time. Each needs memory for a whole state, half a
@@ -308,7 +320,8 @@ func (a *API) routes() []route {
 	return slices.Concat(a.poolRoutes(), a.feedRoutes(), serve(a, objects.Rooms(&a.env)), a.messageRoutes(), a.holdRoutes(), serve(a, objects.Categories()), serve(a, objects.AddIns()),
 		a.eligibleRoutes(), serve(a, objects.Users(&a.env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()), a.directoryRoutes(), a.sourceRoutes(),
 		serve(a, objects.Policies()), a.grantRoutes(), serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),
-		a.adminRoutes(), serve(a, a.tokens()), a.logRoutes(), a.proofRoutes(), a.caseRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes())
+		a.adminRoutes(), serve(a, a.tokens()), a.logRoutes(), a.proofRoutes(), a.caseRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),
+		a.consoleRoutes(), a.overviewRoutes(), a.whyRoutes())
 }
 
 // ServeHTTP serves a request.

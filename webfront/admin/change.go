@@ -101,6 +101,7 @@ func withBody[T any](a *API, change func(http.ResponseWriter, *http.Request, cha
 type WhatIf struct {
 	WhatIf bool           `json:"what_if"`
 	Events []dump.RawLine `json:"events" doc:"events that would be written; empty: nothing would change"`
+	Losing *Losing        `json:"losing,omitempty" doc:"who would lose access, whether they are connected or not"`
 }
 
 func asksWhatIf(r *http.Request) bool { return r.URL.Query().Get(whatIf.Name) == "true" }
@@ -127,7 +128,8 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c ch
 // foresee answers with the events that a command would lead to.
 func (a *API) foresee(w http.ResponseWriter, reqs ...chat.Request) error {
 	out := WhatIf{WhatIf: true, Events: []dump.RawLine{}}
-	s := a.Pool.State()
+	s := a.Pool.Scratch()
+	var events []event.Draft
 	for _, req := range reqs {
 		d, err := chat.Decide(s, req, chat.Env{At: a.Now(), NewID: a.NewID})
 		if err != nil {
@@ -136,7 +138,9 @@ func (a *API) foresee(w http.ResponseWriter, reqs ...chat.Request) error {
 		for i := range d.Events {
 			out.Events = append(out.Events, dump.DraftLine(&d.Events[i], s.Domain()))
 		}
+		events = append(events, d.Events...)
 	}
+	out.Losing = losing(s, events, a.Now())
 	return answer.JSON(w, http.StatusOK, out)
 }
 

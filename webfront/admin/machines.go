@@ -44,10 +44,14 @@ func (a *API) getMachine(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) listMachines(w http.ResponseWriter, r *http.Request) error {
+	return answer.JSON(w, http.StatusOK, a.machines(r.Context()))
+}
+
+func (a *API) machines(ctx context.Context) []Machine {
 	if a.Machine == nil {
-		return answer.JSON(w, http.StatusOK, []Machine{})
+		return []Machine{}
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), machineWithin)
+	ctx, cancel := context.WithTimeout(ctx, machineWithin)
 	defer cancel()
 	members := a.Pool.Members()
 	out := make([]Machine, len(members))
@@ -64,5 +68,5 @@ func (a *API) listMachines(w http.ResponseWriter, r *http.Request) error {
 		})
 	}
 	wg.Wait()
-	return answer.JSON(w, http.StatusOK, out)
+	return out
 }

@@ -395,7 +395,7 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 	if errors.Is(err, ErrNotLeader) {
 		l := leaderOf(a.Pool.Members())
 		if l.ID != "" && l.ID != a.Options.Node && l.HTTPS != "" {
-			redirect(w, r, l)
+			a.redirect(w, r, l)
 			return nil
 		}
 	}
@@ -412,7 +412,11 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 }
 
 // redirect sends the client to another node.
-func redirect(w http.ResponseWriter, r *http.Request, to Member) {
+func (a *API) redirect(w http.ResponseWriter, r *http.Request, to Member) {
+	if callerOf(r).browser {
+		a.relay(w, r, to)
+		return
+	}
 	u := url.URL{Scheme: "https", Host: cmp.Or(to.Admin, to.HTTPS), Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: r.URL.RawQuery}
 	w.Header().Set("Location", u.String())
 	w.WriteHeader(http.StatusTemporaryRedirect)
@@ -435,7 +439,7 @@ func (a *API) onMember(w http.ResponseWriter, r *http.Request, action string, do
 		case m.HTTPS == "":
 			return chat.Refuse(chat.CodeUnavailable, "%s has not contacted %s yet; send the request to %[1]s itself", id, a.Options.Node)
 		default:
-			redirect(w, r, m)
+			a.redirect(w, r, m)
 		}
 	}
 	return nil

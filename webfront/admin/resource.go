@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"cmp"
+	"math"
 	"net/http"
 	"net/url"
 	"path"
@@ -30,9 +32,12 @@ func serve[V, J, C any, P objects.Changer[C]](a *API, o *objects.Resource[V, J, 
 		shown = append(shown, asObject)
 	}
 	written := append(slices.Clone(shown), whatIf)
+	if rs.AsObjects {
+		shown = append(shown, listSize)
+	}
 	out := []route{
 		{method: "GET", path: rs.Path, right: rs.Read, summary: rs.Lists, out: []J{},
-			params: slices.Concat(rs.ListParams, shown, []param{resultSize, poolParam}), handle: rs.getAll},
+			params: slices.Concat(rs.ListParams, shown, []param{resultSize, skip, poolParam}), handle: rs.getAll},
 		{method: "GET", path: one, right: rs.Read, summary: "One " + rs.Noun, out: *new(J), params: append(slices.Clone(shown), poolParam), handle: rs.getOne},
 	}
 	if rs.Make != nil {
@@ -49,39 +54,82 @@ func serve[V, J, C any, P objects.Changer[C]](a *API, o *objects.Resource[V, J, 
 	return out
 }
 
-func (rs *resource[V, J, C, P]) view(s *chat.State, r *http.Request) objects.View {
-	return objects.View{State: s, Objects: r.URL.Query().Get(asObject.Name) == "true", Now: event.Time(time.Now().UnixNano())}
+func (rs *resource[V, J, C, P]) view(s *chat.State, r *http.Request) (objects.View, error) {
+	q := r.URL.Query()
+	most, err := number(q, listSize, 0)
+	return objects.View{State: s, Objects: q.Get(asObject.Name) == "true", Now: event.Time(time.Now().UnixNano()), ListSize: most}, err
 }
 
+// getAll orders the objects first, so that it has to show only those of one page.
 func (rs *resource[V, J, C, P]) getAll(w http.ResponseWriter, r *http.Request) error {
-	limit, err := limitOf(r.URL.Query())
+	v, err := rs.view(rs.a.Pool.State(), r)
 	if err != nil {
 		return err
 	}
-	s := rs.a.Pool.State()
-	objects, err := rs.List(r.Context(), s, r.URL.Query())
+	all, err := rs.List(r.Context(), v.State, r.URL.Query())
 	if err != nil {
 		return err
 	}
-	v, out := rs.view(s, r), make([]J, 0, len(objects))
-	for _, o := range objects {
-		out = append(out, rs.Show(v, o))
+	from, to, err := pageOf(w, r, len(all))
+	if err != nil {
+		return err
 	}
-	slices.SortStableFunc(out, func(x, y J) int { return strings.Compare(strings.ToLower(rs.Order(x)), strings.ToLower(rs.Order(y))) })
-	return answer.JSON(w, http.StatusOK, out[:min(limit, len(out))])
+	type placed struct {
+		key string
+		at  int
+	}
+	order := make([]placed, len(all))
+	for i := range all {
+		if rs.Place != nil {
+			order[i] = placed{strings.ToLower(rs.Place(v.State, &all[i])), i}
+		} else {
+			order[i] = placed{strings.ToLower(rs.Order(rs.Show(v, all[i]))), i}
+		}
+	}
+	slices.SortFunc(order, func(x, y placed) int { return cmp.Or(strings.Compare(x.key, y.key), x.at-y.at) })
+	out := make([]J, 0, to-from)
+	for _, p := range order[from:to] {
+		out = append(out, rs.Show(v, all[p.at]))
+	}
+	return answer.JSON(w, http.StatusOK, out)
+}
+
+// pageOf returns the part of a list that a request asks for with skip and result_size, and tells the length of the whole.
+func pageOf(w http.ResponseWriter, r *http.Request, total int) (from, to int, err error) {
+	q := r.URL.Query()
+	limit, err := limitOf(q)
+	if err != nil {
+		return 0, 0, err
+	}
+	from, err = number(q, skip, 0)
+	from = min(from, total)
+	w.Header().Set("Parley-Total", strconv.Itoa(total))
+	return from, from + min(limit, total-from), err
 }
 
 // limitOf reads the maximum length of a list. Missing means no limit.
-func limitOf(q url.Values) (int, error) {
-	v := q.Get(resultSize.Name)
+func limitOf(q url.Values) (int, error) { return number(q, resultSize, math.MaxInt) }
+
+// number reads a parameter that counts something.
+func number(q url.Values, p param, missing int) (int, error) {
+	v := q.Get(p.Name)
 	if v == "" {
-		return int(^uint(0) >> 1), nil
+		return missing, nil
 	}
 	n, err := strconv.ParseUint(v, 10, 31)
 	if err != nil {
-		return 0, chat.Refuse(chat.CodeInvalid, "result_size=%q is not a number from 0 to 2147483647", v)
+		return 0, chat.Refuse(chat.CodeInvalid, "%s=%q is not a number from 0 to 2147483647", p.Name, v)
 	}
 	return int(n), nil
+}
+
+// reply answers with one object.
+func (rs *resource[V, J, C, P]) reply(w http.ResponseWriter, r *http.Request, status int, s *chat.State, o V) error {
+	v, err := rs.view(s, r)
+	if err != nil {
+		return err
+	}
+	return answer.JSON(w, status, rs.Show(v, o))
 }
 
 func (rs *resource[V, J, C, P]) getOne(w http.ResponseWriter, r *http.Request) error {
@@ -90,7 +138,7 @@ func (rs *resource[V, J, C, P]) getOne(w http.ResponseWriter, r *http.Request) e
 	if err != nil {
 		return err
 	}
-	return answer.JSON(w, http.StatusOK, rs.Show(rs.view(s, r), o))
+	return rs.reply(w, r, http.StatusOK, s, o)
 }
 
 // Gone is the answer to a change of an object that was removed meanwhile.
@@ -106,7 +154,7 @@ func (rs *resource[V, J, C, P]) answer(w http.ResponseWriter, r *http.Request, s
 	if err != nil {
 		return answer.JSON(w, status, Gone{ID: id, Removed: true, Offset: at})
 	}
-	return answer.JSON(w, status, rs.Show(rs.view(s, r), o))
+	return rs.reply(w, r, status, s, o)
 }
 
 func (rs *resource[V, J, C, P]) post(w http.ResponseWriter, r *http.Request, o chat.Origin, c *C) error {

@@ -59,6 +59,8 @@ type param = objects.Param
 var (
 	whatIf     = param{Name: "what_if", Kind: "boolean", Doc: "return what the change would write, without writing it"}
 	resultSize = param{Name: "result_size", Kind: "integer", Doc: "maximum number of results, 0 to 2147483647; default: all"}
+	skip       = param{Name: "skip", Kind: "integer", Doc: "leave out so many results at the start; the header Parley-Total has the number of all"}
+	listSize   = param{Name: "list_size", Kind: "integer", Doc: "maximum number of principals in each list of an object; default or 0: all"}
 	poolParam  = param{Name: "pool", Doc: "fail unless this is the domain of the pool"}
 	asObject   = param{Name: "as_object", Kind: "boolean", Doc: "return principals as objects with details, not as strings"}
 	purpose    = param{Name: "purpose", Doc: "why you read this, one line of at most 1024 bytes; the log records it with the read"}
@@ -100,6 +102,7 @@ func (a *API) guard(rt route) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
+		w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
 		if err := a.serve(rt, w, r); err != nil {
 			answer.Fail(w, r, a.Logger, a.readable(err))
 		}
@@ -122,6 +125,11 @@ func (a *API) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 	if !known && !node {
 		w.Header().Set("WWW-Authenticate", `Bearer realm="parley"`)
 		return chat.Refuse(CodeUnauthenticated, "the credential is missing, unknown, expired or revoked; send Authorization: Bearer TOKEN")
+	}
+	if c.browser {
+		if err := admitBrowser(&rt, w, r, c); err != nil {
+			return err
+		}
 	}
 	if !node {
 		if err := c.may(rt.right); err != nil {

@@ -4,18 +4,20 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/answer"
+	"parley/webfront/internal/tickets"
 	"parley/webfront/objects"
 )
 
 // SignIn is a sign-in, a token or a connection of a user.
 type SignIn struct {
 	ID       string         `json:"id"`
-	Door     event.Door     `json:"door" doc:"page: the chat page, with a password; provider: with OpenID Connect; bot: a token for a room; sip; admin: a token for this API"`
+	Door     event.Door     `json:"door" doc:"page: the chat page, with a password; provider: with OpenID Connect; bot: a token for a room; sip; admin: a token for this API; link: a link to set the password"`
 	Scheme   string         `json:"scheme" doc:"of SIP: digest, ntlm, kerberos or none, and the transport, such as digest/tcp. At other doors bind if a directory has checked the password, or kerberos"`
 	Address  string         `json:"address" doc:"of the client when it signed in; empty if the pool did not record it"`
 	Client   string         `json:"client" doc:"the user agent; of a token for this API the description, if the caller may read administrators"`
@@ -39,6 +41,24 @@ type Unbound struct {
 	Offset event.Offset    `json:"offset"`
 }
 
+// PasswordLink is the answer to POST /users/{user}/password-link.
+type PasswordLink struct {
+	User    event.Principal `json:"user"`
+	Link    string          `json:"link" doc:"shown only here; the pool keeps a hash"`
+	Expires string          `json:"expires"`
+}
+
+// BotToken is a token of a bot, without its secret.
+type BotToken struct {
+	User    event.Principal `json:"user"`
+	ID      string          `json:"id" doc:"among the sign-ins of the user"`
+	Room    string          `json:"room" doc:"name; empty: the room was removed"`
+	RoomID  event.RoomID    `json:"room_id"`
+	Since   string          `json:"since"`
+	Address string          `json:"address" doc:"of the client that asked for it"`
+	Client  string          `json:"client" doc:"its user agent"`
+}
+
 func (a *API) signInRoutes() []route {
 	return []route{
 		{method: "GET", path: "/users/{user}/sign-ins", right: roles.UserRead, summary: "Sign-ins, tokens and connections of a user, oldest first",
@@ -47,6 +67,10 @@ func (a *API) signInRoutes() []route {
 			out: SignedOut{}, params: []param{{Name: "id", Doc: "only this one"}, whatIf}, handle: a.signOut},
 		{method: "DELETE", path: "/users/{user}/binding", right: roles.UserChange, summary: "Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it",
 			out: Unbound{}, params: []param{whatIf}, handle: a.unbind},
+		{method: "POST", path: "/users/{user}/password-link", right: roles.UserChange, in: struct{}{}, out: PasswordLink{}, params: []param{whatIf}, handle: a.passwordLink,
+			summary: "Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last"},
+		{method: "GET", path: "/bot-tokens", right: roles.UserRead, summary: "Tokens with which programs use a room in the name of a user, by user",
+			out: []BotToken{}, params: []param{{Name: "filter", Doc: "words in the address of the user or the name of the room"}, resultSize, skip}, handle: a.botTokens},
 	}
 }
 
@@ -129,4 +153,39 @@ func (a *API) unbind(w http.ResponseWriter, r *http.Request) error {
 	return a.submit(w, r, o, &chat.UnbindAccount{User: user}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, Unbound{User: user, Offset: out.Offset})
 	})
+}
+
+// linkLife is how long a link to set a password is good for.
+const linkLife = 7 * 24 * time.Hour
+
+// passwordLink ignores the key of a request: the secret of an earlier answer cannot be shown again.
+func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
+	user, err := account(a.Pool.State(), r)
+	if err != nil {
+		return err
+	}
+	if a.PageURL == nil {
+		return chat.Refuse(chat.CodeUnsupported, "this node serves no chat page")
+	}
+	t := tickets.New(user)
+	cmd := &chat.IssuePasswordLink{User: user, SignIn: t.ID(), SHA256: t.Sum(), Expires: a.Now() + event.Time(linkLife)}
+	return a.submit(w, r, a.originOf(callerOf(r), a.NewID()), cmd, func(out chat.Outcome) error {
+		t.At = out.Offset
+		return answer.JSON(w, http.StatusOK, PasswordLink{User: user, Link: a.PageURL() + "/#password=" + t.String(), Expires: cmd.Expires.String()})
+	})
+}
+
+func (a *API) botTokens(w http.ResponseWriter, r *http.Request) error {
+	s, now, filter := a.Pool.State(), a.Now(), r.URL.Query().Get("filter")
+	out := []BotToken{}
+	for x := range s.BotTokens() {
+		if room, _ := s.Room(x.ForRoom); !x.Expired(now) && objects.HasWords(filter, string(x.User)+"\n"+room.Info.Name) {
+			out = append(out, BotToken{User: x.User, ID: string(x.SignIn), Room: room.Info.Name, RoomID: x.ForRoom, Since: x.Since.String(), Address: x.Address, Client: x.Client})
+		}
+	}
+	from, to, err := pageOf(w, r, len(out))
+	if err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, out[from:to])
 }

@@ -81,6 +81,7 @@ type Config struct {
 	PublicURL  string      // of the page, as https://HOST; empty: the one in each request
 	OtherPools []OtherPool // that the page links to
 	Metrics    *Metrics    // nil: nobody reads them
+	DigestMD5  bool        // new passwords are also stored as MD5 hashes
 	// Organisation is the name that the page shows; empty: the domain.
 	Organisation string
 }
@@ -150,7 +151,8 @@ func New(c Config) *Front {
 	}
 	f.botRoutes(mux)
 	f.providerRoutes(mux)
-	for path, signIn := range map[string]func(http.ResponseWriter, *http.Request) error{"/session": f.signIn, "/session/kerberos": f.negotiate} {
+	for path, signIn := range map[string]func(http.ResponseWriter, *http.Request) error{"/session": f.signIn, "/session/kerberos": f.negotiate,
+		"/session/link": f.followLink} {
 		mux.HandleFunc("POST "+Prefix+path, func(w http.ResponseWriter, r *http.Request) {
 			if err := signIn(w, r); err != nil {
 				f.fail(w, r, err)

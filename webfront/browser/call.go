@@ -2,7 +2,6 @@ package browser
 
 import (
 	"context"
-	"crypto/hmac"
 	"errors"
 	"net/http"
 	"net/url"
@@ -28,6 +27,8 @@ type call struct {
 	in     chat.SignedIn  // that the ticket is for
 	joined []event.RoomID // in which the request needs a session
 	key    chat.Key       // that the client has sent; it goes with the command that has an id
+
+	link bool // the ticket must be that of a link to set a password, which is good for nothing else
 
 	borrowed *chat.Session // on another node, in which that command is given; nil: the session is here
 }
@@ -134,14 +135,8 @@ func (f *Front) authenticate(c *call, credential string) error {
 		}
 		return err
 	}
-	st := f.cfg.Pool.State()
-	in, ok := st.SignInFrom(t.user, t.id())
-	sum := t.sum()
-	if !ok || !hmac.Equal(in.SHA256, sum[:]) || in.Expired(event.Time(time.Now().UnixNano())) {
-		return errSignIn
-	}
-	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.
-	if account, _ := st.User(in.User); in.Proof != "" && in.Proof != t.proof(&account.Secret) {
+	in, ok := t.signIn(f.cfg.Pool.State())
+	if !ok || (in.Door == event.DoorLink) != c.link {
 		return errSignIn
 	}
 	c.in, c.ticket.user = in, in.User

@@ -49,8 +49,8 @@ func (f *Front) providerRoutes(mux *routes) {
 
 // callback returns the address to which the provider sends the user back. All nodes have the same one if they have one host name.
 func (f *Front) callback(r *http.Request) string {
-	if f.cfg.PublicURL != "" {
-		return f.cfg.PublicURL + CallbackPath
+	if public := f.publicURL(r); public != "" {
+		return public + CallbackPath
 	}
 	u := url.URL{Scheme: "http", Host: r.Host, Path: CallbackPath}
 	if r.TLS != nil {
@@ -65,7 +65,7 @@ func ownPage(text string) string {
 	switch {
 	case err != nil:
 		return "/"
-	case u.Path == "/rooms":
+	case u.Path == "/rooms" || u.Path == "/admin":
 		return (&url.URL{Path: u.Path, RawQuery: u.RawQuery, Fragment: u.Fragment}).String()
 	}
 	return (&url.URL{Path: "/", Fragment: u.Fragment}).String()

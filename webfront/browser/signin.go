@@ -2,15 +2,11 @@ package browser
 
 import (
 	"crypto/hmac"
-	"crypto/rand"
 	"crypto/sha256"
-	"encoding/base64"
-	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"net"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
@@ -19,6 +15,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"
+	"parley/webfront/internal/tickets"
 )
 
 // A sign-in is in the room state (chat.SignedIn), so every node knows it, and its end signs the browser out everywhere. The log
@@ -32,14 +29,22 @@ type ticket struct {
 	at    event.Offset // of the sign-in: a node that is behind waits for it
 }
 
-func (t *ticket) sum() [sha256.Size]byte { return sha256.Sum256([]byte(t.token)) }
-
-func (t *ticket) instance() uint64 {
-	sum := t.sum()
-	return binary.BigEndian.Uint64(sum[:8])
+func (t *ticket) shared() tickets.Ticket {
+	return tickets.Ticket{User: t.user, Token: t.token, At: t.at}
 }
 
-func (t *ticket) id() event.SignInID { return chat.SignInIDOf(t.instance()) }
+func (t *ticket) id() event.SignInID { return t.shared().ID() }
+
+// signIn returns the sign-in that the ticket is for, if it has neither ended nor expired.
+func (t *ticket) signIn(st *chat.State) (chat.SignedIn, bool) {
+	in, ok := st.SignInFrom(t.user, t.id())
+	if !ok || !hmac.Equal(in.SHA256, t.shared().Sum()) || in.Expired(event.Time(time.Now().UnixNano())) {
+		return in, false
+	}
+	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.
+	account, _ := st.User(in.User)
+	return in, in.Proof == "" || in.Proof == t.proof(&account.Secret)
+}
 
 // proof returns what stands for the password in a sign-in that is stored as a setting.
 func (t *ticket) proof(s *event.Secret) string {
@@ -49,18 +54,11 @@ func (t *ticket) proof(s *event.Secret) string {
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
-func (t *ticket) String() string {
-	return base64.RawURLEncoding.EncodeToString([]byte(t.user)) + "." + strconv.FormatUint(uint64(t.at), 10) + "." + t.token
-}
+func (t *ticket) String() string { return t.shared().String() }
 
-func parseTicket(s string) (t ticket, ok bool) {
-	parts := strings.Split(s, ".")
-	if len(parts) != 3 {
-		return t, false
-	}
-	user, err := base64.RawURLEncoding.DecodeString(parts[0])
-	at, bad := strconv.ParseUint(parts[1], 10, 63)
-	return ticket{event.Principal(user), parts[2], event.Offset(at)}, err == nil && bad == nil && parts[2] != ""
+func parseTicket(s string) (ticket, bool) {
+	t, ok := tickets.Parse(s)
+	return ticket{t.User, t.Token, t.At}, ok
 }
 
 // cookie returns the cookie of a sign-in. The name with __Host- keeps other hosts and plain HTTP away from it; browsers
@@ -112,7 +110,7 @@ type OtherPool struct {
 
 func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	st := f.cfg.Pool.State()
-	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: said(w, r), PublicURL: f.cfg.PublicURL, Pools: f.cfg.OtherPools,
+	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: said(w, r), PublicURL: f.publicURL(r), Pools: f.cfg.OtherPools,
 		Organisation: f.cfg.Organisation}
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
@@ -193,7 +191,7 @@ func (f *Front) start(w http.ResponseWriter, r *http.Request, st *chat.State, us
 
 // begin completes and stores a sign-in of a user who was identified against the state st, and returns its ticket.
 func (f *Front) begin(r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn) (ticket, error) {
-	t := ticket{user: user, token: rand.Text() + rand.Text()}
+	t := ticket{user: user, token: tickets.New(user).Token}
 	if !st.Enabled(user) {
 		f.cfg.SignIns.Refused(in.Door, event.CauseNotEnabled, user, r.RemoteAddr)
 		return t, notEnabled(user)
@@ -201,8 +199,7 @@ func (f *Front) begin(r *http.Request, st *chat.State, user event.Principal, in 
 	if err := f.wait(r, admission.SignIn, 1); err != nil {
 		return t, err
 	}
-	sum := t.sum()
-	in.ID, in.SHA256, in.Address, in.Client = t.id(), sum[:], signins.Address(r.RemoteAddr), signins.Client(r.UserAgent())
+	in.ID, in.SHA256, in.Address, in.Client = t.id(), t.shared().Sum(), signins.Address(r.RemoteAddr), signins.Client(r.UserAgent())
 	o := f.origin(&device{key: key{user, chat.EndpointOf(in.Door, in.ID)}})
 	o.Proven = st.Offset()
 	account, _ := st.User(user)

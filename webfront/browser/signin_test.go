@@ -2,6 +2,7 @@ package browser
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"net/http"
@@ -201,7 +202,7 @@ func TestSignInOfVersion02(t *testing.T) {
 	for i := range uint64(chat.MaxSettings) {
 		h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "other", Instance: i}})
 	}
-	h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "webSession", Instance: old.instance(),
+	h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "webSession", Instance: binary.BigEndian.Uint64(old.shared().Sum()),
 		Content: fmt.Sprintf(`{"sha256":"%x","proof":%q,"expires":0,"client":"bot","room":%q}`, sha256.Sum256([]byte("OLD")), old.proof(&account.Secret), room)}})
 	h.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
 	b := &bot{t: t, h: h, token: old.String()}

@@ -131,6 +131,7 @@ func everyKind() []event.Event {
 		&event.MessageImported{MessageID: 8, Author: "sip:bob@contoso.test", PostedAt: 1e18, Text: "yes", Answers: event.Answered{MessageID: 3, At: 9e17}, Pinned: true,
 			Reactions: []event.Reaction{{Emoji: "👍", By: []event.Principal{"sip:alice@contoso.test"}}}},
 		&event.PreferencesSet{Words: []string{"outage"}, Theme: "dark", Language: "de", Notify: event.NotifyAll},
+		&event.PasswordLinkIssued{User: "sip:bob@contoso.test", SignIn: "00000000000000a2", SHA256: []byte{1, 2}, Expires: 1_700_000_000_000_000_000},
 	}
 }
 

@@ -309,6 +309,8 @@ func (m *matcher) by(e *event.Envelope) bool {
 		other = v.User
 	case *event.SignedOut:
 		other = v.User
+	case *event.PasswordLinkIssued:
+		other = v.User
 	case *event.AccountUnbound:
 		other = v.User
 	case *event.SignInsRefused:

@@ -66,6 +66,7 @@ func Categories() *Resource[chat.Category, Category, CategoryChange, *CategoryCh
 			return slices.Collect(s.Categories()), nil
 		},
 		Order:    func(c Category) string { return c.Category },
+		Place:    func(_ *chat.State, c *chat.Category) string { return c.Info.Name },
 		ID:       func(c chat.Category) string { return string(c.ID) },
 		Name:     func(c chat.Category) string { return c.Info.Name },
 		Revision: func(c chat.Category) event.Offset { return c.Revision },

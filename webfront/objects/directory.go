@@ -68,6 +68,7 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 			return out, nil
 		},
 		Order:    func(g Group) string { return g.Name },
+		Place:    func(_ *chat.State, g *directory.Group) string { return g.Info.Name },
 		ID:       func(g directory.Group) string { return string(g.ID) },
 		Name:     func(g directory.Group) string { return g.Info.Name },
 		Revision: func(g directory.Group) event.Offset { return g.Revision },
@@ -185,6 +186,7 @@ func Units() *Resource[directory.Unit, Unit, UnitChange, *UnitChange] {
 			return out, nil
 		},
 		Order:    func(u Unit) string { return u.DistinguishedName },
+		Place:    func(s *chat.State, u *directory.Unit) string { return s.DistinguishedName(event.UnitPrincipal(u.ID)) },
 		ID:       func(u directory.Unit) string { return string(u.ID) },
 		Name:     func(u directory.Unit) string { return u.Info.Name },
 		Revision: func(u directory.Unit) event.Offset { return u.Revision },

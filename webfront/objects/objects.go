@@ -8,7 +8,6 @@ import (
 	"iter"
 	"net/url"
 	"path"
-	"slices"
 	"strings"
 
 	"parley/log/event"
@@ -93,6 +92,7 @@ type Resource[V, J, C any, P Changer[C]] struct {
 	Drop                        func(o V, q url.Values) (chat.Command, error)
 	Made                        func(s *chat.State, c *C, out chat.Result) string // id of the new object
 	Altered                     func(chat.Command) string                         // id of the object after a command of Alter; nil: ID finds it
+	Place                       func(s *chat.State, o *V) string                  // returns what Order would, at less cost than Show; nil: the lists are short
 }
 
 // bare removes the pool from an identity in Microsoft's form POOL\NAME.
@@ -128,8 +128,16 @@ func Glob(pattern, text string) bool {
 
 // HasWords reports whether text has all words of a filter, ignoring case.
 func HasWords(filter, text string) bool {
+	if filter == "" {
+		return true
+	}
 	text = strings.ToLower(text)
-	return !slices.ContainsFunc(strings.Fields(strings.ToLower(filter)), func(w string) bool { return !strings.Contains(text, w) })
+	for w := range strings.FieldsSeq(strings.ToLower(filter)) {
+		if !strings.Contains(text, w) {
+			return false
+		}
+	}
+	return true
 }
 
 // isGUID reports whether an identity is a GUID, in any case.

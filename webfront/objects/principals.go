@@ -252,13 +252,17 @@ func (p Who) String() string { return string(p.Principal) }
 
 // View says how objects are shown.
 type View struct {
-	State   *chat.State
-	Objects bool // principals as objects
-	Now     event.Time
+	State    *chat.State
+	Objects  bool // principals as objects
+	Now      event.Time
+	ListSize int // of each list of principals at most; 0: no limit
 }
 
 // list converts a list of principals; it is never null.
 func (v View) list(ps []event.Principal) []Who {
+	if v.ListSize > 0 {
+		ps = ps[:min(len(ps), v.ListSize)]
+	}
 	out := make([]Who, 0, len(ps))
 	for _, p := range ps {
 		w := Who{Principal: p}

@@ -39,6 +39,7 @@ type Room struct {
 	UpdatedAt    string            `json:"updated_at"`
 	Revision     event.Offset      `json:"revision"`
 	Direct       bool              `json:"direct,omitempty" doc:"it is a direct conversation of its members"`
+	Managed      bool              `json:"managed" doc:"some user can manage it"`
 }
 
 // RoomChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's defaults.
@@ -70,6 +71,7 @@ func Rooms(env *Env) *Resource[chat.Room, Room, RoomChange, *RoomChange] {
 		Find:       FindRoom,
 		List:       env.matchingRooms,
 		Order:      func(r Room) string { return r.Name },
+		Place:      func(_ *chat.State, r *chat.Room) string { return r.Info.Name },
 		ID:         func(r chat.Room) string { return string(r.ID) },
 		Name:       func(r chat.Room) string { return r.Info.Name },
 		Revision:   func(r chat.Room) event.Offset { return r.Revision },
@@ -106,7 +108,7 @@ func showRoom(v View, r chat.Room) Room {
 		AddIn: r.Info.AddIn, Disabled: r.Info.Disabled, Participants: r.Participants, LastMessage: r.LastMessage,
 		FileQuota: ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
 		CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(), UpdatedBy: r.UpdatedBy, UpdatedAt: r.UpdatedAt.String(),
-		Revision: r.Revision, Direct: r.Info.Direct != 0,
+		Revision: r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID),
 	}
 	if c, ok := s.Category(r.Info.Category); ok {
 		out.Category = c.Info.Name
@@ -170,6 +172,7 @@ var roomParams = []Param{
 	{Name: "type", Values: []string{"normal", "auditorium"}},
 	{Name: "invitations", Values: []string{"inherit", "false"}},
 	{Name: "disabled", Kind: "boolean", Doc: "only disabled rooms, or only enabled ones"},
+	{Name: "managed", Kind: "boolean", Doc: "only rooms that some user can manage, or only those that none can"},
 	{Name: "chat_content_exceeds_mb", Kind: "integer", Doc: "only rooms whose messages have more than this number of megabytes (1,048,576 bytes); it reads all messages"},
 }
 
@@ -183,13 +186,14 @@ type roomFilter struct {
 	typ             event.RoomType
 	invitations     event.Invitations
 	disabled        string
+	managed         string
 }
 
 func newRoomFilter(s *chat.State, q url.Values) (*roomFilter, error) {
 	f := &roomFilter{
 		words: q.Get("filter"), description: q.Get("search_description") == "true",
 		privacy: event.Privacy(Lower(q.Get("privacy"))), typ: event.RoomType(Lower(q.Get("type"))),
-		invitations: event.Invitations(Lower(q.Get("invitations"))), disabled: q.Get("disabled"),
+		invitations: event.Invitations(Lower(q.Get("invitations"))), disabled: q.Get("disabled"), managed: q.Get("managed"),
 	}
 	if v := q.Get("category"); v != "" {
 		c, err := FindCategory(s, v)
@@ -229,7 +233,23 @@ func (f *roomFilter) match(s *chat.State, r chat.Room) bool {
 		(f.invitations == "" || f.invitations == r.Info.Invitations) &&
 		(f.disabled == "" || f.disabled == strconv.FormatBool(r.Info.Disabled)) &&
 		(f.manager == "" || s.Role(r.ID, f.manager)&event.RoleManager != 0) &&
-		(f.member == "" || s.Role(r.ID, f.member)&event.RoleMember != 0)
+		(f.member == "" || s.Role(r.ID, f.member)&event.RoleMember != 0) &&
+		(f.managed == "" || f.managed == strconv.FormatBool(managed(s, r.ID)))
+}
+
+// managed reports whether some user can manage a room. Its managers may have left, be disabled, or be shut out of its category.
+func managed(s *chat.State, room event.RoomID) bool {
+	for a := range s.Access(room) {
+		if a.Role&event.RoleManager == 0 {
+			continue
+		}
+		for u := range s.Directory().UsersIn(a.Principal) {
+			if s.Rights(room, u.URI).Manage {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (e *Env) matchingRooms(ctx context.Context, s *chat.State, q url.Values) ([]chat.Room, error) {

@@ -76,6 +76,7 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		Find:     findUser,
 		List:     listUsers,
 		Order:    func(u User) string { return string(u.User) },
+		Place:    func(_ *chat.State, u *chat.User) string { return string(u.URI) },
 		ID:       func(u chat.User) string { return string(u.URI) },
 		Name:     func(u chat.User) string { return string(u.URI) },
 		Revision: func(u chat.User) event.Offset { return u.Revision },

@@ -8,7 +8,7 @@ const exempt = readFileSync(new URL(".prettierignore", import.meta.url), "utf8")
 export default [
   { ignores: exempt },
   js.configs.recommended,
-  { files: ["client/**"], languageOptions: { ecmaVersion: 2022, globals: globals.browser } },
-  { ignores: ["client/**"], languageOptions: { globals: globals.node } },
+  { files: ["client/**", "console/**"], languageOptions: { ecmaVersion: 2022, globals: globals.browser } },
+  { ignores: ["client/**", "console/**"], languageOptions: { globals: globals.node } },
   { rules: { curly: "error", eqeqeq: "error", "no-var": "error", "prefer-const": "error", "require-unicode-regexp": "error" } },
 ];

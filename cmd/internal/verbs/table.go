@@ -29,6 +29,8 @@ func Groups() []Group {
 var (
 	poolOption = Option{Name: "persistent-chat-pool-fqdn", Value: "DOMAIN", Field: "pool", Query: true, Help: "fail unless the pool's SIP domain is DOMAIN; keeps a script from using the wrong pool"}
 	resultSize = Option{Name: "result-size", Kind: Number, Value: "N", Max: 1<<31 - 1, Query: true, Help: "maximum number of results", Default: "all"}
+	skip       = Option{Name: "skip", Kind: Number, Value: "N", Max: 1<<31 - 1, Query: true, Help: "leave out the first N results"}
+	listSize   = Option{Name: "list-size", Kind: Number, Value: "N", Max: 1<<31 - 1, Query: true, Both: true, Help: "show at most N entries of each list, such as that of members", Default: "all"}
 	asObject   = Option{Name: "as-object", Kind: Switch, Query: true, Help: "show principals with name, kind and distinguished name, not only their address"}
 	newName    = Option{Name: "name", Value: "NAME", Help: "new name"}
 	force      = Option{Name: "force", Kind: Switch, Help: "skip any confirmation question; questions are only asked on a terminal"}
@@ -122,8 +124,9 @@ func rooms() []Verb {
 				roomPrivacy.only("rooms with this privacy"), roomType.only("rooms of this type"),
 				roomInvitations.only("rooms with this setting for invitations: inherit (as in the category) or false (none are sent)"),
 				Option{Name: "disabled", Kind: Flag, Help: "only disabled rooms; --disabled=false: only enabled ones"},
+				Option{Name: "managed", Kind: Flag, Help: "only rooms that some user can manage; --managed=false: only those that none can"},
 				Option{Name: "chat-content-exceeds-mb", Slow: true, Kind: Number, Value: "N", Max: 1<<31 - 1, Help: "only rooms with more than N MiB of messages; this reads all messages"},
-				both(asObject))),
+				both(asObject), listSize)),
 		columns: []Column{{"NAME", "name"}, {"CATEGORY", "category"}, {"TYPE", "type"}, {"PRIVACY", "privacy"}, {"DISABLED", "disabled"}, {"MEMBERS", "members"},
 			{"PRESENT", "participants"}, {"MESSAGES", "last_message_id"}, {"ROOM", "room"}},
 	}.verbs()
@@ -133,6 +136,11 @@ func rooms() []Verb {
 		}
 	}
 	out[slices.IndexFunc(out, func(v Verb) bool { return v.Words == "room rm" })].Slow = true
+	out = append(out, Verb{Words: "room why", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Say why a user can, or cannot, enter a room",
+		Long:   "Each line is one condition, with the groups through which the user is allowed, denied or a member. The last line is the answer.",
+		Method: http.MethodGet, Path: "/rooms/{}/why", Right: roles.EligibleRead,
+		Options: []Option{{Name: "user", Value: "ADDRESS", Query: true, Required: true, Help: "the user, by address or display name"}},
+		Columns: []Column{{"CHECK", "check"}, {"OK", "ok"}, {"WHY", "text"}}})
 	return append(out, Verb{Words: "room clear", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Remove all messages of a room up to a time",
 		Long:   "Every node erases the messages with all their versions and files, and the words of searches and reads that found them.\nThe log still records that there were messages, and can still be verified.\n--what-if prints the event that would be written; `parley message get ROOM --end-date TIME` shows the messages that would be removed.",
 		Method: http.MethodPost, Path: "/rooms/{}/clear", Right: roles.MessageRemove, Slow: true, Question: "Remove messages of room %s up to that time, for good?",
@@ -198,7 +206,7 @@ func categories() []Verb {
 			{Name: "invitations", Also: "enable-invitations", Kind: Flag, Help: "send an invitation to users who become members of the category's rooms"},
 			{Name: "file-upload", Also: "enable-file-upload", Kind: Flag, Help: "let users share files in the category's rooms"},
 			{Name: "chat-history", Kind: Flag, Help: "let users read earlier messages; compliance feeds get all messages in any case"}},
-		onGet: []Option{both(asObject)},
+		onGet: []Option{both(asObject), listSize},
 		columns: []Column{{"NAME", "category"}, {"ROOMS", "rooms"}, {"ALLOWED", "allowed_members"}, {"DENIED", "denied_members"}, {"CREATORS", "creators"},
 			{"INVITATIONS", "invitations"}, {"FILES", "file_upload"}, {"HISTORY", "chat_history"}, {"DAYS", "retention_days"}},
 	}.verbs(), Verb{Words: "category purge", Arg: One, ArgWord: "CATEGORY", ArgFlag: "identity", ArgFind: "name or GUID", Short: "Purge expired messages of the category now",
@@ -279,7 +287,7 @@ func directory() []Verb {
 		},
 		onSet: []Option{{Name: "address", Value: "ADDRESS", Help: "new address of the same person"}},
 		onGet: append(query(Option{Name: "filter", Value: "WORDS", Help: "only users with these words in their address or display name"}, Option{Name: "member-of", Value: "PRINCIPAL", Help: "only direct and indirect members of this group (its name), unit (its distinguished name) or domain (domain:NAME)"},
-			Option{Name: "policy", Value: "NAME", Help: "only users with this policy"}, Option{Name: "enabled", Kind: Flag, Help: "only users who may use chat rooms; --enabled=false: only users who may not"}), both(asObject)),
+			Option{Name: "policy", Value: "NAME", Help: "only users with this policy"}, Option{Name: "enabled", Kind: Flag, Help: "only users who may use chat rooms; --enabled=false: only users who may not"}), both(asObject), listSize),
 		columns: []Column{{"USER", "user"}, {"NAME", "display_name"}, {"EMAIL", "email"}, {"CHAT", "may_chat"}, {"POLICY", "policy"}, {"PASSWORD", "password_set"}},
 	}.verbs()
 	out = append(out,
@@ -293,6 +301,13 @@ func directory() []Verb {
 				"themselves. To keep somebody out, set a new password or disable the account with `parley user set`.",
 			Method: http.MethodDelete, Path: "/users/{}/sign-ins", Right: roles.UserChange, Done: "ended for {user}: {ended} (event {offset})",
 			Options: query(Option{Name: "id", Value: "ID", Help: "end only this one; 'parley user sign-ins' shows the ids"})},
+		Verb{Words: "user password-link", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity", Short: "Make a link with which a user sets a password",
+			Long:   "Hand the link to the user. It works once, for 7 days, and replaces an earlier link. A password that the user has stays valid until\nthe link is used. `parley user sign-out` revokes it.",
+			Method: http.MethodPost, Path: "/users/{}/password-link", Right: roles.UserChange, Done: "{link}"},
+		Verb{Words: "user bot-tokens", Short: "Show the tokens of bots, of all users", Long: "`parley user sign-out ADDRESS --id ID` revokes one.",
+			Method: http.MethodGet, Path: "/bot-tokens", Right: roles.UserRead,
+			Options: []Option{filter("only tokens whose user or room contains these words"), resultSize, skip},
+			Columns: []Column{{"USER", "user"}, {"ID", "id"}, {"ROOM", "room"}, {"SINCE", "since"}, {"CLIENT", "client"}}},
 		Verb{Words: "user unbind", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity", Short: "Undo the binding of an account to a user of the OpenID Connect service",
 			Long: "The first sign-in through OpenID Connect binds an account to that user of the service; `parley user get` shows to whom. This command\n" +
 				"ends the account's sign-ins through the service. The next one binds it again.",
@@ -305,7 +320,7 @@ func directory() []Verb {
 		fields: []Option{{Name: "email", Value: "ADDRESS", Help: "e-mail address"}, unit("group"), {Name: "members", Kind: List, Value: principals, Help: "members (users and groups)"}, asObject},
 		onSet:  []Option{newName},
 		onGet: append(query(Option{Name: "filter", Value: "WORDS", Help: "only groups with these words in their name or description"},
-			Option{Name: "member", Value: "PRINCIPAL", Help: "only groups that contain this principal, directly or indirectly"}), both(asObject)),
+			Option{Name: "member", Value: "PRINCIPAL", Help: "only groups that contain this principal, directly or indirectly"}), both(asObject), listSize),
 		columns: []Column{{"NAME", "name"}, {"MEMBERS", "members"}, {"USERS", "users"}, {"UNIT", "unit"}, {"GROUP", "group"}},
 	}.verbs()...)
 	return append(out, object{word: "ou", noun: "organisational unit", arg: "DN", find: "distinguished name, GUID or ou:GUID", path: "/units", nameKey: "name", nameFlag: "name",
@@ -396,7 +411,7 @@ func poolVerbs() []Verb {
 			Method: http.MethodPatch, Path: "/admins/{}", Right: roles.AdminChange, Options: []Option{{Name: "roles", Kind: List, Value: "ROLES", Help: "roles"}}},
 		Verb{Words: "admin self", Short: "Show who you are and what you may do", Method: http.MethodGet, Path: "/self"},
 		Verb{Words: "admin token get", Arg: OneOrAll, ArgWord: "TOKEN", ArgFlag: "identity", Short: "Show a token (by GUID), or all that the pool has issued", Method: http.MethodGet, Path: "/admin-tokens",
-			Right: roles.AdminRead, Options: append(query(Option{Name: "admin", Value: "ADMIN", Help: "only tokens of this administrator"}), resultSize, both(poolOption)),
+			Right: roles.AdminRead, Options: append(query(Option{Name: "admin", Value: "ADMIN", Help: "only tokens of this administrator"}), resultSize, skip, both(poolOption)),
 			Columns: []Column{{"TOKEN", "token"}, {"ADMIN", "admin"}, {"ROLES", "roles[]"}, {"ISSUED", "issued_at"}, {"EXPIRES", "expires"}, {"EXPIRED", "expired"}, {"DESCRIPTION", "description"}}},
 		Verb{Words: "admin token rm", Arg: One, ArgWord: "TOKEN", ArgFlag: "identity", Short: "Revoke a token", Method: http.MethodDelete, Path: "/admin-tokens/{}", Right: roles.AdminChange,
 			Question: "Revoke token %s?", Done: "token {removed} is revoked (event {offset})"},

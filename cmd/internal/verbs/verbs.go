@@ -198,7 +198,7 @@ func (o object) verbs() []Verb {
 			Right: o.create, Options: concat(o.onNew, o.fields, []Option{poolOption})})
 	}
 	add(Verb{Words: "get", Arg: OneOrAll, ArgWord: o.arg, ArgFlag: "identity", Short: o.shows, Method: http.MethodGet, Path: o.path, Right: o.read,
-		Options: concat(o.onGet, []Option{resultSize, both(poolOption)}), Columns: o.columns})
+		Options: concat(o.onGet, []Option{resultSize, skip, both(poolOption)}), Columns: o.columns})
 	if o.alters != "" {
 		add(Verb{Words: "set", Arg: One, ArgWord: o.arg, ArgFlag: "identity", ArgElse: o.setElse, Short: o.alters, Method: http.MethodPatch, Path: o.path + "/{}",
 			Right: or(o.change, o.create), Options: concat(o.onSet, changes(o.fields), []Option{revision(o.noun)})})

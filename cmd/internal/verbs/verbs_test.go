@@ -63,6 +63,7 @@ var inPath = regexp.MustCompile(`\{\w+\}`)
 
 // elsewhere are the routes that are not in the table, with the verbs that use them.
 var elsewhere = map[string]string{
+	"get /openapi.json": "none: it describes the others", "get /findings": "doctor", "get /pulse": "none: plots of the console", "get /upkeep": "none: the console shows it",
 	"get /backup":       "backup create",
 	"get /openapi.yaml": "none: it describes the others", "get /node": "pool status; and nodes ask each other", "get /status": "pool status",
 	"post /members": "pool add", "delete /members/{}": "pool remove", "post /members/{}/promote": "pool promote", "post /members/{}/demote": "pool demote", "post /leader": "pool transfer", "post /projections/{}/rebuild": "projection rebuild",

@@ -104,7 +104,11 @@ func (a *Agent) MakeDemo(ctx context.Context) error {
 		return err
 	}
 	leftOut := func(f *chat.Refusal) { a.Logger.Warn("one of the demo users and rooms was not created", "error", f) }
-	if err := demo.Create(demo.Requests(a.Config.Domain, secret), submit, leftOut); err != nil {
+	requests := demo.Requests(a.Config.Domain, secret)
+	if a.Config.DemoAdmins {
+		requests = append(requests, demo.Admins(a.Config.Domain, secret)...)
+	}
+	if err := demo.Create(requests, submit, leftOut); err != nil {
 		return fmt.Errorf("create the demo users and rooms: %w", err)
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 
 	"parley/internal/backup"
 	"parley/internal/client"
-	"parley/internal/operate/doctor"
+	"parley/internal/doctor"
 	"parley/log"
 	"parley/log/event"
 )

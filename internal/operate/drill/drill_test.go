@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/internal/client"
-	"parley/internal/operate/doctor"
+	"parley/internal/doctor"
 	"parley/internal/setup/pki"
 	"parley/internal/setup/pooldir"
 	"parley/webfront/admin"

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"parley/internal/client"
-	"parley/internal/operate/doctor"
+	"parley/internal/doctor"
 	"parley/internal/version"
 	"parley/log/event"
 	"parley/webfront/admin"

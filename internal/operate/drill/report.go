@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"parley/internal/operate/doctor"
+	"parley/internal/doctor"
 	"parley/internal/setup/pki"
 	"parley/log/event"
 )

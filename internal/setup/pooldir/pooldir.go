@@ -59,10 +59,11 @@ const maxVoters = 5
 
 // Options say what Init writes.
 type Options struct {
-	Nodes    int
-	Domain   string
-	BasePort int
-	Demo     bool
+	Nodes      int
+	Domain     string
+	BasePort   int
+	Demo       bool
+	DemoAdmins bool
 	// Hosts are the machines of the nodes, starting with n1, in the form that config.ParseHost returns. None: all
 	// nodes are on this machine and can only be reached from it.
 	Hosts []string
@@ -293,6 +294,9 @@ demo: true # adds users alice, bob, carol, dave and erin with the password "parl
 {{- if eq .Domain "contoso.test"}}
 organisation: Contoso
 {{- end}}
+{{- end}}
+{{- if .DemoAdmins}}
+demo_admins: true # and olivia, an administrator, and audrey, an auditor
 {{- end}}
 {{- if .Host}}
 host: "{{.Host}}" # where clients and the other nodes reach this machine

@@ -1,12 +1,14 @@
 // The start of the page: sign in, then chat.
 
 import { Chat } from "./chat.js";
+import { followLink } from "./firstpassword.js";
 import { offer, signIn } from "./signin.js";
 import { speak } from "./words.js";
 
 await speak();
+addEventListener("hashchange", () => location.hash.startsWith("#password=") && location.reload());
 
-for (let why = "", last = ""; ; ) {
+for (let why = await followLink(), last = ""; ; ) {
   const how = await offer();
   const mine = !last || how.me?.address === last; // otherwise somebody else has signed in, in another tab
   const me = mine && how.me || await signIn(how, why, !last); // who has signed out is not signed in again unasked

@@ -30,9 +30,10 @@ export async function offer() {
  * @param {Offer} offer
  * @param {string} [why] shown above the form
  * @param {boolean} [unasked] a Kerberos ticket is tried first, and the form is shown only if that fails or takes long
+ * @param {string} [what] is said below the name of the organisation
  * @returns {Promise<import("./api.js").Me>}
  */
-export function signIn(offer, why = "", unasked = false) {
+export function signIn(offer, why = "", unasked = false, what = say("Sign in to the chat")) {
   return new Promise((done) => {
     const said = el("p", { role: "alert", class: "said" }, offer.said || why);
     const address = el("input", {
@@ -110,13 +111,7 @@ export function signIn(offer, why = "", unasked = false) {
     const show = () => {
       const name = offer.organisation || offer.domain || "parley";
       document.title = name;
-      const header = el(
-        "header",
-        {},
-        el("span", { class: "logo" }),
-        el("h1", { dir: "auto" }, name),
-        el("p", { class: "dim" }, say("Sign in to the chat")),
-      );
+      const header = el("header", {}, el("span", { class: "logo" }), el("h1", { dir: "auto" }, name), el("p", { class: "dim" }, what));
       fill(
         document.body,
         el(

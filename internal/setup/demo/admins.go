@@ -1,0 +1,28 @@
+package demo
+
+import (
+	"crypto/sha256"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+)
+
+// Admins is Requests for two more users, who have roles. Only a pool that no other machine can reach may have them.
+func Admins(domain string, secret SecretFunc) (out []chat.Request) {
+	for _, x := range []struct {
+		name, display string
+		role          roles.Role
+	}{{"olivia", "Olivia", roles.Administrator}, {"audrey", "Audrey", roles.Auditor}} {
+		u := event.UserPrincipal(x.name + "@" + domain)
+		set, _ := roles.Of(string(x.role)) // the names are constants
+		for i, c := range []chat.Command{
+			&chat.CreateUser{User: u, Secret: secret(u, domain, Password), Info: event.UserInfo{DisplayName: x.display, Email: u.Address(), Enabled: true}},
+			&chat.ChangeAdmin{Admin: u, Roles: set},
+		} {
+			sum := sha256.Sum256(append([]byte("parley demo administrator\x00"+u), byte(i)))
+			out = append(out, chat.Request{Origin: chat.Origin{By: By, Trusted: true, ID: event.CommandID(sum[:16])}, Command: c})
+		}
+	}
+	return out
+}

@@ -1,0 +1,94 @@
+package admin
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/url"
+	"sync"
+
+	"go.yaml.in/yaml/v3"
+
+	"parley/projections/chat"
+	"parley/webfront/answer"
+)
+
+// The console is a page that calls this API with the cookie of the chat page. A browser sends a cookie whoever makes it ask, and
+// here even a GET leaves a record in somebody's name, so each request must show that the console has made it.
+
+// userHeader has the address of the user for whom the console was opened. Another site cannot make a browser send it.
+const userHeader = "Parley-User"
+
+func (a *API) consoleRoutes() []route {
+	return []route{{method: "GET", path: "/openapi.json", right: anyAdmin, summary: "This description as JSON", out: json.RawMessage{}, handle: getDescription}}
+}
+
+var descriptionInJSON = sync.OnceValues(func() ([]byte, error) {
+	var all map[string]any
+	if err := yaml.Unmarshal(openAPI, &all); err != nil {
+		return nil, err
+	}
+	return json.Marshal(all)
+})
+
+func getDescription(w http.ResponseWriter, _ *http.Request) error {
+	b, err := descriptionInJSON()
+	if err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, json.RawMessage(b))
+}
+
+// visitor is authenticate for a request without a token.
+func (a *API) visitor(r *http.Request, current bool) (c caller, known bool) {
+	if a.Visitor == nil || !current {
+		return c, false
+	}
+	user, s, ok := a.Visitor(r)
+	if !ok {
+		return c, false
+	}
+	if meant, err := url.PathUnescape(r.Header.Get(userHeader)); err != nil || meant != "" && meant != user.Address() {
+		return c, false // somebody else has signed in since, in another tab
+	}
+	return caller{who: user, roles: s.AdminRoles(user), proven: s.Offset(), browser: true}, true
+}
+
+// admitBrowser refuses what the console has not sent, and users without a role. Neither is recorded: every user could fill the log.
+func admitBrowser(rt *route, w http.ResponseWriter, r *http.Request, c caller) error {
+	if !fromConsole(r) {
+		return chat.Refuse(chat.CodeForbidden, "a sign-in counts only for requests of the console: open /admin, or send a token")
+	}
+	if c.roles == 0 {
+		return chat.Refuse(chat.CodeForbidden, "%s has no role of an administrator", c.who.Address()).Breaks(chat.RuleRole, c.who)
+	}
+	if rt.only == "" {
+		return nil
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody)) // relay needs it again
+	r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
+	r.Body, _ = r.GetBody()
+	return err
+}
+
+// fromConsole reports whether a script of this site has sent a request, or whether it is for a download or picture that the console
+// links to. The chat page sends no Referer, so a link that somebody has posted does not pass.
+func fromConsole(r *http.Request) bool {
+	site := r.Header.Get("Sec-Fetch-Site")
+	if r.Header.Get(userHeader) != "" {
+		return site == "same-origin" || site == ""
+	}
+	from, err := url.Parse(r.Referer())
+	return r.Method == http.MethodGet && site == "same-origin" && err == nil && from.Path == "/admin"
+}
+
+// relay passes the request of a browser to the node that alone can serve it, once.
+func (a *API) relay(w http.ResponseWriter, r *http.Request, to Member) {
+	if a.Relay == nil || r.GetBody == nil || r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
+		answer.WriteProblem(w, chat.Refuse(chat.CodeUnavailable, "only %s can do this now: try again", to.ID))
+		return
+	}
+	r.Body, _ = r.GetBody() // it is in memory
+	a.Relay(w, r, to)
+}

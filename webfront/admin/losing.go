@@ -1,0 +1,129 @@
+package admin
+
+import (
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory"
+)
+
+// Losing says whom a change would shut out. Its events name only those who are in a room at that moment.
+type Losing struct {
+	Users []Loss `json:"users" doc:"by address"`
+	More  int    `json:"more" doc:"further users who may lose access; their rooms were not compared"`
+}
+
+// Loss is what one user would lose.
+type Loss struct {
+	User       event.Principal `json:"user"`
+	Name       string          `json:"name"`
+	Chat       bool            `json:"chat" doc:"the user could no longer use persistent chat at all"`
+	Categories []string        `json:"categories,omitempty" doc:"that would no longer admit the user"`
+	Rooms      []string        `json:"rooms,omitempty" doc:"the first 5 that the user could no longer enter"`
+	RoomCount  int             `json:"room_count" doc:"the number of all these rooms"`
+}
+
+const (
+	maxLosses     = 50      // users in an answer
+	maxComparison = 500_000 // pairs of a user and a room: about a tenth of a second
+	roomsOfLoss   = 5
+)
+
+// reachOf is what the events of a change can take from somebody.
+type reachOf struct {
+	rooms      []event.RoomID
+	categories []event.CategoryID
+	directory  bool // accounts, groups, units or policies
+	renamed    []event.Principal
+}
+
+func reachOfEvents(events []event.Draft) (x reachOf) {
+	for i := range events {
+		switch v := events[i].Event.(type) {
+		case *event.RoomChanged, *event.RoomRemoved:
+			x.rooms = append(x.rooms, events[i].Room)
+		case *event.CategoryChanged:
+			x.categories = append(x.categories, v.Category)
+		case *event.UserRenamed:
+			x.renamed = append(x.renamed, v.User)
+		case *event.UserChanged, *event.UserRemoved, *event.GroupChanged, *event.GroupRemoved, *event.UnitChanged,
+			*event.PolicySet, *event.PolicyRemoved, *event.PolicyGranted, *event.PoolPlaced:
+			x.directory = true
+		}
+	}
+	return x
+}
+
+// losing folds the events of a change into a state, and compares who can enter which room before and after. It returns nil if nobody
+// loses anything.
+func losing(after *chat.State, events []event.Draft, now event.Time) *Losing {
+	x := reachOfEvents(events)
+	if !x.directory && len(x.rooms)+len(x.categories) == 0 {
+		return nil
+	}
+	before := after.Clone()
+	for _, e := range events {
+		if after.Fold(event.Envelope{Offset: after.Offset() + 1, At: max(now, after.At()), Meta: e.Meta, Event: e.Event}, nil) != nil {
+			return nil // commands that were decided one by one need not fit together
+		}
+	}
+	var rooms []event.RoomID
+	for r := range before.Rooms() {
+		if x.directory || slices.Contains(x.categories, r.Info.Category) || slices.Contains(x.rooms, r.ID) {
+			rooms = append(rooms, r.ID)
+		}
+	}
+	out, compared := Losing{Users: []Loss{}}, 0
+	for u := range before.Directory().UsersIn(event.Everyone) {
+		if !before.Enabled(u.URI) || slices.Contains(x.renamed, u.URI) || !x.touches(before, after, u) {
+			continue
+		}
+		if len(out.Users) == maxLosses || compared > maxComparison {
+			out.More++
+			continue
+		}
+		compared += len(rooms)
+		if loss := lossOf(before, after, u, rooms); loss.Chat || loss.RoomCount+len(loss.Categories) > 0 {
+			out.Users = append(out.Users, loss)
+		}
+	}
+	if len(out.Users)+out.More == 0 {
+		return nil
+	}
+	return &out
+}
+
+// touches is a quick test that holds for everybody who loses something.
+func (x *reachOf) touches(before, after *chat.State, u *chat.User) bool {
+	if x.directory {
+		now := after.Directory().User(u.URI)
+		var was, is [256]directory.Ref
+		if !after.Enabled(u.URI) || !slices.Equal(before.Directory().Reach(u, was[:0]), after.Directory().Reach(now, is[:0])) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(x.categories, func(c event.CategoryID) bool { return before.Admits(c, u.URI) && !after.Admits(c, u.URI) }) ||
+		slices.ContainsFunc(x.rooms, func(r event.RoomID) bool { return before.Rights(r, u.URI).Join && !after.Rights(r, u.URI).Join })
+}
+
+func lossOf(before, after *chat.State, u *chat.User, rooms []event.RoomID) Loss {
+	loss := Loss{User: u.URI, Name: u.Info.DisplayName, Chat: !after.Enabled(u.URI)}
+	if loss.Chat {
+		return loss
+	}
+	for c := range before.Categories() {
+		if before.Admits(c.ID, u.URI) && !after.Admits(c.ID, u.URI) {
+			loss.Categories = append(loss.Categories, c.Info.Name)
+		}
+	}
+	for _, id := range rooms {
+		if before.Rights(id, u.URI).Join && !after.Rights(id, u.URI).Join {
+			if loss.RoomCount++; loss.RoomCount <= roomsOfLoss {
+				room, _ := before.Room(id)
+				loss.Rooms = append(loss.Rooms, room.Info.Name)
+			}
+		}
+	}
+	return loss
+}

@@ -1,0 +1,119 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/internal/postings"
+	"parley/log/event"
+	"parley/projections/chat/roles"
+	"parley/webfront/answer"
+)
+
+// Finding is a line of `parley doctor`.
+type Finding struct {
+	Check   string `json:"check"`
+	OK      bool   `json:"ok"`
+	Nodes   string `json:"nodes,omitempty" doc:"that it is about; empty: the pool"`
+	Skipped bool   `json:"skipped,omitempty" doc:"the check could not look, for a reason that needs no action"`
+	Text    string `json:"text" doc:"what was found, and what to do if it is not ok"`
+}
+
+// Minute is what happened in the pool in one minute.
+type Minute struct {
+	At     time.Time `json:"at" doc:"its start"`
+	Posts  int       `json:"posts"`
+	WaitMS float64   `json:"wait_ms" doc:"the longest time from the stamp of a post until the node that answers had applied it"`
+	People int       `json:"people" doc:"users who were in a room, at the last count"`
+}
+
+// Upkeep says when the pool was last backed up and drilled, as far as the last 90 days of its log tell.
+type Upkeep struct {
+	BackupAt string          `json:"backup_at" doc:"when an administrator last began a backup; empty: none did. Scheduled ones are in /machines"`
+	BackupBy event.Principal `json:"backup_by"`
+	DrillAt  string          `json:"drill_at" doc:"when drills last began on this pool; empty: none did. Those on a copy leave no trace here"`
+	DrillBy  event.Principal `json:"drill_by"`
+}
+
+func (a *API) overviewRoutes() []route {
+	return []route{
+		{method: "GET", path: "/findings", right: roles.PoolRead, summary: "What parley doctor finds, with what to do", out: []Finding{}, handle: a.getFindings},
+		{method: "GET", path: "/pulse", right: roles.PoolRead, out: []Minute{}, handle: show(a.minutes),
+			summary: "Posts, waits and people of the last hour, by minute, since the node that answers has started"},
+		{method: "GET", path: "/upkeep", right: roles.PoolRead, summary: "The last backup and drill", out: Upkeep{}, handle: a.getUpkeep},
+	}
+}
+
+func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
+	if a.Examine == nil {
+		return answer.JSON(w, http.StatusOK, []Finding{})
+	}
+	var nodes []NodeStatus
+	var feeds []FeedStatus
+	var wg sync.WaitGroup
+	wg.Go(func() { nodes = a.statuses(r.Context()) })
+	wg.Go(func() { feeds = append([]FeedStatus{}, a.feedList(r.Context())...) })
+	machines := a.machines(r.Context())
+	wg.Wait()
+	return answer.JSON(w, http.StatusOK, a.Examine(nodes, machines, feeds))
+}
+
+func (a *API) minutes() []Minute {
+	if a.Minutes == nil {
+		return []Minute{}
+	}
+	return a.Minutes()
+}
+
+const upkeepWithin = 90 * 24 * time.Hour
+
+// upkeep remembers what was found in the log, so that each request reads only what is new.
+type upkeep struct {
+	mu    sync.Mutex
+	found Upkeep
+	upTo  event.Offset
+}
+
+func (a *API) getUpkeep(w http.ResponseWriter, r *http.Request) error {
+	found, err := a.lastUpkeep(r.Context())
+	if err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, found)
+}
+
+func (a *API) lastUpkeep(ctx context.Context) (Upkeep, error) {
+	u := &a.upkeep
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	before, err := a.Log.At(a.Now() - event.Time(upkeepWithin))
+	if err != nil {
+		return Upkeep{}, err
+	}
+	first, last := max(before, u.upTo)+1, a.Pool.State().Offset()
+	events := postings.Range(first, last)
+	if a.Index != nil {
+		events = a.Index.Find(first, last, postings.All{postings.Kinds(event.KindAdminRead, event.KindCategoryCreated)})
+	}
+	err = events.Each(ctx, a.Log, func(e *event.Envelope) error {
+		switch v := e.Event.(type) {
+		case *event.AdminRead:
+			if v.What == string(roles.BackupRun) {
+				u.found.BackupAt, u.found.BackupBy = e.At.String(), e.By
+			}
+		case *event.CategoryCreated: // drills begin with one of their own (docs/drills.md)
+			if strings.HasPrefix(v.Info.Name, "drill-") && strings.HasSuffix(v.Info.Name, "-category") {
+				u.found.DrillAt, u.found.DrillBy = e.At.String(), e.By
+			}
+		}
+		u.upTo = e.Offset
+		return nil
+	})
+	if err == nil {
+		u.upTo = max(u.upTo, last)
+	}
+	return u.found, err
+}

@@ -1,0 +1,150 @@
+package admin
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory"
+	"parley/projections/chat/roles"
+	"parley/webfront/answer"
+	"parley/webfront/objects"
+)
+
+// Condition is one of the conditions for entering a room, or the result of all.
+type Condition struct {
+	Check string              `json:"check" doc:"account, policy, allowed, denied, room, member; the last one is result"`
+	OK    bool                `json:"ok"`
+	Text  string              `json:"text"`
+	Rule  string              `json:"rule,omitempty"`
+	Chain []objects.WhoObject `json:"chain,omitempty" doc:"the groups and units that lead from the user to the entry of a list, which is last"`
+}
+
+func (a *API) whyRoutes() []route {
+	return []route{{method: "GET", path: "/rooms/{room}/why", right: roles.EligibleRead, summary: "Why a user can, or cannot, enter a room", out: []Condition{},
+		params: []param{{Name: "user", Doc: "address or display name; required"}}, handle: a.getWhy}}
+}
+
+func (a *API) getWhy(w http.ResponseWriter, r *http.Request) error {
+	s := a.Pool.State()
+	room, err := objects.FindRoom(s, r.PathValue("room"))
+	if err != nil {
+		return err
+	}
+	name := r.URL.Query().Get("user")
+	if name == "" {
+		return chat.Refuse(chat.CodeInvalid, "give the user")
+	}
+	p, err := objects.Author(s, name)
+	if err != nil {
+		return err
+	}
+	user, ok := s.User(p)
+	if !ok {
+		return chat.Refuse(chat.CodeNotFound, "there is no user %s", p).About(p)
+	}
+	return answer.JSON(w, http.StatusOK, why(s, &room, &user))
+}
+
+// why explains the rights of a user in a room. The result is that of the rules, and not of the explanation.
+func why(s *chat.State, room *chat.Room, u *chat.User) (out []Condition) {
+	who := cmp.Or(u.Info.DisplayName, u.URI.Address())
+	add := func(check, rule string, ok bool, chain []objects.WhoObject, format string, args ...any) {
+		out = append(out, Condition{Check: check, Rule: rule, OK: ok, Chain: chain, Text: fmt.Sprintf(format, args...) + through(chain) + "."})
+	}
+	switch {
+	case u.Info.Origin.Off || u.URI.Parked():
+		add("account", "R15", false, nil, "The account is disabled in its directory, or gone from it")
+	case !u.Info.Active():
+		add("account", "R15", false, nil, "The account is disabled")
+	default:
+		add("account", "R15", true, nil, "The account is enabled")
+	}
+	if p := s.Policies().For(u.URI); p == nil {
+		add("policy", "R15", true, nil, "No policy applies, so the account decides")
+	} else {
+		add("policy", "R15", p.Info.Enabled, nil, "The policy %s %s chat", p.Scope, pick(p.Info.Enabled, "allows", "forbids"))
+	}
+	c, _ := s.Category(room.Info.Category)
+	allowed, denied := chainTo(s, u.URI, c.Info.Allowed), chainTo(s, u.URI, c.Info.Denied)
+	add("allowed", "R1", allowed != nil, allowed, "The category %s %s %s", c.Info.Name, pick(allowed != nil, "allows", "does not allow"), who)
+	add("denied", "R1", denied == nil, denied, "The category %s %s %s", c.Info.Name, pick(denied == nil, "does not deny", "denies"), who)
+	add("room", "R7", !room.Info.Disabled, nil, "The room is %s", pick(room.Info.Disabled, "disabled", "enabled"))
+	var members []event.Principal
+	for x := range s.Access(room.ID) {
+		if x.Role&event.RoleMember != 0 {
+			members = append(members, x.Principal)
+		}
+	}
+	if member := chainTo(s, u.URI, members); room.Info.Privacy == event.PrivacyOpen {
+		add("member", "R5", true, nil, "The room is open, so nobody has to be a member")
+	} else {
+		add("member", "R5", member != nil, member, "The room is %s, and %s is %s", room.Info.Privacy, who, pick(member != nil, "a member", "not a member"))
+	}
+	switch rights := s.Rights(room.ID, u.URI); {
+	case !rights.Join:
+		add("result", "", false, nil, "%s cannot enter %s", who, room.Info.Name)
+	case !rights.Post:
+		add("result", "R6", true, nil, "%s can enter %s and read, but only presenters can write", who, room.Info.Name)
+	default:
+		add("result", "", true, nil, "%s can enter %s, read and write", who, room.Info.Name)
+	}
+	return out
+}
+
+func pick(first bool, a, b string) string {
+	if first {
+		return a
+	}
+	return b
+}
+
+// chainTo returns the shortest way from a user to an entry of a list, without the user; nil if there is none.
+func chainTo(s *chat.State, user event.Principal, list []event.Principal) []objects.WhoObject {
+	d := s.Directory()
+	from := map[event.Principal]event.Principal{user: ""}
+	for queue := []event.Principal{user}; len(queue) > 0; queue = queue[1:] {
+		at := queue[0]
+		if slices.Contains(list, at) {
+			chain := []objects.WhoObject{}
+			for ; at != user; at = from[at] {
+				chain = append(chain, objects.WhoIs(s, at))
+			}
+			slices.Reverse(chain)
+			return chain
+		}
+		var above []event.Principal
+		for _, r := range d.In(at) {
+			above = append(above, d.Principal(r))
+		}
+		if at == user {
+			above = append(above, event.DomainPrincipal(directory.Domain(user)), event.Everyone)
+		}
+		for _, p := range above {
+			if _, seen := from[p]; !seen && d.Contains(p, user) { // a unit has groups, but not their members
+				from[p] = at
+				queue = append(queue, p)
+			}
+		}
+	}
+	return nil
+}
+
+// through says a chain in words.
+func through(chain []objects.WhoObject) string {
+	var parts []string
+	for _, o := range chain {
+		if o.Kind == "everyone" {
+			return ", like everyone"
+		}
+		parts = append(parts, "the "+o.Kind+" "+cmp.Or(o.Name, strings.TrimPrefix(string(o.Principal), "domain:")))
+	}
+	if parts == nil {
+		return ""
+	}
+	return ", through " + strings.Join(parts, ", which is in ")
+}

@@ -1,0 +1,39 @@
+// The start of the console: sign in as on the chat page, then show what the user's roles allow.
+
+import { el, fill } from "../client/dom.js";
+import { offer, signIn } from "../client/signin.js";
+import { learn } from "./described.js";
+import { run } from "./frame.js";
+import { pages } from "./pages.js";
+import { action, heading, refusal } from "./parts.js";
+import { get, Problem, self } from "./request.js";
+
+for (let why = "", last = ""; ;) {
+  const how = await offer();
+  const mine = !last || how.me?.address === last; // otherwise somebody else has signed in, in another tab
+  const me = (mine && how.me) || (await signIn(how, why, !last, "Sign in to the console"));
+  last = me.address;
+  Object.assign(self, { admin: "sip:" + me.address, roles: [], may: [] });
+  try {
+    const [caller] = await Promise.all([get("/self"), learn()]);
+    Object.assign(self, caller);
+  } catch (e) {
+    if (!(e instanceof Problem && e.rule === "A1")) {
+      await new Promise((again) => {
+        fill(
+          document.body,
+          el(
+            "main",
+            { class: "signin" },
+            heading("Console"),
+            refusal(e),
+            action("Try again", () => again(null)),
+          ),
+        );
+      });
+      continue;
+    }
+  }
+  why = await run(pages, me, how.organisation || how.domain);
+  sessionStorage.clear(); // the next user gives a purpose of their own
+}

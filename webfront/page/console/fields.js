@@ -1,0 +1,170 @@
+// The fields of forms.
+
+import { el, fill } from "../client/dom.js";
+import { iconButton } from "../client/parts.js";
+import { labelOf } from "./described.js";
+import { plain } from "./parts.js";
+import { suggest } from "./suggest.js";
+
+/**
+ * @typedef {object} Field
+ * @property {string} name in the request
+ * @property {string} [label]
+ * @property {string} [help]
+ * @property {"text" | "long" | "password" | "number" | "switch" | "choice" | "time" | "date" | "list" | "edits"} [kind]
+ * @property {boolean} [required]
+ * @property {string[][]} [choices] value and label
+ * @property {import("./suggest.js").Source} [suggest]
+ * @property {string} [placeholder]
+ * @property {boolean} [more] it is under "More settings"
+ *
+ * @typedef {{principal: string, kind: string, name: string, exists: boolean}} Who
+ * @typedef {{input: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement, parts: Element[], value: () => any}} Widget
+ * @typedef {Widget & {field: Field, label: string, view: HTMLElement, say: (text: string) => void}} Control
+ */
+
+/** @param {Who} who */
+export const nameOfWho = (who) => (who.kind === "everyone" ? "Everyone" : who.name || plain(who.principal));
+
+/**
+ * entries splits what was typed or pasted. A comma may be part of a name, so it divides only addresses.
+ * @param {string} text
+ */
+export const entries = (text) =>
+  text
+    .split(/[;\n]/u)
+    .flatMap((part) => (/^[\s,]*([^\s,=]+@[^\s,=]+[\s,]*)+$/u.test(part) ? part.split(/[\s,]+/u) : part.trim()))
+    .filter(Boolean);
+
+/** @param {Field} field @param {(string | Who)[]} start @param {Record<string, any>} attributes @returns {Widget} */
+function chips(field, start, attributes) {
+  const before = start.map((x) =>
+    typeof x === "string"
+      ? { value: x, label: plain(x), detail: "" }
+      : { value: x.principal, label: nameOfWho(x), detail: x.kind === "user" ? plain(x.principal) : x.kind },
+  );
+  /** @type {import("./suggest.js").Option[]} */
+  let all = before;
+  const list = el("ul", { class: "chips" });
+  const input = el("input", { placeholder: "Add…", ...attributes, required: false });
+  const draw = () => {
+    const remove = (/** @type {(typeof all)[0]} */ o) =>
+      iconButton("close", "Remove " + o.label, () => {
+        all = all.filter((other) => other !== o);
+        draw();
+        input.focus();
+      });
+    fill(list, ...all.map((o) => el("li", { title: o.detail }, el("bdi", {}, o.label), remove(o))));
+    list.hidden = all.length === 0;
+  };
+  const typed = () => entries(input.value).map((t) => ({ value: field.suggest === "principals" && /^everyone$/iu.test(t) ? "*" : t, label: t }));
+  const plus = (/** @type {typeof all} */ more) => [...all, ...more.filter((o) => !all.some((old) => plain(old.value) === plain(o.value)))];
+  const add = (/** @type {typeof all} */ more) => {
+    all = plus(more);
+    input.value = "";
+    draw();
+  };
+  const options = field.suggest && suggest(input, field.suggest, (o) => add([{ ...o, value: o.id ?? o.value }]));
+  input.addEventListener("keydown", (e) => {
+    if (e.key === "Enter" && !e.defaultPrevented && input.value.trim()) {
+      e.preventDefault();
+      add(typed());
+    }
+  });
+  input.addEventListener("paste", (e) => {
+    const text = e.clipboardData?.getData("text") ?? "";
+    if (text.trim().includes("\n")) {
+      e.preventDefault(); // the field would join the lines
+      add(entries(text).map((t) => ({ value: t, label: t })));
+    }
+  });
+  draw();
+  const value = () => {
+    const now = plus(typed()).map((o) => o.value); // what was typed counts without Enter
+    if (field.kind === "list") {
+      return now;
+    }
+    const was = before.map((o) => o.value);
+    const edits = { add: now.filter((v) => !was.includes(v)), remove: was.filter((v) => !now.includes(v)) };
+    return edits.add.length + edits.remove.length > 0 ? edits : undefined;
+  };
+  return { input, parts: [list, input, ...(options ? [options] : [])], value };
+}
+
+/** @param {string} time in RFC 3339 @returns {string} as a field of the type datetime-local has it */
+function local(time) {
+  const t = new Date(time);
+  return Number.isNaN(t.getTime()) ? "" : new Date(t.getTime() - t.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace(/:00$/u, "");
+}
+
+/** @param {Field} field @param {any} start @param {Record<string, any>} attributes @returns {Widget} */
+function widget(field, start, attributes) {
+  const one = (/** @type {Widget["input"]} */ input, /** @type {() => any} */ value) => ({ input, parts: [input], value });
+  switch (field.kind) {
+    case "list":
+    case "edits":
+      return chips(field, [start ?? []].flat(), attributes);
+    case "switch": {
+      const box = el("input", { ...attributes, type: "checkbox", checked: start === true || start === "true" });
+      return one(box, () => box.checked);
+    }
+    case "choice": {
+      const options = (field.choices ?? []).map(([value, label]) => el("option", { value, selected: value === String(start) }, label));
+      const select = el("select", attributes, ...options);
+      return one(select, () => select.value);
+    }
+    case "long": {
+      const area = el("textarea", { ...attributes, rows: 3, dir: "auto" }, start ?? "");
+      return one(area, () => area.value);
+    }
+    case "number": {
+      const input = el("input", { ...attributes, type: "number", min: 0, value: start });
+      return one(input, () => (input.value === "" ? undefined : input.valueAsNumber));
+    }
+    case "time": {
+      const input = el("input", { ...attributes, type: "datetime-local", step: "any", value: local(start ?? "") });
+      return one(input, () => (input.value === local(start ?? "") ? (start ?? "") : input.value && new Date(input.value).toISOString()));
+    }
+    case "date":
+    case "password": {
+      const input = el("input", { ...attributes, type: field.kind, value: start, autocomplete: field.kind === "password" ? "new-password" : "off" });
+      return one(input, () => input.value);
+    }
+    default: {
+      const input = el("input", { ...attributes, value: start, dir: "auto" });
+      const take = (/** @type {import("./suggest.js").Option} */ o) => {
+        input.value = o.value;
+        input.dispatchEvent(new Event("change", { bubbles: true }));
+      };
+      return { input, parts: [input, ...(field.suggest ? [suggest(input, field.suggest, take)] : [])], value: () => input.value.trim() };
+    }
+  }
+}
+
+let made = 0;
+
+/** @param {Field} field @param {any} start @returns {Control} */
+export function control(field, start) {
+  const id = "field-" + ++made;
+  const label = field.label ?? labelOf(field.name);
+  const help = field.help ? el("small", { id: id + "-help" }, field.help) : null;
+  const said = el("p", { id: id + "-said", class: "said", role: "alert" });
+  const w = widget(field, start, {
+    id,
+    name: field.name,
+    required: field.required,
+    autocomplete: "off",
+    "aria-describedby": said.id + (help ? " " + help.id : ""),
+    ...(field.placeholder && { placeholder: field.placeholder }),
+  });
+  const name = el("label", { for: id }, label);
+  const view =
+    field.kind === "switch"
+      ? el("div", { class: "check" }, w.input, el("div", {}, name, help, said))
+      : el("div", { class: "field" }, name, el("div", { class: "control" }, ...w.parts), said, help);
+  const say = (/** @type {string} */ text) => {
+    fill(said, text || null);
+    w.input.setAttribute("aria-invalid", String(text !== ""));
+  };
+  return { ...w, field, label, view, say };
+}

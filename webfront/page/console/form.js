@@ -1,0 +1,137 @@
+// Forms. A refusal stands beside its field, and what was typed stays.
+
+import { button, el, fill } from "../client/dom.js";
+import { dialog } from "../client/parts.js";
+import { blame } from "./blame.js";
+import { control } from "./fields.js";
+import { refusal } from "./parts.js";
+import { Problem } from "./request.js";
+
+/**
+ * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {Record<string, any>} Values
+ * @typedef {object} Options
+ * @property {(import("./fields.js").Field | Element)[]} fields elements are shown as they are
+ * @property {Values} [values] at the start
+ * @property {string} submit the name of the button
+ * @property {(values: Values, changed: Values) => unknown} run gets the values that are not empty, and those that were changed
+ * @property {boolean} [inline] the fields stand in a row
+ * @property {boolean} [live] it runs as the user types, and has no button
+ * @property {boolean} [readonly]
+ * @property {boolean} [danger]
+ * @property {string} [label]
+ */
+
+/** @param {any} value */
+const isEmpty = (value) => value === undefined || value === "" || value.length === 0;
+
+/** @param {Options} options */
+function prepare({ fields, values = {}, submit, run, inline, danger }) {
+  const items = fields.map((f) => (f instanceof Element ? f : control(f, values[f.name])));
+  const controls = items.flatMap((c) => (c instanceof Element ? [] : c));
+  const start = controls.map((c) => JSON.stringify(c.value()));
+  const rare = controls.filter((c) => c.field.more);
+  const more = el(
+    "details",
+    {},
+    el("summary", {}, inline ? "More filters" : "More settings"),
+    el("div", { class: "fields" }, ...rare.map((c) => c.view)),
+  );
+  more.open = Boolean(inline) && rare.some((c) => !isEmpty(values[c.field.name] ?? ""));
+  const said = el("div", { class: "refused" });
+  const go = el("button", { type: "submit", class: danger ? "danger" : "main" }, submit);
+  const point = (/** @type {import("./fields.js").Control} */ c, /** @type {string} */ text) => {
+    more.open ||= rare.includes(c);
+    c.say(text);
+    c.input.focus();
+    c.view.scrollIntoView({ block: "nearest" });
+    return false;
+  };
+  /** @returns {Promise<unknown>} false if it was not done */
+  const attempt = async () => {
+    const entered = controls.map((c, i) => ({
+      name: c.field.name,
+      label: c.label,
+      value: c.value(),
+      changed: JSON.stringify(c.value()) !== start[i],
+    }));
+    const of = (/** @type {typeof entered} */ list) => Object.fromEntries(list.map((e) => [e.name, e.value]));
+    fill(said);
+    controls.forEach((c) => c.say(""));
+    for (const c of controls) {
+      if (c.field.required && isEmpty(c.value())) {
+        return point(c, "This is needed.");
+      }
+      if (!c.input.validity.valid && !c.input.validity.valueMissing) {
+        return point(c, c.input.validationMessage);
+      }
+    }
+    go.setAttribute("aria-busy", "true");
+    try {
+      return await run(of(entered.filter((e) => !isEmpty(e.value))), of(entered.filter((e) => e.changed)));
+    } catch (e) {
+      const name = e instanceof Problem ? blame(e, entered) : "";
+      const wrong = controls.find((c) => c.field.name === name);
+      if (wrong && e instanceof Problem) {
+        return point(wrong, e.message);
+      }
+      fill(said, refusal(e));
+      said.scrollIntoView({ block: "nearest" });
+      return false;
+    } finally {
+      go.removeAttribute("aria-busy");
+    }
+  };
+  const common = items.flatMap((c) => (c instanceof Element ? c : c.field.more ? [] : c.view));
+  return { common, more: rare.length > 0 && more, said, go, attempt: async () => !go.hasAttribute("aria-busy") && attempt() };
+}
+
+/** @param {Options} options */
+export function form(options) {
+  const { common, more, said, go, attempt } = prepare(options);
+  const { inline, live, readonly } = options;
+  const onsubmit = (/** @type {Event} */ e) => {
+    e.preventDefault();
+    attempt();
+  };
+  go.hidden = Boolean(live || readonly);
+  const fields = el("fieldset", { class: "fields", disabled: readonly }, ...common, inline && go, more);
+  const view = el("form", { class: inline ? "inline" : "stacked", "aria-label": options.label, novalidate: true, onsubmit }, fields, said);
+  if (!inline) {
+    view.append(el("div", { class: "choices" }, go));
+  }
+  if (live) {
+    let timer = 0;
+    view.addEventListener("input", (e) => {
+      clearTimeout(timer);
+      if (!(/** @type {Element} */ (e.target).matches("[role=combobox]"))) {
+        timer = setTimeout(() => view.isConnected && attempt(), 200);
+      }
+    });
+    view.addEventListener("change", (e) => /** @type {Element} */ (e.target).matches("[role=combobox]") && attempt());
+  }
+  return view;
+}
+
+/**
+ * formDialog returns what run has returned, or undefined if the user has cancelled. The dialog stays while run returns false.
+ * @param {string} title @param {Options} options @param {...Child} intro
+ * @returns {Promise<any>}
+ */
+export function formDialog(title, options, ...intro) {
+  const { common, more, said, go, attempt } = prepare(options);
+  return new Promise((done) => {
+    /** @type {unknown} */
+    let result;
+    const onsubmit = async () => {
+      const got = await attempt();
+      if (got !== false) {
+        result = got;
+        view.close();
+      }
+    };
+    const view = dialog(title, [...intro, ...common, more, said], [button("Cancel", () => view.close()), go], { onsubmit });
+    view.querySelector("form")?.setAttribute("novalidate", "");
+    view.addEventListener("close", () => done(result));
+  });
+}

@@ -1,0 +1,150 @@
+// The frame of the console: the navigation, and the page that the address names.
+
+import { ask } from "../client/api.js";
+import { el, fill } from "../client/dom.js";
+import { icon } from "../client/icons.js";
+import { empty, iconButton, initials } from "../client/parts.js";
+import { href, parse } from "./links.js";
+import { action, heading, refusal } from "./parts.js";
+import { may, self } from "./request.js";
+
+/**
+ * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {{main: HTMLElement, parts: string[], query: URLSearchParams, signal: AbortSignal}} View signal: the user has left the page
+ * @typedef {object} Page
+ * @property {string} path the first part of its addresses
+ * @property {string} title
+ * @property {string} right that a user needs to see it
+ * @property {string} section of the navigation
+ * @property {(view: View) => unknown} show
+ * @property {import("../client/icons.js").Icon} [icon]
+ * @property {boolean} [hidden] it has no link in the navigation
+ * @property {Record<string, (object: any) => Child>} [about] by the path of another page: what that shows in the head of an object
+ */
+
+/** @type {Page[]} */
+let known = [];
+
+/**
+ * offered returns what other pages have to offer about an object.
+ * @param {string} path @param {object} object
+ */
+export const offered = (path, object) => known.map((p) => may(p.right) && p.about?.[path]?.(object));
+
+/** @type {Record<string, import("../client/icons.js").Icon>} */
+const icons = { search: "search", holds: "lock", cases: "archive", feeds: "feed", activity: "clock" };
+
+/** @param {string} label @param {Page[]} pages */
+function navigation(label, pages) {
+  const entry = (/** @type {Page} */ p) => el("a", { class: "entry", href: href([p.path]) }, icon(p.icon ?? icons[p.path] ?? "file"), p.title);
+  const sections = [...new Set(pages.map((p) => p.section))];
+  const lines = sections.flatMap((s) => [s && el("h2", {}, s), ...pages.filter((p) => p.section === s).map(entry)]);
+  return pages.length > 0 && el("nav", { "aria-label": label }, ...lines);
+}
+
+/**
+ * run shows the console until the user is signed out, and returns what the sign-in should say then.
+ * @param {Page[]} pages @param {{address: string, name: string}} me @param {string} organisation
+ * @returns {Promise<string>}
+ */
+export function run(pages, me, organisation) {
+  known = pages;
+  const running = new AbortController();
+  let shown = new AbortController();
+  const mine = pages.filter((p) => may(p.right) && !p.hidden);
+  const signOut = action(
+    "Sign out",
+    async () => {
+      await ask("DELETE", "/session").catch((e) => (e.status === 401 ? null : Promise.reject(e)));
+      running.abort("");
+    },
+    { class: "entry" },
+  );
+  signOut.prepend(icon("leave"));
+  const main = el("main", { tabindex: -1 });
+  const opener = iconButton("menu", "Menu", () => opener.setAttribute("aria-expanded", String(side.classList.toggle("open"))));
+  const skip = action("Skip to the page", () => main.focus(), { class: "skip" });
+  const side = el(
+    "header",
+    { class: "side" },
+    skip,
+    el(
+      "div",
+      { class: "brand" },
+      el("span", { class: "logo" }),
+      el("div", { class: "grow" }, el("strong", { class: "cut" }, organisation), el("small", {}, "Console")),
+      opener,
+    ),
+    el(
+      "div",
+      { class: "links" },
+      navigation(
+        "Administration",
+        mine.filter((p) => p.section !== "Settings"),
+      ),
+      navigation(
+        "Settings",
+        mine.filter((p) => p.section === "Settings"),
+      ),
+    ),
+    el(
+      "div",
+      { class: "me" },
+      initials(me),
+      el("div", { class: "grow" }, el("strong", { class: "cut" }, me.name), el("small", { class: "cut" }, self.roles.join(", "))),
+    ),
+    signOut,
+  );
+  fill(document.body, el("div", { class: "console" }, side, main));
+
+  let last = "";
+  const draw = async () => {
+    shown.abort();
+    shown = new AbortController();
+    const { signal } = shown;
+    const { parts, query } = parse(location.hash);
+    const page = parts.length > 0 ? pages.find((p) => p.path === parts[0]) : mine[0];
+    document.querySelectorAll("dialog").forEach((d) => d.close());
+    side.classList.remove("open");
+    opener.setAttribute("aria-expanded", "false");
+    for (const a of side.querySelectorAll("nav a")) {
+      page && a.getAttribute("href") === href([page.path]) ? a.setAttribute("aria-current", "page") : a.removeAttribute("aria-current");
+    }
+    const [top, first] = [last === parts.join("/") ? main.scrollTop : 0, main.childElementCount === 0];
+    last = parts.join("/");
+    const view = el("div", { class: "page", "aria-busy": true });
+    fill(main, view);
+    if (!first) {
+      main.focus({ preventScroll: true });
+    }
+    try {
+      if (mine.length === 0) {
+        view.append(
+          heading("Console"),
+          empty("shield", "You have no role here", "The console is for administrators and auditors. One of them can give you a role."),
+        );
+      } else if (!page || !may(page.right)) {
+        view.append(heading(page?.title ?? "Not found"), empty("info", page ? "Your role does not allow this page" : "There is no such page"));
+      } else {
+        await page.show({ main: view, parts: parts.slice(1), query, signal });
+      }
+    } catch (e) {
+      if (!signal.aborted) {
+        view.append(...(view.querySelector("h1") ? [] : [heading(page?.title ?? "Console")]), refusal(e));
+      }
+    }
+    view.removeAttribute("aria-busy");
+    if (!signal.aborted && top > 0) {
+      main.scrollTop = top;
+    }
+  };
+  addEventListener("hashchange", draw, { signal: running.signal });
+  addEventListener("signedout", () => running.abort("You have been signed out."), { signal: running.signal });
+  draw();
+  return new Promise((done) =>
+    running.signal.addEventListener("abort", () => {
+      shown.abort();
+      done(running.signal.reason);
+    }),
+  );
+}

@@ -1,0 +1,62 @@
+// Groups and organisational units.
+
+import { banner, count, link, number } from "./parts.js";
+import { resource, whoList } from "./resource.js";
+
+/** @type {import("./described.js").Hints} */
+const find = { filter: { label: "Find", help: "", placeholder: "Name or description" } };
+
+/** @type {import("./described.js").Hints} */
+const named = { name: { help: "", required: true }, description: { help: "" } };
+
+/** @param {string} principal @param {number} n */
+const everybodyIn = (principal, n) => link(count(n, "person"), ["users"], { member_of: principal });
+
+export const groups = resource(
+  { path: "groups", title: "Groups", right: "user.read", section: "People", icon: "users" },
+  {
+    route: "/groups/{group}",
+    noun: "group",
+    hint: "Categories and rooms can name a group in place of its people.",
+    lists: true,
+    id: (g) => g.id,
+    name: (g) => g.name,
+    columns: [
+      { title: "Description", cell: (g) => g.description },
+      { title: "Members", cell: (g) => whoList(g.members) },
+      { title: "People", cell: (g) => number(g.users), number: true },
+    ],
+    filters: { ...find, member: { label: "With the member", help: "", suggest: "members" } },
+    fields: {
+      ...named,
+      members: { suggest: "members", help: "People and other groups.", placeholder: "Add a person or group…" },
+      email: { label: "E-mail", more: true },
+      unit: { suggest: "units", more: true },
+    },
+    labels: { group: null, users: null, member_of: "In the groups" },
+    summary: (g) => everybodyIn(g.name, g.users),
+    notices: (g) => [g.directory && banner("", `The directory ${g.directory} keeps this group up to date. Change its members there.`)],
+    removal: () => "The group goes for good, also from the lists of rooms. The accounts of its members stay.",
+  },
+);
+
+export const units = resource(
+  { path: "units", title: "Units", right: "user.read", section: "Settings", icon: "folder" },
+  {
+    route: "/units/{unit}",
+    noun: "unit",
+    hint: "The tree of the organisation. Each user and group is in one unit, which categories and rooms can name.",
+    id: (u) => u.id,
+    name: (u) => u.name,
+    columns: [
+      { title: "In", cell: (u) => u.parent },
+      { title: "Description", cell: (u) => u.description },
+      { title: "People", cell: (u) => number(u.users), number: true },
+    ],
+    filters: find,
+    fields: { ...named, parent: { label: "In the unit", suggest: "units", help: "Empty: at the top. A change moves everything in it." } },
+    labels: { unit: null, users: null },
+    summary: (u) => everybodyIn(u.distinguished_name, u.users),
+    removal: () => "The unit goes for good.",
+  },
+);

@@ -1,0 +1,221 @@
+// The overview: can people chat, now?
+
+import { el, fill, renew } from "../client/dom.js";
+import { icon } from "../client/icons.js";
+import { directoryState } from "./directories.js";
+import { badge, card, count, facts, heading, later, link, number, plain, refusal, table, when } from "./parts.js";
+import { plot } from "./plot.js";
+import { get, may } from "./request.js";
+
+const every = 10_000; // milliseconds
+
+/** @param {any} n */
+const votes = (n) => n.vote === "yes" || n.vote === "stand-in" || (!n.vote && ["leader", "voter"].includes(n.state));
+
+/**
+ * verdict says whether people can chat.
+ * @param {any[]} nodes
+ * @returns {{tone: "good" | "note" | "warn", title: string, text: string}}
+ */
+export function verdict(nodes) {
+  const [leader, voters] = [nodes.find((n) => n.state === "leader"), nodes.filter(votes)];
+  const alive = voters.filter((n) => n.state !== "down").length;
+  const serving = nodes.filter((n) => n.ready && !n.drained).length;
+  const spare = alive - (Math.floor(voters.length / 2) + 1);
+  const answer = `${alive} of ${count(voters.length, "voter")} ${alive === 1 ? "answers" : "answer"}`;
+  if (!leader || spare < 0) {
+    return { tone: "warn", title: "People cannot chat", text: `The pool has no leader with a majority: ${answer}. Start the nodes that are down.` };
+  }
+  if (serving === 0) {
+    return { tone: "warn", title: "People cannot chat", text: "No node serves clients." };
+  }
+  const reserve = spare > 0 ? `It can lose ${count(spare, "voter")}.` : "It cannot lose a voter.";
+  const text = `${serving} of ${count(nodes.length, "node")} ${serving === 1 ? "serves" : "serve"} them, ${leader.node} leads, and ${answer}. ${reserve}`;
+  return { tone: serving < nodes.length ? "note" : "good", title: "People can chat", text };
+}
+
+/** @param {any[]} nodes */
+function state(nodes) {
+  const { tone, title, text } = verdict(nodes);
+  return el(
+    "div",
+    { class: "banner verdict " + tone },
+    icon(tone === "good" ? "check" : "alert"),
+    el("div", {}, el("h2", {}, title), el("p", {}, text)),
+  );
+}
+
+/** @param {any} n */
+function nodeState(n) {
+  if (n.state === "down" || n.state === "outside") {
+    return badge(n.state === "down" ? "Down" : "Not in the pool", "bad");
+  }
+  return n.drained ? badge("Drained", "warn") : !n.ready ? badge("Not ready", "warn") : n.problems ? badge("Warns", "warn") : badge("Ready", "good");
+}
+
+/** @param {any[]} nodes */
+function bySite(nodes) {
+  const vote = { yes: "Votes", no: "Stands by", lent: "Vote is lent", "stand-in": "Votes as a stand-in" };
+  /** @type {import("./parts.js").Column[]} */
+  const columns = [
+    ...(nodes.some((n) => n.site) ? [{ title: "Site", cell: (/** @type {any} */ n) => n.site }] : []),
+    { title: "Node", cell: (n) => el("strong", {}, n.node) },
+    { title: "State", cell: nodeState },
+    { title: "Part", cell: (n) => (n.state === "leader" ? "Leads" : vote[/** @type {"yes"} */ (n.vote)]) },
+    { title: "Version", cell: (n) => n.version },
+    { title: "Sessions in rooms", cell: (n) => number(n.sessions), number: true },
+    { title: "Events behind", cell: (n) => (n.state === "down" ? "" : number(n.lag)), number: true },
+  ];
+  return table(
+    "Nodes",
+    columns,
+    [...nodes].sort((a, b) => (a.site ?? "").localeCompare(b.site ?? "")),
+  );
+}
+
+/** @param {any[]} minutes */
+function plots(minutes) {
+  const of = (/** @type {string} */ name) => minutes.map((m) => ({ at: m.at, value: m[name] }));
+  const wait = (/** @type {number} */ ms) => (ms < 1000 ? Math.ceil(ms) + " ms" : (ms / 1000).toFixed(1) + " s");
+  const posts = minutes.reduce((sum, m) => sum + m.posts, 0);
+  const recent = minutes.slice(-5).filter((m) => m.posts > 0);
+  return el(
+    "div",
+    { class: "plots" },
+    plot("People connected", number(minutes.at(-1)?.people ?? 0), of("people"), number),
+    plot(
+      `Posts in the last ${minutes.length < 60 ? count(minutes.length, "minute") : "hour"}`,
+      number(posts),
+      of("posts"),
+      (n) => number(n) + " a minute",
+    ),
+    plot("Longest wait of a post, last 5 minutes", recent.length > 0 ? wait(Math.max(...recent.map((m) => m.wait_ms))) : "–", of("wait_ms"), wait),
+  );
+}
+
+/** @param {any} f */
+function finding(f) {
+  const text = f.text.charAt(0).toUpperCase() + f.text.slice(1);
+  const parts = text.split("`").map((/** @type {string} */ part, /** @type {number} */ i) => (i % 2 ? el("code", {}, part) : part));
+  const about = f.check.charAt(0).toUpperCase() + f.check.slice(1) + (f.nodes ? ` (${f.nodes})` : "");
+  return el(
+    "li",
+    { class: f.ok ? "met" : f.skipped ? "" : "unmet" },
+    icon(f.ok ? "check" : f.skipped ? "info" : "alert"),
+    el(
+      "div",
+      { class: "grow" },
+      el("strong", {}, about),
+      el("p", {}, ...(/^[a-z]+\b(?![-\d:])/u.test(f.text) ? parts : [f.text[0], parts[0].slice(1), ...parts.slice(1)])),
+    ),
+  );
+}
+
+/** @param {any[]} all */
+function findings(all) {
+  const toDo = all.filter((f) => !f.ok && !f.skipped);
+  const rest = all.filter((f) => !toDo.includes(f));
+  const list = (/** @type {any[]} */ some) => el("ul", { class: "conditions" }, ...some.map(finding));
+  return [
+    toDo.length > 0 ? list(toDo) : el("p", {}, "Nothing."),
+    el("details", {}, el("summary", {}, count(rest.length, "check") + " without anything to do"), list(rest)),
+  ];
+}
+
+/** @param {any[]} all */
+function feeds(all) {
+  const tone = (/** @type {any} */ f) =>
+    f.last_error || f.files_error || f.refused ? "bad" : ["paused", "standby"].includes(f.state) ? "warn" : "good";
+  const age = (/** @type {number} */ s) => (s < 120 ? Math.round(s) + " s" : s < 7200 ? Math.round(s / 60) + " min" : Math.round(s / 3600) + " h");
+  /** @type {import("./parts.js").Column[]} */
+  const columns = [
+    { title: "Feed", cell: (f) => link(f.feed, ["feeds"]) },
+    {
+      title: "State",
+      cell: (f) => badge(f.state === "waiting" ? "Running" : f.state.charAt(0).toUpperCase() + f.state.slice(1).replace("_", " "), tone(f)),
+    },
+    { title: "Events to deliver", cell: (f) => number(f.backlog), number: true },
+    { title: "Oldest", cell: (f) => (f.backlog > 0 ? age(f.oldest_age_seconds) : ""), number: true },
+  ];
+  return table("Feeds", columns, all, "The pool has no feed: nothing is archived.");
+}
+
+/** @param {[any, any[], any[]]} answers */
+function upkeep([last, machines, directories]) {
+  const seconds = (/** @type {number} */ s) => new Date(s * 1000).toISOString();
+  const scheduled = machines.find((m) => m.backup)?.backup;
+  const begun = (/** @type {string} */ at, /** @type {string} */ by) => at && el("span", {}, when(at), ", begun by " + plain(by));
+  const expiry = (/** @type {string} */ name) => {
+    const first = Math.min(...machines.map((m) => m[name] || Infinity));
+    const days = Math.floor((first * 1000 - Date.now()) / 86_400_000);
+    return first < Infinity && el("span", {}, "Valid until ", when(seconds(first)), " ", days < 60 && badge(count(Math.max(days, 0), "day"), "warn"));
+  };
+  return facts([
+    [
+      "Scheduled backup",
+      scheduled && el("span", {}, scheduled.last ? when(seconds(scheduled.last)) : "None yet", " ", scheduled.failing && badge("Failing", "bad")),
+    ],
+    [scheduled ? "Backup by hand" : "Last backup", begun(last.backup_at, last.backup_by) || (!scheduled && badge("None in 90 days", "warn"))],
+    ["Last drill", begun(last.drill_at, last.drill_by) || "None on this pool in 90 days"],
+    ...directories.map(
+      (d) => /** @type {[string, Element]} */ (["Directory " + d.directory, el("span", {}, when(d.last_run), " ", directoryState(d))]),
+    ),
+    ["Directory", may("user.read") && directories.length === 0 && "None is connected"],
+    ["Certificates of nodes", expiry("certificate_not_after")],
+    ["Public certificate", expiry("public_certificate_not_after")],
+  ]);
+}
+
+/** @type {import("./frame.js").Page} */
+export const overview = {
+  path: "overview",
+  title: "Overview",
+  right: "pool.read",
+  section: "",
+  icon: "home",
+  show({ main, signal }) {
+    const ask = (/** @type {string} */ path) => get(path, {}, signal);
+    /**
+     * Each part asks for itself, because one that waits for a silent node must not hold the others up.
+     * @template T @param {() => Promise<T>} load @param {(answer: T) => Element | Element[]} draw
+     */
+    const part = (load, draw) => {
+      const view = el("div", { class: "stack" });
+      const again = async () => {
+        if (!document.hidden || view.childElementCount === 0) {
+          const open = view.querySelector("details")?.open;
+          const parts = [await load().then(draw).catch(refusal)].flat();
+          parts.forEach((p) => p.matches("details") && p.toggleAttribute("open", Boolean(open)));
+          renew(view, ...parts);
+        }
+        setTimeout(() => signal.aborted || again(), every);
+        return view;
+      };
+      return later(again());
+    };
+    const machines = () => Promise.all([ask("/upkeep"), ask("/machines"), may("user.read") ? ask("/directories") : []]);
+    fill(
+      main,
+      heading("Overview"),
+      part(() => ask("/status"), state),
+      part(() => ask("/pulse"), plots),
+      card(
+        "To do",
+        part(() => ask("/findings"), findings),
+      ),
+      card(
+        "Nodes",
+        part(() => ask("/status"), bySite),
+      ),
+      el(
+        "div",
+        { class: "columns" },
+        card(
+          "Feeds",
+          part(() => ask("/feeds"), feeds),
+        ),
+        card("Upkeep", part(machines, upkeep)),
+      ),
+    );
+  },
+};

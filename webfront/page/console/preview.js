@@ -1,0 +1,84 @@
+// Before a change puts people out or erases something, the console shows who and what.
+
+import { button, el } from "../client/dom.js";
+import { dialog } from "../client/parts.js";
+import { count, number, plain, table } from "./parts.js";
+import { send } from "./request.js";
+
+/** @typedef {import("../client/dom.js").Child} Child */
+
+/**
+ * @param {string} title @param {string} verb the name of the button that agrees @param {...Child} children
+ * @returns {Promise<boolean>}
+ */
+export function confirm(title, verb, ...children) {
+  const buttons = [button("Cancel", () => view.close(), { autofocus: true }), el("button", { type: "submit", class: "danger" }, verb)];
+  const view = dialog(title, children, buttons, { onsubmit: () => view.close("yes"), class: "preview" });
+  return new Promise((done) => view.addEventListener("close", () => done(view.returnValue === "yes")));
+}
+
+/** @param {string[]} names @param {number} [total] */
+const some = (names, total = names.length) =>
+  names.slice(0, 8).join(", ") + (total > Math.min(names.length, 8) ? ` and ${number(total - Math.min(names.length, 8))} more` : "");
+
+/** @param {{chat: boolean, categories?: string[], rooms?: string[], room_count: number}} loss */
+const lost = ({ chat, categories = [], rooms = [], room_count }) =>
+  chat ? "The whole chat" : [some(rooms, room_count), categories.length > 0 && "the category " + some(categories)].filter(Boolean).join("; ");
+
+/**
+ * consequences says what an answer to what_if means for people. It is empty if the change does no harm.
+ * @param {{events?: any[], losing?: {users: any[], more: number}}} answer
+ * @returns {Element[]}
+ */
+function consequences({ events = [], losing }) {
+  const those = (/** @type {string} */ kind, /** @type {string} */ field) => [
+    ...new Set(events.filter((e) => e.kind === kind).map((e) => plain(String(e[field])))),
+  ];
+  const out = [];
+  if (losing) {
+    const { users, more } = losing;
+    const columns = [
+      { title: "Person", cell: (/** @type {any} */ u) => el("div", {}, el("bdi", {}, u.name), " ", el("small", { class: "dim" }, plain(u.user))) },
+      { title: "Loses", cell: lost },
+    ];
+    if (users.length > 0) {
+      out.push(el("p", {}, el("strong", {}, count(users.length, "person") + (users.length === 1 ? " loses" : " lose") + " access.")));
+      out.push(table("Who loses access", columns, users));
+    }
+    if (more > 0) {
+      out.push(el("p", {}, el("strong", {}, `Up to ${number(more)} ${users.length > 0 ? "more" : "people"} may lose access.`)));
+    }
+  }
+  const present = those("parted", "by");
+  if (present.length > 0) {
+    out.push(el("p", {}, `In a room now, and put out at once: ${some(present)}.`));
+  }
+  const tokens = those("token_revoked", "token").length;
+  if (tokens > 0) {
+    out.push(el("p", {}, `It revokes ${count(tokens, "token")} for the admin API.`));
+  }
+  return out;
+}
+
+/**
+ * change sends a request after it has tried it with what_if, and after the user has agreed to any harm.
+ * @param {object} request
+ * @param {string} request.method
+ * @param {string} request.path
+ * @param {object} [request.body]
+ * @param {Record<string, any>} [request.query]
+ * @param {string} request.title of the question
+ * @param {string} request.verb the name of the button that agrees
+ * @param {boolean} [request.always] ask even if nobody loses anything
+ * @param {Child} [request.note] is said first, and makes it ask
+ * @param {(answer: any) => Child} [request.describe] instead of the console's reading of the answer
+ * @returns {Promise<any>} the answer, or false if the user has cancelled
+ */
+export async function change({ method, path, body, query, title, verb, always, note, describe }) {
+  const foreseen = await send(method, path, body, { ...query, what_if: true });
+  const harm = [note && el("p", {}, note), ...(describe ? [describe(foreseen)] : consequences(foreseen))].filter(Boolean);
+  if ((always || harm.length > 0) && !(await confirm(title, verb, ...harm))) {
+    return false;
+  }
+  return send(method, path, body, query);
+}

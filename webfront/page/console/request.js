@@ -1,0 +1,120 @@
+// Requests to the admin API. The console has no other way to the pool.
+
+/** @typedef {Record<string, string | number | boolean | string[] | null | undefined> | URLSearchParams} Query */
+
+/** Problem is an answer that says why something was not done. */
+export class Problem extends Error {
+  /** @param {{status?: number, code?: string, detail?: string, rule?: string, principal?: string, rows?: {line: number, error: string}[]}} p */
+  constructor({ status = 0, code = "", detail = "", rule = "", principal = "", rows = [] }) {
+    const text = detail.replace(/ \(rule \w+\)/gu, "").replace(/\bsip:(?=[^\s@]+@)(?!NAME@)/gu, "");
+    super((/^\S*[@_]/u.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)) + (/[.!?]$/u.test(text) ? "" : "."));
+    this.status = status;
+    this.code = code;
+    this.rule = rule;
+    this.principal = principal;
+    this.rows = rows;
+    /** The name of the field that is wrong, if the caller knows it. */
+    this.field = "";
+  }
+}
+
+/** self is who has signed in. */
+export const self = { admin: "", roles: /** @type {string[]} */ ([]), may: /** @type {string[]} */ ([]) };
+
+/** @param {string} right as in package roles, such as "room.change" */
+export const may = (right) => self.may.includes(right);
+
+/**
+ * at puts names into a path.
+ * @param {TemplateStringsArray} parts @param {...(string | number)} names
+ */
+export const at = (parts, ...names) => parts.reduce((path, part, i) => path + encodeURIComponent(names[i - 1]) + part);
+
+/** @param {Query} [query] @returns {string} with its question mark, or empty */
+export function queryText(query = {}) {
+  const pairs = query instanceof URLSearchParams ? [...query] : Object.entries(query);
+  const all = pairs.flatMap(([name, value]) => [value ?? ""].flat().flatMap((v) => (v === "" ? [] : [[name, String(v)]])));
+  return all.length > 0 ? "?" + new URLSearchParams(all) : "";
+}
+
+/** @param {string} path @param {Query} [query] */
+export const address = (path, query) => "/api/v1" + path + queryText(query);
+
+const unreachable = () => new Problem({ code: "unreachable", detail: "the server cannot be reached" });
+
+/**
+ * ask returns a good answer, or throws. If the user is no longer signed in, the window gets the event "signedout".
+ * @param {string} method
+ * @param {string} path
+ * @param {{query?: Query, body?: object, signal?: AbortSignal}} options
+ */
+async function ask(method, path, options) {
+  const { query, body, signal } = options;
+  const headers = {
+    "Parley-User": encodeURIComponent(self.admin.replace(/^sip:/u, "")),
+    ...(body && { "Content-Type": "application/json" }),
+    ...(method !== "GET" && { "Idempotency-Key": crypto.getRandomValues(new Uint32Array(4)).join("-") }),
+  };
+  for (let tries = method === "GET" ? 1 : 3; ; tries--) {
+    const r = await fetch(address(path, query), { method, headers, signal, body: body && JSON.stringify(body) }).catch((e) => {
+      throw signal?.aborted ? e : unreachable();
+    });
+    if (r.ok) {
+      return r;
+    }
+    if (r.status === 503 && tries > 1) {
+      await new Promise((again) => setTimeout(again, 1000)); // the leader may be changing; the key makes it take effect once
+      continue;
+    }
+    if (r.status === 401) {
+      dispatchEvent(new Event("signedout"));
+    }
+    throw await r.json().then((p) => new Problem(p), unreachable); // a proxy does not answer in JSON
+  }
+}
+
+/** @param {string} path @param {Query} [query] @param {AbortSignal} [signal] @returns {Promise<any>} */
+export const get = async (path, query, signal) => (await ask("GET", path, { query, signal })).json();
+
+/**
+ * some returns a part of a list, and the length of the whole.
+ * @param {string} path @param {Query} [query] @param {AbortSignal} [signal]
+ * @returns {Promise<{rows: any[], total: number}>}
+ */
+export async function some(path, query, signal) {
+  const r = await ask("GET", path, { query, signal });
+  const rows = await r.json();
+  return { rows, total: Number(r.headers.get("Parley-Total") ?? rows.length) };
+}
+
+/** @param {string} method @param {string} path @param {object} [body] @param {Query} [query] @returns {Promise<any>} */
+export const send = async (method, path, body, query) => (await ask(method, path, { body, query })).json();
+
+/**
+ * lines returns an answer that has an object on each line.
+ * @param {string} path @param {Query} [query]
+ * @param {{signal?: AbortSignal, each?: (line: any) => unknown, method?: string, body?: object}} [options] each is called as they come
+ * @returns {Promise<any[]>}
+ */
+export async function lines(path, query, options = {}) {
+  const { signal, each, method = "GET", body } = options;
+  const r = await ask(method, path, { query, body, signal });
+  const reader = /** @type {ReadableStream} */ (r.body).pipeThrough(new TextDecoderStream()).getReader();
+  const all = [];
+  for (let rest = "", done = false; !done;) {
+    const piece = await reader.read().catch((e) => {
+      throw signal?.aborted ? e : unreachable();
+    });
+    done = piece.done;
+    const whole = (rest + (piece.value ?? "\n")).split("\n");
+    rest = whole.pop() ?? "";
+    for (const line of whole.filter(Boolean).map((text) => JSON.parse(text))) {
+      if (line.problem) {
+        throw new Problem(line.problem);
+      }
+      all.push(line);
+      each?.(line);
+    }
+  }
+  return all;
+}

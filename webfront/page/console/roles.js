@@ -1,0 +1,142 @@
+// Who is an administrator, and the tokens of administrators and of bots.
+
+import { el, fill } from "../client/dom.js";
+import { form, formDialog } from "./form.js";
+import { reload, remember } from "./links.js";
+import { action, badge, card, heading, link, paged, person, plain, secret, table, when } from "./parts.js";
+import { change } from "./preview.js";
+import { at, get, may, send, some } from "./request.js";
+import { ask, finish } from "./resource.js";
+
+/** @type {Record<string, [string, string]>} */
+const known = {
+  administrator: ["Administrator", "May do everything."],
+  auditor: ["Auditor", "Reads everything, including messages, and changes nothing."],
+  operator: ["Operator", "Runs the pool and its feeds, and sees no messages."],
+  "user-administrator": ["User administrator", "Manages users and groups, and grants policies."],
+};
+
+/** @param {string[]} names */
+export const roleNames = (names) => names.map((name) => known[name]?.[0] ?? name).join(", ");
+
+/**
+ * editRoles sends only what was ticked or unticked, so it does not undo what somebody else has changed.
+ * @param {string} admin empty: the form asks @param {string[]} has
+ */
+export function editRoles(admin, has) {
+  /** @type {import("./fields.js").Field[]} */
+  const fields = Object.entries(known).map(([name, [label, help]]) => ({ name, label, help, kind: "switch" }));
+  if (!admin) {
+    fields.unshift({ name: "admin", label: "Person", suggest: "users", required: true });
+  }
+  const run = async (/** @type {any} */ values, /** @type {any} */ changed) => {
+    const those = (/** @type {boolean} */ on) => Object.keys(known).filter((name) => changed[name] === on);
+    const who = admin || (await get(at`/users/${values.admin}`)).user; // the API takes a bare name for one without an account
+    return send("PATCH", at`/admins/${who}`, { roles: { add: those(true), remove: those(false) } });
+  };
+  const values = Object.fromEntries(has.map((name) => [name, true]));
+  return ask(admin ? "Roles of " + plain(admin) : "Give a role", { fields, values, submit: "Save", run }, "Saved. It counts at once.");
+}
+
+/** @param {any[]} admins */
+async function issue(admins) {
+  const hex = (/** @type {Uint8Array} */ b) => [...b].map((x) => x.toString(16).padStart(2, "0")).join("");
+  const token = "parley_" + hex(crypto.getRandomValues(new Uint8Array(32)));
+  const sha256 = hex(new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(token))));
+  const made = await formDialog("New token", {
+    fields: [
+      { name: "admin", label: "For", kind: "choice", choices: admins.map((a) => [a.admin, plain(a.admin)]) },
+      { name: "description", label: "What it is for" },
+      { name: "expires", kind: "time", help: "Empty: never." },
+    ],
+    submit: "Create",
+    run: (values) => send("POST", "/admin-tokens", { ...values, sha256 }),
+  });
+  if (made) {
+    await secret("Your token", "Token", token, "It is shown only now. Save it in a file, and give that to parley with --credentials.");
+    reload();
+  }
+}
+
+/** @param {string} path @param {Record<string, string>} [query] */
+const revoke = (path, query) =>
+  action("Revoke", async () => {
+    const note = "Programs that use it stop working at once.";
+    finish(await change({ method: "DELETE", path, query, title: "Revoke this token?", verb: "Revoke", note, describe: () => "" }), "Revoked.");
+  });
+
+/** @type {import("./frame.js").Page} */
+export const roles = {
+  path: "roles",
+  title: "Roles",
+  right: "admin.read",
+  section: "Settings",
+  icon: "key",
+  async show({ main, signal }) {
+    const [admins, tokens] = await Promise.all([get("/admins", {}, signal), get("/admin-tokens", {}, signal)]);
+    const changes = may("admin.change");
+    /** @type {import("./parts.js").Column[]} */
+    const ofAdmins = [
+      { title: "Who", cell: (a) => el("span", {}, person(a.admin), " ", a.configured && badge("In the configuration")) },
+      { title: "Roles", cell: (a) => roleNames(a.roles) || "None" },
+      { title: "", cell: (a) => action("Change", () => editRoles(a.admin, a.roles), { "aria-label": "Change the roles of " + plain(a.admin) }) },
+    ];
+    /** @type {import("./parts.js").Column[]} */
+    const ofTokens = [
+      { title: "Of", cell: (t) => person(t.admin) },
+      { title: "For", cell: (t) => t.description },
+      { title: "Issued", cell: (t) => when(t.issued_at) },
+      { title: "Expires", cell: (t) => (t.expired ? badge("Expired", "warn") : when(t.expires) || "Never") },
+      { title: "", cell: (t) => revoke(at`/admin-tokens/${t.token}`) },
+    ];
+    const mine = (/** @type {import("./parts.js").Column[]} */ columns) => columns.filter((c) => c.title || changes);
+    fill(
+      main,
+      heading("Roles", "Who may use this console and the admin API.", changes && action("Give a role", () => editRoles("", []), { class: "main" })),
+      table("Administrators", mine(ofAdmins), admins),
+      card(
+        "Tokens for the command line and for scripts",
+        table("Tokens", mine(ofTokens), tokens, "The pool has issued none."),
+        changes &&
+          el(
+            "div",
+            {},
+            action("New token", () => issue(admins)),
+          ),
+      ),
+    );
+  },
+};
+
+/** @type {import("./frame.js").Page} */
+export const botTokens = {
+  path: "bot-tokens",
+  title: "Bot tokens",
+  right: "user.read",
+  section: "Settings",
+  icon: "bot",
+  show({ main, query, signal }) {
+    /** @type {import("./parts.js").Column[]} */
+    const columns = [
+      { title: "Acts as", cell: (t) => person(t.user) },
+      { title: "Room", cell: (t) => (t.room ? link(t.room, ["rooms", t.room_id]) : badge("Removed")) },
+      { title: "Since", cell: (t) => when(t.since) },
+      { title: "Asked for from", cell: (t) => [t.address, t.client].filter(Boolean).join(", ") },
+      ...(may("user.change") ? [{ title: "", cell: (/** @type {any} */ t) => revoke(at`/users/${t.user}/sign-ins`, { id: t.id }) }] : []),
+    ];
+    const results = el("div");
+    const run = (/** @type {Record<string, string>} */ { filter }) => {
+      remember(["bot-tokens"], { filter });
+      const load = (/** @type {number} */ skip, /** @type {number} */ size) => some("/bot-tokens", { filter, skip, result_size: size }, signal);
+      fill(results, paged("Bot tokens", columns, load, filter ? "Nothing matches." : "No bot has a token."));
+    };
+    const values = Object.fromEntries(query);
+    fill(
+      main,
+      heading("Bot tokens", "Each lets a program use one room in the name of a user. Only that user can ask for one, with their password."),
+      form({ fields: [{ name: "filter", label: "Find", placeholder: "User or room" }], values, submit: "Find", run, inline: true, live: true }),
+      results,
+    );
+    run(values);
+  },
+};

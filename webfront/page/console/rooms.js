@@ -1,0 +1,188 @@
+// Categories and rooms.
+
+import { el } from "../client/dom.js";
+import { action, badge, banner, bytes, count, link, number, plain } from "./parts.js";
+import { change } from "./preview.js";
+import { at, may, self, send } from "./request.js";
+import { ask, resource, whoList } from "./resource.js";
+import { why } from "./why.js";
+
+/** @param {string} label @param {string} help @returns {Partial<import("./fields.js").Field>} */
+const people = (label, help) => ({ label, help, suggest: "principals", placeholder: "Add a person or group…" });
+
+/** @param {Record<string, any>} changed */
+async function expiring({ id, retention_days }) {
+  if (!retention_days) {
+    return "";
+  }
+  const gone = await send("POST", at`/categories/${id}/purge`, { retention_days }, { what_if: true });
+  const held = gone.held > 0 ? ` A legal hold keeps ${number(gone.held)} more.` : "";
+  const now = count(gone.messages + gone.waiting, "message");
+  return `Messages older than ${count(retention_days, "day")} are erased for good, within minutes and from then on: now ${now}.${held}`;
+}
+
+export const categories = resource(
+  { path: "categories", title: "Categories", right: "category.read", section: "Chat", icon: "folder" },
+  {
+    route: "/categories/{category}",
+    noun: "category",
+    hint: "Each room is in a category, which says who may be in it at all.",
+    lists: true,
+    id: (c) => c.id,
+    name: (c) => c.category,
+    columns: [
+      { title: "Allowed", cell: (c) => whoList(c.allowed_members) || badge("Nobody", "warn") },
+      { title: "Denied", cell: (c) => whoList(c.denied_members) },
+      { title: "Messages are kept", cell: (c) => (c.retention_days ? count(c.retention_days, "day") : "For ever") },
+      { title: "Rooms", cell: (c) => number(c.rooms), number: true },
+    ],
+    fields: {
+      name: { help: "", required: true },
+      description: { help: "" },
+      allowed_members: people("Allowed", "Only they can be in its rooms. “Everyone” allows all users."),
+      denied_members: people("Denied", "They are kept out even if they are allowed."),
+      creators: people("May create rooms", ""),
+      chat_history: { label: "History", help: "People can read earlier messages. The archive gets them in any case." },
+      file_upload: { label: "Files", help: "People can share files." },
+      invitations: { help: "New members of a room are invited to it." },
+      corrections: { help: "Authors can edit and delete their messages for 24 hours.", more: true },
+      retention_days: { label: "Days for which messages are kept", help: "0: for ever.", more: true },
+    },
+    defaults: { chat_history: true, corrections: true },
+    values: (c) => ({ name: c.category }),
+    warning: expiring,
+    labels: { category: null, rooms: null, silenced: null, file_bytes: "Size of its files" },
+    summary: (c) => link(count(c.rooms, "room"), ["rooms"], { category: c.category }),
+    notices: (c) => [
+      c.silenced && banner("bad", "Nobody can write: " + c.silenced),
+      c.allowed_members.length === 0 && banner("warn", "Nobody is allowed yet, so nobody can use the rooms of this category."),
+    ],
+    removal: () => "The category goes for good.",
+  },
+);
+
+const privacy = [
+  ["closed", "Closed: only members can enter"],
+  ["open", "Open: everybody whom the category allows"],
+  ["secret", "Secret: only members can see it"],
+];
+
+/** @param {any} r */
+const marks = (r) =>
+  el(
+    "span",
+    { class: "marks" },
+    badge(r.privacy.charAt(0).toUpperCase() + r.privacy.slice(1)),
+    r.type === "auditorium" && badge("Auditorium"),
+    r.disabled && badge("Disabled", "bad"),
+  );
+
+/** @param {any} r */
+const takeOver = (r) =>
+  ask(
+    "Take over " + r.name,
+    {
+      fields: [
+        { name: "manager", label: "New manager", suggest: "users", required: true },
+        { name: "member", label: "Also a member", kind: "switch", help: "A manager who is no member cannot read a closed or secret room." },
+      ],
+      values: { manager: plain(self.admin) },
+      submit: "Take over",
+      run: ({ manager, member }) => {
+        const body = { managers: { add: [manager] }, ...(member && { members: { add: [manager] } }) };
+        return change({ method: "PATCH", path: at`/rooms/${r.id}`, body, title: "Take over?", verb: "Take over" });
+      },
+    },
+    "The room has a manager again.",
+  );
+
+/** @param {string} yes @param {string} no @returns {Partial<import("./fields.js").Field>} */
+const either = (yes, no) => ({
+  kind: "choice",
+  help: "",
+  choices: [
+    ["", "Any"],
+    ["true", yes],
+    ["false", no],
+  ],
+});
+
+export const rooms = resource(
+  { path: "rooms", title: "Rooms", right: "room.read", section: "Chat", icon: "hash" },
+  {
+    route: "/rooms/{room}",
+    noun: "room",
+    hint: "All rooms, also the secret ones. Their messages are not shown here.",
+    lists: true,
+    id: (r) => r.id,
+    name: (r) => r.name,
+    columns: [
+      { title: "Kind", cell: marks },
+      { title: "Category", cell: (r) => link(r.category, ["categories", r.category_id]) },
+      { title: "Managers", cell: (r) => (r.managed ? whoList(r.managers) : badge("No manager", "warn")) },
+      { title: "In it now", cell: (r) => number(r.participants), number: true },
+      { title: "Messages", cell: (r) => number(r.last_message_id), number: true },
+    ],
+    filters: {
+      filter: { label: "Find", help: "", placeholder: "Name" },
+      category: { help: "", suggest: "categories" },
+      managed: { label: "Manager", ...either("Has a manager", "Has no manager") },
+      member: { label: "With the member", help: "Named in the list itself, not through a group.", suggest: "members", more: true },
+      manager: { label: "With the manager", help: "", suggest: "members", more: true },
+      disabled: { label: "State", ...either("Disabled", "Enabled"), more: true },
+      chat_content_exceeds_mb: null, // it reads all messages, which is too much for each key that is typed
+    },
+    fields: {
+      name: { help: "", required: true },
+      category: { help: "", suggest: "categories", required: true },
+      description: { help: "" },
+      privacy: { help: "", kind: "choice", choices: privacy },
+      members: people("Members", ""),
+      managers: people("Managers", "They change the room and its members."),
+      topic: { help: "", more: true },
+      type: {
+        help: "",
+        kind: "choice",
+        choices: [
+          ["normal", "Normal: everybody writes"],
+          ["auditorium", "Auditorium: only presenters write"],
+        ],
+        more: true,
+      },
+      presenters: { ...people("Presenters", "Of an auditorium. They must be members."), more: true },
+      invitations: {
+        help: "",
+        kind: "choice",
+        choices: [
+          ["inherit", "As the category says"],
+          ["false", "None"],
+        ],
+        more: true,
+      },
+      add_in: { label: "Add-in", help: "", suggest: "add-ins", more: true },
+      disabled: { help: "Nobody can enter. The messages are kept.", more: true },
+    },
+    labels: {
+      room: "URI",
+      sip: "SIP address",
+      category_id: null,
+      managed: null,
+      participants: "In it now",
+      last_message_id: "Messages",
+      file_bytes: "Size of its files",
+    },
+    summary: (r) => el("span", {}, marks(r), " in ", link(r.category, ["categories", r.category_id])),
+    notices: (r) => [
+      !r.managed &&
+        banner(
+          "warn",
+          r.managers.length > 0 ? "None of its managers can manage this room: they are disabled or shut out." : "This room has no manager.",
+          may("room.change") && action("Take over", () => takeOver(r)),
+        ),
+    ],
+    cards: (r) => [why({ room: r.id })],
+    removal: (r) =>
+      `Every node erases its messages (${number(r.last_message_id)} were posted) and files (${bytes(r.file_bytes)}) for good. ` +
+      "Archives and earlier backups keep their copies. To keep the messages, disable the room instead.",
+  },
+);

@@ -1,0 +1,111 @@
+// Names that the server suggests while somebody types.
+
+import { el, fill } from "../client/dom.js";
+import { plain } from "./parts.js";
+import { get, may } from "./request.js";
+
+/**
+ * @typedef {{value: string, label: string, detail?: string, id?: string}} Option id: means the same as value, whatever others are called
+ * @typedef {keyof typeof sources} Source
+ */
+
+const most = 6;
+
+/**
+ * @param {string} right @param {string} path @param {(row: any) => Option} option @param {boolean} [filters] the server does
+ * @returns {(text: string) => Promise<Option[]>}
+ */
+const source =
+  (right, path, option, filters = true) =>
+  async (text) => {
+    const query = filters ? { filter: text, result_size: most, list_size: path === "/units" ? "" : 1 } : {};
+    /** @type {Option[]} */
+    const all = may(right) ? (await get(path, query)).map(option) : [];
+    return all.filter((o) => filters || o.label.toLowerCase().includes(text.toLowerCase())).slice(0, most);
+  };
+
+const users = source("user.read", "/users", (u) => ({ value: plain(u.user), label: u.display_name || plain(u.user), detail: plain(u.user) }));
+const groups = source("user.read", "/groups", (g) => ({ value: g.name, id: g.group, label: g.name, detail: "Group" }));
+const units = source("user.read", "/units", (u) => ({ value: u.distinguished_name, id: u.unit, label: u.name, detail: u.distinguished_name }));
+
+const sources = {
+  users,
+  groups,
+  units,
+  rooms: source("room.read", "/rooms", (r) => ({ value: r.name, label: r.name, detail: r.category })),
+  categories: source("category.read", "/categories", (c) => ({ value: c.category, label: c.category }), false),
+  "add-ins": source("addin.read", "/add-ins", (a) => ({ value: a.add_in, label: a.add_in }), false),
+  members: async (/** @type {string} */ text) => (await Promise.all([groups(text), users(text)])).flat(),
+  principals: async (/** @type {string} */ text) => [
+    ...("everyone".startsWith(text.toLowerCase()) ? [{ value: "*", label: "Everyone" }] : []),
+    ...(await Promise.all([groups(text), users(text), units(text)])).flat(),
+  ],
+};
+
+/**
+ * suggest makes a text field a combobox, and returns its list. Enter takes a suggestion only after an arrow key has gone to it.
+ * @param {HTMLInputElement} input @param {Source} from @param {(option: Option) => void} take
+ */
+export function suggest(input, from, take) {
+  const list = el("ul", { id: input.id + "-options", class: "options", role: "listbox", "aria-label": "Suggestions", hidden: true });
+  /** @type {Option[]} */
+  let options = [];
+  let chosen = -1;
+  let asked = 0;
+  let timer = 0;
+  const show = (/** @type {Option[]} */ all, i = -1) => {
+    [options, chosen] = [all, i];
+    const line = (/** @type {Option} */ o, /** @type {number} */ n) =>
+      el(
+        "li",
+        { id: `${list.id}-${n}`, role: "option", "aria-selected": String(n === i), onclick: () => pick(o) },
+        el("bdi", {}, o.label),
+        o.detail && el("small", { class: "dim" }, o.detail),
+      );
+    fill(list, ...all.map(line));
+    list.hidden = all.length === 0;
+    input.setAttribute("aria-expanded", String(!list.hidden));
+    input.setAttribute("aria-activedescendant", i < 0 ? "" : `${list.id}-${i}`);
+    (list.children[i] ?? list).scrollIntoView({ block: "nearest" });
+  };
+  const close = () => {
+    asked++;
+    clearTimeout(timer);
+    show([]);
+  };
+  const pick = (/** @type {Option} */ o) => {
+    close();
+    take(o);
+  };
+  const look = async () => {
+    const mine = ++asked;
+    const found = await sources[from](input.value.trim()).catch(() => []); // the field works without suggestions
+    if (mine === asked && document.activeElement === input) {
+      show(found);
+    }
+  };
+  for (const [name, value] of Object.entries({ role: "combobox", "aria-autocomplete": "list", "aria-controls": list.id, "aria-expanded": "false" })) {
+    input.setAttribute(name, value);
+  }
+  input.addEventListener("input", () => {
+    clearTimeout(timer);
+    chosen = -1;
+    timer = setTimeout(input.value.trim() ? look : close, 150);
+  });
+  input.addEventListener("click", look);
+  input.addEventListener("blur", close);
+  list.addEventListener("mousedown", (e) => e.preventDefault()); // the field keeps the focus
+  input.addEventListener("keydown", (e) => {
+    if (e.key === "ArrowDown" || e.key === "ArrowUp") {
+      e.preventDefault();
+      const step = e.key === "ArrowDown" ? chosen + 1 : Math.max(chosen, 0) - 1 + options.length;
+      list.hidden ? look() : show(options, step % options.length);
+    } else if ((e.key === "Enter" && chosen >= 0) || (e.key === "Escape" && !list.hidden)) {
+      e.preventDefault();
+      e.key === "Enter" ? pick(options[chosen]) : close();
+    } else if (e.key === "Enter") {
+      close();
+    }
+  });
+  return list;
+}

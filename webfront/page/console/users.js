@@ -1,0 +1,249 @@
+// Users: their accounts, passwords, sign-ins, groups and policy.
+
+import { el } from "../client/dom.js";
+import { iconButton } from "../client/parts.js";
+import { allowed } from "./described.js";
+import { reload } from "./links.js";
+import { action, badge, banner, card, facts, later, link, plain, secret, table, when } from "./parts.js";
+import { change } from "./preview.js";
+import { at, get, may, send } from "./request.js";
+import { ask, finish, resource, whoLink, whoList } from "./resource.js";
+import { editRoles, roleNames } from "./roles.js";
+import { policyName } from "./policies.js";
+import { why } from "./why.js";
+
+/** @param {any} u */
+const nameOf = (u) => u.display_name || plain(u.user);
+
+/** @param {any} u */
+function state(u) {
+  if (u.may_chat) {
+    return badge("Can chat", "good");
+  }
+  return badge(u.disabled_in_directory ? "Disabled in the directory" : u.enable_persistent_chat ? "Kept out by a policy" : "Disabled", "bad");
+}
+
+/** @param {any} u */
+async function passwordLink(u) {
+  const made = await send("POST", at`/users/${u.user}/password-link`, {});
+  const hint = el("span", {}, `Hand this link to ${nameOf(u)}, who chooses a password with it. It works once, until `, when(made.expires), ".");
+  await secret("Link to set the password", "Link", made.link, hint);
+  reload();
+}
+
+/** @param {any} u */
+const setPassword = (u) =>
+  ask(
+    "Set the password of " + nameOf(u),
+    {
+      fields: [{ name: "password", label: "New password", kind: "password", required: true }],
+      submit: "Set password",
+      run: (body) => send("PATCH", at`/users/${u.user}`, body),
+    },
+    "The password is set.",
+    el("p", {}, "This signs them out on all devices, and revokes their tokens."),
+  );
+
+/**
+ * device says what a user agent is, as far as people tell them apart.
+ * @param {string} agent
+ */
+export function device(agent) {
+  const first = (/** @type {Record<string, string>} */ names) => Object.entries(names).find(([word]) => agent.includes(word))?.[1];
+  const browser = first({ "Edg/": "Edge", "Firefox/": "Firefox", "Chrome/": "Chrome", "Safari/": "Safari" });
+  const system = first({ Windows: "Windows", Android: "Android", iPhone: "iPhone", iPad: "iPad", Macintosh: "Mac", Linux: "Linux" });
+  return browser ? browser + (system ? " on " + system : "") : agent;
+}
+
+/** @param {any} s a sign-in */
+function signInName(s) {
+  /** @type {Record<string, string>} */
+  const kinds = { page: "Browser", provider: "Browser", sip: "SIP client", bot: "Bot in " + s.room, admin: "Token for the admin API" };
+  return s.door === "link" ? "Link to set the password" : [kinds[s.door] ?? s.door, device(s.client)].filter(Boolean).join(": ");
+}
+
+/** @param {any} u @param {any} [s] one sign-in; default: all */
+async function signOut(u, s) {
+  const note = s
+    ? `${signInName(s)} ends at once, on all nodes. Whoever knows the password can sign in again: if a device is lost, set a new password too.`
+    : "All their browsers, clients, tokens and links end at once. Whoever knows the password can sign in again: if a device is lost, set a new password too.";
+  const title = `Sign ${nameOf(u)} out ${s ? "there" : "everywhere"}?`;
+  finish(await change({ method: "DELETE", path: at`/users/${u.user}/sign-ins`, query: { id: s?.id }, title, verb: "Sign out", note }), "Signed out.");
+}
+
+/** @param {any} u @param {AbortSignal} signal */
+async function signIns(u, signal) {
+  const all = await get(at`/users/${u.user}/sign-ins`, {}, signal);
+  const ends = may("user.change");
+  const columns = [
+    { title: "Device", cell: (/** @type {any} */ s) => el("div", { title: s.client }, signInName(s), el("small", {}, s.address)) },
+    { title: "Since", cell: (/** @type {any} */ s) => when(s.since) },
+    ...(ends ? [{ title: "", cell: (/** @type {any} */ s) => action("Sign out", () => signOut(u, s)) }] : []),
+  ];
+  const everywhere =
+    ends &&
+    all.length > 0 &&
+    el(
+      "div",
+      {},
+      action("Sign out everywhere", () => signOut(u)),
+    );
+  return el("div", { class: "stack" }, table("Devices", columns, all, "Not signed in anywhere."), everywhere);
+}
+
+/** @param {any} u */
+function password(u) {
+  const unbind = async () => {
+    const note = "Their sign-ins through the service end. The next one binds the account again.";
+    finish(await change({ method: "DELETE", path: at`/users/${u.user}/binding`, title: "Undo the binding?", verb: "Unbind", note }), "Unbound.");
+  };
+  return card(
+    "Password",
+    el("p", {}, u.password_set ? "A password is set." : u.directory ? `The directory ${u.directory} checks the password.` : "No password is set."),
+    u.oidc_issuer && facts([["Signs in with", `${u.oidc_issuer}, as ${u.oidc_subject}`]]),
+    may("user.change") &&
+      el(
+        "div",
+        { class: "choices" },
+        action("Make a link", () => passwordLink(u)),
+        action("Set a password", () => setPassword(u)),
+        u.oidc_issuer && action("Unbind", unbind),
+      ),
+  );
+}
+
+/** @param {any} u */
+function memberships(u) {
+  const edit = (/** @type {string} */ group, /** @type {object} */ members) =>
+    change({ method: "PATCH", path: at`/groups/${group}`, body: { members }, title: `Change the groups of ${nameOf(u)}?`, verb: "Change anyway" });
+  const leave = (/** @type {import("./fields.js").Who} */ g) => {
+    const out = action("", async () => finish(await edit(g.principal, { remove: [u.user] }), `No longer in ${g.name}.`));
+    return iconButton("close", "Remove from " + g.name, () => out.click());
+  };
+  const join = () =>
+    ask(
+      `Add ${nameOf(u)} to a group`,
+      { fields: [{ name: "group", suggest: "groups", required: true }], submit: "Add", run: ({ group }) => edit(group, { add: [u.user] }) },
+      "Added.",
+    );
+  const chips = u.member_of.map((/** @type {any} */ g) => el("li", {}, whoLink(g), may("user.change") && leave(g)));
+  return card(
+    "Groups",
+    chips.length > 0 ? el("ul", { class: "chips" }, ...chips) : el("p", { class: "dim" }, "In no group."),
+    may("user.change") && el("div", {}, action("Add to a group", join)),
+  );
+}
+
+/** @param {any} u */
+async function grant(u) {
+  const own = (await get("/policies", { filter: "user:*" })).map((/** @type {any} */ p) => [
+    p.identity,
+    `${policyName(p.identity)} (${p.enable_persistent_chat ? "allows" : "forbids"} chat)`,
+  ]);
+  /** @type {import("./fields.js").Field} */
+  const field = { name: "policy", kind: "choice", choices: [["", "None: that of the pool applies"], ...own] };
+  const run = (/** @type {any} */ { policy = null }) =>
+    change({ method: "POST", path: "/policies/grant", body: { users: [u.user], policy }, title: "Change the policy?", verb: "Change anyway" });
+  await ask("Policy of " + nameOf(u), { fields: [field], values: u, submit: "Save", run }, "Saved.");
+}
+
+/** @param {any} u @param {AbortSignal} signal */
+async function rights(u, signal) {
+  const admins = may("admin.read") ? await get("/admins", {}, signal) : null;
+  const has = admins?.find((/** @type {any} */ a) => a.admin === u.user)?.roles ?? [];
+  return el(
+    "div",
+    { class: "stack" },
+    facts([
+      ["Policy", u.policy ? link(policyName(u.policy), ["policies", u.policy]) : "That of the pool"],
+      ["Roles", admins && (roleNames(has) || "None")],
+      [
+        "Rooms",
+        el("span", {}, link("As a member", ["rooms"], { member: plain(u.user) }), " · ", link("As a manager", ["rooms"], { manager: plain(u.user) })),
+      ],
+    ]),
+    el(
+      "div",
+      { class: "choices" },
+      allowed("POST", "/policies/grant") && action("Change the policy", () => grant(u)),
+      may("admin.change") && action("Change the roles", () => editRoles(u.user, has)),
+    ),
+  );
+}
+
+/** @type {import("./described.js").Hints} */
+const names = {
+  display_name: { label: "Name", help: "As others see it." },
+  email: { label: "E-mail" },
+  enable_persistent_chat: { label: "Enabled", help: "A disabled user is signed out, and cannot sign in." },
+  unit: { suggest: "units", more: true },
+  name: { label: "Name in the unit", more: true },
+};
+
+export const users = resource(
+  { path: "users", title: "Users", right: "user.read", section: "People", icon: "user" },
+  {
+    route: "/users/{user}",
+    noun: "user",
+    hint: "The people who can sign in.",
+    lists: true,
+    id: (u) => plain(u.user),
+    name: nameOf,
+    columns: [
+      { title: "Address", cell: (u) => plain(u.user) },
+      { title: "Groups", cell: (u) => whoList(u.member_of) },
+      { title: "State", cell: state },
+    ],
+    filters: {
+      filter: { label: "Find", help: "", placeholder: "Name or address" },
+      enabled: {
+        label: "State",
+        help: "",
+        kind: "choice",
+        choices: [
+          ["", "Any"],
+          ["true", "Can chat"],
+          ["false", "Cannot chat"],
+        ],
+      },
+      member_of: { label: "In the group", help: "", suggest: "groups" },
+    },
+    fresh: {
+      user: { label: "Address", help: "With which they sign in. A name without @ is in the domain of the pool.", required: true },
+      ...names,
+      password: { kind: "password", help: "Or leave it empty, and hand them a link with which they choose one.", more: true },
+      address: null,
+    },
+    defaults: { enable_persistent_chat: true },
+    fields: {
+      ...names,
+      address: { help: "A new address keeps their rooms and messages, and signs them out.", more: true },
+      user: null,
+      password: null,
+    },
+    values: (u) => ({ address: plain(u.user) }),
+    warning: (changed) => "address" in changed && "With a new address they are signed out, and must sign in with that one.",
+    labels: { user: null, may_chat: null, policy: null, password_set: null, member_of: null, oidc_issuer: null, oidc_subject: null },
+    summary: (u) => el("span", {}, plain(u.user), " ", state(u)),
+    notices: (u) => [
+      u.directory && banner("", `The directory ${u.directory} keeps this account up to date. Change names and groups there.`),
+      may("user.change") &&
+        u.may_chat &&
+        !(u.password_set || u.directory || u.oidc_issuer) &&
+        banner(
+          "warn",
+          `${nameOf(u)} has no password yet.`,
+          action("Make a link to set it", () => passwordLink(u)),
+        ),
+    ],
+    cards: (u, signal) => [
+      card("Sign-ins", later(signIns(u, signal))),
+      password(u),
+      memberships(u),
+      card("Rights", later(rights(u, signal))),
+      why({ user: u.user }),
+    ],
+    removal: () =>
+      "The account goes for good, with its sign-ins, roles and memberships. What they wrote stays. To keep the account, disable it instead.",
+  },
+);
