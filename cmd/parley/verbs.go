@@ -329,10 +329,21 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 			return fmt.Errorf("%s: %w", r.v.Words, err)
 		}
 	}
+	if r.v.File || req.Query.Has("csv") {
+		return failed(r.v.Words, r.a.download(ctx, req))
+	}
 	if r.v.Lines {
 		return failed(r.v.Words, r.a.pool().Stream(ctx, req, func(line []byte) error { return r.a.printLine(line, messageText) }))
 	}
 	return call(r.a, ctx, r.v.Words, req, func(raw json.RawMessage) { r.show(raw) })
+}
+
+// download writes an answer to the standard output, unless that is a terminal: users' bytes could control it.
+func (a *app) download(ctx context.Context, req client.Request) error {
+	if terminal(a.stdout) {
+		return usagef("the answer is a file: add > FILE to the command")
+	}
+	return a.pool().Download(ctx, req, unguarded(a.stdout))
 }
 
 // show prints an answer as text.

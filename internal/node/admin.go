@@ -93,7 +93,7 @@ func (n *Node) adminOptions() admin.Options {
 	o := admin.Options{Pool: n.admin(), Log: n.log, Node: n.id, Logger: n.logger, Now: n.raft.Now, NewID: uuid.NewString,
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
-		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Receipts: n.archives.Delivered, Files: n.files,
+		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Search: n.views.Search, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{Check: n.archives.Check, Replay: n.archives.Replay, Remote: admin.PeerFeeds(n.identity.PeerClient)},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,

@@ -74,6 +74,9 @@ func adminDoors() (all []door) {
 	for _, d := range []struct{ route, gives, query string }{
 		{"/rooms/{room}/messages", aMessage, ""},
 		{"/messages", aMessage, "?filter=mark&room={room}"},
+		{"/messages/page", aMessage, "?filter=mark&room={room}"},
+		{"/rooms/{room}/conversation", aMessage, ""},
+		{"/rooms/{room}/file", aFile, "?file={file}"},
 		{"/log/events", aMessage, "?from={start}&kind=posted"},
 		{"/log/state", aMessage, "?at={posted}&room={room}"},
 		{"/data/export", aFile, "?scope={category}&files=true"},

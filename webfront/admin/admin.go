@@ -29,6 +29,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/projections/history"
+	"parley/search"
 	"parley/webfront/answer"
 	"parley/webfront/dump"
 	"parley/webfront/files"
@@ -216,6 +217,8 @@ type Options struct {
 	Traces *traces.Finder
 	// Index finds events of Log for the questions of auditors; nil: they read all of it.
 	Index *postings.Index
+	// Search finds messages of Log by their words; nil: all are read.
+	Search *search.Search
 	// Remote asks another node for its status, once it has applied the event at an offset (0: at once); see Nodes. nil:
 	// the status of other nodes is unknown, and they confirm nothing.
 	Remote func(ctx context.Context, m Member, at event.Offset) (NodeStatus, error)
@@ -317,7 +320,7 @@ func New(o Options) (*API, error) {
 
 // routes is the table of all routes.
 func (a *API) routes() []route {
-	return slices.Concat(a.poolRoutes(), a.feedRoutes(), serve(a, objects.Rooms(&a.env)), a.messageRoutes(), a.holdRoutes(), serve(a, objects.Categories()), serve(a, objects.AddIns()),
+	return slices.Concat(a.poolRoutes(), a.feedRoutes(), serve(a, objects.Rooms(&a.env)), a.messageRoutes(), a.deskRoutes(), a.feedZipRoutes(), a.holdRoutes(), serve(a, objects.Categories()), serve(a, objects.AddIns()),
 		a.eligibleRoutes(), serve(a, objects.Users(&a.env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()), a.directoryRoutes(), a.sourceRoutes(),
 		serve(a, objects.Policies()), a.grantRoutes(), serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),
 		a.adminRoutes(), serve(a, a.tokens()), a.logRoutes(), a.proofRoutes(), a.caseRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),

@@ -85,7 +85,7 @@ func (f *fixture) asDeclared(r *http.Request, w *httptest.ResponseRecorder) {
 			f.t.Errorf("%s %s: no problem details: %d %v %s", r.Method, r.URL, w.Code, w.Header(), w.Body)
 		}
 	}
-	if w.Code >= 300 || r.URL.Query().Has("what_if") {
+	if w.Code >= 300 || r.URL.Query().Has("what_if") || r.URL.Query().Has("csv") {
 		return
 	}
 	for _, rt := range admin.Routes(f.api) {

@@ -20,6 +20,7 @@ import (
 	"parley/projections/chat/roles"
 	"parley/projections/history"
 	"parley/webfront/answer"
+	"parley/webfront/internal/desk"
 	"parley/webfront/objects"
 )
 
@@ -408,7 +409,14 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, s *chat.State
 	if only.ID != "" {
 		in = append(in, only.ID)
 	}
-	if sel.id == 0 {
+	if len(sel.typed) > 0 && a.Search != nil {
+		d, asked := a.desk(), desk.Question{Query: sel.query, Rooms: in}
+		d.State, asked.Text = s, q.Filter
+		if sel.among, err = d.Among(r.Context(), asked); err != nil && chat.AsRefusal(err).Code != chat.CodeInvalid { // more words than the index takes
+			return a.here(err)
+		}
+	}
+	if sel.id == 0 && sel.among == nil {
 		if sel.among, err = a.Index.Messages(r.Context(), a.Log, s, in, sel.query); err != nil {
 			return a.here(err)
 		}

@@ -103,7 +103,7 @@ func pageOf(w http.ResponseWriter, r *http.Request, total int) (from, to int, er
 	}
 	from, err = number(q, skip, 0)
 	from = min(from, total)
-	w.Header().Set("Parley-Total", strconv.Itoa(total))
+	w.Header().Set(totalHeader, strconv.Itoa(total))
 	return from, from + min(limit, total-from), err
 }
 

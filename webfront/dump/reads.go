@@ -43,7 +43,7 @@ func readersNeed(people, rooms postings.Any, follow bool) (learn, read []posting
 		learn = append(learn, postings.All{postings.RoomNames()})
 	}
 	return learn, append(slices.Clip(learn), postings.All{postings.Kinds(event.KindAdminRead), people},
-		postings.All{people, rooms, postings.Kinds(event.KindHistoryRead, event.KindFileDownloaded, event.KindMessageSearched)})
+		postings.All{people, rooms, postings.Kinds(event.KindHistoryRead, event.KindFileDownloaded, event.KindMessageSearched, event.KindMessagesShown)})
 }
 
 // partNodeLost is the reason of the parts that a lost node implies, as in the files of feeds. It is never in the log.
@@ -112,11 +112,13 @@ func (r *readers) read(e *event.Envelope, rooms map[event.RoomID]bool) bool {
 		return has(e.Room)
 	case *event.MessageSearched:
 		return rooms == nil || slices.ContainsFunc(v.Rooms, has)
+	case *event.MessagesShown:
+		return slices.ContainsFunc(v.Shown, func(h event.Hit) bool { return has(h.Room) })
 	case *event.FeedSet:
 		all := len(v.Info.Rooms) == 0 || len(v.Info.Categories) > 0 // rooms can move to a category
 		return (all || slices.ContainsFunc(v.Info.Rooms, has)) && (len(v.Info.Kinds) == 0 || slices.ContainsFunc(v.Info.Kinds, hasTexts))
 	case *event.AdminRead:
-		if v.OnlyRoom != "" {
+		if v.OnlyRoom != "" && !about(v.Filter) {
 			return has(v.OnlyRoom)
 		}
 		return (rooms == nil || r.exists(rooms)) && r.shows(v.Filter, has)
@@ -144,9 +146,9 @@ func (r *readers) shows(request string, has func(event.RoomID) bool) bool {
 	}
 	rooms := q["room"]
 	switch parts := strings.Split(strings.Trim(path, "/"), "/"); {
-	case textless(path, q, hasTexts):
+	case !ShowsMessages(request):
 		return false
-	case len(parts) >= 3 && parts[0] == "rooms" && parts[2] == "messages":
+	case len(parts) >= 3 && parts[0] == "rooms":
 		if id, ok := r.names[event.FoldName(parts[1])]; ok {
 			return has(id)
 		}
@@ -156,6 +158,19 @@ func (r *readers) shows(request string, has func(event.RoomID) bool) bool {
 		found, err := r.had.Rooms(room)
 		return err != nil || slices.ContainsFunc(found, has)
 	})
+}
+
+// ShowsMessages reports whether the answer to a request of an administrator, as admin_read has it, may have messages or files.
+func ShowsMessages(request string) bool {
+	path, query, _ := strings.Cut(request, "?")
+	q, err := url.ParseQuery(query)
+	return err != nil || !textless(path, q, hasTexts) && !about(request)
+}
+
+// about reports whether a request only asks who did what.
+func about(request string) bool {
+	path, _, _ := strings.Cut(request, "?")
+	return path == "/activity" || strings.HasPrefix(path, "/rooms/") && (strings.HasSuffix(path, "/readers") || strings.HasSuffix(path, "/past"))
 }
 
 // textless reports whether the answer to a request has no texts. has reports whether the events of a kind have some.

@@ -1,6 +1,7 @@
 package verbs
 
 import (
+	"net/http"
 	"slices"
 
 	"parley/projections/chat/roles"
@@ -8,6 +9,56 @@ import (
 
 // Purpose is an option of all commands whose reads the log records.
 var Purpose = Option{Name: "purpose", Value: "TEXT", Query: true, Help: "why you read this; the log records it with the read"}
+
+// desk returns the verbs for the questions of a compliance officer.
+func desk() []Verb {
+	ofRoom := func(v Verb, end string, right roles.Action) Verb {
+		v.Arg, v.ArgWord, v.ArgFlag, v.Method, v.Path, v.Right = One, "ROOM", "identity", http.MethodGet, "/rooms/{}/"+end, right
+		return v
+	}
+	id := func(name, help string) Option {
+		return Option{Name: name, Kind: Number, Value: "N", Min: 1, Help: help}
+	}
+	size := Option{Name: "result-size", Kind: Number, Value: "N", Max: 500, Default: "25", Help: "how many to show"}
+	since := Option{Name: "since", Kind: Time, Value: "TIME", Help: "only from this time on"}
+	until := Option{Name: "until", Kind: End, Value: "TIME", Help: "only up to this time; a date alone includes that day"}
+	at := Option{Name: "at", Kind: End, Value: "TIME", Help: "as it was at this time; a date alone means the end of that day"}
+	csv := Option{Name: "csv", Kind: Switch, Help: "write all rows as CSV, for a spreadsheet"}
+	as := func(o Option, field string) Option {
+		o.Field = field
+		return o
+	}
+	return []Verb{
+		{Words: "message find", Short: "Show a page of the messages of all rooms, by the time of posting", Method: http.MethodGet, Path: "/messages/page", Right: roles.MessageRead,
+			Long: "It finds what `parley message search` does, newest first, and also without words. The log records which messages were shown.",
+			Options: query(Option{Name: "words", Field: "filter", Value: "WORDS", Help: "only messages with these words; a phrase stands in quotes"},
+				Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"}, Help: "every word (all, the default), any of the words (or), or the words as one phrase (exact)"},
+				Option{Name: "user", Field: "user_uri", Kind: Words, Value: "AUTHORS", Help: "only messages by these authors, separated by commas"},
+				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
+				as(since, "start_date"), as(until, "end_date"), Option{Name: "oldest-first", Kind: Switch, Help: "begin with the oldest message"},
+				id("after", "continue after the hit with this offset, which is the last column"), size),
+			Columns: []Column{{"AT", "at"}, {"ROOM", "room_name"}, {"ID", "message_id"}, {"BY", "by"}, {"TEXT", "text"}, {"OFFSET", "offset"}}},
+		ofRoom(Verb{Words: "message context", Short: "Show a part of a room's conversation, by default its end",
+			Long:    "The table has the last version of each message. With --json each also has its earlier versions, its files, and who removed it.",
+			Options: query(id("id", "around the message with this id"), id("before", "before the message with this id"), id("after", "after the message with this id"), at, size),
+			Columns: []Column{{"ID", "message_id"}, {"AT", "at"}, {"BY", "by"}, {"TEXT", "text"}}}, "conversation", roles.MessageRead),
+		ofRoom(Verb{Words: "message file", Short: "Write a file that was shared in a room to the standard output", File: true,
+			Options: query(Option{Name: "file", Value: "ID", Required: true, Help: "the id of the file, as `parley message context --json` shows it"},
+				Option{Name: "name", Value: "NAME", Help: "without effect here: a browser saves the file under it"})}, "file", roles.MessageRead),
+		ofRoom(Verb{Words: "message readers", Short: "Show who got a message, a file, or anything of a room", Slow: true,
+			Long: "PERHAPS says that the log has a question that selects it, but not the answer.",
+			Options: query(id("id", "only of the message with this id, with all its versions and files"), Option{Name: "file", Value: "ID", Help: "only of the file with this id"},
+				since, until, csv, Option{Name: "skip", Kind: Number, Value: "N", Help: "leave out the first N rows"}, resultSize),
+			Columns: []Column{{"PERSON", "by"}, {"WAY", "way"}, {"FIRST", "first"}, {"LAST", "last"}, {"TIMES", "times"}, {"PERHAPS", "perhaps"}}}, "readers", roles.LogRead),
+		ofRoom(Verb{Words: "room past", Short: "Show the settings and lists that a room had at a time, and who was in it", Slow: true, Options: query(at)}, "past", roles.LogRead),
+		{Words: "admin activity", Short: "Show what administrators did, or what people read, newest first", Method: http.MethodGet, Path: "/activity", Right: roles.LogRead, Slow: true,
+			Options: query(Option{Name: "user", Kind: Words, Value: "PEOPLE", Help: "only what these people did: addresses, or admin:NAME"}, Option{Name: "room", Value: "ROOM", Help: "only what names this room"},
+				Option{Name: "about", Value: "TOPIC", Values: []string{"archiving", "holds", "imports", "looks", "people", "reads", "refusals", "removals", "roles", "rooms"},
+					Help: "only this; reads are also those of users. Imported messages are shown only with imports"},
+				since, until, id("before", "continue after the row with this offset, which is the first column"), size, csv),
+			Columns: []Column{{"OFFSET", "offset"}, {"AT", "at"}, {"BY", "by"}, {"WHAT", "what"}, {"MORE", "more"}, {"ROOM", "room_name"}, {"WHY", "why"}}},
+	}
+}
 
 // explained adds the options with which administrators say why.
 func explained(all []Verb) []Verb {

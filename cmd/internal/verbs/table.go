@@ -458,7 +458,7 @@ var DataImportOptions = []Option{
 
 // All returns all verbs that only send a request.
 func All() []Verb {
-	all := slices.Concat(rooms(), messages(), categories(), holds(), addIns(), directory(), sources(), policies(), poolVerbs())
+	all := slices.Concat(rooms(), messages(), desk(), categories(), holds(), addIns(), directory(), sources(), policies(), poolVerbs())
 	return explained(all)
 }
 

@@ -107,6 +107,7 @@ type Verb struct {
 	Columns  []Column   // columns of a list; none: objects are shown field by field
 	Question string     // confirmation before data is lost; %s is the argument
 	Lines    bool       // the answer is a stream of objects
+	File     bool       // the answer is a file, which goes to the standard output. So it is with the option csv
 	Slow     bool       // it may read a whole room before it answers
 	Done     string     // message after success, with {field} of the answer; empty: the answer is shown
 	Foreseen string     // the same for an answer to what_if that has no events

@@ -1,4 +1,4 @@
-// Package download answers a request with a zip file that is written while it is sent.
+// Package download answers a request with a file that a browser saves. A zip file is written while it is sent.
 package download
 
 import (
@@ -37,7 +37,7 @@ type Zip struct {
 
 // NewZip returns an answer that a browser saves under a name. It sends nothing yet.
 func NewZip(w http.ResponseWriter, name string) *Zip {
-	z := &Zip{to: &response{w: w, name: name}, written: time.Now().UTC(), names: map[string]bool{}}
+	z := &Zip{to: &response{w: w, name: name, kind: "application/zip"}, written: time.Now().UTC(), names: map[string]bool{}}
 	z.buffer = bufio.NewWriterSize(z.to, held)
 	z.archive = zip.NewWriter(z.buffer)
 	var packer *flate.Writer // one file is written at a time
@@ -96,17 +96,16 @@ func (z *Zip) End(err error) error {
 	if err == nil {
 		err = z.buffer.Flush()
 	}
-	if err != nil && z.Begun() {
-		panic(http.ErrAbortHandler)
-	}
-	return err
+	return z.to.end(err)
 }
 
 // response sends the header with the first bytes, and nothing to a client that has lost the right to them.
 type response struct {
-	w     http.ResponseWriter
-	name  string
-	begun bool
+	w      http.ResponseWriter
+	name   string
+	kind   string // media type
+	length string // in bytes; empty: not known
+	begun  bool
 }
 
 func (r *response) Write(b []byte) (int, error) {
@@ -117,7 +116,10 @@ func (r *response) Write(b []byte) (int, error) {
 	}
 	if !r.begun {
 		r.begun = true
-		r.w.Header().Set("Content-Type", "application/zip")
+		r.w.Header().Set("Content-Type", r.kind)
+		if r.length != "" {
+			r.w.Header().Set("Content-Length", r.length)
+		}
 		r.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": r.name}))
 		answer.Unbuffered(r.w)
 	}

@@ -1,11 +1,15 @@
 // The pages of the console, in the order of the navigation.
 
+import { activity } from "./activity.js";
 import { directories } from "./directories.js";
+import { feeds } from "./feeds.js";
 import { groups, units } from "./groups.js";
+import { holds } from "./holds.js";
 import { overview } from "./overview.js";
 import { addIns, limits, policies } from "./policies.js";
 import { botTokens, roles } from "./roles.js";
 import { categories, rooms } from "./rooms.js";
+import { search } from "./search.js";
 import { users } from "./users.js";
 
 /** @type {import("./frame.js").Page[]} */
@@ -18,6 +22,10 @@ export const pages = [
   policies,
   addIns,
   // Compliance
+  search,
+  holds,
+  feeds,
+  activity,
 
   // Settings
   units,

@@ -1,0 +1,305 @@
+package admin
+
+import (
+	"cmp"
+	"math"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/answer"
+	"parley/webfront/files"
+	"parley/webfront/internal/desk"
+	"parley/webfront/internal/download"
+	"parley/webfront/objects"
+)
+
+// totalHeader has the length of a list of which an answer is a page.
+const totalHeader = "Parley-Total"
+
+// Sizes of a page of messages or deeds.
+const (
+	defaultPage = 25
+	maxPage     = 500
+)
+
+func (a *API) deskRoutes() []route {
+	size := param{Name: resultSize.Name, Kind: "integer", Doc: "0 to 500; default 25"}
+	since, until := param{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, param{Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}
+	asCSV := param{Name: "csv", Kind: "boolean", Doc: "answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas"}
+	id := func(name, doc string) param { return param{Name: name, Kind: "integer", Doc: doc} }
+	return []route{
+		{method: "GET", path: "/messages/page", right: roles.MessageRead, recorded: true, out: []desk.SearchHit{}, handle: a.findMessages,
+			summary: "A page of the messages of all rooms that match, by the time of posting, with earlier versions; Parley-Total counts them from here on, up to 10001",
+			params: []param{{Name: "filter", Doc: "words, and phrases in quotes; default: any message"}, {Name: "match_clause", Values: []string{"all", "or", "exact"}},
+				{Name: "user_uri", Many: true, Doc: "posted by one of these"}, {Name: "room", Many: true, Doc: "in one of these rooms or categories; default: all"}, {Name: "category", Many: true},
+				{Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"}, {Name: "oldest_first", Kind: "boolean"}, id("after", "offset of the last hit of the page before"), size}},
+		{method: "GET", path: "/rooms/{room}/conversation", right: roles.MessageRead, recorded: true, out: []desk.Said{}, handle: a.conversation,
+			summary: "A part of a room in the order of posting, by default its end: each message with all versions, and who removed it",
+			params: []param{id("id", "around the message with this message_id: up to result_size before it, and as many from it on; with 0 it alone"), id("before", "before the message with this message_id"),
+				id("after", "after that one"), {Name: "at", Kind: "date-time", Doc: "leave out what was posted or edited later"}, size}},
+		{method: "GET", path: "/rooms/{room}/file", right: roles.MessageRead, recorded: true, handle: a.getFile,
+			summary: "The content of a file that was shared in a room", params: []param{{Name: "file", Doc: "its id; required"}, {Name: "name", Doc: "under which a browser saves it"}}},
+		{method: "GET", path: "/rooms/{room}/past", right: roles.LogRead, recorded: true, out: desk.RoomMoment{}, handle: a.roomMoment,
+			summary: "The settings and lists that a room had at a time, and who was in it", params: []param{{Name: "at", Kind: "date-time", Doc: "default: now"}}},
+		{method: "GET", path: "/rooms/{room}/readers", right: roles.LogRead, recorded: true, out: []desk.Reader{}, handle: a.readers,
+			summary: "Who got a message, a file, or anything of a room, when and how",
+			params:  []param{id("id", "the message with this message_id, with all versions and files"), {Name: "file", Doc: "the file with this id"}, since, until, skip, resultSize, asCSV}},
+		{method: "GET", path: "/activity", right: roles.LogRead, recorded: true, out: []desk.Deed{}, handle: a.activity,
+			summary: "What administrators did, or what people read, newest first and in plain words; if there may be more, Parley-Total is above the length of the answer",
+			params: []param{{Name: "user", Many: true, Doc: "who did it: an address, or admin:NAME"}, {Name: "room", Doc: "only what names this room"},
+				{Name: "about", Values: desk.TopicNames(), Doc: "reads: of users too; default: all that administrators did, but for imported messages"},
+				since, until, id("before", "offset of the last row of the page before"), size, asCSV}},
+	}
+}
+
+// desk returns the desk for one request, whose state is from before the request's record.
+func (a *API) desk() *desk.Desk {
+	return &desk.Desk{State: a.Pool.State(), Log: a.Log, History: a.History, Timeline: a.Timeline, Traces: a.Traces, Index: a.Index, Search: a.Search}
+}
+
+// deskFor also returns the room in the path.
+func (a *API) deskFor(r *http.Request) (*desk.Desk, chat.Room, error) {
+	d := a.desk()
+	room, err := objects.FindRoom(d.State, r.PathValue("room"))
+	if err == nil && a.Timeline == nil {
+		err = chat.Refuse(chat.CodeUnsupported, "this node does not know the order of messages")
+	}
+	return d, room, err
+}
+
+// pageSize returns result_size for a route that has pages.
+func (q *query) pageSize() int {
+	n, err := number(q.Values, resultSize, defaultPage)
+	if q.fail(err); n > maxPage {
+		q.fail(chat.Refuse(chat.CodeInvalid, "result_size=%d is above the maximum of a page, %d", n, maxPage))
+	}
+	return n
+}
+
+// message returns the id of a message.
+func (q *query) message(name string) uint64 {
+	id, err := strconv.ParseUint(q.Get(name), 10, 63)
+	if (err != nil || id == 0) && q.Has(name) {
+		q.fail(chat.Refuse(chat.CodeInvalid, "%s=%q is not the id of a message", name, q.Get(name)))
+	}
+	return id
+}
+
+func (q *query) period(since, until string) event.Period {
+	p := event.Period{Since: q.time(since), Until: q.time(until)}
+	if p.Until != 0 && p.Since > p.Until {
+		q.fail(chat.Refuse(chat.CodeInvalid, "%s is before the start of the period", until))
+	}
+	return p
+}
+
+// people returns the people that a parameter names. It refuses a name that nobody has had, which would look like somebody who did nothing.
+func (q *query) people(s *chat.State, name string) (out []event.Principal) {
+	for _, text := range q.Values[name] {
+		who, err := event.Principal(text), error(nil)
+		if !strings.HasPrefix(text, "admin:") {
+			who, err = objects.Author(s, text)
+		}
+		if _, known := s.User(who); err == nil && !known && !strings.ContainsAny(text, "@:") && len(s.People().Owners(who)) == 0 {
+			err = chat.Refuse(chat.CodeNotFound, "nobody is called %q; for somebody who never had an account here, give the whole address", text).About(who)
+		}
+		q.fail(err)
+		out = append(out, who)
+	}
+	return out
+}
+
+// answerPage records a request whose answer is ready, and sends that. shown lists its messages.
+func (a *API) answerPage(w http.ResponseWriter, r *http.Request, room event.RoomID, shown []event.Hit, page any) error {
+	if err := a.recordShown(r, questionOf(r), room, &shown); err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, page)
+}
+
+func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
+	d, v := a.desk(), queryOf(r)
+	when, n := v.period("start_date", "end_date"), v.pageSize()
+	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.offset("after"),
+		Query: event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause"))), From: when.Since, To: when.Until, Authors: v.people(d.State, "user_uri")}}
+	var categories []event.CategoryID
+	v.fail(objects.SetPlaces(d.State, &q.Rooms, new(v.Values["room"]), &categories, new(v.Values["category"])))
+	if v.fail(checkRange(0, q.After, d.State.Offset())); v.err != nil {
+		return v.err
+	}
+	var only event.RoomID
+	if len(q.Rooms) == 1 && len(categories) == 0 {
+		only = q.Rooms[0]
+	}
+	for _, id := range categories {
+		q.Rooms = append(q.Rooms, "") // so that an empty category is not all rooms
+		for room := range d.State.Rooms() {
+			if room.Info.Category == id {
+				q.Rooms = append(q.Rooms, room.ID)
+			}
+		}
+	}
+	hits, total, err := d.Find(r.Context(), q, n)
+	if err != nil {
+		return err
+	}
+	var shown []event.Hit
+	for i := range hits {
+		shown = append(shown, event.Hit{Room: hits[i].Room, MessageID: hits[i].ID})
+	}
+	if err := a.recordShown(r, questionOf(r), only, &shown); err != nil {
+		return err
+	}
+	w.Header().Set(totalHeader, strconv.Itoa(total)) // it tells of messages too
+	return answer.JSON(w, http.StatusOK, hits)
+}
+
+func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
+	d, room, err := a.deskFor(r)
+	v := queryOf(r)
+	part := desk.Window{Around: v.message("id"), Before: v.message("before"), After: v.message("after"), At: v.time("at"), Size: v.pageSize()}
+	if max(part.Around, part.Before, part.After) != part.Around+part.Before+part.After {
+		v.fail(chat.Refuse(chat.CodeInvalid, "only one of id, before and after can be given"))
+	}
+	if err := cmp.Or(err, v.err); err != nil {
+		return err
+	}
+	list, err := d.Conversation(r.Context(), room, part)
+	if err != nil {
+		return err
+	}
+	return a.answerPage(w, r, room.ID, desk.Shown(room.ID, list), list)
+}
+
+func (a *API) roomMoment(w http.ResponseWriter, r *http.Request) error {
+	d, room, err := a.deskFor(r)
+	v := queryOf(r)
+	at := v.time("at")
+	if err := cmp.Or(err, v.err); err != nil {
+		return err
+	}
+	then, err := d.Moment(r.Context(), room.ID, at)
+	if err != nil {
+		return err
+	}
+	return a.answerPage(w, r, room.ID, nil, then)
+}
+
+// fileIn returns the id of a file that was uploaded to a room, and whether it still exists.
+func (a *API) fileIn(r *http.Request, room *chat.Room) (id event.FileID, exists bool, err error) {
+	id = event.FileID(objects.Lower(r.URL.Query().Get("file")))
+	missing := chat.Refuse(chat.CodeNotFound, "room %q has no file with the id %q", room.Info.Name, id)
+	if a.Files == nil {
+		return id, false, missing
+	}
+	exists, removed, err := a.Files.Known(r.Context(), id)
+	if f, _, _ := a.Files.Get(id); err == nil && (!exists && !removed || f.Room != room.ID) {
+		err = missing
+	}
+	return id, exists, err
+}
+
+func (a *API) getFile(w http.ResponseWriter, r *http.Request) error {
+	_, room, err := a.deskFor(r)
+	if err != nil {
+		return err
+	}
+	id, exists, err := a.fileIn(r, &room)
+	if err != nil {
+		return err
+	}
+	f, _, err := a.Files.Get(id)
+	if err == nil && (!exists || f.Dropped) {
+		err = chat.Refuse(chat.CodeNotFound, "the file was removed with its message")
+	}
+	if err != nil {
+		return err
+	}
+	content, err := a.Files.Open(r.Context(), &f)
+	if err != nil {
+		return err
+	}
+	defer content.Close() //nolint:errcheck // read only
+	// The name is a text of the message, which must not outlive that in a record.
+	question := "/rooms/" + string(room.ID) + "/file?" + url.Values{"file": {string(id)}}.Encode()
+	if err := a.recordShown(r, question, room.ID, new([]event.Hit)); err != nil {
+		return err
+	}
+	return download.File(w, files.Fit(cmp.Or(r.URL.Query().Get("name"), string(id)), f.Extension), f.Size, content)
+}
+
+func (a *API) readers(w http.ResponseWriter, r *http.Request) error {
+	d, room, err := a.deskFor(r)
+	v := queryOf(r)
+	of := desk.Subject{Message: v.message("id"), During: v.period("since", "until")}
+	if err := cmp.Or(err, v.err); err != nil {
+		return err
+	}
+	if v.Has("file") && v.Has("id") {
+		return chat.Refuse(chat.CodeInvalid, "only one of id and file can be given")
+	}
+	if v.Has("file") {
+		if of.File, _, err = a.fileIn(r, &room); err != nil {
+			return err
+		}
+	}
+	all, err := d.Readers(r.Context(), room, of)
+	if err != nil {
+		return err
+	}
+	from, to, err := pageOf(w, r, len(all))
+	if err != nil {
+		return err
+	}
+	if v.Get("csv") != "true" {
+		return a.answerPage(w, r, room.ID, nil, all[from:to])
+	}
+	return a.answerTable(w, r, room.ID, "who-saw-this.csv", desk.ReaderRows(all))
+}
+
+func (a *API) activity(w http.ResponseWriter, r *http.Request) error {
+	d, v := a.desk(), queryOf(r)
+	q := desk.Inquiry{People: v.people(d.State, "user"), Topic: objects.Lower(v.Get("about")), During: v.period("since", "until"), Before: v.offset("before")}
+	n, table := v.pageSize(), v.Get("csv") == "true"
+	if v.Has("room") {
+		room, err := objects.FindRoom(d.State, v.Get("room"))
+		q.Room = room.ID
+		v.fail(err)
+	}
+	if v.err != nil {
+		return v.err
+	}
+	if table {
+		n = maxTableRows
+	}
+	deeds, more, err := d.Activity(r.Context(), q, n)
+	switch {
+	case err != nil:
+		return err
+	case table && more:
+		return chat.Refuse(chat.CodeTooLarge, "the file would have more than %d rows: choose a shorter period", maxTableRows)
+	case table:
+		return a.answerTable(w, r, "", "activity.csv", desk.DeedRows(deeds))
+	case more:
+		w.Header().Set(totalHeader, strconv.Itoa(math.MaxInt32))
+	default:
+		w.Header().Set(totalHeader, strconv.Itoa(len(deeds)))
+	}
+	return a.answerPage(w, r, "", nil, deeds)
+}
+
+// maxTableRows is the maximum number of deeds in a file.
+const maxTableRows = 100_000
+
+// answerTable is answerPage for a table without messages.
+func (a *API) answerTable(w http.ResponseWriter, r *http.Request, room event.RoomID, name string, rows [][]string) error {
+	if err := a.recordShown(r, questionOf(r), room, new([]event.Hit)); err != nil {
+		return err
+	}
+	return download.Table(w, name, rows)
+}

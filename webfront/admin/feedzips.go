@@ -1,0 +1,166 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+
+	"parley/compliance/proof"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/internal/download"
+)
+
+func (a *API) feedZipRoutes() []route {
+	period := []param{{Name: "since", Kind: "date-time", Doc: "the deliveries with the events from this time on; default: all"}, {Name: "until", Kind: "date-time", Doc: "and up to this time"}}
+	return []route{
+		{method: "GET", path: "/feeds/{feed}/replay/zip", right: roles.LogRead, recorded: true, zip: true, params: period, handle: a.replayZip,
+			summary: "The files that a feed has delivered, written again from the log byte for byte, as one zip file"},
+		{method: "GET", path: "/feeds/{feed}/proof/zip", right: roles.FeedProve, recorded: true, zip: true, params: period, handle: a.proving(a.proofZip),
+			summary: "The same files with the proof that they are complete, as one zip file for parley-verify"},
+	}
+}
+
+// delivered returns the feed of a request, and the events of its period that have a receipt.
+func (a *API) delivered(r *http.Request) (feed string, from, to event.Offset, err error) {
+	v, feed := queryOf(r), a.feedName(r)
+	p := v.period("since", "until")
+	fd, ok := a.Pool.State().Feed(feed)
+	if !ok || a.FeedOps.Replay == nil {
+		v.fail(chat.Refuse(chat.CodeNotFound, "there is no feed %q", feed))
+	}
+	if err, to = v.err, fd.Receipt; err == nil && p.Since != 0 {
+		from, err = a.Log.At(p.Since - 1)
+	}
+	if err == nil && p.Until != 0 {
+		to, err = a.Log.At(p.Until)
+	}
+	if from, to = from+1, min(to, fd.Receipt); err == nil && from > to {
+		err = chat.Refuse(chat.CodeNotFound, "feed %s has delivered nothing of that period", feed)
+	}
+	return feed, from, to, err
+}
+
+func (a *API) replayInto(ctx context.Context, z *download.Zip, feed string, from, to event.Offset) error {
+	return a.FeedOps.Replay(ctx, feed, from, to, func(c ReplayedCut) error {
+		for _, name := range slices.Sorted(maps.Keys(c.Files)) {
+			if err := z.Piece(name, c.Files[name]); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (a *API) replayZip(w http.ResponseWriter, r *http.Request) error {
+	feed, from, to, err := a.delivered(r)
+	if err != nil {
+		return err
+	}
+	if err := a.record(r); err != nil {
+		return err
+	}
+	z := download.NewZip(w, feed+".zip")
+	return z.End(a.replayInto(r.Context(), z, feed, from, to))
+}
+
+// proofZip proves the files as the log gives them, because no node need have all that were delivered. They have the hashes in the receipts.
+func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover Prover) error {
+	feed, from, to, err := a.delivered(r)
+	if err != nil {
+		return err
+	}
+	if err := a.record(r); err != nil {
+		return err
+	}
+	ctx, z := r.Context(), download.NewZip(w, feed+"-proof.zip")
+	if from == 1 {
+		from = 0 // the feed may have begun later
+	}
+	proven, err := prover.Prove(ctx, feed, from, to, 0, 0, true)
+	if err != nil {
+		return err
+	}
+	p, err := proofInto(z, &proven)
+	if err == nil {
+		err = prover.Records(ctx, p.First, p.End, func(at event.Time, stored []byte) error {
+			return proof.WriteRecord(into{z, proof.FileEntries}, at, stored)
+		})
+	}
+	if err == nil {
+		err = a.textsInto(ctx, z, prover, feed, ProvenRange{p.First, p.Last, p.End, p.Size})
+	}
+	if err == nil {
+		err = a.replayInto(ctx, z, feed, p.First, p.Last)
+	}
+	return z.End(err)
+}
+
+// into writes one file of a zip file.
+type into struct {
+	zip  *download.Zip
+	name string
+}
+
+func (f into) Write(b []byte) (int, error) { return len(b), f.zip.Piece(f.name, b) }
+
+// proofInto writes the proof, its checkpoint and the keys.
+func proofInto(z *download.Zip, proven *FeedProof) (*proof.Proof, error) {
+	p, keys := new(proof.Proof), new(proof.Keys)
+	if err := json.Unmarshal(proven.Proof, p); err != nil {
+		return nil, err
+	}
+	p.Format = cmp.Or(proven.Format, p.Format)
+	b, err := p.Encode()
+	if err := cmp.Or(err, z.Piece(proof.FileProof, b), z.Piece(proof.FileCheckpoint, []byte(proven.Checkpoint))); err != nil || proven.Keys == nil {
+		return p, err
+	}
+	if err := json.Unmarshal(proven.Keys, keys); err != nil {
+		return nil, err
+	}
+	b, err = keys.Encode()
+	return p, cmp.Or(err, z.Piece(proof.FileKeys, b))
+}
+
+// textsInto writes the texts of a proof, its context, and the files that users shared, as far as they still exist.
+func (a *API) textsInto(ctx context.Context, z *download.Zip, prover Prover, feed string, of ProvenRange) error {
+	var shared []string
+	if err := z.Piece(proof.FileTexts, nil); err != nil {
+		return err
+	}
+	err := prover.Texts(ctx, feed, of, func(x ProofPiece) error {
+		switch {
+		case x.File != "":
+			shared = append(shared, x.File)
+			return nil
+		case x.Offset != 0:
+			return proof.WriteText(into{z, proof.FileTexts}, x.Offset, x.Text)
+		}
+		return z.Piece(proof.FileContext, x.Context)
+	})
+	err = cmp.Or(err, z.Piece(proof.FileContext, nil))
+	for i := 0; i < len(shared) && err == nil && a.Files != nil; i++ {
+		err = a.sharedInto(ctx, z, shared[i])
+	}
+	return err
+}
+
+func (a *API) sharedInto(ctx context.Context, z *download.Zip, name string) error {
+	id, _, _ := strings.Cut(name, ".")
+	f, exists, err := a.Files.Get(event.FileID(id))
+	if err != nil || !exists {
+		return err
+	}
+	content, err := a.Files.Open(ctx, &f)
+	if err != nil {
+		return err
+	}
+	defer content.Close() //nolint:errcheck // read only
+	return z.Copy(path.Join(proof.SharedDir, name), content)
+}

@@ -1,0 +1,163 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+)
+
+// Said is a message with all that became of it. Its MessageVersion is the last one; the conversation has it at the time of the first.
+type Said struct {
+	Actor
+	MessageVersion
+	Earlier []MessageVersion `json:"earlier,omitempty" doc:"the versions before this one, oldest first"`
+	Removal *Removal         `json:"removal,omitempty"`
+
+	Pinned    bool             `json:"pinned,omitempty" doc:"now; not told for a moment of the past"`
+	Reactions []event.Reaction `json:"reactions,omitempty" doc:"the same"`
+}
+
+// Removal says who removed a message.
+type Removal struct {
+	Actor
+	At     string `json:"at"`
+	How    string `json:"how" doc:"removed; replaced: by the text that it has now; expired: by the retention of its category"`
+	Days   uint64 `json:"days,omitempty" doc:"of that retention"`
+	Reason string `json:"reason,omitempty"`
+}
+
+// Window says which part of a conversation is wanted. Without an id it is the end.
+type Window struct {
+	Around, Before, After uint64     // the id of any version of a message; at most one is set
+	At                    event.Time // nothing that was posted or edited later; 0: now
+	Size                  int        // messages in one direction
+}
+
+// Conversation returns a part of a room in the order of posting.
+func (d *Desk) Conversation(ctx context.Context, of chat.Room, w Window) ([]Said, error) {
+	r, err := d.open(ctx, of)
+	if err != nil {
+		return nil, err
+	}
+	before, after := history.During(0, w.At), history.During(0, w.At)
+	id := cmp.Or(w.Around, w.Before, w.After)
+	if id != 0 {
+		all, err := r.versions(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		p := all[0].Place()
+		if before.Has(p) {
+			before.Last = p.Previous()
+		}
+		if after.First = p; w.After != 0 {
+			after.First = p.Next()
+		}
+	}
+	out := []Said{}
+	if w.After == 0 {
+		if out, err = r.walk(ctx, out, before, true, w); err != nil {
+			return nil, err
+		}
+		slices.Reverse(out)
+	}
+	if w.Around != 0 {
+		w.Size = max(w.Size, 1)
+	}
+	if w.Around != 0 || w.After != 0 {
+		return r.walk(ctx, out, after, false, w)
+	}
+	return out, nil
+}
+
+// walk appends the first messages of a span, or with back the last ones.
+func (r *room) walk(ctx context.Context, out []Said, in history.Span, back bool, w Window) ([]Said, error) {
+	for end := len(out) + w.Size; len(out) < end; {
+		places, err := r.places(in, back, end-len(out))
+		if err = cmp.Or(err, ctx.Err()); err != nil || len(places) == 0 {
+			return out, err
+		}
+		for _, p := range places {
+			if back {
+				in.Last = p.Previous()
+			} else {
+				in.First = p.Next()
+			}
+			if p.ID > r.LastMessage {
+				continue
+			}
+			all, err := r.versions(ctx, p.ID)
+			if err != nil {
+				return nil, err
+			}
+			if all[0].ID != p.ID {
+				continue
+			}
+			m, err := r.said(all, w.At)
+			if err != nil {
+				return nil, err
+			}
+			out = append(out, m)
+		}
+	}
+	return out, nil
+}
+
+// said returns a message as it was at a time, 0 for now. A text that was removed is not shown for any time.
+func (r *room) said(all []version, at event.Time) (out Said, err error) {
+	out.Actor = r.actor(all[0].By, all[0].At)
+	for i, v := range all {
+		if at != 0 && v.At > at && i > 0 {
+			break
+		}
+		if v.removed != nil {
+			v.DropBody()
+			if out.Removal, err = r.removal(v.removed); err != nil {
+				return out, err
+			}
+			if x, ok := v.last.Event.(*event.MessagesRemoved); ok && x.Replaced {
+				v.Text, v.ByAdmin = x.Text, true
+			} else if out.Removal.How == "replaced" {
+				out.Removal.How = "removed"
+			}
+		}
+		if i > 0 {
+			out.Earlier = append(out.Earlier, out.MessageVersion)
+		}
+		out.MessageVersion = versionOf(&v.Message, v.unlogged)
+	}
+	if at == 0 && out.Removal == nil {
+		out.Pinned = r.State.IsPinned(r.ID, all[0].ID)
+		out.Reactions, err = r.timeline.AllReactions(r.ID, all[0].ID)
+	}
+	return out, err
+}
+
+func (d *Desk) removal(e *event.Envelope) (*Removal, error) {
+	reason, err := d.reasonOf(e)
+	out := &Removal{Actor: d.actor(e.By, e.At), At: e.At.String(), How: "removed", Reason: reason}
+	if v, ok := e.Event.(*event.MessagesPurged); ok && v.Days > 0 {
+		out.How, out.Days = "expired", v.Days
+	}
+	if v, ok := e.Event.(*event.MessagesRemoved); ok && v.Replaced {
+		out.How = "replaced"
+	}
+	return out, err
+}
+
+// Shown lists the versions whose authors' texts are in a conversation.
+func Shown(room event.RoomID, list []Said) []event.Hit {
+	out := []event.Hit{}
+	for i := range list {
+		for _, v := range append(slices.Clip(list[i].Earlier), list[i].MessageVersion) {
+			if !v.Withdrawn && (v.Text != "" || len(v.Files) > 0) {
+				out = append(out, event.Hit{Room: room, MessageID: v.ID})
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,93 @@
+// Package desk answers the questions of a compliance officer: who wrote some words, what stood around them, who saw them, what a room was
+// like, and what somebody did. It reads indexes and the log, and records nothing: the admin API does that before it sends an answer.
+package desk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"parley/internal/erasure/traces"
+	"parley/internal/postings"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/search"
+	"parley/webfront/dump"
+)
+
+// Desk answers one request. No answer has an event that is later than State.
+type Desk struct {
+	State    *chat.State
+	Log      dump.Source
+	History  func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
+	Timeline func(ctx context.Context) (history.Timeline, error)
+	Traces   *traces.Finder  // nil: only the history counts in a search
+	Index    *postings.Index // nil: the whole log is read
+	Search   *search.Search  // nil: the same
+}
+
+// each visits the events first..last of the state that may answer one of some questions, and perhaps others.
+func (d *Desk) each(ctx context.Context, first, last event.Offset, visit func(*event.Envelope) error, questions ...postings.All) error {
+	return d.Index.Find(first, min(last, d.State.Offset()), questions...).Each(ctx, d.Log, visit)
+}
+
+func (d *Desk) event(o event.Offset) (*event.Envelope, error) {
+	run, err := d.Log.Read(o, 1)
+	if err != nil {
+		return nil, err
+	}
+	if len(run) == 0 {
+		return nil, fmt.Errorf("this node does not have event %d yet", o)
+	}
+	return &run[0], nil
+}
+
+// reasonOf returns the reason that came with the command of an event, if any.
+func (d *Desk) reasonOf(e *event.Envelope) (string, error) {
+	for from := e.Offset + 1; from <= d.State.Offset(); {
+		run, err := d.Log.Read(from, 8)
+		if err != nil || len(run) == 0 {
+			return "", err
+		}
+		for _, next := range run {
+			if next.Command != e.Command || next.Index != e.Index {
+				return "", nil
+			}
+			if v, ok := next.Event.(*event.ReasonGiven); ok {
+				return v.Reason, nil
+			}
+		}
+		from += event.Offset(len(run))
+	}
+	return "", nil
+}
+
+// Actor is who wrote, read or did something.
+type Actor struct {
+	By   event.Principal `json:"by" doc:"the address that means this person now, admin:NAME or node:NAME"`
+	Name string          `json:"name" doc:"for people"`
+}
+
+func (d *Desk) actor(by event.Principal, at event.Time) Actor {
+	if kind, name, _ := strings.Cut(string(by), ":"); kind == "admin" || kind == "node" {
+		return Actor{by, name}
+	}
+	now, name := d.State.Author(by, at)
+	return Actor{now, cmp.Or(name, by.Address())}
+}
+
+func isNode(p event.Principal) bool { return strings.HasPrefix(string(p), "node:") }
+
+// period returns the events of a period of the state, both ends included; 0 is an open end.
+func (d *Desk) period(p event.Period) (first, last event.Offset, err error) {
+	last = d.State.Offset()
+	if p.Since != 0 {
+		first, err = d.Log.At(p.Since - 1)
+	}
+	if p.Until != 0 && err == nil {
+		last, err = d.Log.At(p.Until)
+	}
+	return first + 1, min(last, d.State.Offset()), err
+}

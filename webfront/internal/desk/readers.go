@@ -1,0 +1,221 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"parley/internal/postings"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Way says how somebody came to see something.
+type Way string
+
+// The ways.
+const (
+	Wrote    Way = "wrote"
+	Uploaded Way = "uploaded"
+	Live     Way = "live"
+	History  Way = "history"
+	Searched Way = "search"
+	Download Way = "download"
+	Looked   Way = "administrator"
+)
+
+// Reader is somebody who got something in one way.
+type Reader struct {
+	Actor
+	Way      Way      `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console"`
+	First    string   `json:"first" doc:"when; for a whole room and live, when the person came in"`
+	Last     string   `json:"last"`
+	Times    int      `json:"times"`
+	Perhaps  bool     `json:"perhaps" doc:"the log has a question that selects it, but not the answer"`
+	Versions []int    `json:"versions,omitempty" doc:"of an edited message: which versions, from 1"`
+	Purposes []string `json:"purposes,omitempty" doc:"that the administrator gave"`
+
+	first, last event.Time
+}
+
+// Subject is what somebody may have seen: a message with all its versions and files, a file, or else anything of the room.
+type Subject struct {
+	Message uint64
+	File    event.FileID
+	During  event.Period // when it was seen
+}
+
+// tally collects the readers of a subject.
+type tally struct {
+	*room
+	Subject
+	versions []version // of the message
+	files    map[event.FileID]bool
+	in       sessions
+	uploaded event.Offset // of the file, once it is read
+	rows     map[rowKey]*Reader
+}
+
+type rowKey struct {
+	who     event.Principal
+	way     Way
+	perhaps bool
+}
+
+// Readers returns who got a subject, by the time when they first did. It reads the joins, parts and reads of the room.
+func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, error) {
+	r, err := d.open(ctx, of)
+	if err != nil {
+		return nil, err
+	}
+	t := &tally{room: r, Subject: s, files: map[event.FileID]bool{}, in: sessions{}, rows: map[rowKey]*Reader{}}
+	first, last := event.Offset(1), event.Offset(math.MaxUint64) // of the reads, and of the sessions that count
+	if s.File != "" {
+		t.files[s.File], last = true, 0
+	} else if s.Message != 0 {
+		if t.versions, err = r.versions(ctx, s.Message); err != nil {
+			return nil, err
+		}
+		first, last = t.versions[0].Offset, t.versions[len(t.versions)-1].Offset
+	}
+	for i, v := range t.versions {
+		if !v.Replaces.Withdrawn && !v.ByAdmin {
+			t.add(v.By, v.At, Wrote, false, "", i)
+		}
+		for _, f := range versionOf(&v.Message, false).Files {
+			t.files[f.ID] = true
+		}
+	}
+	if err := t.live(ctx, last); err != nil {
+		return nil, err
+	}
+	kinds := []event.Kind{event.KindFileUploaded, event.KindFileDownloaded, event.KindHistoryRead, event.KindMessageSearched, event.KindMessagesShown}
+	if s.File != "" {
+		kinds = kinds[:2]
+	}
+	err = d.each(ctx, first, math.MaxUint64, t.read, postings.All{postings.Rooms(r.ID), postings.Kinds(kinds...)}, postings.All{postings.Kinds(event.KindAdminRead)})
+	out := make([]Reader, 0, len(t.rows))
+	for _, row := range t.rows {
+		row.First, row.Last = row.first.String(), row.last.String()
+		slices.Sort(row.Versions)
+		out = append(out, *row)
+	}
+	rank := map[Way]int{Wrote: -1, Uploaded: -1}
+	slices.SortFunc(out, func(a, b Reader) int {
+		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(rank[a.Way], rank[b.Way]), byName(a.Actor, b.Actor), cmp.Compare(a.Way, b.Way))
+	})
+	return out, err
+}
+
+func (t *tally) wholeRoom() bool { return t.Message == 0 && t.File == "" }
+
+// add notes that somebody got the subject, or some of its versions.
+func (t *tally) add(by event.Principal, at event.Time, way Way, perhaps bool, purpose string, versions ...int) {
+	if isNode(by) || at < t.During.Since || t.During.Until != 0 && at > t.During.Until {
+		return
+	}
+	who := t.actor(by, at)
+	row := t.rows[rowKey{who.By, way, perhaps}]
+	if row == nil {
+		row = &Reader{Actor: who, Way: way, Perhaps: perhaps, first: at}
+		t.rows[rowKey{who.By, way, perhaps}] = row
+	}
+	row.Times, row.first, row.last = row.Times+1, min(row.first, at), max(row.last, at)
+	for _, i := range versions {
+		if len(t.versions) > 1 && !slices.Contains(row.Versions, i+1) {
+			row.Versions = append(row.Versions, i+1)
+		}
+	}
+	if purpose != "" && !slices.Contains(row.Purposes, purpose) {
+		row.Purposes = append(row.Purposes, purpose)
+	}
+}
+
+// live notes those who were in the room when the subject was posted. Sessions that begin after last do not count.
+func (t *tally) live(ctx context.Context, last event.Offset) error {
+	from, to, err := t.period(t.During)
+	if err != nil {
+		return err
+	}
+	during := func(joined *event.Envelope, end event.Offset) {
+		if t.wholeRoom() {
+			if i, _ := slices.BinarySearch(t.posted, max(joined.Offset, from)); i < len(t.posted) && t.posted[i] < end && t.posted[i] <= to {
+				t.add(joined.By, max(joined.At, t.During.Since), Live, false, "")
+			}
+		}
+		for i, v := range t.versions {
+			if joined.Offset < v.Offset && v.Offset < end && v.Importer == "" && !v.Replaces.Withdrawn && joined.By != v.By {
+				t.add(joined.By, v.At, Live, false, "", i)
+			}
+		}
+	}
+	err = t.each(ctx, 1, min(last, to), func(e *event.Envelope) error {
+		if e.Room == t.ID || e.Room == "" {
+			t.in.follow(e, func(joined *event.Envelope) { during(joined, e.Offset) })
+		}
+		return nil
+	}, postings.All{postings.Rooms(t.ID), postings.Kinds(event.KindJoined, event.KindParted)}, postings.All{postings.Kinds(event.KindNodeLost, event.KindNodeStarted)})
+	for _, joined := range t.in {
+		during(&joined, math.MaxUint64)
+	}
+	return err
+}
+
+// had returns the versions that existed at an event and that has selects. Users get only the newest, and only from the history.
+func (t *tally) had(e *event.Envelope, users bool, has func(*version) bool) (out []int) {
+	for i := range t.versions {
+		v := &t.versions[i]
+		hidden := v.unlogged || i+1 < len(t.versions) && t.versions[i+1].Offset < e.Offset
+		if v.Offset < e.Offset && !v.Replaces.Withdrawn && (v.removed == nil || e.Offset < v.removed.Offset) && !(users && hidden) && has(v) {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// read notes who got the subject by an event.
+func (t *tally) read(e *event.Envelope) error {
+	// got notes the reader if has selects a version, or for the whole room if it got anything.
+	got := func(way Way, perhaps bool, purpose string, anything bool, has func(*version) bool) {
+		if versions := t.had(e, way != Looked, has); len(versions) > 0 || t.wholeRoom() && anything {
+			t.add(e.By, e.At, way, perhaps, purpose, versions...)
+		}
+	}
+	listed := func(way Way, purpose string, hits []event.Hit) {
+		got(way, false, purpose, slices.ContainsFunc(hits, func(h event.Hit) bool { return h.Room == t.ID }),
+			func(v *version) bool { return slices.Contains(hits, event.Hit{Room: t.ID, MessageID: v.ID}) })
+	}
+	switch v := e.Event.(type) {
+	case *event.FileUploaded:
+		if e.Room == t.ID && v.File == t.File {
+			t.uploaded = e.Offset
+			t.add(e.By, e.At, Uploaded, false, "")
+		}
+	case *event.FileDownloaded:
+		if e.Room == t.ID && (t.wholeRoom() || t.files[v.File]) {
+			t.add(e.By, e.At, Download, false, "")
+		}
+	case *event.HistoryRead:
+		if e.Room == t.ID {
+			got(History, false, "", v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
+		}
+	case *event.MessageSearched:
+		if len(v.Shown) > 0 {
+			listed(Searched, "", v.Shown)
+		} else if v.Found > 0 && slices.Contains(v.Rooms, t.ID) { // before format 0.3
+			got(Searched, true, "", true, func(m *version) bool { return t.selects(v.Query, m) })
+		}
+	case *event.MessagesShown:
+		asked, err := t.event(e.Offset - 1)
+		if err != nil {
+			return err
+		}
+		if read, ok := asked.Event.(*event.AdminRead); ok {
+			listed(Looked, read.Purpose, v.Shown)
+		}
+	case *event.AdminRead:
+		t.looked(e, v)
+	}
+	return nil
+}

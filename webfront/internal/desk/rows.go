@@ -1,0 +1,35 @@
+package desk
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// ways has the ways in words.
+var ways = map[Way]string{Wrote: "wrote it", Uploaded: "uploaded it", Live: "live, in the room", History: "in the history", Searched: "by a search",
+	Download: "downloaded", Looked: "as an administrator"}
+
+// second makes a time that spreadsheets read.
+func second(at string) string { return strings.Replace(at[:len("2006-01-02T15:04:05")], "T", " ", 1) }
+
+// ReaderRows returns readers as a table with a head.
+func ReaderRows(all []Reader) [][]string {
+	rows := [][]string{{"Name", "Address", "How", "Certain", "First (UTC)", "Last (UTC)", "Times", "Versions", "Purpose"}}
+	for i := range all {
+		r := &all[i]
+		rows = append(rows, []string{r.Name, r.By.Address(), ways[r.Way], map[bool]string{false: "yes", true: "no"}[r.Perhaps], second(r.First), second(r.Last),
+			strconv.Itoa(r.Times), strings.Trim(fmt.Sprint(r.Versions), "[]"), strings.Join(r.Purposes, "\n")})
+	}
+	return rows
+}
+
+// DeedRows returns deeds as a table with a head.
+func DeedRows(all []Deed) [][]string {
+	rows := [][]string{{"Time (UTC)", "Name", "Address", "What", "More of the kind", "Room", "Why", "Event"}}
+	for i := range all {
+		d := &all[i]
+		rows = append(rows, []string{second(d.At), d.Name, d.By.Address(), d.What, strconv.Itoa(d.More), d.RoomName, d.Why, fmt.Sprint(d.Offset)})
+	}
+	return rows
+}

@@ -1,0 +1,223 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/RoaringBitmap/roaring/v2/roaring64"
+
+	"parley/internal/postings"
+	"parley/internal/written/words"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/match"
+	"parley/projections/history"
+	"parley/search"
+)
+
+// Question selects versions of messages. Its words mean what they mean in the search of users.
+type Question struct {
+	event.Query                // without CaseSensitive
+	Rooms       []event.RoomID // empty: all
+	Oldest      bool           // first
+	After       event.Offset   // of the last hit of the page before; 0: none
+}
+
+// SearchHit is a version of a message that was found.
+type SearchHit struct {
+	Room     event.RoomID `json:"room_id"`
+	RoomName string       `json:"room_name"`
+	Actor
+	MessageVersion
+	Earlier bool `json:"earlier_version,omitempty" doc:"its author has edited or deleted it since"`
+}
+
+// MaxCounted is up to where a search counts.
+const MaxCounted = 10_000
+
+// candidate is a message that may match.
+type candidate struct {
+	search.Hit
+	at event.Time // 0 if it comes from the index
+}
+
+// asked is a Question that is ready for many messages.
+type asked struct {
+	Question
+	patterns []words.Pattern
+	people   event.Tenures
+	rooms    map[event.RoomID]bool
+}
+
+func (d *Desk) prepare(q Question) (*asked, error) {
+	a := &asked{Question: q, people: d.State.People().Find(q.Authors...), rooms: map[event.RoomID]bool{}}
+	if a.patterns = words.Patterns(q.Text, words.Inside); q.Match == event.MatchExact {
+		a.patterns = words.Phrase(q.Text)
+	}
+	if a.Text = strings.TrimSpace(q.Text); a.Text != "" && len(a.patterns) == 0 {
+		return nil, chat.Refuse(chat.CodeInvalid, "there is no word to find; add one with a letter or a digit")
+	}
+	for _, id := range q.Rooms {
+		a.rooms[id] = true
+	}
+	return a, nil
+}
+
+func (a *asked) means(room event.RoomID, m *history.Message) bool {
+	if len(a.rooms) > 0 && !a.rooms[room] || !a.people.Allows(m.By, m.At) || m.At < a.From || a.To != 0 && m.At > a.To || m.Erased || m.Replaces.Withdrawn {
+		return false
+	}
+	return len(a.patterns) == 0 ||
+		words.Finds(a.patterns, a.Match == event.MatchOr, []byte(words.Fold(strings.Join(match.Texts(m.Title, m.Text, m.RTF, m.Links), "\n"))))
+}
+
+// order compares two messages as the hits are ordered.
+func (a *asked) order(x, y candidate) int {
+	if !a.Oldest {
+		x, y = y, x
+	}
+	return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.Offset, y.Offset))
+}
+
+// candidates returns the first hits of the search index, up to most, and all that the index lacks: messages that it has not reached, and the
+// texts of administrators. Both lists are in order, and no message is in both.
+func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []search.Hit, others []candidate, err error) {
+	var upTo event.Offset
+	if d.Search != nil {
+		q := search.MessageQuery{Text: a.Text, Parts: search.AnyPart, Rooms: a.Rooms, From: a.From, Oldest: a.Oldest, Before: a.After, After: a.After,
+			Match: map[event.Match]search.Match{event.MatchOr: search.AnyWord, event.MatchExact: search.Phrase}[a.Match]}
+		if q.By, q.During = a.people.Split(); a.To != 0 {
+			q.To = a.To + 1
+		}
+		if indexed, upTo, err = d.Search.Audit(ctx, q, most); errors.Is(err, search.ErrInvalidQuery) {
+			return nil, nil, chat.Refuse(chat.CodeInvalid, "%s", strings.TrimPrefix(err.Error(), search.ErrInvalidQuery.Error()+": "))
+		} else if err != nil {
+			return nil, nil, err
+		}
+	}
+	var passed candidate
+	if a.After != 0 {
+		e, err := d.event(a.After)
+		if err != nil {
+			return nil, nil, err
+		}
+		passed = candidate{search.Hit{Offset: a.After}, cmp.Or(history.Of(e).At, e.At)}
+	}
+	has := map[event.Offset]bool{}
+	add := func(room event.RoomID, m *history.Message) {
+		c := candidate{search.Hit{Offset: m.Offset, Room: room, MessageID: m.ID}, m.At}
+		if !has[m.Offset] && a.means(room, m) && (a.After == 0 || a.order(passed, c) < 0) {
+			others, has[m.Offset] = append(others, c), true
+		}
+	}
+	events := d.Index.Find(upTo+1, d.State.Offset(), postings.All{postings.Kinds(event.KindPosted, event.KindMessageImported)})
+	events.Add(d.Index.Find(1, d.State.Offset(), postings.All{postings.Kinds(event.KindMessagesRemoved)}))
+	err = events.Each(ctx, d.Log, func(e *event.Envelope) error {
+		if _, ok := event.MessageOf(e); ok && e.Offset > upTo {
+			add(e.Room, new(history.Of(e)))
+		}
+		v, ok := e.Event.(*event.MessagesRemoved)
+		if !ok || !v.Replaced || len(v.Messages) == 0 || !(&asked{patterns: a.patterns, rooms: a.rooms, Question: Question{Query: event.Query{Match: a.Match}}}).means(e.Room, &history.Message{Text: v.Text}) {
+			return nil
+		}
+		for _, ref := range v.Messages {
+			kept, err := d.History(ctx, e.Room, ref.MessageID, ref.MessageID)
+			if err != nil {
+				return err
+			}
+			for i := range kept {
+				add(e.Room, &kept[i])
+			}
+		}
+		return nil
+	})
+	slices.SortFunc(others, a.order)
+	full := len(indexed) == most
+	indexed = slices.DeleteFunc(indexed, func(h search.Hit) bool { return has[h.Offset] || h.Offset > d.State.Offset() })
+	if full { // so that the caller can tell
+		indexed = append(indexed, make([]search.Hit, most-len(indexed))...)
+	}
+	return indexed, others, err
+}
+
+// hit returns a message as it is now, nil if it does not match any more.
+func (d *Desk) hit(ctx context.Context, a *asked, h search.Hit) (*SearchHit, event.Time, error) {
+	room, ok := d.State.Room(h.Room)
+	if !ok {
+		return nil, 0, nil
+	}
+	list, err := d.History(ctx, h.Room, h.MessageID, h.MessageID)
+	unlogged := len(list) == 0
+	if unlogged && err == nil && d.Traces != nil {
+		list, err = d.Traces.Unlogged(ctx, d.State, h.Room, h.MessageID, h.MessageID)
+	}
+	if err != nil || len(list) == 0 || list[0].Offset != h.Offset || !a.means(h.Room, &list[0]) {
+		return nil, 0, err
+	}
+	m := &list[0]
+	return &SearchHit{h.Room, room.Info.Name, d.actor(m.By, m.At), versionOf(m, unlogged), m.Newest != 0}, m.At, nil
+}
+
+// Find returns the first n hits by the time of posting, and how many there are from the first on; more than MaxCounted stands for any such number.
+// It misses nothing if the search index is behind, but then takes longer.
+func (d *Desk) Find(ctx context.Context, q Question, n int) (page []SearchHit, total int, err error) {
+	a, err := d.prepare(q)
+	if err != nil {
+		return nil, 0, err
+	}
+	indexed, others, err := d.candidates(ctx, a, MaxCounted+1)
+	full := len(indexed) > MaxCounted
+	page = []SearchHit{}
+	var next *SearchHit // of indexed
+	var at event.Time
+	for err == nil && len(page) < n {
+		switch {
+		case next == nil && len(indexed) > 0:
+			next, at, err = d.hit(ctx, a, indexed[0])
+			indexed = indexed[1:]
+		case next == nil && full:
+			return nil, 0, chat.Refuse(chat.CodeUnavailable, "the search index has yet to learn of a large change: try again in a minute")
+		case len(others) > 0 && (next == nil || a.order(others[0], candidate{search.Hit{Offset: next.Offset}, at}) < 0):
+			var h *SearchHit
+			if h, _, err = d.hit(ctx, a, others[0].Hit); h != nil {
+				page = append(page, *h)
+			}
+			others = others[1:]
+		case next != nil:
+			page, next = append(page, *next), nil
+		default:
+			return page, len(page), nil
+		}
+	}
+	if total = len(page) + len(indexed) + len(others); next != nil {
+		total++
+	}
+	if full {
+		total = MaxCounted + 1
+	}
+	return page, min(total, MaxCounted+1), err
+}
+
+// Among returns all messages that may match.
+func (d *Desk) Among(ctx context.Context, q Question) (postings.IDs, error) {
+	a, err := d.prepare(q)
+	if err != nil {
+		return nil, err
+	}
+	hits, others, err := d.candidates(ctx, a, math.MaxInt)
+	for _, c := range others {
+		hits = append(hits, c.Hit)
+	}
+	out := postings.IDs{}
+	for _, h := range hits {
+		if out[h.Room] == nil {
+			out[h.Room] = roaring64.New()
+		}
+		out[h.Room].Add(h.MessageID)
+	}
+	return out, err
+}

@@ -1,0 +1,225 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+
+	"parley/internal/postings"
+	"parley/log/event"
+	"parley/webfront/dump"
+	"parley/webfront/objects"
+)
+
+// teller puts events into plain words.
+type teller struct {
+	*Desk
+	removed map[event.RoomID]string // names of removed rooms; nil until one is needed
+}
+
+func (t *teller) deed(ctx context.Context, e *event.Envelope) (Deed, error) {
+	out := Deed{Offset: e.Offset, At: e.At.String(), Actor: t.actor(e.By, e.At), Event: dump.Line(e, t.State.Domain())}
+	out.What, out.Why = t.words(e)
+	var err error
+	if out.Why == "" {
+		out.Why, err = t.reasonOf(e)
+	}
+	switch v := e.Event.(type) {
+	case *event.HistoryRead:
+		out.Message = v.Last
+	case *event.MessagesRemoved:
+		if len(v.Messages) > 0 {
+			out.Message = v.Messages[0].MessageID
+		}
+	}
+	if rooms := roomsOf(e); len(rooms) == 1 && rooms[0] != "" && err == nil {
+		out.Room, out.RoomName, err = t.room(ctx, rooms[0])
+	}
+	return out, err
+}
+
+// room returns the name of a room, and its id if it still exists.
+func (t *teller) room(ctx context.Context, id event.RoomID) (_ event.RoomID, name string, err error) {
+	if r, ok := t.State.Room(id); ok {
+		return id, r.Info.Name, nil
+	}
+	if t.removed == nil {
+		t.removed = map[event.RoomID]string{}
+		err = t.each(ctx, 1, t.State.Offset(), func(e *event.Envelope) error {
+			if v, ok := e.Event.(*event.RoomRemoved); ok {
+				t.removed[e.Room] = v.Name
+			}
+			return nil
+		}, postings.All{postings.Kinds(event.KindRoomRemoved)})
+	}
+	return "", t.removed[id], err
+}
+
+func counted[T int | uint64](n T, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+func quoted[T ~string](text T) string { return "“" + string(text) + "”" }
+
+func minute(t event.Time) string { return t.UTC().Format("2 Jan 2006, 15:04 UTC") }
+
+// names lists the first of some people and groups.
+func (t *teller) names(list []event.Principal, at event.Time) string {
+	const most = 5
+	var out []string
+	for _, p := range list[:min(len(list), most)] {
+		out = append(out, cmp.Or(objects.WhoIs(t.State, p).Name, t.actor(p, at).Name))
+	}
+	if len(list) > most {
+		out = append(out, fmt.Sprintf("and %d more", len(list)-most))
+	}
+	return strings.Join(out, ", ")
+}
+
+// words returns what an event says that somebody did, and the reason in it.
+func (t *teller) words(e *event.Envelope) (what, why string) {
+	name := func(p ...event.Principal) string { return t.names(p, e.At) }
+	switch v := e.Event.(type) {
+	case *event.Joined:
+		return "Came into the room, and got its new messages from then on", ""
+	case *event.Parted:
+		return "Went out of the room", ""
+	case *event.HistoryRead:
+		if v.Last == 0 {
+			return "Opened the history, and got no message", ""
+		}
+		return fmt.Sprintf("Read the history, messages %d to %d", v.First, v.Last), ""
+	case *event.MessageSearched:
+		return fmt.Sprintf("Searched%s, and got %s", sought(v.Query.Text, e.Erased), counted(v.Found, "message")), ""
+	case *event.FileDownloaded:
+		return "Downloaded the file " + v.File.Name(v.Extension), ""
+	case *event.MessageImported:
+		return "Imported a message", ""
+	case *event.AdminRead:
+		path, query, _ := strings.Cut(v.Filter, "?")
+		q, _ := url.ParseQuery(query) // it returns all that it could read
+		return look(path, q, e.Erased), cmp.Or(v.Purpose, q.Get("purpose"))
+	case *event.AdminRefused:
+		return "Was refused: " + cmp.Or(v.Reason, v.What), ""
+	case *event.MessagesRemoved:
+		if v.Until != 0 {
+			return "Removed all messages up to " + minute(min(v.Until, e.At)), ""
+		}
+		return map[bool]string{false: "Removed ", true: "Replaced the text of "}[v.Replaced] + counted(len(v.Messages), "message"), ""
+	case *event.MessagesPurged:
+		return "Erased messages up to " + minute(min(v.Until, e.At)), ""
+	case *event.HoldSet:
+		return "Set the hold " + quoted(v.Hold) + " on the messages of " + cmp.Or(name(v.Info.Authors...), "everybody"), v.Info.Reason
+	case *event.HoldReleased:
+		return "Released the hold " + quoted(v.Hold), v.Reason
+	case *event.RoomCreated:
+		return "Created the room " + quoted(v.Info.Name), ""
+	case *event.RoomChanged:
+		var in, out []event.Principal
+		for _, a := range v.Access {
+			if a.Role == 0 {
+				out = append(out, a.Principal)
+			} else {
+				in = append(in, a.Principal)
+			}
+		}
+		return "Changed the room " + quoted(v.Info.Name) + clause("gave a role to", name(in...)) + clause("took out", name(out...)), ""
+	case *event.RoomRemoved:
+		return "Removed the room " + quoted(v.Name) + " with all its messages", ""
+	case *event.CategoryCreated:
+		return "Created the category " + quoted(v.Info.Name) + keeps(v.Info.RetentionDays), ""
+	case *event.CategoryChanged:
+		return "Changed the category " + quoted(v.Info.Name) + keeps(v.Info.RetentionDays), ""
+	case *event.UserCreated:
+		return "Created the account " + v.User.Address(), ""
+	case *event.UserChanged:
+		return "Changed the account " + v.User.Address() + map[bool]string{true: ", with a new password"}[v.Secret.Realm != ""] +
+			map[bool]string{false: ", which is disabled"}[v.Info.Enabled], ""
+	case *event.UserRenamed:
+		return "Changed the address " + v.User.Address() + " to " + v.To.Address(), ""
+	case *event.UserRemoved:
+		return "Removed the account " + v.User.Address(), ""
+	case *event.SignedOut:
+		return "Signed out " + name(v.User), ""
+	case *event.GroupCreated:
+		return "Created the group " + quoted(v.Info.Name), ""
+	case *event.GroupChanged:
+		return "Changed the group " + quoted(v.Info.Name) + clause("added", name(v.Added...)) + clause("took out", name(v.Removed...)), ""
+	case *event.GroupRemoved:
+		return "Removed the group " + quoted(v.Name), ""
+	case *event.PolicyGranted:
+		return "Changed the policy of " + name(v.Users...), ""
+	case *event.AdminChanged:
+		if len(v.Roles) == 0 {
+			return "Took all roles from " + name(v.Admin), ""
+		}
+		return "Made " + name(v.Admin) + " " + strings.Join(v.Roles, " and "), ""
+	case *event.TokenIssued:
+		return "Issued a token for " + name(v.Admin), v.Description
+	case *event.FeedSet:
+		return "Set up or changed the feed " + quoted(v.Feed), ""
+	case *event.FeedRemoved:
+		return "Removed the feed " + quoted(v.Feed), ""
+	case *event.FeedPaused:
+		return "Paused the feed " + quoted(v.Feed), v.Reason
+	case *event.FeedResumed:
+		return "Resumed the feed " + quoted(v.Feed), ""
+	case *event.FeedReleased:
+		return "Released " + counted(v.Mails, "refused mail") + " of the feed " + quoted(v.Feed), v.Reason
+	case *event.SigningKeyRotated:
+		return "Replaced the key that signs the log", v.Reason
+	}
+	// The names of the other kinds say it: policy_set is "Set: policy".
+	parts := strings.Split(e.Kind().String(), "_")
+	verb := parts[len(parts)-1]
+	return strings.ToUpper(verb[:1]) + verb[1:] + ": " + strings.Join(parts[:len(parts)-1], " "), ""
+}
+
+func clause(verb, whom string) string {
+	if whom == "" {
+		return ""
+	}
+	return "; " + verb + " " + whom
+}
+
+func keeps(days uint64) string {
+	if days == 0 {
+		return ", which keeps messages for ever"
+	}
+	return ", which keeps messages for " + counted(days, "day")
+}
+
+func sought(text string, erased bool) string {
+	switch {
+	case erased:
+		return " for words that were erased since"
+	case text == "":
+		return ""
+	}
+	return " for " + quoted(text)
+}
+
+// looks has the words for recorded requests, by the end of their path.
+var looks = map[string]string{
+	"messages": "Searched messages", "page": "Searched messages", "remove": "Tried out a removal", "conversation": "Read a conversation", "file": "Downloaded a file",
+	"readers": "Asked who saw something", "past": "Looked at the past of a room", "state": "Looked at the past of the pool", "activity": "Looked at what people did",
+	"events": "Read the log", "records": "Read the log without its texts", "case": "Exported a case", "count": "Counted a case", "export": "Exported data",
+	"backup": "Made a backup", "replay": "Replayed a feed", "proof": "Proved a feed", "texts": "Got the texts for a proof",
+}
+
+func look(path string, q url.Values, erased bool) string {
+	parts := strings.Split(strings.TrimSuffix(path, "/zip"), "/")
+	out := cmp.Or(looks[parts[len(parts)-1]], strings.TrimSpace("Read "+path))
+	if erased {
+		out = looks["messages"]
+	}
+	if out += sought(q.Get("filter"), erased); len(q["user"])+len(q["user_uri"]) > 0 {
+		out += "; people: " + strings.ReplaceAll(strings.Join(append(q["user"], q["user_uri"]...), ", "), "sip:", "")
+	}
+	return out
+}

@@ -1,0 +1,206 @@
+// A room's conversation with all that became of each message, now or at a moment of the past.
+
+import { el } from "../client/dom.js";
+import { empty } from "../client/parts.js";
+import { spoken, zone } from "./days.js";
+import { actor, content, face, further, linkButton, look, marks, stamp } from "./deskparts.js";
+import { form } from "./form.js";
+import { go, href, reload } from "./links.js";
+import { action, badge, banner, card, count, facts, heading, later, link, number, plain, tabs } from "./parts.js";
+import { purpose, purposeLine } from "./purpose.js";
+import { removeOne } from "./removal.js";
+import { at, get, may } from "./request.js";
+
+/**
+ * @typedef {import("./deskparts.js").Version} Version
+ * @typedef {import("./deskparts.js").Actor} Actor
+ * @typedef {Version & Actor & {earlier?: Version[], removal?: Removal, pinned?: boolean, reactions?: {emoji: string, by: string[]}[]}} Said
+ * @typedef {Actor & {at: string, how: string, days?: number, reason?: string}} Removal
+ * @typedef {{id: string, name: string}} Room
+ */
+
+const size = 25;
+
+/** @param {Said} m */
+const versionsOf = (m) => [...(m.earlier ?? []), m];
+
+/** @param {Said} m @param {number} id */
+export const has = (m, id) => versionsOf(m).some((v) => v.message_id === id);
+
+/**
+ * roomHead begins the pages about a room, and returns it.
+ * @param {import("./frame.js").View} view
+ * @returns {Promise<Room>}
+ */
+export async function roomHead({ main, parts: [what, id], signal }) {
+  const room = await get(at`/rooms/${id}`, { list_size: 1 }, signal);
+  main.append(
+    heading(
+      room.name,
+      "A room in the category " + room.category,
+      linkButton("Search in it", ["search"], { room: room.name }),
+      may("hold.change") && linkButton("Put on hold", ["holds", "new"], { rooms: room.name }),
+      may("log.read") && linkButton("Export as a case", ["cases"], { room: room.name }),
+    ),
+    purposeLine(),
+    tabs("The room", [
+      ["Conversation", href(["search", "room", room.id]), what === "room"],
+      ["Who saw it", href(["search", "readers", room.id]), what === "readers"],
+    ]),
+  );
+  return room;
+}
+
+/** @param {Removal} r */
+const removal = (r) =>
+  el(
+    "p",
+    { class: "fate" },
+    badge({ expired: "Expired", replaced: "Replaced" }[r.how] ?? "Removed", "bad"),
+    r.how === "expired" ? el("span", {}, `after ${count(r.days ?? 0, "day")}`) : el("span", {}, "by ", actor(r)),
+    stamp(r.at),
+    r.reason && el("span", {}, "Reason: ", el("q", {}, r.reason)),
+  );
+
+/** @param {{emoji: string, by: string[]}} r */
+const reaction = ({ emoji, by }) =>
+  el("li", {}, el("bdi", {}, emoji), el("small", {}, by.slice(0, 5).map(plain).join(", "), by.length > 5 && ` and ${number(by.length - 5)} more`));
+
+/**
+ * said draws a message with its versions.
+ * @param {string} room its id @param {Said} m @param {string} words are marked @param {...import("../client/dom.js").Child} leads
+ */
+export function said(room, m, words, ...leads) {
+  const all = versionsOf(m);
+  const version = (/** @type {Version} */ v, /** @type {number} */ i) =>
+    el(
+      "li",
+      {},
+      el(
+        "p",
+        { class: "about" },
+        badge(v.withdrawn ? "Withdrawn by its author" : i === 0 ? "First written" : "Edited", v.withdrawn ? "warn" : ""),
+        stamp(v.at),
+      ),
+      content(room, v, words),
+    );
+  return el(
+    "li",
+    {},
+    face(m),
+    el(
+      "div",
+      { class: "grow" },
+      el(
+        "p",
+        { class: "about" },
+        el("strong", {}, actor(m)),
+        stamp(all[0].at),
+        ...marks(m),
+        m.pinned && badge("Pinned"),
+        m.reply_to ? link("A reply", ["search", "room", room], { id: m.reply_to }) : null,
+      ),
+      all.length > 1 ? el("ol", { class: "versions", "aria-label": "Versions" }, ...all.map(version)) : content(room, m, words),
+      m.reactions && el("ul", { class: "chips", "aria-label": "Reactions" }, ...m.reactions.map(reaction)),
+      m.removal && removal(m.removal),
+      leads.some(Boolean) && el("p", { class: "leads" }, ...leads),
+    ),
+  );
+}
+
+/** @param {import("./frame.js").View} view */
+export async function showConversation(view) {
+  const { main, query, signal } = view;
+  const room = await roomHead(view);
+  const [id, moment, words] = [Number(query.get("id")), query.get("at") ?? "", query.get("words") ?? ""];
+  const here = ["search", "room", room.id];
+  const part = async (/** @type {object} */ where) =>
+    /** @type {Said[]} */ ((await look(at`/rooms/${room.id}/conversation`, { ...where, at: moment, result_size: size }, signal)).rows);
+  const item = (/** @type {Said} */ m) => {
+    const first = versionsOf(m)[0];
+    const remove = async () => (await removeOne(room, m.message_id, el("ol", { class: "talk" }, said(room.id, m, "")))) && reload();
+    return said(
+      room.id,
+      m,
+      words,
+      may("log.read") && link("Who saw this?", ["search", "readers", room.id], { id: m.message_id }),
+      link("The room at that time", here, { at: first.at, id: first.message_id }),
+      may("message.remove") && (!m.removal || m.text) && action("Remove…", remove, { class: "plain" }),
+    );
+  };
+  main.append(
+    form({
+      fields: [{ name: "at", label: "As it was at", kind: "time", help: "Times in " + zone() }],
+      values: { at: moment },
+      submit: "Show",
+      inline: true,
+      label: "Moment",
+      run: (v) => go(here, v),
+    }),
+  );
+  if (moment) {
+    const text = `This is the room as it was on ${spoken(moment)}. Texts that were removed since cannot be shown.`;
+    main.append(banner("warn", text, linkButton("Back to today", here, { id: id || "" })));
+  }
+  const past = moment && may("log.read") && card("The room then", later(settings(room, moment, signal)));
+  const all = await part(id ? { id } : {});
+  const items = all.map(item);
+  const list = el("ol", { class: "talk", "aria-label": "Conversation" }, ...items);
+  const turn = (/** @type {string} */ label, /** @type {boolean} */ back) =>
+    further(label, async () => {
+      const more = await part(back ? { before: all[0].message_id } : { after: all[all.length - 1].message_id });
+      const added = more.map(item);
+      back ? all.unshift(...more) : all.push(...more);
+      back ? list.prepend(...added) : list.append(...added);
+      return { first: added.at(back ? -1 : 0) ?? (back ? list.firstElementChild : list.lastElementChild), more: more.length === size };
+    });
+  const [earlier, newer] = [turn("Earlier messages", true), turn("Later messages", false)];
+  const chosen = all.findIndex((m) => has(m, id));
+  earlier.hidden = (chosen < 0 ? all.length : chosen) < size;
+  newer.hidden = chosen < 0 || all.length - chosen < size;
+  const talk =
+    all.length > 0
+      ? el("div", { class: "stack card" }, earlier, list, newer)
+      : empty("chat", moment ? "Nothing had been written yet" : "Nothing was written here");
+  main.append(el("div", { class: past ? "beside" : "" }, talk, past));
+  if (chosen >= 0) {
+    items[chosen].setAttribute("aria-current", "true");
+    items[chosen].tabIndex = -1;
+    items[chosen].focus({ preventScroll: true });
+    items[chosen].scrollIntoView({ block: "center" });
+  }
+}
+
+/** @param {Element[]} all are listed, the first hundred */
+const names = (all) =>
+  all.length > 0 &&
+  el(
+    "ul",
+    { class: "names" },
+    ...all.slice(0, 100).map((n) => el("li", {}, n)),
+    all.length > 100 && el("li", {}, `and ${number(all.length - 100)} more`),
+  );
+
+/** @param {Room} room @param {string} moment @param {AbortSignal} signal */
+async function settings(room, moment, signal) {
+  const then = await get(at`/rooms/${room.id}/past`, { at: moment, purpose: purpose() }, signal);
+  if (!then.existed) {
+    return el("p", { class: "dim" }, "This pool did not have the room yet. Any messages of that time were imported later.");
+  }
+  const entry = (/** @type {any} */ l) =>
+    l.kind === "user" ? actor({ by: l.principal, name: l.name }) : el("bdi", {}, l.kind === "everyone" ? "Everyone" : `${l.name} (${l.kind})`);
+  const having = (/** @type {string} */ role) => names(then.lists.filter((/** @type {any} */ l) => l.roles.includes(role)).map(entry));
+  const privacy = { open: "Open to all in its category", closed: "Members only", secret: "Members only, and secret" }[String(then.privacy)];
+  return facts([
+    ["Name", el("bdi", {}, then.name)],
+    ["Topic", then.topic && el("bdi", {}, then.topic)],
+    ["Description", then.description && el("bdi", {}, then.description)],
+    ["Category", then.category],
+    ["Access", privacy + (then.type === "auditorium" ? "; only presenters post" : "") + (then.disabled ? "; disabled" : "")],
+    ["History", !then.chat_history ? "Off" : then.retention_days ? "Kept for " + count(then.retention_days, "day") : "Kept for ever"],
+    ["Managers", having("manager") || "None"],
+    ["Members", having("member") || "None"],
+    ["Presenters", having("presenter")],
+    ["In the room", names(then.present.map(actor)) || "Nobody"],
+  ]);
+}

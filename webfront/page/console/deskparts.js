@@ -1,0 +1,156 @@
+// The parts that the pages of the compliance officer share.
+
+import { el, fill } from "../client/dom.js";
+import { icon } from "../client/icons.js";
+import { initials } from "../client/parts.js";
+import { places } from "../client/search.js";
+import { spoken } from "./days.js";
+import { href } from "./links.js";
+import { action, badge, bytes, link, plain } from "./parts.js";
+import { purpose } from "./purpose.js";
+import { address, at, may, some } from "./request.js";
+
+/**
+ * @typedef {import("../client/dom.js").Child} Child
+ * @typedef {import("./request.js").Query} Query
+ * @typedef {{by: string, name: string}} Actor
+ * @typedef {object} Version of a message
+ * @property {number} message_id
+ * @property {number} offset
+ * @property {string} at
+ * @property {string} text
+ * @property {string} [title]
+ * @property {{id: string, name: string, size: number}[]} [files]
+ * @property {string[]} [more]
+ * @property {number} [reply_to]
+ * @property {boolean} [alert]
+ * @property {boolean} [withdrawn]
+ * @property {boolean} [unlogged]
+ * @property {boolean} [imported]
+ * @property {boolean} [by_admin]
+ */
+
+/**
+ * look asks a recorded route.
+ * @param {string} path @param {Record<string, any>} query @param {AbortSignal} [signal]
+ */
+export const look = (path, query, signal) => some(path, { purpose: purpose(), ...query }, signal);
+
+/** @param {string} time in RFC 3339 */
+export const stamp = (time) => el("time", { datetime: new Date(time).toISOString(), title: time }, spoken(time));
+
+/** @param {Actor} who */
+export const actor = ({ by, name }) =>
+  by.startsWith("sip:") && may("message.read")
+    ? el("a", { href: href(["search", "person", plain(by)]), title: plain(by), dir: "auto" }, name)
+    : el("bdi", { title: by }, name);
+
+/** @param {Actor} who */
+export const face = ({ by, name }) => initials({ address: plain(by), name });
+
+/** @param {Child} label @param {string[]} parts @param {Query} [query] */
+export const linkButton = (label, parts, query) => el("a", { class: "button", href: href(parts, query) }, label);
+
+/**
+ * download is a link to a recorded route. It has the purpose of the moment when it is followed.
+ * @param {string} path @param {Record<string, any>} query @param {Record<string, any>} attributes @param {...Child} children
+ */
+export function download(path, query, attributes, ...children) {
+  const aim = () => view.setAttribute("href", address(path, { ...query, purpose: purpose() }));
+  const view = el("a", { download: true, ...attributes, onclick: aim, onpointerdown: aim }, ...children);
+  aim();
+  return view;
+}
+
+/** @param {string} path @param {Record<string, any>} query */
+export const csvButton = (path, query) => download(path, { ...query, csv: true }, { class: "button" }, icon("download"), "Download as CSV");
+
+/** @param {string} text @param {string} words are marked */
+function marked(text, words) {
+  const parts = [];
+  let end = 0;
+  for (const [a, b] of words ? places(text, words) : []) {
+    if (a >= end) {
+      parts.push(text.slice(end, a), el("mark", {}, text.slice(a, b)));
+      end = b;
+    }
+  }
+  return [...parts, text.slice(end)];
+}
+
+/**
+ * content is what a version says, exactly as it was written: no markup is drawn, and no link can be followed.
+ * @param {string} room its id @param {Version} v @param {string} [words] are marked
+ */
+export function content(room, v, words = "") {
+  const file = (/** @type {{id: string, name: string, size: number}} */ f) =>
+    el(
+      "li",
+      {},
+      icon("file"),
+      f.id
+        ? download(at`/rooms/${room}/file`, { file: f.id, name: f.name }, { dir: "auto" }, ...marked(f.name, words))
+        : el("bdi", {}, ...marked(f.name, words)),
+      el("small", { class: "dim" }, f.id ? bytes(f.size) : "not in this pool"),
+      f.id && may("log.read") && el("small", {}, link("Who got this file?", ["search", "readers", room], { file: f.id, id: v.message_id })),
+    );
+  return el(
+    "div",
+    { class: "content" },
+    v.title && el("p", { class: "written", dir: "auto" }, el("strong", {}, ...marked(v.title, words))),
+    v.text && el("p", { class: "written", dir: "auto" }, ...marked(v.text, words)),
+    ...(v.more ?? []).map((text) => el("p", { class: "written" }, badge("Also in it", "warn"), " ", el("bdi", {}, ...marked(text, words)))),
+    v.files && el("ul", { class: "attached" }, ...v.files.map(file)),
+  );
+}
+
+/** @param {Version} v */
+export const marks = (v) => [
+  v.alert && badge("Important", "bad"),
+  v.imported && badge("Imported"),
+  v.unlogged && badge("In no history"),
+  v.by_admin && badge("An administrator’s text", "warn"),
+];
+
+/**
+ * further is the button that loads more of a list. The focus goes to the first new item.
+ * @param {string} label @param {() => Promise<{first?: Element | null, more: boolean}>} load
+ */
+export function further(label, load) {
+  const view = action(label, async () => {
+    const { first, more } = await load();
+    view.hidden = !more;
+    if (first instanceof HTMLElement) {
+      first.tabIndex = -1;
+      first.focus();
+    }
+  });
+  view.classList.add("further");
+  return view;
+}
+
+/**
+ * valuesOf returns the values of a form that an address has.
+ * @param {import("./fields.js").Field[]} fields @param {URLSearchParams} query
+ * @returns {Record<string, any>}
+ */
+export const valuesOf = (fields, query) =>
+  Object.fromEntries(fields.filter((f) => query.has(f.name)).map((f) => [f.name, f.kind === "list" ? query.getAll(f.name) : query.get(f.name)]));
+
+/**
+ * answered makes a form's answers appear in a place. An answer that a later question has overtaken is dropped.
+ * @param {Element} place @param {(values: Record<string, any>) => Promise<Child>} answer
+ */
+export function answered(place, answer) {
+  let asked = 0;
+  return async (/** @type {Record<string, any>} */ values) => {
+    const mine = ++asked;
+    const view = await answer(values).catch((e) => {
+      fill(place); // it would look like the answer to this question
+      throw e;
+    });
+    if (mine === asked) {
+      fill(place, view);
+    }
+  };
+}

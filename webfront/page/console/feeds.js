@@ -1,0 +1,128 @@
+// The feeds that deliver all that happens to archives.
+
+import { el } from "../client/dom.js";
+import { empty } from "../client/parts.js";
+import { dayFields, endOf, startOf } from "./days.js";
+import { linkButton, stamp } from "./deskparts.js";
+import { formDialog } from "./form.js";
+import { reload } from "./links.js";
+import { action, badge, banner, count, done, facts, heading } from "./parts.js";
+import { purpose, purposeField } from "./purpose.js";
+import { reason } from "./removal.js";
+import { address, at, get, may, Problem, send } from "./request.js";
+
+/** @type {import("./frame.js").Page} */
+export const feeds = { path: "feeds", title: "Feeds", right: "feed.read", section: "Compliance", show };
+
+/** @type {Record<string, [string, "good" | "warn" | "bad"]>} */
+const states = {
+  waiting: ["Working", "good"],
+  delivering: ["Delivering", "good"],
+  catching_up: ["Catching up", "warn"],
+  starting: ["Starting", "warn"],
+  paused: ["Paused", "warn"],
+  standby: ["Its node does not answer", "bad"],
+  failing: ["Failing", "bad"],
+};
+
+/** @param {import("./frame.js").View} view */
+async function show({ main, signal }) {
+  main.append(
+    heading(
+      "Feeds",
+      "A feed delivers what is said and done to an archive. The log has a receipt for each delivery.",
+      may("log.read") && linkButton("What administrators did", ["activity"]),
+      action("Refresh", reload),
+    ),
+  );
+  /** @type {any[]} */
+  const all = await get("/feeds", {}, signal);
+  const whole = await Promise.all(all.map((f) => get(at`/feeds/${f.feed}`, {}, signal).catch(() => f)));
+  const hint = "The log keeps everything, but no archive gets a copy. An administrator sets up a feed with the command “parley feed set”.";
+  main.append(...(all.length > 0 ? whole.map(feed) : [empty("feed", "There are no feeds", hint)]));
+}
+
+/** @param {number} seconds */
+function span(seconds) {
+  const units = /** @type {const} */ ([
+    [86_400, "day"],
+    [3600, "hour"],
+    [60, "minute"],
+  ]);
+  const [length, name] = units.find(([n]) => seconds >= 2 * n || (seconds >= n && seconds % n === 0)) ?? [1, "second"];
+  return count(Math.round(seconds / length), name);
+}
+
+/** @param {string} text such as "1h30m0s" */
+const secondsOf = (text) =>
+  [...text.matchAll(/([\d.]+)([hms])/gu)].reduce((sum, [, n, unit]) => sum + Number(n) * ({ h: 3600, m: 60 }[unit] ?? 1), 0);
+
+/** @param {any} f */
+function feed(f) {
+  const [word, tone] = states[f.state] ?? [f.state, "warn"];
+  const paused = f.state === "paused";
+  const change = async (/** @type {string} */ verb, /** @type {object} */ body) => {
+    await send("POST", at`/feeds/${f.feed}/${verb}`, body);
+    done(`The feed is ${verb}d.`);
+    reload();
+  };
+  const effect =
+    "It delivers nothing until it is resumed, and then all that it has missed. Meanwhile nothing is erased, and a category that limits the delay of its archive may block posts.";
+  const pause = () =>
+    formDialog(`Pause the feed ${f.feed}?`, { fields: [reason], submit: "Pause", run: (v) => change("pause", v) }, el("p", {}, effect));
+  const limited = [f.rooms?.length > 0 && count(f.rooms.length, "room"), f.categories?.length > 0 && count(f.categories.length, "category")].filter(
+    Boolean,
+  );
+  return el(
+    "section",
+    { class: "card", "aria-label": "Feed " + f.feed },
+    el(
+      "div",
+      { class: "choices" },
+      el("h2", {}, el("bdi", {}, f.feed)),
+      badge(word, tone),
+      el("span", { class: "grow" }),
+      may("feed.pause") && (paused ? action("Resume", () => change("resume", {}), { class: "main" }) : action("Pause…", pause)),
+      may("log.read") && action("Replay…", () => take(f.feed, "replay")),
+      may("feed.prove") && action("Prove…", () => take(f.feed, "proof")),
+    ),
+    paused && f.reason && banner("warn", el("span", {}, "Paused because: ", el("bdi", {}, f.reason))),
+    ...[f.last_error, f.files_error, f.refused].map((text) => text && banner("bad", text)),
+    facts([
+      ["Covers", (limited.join(" and ") || "All rooms") + (f.kinds?.length > 0 ? "; only " + f.kinds.join(", ").replaceAll("_", " ") : "")],
+      ["Format", f.adapter],
+      ["Delivers", f.every && (secondsOf(f.every) > 0 ? "Every " + span(secondsOf(f.every)) : "At once")],
+      ["Last delivery", f.last_at ? stamp(f.last_at) : "None yet"],
+      ["Waiting", f.backlog > 0 ? `${count(f.backlog, "event")}, the oldest for ${span(f.oldest_age_seconds)}` : "Nothing"],
+      ["Node", f.owner],
+    ]),
+  );
+}
+
+const zips = {
+  replay: ["Replay", "The files that the feed has delivered, written again from the log, byte for byte."],
+  proof: [
+    "Prove",
+    "The delivered files, with the pool’s signed proof that none is missing or altered. Whoever gets the zip checks it with parley-verify.",
+  ],
+};
+
+/** @param {string} name of the feed @param {keyof typeof zips} what */
+function take(name, what) {
+  const run = async (/** @type {Record<string, any>} */ v) => {
+    // A link would leave a refusal to the browser, which does not say why.
+    const r = await fetch(address(at`/feeds/${name}/${what}/zip`, { since: startOf(v.since), until: endOf(v.until), purpose: purpose() }));
+    if (!r.ok) {
+      throw new Problem(await r.json());
+    }
+    const content = await r
+      .blob()
+      .catch(() => Promise.reject(new Problem({ code: "unreachable", detail: "the download broke off; the node’s log says why" })));
+    const file = URL.createObjectURL(content);
+    el("a", { href: file, download: `${name}-${what}.zip` }).click();
+    setTimeout(() => URL.revokeObjectURL(file), 60_000);
+  };
+  const [verb, text] = zips[what];
+  const hint = el("p", {}, text, " The zip has whole deliveries, so it may begin earlier and end later than the period.");
+  return formDialog(`${verb} the feed ${name}`, { fields: [...dayFields("since", "until"), purposeField()], submit: "Download", run }, hint);
+}

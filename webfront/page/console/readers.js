@@ -1,0 +1,75 @@
+// Who saw a message, a file, or anything of a room.
+
+import { el } from "../client/dom.js";
+import { has, roomHead, said } from "./conversation.js";
+import { dayFields, endOf, startOf } from "./days.js";
+import { actor, csvButton, look, stamp, valuesOf } from "./deskparts.js";
+import { form } from "./form.js";
+import { go } from "./links.js";
+import { badge, card, link, number, paged, plain } from "./parts.js";
+import { at } from "./request.js";
+
+/** @type {Record<string, string>} */
+const ways = {
+  wrote: "Wrote it",
+  uploaded: "Uploaded it",
+  live: "Live, in the room",
+  history: "In the history",
+  search: "By a search",
+  download: "Downloaded a file",
+  administrator: "As an administrator",
+};
+
+/** @type {import("./parts.js").Column[]} */
+const columns = [
+  { title: "Person", cell: (r) => el("div", {}, el("strong", {}, actor(r)), el("small", {}, plain(r.by))) },
+  {
+    title: "How",
+    cell: (r) =>
+      el(
+        "div",
+        {},
+        ways[r.way] ?? r.way,
+        r.perhaps && " ",
+        r.perhaps && badge("Perhaps", "warn"),
+        r.versions && el("small", {}, (r.versions.length > 1 ? "Versions " : "Version ") + r.versions.join(", ")),
+        r.purposes && el("small", {}, "Purpose: ", el("bdi", {}, r.purposes.slice(0, 5).join("; ")), r.purposes.length > 5 && " …"),
+      ),
+  },
+  { title: "First", cell: (r) => stamp(r.first) },
+  { title: "Last", cell: (r) => r.last !== r.first && stamp(r.last) },
+  { title: "Times", number: true, cell: (r) => number(r.times) },
+];
+
+const meaning =
+  "The log says what reached a person’s device, not whether they looked at it. “Perhaps” means that their recorded question selects it, " +
+  "and that the log does not have the answer. Archives and backups have copies too.";
+
+/** @param {import("./frame.js").View} view */
+export async function showReaders(view) {
+  const { main, query, signal } = view;
+  const room = await roomHead(view);
+  const [id, file] = [Number(query.get("id")), query.get("file")];
+  const days = dayFields("since", "until");
+  let what = "anything in this room";
+  if (id) {
+    const { rows } = await look(at`/rooms/${room.id}/conversation`, { id, result_size: 0 }, signal);
+    const m = rows.find((/** @type {any} */ one) => has(one, id));
+    const named = [m, ...(m.earlier ?? [])].flatMap((v) => v.files ?? []).find((f) => f.id === file);
+    what = file ? `the file ${named?.name ?? ""}` : "this message";
+    main.append(
+      el(
+        "ol",
+        { class: "talk card", "aria-label": "The message" },
+        said(room.id, m, "", link("Show in the conversation", ["search", "room", room.id], { id })),
+      ),
+    );
+  } else {
+    const run = (/** @type {Record<string, any>} */ v) => go(["search", "readers", room.id], v);
+    main.append(form({ fields: days, values: valuesOf(days, query), submit: "Show", inline: true, label: "Period", run }));
+  }
+  const path = at`/rooms/${room.id}/readers`;
+  const subject = file ? { file } : { id: id || "", since: startOf(query.get("since")), until: endOf(query.get("until")) };
+  const list = paged("Who saw it", columns, (skip, result_size) => look(path, { ...subject, skip, result_size }, signal), "Nobody did.");
+  main.append(card("Who saw " + what, list, el("div", { class: "choices" }, el("small", { class: "dim grow" }, meaning), csvButton(path, subject))));
+}

@@ -1,0 +1,214 @@
+// The search through all rooms, and the ways to a room and to a person.
+
+import { el } from "../client/dom.js";
+import { empty } from "../client/parts.js";
+import { deeds } from "./activity.js";
+import { showConversation } from "./conversation.js";
+import { dayFields, endOf, startOf } from "./days.js";
+import { actor, answered, content, face, further, linkButton, look, marks, stamp, valuesOf } from "./deskparts.js";
+import { form } from "./form.js";
+import { go, href, remember } from "./links.js";
+import { badge, card, count, heading, link, plain, tabs } from "./parts.js";
+import { purposeField, purposeLine } from "./purpose.js";
+import { showReaders } from "./readers.js";
+import { at, get, may } from "./request.js";
+
+/**
+ * @typedef {import("./frame.js").View} View
+ * @typedef {import("./deskparts.js").Version & import("./deskparts.js").Actor & {room_id: string, room_name: string, earlier_version?: boolean}} Hit
+ */
+
+/** @type {import("./frame.js").Page} */
+export const search = {
+  path: "search",
+  title: "Search",
+  right: "message.read",
+  section: "Compliance",
+  show(view) {
+    const [what, name] = view.parts;
+    if (name) {
+      return (what === "person" ? showPerson : what === "readers" ? showReaders : showConversation)(view);
+    }
+    const ways = tabs("What to look at", [
+      ["Messages", href(["search"]), !what],
+      ["A room", href(["search", "room"]), what === "room"],
+      ["A person", href(["search", "person"]), what === "person"],
+    ]);
+    view.main.append(heading("Search", "Everything that was written, in all rooms: also what was edited or withdrawn later."), ways);
+    return what === "room" ? chooseRoom(view) : what === "person" ? choosePerson(view) : showSearch(view);
+  },
+  about: {
+    users: (user) => linkButton("What they wrote and read", ["search", "person", plain(user.user)]),
+    rooms: (room) => linkButton("Read the room", ["search", "room", room.id]),
+  },
+};
+
+/** The server counts up to one more than this. */
+const counted = 10_000;
+
+/** @param {number} total */
+export const messages = (total) => (total > counted ? "more than " + count(counted, "message") : count(total, "message"));
+
+/** @type {() => import("./fields.js").Field[]} */
+const fields = () => [
+  { name: "filter", label: "Words", help: "All of them must be there. A phrase stands in quotes." },
+  {
+    name: "order",
+    label: "Order",
+    kind: "choice",
+    choices: [
+      ["newest", "Newest first"],
+      ["oldest", "Oldest first"],
+    ],
+  },
+  { name: "user_uri", label: "Written by", kind: "list", suggest: "users", placeholder: "Anybody" },
+  { name: "room", label: "In the rooms", kind: "list", suggest: "rooms", placeholder: "All rooms" },
+  ...dayFields("start_date", "end_date"),
+];
+
+/** @param {View} view */
+function showSearch({ main, query, signal }) {
+  const results = el("div", { class: "stack" });
+  const run = answered(results, async (values) => {
+    const found = await hits(values, signal);
+    remember(["search"], values);
+    return found;
+  });
+  const asking = form({ fields: [...fields(), purposeField()], values: valuesOf(fields(), query), submit: "Search", label: "Search", run });
+  asking.classList.add("asking", "card");
+  main.append(asking, results);
+  if (String(query)) {
+    asking.requestSubmit();
+  } else {
+    asking.querySelector("input")?.focus();
+  }
+}
+
+/**
+ * hits returns the answer to a search, with a button for further pages.
+ * @param {Record<string, any>} values of the form @param {AbortSignal} signal
+ */
+async function hits({ order, filter = "", user_uri, room, start_date, end_date }, signal) {
+  const question = { filter, user_uri, room, start_date: startOf(start_date), end_date: endOf(end_date), oldest_first: order === "oldest" || "" };
+  const { rows, total } = await look("/messages/page", question, signal);
+  const status = el("p", { class: "grow", role: "status" });
+  const said = total === 0 ? "No message matches." : `Found ${messages(total)}, ${order === "oldest" ? "oldest" : "newest"} first.`;
+  requestAnimationFrame(() => status.append(said)); // screen readers say what changes in a status
+  if (total === 0) {
+    status.className = "unseen";
+    return el(
+      "div",
+      {},
+      status,
+      empty("search", "Nothing was found", "Try fewer words or a longer period. What was removed or has expired cannot be found."),
+    );
+  }
+  const list = el("ol", { class: "talk found", "aria-label": "Messages that were found" }, ...rows.map((h) => hit(h, filter)));
+  let last = rows.at(-1);
+  const more = further("Show more", async () => {
+    const page = await look("/messages/page", { ...question, after: last.offset }, signal);
+    const items = page.rows.map((h) => hit(h, filter));
+    list.append(...items);
+    last = page.rows.at(-1) ?? last;
+    return { first: items[0], more: page.total > page.rows.length };
+  });
+  more.hidden = total <= rows.length;
+  const everything = total === rows.length && !user_uri && !room; // then a case is about the rooms of the hits
+  const rooms = everything ? [...new Set(rows.map((h) => h.room_name))] : room;
+  const next = el(
+    "div",
+    { class: "choices" },
+    status,
+    may("hold.change") && linkButton("Put on hold", ["holds", "new"], { user_uri, rooms, start_date, end_date }),
+    may("log.read") && linkButton("Export as a case", ["cases"], { user: user_uri, room: rooms, since: start_date, until: end_date }),
+  );
+  return el("div", { class: "stack" }, next, list, more);
+}
+
+/** @param {Hit} h @param {string} words */
+const hit = (h, words) =>
+  el(
+    "li",
+    {},
+    face(h),
+    el(
+      "div",
+      { class: "grow" },
+      el(
+        "p",
+        { class: "about" },
+        el("strong", {}, actor(h)),
+        el("span", {}, "in ", link(h.room_name, ["search", "room", h.room_id])),
+        stamp(h.at),
+        h.earlier_version && badge("Edited or withdrawn later", "warn"),
+        ...marks(h),
+      ),
+      content(h.room_id, h, words),
+      el(
+        "p",
+        { class: "leads" },
+        link("Show in the conversation", ["search", "room", h.room_id], { id: h.message_id, words }),
+        may("log.read") && link("Who saw this?", ["search", "readers", h.room_id], { id: h.message_id }),
+      ),
+    ),
+  );
+
+/** @param {View} view */
+function chooseRoom({ main }) {
+  const run = async (/** @type {Record<string, any>} */ v) =>
+    go(["search", "room", (await get(at`/rooms/${v.room}`, { list_size: 1 })).id], { at: v.at });
+  /** @type {import("./fields.js").Field[]} */
+  const asked = [
+    { name: "room", label: "Room", suggest: "rooms", required: true },
+    { name: "at", label: "As it was at", kind: "time", help: "In your time zone. Leave it empty for now." },
+  ];
+  const view = form({ fields: [...asked, purposeField()], submit: "Read the room", label: "A room", run });
+  view.classList.add("asking", "card");
+  main.append(view);
+}
+
+/** @param {View} view */
+function choosePerson({ main }) {
+  const run = async (/** @type {Record<string, any>} */ v) => {
+    const { rows } = await look("/activity", { about: "reads", user: v.person, result_size: 1 }); // it refuses a name that nobody has
+    go(["search", "person", rows[0] ? plain(rows[0].by) : v.person]);
+  };
+  const view = form({
+    fields: [
+      { name: "person", label: "Person", suggest: "users", required: true, help: "A name or an address, also of somebody who has left." },
+      purposeField(),
+    ],
+    submit: "Show what they wrote and read",
+    label: "A person",
+    run,
+  });
+  view.classList.add("asking", "card");
+  main.append(view);
+}
+
+/** @param {View} view */
+async function showPerson({ main, parts: [, who], query, signal }) {
+  const account = await get(at`/users/${who}`, {}, signal).catch(() => null); // the person may have left
+  const reads = query.get("show") === "read";
+  const here = ["search", "person", who];
+  const results = el("div", { class: "stack" });
+  const run = answered(results, (v) => {
+    remember(here, { show: reads ? "read" : "", ...v });
+    return reads
+      ? deeds({ about: "reads", user: who, since: startOf(v.start_date), until: endOf(v.end_date) }, signal, true)
+      : hits({ ...v, user_uri: [who] }, signal);
+  });
+  const days = dayFields("start_date", "end_date");
+  const period = form({ fields: days, values: valuesOf(days, query), submit: "Show", inline: true, label: "Period", run });
+  main.append(
+    heading(account?.display_name || who, account ? plain(account.user) : "This address has no account now."),
+    purposeLine(),
+    tabs("What the person did", [
+      ["Wrote", href(here), !reads],
+      ["Read", href(here, { show: "read" }), reads],
+    ]),
+    period,
+    reads ? card("What they read", results) : results,
+  );
+  period.requestSubmit();
+}
