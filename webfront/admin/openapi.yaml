@@ -41,6 +41,15 @@ components:
           description: swap the active and the idle nodes
           type: boolean
       type: object
+    Actor:
+      properties:
+        by:
+          description: the address that means this person now, admin:NAME or node:NAME
+          type: string
+        name:
+          description: for people
+          type: string
+      type: object
     AddIn:
       properties:
         add_in:
@@ -107,6 +116,27 @@ components:
       properties:
         data:
           contentEncoding: base64
+          type: string
+      type: object
+    BotToken:
+      properties:
+        address:
+          description: of the client that asked for it
+          type: string
+        client:
+          description: its user agent
+          type: string
+        id:
+          description: among the sign-ins of the user
+          type: string
+        room:
+          description: 'name; empty: the room was removed'
+          type: string
+        room_id:
+          type: string
+        since:
+          type: string
+        user:
           type: string
       type: object
     CaseCount:
@@ -335,6 +365,23 @@ components:
           description: 1 minute to 30 days, as 15m, 1h30m or [days.]hh:mm:ss; default 15 minutes
           type: string
       type: object
+    Condition:
+      properties:
+        chain:
+          description: the groups and units that lead from the user to the entry of a list, which is last
+          items:
+            $ref: '#/components/schemas/WhoObject'
+          type: array
+        check:
+          description: account, policy, allowed, denied, room, member; the last one is result
+          type: string
+        ok:
+          type: boolean
+        rule:
+          type: string
+        text:
+          type: string
+      type: object
     Configuration:
       properties:
         default_chat_history:
@@ -411,6 +458,39 @@ components:
           type: string
         messages:
           type: integer
+      type: object
+    Deed:
+      properties:
+        at:
+          type: string
+        by:
+          description: the address that means this person now, admin:NAME or node:NAME
+          type: string
+        event:
+          description: as in GET /log/events
+          type: object
+        message_id:
+          description: a message of that room that it is about
+          type: integer
+        more:
+          description: further events of that kind which the person caused at once, as in an import
+          type: integer
+        name:
+          description: for people
+          type: string
+        offset:
+          description: of its event; of the first one, if there are more
+          type: integer
+        room_id:
+          type: string
+        room_name:
+          type: string
+        what:
+          description: in plain words
+          type: string
+        why:
+          description: the reason or purpose that was given
+          type: string
       type: object
     Digest:
       properties:
@@ -875,6 +955,22 @@ components:
           description: it has delivered nothing since it was last set or resumed, so its target may not work
           type: boolean
       type: object
+    Finding:
+      properties:
+        check:
+          type: string
+        nodes:
+          description: 'that it is about; empty: the pool'
+          type: string
+        ok:
+          type: boolean
+        skipped:
+          description: the check could not look, for a reason that needs no action
+          type: boolean
+        text:
+          description: what was found, and what to do if it is not ok
+          type: string
+      type: object
     FoundMessage:
       properties:
         alert:
@@ -1234,6 +1330,20 @@ components:
             type: string
           type: array
       type: object
+    Listed:
+      properties:
+        kind:
+          description: user, group, unit, domain or everyone
+          type: string
+        name:
+          type: string
+        principal:
+          type: string
+        roles:
+          items:
+            type: string
+          type: array
+      type: object
     LogCheckpoint:
       properties:
         checkpoint:
@@ -1384,6 +1494,47 @@ components:
         uri:
           type: string
       type: object
+    MessageVersion:
+      properties:
+        alert:
+          type: boolean
+        at:
+          type: string
+        by_admin:
+          description: an administrator has put this text in the place of the author's
+          type: boolean
+        files:
+          items:
+            $ref: '#/components/schemas/SharedFile'
+          type: array
+        imported:
+          description: it was posted in another system
+          type: boolean
+        message_id:
+          type: integer
+        more:
+          description: 'what else its readers could see: addresses of links and words of the RTF form that text lacks'
+          items:
+            type: string
+          type: array
+        offset:
+          type: integer
+        reply_to:
+          description: id of the message that this one answers
+          type: integer
+        text:
+          description: empty if it was removed
+          type: string
+        title:
+          description: of a story
+          type: string
+        unlogged:
+          description: 'the history was off: only the log has it'
+          type: boolean
+        withdrawn:
+          description: with this version the author has deleted the message
+          type: boolean
+      type: object
     MessagesRemoved:
       properties:
         messages:
@@ -1397,6 +1548,21 @@ components:
           type: integer
         room:
           type: string
+      type: object
+    Minute:
+      properties:
+        at:
+          description: its start
+          format: date-time
+          type: string
+        people:
+          description: users who were in a room, at the last count
+          type: integer
+        posts:
+          type: integer
+        wait_ms:
+          description: the longest time from the stamp of a post until the node that answers had applied it
+          type: number
       type: object
     NodeKeys:
       properties:
@@ -1489,6 +1655,16 @@ components:
         dn:
           type: string
         why:
+          type: string
+      type: object
+    PasswordLink:
+      properties:
+        expires:
+          type: string
+        link:
+          description: shown only here; the pool keeps a hash
+          type: string
+        user:
           type: string
       type: object
     Policy:
@@ -1666,6 +1842,59 @@ components:
         emoji:
           type: string
       type: object
+    Reader:
+      properties:
+        "":
+          type: integer
+        by:
+          description: the address that means this person now, admin:NAME or node:NAME
+          type: string
+        first:
+          description: when; for a whole room and live, when the person came in
+          type: string
+        last:
+          type: string
+        name:
+          description: for people
+          type: string
+        perhaps:
+          description: the log has a question that selects it, but not the answer
+          type: boolean
+        purposes:
+          description: that the administrator gave
+          items:
+            type: string
+          type: array
+        times:
+          type: integer
+        versions:
+          description: 'of an edited message: which versions, from 1'
+          items:
+            type: integer
+          type: array
+        way:
+          description: 'wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console'
+          type: string
+      type: object
+    Removal:
+      properties:
+        at:
+          type: string
+        by:
+          description: the address that means this person now, admin:NAME or node:NAME
+          type: string
+        days:
+          description: of that retention
+          type: integer
+        how:
+          description: 'removed; replaced: by the text that it has now; expired: by the retention of its category'
+          type: string
+        name:
+          description: for people
+          type: string
+        reason:
+          type: string
+      type: object
     RemoveMessages:
       properties:
         case_sensitive:
@@ -1792,6 +2021,9 @@ components:
           type: string
         last_message_id:
           type: integer
+        managed:
+          description: some user can manage it
+          type: boolean
         managers:
           items:
             oneOf:
@@ -1877,6 +2109,42 @@ components:
           description: normal (default) or auditorium
           type: string
       type: object
+    RoomMoment:
+      properties:
+        category:
+          description: its name then
+          type: string
+        chat_history:
+          type: boolean
+        description:
+          type: string
+        disabled:
+          type: boolean
+        existed:
+          description: 'false: this pool did not have the room then, and the other fields are empty'
+          type: boolean
+        lists:
+          description: 'its members, managers and presenters, as they were named: groups are not resolved'
+          items:
+            $ref: '#/components/schemas/Listed'
+          type: array
+        name:
+          type: string
+        present:
+          description: who was in the room
+          items:
+            $ref: '#/components/schemas/Actor'
+          type: array
+        privacy:
+          type: string
+        retention_days:
+          description: '0: for ever'
+          type: integer
+        topic:
+          type: string
+        type:
+          type: string
+      type: object
     RotateKey:
       properties:
         force:
@@ -1894,6 +2162,68 @@ components:
           description: 'size of the first checkpoint that is not valid; default: the present size of the log'
           type: integer
       type: object
+    Said:
+      properties:
+        alert:
+          type: boolean
+        at:
+          type: string
+        by:
+          description: the address that means this person now, admin:NAME or node:NAME
+          type: string
+        by_admin:
+          description: an administrator has put this text in the place of the author's
+          type: boolean
+        earlier:
+          description: the versions before this one, oldest first
+          items:
+            $ref: '#/components/schemas/MessageVersion'
+          type: array
+        files:
+          items:
+            $ref: '#/components/schemas/SharedFile'
+          type: array
+        imported:
+          description: it was posted in another system
+          type: boolean
+        message_id:
+          type: integer
+        more:
+          description: 'what else its readers could see: addresses of links and words of the RTF form that text lacks'
+          items:
+            type: string
+          type: array
+        name:
+          description: for people
+          type: string
+        offset:
+          type: integer
+        pinned:
+          description: now; not told for a moment of the past
+          type: boolean
+        reactions:
+          description: the same
+          items:
+            $ref: '#/components/schemas/Reaction'
+          type: array
+        removal:
+          $ref: '#/components/schemas/Removal'
+        reply_to:
+          description: id of the message that this one answers
+          type: integer
+        text:
+          description: empty if it was removed
+          type: string
+        title:
+          description: of a story
+          type: string
+        unlogged:
+          description: 'the history was off: only the log has it'
+          type: boolean
+        withdrawn:
+          description: with this version the author has deleted the message
+          type: boolean
+      type: object
     ScheduledBackup:
       properties:
         every_seconds:
@@ -1909,6 +2239,60 @@ components:
           description: the directory, or s3://BUCKET/DIR
           type: string
       type: object
+    SearchHit:
+      properties:
+        alert:
+          type: boolean
+        at:
+          type: string
+        by:
+          description: the address that means this person now, admin:NAME or node:NAME
+          type: string
+        by_admin:
+          description: an administrator has put this text in the place of the author's
+          type: boolean
+        earlier_version:
+          description: its author has edited or deleted it since
+          type: boolean
+        files:
+          items:
+            $ref: '#/components/schemas/SharedFile'
+          type: array
+        imported:
+          description: it was posted in another system
+          type: boolean
+        message_id:
+          type: integer
+        more:
+          description: 'what else its readers could see: addresses of links and words of the RTF form that text lacks'
+          items:
+            type: string
+          type: array
+        name:
+          description: for people
+          type: string
+        offset:
+          type: integer
+        reply_to:
+          description: id of the message that this one answers
+          type: integer
+        room_id:
+          type: string
+        room_name:
+          type: string
+        text:
+          description: empty if it was removed
+          type: string
+        title:
+          description: of a story
+          type: string
+        unlogged:
+          description: 'the history was off: only the log has it'
+          type: boolean
+        withdrawn:
+          description: with this version the author has deleted the message
+          type: boolean
+      type: object
     Self:
       properties:
         admin:
@@ -1922,6 +2306,16 @@ components:
           items:
             type: string
           type: array
+      type: object
+    SharedFile:
+      properties:
+        id:
+          description: 'empty: it is not in this pool'
+          type: string
+        name:
+          type: string
+        size:
+          type: integer
       type: object
     Shed:
       properties:
@@ -1938,7 +2332,7 @@ components:
           description: the user agent; of a token for this API the description, if the caller may read administrators
           type: string
         door:
-          description: 'page: the chat page, with a password; provider: with OpenID Connect; bot: a token for a room; sip; admin: a token for this API'
+          description: 'page: the chat page, with a password; provider: with OpenID Connect; bot: a token for a room; sip; admin: a token for this API; link: a link to set the password'
           type: string
         endpoint:
           description: that its joins, posts and reads have in the log
@@ -2099,6 +2493,19 @@ components:
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
           type: integer
+      type: object
+    Upkeep:
+      properties:
+        backup_at:
+          description: 'when an administrator last began a backup; empty: none did. Scheduled ones are in /machines'
+          type: string
+        backup_by:
+          type: string
+        drill_at:
+          description: 'when drills last began on this pool; empty: none did. Those on a copy leave no trace here'
+          type: string
+        drill_by:
+          type: string
       type: object
     User:
       properties:
@@ -2309,12 +2716,97 @@ paths:
       x-roles:
         - administrator
         - operator
+  /activity:
+    get:
+      parameters:
+        - description: 'who did it: an address, or admin:NAME'
+          in: query
+          name: user
+          schema:
+            items:
+              type: string
+            type: array
+        - description: only what names this room
+          in: query
+          name: room
+          schema:
+            type: string
+        - description: 'reads: of users too; default: all that administrators did, but for imported messages'
+          in: query
+          name: about
+          schema:
+            enum:
+              - archiving
+              - holds
+              - imports
+              - looks
+              - people
+              - reads
+              - refusals
+              - removals
+              - roles
+              - rooms
+            type: string
+        - description: not earlier, RFC 3339
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: not later, RFC 3339
+          in: query
+          name: until
+          schema:
+            format: date-time
+            type: string
+        - description: offset of the last row of the page before
+          in: query
+          name: before
+          schema:
+            type: integer
+        - description: 0 to 500; default 25
+          in: query
+          name: result_size
+          schema:
+            type: integer
+        - description: answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas
+          in: query
+          name: csv
+          schema:
+            type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Deed'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: What administrators did, or what people read, newest first and in plain words; if there may be more, Parley-Total is above the length of the answer
+      x-recorded: true
+      x-right: log.read
+      x-roles:
+        - administrator
+        - auditor
   /add-ins:
     get:
       parameters:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -2466,6 +2958,11 @@ paths:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -2679,6 +3176,41 @@ paths:
       x-roles:
         - administrator
         - auditor
+  /bot-tokens:
+    get:
+      parameters:
+        - description: words in the address of the user or the name of the room
+          in: query
+          name: filter
+          schema:
+            type: string
+        - description: 'maximum number of results, 0 to 2147483647; default: all'
+          in: query
+          name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
+          schema:
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/BotToken'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Tokens with which programs use a room in the name of a user, by user
+      x-right: user.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
   /case:
     get:
       parameters:
@@ -2886,9 +3418,19 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -2999,6 +3541,11 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: fail unless this is the domain of the pool
           in: query
           name: pool
@@ -3132,6 +3679,11 @@ paths:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -3285,6 +3837,11 @@ paths:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -3731,6 +4288,11 @@ paths:
           name: result_size
           schema:
             type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
+          schema:
+            type: integer
         - description: fail unless this is the domain of the pool
           in: query
           name: pool
@@ -4061,6 +4623,44 @@ paths:
       x-roles:
         - administrator
         - auditor
+  /feeds/{feed}/proof/zip:
+    get:
+      parameters:
+        - in: path
+          name: feed
+          required: true
+          schema:
+            type: string
+        - description: 'the deliveries with the events from this time on; default: all'
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: and up to this time
+          in: query
+          name: until
+          schema:
+            format: date-time
+            type: string
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/zip: {}
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The same files with the proof that they are complete, as one zip file for parley-verify
+      x-recorded: true
+      x-right: feed.prove
+      x-roles:
+        - administrator
+        - auditor
   /feeds/{feed}/release:
     post:
       parameters:
@@ -4127,6 +4727,44 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Write again what the feed has delivered of a range, byte for byte, in whole cuts; answers with lines that have parts of the files
+      x-recorded: true
+      x-right: log.read
+      x-roles:
+        - administrator
+        - auditor
+  /feeds/{feed}/replay/zip:
+    get:
+      parameters:
+        - in: path
+          name: feed
+          required: true
+          schema:
+            type: string
+        - description: 'the deliveries with the events from this time on; default: all'
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: and up to this time
+          in: query
+          name: until
+          schema:
+            format: date-time
+            type: string
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/zip: {}
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The files that a feed has delivered, written again from the log byte for byte, as one zip file
       x-recorded: true
       x-right: log.read
       x-roles:
@@ -4212,6 +4850,25 @@ paths:
       x-roles:
         - administrator
         - auditor
+  /findings:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Finding'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: What parley doctor finds, with what to do
+      x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
   /groups:
     get:
       parameters:
@@ -4230,9 +4887,19 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -4335,6 +5002,11 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: fail unless this is the domain of the pool
           in: query
           name: pool
@@ -5085,6 +5757,88 @@ paths:
       x-roles:
         - administrator
         - auditor
+  /messages/page:
+    get:
+      parameters:
+        - description: 'words, and phrases in quotes; default: any message'
+          in: query
+          name: filter
+          schema:
+            type: string
+        - in: query
+          name: match_clause
+          schema:
+            enum:
+              - all
+              - or
+              - exact
+            type: string
+        - description: posted by one of these
+          in: query
+          name: user_uri
+          schema:
+            items:
+              type: string
+            type: array
+        - description: 'in one of these rooms or categories; default: all'
+          in: query
+          name: room
+          schema:
+            items:
+              type: string
+            type: array
+        - in: query
+          name: category
+          schema:
+            items:
+              type: string
+            type: array
+        - in: query
+          name: start_date
+          schema:
+            format: date-time
+            type: string
+        - in: query
+          name: end_date
+          schema:
+            format: date-time
+            type: string
+        - in: query
+          name: oldest_first
+          schema:
+            type: boolean
+        - description: offset of the last hit of the page before
+          in: query
+          name: after
+          schema:
+            type: integer
+        - description: 0 to 500; default 25
+          in: query
+          name: result_size
+          schema:
+            type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/SearchHit'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: A page of the messages of all rooms that match, by the time of posting, with earlier versions; Parley-Total counts them from here on, up to 10001
+      x-recorded: true
+      x-right: message.read
+      x-roles:
+        - administrator
+        - auditor
   /node:
     get:
       parameters:
@@ -5229,6 +5983,18 @@ paths:
         - administrator
         - auditor
         - operator
+  /openapi.json:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                type: object
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: This description as JSON
   /openapi.yaml:
     get:
       responses:
@@ -5248,6 +6014,11 @@ paths:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -5517,6 +6288,25 @@ paths:
       x-roles:
         - administrator
         - operator
+  /pulse:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Minute'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Posts, waits and people of the last hour, by minute, since the node that answers has started
+      x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
   /rooms:
     get:
       parameters:
@@ -5577,6 +6367,11 @@ paths:
           name: disabled
           schema:
             type: boolean
+        - description: only rooms that some user can manage, or only those that none can
+          in: query
+          name: managed
+          schema:
+            type: boolean
         - description: only rooms whose messages have more than this number of megabytes (1,048,576 bytes); it reads all messages
           in: query
           name: chat_content_exceeds_mb
@@ -5587,9 +6382,19 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -5695,6 +6500,11 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: fail unless this is the domain of the pool
           in: query
           name: pool
@@ -5790,6 +6600,96 @@ paths:
       x-right: message.remove
       x-roles:
         - administrator
+  /rooms/{room}/conversation:
+    get:
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - description: 'around the message with this message_id: up to result_size before it, and as many from it on; with 0 it alone'
+          in: query
+          name: id
+          schema:
+            type: integer
+        - description: before the message with this message_id
+          in: query
+          name: before
+          schema:
+            type: integer
+        - description: after that one
+          in: query
+          name: after
+          schema:
+            type: integer
+        - description: leave out what was posted or edited later
+          in: query
+          name: at
+          schema:
+            format: date-time
+            type: string
+        - description: 0 to 500; default 25
+          in: query
+          name: result_size
+          schema:
+            type: integer
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Said'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: 'A part of a room in the order of posting, by default its end: each message with all versions, and who removed it'
+      x-recorded: true
+      x-right: message.read
+      x-roles:
+        - administrator
+        - auditor
+  /rooms/{room}/file:
+    get:
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - description: its id; required
+          in: query
+          name: file
+          schema:
+            type: string
+        - description: under which a browser saves it
+          in: query
+          name: name
+          schema:
+            type: string
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The content of a file that was shared in a room
+      x-recorded: true
+      x-right: message.read
+      x-roles:
+        - administrator
+        - auditor
   /rooms/{room}/messages:
     get:
       parameters:
@@ -5900,6 +6800,137 @@ paths:
       x-right: message.remove
       x-roles:
         - administrator
+  /rooms/{room}/past:
+    get:
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - description: 'default: now'
+          in: query
+          name: at
+          schema:
+            format: date-time
+            type: string
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RoomMoment'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The settings and lists that a room had at a time, and who was in it
+      x-recorded: true
+      x-right: log.read
+      x-roles:
+        - administrator
+        - auditor
+  /rooms/{room}/readers:
+    get:
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - description: the message with this message_id, with all versions and files
+          in: query
+          name: id
+          schema:
+            type: integer
+        - description: the file with this id
+          in: query
+          name: file
+          schema:
+            type: string
+        - description: not earlier, RFC 3339
+          in: query
+          name: since
+          schema:
+            format: date-time
+            type: string
+        - description: not later, RFC 3339
+          in: query
+          name: until
+          schema:
+            format: date-time
+            type: string
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
+          schema:
+            type: integer
+        - description: 'maximum number of results, 0 to 2147483647; default: all'
+          in: query
+          name: result_size
+          schema:
+            type: integer
+        - description: answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas
+          in: query
+          name: csv
+          schema:
+            type: boolean
+        - description: why you read this, one line of at most 1024 bytes; the log records it with the read
+          in: query
+          name: purpose
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Reader'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Who got a message, a file, or anything of a room, when and how
+      x-recorded: true
+      x-right: log.read
+      x-roles:
+        - administrator
+        - auditor
+  /rooms/{room}/why:
+    get:
+      parameters:
+        - in: path
+          name: room
+          required: true
+          schema:
+            type: string
+        - description: address or display name; required
+          in: query
+          name: user
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Condition'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Why a user can, or cannot, enter a room
+      x-right: eligible.read
+      x-roles:
+        - administrator
+        - auditor
+        - user-administrator
   /self:
     get:
       responses:
@@ -5942,6 +6973,11 @@ paths:
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -6087,6 +7123,23 @@ paths:
       x-roles:
         - administrator
         - user-administrator
+  /upkeep:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Upkeep'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The last backup and drill
+      x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
   /users:
     get:
       parameters:
@@ -6115,9 +7168,19 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
+          schema:
+            type: integer
+        - description: leave out so many results at the start; the header Parley-Total has the number of all
+          in: query
+          name: skip
           schema:
             type: integer
         - description: fail unless this is the domain of the pool
@@ -6220,6 +7283,11 @@ paths:
           name: as_object
           schema:
             type: boolean
+        - description: 'maximum number of principals in each list of an object; default or 0: all'
+          in: query
+          name: list_size
+          schema:
+            type: integer
         - description: fail unless this is the domain of the pool
           in: query
           name: pool
@@ -6302,6 +7370,40 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it
+      x-right: user.change
+      x-roles:
+        - administrator
+        - user-administrator
+  /users/{user}/password-link:
+    post:
+      parameters:
+        - in: path
+          name: user
+          required: true
+          schema:
+            type: string
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PasswordLink'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last
       x-right: user.change
       x-roles:
         - administrator
