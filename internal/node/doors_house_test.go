@@ -159,7 +159,7 @@ func (h *doorHouse) scene(t *testing.T, name, access string) *scene {
 	var room struct{ ID event.RoomID }
 	s.decode(s.must(newUser, makeAuditor, `POST /users {"user":"{writer}","display_name":"Writer","password":"`+firstPassword+`"}`,
 		`POST /groups {"name":"{group}","members":{"add":["{user}"]}}`,
-		`POST /categories {"name":"{category}","file_upload":true,"allowed_members":{"add":["{user}","{writer}","{group}"]},"creators":{"add":["{user}"]}}`,
+		`POST /categories {"name":"{category}","file_upload":true,"direct_conversations":true,"allowed_members":{"add":["{user}","{writer}","{group}"]},"creators":{"add":["{user}"]}}`,
 		`POST /rooms {"name":"{name}","category":"{category}",`+cmp.Or(access, member)+`}`), &room)
 	s.room, s.uri, s.address = room.ID, chat.RoomURI(doorsDomain, room.ID), chat.RoomAddress(doorsDomain, room.ID)
 	s.names["{room}"] = string(room.ID)

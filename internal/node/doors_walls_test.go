@@ -26,6 +26,8 @@ var pageWalls = []string{
 	`GET /chat/v1/session`, `GET /chat/v1/me`, `GET /chat/v1/people ?find=w`, `GET /chat/v1/categories`, `GET /chat/v1/rooms`, `GET /chat/v1/rooms/{room}`,
 	`POST /chat/v1/rooms {"name":"new","category":"{category}"}`, `PATCH /chat/v1/rooms/{room} {"topic":"new"}`,
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,
+	`PUT /chat/v1/rooms/{room}/mark {"unread_from":1}`, `POST /chat/v1/read {"rooms":{"{room}":2}}`, `GET /chat/v1/rooms/{room}/members`,
+	`PATCH /chat/v1/me/preferences {"theme":"dark"}`, `POST /chat/v1/direct {"with":["{writer}"]}`,
 	`POST /chat/v1/rooms/{room}/files/{key} ?name=empty.txt&size=0`,
 	`POST /chat/v1/rooms/{room}/posts {"key":"1","text":"mine"}`, `PUT /chat/v1/rooms/{room}/posts/{message} {"key":"2","text":"still mine"}`,
 	`PUT /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}`, `DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}`,

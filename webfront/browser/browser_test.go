@@ -100,6 +100,7 @@ func houseOf(t *testing.T, p *admintest.Pool, change ...func(*Config)) *house {
 		out := h.Must(t, root, &chat.CreateRoom{Info: event.RoomInfo{Name: name, Category: g.Result.Category, Privacy: privacy, Type: event.RoomNormal}})
 		h.rooms[name] = out.Result.Room
 	}
+	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Lobby"], Info: room(h, "Lobby"), Access: []event.Access{{Principal: chat.Everyone, Role: event.RoleMember}}})
 	c := Config{Node: "n1", Pool: h.pool, Guard: new(passwords.Guard), Logger: slog.New(slog.DiscardHandler), Mentions: h.mentioned}
 	c.SignIns = signins.New(c.Node, h.pool, c.Logger)
 	for _, f := range change {
@@ -348,9 +349,9 @@ func TestListIsLive(t *testing.T) {
 	}
 	info := room(h, "Lobby")
 	info.Name = "Garden"
-	made := h.Must(t, root, &chat.CreateRoom{Info: info}).Result.Room
+	made := h.Must(t, root, &chat.CreateRoom{Info: info, Access: member(event.RoleMember)}).Result.Room
 	if got := next("room").Rooms; len(got) != 1 || got[0].Name != "Garden" {
-		t.Errorf("an open room is new: %+v", got)
+		t.Errorf("a room is new: %+v", got)
 	}
 	info.Name = "Park"
 	h.Must(t, root, &chat.ChangeRoom{ID: made, Info: info})

@@ -20,7 +20,8 @@ type Told struct {
 	// or replaced by Text. cleared: read the history again. room: the room or one's rights there have changed. expelled: one
 	// was removed from the room. invited: one is invited. last: rooms of the list have new messages.
 	// mention: the first of People mentions one in a message. unmentioned: these messages no longer do. gone: rooms have left one's list.
-	// aside: messages in rooms of the list are not unread, as in Room. end: the stream ends.
+	// aside: messages in rooms of the list are not unread, as in Room. mentions: these rooms have these unseen ones.
+	// me: one's preferences have changed. end: the stream ends.
 	Room     event.RoomID              `json:"room,omitempty"`
 	Me       *Me                       `json:"me,omitempty"`
 	Rooms    []Room                    `json:"rooms,omitempty"`
@@ -89,7 +90,7 @@ func (c *call) openPage() (p *page, first []byte, err error) {
 	}
 	c.w.Header().Set("Content-Type", "text/event-stream")
 	answer.Unbuffered(c.w)
-	p = &page{call: c, listener: l, at: st.Offset(), listed: map[event.RoomID]uint64{}}
+	p = &page{call: c, listener: l, at: st.Offset(), listed: map[event.RoomID]uint64{}, mentions: map[event.RoomID][]uint64{}}
 	return p, frame(p.at, p.state(st)), nil
 }
 
@@ -115,7 +116,9 @@ func (p *page) encode(n *hub.Notice) (out []byte) {
 	case *hub.Mentioned:
 		own = p.mentioned(st, news)
 	case *hub.Marked:
-		own = p.relist(st, news.Rooms, true)
+		own = p.marked(st, news)
+	case *hub.Preferred:
+		own = []Told{{Type: "me", Me: new(meOf(st, p.in.User))}}
 	case *hub.Digest:
 		own = p.digest(st, news)
 	default:

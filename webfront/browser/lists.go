@@ -9,57 +9,51 @@ import (
 	"parley/webfront/internal/hub"
 )
 
-// A user's list has the rooms that the user follows or has a role in, and in a small pool all that the user may enter. A room that
-// the browser is in stays in the list. The functions here keep the list of a page as it would be after a reload.
+// A page's list has the rooms that are chat.State.Listed for the user, and those with a mention that was not in view. The functions
+// here keep it as it would be after a reload.
 
-// candidates returns the rooms that can be in a user's list, some of them twice.
-func candidates(st *chat.State, user event.Principal) []event.RoomID {
-	ids := slices.Collect(st.Followed(user))
-	rooms := st.RoomsOf(user, event.RoleMember|event.RoleManager)
-	if hub.Small(st) {
-		rooms = st.Rooms()
-	}
-	for r := range rooms {
-		ids = append(ids, r.ID)
-	}
-	return ids
+// candidates returns the rooms that can be in the list, some of them twice.
+func (p *page) candidates(st *chat.State) []event.RoomID {
+	return slices.Concat(st.Listable(p.in.User), slices.Collect(maps.Keys(p.mentions)), slices.Collect(maps.Keys(p.listed)))
 }
 
 // relist looks whether rooms belong to the list, and returns the events for those that come and go. changed: for those that stay, too.
 func (p *page) relist(st *chat.State, ids []event.RoomID, changed bool) []Told {
 	there, gone := Told{Type: "room"}, Told{Type: "gone"}
-	small, user := hub.Small(st), p.in.User
-	var watch []event.RoomID
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
+	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
+	for _, id := range ids {
 		r, _ := st.Room(id)
-		rights, followed := st.Rights(id, user), st.Mark(user, id).Followed
-		belongs := rights.See && !r.Info.Disabled && (followed || rights.Member || rights.Manager || small && rights.Join)
+		belongs := st.Listed(&r, p.in.User) || len(p.unseen(st, &r)) > 0
 		_, was := p.listed[id]
-		if belongs || followed { // a followed room may come back
-			watch = append(watch, id)
-		}
-		if belongs && !was || was && changed && (belongs || rights.Join) { // of a room that the user is put out of, only that it is gone
+		if belongs && !was || was && changed && (belongs || st.Rights(id, p.in.User).Join) { // of a room that the user is put out of, only that it is gone
 			p.listed[id] = r.LastMessage
-			there.Rooms = append(there.Rooms, roomOf(st, &r, user))
+			there.Rooms = append(there.Rooms, p.roomOf(st, &r))
 		}
-		if was && !belongs && !st.Joined(id, user, p.in.Endpoint, p.front.cfg.Node) {
+		if was && !belongs {
 			delete(p.listed, id)
 			gone.Gone = append(gone.Gone, id)
 		}
 	}
-	p.listener.Watch(st, watch)
+	p.listener.Watch(st, ids) // also those that are not listed: they may come back
 	slices.SortFunc(there.Rooms, byName)
 	return slices.DeleteFunc([]Told{there, gone}, func(t Told) bool { return len(t.Rooms)+len(t.Gone) == 0 })
 }
 
+// roomOf returns a room for the stream. A visitor has read all of it, but for the mentions.
+func (p *page) roomOf(st *chat.State, r *chat.Room) Room {
+	out := roomOf(st, r, p.in.User)
+	if out.Visitor {
+		out.Skipped = p.unseen(st, r)
+	}
+	return out
+}
+
 // state returns the first event of the stream.
 func (p *page) state(st *chat.State) *Told {
-	me := meOf(st, p.in.User)
-	t := &Told{Type: "state", Me: &me}
-	for _, list := range p.relist(st, candidates(st, p.in.User), false) {
+	t := &Told{Type: "state", Me: new(meOf(st, p.in.User)), Mentions: p.loadMentions(st)}
+	for _, list := range p.relist(st, p.candidates(st), false) {
 		t.Rooms = list.Rooms
 	}
-	p.addMentions(st, t)
 	return t
 }
 
@@ -69,22 +63,36 @@ func (p *page) room(st *chat.State, kind string, id event.RoomID) []Told {
 	if !st.Rights(id, p.in.User).See {
 		return nil
 	}
-	return []Told{{Type: kind, Room: id, Rooms: []Room{roomOf(st, &r, p.in.User)}}}
+	return []Told{{Type: kind, Room: id, Rooms: []Room{p.roomOf(st, &r)}}}
+}
+
+// marked returns the events for what the user has done with rooms. Mentions among messages that are unread again count again.
+func (p *page) marked(st *chat.State, m *hub.Marked) []Told {
+	if !m.Rewound {
+		return p.relist(st, m.Rooms, true)
+	}
+	all := p.loadMentions(st, m.Rooms...)
+	return append(p.relist(st, m.Rooms, true), Told{Type: "mentions", Mentions: all})
 }
 
 // digest returns the events for what has changed in the list.
 func (p *page) digest(st *chat.State, d *hub.Digest) (out []Told) {
 	stale := slices.Collect(maps.Keys(d.Stale))
+	for _, g := range d.Grown {
+		if _, listed := p.listed[g.Room]; !listed && g.LastNew != 0 {
+			stale = append(stale, g.Room) // a message may bring it back
+		}
+	}
 	if len(stale) > 0 {
 		out = p.relist(st, stale, true)
 	}
 	if d.Any {
-		out = append(out, p.relist(st, slices.AppendSeq(candidates(st, p.in.User), maps.Keys(p.listed)), false)...)
+		out = append(out, p.relist(st, p.candidates(st), false)...)
 	}
 	last, aside := map[event.RoomID]uint64{}, map[event.RoomID][]uint64{}
 	for _, g := range d.Grown {
 		known, listed := p.listed[g.Room]
-		if !listed || st.Joined(g.Room, p.in.User, p.in.Endpoint, p.front.cfg.Node) || !st.Rights(g.Room, p.in.User).See {
+		if !listed || !st.Rights(g.Room, p.in.User).See {
 			continue
 		}
 		if g.LastNew > known {
@@ -106,5 +114,5 @@ func (p *page) digest(st *chat.State, d *hub.Digest) (out []Told) {
 	if len(last) > 0 {
 		out = append(out, Told{Type: "last", Last: last})
 	}
-	return append(out, p.unmentioned(d)...)
+	return append(out, p.unmentioned(st, d)...)
 }

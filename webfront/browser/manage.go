@@ -84,21 +84,3 @@ func (c *call) changeRoom() error {
 	}
 	return c.showRoom(r.ID)
 }
-
-const maxSuggested = 10
-
-// people suggests users by a part of their name or address.
-func (c *call) people() error {
-	text := event.FoldName(strings.TrimSpace(c.r.URL.Query().Get("find")))
-	st := c.front.cfg.Pool.State()
-	out := []Person{}
-	for u := range st.Users() {
-		if len(out) == maxSuggested || text == "" {
-			break
-		}
-		if st.Enabled(u.URI) && (strings.Contains(u.URI.Address(), text) || strings.Contains(event.FoldName(u.Info.DisplayName), text)) {
-			out = append(out, personOf(st, u.URI))
-		}
-	}
-	return answer.JSON(c.w, http.StatusOK, out)
-}

@@ -34,6 +34,7 @@ func (c *call) follow() error {
 type Read struct {
 	ID      uint64   `json:"id"`                // of the last message that the user has read
 	Skipped []uint64 `json:"skipped,omitempty"` // as in Room
+	Visit   bool     `json:"visit,omitempty"`   // the user does not join the room by it
 }
 
 func (c *call) markRead() error {
@@ -41,11 +42,84 @@ func (c *call) markRead() error {
 	if err := answer.Read(c.r, &in); err != nil {
 		return err
 	}
-	if err := c.changeMark(&chat.ChangeMark{Change: chat.MarkRead, Read: in.ID, Skipped: in.Skipped}); err != nil {
+	change := &chat.ChangeMark{Change: chat.MarkRead, Read: in.ID, Skipped: in.Skipped}
+	if in.Visit {
+		change.Change = chat.MarkVisit
+	}
+	if err := c.changeMark(change); err != nil {
 		return err
 	}
 	c.w.WriteHeader(http.StatusNoContent)
 	return nil
+}
+
+// markAllRead marks rooms as read, each up to the message that the client knows.
+func (c *call) markAllRead() error {
+	var in struct {
+		Rooms map[event.RoomID]uint64 `json:"rooms"`
+	}
+	err := answer.Read(c.r, &in)
+	st, all := c.front.cfg.Pool.State(), new(chat.MarkAllRead)
+	for id, read := range in.Rooms {
+		if st.Uses(event.Format03) {
+			all.Rooms, all.Read = append(all.Rooms, id), append(all.Read, read)
+		} else if err == nil && st.Rights(id, c.ticket.user).See {
+			err = c.mark(&chat.ChangeMark{Room: id, Change: chat.MarkVisit, Read: read})
+		}
+	}
+	if err == nil && len(all.Rooms) > 0 {
+		_, err = c.do(all, event.CommandID{})
+	}
+	if err == nil {
+		c.w.WriteHeader(http.StatusNoContent)
+	}
+	return err
+}
+
+// setMark changes what a room is to the user, and answers with the room.
+func (c *call) setMark() error {
+	var in struct {
+		Joined     *bool         `json:"joined"`
+		Favourite  *bool         `json:"favourite"` // a favourite is joined and followed
+		Skipped    []uint64      `json:"skipped"`   // when the user joins: the mentions that were not in view
+		Notify     *event.Notify `json:"notify"`
+		UnreadFrom uint64        `json:"unread_from"` // id of a message
+	}
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	room, err := c.room()
+	if err != nil {
+		return err
+	}
+	change := func(what chat.MarkChange, m chat.ChangeMark) {
+		if m.Room, m.Change = room.ID, what; err == nil {
+			err = c.mark(&m)
+		}
+	}
+	switch rights := c.front.cfg.Pool.State().Rights(room.ID, c.ticket.user); {
+	case in.Joined != nil && !*in.Joined:
+		change(chat.MarkLeave, chat.ChangeMark{})
+	case !rights.Join && !rights.Manager:
+		return chat.Refuse(chat.CodeForbidden, "only members can join this room; one of its managers can add you")
+	case in.Joined != nil || in.Favourite != nil:
+		change(chat.MarkJoin, chat.ChangeMark{Skipped: in.Skipped})
+	}
+	if in.Favourite != nil && *in.Favourite {
+		change(chat.MarkFollow, chat.ChangeMark{})
+	} else if in.Favourite != nil {
+		change(chat.MarkUnfollow, chat.ChangeMark{})
+	}
+	if in.Notify != nil {
+		change(chat.MarkNotify, chat.ChangeMark{Notify: *in.Notify})
+	}
+	if in.UnreadFrom > 0 {
+		change(chat.MarkUnread, chat.ChangeMark{Read: in.UnreadFrom - 1})
+	}
+	if err != nil {
+		return err
+	}
+	return c.showRoom(room.ID)
 }
 
 // changeMark makes a change in the room of the request's path.
@@ -55,12 +129,16 @@ func (c *call) changeMark(change *chat.ChangeMark) error {
 		return err
 	}
 	change.Room = room.ID
+	return c.mark(change)
+}
+
+func (c *call) mark(change *chat.ChangeMark) error {
 	for conflicts := 0; ; {
 		cmd := c.front.cfg.Pool.State().MarkCommand(c.ticket.user, change)
 		if cmd == nil {
 			return nil
 		}
-		if _, err = c.do(cmd, event.CommandID{}); errors.Is(err, chat.ErrConflict) && conflicts < 2 {
+		if _, err := c.do(cmd, event.CommandID{}); errors.Is(err, chat.ErrConflict) && conflicts < 2 {
 			conflicts++
 		} else if !c.front.spared(c.r.Context(), c.ticket.user, err) {
 			return err

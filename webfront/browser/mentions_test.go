@@ -40,7 +40,7 @@ func TestMentions(t *testing.T) {
 		t.Errorf("told %+v", told)
 	}
 	phone := h.tab(t).signIn("bob")
-	if got := phone.listen(); len(got.Mentions) != 1 || !slices.Equal(got.Mentions[lobby], []uint64{2}) || got.Rooms[0].Read != 1 {
+	if got := phone.listen(); len(got.Mentions) != 1 || !slices.Equal(got.Mentions[lobby], []uint64{2}) || got.Rooms[0].Read != 0 {
 		t.Errorf("on the phone: %v, read up to %d", got.Mentions, got.Rooms[0].Read)
 	}
 

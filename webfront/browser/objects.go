@@ -39,11 +39,14 @@ type Me struct {
 	Domain       string `json:"domain"`
 	MessageBytes uint64 `json:"message_bytes"`
 	FileBytes    uint64 `json:"file_bytes"`
+
+	Direct      bool         `json:"direct,omitempty"` // the user may begin direct conversations
+	Preferences *Preferences `json:"preferences,omitempty"`
 }
 
 func meOf(st *chat.State, p event.Principal) Me {
 	l := st.Limits()
-	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10}
+	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), new(Preferences(st.Preferences(p)))}
 }
 
 func (c *call) me() error {
@@ -81,32 +84,35 @@ type Room struct {
 	Pins     []uint64 `json:"pins,omitempty"` // ids of messages, the oldest pin first
 	MayPin   bool     `json:"may_pin,omitempty"`
 	MayReact bool     `json:"may_react,omitempty"`
+
+	Visitor  bool         `json:"visitor,omitempty"` // it is not one of the user's rooms, so nothing in it is unread
+	Removed  [][2]uint64  `json:"removed,omitempty"` // as Imports, for messages that were removed
+	Rewinds  uint32       `json:"rewinds,omitempty"` // Read goes back only when this grows
+	Notify   event.Notify `json:"notify,omitempty"`  // the user's level for this room
+	Disabled bool         `json:"disabled,omitempty"`
+	Direct   bool         `json:"direct,omitempty"` // it is a direct conversation,
+	With     []Person     `json:"with,omitempty"`   // with these other people
+	Offset   event.Offset `json:"offset,omitempty"` // of the state that says all this: answers can overtake each other
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	cat, _ := st.Category(r.Info.Category)
 	rights := st.Rights(r.ID, user)
 	m := st.Mark(user, r.ID)
-	read := m.Read
-	switch {
-	case m.Opened:
-	case rights.Member:
-		read = st.Earlier(r.ID, user)
-	case !m.Followed:
-		read = r.LastMessage // what others wrote in a room that is not the user's own is not unread
-	}
+	read := st.ReadUpTo(r, user)
 	var addIn event.AddInInfo
 	if a, ok := st.AddIn(event.AddInID(r.Info.AddIn)); ok && rights.Join {
 		addIn = a.Info
 	}
 	annotated := cat.Info.ChatHistory && st.Uses(event.Format03)
-	return Room{ID: r.ID, Name: r.Info.Name, Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
+	return Room{ID: r.ID, Name: nameOf(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read), Imports: r.Imports(read), ByTime: byTime(st, r),
-		Invited: !m.Opened && rights.Member && st.Invited(r.ID, user), Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
+		Invited: !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user), Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
-		AddIn: addIn.Name, AddInURL: addIn.URL,
-		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory}
+		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
+		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: others(st, r, user),
+		Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL}
 }
 
 func byName(a, b Room) int {

@@ -38,35 +38,6 @@ func (c *call) showRoom(id event.RoomID) error {
 	return answer.JSON(c.w, http.StatusOK, roomOf(st, &r, c.ticket.user))
 }
 
-// Rooms is the answer to a search for rooms.
-type Rooms struct {
-	Rooms []Room `json:"rooms"`
-	More  bool   `json:"more,omitempty"` // there are others
-}
-
-// maxFound is how many rooms a search returns.
-const maxFound = 100
-
-// findRooms lists the rooms that a user sees, also closed ones, and whose name or description contains a text.
-func (c *call) findRooms() error {
-	st := c.front.cfg.Pool.State()
-	text := event.FoldName(strings.TrimSpace(c.r.URL.Query().Get("find")))
-	var found []Room
-	for r := range st.Rooms() {
-		if r.Info.Disabled || !strings.Contains(event.FoldName(r.Info.Name), text) && !strings.Contains(event.FoldName(r.Info.Description), text) ||
-			!st.Rights(r.ID, c.ticket.user).See {
-			continue
-		}
-		found = append(found, roomOf(st, &r, c.ticket.user))
-	}
-	slices.SortFunc(found, byName)
-	out := Rooms{Rooms: found[:min(len(found), maxFound)], More: len(found) > maxFound}
-	if out.Rooms == nil {
-		out.Rooms = []Room{}
-	}
-	return answer.JSON(c.w, http.StatusOK, out)
-}
-
 // Inside is a room that the user has entered.
 type Inside struct {
 	Room   Room     `json:"room"`

@@ -103,14 +103,8 @@ func (c *call) searchMessages() error {
 	if err != nil {
 		return err
 	}
-	for i := range shown {
-		h := &shown[i]
-		m, err := c.found(h.Room, &h.Message)
-		if err != nil {
-			return err
-		}
-		r, _ := st.Room(h.Room)
-		out.Hits = append(out.Hits, Hit{h.Room, r.Info.Name, m})
+	if out.Hits, err = c.hits(st, shown); err != nil {
+		return err
 	}
 	return answer.JSON(c.w, http.StatusOK, out)
 }

@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -201,8 +200,8 @@ func TestStartLeavesNoGapAndNoDouble(t *testing.T) {
 	}
 }
 
-// In a large pool the list follows each way in which a room comes and goes.
-func TestListOfALargePool(t *testing.T) {
+// The list follows each way in which a room comes and goes.
+func TestListFollowsRights(t *testing.T) {
 	h := newHouse(t)
 	alice, board, lobby := h.tab(t).signIn("alice"), h.rooms["Board"], h.rooms["Lobby"]
 	alice.listen()
@@ -220,12 +219,8 @@ func TestListOfALargePool(t *testing.T) {
 		r.Info.Disabled = disabled
 		admin(&chat.ChangeRoom{ID: id, Info: r.Info, Access: access})
 	}
-	for i := range 50 {
-		info := room(h, "Board")
-		info.Name = fmt.Sprint("Secret ", i)
-		admin(&chat.CreateRoom{Info: info})
-	}
-	expect("the pool has grown", "gone", lobby)
+	change(lobby, false, event.Access{Principal: chat.Everyone})
+	expect("no role in an open room", "gone", lobby)
 
 	team := event.GroupInfo{Name: "Team"}
 	group := admin(&chat.CreateGroup{Info: team}).Group

@@ -19,7 +19,7 @@ var pageTypes = []struct {
 	of   reflect.Type
 	name string
 }{
-	{reflect.TypeFor[Person](), "Person"}, {reflect.TypeFor[Me](), "Me"}, {reflect.TypeFor[File](), "Shared"},
+	{reflect.TypeFor[Person](), "Person"}, {reflect.TypeFor[Preferences](), "Preferences"}, {reflect.TypeFor[Me](), "Me"}, {reflect.TypeFor[File](), "Shared"},
 	{reflect.TypeFor[Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"}, {reflect.TypeFor[Message](), "Message"},
 	{reflect.TypeFor[Reaction](), "Reaction"}, {reflect.TypeFor[Reactions](), "Reactions"},
 }
@@ -87,7 +87,7 @@ func typeName(of reflect.Type) string {
 		return "string"
 	case reflect.Bool:
 		return "boolean"
-	case reflect.Int, reflect.Uint64:
+	case reflect.Int, reflect.Uint32, reflect.Uint64:
 		return "number"
 	}
 	if of == reflect.TypeFor[time.Time]() {

@@ -9,20 +9,6 @@ import (
 	"parley/projections/chat"
 )
 
-// smallPool is how many rooms a pool may have for all of them to be listed for everybody who may enter them.
-const smallPool = 50
-
-// Small reports whether users' lists have all rooms that they may enter, besides those that they follow or have a role in.
-func Small(st *chat.State) bool {
-	n := 0
-	for range st.Rooms() {
-		if n++; n > smallPool {
-			return false
-		}
-	}
-	return true
-}
-
 // Watch makes a listener get digests of rooms, until it is closed. It knows them as they are in st; those that the hub has seen
 // change since are stale.
 func (l *Listener) Watch(st *chat.State, rooms []event.RoomID) {
@@ -60,19 +46,20 @@ func (h *Hub) note(e *event.Envelope, before *chat.State) {
 			g.LastNew = ev.MessageID
 		}
 	case *event.MessageImported:
-		h.growth(e.Room).imported = true
+		h.growth(e.Room).stale = true
 	case *event.MessagesRemoved, *event.MessagesPurged:
-		h.growth(e.Room).Revised = 1
+		g := h.growth(e.Room)
+		g.Revised, g.stale = 1, true
 	case *event.RoomCreated:
-		h.noteRoom(e.Room, ev.Access, before)
+		h.noteRoom(e.Room, ev.Access)
 	case *event.RoomChanged:
 		access := ev.Access
 		if was, _ := before.Room(e.Room); was.Info.Disabled != ev.Info.Disabled || was.Info.Category != ev.Info.Category {
 			access = slices.Collect(after.Access(e.Room)) // their roles may count again
 		}
-		h.noteRoom(e.Room, access, before)
+		h.noteRoom(e.Room, access)
 	case *event.RoomRemoved:
-		h.noteRoom(e.Room, nil, before)
+		h.noteRoom(e.Room, nil)
 	case *event.CategoryChanged:
 		was, _ := before.Category(ev.Category)
 		h.relist(after, slices.Concat(differing(was.Info.Allowed, ev.Info.Allowed), differing(was.Info.Denied, ev.Info.Denied))...)
@@ -92,12 +79,7 @@ func (h *Hub) note(e *event.Envelope, before *chat.State) {
 }
 
 // noteRoom makes a room stale for those who watch it, and for those who may have it in their lists from now on.
-func (h *Hub) noteRoom(room event.RoomID, access []event.Access, before *chat.State) {
-	if small := Small(h.state); small != Small(before) {
-		h.relist(h.state, chat.Everyone)
-	} else if small {
-		access = []event.Access{{Principal: chat.Everyone}}
-	}
+func (h *Hub) noteRoom(room event.RoomID, access []event.Access) {
 	for l := range h.watching.of(room) {
 		h.digest(l).Stale[room] = true
 	}
@@ -166,7 +148,7 @@ func (h *Hub) sendDigests() {
 	defer h.mu.Unlock()
 	for room, g := range h.grown {
 		for l := range h.watching.of(room) {
-			if g.imported { // lists must know which ids are not unread
+			if g.stale { // lists must know which ids are not unread
 				h.digest(l).Stale[room] = true
 			}
 			if g.Revised != 0 || !h.hearing.has(room, l) {

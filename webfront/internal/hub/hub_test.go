@@ -14,7 +14,7 @@ import (
 
 var root = chat.Origin{By: "admin:root", Node: "n1", Trusted: true}
 
-// house is a large pool with a hub. Alice listens, and is in the first room. Idle listeners are in the second.
+// house is a pool with a hub. Alice listens, and is in the first room. Idle listeners are in the second.
 type house struct {
 	*admintest.Pool
 	tb       testing.TB
@@ -28,7 +28,7 @@ type house struct {
 func newHouse(tb testing.TB, idle int) *house {
 	h := &house{Pool: admintest.New(tb, ""), tb: tb}
 	h.category = h.admin(&chat.CreateCategory{Info: event.CategoryInfo{Name: "All", ChatHistory: true, Allowed: []event.Principal{chat.Everyone}}}).Category
-	for i := range smallPool + 1 {
+	for i := range 6 {
 		h.rooms = append(h.rooms, h.admin(&chat.CreateRoom{Info: h.room(fmt.Sprint("room ", i))}).Room)
 	}
 	h.hub = New("n1", h.State)

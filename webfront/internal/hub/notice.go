@@ -23,8 +23,13 @@ type Notice struct {
 type (
 	// Mentioned says that a message names the listener's user, who may not be in the room, nor have the right to read it.
 	Mentioned notices.Posted
-	// Marked says that the user has read, followed or stopped following rooms, on any device.
-	Marked struct{ Rooms []event.RoomID }
+	// Marked says that the user has read, joined, left or muted rooms, on any device.
+	Marked struct {
+		Rooms   []event.RoomID
+		Rewound bool // messages are unread again
+	}
+	// Preferred says that the user has other preferences.
+	Preferred struct{}
 	// Digest sums up what may have changed in the user's list of rooms since the last tick.
 	Digest struct {
 		Grown []*Growth             // of rooms that the listener watches
@@ -39,7 +44,7 @@ type Growth struct {
 	Last, LastNew uint64          // ids of the newest message, and of the newest that replaces none; 0: there was none
 	Corrections   []*event.Posted // and withdrawals
 	Revised       uint64          // messages from this id on may have been corrected or removed; 0: none
-	imported      bool
+	stale         bool            // messages were imported or removed
 }
 
 // Form is a way to encode notices.

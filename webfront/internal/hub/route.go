@@ -94,8 +94,14 @@ func (h *Hub) tellUsers(e *event.Envelope, named []event.Principal, before *chat
 			}
 		}
 	}
+	var own notices.News
 	if rooms := chat.MarkedBy(e, before, h.state); len(rooms) > 0 {
-		n := &Notice{Offset: e.Offset, News: &Marked{rooms}}
+		own = &Marked{rooms, before.Mark(e.By, rooms[0]).Rewinds != h.state.Mark(e.By, rooms[0]).Rewinds}
+	} else if e.Kind() == event.KindPreferencesSet {
+		own = &Preferred{}
+	}
+	if own != nil {
+		n := &Notice{Offset: e.Offset, News: own}
 		for l := range h.users.of(e.By) {
 			l.put(n)
 		}
@@ -122,6 +128,9 @@ func (h *Hub) follow(e *event.Envelope) {
 	case *event.Joined:
 		for l := range newTo(e.Offset, h.users.of(e.By)) {
 			if l.in.Endpoint == ev.Endpoint {
+				if h.grown[e.Room] != nil && h.watching.has(e.Room, l) { // it has not heard those messages, and no digest will count them
+					h.digest(l).Stale[e.Room] = true
+				}
 				l.join(&h.hearing, e.Room)
 			}
 		}
@@ -142,7 +151,7 @@ func (h *Hub) follow(e *event.Envelope) {
 func (h *Hub) part(l *Listener, e *event.Envelope, why event.PartReason) {
 	l.join(&h.watching, e.Room)
 	h.hearing.remove(e.Room, l)
-	h.digest(l).Stale[e.Room] = true // the session may have kept the room in its list
+	h.digest(l).Stale[e.Room] = true // digests count its messages from here
 	switch page := l.in.ForRoom == ""; {
 	case !l.signedIn(h.state): // a disabled account is put out of its rooms first
 		l.end(SignedOut)

@@ -1,0 +1,59 @@
+package browser
+
+import (
+	"cmp"
+	"strings"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/answer"
+	"parley/webfront/objects"
+)
+
+// openDirect answers with the direct conversation of the user and some others, and puts it into the user's list.
+func (c *call) openDirect() error {
+	var in struct {
+		With []string `json:"with"` // addresses
+	}
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	cmd := new(chat.OpenDirect)
+	for _, address := range in.With {
+		p, err := objects.Address(c.front.cfg.Pool.State(), address)
+		if err != nil {
+			return err
+		}
+		cmd.With = append(cmd.With, p)
+	}
+	out, err := c.do(cmd, event.CommandID{})
+	if err == nil {
+		err = c.mark(&chat.ChangeMark{Room: out.Result.Room, Change: chat.MarkJoin})
+	}
+	if err != nil {
+		return err
+	}
+	return c.showRoom(out.Result.Room)
+}
+
+// others returns the other people of a direct conversation, and nil for a room.
+func others(st *chat.State, r *chat.Room, user event.Principal) (all []Person) {
+	if r.Info.Direct == 0 {
+		return nil
+	}
+	for a := range st.Access(r.ID) {
+		if a.Principal != user {
+			all = append(all, personOf(st, a.Principal))
+		}
+	}
+	return all
+}
+
+// nameOf returns what a user calls a room: a direct conversation has the names of the other people, while any of them has an account.
+func nameOf(st *chat.State, r *chat.Room, user event.Principal) string {
+	var names []string
+	for _, p := range others(st, r, user) {
+		names = append(names, p.Name)
+	}
+	return cmp.Or(strings.Join(names, ", "), r.Info.Name)
+}
