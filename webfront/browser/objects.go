@@ -90,9 +90,10 @@ type Room struct {
 	Rewinds  uint32       `json:"rewinds,omitempty"` // Read goes back only when this grows
 	Notify   event.Notify `json:"notify,omitempty"`  // the user's level for this room
 	Disabled bool         `json:"disabled,omitempty"`
-	Direct   bool         `json:"direct,omitempty"` // it is a direct conversation,
-	With     []Person     `json:"with,omitempty"`   // with these other people
-	Offset   event.Offset `json:"offset,omitempty"` // of the state that says all this: answers can overtake each other
+	Direct   bool         `json:"direct,omitempty"`   // it is a direct conversation,
+	With     []Person     `json:"with,omitempty"`     // with these other people
+	Revision event.Offset `json:"revision,omitempty"` // of the last change of its properties or roles
+	Offset   event.Offset `json:"offset,omitempty"`   // of the state that says all this: answers can overtake each other
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -112,7 +113,7 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: others(st, r, user),
-		Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL}
+		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL}
 }
 
 func byName(a, b Room) int {

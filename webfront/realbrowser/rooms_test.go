@@ -36,12 +36,12 @@ func TestRooms(t *testing.T) {
 		alice.wait("the post in "+room, func() bool { return len(p.posted(t, "in "+room)) == 1 })
 	}
 
-	tool("room", "new", "Harbour", "--category", "General", "--privacy", "open")
+	tool("room", "new", "Harbour", "--category", "General", "--privacy", "open", "--members-set", "*")
 	alice.find(harbour)
 	tool("room", "rm", "Harbour", "--force")
 	gone("a removed room", harbour)
 
-	tool("room", "new", "Harbour", "--category", "General", "--privacy", "open")
+	tool("room", "new", "Harbour", "--category", "General", "--privacy", "open", "--members-set", "*")
 	alice.click(harbour)
 	inside("Harbour")
 	tool("room", "rm", "Harbour", "--force")
@@ -89,9 +89,10 @@ func TestRooms(t *testing.T) {
 
 	alice.click(`//button[.="Create room"]`)
 	alice.enter(`//input[@id=//label[.="Name"]/@for]`, "Long name"+escapeKey)
-	alice.call("POST", "/alert/dismiss", nil, nil)
+	alice.click(`//dialog[@aria-label="Discard what you have entered?"]//button[.="Cancel"]`)
+	gone("the question", `//dialog[2]`)
 	alice.press(escapeKey)
-	alice.call("POST", "/alert/accept", nil, nil)
+	alice.click(`//dialog//button[.="Discard"]`)
 	gone("the form", "//dialog")
 
 	// The reason for a refusal stands beside the button that the user has clicked.
@@ -117,7 +118,7 @@ func TestRooms(t *testing.T) {
 	refused("Save", "This name is taken")
 	alice.enter(`//input[@id=//label[.="Name"]/@for]`, " two")
 	alice.enter(`//input[@aria-label="Add to members"]`, "Zorro")
-	refused("Save", "no user or group zorro")
+	refused("Save", "Nobody is called Zorro")
 	alice.click(`//dialog//button[.="Cancel"]`)
 	alice.device(1280, 800, false)
 

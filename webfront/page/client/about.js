@@ -1,22 +1,82 @@
-// The tab of the panel that tells what a room is about, and who is there.
+// The tab of the panel that tells what a room is about, who belongs to it, and who is there.
 
+import { ask, roomPath } from "./api.js";
 import { el, renew } from "./dom.js";
+import { roomKind } from "./header.js";
 import { initials } from "./parts.js";
+import { drawn } from "./spans.js";
 import { compare, say } from "./words.js";
 
-/** @param {import("./state.js").State} state @returns {import("./panel.js").Tab} */
-export function aboutTab(state) {
-  const here = (/** @type {import("./api.js").Room} */ room) => [...(state.people.get(room.id)?.values() ?? [])];
-  const open = (/** @type {import("./api.js").Room} */ first) => {
-    const view = el("div");
-    const update = (/** @type {import("./api.js").Room} */ room) => {
-      const texts = [room.topic, room.description].flatMap((text) => (text ? el("p", { dir: "auto" }, text) : []));
-      const people = here(room).sort((a, b) => compare(a.name, b.name));
-      const rows = people.map((p) => el("li", { title: p.address }, initials(p, "small"), el("bdi", { class: "cut" }, p.name)));
-      renew(view, ...texts, el("h3", {}, say("{0} here", people.length)), el("ul", { class: "rows" }, ...rows));
-    };
-    update(first);
-    return { view, update };
-  };
-  return { icon: "users", name: say("People"), count: (room) => state.people.get(room.id)?.size || room.people, open };
+/**
+ * @typedef {import("./api.js").Room} Room
+ * @typedef {import("./api.js").Person & {manager?: boolean, presenter?: boolean}} Member
+ * @typedef {{room: Room, members: Member[], total: number, everybody?: boolean} & Partial<Record<"topic" | "description", import("./api.js").Span[]>>} About
+ */
+
+/** @param {string} id of a room @param {string} [find] a part of a name @returns {Promise<About | null>} */
+export const aboutRoom = (id, find = "") => ask("GET", roomPath(id) + "/members?" + new URLSearchParams({ find })).catch(() => null);
+
+/** @param {Member} p @param {boolean} here */
+function row(p, here) {
+  const role = p.manager ? say("Manager") : p.presenter && say("Presenter");
+  const name = el("button", { type: "button", class: "plain cut", dir: "auto", title: p.address, "data-person": p.address }, p.name);
+  const dot = here && el("span", { class: "here", role: "img", "aria-label": say("is here"), title: say("is here") });
+  return el("li", {}, initials(p, "small"), name, dot, role && el("span", { class: "badge" }, role));
 }
+
+/** @param {string} title @param {string | undefined} text @param {import("./api.js").Span[]} [spans] */
+const passage = (title, text, spans) =>
+  text ? [el("h3", {}, title), el("p", { dir: "auto" }, ...drawn(/** @type {import("./api.js").Message} */ ({ text, spans })))] : [];
+
+/** @param {import("./state.js").State} state @param {Room} room @returns {import("./panel.js").Content} */
+function open(state, room) {
+  const [texts, people] = [el("div"), el("div")];
+  const box = el("input", { "aria-label": say("Find a member"), placeholder: say("Find a member"), autocomplete: "off", dir: "auto", hidden: true });
+  /** @type {About | null} */
+  let about = null;
+  let asked = "";
+  let timer = 0;
+  const draw = () => {
+    const spans = (/** @type {"topic" | "description"} */ of) => (about && about.room[of] === room[of] ? about[of] : undefined);
+    const kind = room.direct ? say("Only these people take part. It is archived like a room.") : roomKind(room) + " · " + room.category;
+    const said = [...passage(say("Topic"), room.topic, spans("topic")), ...passage(say("Description"), room.description, spans("description"))];
+    const members = about?.members ?? [];
+    const title = about && el("h3", {}, room.may_enter || room.manager ? say("Members: {0}", about.total) : say("Managers"));
+    renew(texts, el("p", { class: "dim" }, kind), ...said, ...(title ? [title] : []));
+    const here = state.people.get(room.id) ?? new Map();
+    const others = box.value ? [] : [...here.values()].filter((p) => !members.some((m) => m.address === p.address));
+    const parts = [
+      el("ul", { class: "rows" }, ...members.map((p) => row(p, here.has(p.address)))),
+      about && about.total > members.length && el("p", { class: "dim" }, say("Not shown: {0}", about.total - members.length)),
+      about?.everybody && el("p", { class: "dim" }, say("Everybody in the organisation is a member too.")),
+      others.length > 0 && el("h3", {}, say("Also here")),
+      el("ul", { class: "rows" }, ...others.sort((a, b) => compare(a.name, b.name)).map((p) => row(p, true))),
+    ];
+    renew(people, ...parts.flatMap((part) => part || []));
+  };
+  const update = async () => {
+    draw();
+    const question = [room.topic, room.description, room.revision, room.visitor, box.value].join("\n");
+    if (question !== asked) {
+      asked = question;
+      const answer = await aboutRoom(room.id, box.value);
+      about = asked === question ? answer : about;
+      box.hidden &&= (about?.total ?? 0) <= 10;
+      draw();
+    }
+  };
+  box.addEventListener("input", () => {
+    clearTimeout(timer);
+    timer = setTimeout(update, 200);
+  });
+  update();
+  return { view: el("div", { class: "members" }, texts, box, people), update, close: () => clearTimeout(timer) };
+}
+
+/** @param {import("./state.js").State} state @returns {import("./panel.js").Tab} */
+export const aboutTab = (state) => ({
+  icon: "users",
+  name: say("People"),
+  count: (room) => state.people.get(room.id)?.size || room.people,
+  open: (room) => open(state, room),
+});

@@ -1,18 +1,22 @@
 // The chat page: what the user sees, and what happens when the server tells something.
 
-import { aboutTab } from "./about.js";
+import { aboutRoom, aboutTab } from "./about.js";
 import { actFor, ask, Refusal, roomPath } from "./api.js";
 import { Attachments } from "./attachments.js";
+import { browseView, mentionsView } from "./browse.js";
 import { Connection } from "./connection.js";
 import { Conversation } from "./conversation.js";
-import { button, el, fill } from "./dom.js";
+import { conversationWith, newMessage, personCard } from "./direct.js";
+import { el, fill } from "./dom.js";
 import { Drafts } from "./drafts.js";
 import { Frame } from "./frame.js";
+import { failed, Marks } from "./marks.js";
 import { Notices } from "./notices.js";
 import { Outbox } from "./outbox.js";
-import { sure } from "./parts.js";
+import { iconButton, sure } from "./parts.js";
 import { closeRemoved } from "./picture.js";
 import { RoomList } from "./roomlist.js";
+import { listButton, listItems } from "./roommenu.js";
 import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
 import { State } from "./state.js";
@@ -23,22 +27,17 @@ import { say } from "./words.js";
 const retryAfter = 2000; // milliseconds, if the server was busy
 const rest = 100; // milliseconds between two times that the page is drawn: in a busy room, several messages are drawn together
 
-/**
- * readEvery returns the milliseconds between two read marks of a room. Each mark is an event, and in a busy room everybody sets
- * them: up to 100 people cause 10 a second.
- * @param {number} people in the room
- */
-const readEvery = (people) => Math.min(Math.max(2000, 100 * people), 10_000);
-
 /** Chat is the page of a user who has signed in. */
 export class Chat {
   /** @param {import("./api.js").Me} me @param {import("./signin.js").Offer} offer */
   constructor(me, offer) {
     this.state = new State(me);
     this.drafts = new Drafts(me.address, (id) => this.state.rooms.get(id)?.name ?? id);
-    /** @type {Map<string, {timer: number, at: number, told: string}>} what the server was told: the last message that was read, and skipped mentions */
-    this.marks = new Map();
-    this.seen = new Set(); // mentions that were in view, as ROOM/ID: the server may not know it yet
+    const read = () => {
+      this.notices.read();
+      this.list.show();
+    };
+    this.marks = new Marks(this.state, { room: (r) => this.took(r), changed: read });
     this.drawn = -rest; // when the page was drawn
     this.timer = 0; // until it is drawn again
     /** @type {Set<string>} rooms in which something has happened since then */
@@ -61,8 +60,9 @@ export class Chat {
       rests: () => this.list.show(),
     });
     this.conversation = new Conversation(this.state, this.outbox, this.listeners.signal, {
-      read: (room, upTo) => this.read(room, upTo),
-      saw: (id, mentions) => this.saw(id, mentions),
+      read: (room, upTo) => this.marks.read(room, upTo),
+      saw: (id, mentions) => this.marks.saw(id, mentions),
+      unread: (id, message) => this.marks.unreadFrom(id, message),
       refill: (id) => this.refill(id),
       back: () => this.open(null),
       settings: () => this.edit(this.state.current),
@@ -71,7 +71,12 @@ export class Chat {
     this.frame.views.search = (text) => new Search(this.state, text);
     this.frame.account.push(() => [{ name: say("Notices"), icon: "bell", run: () => this.notices.choose() }]);
     this.conversation.panel.tabs.about = aboutTab(this.state);
-    this.conversation.header.buttons.push((room) => button(room.followed ? say("Following") : say("Follow"), () => this.follow()));
+    this.conversation.header.buttons.push((room) => listButton(this.marks, room));
+    this.conversation.header.items.push((room) => listItems(this.marks, room));
+    this.frame.views.browse = () => browseView(this);
+    this.frame.views.mentions = () => mentionsView(this.state);
+    this.compose = iconButton("compose", say("New message"), () => newMessage(me, (r) => this.took(r, true)), { hidden: !me.direct });
+    this.frame.tools.append(this.compose);
     /** @type {(why: string) => void} */
     this.end = () => {};
   }
@@ -91,6 +96,7 @@ export class Chat {
         this.conversation.toNewest();
       }
       this.open(room, message);
+      this.list.show();
     };
     const keys = (/** @type {KeyboardEvent} */ e) => {
       if ((e.ctrlKey || e.metaKey) && e.key.toLowerCase() === "k") {
@@ -101,7 +107,11 @@ export class Chat {
         this.conversation.focus();
       }
     };
-    const again = (/** @type {MouseEvent} */ e) => {
+    const clicked = (/** @type {MouseEvent} */ e) => {
+      const name = e.target instanceof Element ? e.target.closest("[data-person]") : null;
+      if (name instanceof HTMLElement) {
+        personCard(name, this.state.me, (addresses) => this.direct(addresses));
+      }
       const link = e.target instanceof Element ? e.target.closest("a") : null;
       if (link?.hash && link.href === location.href) {
         moved(); // the browser does not tell of a link to the address that it has
@@ -109,12 +119,13 @@ export class Chat {
     };
     const { signal } = this.listeners;
     addEventListener("hashchange", moved, { signal });
-    document.addEventListener("visibilitychange", () => document.hidden && this.state.current && this.mark(this.state.current, true), { signal });
+    document.addEventListener("visibilitychange", () => document.hidden && this.marks.flush(), { signal });
     addEventListener("keydown", keys, { signal });
+    addEventListener("keydown", (e) => this.list.step(e), { signal, capture: true });
     addEventListener("beforeunload", (e) => this.outbox.files.some((f) => f.uploading) && e.preventDefault(), { signal });
     addEventListener("storage", (e) => this.stored(e), { signal });
     addEventListener("focus", () => this.outbox.restore(), { signal });
-    this.view.addEventListener("click", again);
+    this.view.addEventListener("click", clicked);
     this.connection = new Connection(this.state.me.address, {
       room: () => this.state.current ?? place()[0],
       told: (t) => this.told(t),
@@ -123,7 +134,7 @@ export class Chat {
     });
     return ended.finally(() => {
       actFor("");
-      this.marks.forEach((m) => clearTimeout(m.timer));
+      this.marks.close();
       this.connection?.close();
       this.outbox.close();
       clearTimeout(this.timer);
@@ -168,25 +179,49 @@ export class Chat {
     }
   }
 
-  async follow() {
-    const { room } = this.state;
-    if (room) {
-      try {
-        this.state.setRoom(await ask("PUT", roomPath(room.id) + "/follow", { follow: !room.followed }));
-      } catch (e) {
-        this.conversation.tell(e instanceof Error ? e.message : String(e));
+  /** @param {Room} r as the server has it now */
+  update(r) {
+    const { state } = this;
+    const was = { ...state.rooms.get(r.id) };
+    state.setRoom(r);
+    const now = /** @type {Room} */ (state.rooms.get(r.id));
+    this.changes.add(r.id);
+    if (was.id && now.rewinds !== was.rewinds) {
+      this.marks.rewound(r.id);
+      if (r.id === state.current) {
+        this.conversation.position.newAfter = now.read;
       }
-      this.conversation.show();
     }
+    if ((now.imports?.at(-1)?.[1] ?? 0) > (was.imports?.at(-1)?.[1] ?? 0) && state.timelines.get(r.id)?.imported()) {
+      this.refill(r.id);
+    }
+    if (r.id === state.current && was.may_enter === false && now.may_enter) {
+      this.enter(r.id);
+    } else if (r.id === state.current && was.id && !was.gone && !was.visitor && now.visitor && now.may_enter) {
+      this.drafts.setLastRoom(""); // the user has left it, perhaps on another device
+      this.open(null);
+    }
+  }
+
+  /** @param {Room} r is the answer to something that the user has done @param {boolean} [open] */
+  took(r, open = false) {
+    this.update(r);
+    if (open) {
+      this.open(r.id);
+    }
+    this.draw();
+  }
+
+  /** @param {string[]} addresses of the people with whom a direct conversation is opened */
+  direct(addresses) {
+    conversationWith(addresses).then((r) => this.took(r, true), failed);
   }
 
   async signOut() {
     if (this.drafts.any() && !(await sure(say("Some messages are not sent yet and will be lost. Sign out?"), say("Sign out"), { danger: true }))) {
       return;
     }
-    if (this.state.current) {
-      await this.mark(this.state.current, true);
-    }
+    await this.marks.flush();
     try {
       await ask("DELETE", "/session");
     } catch (e) {
@@ -214,7 +249,7 @@ export class Chat {
   /** tidy takes rooms that are gone out of the list. The room that is shown stays, and so do rooms with texts that were not sent. */
   tidy() {
     for (const [id, r] of this.state.rooms) {
-      if (r.gone && id !== this.state.current && !this.drafts.in(id)) {
+      if (!this.state.lists(r) && id !== this.state.current && !this.drafts.in(id)) {
         this.state.rooms.delete(id);
         this.state.timelines.delete(id);
         this.state.people.delete(id);
@@ -234,7 +269,8 @@ export class Chat {
         this.heard(t);
         break;
       case "mention":
-        this.state.mentions.set(t.room, [...this.state.mentionsIn(t.room), ...t.messages]);
+        this.marks.mentioned({ [t.room]: t.messages });
+        this.frame.shown?.mentioned?.();
         this.notices.mentioned(t.room, this.state.rooms.get(t.room)?.name ?? say("Rooms"), t.people[0].name, t.messages[0]);
         break;
       case "last":
@@ -268,12 +304,14 @@ export class Chat {
       case "invited":
         t.rooms?.forEach((r) => {
           this.state.dropMentions(r.id, (id) => id <= r.read && !r.skipped?.includes(id)); // they were seen on another device
-          const imported = (r.imports?.at(-1)?.[1] ?? 0) > (this.state.rooms.get(r.id)?.imports?.at(-1)?.[1] ?? 0);
-          this.state.setRoom(r);
-          if (imported && this.state.timelines.get(r.id)?.imported()) {
-            this.refill(r.id);
-          }
+          this.update(r);
         });
+        break;
+      case "mentions":
+        this.marks.mentioned(t.mentions);
+        break;
+      case "me":
+        this.state.me = t.me;
         break;
       case "gone":
         this.state.known(t.gone ?? []).forEach((r) => (r.gone = true));
@@ -324,9 +362,16 @@ export class Chat {
   /** @param {import("./api.js").Told} t */
   begin(t) {
     this.state.me = t.me;
-    this.state.mentions = new Map(Object.entries(t.mentions ?? {}).map(([id, all]) => [id, all.filter((m) => !this.seen.has(id + "/" + m))]));
+    this.compose.hidden = !t.me.direct;
     this.state.rooms.forEach((r) => (r.gone = true));
-    (t.rooms ?? []).forEach((r) => this.state.setRoom(r));
+    for (const r of t.rooms ?? []) {
+      if (this.state.rooms.has(r.id) && (r.rewinds ?? 0) > (this.state.rooms.get(r.id)?.rewinds ?? 0)) {
+        this.marks.rewound(r.id);
+      }
+      this.state.setRoom(r);
+    }
+    this.state.mentions.clear();
+    this.marks.mentioned(t.mentions);
     for (const [id, name] of this.drafts.rooms()) {
       if (!this.state.rooms.has(id)) {
         // It is removed, or the user had found it by a search: to enter it or to send there tells.
@@ -351,6 +396,7 @@ export class Chat {
       this.enter(this.state.current, this.conversation.sought);
     }
     this.list.show();
+    this.list.offer();
     this.outbox.restore();
   }
 
@@ -370,9 +416,14 @@ export class Chat {
       this.state.timeline(t.room).narrow(Infinity);
     }
     if (t.message.by.address === this.state.me.address) {
-      if (room.read === t.message.id - 1) {
+      if (room.id === this.marks.held) {
+        this.marks.held = "";
+      }
+      if (room.visitor) {
+        this.marks.set(room.id, { joined: true }); // who writes in a room wants the answers
+      } else if (room.read === t.message.id - 1) {
         room.read = t.message.id; // what the user wrote is not new, also if it was on another device
-        this.mark(t.room);
+        this.marks.tell(t.room);
       }
       return;
     }
@@ -395,9 +446,8 @@ export class Chat {
     if (id === this.state.current && !message) {
       return;
     }
-    if (this.state.current) {
-      this.mark(this.state.current, true);
-    }
+    this.marks.flush();
+    this.marks.held = "";
     this.state.current = id;
     if (place()[0] !== id) {
       history.pushState(null, "", id ? "#" + id : location.pathname);
@@ -432,10 +482,7 @@ export class Chat {
     try {
       const room = await editRoom(this.state.me, id);
       if (room) {
-        this.state.setRoom(room);
-        this.open(room.id);
-        this.list.show();
-        this.conversation.show();
+        this.took(room, true);
       }
     } catch (e) {
       this.conversation.tell(e instanceof Error ? e.message : String(e));
@@ -456,10 +503,7 @@ export class Chat {
       await this.state.timeline(id).fill(); // what was posted before this browser heard the room
     } catch (e) {
       if (e instanceof Refusal && !e.again && id === this.state.current) {
-        const advice = this.state.rooms.get(id)?.manager
-          ? say("Only members may enter this room. You manage it: add yourself to its members in the settings.")
-          : say("You may not enter this room. Ask one of its managers.");
-        this.conversation.refuse(say("You cannot read this room"), e.status === 403 ? advice : e.message);
+        await this.refused(id, e);
         return;
       }
       // Without a connection the next one enters the room again.
@@ -467,6 +511,31 @@ export class Chat {
     }
     this.list.show();
     this.showRoom(id);
+  }
+
+  /**
+   * refused says why the user cannot enter a room, and whom to ask.
+   * @param {string} id @param {Refusal} why
+   */
+  async refused(id, why) {
+    const about = why.status === 404 ? null : await aboutRoom(id);
+    if (id !== this.state.current) {
+      return;
+    }
+    if (about) {
+      this.state.setRoom(about.room);
+      this.list.show();
+      this.conversation.show();
+    }
+    const managers = (about?.members ?? []).flatMap((m) => (m.manager ? m.name : [])).slice(0, 5);
+    const whom =
+      managers.length > 0
+        ? say("Only members may enter this room. Ask {0}.", managers.join(", "))
+        : say("You may not enter this room. Ask an administrator.");
+    const advice = this.state.room?.manager
+      ? say("Only members may enter this room. You manage it: add yourself to its members in the settings.")
+      : whom;
+    this.conversation.refuse(say("You cannot read this room"), why.status === 403 ? advice : why.message);
   }
 
   /** @param {string} id */
@@ -477,61 +546,6 @@ export class Chat {
       setTimeout(() => this.connection?.connected && this.state.timelines.has(id) && this.refill(id), retryAfter);
     }
     this.showRoom(id);
-  }
-
-  /** @param {Room} room @param {number} upTo the last message that the user has seen */
-  read(room, upTo) {
-    if (upTo > room.read) {
-      room.read = upTo;
-      this.mark(room.id);
-      this.list.show();
-    } else if (room.read >= room.last && !this.marks.has(room.id)) {
-      this.mark(room.id); // the server may not know yet that the user reads this room: what comes later is new
-    }
-  }
-
-  /**
-   * saw notes that messages were in view that mention the user.
-   * @param {string} id of the room @param {number[]} messages
-   */
-  saw(id, messages) {
-    messages.forEach((m) => this.seen.add(id + "/" + m));
-    this.state.dropMentions(id, (m) => messages.includes(m));
-    this.mark(id);
-    this.notices.read();
-    this.list.show();
-  }
-
-  /**
-   * mark tells the server what the user has read: soon, or at once. Mentions that were not in view are told apart.
-   * @param {string} id
-   * @param {boolean} [atOnce]
-   */
-  async mark(id, atOnce = false) {
-    const room = this.state.rooms.get(id);
-    const m = this.marks.get(id) ?? { timer: 0, at: 0, told: "" };
-    this.marks.set(id, m);
-    clearTimeout(m.timer);
-    m.timer = 0;
-    const skipped = this.state.mentionsIn(id).filter((mention) => mention <= (room?.read ?? 0));
-    const told = [room?.read, ...skipped].join(" ");
-    if (!room || told === m.told) {
-      return;
-    }
-    const wait = m.at + readEvery(this.state.people.get(id)?.size || room.people) - Date.now();
-    if (!atOnce && wait > 0) {
-      m.timer = setTimeout(() => this.mark(id), wait);
-      return;
-    }
-    m.at = Date.now();
-    m.told = told;
-    const read = { id: room.read, ...(skipped.length > 0 && { skipped }) }; // a node of an earlier version refuses what it does not know
-    await ask("PUT", roomPath(id) + "/read", read, { keepalive: true }).catch((e) => {
-      m.told = "";
-      if (e.again && !m.timer) {
-        m.timer = setTimeout(() => this.mark(id), retryAfter);
-      }
-    });
   }
 }
 

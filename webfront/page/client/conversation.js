@@ -27,6 +27,7 @@ export class Conversation {
    * @param {object} on
    * @param {(room: import("./api.js").Room, upTo: number) => void} on.read the user has read so far
    * @param {(room: string, mentions: number[]) => void} on.saw these were in view
+   * @param {(room: string, message: number) => void} on.unread it and those after it are to be unread again
    * @param {(room: string) => void} on.refill the timeline lacks messages
    * @param {() => void} on.back @param {() => void} on.settings
    */
@@ -54,6 +55,7 @@ export class Conversation {
       rewrite: (d) => this.#rewrite(d),
       discard: (d) => this.#discard(d),
       tell: (why) => this.tell(why),
+      unread: (m) => on.unread(state.current ?? "", m.id),
       scrolled: () => this.#scrolled(),
       leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),
     });

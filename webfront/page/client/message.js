@@ -14,7 +14,7 @@ import { locales, say } from "./words.js";
  * @typedef {import("./api.js").Person} Person
  * @typedef {import("./api.js").Room} Room
  * @typedef {import("./timeline.js").Draft} Draft
- * @typedef {Record<"edit" | "withdraw", (m: Message) => unknown> & {tell: (why: string) => void}} MessageActions
+ * @typedef {Record<"edit" | "withdraw" | "unread", (m: Message) => unknown> & {tell: (why: string) => void}} MessageActions
  * @typedef {Record<"retry" | "sendAnew" | "rewrite" | "discard", (d: Draft) => void>} UnsentActions
  */
 
@@ -94,6 +94,7 @@ function more(m, room, on) {
   return [
     { name: say("Copy link"), icon: "link", run: () => copy(new URL("/#" + room.id + "/" + m.id, location.href).href) },
     m.text !== "" && { name: say("Copy text"), icon: "copy", run: () => copy(m.text) },
+    room.history && !m.importer && { name: say("Mark as unread"), icon: "unread", run: () => on.unread(m) },
   ];
 }
 

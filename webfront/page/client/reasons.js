@@ -24,6 +24,7 @@ const known = () => {
     R12: say("This name is taken. Choose another one."),
     R15: say("You may not use this chat. Ask an administrator."),
     R16: say("This message can no longer be edited or deleted."),
+    R20: say("Your organisation does not allow this direct conversation."),
     V2: say("This text is too long."),
     V3: say("There is no such room."),
     V5: left,

@@ -58,20 +58,38 @@ export class State {
     this.mentions.set(room, left);
   }
 
-  /** @param {Room} r */
+  /** @param {Room} r @returns whether it is in the user's list: a room that is not the user's own only for a mention */
+  lists(r) {
+    return !r.gone && (!r.visitor || this.mentionsIn(r.id).length > 0);
+  }
+
+  /** @param {Room} r was found, and is about to be opened */
+  know(r) {
+    if (!this.rooms.has(r.id)) {
+      this.setRoom({ ...r });
+    }
+  }
+
+  /**
+   * setRoom takes what the server says of a room, unless this tab has heard something newer. Messages and the read position only go on,
+   * until the user marks messages as unread.
+   * @param {Room} r
+   */
   setRoom(r) {
     r.gone = false;
     r.last_new ??= r.last; // a node of an earlier version does not know it
     const known = this.rooms.get(r.id);
-    if (known) {
+    if (!known) {
+      this.rooms.set(r.id, r);
+    } else if ((r.offset ?? Infinity) < (known.offset ?? 0)) {
+      known.gone = false;
+    } else {
       r.last = Math.max(r.last, known.last);
       r.last_new = Math.max(r.last_new, known.last_new);
-      r.read = Math.max(r.read, known.read);
+      r.read = r.rewinds === known.rewinds ? Math.max(r.read, known.read) : r.read;
       r.aside = [...new Set([...(r.aside ?? []), ...(known.aside ?? [])])].filter((id) => id > r.read);
       Object.keys(known).forEach((k) => k in r || Reflect.deleteProperty(known, k)); // the server leaves out what is empty
       Object.assign(known, r); // timelines and views keep the object
-    } else {
-      this.rooms.set(r.id, r);
     }
   }
 }

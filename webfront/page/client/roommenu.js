@@ -1,0 +1,30 @@
+// What the header of a room offers for the user's list: join, favourite, mute, leave.
+
+import { button } from "./dom.js";
+import { iconButton } from "./parts.js";
+import { muted } from "./unread.js";
+import { say } from "./words.js";
+
+/** @typedef {import("./api.js").Room} Room @typedef {import("./marks.js").Marks} Marks */
+
+/** @param {Marks} marks @param {Room} room */
+export function listButton(marks, room) {
+  if (room.visitor) {
+    return (room.may_enter || Boolean(room.manager)) && button(say("Join"), () => marks.set(room.id, { joined: true }), { class: "main" });
+  }
+  const toggle = () => marks.set(room.id, { favourite: !room.followed });
+  return iconButton("star", say("Favourite"), toggle, { class: "favourite", "aria-pressed": String(room.followed) });
+}
+
+/** @param {Marks} marks @param {Room} room @returns {import("./parts.js").Item[]} */
+export function listItems(marks, room) {
+  if (room.visitor) {
+    return [];
+  }
+  return [
+    { name: say("Favourite"), icon: "star", checked: room.followed, run: () => marks.set(room.id, { favourite: !room.followed }) },
+    { name: say("Mute"), icon: "muted", checked: muted(room), run: () => marks.set(room.id, { notify: muted(room) ? "" : "none" }) },
+    { name: say("Mark as read"), icon: "check", run: () => marks.readAll([room]) },
+    { name: room.direct ? say("Close conversation") : say("Leave room"), icon: "leave", run: () => marks.leave(room.id) },
+  ];
+}
