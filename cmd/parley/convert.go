@@ -14,11 +14,11 @@ import (
 	"parley/internal/intake/slack"
 )
 
-// sources are the systems that `data convert` reads, by the value of --from.
-var sources = map[string]convert.Source{
-	"lyncxml":         lync.Read,
-	"persistent-chat": mgc.Read,
-	"slack":           slack.Read,
+// sources are the systems that `data convert` reads, by the value of --from. Each takes that of --addresses.
+var sources = map[string]func(addresses string) convert.Source{
+	"lyncxml":         lync.With,
+	"persistent-chat": func(string) convert.Source { return mgc.Read },
+	"slack":           slack.With,
 }
 
 func (a *app) dataConvertCmd() *cobra.Command {
@@ -39,7 +39,7 @@ func (a *app) dataConvertCmd() *cobra.Command {
 	fs.StringVar(&o.From, "from", "", "the `SYSTEM` that SOURCE is from: "+strings.Join(systems, ", "))
 	fs.StringVar(&o.Domain, "domain", "", "the `DOMAIN` of the pool that will import the file")
 	fs.StringVar(&o.Out, "out", "", "the `FILE` to write; - is standard output")
-	addresses := fs.String("addresses", "", "for slack: a `FILE` that has on each line a user of Slack, a comma, and the address in the pool")
+	addresses := fs.String("addresses", "", "for slack and lyncxml: a `FILE` that has on each line a user of SOURCE, a comma, and the address or id in the pool")
 	a.must(cmd.RegisterFlagCompletionFunc("from", cobra.FixedCompletions(systems, cobra.ShellCompDirectiveNoFileComp)))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.From = strings.ToLower(o.From)
@@ -48,8 +48,8 @@ func (a *app) dataConvertCmd() *cobra.Command {
 			return usagef("%s: no SOURCE given", cmd.CommandPath())
 		case sources[o.From] == nil:
 			return usagef("%s: give --from with one of %s", cmd.CommandPath(), strings.Join(systems, ", "))
-		case *addresses != "" && o.From != "slack":
-			return usagef("%s: --addresses is only for --from slack", cmd.CommandPath())
+		case *addresses != "" && o.From == "persistent-chat":
+			return usagef("%s: --addresses is only for --from slack and lyncxml; the database has the ids of the directory", cmd.CommandPath())
 		case o.Domain == "" || o.Out == "":
 			return usagef("%s: give --domain with the domain of the pool, and --out with the file to write", cmd.CommandPath())
 		}
@@ -59,13 +59,9 @@ func (a *app) dataConvertCmd() *cobra.Command {
 		if o.Path, o.Stdout = args[0], a.stdout; !terminal(a.stdout) { // a file keeps its bytes
 			o.Stdout = unguarded(a.stdout)
 		}
-		read := sources[o.From]
-		if *addresses != "" {
-			read = slack.With(*addresses)
-		}
 		p := a.progress("data convert")
 		o.Progress = p.stage
-		res, err := convert.Run(cmd.Context(), read, o)
+		res, err := convert.Run(cmd.Context(), sources[o.From](*addresses), o)
 		p.done()
 		if err != nil {
 			return failed("data convert "+o.Path, err)

@@ -252,7 +252,7 @@ func (a *app) sayRooms(res transfer.Result) {
 	if n := len(rooms) - roomsShown; n > 0 {
 		a.say("and %d more rooms; --report FILE and --json have all", n)
 	}
-	a.say("%s", exportfile.Total(rooms))
+	a.say("%s", exportfile.Total(res))
 }
 
 func (a *app) importFile(ctx context.Context, name string, overwrite bool, changes *changeFlags) (res transfer.Result, err error) {

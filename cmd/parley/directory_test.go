@@ -58,6 +58,7 @@ func TestDirectory(t *testing.T) {
 	run(1, "empty", append(set, file("nothing", "\n"), "--ca-file", ca)...)
 	run(1, "there is no directory", "directory", "sync", "corp")
 	run(0, "waiting", append(set, password, "--ca-file", ca)...)
+	run(1, "global catalogue", "directory", "set", "corp", "--url", "ldaps://127.0.0.1:3269")
 	run(1, "it is needed again", "directory", "set", "corp", "--url", "ldaps://127.0.0.1:1")
 	run(0, "sip:ann@contoso.test is created", "directory", "sync", "corp", "--what-if")
 	run(0, "2 accounts, 1 groups and 0 units: 3 created", "directory", "sync", "corp")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"parley/log/wire"
 )
@@ -23,6 +24,33 @@ func MakeUserID(from string) UserID {
 	return UserID(fmt.Sprintf("%s%x-%x-%x-%x", madePrefix, h[:2], h[2:4], h[4:6], h[6:12]))
 }
 
+// IDByName returns the id of somebody in imported history of whom only an address and a display name are known.
+func IDByName(address Principal, name string) UserID {
+	return MakeUserID(string(address.Unparked()) + "\n" + name)
+}
+
+// NameWords returns the words of a display name, folded and sorted, so that "Berg, Tom" has those of "Tom Berg".
+func NameWords(name string) []string {
+	words := strings.FieldsFunc(FoldName(name), func(r rune) bool { return !unicode.In(r, unicode.L, unicode.M, unicode.N) })
+	slices.Sort(words)
+	return words
+}
+
+// SameName reports whether two display names have the same words, and are not empty.
+func SameName(a, b string) bool {
+	words := NameWords(a)
+	return len(words) > 0 && slices.Equal(words, NameWords(b))
+}
+
+// OtherName reports whether each of two display names has a word that the other lacks.
+func OtherName(a, b string) bool {
+	lacks := func(x, y []string) bool {
+		return slices.ContainsFunc(y, func(word string) bool { return !slices.Contains(x, word) })
+	}
+	x, y := NameWords(a), NameWords(b)
+	return lacks(x, y) && lacks(y, x)
+}
+
 // FromDirectory reports whether there is an id, and no pool has made it.
 func (id UserID) FromDirectory() bool { return id != "" && !strings.HasPrefix(string(id), madePrefix) }
 
@@ -35,6 +63,14 @@ func (p Principal) Park(id UserID) Principal {
 		return p
 	}
 	return p + Principal("."+id+parkedSuffix)
+}
+
+// Unparked is the reverse of Park.
+func (p Principal) Unparked() Principal {
+	if id := p.ParkedID(); id != "" {
+		return Principal(strings.TrimSuffix(string(p), "."+string(id)+parkedSuffix))
+	}
+	return p
 }
 
 // Parked reports whether Park has made an address.
@@ -97,7 +133,7 @@ type UserRenamed struct {
 	Info UserInfo
 }
 
-// FormerAddressImported says who wrote the imported messages of an address up to a time.
+// FormerAddressImported says who wrote the imported messages of an address up to a time, or of a parked one at any time.
 type FormerAddressImported struct {
 	User        Principal
 	Until       Time

@@ -213,7 +213,7 @@ func (m *ImportFormerAddresses) Code(c *wire.Coder) {
 
 func idOf(f *event.FormerAddressImported) event.UserID {
 	if f.ID == "" {
-		return event.MakeUserID(string(f.User) + "\n" + f.DisplayName)
+		return event.IDByName(f.User, f.DisplayName)
 	}
 	return f.ID
 }
@@ -241,7 +241,7 @@ func (d *decider) importFormerAddresses(c *ImportFormerAddresses) (out Decision,
 	for i, f := range c.List {
 		f.ID = idOf(&f)
 		switch key := (event.Tenure{Address: f.User, To: f.Until}); {
-		case !plan.IsUser(f.User) || f.User.Parked():
+		case !plan.IsUser(f.User) || !plan.IsUser(f.User.Unparked()):
 			bad.add(i, Refuse(CodeInvalid, "%q is not an address; use \"sip:user@domain\" in lower case", f.User))
 		case !event.IsGUID(string(f.ID)):
 			bad.add(i, Refuse(CodeInvalid, "the id %q of %s is not a GUID in lower case", f.ID, f.User))

@@ -77,7 +77,7 @@ func (m *Message) Code(c *wire.Coder) {
 	m.CodeTraits(c)
 }
 
-// IDInFile returns the id that the message had where it was posted. With the time and the author it identifies the message in every pool.
+// IDInFile returns the id that the message had where it was posted. With the time it identifies the message in every pool.
 func (m *Message) IDInFile() uint64 { return cmp.Or(m.SourceID, m.ID) }
 
 // Of returns the message that an event added to a room, as it was before any later event.

@@ -35,11 +35,10 @@ func (f Fate) String() string {
 type trace struct {
 	id   uint64
 	fate Fate
-	by   event.Principal // of a tombstone
 }
 
 // Sift returns the fate of each message of a command, and leaves only those in it that are to be added. A message is identified by its
-// time, its author and its id in the file. The timeline must have the messages of the state.
+// time and its id in the file: sources give old messages the addresses of today. The timeline must have the messages of the state.
 func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 	room, _ := s.Room(c.Room)
 	times := timesOf(c)
@@ -51,7 +50,7 @@ func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 	}
 	fates, added := make([]Fate, len(c.Messages)), make([]chat.ImportedMessage, 0, len(c.Messages))
 	for i, m := range c.Messages {
-		was, is, err := t.identify(c.Room, known[Place{m.PostedAt, m.ID}], m.Author)
+		was, is, err := t.identify(c.Room, known[Place{m.PostedAt, m.ID}])
 		switch {
 		case err != nil:
 		case was.fate == Added && m.ID != 0 && m.ID <= room.LastMessage && !s.Uses(event.Format03):
@@ -133,7 +132,7 @@ func (t Timeline) traces(kind string, c *chat.ImportMessages, times []event.Time
 			}
 			x, at := trace{id: p.ID, fate: Present}, Place{p.At, cmp.Or(source, p.ID)}
 			if kind == buried {
-				x.fate, x.by = Fate(row[n]), event.Principal(row[n+1:])
+				x.fate = Fate(row[n])
 			}
 			if ids[at.ID] {
 				known[at] = append(known[at], x)
@@ -154,24 +153,17 @@ func idsOf(c *chat.ImportMessages) map[uint64]bool {
 	return ids
 }
 
-// identify returns the one of some traces that is by an author, with its message if that is present. Its fate is Added if there is none.
-func (t Timeline) identify(room event.RoomID, among []trace, by event.Principal) (trace, Message, error) {
-	for _, x := range among {
-		var m Message
-		if x.fate == Present {
-			var err error
-			if m, err = t.message(room, x.id); err != nil {
-				return trace{}, m, err
-			}
-			if x.by = m.By; m.ID == 0 { // just now
-				x.fate, x.by = Removed, by
-			}
-		}
-		if x.by == by {
-			return x, m, nil
+// identify returns the first of some traces, with its message if that is present. Its fate is Added if there is none.
+func (t Timeline) identify(room event.RoomID, among []trace) (x trace, m Message, err error) {
+	if len(among) == 0 {
+		return x, m, nil
+	}
+	if x = among[0]; x.fate == Present {
+		if m, err = t.message(room, x.id); m.ID == 0 { // just now
+			x.fate = Removed
 		}
 	}
-	return trace{}, Message{}, nil
+	return x, m, err
 }
 
 // message returns a message. Its ID is 0 if there is none.
@@ -195,7 +187,7 @@ func (t Timeline) link(c *chat.ImportMessages, room *chat.Room, m *chat.Imported
 	if !r.Any() {
 		return nil
 	}
-	was, earlier, err := t.identify(c.Room, known[Place{r.At, r.MessageID}], m.Author)
+	was, earlier, err := t.identify(c.Room, known[Place{r.At, r.MessageID}])
 	if m.Earlier, m.First = was.id, earlier.Replaces.Original(); err != nil || was.id != 0 || c.Renumber || r.MessageID > room.LastMessage {
 		return err
 	}

@@ -55,11 +55,11 @@ func placeKey(kind string, room event.RoomID, p Place) []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(k, uint64(p.At)^1<<63), p.ID)
 }
 
-// placeRow is the value for a placeKey: the SourceID, and in a tombstone why the message is gone and its author.
+// placeRow is the value for a placeKey: the SourceID, and in a tombstone why the message is gone.
 func placeRow(m *Message, fate Fate) []byte {
 	v := binary.AppendUvarint(nil, m.SourceID)
 	if fate != Present {
-		v = append(append(v, byte(fate)), m.By...)
+		v = append(v, byte(fate))
 	}
 	return v
 }

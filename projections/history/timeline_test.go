@@ -187,15 +187,17 @@ func TestFates(t *testing.T) {
 	d.Must(t, boss, &chat.RemoveMessages{Room: d.id, Messages: []event.MessageRef{ref(6)}})
 	d.Must(t, boss, &chat.RemoveMessages{Room: d.id, Messages: []event.MessageRef{ref(2)}})
 	d.Must(t, boss, &chat.RemoveMessages{Room: d.id, Messages: []event.MessageRef{ref(3)}, Replace: true})
-	other := old(5, 5, "stays")
-	other.Author, file[5].Text = "sip:yves@old.test", "another text"
+	file[5].Text = "another text"
 	file = append(file, chat.ImportedMessage{ID: 1, Author: zoe, PostedAt: all[6].At, Text: "live"}, old(7, 1, "expires"), old(5, 7, "stays"))
 	want := []history.Fate{history.Expired, history.Removed, history.Removed, history.Replaced, history.Present, history.Differs, history.Removed, history.Added, history.Added}
 	if got := d.load(file...); !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
-	if got := d.load(other); got[0] != history.Added {
-		t.Errorf("the message of another author is %s", got[0])
+	for i := range file {
+		file[i].Author = "sip:zoe.renamed@old.test"
+	}
+	if got := d.load(file[:7]...); !slices.Equal(got, want[:7]) {
+		t.Errorf("under another address: %v, want %v", got, want[:7])
 	}
 	if in, err := d.timeline().Missed(d.room(), 1); err != nil || in.Has(all[4].Place()) {
 		t.Errorf("who has the removed post lacks %+v, %v", in, err)

@@ -248,6 +248,9 @@ func (c *DirectoryChange) apply(i event.DirectoryInfo) (event.DirectoryInfo, err
 	if err := (ldapconn.Server{URL: i.URL, CA: []byte(i.CA)}).Check(); err != nil {
 		return i, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
+	if url := strings.TrimRight(i.URL, "/"); strings.HasSuffix(url, ":3268") || strings.HasSuffix(url, ":3269") {
+		return i, chat.Refuse(chat.CodeInvalid, "%s is a global catalogue, which lacks the members of most groups; leave the port out", i.URL)
+	}
 	if _, err := dn.Parse(i.Base); err != nil {
 		return i, chat.Refuse(chat.CodeInvalid, "the base: %v", err)
 	}

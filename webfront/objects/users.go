@@ -131,7 +131,7 @@ func newAddress(s *chat.State, old event.Principal, text *string) (event.Princip
 func past(s *chat.State, u event.Principal) (addresses, owners []event.Principal) {
 	book := s.People()
 	for _, o := range book.Addresses(book.ID(u)) {
-		if o.Address != u && !slices.Contains(addresses, o.Address) {
+		if o.Address != u && !o.Address.Parked() && !slices.Contains(addresses, o.Address) {
 			addresses = append(addresses, o.Address)
 		}
 	}

@@ -59,9 +59,8 @@ func (p *pass) category(s *chat.State, v *Category) chat.Command {
 		p.ids.categories[v.ID] = old.ID
 	}
 	was := old.Info
-	for _, l := range []*[]event.Principal{&was.Allowed, &was.Denied, &was.Creators} {
-		*l = p.ids.principals(*l)
-	}
+	was.Allowed, was.Denied, was.Creators = ordered(was.Allowed), ordered(was.Denied), ordered(was.Creators)
+	p.keepDenied(&was, &info)
 	if string(wire.Marshal(&was)) == string(wire.Marshal(&info)) {
 		return nil
 	}

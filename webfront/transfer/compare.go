@@ -46,7 +46,7 @@ type Posted struct {
 	Author    event.Principal `json:"author"`
 }
 
-// identity is what a message is known by in a room.
+// identity is the time of a message, its id in the file, and its author.
 type identity struct {
 	at event.Time
 	id uint64
@@ -111,7 +111,9 @@ func (p *pass) compare(ctx context.Context, file io.ReadSeeker, named *chat.Stat
 		case *Room:
 			c.room(mapped(p.ids.rooms, v.ID))
 		case *Message:
-			err = p.round.add(mapped(p.ids.rooms, v.Room), row.Line, v)
+			var m chat.ImportedMessage
+			m, err = v.imported()
+			p.round.add(mapped(p.ids.rooms, v.Room), row.Line, m)
 		}
 		if ended = errors.Is(err, io.EOF); err != nil && !ended {
 			return err
@@ -160,9 +162,17 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 		m := &b.list[i]
 		who := identity{m.PostedAt, m.ID, m.Author}
 		r.source.add(who, m.Title, m.Text)
-		copies := stored[who]
+		copies := stored[history.Place{At: m.PostedAt, ID: m.ID}]
 		for _, h := range copies {
-			r.pool.add(identity{h.At, h.IDInFile(), h.By}, h.Title, h.Text)
+			by := m.Author
+			if !c.sameAuthor(m, h.By) {
+				if by = h.By; by == m.Author { // the hashes must differ
+					o, _ := s.People().At(by, h.At)
+					by = by.Park(o.ID)
+				}
+				c.noteMessage(r, m, whyOtherAuthor, true)
+			}
+			r.pool.add(identity{h.At, h.IDInFile(), by}, h.Title, h.Text)
 		}
 		if len(copies) > 1 {
 			r.Doubled++
@@ -192,24 +202,26 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 	return cmp.Or(err, ctx.Err())
 }
 
+const whyOtherAuthor = "present with another author"
+
 func (c *comparer) noteMessage(r *sides, m *chat.ImportedMessage, why string, leftOut bool) {
 	c.notes.add(Note{Room: r.Room, What: RowMessage, Reason: why, Count: 1, LeftOut: leftOut, Examples: []string{strconv.FormatUint(m.ID, 10) + " in " + r.Name}})
 }
 
-// readBack returns the pool's messages that have the identity of one of a batch. It reads them as an export would.
-func (c *comparer) readBack(ctx context.Context, t history.Timeline, b *batch) (map[identity][]*history.Message, error) {
+// readBack returns the pool's messages that have the time and the id in the file of one of a batch. It reads them as an export would.
+func (c *comparer) readBack(ctx context.Context, t history.Timeline, b *batch) (map[history.Place][]*history.Message, error) {
 	places, err := t.Matching(&chat.ImportMessages{Room: b.room, Messages: b.list})
 	if err != nil {
 		return nil, err
 	}
 	ranges, err := t.Ranges(b.room, places, pageMessages)
-	stored := make(map[identity][]*history.Message, len(places))
+	stored := make(map[history.Place][]*history.Message, len(places))
 	for i := 0; i < len(ranges) && err == nil; i++ {
 		var page []history.Message
 		page, err = c.t.History(ctx, b.room, ranges[i].First, ranges[i].Last)
 		for j := range page {
-			who := identity{page[j].At, page[j].IDInFile(), page[j].By}
-			stored[who] = append(stored[who], &page[j])
+			at := history.Place{At: page[j].At, ID: page[j].IDInFile()}
+			stored[at] = append(stored[at], &page[j])
 		}
 	}
 	return stored, err

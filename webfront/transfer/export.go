@@ -104,7 +104,8 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 	case RowUser:
 		return putAll(e.w, kind, s.Users(), func(u chat.User) any {
 			i := u.Info
-			return User{RowUser, u.URI, i.DisplayName, i.Email, i.Active(), i.Unit, i.Name, i.GivenName, i.Surname, i.Company, e.exportedID(u.URI)}
+			return User{Row: RowUser, User: u.URI, DisplayName: i.DisplayName, Email: i.Email, Enabled: i.Active(), Unit: i.Unit, Name: i.Name,
+				GivenName: i.GivenName, Surname: i.Surname, Company: i.Company, ID: e.exportedID(u.URI)}
 		})
 	case RowFormerAddress:
 		return e.formerAddresses()

@@ -119,6 +119,7 @@ type (
 
 		ConvertedFrom string `json:"converted_from,omitempty" doc:"the other product, if a converter has written the file"`
 		Renumber      bool   `json:"renumber,omitempty" doc:"the ids of messages have large gaps, and the pool is to give its own"`
+		NoRights      bool   `json:"no_rights,omitempty" doc:"the source knows neither settings nor roles, so nothing is ever overwritten"`
 	}
 	// Unit is an organisational unit.
 	Unit struct {
@@ -140,7 +141,11 @@ type (
 		GivenName   string          `json:"given_name,omitempty"`
 		Surname     string          `json:"surname,omitempty"`
 		Company     string          `json:"company,omitempty"`
-		ID          event.UserID    `json:"id,omitempty" doc:"lasting id; a converter gives only that of a directory"`
+		ID          event.UserID    `json:"id,omitempty" doc:"lasting id; that of a directory, or one that begins with 7061726c-"`
+
+		FirstPosted string `json:"first_posted,omitempty" doc:"only from converters: time of the first message in the file"`
+		LastPosted  string `json:"last_posted,omitempty" doc:"the same, of the last"`
+		Given       bool   `json:"given,omitempty" doc:"the operator has said that this is the address in the pool"`
 	}
 	// Group is a group with its direct members.
 	Group struct {

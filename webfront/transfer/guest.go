@@ -14,6 +14,10 @@ import (
 // Reasons of notes.
 const (
 	whyKept     = "the pool has it with other settings or roles, which stay; --overwrite takes those of the file"
+	whyReplaced = "the pool had it with other settings or roles, and --overwrite takes those of the file"
+	whyGiven    = "--overwrite gives it, although the pool's room lacked it"
+	whyTaken    = "--overwrite takes it away, because the file lacks it"
+	whyDenied   = "the file lacks it, but no import lifts a denial; `parley category set` does"
 	whyRenamed  = "the pool has something else with its name, so it has the source's name after its own"
 	whyMade     = "the pool's directory lacked it, so it was made from the file"
 	whyUnknown  = "neither the pool nor the file has the account or group"
@@ -22,15 +26,49 @@ const (
 )
 
 // overwrites reports whether the file's add-ins, categories and rooms replace those of the pool that have their id or name.
-func (p *pass) overwrites() bool { return p.guest == "" || p.t.Overwrite }
+func (p *pass) overwrites() bool { return p.guest == "" || p.t.Overwrite && !p.noRights }
 
 // change returns the command that changes an object of the pool, or nil if that stays as it is.
 func (p *pass) change(kind, name string, c chat.Command) chat.Command {
-	if p.overwrites() {
-		return c
+	switch {
+	case p.guest == "":
+	case p.noRights:
+		return nil
+	case p.overwrites():
+		p.notes.name(kind, whyReplaced, name)
+	default:
+		p.notes.name(kind, whyKept, name)
+		return nil
 	}
-	p.notes.add(Note{What: kind, Reason: whyKept, Count: 1, Examples: []string{name}})
-	return nil
+	return c
+}
+
+// keepDenied adds whom a category denies in the pool to what a guest has: the wall may have been set here.
+func (p *pass) keepDenied(pool, file *event.CategoryInfo) {
+	if p.guest == "" || !p.overwrites() {
+		return
+	}
+	listed := file.Denied
+	for _, who := range pool.Denied {
+		if _, has := slices.BinarySearch(listed, who); !has {
+			file.Denied = append(file.Denied, who)
+			p.notes.name("denied member", whyDenied, fmt.Sprintf("%s in %s", who, pool.Name))
+		}
+	}
+	slices.Sort(file.Denied)
+}
+
+// roleReplaced notes what a guest changes of somebody's roles in a room of the pool.
+func (p *pass) roleReplaced(r *chat.Room, who event.Principal, was, is event.Role) {
+	if p.guest == "" || !p.overwrites() {
+		return
+	}
+	if is&^was != 0 {
+		p.notes.name("role", whyGiven, fmt.Sprintf("%s in %s", who, r.Info.Name))
+	}
+	if was&^is != 0 {
+		p.notes.name("role", whyTaken, fmt.Sprintf("%s in %s", who, r.Info.Name))
+	}
 }
 
 // freeName returns the name for an object of the file. A guest gets another one if it is taken: to join two rooms would show the

@@ -58,7 +58,7 @@ func TestGuest(t *testing.T) {
 	before := content(t, export(t, p, transfer.Selection{}))
 	source := func() *bytes.Reader {
 		return converted(t,
-			&transfer.User{User: "sip:dave@contoso.test", DisplayName: "as he was", Enabled: true},
+			&transfer.User{User: "sip:dave@contoso.test", DisplayName: "Dave as he was", Enabled: true},
 			&transfer.User{User: "sip:zoe@contoso.test", Name: "bob", Enabled: true},
 			&transfer.Group{ID: desk, Name: "as it was", Members: []event.Principal{"sip:bob@contoso.test"}},
 			&transfer.Group{ID: groupID(1), Name: "All", Members: []event.Principal{"sip:zoe@contoso.test"}},
@@ -93,7 +93,7 @@ func TestGuest(t *testing.T) {
 		to := target(p)
 		to.Overwrite = overwrite
 		res, err := transfer.Import(t.Context(), source(), to, false, func(string, int) {})
-		kept := slices.Contains(noted(res.Notes), "1 room false lobby (slack)")
+		kept := tells(res, "which stay", "lobby (slack)")
 		if err != nil || kept == overwrite || p.State().Rights(oldRoom, "sip:bob@contoso.test").ReadHistory != overwrite || !overwrite && res.Events != 0 {
 			t.Errorf("overwrite %t: %+v, %v", overwrite, res, err)
 		}

@@ -129,7 +129,7 @@ type pass struct {
 	guest string // the product that the file was converted from; empty: it is an export
 	notes notes
 
-	renumber bool // see Header
+	renumber, noRights bool // see Header
 
 	mu      sync.Mutex // guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open
 	failed  error
@@ -140,6 +140,7 @@ type pass struct {
 
 	dir       directoryRows
 	people    peopleRows
+	authors   authors
 	grants    grants
 	hollow    hollowUnits
 	incoming  incoming
@@ -159,7 +160,8 @@ func (p *pass) now() *chat.State {
 
 // run reads the whole file.
 func (p *pass) run(ctx context.Context, a *Reader) error {
-	p.guest, p.renumber = shortened(a.Header.ConvertedFrom, 40), a.Header.Renumber
+	p.guest, p.renumber, p.noRights = shortened(a.Header.ConvertedFrom, 40), a.Header.Renumber, a.Header.NoRights
+	p.people.exported = a.Header.At
 	p.sources = sources{rows: map[event.RoomID]int{}, leftOut: map[event.RoomID]int{}}
 	p.from, p.slots, p.ids, p.open = a.Header.Domain, make(chan struct{}, inFlight), newMapping(), map[uint32]bool{}
 	p.res = Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset}
@@ -310,6 +312,9 @@ func step(line uint32, c chat.Command) string {
 	if d, ok := c.(*chat.ImportDirectory); ok && d.Rows[0].Has&bulk.HasMembers != 0 {
 		what += " members" // the groups of these lines were submitted before, without members
 	}
+	if f, ok := c.(*chat.ImportFormerAddresses); ok {
+		what += " " + string(f.List[0].User) // see pass.author
+	}
 	if m, ok := c.(*chat.ImportMessages); ok && m.Sifted {
 		what += fmt.Sprintf(" after %d", m.After) // a repeated import has other messages at this line
 	}
@@ -420,8 +425,7 @@ func (p *pass) take(ctx context.Context, row Row) error {
 		p.dir.unit(p, row.Line, v)
 		return nil
 	case *User:
-		p.people.users = append(p.people.users, atLine[*User]{row.Line, v})
-		return nil
+		return p.people.user(p, row.Line, v)
 	case *FormerAddress:
 		return p.people.former(p, row.Line, v)
 	case *Group:

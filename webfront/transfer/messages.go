@@ -30,11 +30,7 @@ type batch struct {
 	lines []uint32
 }
 
-func (r *round) add(room event.RoomID, line uint32, v *Message) error {
-	m, err := v.imported()
-	if err != nil {
-		return err
-	}
+func (r *round) add(room event.RoomID, line uint32, m chat.ImportedMessage) {
 	i := slices.IndexFunc(r.batches, func(b *batch) bool { return b.room == room })
 	if i < 0 {
 		i, r.batches = len(r.batches), append(r.batches, &batch{room: room})
@@ -46,7 +42,6 @@ func (r *round) add(room event.RoomID, line uint32, v *Message) error {
 	for _, l := range m.Links {
 		r.bytes += len(l.URI) + len(l.Name)
 	}
-	return nil
 }
 
 func (r *round) full() bool {
@@ -85,10 +80,14 @@ func (p *pass) message(ctx context.Context, line uint32, v *Message) error {
 		return p.fault(line, chat.Refuse(chat.CodeNotFound, "there is no room %.60s", v.Room))
 	}
 	p.sources.rows[room]++
-	if err := p.round.add(room, line, v); err != nil {
+	m, err := v.imported()
+	if err == nil {
+		err = p.attribute(ctx, &m)
+	}
+	if err != nil {
 		return p.fault(line, err)
 	}
-	if p.round.full() {
+	if p.round.add(room, line, m); p.round.full() {
 		return p.messages(ctx)
 	}
 	return nil

@@ -12,7 +12,8 @@ import (
 const (
 	maxReasons   = 500
 	maxExamples  = 10
-	maxNoteBytes = 500 // of each text
+	maxNames     = 1000 // see name
+	maxNoteBytes = 500  // of each text
 )
 
 // notes adds up what was left out or changed, by the converter or by the import.
@@ -27,23 +28,28 @@ func (n *notes) add(x Note) {
 	}
 	room := x.Room
 	x.Row, x.Room = "", ""
-	if n.all = added(n.all, x); room == "" {
+	if n.all = added(n.all, x, maxExamples); room == "" {
 		return
 	}
 	if n.rooms == nil {
 		n.rooms = map[event.RoomID][]Note{}
 	}
-	n.rooms[room] = added(n.rooms[room], x)
+	n.rooms[room] = added(n.rooms[room], x, maxExamples)
 }
 
-func added(list []Note, x Note) []Note {
+// name counts something that the operator should look at, so the note has more examples than others.
+func (n *notes) name(what, reason, name string) {
+	n.all = added(n.all, Note{What: what, Reason: reason, Count: 1, Examples: []string{name}}, maxNames)
+}
+
+func added(list []Note, x Note, most int) []Note {
 	i := slices.IndexFunc(list, func(y Note) bool { return x.What == y.What && x.Reason == y.Reason && x.LeftOut == y.LeftOut })
 	if i < 0 {
 		i, list = len(list), append(list, Note{What: x.What, Reason: x.Reason, LeftOut: x.LeftOut})
 	}
 	sum := &list[i]
 	sum.Count += x.Count
-	for _, e := range x.Examples[:min(len(x.Examples), maxExamples-len(sum.Examples))] {
+	for _, e := range x.Examples[:min(len(x.Examples), max(most-len(sum.Examples), 0))] {
 		sum.Examples = append(sum.Examples, shortened(e, maxNoteBytes))
 	}
 	return list

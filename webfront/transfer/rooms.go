@@ -105,6 +105,7 @@ func (p *pass) room(s *chat.State, v *Room) chat.Command {
 	for _, who := range sorted(all) {
 		if now[who] != then[who] {
 			cmd.Access = append(cmd.Access, event.Access{Principal: who, Role: then[who]})
+			p.roleReplaced(&old, who, now[who], then[who])
 		}
 	}
 	if old.Info == info && len(cmd.Access) == 0 {

@@ -17,6 +17,7 @@ import (
 type mapping struct {
 	units      map[event.UnitID]event.UnitID
 	users      map[event.Principal]event.Principal
+	absent     map[event.Principal]bool // what users has for people without an account
 	groups     map[event.GroupID]event.GroupID
 	addIns     map[event.AddInID]event.AddInID
 	categories map[event.CategoryID]event.CategoryID
@@ -24,7 +25,7 @@ type mapping struct {
 }
 
 func newMapping() mapping {
-	return mapping{map[event.UnitID]event.UnitID{}, map[event.Principal]event.Principal{}, map[event.GroupID]event.GroupID{}, map[event.AddInID]event.AddInID{},
+	return mapping{map[event.UnitID]event.UnitID{}, map[event.Principal]event.Principal{}, map[event.Principal]bool{}, map[event.GroupID]event.GroupID{}, map[event.AddInID]event.AddInID{},
 		map[event.CategoryID]event.CategoryID{}, map[event.RoomID]event.RoomID{}}
 }
 
@@ -48,7 +49,9 @@ func (m *mapping) principal(p event.Principal) event.Principal {
 func (m *mapping) principals(ps []event.Principal) []event.Principal {
 	out := make([]event.Principal, 0, len(ps))
 	for _, p := range ps {
-		out = append(out, m.principal(p))
+		if p = m.principal(p); !m.absent[p] {
+			out = append(out, p)
+		}
 	}
 	slices.Sort(out)
 	return slices.Compact(out)
@@ -114,7 +117,9 @@ func (d *directoryRows) group(p *pass, line uint32, v *Group) {
 	d.rows = append(d.rows, row)
 	row.Has |= bulk.HasMembers
 	for _, m := range v.Members {
-		row.Members = append(row.Members, string(m)) // mapped when all groups are known
+		if !p.ids.absent[p.ids.users[m]] {
+			row.Members = append(row.Members, string(m)) // mapped when all groups are known
+		}
 	}
 	d.members = append(d.members, row)
 }

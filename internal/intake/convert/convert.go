@@ -48,7 +48,7 @@ type Result struct {
 // Run converts a source. After an error there is no file, and an earlier one of that name is as it was.
 func Run(ctx context.Context, read Source, o Options) (res Result, err error) {
 	w := &Writer{ctx: ctx, domain: strings.ToLower(o.Domain), progress: o.Progress, objects: newObjects(), files: map[event.FileID]*file{},
-		replaced: map[place]*version{}, report: newReport()}
+		replaced: map[place]*version{}, wrote: map[event.Principal]*period{}, began: time.Now(), report: newReport()}
 	if err := CheckDomain(w.domain); err != nil {
 		return res, err
 	}
@@ -102,6 +102,9 @@ type Writer struct {
 	files    map[event.FileID]*file
 	messages *sorter
 	replaced map[place]*version // messages that others replace; nil until they are written
+	wrote    map[event.Principal]*period
+	began    time.Time
+	noRights bool
 	deferred []func() error
 	report
 }
@@ -123,7 +126,7 @@ func (w *Writer) run(read Source, o *Options, out *transfer.Writer) (err error) 
 	if err := read(w.ctx, o.Path, w); err != nil {
 		return err
 	}
-	if err := out.Put(&transfer.Header{Domain: w.domain, Level: transfer.All, Scope: []string{}, ConvertedFrom: o.From, Renumber: true}); err != nil {
+	if err := out.Put(&transfer.Header{Domain: w.domain, Level: transfer.All, Scope: []string{}, ConvertedFrom: o.From, Renumber: true, NoRights: w.noRights}); err != nil {
 		return err
 	}
 	for _, write := range []func(*transfer.Writer) error{w.writeObjects, w.writeFiles, w.writeMessages, w.writeReport} {
@@ -136,6 +139,9 @@ func (w *Writer) run(read Source, o *Options, out *transfer.Writer) (err error) 
 
 // Domain returns the domain of the pool that will import the file.
 func (w *Writer) Domain() string { return w.domain }
+
+// NoRights says that the source knows neither the settings nor the roles of its rooms, so no import takes them for the pool's.
+func (w *Writer) NoRights() { w.noRights = true }
 
 // Defer calls end when the file is written, or the conversion has failed. What files are read from must be open until then.
 func (w *Writer) Defer(end func() error) { w.deferred = append(w.deferred, end) }

@@ -38,6 +38,10 @@ func (w *Writer) Message(m transfer.Message) error {
 	case err != nil || at.Year() < 1970:
 		return fmt.Errorf("%s: its time %q is not valid", w.describe(m.Room, m.MessageID), m.PostedAt)
 	}
+	if at.After(w.began) { // a pool would refuse the whole file
+		w.Skip(m.Room, "its time is in the future", w.describe(m.Room, m.MessageID))
+		return nil
+	}
 	if err := w.fitMessage(&m); err != nil {
 		return err
 	}
@@ -48,6 +52,7 @@ func (w *Writer) Message(m transfer.Message) error {
 	if r := m.Replaces; r != nil && r.PostedAt == "" {
 		w.replaced[place{m.Room, r.MessageID}] = nil
 	}
+	w.acted(&m, at)
 	return w.messages.add(m.Room, m.MessageID, &m)
 }
 

@@ -17,7 +17,7 @@ import (
 type objects struct {
 	units      map[event.UnitID]transfer.Unit
 	users      map[event.Principal]transfer.User
-	former     map[string]transfer.FormerAddress // by address and time
+	former     []transfer.FormerAddress
 	groups     map[event.GroupID]transfer.Group
 	addIns     map[event.AddInID]transfer.AddIn
 	categories map[event.CategoryID]transfer.Category
@@ -26,7 +26,7 @@ type objects struct {
 }
 
 func newObjects() objects {
-	return objects{map[event.UnitID]transfer.Unit{}, map[event.Principal]transfer.User{}, map[string]transfer.FormerAddress{}, map[event.GroupID]transfer.Group{},
+	return objects{map[event.UnitID]transfer.Unit{}, map[event.Principal]transfer.User{}, nil, map[event.GroupID]transfer.Group{},
 		map[event.AddInID]transfer.AddIn{}, map[event.CategoryID]transfer.Category{}, map[event.RoomID]transfer.Room{}, map[[2]string]bool{}}
 }
 
@@ -39,22 +39,6 @@ func (w *Writer) Unit(v transfer.Unit) {
 		v.Description = w.fit(v.Description, chat.MaxNameCharacters, inCharacters, v.Name)
 		w.units[v.ID] = v
 	}
-}
-
-// User adds an account.
-func (w *Writer) User(v transfer.User) {
-	if _, has := w.users[v.User]; !has {
-		for _, text := range []*string{&v.DisplayName, &v.Email, &v.Name, &v.GivenName, &v.Surname, &v.Company} {
-			*text = w.fit(*text, chat.MaxNameBytes, inBytes, string(v.User))
-		}
-		w.users[v.User] = v
-	}
-}
-
-// FormerAddress says who has written under an address up to a time.
-func (w *Writer) FormerAddress(v transfer.FormerAddress) {
-	v.DisplayName = w.fit(v.DisplayName, chat.MaxNameBytes, inBytes, string(v.User))
-	w.former[string(v.User)+" "+v.Until] = v
 }
 
 // Group adds a group.
@@ -169,7 +153,7 @@ func oneLine(text string) string {
 }
 
 func (w *Writer) writeObjects(out *transfer.Writer) error {
-	return cmp.Or(w.writeUnits(out), putAll(out, w.users), putAll(out, w.former), putAll(out, w.groups),
+	return cmp.Or(w.writeUnits(out), w.writePeople(out), putAll(out, w.groups),
 		putAll(out, w.addIns), putAll(out, w.categories), putAll(out, w.rooms))
 }
 

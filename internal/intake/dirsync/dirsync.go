@@ -49,8 +49,10 @@ func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, er
 	c.matchGroups()
 	c.matchAccounts()
 	c.noteGone()
+	c.keepInDeniedUnits()
 	c.giveNames()
 	c.nest()
+	c.keepInDeniedGroups()
 	c.compareMembers()
 	c.stamp()
 	if err := c.order(); err != nil {

@@ -83,6 +83,7 @@ func (w *world) listing(t testing.TB) *dirimport.Listing {
 			l.Value("objectClass", []string{"organizationalUnit", "group", "person"}[kind])
 			if kind == 2 {
 				l.Value("mail", fmt.Sprintf("p%d@test", all[i].name))
+				l.Value("displayName", fmt.Sprint("p", i))
 				l.Value("nsAccountLock", fmt.Sprint(all[i].off))
 			}
 			for typ, members := range map[string][]thing{"CN=g": w.groups, "CN=p": w.people} {
@@ -212,6 +213,83 @@ func check(t testing.TB, seed uint64) {
 func TestRuns(t *testing.T) {
 	for seed := range uint64(40) {
 		check(t, seed)
+	}
+}
+
+// office is a pool with the directory of a world that has one unit, one group and two people.
+type office struct {
+	*world
+	t *testing.T
+	s *chat.State
+}
+
+func newOffice(t *testing.T) office {
+	one := func(name int) thing { return thing{there: true, name: name, unit: -1, in: make([]bool, size)} }
+	o := office{&world{rng: rand.New(rand.NewPCG(1, 1)), units: []thing{one(0)}, groups: []thing{one(0)}, people: []thing{one(0), one(1)}}, t, chat.NewState()}
+	o.do(&chat.FormPool{Domain: "test", PoolURI: "sip:p9@test"})
+	o.do(&chat.SetDirectory{Directory: "corp", Info: event.DirectoryInfo{URL: "u", BindDN: "b", Base: "DC=test"}, Secret: event.Secret{Sealed: []byte{1}}})
+	return o
+}
+
+func (o office) newID() string { return id(9, int(o.s.Offset())) }
+
+func (o office) do(c chat.Command) {
+	o.t.Helper()
+	if _, err := transfer.Try(o.s, chat.Origin{By: "admin:root", Trusted: true}, c, o.s.At()+1, o.newID); err != nil {
+		o.t.Fatal(err)
+	}
+}
+
+// run confirms all questions.
+func (o office) run() *Plan {
+	o.t.Helper()
+	src, _ := o.s.Source("corp")
+	p, err := Compare(o.s.Clone(), o.listing(o.t), Options{Source: src, Now: o.s.At() + 1, NewID: o.newID})
+	if err != nil {
+		o.t.Fatal(err)
+	}
+	for _, step := range p.Steps {
+		o.do(step)
+	}
+	return p
+}
+
+// Who gets out of what is denied while disabled causes the question when enabled again, and not before.
+func TestOutOfDeniedWhileDisabled(t *testing.T) {
+	for _, denied := range []string{"group:" + id(1, 0), "ou:" + id(0, 0)} {
+		for _, deleted := range []bool{false, true} {
+			o := newOffice(t)
+			p := &o.people[0]
+			p.unit, p.in[0] = 0, true
+			o.run()
+			o.do(&chat.CreateCategory{Info: event.CategoryInfo{Name: "Markets", Denied: []event.Principal{event.Principal(denied)}}})
+			p.there, p.off, p.unit, p.in[0] = !deleted, true, -1, false
+			if first, second := o.run(), o.run(); len(first.Report.Questions) > 0 || first.Report.Disabled != 1 || len(second.Steps) > 0 {
+				t.Errorf("%s: %+v, then %+v", denied, first.Report, second.Report)
+			}
+			p.there, p.off = true, false
+			if q := o.run().Report.Questions; len(q) != 1 || !strings.HasSuffix(q[0], "no longer be in it: sip:p0@test") {
+				t.Errorf("%s, deleted %t: %q", denied, deleted, q)
+			}
+		}
+	}
+}
+
+func TestImportedAccountWithAnotherName(t *testing.T) {
+	for name, questions := range map[string]int{"Somebody Else": 1, "P0": 0} {
+		o := newOffice(t)
+		o.do(&chat.CreateUser{User: "sip:p0@test", Info: event.UserInfo{ID: event.MakeUserID("U1"), DisplayName: name}})
+		if q := o.run().Report.Questions; len(q) != questions {
+			t.Errorf("%s: %q", name, q)
+		}
+	}
+}
+
+func TestThePoolsAddressIsOdd(t *testing.T) {
+	o := newOffice(t)
+	o.people[1].name = 9
+	if r := o.run().Report; r.Odd != 1 || r.Accounts != 1 {
+		t.Errorf("%+v", r)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"parley/log/event"
+	"parley/projections/chat/directory/bulk"
 )
 
 // many reports whether n of all are too many to lose in one run without a question: 500, or 5 that are more than a tenth.
@@ -56,6 +57,7 @@ func (c *comparison) ask() {
 	c.askOfAge(ask)
 	c.askOfLosses(ask)
 	c.askOfDenied(ask)
+	c.askOfAdopted(ask)
 	if len(c.Report.Questions) > 0 {
 		c.Report.Confirm = fmt.Sprintf("%x", code.Sum(nil)[:4])
 	}
@@ -142,6 +144,63 @@ func (c *comparison) askOfDenied(ask question) {
 		if len(out) > 0 {
 			ask(fmt.Sprintf("category %q denies %s, and these would no longer be in it", denied[p], what), listed(out))
 		}
+	}
+}
+
+// keepInDeniedUnits leaves disabled people where a category denies them. To ask at once would stop a run for every leaver, so the question
+// comes when they are enabled again.
+func (c *comparison) keepInDeniedUnits() {
+	for p := range c.deniedByCategories() {
+		if _, isUnit := p.Unit(); !isUnit {
+			continue
+		}
+		for u := range c.dir.UsersIn(p) {
+			if it := c.inPool[u.URI]; it.own && it.now.Origin.Off && c.inPool[event.UnitPrincipal(it.old.Unit)].entry != nil {
+				it.now.Unit = it.old.Unit
+			}
+		}
+	}
+}
+
+// keepInDeniedGroups is the same for groups.
+func (c *comparison) keepInDeniedGroups() {
+	denied, stays := c.deniedByCategories(), map[*item]bool{} // denied after the run too
+	for _, g := range c.groups {
+		stays[g] = g.entry != nil && (denied[g.was] != "" || slices.ContainsFunc(g.want, func(in *item) bool { return stays[in] }) ||
+			slices.ContainsFunc(c.groupsOf(g), func(in *item) bool { return !in.own && in.denied }))
+	}
+	for _, it := range c.accounts {
+		if !it.now.Origin.Off {
+			continue
+		}
+		for _, g := range c.groupsOf(it) {
+			if stays[g] && !slices.Contains(it.want, g) {
+				it.want = append(it.want, g)
+			}
+		}
+	}
+}
+
+// groupsOf returns the groups that an item is directly in before the run.
+func (c *comparison) groupsOf(it *item) (out []*item) {
+	for _, r := range c.dir.In(it.was) {
+		if g := c.inPool[c.dir.Principal(r)]; g != nil && g.kind == bulk.KindGroup {
+			out = append(out, g)
+		}
+	}
+	return out
+}
+
+// askOfAdopted notices an entry that would get the rooms and messages of an imported account with another name, by its address alone.
+func (c *comparison) askOfAdopted(ask question) {
+	var others []string
+	for _, it := range c.accounts {
+		if it.adopted && c.dir.User(it.was).Info.ID != "" && event.OtherName(it.old.DisplayName, it.now.DisplayName) {
+			others = append(others, fmt.Sprintf("%s (%q, in the directory %q)", it.was, it.old.DisplayName, it.now.DisplayName))
+		}
+	}
+	if len(others) > 0 {
+		ask("these imported accounts would go to entries with other names, with their rooms and messages; rename or remove those of other people first", others)
 	}
 }
 

@@ -224,6 +224,9 @@ func (c *comparison) wish(o *dirimport.Object, it *item) wish {
 	if o.Address != "" && (!plan.IsUser(w.address) || w.address.Parked() || len(o.Address) > plan.MaxNameBytes || strings.ContainsAny(w.address.Address(), "*:")) {
 		c.setAside(o, "%.200q in %s is not a SIP address", o.Address, o.AddressFrom)
 		w.address = ""
+	} else if string(w.address) == c.before.PoolURI() {
+		c.setAside(o, "%s in %s is the address of the pool", o.Address, o.AddressFrom)
+		w.address = ""
 	}
 	if it == nil || w.address == it.was {
 		return w

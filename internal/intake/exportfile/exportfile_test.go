@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"parley/webfront/transfer"
 )
 
 func TestCount(t *testing.T) {
@@ -24,5 +26,14 @@ func TestCount(t *testing.T) {
 		if fault == "" && (n != 1 || err != nil || read != int64(len(saved))) || fault != "" && (err == nil || !strings.Contains(err.Error(), fault)) {
 			t.Errorf("%.20q has %d rows in %d bytes, %v", saved, n, read, err)
 		}
+	}
+}
+
+func TestTotalHasMessagesWithoutARoom(t *testing.T) {
+	left := func(n int) transfer.Note { return transfer.Note{What: transfer.RowMessage, Count: n, LeftOut: true} }
+	res := transfer.Result{Notes: []transfer.Note{left(27), left(2), left(1), {What: "role", Count: 5, LeftOut: true}},
+		Rooms: []transfer.Comparison{{Found: 65, Source: transfer.Tally{Messages: 63}, Pool: transfer.Tally{Messages: 62}, Notes: []transfer.Note{left(2), left(1)}}}}
+	if got := Total(res); !strings.Contains(got, "the source has 92 messages, the file 63, and 62") {
+		t.Error(got)
 	}
 }

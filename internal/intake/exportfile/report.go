@@ -20,8 +20,12 @@ func Sentence(n transfer.Note) string {
 		how = "left out"
 	}
 	text := fmt.Sprintf("%s: %s %d: %s", how, n.What, n.Count, n.Reason)
-	if len(n.Examples) > 0 {
-		text += " (such as " + strings.Join(n.Examples[:min(len(n.Examples), 3)], "; ") + ")"
+	shown := n.Examples[:min(len(n.Examples), 3)]
+	if !n.LeftOut && n.What != transfer.RowMessage { // the operator may have to do something about each
+		shown = n.Examples[:min(len(n.Examples), 10)]
+	}
+	if len(shown) > 0 {
+		text += " (such as " + strings.Join(shown, "; ") + ")"
 	}
 	return text
 }
@@ -61,16 +65,25 @@ func WorstFirst(rooms []transfer.Comparison) []transfer.Comparison {
 	return slices.SortedStableFunc(slices.Values(rooms), func(a, b transfer.Comparison) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// Total sums the comparison of all rooms up.
-func Total(rooms []transfer.Comparison) string {
-	var equal, found, source, pool int
-	for _, r := range rooms {
+// Total sums the comparison of all rooms up. The source also has the messages that were left out with their rooms.
+func Total(res transfer.Result) string {
+	equal, found, source, pool := 0, leftOut(res.Notes), 0, 0
+	for _, r := range res.Rooms {
 		if r.Equal {
 			equal++
 		}
-		found, source, pool = found+r.Found, source+r.Source.Messages, pool+r.Pool.Messages
+		found, source, pool = found+r.Found-leftOut(r.Notes), source+r.Source.Messages, pool+r.Pool.Messages
 	}
-	return fmt.Sprintf("%d of %d rooms are equal; the source has %d messages, the file %d, and %d of these were read back from the pool", equal, len(rooms), found, source, pool)
+	return fmt.Sprintf("%d of %d rooms are equal; the source has %d messages, the file %d, and %d of these were read back from the pool", equal, len(res.Rooms), found, source, pool)
+}
+
+func leftOut(notes []transfer.Note) (messages int) {
+	for _, n := range notes {
+		if n.LeftOut && n.What == transfer.RowMessage {
+			messages += n.Count
+		}
+	}
+	return messages
 }
 
 // page is the template of Report.
@@ -80,7 +93,7 @@ var page = template.Must(template.New("report").Funcs(template.FuncMap{"verdict"
 code{display:block;width:32ch;overflow-wrap:anywhere}.differs{background:#fdd}</style></head>
 <body><h1>{{.What}} of {{.File}}</h1><p>{{.At}}</p>
 {{if .Error}}<p>Failed: {{.Error}}</p>{{else if .DryRun}}<p>Only checked and compared; nothing was changed.</p>{{else}}<p>Done.</p>{{end}}
-{{with .Rooms}}<p>{{total .}}.</p>{{end}}
+{{if .Rooms}}<p>{{total .Result}}.</p>{{end}}
 <table><tr><th>Kind</th><th>Rows</th></tr>
 {{range $kind := .Kinds}}{{with index $.Counts $kind}}<tr><td>{{$kind}}</td><td>{{.}}</td></tr>
 {{end}}{{end}}</table>

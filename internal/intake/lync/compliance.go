@@ -30,6 +30,7 @@ type archive struct {
 	w       *convert.Writer
 	rooms   map[event.RoomID]*transfer.Room
 	senders map[event.Principal]map[string]*sender // by Sender/@id: people who had one address
+	given   map[event.Principal]convert.Given      // by the address in the files
 }
 
 type sender struct {
@@ -40,11 +41,33 @@ type sender struct {
 // Read converts a compliance file of the XML adapter, or all below a directory. They do not say who may enter a room, so the
 // rooms are secret and have no members.
 func Read(ctx context.Context, source string, w *convert.Writer) error {
+	return With("")(ctx, source, w)
+}
+
+// With is Read with the name of a file that says who the authors with some addresses are in the pool.
+func With(addresses string) convert.Source {
+	return func(ctx context.Context, source string, w *convert.Writer) error {
+		a := &archive{w: w, rooms: map[event.RoomID]*transfer.Room{}, senders: map[event.Principal]map[string]*sender{}, given: map[event.Principal]convert.Given{}}
+		err := w.EachGiven(addresses, func(string) bool { return false }, func(g convert.Given) error {
+			address, ok := convert.Address(g.Who, w.Domain())
+			if a.given[address] = g; !ok {
+				return fmt.Errorf("%q is not an address", g.Who)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		return a.read(ctx, source)
+	}
+}
+
+func (a *archive) read(ctx context.Context, source string) error {
+	w := a.w
 	names, err := xmlFiles(source, w)
 	if err != nil {
 		return err
 	}
-	a := &archive{w: w, rooms: map[event.RoomID]*transfer.Room{}, senders: map[event.Principal]map[string]*sender{}}
 	for i, name := range names {
 		w.Progress(int64(i), int64(len(names)))
 		if err := cmp.Or(ctx.Err(), a.file(name)); err != nil && name != source {
@@ -53,6 +76,7 @@ func Read(ctx context.Context, source string, w *convert.Writer) error {
 			return err
 		}
 	}
+	w.NoRights()
 	w.Category(transfer.Category{ID: category, Name: "Compliance files", Allowed: []event.Principal{event.DomainPrincipal(w.Domain())}, ChatHistory: true})
 	for _, id := range slices.Sorted(maps.Keys(a.rooms)) {
 		w.Room(*a.rooms[id])
@@ -60,7 +84,12 @@ func Read(ctx context.Context, source string, w *convert.Writer) error {
 	for _, address := range slices.Sorted(maps.Keys(a.senders)) {
 		a.people(address)
 	}
-	w.Note("compliance files do not say who may enter a room: new rooms are secret and have no members, and new accounts are disabled")
+	for _, address := range slices.Sorted(maps.Keys(a.given)) {
+		if a.senders[address] == nil {
+			w.LeftOut("line of --addresses", "no message has this author", address.Address())
+		}
+	}
+	w.Note("compliance files do not say who may enter a room: new rooms are secret and have no members, and authors get no accounts")
 	w.Note("compliance files also have messages that were removed later, and those of rooms without history: whoever may read a room will see them")
 	return nil
 }
@@ -185,7 +214,7 @@ func instant(e element) (time.Time, error) {
 		t := time.UnixMilli(n)
 		switch form {
 		case "long":
-			t, _ = Time(n)
+			t, _ = Time(n) // its year is checked below
 		case "string":
 			t, err = time.Parse(time.RFC3339Nano, text)
 		}
@@ -241,7 +270,7 @@ func (a *archive) author(attributes element, at time.Time, place string) event.P
 	if !at.Before(s.last) {
 		s.last, s.attributes = at, attributes
 	}
-	return address
+	return cmp.Or(a.given[address].Address, address)
 }
 
 // NoAddress is the reason for an author that Nameless has made.
@@ -249,21 +278,33 @@ const NoAddress = "its author has no SIP address; it gets one in the domain pers
 
 // Nameless returns an author for a principal of which only the number is known.
 func Nameless(number string) event.Principal {
-	n, _ := strconv.ParseUint(number, 10, 64)
+	n, _ := strconv.ParseUint(number, 10, 64) // all without a number are principal 0
 	return event.UserPrincipal(fmt.Sprintf("principal-%d@persistent-chat.invalid", n))
 }
 
-// people writes the account of the last sender with an address. Those who had stopped before that one began are other people.
+// people writes the last sender with an address, of whom the files do not say whether they are still there. Those who had stopped
+// before that one began are other people.
 func (a *archive) people(address event.Principal) {
-	ids := slices.Sorted(maps.Keys(a.senders[address]))
-	slices.SortStableFunc(ids, func(x, y string) int { return a.senders[address][x].last.Compare(a.senders[address][y].last) })
-	owner := a.senders[address][ids[len(ids)-1]]
-	if s := owner.attributes; s["internal"] != "false" {
-		a.w.User(transfer.User{User: address, DisplayName: s["UserName"], Email: s["email"], GivenName: s["givenName"], Surname: s["surname"], Company: s["company"]})
+	senders := a.senders[address]
+	ids := slices.Sorted(maps.Keys(senders))
+	slices.SortStableFunc(ids, func(x, y string) int { return senders[x].last.Compare(senders[y].last) })
+	owner := senders[ids[len(ids)-1]]
+	g, given := a.given[address]
+	address = cmp.Or(g.Address, address)
+	if s := owner.attributes; s["internal"] != "false" || given {
+		a.w.User(transfer.User{User: address, DisplayName: owner.name(), ID: g.ID, Given: given})
 	}
 	for _, id := range ids {
-		if s := a.senders[address][id]; s.last.Before(owner.first) {
-			a.w.FormerAddress(transfer.FormerAddress{User: address, Until: convert.Time(s.last), DisplayName: s.attributes["UserName"]})
+		if s := senders[id]; s.last.Before(owner.first) {
+			a.w.FormerAddress(transfer.FormerAddress{User: address, Until: convert.Time(s.last), DisplayName: s.name()})
 		}
 	}
+}
+
+// name returns the display name. A pool writes the address for somebody without one.
+func (s *sender) name() string {
+	if name := s.attributes["UserName"]; !strings.EqualFold(name, s.attributes["uri"]) {
+		return name
+	}
+	return ""
 }

@@ -119,7 +119,7 @@ func (t *tolerant) ReadByte() (byte, error) {
 	if c != '&' {
 		return c, err
 	}
-	next, _ := t.Peek(len("#x0001;"))
+	next, _ := t.Peek(len("#x0001;")) // fewer bytes will do, and the next read has the error too
 	reference, _, whole := bytes.Cut(next, []byte(";"))
 	digits, numeric := bytes.CutPrefix(reference, []byte("#"))
 	base := 10

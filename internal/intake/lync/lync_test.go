@@ -64,6 +64,17 @@ func TestAnEarlierOwnerOfAnAddress(t *testing.T) {
 	}
 }
 
+func TestAddresses(t *testing.T) {
+	table := filepath.Join(saved(t, "Old,New\nALICE,alice.lund@contoso.test\nbob,b"), "0.XML")
+	f := converttest.Convert(t, With(table), saved(t, document(message("CHAT", 1, "text"))))
+	if u := f.Users[0]; u.User != "sip:alice.lund@contoso.test" || !u.Given || u.Enabled || f.Messages[0].Author != u.User || f.LeftOut[0].Examples[0] != "bob@contoso.test" {
+		t.Errorf("%+v, %+v, %+v", u, f.Messages, f.LeftOut)
+	}
+	if b, err := os.ReadFile(f.File); err != nil || !strings.Contains(string(b), `"no_rights":true`) {
+		t.Errorf("%s, %v", b, err)
+	}
+}
+
 func TestBadFilesAreNamed(t *testing.T) {
 	good := document(message("CHAT", 1, "text"))
 	for want, bad := range map[string]string{

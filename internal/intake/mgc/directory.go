@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"parley/internal/intake/convert"
 	"parley/internal/intake/lync"
@@ -38,7 +37,6 @@ type principal struct {
 	address event.Principal // empty: it has none
 	account *transfer.User  // nil: not a user, or one who has left
 	name    string          // of a user
-	last    time.Time       // of its messages
 
 	named   bool         // by a role or a scope
 	members []*principal // of a named group, unit or domain: the accounts in it, also indirectly
@@ -107,7 +105,7 @@ func (dir *directory) add(r *row) error {
 }
 
 // shareOutAddresses gives an address that several people have to the active one, or else the newest. The others are treated as gone,
-// and get an address of their own: the table has only a person's last address, so times cannot tell their messages apart.
+// and get a parked address: the table has only a person's last address, so times cannot tell their messages apart.
 func (dir *directory) shareOutAddresses() {
 	owners := map[event.Principal]*principal{}
 	for _, p := range dir.all {
@@ -117,8 +115,8 @@ func (dir *directory) shareOutAddresses() {
 	}
 	for _, p := range dir.all {
 		if p.address != "" && owners[p.address] != p {
-			p.address, p.account = p.address+event.Principal("."+p.guid[:8]+".invalid"), nil
-			dir.w.Changed("address", "somebody else has it now; the earlier owner's ends in .invalid", p.label)
+			p.address, p.account = p.address.Park(event.UserID(p.guid)), nil
+			dir.w.Changed("address", "somebody else has it now; the earlier owner's is parked", p.label)
 		}
 	}
 }
@@ -130,13 +128,10 @@ func (dir *directory) join(member, of *principal) {
 }
 
 // author returns the address of a principal that has written something, and whether it is a real one.
-func (dir *directory) author(id int64, at time.Time) (event.Principal, bool) {
+func (dir *directory) author(id int64) (event.Principal, bool) {
 	p := dir.byID[id]
 	if p == nil || p.address == "" {
 		return lync.Nameless(fmt.Sprint(id)), false
-	}
-	if at.After(p.last) {
-		p.last = at
 	}
 	return p.address, true
 }
@@ -272,8 +267,8 @@ func (dir *directory) write() {
 		case p.account != nil:
 			p.account.Unit = dir.place(p)
 			dir.w.User(*p.account)
-		case !p.last.IsZero():
-			dir.w.FormerAddress(transfer.FormerAddress{User: p.address, Until: convert.Time(p.last), ID: event.UserID(p.guid), DisplayName: p.name})
+		case p.address != "":
+			dir.w.FormerAddress(transfer.FormerAddress{User: p.address, ID: event.UserID(p.guid), DisplayName: p.name})
 		case !p.named || p.state == stateDeleted:
 		case p.kind == typeFolder && len(p.steps) > 0:
 			dir.w.Unit(transfer.Unit{ID: event.UnitID(p.guid), Name: p.steps[0].Value, Parent: dir.place(p)})

@@ -139,7 +139,7 @@ func (d *dump) read(t table, name string, visit func(*row) error) (rows int64, e
 			return rows, saveAsUTF8(err)
 		case r.decorates():
 			continue
-		case len(r.cells) > r.columns && written.Trim(strings.Join(r.cells[r.columns:], "")) != "":
+		case r.overflows():
 			return rows, fmt.Errorf("line %d has %d cells, but the header has %d; texts need quotation marks, as the script writes them", r.line, len(r.cells), r.columns)
 		}
 		short = len(r.cells) < r.columns // spreadsheets omit empty cells at the end
@@ -185,7 +185,11 @@ func header(t table, text io.Reader) (*sheet.Reader, *row, error) {
 	}
 	r := &row{at: map[string]int{}}
 	for i, name := range names {
-		if written.Trim(name) != "" {
+		if bare := written.Bare(name); strings.HasPrefix(bare, canaryPrefix) {
+			if r.guarded = true; bare != canary {
+				return nil, nil, fmt.Errorf("the header ends in %.40q instead of %q: %s", bare, canary, lostLetters)
+			}
+		} else if written.Trim(name) != "" {
 			r.columns = i + 1
 		}
 		if c := column(name); c >= 0 && r.has(columns[c]) {
@@ -206,6 +210,7 @@ func header(t table, text io.Reader) (*sheet.Reader, *row, error) {
 type row struct {
 	at      map[string]int
 	columns int
+	guarded bool // the header has the canary
 	cells   []string
 	line    int
 	err     error
@@ -214,6 +219,12 @@ type row struct {
 const null = "NULL"
 
 func (r *row) has(column string) bool { _, ok := r.at[column]; return ok }
+
+// overflows reports whether a cell without a column has something. That of the canary may have become NULL.
+func (r *row) overflows() bool {
+	more := written.Trim(strings.Join(r.cells[min(r.columns, len(r.cells)):], ""))
+	return more != "" && (more != null || !r.guarded)
+}
 
 func (r *row) decorates() bool {
 	if first := r.cells[0]; first == "" || first[0] != '-' && first[0] != '(' {

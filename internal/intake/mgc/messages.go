@@ -24,6 +24,7 @@ type history struct {
 
 	read     map[int64]total // by channelId
 	rounding rounding
+	letters  letters
 	stories  int
 	newest   time.Time
 	newestIs string
@@ -48,6 +49,7 @@ func readMessages(d *dump, t *tree, s *share) error {
 		d.w.Note("there is no %s.csv, so the messages are not compared with the database's own count", roomTotals.name)
 		err = h.rounding.check()
 	}
+	h.letters.check(d.w)
 	if h.stories > 0 {
 		d.w.Note("%d messages were read as stories, with their first line as the title; compare one with the old client", h.stories)
 	}
@@ -102,6 +104,7 @@ func (h *history) message(r *row) error {
 	}
 	h.read[channel] = total{h.read[channel].messages + 1, h.read[channel].timeSum + ticks%tickDigits}
 	h.rounding.add(ticks)
+	h.letters.add(r.text("content"), r.guarded)
 	n := h.tree.byID[channel]
 	if n == nil || n.isCategory {
 		h.w.LeftOut(transfer.RowMessage, "its room is not in tblNode", fmt.Sprintf("chatId %d of channelId %d", id, channel))
@@ -119,7 +122,7 @@ func (h *history) message(r *row) error {
 		return nil
 	}
 	var known bool
-	if m.Author, known = h.tree.dir.author(user, at); !known {
+	if m.Author, known = h.tree.dir.author(user); !known {
 		h.w.Changed(transfer.RowMessage, lync.NoAddress, place())
 	}
 	files, doubts := lync.SetText(&m, text)

@@ -254,7 +254,7 @@ func TestBadDumpsAreNamed(t *testing.T) {
 		{"another unit than was inferred", true, func(d database) { d.times(func(int64) string { return "1425290400123" }) }},
 		{"the times of all messages would be wrong", true, func(d database) { d.replace("times", "T10", "T11") }},
 		{"but the database counted", true, func(d database) { d.remove("counts.csv"); d.say(900, 11, "more") }},
-		{"tblScopePrincipal.csv: it has 1 rows, but counts.csv says that the script wrote 2", true, func(d database) { d.replace("tblScopePrincipal", "2,5,1\r\n", "") }},
+		{"tblScopePrincipal.csv: it has 1 rows, but counts.csv says that the script wrote 2", true, func(d database) { d.replace("tblScopePrincipal", "2,5,1,\r\n", "") }},
 		{"there is no file tblScopePrincipal.csv", false, func(d database) { d.remove("tblScopePrincipal.csv") }},
 		{"the file is cut off", false, func(d database) {
 			d.edit("tblChat", func(text string) string { return text + `3,900,635608872001234567,11,0,"half` })
@@ -264,6 +264,7 @@ func TestBadDumpsAreNamed(t *testing.T) {
 		}},
 		{"texts need quotation marks", false, func(d database) { d.add("tblChat", "3,900,635608872001234567,11,0,a,b,c,d") }},
 		{"a code page lacks letters", true, func(d database) { d.replace("tblNode", "Desks", "B\xfcro") }},
+		{"tblChat.csv: the header ends in \"unicode_??\"", true, func(d database) { d.replace("tblChat", `[^\x00-\x7f]`, "?") }},
 		{"there is no column visibility", true, func(d database) { d.replace("tblNode", "visibility", "v") }},
 		{`Microsoft documents "private"`, true, func(d database) { d.replace("tblEnumValue", "private", "public") }},
 		{"Group Chat 2010", false, func(d database) { d.add("tblScopePrincipal", "3,4,0") }},
@@ -296,6 +297,18 @@ func TestBadDumpsAreNamed(t *testing.T) {
 		c.damage(d)
 		if _, err := converttest.Try(t, Read, d.dir); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v\nwant %s", err, c.want)
+		}
+	}
+}
+
+// A dump by another program has no canary.
+func TestLostLettersAreSuspected(t *testing.T) {
+	for lost, want := range map[string]bool{`[^\x00-\x7f]`: true, "\uffff": false} {
+		d := generate(t, small)
+		d.replace("tblChat", ","+canary, "")
+		d.replace("tblChat", lost, "?")
+		if notes := d.convert().Notes; strings.Contains(strings.Join(notes, ""), "has only ASCII") != want {
+			t.Errorf("%s: %q", lost, notes)
 		}
 	}
 }
@@ -343,7 +356,7 @@ func TestOddMessages(t *testing.T) {
 	d := unchecked(t)
 	d.principal(90, "sip:User1@contoso.test", "", 2, 5)
 	d.add("tblNode", "80,"+mgctest.GUID("more", 1)+",1,1,Off,,0,0,0,0,4,3,,1,0", "81,"+mgctest.GUID("more", 2)+",80,0,Quiet,,,,,0,4,3,,1,0")
-	d.add("tblChat", "81,1,635608872001234567,11,0,unlogged,,", "70,1,635608872001234567,11,0,no room,,")
+	d.add("tblChat", "81,1,635608872001234567,11,0,unlogged,,", "70,1,635608872001234567,11,0,no room,,", "3,950,660000000001234567,30,0,in 2092,,")
 	secret := fmt.Sprintf("files/%s/%s.txt", mgctest.GUID("room", 3), mgctest.GUID("more", 3))
 	d.write(secret, "of the secret room")
 	d.write("files/"+mgctest.GUID("more", 4)+".PDF", "in no room's folder")
@@ -357,6 +370,7 @@ func TestOddMessages(t *testing.T) {
 	d.say(911, 1, "by the system")
 	f := d.convert()
 	if want := map[string]int{"message: its category turns the history off": 1, "message: its room is not in tblNode": 1, "message: no text and no file": 1,
+		"message: its time is in the future":                           1,
 		"file: it belongs to another room; the link stays in the text": 1, "file: the share does not have it; the link stays in the text": 1,
 		"file: it is in the share, but no converted message links to it": 2}; !maps.Equal(converttest.Counted(f.LeftOut), want) {
 		t.Errorf("left out: %v", f.LeftOut)
@@ -368,7 +382,7 @@ func TestOddMessages(t *testing.T) {
 	if links := messageOf(f, 907).Links; !messageOf(f, 904).ByAdmin || len(messageOf(f, 905).Links) != 0 || len(links) != 1 || links[0].Name != "plan.pdf" {
 		t.Errorf("%+v\n%+v\n%+v", messageOf(f, 904), messageOf(f, 905), links)
 	}
-	if former, system := messageOf(f, 910).Author, messageOf(f, 911).Author; former != user1+event.Principal("."+mgctest.GUID("more", 90)[:8]+".invalid") || system != lync.Nameless("1") {
+	if former, system := messageOf(f, 910).Author, messageOf(f, 911).Author; former != user1.Park(event.UserID(mgctest.GUID("more", 90))) || system != lync.Nameless("1") {
 		t.Errorf("the authors are %s and %s", former, system)
 	}
 }
@@ -382,9 +396,12 @@ func TestTheScriptWritesWhatTheGeneratorDoes(t *testing.T) {
 	if names, _ := filepath.Glob(filepath.Join(d.dir, "*.csv")); len(queries) != len(names)-1 { // without counts.csv
 		t.Fatalf("the script has %d queries for %v", len(queries), names)
 	}
+	if want := `'` + canaryPrefix + `' + [char] 0xfc + [char] 0x65e5`; !strings.Contains(string(page), want) {
+		t.Errorf("the script lacks %s", want)
+	}
 	for _, q := range queries {
 		columns := regexp.MustCompile(`(?:[A-Z]+\(.*?\)|NULL) AS | `).ReplaceAllString(q[2], "")
-		if b, _ := os.ReadFile(filepath.Join(d.dir, q[1]+".csv")); !bytes.HasPrefix(b, []byte(columns+"\r\n")) {
+		if b, _ := os.ReadFile(filepath.Join(d.dir, q[1]+".csv")); !bytes.HasPrefix(b, []byte(columns+","+canary+"\r\n")) {
 			t.Errorf("the script writes %s with the columns %s", q[1], columns)
 		}
 	}

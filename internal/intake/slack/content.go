@@ -22,7 +22,6 @@ var token = regexp.MustCompile(`(?:\?|&amp;|&)(?:t|token)=xoxe-[\w-]+`)
 
 // row returns a version of a message, with the content of an entry.
 func (c *conversion) row(r *room, m *message, author *person, v version) (transfer.Message, error) {
-	author.last = max(author.last, v.at)
 	out := transfer.Message{Room: r.id, MessageID: v.id, Author: author.address, PostedAt: convert.Time(v.at.time())}
 	place := r.place(v.at)
 	lines := c.markup(m, place)
@@ -108,7 +107,7 @@ func (c *conversion) markup(m *message, place string) []string {
 	for _, raw := range m.Blocks {
 		var head struct{ Type string }
 		var block any
-		if _ = json.Unmarshal(raw, &head); head.Type == "rich_text" && m.Text != "" { // another form of the text
+		if json.Unmarshal(raw, &head) == nil && head.Type == "rich_text" && m.Text != "" { // another form of the text
 			continue
 		}
 		_ = json.Unmarshal(raw, &block) // it was read as JSON before

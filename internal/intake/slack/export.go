@@ -166,7 +166,7 @@ func listZip(name string, size int64, later func(func() error)) (all []*entry, e
 	z, err := zip.NewReader(file, size)
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // names are checked below
 		head := make([]byte, 2)
-		if n, _ := file.ReadAt(head, 0); n == len(head) && string(head) != "PK" {
+		if n, _ := file.ReadAt(head, 0); n == len(head) && string(head) != "PK" { // a file that cannot be read gets the error of the zip
 			return nil, errors.New("this is not a zip; name the zip that Slack has made, or the folder into which it was unpacked")
 		}
 		return nil, fmt.Errorf("the zip is truncated or damaged: its %d bytes do not end with the list of its files; download or copy it again", size)

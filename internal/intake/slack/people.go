@@ -11,7 +11,6 @@ import (
 	"unicode"
 
 	"parley/internal/intake/convert"
-	"parley/internal/written"
 	"parley/log/event"
 	"parley/webfront/transfer"
 )
@@ -24,15 +23,14 @@ type person struct {
 	RealName string  `json:"real_name"`
 	Profile  profile `json:"profile"`
 	Deleted  bool    `json:"deleted"`
-	Updated  number  `json:"updated"`
 	Bot      bool    `json:"is_bot"`
 	Guest    bool    `json:"is_restricted"`
 	OneRoom  bool    `json:"is_ultra_restricted"`
 
 	address event.Principal
-	stand   bool  // the address is a stand-in
-	listed  bool  // in users.json
-	last    stamp // of the newest message
+	stand   bool // the address is a stand-in
+	listed  bool // in users.json
+	given   *convert.Given
 }
 
 type profile struct {
@@ -49,6 +47,9 @@ func (p *person) name() string {
 
 // active reports whether somebody gets rights.
 func (p *person) active() bool { return !p.Deleted && !p.Bot }
+
+// lastingID returns the id by which a pool finds the account that it has made for a user, whatever the address is by then.
+func lastingID(key string) event.UserID { return event.MakeUserID("slack\n" + key) }
 
 func (p *person) guest() bool { return p.Guest || p.OneRoom }
 
@@ -72,7 +73,7 @@ type workspace struct {
 func (c *conversion) readPeople(addresses string) ([]*workspace, error) {
 	spaces := []*workspace{{dir: "."}}
 	for _, name := range slices.Sorted(maps.Keys(c.export.files)) {
-		if ok, _ := path.Match("teams/*/channels.json", name); ok {
+		if ok, _ := path.Match("teams/*/channels.json", name); ok { // only a bad pattern is an error
 			spaces = append(spaces, &workspace{dir: path.Dir(name)})
 		}
 	}
@@ -103,43 +104,25 @@ func (c *conversion) readPeople(addresses string) ([]*workspace, error) {
 	return spaces, nil
 }
 
-// readAddresses reads a file that has on each line who is meant in Slack, and the address in the pool.
+// readAddresses reads a file that has on each line who is meant in Slack, and the address or id in the pool.
 func (c *conversion) readAddresses(file string) error {
-	if file == "" {
-		return nil
-	}
-	text, err := written.File(file)
-	if err != nil {
-		return err
-	}
 	named := map[string][]*person{}
 	for _, p := range c.people {
 		for _, name := range slices.Compact([]string{event.FoldName(p.ID), event.FoldName(p.Handle), event.FoldName(p.Profile.Email)}) {
 			named[name] = append(named[name], p)
 		}
 	}
-	given := false
-	for i, line := range strings.Split(text, "\n") {
-		fields := strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`,;"`, r) })
-		if len(fields) == 0 || i == 0 && !strings.Contains(line, "@") && named[event.FoldName(fields[0])] == nil { // a heading
-			continue
+	return c.w.EachGiven(file, func(who string) bool { return named[who] != nil }, func(g convert.Given) error {
+		who := named[g.Who]
+		if len(who) != 1 {
+			return fmt.Errorf("%d users of the export have the id, name or e-mail address %q", len(who), g.Who)
 		}
-		who := named[event.FoldName(fields[0])]
-		address, ok := convert.Address(fields[len(fields)-1], c.w.Domain())
-		switch {
-		case len(fields) != 2 || !ok:
-			return fmt.Errorf("%s, line %d: write a user of Slack and an address, such as U024BE7LH,ann@%s", file, i+1, c.w.Domain())
-		case len(who) != 1:
-			return fmt.Errorf("%s, line %d: %d users of the export have the id, name or e-mail address %q", file, i+1, len(who), fields[0])
-		case who[0].address != "" && who[0].address != address:
-			return fmt.Errorf("%s, line %d: an earlier line gives %q the address %s", file, i+1, fields[0], who[0].address.Address())
+		if was := who[0].given; was != nil && (was.Address != g.Address || was.ID != g.ID) {
+			return fmt.Errorf("an earlier line gives %q another address or id", g.Who)
 		}
-		who[0].address, given = address, true
-	}
-	if !given {
-		return fmt.Errorf("%s has no addresses", file)
-	}
-	return nil
+		who[0].given, who[0].address = &g, g.Address
+		return nil
+	})
 }
 
 // giveAddresses gives those who have none yet their e-mail address, or a stand-in.
@@ -150,22 +133,21 @@ func (c *conversion) giveAddresses() {
 		}
 		return ""
 	}
-	living := map[event.Principal]bool{}
+	owners := map[event.Principal]int{}
 	for _, p := range c.people {
-		if p.active() {
-			living[cmp.Or(p.address, mail(p))] = true
-		}
+		owners[cmp.Or(p.address, mail(p))]++
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.people)) {
 		p := c.people[id]
 		p.Bot = p.Bot || id == slackbot
 		switch address := mail(p); {
 		case p.address != "":
-		case address != "" && p.Deleted && living[address]:
-			c.giveStandIn(p, "it is deactivated, and another one has its e-mail address now; it has a stand-in")
+		case address != "" && p.Deleted && owners[address] > 1:
+			p.address = address.Park(lastingID(id))
+			c.w.Changed("account", "it is deactivated, and another one has its e-mail address too; its own is parked", address.Address()+" "+id)
 		case address != "":
 			p.address = address
-		case p.Bot:
+		case p.Bot || p.given != nil:
 			c.giveStandIn(p, "")
 		default:
 			c.giveStandIn(p, "it has no e-mail address, so it has a stand-in; --addresses gives it the right one")
@@ -214,7 +196,7 @@ func (c *conversion) mention(id string, author *person) string {
 	case p.Deleted && !p.stand: // the address may be somebody else's by now
 		return p.standIn()
 	}
-	_, home, _ := strings.Cut(author.address.Address(), "@")
+	_, home, _ := strings.Cut(author.address.Unparked().Address(), "@")
 	return strings.TrimSuffix(p.address.Address(), "@"+home)
 }
 
@@ -222,12 +204,14 @@ func (c *conversion) mention(id string, author *person) string {
 func (c *conversion) addPeople() {
 	for _, id := range slices.Sorted(maps.Keys(c.people)) {
 		p := c.people[id]
-		if p.Deleted && !p.stand { // an account would hand their messages to the next owner of the address
-			until := max(p.last, p.Updated.stamp(), 1)
-			c.w.FormerAddress(transfer.FormerAddress{User: p.address, Until: convert.Time(until.time()), DisplayName: p.name()})
+		if p.Deleted && !p.stand && p.given == nil { // an account would hand their messages to the next owner of the address
+			c.w.FormerAddress(transfer.FormerAddress{User: p.address, ID: lastingID(id), DisplayName: p.name()})
 			continue
 		}
-		u := transfer.User{User: p.address, DisplayName: p.name(), GivenName: p.Profile.FirstName, Surname: p.Profile.LastName, Enabled: p.active()}
+		u := transfer.User{User: p.address, ID: lastingID(id), DisplayName: p.name(), GivenName: p.Profile.FirstName, Surname: p.Profile.LastName, Enabled: p.active()}
+		if p.given != nil {
+			u.ID, u.Given = p.given.ID, true
+		}
 		if _, ok := convert.Address(p.Profile.Email, ""); ok && p.active() {
 			u.Email = p.Profile.Email
 		}

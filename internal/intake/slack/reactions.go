@@ -43,7 +43,7 @@ func (c *conversion) annotationsOf(r *room, m *message, at stamp) annotations {
 		}
 		for _, id := range x.Users {
 			p := c.author(&message{User: id})
-			p.last, kept.By = max(p.last, at), append(kept.By, p.address)
+			kept.By = append(kept.By, p.address)
 		}
 		if total += len(kept.By); len(kept.By) > 0 {
 			a.reactions = append(a.reactions, kept)

@@ -132,17 +132,17 @@ func TestPeople(t *testing.T) {
 		`{"subtype":"file_comment","comment":{"user":"U3"},"ts":"1709283600.000009","text":"a comment"}`,
 		`{"ts":"1709283600.000010","text":"of nobody"}`).converted(t)
 	same(t, said(f), "ann: @bob@partner.test @carol.u3 @dave.u4 @ann @U9", "bob@partner.test: @ann@contoso.test", "dave: has left",
-		"old.ann.u7: had the address before", "slack.u9: of another firm", "ann.lee.b1: a hook", "bot.b1: the same hook", "slack.uslackbot: a reminder",
+		"ann."+string(f.Former[0].ID)+".parked.invalid: had the address before", "slack.u9: of another firm", "ann.lee.b1: a hook", "bot.b1: the same hook", "slack.uslackbot: a reminder",
 		"carol.u3: a comment", "slack.unknown: of nobody")
 	var accounts []string
 	for _, u := range f.Users {
 		accounts = append(accounts, fmt.Sprint(short(u.User), " ", u.DisplayName, " ", u.Enabled))
 	}
 	same(t, accounts, "ann.lee.b1 Ann Lee false", "ann Ann Lee true", "bob@partner.test Bob true", "bot.b1 Bot B1 false", "carol.u3 Carol true",
-		"deploy.u6 Deploy false", "gus@guest.test gus true", "old.ann.u7 Ann Other false", "slack.u9 Ida false", "slack.unknown Unknown false",
+		"deploy.u6 Deploy false", "gus@guest.test gus true", "slack.u9 Ida false", "slack.unknown Unknown false",
 		"slack.uslackbot Slackbot false")
-	want := transfer.FormerAddress{Row: transfer.RowFormerAddress, User: "sip:dave@contoso.test", Until: f.Messages[2].PostedAt, DisplayName: "Dave"}
-	if len(f.Former) != 1 || f.Former[0] != want {
+	want := transfer.FormerAddress{Row: transfer.RowFormerAddress, User: "sip:dave@contoso.test", Until: f.Messages[2].PostedAt, DisplayName: "Dave", ID: event.MakeUserID("slack\nU4")}
+	if len(f.Former) != 2 || f.Former[1] != want || f.Users[1].ID != event.MakeUserID("slack\nU1") || f.Users[1].FirstPosted != f.Messages[0].PostedAt {
 		t.Errorf("former addresses: %+v", f.Former)
 	}
 	counts(t, f, map[string]int{"no e-mail address": 1, "another one has its e-mail": 1, "users.json lacks": 2})
@@ -153,6 +153,12 @@ func TestAddresses(t *testing.T) {
 	table := func(text string) string { return filepath.Join(files{"a.csv": text}.unpacked(t), "a.csv") }
 	for _, text := range []string{"U3,c@contoso.test\nbob@partner.test,b", "\ufeffSlack;Pool\r\n\"Carol\";\"sip:C@contoso.test\"\r\n\r\nu2\tb\r\n"} {
 		same(t, said(converttest.Convert(t, slack.With(table(text)), export)), "c: @b")
+	}
+	const id = "d0000000-0000-4000-8000-000000000001"
+	f := converttest.Convert(t, slack.With(table("U3,"+id+"\nU4,dave")), export)
+	given := slices.DeleteFunc(f.Users, func(u transfer.User) bool { return !u.Given })
+	if len(given) != 2 || given[0].ID != id || given[1].User != "sip:dave@contoso.test" || given[1].ID != "" || given[1].Enabled || len(f.Former) != 0 {
+		t.Errorf("%+v, %+v", given, f.Former)
 	}
 	for text, want := range map[string]string{"U3,c\nU8,x": "line 2: 0 users", "ann@contoso.test,a": "line 1: 2 users", "U3": "line 1: write",
 		"slack,pool\n": "has no addresses", "U3,c\ncarol,d": "an earlier line"} {

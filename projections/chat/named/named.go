@@ -28,6 +28,7 @@ type Names struct {
 	shown  titles[event.Principal]      // display names
 
 	moved  map[event.Principal]bool // addresses that somebody has lost, or got by a rename
+	guests bool                     // an import has given somebody an address, and names that person only by an id
 	book   people.Book              // see Follow
 	called titles[moment]           // display names, as Follow has seen them
 }
@@ -115,7 +116,7 @@ func (n *Names) Learn(e *event.Envelope) {
 	case *event.UserRemoved:
 		n.moved[v.User] = true
 	case *event.FormerAddressImported:
-		n.moved[v.User] = true
+		n.guests = true
 	}
 	Facts(e, func(f Fact) {
 		switch {

@@ -20,7 +20,7 @@ func Moves() []event.Kind {
 func (n *Names) Moved(name string) bool {
 	name = strings.TrimSpace(name)
 	titled, _ := find(n.shown, name)
-	return idIn(name) != "" && !n.rooms[n.id(name)] || slices.ContainsFunc(append(n.principals(name), titled...), func(p event.Principal) bool { return n.moved[p] })
+	return (n.guests || idIn(name) != "") && !n.rooms[n.id(name)] || slices.ContainsFunc(append(n.principals(name), titled...), func(p event.Principal) bool { return n.moved[p] })
 }
 
 // idIn returns the id that a name is, or that a parked address has.

@@ -1,6 +1,8 @@
 // Package people knows who had which address, and until when. Events name a person by the address of the time, so an address
 // and a time tell the person. It goes by time and not by offset, because imported messages are older than their events.
 //
+// An imported message whose address was somebody else's at its time is under a parked one, which means its author at all times.
+//
 // Everything follows from the events, also the ids of accounts that were made before there were ids.
 package people
 
@@ -101,6 +103,11 @@ func (b *Book) Fold(e *event.Envelope, name string, save table.Saver) {
 		if id == "" {
 			id = event.MakeUserID(fmt.Sprint(v.User, " ", e.Offset, " ", int64(e.At)))
 		}
+		for _, o := range b.Owners(v.User) { // history that came before the account of its author
+			if o.ID == event.IDByName(o.Address, o.Name) && b.Account(o.ID) == "" && event.SameName(o.Name, v.Info.DisplayName) {
+				b.change(save, o.ID, func(o *Owner) { o.ID = id })
+			}
+		}
 		b.put(save, Owner{Address: v.User, Until: present, ID: id, Since: e.At})
 	case *event.UserChanged:
 		if was := b.ID(v.User); v.Info.ID != "" && v.Info.ID != was {
@@ -111,8 +118,25 @@ func (b *Book) Fold(e *event.Envelope, name string, save table.Saver) {
 	case *event.UserRemoved:
 		b.change(save, b.leave(save, v.User, e.At), func(o *Owner) { o.Name = name })
 	case *event.FormerAddressImported:
-		b.add(save, Owner{Address: v.User, Until: v.Until, ID: v.ID, Imported: e.At, Name: v.DisplayName})
+		o := Owner{Address: v.User, Until: v.Until, ID: v.ID, Imported: e.At, Name: v.DisplayName}
+		if b.add(save, o); v.User.Parked() {
+			b.enlist(save, o)
+		}
 	}
+}
+
+// enlist makes the person behind a parked address one of those who have had the real one, in a period before all messages.
+func (b *Book) enlist(save table.Saver, o Owner) {
+	o.Address, o.Until = o.Address.Unparked(), 1
+	for _, other := range b.Owners(o.Address) {
+		if other.ID == o.ID {
+			return
+		}
+		if other.Until == o.Until {
+			o.Until++
+		}
+	}
+	b.put(save, o)
 }
 
 // leave ends the present owner's time with an address, and returns the owner's id.
@@ -158,6 +182,9 @@ func (b *Book) At(address event.Principal, at event.Time) (o Owner, ok bool) {
 		}
 		return false
 	})
+	if !ok && at != 0 && at != present && address.Parked() {
+		return b.At(address, 0)
+	}
 	return o, ok
 }
 
@@ -247,6 +274,8 @@ func (b *Book) Tenures(ids ...event.UserID) (out event.Tenures) {
 		for _, o := range b.Addresses(id) {
 			if !o.Address.Parked() {
 				out = append(out, b.tenure(&o))
+			} else if !o.Present() {
+				out = append(out, event.Tenure{Address: o.Address})
 			}
 		}
 	}

@@ -35,8 +35,8 @@ func Try(t testing.TB, read convert.Source, path string) (convert.Result, error)
 	t.Helper()
 	dir := t.TempDir()
 	res, err := convert.Run(t.Context(), read, convert.Options{From: "test", Path: path, Domain: Domain, Out: filepath.Join(dir, "out.jsonl")})
-	if left, _ := os.ReadDir(dir); err != nil && len(left) > 0 || len(left) > 1 {
-		t.Errorf("the conversion has left %v behind (%v)", left, err)
+	if left, unread := os.ReadDir(dir); unread != nil || err != nil && len(left) > 0 || len(left) > 1 {
+		t.Errorf("the conversion has left %v behind (%v)", left, errors.Join(err, unread))
 	}
 	return res, err
 }
@@ -57,41 +57,28 @@ func Convert(t testing.TB, read convert.Source, path string) *File {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for f := (&File{Result: res}); ; {
+	for rows := []any(nil); ; {
 		row, err := r.Next()
 		if errors.Is(err, io.EOF) {
-			return f
+			return &File{res, only[transfer.Unit](rows), only[transfer.User](rows), only[transfer.FormerAddress](rows), only[transfer.Group](rows),
+				only[transfer.AddIn](rows), only[transfer.Category](rows), only[transfer.Room](rows), only[transfer.File](rows), only[transfer.Message](rows),
+				only[transfer.Source](rows)}
 		}
 		if err != nil || row.Bad != "" {
 			t.Fatalf("line %d: %s %v", row.Line, row.Bad, err)
 		}
-		f.add(row.Value)
+		rows = append(rows, row.Value)
 	}
 }
 
-func (f *File) add(row any) {
-	switch v := row.(type) {
-	case *transfer.Unit:
-		f.Units = append(f.Units, *v)
-	case *transfer.User:
-		f.Users = append(f.Users, *v)
-	case *transfer.FormerAddress:
-		f.Former = append(f.Former, *v)
-	case *transfer.Group:
-		f.Groups = append(f.Groups, *v)
-	case *transfer.AddIn:
-		f.AddIns = append(f.AddIns, *v)
-	case *transfer.Category:
-		f.Categories = append(f.Categories, *v)
-	case *transfer.Room:
-		f.Rooms = append(f.Rooms, *v)
-	case *transfer.File:
-		f.Files = append(f.Files, *v)
-	case *transfer.Message:
-		f.Messages = append(f.Messages, *v)
-	case *transfer.Source:
-		f.Sources = append(f.Sources, *v)
+// only returns the rows of one kind.
+func only[Row any](rows []any) (out []Row) {
+	for _, row := range rows {
+		if v, ok := row.(*Row); ok {
+			out = append(out, *v)
+		}
 	}
+	return out
 }
 
 // Counted returns counts by "what: why".

@@ -40,6 +40,9 @@ var (
 var Texts = []string{"NULL", `a, b; "c"` + "\td", "two\r\nlines\n\nand more\n", " 007 ", "=1+1", "\ufeffmark", "bell\a and \x00 zero", "lone\rreturn",
 	"Grüße, 你好 🙂 \ufffd", "#TYPE text", "channelId,chatId\n1,2", `C:\new\table`}
 
+// Canary ends each header, and its cells are empty.
+const Canary = "unicode_ü日"
+
 // Ids of principals and nodes.
 const (
 	domainID, unitID, staffID, contractorsID = 2, 3, 4, 5
@@ -82,7 +85,7 @@ func (g *generator) table(name, header string, rows func(put func(cells ...any))
 		return
 	}
 	out, n := bufio.NewWriterSize(f, 1<<16), 0
-	line := []byte(header + "\r\n")
+	line := []byte(header + "," + Canary + "\r\n")
 	_, _ = out.Write(line) // Flush has the error
 	rows(func(cells ...any) {
 		line = line[:0]
@@ -94,8 +97,8 @@ func (g *generator) table(name, header string, rows func(put func(cells ...any))
 			}
 			line = append(line, ',')
 		}
-		line = append(line[:len(line)-1], "\r\n"...)
-		_, _ = out.Write(line)
+		line = append(line, "\r\n"...) // after the cell of the canary
+		_, _ = out.Write(line)         // the same
 		n++
 	})
 	g.counts = append(g.counts, []any{name, n})

@@ -1,0 +1,134 @@
+package convert
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"parley/internal/written"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/transfer"
+)
+
+// A source only says what it knows of its people. Who they are in the pool is for the import to find (docs/people.md).
+
+// User adds somebody who has the address in the source. One who is disabled and has no id gets no account. Of several with
+// one address the first that is enabled counts.
+func (w *Writer) User(v transfer.User) {
+	if first, has := w.users[v.User]; !has || v.Enabled && !first.Enabled {
+		for _, text := range []*string{&v.DisplayName, &v.Email, &v.Name, &v.GivenName, &v.Surname, &v.Company} {
+			*text = w.fit(*text, chat.MaxNameBytes, inBytes, string(v.User))
+		}
+		w.users[v.User] = v
+	}
+}
+
+// FormerAddress adds somebody who has left. Without a time, all messages of the address are theirs. If it has none, there is no row.
+func (w *Writer) FormerAddress(v transfer.FormerAddress) {
+	v.DisplayName = w.fit(v.DisplayName, chat.MaxNameBytes, inBytes, string(v.User))
+	w.former = append(w.former, v)
+}
+
+// period has the times of the first and the last message of an address, and of the last that it has written or reacted to.
+type period struct{ first, last, until time.Time }
+
+func (w *Writer) acted(m *transfer.Message, at time.Time) {
+	extend := func(by event.Principal) *period {
+		p := w.wrote[by]
+		if p == nil {
+			p = new(period)
+			w.wrote[by] = p
+		}
+		if at.After(p.until) {
+			p.until = at
+		}
+		return p
+	}
+	p := extend(m.Author)
+	if p.first.IsZero() || at.Before(p.first) {
+		p.first = at
+	}
+	if at.After(p.last) {
+		p.last = at
+	}
+	for _, r := range m.Reactions {
+		for _, by := range r.By {
+			extend(by)
+		}
+	}
+}
+
+func (w *Writer) writePeople(out *transfer.Writer) error {
+	for _, address := range slices.Sorted(maps.Keys(w.users)) {
+		v := w.users[address]
+		if p := w.wrote[address]; p != nil && !p.first.IsZero() {
+			v.FirstPosted, v.LastPosted = Time(p.first), Time(p.last)
+		}
+		if err := out.Put(&v); err != nil {
+			return err
+		}
+	}
+	slices.SortStableFunc(w.former, func(a, b transfer.FormerAddress) int { return cmp.Compare(a.User, b.User) })
+	for _, v := range w.former {
+		if p := w.wrote[v.User]; p != nil {
+			v.Until = min(cmp.Or(v.Until, Time(p.until)), Time(p.until)) // these texts sort as the times do
+			if err := out.Put(&v); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Given is a line of the file of --addresses: somebody of the source, and either the address or the id in the pool.
+type Given struct {
+	Who     string // folded
+	Address event.Principal
+	ID      event.UserID
+}
+
+// EachGiven visits the lines of that file, if there is one. A first line without an address or an id is a heading, unless it begins
+// with somebody whom the source knows.
+func (w *Writer) EachGiven(file string, knows func(who string) bool, visit func(Given) error) error {
+	if file == "" {
+		return nil
+	}
+	text, err := written.File(file)
+	if err != nil {
+		return err
+	}
+	seen := map[string]Given{}
+	for i, line := range strings.Split(text, "\n") {
+		fields := strings.FieldsFunc(event.FoldName(line), func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`,;"`, r) })
+		if len(fields) == 0 {
+			continue
+		}
+		g, to, ok := Given{Who: fields[0]}, fields[len(fields)-1], true
+		if event.IsGUID(to) {
+			g.ID = event.UserID(to)
+		} else if i == 0 && !strings.Contains(line, "@") && !knows(g.Who) {
+			continue
+		} else {
+			g.Address, ok = Address(to, w.domain)
+		}
+		if earlier, twice := seen[g.Who]; len(fields) != 2 || !ok {
+			err = fmt.Errorf("write a user of the source and an address or id of the pool, such as ann@old.test,ann@%s", w.domain)
+		} else if twice && earlier != g {
+			err = fmt.Errorf("an earlier line gives %q another address or id", g.Who)
+		} else {
+			err = visit(g)
+		}
+		if seen[g.Who] = g; err != nil {
+			return fmt.Errorf("%s, line %d: %w", file, i+1, err)
+		}
+	}
+	if len(seen) == 0 {
+		return fmt.Errorf("%s has no addresses", file)
+	}
+	return nil
+}
