@@ -114,7 +114,8 @@ func (o *opened) unzip(f *os.File, size int64) error {
 		case x.UncompressedSize64/maxRatio > x.CompressedSize64 || name != x.Name && x.UncompressedSize64 > 0:
 			find(x.Name, "has a size in the zip file that is not possible")
 		case x.Flags&1 != 0 || x.Method != zip.Store && x.Method != zip.Deflate:
-			find(x.Name, "is encrypted, or packed in a way that this program does not know. Unpack the zip file, and check the folder")
+			find(f.Name(), "is encrypted, or packed in a way that this program does not know. Unpack it, and check the folder")
+			return nil
 		default:
 			seen[folded] = true
 		}

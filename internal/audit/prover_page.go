@@ -17,7 +17,7 @@ import (
 )
 
 // withPage writes a case with its page, one file after the other. The page follows from the finished case, so that is kept on the
-// disk meanwhile. What can leave at once does, so that a large case does not begin with a long silence.
+// disk meanwhile. What can leave at once does.
 func (p *Prover) withPage(ctx context.Context, c *disclosure.Case) (made disclosure.Written, err error) {
 	key, err := p.public(c.Key)
 	if err != nil {
@@ -51,14 +51,37 @@ func (p *Prover) withPage(ctx context.Context, c *disclosure.Case) (made disclos
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(kept.files)) {
-		if !c.Unbroken(name) && path.Dir(name) != proof.SharedDir {
+		if !c.Unbroken(name) && path.Dir(name) != proof.SharedDir && name != proof.FileTexts {
 			if err := send(proof.PageDir+"/"+name, kept.reader(name)); err != nil {
 				return made, err
 			}
 		}
 	}
-	return made, proof.WritePage(kept, key, send)
+	return made, proof.WritePage(&passing{kept, func(piece []byte) error {
+		return errors.Join(ctx.Err(), out(proof.PageDir+"/"+proof.FileTexts, piece))
+	}}, key, send)
 }
+
+// passing passes the file texts on while it is read for the first time. The check reads it to its end, and takes long enough that
+// a proxy would give up a silent download.
+type passing struct {
+	*spool
+	texts func(piece []byte) error
+}
+
+// Open implements fs.FS.
+func (p *passing) Open(name string) (fs.File, error) {
+	if name != proof.FileTexts || p.texts == nil {
+		return p.spool.Open(name)
+	}
+	f, to := p.reader(name), writer(p.texts)
+	f.Reader, p.texts = io.TeeReader(f.Reader, to), nil
+	return f, to(nil) // an empty file exists too
+}
+
+type writer func([]byte) error
+
+func (w writer) Write(b []byte) (int, error) { return len(b), w(b) }
 
 // public returns the public key of one that this node signs with.
 func (p *Prover) public(of note.Signer) (note.Verifier, error) {
