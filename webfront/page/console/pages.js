@@ -1,6 +1,7 @@
 // The pages of the console, in the order of the navigation.
 
 import { activity } from "./activity.js";
+import { cases } from "./cases.js";
 import { directories } from "./directories.js";
 import { feeds } from "./feeds.js";
 import { groups, units } from "./groups.js";
@@ -24,6 +25,7 @@ export const pages = [
   // Compliance
   search,
   holds,
+  cases,
   feeds,
   activity,
 

@@ -1,0 +1,153 @@
+// Cases: choose people, rooms and dates, see the count, and download one zip file.
+
+import { el, fill } from "../client/dom.js";
+import { dayFields, endOf, startOf } from "./days.js";
+import { linkButton } from "./deskparts.js";
+import { form } from "./form.js";
+import { remember } from "./links.js";
+import { banner, bytes, card, count, facts, heading, later, number, plain } from "./parts.js";
+import { purpose } from "./purpose.js";
+import { address, get, may, Problem } from "./request.js";
+
+/** @type {import("./frame.js").Page} */
+export const cases = {
+  path: "cases",
+  title: "Cases",
+  right: "log.read",
+  section: "Compliance",
+  show,
+  about: {
+    users: (user) => linkButton("Export as a case", ["cases"], { user: plain(user.user) }),
+    rooms: (room) => linkButton("Export as a case", ["cases"], { room: room.name }),
+  },
+};
+
+/** @param {string} [text] */
+const isDay = (text) => !text || /^\d{4}-\d\d-\d\d$/u.test(text);
+
+/**
+ * bound is the field for one end of the period: a day, or a time if a link has given one.
+ * @param {import("./fields.js").Field} day @param {string} given
+ * @returns {import("./fields.js").Field}
+ */
+const bound = (day, given) => (isDay(given) ? day : { name: day.name, label: day.label, kind: "time" });
+
+/** @param {import("./frame.js").View} view */
+function show({ main, query, signal }) {
+  const [since, until] = [query.get("since") ?? "", query.get("until") ?? ""];
+  const result = el("div", { class: "stack", role: "status" });
+  let choice = 0; // a count is shown only while the form is as it was counted
+  const forget = () => {
+    choice++;
+    fill(result, el("p", { class: "none" }, "Choose, and press Count. Then you can download the case here."));
+  };
+  const chosen = form({
+    label: "Case",
+    submit: "Count",
+    fields: [
+      {
+        name: "user",
+        label: "People",
+        kind: "list",
+        suggest: "users",
+        help: "What they did and wrote, also under earlier addresses. Empty: everybody.",
+      },
+      { name: "room", label: "Rooms", kind: "list", suggest: "rooms", help: "All rooms that have or had these names. Empty: all rooms." },
+      ...dayFields("since", "until").map((day, i) => bound(day, [since, until][i])),
+      { name: "purpose", label: "Purpose", required: true, help: "Why you export this. The log records it, and your name." },
+      {
+        name: "selected_only",
+        label: "Tell nothing of other people and rooms",
+        kind: "switch",
+        help: "For the other party of a dispute. Such a case proves what it has, but not that this is all.",
+      },
+    ],
+    values: {
+      user: query.getAll("user"),
+      room: query.getAll("room"),
+      since,
+      until,
+      selected_only: query.get("selected_only"),
+      purpose: query.get("purpose") ?? purpose(),
+    },
+    async run({ purpose: why, selected_only: only, ...values }) {
+      const what = { ...values, selected_only: only || null };
+      const [from, to] = [isDay(values.since) ? startOf(values.since) : values.since, isDay(values.until) ? endOf(values.until) : values.until];
+      const asked = { ...what, since: from, until: to, purpose: why };
+      if (Date.parse(from) > Date.parse(to)) {
+        throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
+      }
+      remember(["cases"], what);
+      forget();
+      const mine = choice;
+      const n = await get("/case/count", asked, signal);
+      if (mine === choice) {
+        fill(result, ...counted(n, asked));
+        result.scrollIntoView({ block: "nearest" });
+      }
+    },
+  });
+  chosen.addEventListener("input", forget);
+  const chips = new MutationObserver(forget);
+  chosen.querySelectorAll(".chips").forEach((list) => chips.observe(list, { childList: true }));
+  forget();
+  main.append(
+    heading("Cases", "One zip file with conversations, files and their proof. It opens in any browser, without this server."),
+    el(
+      "div",
+      { class: "columns" },
+      card("Choose", chosen),
+      el("div", { class: "stack" }, card("The case", result), may("pool.read") && card("The key for the check", later(key(signal)))),
+    ),
+  );
+}
+
+/**
+ * @param {{messages: number, rooms: number, people: number, files: number, file_bytes: number}} n
+ * @param {Record<string, any>} asked
+ */
+const counted = (n, asked) => [
+  el("p", { class: "figure" }, count(n.messages, "message")),
+  n.messages === 0 && !asked.selected_only
+    ? el("p", {}, "The case proves that nothing was posted.")
+    : facts([
+        ["Rooms", number(n.rooms)],
+        ["Authors", number(n.people)],
+        ["Files", n.files > 0 ? `${number(n.files)}, with ${bytes(n.file_bytes)}` : "none"],
+      ]),
+  !asked.selected_only &&
+    (asked.user || asked.room) &&
+    banner("", "To prove that nothing is missing, it also tells who did what and when in all other rooms, and who their members are."),
+  el("div", { class: "choices" }, el("a", { class: "button main", href: address("/case/zip", asked), download: "" }, "Download the case")),
+  el("p", { class: "dim" }, "Unpack it and open index.html. The log records the download with your purpose."),
+];
+
+/** @param {AbortSignal} signal */
+async function key(signal) {
+  /** @type {{key: string, state: string}[]} */
+  const all = await get("/keys", {}, signal);
+  const signs = all.find((k) => k.state === "signs")?.key;
+  if (!signs) {
+    return banner("warn", "This pool has no key to sign with, so it cannot export cases.");
+  }
+  return el(
+    "div",
+    { class: "stack" },
+    el(
+      "p",
+      {},
+      "Whoever gets a case checks it with the program parley-verify and this public key. Hand the key over by another way than the case, " +
+        "and best before it: whoever can forge a case can also forge a key that comes with it.",
+    ),
+    el("p", { class: "dim" }, el("code", {}, signs)),
+    el(
+      "div",
+      { class: "choices" },
+      el(
+        "a",
+        { class: "button", href: "data:application/octet-stream," + encodeURIComponent(signs + "\n"), download: "pool.vkey" },
+        "Download the key",
+      ),
+    ),
+  );
+}

@@ -1,0 +1,125 @@
+package realbrowser
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// An officer exports a case in the console, and its receiver reads and checks it without the pool.
+func TestCase(t *testing.T) {
+	p := start(t)
+	p.sandbox(t)
+	verifier, downloads := filepath.Join(bin, "parley-verify"), t.TempDir()
+	build := exec.Command("go", "build", "-trimpath", "-o", verifier, "parley/cmd/parley-verify")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+
+	const text, content = "<script>document.title = 'ran'</script> שלום", "the figures"
+	shared := filepath.Join(t.TempDir(), "Prüfung #1.txt")
+	if err := os.WriteFile(shared, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	alice := open(t, p.driver, p.page(1), "en")
+	alice.click(`//button[.="Alice"]`)
+	alice.click(lobby)
+	alice.find(box)
+	alice.enter(`//input[@type="file"]`, shared)
+	alice.enter(box, text+enterKey)
+	alice.wait("the message in the log", func() bool { return len(p.posted(t, "<script>")) == 1 })
+
+	b := open(t, p.driver, p.page(2)+"admin#/cases?user=alice&since=2020-01-01", "en")
+	b.quiet = true // the browser reports the refusal as an error
+	b.click(`//button[.="Audrey"]`)
+	field := func(label string) string { return `//*[@id=//label[.="` + label + `"]/@for]` }
+	texts := func(selector string) (all []string) {
+		b.run(&all, `return [...document.querySelectorAll(arguments[0])].map((e) => e.textContent)`, selector)
+		return all
+	}
+	verb := func(args ...string) string {
+		out, err := exec.Command(p.parley, append(args, "--dir", p.dir)...).Output()
+		if err != nil {
+			t.Fatalf("%q: %v", args, err)
+		}
+		return string(out)
+	}
+	b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": "Browser.setDownloadBehavior", "params": map[string]string{"behavior": "allow", "downloadPath": downloads}}, nil)
+	download := func(link, pattern string) (name string) {
+		b.click(`//a[.="` + link + `"]`)
+		b.wait(pattern, func() bool {
+			if names, _ := filepath.Glob(filepath.Join(downloads, pattern)); len(names) == 1 {
+				name = names[0]
+			}
+			return name != ""
+		})
+		return name
+	}
+	const count = `//button[.="Count"]`
+	b.find(`//nav[@aria-label="Administration"]//a[.="Cases"]`)
+	b.click(count)
+	b.find(field("Purpose") + `[@aria-invalid="true"]`)
+	b.enter(field("Purpose"), "Request 114")
+	b.enter(field("Rooms"), "Nowhere"+enterKey)
+	b.click(count)
+	b.find(field("Rooms") + `[@aria-invalid="true"]`)
+	b.click(`//button[@aria-label="Remove Nowhere"]`)
+	b.click(count)
+	b.find(`//a[.="Download the case"]`)
+	b.enter(field("Rooms"), "Lobby"+enterKey)
+	if counted := texts(".figure"); len(counted) > 0 {
+		t.Errorf("the choice is another, and the page still says %q", counted)
+	}
+	b.click(count)
+	exported, key := download("Download the case", "case-*.zip"), download("Download the key", "pool.vkey")
+	counted := texts(".figure")
+	if reads := verb("log", "dump", "--kind", "admin_read", "--json"); !slices.ContainsFunc(strings.Split(reads, "\n"), func(line string) bool {
+		return strings.Contains(line, "/case/zip") && strings.Contains(line, "audrey") && strings.Contains(line, "Request 114")
+	}) {
+		t.Errorf("the download is not in the log with its purpose:\n%s", reads)
+	}
+
+	z, err := zip.OpenReader(exported)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	folder := t.TempDir()
+	if err := os.CopyFS(folder, z); err != nil {
+		t.Fatal(err)
+	}
+	b.offline(true)
+	b.call("POST", "/url", map[string]string{"url": "file://" + filepath.Join(folder, "index.html")}, nil)
+	if figures := texts(".figures li"); len(figures) != 4 || !slices.Equal(counted, figures[:1]) || figures[3] != "1 file" {
+		t.Errorf("the console has counted %q, and the case has %q", counted, figures)
+	}
+	b.click(`//a[.="Lobby"]`)
+	b.find(`//h1[.="Lobby"]`)
+	var styled string
+	if b.run(&styled, `return getComputedStyle(document.querySelector(".text")).whiteSpace`); styled != "pre-wrap" || !slices.Contains(texts(".text"), text) {
+		t.Errorf("the page has the texts %q, and shows them as %s", texts(".text"), styled)
+	}
+	b.click(`//p[@class="file"]/a[.="Prüfung #1.txt"]`)
+	b.find(`//pre[.="` + content + `"]`)
+
+	byVerb := filepath.Join(t.TempDir(), "case.ZIP")
+	var written struct{ Dir string }
+	if out := verb("case", "export", "--user", "alice", "--room", "Lobby", "--out", byVerb, "--json"); json.Unmarshal([]byte(out), &written) != nil || written.Dir != byVerb {
+		t.Errorf("the command says %s", out)
+	}
+	n, _, _ := strings.Cut(counted[0], " ")
+	for _, form := range []string{exported, folder, byVerb} {
+		out, err := exec.Command(verifier, "--complete", "--key", key, form).CombinedOutput()
+		if err != nil || !bytes.HasPrefix(out, []byte("proven: ")) || !bytes.Contains(out, fmt.Appendf(nil, "\nrooms: 1 with %s messages\n", n)) {
+			t.Errorf("%s: %v\n%s", form, err, out)
+		}
+	}
+}
