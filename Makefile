@@ -151,7 +151,7 @@ faults: ## faults in a pool of processes: how soon health, metrics and status te
 	$(GO) test -count=1 -timeout 30m -run TestFaults ./internal/operate/drill -faults.all -v
 
 .PHONY: peers
-peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, people come from OpenLDAP, Prometheus reads the alerts, a user signs in through LemonLDAP::NG, versitygw has the files, a user of Firefox chats, nginx, HAProxy and Kamailio stand in front; pools of the releases are upgraded (installs them on Debian as root)
+peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, people come from OpenLDAP, Prometheus reads the alerts, Alertmanager posts one, a user signs in through LemonLDAP::NG, versitygw has the files, a user of Firefox chats, nginx, HAProxy and Kamailio stand in front; pools of the releases are upgraded (installs them on Debian as root)
 	@command -v baresip >/dev/null && command -v linphonec >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq baresip linphone-cli >/dev/null
 	$(GO) test -count=1 -timeout 15m -run TestPeers ./sipfront/realclient -peers -v
 	@dpkg-query -W kamailio-tls-modules >/dev/null 2>&1 || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq kamailio kamailio-tls-modules >/dev/null
@@ -160,6 +160,8 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -timeout 15m -run TestOpenLDAP ./sipfront/realclient -slapd -v
 	@command -v promtool >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq prometheus >/dev/null
 	$(GO) test -count=1 -run TestAlerts ./cmd/packaging -v
+	@mkdir -p "$(BIN)" && cd "$(BIN)" && rm -f prometheus-alertmanager_*.deb && apt-get download -qq prometheus-alertmanager 2>/dev/null && dpkg-deb -x prometheus-alertmanager_*.deb alertmanager # installed, it would start
+	$(GO) test -count=1 -run TestAlertmanager ./webfront/realbrowser -alertmanager "$(abspath $(BIN))/alertmanager/usr/bin/prometheus-alertmanager" -v
 	@dpkg-query -W $(LEMON) >/dev/null 2>&1 || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(LEMON) >/dev/null
 	@mkdir -p "$(BIN)" && cd "$(BIN)" && rm -f liblemonldap-ng-portal-perl_*.deb && apt-get download -qq liblemonldap-ng-portal-perl 2>/dev/null && dpkg-deb -x liblemonldap-ng-portal-perl_*.deb lemonldap
 	$(GO) test -count=1 -timeout 15m -run 'TestProvider$$' ./webfront/realbrowser -lemonldap "$(abspath $(BIN))/lemonldap" -v

@@ -181,6 +181,7 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/events", purpose: "Server-sent events of the followed rooms, and of those in `room`"},
 	{route: "POST /chat/v1/rooms/{room}/enter", purpose: "Enter a room"},
 	{route: "PUT /chat/v1/rooms/{room}/follow", purpose: "Follow a room, or stop that", body: `{"follow":true}`},
+	{route: "GET /chat/v1/rooms/{room}/names", purpose: "Suggest whom to mention", query: "?find=b"},
 	{route: "POST /chat/v1/rooms/{room}/posts", purpose: "Post; a request with the same key posts once", body: `{"key":"k1","text":"Hello"}`},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}", purpose: "Correct a message", body: `{"key":"k2","text":"Hello, all"}`},
 	{route: "GET /chat/v1/rooms/{room}/history", purpose: "Messages: the newest, or those `before` or `after` one", query: "?before=3&limit=50"},
@@ -210,6 +211,7 @@ var botExamples = []example{
 	{route: "GET /bots/v1/history", purpose: "Some messages, by their ids", query: "?ids=1,2"},
 	{route: "DELETE /bots/v1/pins/{message}", purpose: "Unpin a message"},
 	{route: "DELETE /bots/v1/messages/{message}", purpose: "Withdraw a message"},
+	{route: "POST /bots/v1/files", purpose: "Upload a file for a message", query: "?name=build.log", body: "all green"},
 	{route: "DELETE /bots/v1/token", purpose: "Revoke the token"},
 }
 

@@ -28,7 +28,7 @@ var pageWalls = []string{
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,
 	`PUT /chat/v1/rooms/{room}/mark {"unread_from":1}`, `POST /chat/v1/read {"rooms":{"{room}":2}}`, `GET /chat/v1/rooms/{room}/members`,
 	`PATCH /chat/v1/me/preferences {"theme":"dark"}`, `POST /chat/v1/direct {"with":["{writer}"]}`,
-	`POST /chat/v1/rooms/{room}/files/{key} ?name=empty.txt&size=0`,
+	`POST /chat/v1/rooms/{room}/files/{key} ?name=empty.txt&size=0`, `POST /bots/v1/files ?name=empty.txt`, `GET /chat/v1/rooms/{room}/names ?find=w`,
 	`POST /chat/v1/rooms/{room}/posts {"key":"1","text":"mine"}`, `PUT /chat/v1/rooms/{room}/posts/{message} {"key":"2","text":"still mine"}`,
 	`PUT /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}`, `DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}`,
 	`PUT /bots/v1/messages/{message}/reactions/{emoji}`, `DELETE /bots/v1/messages/{message}/reactions/{emoji}`,

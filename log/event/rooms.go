@@ -95,6 +95,8 @@ type RoomInfo struct {
 	Topic       string `json:",omitempty" since:"v0.2" hidden:"body"`
 	FileQuota   uint64 `json:",omitempty" since:"v0.2"` // bytes that its files may have together; 0: no limit
 	Direct      uint64 `json:",omitempty" since:"v0.3"` // it is a direct conversation, begun with this number of people; 0: it is none
+
+	NoGroupMentions bool `json:",omitempty" since:"v0.3"` // @here and the names of groups mention nobody
 }
 
 // Code visits the fields.
@@ -109,6 +111,7 @@ func (i *RoomInfo) Code(c *wire.Coder) {
 	c.Bool(8, &i.Disabled)
 	wire.Str(c, 9, &i.Topic)
 	wire.Uint(c, 10, &i.FileQuota)
+	c.Bool(11, &i.NoGroupMentions)
 	wire.Uint(c, 13, &i.Direct)
 }
 

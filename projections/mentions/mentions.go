@@ -22,7 +22,7 @@ import (
 const Name = "mentions"
 
 // version of the rows. Increase it when they change.
-const version = 3
+const version = 4
 
 // message is what a row of a message has.
 type message struct {
@@ -50,8 +50,9 @@ func (m *message) Code(c *wire.Coder) {
 	wire.Subs(c, 4, &m.mentions, (*mention).code)
 }
 
-// Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: its time (8 bytes).
-// A name is the principal that a user had then. 'a', offset (8 bytes), principal: whether the account exists from then on. 'd': the pool's domain.
+// Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: its time (8 bytes) and
+// author. A name is the principal that a user had then, that of a group, or spans.Here. 'a', offset (8 bytes), principal: whether the account
+// exists from then on, or the name that the group has. 'd': the pool's domain.
 const (
 	rowAccount = 'a'
 	rowDomain  = 'd'
@@ -74,6 +75,7 @@ type Mentions struct {
 
 	mu       sync.RWMutex
 	accounts addresses.Book
+	groups   map[event.GroupID]string // their names
 	domain   string
 	at       event.Offset // of the last event that they know
 }
@@ -85,7 +87,7 @@ var (
 )
 
 // New returns a projection without rows, for a projections.Store to run.
-func New() *Mentions { return &Mentions{accounts: addresses.New()} }
+func New() *Mentions { return &Mentions{accounts: addresses.New(), groups: map[event.GroupID]string{}} }
 
 // Fork implements Forker.
 func (m *Mentions) Fork() projections.Projection { return New() }
@@ -98,10 +100,16 @@ func (m *Mentions) Version() int { return version }
 
 // Load implements Loader.
 func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
-	accounts := addresses.New()
+	accounts, groups := addresses.New(), map[event.GroupID]string{}
 	domain, _, err := r.Get([]byte{rowDomain})
 	err = errors.Join(err, r.Scan([]byte{rowAccount}, []byte{rowAccount + 1}, func(k, v []byte) bool {
-		accounts.Set(event.Principal(k[9:]), event.Offset(binary.BigEndian.Uint64(k[1:])), string(v) == "true")
+		who, from := event.Principal(k[9:]), event.Offset(binary.BigEndian.Uint64(k[1:]))
+		if id, ok := who.Group(); ok {
+			accounts.SetGroup(id, from, groups[id], string(v))
+			groups[id] = string(v)
+		} else {
+			accounts.Set(who, from, string(v) == "true")
+		}
 		return true
 	}))
 	if err != nil {
@@ -109,7 +117,7 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.accounts, m.domain, m.at = accounts, string(domain), at
+	m.accounts, m.groups, m.domain, m.at = accounts, groups, string(domain), at
 	m.rows.Store(&r)
 	return nil
 }
@@ -119,9 +127,20 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.at = e.Offset
+	key := func(who event.Principal) []byte {
+		return append(binary.BigEndian.AppendUint64([]byte{rowAccount}, uint64(e.Offset)), who...)
+	}
 	account := func(user event.Principal, exists bool) error {
 		m.accounts.Set(user, e.Offset, exists)
-		return w.Set(append(binary.BigEndian.AppendUint64([]byte{rowAccount}, uint64(e.Offset)), user...), strconv.AppendBool(nil, exists))
+		return w.Set(key(user), strconv.AppendBool(nil, exists))
+	}
+	group := func(id event.GroupID, name string) error {
+		if m.groups[id] == name {
+			return nil
+		}
+		m.accounts.SetGroup(id, e.Offset, m.groups[id], name)
+		m.groups[id] = name
+		return w.Set(key(event.GroupPrincipal(id)), []byte(name))
 	}
 	switch v := e.Event.(type) {
 	case *event.PoolFormed:
@@ -133,6 +152,12 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 		return errors.Join(account(v.User, false), account(v.To, true))
 	case *event.UserRemoved:
 		return account(v.User, false)
+	case *event.GroupCreated:
+		return group(v.Group, v.Info.Name)
+	case *event.GroupChanged:
+		return group(v.Group, v.Info.Name)
+	case *event.GroupRemoved:
+		return group(v.Group, "")
 	}
 	return nil
 }
@@ -166,7 +191,7 @@ func (m *Mentions) Apply(w projections.Writer, e event.Envelope) error {
 	row := message{offset: e.Offset, by: p.By, at: p.At}
 	if !p.Unlogged && !e.Erased && !p.ByAdmin && p.Importer == "" { // history notifies nobody
 		all, _ := m.Spans(p.Text, p.By, e.Offset)
-		for _, user := range spans.Mentioned(all) {
+		for _, user := range append(spans.Mentioned(all), spans.Groups(all)...) {
 			row.mentions = append(row.mentions, mention{user, p.ID})
 		}
 	}
@@ -179,7 +204,7 @@ func (m *Mentions) Apply(w projections.Writer, e event.Envelope) error {
 		return nil
 	}
 	for _, is := range row.mentions {
-		if err := w.Set(nameKey(is.name, e.Room, is.id), binary.BigEndian.AppendUint64(nil, uint64(p.At))); err != nil {
+		if err := w.Set(nameKey(is.name, e.Room, is.id), append(binary.BigEndian.AppendUint64(nil, uint64(p.At)), p.By...)); err != nil {
 			return err
 		}
 	}
@@ -258,7 +283,7 @@ func (m *Mentions) OfPerson(person event.Tenures, visit func(event.RoomID, uint6
 	for _, user := range person.Addresses() {
 		prefix := append(append([]byte{rowName}, user...), 0)
 		err = (*r).Scan(prefix, append(slices.Clone(prefix), 0xff), func(k, v []byte) bool {
-			if len(v) == 8 && person.Has(user, event.Time(binary.BigEndian.Uint64(v))) {
+			if len(v) >= 8 && person.Has(user, event.Time(binary.BigEndian.Uint64(v))) {
 				more = visit(event.RoomID(k[len(prefix):len(k)-9]), binary.BigEndian.Uint64(k[len(k)-8:]))
 			}
 			return more

@@ -2014,6 +2014,9 @@ components:
         file_quota:
           description: 'maximum total size of its files; empty: no limit'
           type: string
+        group_mentions:
+          description: '@here and the names of groups mention the people of the room'
+          type: boolean
         id:
           type: string
         invitations:
@@ -2084,6 +2087,9 @@ components:
         file_quota:
           description: 'maximum total size of its files, such as 500 MB or 10GB; 0: no limit'
           type: string
+        group_mentions:
+          description: '@here and the names of groups mention the people of the room; default: true'
+          type: boolean
         invitations:
           description: inherit (default) or false
           type: string

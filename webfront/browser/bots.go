@@ -5,11 +5,14 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"io"
-	"mime"
 	"net/http"
+	"net/url"
+	"strconv"
 	"strings"
 
 	"parley/internal/doors/admission"
+	"parley/internal/written/hook"
+	"parley/internal/written/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"
@@ -17,6 +20,8 @@ import (
 
 // BotPrefix begins the path of requests by programs. Other than those of the page, they do not change (docs/bots.md).
 const BotPrefix = "/bots/v1"
+
+const botUploadRoute = "POST " + BotPrefix + "/files"
 
 // botRoutes are for programs with a token, which is for one room.
 func (f *Front) botRoutes(mux *routes) {
@@ -29,6 +34,7 @@ func (f *Front) botRoutes(mux *routes) {
 		"POST " + BotPrefix + "/messages": (*call).botPost,
 		"GET " + BotPrefix + "/messages":  (*call).botListen,
 		"DELETE " + BotPrefix + "/token":  (*call).revokeToken,
+		botUploadRoute:                    (*call).botUpload,
 
 		"PUT " + BotPrefix + "/messages/{message}":    (*call).botCorrect,
 		"DELETE " + BotPrefix + "/messages/{message}": (*call).botWithdraw,
@@ -125,23 +131,44 @@ func (c *call) botWithdraw() error {
 	return c.replace(&Post{Key: cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text())}, true)
 }
 
-// botMessage reads the body: JSON as from the page, or anything else as text. The key is that of the header, if there is one: a hook
-// may have a field "key" that means something else.
+// botUpload receives a whole file, which a message can then name.
+func (c *call) botUpload() error {
+	q := c.r.URL.Query()
+	if c.r.ContentLength < 0 || q.Get("name") == "" {
+		return chat.Refuse(chat.CodeInvalid, "send the file as the body, with the header Content-Length, and its name in the address: ?name=report.pdf")
+	}
+	c.r.URL.RawQuery = url.Values{"name": {q.Get("name")}, "size": {strconv.FormatInt(c.r.ContentLength, 10)}}.Encode()
+	c.r.SetPathValue("key", cmp.Or(c.r.Header.Get("Idempotency-Key"), rand.Text()))
+	return c.upload()
+}
+
+// botMessage reads the body, in any form of package hook. The key is that of the header, if there is one: a hook may have a field "key" that
+// means something else.
 func (c *call) botMessage() (*Post, error) {
 	body, err := io.ReadAll(c.r.Body)
 	if err != nil {
 		return nil, err
 	}
+	got, err := hook.Read(body, c.r.Header.Get("Content-Type"))
+	if err != nil {
+		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
+	}
 	var in struct {
 		Post
-		Key any `json:"key"`
+		Key   any `json:"key"` // hooks have such fields of other types
+		Story any `json:"story"`
+		Title any `json:"title"`
 	}
-	if t, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type")); t == "application/json" {
-		if err := json.Unmarshal(body, &in); err != nil { // other fields are for other systems
+	if got.JSON != nil {
+		if err := json.Unmarshal(got.JSON, &in); err != nil { // other fields are for other systems
 			return nil, chat.Refuse(chat.CodeInvalid, "the JSON of the request is not valid: %v", err)
 		}
-	} else {
-		in.Text = strings.TrimRight(string(body), "\r\n")
+	}
+	if in.Text = got.Text; in.Story == true {
+		in.Post.Story = true
+		in.Post.Title, _ = in.Title.(string)
+	} else if got.Composed {
+		in.fit(c.front.cfg.Pool.State().Limits())
 	}
 	field, isText := in.Key.(string)
 	switch header := c.r.Header.Get("Idempotency-Key"); {
@@ -153,4 +180,22 @@ func (c *call) botMessage() (*Post, error) {
 		in.Post.Key = cmp.Or(field, rand.Text())
 	}
 	return &in.Post, nil
+}
+
+// fit makes a story of a text that is too long for a message, and cuts it if need be. Monitoring systems do not repeat what is refused, and
+// their longest notices come when most is broken.
+func (p *Post) fit(l event.ConfigurationInfo) {
+	if uint64(len(p.Text)) <= l.MessageSizeLimit {
+		return
+	}
+	line, _, _ := strings.Cut(p.Text, "\n")
+	p.Story, p.Title = true, cmp.Or(shortened(strings.Join(strings.Fields(spans.Plain(line)), " "), 120), "…")
+	p.Text = shortened(p.Text, int(l.StorySizeLimit))
+}
+
+func shortened(text string, bytes int) string {
+	if len(text) <= bytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:max(0, bytes-len("…"))], "") + "…"
 }

@@ -69,6 +69,7 @@ func (h *house) bot(t *testing.T, user, password, room string) *bot {
 // listen returns the lines of a stream, and a function that returns the next message in them.
 func (b *bot) listen(query string) (lines *bufio.Scanner, next func() Heard) {
 	lines = bufio.NewScanner(b.do("GET", "/messages"+query, "").Body)
+	lines.Buffer(nil, 1<<20)
 	return lines, func() (m Heard) {
 		b.t.Helper()
 		for lines.Scan() {

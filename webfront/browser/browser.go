@@ -144,6 +144,7 @@ func New(c Config) *Front {
 		{"GET", "/rooms/{room}/members", inTurn(admission.Search, (*call).members)},
 		{"PUT", "/rooms/{room}/read", (*call).markRead},
 		{"GET", "/rooms/{room}/history", inTurn(admission.Read, (*call).readHistory)},
+		{"GET", "/rooms/{room}/names", inTurn(admission.Search, (*call).suggestNames)},
 		{"POST", "/rooms/{room}/posts", (*call).post},
 		{"PUT", "/rooms/{room}/posts/{message}", (*call).correct},
 		{"DELETE", "/rooms/{room}/posts/{message}", (*call).withdraw},
@@ -177,7 +178,7 @@ func New(c Config) *Front {
 	return f
 }
 
-const maxBody = 256 << 10 // bytes, on every route but uploadPath
+const maxBody = 256 << 10 // bytes, on every route but those of uploads
 
 // uploadPath is the route whose bodies are limited by the pool's maximum for files.
 const uploadPath = "/rooms/{room}/files/{key}"
@@ -185,7 +186,7 @@ const uploadPath = "/rooms/{room}/files/{key}"
 // limitBodies limits the body of a request by the route that mux chooses for it.
 func limitBodies(mux *http.ServeMux) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, route := mux.Handler(r); route != "POST "+Prefix+uploadPath {
+		if _, route := mux.Handler(r); route != "POST "+Prefix+uploadPath && route != botUploadRoute {
 			r.Body = http.MaxBytesReader(w, r.Body, maxBody)
 		}
 		mux.ServeHTTP(w, r)

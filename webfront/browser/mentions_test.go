@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/written/spans"
 	"parley/log/event"
 	"parley/projections/history"
 )
@@ -18,7 +17,7 @@ func (p *pool) mentioned(user event.Principal, visit func(event.RoomID, uint64) 
 			return err
 		}
 		for _, m := range history.Current(list) {
-			if slices.Contains(spans.Mentioned(p.State().Spans(m.Text, m.By, m.Offset)), user) && !visit(r.ID, m.ID) {
+			if p.State().Mentions(p.State().Spans(m.Text, m.By, m.Offset), r.ID, user) && !visit(r.ID, m.ID) {
 				return nil
 			}
 		}

@@ -23,6 +23,9 @@ type Post struct {
 	Files []File `json:"files,omitempty"` // uploaded before
 	event.Traits
 
+	Story bool   `json:"story,omitempty"` // a longer text, with a title
+	Title string `json:"title,omitempty"`
+
 	field string // of a bot: the field "key" of its JSON, if the header has overridden it
 }
 
@@ -73,10 +76,13 @@ func (c *call) owner() []string { return []string{string(c.device.user), "web-" 
 
 // prepare returns the command for a message, with its identity. target is the message that the request replaces, or 0.
 func (c *call) prepare(room event.RoomID, in *Post, target uint64) (*chat.Post, event.CommandID, error) {
-	post := &chat.Post{Room: room, Text: lineFeeds.Replace(in.Text), Alert: in.Alert, Traits: in.Traits}
+	post := &chat.Post{Room: room, Text: lineFeeds.Replace(in.Text), Alert: in.Alert, Story: in.Story, Title: in.Title, Traits: in.Traits}
 	request := []string{c.r.Method, string(room), strconv.FormatUint(target, 10), post.Text, strconv.FormatBool(in.Alert)}
 	for _, f := range in.Files {
 		request = append(request, string(f.ID), f.Name)
+	}
+	if in.Story {
+		request = append(request, in.Title)
 	}
 	c.key = chat.NewKey(append(c.owner(), in.Key), append(request, in.Listed()...)...)
 	id := c.idOf(room, in.Key)
@@ -144,5 +150,6 @@ func (c *call) committed(post *chat.Post, out chat.Outcome, err error) error {
 	return answer.JSON(c.w, http.StatusOK, struct {
 		Committed
 		Spans []spans.Span `json:"spans,omitempty"` // the page shows the message before the stream has it
-	}{Committed{ID: out.Result.MessageID, At: out.At.UTC(), Offset: out.Offset}, c.front.cfg.Pool.State().Spans(post.Text, c.device.user, out.Offset)})
+		OK    bool         `json:"ok"`              // programs that were made for Slack take an answer without it for a failure
+	}{Committed{ID: out.Result.MessageID, At: out.At.UTC(), Offset: out.Offset}, newSpans(c.front.cfg.Pool.State(), post.Text, c.device.user, out.Offset, out.At), true})
 }

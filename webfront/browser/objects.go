@@ -42,11 +42,12 @@ type Me struct {
 
 	Direct      bool         `json:"direct,omitempty"` // the user may begin direct conversations
 	Preferences *Preferences `json:"preferences,omitempty"`
+	StoryBytes  uint64       `json:"story_bytes"`
 }
 
 func meOf(st *chat.State, p event.Principal) Me {
 	l := st.Limits()
-	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), new(Preferences(st.Preferences(p)))}
+	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), new(Preferences(st.Preferences(p))), l.StorySizeLimit}
 }
 
 func (c *call) me() error {
@@ -94,6 +95,8 @@ type Room struct {
 	With     []Person     `json:"with,omitempty"`     // with these other people
 	Revision event.Offset `json:"revision,omitempty"` // of the last change of its properties or roles
 	Offset   event.Offset `json:"offset,omitempty"`   // of the state that says all this: answers can overtake each other
+
+	NoGroupMentions bool `json:"no_group_mentions,omitempty"` // spans of groups mention nobody here
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -113,7 +116,7 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: others(st, r, user),
-		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL}
+		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions}
 }
 
 func byName(a, b Room) int {
@@ -135,7 +138,7 @@ type Message struct {
 	Files  []File    `json:"files,omitempty"`
 	event.Traits
 
-	Spans []spans.Span `json:"spans,omitempty"` // the text in parts, if it has links or mentions
+	Spans []spans.Span `json:"spans,omitempty"` // the text in parts, if it has markup, links or mentions
 
 	Importer *Person `json:"importer,omitempty"` // who imported it; nil: the author posted it
 	ByAdmin  bool    `json:"by_admin,omitempty"` // an administrator has replaced the author's text by this one
@@ -155,30 +158,12 @@ type Message struct {
 
 func posted(st *chat.State, e *event.Envelope, p *event.Posted) Message {
 	return Message{ID: p.MessageID, At: e.At.UTC(), By: authorOf(st, e.By, e.At), Title: p.Title, Text: p.Text, Alert: p.Alert, Files: filesOf(p.Links),
-		Replaces: p.Replaces.Original(), Withdrawn: p.Replaces.Withdrawn, Traits: p.Traits, Spans: st.Spans(p.Text, e.By, e.Offset)}
-}
-
-// spansOf returns the spans of a stored message. What an administrator has put in the place of a text mentions nobody.
-func (f *Front) spansOf(st *chat.State, m *history.Message) []spans.Span {
-	if m.ByAdmin {
-		return spans.Parse(m.Text, nil)
-	}
-	if f.cfg.Spans != nil {
-		if all, ok := f.cfg.Spans(m.Text, m.By, m.Offset); ok {
-			return all
-		}
-	}
-	return st.Spans(m.Text, m.By, m.Offset)
+		Replaces: p.Replaces.Original(), Withdrawn: p.Replaces.Withdrawn, Traits: p.Traits, Spans: newSpans(st, p.Text, e.By, e.Offset, e.At)}
 }
 
 func (f *Front) kept(st *chat.State, m *history.Message) Message {
 	out := Message{ID: m.ID, At: m.At.UTC(), By: authorOf(st, m.By, m.At), Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin, Files: filesOf(m.Links),
 		Replaces: m.Replaces.Original(), Withdrawn: m.Replaces.Withdrawn, Traits: m.Traits, Spans: f.spansOf(st, m)}
-	for i, s := range out.Spans {
-		if s.Type == spans.Mention {
-			out.Spans[i].Address = authorOf(st, event.Principal("sip:"+s.Address), m.At).Address
-		}
-	}
 	if m.Importer != "" {
 		p := personOf(st, m.Importer)
 		out.Importer = &p

@@ -39,7 +39,7 @@ func TestSpans(t *testing.T) {
 	var found Found
 	bob.ask("GET", "/messages?text=Bob", nil, &found, 200)
 	for where, got := range map[string][]spans.Span{"answer": answer.Spans, "stream": bob.want("message").Message.Spans, "history": stored(), "search": found.Hits[0].Message.Spans} {
-		check(where, got, spans.Span{Type: spans.Mention, Text: "@Bob", Address: "bob@contoso.test"}, spans.Span{Type: spans.Text, Text: "😀"}, link)
+		check(where, got, spans.Span{Type: spans.Mention, Text: "@Bob", Address: "bob@contoso.test", Name: "Bob"}, spans.Span{Type: spans.Text, Text: "😀"}, link)
 	}
 
 	h.Must(t, root, &chat.RemoveMessages{Room: h.rooms["Lobby"], Messages: []event.MessageRef{{MessageID: answer.ID, Offset: answer.Offset}}, Replace: true, Text: "@bob www.a.test"})

@@ -40,6 +40,8 @@ type Room struct {
 	Revision     event.Offset      `json:"revision"`
 	Direct       bool              `json:"direct,omitempty" doc:"it is a direct conversation of its members"`
 	Managed      bool              `json:"managed" doc:"some user can manage it"`
+
+	GroupMentions bool `json:"group_mentions" doc:"@here and the names of groups mention the people of the room"`
 }
 
 // RoomChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's defaults.
@@ -58,6 +60,8 @@ type RoomChange struct {
 	Managers    *ListChange `json:"managers,omitempty"`
 	Presenters  *ListChange `json:"presenters,omitempty"`
 	Seen
+
+	GroupMentions *bool `json:"group_mentions,omitempty" doc:"@here and the names of groups mention the people of the room; default: true"`
 }
 
 // Rooms is a type of object.
@@ -108,7 +112,7 @@ func showRoom(v View, r chat.Room) Room {
 		AddIn: r.Info.AddIn, Disabled: r.Info.Disabled, Participants: r.Participants, LastMessage: r.LastMessage,
 		FileQuota: ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
 		CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(), UpdatedBy: r.UpdatedBy, UpdatedAt: r.UpdatedAt.String(),
-		Revision: r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID),
+		Revision: r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID), GroupMentions: !r.Info.NoGroupMentions,
 	}
 	if c, ok := s.Category(r.Info.Category); ok {
 		out.Category = c.Info.Name
@@ -304,6 +308,9 @@ func (c *RoomChange) apply(s *chat.State, i event.RoomInfo) (event.RoomInfo, err
 	Set(&i.Description, c.Description)
 	Set(&i.Topic, c.Topic)
 	Set(&i.Disabled, c.Disabled)
+	if c.GroupMentions != nil {
+		i.NoGroupMentions = !*c.GroupMentions
+	}
 	if err := setQuota(&i.FileQuota, c.FileQuota); err != nil {
 		return i, err
 	}

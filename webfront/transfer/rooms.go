@@ -29,6 +29,8 @@ type Room struct {
 	CreatedBy   event.Principal   `json:"created_by" doc:"for information only"`
 	CreatedAt   string            `json:"created_at" doc:"the same"`
 	Direct      uint64            `json:"direct,omitempty" doc:"in a direct conversation: with how many people it began"`
+
+	GroupMentions *bool `json:"group_mentions,omitempty"`
 }
 
 func roomRow(s *chat.State, r chat.Room) Room {
@@ -36,6 +38,7 @@ func roomRow(s *chat.State, r chat.Room) Room {
 	out := Room{Row: RowRoom, ID: r.ID, Name: i.Name, Description: i.Description, Topic: &i.Topic, FileQuota: &i.FileQuota, Category: i.Category, Type: i.Type, Privacy: i.Privacy,
 		Invitations: i.Invitations, AddIn: i.AddIn, Disabled: i.Disabled, Direct: i.Direct, CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(),
 		Members: []event.Principal{}, Managers: []event.Principal{}, Presenters: []event.Principal{}}
+	out.GroupMentions = new(!i.NoGroupMentions)
 	for a := range s.Access(r.ID) {
 		for role, list := range out.lists() {
 			if a.Role&role != 0 {
@@ -54,6 +57,9 @@ func (r *Room) info(i event.RoomInfo, ids *mapping) event.RoomInfo {
 	i.Direct = r.Direct
 	objects.Set(&i.Topic, r.Topic)
 	objects.Set(&i.FileQuota, r.FileQuota)
+	if r.GroupMentions != nil {
+		i.NoGroupMentions = !*r.GroupMentions
+	}
 	return i
 }
 

@@ -3,7 +3,6 @@ package slack
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -40,7 +39,7 @@ func (c *conversion) row(r *room, m *message, author *person, v version) (transf
 		}
 		c.w.LeftOut(transfer.RowFile, "the export does not have its content; the message names it", place+" "+f.ID)
 		if !strings.Contains(m.Text, "/"+f.ID+"/") { // until 2018 the text linked to it
-			lines = append(lines, "[File: "+linked(f.address(), cmp.Or(f.Name, f.Title, f.ID))+"]")
+			lines = append(lines, "[File: "+mrkdwn.Linked(f.address(), cmp.Or(f.Name, f.Title, f.ID))+"]")
 		}
 	}
 	markup := strings.Join(lines, "\n")
@@ -48,7 +47,7 @@ func (c *conversion) row(r *room, m *message, author *person, v version) (transf
 		markup = token.ReplaceAllString(markup, "")
 	}
 	out.Text = mrkdwn.Text(markup, c.names(r, author, &out.Links))
-	for _, s := range spans.Parse(out.Text, nil) {
+	for _, s := range spans.Flat(out.Text, nil) {
 		if s.Type == spans.Link {
 			out.Links = append(out.Links, transfer.Link{Kind: event.LinkURL, URI: s.URL, Name: s.Text})
 		}
@@ -111,118 +110,14 @@ func (c *conversion) markup(m *message, place string) []string {
 			continue
 		}
 		_ = json.Unmarshal(raw, &block) // it was read as JSON before
-		lines = append(lines, laidOut(block))
+		lines = append(lines, mrkdwn.Blocks(block))
 	}
 	for _, a := range m.Attachments {
-		if field(a, "from_url")+field(a, "original_url") != "" && a["is_share"] != true && m.Text != "" {
+		if mrkdwn.Field(a, "from_url")+mrkdwn.Field(a, "original_url") != "" && a["is_share"] != true && m.Text != "" {
 			c.w.LeftOut("preview", "Slack has made it of a link, which is kept", place)
 		} else {
-			lines = append(lines, attachment(a))
+			lines = append(lines, mrkdwn.Attachment(a, ""))
 		}
 	}
-	return slices.Compact(filled(lines))
-}
-
-// attachment returns the markup of an attachment: a bot's card, or a message that somebody has shared.
-func attachment(a map[string]any) string {
-	lines := []string{field(a, "pretext"), linked(field(a, "title_link"), mrkdwn.Unescape(field(a, "title"))), field(a, "text")}
-	fields, _ := a["fields"].([]any)
-	for _, f := range fields {
-		f, _ := f.(map[string]any)
-		lines = append(lines, strings.Join(filled([]string{field(f, "title"), field(f, "value")}), ": "))
-	}
-	if lines = filled(append(lines, laidOut(a["blocks"]))); len(lines) == 0 {
-		lines = []string{field(a, "fallback")}
-	}
-	lines = slices.Concat([]string{field(a, "author_name")}, lines, []string{linked(field(a, "image_url"), ""), field(a, "footer")})
-	text := strings.Join(filled(lines), "\n")
-	if a["is_share"] == true && text != "" {
-		return "&gt; " + strings.ReplaceAll(text, "\n", "\n&gt; ")
-	}
-	return text
-}
-
-// laidOut returns the markup for blocks of Slack's Block Kit, and their elements.
-func laidOut(v any) string {
-	var out strings.Builder
-	layOut(&out, v, "\n")
-	return strings.TrimSpace(out.String())
-}
-
-// layOut writes a block, or a list of them with sep between.
-func layOut(out *strings.Builder, v any, sep string) {
-	if list, ok := v.([]any); ok {
-		for i, x := range list {
-			if i > 0 {
-				out.WriteString(sep)
-			}
-			layOut(out, x, " | ") // a list in a list is a row of a table
-		}
-		return
-	}
-	b, _ := v.(map[string]any)
-	text, _ := b["text"].(string)
-	switch kind := field(b, "type"); kind {
-	case "mrkdwn", "plain_text":
-		out.WriteString(text)
-	case "text", "raw_text", "markdown":
-		out.WriteString(mrkdwn.Escape(text))
-	case "link":
-		out.WriteString(linked(field(b, "url"), text))
-	case "button":
-		label, _ := b["text"].(map[string]any)
-		out.WriteString("[" + linked(field(b, "url"), mrkdwn.Unescape(field(label, "text"))) + "]")
-	case "image":
-		out.WriteString(linked(field(b, "image_url"), field(b, "alt_text")))
-	case "user":
-		out.WriteString("<@" + field(b, "user_id") + ">")
-	case "channel":
-		out.WriteString("<#" + field(b, "channel_id") + ">")
-	case "usergroup":
-		out.WriteString("<!subteam^" + field(b, "usergroup_id") + ">")
-	case "broadcast":
-		out.WriteString("<!" + field(b, "range") + ">")
-	case "emoji":
-		out.WriteString(":" + field(b, "name") + ":")
-	case "rich_text_section", "rich_text_quote", "rich_text_preformatted":
-		layOut(out, b["elements"], "")
-	default:
-		out.WriteString(mrkdwn.Escape(text))
-		var parts []any
-		for _, name := range []string{"title", "text", "fields", "elements", "rows", "accessory"} {
-			if b[name] != nil {
-				parts = append(parts, b[name])
-			}
-		}
-		for i, part := range parts {
-			if i > 0 {
-				out.WriteString("\n")
-			}
-			layOut(out, part, "\n")
-		}
-	}
-}
-
-// field returns a text or a number of an object.
-func field(object map[string]any, name string) string {
-	switch v := object[name].(type) {
-	case nil:
-		return ""
-	case float64:
-		return strconv.FormatFloat(v, 'f', -1, 64)
-	default:
-		return fmt.Sprint(v)
-	}
-}
-
-func filled(lines []string) []string {
-	return slices.DeleteFunc(lines, func(s string) bool { return strings.TrimSpace(s) == "" })
-}
-
-// linked returns the markup for a label, with a link if there is an address.
-func linked(url, label string) string {
-	if url == "" {
-		return mrkdwn.Escape(label)
-	}
-	return "<" + mrkdwn.Escape(strings.ReplaceAll(url, "|", "%7C")) + "|" + mrkdwn.Escape(label) + ">"
+	return slices.Compact(mrkdwn.Filled(lines))
 }

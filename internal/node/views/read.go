@@ -162,5 +162,5 @@ func (v *Views) MentionsOf(user event.Principal, visit func(event.RoomID, uint64
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	return errors.Join(v.Mentions.WaitFor(ctx, at), v.Mentions.Rows.OfPerson(v.State().People().Find(user), visit))
+	return errors.Join(v.Mentions.WaitFor(ctx, at), v.Mentions.Rows.OfUser(v.State(), user, visit))
 }

@@ -31,7 +31,29 @@ func Text(markup string, names Names) string {
 	return join(cut(nil, markup, names, false))
 }
 
-// piece is a part of the result. Its kind is a type of spans.
+// Styled is Text for a message that is to look as in Slack: *this* is strong, and a link hides behind its label.
+func Styled(markup string) string {
+	all := cut(nil, markup, func(string) string { return "" }, false)
+	for i, p := range all {
+		if label := strings.TrimSuffix(all[max(0, i-1)].text, " "); p.kind == spans.Link && p.text[0] == '<' {
+			if both := "[" + label + "](" + parentheses.Replace(p.text[1:len(p.text)-1]) + ")"; spans.Plain(both) == spans.Plain(label) {
+				all[i-1].text, all[i] = both[:1], piece{spans.Text, both[1:]}
+			}
+		}
+	}
+	text := join(all)
+	var out strings.Builder
+	for _, s := range spans.Parse(text, nil) {
+		if out.WriteString(s.Text); s.Text == "*" && (s.Style == spans.Emphasis || s.Type == spans.Close) {
+			out.WriteString("*")
+		}
+	}
+	return cmp.Or(out.String(), text)
+}
+
+var parentheses = strings.NewReplacer("(", "%28", ")", "%29")
+
+// piece is a part of the result. Its kind is a type of spans. A link in angle brackets follows its label.
 type piece struct{ kind, text string }
 
 var (
@@ -194,7 +216,7 @@ func apart(before string, p piece, after string) string {
 func found(before string, p piece, after string) bool {
 	name := p.text[1:]
 	at := 0
-	for _, s := range spans.Parse(before+p.text+after, func(typed string) (event.Principal, bool, bool) {
+	for _, s := range spans.Flat(before+p.text+after, func(typed string) (event.Principal, bool, bool) {
 		return "sip:somebody", typed == name, strings.HasPrefix(name, typed)
 	}) {
 		if at == len(before) && s.Type == p.kind {

@@ -88,7 +88,7 @@ func TestSameLinksAndMentions(t *testing.T) {
 		}
 		var got []string
 		result := mrkdwn.Text(markup, names)
-		for _, s := range spans.Parse(result, accounts) {
+		for _, s := range spans.Flat(result, accounts) {
 			if s.Type != spans.Text {
 				got = append(got, s.URL+s.Address)
 			}

@@ -1,6 +1,7 @@
 package spans
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -47,6 +48,21 @@ func prefix(text string) int {
 		}
 	}
 	return 0
+}
+
+// target returns the URL for an address that markup has set apart, or "" if a link must not lead there.
+func target(address string) string {
+	n := prefix(address)
+	if n == len("www.") {
+		return target("https://" + address)
+	}
+	if scheme, _, _ := strings.Cut(address, ":"); slices.Contains([]string{"mailto", "sip", "MAILTO", "SIP"}, scheme) {
+		n = len(scheme) + 1
+	}
+	if r := first(address[min(n, len(address)):]); n == 0 || !alphanumeric(r) && r != '[' && r != '+' || strings.ContainsFunc(address, Delimits) {
+		return ""
+	}
+	return address
 }
 
 // Delimits reports whether no link has a character. Persian and Indic words need the joiners.

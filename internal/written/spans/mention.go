@@ -11,8 +11,8 @@ import (
 	"parley/log/event"
 )
 
-// Accounts looks up what stands after an @. known: it is the address of an account, or the part before the @ of one. user is who it
-// means, empty if that is not clear. more: a longer name may be known.
+// Accounts looks up what stands after an @. known: it is the address of an account, the part before the @ of one, or the name of a group.
+// user is who it means, which may be Here, and empty if that is not clear. more: a longer name may be known.
 type Accounts func(name string) (user event.Principal, known, more bool)
 
 // Invisible reports whether a character only steers how others are shown, as the marks of direction do. Names are compared without.

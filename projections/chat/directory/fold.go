@@ -73,7 +73,7 @@ func (d *Directory) Fold(e event.Envelope, save table.Saver) error {
 		}
 		return d.putGroup(save, old, Group{ID: old.ID, Info: v.Info, Revision: e.Offset}, v.Added, v.Removed)
 	case *event.GroupRemoved:
-		return d.removeGroup(save, v.Group)
+		return d.removeGroup(save, v.Group, e.Offset)
 	case *event.UnitCreated:
 		if d.units.Get(v.Unit) != nil {
 			return fmt.Errorf("unit %s exists already", v.Unit)
@@ -218,6 +218,7 @@ func (d *Directory) putGroup(save table.Saver, old *Group, g Group, added, remov
 	}
 	d.Intern(p)
 	d.groupNames.Set(event.FoldName(g.Info.Name), g.ID)
+	d.addresses.SetGroup(g.ID, g.Revision, was.Info.Name, g.Info.Name)
 	d.move(p, was.Info.Unit, g.Info.Unit, was.Info.Name, g.Info.Name)
 	d.groups.Put(save, &g)
 	for _, m := range removed {
@@ -271,7 +272,7 @@ func (d *Directory) dropMember(save table.Saver, group, who event.Principal) {
 	}
 }
 
-func (d *Directory) removeGroup(save table.Saver, id event.GroupID) error {
+func (d *Directory) removeGroup(save table.Saver, id event.GroupID, at event.Offset) error {
 	g := d.groups.Get(id)
 	if g == nil {
 		return fmt.Errorf("there is no group %s", id)
@@ -286,6 +287,7 @@ func (d *Directory) removeGroup(save table.Saver, id event.GroupID) error {
 	if has, _ := d.groupNames.Get(event.FoldName(g.Info.Name)); has == id {
 		d.groupNames.Delete(event.FoldName(g.Info.Name))
 	}
+	d.addresses.SetGroup(id, at, g.Info.Name, "")
 	d.move(p, g.Info.Unit, "", g.Info.Name, "")
 	d.groups.Remove(save, id)
 	return nil

@@ -83,6 +83,7 @@ func (d *Directory) Link() error {
 		r := d.Intern(p)
 		n := d.nodes.get(r)
 		d.groupNames.Set(event.FoldName(g.Info.Name), g.ID)
+		d.addresses.SetGroup(g.ID, 0, "", g.Info.Name)
 		d.move(n.principal, "", g.Info.Unit, "", g.Info.Name)
 		return fail(e)
 	})

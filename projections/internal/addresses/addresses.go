@@ -1,4 +1,4 @@
-// Package addresses says which account a name after an @ means. It knows when accounts came and went, so a message keeps its meaning.
+// Package addresses says which account or group a name after an @ means. It knows when they came and went, so a message keeps its meaning.
 package addresses
 
 import (
@@ -12,9 +12,9 @@ import (
 	"parley/projections/chat/table"
 )
 
-// change says that an account exists from an event on, or no longer.
+// change says that an account, or a name of a group, exists from an event on, or no longer.
 type change struct {
-	key    string // the address, folded
+	key    string // the address or name, folded
 	user   event.Principal
 	at     event.Offset
 	exists bool
@@ -41,8 +41,22 @@ func (b Book) Set(user event.Principal, at event.Offset, exists bool) {
 	b.changes.Set(change{fold(user.Address()), user, at, exists})
 }
 
+// SetGroup notes that an event has changed the name of a group. It has none before it is created, and after it is removed.
+func (b Book) SetGroup(id event.GroupID, at event.Offset, was, is string) {
+	if was == is {
+		return
+	}
+	if was != "" {
+		b.changes.Set(change{fold(was), event.GroupPrincipal(id), at, false})
+	}
+	if is != "" {
+		b.changes.Set(change{fold(is), event.GroupPrincipal(id), at, true})
+	}
+}
+
 // For returns the accounts for a message of an author, in the pool of a domain. Of namesakes, a name without a domain means the one in the
-// author's domain, else the one in the pool's. If that leaves several, it means the one that is spelled like it, else nobody.
+// author's domain, else the one in the pool's. If that leaves several, it means the one that is spelled like it, else nobody. Accounts go before
+// groups, and both before "here" and "channel".
 func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Accounts {
 	_, home, _ := strings.Cut(author.Address(), "@")
 	return func(name string) (user event.Principal, known, more bool) {
@@ -65,16 +79,22 @@ func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Ac
 				if from == key {
 					spelled = c.user.Address()
 				}
-				if !c.exists || fold(spelled) != key {
+				_, group := c.user.Group()
+				if !c.exists || group && from != key || !group && fold(spelled) != key {
 					return true
 				}
-				if r := rank(domain == home, domain == pool, spelled == strings.ToLower(name), spelled == event.FoldName(name)); r > best {
+				if r := rank(!group, domain == home, domain == pool, spelled == strings.ToLower(name), spelled == event.FoldName(name)); r > best {
 					user, best = c.user, r
 				} else if r == best {
 					user = ""
 				}
 				return true
 			})
+		}
+		for _, word := range [...]string{"here", "channel"} {
+			if more = more || strings.HasPrefix(word, key); key == word && best < 0 {
+				user, best = spans.Here, 0
+			}
 		}
 		return user, best >= 0, more
 	}

@@ -4,7 +4,6 @@ import (
 	"iter"
 
 	"parley/internal/doors/delivery"
-	"parley/internal/written/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
@@ -21,7 +20,7 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		e := &batch[i]
 		var named []event.Principal
 		if p, ok := e.Event.(*event.Posted); ok {
-			named = spans.Mentioned(after.Spans(p.Text, e.By, e.Offset))
+			named = h.named(after, e, p)
 		}
 		h.mu.Lock()
 		h.follow(e) // first: users who are put out of a room do not hear what follows from that

@@ -2,13 +2,20 @@
 
 import { bytes, pasted } from "./attachments.js";
 import { button, el, fill } from "./dom.js";
-import { Suggestions } from "./mentions.js";
-import { iconButton } from "./parts.js";
+import { lacksEmoji, loadEmoji, pickEmoji, withEmoji } from "./emoji.js";
+import { Extras } from "./extras.js";
+import { formats, inBlock, insert } from "./format.js";
+import { icon } from "./icons.js";
+import { iconButton, menuButton, sure } from "./parts.js";
+import { Suggestions } from "./suggestions.js";
 import { say } from "./words.js";
 
 /** @typedef {Pick<import("./api.js").Message, "id" | "version" | "text" | "files">} Original a message that the user corrects */
 
 const touchScreen = () => matchMedia("(pointer: coarse)").matches;
+
+/** @param {string} text @param {number} limit in bytes, as the server has it @returns by how many characters the text is too long */
+const over = (text, limit) => [...text.slice(new TextEncoder().encodeInto(text, new Uint8Array(limit)).read)].length;
 
 export class Composer {
   #toldTooLong = false; // the page says that the text is too long
@@ -30,10 +37,15 @@ export class Composer {
     this.attachments = attachments;
     this.on = on;
     this.box = el("textarea", { "aria-label": say("Message"), rows: "1", dir: "auto", placeholder: say("Message"), oninput: () => this.#typed() });
-    const here = () => state.people.get(state.current ?? "")?.values() ?? [];
-    const typed = () => this.#typed();
-    this.suggestions = new Suggestions(this.box, here, typed, () => state.me);
-    this.box.addEventListener("input", () => this.suggestions.look());
+    this.suggestions = new Suggestions(this.box, state, (warning) => {
+      this.#typed();
+      on.tell(warning);
+    });
+    this.extras = new Extras(state, drafts, () => {
+      this.#typed();
+      (this.extras.story && !this.extras.title.value ? this.extras.title : this).focus();
+    });
+    this.extras.title.addEventListener("keydown", (e) => e.key === "Enter" && !e.isComposing && (e.preventDefault(), this.focus()));
     this.box.addEventListener("keydown", (e) => this.suggestions.key(e) || this.#key(e));
     this.box.addEventListener("compositionend", (e) => this.#composed(e));
     const pick = el("input", { type: "file", multiple: true, hidden: true });
@@ -42,12 +54,28 @@ export class Composer {
       pick.value = "";
     });
     this.attachButton = iconButton("clip", say("Attach files"), () => pick.click());
-    this.sendButton = el("button", { type: "submit", class: "main" }, say("Send"));
+    const emoji = iconButton("smile", say("Emoji"), async () => {
+      const chosen = await pickEmoji(emoji);
+      return chosen ? insert(this.box, chosen) : this.focus();
+    });
+    this.tools = [emoji, menuButton("code", say("Formatting"), () => formats(this.box))];
+    this.sendButton = el("button", { type: "submit", class: "main" });
     this.sendButton.addEventListener("mousedown", (e) => e.preventDefault()); // the focus, and a phone's keyboard, stay with the box
     const cancel = button(say("Cancel"), () => this.#endEdit());
     this.editBar = el("p", { class: "editing", hidden: true }, el("span", {}, say("Edit your message")), cancel);
-    const parts = [this.editBar, this.suggestions.view, attachments.view, pick, this.box, this.attachButton, this.sendButton];
-    this.view = el("form", { class: "composer" }, ...parts);
+    this.asStory = button(say("Write a story"), () => this.extras.storyButton.click());
+    this.asFile = button(say("Send as a file"), () => this.#sendAsFile());
+    this.longBar = el(
+      "p",
+      { class: "editing", hidden: true },
+      el("span", { class: "grow" }, say("This text is too long.")),
+      this.asStory,
+      this.asFile,
+    );
+    const { replyBar, title, alertButton, storyButton } = this.extras;
+    const above = [this.editBar, replyBar, this.longBar, this.suggestions.view, attachments.view, pick, title];
+    this.view = el("form", { class: "composer" }, ...above, this.box, this.attachButton, ...this.tools, alertButton, storyButton, this.sendButton);
+    this.box.setAttribute("aria-describedby", this.extras.quoted.id);
     this.view.addEventListener("submit", (e) => {
       e.preventDefault();
       this.#submit();
@@ -83,7 +111,8 @@ export class Composer {
     const whyNot = room.auditorium ? say("Only presenters can write here") : say("You cannot write here");
     this.box.placeholder = may ? say("Message to {0}", room.name) : whyNot;
     this.attachButton.hidden = !may || !room.files || Boolean(this.edit);
-    this.sendButton.hidden = !may;
+    [...this.tools, this.sendButton].forEach((b) => (b.hidden = !may));
+    this.extras.show();
     if (this.box.disabled === may) {
       this.box.disabled = !may;
       this.load();
@@ -98,18 +127,36 @@ export class Composer {
     this.editBar.hidden = !edit || !room?.may_post;
     this.attachments.view.hidden = Boolean(edit); // files go with the next message
     this.attachments.show();
-    fill(this.sendButton, edit ? say("Save") : say("Send"));
+    fill(this.sendButton, ...(edit ? [say("Save")] : [icon("send"), el("span", { class: "unseen" }, say("Send"))]));
+    this.suggestions.hide();
+    this.extras.show();
     this.#grow();
+  }
+
+  /** @param {{id: number}} m is answered by the message that the user is writing */
+  async reply(m) {
+    if (this.edit && (await this.#mayDiscard())) {
+      this.#endEdit();
+    }
+    if (!this.edit) {
+      this.extras.set({ reply_to: m.id });
+      this.focus();
+    }
+  }
+
+  /** mayDiscard asks if the correction that the user is writing has changes. */
+  async #mayDiscard() {
+    return this.edit?.text === this.edit?.was || sure(say("Discard what you have entered?"), say("Discard"), { danger: true });
   }
 
   /**
    * beginEdit puts the text of a message into the box. false: the user goes on with another correction.
    * @param {Original} m @param {string} [text] that the user has already typed
    */
-  beginEdit(m, text = m.text) {
+  async beginEdit(m, text = m.text) {
     const open = this.edit?.text !== this.edit?.was ? this.edit : undefined;
     const same = open?.id === m.id && text === m.text;
-    if (open && !same && !confirm(say("Discard what you have entered?"))) {
+    if (open && !same && !(await this.#mayDiscard())) {
       return false;
     }
     if (!same) {
@@ -138,6 +185,7 @@ export class Composer {
     const draft = this.drafts.get(room);
     this.attachments.again(room, d.files);
     this.drafts.set(room, d.text + (draft ? "\n" + draft : ""));
+    this.drafts.setExtra(room, { reply_to: d.reply_to, alert: d.alert, title: d.title, ...this.drafts.extra(room) });
     this.load();
     this.focus();
   }
@@ -156,32 +204,64 @@ export class Composer {
     this.#grow();
   }
 
+  get #limit() {
+    return this.extras.story ? this.state.me.story_bytes : this.state.me.message_bytes;
+  }
+
+  /** grow makes room for the text, and offers other ways to send one that is too long. */
   #grow() {
-    this.box.style.height = "auto";
-    this.box.style.height = Math.min(this.box.scrollHeight + 2, innerHeight / 3) + "px";
+    const { box, asStory, asFile } = this;
+    box.style.height = "auto";
+    box.style.height = Math.min(box.scrollHeight + 2, innerHeight / 3) + "px";
+    const long = !this.extras.off && over(box.value, this.#limit) > 0;
+    asFile.hidden = !this.state.room?.files;
+    asStory.hidden = !long || over(box.value, this.state.me.story_bytes) > 0;
+    this.longBar.hidden = !long;
+  }
+
+  #sendAsFile() {
+    const { room, me } = this.state;
+    const name = this.extras.value.title?.replace(/[\\/]/gu, " ").trim() || "message";
+    const file = new File([this.box.value], name + ".txt", { type: "text/plain" });
+    this.#attach([file]);
+    if (room?.files && file.size <= me.file_bytes) {
+      this.box.value = "";
+      this.extras.set({ title: undefined });
+      this.#typed();
+      this.#submit();
+    }
   }
 
   /**
-   * fits reports whether a text is short enough, and says by how many characters it is too long. The server has the limit in bytes.
+   * fits reports whether a text is short enough, and says by how many characters it is too long.
    * @param {string} text
    */
   #fits(text) {
-    const { read } = new TextEncoder().encodeInto(text, new Uint8Array(this.state.me.message_bytes));
-    const over = [...text.slice(read)].length;
-    if (over > 0 || this.#toldTooLong) {
-      this.on.tell(over > 0 ? say("The message is too long. Characters over the limit: {0}.", over) : "");
+    const excess = over(text, this.#limit);
+    if (excess > 0 || this.#toldTooLong) {
+      this.on.tell(excess > 0 ? say("The message is too long. Characters over the limit: {0}.", excess) : "");
     }
-    this.#toldTooLong = over > 0;
-    return over === 0;
+    this.#toldTooLong = excess > 0;
+    return excess === 0;
   }
 
   /** @param {KeyboardEvent} e */
   #key(e) {
     const plain = !e.isComposing && !e.shiftKey && !e.ctrlKey && !e.altKey && !e.metaKey;
-    const sends = e.key === "Enter" && !e.shiftKey && (e.ctrlKey || e.metaKey || !touchScreen()); // its keyboard has no Shift+Enter
-    if (plain && e.key === "Escape" && this.edit) {
+    const control = (/Mac|iP/u.test(navigator.platform) ? e.metaKey : e.ctrlKey) && !e.altKey && !e.shiftKey;
+    // The keyboard of a touch screen has no Shift+Enter, and stories and blocks of code have many lines.
+    const lines = () => touchScreen() || this.extras.story || inBlock(this.box.value.slice(0, this.box.selectionStart));
+    const sends = e.key === "Enter" && !e.shiftKey && (e.ctrlKey || e.metaKey || !lines());
+    const format = control && formats(this.box).find((f) => f.key === e.key);
+    if (format) {
+      e.preventDefault();
+      format.run();
+    } else if (plain && e.key === "Escape" && this.edit) {
       e.preventDefault();
       this.#endEdit();
+    } else if (plain && e.key === "Escape" && this.extras.value.reply_to) {
+      e.preventDefault();
+      this.extras.set({ reply_to: undefined });
     } else if (plain && e.key === "ArrowUp" && !this.box.value && !this.edit && this.on.editLast()) {
       e.preventDefault();
     } else if (sends && (e.isComposing || e.keyCode === 229)) {
@@ -222,25 +302,37 @@ export class Composer {
   }
 
   /** submit passes the text on. The room belongs to the text from here on. */
-  #submit() {
+  async #submit() {
     const { room } = this.state;
-    const text = this.box.value.replace(/^\s*\n|\s+$/gu, "");
+    if (lacksEmoji(this.box.value)) {
+      await Promise.race([loadEmoji(), new Promise((done) => setTimeout(done, 2000))]);
+    }
+    if (room !== this.state.room) {
+      return; // the text stays a draft
+    }
+    const text = withEmoji(this.box.value.replace(/^\s*\n/u, "").trimEnd());
     if (this.edit) {
       this.#save(this.edit, text);
       return;
     }
     const files = room ? [...this.attachments.of(room.id)] : [];
     const refused = files.find((f) => f.why);
+    const { reply_to, alert, title } = this.extras.value;
     if (refused) {
       this.on.tell(say("{0} cannot be sent. Remove it first.", refused.name));
+    } else if (this.extras.story && !title?.trim()) {
+      this.on.tell(say("A story needs a title."));
+      this.extras.title.focus();
     } else if (room && (text || files.length > 0) && this.#fits(text)) {
       this.on.tell("");
       this.box.value = "";
+      this.extras.clear();
+      this.suggestions.hide();
       this.#typed();
       if (!touchScreen()) {
         this.focus();
       }
-      this.on.send({ text, files });
+      this.on.send({ text, files, reply_to, alert, title: title?.trim() });
       this.attachments.clear(room.id);
     }
   }

@@ -330,11 +330,13 @@ export class Conversation {
   }
 
   /** @param {Draft} d a message or a correction that was not sent: it goes back into the box */
-  #rewrite(d) {
+  async #rewrite(d) {
     const files = /** @type {import("./api.js").Shared[]} */ (d.files); // a correction has no others
     if (!d.replaces) {
       this.composer.takeBack(this.state.current ?? "", d);
-    } else if (!this.composer.beginEdit(this.state.line?.find(d.replaces) ?? { id: d.replaces, version: d.version, text: "", files }, d.text)) {
+    } else if (
+      !(await this.composer.beginEdit(this.state.line?.find(d.replaces) ?? { id: d.replaces, version: d.version, text: "", files }, d.text))
+    ) {
       return;
     }
     this.outbox.take(d);

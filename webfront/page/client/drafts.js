@@ -7,6 +7,7 @@ import { Contents } from "./contents.js";
 
 /** @typedef {import("./attachments.js").Kept} Kept */
 /** @typedef {import("./api.js").Shared} Shared */
+/** @typedef {{reply_to?: number, alert?: boolean, title?: string}} Extra what a new message has beside its text; with a title it is a story */
 /** @typedef {"draft " | "edit " | "files "} Kind */
 
 /** Drafts keeps the drafts of a user. */
@@ -29,6 +30,17 @@ export class Drafts {
   /** @param {string} room @param {string} text */
   set(room, text) {
     this.writeIn(room, "draft ", text);
+  }
+
+  /** @param {string} room @returns {Extra} */
+  extra(room) {
+    return JSON.parse(this.read("extra " + room) ?? "{}");
+  }
+
+  /** @param {string} room @param {Extra} extra */
+  setExtra(room, extra) {
+    const text = JSON.stringify(extra);
+    this.write("extra " + room, text === "{}" ? "" : text);
   }
 
   /**
@@ -108,8 +120,8 @@ export class Drafts {
    * keep remembers a message until the server has answered.
    * @param {string} room @param {import("./timeline.js").Draft} d
    */
-  keep(room, { key, text, files, replaces, withdraws, version, at }) {
-    this.write("unsent " + key, JSON.stringify({ room, key, text, files, replaces, withdraws, version, at }));
+  keep(room, { key, text, files, replaces, withdraws, version, at, reply_to, alert, title }) {
+    this.write("unsent " + key, JSON.stringify({ room, key, text, files, replaces, withdraws, version, at, reply_to, alert, title }));
     this.write("name " + room, this.name(room));
     if (files.length > 0) {
       this.tidy();
@@ -123,7 +135,7 @@ export class Drafts {
 
   /**
    * unsent returns the messages without an answer, also those of pages that were closed, oldest first.
-   * @returns {{room: string, key: string, text: string, at: number, files?: (Shared | Kept)[], replaces?: number, withdraws?: boolean, version?: number}[]}
+   * @returns {(Extra & {room: string, key: string, text: string, at: number, files?: (Shared | Kept)[], replaces?: number, withdraws?: boolean, version?: number})[]}
    */
   unsent() {
     const all = this.begun("unsent ").map((key) => JSON.parse(this.read("unsent " + key) ?? "{}"));

@@ -6,7 +6,7 @@ import { shared } from "./files.js";
 import { icon } from "./icons.js";
 import { attached, slow, uploads } from "./outbox.js";
 import { iconButton, initials, menuButton, toast } from "./parts.js";
-import { drawn, names } from "./spans.js";
+import { names, textView } from "./spans.js";
 import { locales, say } from "./words.js";
 
 /**
@@ -41,7 +41,9 @@ export const mayCorrect = (m, room, me) =>
 export function messageView(m, room, me, on, look) {
   const at = new Date(m.at);
   const own = m.by.address === me.address;
-  const classes = Object.entries({ ...look, own, alert: m.alert, me: !own && names(m, me.address) }).flatMap(([name, is]) => (is ? name : []));
+  const classes = Object.entries({ ...look, own, alert: m.alert, me: !own && names(m, me.address, !room.no_group_mentions) }).flatMap(([name, is]) =>
+    is ? name : [],
+  );
   const imported = m.importer && say("imported by {0}", m.importer.name);
   const time = el("time", { datetime: m.at, title: moment.format(at) }, clock.format(at));
   const header = el(
@@ -59,7 +61,7 @@ export function messageView(m, room, me, on, look) {
     initials(m.by),
     header,
     m.title && el("h3", { dir: "auto" }, m.title),
-    body(m),
+    body(m, room, me),
     changeNote(m),
     shared(m.files, on.tell),
     actions(m, room, me, on),
@@ -98,12 +100,16 @@ function more(m, room, on) {
   ];
 }
 
-/** @param {Message} m */
-function body(m) {
+/** @param {Message} m @param {Room} room @param {Person} me */
+function body(m, room, me) {
   if (m.erased || m.withdrawn) {
     return el("p", { class: "erased" }, m.erased ? say("This message was removed.") : say("This message was deleted by its author."));
   }
-  return m.text && el("p", { class: m.by_admin && "erased", dir: "auto" }, ...drawn(m));
+  const text = m.text ? textView(m, { me: me.address, groups: !room.no_group_mentions }) : null;
+  if (m.by_admin) {
+    text?.classList.add("erased");
+  }
+  return text;
 }
 
 /** @param {Message} m */
@@ -133,6 +139,7 @@ export function unsentView(d, line, me, on) {
     { id: "m" + d.key, class: "own unsent" + (failed ? " failed" : ""), "aria-label": me.name, "aria-busy": !failed },
     initials(me),
     el("header", {}, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", {}, progress(d))),
+    d.title && el("h3", { dir: "auto" }, d.title),
     d.text && el("p", { dir: "auto" }, d.withdraws ? el("del", {}, d.text) : d.text),
     ...d.files.map((f) => el("p", { dir: "auto" }, f.name, f instanceof Attachment && f.progress)),
     (failed || slow(d)) && el("p", { class: "choices" }, ...choices),

@@ -7,7 +7,7 @@ import { say } from "./words.js";
 /**
  * @typedef {import("./timeline.js").Draft} Draft
  * @typedef {import("./timeline.js").Timeline} Timeline
- * @typedef {Pick<Draft, "text" | "files" | "replaces" | "withdraws" | "version">} Content of a message, a correction or a deletion
+ * @typedef {Pick<Draft, "text" | "files" | "replaces" | "withdraws" | "version" | "reply_to" | "alert" | "title">} Content of a message, a correction or a deletion
  */
 
 const remembered = 20 * 3600_000; // within this time the server surely recognises a message that it already has
@@ -40,9 +40,10 @@ function next(line) {
 }
 
 /** @param {string} room @param {Draft} d */
-function request(room, { key, text, files, replaces, withdraws, version }) {
+function request(room, { key, text, files, replaces, withdraws, version, reply_to, alert, title }) {
   const path = roomPath(room) + "/posts" + (replaces ? "/" + replaces + "?version=" + (version ?? "") : "");
-  return withdraws ? ask("DELETE", path + "&key=" + key) : ask(replaces ? "PUT" : "POST", path, { key, text, files });
+  const body = { key, text, files, reply_to, alert, title, story: title ? true : undefined };
+  return withdraws ? ask("DELETE", path + "&key=" + key) : ask(replaces ? "PUT" : "POST", path, body);
 }
 
 /** Outbox sends what waits in the timelines, in each room one after the other. */
@@ -194,8 +195,8 @@ export class Outbox {
     }
     const { address, name } = this.state.me;
     const files = /** @type {import("./api.js").Shared[]} */ (d.files);
-    const shows = d.withdraws ? { text: "", withdrawn: true } : { text: d.text, spans: done.spans, files };
-    if (!line.heard({ id: done.id, at: done.at, by: { address, name }, replaces: d.replaces, ...shows })) {
+    const shows = d.withdraws ? { text: "", withdrawn: true } : { text: d.text, files, reply_to: d.reply_to, alert: d.alert, title: d.title };
+    if (!line.heard({ ...done, by: { address, name }, replaces: d.replaces, ...shows })) {
       this.on.refill(line.room.id);
     }
     this.on.sent(d);

@@ -7,7 +7,7 @@ import { ask, roomPath } from "./api.js";
 /**
  * @typedef {import("./api.js").Message} Message
  * @typedef {import("./api.js").Shared} Shared
- * @typedef {{key: string, text: string, state: "sending" | "failed", why: string, files: (Shared | import("./attachments.js").Attachment)[],
+ * @typedef {import("./drafts.js").Extra & {key: string, text: string, state: "sending" | "failed", why: string, files: (Shared | import("./attachments.js").Attachment)[],
  *   at: number, taken?: boolean, replaces?: number, withdraws?: boolean, version?: number, changed?: boolean}} Draft a message that is not committed; at: since when it waits, in milliseconds; taken: the user has taken it back; replaces: the message
  *   that it corrects or, with withdraws, deletes; version: the one that the user saw; changed: there is a newer one from another device
  */

@@ -1,0 +1,79 @@
+package hook_test
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"parley/internal/written/hook"
+)
+
+const (
+	object = "application/json"
+	form   = "application/x-www-form-urlencoded"
+	parts  = "multipart/form-data; boundary=b"
+)
+
+// Content-Type, body, and the text or a part of the error. The objects have the fields that the sources of these systems send.
+var samples = [][3]string{
+	{form, "100% done & text=b+c\n", "100% done & text=b+c"},
+	{object, `{"text":"*a* &lt; :tada:","title":"b","username":"c"}`, "*a* &lt; :tada:"},
+	{object, `{"Text":"a"}`, "a"},
+	{"text/plain", `{"text":"a"}`, `{"text":"a"}`},
+	{form, `{"load":3}`, `{"load":3}`},
+	{form, `{"text":"a+b"}`, "a+b"},
+	{"", `{"text":"a"}`, "a"},
+	{form, `payload=%7B%22text%22%3A+%22*a*+%26lt%3B%22%7D`, "**a** <"},
+	{form, `payload={"text": "a & b+c 100%"}`, "a & b+c 100%"},
+	{form + "; charset=windows-1252", "channel=x&text=gr%FC%DF+dich", "grüß dich"},
+	{parts, "--b\r\nContent-Disposition: form-data; name=payload\r\n\r\n{\"text\":\"a\"}\r\n--b--\r\n", "a"},
+
+	{object, `{"text":"<https://ci.test/a(1)|Build 7> :x: <!here> _b_ <https://ci.test|a]b>"}`, "[Build 7](https://ci.test/a%281%29) ❌ @here _b_ a]b <https://ci.test>"},
+	{object, `{"channel":"#ops","attachments":[{"title":"[FIRING:1] Disk (db1)","title_link":"http://am.test/#/alerts?receiver=a","text":"","fallback":"b","footer":"",
+		"fields":[{"title":"Free","value":3}],"actions":[{"type":"button","text":"Silence","url":"http://am.test/s"}]}]}`,
+		"**[[FIRING:1] Disk (db1)](http://am.test/#/alerts?receiver=a)**\nFree: 3\n[Silence](http://am.test/s)"},
+	{object, `{"attachments":[{"pretext":"<!here|here> <@bob>","title":"Disk","text":"**Firing**\n\nLabels:\n - a = b_c\n","footer":"Grafana v11"}]}`,
+		"@here @bob\n**Disk**\n**Firing**\n\nLabels:\n - a = b_c\n\nGrafana v11"},
+	{object, `{"text":"short","blocks":[{"type":"section","text":{"type":"mrkdwn","text":"*long*"}}],"attachments":[{"fallback":"more"}]}`, "**long**\nmore"},
+	{object, `{"title":"Disk","message":"db3 is full","alerts":[{"status":"firing"}]}`, "**Disk**\ndb3 is full"},
+	{object, `{"content":"","embeds":[{"title":"Disk","description":"full","fields":[{"name":"a","value":"b"}]}]}`, "**Disk**\nfull\na: b"},
+	{object, `{"alerts":[{"status":"firing","labels":{"alertname":"Disk","host":"db1"},"annotations":{"summary":"full","description":"very"},"generatorURL":"http://p.test"}]}`,
+		"**[FIRING] Disk** host=db1\nfull\nvery\nhttp://p.test"},
+
+	{"text/plain; charset=ISO-8859-1", "gr\xfc\xdf", "grüß"},
+	{"text/plain; charset=ISO-8859-1", "grüß", "grüß"},
+	{"text/plain; charset=Shift_JIS", "\x93\x8c\x8b\x9e", "東京"},
+	{"text/plain; charset=ISO-2022-JP", "\x1b$BEl5~\x1b(B", "東京"},
+	{object + "; charset=utf-16", "\xff\xfe{\x00\"\x00t\x00e\x00x\x00t\x00\"\x00:\x00\"\x00\xfc\x00\"\x00}\x00", "ü"},
+	{object, "\uFEFF{\"text\":\"a\"}", "a"},
+	{object, "{\"text\":\"a\xfc\"}", "a\uFFFD"},
+
+	{"text/plain", "gr\xfc\xdf", "error: name its encoding"},
+	{"text/plain; charset=klingon", "\xfc", `error: "klingon" is not a known`},
+	{object, `{"text":`, "error: JSON of the request"},
+	{form, `payload=%7B`, "error: JSON of the request"},
+	{parts, "--b\r\nContent-Disposition: form-data; name=f; filename=a.txt\r\n\r\na\r\n--b--\r\n", "error: /bots/v1/files"},
+}
+
+func TestRead(t *testing.T) {
+	for _, s := range samples {
+		got, err := hook.Read([]byte(s[1]), s[0])
+		if why, fails := strings.CutPrefix(s[2], "error: "); fails != (err != nil) || fails && !strings.Contains(err.Error(), why) || !fails && got.Text != s[2] {
+			t.Errorf("%s %q:\n got %q, %v\nwant %q", s[0], s[1], got.Text, err, s[2])
+		}
+	}
+}
+
+// Whatever is cut out of a body or comes from another one, the result is a text or an error.
+func TestDamaged(t *testing.T) {
+	for seed := range uint64(3000) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		a, b := samples[random.IntN(len(samples))], samples[random.IntN(len(samples))]
+		from, other := random.IntN(len(a[1])), b[1][random.IntN(len(b[1])):]
+		body := a[1][:from] + other[:min(len(other), random.IntN(8))] + a[1][min(len(a[1]), from+random.IntN(8)):]
+		if got, err := hook.Read([]byte(body), a[0]); err == nil && !utf8.ValidString(got.Text) {
+			t.Fatalf("seed %d: %q is %q", seed, body, got.Text)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package mentions
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/chat"
+	"parley/projections/projectionstest"
+)
+
+// Groups and @here mention the people of the room, but not the author. A name means the group that had it then, also after a restart.
+func TestGroups(t *testing.T) {
+	const ann, bob, eve, late = event.Principal("sip:ann@a.test"), event.Principal("sip:bob@a.test"), event.Principal("sip:eve@a.test"), event.Principal("sip:late@a.test")
+	const room, category, group = "00000000-0000-4000-8000-00000000000a", "00000000-0000-4000-8000-00000000000b", "00000000-0000-4000-8000-00000000000c"
+	l, fs, st := projectionstest.NewLog(t), vfs.NewMem(), chat.NewState()
+	add := func(in event.RoomID, e event.Event) {
+		meta := event.Meta{By: ann, Room: in}
+		if err := st.Fold(event.Envelope{Offset: l.Add(event.Draft{Meta: meta, Event: e}), Meta: meta, Event: e}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	id := uint64(0)
+	post := func(texts ...string) {
+		for _, text := range texts {
+			id++
+			add(room, &event.Posted{MessageID: id, Text: text})
+		}
+	}
+	check := func(want map[event.Principal][]uint64) {
+		t.Helper()
+		s, err := projections.OpenStore("views", projections.Options{FS: fs, CacheBytes: 1 << 20})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.Close()
+		m := New()
+		r, err := s.Run(t.Context(), l, m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		projectionstest.Wait(t, r, st.Offset())
+		for _, user := range []event.Principal{ann, bob, eve, late} {
+			var got []uint64
+			err := m.OfUser(st, user, func(_ event.RoomID, id uint64) bool { got = append(got, id); return true })
+			if slices.Sort(got); err != nil || !slices.Equal(got, want[user]) {
+				t.Errorf("%s is mentioned in %v, %v; want %v", user, got, err, want[user])
+			}
+		}
+	}
+	add("", &event.PoolFormed{Domain: "a.test", PoolURI: "sip:pool@a.test"})
+	for _, user := range []event.Principal{ann, bob, eve, late} {
+		add("", &event.UserCreated{User: user, Info: event.UserInfo{Enabled: true}})
+	}
+	add("", &event.GroupCreated{Group: group, Info: event.GroupInfo{Name: "Night Shift"}, Members: []event.Principal{ann, bob, eve}})
+	add("", &event.CategoryCreated{Category: category, Info: event.CategoryInfo{Name: "General", ChatHistory: true, Allowed: []event.Principal{event.Everyone}}})
+	info := event.RoomInfo{Name: "Ops", Category: category, Privacy: event.PrivacyOpen, Type: event.RoomNormal}
+	add(room, &event.RoomCreated{Info: info, Access: []event.Access{{Principal: ann, Role: event.RoleMember}, {Principal: bob, Role: event.RoleMember}}})
+	post("@here", "@night shift", "@bob @channel @Night Shift", "@nights")
+	check(map[event.Principal][]uint64{bob: {1, 2, 3}})
+
+	add("", &event.GroupChanged{Group: group, Info: event.GroupInfo{Name: "Nights"}})
+	add(room, &event.RoomChanged{Info: info, Access: []event.Access{{Principal: late, Role: event.RoleMember}}})
+	post("@night shift", "@nights", "@here")
+	check(map[event.Principal][]uint64{bob: {1, 2, 3, 6, 7}, late: {7}})
+
+	info.NoGroupMentions = true
+	add(room, &event.RoomChanged{Info: info})
+	check(map[event.Principal][]uint64{bob: {3}})
+}

@@ -1,0 +1,47 @@
+package browser
+
+import (
+	"parley/internal/written/spans"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+)
+
+// newSpans returns the spans of a message that was just posted.
+func newSpans(st *chat.State, text string, by event.Principal, offset event.Offset, at event.Time) []spans.Span {
+	return withNames(st, text, by, at, st.Spans(text, by, offset))
+}
+
+// spansOf returns the spans of a stored message. What an administrator has put in the place of a text mentions nobody.
+func (f *Front) spansOf(st *chat.State, m *history.Message) []spans.Span {
+	if m.ByAdmin {
+		return spans.Parse(m.Text, nil)
+	}
+	if f.cfg.Spans != nil {
+		if all, ok := f.cfg.Spans(m.Text, m.By, m.Offset); ok {
+			return withNames(st, m.Text, m.By, m.At, all)
+		}
+	}
+	return newSpans(st, m.Text, m.By, m.Offset, m.At)
+}
+
+// withNames gives spans today's names and addresses, and finds the rooms in them. All readers get the same, so a room is found only if
+// it is not secret and the author may know of it.
+func withNames(st *chat.State, text string, by event.Principal, at event.Time, all []spans.Span) []spans.Span {
+	for i := range all {
+		if s := &all[i]; s.Type == spans.Mention {
+			p := authorOf(st, event.Principal("sip:"+s.Address), at)
+			s.Address, s.Name = p.Address, p.Name
+		}
+	}
+	return spans.WithRooms(text, all, func(typed string) (id, name string) {
+		r, ok := st.RoomByName(typed)
+		if !ok || r.Info.Privacy == event.PrivacySecret {
+			return "", ""
+		}
+		if author, _ := st.Author(by, at); !st.Rights(r.ID, author).See {
+			return "", ""
+		}
+		return string(r.ID), r.Info.Name
+	})
+}

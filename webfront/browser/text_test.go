@@ -1,0 +1,99 @@
+package browser
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/written/spans"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
+)
+
+func member(name string) event.Principal { return event.UserPrincipal(name + "@" + admintest.Domain) }
+
+// closedRoom makes a room with members, and returns its path.
+func (h *house) closedRoom(t *testing.T, name string, members ...event.Principal) string {
+	c := &chat.CreateRoom{Info: room(h, "Lobby")}
+	c.Info.Name, c.Info.Privacy = name, event.PrivacyClosed
+	for _, m := range members {
+		c.Access = append(c.Access, event.Access{Principal: m, Role: event.RoleMember})
+	}
+	h.rooms[name] = h.Must(t, root, c).Result.Room
+	return "/rooms/" + string(h.rooms[name])
+}
+
+// A secret room stays text, also if its member names it, and so does a room that the author cannot see.
+func TestRoomsInTexts(t *testing.T) {
+	h := newHouse(t)
+	h.closedRoom(t, "Night Shift")
+	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Board"], Info: room(h, "Board"), Access: []event.Access{{Principal: member("alice"), Role: event.RoleMember}}})
+	apart := room(h, "Lobby")
+	apart.Name, apart.Category = "Deals", h.Must(t, root, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Apart", Allowed: []event.Principal{member("bob")}}}).Result.Category
+	h.Must(t, root, &chat.CreateRoom{Info: apart})
+	var got struct{ Spans []spans.Span }
+	h.tab(t).signIn("alice").ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: "1", Text: "#night shift, #Board, #Deals"}, &got, 200)
+	if want := []spans.Span{{Type: spans.Room, Text: "#night shift", Address: string(h.rooms["Night Shift"]), Name: "Night Shift"}, {Type: spans.Text, Text: ", #Board, #Deals"}}; !slices.Equal(got.Spans, want) {
+		t.Errorf("%+v", got.Spans)
+	}
+}
+
+func TestGroupsAndSuggestions(t *testing.T) {
+	h := newHouse(t)
+	h.setPassword(t, "bea", "secret bea", true)
+	h.Must(t, root, &chat.CreateGroup{Info: event.GroupInfo{Name: "Build Team"}, Members: []event.Principal{member("bob"), member("bea")}})
+	ops := h.closedRoom(t, "Ops", member("alice"), member("bob"))
+	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	suggests := func(text, want string) {
+		t.Helper()
+		var got []suggestion
+		if alice.ask("GET", ops+"/names?find="+text, nil, &got, 200); fmt.Sprint(got) != want {
+			t.Errorf("for %q: %v, want %s", text, got, want)
+		}
+	}
+	suggests("", "[{{bob@contoso.test Bob} false false} {{here } true false}]")
+	suggests("B", "[{{bob@contoso.test Bob} false false} {{Build Team Build Team} true false} {{bea@contoso.test Bea} false true}]")
+	h.tab(t).signIn("bea").ask("GET", ops+"/names", nil, nil, 403)
+
+	bob.listen()
+	n := 0
+	tells := func(told string, silent ...string) {
+		t.Helper()
+		for _, text := range append(silent, told) {
+			n++
+			alice.ask("POST", ops+"/posts", Post{Key: text, Text: text}, nil, 200)
+		}
+		if got := bob.want("mention").Messages; !slices.Equal(got, []uint64{uint64(n)}) {
+			t.Errorf("told of %v, want only %q", got, told)
+		}
+	}
+	tells("@here look", "`@here`", "@hereafter")
+	tells("ask @build team.", "@build")
+	info := room(h, "Ops")
+	info.NoGroupMentions = true
+	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Ops"], Info: info})
+	tells("@bob", "@here", "@Build Team")
+	suggests("team", "[]")
+}
+
+// The forms themselves are tested in package hook.
+func TestLongHooks(t *testing.T) {
+	h := newHouse(t)
+	b := h.bot(t, "bob", "secret bob", "lobby")
+	_, next := b.listen("")
+	for _, lines := range []int{1, 1000, 10000} {
+		body := fmt.Sprintf(`{"attachments":[{"title":"Disk","title_link":"https://a.test","text":%q}]}`, strings.Repeat("größer als\n", lines))
+		var answer struct{ OK bool }
+		if err := json.Unmarshal([]byte(b.expect(b.do("POST", "/messages", body, "Content-Type", "application/json"), 200)), &answer); err != nil || !answer.OK {
+			t.Errorf("the answer is not ok: %v", err)
+		}
+		if m := next(); (m.Title == "Disk") != (lines > 1) || strings.HasSuffix(m.Text, "…") != (lines == 10000) || !strings.HasPrefix(m.Text, "**[Disk](https://a.test)**\ngrößer als") {
+			t.Errorf("%d lines: title %q, %d bytes", lines, m.Title, len(m.Text))
+		}
+	}
+	b.expect(b.do("POST", "/messages", strings.Repeat("a", 9000)), 413)
+	b.expect(b.do("POST", "/messages", `{"text":"a","title":{"of":"another system"},"story":7}`, "Content-Type", "application/json"), 200)
+}

@@ -1,0 +1,73 @@
+// What a new message has beside its text and files: the message that it answers, high importance, and the title of a story. The drafts
+// keep them.
+
+import { el, renew } from "./dom.js";
+import { icon } from "./icons.js";
+import { iconButton } from "./parts.js";
+import { excerpt } from "./spans.js";
+import { say } from "./words.js";
+
+/** @typedef {import("./drafts.js").Extra} Extra */
+
+export class Extras {
+  /** @param {import("./state.js").State} state @param {import("./drafts.js").Drafts} drafts @param {() => void} changed by a button */
+  constructor(state, drafts, changed) {
+    this.state = state;
+    this.drafts = drafts;
+    const press = (/** @type {() => Extra} */ change) => () => {
+      this.set(change());
+      changed();
+    };
+    this.quoted = el("span", { class: "cut grow", id: "answered" });
+    const cancel = press(() => ({ reply_to: undefined }));
+    this.replyBar = el("p", { class: "editing", hidden: true }, icon("reply"), this.quoted, iconButton("close", say("Cancel reply"), cancel));
+    const name = say("Title of the story");
+    this.title = el("input", { class: "title", "aria-label": name, placeholder: name, dir: "auto", maxlength: 256, hidden: true });
+    this.title.addEventListener("input", () => this.set({ title: this.title.value }));
+    const alert = press(() => ({ alert: !this.value.alert || undefined }));
+    const story = press(() => ({ title: this.story ? undefined : this.title.value }));
+    this.alertButton = iconButton("alert", say("High importance"), alert);
+    this.storyButton = iconButton("story", say("Write a story"), story);
+  }
+
+  get value() {
+    return this.drafts.extra(this.state.current ?? "");
+  }
+
+  /** off is true while the user corrects a message, or may not write. */
+  get off() {
+    return this.drafts.edits.has(this.state.current ?? "") || !this.state.room?.may_post;
+  }
+
+  get story() {
+    return !this.off && this.value.title !== undefined;
+  }
+
+  /** @param {Extra} change */
+  set(change) {
+    this.drafts.setExtra(this.state.current ?? "", { ...this.value, ...change });
+    this.show();
+  }
+
+  clear() {
+    this.set({ reply_to: undefined, alert: undefined, title: undefined });
+  }
+
+  /** show takes the words of the answered message from the timeline: the drafts must not keep a text that may be removed. */
+  show() {
+    const { off, story } = this;
+    const { reply_to, alert = false, title = "" } = this.value;
+    const m = this.state.line?.find(reply_to);
+    const words = m && (m.title || excerpt(m) || m.files?.[0]?.name);
+    this.replyBar.hidden = off || !reply_to;
+    const whom = el("strong", {}, m ? say("Reply to {0}", m.by.name) : say("Reply to an earlier message"));
+    renew(this.quoted, ...(this.replyBar.hidden ? [] : [whom, el("bdi", {}, " ", words)]));
+    this.title.hidden = !story;
+    if (this.title.value !== title) {
+      this.title.value = title;
+    }
+    this.alertButton.hidden = this.storyButton.hidden = off;
+    this.alertButton.setAttribute("aria-pressed", String(alert));
+    this.storyButton.setAttribute("aria-pressed", String(story));
+  }
+}
