@@ -85,6 +85,8 @@ func adminDoors() (all []door) {
 		{"/case/zip", aMessage, "?room={room}&since={began}&until={then}"},
 		{"/backup", aFile, "?files={start}"},
 		{"/feeds/{feed}/replay", archived, ""},
+		{"/feeds/{feed}/replay/zip", archived, ""},
+		{"/feeds/{feed}/proof/zip", archived, ""},
 		{"/feeds/{feed}/texts", archived, "?{proven}"},
 	} {
 		all = append(all, door{"GET /api/v1" + d.route, d.gives, func(v *visitor) string { return v.inspect(d.route + d.query) }})

@@ -21,6 +21,7 @@ const (
 	tagName                       // see nameKey: events that give a name to somebody else than had it last
 	tagRoomNames                  // those of tagName that name a room
 	tagAdmins                     // events of the administrators that have no account
+	tagVisits                     // see visitsKey
 )
 
 func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }

@@ -2,7 +2,7 @@
 // candidates, which the caller's own filter judges, and every event that it has not indexed is one. So an answer is the
 // same whether the index is current, behind or missing.
 //
-// The index has no texts and no names, only hashes and offsets.
+// The index has no texts. Besides hashes and offsets it has only who joined, left and read each room (see Index.Visits).
 package postings
 
 import (
@@ -24,7 +24,7 @@ import (
 const Name = "postings"
 
 // version of the rows. Increase it when they change, or the keys of events, or Block.
-const version = 2
+const version = 3
 
 // Block is the number of events that are indexed together. Larger blocks take less space, but a question reads all events
 // of the block that is not full yet.
@@ -44,9 +44,10 @@ type Index struct {
 	rows  atomic.Pointer[projections.Reader]
 
 	// Used by Apply only.
-	next   event.Offset   // the event that open waits for
-	open   map[key]*row   // of the block that is not full yet
-	owners map[key]uint64 // hash of the last fact with a name. After a start each name is indexed once more, which does no harm
+	next   event.Offset            // the event that open waits for
+	open   map[key]*row            // of the block that is not full yet
+	visits map[event.RoomID][]byte // the same
+	owners map[key]uint64          // hash of the last fact with a name. After a start each name is indexed once more, which does no harm
 }
 
 type row struct {
@@ -89,7 +90,7 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 	}
 	block := (e.Offset - 1) / x.block
 	if e.Offset != x.next { // after a start, or a run that was not stored
-		x.next, x.open, x.owners = 0, map[key]*row{}, map[key]uint64{}
+		x.next, x.open, x.visits, x.owners = 0, map[key]*row{}, map[event.RoomID][]byte{}, map[key]uint64{}
 		if err := Range(block*x.block+1, e.Offset-1).Each(context.Background(), x.log, x.note); err != nil {
 			return err
 		}
@@ -105,7 +106,13 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 			return err
 		}
 	}
+	for _, room := range slices.Sorted(maps.Keys(x.visits)) {
+		if err := w.Set(visitsKey(room, block), x.visits[room]); err != nil {
+			return err
+		}
+	}
 	clear(x.open)
+	clear(x.visits)
 	return w.Set(rowKey(tagEnd, 0), append(binary.BigEndian.AppendUint64(nil, uint64(e.Offset)), e.Chain[:]...))
 }
 
@@ -123,6 +130,7 @@ func (x *Index) note(e *event.Envelope) error {
 		}
 	}
 	keysOf(e, add)
+	x.noteVisit(e)
 	named.Facts(e, func(f named.Fact) {
 		k, fact := nameKey(f.Name), xxhash.Sum64String(f.Name+"\x00"+string(f.Person)+"\x00"+string(f.Room))
 		if x.owners[k] == fact {

@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	uploaded "parley/projections/files"
 	"parley/webfront/answer"
 	"parley/webfront/files"
 	"parley/webfront/internal/desk"
@@ -41,8 +41,9 @@ func (a *API) deskRoutes() []route {
 		{method: "GET", path: "/rooms/{room}/conversation", right: roles.MessageRead, recorded: true, out: []desk.Said{}, handle: a.conversation,
 			summary: "A part of a room in the order of posting, by default its end: each message with all versions, and who removed it",
 			params: []param{id("id", "around the message with this message_id: up to result_size before it, and as many from it on; with 0 it alone"), id("before", "before the message with this message_id"),
-				id("after", "after that one"), {Name: "at", Kind: "date-time", Doc: "leave out what was posted or edited later"}, size}},
-		{method: "GET", path: "/rooms/{room}/file", right: roles.MessageRead, recorded: true, handle: a.getFile,
+				id("after", "after that one"), {Name: "file", Doc: "in the place of id: the first message with this file"},
+				{Name: "at", Kind: "date-time", Doc: "leave out what was posted or edited later"}, size}},
+		{method: "GET", path: "/rooms/{room}/file", right: roles.MessageRead, recorded: true, file: true, handle: a.getFile,
 			summary: "The content of a file that was shared in a room", params: []param{{Name: "file", Doc: "its id; required"}, {Name: "name", Doc: "under which a browser saves it"}}},
 		{method: "GET", path: "/rooms/{room}/past", right: roles.LogRead, recorded: true, out: desk.RoomMoment{}, handle: a.roomMoment,
 			summary: "The settings and lists that a room had at a time, and who was in it", params: []param{{Name: "at", Kind: "date-time", Doc: "default: now"}}},
@@ -70,48 +71,6 @@ func (a *API) deskFor(r *http.Request) (*desk.Desk, chat.Room, error) {
 		err = chat.Refuse(chat.CodeUnsupported, "this node does not know the order of messages")
 	}
 	return d, room, err
-}
-
-// pageSize returns result_size for a route that has pages.
-func (q *query) pageSize() int {
-	n, err := number(q.Values, resultSize, defaultPage)
-	if q.fail(err); n > maxPage {
-		q.fail(chat.Refuse(chat.CodeInvalid, "result_size=%d is above the maximum of a page, %d", n, maxPage))
-	}
-	return n
-}
-
-// message returns the id of a message.
-func (q *query) message(name string) uint64 {
-	id, err := strconv.ParseUint(q.Get(name), 10, 63)
-	if (err != nil || id == 0) && q.Has(name) {
-		q.fail(chat.Refuse(chat.CodeInvalid, "%s=%q is not the id of a message", name, q.Get(name)))
-	}
-	return id
-}
-
-func (q *query) period(since, until string) event.Period {
-	p := event.Period{Since: q.time(since), Until: q.time(until)}
-	if p.Until != 0 && p.Since > p.Until {
-		q.fail(chat.Refuse(chat.CodeInvalid, "%s is before the start of the period", until))
-	}
-	return p
-}
-
-// people returns the people that a parameter names. It refuses a name that nobody has had, which would look like somebody who did nothing.
-func (q *query) people(s *chat.State, name string) (out []event.Principal) {
-	for _, text := range q.Values[name] {
-		who, err := event.Principal(text), error(nil)
-		if !strings.HasPrefix(text, "admin:") {
-			who, err = objects.Author(s, text)
-		}
-		if _, known := s.User(who); err == nil && !known && !strings.ContainsAny(text, "@:") && len(s.People().Owners(who)) == 0 {
-			err = chat.Refuse(chat.CodeNotFound, "nobody is called %q; for somebody who never had an account here, give the whole address", text).About(who)
-		}
-		q.fail(err)
-		out = append(out, who)
-	}
-	return out
 }
 
 // answerPage records a request whose answer is ready, and sends that. shown lists its messages.
@@ -163,11 +122,18 @@ func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
 	d, room, err := a.deskFor(r)
 	v := queryOf(r)
 	part := desk.Window{Around: v.message("id"), Before: v.message("before"), After: v.message("after"), At: v.time("at"), Size: v.pageSize()}
-	if max(part.Around, part.Before, part.After) != part.Around+part.Before+part.After {
-		v.fail(chat.Refuse(chat.CodeInvalid, "only one of id, before and after can be given"))
-	}
+	v.oneOf("id", "file", "before", "after")
 	if err := cmp.Or(err, v.err); err != nil {
 		return err
+	}
+	if v.Has("file") {
+		f, _, err := a.fileIn(r, &room)
+		if err == nil {
+			part.Around, err = d.Sharing(r.Context(), room.ID, f.ID, f.Offset)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	list, err := d.Conversation(r.Context(), room, part)
 	if err != nil {
@@ -190,18 +156,18 @@ func (a *API) roomMoment(w http.ResponseWriter, r *http.Request) error {
 	return a.answerPage(w, r, room.ID, nil, then)
 }
 
-// fileIn returns the id of a file that was uploaded to a room, and whether it still exists.
-func (a *API) fileIn(r *http.Request, room *chat.Room) (id event.FileID, exists bool, err error) {
-	id = event.FileID(objects.Lower(r.URL.Query().Get("file")))
-	missing := chat.Refuse(chat.CodeNotFound, "room %q has no file with the id %q", room.Info.Name, id)
-	if a.Files == nil {
-		return id, false, missing
+// fileIn returns the file of a request, which was uploaded to a room, and whether it still exists.
+func (a *API) fileIn(r *http.Request, room *chat.Room) (f uploaded.File, exists bool, err error) {
+	id := event.FileID(objects.Lower(r.URL.Query().Get("file")))
+	if a.Files != nil {
+		if _, _, err = a.Files.Known(r.Context(), id); err == nil { // it waits for the list of files
+			f, exists, err = a.Files.Get(id)
+		}
 	}
-	exists, removed, err := a.Files.Known(r.Context(), id)
-	if f, _, _ := a.Files.Get(id); err == nil && (!exists && !removed || f.Room != room.ID) {
-		err = missing
+	if err == nil && f.Room != room.ID {
+		err = chat.Refuse(chat.CodeNotFound, "room %q has no file with the id %q", room.Info.Name, id)
 	}
-	return id, exists, err
+	return f, exists, err
 }
 
 func (a *API) getFile(w http.ResponseWriter, r *http.Request) error {
@@ -209,11 +175,7 @@ func (a *API) getFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	id, exists, err := a.fileIn(r, &room)
-	if err != nil {
-		return err
-	}
-	f, _, err := a.Files.Get(id)
+	f, exists, err := a.fileIn(r, &room)
 	if err == nil && (!exists || f.Dropped) {
 		err = chat.Refuse(chat.CodeNotFound, "the file was removed with its message")
 	}
@@ -226,25 +188,24 @@ func (a *API) getFile(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer content.Close() //nolint:errcheck // read only
 	// The name is a text of the message, which must not outlive that in a record.
-	question := "/rooms/" + string(room.ID) + "/file?" + url.Values{"file": {string(id)}}.Encode()
+	question := "/rooms/" + string(room.ID) + "/file?" + url.Values{"file": {string(f.ID)}}.Encode()
 	if err := a.recordShown(r, question, room.ID, new([]event.Hit)); err != nil {
 		return err
 	}
-	return download.File(w, files.Fit(cmp.Or(r.URL.Query().Get("name"), string(id)), f.Extension), f.Size, content)
+	return download.File(w, files.Fit(cmp.Or(r.URL.Query().Get("name"), string(f.ID)), f.Extension), f.Size, content)
 }
 
 func (a *API) readers(w http.ResponseWriter, r *http.Request) error {
 	d, room, err := a.deskFor(r)
 	v := queryOf(r)
 	of := desk.Subject{Message: v.message("id"), During: v.period("since", "until")}
+	v.oneOf("id", "file")
 	if err := cmp.Or(err, v.err); err != nil {
 		return err
 	}
-	if v.Has("file") && v.Has("id") {
-		return chat.Refuse(chat.CodeInvalid, "only one of id and file can be given")
-	}
 	if v.Has("file") {
-		if of.File, _, err = a.fileIn(r, &room); err != nil {
+		f, _, err := a.fileIn(r, &room)
+		if of.File = f.ID; err != nil {
 			return err
 		}
 	}

@@ -223,8 +223,10 @@ func TestDeskReaders(t *testing.T) {
 	told := func(r desk.Reader) string {
 		return fmt.Sprintf("%s %s %d%v%v%s", strings.Split(r.By.Address(), "@")[0], r.Way, r.Times, r.Versions, r.Purposes, map[bool]string{true: "?"}[r.Perhaps])
 	}
-	f.same("of the message", joined(want[[]desk.Reader](f, 200, "GET", fmt.Sprint("/rooms/Hall/readers?id=", id), ""), told),
-		"alice wrote 2[1 2][]; bob live 1[1][]; carol history 1[1][]; dan search 1[1][]; admin:boss administrator 1[1][found]; admin:boss administrator 2[1][dumped]?")
+	for name, f := range map[string]*fixture{"with the index": f, "without it": fixtureOf(t, f.pool, func(o *admin.Options) { o.Index = nil })} {
+		f.same("of the message, "+name, joined(want[[]desk.Reader](f, 200, "GET", fmt.Sprint("/rooms/Hall/readers?id=", id), ""), told),
+			"alice wrote 2[1 2][]; bob live 1[1][]; carol history 1[1][]; dan search 1[1][]; admin:boss administrator 1[1][found]; admin:boss administrator 2[1][dumped]?")
+	}
 	got := joined(want[[]desk.Reader](f, 200, "GET", "/rooms/Hall/readers", ""), told)
 	if strings.Contains(got, "eve") || !strings.Contains(got, "bob live 1") || !strings.Contains(got, "fay history 1") || strings.Contains(got, "Other") || strings.Contains(got, "reads=") || strings.Contains(got, "to=3") {
 		t.Errorf("of the room: %s", got)
@@ -235,7 +237,7 @@ func TestDeskReaders(t *testing.T) {
 		t.Errorf("as CSV: %q, %v", rows, err)
 	}
 	f.same("what fay read", joined(want[[]desk.Deed](f, 200, "GET", "/activity?about=reads&user=fay", ""), func(d desk.Deed) string { return d.RoomName + ": " + d.What }),
-		"Hall: Searched for “before”, and got 1 message; Other: Read the history, messages 1 to 1; Hall: Read the history, messages 1 to 1")
+		"Hall: Searched for “before”, and got 1 message; Other: Read the history: 1 message; Hall: Read the history: 1 message")
 }
 
 // A room's past, from its own events, is what the rules make of the whole log.

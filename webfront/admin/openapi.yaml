@@ -1844,8 +1844,6 @@ components:
       type: object
     Reader:
       properties:
-        "":
-          type: integer
         by:
           description: the address that means this person now, admin:NAME or node:NAME
           type: string
@@ -6629,6 +6627,11 @@ paths:
           name: after
           schema:
             type: integer
+        - description: 'in the place of id: the first message with this file'
+          in: query
+          name: file
+          schema:
+            type: string
         - description: leave out what was posted or edited later
           in: query
           name: at
@@ -6687,6 +6690,8 @@ paths:
             type: string
       responses:
         "200":
+          content:
+            application/octet-stream: {}
           description: done
         default:
           $ref: '#/components/responses/Problem'

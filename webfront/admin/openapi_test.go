@@ -157,6 +157,8 @@ func document(routes []admin.Route) map[string]any {
 		switch {
 		case r.Out != nil:
 			done["content"] = map[string]any{kind: map[string]any{"schema": s.of(reflect.TypeOf(r.Out))}}
+		case r.File:
+			done["content"] = map[string]any{"application/octet-stream": map[string]any{}}
 		case r.Zip:
 			done["content"] = map[string]any{"application/zip": map[string]any{}}
 		case r.Lines:
@@ -233,7 +235,7 @@ func TestRoutesAreDescribed(t *testing.T) {
 		}
 	}
 	for _, r := range admin.Routes(newFixture(t).api) {
-		if r.Summary == "" || (r.Out == nil && !r.Lines && !r.Zip && r.Path != "/openapi.yaml") || (r.Method == "GET") != (r.In == nil && r.Method == "GET") {
+		if r.Summary == "" || (r.Out == nil && !r.Lines && !r.Zip && !r.File && r.Path != "/openapi.yaml") || (r.Method == "GET") != (r.In == nil && r.Method == "GET") {
 			t.Errorf("%s %s: not described", r.Method, r.Path)
 		}
 		for _, v := range []any{r.In, r.Out} {

@@ -4,7 +4,9 @@ import (
 	"math"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -70,6 +72,54 @@ func (q *query) sizes(name string) (out []int64) {
 	}
 	for _, text := range q.Values[name] {
 		out = append(out, q.sizeIn(name, text))
+	}
+	return out
+}
+
+// pageSize returns result_size for a route that has pages.
+func (q *query) pageSize() int {
+	n, err := number(q.Values, resultSize, defaultPage)
+	if q.fail(err); n > maxPage {
+		q.fail(chat.Refuse(chat.CodeInvalid, "result_size=%d is above the maximum of a page, %d", n, maxPage))
+	}
+	return n
+}
+
+// message returns the id of a message.
+func (q *query) message(name string) uint64 {
+	id, err := strconv.ParseUint(q.Get(name), 10, 63)
+	if (err != nil || id == 0) && q.Has(name) {
+		q.fail(chat.Refuse(chat.CodeInvalid, "%s=%q is not the id of a message", name, q.Get(name)))
+	}
+	return id
+}
+
+func (q *query) oneOf(names ...string) {
+	if len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !q.Has(name) })) > 1 {
+		q.fail(chat.Refuse(chat.CodeInvalid, "only one of %s can be given", strings.Join(names, ", ")))
+	}
+}
+
+func (q *query) period(since, until string) event.Period {
+	p := event.Period{Since: q.time(since), Until: q.time(until)}
+	if p.Until != 0 && p.Since > p.Until {
+		q.fail(chat.Refuse(chat.CodeInvalid, "%s is before the start of the period", until))
+	}
+	return p
+}
+
+// people returns the people that a parameter names. It refuses a name that nobody has had, which would look like somebody who did nothing.
+func (q *query) people(s *chat.State, name string) (out []event.Principal) {
+	for _, text := range q.Values[name] {
+		who, err := event.Principal(text), error(nil)
+		if !strings.HasPrefix(text, "admin:") {
+			who, err = objects.Author(s, text)
+		}
+		if _, known := s.User(who); err == nil && !known && !strings.ContainsAny(text, "@:") && len(s.People().Owners(who)) == 0 {
+			err = chat.Refuse(chat.CodeNotFound, "nobody is called %q; for somebody who never had an account here, give the whole address", text).About(who)
+		}
+		q.fail(err)
+		out = append(out, who)
 	}
 	return out
 }

@@ -185,14 +185,17 @@ func TestReadsAreRecorded(t *testing.T) {
 		"GET /messages": "/messages?filter=one", "GET /data/export": "/data/export?level=user", "GET /backup": "/backup?after=x",
 		"GET /feeds/{feed}/proof": "/feeds/archive/proof?from=1", "GET /feeds/{feed}/texts": "/feeds/archive/texts?end=3&from=1&size=4&to=2", "GET /log/records": "/log/records?to=3", "GET /log/state": "/log/state?at=9",
 		"GET /feeds/{feed}/replay": "/feeds/j/replay?from=2", "GET /case": "/case?format=csv&room=Lobby",
-		"GET /case/zip": "/case/zip?room=Lobby", "GET /case/count": "/case/count?room=Lobby"}
+		"GET /case/zip": "/case/zip?room=Lobby", "GET /case/count": "/case/count?room=Lobby",
+		"GET /messages/page": "/messages/page?filter=nothing", "GET /rooms/{room}/conversation": "/rooms/Lobby/conversation?result_size=0", "GET /rooms/{room}/past": "/rooms/Lobby/past",
+		"GET /rooms/{room}/readers": "/rooms/Lobby/readers?id=1", "GET /activity": "/activity?about=holds",
+		"GET /rooms/{room}/file": "", "GET /feeds/{feed}/replay/zip": "", "GET /feeds/{feed}/proof/zip": ""} // these need a whole node: TestEveryDoor
 	for _, rt := range admin.Routes(f.api) {
 		name := rt.Method + " " + rt.Path
 		p, listed := path[name]
 		if rt.Recorded != listed {
 			t.Errorf("%s is recorded: %v; name a question here", name, rt.Recorded)
 		}
-		if !listed {
+		if p == "" {
 			continue
 		}
 		before := f.head()

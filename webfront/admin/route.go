@@ -29,6 +29,7 @@ type route struct {
 	in, out      any     // zero values of the types of body and answer; nil: none, or not JSON
 	lines        bool    // the answer has one JSON object per line; any type if out is nil
 	zip          bool    // the answer is a zip file
+	file         bool    // the answer is a file that a user has shared
 	status       int     // of success; 0: 200
 	maxBody      int64   // 0: maxBody
 	only         string  // who can serve it: theLeader or thatNode. Other nodes redirect the client. "": any node

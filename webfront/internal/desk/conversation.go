@@ -3,8 +3,10 @@ package desk
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
+	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -72,6 +74,27 @@ func (d *Desk) Conversation(ctx context.Context, of chat.Room, w Window) ([]Said
 		return r.walk(ctx, out, after, false, w)
 	}
 	return out, nil
+}
+
+// errFound ends a walk through the log.
+var errFound = errors.New("found")
+
+// Sharing returns the id of the first message of a room that has a file, which somebody uploaded at an offset.
+func (d *Desk) Sharing(ctx context.Context, room event.RoomID, file event.FileID, uploaded event.Offset) (id uint64, err error) {
+	err = d.each(ctx, uploaded, d.State.Offset(), func(e *event.Envelope) error {
+		if m, ok := event.MessageOf(e); ok && e.Room == room && slices.ContainsFunc(m.Links, func(l event.Link) bool {
+			linked, _ := chat.ParseFileURI(l.URI)
+			return linked == file
+		}) {
+			id = m.ID
+			return errFound
+		}
+		return nil
+	}, postings.All{postings.Rooms(room), postings.Kinds(event.KindPosted, event.KindMessageImported)})
+	if id != 0 {
+		return id, nil
+	}
+	return 0, cmp.Or[error](err, chat.Refuse(chat.CodeNotFound, "no message has this file any more"))
 }
 
 // walk appends the first messages of a span, or with back the last ones.

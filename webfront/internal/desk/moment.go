@@ -57,7 +57,6 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 		if e.Room != id && e.Room != "" {
 			return nil
 		}
-		in.follow(e, func(*event.Envelope) {})
 		switch v := e.Event.(type) {
 		case *event.RoomCreated:
 			grant(e, v.Info, v.Access)
@@ -74,8 +73,14 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 			delete(roles, event.GroupPrincipal(v.Group))
 		}
 		return nil
-	}, postings.All{postings.Rooms(id), postings.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved, event.KindJoined, event.KindParted)},
-		postings.All{postings.Kinds(event.KindCategoryCreated, event.KindCategoryChanged, event.KindGroupRemoved, event.KindNodeLost, event.KindNodeStarted)})
+	}, postings.All{postings.Rooms(id), postings.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved)},
+		postings.All{postings.Kinds(event.KindCategoryCreated, event.KindCategoryChanged, event.KindGroupRemoved)})
+	if err == nil {
+		err = d.Index.Visits(ctx, d.Log, id, last, func(e *event.Envelope) error {
+			in.follow(e, func(*event.Envelope) {})
+			return nil
+		})
+	}
 	if err != nil || info == nil {
 		return out, err
 	}

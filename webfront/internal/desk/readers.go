@@ -3,6 +3,7 @@ package desk
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
 	"slices"
 
@@ -35,7 +36,11 @@ type Reader struct {
 	Perhaps  bool     `json:"perhaps" doc:"the log has a question that selects it, but not the answer"`
 	Versions []int    `json:"versions,omitempty" doc:"of an edited message: which versions, from 1"`
 	Purposes []string `json:"purposes,omitempty" doc:"that the administrator gave"`
+}
 
+// row is a Reader that is being counted.
+type row struct {
+	Reader
 	first, last event.Time
 }
 
@@ -54,7 +59,7 @@ type tally struct {
 	files    map[event.FileID]bool
 	in       sessions
 	uploaded event.Offset // of the file, once it is read
-	rows     map[rowKey]*Reader
+	rows     map[rowKey]*row
 }
 
 type rowKey struct {
@@ -63,21 +68,21 @@ type rowKey struct {
 	perhaps bool
 }
 
-// Readers returns who got a subject, by the time when they first did. It reads the joins, parts and reads of the room.
+// Readers returns who got a subject, by the time when they first did.
 func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, error) {
 	r, err := d.open(ctx, of)
 	if err != nil {
 		return nil, err
 	}
-	t := &tally{room: r, Subject: s, files: map[event.FileID]bool{}, in: sessions{}, rows: map[rowKey]*Reader{}}
-	first, last := event.Offset(1), event.Offset(math.MaxUint64) // of the reads, and of the sessions that count
+	t := &tally{room: r, Subject: s, files: map[event.FileID]bool{}, in: sessions{}, rows: map[rowKey]*row{}}
+	first := event.Offset(1) // of the reads that count
 	if s.File != "" {
-		t.files[s.File], last = true, 0
+		t.files[s.File] = true
 	} else if s.Message != 0 {
 		if t.versions, err = r.versions(ctx, s.Message); err != nil {
 			return nil, err
 		}
-		first, last = t.versions[0].Offset, t.versions[len(t.versions)-1].Offset
+		first = t.versions[0].Offset
 	}
 	for i, v := range t.versions {
 		if !v.Replaces.Withdrawn && !v.ByAdmin {
@@ -87,24 +92,26 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 			t.files[f.ID] = true
 		}
 	}
-	if err := t.live(ctx, last); err != nil {
-		return nil, err
-	}
-	kinds := []event.Kind{event.KindFileUploaded, event.KindFileDownloaded, event.KindHistoryRead, event.KindMessageSearched, event.KindMessagesShown}
-	if s.File != "" {
-		kinds = kinds[:2]
+	kinds := []event.Kind{event.KindFileUploaded, event.KindFileDownloaded}
+	if s.File == "" {
+		if err := t.visits(ctx); err != nil {
+			return nil, err
+		}
+		kinds = append(kinds, event.KindMessageSearched, event.KindMessagesShown)
 	}
 	err = d.each(ctx, first, math.MaxUint64, t.read, postings.All{postings.Rooms(r.ID), postings.Kinds(kinds...)}, postings.All{postings.Kinds(event.KindAdminRead)})
-	out := make([]Reader, 0, len(t.rows))
-	for _, row := range t.rows {
-		row.First, row.Last = row.first.String(), row.last.String()
-		slices.Sort(row.Versions)
-		out = append(out, *row)
-	}
 	rank := map[Way]int{Wrote: -1, Uploaded: -1}
-	slices.SortFunc(out, func(a, b Reader) int {
-		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(rank[a.Way], rank[b.Way]), byName(a.Actor, b.Actor), cmp.Compare(a.Way, b.Way))
-	})
+	out := make([]Reader, 0, len(t.rows))
+	for _, r := range slices.SortedFunc(maps.Values(t.rows), func(a, b *row) int {
+		if a.first != b.first {
+			return cmp.Compare(a.first, b.first)
+		}
+		return cmp.Or(cmp.Compare(rank[a.Way], rank[b.Way]), byName(a.Actor, b.Actor), cmp.Compare(a.Way, b.Way))
+	}) {
+		r.First, r.Last = r.first.String(), r.last.String()
+		slices.Sort(r.Versions)
+		out = append(out, r.Reader)
+	}
 	return out, err
 }
 
@@ -116,24 +123,24 @@ func (t *tally) add(by event.Principal, at event.Time, way Way, perhaps bool, pu
 		return
 	}
 	who := t.actor(by, at)
-	row := t.rows[rowKey{who.By, way, perhaps}]
-	if row == nil {
-		row = &Reader{Actor: who, Way: way, Perhaps: perhaps, first: at}
-		t.rows[rowKey{who.By, way, perhaps}] = row
+	r := t.rows[rowKey{who.By, way, perhaps}]
+	if r == nil {
+		r = &row{Reader: Reader{Actor: who, Way: way, Perhaps: perhaps}, first: at}
+		t.rows[rowKey{who.By, way, perhaps}] = r
 	}
-	row.Times, row.first, row.last = row.Times+1, min(row.first, at), max(row.last, at)
+	r.Times, r.first, r.last = r.Times+1, min(r.first, at), max(r.last, at)
 	for _, i := range versions {
-		if len(t.versions) > 1 && !slices.Contains(row.Versions, i+1) {
-			row.Versions = append(row.Versions, i+1)
+		if len(t.versions) > 1 && !slices.Contains(r.Versions, i+1) {
+			r.Versions = append(r.Versions, i+1)
 		}
 	}
-	if purpose != "" && !slices.Contains(row.Purposes, purpose) {
-		row.Purposes = append(row.Purposes, purpose)
+	if purpose != "" && !slices.Contains(r.Purposes, purpose) {
+		r.Purposes = append(r.Purposes, purpose)
 	}
 }
 
-// live notes those who were in the room when the subject was posted. Sessions that begin after last do not count.
-func (t *tally) live(ctx context.Context, last event.Offset) error {
+// visits notes those who were in the room when the subject was posted, and those who read it in the history.
+func (t *tally) visits(ctx context.Context) error {
 	from, to, err := t.period(t.During)
 	if err != nil {
 		return err
@@ -150,12 +157,13 @@ func (t *tally) live(ctx context.Context, last event.Offset) error {
 			}
 		}
 	}
-	err = t.each(ctx, 1, min(last, to), func(e *event.Envelope) error {
-		if e.Room == t.ID || e.Room == "" {
-			t.in.follow(e, func(joined *event.Envelope) { during(joined, e.Offset) })
+	err = t.Index.Visits(ctx, t.Log, t.ID, to, func(e *event.Envelope) error {
+		if v, ok := e.Event.(*event.HistoryRead); ok {
+			t.got(e, History, false, "", v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
 		}
+		t.in.follow(e, func(joined *event.Envelope) { during(joined, e.Offset) })
 		return nil
-	}, postings.All{postings.Rooms(t.ID), postings.Kinds(event.KindJoined, event.KindParted)}, postings.All{postings.Kinds(event.KindNodeLost, event.KindNodeStarted)})
+	})
 	for _, joined := range t.in {
 		during(&joined, math.MaxUint64)
 	}
@@ -174,16 +182,17 @@ func (t *tally) had(e *event.Envelope, users bool, has func(*version) bool) (out
 	return out
 }
 
-// read notes who got the subject by an event.
-func (t *tally) read(e *event.Envelope) error {
-	// got notes the reader if has selects a version, or for the whole room if it got anything.
-	got := func(way Way, perhaps bool, purpose string, anything bool, has func(*version) bool) {
-		if versions := t.had(e, way != Looked, has); len(versions) > 0 || t.wholeRoom() && anything {
-			t.add(e.By, e.At, way, perhaps, purpose, versions...)
-		}
+// got notes who caused an event, if has selects a version, or for the whole room if they got anything.
+func (t *tally) got(e *event.Envelope, way Way, perhaps bool, purpose string, anything bool, has func(*version) bool) {
+	if versions := t.had(e, way != Looked, has); len(versions) > 0 || t.wholeRoom() && anything {
+		t.add(e.By, e.At, way, perhaps, purpose, versions...)
 	}
+}
+
+// read notes who got the subject by an event that is no visit.
+func (t *tally) read(e *event.Envelope) error {
 	listed := func(way Way, purpose string, hits []event.Hit) {
-		got(way, false, purpose, slices.ContainsFunc(hits, func(h event.Hit) bool { return h.Room == t.ID }),
+		t.got(e, way, false, purpose, slices.ContainsFunc(hits, func(h event.Hit) bool { return h.Room == t.ID }),
 			func(v *version) bool { return slices.Contains(hits, event.Hit{Room: t.ID, MessageID: v.ID}) })
 	}
 	switch v := e.Event.(type) {
@@ -196,15 +205,11 @@ func (t *tally) read(e *event.Envelope) error {
 		if e.Room == t.ID && (t.wholeRoom() || t.files[v.File]) {
 			t.add(e.By, e.At, Download, false, "")
 		}
-	case *event.HistoryRead:
-		if e.Room == t.ID {
-			got(History, false, "", v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
-		}
 	case *event.MessageSearched:
 		if len(v.Shown) > 0 {
 			listed(Searched, "", v.Shown)
 		} else if v.Found > 0 && slices.Contains(v.Rooms, t.ID) { // before format 0.3
-			got(Searched, true, "", true, func(m *version) bool { return t.selects(v.Query, m) })
+			t.got(e, Searched, true, "", true, func(m *version) bool { return t.selects(v.Query, m) })
 		}
 	case *event.MessagesShown:
 		asked, err := t.event(e.Offset - 1)

@@ -93,11 +93,11 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 		if v.Last == 0 {
 			return "Opened the history, and got no message", ""
 		}
-		return fmt.Sprintf("Read the history, messages %d to %d", v.First, v.Last), ""
+		return "Read the history: " + map[bool]string{true: "up to "}[v.Last > v.First] + counted(v.Last-v.First+1, "message"), ""
 	case *event.MessageSearched:
 		return fmt.Sprintf("Searched%s, and got %s", sought(v.Query.Text, e.Erased), counted(v.Found, "message")), ""
 	case *event.FileDownloaded:
-		return "Downloaded the file " + v.File.Name(v.Extension), ""
+		return "Downloaded a file" + map[bool]string{true: " of the type " + v.Extension}[v.Extension != ""], ""
 	case *event.MessageImported:
 		return "Imported a message", ""
 	case *event.AdminRead:

@@ -84,7 +84,9 @@ const columns = [
   {
     title: "Room",
     cell: (d) =>
-      d.room_id && may("message.read") ? link(d.room_name, ["search", "room", d.room_id], { id: d.message_id }) : el("bdi", {}, d.room_name),
+      d.room_id && may("message.read")
+        ? link(d.room_name, ["search", "room", d.room_id], { id: d.message_id, file: d.event.file })
+        : el("bdi", {}, d.room_name),
   },
   { title: "", cell: (d) => action("Details", () => details(d), { class: "plain", "aria-label": "Details of event " + d.offset }) },
 ];

@@ -76,12 +76,7 @@ export function said(room, m, words, ...leads) {
     el(
       "li",
       {},
-      el(
-        "p",
-        { class: "about" },
-        badge(v.withdrawn ? "Withdrawn by its author" : i === 0 ? "First written" : "Edited", v.withdrawn ? "warn" : ""),
-        stamp(v.at),
-      ),
+      el("p", { class: "about" }, v.withdrawn ? badge("Withdrawn by its author", "warn") : badge("Version " + (i + 1)), stamp(v.at)),
       content(room, v, words),
     );
   return el(
@@ -113,6 +108,7 @@ export async function showConversation(view) {
   const { main, query, signal } = view;
   const room = await roomHead(view);
   const [id, moment, words] = [Number(query.get("id")), query.get("at") ?? "", query.get("words") ?? ""];
+  const file = query.get("file");
   const here = ["search", "room", room.id];
   const part = async (/** @type {object} */ where) =>
     /** @type {Said[]} */ ((await look(at`/rooms/${room.id}/conversation`, { ...where, at: moment, result_size: size }, signal)).rows);
@@ -143,7 +139,7 @@ export async function showConversation(view) {
     main.append(banner("warn", text, linkButton("Back to today", here, { id: id || "" })));
   }
   const past = moment && may("log.read") && card("The room then", later(settings(room, moment, signal)));
-  const all = await part(id ? { id } : {});
+  const all = await part({ id: id || "", file });
   const items = all.map(item);
   const list = el("ol", { class: "talk", "aria-label": "Conversation" }, ...items);
   const turn = (/** @type {string} */ label, /** @type {boolean} */ back) =>
@@ -155,7 +151,7 @@ export async function showConversation(view) {
       return { first: added.at(back ? -1 : 0) ?? (back ? list.firstElementChild : list.lastElementChild), more: more.length === size };
     });
   const [earlier, newer] = [turn("Earlier messages", true), turn("Later messages", false)];
-  const chosen = all.findIndex((m) => has(m, id));
+  const chosen = all.findIndex((m) => has(m, id) || versionsOf(m).some((v) => v.files?.some((f) => f.id === file)));
   earlier.hidden = (chosen < 0 ? all.length : chosen) < size;
   newer.hidden = chosen < 0 || all.length - chosen < size;
   const talk =

@@ -119,7 +119,7 @@ async function hits({ order, filter = "", user_uri, room, start_date, end_date }
     "div",
     { class: "choices" },
     status,
-    may("hold.change") && linkButton("Put on hold", ["holds", "new"], { user_uri, rooms, start_date, end_date }),
+    may("hold.change") && linkButton("Put on hold", ["holds", "new"], { user_uri, rooms: room, start_date, end_date }),
     may("log.read") && linkButton("Export as a case", ["cases"], { user: user_uri, room: rooms, since: start_date, until: end_date }),
   );
   return el("div", { class: "stack" }, next, list, more);
