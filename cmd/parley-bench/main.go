@@ -17,6 +17,7 @@
 //	parley-bench ldap        time and CPU time of runs of a company's LDAP directory; baseline: only reading it
 //	parley-bench all         all of these
 //	parley-bench company     a day of Microsoft's user model on four nodes: waits, CPU time and memory; it has no baseline
+//	parley-bench console     time for the requests of each page of the console, in that company; baseline: a request that reads nothing
 //
 // Servers whose CPU time or memory is measured run in a separate process: another instance of this program.
 package main
@@ -92,7 +93,7 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 
-const usage = `usage: parley-bench commit|posts|fanout|signing|rejoin|memory|stall|compliance|backup|search|newnode|movein|ldap|all|company [--short] [--json] [--write FILE] [options]
+const usage = `usage: parley-bench commit|posts|fanout|signing|rejoin|memory|stall|compliance|backup|search|newnode|movein|ldap|all|company|console [--short] [--json] [--write FILE] [options]
 
 `
 
@@ -121,7 +122,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.IntVar(&o.history, "history", 0, "newnode: messages in the pool")
 	fs.IntVar(&o.moved, "moved", 0, "movein: messages in the old server; the imports beside posts and with kills have a tenth")
 	fs.StringVar(&o.text, "text", "", "search: `FILE` with real text, a message in each line; made-up messages otherwise")
-	fs.IntVar(&o.percent, "scale", 10, "company: size in `PERCENT` of the model, 1 to 100")
+	fs.IntVar(&o.percent, "scale", 10, "company and console: size in `PERCENT` of the model, 1 to 100")
 	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
 	o.rates = []float64{1}
 	fs.Func("rate", "company: `MULTIPLES` of the model's posts, such as 1,4,8,0.5 (default 1). The first is that of the day; each other one is played for a tenth of it if it is above those that met the targets and below those that missed them", o.setRates)
@@ -145,12 +146,12 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 			chosen = append(chosen, b)
 		}
 	}
-	if slices.Equal(names, []string{"company"}) {
+	if ofCompany := map[string]bench{"company": {"company", companyBench}, "console": {"console", consoleBench}}; len(names) == 1 && ofCompany[names[0]].run != nil {
 		if o.percent < 1 || o.percent > 100 || o.day <= 0 || slices.Max(o.rates)*o.day.Hours() > mostHours {
 			fmt.Fprintf(stderr, "parley-bench: --scale must be 1 to 100, and --for times --rate above 0 and at most %d hours\n", mostHours)
 			return exitUsage
 		}
-		chosen = []bench{{"company", companyBench}}
+		chosen = []bench{ofCompany[names[0]]}
 	}
 	if len(chosen) == 0 {
 		fs.Usage()

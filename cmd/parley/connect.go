@@ -153,6 +153,18 @@ func (a *app) showWhatIf(raw json.RawMessage) (shown bool, err error) {
 		}
 		a.say("what if: %s", strings.TrimPrefix(text, "-  -  "))
 	}
+	if w.Losing != nil {
+		for _, l := range w.Losing.Users {
+			if l.Chat {
+				a.say("what if: %s could no longer use the chat", l.User.Address())
+			} else {
+				a.say("what if: %s would lose categories: %d, rooms: %d %q", l.User.Address(), len(l.Categories), l.RoomCount, l.Rooms)
+			}
+		}
+		if w.Losing.More > 0 {
+			a.say("what if: up to %d more users may lose access", w.Losing.More)
+		}
+	}
 	return true, nil
 }
 

@@ -168,6 +168,7 @@ var adminExamples = []example{
 var pageExamples = []example{
 	{route: "GET /chat/v1/session", purpose: "How one can sign in, and who has"},
 	{route: "POST /chat/v1/session", purpose: "Sign in; the answer sets the cookie", body: `{"address":"alice","password":"parley"}`, shown: true},
+	{route: "POST /chat/v1/session/link", purpose: "Set a password with the `link` of `parley user password-link` (what follows `#password=`) and `password`, and sign in", unsent: true},
 	{route: "POST /chat/v1/session/kerberos", purpose: "Sign in with [a Kerberos ticket](signin.md#kerberos-in-the-browser), as `curl --negotiate -u :` sends it", unsent: true},
 	{route: "GET /chat/v1/provider", purpose: "Begin a sign-in through OpenID Connect", unsent: true},
 	{route: "GET /chat/v1/provider/done", purpose: "Where that service sends the user back to", unsent: true},

@@ -201,6 +201,8 @@ func TestBehindBalancer(t *testing.T) {
 		}
 	})
 
+	t.Run("console", x.console)
+
 	t.Run("SIP", func(t *testing.T) {
 		at := x.nodes[0].Addresses()
 		for network, addr := range map[string]string{"TCP": at.SIP, "TLS": at.SIPS} {

@@ -6376,6 +6376,11 @@ paths:
           name: managed
           schema:
             type: boolean
+        - description: only direct conversations, or only other rooms
+          in: query
+          name: direct
+          schema:
+            type: boolean
         - description: only rooms whose messages have more than this number of megabytes (1,048,576 bytes); it reads all messages
           in: query
           name: chat_content_exceeds_mb

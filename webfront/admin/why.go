@@ -67,7 +67,7 @@ func why(s *chat.State, room *chat.Room, u *chat.User) (out []Condition) {
 	if p := s.Policies().For(u.URI); p == nil {
 		add("policy", "R15", true, nil, "No policy applies, so the account decides")
 	} else {
-		add("policy", "R15", p.Info.Enabled, nil, "The policy %s %s chat", p.Scope, pick(p.Info.Enabled, "allows", "forbids"))
+		add("policy", "R15", p.Info.Enabled, nil, "The policy %q %s chat", strings.TrimPrefix(string(p.Scope), "user:"), pick(p.Info.Enabled, "allows", "forbids"))
 	}
 	c, _ := s.Category(room.Info.Category)
 	allowed, denied := chainTo(s, u.URI, c.Info.Allowed), chainTo(s, u.URI, c.Info.Denied)
@@ -88,6 +88,8 @@ func why(s *chat.State, room *chat.Room, u *chat.User) (out []Condition) {
 	switch rights := s.Rights(room.ID, u.URI); {
 	case !rights.Join:
 		add("result", "", false, nil, "%s cannot enter %s", who, room.Info.Name)
+	case !rights.Post && room.Info.Direct != 0:
+		add("result", "", true, nil, "%s can enter %s and read, but the category has direct conversations off", who, room.Info.Name)
 	case !rights.Post:
 		add("result", "R6", true, nil, "%s can enter %s and read, but only presenters can write", who, room.Info.Name)
 	default:

@@ -83,12 +83,13 @@ func Principal(s *chat.State, name string) (event.Principal, error) {
 	name = strings.TrimSpace(name)
 	if !strings.ContainsAny(name, "@=:*") {
 		user, err := Address(s, name)
-		if err != nil {
-			return "", err
-		}
 		_, isUser := s.User(user)
 		group := s.Directory().GroupByName(name)
 		switch {
+		case err != nil && group == nil && strings.Contains(name, " "):
+			return "", chat.Refuse(chat.CodeInvalid, "there is no group %q, and a person is named by the address", name)
+		case err != nil && group == nil:
+			return "", err
 		case isUser && group != nil:
 			return "", chat.Refuse(chat.CodeInvalid, "%q can mean %s or group:%s; use one of these", name, user, group.ID).About(user)
 		case isUser:

@@ -177,6 +177,7 @@ var roomParams = []Param{
 	{Name: "invitations", Values: []string{"inherit", "false"}},
 	{Name: "disabled", Kind: "boolean", Doc: "only disabled rooms, or only enabled ones"},
 	{Name: "managed", Kind: "boolean", Doc: "only rooms that some user can manage, or only those that none can"},
+	{Name: "direct", Kind: "boolean", Doc: "only direct conversations, or only other rooms"},
 	{Name: "chat_content_exceeds_mb", Kind: "integer", Doc: "only rooms whose messages have more than this number of megabytes (1,048,576 bytes); it reads all messages"},
 }
 
@@ -190,14 +191,14 @@ type roomFilter struct {
 	typ             event.RoomType
 	invitations     event.Invitations
 	disabled        string
-	managed         string
+	managed, direct string
 }
 
 func newRoomFilter(s *chat.State, q url.Values) (*roomFilter, error) {
 	f := &roomFilter{
 		words: q.Get("filter"), description: q.Get("search_description") == "true",
 		privacy: event.Privacy(Lower(q.Get("privacy"))), typ: event.RoomType(Lower(q.Get("type"))),
-		invitations: event.Invitations(Lower(q.Get("invitations"))), disabled: q.Get("disabled"), managed: q.Get("managed"),
+		invitations: event.Invitations(Lower(q.Get("invitations"))), disabled: q.Get("disabled"), managed: q.Get("managed"), direct: q.Get("direct"),
 	}
 	if v := q.Get("category"); v != "" {
 		c, err := FindCategory(s, v)
@@ -238,7 +239,8 @@ func (f *roomFilter) match(s *chat.State, r chat.Room) bool {
 		(f.disabled == "" || f.disabled == strconv.FormatBool(r.Info.Disabled)) &&
 		(f.manager == "" || s.Role(r.ID, f.manager)&event.RoleManager != 0) &&
 		(f.member == "" || s.Role(r.ID, f.member)&event.RoleMember != 0) &&
-		(f.managed == "" || f.managed == strconv.FormatBool(managed(s, r.ID)))
+		(f.direct == "" || f.direct == strconv.FormatBool(r.Info.Direct != 0)) &&
+		(f.managed == "" || r.Info.Direct == 0 && f.managed == strconv.FormatBool(managed(s, r.ID)))
 }
 
 // managed reports whether some user can manage a room. Its managers may have left, be disabled, or be shut out of its category.

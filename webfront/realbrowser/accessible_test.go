@@ -35,6 +35,7 @@ func TestAccessible(t *testing.T) {
 			t.Errorf("%s:\n%s", what, strings.Join(found, "\n"))
 		}
 	}
+	accessibleConsole(t, p, check)
 	b := open(t, p.driver, p.page(1), "en")
 	b.find(signIn)
 	check(b, "sign-in")

@@ -125,6 +125,7 @@ func rooms() []Verb {
 				roomInvitations.only("rooms with this setting for invitations: inherit (as in the category) or false (none are sent)"),
 				Option{Name: "disabled", Kind: Flag, Help: "only disabled rooms; --disabled=false: only enabled ones"},
 				Option{Name: "managed", Kind: Flag, Help: "only rooms that some user can manage; --managed=false: only those that none can"},
+				Option{Name: "direct", Kind: Flag, Help: "only direct conversations; --direct=false: only other rooms"},
 				Option{Name: "chat-content-exceeds-mb", Slow: true, Kind: Number, Value: "N", Max: 1<<31 - 1, Help: "only rooms with more than N MiB of messages; this reads all messages"},
 				both(asObject), listSize)),
 		columns: []Column{{"NAME", "name"}, {"CATEGORY", "category"}, {"TYPE", "type"}, {"PRIVACY", "privacy"}, {"DISABLED", "disabled"}, {"MEMBERS", "members"},
@@ -293,7 +294,7 @@ func directory() []Verb {
 	out = append(out,
 		Verb{Words: "user sign-ins", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity", Short: "Show the sign-ins, tokens and connections of a user",
 			Long: "DOOR is one of:\n\n  page      a browser that has signed in with a password\n  provider  a browser that has signed in through OpenID Connect\n  bot       a token for a room\n" +
-				"  sip       a SIP device that is connected\n  admin     a token for the admin API\n\n`parley log dump --user ADDRESS` also has those that have ended or were refused.",
+				"  sip       a SIP device that is connected\n  admin     a token for the admin API\n  link      a link to set the password\n\n`parley log dump --user ADDRESS` also has those that have ended or were refused.",
 			Method: http.MethodGet, Path: "/users/{}/sign-ins", Right: roles.UserRead, Options: []Option{poolOption},
 			Columns: []Column{{"ID", "id"}, {"DOOR", "door"}, {"ADDRESS", "address"}, {"SINCE", "since"}, {"EXPIRES", "expires"}, {"ROOM", "room"}, {"CLIENT", "client"}}},
 		Verb{Words: "user sign-out", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity", Short: "End all sign-ins, tokens and connections of a user, or one",

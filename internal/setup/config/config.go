@@ -108,7 +108,7 @@ type Listen struct {
 	SIPS string `koanf:"sips"`
 	// Address for HTTPS: the chat page, bots, the admin API, /readyz for load balancers, and files between the nodes.
 	HTTPS string `koanf:"https"`
-	// Address for the admin API alone, with HTTPS. Then only the other nodes get it at listen.https, and it is not published with the
+	// Address for the admin API and the console alone, with HTTPS. Then only the other nodes get it at listen.https, and it is not published with the
 	// chat page.
 	Admin string `koanf:"admin"`
 	// Address for the other nodes of the pool, with mutual TLS. Required.

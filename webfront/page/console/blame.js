@@ -26,10 +26,10 @@ export function blame({ message, code = "", principal = "", rule = "", field = "
   const score = (/** @type {Entered} */ f) => {
     const typed = texts(f.value);
     const bare = why.replace(/"(?:[^"\\]|\\.)*"/gu, "");
-    const named = [f.name, f.name.replace(/s$/u, ""), f.label].some((words) => mentions(bare, words));
+    const named = [f.name, f.name.replace(/s$/u, ""), f.name.replaceAll("_", ""), f.label].some((words) => mentions(bare, words));
     return (
-      (typed.some((t) => why.includes(JSON.stringify(t))) ? 4 : 0) +
-      (typed.some((t) => who !== "" && (t.replace(/^sip:/u, "") === who || t === who.split("@")[0])) ? (f.value?.add ? 4 : 2) : 0) +
+      (typed.some((t) => why.includes(JSON.stringify(t))) ? (f.value?.add && who ? 9 : 4) : 0) +
+      (typed.some((t) => who !== "" && (t.replace(/^sip:/u, "") === who || t === who.split("@")[0])) ? (f.value?.add ? 9 : 2) : 0) +
       (named ? 3 : 0) +
       (typed.some((t) => t.length > 1 && mentions(bare, t)) ? 1 : 0) +
       (rule === "R12" && ["name", "identity"].includes(f.name) ? 6 : 0)

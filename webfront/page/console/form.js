@@ -101,14 +101,15 @@ export function form(options) {
     view.append(el("div", { class: "choices" }, go));
   }
   if (live) {
+    const chosen = "select, [role=combobox]"; // what is half typed there means nothing yet
     let timer = 0;
     view.addEventListener("input", (e) => {
       clearTimeout(timer);
-      if (!(/** @type {Element} */ (e.target).matches("[role=combobox]"))) {
+      if (!(/** @type {Element} */ (e.target).matches(chosen))) {
         timer = setTimeout(() => view.isConnected && attempt(), 200);
       }
     });
-    view.addEventListener("change", (e) => /** @type {Element} */ (e.target).matches("[role=combobox]") && attempt());
+    view.addEventListener("change", (e) => /** @type {Element} */ (e.target).matches(chosen) && attempt());
   }
   return view;
 }

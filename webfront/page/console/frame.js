@@ -53,14 +53,13 @@ export function run(pages, me, organisation) {
   let shown = new AbortController();
   const mine = pages.filter((p) => may(p.right) && !p.hidden);
   const signOut = action(
-    "Sign out",
+    icon("leave"),
     async () => {
       await ask("DELETE", "/session").catch((e) => (e.status === 401 ? null : Promise.reject(e)));
       running.abort("");
     },
-    { class: "entry" },
+    { class: "icon", "aria-label": "Sign out", title: "Sign out" },
   );
-  signOut.prepend(icon("leave"));
   const main = el("main", { tabindex: -1 });
   const opener = iconButton("menu", "Menu", () => opener.setAttribute("aria-expanded", String(side.classList.toggle("open"))));
   const skip = action("Skip to the page", () => main.focus(), { class: "skip" });
@@ -92,8 +91,8 @@ export function run(pages, me, organisation) {
       { class: "me" },
       initials(me),
       el("div", { class: "grow" }, el("strong", { class: "cut" }, me.name), el("small", { class: "cut" }, self.roles.join(", "))),
+      signOut,
     ),
-    signOut,
   );
   fill(document.body, el("div", { class: "console" }, side, main));
 

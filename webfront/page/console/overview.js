@@ -2,6 +2,7 @@
 
 import { el, fill, renew } from "../client/dom.js";
 import { icon } from "../client/icons.js";
+import { labelOf } from "./described.js";
 import { directoryState } from "./directories.js";
 import { badge, card, count, facts, heading, later, link, number, plain, refusal, table, when } from "./parts.js";
 import { plot } from "./plot.js";
@@ -22,15 +23,15 @@ export function verdict(nodes) {
   const alive = voters.filter((n) => n.state !== "down").length;
   const serving = nodes.filter((n) => n.ready && !n.drained).length;
   const spare = alive - (Math.floor(voters.length / 2) + 1);
-  const answer = `${alive} of ${count(voters.length, "voter")} ${alive === 1 ? "answers" : "answer"}`;
+  const answer = `Voters that answer: ${alive} of ${voters.length}.`;
   if (!leader || spare < 0) {
-    return { tone: "warn", title: "People cannot chat", text: `The pool has no leader with a majority: ${answer}. Start the nodes that are down.` };
+    return { tone: "warn", title: "People cannot chat", text: `The pool has no leader with a majority. ${answer} Start the nodes that are down.` };
   }
   if (serving === 0) {
     return { tone: "warn", title: "People cannot chat", text: "No node serves clients." };
   }
-  const reserve = spare > 0 ? `It can lose ${count(spare, "voter")}.` : "It cannot lose a voter.";
-  const text = `${serving} of ${count(nodes.length, "node")} ${serving === 1 ? "serves" : "serve"} them, ${leader.node} leads, and ${answer}. ${reserve}`;
+  const reserve = spare > 0 ? `The pool can lose ${count(spare, "voter")}.` : "The pool cannot lose a voter.";
+  const text = `Nodes that serve them: ${serving} of ${nodes.length}. The leader is ${leader.node}. ${answer} ${reserve}`;
   return { tone: serving < nodes.length ? "note" : "good", title: "People can chat", text };
 }
 
@@ -84,7 +85,7 @@ function plots(minutes) {
     { class: "plots" },
     plot("People connected", number(minutes.at(-1)?.people ?? 0), of("people"), number),
     plot(
-      `Posts in the last ${minutes.length < 60 ? count(minutes.length, "minute") : "hour"}`,
+      minutes.length < 60 ? "Posts since this node started" : "Posts in the last hour",
       number(posts),
       of("posts"),
       (n) => number(n) + " a minute",
@@ -95,19 +96,13 @@ function plots(minutes) {
 
 /** @param {any} f */
 function finding(f) {
-  const text = f.text.charAt(0).toUpperCase() + f.text.slice(1);
+  const text = f.text.replace(/^[a-z](?=[a-z]* )/u, (/** @type {string} */ first) => first.toUpperCase()); // but not a name
   const parts = text.split("`").map((/** @type {string} */ part, /** @type {number} */ i) => (i % 2 ? el("code", {}, part) : part));
-  const about = f.check.charAt(0).toUpperCase() + f.check.slice(1) + (f.nodes ? ` (${f.nodes})` : "");
   return el(
     "li",
     { class: f.ok ? "met" : f.skipped ? "" : "unmet" },
     icon(f.ok ? "check" : f.skipped ? "info" : "alert"),
-    el(
-      "div",
-      { class: "grow" },
-      el("strong", {}, about),
-      el("p", {}, ...(/^[a-z]+\b(?![-\d:])/u.test(f.text) ? parts : [f.text[0], parts[0].slice(1), ...parts.slice(1)])),
-    ),
+    el("div", { class: "grow" }, el("strong", {}, labelOf(f.check) + (f.nodes ? ` (${f.nodes})` : "")), el("p", {}, ...parts)),
   );
 }
 
@@ -132,7 +127,7 @@ function feeds(all) {
     { title: "Feed", cell: (f) => link(f.feed, ["feeds"]) },
     {
       title: "State",
-      cell: (f) => badge(f.state === "waiting" ? "Running" : f.state.charAt(0).toUpperCase() + f.state.slice(1).replace("_", " "), tone(f)),
+      cell: (f) => badge(f.state === "waiting" ? "Running" : labelOf(f.state), tone(f)),
     },
     { title: "Events to deliver", cell: (f) => number(f.backlog), number: true },
     { title: "Oldest", cell: (f) => (f.backlog > 0 ? age(f.oldest_age_seconds) : ""), number: true },

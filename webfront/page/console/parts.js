@@ -164,7 +164,7 @@ export function inform(title, ...children) {
 
 /**
  * action is a button that cannot be pressed again while it works, and that says why it has failed.
- * @param {string} label @param {() => unknown} run @param {Record<string, any>} [attributes]
+ * @param {Child} label @param {() => unknown} run @param {Record<string, any>} [attributes]
  */
 export function action(label, run, attributes) {
   const view = button(

@@ -2,6 +2,7 @@
 
 import { button, el } from "../client/dom.js";
 import { dialog } from "../client/parts.js";
+import { formDialog } from "./form.js";
 import { count, number, plain, table } from "./parts.js";
 import { send } from "./request.js";
 
@@ -71,12 +72,18 @@ function consequences({ events = [], losing }) {
  * @param {string} request.verb the name of the button that agrees
  * @param {boolean} [request.always] ask even if nobody loses anything
  * @param {Child} [request.note] is said first, and makes it ask
+ * @param {boolean} [request.reason] it asks for one, which the log keeps
  * @param {(answer: any) => Child} [request.describe] instead of the console's reading of the answer
  * @returns {Promise<any>} the answer, or false if the user has cancelled
  */
-export async function change({ method, path, body, query, title, verb, always, note, describe }) {
+export async function change({ method, path, body, query, title, verb, always, note, reason, describe }) {
   const foreseen = await send(method, path, body, { ...query, what_if: true });
   const harm = [note && el("p", {}, note), ...(describe ? [describe(foreseen)] : consequences(foreseen))].filter(Boolean);
+  if (reason) {
+    const fields = [{ name: "reason", help: "The log keeps it, with your name.", required: true }];
+    const run = (/** @type {object} */ given) => send(method, path, body, { ...query, ...given });
+    return (await formDialog(title, { fields, submit: verb, danger: true, run }, ...harm)) ?? false;
+  }
   if ((always || harm.length > 0) && !(await confirm(title, verb, ...harm))) {
     return false;
   }

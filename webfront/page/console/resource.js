@@ -28,10 +28,12 @@ import { get, may, Problem, some } from "./request.js";
  * @property {(o: any) => Record<string, any>} [values] of fields that the object has under another name
  * @property {(o: any) => boolean} [complete] all fields are sent, and not only the changed ones
  * @property {Hints} [filters]
+ * @property {Record<string, string>} [listed] filters of the list, until the user chooses others
+ * @property {"removal" | "change"} [erases] messages go with a removal, or with a change that has a warning: it needs a reason
  * @property {Record<string, string | null>} [labels] of the other properties; null hides one
  * @property {(o: any) => Child} [summary] below the name
  * @property {(o: any) => Child[]} [notices] above the form
- * @property {(o: any, signal: AbortSignal) => Child[]} [cards] beside the form
+ * @property {(o: any, signal: AbortSignal) => Child[]} [cards] the first three stand beside the form, the others below it
  * @property {(o: any) => Child[]} [actions]
  * @property {(o: any) => Child} removal what is lost with one
  * @property {(changed: Record<string, any>) => Child | Promise<Child>} [warning] what a change does that what_if cannot tell
@@ -102,11 +104,11 @@ export function resource(page, r) {
     const columns = [{ title: "Name", cell: (/** @type {any} */ o) => link(r.name(o), [page.path, r.id(o)]) }, ...r.columns];
     const find = (/** @type {Record<string, any>} */ filters) => {
       const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
-        some(all, { ...filters, ...detail(4), skip, result_size: size }, signal);
+        some(all, { ...r.listed, ...filters, ...detail(4), skip, result_size: size }, signal);
       fill(results, paged(page.title, columns, load, Object.keys(filters).length > 0 ? "Nothing matches." : "There is none yet."));
     };
     const run = (/** @type {Record<string, any>} */ values) => {
-      const filters = Object.fromEntries(Object.entries(values).filter(([, v]) => v !== false));
+      const filters = Object.fromEntries(Object.entries(values).filter(([name, v]) => v !== false && v !== r.listed?.[name]));
       remember([page.path], filters);
       find(filters);
     };
@@ -151,7 +153,15 @@ export function resource(page, r) {
         await r.warning?.({ ...changed, id: r.id(o) }),
       ];
       try {
-        const saved = await change({ method: "PATCH", path: pathOf(r.id(o)), body, note, title: `Change ${r.name(o)}?`, verb: "Save anyway" });
+        const saved = await change({
+          method: "PATCH",
+          path: pathOf(r.id(o)),
+          body,
+          note,
+          reason: Boolean(note) && r.erases === "change",
+          title: `Change ${r.name(o)}?`,
+          verb: "Save anyway",
+        });
         if (saved) {
           remember([page.path, r.id(saved)]);
           reload();
@@ -176,7 +186,17 @@ export function resource(page, r) {
   /** @param {any} o */
   async function remove(o) {
     const title = `Remove the ${r.noun} ${r.name(o)}?`;
-    if (await change({ method: "DELETE", path: pathOf(r.id(o)), query: r.force, title, verb: "Remove", note: r.removal(o) })) {
+    if (
+      await change({
+        method: "DELETE",
+        path: pathOf(r.id(o)),
+        query: r.force,
+        title,
+        verb: "Remove",
+        note: r.removal(o),
+        reason: r.erases === "removal",
+      })
+    ) {
       go([page.path]);
       done(`${r.name(o)} is removed.`);
     }
@@ -186,18 +206,14 @@ export function resource(page, r) {
   async function one({ main, parts, signal }) {
     const o = await get(pathOf(parts[0]), detail(listSize), signal);
     const { edit, details } = settings(o);
+    const cards = [...(r.cards?.(o, signal) ?? []), details.childElementCount > 0 && card("Details", details)].filter(Boolean);
     const removal = allowed("DELETE", r.route) && action("Remove", () => remove(o), { class: "warns" });
     fill(
       main,
       el("a", { class: "back", href: href([page.path]) }, icon("back"), "All " + page.title.toLowerCase()),
       heading(r.name(o), r.summary?.(o), ...offered(page.path, o), ...(r.actions?.(o) ?? []), removal),
       ...(r.notices?.(o) ?? []),
-      el(
-        "div",
-        { class: "columns" },
-        edit,
-        el("div", { class: "stack" }, ...(r.cards?.(o, signal) ?? []), details.childElementCount > 0 && card("Details", details)),
-      ),
+      el("div", { class: "columns" }, el("div", { class: "stack" }, edit, ...cards.slice(3)), el("div", { class: "stack" }, ...cards.slice(0, 3))),
     );
   }
 

@@ -1,9 +1,10 @@
 // Categories and rooms.
 
 import { el } from "../client/dom.js";
-import { action, badge, banner, bytes, count, link, number, plain } from "./parts.js";
+import { labelOf } from "./described.js";
+import { action, badge, banner, bytes, card, count, link, number, paged, plain } from "./parts.js";
 import { change } from "./preview.js";
-import { at, may, self, send } from "./request.js";
+import { at, may, self, send, some } from "./request.js";
 import { ask, resource, whoList } from "./resource.js";
 import { why } from "./why.js";
 
@@ -45,18 +46,28 @@ export const categories = resource(
       chat_history: { label: "History", help: "People can read earlier messages. The archive gets them in any case." },
       file_upload: { label: "Files", help: "People can share files." },
       invitations: { help: "New members of a room are invited to it." },
+      direct_conversations: { help: "The people whom it allows can write to each other without a room." },
       corrections: { help: "Authors can edit and delete their messages for 24 hours.", more: true },
       retention_days: { label: "Days for which messages are kept", help: "0: for ever.", more: true },
     },
     defaults: { chat_history: true, corrections: true },
     values: (c) => ({ name: c.category }),
     warning: expiring,
+    erases: "change",
     labels: { category: null, rooms: null, silenced: null, file_bytes: "Size of its files" },
-    summary: (c) => link(count(c.rooms, "room"), ["rooms"], { category: c.category }),
     notices: (c) => [
       c.silenced && banner("bad", "Nobody can write: " + c.silenced),
       c.allowed_members.length === 0 && banner("warn", "Nobody is allowed yet, so nobody can use the rooms of this category."),
     ],
+    cards: (c, signal) => {
+      const load = (/** @type {number} */ skip, /** @type {number} */ size) =>
+        some("/rooms", { category: c.id, direct: false, list_size: 1, skip, result_size: size }, signal);
+      const columns = [
+        { title: "Name", cell: (/** @type {any} */ r) => link(r.name, ["rooms", r.id]) },
+        { title: "Kind", cell: marks },
+      ];
+      return [card("Rooms", paged("Rooms of the category", columns, load, "None yet."))];
+    },
     removal: () => "The category goes for good.",
   },
 );
@@ -72,7 +83,7 @@ const marks = (r) =>
   el(
     "span",
     { class: "marks" },
-    badge(r.privacy.charAt(0).toUpperCase() + r.privacy.slice(1)),
+    badge(r.direct ? "Direct conversation" : labelOf(r.privacy)),
     r.type === "auditorium" && badge("Auditorium"),
     r.disabled && badge("Disabled", "bad"),
   );
@@ -119,10 +130,11 @@ export const rooms = resource(
     columns: [
       { title: "Kind", cell: marks },
       { title: "Category", cell: (r) => link(r.category, ["categories", r.category_id]) },
-      { title: "Managers", cell: (r) => (r.managed ? whoList(r.managers) : badge("No manager", "warn")) },
+      { title: "Managers", cell: (r) => (r.managed || r.direct ? whoList(r.managers) : badge("No manager", "warn")) },
       { title: "In it now", cell: (r) => number(r.participants), number: true },
       { title: "Messages", cell: (r) => number(r.last_message_id), number: true },
     ],
+    listed: { direct: "false" },
     filters: {
       filter: { label: "Find", help: "", placeholder: "Name" },
       category: { help: "", suggest: "categories" },
@@ -130,6 +142,16 @@ export const rooms = resource(
       member: { label: "With the member", help: "Named in the list itself, not through a group.", suggest: "members", more: true },
       manager: { label: "With the manager", help: "", suggest: "members", more: true },
       disabled: { label: "State", ...either("Disabled", "Enabled"), more: true },
+      direct: {
+        label: "Show",
+        help: "",
+        kind: "choice",
+        choices: [
+          ["false", "Rooms"],
+          ["true", "Direct conversations"],
+        ],
+        more: true,
+      },
       chat_content_exceeds_mb: null, // it reads all messages, which is too much for each key that is typed
     },
     fields: {
@@ -167,6 +189,7 @@ export const rooms = resource(
       sip: "SIP address",
       category_id: null,
       managed: null,
+      direct: null,
       participants: "In it now",
       last_message_id: "Messages",
       file_bytes: "Size of its files",
@@ -174,12 +197,14 @@ export const rooms = resource(
     summary: (r) => el("span", {}, marks(r), " in ", link(r.category, ["categories", r.category_id])),
     notices: (r) => [
       !r.managed &&
+        !r.direct &&
         banner(
           "warn",
           r.managers.length > 0 ? "None of its managers can manage this room: they are disabled or shut out." : "This room has no manager.",
           may("room.change") && action("Take over", () => takeOver(r)),
         ),
     ],
+    erases: "removal",
     cards: (r) => [why({ room: r.id })],
     removal: (r) =>
       `Every node erases its messages (${number(r.last_message_id)} were posted) and files (${bytes(r.file_bytes)}) for good. ` +

@@ -77,6 +77,14 @@ export function suggest(input, from, take) {
     close();
     take(o);
   };
+  // Somebody who has typed the whole name of a person means that person, though the API wants the address.
+  const leave = () => {
+    const meant = options.filter((o) => o.label.toLowerCase() === input.value.trim().toLowerCase());
+    close();
+    if (meant.length === 1 && meant[0].label.includes(" ")) {
+      input.value = meant[0].value;
+    }
+  };
   const look = async () => {
     const mine = ++asked;
     const found = await sources[from](input.value.trim()).catch(() => []); // the field works without suggestions
@@ -93,7 +101,7 @@ export function suggest(input, from, take) {
     timer = setTimeout(input.value.trim() ? look : close, 150);
   });
   input.addEventListener("click", look);
-  input.addEventListener("blur", close);
+  input.addEventListener("blur", leave);
   list.addEventListener("mousedown", (e) => e.preventDefault()); // the field keeps the focus
   input.addEventListener("keydown", (e) => {
     if (e.key === "ArrowDown" || e.key === "ArrowUp") {
@@ -104,7 +112,7 @@ export function suggest(input, from, take) {
       e.preventDefault();
       e.key === "Enter" ? pick(options[chosen]) : close();
     } else if (e.key === "Enter") {
-      close();
+      leave();
     }
   });
   return list;

@@ -1,7 +1,7 @@
 // Users: their accounts, passwords, sign-ins, groups and policy.
 
 import { el } from "../client/dom.js";
-import { iconButton } from "../client/parts.js";
+import { icon } from "../client/icons.js";
 import { allowed } from "./described.js";
 import { reload } from "./links.js";
 import { action, badge, banner, card, facts, later, link, plain, secret, table, when } from "./parts.js";
@@ -48,7 +48,7 @@ const setPassword = (u) =>
  * device says what a user agent is, as far as people tell them apart.
  * @param {string} agent
  */
-export function device(agent) {
+function device(agent) {
   const first = (/** @type {Record<string, string>} */ names) => Object.entries(names).find(([word]) => agent.includes(word))?.[1];
   const browser = first({ "Edg/": "Edge", "Firefox/": "Firefox", "Chrome/": "Chrome", "Safari/": "Safari" });
   const system = first({ Windows: "Windows", Android: "Android", iPhone: "iPhone", iPad: "iPad", Macintosh: "Mac", Linux: "Linux" });
@@ -116,10 +116,11 @@ function password(u) {
 function memberships(u) {
   const edit = (/** @type {string} */ group, /** @type {object} */ members) =>
     change({ method: "PATCH", path: at`/groups/${group}`, body: { members }, title: `Change the groups of ${nameOf(u)}?`, verb: "Change anyway" });
-  const leave = (/** @type {import("./fields.js").Who} */ g) => {
-    const out = action("", async () => finish(await edit(g.principal, { remove: [u.user] }), `No longer in ${g.name}.`));
-    return iconButton("close", "Remove from " + g.name, () => out.click());
-  };
+  const leave = (/** @type {import("./fields.js").Who} */ g) =>
+    action(icon("close"), async () => finish(await edit(g.principal, { remove: [u.user] }), `No longer in ${g.name}.`), {
+      class: "icon",
+      "aria-label": "Remove from " + g.name,
+    });
   const join = () =>
     ask(
       `Add ${nameOf(u)} to a group`,
@@ -239,8 +240,8 @@ export const users = resource(
     cards: (u, signal) => [
       card("Sign-ins", later(signIns(u, signal))),
       password(u),
-      memberships(u),
       card("Rights", later(rights(u, signal))),
+      memberships(u),
       why({ user: u.user }),
     ],
     removal: () =>

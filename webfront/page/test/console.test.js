@@ -1,0 +1,100 @@
+import "./browser.mjs";
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { blame } from "../console/blame.js";
+import { fieldsOf, learn } from "../console/described.js";
+import { entries } from "../console/fields.js";
+import { href, parse } from "../console/links.js";
+import { verdict } from "../console/overview.js";
+import { at, Problem } from "../console/request.js";
+
+test("a new property appears in the form by itself", async () => {
+  const ref = (name) => ({ $ref: "#/components/schemas/" + name });
+  const properties = {
+    cost_centre: { type: "string", description: "who pays" },
+    guests: ref("ListChange"),
+    hidden: { type: "boolean" },
+    name: { type: "string", description: "unique; required in a new room" },
+    revision: { type: "integer" },
+  };
+  const post = { requestBody: { content: { "application/json": { schema: ref("RoomChange") } } } };
+  await learn({ paths: { "/rooms": { post } }, components: { schemas: { RoomChange: { properties } } } });
+  assert.deepEqual(
+    fieldsOf("POST", "/rooms", { name: { required: true }, hidden: null }).map((f) => [f.label, f.help, f.kind, Boolean(f.more)]),
+    [
+      ["Name", "Unique.", "text", false],
+      ["Cost centre", "Who pays.", "text", true],
+      ["Guests", "", "edits", true],
+    ],
+  );
+});
+
+test("a refusal is about the field that it names, or whose value it names", () => {
+  const values = {
+    name: "bob",
+    category: "Dealz",
+    description: "name",
+    members: { add: ["alice", "bob"] },
+    managers: { add: ["bob"] },
+    file_quota: "lots",
+  };
+  const fields = Object.entries(values).map(([name, value]) => ({ name, label: name, value, changed: true }));
+  for (const [field, problem] of [
+    ["category", { detail: 'there is no category "Dealz"' }],
+    ["name", { detail: 'cannot create room "bob": a room has this name', rule: "R12" }],
+    ["members", { detail: 'there is no user sip:alice@contoso.test and no group "alice"', principal: "sip:alice@contoso.test" }],
+    ["managers", { detail: 'cannot create room "bob": sip:bob@contoso.test cannot be a manager (rule R1)', principal: "sip:bob@contoso.test" }],
+    ["members", { detail: 'cannot set the roles of room "bob": category "Dealz" does not allow group "alice"', principal: "group:1" }],
+    ["file_quota", { detail: "cannot set it: FileQuota is 5" }],
+    ["file_quota", { detail: 'file_quota: "lots" is no size' }],
+    ["", { detail: "the pool has no leader for this name", code: "unavailable" }],
+    ["", { detail: "bob may not create rooms", rule: "A1" }],
+  ]) {
+    assert.equal(blame(new Problem(problem), fields), field, problem.detail);
+  }
+});
+
+test("lists are split as people paste them", () => {
+  assert.deepEqual(entries("a@x.test, b@x.test c@x.test;Thomas, Martin\n OU=Sales,DC=x \n"), [
+    "a@x.test",
+    "b@x.test",
+    "c@x.test",
+    "Thomas, Martin",
+    "OU=Sales,DC=x",
+  ]);
+});
+
+test("any name survives an address", () => {
+  const name = "a/b?c#d %41 &é";
+  const { parts, query } = parse(href(["rooms", name], { user: [name, "x"], none: "" }));
+  assert.deepEqual(
+    [parts, [...query]],
+    [
+      ["rooms", name],
+      [
+        ["user", name],
+        ["user", "x"],
+      ],
+    ],
+  );
+  assert.deepEqual(parse("#/rooms/100%").parts, ["rooms", "100%"]);
+  assert.equal(at`/rooms/${"a/b?"}/why`, "/rooms/a%2Fb%3F/why");
+});
+
+test("people can chat if a leader has a majority, and a node serves them", () => {
+  const pool = (...states) =>
+    verdict(states.map((state, i) => ({ node: "n" + i, state, vote: state === "standby" ? "no" : "yes", ready: state !== "down" })));
+  assert.match(pool("leader", "voter", "voter", "standby").text, /3 of 3\. The pool can lose 1 voter/u);
+  assert.deepEqual(
+    [
+      pool("leader", "voter", "voter"),
+      pool("leader", "voter", "down"),
+      pool("leader", "down", "down", "standby"),
+      pool("voter", "voter", "down"),
+    ].map((v) => v.tone),
+    ["good", "note", "warn", "warn"],
+  );
+  assert.equal(verdict([{ node: "n1", state: "leader", ready: true, drained: true }]).title, "People cannot chat");
+});
