@@ -12,6 +12,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -107,8 +108,10 @@ func (o *opened) unzip(f *os.File, size int64) error {
 		name := strings.TrimSuffix(x.Name, "/")
 		switch folded := event.FoldName(name); {
 		case x.Name == "": // the root
-		case !fs.ValidPath(name) || strings.Contains(name, ":"):
+		case !fs.ValidPath(name) || strings.Contains(name, ":") || dots.MatchString(name):
 			find(x.Name, "has a name that can lead out of the folder when the zip file is unpacked")
+		case x.Mode().Type()&^fs.ModeDir != 0: // also among the files that are not checked, which could be written through it
+			find(x.Name, "is a link or a device; a proof must have only files")
 		case seen[folded]:
 			find(x.Name, "is in the zip file twice, so what is unpacked need not be what was checked")
 		case x.UncompressedSize64/maxRatio > x.CompressedSize64 || name != x.Name && x.UncompressedSize64 > 0:
@@ -124,6 +127,9 @@ func (o *opened) unzip(f *os.File, size int64) error {
 	o.FS = bounded{z}
 	return nil
 }
+
+// dots matches a part of a path that Windows may take for "..".
+var dots = regexp.MustCompile(`(^|/)[. ]+(/|$)`)
 
 // maxRatio is more than deflate can reach.
 const maxRatio = 1100

@@ -42,7 +42,11 @@ func pack(t *testing.T, files []packed) []byte {
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	for _, f := range files {
-		w, err := z.CreateHeader(&zip.FileHeader{Name: f.name})
+		header := &zip.FileHeader{Name: f.name}
+		if strings.HasSuffix(f.name, "/link") {
+			header.SetMode(fs.ModeSymlink)
+		}
+		w, err := z.CreateHeader(header)
 		if err == nil {
 			_, err = w.Write([]byte(f.content))
 		}
@@ -143,6 +147,8 @@ func TestPage(t *testing.T) {
 		{"a name twice", true, "index.html: is in the zip file twice", []change{add("index.html")}},
 		{"a name twice for Windows", true, "INDEX.html: is in the zip file twice", []change{add("INDEX.html")}},
 		{"a name that leads up", true, "__MACOSX/../index.html: has a name that can lead out", []change{add("__MACOSX/../index.html")}},
+		{"a name that leads up on Windows", true, "__MACOSX/.. /index.html: has a name that can lead out", []change{add("__MACOSX/.. /index.html")}},
+		{"a link among litter", true, "__MACOSX/link: is a link", []change{rename(func(n string) string { return "case/" + n }), add("__MACOSX/link")}},
 		{"a name from the root", true, "/tmp/._x: has a name that can lead out", []change{add(`\tmp\._x`)}},
 		{"a name with a drive", true, "C:/._x: has a name that can lead out", []change{add("C:/._x")}},
 	} {

@@ -29,16 +29,18 @@ func TestCase(t *testing.T) {
 	if err := os.WriteFile(shared, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	alice := open(t, p.driver, p.page(1), "en")
-	alice.click(`//button[.="Alice"]`)
-	alice.click(lobby)
-	alice.find(box)
-	alice.enter(`//input[@type="file"]`, shared)
-	alice.enter(box, text+enterKey)
-	alice.wait("the message in the log", func() bool { return len(p.posted(t, "<script>")) == 1 })
+	b := open(t, p.driver, p.page(1), "en")
+	b.click(`//button[.="Alice"]`)
+	b.click(lobby)
+	b.find(box)
+	b.enter(`//input[@type="file"]`, shared)
+	b.enter(box, text+enterKey)
+	b.wait("the message in the log", func() bool { return len(p.posted(t, "<script>")) == 1 })
 
-	b := open(t, p.driver, p.page(2)+"admin#/cases?user=alice&since=2020-01-01", "en")
-	b.quiet = true // the browser reports the refusal as an error
+	b.quiet = true // the browser reports each refusal as an error
+	b.call("POST", "/url", map[string]string{"url": "about:blank"}, nil)
+	b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": "Network.clearBrowserCookies", "params": struct{}{}}, nil)
+	b.call("POST", "/url", map[string]string{"url": p.page(2) + "admin#/cases?user=alice&since=2020-01-01"}, nil)
 	b.click(`//button[.="Audrey"]`)
 	field := func(label string) string { return `//*[@id=//label[.="` + label + `"]/@for]` }
 	texts := func(selector string) (all []string) {
