@@ -8,7 +8,6 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/directory/plan"
 )
 
 // Doubts about who somebody is, as reasons of notes.
@@ -116,9 +115,6 @@ func (m *matcher) byNameOnly(id event.UserID) bool {
 func (m *matcher) match(x *person) (id event.UserID, doubt string) {
 	if id := m.byID(x); id != "" {
 		return id, ""
-	}
-	if !plan.IsUser(x.address) { // its row is refused
-		return "", ""
 	}
 	all := m.candidates(x)
 	named := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return !event.SameName(c.name, x.name) })

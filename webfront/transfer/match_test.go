@@ -287,6 +287,11 @@ func TestPeopleWithoutIDs(t *testing.T) {
 				}
 				return
 			}
+			lines, empty := export(t, f.Pool, transfer.Selection{Level: transfer.Users}), later(t)
+			if _, err := load(t, empty, file(lines), false); err != nil {
+				t.Fatal(err)
+			}
+			differ(t, content(t, export(t, empty, transfer.Selection{Level: transfer.Users})), content(t, lines))
 			if err != nil || strings.Join(f.authors(), "") != c.author || strings.Join(f.members(), "") != c.member || !res.Rooms[0].Equal ||
 				len(slices.Collect(f.State().Users())) != accounts || tells(res, c.note, "pat@") != (c.note != "") {
 				t.Errorf("authors %q, members %q, %+v, %v", f.authors(), f.members(), res, err)

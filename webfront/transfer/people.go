@@ -248,6 +248,9 @@ func (p *pass) record(ctx context.Context, m *matcher, all []*person, ours map[e
 	book := s.People()
 	var rows []*person
 	c := new(chat.ImportFormerAddresses)
+	slices.SortStableFunc(all, func(x, y *person) int { // the pool adds a real address to a parked one that comes without it
+		return cmp.Compare(len(x.address.ParkedID()), len(y.address.ParkedID()))
+	})
 	for _, x := range all {
 		if p.guest != "" && x.account != "" && x.fileID != "" && !x.fileID.FromDirectory() && !x.row.Given && m.linked[x.fileID] == "" {
 			rows, c.List = append(rows, x), append(c.List, x.alias(x.fileID))
