@@ -29,7 +29,7 @@ func (a *app) sandboxCmd() *cobra.Command {
 	}
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 4, "how many nodes, `N` from 1 to 8")
 	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
-	cmd.Flags().BoolVar(&noChatter, "no-chatter", false, "do not start the demo users who post a message now and then")
+	cmd.Flags().BoolVar(&noChatter, "no-chatter", false, "keep the demo users silent: the rooms begin empty, and nobody posts now and then")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := o.Check(); err != nil {
 			return usagef("sandbox: %w", err)
@@ -93,6 +93,11 @@ func (a *app) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) error 
 	}
 	logger := a.logger(level)
 	return a.serve(ctx, configs, logger, func(ctx context.Context) {
+		if chatter {
+			if err := synthetic.Converse(ctx, "http://"+configs[0].Listen.Ops); err != nil && ctx.Err() == nil {
+				logger.Warn("the demo users did not finish their first conversations", "error", err)
+			}
+		}
 		a.welcome(p, configs, chatter)
 		if chatter {
 			var addrs []string

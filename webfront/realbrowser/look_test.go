@@ -15,10 +15,10 @@ const (
 	results    = `//*[@aria-label="Search results"]`
 )
 
-// The parts around the conversation: search, files, pictures and add-ins, and how the page fits its window.
+// A new sandbox with its conversations, and the parts around them: search, files, pictures and add-ins, and how the page fits its window.
 func TestLook(t *testing.T) {
 	p := start(t)
-	p.sandbox(t)
+	p.sandboxWith(t, "--nodes", "1")
 	tool := func(args ...string) []byte {
 		t.Helper()
 		out, err := exec.Command(p.parley, append(args, "--dir", p.dir)...).CombinedOutput()
@@ -27,11 +27,13 @@ func TestLook(t *testing.T) {
 		}
 		return out
 	}
-	p.writer(t, "bob")("a zeppelin from bob")
-	p.writer(t, "carol")("a zeppelin from carol")
 	alice := open(t, p.driver, p.page(1), "en")
 	alice.find(`//h1[.="Contoso"]`)
 	alice.click(`//button[.="Alice"]`)
+	alice.click(lobby)
+	alice.find(article("Done. Thank you all, that was quick!")) // the last line of the conversations
+	p.writer(t, "bob")("a zeppelin from bob")
+	p.writer(t, "carol")("a zeppelin from carol")
 	alice.click(operations)
 	alice.find(`//title[contains(., "Operations · Contoso")]`)
 	alice.find(`//main/header//*[.="Private"]`)
@@ -129,13 +131,13 @@ func roomFiles(t *testing.T, b *browser, tool func(...string) []byte) {
 	b.click(`//main/header//button[@aria-label="Files"]`)
 	listed(20)
 	b.click(`//aside//button[.="More"]`)
-	listed(25)
+	listed(26) // with the one that the room began with
 	if n := searches(); n != 2 {
 		t.Errorf("the log has %d searches for two pages of files", n)
 	}
 	b.click(article("a zeppelin, upright") + `//button[@aria-label="Delete"]`)
 	b.answer("Delete")
-	listed(24)
+	listed(25)
 	b.click(`//aside//button[@aria-label="Close"]`)
 }
 

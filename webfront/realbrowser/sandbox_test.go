@@ -80,7 +80,12 @@ func start(t *testing.T) *place {
 // sandbox starts the sandbox with two nodes, until the test ends.
 func (p *place) sandbox(t *testing.T) {
 	t.Helper()
-	pool := exec.Command(p.parley, "sandbox", "--dir", p.dir, "--nodes", "2", "--base-port", fmt.Sprint(p.base), "--no-chatter", "--json")
+	p.sandboxWith(t, "--nodes", "2", "--no-chatter")
+}
+
+func (p *place) sandboxWith(t *testing.T, flags ...string) {
+	t.Helper()
+	pool := exec.Command(p.parley, append([]string{"sandbox", "--dir", p.dir, "--base-port", fmt.Sprint(p.base), "--json"}, flags...)...)
 	out, err := pool.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

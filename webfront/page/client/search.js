@@ -98,7 +98,7 @@ export class Search {
   changed(room, messages, text) {
     const hits = this.#hits.filter((h) => h.room === room && (messages.includes(h.message.id) || messages.includes(h.message.version ?? 0)));
     if (hits.length > 0) {
-      hits.forEach((h) => (h.message.text = text ?? ""));
+      hits.forEach((h) => Object.assign(h.message, { text: text ?? "", spans: undefined }));
       this.#hits = this.#hits.filter((h) => text || !hits.includes(h));
       this.#show();
     }
@@ -160,7 +160,8 @@ export function refused(error) {
  * @param {string} wanted
  */
 function excerpt(message, wanted) {
-  const text = [message.text, ...(message.files ?? []).map((f) => f.name)].filter(Boolean).join(" · ");
+  const words = message.spans?.flatMap((s) => (["open", "close", "markup"].includes(s.type) && s.style !== "item" ? [] : s.text)).join("");
+  const text = [message.title, words ?? message.text, ...(message.files ?? []).map((f) => f.name)].filter(Boolean).join(" · ");
   const found = places(text, wanted);
   const first = found[0]?.[0] ?? 0;
   const from = first < 160 ? 0 : first - 80;
