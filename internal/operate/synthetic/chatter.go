@@ -29,7 +29,7 @@ const attrErr = "error"
 
 // smallTalk are the posts of the two demo users, in turns.
 var smallTalk = []string{
-	"Good morning! Anything new in here?", "All quiet. The pool is up and I had coffee.",
+	"Back from my meeting. Anything new in here?", "All quiet now. The pool is up and I had coffee.",
 	"I posted this through one node and you read it through another.", "Then the log has it on all of them.",
 	"Has anybody seen the compliance file of the last five seconds?", "Look into the compliance directory, it is all there.",
 	"Shall we stop a node and see what happens?", "Go ahead, a majority is enough.",
