@@ -35,7 +35,7 @@ func browserMemory(ctx context.Context, o *options, r *report) error {
 		o.progress("memory: round %d of %d: %s KiB a browser, bare %s KiB", i+1, o.rounds, number(ours.rss), number(bare))
 		s.add(ours.rss, bare)
 	}
-	return r.add(fmt.Sprintf("%d browsers that listen, HTTP/2 and TLS", o.idle), "KiB a browser", "KiB, a bare connection with a reader", s, atMost("value", 60), ours.note())
+	return r.add(fmt.Sprintf("%d browsers that listen, with %d rooms in their lists, HTTP/2 and TLS", o.idle, idleRooms), "KiB a browser", "KiB, a bare connection with a reader", s, atMost("value", 60), ours.note())
 }
 
 // listen signs a user in, and opens the stream of a browser until ctx ends.
@@ -70,6 +70,9 @@ func listen(ctx context.Context, https, user string) error {
 	line, err := r.ReadString('\n')
 	if err != nil || resp.StatusCode != http.StatusOK || !strings.HasPrefix(line, "id: ") {
 		return fmt.Errorf("the stream of %s begins with %s %q: %w", user, resp.Status, line, err)
+	}
+	if line, err = r.ReadString('\n'); strings.Count(line, `"last_new"`) != idleRooms {
+		return fmt.Errorf("the list of %s is %q: %w", user, line, err)
 	}
 	go func() {
 		defer resp.Body.Close() //nolint:errcheck // the stream ends with ctx

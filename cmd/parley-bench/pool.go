@@ -196,8 +196,9 @@ var trusted = chat.Origin{By: "admin:bench", Trusted: true}
 func directory(users, rooms int) []chat.Request {
 	out := []chat.Request{{Origin: trusted, Command: &chat.CreateCategory{ID: category,
 		Info: event.CategoryInfo{Name: "Bench", Allowed: []event.Principal{"*"}, ChatHistory: true}}}}
+	all := []event.Access{{Principal: chat.Everyone, Role: event.RoleMember}} // so the rooms are in every browser's list
 	for i := range rooms {
-		out = append(out, chat.Request{Origin: trusted, Command: &chat.CreateRoom{ID: roomID(i), Info: event.RoomInfo{Name: fmt.Sprintf("Room %d", i),
+		out = append(out, chat.Request{Origin: trusted, Command: &chat.CreateRoom{ID: roomID(i), Access: all, Info: event.RoomInfo{Name: fmt.Sprintf("Room %d", i),
 			Category: category, Type: event.RoomNormal, Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}}})
 	}
 	for i := range users {
