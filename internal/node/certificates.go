@@ -85,13 +85,20 @@ func (n *Node) publicEnd() int64 {
 func (n *Node) membersOnly(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-			if id, err := raftnode.PeerName(*r.TLS); err != nil || !n.raft.Admits(id) {
-				unverified := *r.TLS
-				unverified.VerifiedChains = nil
-				r = r.WithContext(r.Context()) // a copy
-				r.TLS = &unverified
-			}
+			r = n.vetted(r)
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// vetted returns a request whose certificate counts as verified only if it is a member's. It is a function of its own, so that its
+// copies are not on the stack of every resting stream.
+func (n *Node) vetted(r *http.Request) *http.Request {
+	if id, err := raftnode.PeerName(*r.TLS); err != nil || !n.raft.Admits(id) {
+		unverified := *r.TLS
+		unverified.VerifiedChains = nil
+		r = r.WithContext(r.Context()) // a copy
+		r.TLS = &unverified
+	}
+	return r
 }

@@ -177,11 +177,15 @@ func (n *Node) pages(others http.Handler) http.Handler {
 // chats serves the requests of the chat page and of bots.
 func (n *Node) chats(w http.ResponseWriter, r *http.Request) {
 	if f := n.browser.Load(); f != nil {
-		f.ServeHTTP(w, r)
-		return
+		f.ServeHTTP(w, r) // streams rest below this frame: keep it small
+	} else {
+		n.chatsElsewhere(w, r)
 	}
-	// While this node is drained, another one answers: the page keeps the address at which it was opened. When the node
-	// is taken back, the page connects again.
+}
+
+// chatsElsewhere lets another node answer while this one is drained: the page keeps the address at which it was opened. When the
+// node is taken back, the page connects again.
+func (n *Node) chatsElsewhere(w http.ResponseWriter, r *http.Request) {
 	if away := n.away.Load(); away != nil {
 		if to, ok := n.members.Substitute(); ok {
 			httpd.Relay(*away, w, r, to.HTTPS, n.nodes.Client(to.ID).Transport, n.logger)
