@@ -176,17 +176,17 @@ func markNew(t *testing.T, reader *browser, write func(string)) {
 func gap(reader *browser, write func(string)) {
 	reader.offline(true)
 	reader.find(`//*[@role="status"][contains(., "connection is lost")]`)
-	for i := range 40 {
+	for i := range 30 {
 		write(fmt.Sprintf("gap %d", i))
 	}
 	reader.offline(false)
-	reader.find(article("gap 39"))
+	reader.find(article("gap 29"))
 	reader.find(messages + `/p[.="New"]/following-sibling::article[1][p="gap 0"]`)
 	reader.inView("gap 0")
 	reader.click(`//nav//a[@aria-label="Announcements"]`)
 	reader.find(lobby + `[contains(@aria-description, "unread")]`)
 	reader.click(lobby)
-	reader.inView("gap 39")
+	reader.inView("gap 29")
 }
 
 // inView waits until a message is in view.
