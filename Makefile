@@ -160,8 +160,8 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -timeout 15m -run TestOpenLDAP ./sipfront/realclient -slapd -v
 	@command -v promtool >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq prometheus >/dev/null
 	$(GO) test -count=1 -run TestAlerts ./cmd/packaging -v
-	@mkdir -p "$(BIN)" && cd "$(BIN)" && rm -f prometheus-alertmanager_*.deb && apt-get download -qq prometheus-alertmanager 2>/dev/null && dpkg-deb -x prometheus-alertmanager_*.deb alertmanager # installed, it would start
-	$(GO) test -count=1 -run TestAlertmanager ./webfront/realbrowser -alertmanager "$(abspath $(BIN))/alertmanager/usr/bin/prometheus-alertmanager" -v
+	@command -v prometheus-alertmanager >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends prometheus-alertmanager >/dev/null
+	$(GO) test -count=1 -run TestAlertmanager ./webfront/realbrowser -alertmanager prometheus-alertmanager -v
 	@dpkg-query -W $(LEMON) >/dev/null 2>&1 || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(LEMON) >/dev/null
 	@mkdir -p "$(BIN)" && cd "$(BIN)" && rm -f liblemonldap-ng-portal-perl_*.deb && apt-get download -qq liblemonldap-ng-portal-perl 2>/dev/null && dpkg-deb -x liblemonldap-ng-portal-perl_*.deb lemonldap
 	$(GO) test -count=1 -timeout 15m -run 'TestProvider$$' ./webfront/realbrowser -lemonldap "$(abspath $(BIN))/lemonldap" -v

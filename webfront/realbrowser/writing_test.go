@@ -61,11 +61,12 @@ func TestWriting(t *testing.T) {
 	}
 
 	t.Run("markup", func(t *testing.T) {
-		bob("**a** _b_ `@alice` <b> 2*3*4 [bank.test](https://bank.test@evil.test/x) [c](javascript:d) #Operations #Board @Alice\n> e\nf\n7. g\n- h\n\nمرحبا")
+		bob("**a** _b_ `@alice` <b> 2*3*4 [bank.test](https://bank.test@evil.test/x) [c](javascript:d) #Operations #Board @Alice\n> e\nf\n7. g\n- h\n\n> مرحبا")
 		b.find(lastMessage + `/div[blockquote/p[starts-with(., "e")]]/p[strong="a"][em="b"][code="@alice"][a[@href="https://bank.test@evil.test/x"]="bank.test"]`)
 		is(t, `m.querySelector("p").innerText`, "a b @alice <b> 2*3*4 bank.test (evil.test) [c](javascript:d) #Operations #Board @Alice\n")
 		is(t, `[...m.querySelectorAll(".mention")].map((e) => e.localName + e.textContent).join()`, "a#Operations,bdi@Alice")
 		is(t, `m.querySelector("ul > li").textContent`, "h\n")
+		is(t, `[...m.querySelectorAll("blockquote")].map((e) => getComputedStyle(e).direction).join()`, "ltr,rtl")
 	})
 	t.Run("code", func(t *testing.T) {
 		code := "if a {\n" + strings.Repeat("    wide", 60) + strings.Repeat("\n  b", 30)
@@ -123,6 +124,12 @@ func TestWriting(t *testing.T) {
 		p.asBot(t, got.Token, "/messages", `{"text":"@here built","files":[`+string(got.File)+`]}`, &got)
 		b.find(lastMessage + `[p/bdi="@here"]//a[contains(., "build.log")]`)
 		is(t, `fetch(m.querySelector("a[download]").href).then((r) => r.text()).then((text) => text.length)`, float64(len(content)))
+	})
+	t.Run("no groups", func(t *testing.T) {
+		if out, err := exec.Command(p.parley, "room", "set", "Lobby", "--group-mentions=false", "--dir", p.dir).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		b.find(lastMessage + `[p="@here built"][not(p/bdi)]`)
 	})
 	t.Run("who cannot read", func(*testing.T) {
 		b.click(`//nav//a[@aria-label="Operations"]`)

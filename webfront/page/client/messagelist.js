@@ -103,7 +103,18 @@ export class MessageList {
     const begins = m.title || m.alert || m.id === target || known?.nth === 0; // a group that has begun stays, when older messages come
     const joined = group && !begins && at - group.since < together && group.nth + 1 < inOneGroup ? group : null;
     const look = { follows: joined !== null, target: m.id === target, edits: m.id === editing };
-    const shows = [...Object.values(look), m.version, m.text, m.spans, m.files, m.withdrawn, m.erased, m.by_admin, mayCorrect(m, line.room, me)];
+    const shows = [
+      ...Object.values(look),
+      m.version,
+      m.text,
+      m.spans,
+      line.room.no_group_mentions,
+      m.files,
+      m.withdrawn,
+      m.erased,
+      m.by_admin,
+      mayCorrect(m, line.room, me),
+    ];
     if (known && shows.every((v, i) => v === known.shows[i])) {
       return known.view;
     }

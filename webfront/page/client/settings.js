@@ -10,7 +10,7 @@ import { say } from "./words.js";
  * @typedef {import("./api.js").Me} Me
  * @typedef {{principal: string, kind: string, name: string}} Who
  * @typedef {{id: string, name: string, description: string, topic: string, category: string, category_id: string, type: string, privacy: string,
- *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number}} Details
+ *   invitations: string, disabled: boolean, members: Who[], managers: Who[], presenters: Who[], revision: number, group_mentions: boolean}} Details
  */
 
 /** @param {string} text @param {HTMLElement} field */
@@ -57,6 +57,7 @@ function fields(me, places, old) {
   const privacy = privacies(old?.privacy ?? "closed");
   const auditorium = checkbox(old?.type === "auditorium");
   const invited = checkbox(old?.invitations !== "false");
+  const groups = checkbox(old?.group_mentions !== false);
   const disabled = checkbox(old?.disabled);
   const members = new People(say("Members"), say("Add to members"), old?.members.map(person) ?? [me], { groups: true });
   const roles = { groups: true, also: members }; // only members may enter a closed room
@@ -74,6 +75,7 @@ function fields(me, places, old) {
     check(auditorium, say("Only presenters write")),
     presenters.view,
     check(invited, say("New members get an invitation")),
+    check(groups, say("Allow @here and mentions of groups")),
     old && check(disabled, say("Disabled: nobody can use the room, its messages are kept")),
   ];
   const rest = el("details", { open: Boolean(old) }, el("summary", {}, say("More options")), el("div", { class: "options" }, ...more));
@@ -90,6 +92,7 @@ function fields(me, places, old) {
           managers: { set: managers.addresses },
           presenters: { set: auditorium.checked ? presenters.addresses : [] },
           invitations: invited.checked ? "inherit" : "false",
+          group_mentions: groups.checked,
           ...(old && { disabled: disabled.checked, revision: old.revision }),
         }
       : null;

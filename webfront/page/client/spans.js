@@ -90,10 +90,11 @@ function codeBlock(open, code) {
 /**
  * container returns a quotation, a list or an item. An item keeps its number, and its sign where that may mean something.
  * @param {Span} open @param {boolean} signs the text has + as well as -, as the difference of two texts has
+ * @param {boolean} outermost it takes its direction from its first words, which it does only if nothing around them has its own
  */
-function container({ style = "", text }, signs) {
+function container({ style = "", text }, signs, outermost) {
   if (style !== "item") {
-    return el(containers[style], { dir: "auto" });
+    return el(containers[style], { dir: outermost && "auto" });
   }
   return el("li", { "data-mark": (signs || /^\d/u.test(text)) && text });
 }
@@ -113,7 +114,7 @@ function blocks(m, reader) {
     if (!top.matches("div, blockquote, ul, ol, li")) {
       return top;
     }
-    return top.lastElementChild?.matches("p") ? top.lastElementChild : top.appendChild(el("p", { dir: "auto" }));
+    return top.lastElementChild?.matches("p") ? top.lastElementChild : top.appendChild(el("p", { dir: top === root && "auto" }));
   };
   all.forEach((s, i) => {
     const style = s.style ?? "";
@@ -129,7 +130,7 @@ function blocks(m, reader) {
       open[open.length - 1].append(codeBlock(s, code));
       open.push(code);
     } else if (style in containers) {
-      open.push(open[open.length - 1].appendChild(container(s, signs)));
+      open.push(open[open.length - 1].appendChild(container(s, signs, open.length === 1)));
     } else {
       const label = style === "label" && link(s.url, { dir: "auto", title: s.url ?? "" });
       open.push(line().appendChild(label || el(inline[style] ?? "span", { dir: style === "code" && "ltr" })));

@@ -53,8 +53,8 @@ const sources = [
   {
     begun: /(?<![\p{LC}\p{N}][_+-]?|[@＠/])[@＠](?:[^\s@＠,;、，]+[@＠])?[^\s@＠,;、，]*$/u, // not inside of an e-mail address or a path
     known: (text, state) =>
-      [...(state.people.get(state.current ?? "")?.values() ?? [])]
-        .filter((p) => text && (p.address.startsWith(text) || fits(p.name, text)))
+      [...(state.line?.visible ?? []).flatMap((m) => (m.importer ? [] : m.by)).reverse(), ...(state.people.get(state.current ?? "")?.values() ?? [])]
+        .filter((p) => (text ? p.address.startsWith(text) || fits(p.name, text) : p.address !== state.me.address))
         .map((p) => person(p, state)),
     ask: async (text, state) =>
       (await ask("GET", roomPath(state.current ?? "") + "/names?find=" + encodeURIComponent(text))).map((/** @type {Named} */ p) => person(p, state)),
@@ -120,9 +120,10 @@ export class Suggestions {
     // Until the answer is here, Enter must not take a name that the user has typed past.
     const still = this.#options.filter((o) => o.text[0] === usual(begun.text[0]) && (fits(o.text.slice(1), text) || fits(o.name, text)));
     this.#offer([...known, ...still], false);
-    const more = await begun.source.ask(text, this.state).catch(() => []);
+    const more = await begun.source.ask(text, this.state).catch(() => known);
     if (turn === this.#turn) {
-      this.#offer([...known, ...more], this.#picked);
+      const first = known.filter((o, i) => known.findIndex((k) => k.text === o.text) === i).slice(0, most - 3);
+      this.#offer([...first.map((o) => more.find((m) => m.text === o.text) ?? o), ...more, ...known], this.#picked);
     }
   }
 
@@ -166,7 +167,7 @@ export class Suggestions {
     if (e.isComposing || n === 0) {
       return false;
     }
-    if (!typed || (e.key === "Enter" && (e.shiftKey || (!this.#picked && this.#options.some(whole))))) {
+    if (!typed || (e.key === "Enter" && (e.shiftKey || (!this.#picked && (typed === "@" || this.#options.some(whole)))))) {
       this.hide(); // the cursor has left the name, or that is complete and the key sends the message
       return false;
     }

@@ -222,3 +222,16 @@ test("whatever happens, each message is posted once and in the order of its room
       assert.deepEqual(page.state.timeline(id).unsent, []);
     }
   }));
+
+test("a story that answers a message keeps its title and importance when the page is loaded again", async () => {
+  const browser = new Browser();
+  const extra = { reply_to: 7, alert: true, title: "Plan" };
+  tab().add("text", extra);
+  browser.reload();
+  const { outbox, lobby } = tab();
+  outbox.restore();
+  assert.deepEqual(browser.requests[0].body, { key: "key1", text: "text", files: [], story: true, ...extra });
+  await browser.requests[0].answer(done(1));
+  const { reply_to, alert, title } = lobby.find(1);
+  assert.deepEqual({ reply_to, alert, title }, extra);
+});
