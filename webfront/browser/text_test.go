@@ -13,7 +13,9 @@ import (
 	"parley/webfront/admin/admintest"
 )
 
-func member(name string) event.Principal { return event.UserPrincipal(name + "@" + admintest.Domain) }
+func principalOf(name string) event.Principal {
+	return event.UserPrincipal(name + "@" + admintest.Domain)
+}
 
 // closedRoom makes a room with members, and returns its path.
 func (h *house) closedRoom(t *testing.T, name string, members ...event.Principal) string {
@@ -30,9 +32,9 @@ func (h *house) closedRoom(t *testing.T, name string, members ...event.Principal
 func TestRoomsInTexts(t *testing.T) {
 	h := newHouse(t)
 	h.closedRoom(t, "Night Shift")
-	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Board"], Info: room(h, "Board"), Access: []event.Access{{Principal: member("alice"), Role: event.RoleMember}}})
+	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Board"], Info: room(h, "Board"), Access: []event.Access{{Principal: principalOf("alice"), Role: event.RoleMember}}})
 	apart := room(h, "Lobby")
-	apart.Name, apart.Category = "Deals", h.Must(t, root, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Apart", Allowed: []event.Principal{member("bob")}}}).Result.Category
+	apart.Name, apart.Category = "Deals", h.Must(t, root, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Apart", Allowed: []event.Principal{principalOf("bob")}}}).Result.Category
 	h.Must(t, root, &chat.CreateRoom{Info: apart})
 	var got struct{ Spans []spans.Span }
 	h.tab(t).signIn("alice").ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: "1", Text: "#night shift, #Board, #Deals"}, &got, 200)
@@ -44,8 +46,8 @@ func TestRoomsInTexts(t *testing.T) {
 func TestGroupsAndSuggestions(t *testing.T) {
 	h := newHouse(t)
 	h.setPassword(t, "bea", "secret bea", true)
-	h.Must(t, root, &chat.CreateGroup{Info: event.GroupInfo{Name: "Build Team"}, Members: []event.Principal{member("bob"), member("bea")}})
-	ops := h.closedRoom(t, "Ops", member("alice"), member("bob"))
+	h.Must(t, root, &chat.CreateGroup{Info: event.GroupInfo{Name: "Build Team"}, Members: []event.Principal{principalOf("bob"), principalOf("bea")}})
+	ops := h.closedRoom(t, "Ops", principalOf("alice"), principalOf("bob"))
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
 	suggests := func(text, want string) {
 		t.Helper()
