@@ -334,6 +334,8 @@ func (c *child) companyWork(ctx context.Context, work string, o order, a *answer
 	switch work {
 	case "make":
 		return c.makeCompany(ctx, o.N)
+	case "talk":
+		return c.talk(ctx, o.N)
 	case "see": // this node must know the company before its people come
 		r := chat.Request{Origin: chat.Origin{By: company.User(0), Endpoint: "bench", Trusted: true},
 			Command: &chat.ReadHistory{Room: company.RoomID(0), Last: 1}}

@@ -63,15 +63,22 @@ func consoleBench(ctx context.Context, o *options, r *report) error {
 	if _, err := node.do(order{Do: "company make", N: o.percent}); err != nil {
 		return err
 	}
+	o.progress("console: writing %d messages", o.percent*messagesPerPercent)
+	if _, err := node.do(order{Do: "company talk", N: o.percent}); err != nil {
+		return err
+	}
 	api, err := client.New(client.Options{Dir: dir})
 	if err != nil {
+		return err
+	}
+	if err := indexed(ctx, api); err != nil {
 		return err
 	}
 	var lists []struct{ ID string }
 	if err := api.Do(ctx, client.Get(url.Values{"filter": {"list"}, "result_size": {"1"}}, "groups"), &lists); err != nil {
 		return err
 	}
-	for _, page := range consolePages(m, lists[0].ID) {
+	for _, page := range append(consolePages(m, lists[0].ID), deskPages(m)...) {
 		var took series
 		for range o.rounds {
 			least, err := timePage(ctx, api, "/pool")

@@ -147,10 +147,7 @@ func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p Prover, q CaseQu
 	q.Page, q.Version, q.Format, q.Options["files"] = true, zipVersion, cmp.Or(q.Format, "csv"), cmp.Or(q.Options["files"], "true")
 	z := download.NewZip(w, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
 	_, err := p.Case(r.Context(), q, func() error { return a.record(r) }, a.showing(r, z.Piece))
-	if err != nil && z.Begun() && r.Context().Err() == nil {
-		a.Logger.Warn("the download of a case has broken off", keyErr, err)
-	}
-	return z.End(err)
+	return a.endZip(r, z, err)
 }
 
 // showing returns write for the pieces of a case. At the first one the end of the case is fixed, and the record must cover it.

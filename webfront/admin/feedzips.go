@@ -67,7 +67,7 @@ func (a *API) replayZip(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	z := download.NewZip(w, feed+".zip")
-	return z.End(a.replayInto(r.Context(), z, feed, from, to))
+	return a.endZip(r, z, a.replayInto(r.Context(), z, feed, from, to))
 }
 
 // proofZip proves the files as the log gives them, because no node need have all that were delivered. They have the hashes in the receipts.
@@ -98,6 +98,14 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover Prover) er
 	}
 	if err == nil {
 		err = a.replayInto(ctx, z, feed, p.First, p.Last)
+	}
+	return a.endZip(r, z, err)
+}
+
+// endZip logs why a zip file breaks off, because its client cannot be told.
+func (a *API) endZip(r *http.Request, z *download.Zip, err error) error {
+	if err != nil && z.Begun() && r.Context().Err() == nil {
+		a.Logger.Warn("a download broke off", keyAdmin, callerOf(r).who, keyErr, err)
 	}
 	return z.End(err)
 }

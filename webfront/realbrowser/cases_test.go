@@ -17,12 +17,7 @@ import (
 func TestCase(t *testing.T) {
 	p := start(t)
 	p.sandbox(t)
-	verifier, downloads := filepath.Join(bin, "parley-verify"), t.TempDir()
-	build := exec.Command("go", "build", "-trimpath", "-o", verifier, "parley/cmd/parley-verify")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	verifier, downloads := buildVerifier(t), t.TempDir()
 
 	const text, content = "<script>document.title = 'ran'</script> שלום", "the figures"
 	shared := filepath.Join(t.TempDir(), "Prüfung #1.txt")

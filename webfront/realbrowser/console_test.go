@@ -281,6 +281,8 @@ func accessibleConsole(t *testing.T, p *place, check func(*browser, string)) {
 	b := openConsole(t, p, "Olivia")
 	var pages []string
 	b.run(&pages, `return [...document.querySelectorAll(".side nav a")].map((a) => a.hash)`)
+	pages = append(pages, "#/search?filter=hello", "#/search/room/Lobby?at=2200-01-01T00:00:00Z", "#/search/readers/Lobby?id=1", "#/search/person/alice?show=read",
+		"#/holds/new", "#/holds/retention", "#/holds/removal")
 	for _, theme := range []string{"light", "dark"} {
 		b.run(nil, `document.documentElement.dataset.theme = arguments[0]`, theme)
 		for _, page := range append(pages, "#/users/olivia", "#/categories/General", "#/rooms/Board") {

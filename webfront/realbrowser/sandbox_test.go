@@ -46,6 +46,18 @@ var program = sync.OnceValues(func() (string, error) {
 	return to, nil
 })
 
+// buildVerifier builds parley-verify and returns its path.
+func buildVerifier(t *testing.T) string {
+	t.Helper()
+	to := filepath.Join(bin, "parley-verify")
+	build := exec.Command("go", "build", "-trimpath", "-o", to, "parley/cmd/parley-verify")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return to
+}
+
 // place is a running pool and a browser driver.
 type place struct {
 	parley string // program

@@ -8,7 +8,7 @@ import { form, formDialog } from "./form.js";
 import { go, href, reload } from "./links.js";
 import { action, badge, banner, card, count, done, facts, heading, link, plain, table, tabs } from "./parts.js";
 import { reason, removalView, retentionView } from "./removal.js";
-import { at, get, may, self, send } from "./request.js";
+import { at, get, may, Problem, self, send } from "./request.js";
 import { messages } from "./search.js";
 
 /**
@@ -64,7 +64,7 @@ export const holds = {
 const named = (kind, ids) =>
   Promise.all(
     ids.map(async (id) => {
-      const o = await get(`/${kind}/${id}`, { list_size: 1 }).catch(() => null);
+      const o = await get(at`/${kind}/${id}`, { list_size: 1 }).catch(() => null);
       return { principal: id, kind, name: (kind === "rooms" ? o?.name : o?.category) ?? id, exists: o !== null };
     }),
   );
@@ -125,15 +125,22 @@ async function list(signal) {
 }
 
 /** @param {Scope} h @param {string} purpose @returns {Promise<string>} how many messages it covers */
-async function covers({ user_uri, rooms, categories, start_date, end_date }, purpose) {
-  const { total } = await look("/messages/page", { user_uri, room: rooms, category: categories, start_date, end_date, result_size: 0, purpose });
-  return messages(total);
+async function covers({ user_uri, rooms = [], categories = [], start_date, end_date }, purpose) {
+  const question = { user_uri, room: rooms, category: categories, start_date, end_date, result_size: 0, purpose };
+  try {
+    return messages((await look("/messages/page", question)).total);
+  } catch (e) {
+    if (e instanceof Problem && e.code === "not_found" && !e.principal) {
+      return "an unknown number of messages"; // an empty room or category can be removed while a hold names it
+    }
+    throw e;
+  }
 }
 
 /** @param {View} view @param {any} h */
 async function showHold({ main }, h) {
   const release = async () => {
-    const now = await covers(h, "Preview of the release of the hold " + h.hold).catch(() => "its messages"); // one of its rooms may be gone
+    const now = await covers(h, "Preview of the release of the hold " + h.hold);
     const run = async (/** @type {Values} */ v) => {
       await send("DELETE", at`/holds/${h.hold}`, undefined, v);
       done("The hold is released.");

@@ -8,8 +8,8 @@ import { dayFields, endOf, startOf } from "./days.js";
 import { actor, answered, content, face, further, linkButton, look, marks, stamp, valuesOf } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, remember } from "./links.js";
-import { badge, card, count, heading, link, plain, tabs } from "./parts.js";
-import { purposeField, purposeLine } from "./purpose.js";
+import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.js";
+import { purpose, purposeField, purposeLine } from "./purpose.js";
 import { showReaders } from "./readers.js";
 import { at, get, may } from "./request.js";
 
@@ -51,7 +51,16 @@ export const messages = (total) => (total > counted ? "more than " + count(count
 
 /** @type {() => import("./fields.js").Field[]} */
 const fields = () => [
-  { name: "filter", label: "Words", help: "All of them must be there. A phrase stands in quotes." },
+  { name: "filter", label: "Words", help: "A phrase stands in quotes. Without words it finds all messages." },
+  {
+    name: "match_clause",
+    label: "Match",
+    kind: "choice",
+    choices: [
+      ["", "All of them"],
+      ["or", "Any of them"],
+    ],
+  },
   {
     name: "order",
     label: "Order",
@@ -72,7 +81,12 @@ function showSearch({ main, query, signal }) {
   const run = answered(results, async (values) => {
     const found = await hits(values, signal);
     remember(["search"], values);
-    return found;
+    return el(
+      "div",
+      { class: "stack" },
+      !purpose() && banner("warn", "This search is recorded without a purpose. Give one above for what follows."),
+      found,
+    );
   });
   const asking = form({ fields: [...fields(), purposeField()], values: valuesOf(fields(), query), submit: "Search", label: "Search", run });
   asking.classList.add("asking", "card");
@@ -88,8 +102,16 @@ function showSearch({ main, query, signal }) {
  * hits returns the answer to a search, with a button for further pages.
  * @param {Record<string, any>} values of the form @param {AbortSignal} signal
  */
-async function hits({ order, filter = "", user_uri, room, start_date, end_date }, signal) {
-  const question = { filter, user_uri, room, start_date: startOf(start_date), end_date: endOf(end_date), oldest_first: order === "oldest" || "" };
+async function hits({ order, filter = "", match_clause, user_uri, room, start_date, end_date }, signal) {
+  const question = {
+    filter,
+    match_clause,
+    user_uri,
+    room,
+    start_date: startOf(start_date),
+    end_date: endOf(end_date),
+    oldest_first: order === "oldest" || "",
+  };
   const { rows, total } = await look("/messages/page", question, signal);
   const status = el("p", { class: "grow", role: "status" });
   const said = total === 0 ? "No message matches." : `Found ${messages(total)}, ${order === "oldest" ? "oldest" : "newest"} first.`;

@@ -1,0 +1,152 @@
+package realbrowser
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// An officer's hour, without a terminal. The command line sets the scene, and looks at the log afterwards.
+func TestDesk(t *testing.T) {
+	p := start(t)
+	p.sandbox(t)
+	verifier, downloads := buildVerifier(t), t.TempDir()
+	p.verb(t, "feed", "set", "archive", "--adapter", "jsonl", "--every", "0s", "--option", "dir="+t.TempDir(), "--option", "files=true")
+	var room struct{ ID string }
+	if err := json.Unmarshal([]byte(p.verb(t, "room", "get", "Lobby", "--json")), &room); err != nil {
+		t.Fatal(err)
+	}
+
+	const first = "<img src=x onerror=alert(1)> the zeppelin lands"
+	b := openConsole(t, p, "Olivia")
+	var failed string
+	b.call("POST", "/execute/async", map[string]any{"args": []any{room.ID, first}, "script": `
+		const [room, first, done] = arguments;
+		const ask = async (method, path, body) => {
+			const raw = typeof body === "string";
+			const headers = { "Content-Type": raw ? "application/octet-stream" : "application/json" };
+			const r = await fetch("/chat/v1" + path, { method, headers, body: raw ? body : body && JSON.stringify(body) });
+			return r.ok ? r.json().catch(() => null) : Promise.reject(await r.text());
+		};
+		const as = (address) => ask("POST", "/session", { address, password: "parley" });
+		(async () => {
+			await as("alice");
+			const { id } = await ask("POST", "/rooms/" + room + "/posts", { key: "1", text: first });
+			await as("dave");
+			await ask("GET", "/rooms/" + room + "/history");
+			await as("alice");
+			await ask("PUT", "/rooms/" + room + "/posts/" + id, { key: "2", text: "nothing to see" });
+			await as("bob");
+			const { file } = await ask("POST", "/rooms/" + room + "/files/3?name=plan.txt&size=4", "plan");
+			await ask("POST", "/rooms/" + room + "/posts", { key: "4", text: "which zeppelin?", files: [file] });
+			await as("carol");
+			await ask("POST", "/rooms/" + room + "/posts", { key: "5", text: "my PIN is 4711" });
+			await ask("DELETE", "/session");
+		})().then(() => done(""), (e) => done(String(e)));`}, &failed)
+	if failed != "" {
+		t.Fatal(failed)
+	}
+	b.call("POST", "/refresh", struct{}{}, nil)
+	b.click(`//button[.="Olivia"]`)
+	b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": "Browser.setDownloadBehavior", "params": map[string]any{"behavior": "allow", "downloadPath": downloads}}, nil)
+	saved := func(control, name string) (content string) {
+		t.Helper()
+		b.click(control)
+		b.wait(name, func() bool {
+			all, _ := os.ReadFile(filepath.Join(downloads, name))
+			content = string(all)
+			return content != ""
+		})
+		return content
+	}
+	page := func(name string) { b.click(`//nav[@aria-label="Administration"]//a[.="` + name + `"]`) }
+	field := func(label string) string { return labelled("//main", label) }
+	const hit, chosen = `//ol[@aria-label="Messages that were found"]/li`, `//ol[@aria-label="Conversation"]/li[@aria-current]`
+
+	// Who first mentioned the word? The keyboard is enough.
+	page("Search")
+	b.enter(field("Purpose"), "Inquiry 7")
+	b.enter(field("Words"), "Zeppelin"+consoleTab+consoleTab+"O"+consoleTab+"nobody"+enterKey+enterKey)
+	b.find(`//div[label="Written by"]/p[@role="alert"][contains(., "nobody")]`)
+	b.click(`//button[@aria-label="Remove nobody"]`)
+	b.press(enterKey)
+	b.find(`//*[@role="status"][.="Found 2 messages, oldest first."]`)
+	b.find(hit + `[1][.//a[.="Alice"]][.//p[.="` + first + `"][mark="zeppelin"]][contains(., "Edited or withdrawn later")]`)
+	if got := saved(hit+`[2]//a[.="plan.txt"]`, "plan.txt"); got != "plan" {
+		t.Errorf("the file has %q", got)
+	}
+	b.enter(field("Words"), "")
+	b.tabTo("Show in the conversation")
+	b.press(enterKey)
+	b.find(chosen + `[.//p[.="` + first + `"]][.//p[.="nothing to see"]]`)
+
+	// The room then, and who read it.
+	b.click(chosen + `//a[.="The room at that time"]`)
+	b.find(`//dt[.="In the room"]/following-sibling::dd[1][contains(., "Alice")]`)
+	b.find(chosen + `[not(contains(., "nothing to see"))][not(following-sibling::li)]`)
+	b.click(chosen + `//a[.="Who saw this?"]`)
+	b.find(`//table//tr[contains(., "Dave")][contains(., "In the history")][.//small[.="Version 1"]]`)
+	table := saved(`//a[.="Download as CSV"]`, "who-saw-this.csv")
+	if !strings.Contains(table, "Dave,dave@contoso.test,in the history") || !strings.Contains(table, "Inquiry 7") || strings.Contains(table, "erin@") {
+		t.Errorf("the readers are\n%s", table)
+	}
+	b.click(`//table//a[.="Dave"]`)
+	b.click(`//a[.="Read"]`)
+	b.find(`//table//tr[contains(., "Read the history")][.//a[.="Lobby"]]`)
+
+	// A hold on two people. It stops a removal, which takes what is not held.
+	page("Holds")
+	b.click(`//a[.="New hold"]`)
+	b.enter(field("Name"), "Zeppelin")
+	b.enter(field("People"), "alice"+enterKey+"Bob"+enterKey+enterKey)
+	b.find(field("Reason") + `[@aria-invalid="true"]`)
+	b.press("Inquiry 7" + enterKey)
+	b.find(`//dialog//li[starts-with(., "Bob: ")]`)
+	b.answer("Set the hold")
+	b.find(`//main[.//h1="Zeppelin"][contains(., "In force")]`)
+	b.visit("#/holds/removal")
+	b.enter(field("Room"), "Lobby")
+	b.enter(field("Reason"), "a secret")
+	b.enter(field("Words"), "zeppelin"+enterKey)
+	b.find(`//*[@role="alert"][contains(., "legal hold")]`)
+	b.enter(field("Words"), consoleAll+"4711"+enterKey)
+	b.find(`//dialog[.//h1="Remove 1 message?"]//td[.="my PIN is 4711"]`)
+	b.answer("Remove for good")
+	b.find(`//*[@role="status"][.="Removed 1 message from Lobby."]`)
+	b.visit("#/search/room/Lobby")
+	b.find(`//ol[@aria-label="Conversation"]/li[last()][not(contains(., "4711"))]/div/p[contains(., "Removed")][contains(., "by Olivia")][.//q="a secret"]`)
+	b.visit("#/holds/retention")
+	b.click(`//button[@aria-label="Change the retention of General"]`)
+	b.press("3000" + consoleTab + "new rules" + enterKey)
+	b.find(`//dialog//strong[contains(., "erases 0 messages")]`)
+	b.answer("Change the retention")
+	b.find(`//td[contains(., "3,000 days")]`)
+
+	// The feed, and its proof.
+	page("Feeds")
+	b.click(`//button[.="Prove…"]`)
+	saved(`//dialog//button[.="Download"]`, "archive-proof.zip")
+	if out, err := exec.Command(verifier, "--key", filepath.Join(p.dir, "pool.vkey"), filepath.Join(downloads, "archive-proof.zip")).CombinedOutput(); err != nil {
+		t.Errorf("the proof: %v\n%s", err, out)
+	}
+	b.click(`//button[.="Pause…"]`)
+	b.press("moving" + enterKey)
+	b.click(`//button[.="Resume"]`)
+	b.find(`//button[.="Pause…"]`)
+
+	// All of it is in the log.
+	b.visit("#/activity?user=olivia")
+	b.find(`//table`)
+	did := b.texts("tbody td:nth-child(3)")
+	for _, want := range []string{"Paused the feed “archive”Why: moving", "Proved a feedWhy: Inquiry 7", "Removed 1 messageWhy: a secret", "Downloaded a fileWhy: Inquiry 7",
+		"Changed the category “General”, which keeps messages for 3000 daysWhy: new rules", "Set the hold “Zeppelin” on the messages of Alice, BobWhy: Inquiry 7",
+		"Searched messages for “Zeppelin”Why: Inquiry 7", "Read a conversationWhy: Inquiry 7"} {
+		if !slices.Contains(did, want) {
+			t.Errorf("the activity lacks %q: %q", want, did)
+		}
+	}
+}
