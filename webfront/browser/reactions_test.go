@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -166,5 +167,25 @@ func TestBotsReactAndPin(t *testing.T) {
 	}
 	if got := b.expect(b.do("GET", "/pins", ""), 200); !strings.Contains(got, `{"pins":[1]}`) {
 		t.Error(got)
+	}
+}
+
+// Whatever the page's picker offers is a reaction.
+func TestEveryEmojiOfThePickerIsOne(t *testing.T) {
+	b, err := os.ReadFile("../page/client/emoji.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, list, _ := strings.Cut(string(b), "\n\n") // after its credit
+	n := 0
+	for line := range strings.Lines(list) {
+		if words := strings.Fields(line); len(words) > 0 {
+			if n++; !chat.IsEmoji(words[0]) {
+				t.Errorf("%+q is refused", line)
+			}
+		}
+	}
+	if n < 1000 {
+		t.Errorf("the picker has %d emoji", n)
 	}
 }

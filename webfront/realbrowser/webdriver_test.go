@@ -165,6 +165,9 @@ func (b *browser) offline(yes bool) {
 	b.quiet = true // the browser itself reports each failed request
 	b.call("POST", "/chromium/network_conditions", map[string]any{"network_conditions": map[string]any{
 		"offline": yes, "latency": 0, "download_throughput": -1, "upload_throughput": -1}}, nil)
+	if yes { // a machine with only loopback is offline from the start, so the browser tells of no change
+		b.run(nil, `dispatchEvent(new Event("offline"))`)
+	}
 }
 
 // noErrors fails if the page has caused an error or has violated its own policy.

@@ -19,7 +19,13 @@ const lastMessage = `(` + messages + `/article[not(@aria-busy="true")])[last()]`
 // asBot sends a request of a program, and reads the answer. Without a token it is Bob's.
 func (p *place) asBot(t *testing.T, token, path, body string, out any) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), "POST", p.page(1)+"bots/v1"+path, strings.NewReader(body))
+	p.botAsks(t, "POST", token, path, body, out)
+}
+
+// botAsks is asBot with any method.
+func (p *place) botAsks(t *testing.T, method, token, path, body string, out any) {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), method, p.page(1)+"bots/v1"+path, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +40,7 @@ func (p *place) asBot(t *testing.T, token, path, body string, out any) {
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	if answer, _ := io.ReadAll(resp.Body); resp.StatusCode >= 300 || json.Unmarshal(answer, out) != nil {
+	if answer, _ := io.ReadAll(resp.Body); resp.StatusCode >= 300 || resp.StatusCode != http.StatusNoContent && json.Unmarshal(answer, out) != nil {
 		t.Fatalf("%s: %s %s", path, resp.Status, answer)
 	}
 }

@@ -15,6 +15,7 @@ import { Notices } from "./notices.js";
 import { Outbox } from "./outbox.js";
 import { iconButton, sure } from "./parts.js";
 import { closeRemoved } from "./picture.js";
+import { pinsTab } from "./replies.js";
 import { RoomList } from "./roomlist.js";
 import { listButton, listItems } from "./roommenu.js";
 import { Search } from "./search.js";
@@ -70,6 +71,7 @@ export class Chat {
     this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () => this.signOut());
     this.frame.views.search = (text) => new Search(this.state, text);
     this.frame.account.push(() => [{ name: say("Notices"), icon: "bell", run: () => this.notices.choose() }]);
+    this.conversation.panel.tabs.pins = pinsTab(this.state, this.conversation);
     this.conversation.panel.tabs.about = aboutTab(this.state);
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
     this.conversation.header.items.push((room) => listItems(this.marks, room));
@@ -288,6 +290,9 @@ export class Chat {
         break;
       case "left":
         t.people.forEach((p) => people?.delete(p.address));
+        break;
+      case "reactions":
+        Object.entries(t.reactions).forEach(([id, all]) => line?.related.reacted(Number(id), all));
         break;
       case "removed":
         line?.removed(t.messages, t.text, t.spans);

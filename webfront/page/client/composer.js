@@ -59,7 +59,7 @@ export class Composer {
       return chosen ? insert(this.box, chosen) : this.focus();
     });
     this.tools = [emoji, menuButton("code", say("Formatting"), () => formats(this.box))];
-    this.sendButton = el("button", { type: "submit", class: "main" });
+    this.sendButton = el("button", { type: "submit", class: "main" }, icon("send"), el("span", { class: "unseen" }, say("Send")));
     this.sendButton.addEventListener("mousedown", (e) => e.preventDefault()); // the focus, and a phone's keyboard, stay with the box
     const cancel = button(say("Cancel"), () => this.#endEdit());
     this.editBar = el("p", { class: "editing", hidden: true }, el("span", {}, say("Edit your message")), cancel);

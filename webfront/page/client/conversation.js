@@ -48,6 +48,7 @@ export class Conversation {
       tell: (why) => this.tell(why),
     });
     this.list = new MessageList({
+      reply: (m) => this.composer.reply(m),
       edit: (m) => this.composer.beginEdit(m),
       withdraw: (m) => this.#withdraw(m),
       retry: (d) => state.line && outbox.retry(state.line, d),
@@ -184,6 +185,7 @@ export class Conversation {
   #drawList(line) {
     const { newAfter, target } = this.position;
     this.list.show({ line, me: this.state.me, newAfter: newAfter ?? 0, target, editing: this.composer.edit?.id });
+    line.related.fetch().then((again) => again && line === this.state.line && this.show());
   }
 
   /**

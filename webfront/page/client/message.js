@@ -6,6 +6,7 @@ import { shared } from "./files.js";
 import { icon } from "./icons.js";
 import { attached, slow, uploads } from "./outbox.js";
 import { iconButton, initials, menuButton, toast } from "./parts.js";
+import { pinItem, quoteView, replyButtons } from "./replies.js";
 import { names, textView } from "./spans.js";
 import { locales, say } from "./words.js";
 
@@ -14,7 +15,7 @@ import { locales, say } from "./words.js";
  * @typedef {import("./api.js").Person} Person
  * @typedef {import("./api.js").Room} Room
  * @typedef {import("./timeline.js").Draft} Draft
- * @typedef {Record<"edit" | "withdraw" | "unread", (m: Message) => unknown> & {tell: (why: string) => void}} MessageActions
+ * @typedef {Record<"reply" | "edit" | "withdraw" | "unread", (m: Message) => unknown> & {tell: (why: string) => void}} MessageActions
  * @typedef {Record<"retry" | "sendAnew" | "rewrite" | "discard", (d: Draft) => void>} UnsentActions
  */
 
@@ -77,6 +78,7 @@ function actions(m, room, me, on) {
   return el(
     "div",
     { class: "actions" },
+    ...replyButtons(m, room, on),
     mine && !m.title && iconButton("edit", say("Edit"), () => on.edit(m)),
     mine && iconButton("trash", say("Delete"), () => on.withdraw(m)),
     menuButton("more", say("More actions"), () => more(m, room, on)),
@@ -94,6 +96,7 @@ function more(m, room, on) {
     }
   };
   return [
+    pinItem(m, room, on),
     { name: say("Copy link"), icon: "link", run: () => copy(new URL("/#" + room.id + "/" + m.id, location.href).href) },
     m.text !== "" && { name: say("Copy text"), icon: "copy", run: () => copy(m.text) },
     room.history && !m.importer && { name: say("Mark as unread"), icon: "unread", run: () => on.unread(m) },
@@ -139,6 +142,7 @@ export function unsentView(d, line, me, on) {
     { id: "m" + d.key, class: "own unsent" + (failed ? " failed" : ""), "aria-label": me.name, "aria-busy": !failed },
     initials(me),
     el("header", {}, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", {}, progress(d))),
+    d.reply_to ? quoteView(line, d.reply_to) : null,
     d.title && el("h3", { dir: "auto" }, d.title),
     d.text && el("p", { dir: "auto" }, d.withdraws ? el("del", {}, d.text) : d.text),
     ...d.files.map((f) => el("p", { dir: "auto" }, f.name, f instanceof Attachment && f.progress)),

@@ -5,6 +5,7 @@ import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
 import { mayCorrect, messageView, unsentView } from "./message.js";
 import { uploads } from "./outbox.js";
+import { annotate } from "./replies.js";
 import { locales, say } from "./words.js";
 
 /**
@@ -27,7 +28,7 @@ const nearDays = new Intl.RelativeTimeFormat(locales, { numeric: "auto" });
 export class MessageList {
   atEnd = true; // the view follows the last message
   #active = ""; // id of the element of the message that had the focus last
-  /** @type {WeakMap<Message, {shows: unknown[], view: Element, nth: number, since: number}>} nth: in its group, since: when that begins */
+  /** @type {WeakMap<Message, {shows: unknown[], view: HTMLElement, nth: number, since: number}>} nth: in its group, since: when that begins */
   #views = new WeakMap();
 
   /**
@@ -100,7 +101,7 @@ export class MessageList {
     const known = this.#views.get(m);
     const group = before && before.by.address === m.by.address && before.importer?.address === m.importer?.address && this.#views.get(before);
     const at = new Date(m.at).getTime();
-    const begins = m.title || m.alert || m.id === target || known?.nth === 0; // a group that has begun stays, when older messages come
+    const begins = m.title || m.alert || m.reply_to || m.id === target || known?.nth === 0; // a group that has begun stays, when older messages come
     const joined = group && !begins && at - group.since < together && group.nth + 1 < inOneGroup ? group : null;
     const look = { follows: joined !== null, target: m.id === target, edits: m.id === editing };
     const shows = [
@@ -109,6 +110,8 @@ export class MessageList {
       m.text,
       m.spans,
       line.room.no_group_mentions,
+      line.room.may_post,
+      line.room.may_react,
       m.files,
       m.withdrawn,
       m.erased,
@@ -116,9 +119,13 @@ export class MessageList {
       mayCorrect(m, line.room, me),
     ];
     if (known && shows.every((v, i) => v === known.shows[i])) {
+      if (annotate(known.view, m, line, this.on)) {
+        reach(known.view, known.view.id === this.#active);
+      }
       return known.view;
     }
     const view = messageView(m, line.room, me, this.on, look);
+    annotate(view, m, line, this.on);
     reach(view, view.id === this.#active);
     this.#views.set(m, { shows, view, nth: joined ? joined.nth + 1 : 0, since: joined?.since ?? at });
     return view;

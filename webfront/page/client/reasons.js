@@ -25,6 +25,8 @@ const known = () => {
     R15: say("You may not use this chat. Ask an administrator."),
     R16: say("This message can no longer be edited or deleted."),
     R20: say("Your organisation does not allow this direct conversation."),
+    R18: say("You cannot react to this message. It is gone, or has too many reactions."),
+    R19: say("The pin cannot be changed. The message is gone, or the room has too many pins."),
     V2: say("This text is too long."),
     V3: say("There is no such room."),
     V5: left,

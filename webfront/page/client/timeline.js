@@ -3,6 +3,7 @@
 // in view are given up, and are fetched again when the user scrolls there.
 
 import { ask, roomPath } from "./api.js";
+import { Related } from "./related.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
@@ -47,6 +48,7 @@ export class Timeline {
     this.corrections = new Map();
     /** @type {Draft[]} */
     this.unsent = [];
+    this.related = new Related(this);
     this.begun = false; // messages were fetched
     this.skips = false; // the user wants the newest messages, and not the first unread one
     this.whole = false; // there is nothing older
@@ -183,6 +185,7 @@ export class Timeline {
     if (!m.replaces) {
       this.room.last_new = Math.max(this.room.last_new, m.id);
     } else {
+      this.related.forget(m.replaces);
       this.room.aside = [...(this.room.aside ?? []).filter((id) => id > this.room.read), m.id, ...(m.withdrawn ? [m.replaces] : [])];
     }
     if (this.apart || this.room.history && m.id <= this.newest && this.above(m.id)) {
@@ -234,6 +237,7 @@ export class Timeline {
     overtakers.add(removals);
     const h = await ask("GET", roomPath(this.room.id) + "/history?" + query).finally(() => overtakers.delete(removals));
     removals.forEach((remove) => remove(h.messages));
+    this.related.read(h.messages);
     Object.assign(h, h.by_time ?? { whole: h.first <= 1, reach: h.last });
     if (h.by_time) {
       this.room.by_time = true;
@@ -437,12 +441,14 @@ export class Timeline {
     const remove = (/** @type {Message[]} */ list) => list.forEach((m) => ids.includes(m.version ?? m.id) && Object.assign(m, now));
     remove([...this.messages, ...this.corrections.values()]);
     this.overtakers.forEach((removals) => removals.push(remove));
+    this.related.forget();
   }
 
   /** interrupted notes that the connection is lost, or back: what happens in between is not heard. */
   interrupted() {
     this.outdated = true;
     this.breaks++;
+    this.related.forget();
   }
 
   /** leave gives up what is still being fetched. */
@@ -469,6 +475,7 @@ export class Timeline {
   /** forget begins anew: fill fetches the newest messages. */
   forget() {
     this.leave();
+    this.related.forget();
     this.messages = [];
     this.outdated = false;
     this.stale = false;

@@ -1,0 +1,172 @@
+// Quotes, reactions and pins: how they look, and what their buttons ask of the server. They change inside of a message that is drawn, so
+// that the focus and a selection stay.
+
+import { ask, roomPath } from "./api.js";
+import { el, fill } from "./dom.js";
+import { pickEmoji } from "./emoji.js";
+import { icon } from "./icons.js";
+import { empty, iconButton, initials } from "./parts.js";
+import { hitView } from "./search.js";
+import { excerpt } from "./spans.js";
+import { locales, say } from "./words.js";
+
+/**
+ * @typedef {import("./api.js").Message} Message
+ * @typedef {import("./api.js").Room} Room
+ * @typedef {import("./timeline.js").Timeline} Timeline
+ * @typedef {{reply: (m: Message) => unknown, tell: (why: string) => void}} Actions
+ */
+
+const names = new Intl.ListFormat(locales);
+const named = 10; // people in the description of a reaction
+
+/** @param {Message} m @returns whether users see what its author wrote */
+const stands = (m) => !m.erased && !m.withdrawn && !m.by_admin;
+
+/** @param {boolean} yes @param {string} path of what is to be there, or not @param {Pick<Actions, "tell">} on */
+async function set(yes, path, on) {
+  try {
+    await ask(yes ? "PUT" : "DELETE", path); // the stream tells the result
+    on.tell("");
+  } catch (e) {
+    on.tell(e instanceof Error ? e.message : String(e));
+  }
+}
+
+/** @param {Room} room @param {number} id @param {string} emoji */
+const reaction = (room, id, emoji) => `${roomPath(room.id)}/posts/${id}/reactions/${encodeURIComponent(emoji)}`;
+
+/** @param {Room} room @param {number} id */
+const pin = (room, id) => `${roomPath(room.id)}/pins/${id}`;
+
+/** @param {Message} m @param {Room} room @param {Actions} on @returns the first buttons of the message's bar */
+export function replyButtons(m, room, on) {
+  const react = async (/** @type {{currentTarget: HTMLElement}} */ e) => {
+    const emoji = await pickEmoji(e.currentTarget);
+    if (emoji) {
+      await set(true, reaction(room, m.id, emoji), on);
+    }
+  };
+  return [
+    stands(m) && room.may_react && iconButton("react", say("React"), react, { "aria-haspopup": "dialog" }),
+    stands(m) && room.may_post && iconButton("reply", say("Reply"), () => on.reply(m)),
+  ];
+}
+
+/** @param {Message} m @param {Room} room @param {Actions} on @returns {import("./parts.js").Item} */
+export function pinItem(m, room, on) {
+  const pinned = room.pins?.includes(m.id);
+  return stands(m) && room.may_pin && { name: pinned ? say("Unpin") : say("Pin"), icon: "pin", run: () => set(!pinned, pin(room, m.id), on) };
+}
+
+/** @param {Message} m @returns its first words, or why there are none */
+function words(m) {
+  if (m.erased || m.withdrawn) {
+    return m.erased ? say("This message was removed.") : say("This message was deleted by its author.");
+  }
+  return m.title || excerpt(m) || (m.files ?? []).map((f) => f.name).join(", ");
+}
+
+/** @param {Timeline} line @param {number} id of the message that another one answers */
+export function quoteView(line, id) {
+  const m = line.related.message(id);
+  const head = [icon("reply"), el("span", { class: "unseen" }, say("Reply to") + " ")];
+  if (!m) {
+    return el("div", { class: "quote" }, ...head, el("i", { class: "cut" }, m === null ? say("A message that is not available") : "…"));
+  }
+  const text = el(stands(m) ? "bdi" : "i", { class: "cut" }, words(m));
+  return el("a", { class: "quote", href: `#${line.room.id}/${m.id}` }, ...head, initials(m.by, "small"), el("bdi", {}, m.by.name), " ", text);
+}
+
+/** @type {WeakMap<Element, unknown[]>} what the view of a message shows of this */
+const shown = new WeakMap();
+
+/**
+ * annotate brings the pin, the quote and the reactions in the view of a message up to date, and reports whether it has changed.
+ * @param {HTMLElement} view @param {Message} m @param {Timeline} line @param {Actions} on
+ */
+export function annotate(view, m, line, on) {
+  const { room, related } = line;
+  const answers = (stands(m) && m.reply_to) || 0;
+  const quoted = answers ? related.message(answers) : null;
+  const pinned = stands(m) && Boolean(room.pins?.includes(m.id));
+  const now = [stands(m) && related.reactions(m.id), pinned, quoted, quoted?.text, quoted?.version, quoted?.erased];
+  const was = shown.get(view) ?? [];
+  shown.set(view, now);
+  const changed = now.map((v, i) => i >= was.length || v !== was[i]);
+  if (changed[0]) {
+    showReactions(view, m, line, on);
+  }
+  if (changed.includes(true, 1)) {
+    const focused = view.querySelector(":scope > .quote:focus");
+    view.querySelectorAll(":scope > :is(.pinned, .quote)").forEach((e) => e.remove());
+    const above = [pinned && el("small", { class: "pinned" }, icon("pin"), say("Pinned")), answers > 0 && quoteView(line, answers)];
+    view.querySelector("header")?.after(...above.flatMap((e) => e || []));
+    if (focused) {
+      view.focus();
+    }
+  }
+  return changed.includes(true);
+}
+
+/** @param {HTMLElement} view @param {Message} m @param {Timeline} line @param {Actions} on */
+function showReactions(view, m, { room, related }, on) {
+  const all = stands(m) ? related.reactions(m.id) : undefined;
+  const [list, mine] = [all?.list ?? [], all?.mine ?? []];
+  const row = view.querySelector(":scope > .reactions") ?? el("ul", { class: "chips reactions", "aria-label": say("Reactions") });
+  const old = new Map([...row.querySelectorAll("button")].map((chip) => [chip.value, chip]));
+  for (const { emoji, count, people = [] } of list) {
+    const toggle = () => set(chip.ariaPressed !== "true", reaction(room, m.id, emoji), on);
+    /** @type {HTMLButtonElement} */
+    const chip = old.get(emoji) ?? el("button", { type: "button", class: "chip", value: emoji, disabled: !room.may_react, onclick: toggle });
+    if (!old.delete(emoji)) {
+      row.append(el("li", {}, chip));
+    }
+    const some = people.slice(0, named).map((p) => p.name);
+    chip.title = names.format(count > some.length ? [...some, say("others: {0}", count - some.length)] : some);
+    chip.ariaPressed = String(mine.includes(emoji));
+    fill(chip, emoji, " ", el("span", {}, count.toLocaleString(locales)));
+  }
+  for (const chip of old.values()) {
+    if (chip === document.activeElement) {
+      view.focus();
+    }
+    chip.parentElement?.remove();
+  }
+  if (list.length === 0) {
+    row.remove();
+  } else if (!row.parentElement) {
+    view.querySelector(":scope > .actions")?.before(row);
+  }
+}
+
+/** @param {import("./state.js").State} state @param {Pick<Actions, "tell">} on @returns {import("./panel.js").Tab} */
+export function pinsTab(state, on) {
+  const open = (/** @type {Room} */ first) => {
+    const view = el("div", { class: "pins" });
+    let drawn = "";
+    const update = (/** @type {Room} */ room) => {
+      const pins = room.pins ?? [];
+      const all = pins.flatMap((id) => state.timeline(room.id).related.message(id) ?? []).filter(stands);
+      const now = JSON.stringify([pins, room.may_pin, all.map((m) => [m.id, m.version])]);
+      if (now === drawn) {
+        return;
+      }
+      drawn = now;
+      const focused = view.contains(document.activeElement);
+      const rows = all.reverse().map((m) => {
+        const row = hitView({ room: room.id, name: "", message: m });
+        row.append(room.may_pin ? iconButton("close", say("Unpin"), () => set(false, pin(room, m.id), on)) : "");
+        return row;
+      });
+      const how = room.may_pin && say("Pin what everybody should find again. The menu of a message does it.");
+      fill(view, pins.length > 0 ? el("ul", { class: "hits" }, ...rows) : empty("pin", say("Nothing is pinned"), how));
+      if (focused) {
+        view.parentElement?.focus();
+      }
+    };
+    update(first);
+    return { view, update };
+  };
+  return { icon: "pin", name: say("Pins"), offered: (room) => room.may_react, count: (room) => room.pins?.length ?? 0, open };
+}
