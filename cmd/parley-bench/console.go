@@ -40,7 +40,7 @@ func consolePages(m *company.Model, group string) []consolePage {
 		{"Groups, only large ones", []string{"/groups?filter=list&" + pageOfList}},
 		{"a large group", []string{"/groups/" + group + wholeForm}},
 		{"Categories", []string{"/categories?" + pageOfList}},
-		{"Rooms", []string{"/rooms?" + pageOfList}},
+		{"Rooms", []string{"/rooms?direct=false&" + pageOfList}},
 		{"Rooms without a manager", []string{"/rooms?managed=false&" + pageOfList}},
 		{"a room, and why", []string{room + wholeForm, room + "/why?user=user7"}},
 		{"suggestions of people and groups", []string{"/users?filter=12&result_size=6&list_size=1", "/groups?filter=12&result_size=6&list_size=1", "/units?filter=12"}},
@@ -80,6 +80,10 @@ func consoleBench(ctx context.Context, o *options, r *report) error {
 	}
 	for _, page := range append(consolePages(m, lists[0].ID), deskPages(m)...) {
 		var took series
+		before, err := node.usage()
+		if err != nil {
+			return err
+		}
 		for range o.rounds {
 			least, err := timePage(ctx, api, "/pool")
 			if err != nil {
@@ -91,7 +95,12 @@ func consoleBench(ctx context.Context, o *options, r *report) error {
 			}
 			took.add(ms, least)
 		}
-		if err := r.add(page.name, "ms", "ms, a request that reads nothing", took, atMost("value", 500), ""); err != nil {
+		after, err := node.usage()
+		if err != nil {
+			return err
+		}
+		note := fmt.Sprintf("%d ms of the node's processor time", (after.CPU-before.CPU).Milliseconds()/int64(o.rounds))
+		if err := r.add(page.name, "ms", "ms, a request that reads nothing", took, atMost("value", 500), note); err != nil {
 			return err
 		}
 	}

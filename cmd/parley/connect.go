@@ -155,10 +155,13 @@ func (a *app) showWhatIf(raw json.RawMessage) (shown bool, err error) {
 	}
 	if w.Losing != nil {
 		for _, l := range w.Losing.Users {
-			if l.Chat {
+			switch {
+			case l.Chat:
 				a.say("what if: %s could no longer use the chat", l.User.Address())
-			} else {
-				a.say("what if: %s would lose categories: %d, rooms: %d %q", l.User.Address(), len(l.Categories), l.RoomCount, l.Rooms)
+			case l.RoomCount == 0:
+				a.say("what if: %s would be shut out of the categories %q", l.User.Address(), l.Categories)
+			default:
+				a.say("what if: %s could no longer enter rooms: %d, such as %q", l.User.Address(), l.RoomCount, l.Rooms)
 			}
 		}
 		if w.Losing.More > 0 {

@@ -128,6 +128,11 @@ func TestPreviewsAndReasonsAreTheRules(t *testing.T) {
 		}
 		before := enters()
 		want[map[string]any](f, 200, c[0], c[1], c[2])
+		for _, g := range want[[]objects.Group](f, 200, "GET", "/groups", "") {
+			if in := want[[]objects.User](f, 200, "GET", "/users?member_of="+g.Name, ""); g.Users != len(in) {
+				t.Fatalf("after %v: %s counts %d users, and has %+v", c, g.Name, g.Users, in)
+			}
+		}
 		for pair, now := range enters() {
 			l, lost := foreseen[pair[0]], before[pair] && !now
 			if said := slices.Contains(l.Rooms, pair[1]) || l.Chat && before[pair]; said != lost {

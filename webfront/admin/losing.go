@@ -22,11 +22,12 @@ type Loss struct {
 	Categories []string        `json:"categories,omitempty" doc:"that would no longer admit the user"`
 	Rooms      []string        `json:"rooms,omitempty" doc:"the first 5 that the user could no longer enter"`
 	RoomCount  int             `json:"room_count" doc:"the number of all these rooms"`
+	Uncounted  bool            `json:"uncounted,omitempty" doc:"the rooms were not compared, because that would take too long"`
 }
 
 const (
 	maxLosses     = 50      // users in an answer
-	maxComparison = 500_000 // pairs of a user and a room: about a tenth of a second
+	maxComparison = 100_000 // pairs of a user and a room
 	roomsOfLoss   = 5
 )
 
@@ -79,13 +80,20 @@ func losing(after *chat.State, events []event.Draft, now event.Time) *Losing {
 		if !before.Enabled(u.URI) || slices.Contains(x.renamed, u.URI) || !x.touches(before, after, u) {
 			continue
 		}
-		if len(out.Users) == maxLosses || compared > maxComparison {
+		if len(out.Users) == maxLosses {
 			out.More++
 			continue
 		}
-		compared += len(rooms)
-		if loss := lossOf(before, after, u, rooms); loss.Chat || loss.RoomCount+len(loss.Categories) > 0 {
+		loss := lossOf(before, after, u)
+		if loss.Uncounted = compared > maxComparison; !loss.Uncounted && !loss.Chat {
+			compared += len(rooms)
+			loss.count(before, after, rooms)
+		}
+		switch {
+		case loss.Chat || loss.RoomCount+len(loss.Categories) > 0:
 			out.Users = append(out.Users, loss)
+		case loss.Uncounted:
+			out.More++
 		}
 	}
 	if len(out.Users)+out.More == 0 {
@@ -103,11 +111,11 @@ func (x *reachOf) touches(before, after *chat.State, u *chat.User) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(x.categories, func(c event.CategoryID) bool { return before.Admits(c, u.URI) && !after.Admits(c, u.URI) }) ||
+	return slices.ContainsFunc(x.categories, func(c event.CategoryID) bool { return !after.Admits(c, u.URI) && before.Admits(c, u.URI) }) ||
 		slices.ContainsFunc(x.rooms, func(r event.RoomID) bool { return before.Rights(r, u.URI).Join && !after.Rights(r, u.URI).Join })
 }
 
-func lossOf(before, after *chat.State, u *chat.User, rooms []event.RoomID) Loss {
+func lossOf(before, after *chat.State, u *chat.User) Loss {
 	loss := Loss{User: u.URI, Name: u.Info.DisplayName, Chat: !after.Enabled(u.URI)}
 	if loss.Chat {
 		return loss
@@ -117,13 +125,16 @@ func lossOf(before, after *chat.State, u *chat.User, rooms []event.RoomID) Loss 
 			loss.Categories = append(loss.Categories, c.Info.Name)
 		}
 	}
+	return loss
+}
+
+func (loss *Loss) count(before, after *chat.State, rooms []event.RoomID) {
 	for _, id := range rooms {
-		if before.Rights(id, u.URI).Join && !after.Rights(id, u.URI).Join {
+		if before.Rights(id, loss.User).Join && !after.Rights(id, loss.User).Join {
 			if loss.RoomCount++; loss.RoomCount <= roomsOfLoss {
 				room, _ := before.Room(id)
 				loss.Rooms = append(loss.Rooms, room.Info.Name)
 			}
 		}
 	}
-	return loss
 }

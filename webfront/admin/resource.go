@@ -66,7 +66,8 @@ func (rs *resource[V, J, C, P]) getAll(w http.ResponseWriter, r *http.Request) e
 	if err != nil {
 		return err
 	}
-	all, err := rs.List(r.Context(), v.State, r.URL.Query())
+	v = v.OfList()
+	all, err := rs.matching(r, v.State)
 	if err != nil {
 		return err
 	}
@@ -81,17 +82,29 @@ func (rs *resource[V, J, C, P]) getAll(w http.ResponseWriter, r *http.Request) e
 	order := make([]placed, len(all))
 	for i := range all {
 		if rs.Place != nil {
-			order[i] = placed{strings.ToLower(rs.Place(v.State, &all[i])), i}
+			order[i] = placed{strings.ToLower(rs.Place(v.State, all[i])), i}
 		} else {
-			order[i] = placed{strings.ToLower(rs.Order(rs.Show(v, all[i]))), i}
+			order[i] = placed{strings.ToLower(rs.Order(rs.Show(v, *all[i]))), i}
 		}
 	}
 	slices.SortFunc(order, func(x, y placed) int { return cmp.Or(strings.Compare(x.key, y.key), x.at-y.at) })
 	out := make([]J, 0, to-from)
 	for _, p := range order[from:to] {
-		out = append(out, rs.Show(v, all[p.at]))
+		out = append(out, rs.Show(v, *all[p.at]))
 	}
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+func (rs *resource[V, J, C, P]) matching(r *http.Request, s *chat.State) ([]*V, error) {
+	if rs.Match != nil {
+		return rs.Match(s, r.URL.Query())
+	}
+	list, err := rs.List(r.Context(), s, r.URL.Query())
+	all := make([]*V, len(list))
+	for i := range list {
+		all[i] = &list[i]
+	}
+	return all, err
 }
 
 // pageOf returns the part of a list that a request asks for with skip and result_size, and tells the length of the whole.

@@ -76,9 +76,7 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 			p, d := event.GroupPrincipal(g.ID), v.State.Directory()
 			out := Group{Group: p, ID: g.ID, Name: g.Info.Name, Description: g.Info.Description, Email: g.Info.Email, Directory: g.Info.Origin.Directory, Unit: unitName(v.State, g.Info.Unit),
 				Members: v.list(slices.Collect(d.Members(p))), MemberOf: v.list(d.MemberOf(p)), DistinguishedName: v.State.DistinguishedName(p), Revision: g.Revision}
-			for range d.UsersIn(p) {
-				out.Users++
-			}
+			out.Users = v.usersIn(p)
 			return out
 		},
 		Make: func(s *chat.State, c *GroupChange) (chat.Command, error) {
@@ -194,9 +192,7 @@ func Units() *Resource[directory.Unit, Unit, UnitChange, *UnitChange] {
 			p := event.UnitPrincipal(u.ID)
 			out := Unit{Unit: p, ID: u.ID, Name: u.Info.Name, Description: u.Info.Description, Parent: unitName(v.State, u.Info.Parent),
 				DistinguishedName: v.State.DistinguishedName(p), Revision: u.Revision}
-			for range v.State.Directory().UsersIn(p) {
-				out.Users++
-			}
+			out.Users = v.usersIn(p)
 			return out
 		},
 		Make: func(s *chat.State, c *UnitChange) (chat.Command, error) {

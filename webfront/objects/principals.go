@@ -257,6 +257,8 @@ type View struct {
 	Objects  bool // principals as objects
 	Now      event.Time
 	ListSize int // of each list of principals at most; 0: no limit
+
+	census *census
 }
 
 // list converts a list of principals; it is never null.

@@ -75,6 +75,7 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		},
 		Find:     findUser,
 		List:     listUsers,
+		Match:    matchUsers,
 		Order:    func(u User) string { return string(u.User) },
 		Place:    func(_ *chat.State, u *chat.User) string { return string(u.URI) },
 		ID:       func(u chat.User) string { return string(u.URI) },
@@ -172,18 +173,27 @@ func findUser(s *chat.State, identity string) (chat.User, error) {
 }
 
 func listUsers(_ context.Context, s *chat.State, q url.Values) (out []chat.User, err error) {
-	var in event.Principal
+	all, err := matchUsers(s, q)
+	for _, u := range all {
+		out = append(out, *u)
+	}
+	slices.SortFunc(out, func(a, b chat.User) int { return cmp.Compare(a.URI, b.URI) })
+	return out, err
+}
+
+func matchUsers(s *chat.State, q url.Values) (out []*chat.User, err error) {
+	in := event.Everyone
 	if v := q.Get("member_of"); v != "" {
 		if in, err = Principal(s, v); err != nil {
 			return nil, err
 		}
 	}
 	named := event.Scope(Lower(q.Get("policy"))) // "": users to whom none is granted
-	for u := range s.Users() {
-		if HasWords(q.Get("filter"), string(u.URI)+"\n"+u.Info.DisplayName) &&
-			(in == "" || s.Directory().Contains(in, u.URI)) &&
-			(!q.Has("policy") || slices.Contains([]event.Scope{named, "user:" + named}, s.Policies().Granted(u.URI))) &&
-			(!q.Has("enabled") || (q.Get("enabled") == "true") == s.Enabled(u.URI)) {
+	filter, byPolicy, enabled := q.Get("filter"), q.Has("policy"), q.Get("enabled")
+	for u := range s.Directory().UsersIn(in) {
+		if (filter == "" || HasWords(filter, string(u.URI)+"\n"+u.Info.DisplayName)) &&
+			(!byPolicy || slices.Contains([]event.Scope{named, "user:" + named}, s.Policies().Granted(u.URI))) &&
+			(enabled == "" || (enabled == "true") == s.Enabled(u.URI)) {
 			out = append(out, u)
 		}
 	}

@@ -13,6 +13,7 @@ for (let why = "", last = ""; ;) {
   const mine = !last || how.me?.address === last; // otherwise somebody else has signed in, in another tab
   const me = (mine && how.me) || (await signIn(how, why, !last, "Sign in to the console"));
   last = me.address;
+  document.documentElement.dataset.theme = me.preferences?.theme ?? "";
   Object.assign(self, { admin: "sip:" + me.address, roles: [], may: [] });
   try {
     const [caller] = await Promise.all([get("/self"), learn()]);
