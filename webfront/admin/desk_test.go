@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"context"
 	"encoding/csv"
 	"fmt"
 	"net/url"
@@ -296,6 +297,25 @@ func TestDeskMoment(t *testing.T) {
 		sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) }
 		f.same(fmt.Sprint("at event ", o), fmt.Sprint(m.Existed, m.Name, m.Topic, m.Privacy, sorted(gotLists), sorted(gotPresent)),
 			fmt.Sprint(existed, room.Info.Name, room.Info.Topic, room.Info.Privacy, sorted(lists), sorted(present)))
+	}
+}
+
+// A delivery that cannot be written again is refused in an officer's words, and nothing of the zip file is sent.
+func TestDeskReplayRefused(t *testing.T) {
+	f := newFixture(t, func(o *admin.Options) {
+		o.FeedOps.Replay = func(context.Context, string, event.Offset, event.Offset, func(admin.ReplayedCut) error) error {
+			return chat.Refuse(chat.CodeConflict, "other bytes")
+		}
+	})
+	f.talk()
+	f.prover.feed(f)
+	f.refused(404, chat.CodeNotFound, "GET", "/feeds/archive/replay/zip", "")
+	node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
+	cut := f.pool.Must(t, node, &chat.CutFeed{Feed: "archive", Epoch: 1}).Result
+	f.pool.Must(t, node, &chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "archive", Epoch: 1, First: event.Offset(cut.First), Last: event.Offset(cut.Last)}})
+	p := want[admin.Problem](f, 409, "GET", "/feeds/archive/replay/zip", "")
+	if !strings.HasPrefix(p.Detail, "the delivery of 14 Nov 2023, 22:13 UTC cannot be written again") {
+		t.Error(p.Detail)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/http"
 	"path"
@@ -48,14 +49,23 @@ func (a *API) delivered(r *http.Request) (feed string, from, to event.Offset, er
 }
 
 func (a *API) replayInto(ctx context.Context, z *download.Zip, feed string, from, to event.Offset) error {
-	return a.FeedOps.Replay(ctx, feed, from, to, func(c ReplayedCut) error {
+	next := from // of the delivery that is being written
+	err := a.FeedOps.Replay(ctx, feed, from, to, func(c ReplayedCut) error {
 		for _, name := range slices.Sorted(maps.Keys(c.Files)) {
 			if err := z.Piece(name, c.Files[name]); err != nil {
 				return err
 			}
 		}
+		next = c.Last + 1
 		return nil
 	})
+	if fd, _ := a.Pool.State().Feed(feed); errors.Is(err, chat.ErrConflict) && fd.Info.Adapter != "external" {
+		if run, _ := a.Log.Read(next, 1); len(run) > 0 { // otherwise the refusal stays as it is
+			return chat.Refuse(chat.CodeConflict, "the delivery of %s cannot be written again, as happens when a text in it was erased later. Choose a period without it. "+
+				"The archive has its copy, which `parley feed prove` proves", run[0].At.UTC().Format("2 Jan 2006, 15:04 UTC"))
+		}
+	}
+	return err
 }
 
 func (a *API) replayZip(w http.ResponseWriter, r *http.Request) error {
@@ -88,6 +98,9 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover Prover) er
 		return err
 	}
 	p, err := proofInto(z, &proven)
+	if err == nil { // first, so that a refusal can still be told
+		err = a.replayInto(ctx, z, feed, p.First, p.Last)
+	}
 	if err == nil {
 		err = prover.Records(ctx, p.First, p.End, func(at event.Time, stored []byte) error {
 			return proof.WriteRecord(into{z, proof.FileEntries}, at, stored)
@@ -95,9 +108,6 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover Prover) er
 	}
 	if err == nil {
 		err = a.textsInto(ctx, z, prover, feed, ProvenRange{p.First, p.Last, p.End, p.Size})
-	}
-	if err == nil {
-		err = a.replayInto(ctx, z, feed, p.First, p.Last)
 	}
 	return a.endZip(r, z, err)
 }

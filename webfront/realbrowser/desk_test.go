@@ -98,6 +98,19 @@ func TestDesk(t *testing.T) {
 	b.click(`//a[.="Read"]`)
 	b.find(`//table//tr[contains(., "Read the history")][.//a[.="Lobby"]]`)
 
+	// The feed, and its proof. The removal below makes that impossible.
+	const feed = `//section[@aria-label="Feed archive"]`
+	page("Feeds")
+	b.click(feed + `//button[.="Prove…"]`)
+	saved(`//dialog//button[.="Download"]`, "archive-proof.zip")
+	if out, err := exec.Command(verifier, "--key", filepath.Join(p.dir, "pool.vkey"), filepath.Join(downloads, "archive-proof.zip")).CombinedOutput(); err != nil {
+		t.Errorf("the proof: %v\n%s", err, out)
+	}
+	b.click(feed + `//button[.="Pause…"]`)
+	b.press("moving" + enterKey)
+	b.click(`//button[.="Resume"]`)
+	b.find(feed + `//button[.="Pause…"]`)
+
 	// A hold on two people. It stops a removal, which takes what is not held.
 	page("Holds")
 	b.click(`//a[.="New hold"]`)
@@ -125,18 +138,6 @@ func TestDesk(t *testing.T) {
 	b.find(`//dialog//strong[contains(., "erases 0 messages")]`)
 	b.answer("Change the retention")
 	b.find(`//td[contains(., "3,000 days")]`)
-
-	// The feed, and its proof.
-	page("Feeds")
-	b.click(`//button[.="Prove…"]`)
-	saved(`//dialog//button[.="Download"]`, "archive-proof.zip")
-	if out, err := exec.Command(verifier, "--key", filepath.Join(p.dir, "pool.vkey"), filepath.Join(downloads, "archive-proof.zip")).CombinedOutput(); err != nil {
-		t.Errorf("the proof: %v\n%s", err, out)
-	}
-	b.click(`//button[.="Pause…"]`)
-	b.press("moving" + enterKey)
-	b.click(`//button[.="Resume"]`)
-	b.find(`//button[.="Pause…"]`)
 
 	// All of it is in the log.
 	b.visit("#/activity?user=olivia")

@@ -158,7 +158,7 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 		if len(v.Roles) == 0 {
 			return "Took all roles from " + name(v.Admin), ""
 		}
-		return "Made " + name(v.Admin) + " " + strings.Join(v.Roles, " and "), ""
+		return "Gave " + name(v.Admin) + " the role " + strings.Join(v.Roles, " and "), ""
 	case *event.TokenIssued:
 		return "Issued a token for " + name(v.Admin), v.Description
 	case *event.FeedSet:
@@ -219,7 +219,7 @@ func look(path string, q url.Values, erased bool) string {
 		out = looks["messages"]
 	}
 	if out += sought(q.Get("filter"), erased); len(q["user"])+len(q["user_uri"]) > 0 {
-		out += "; people: " + strings.ReplaceAll(strings.Join(append(q["user"], q["user_uri"]...), ", "), "sip:", "")
+		out += ", about " + strings.ReplaceAll(strings.Join(append(q["user"], q["user_uri"]...), ", "), "sip:", "")
 	}
 	return out
 }

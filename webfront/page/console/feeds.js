@@ -99,6 +99,9 @@ function feed(f) {
   );
 }
 
+const broken =
+  "the download broke off. Perhaps a text of that period was erased after its delivery: try a shorter one. The node’s log has the reason";
+
 const zips = {
   replay: ["Replay", "The files that the feed has delivered, written again from the log, byte for byte."],
   proof: [
@@ -115,9 +118,7 @@ function take(name, what) {
     if (!r.ok) {
       throw new Problem(await r.json());
     }
-    const content = await r
-      .blob()
-      .catch(() => Promise.reject(new Problem({ code: "unreachable", detail: "the download broke off; the node’s log says why" })));
+    const content = await r.blob().catch(() => Promise.reject(new Problem({ code: "unreachable", detail: broken })));
     const file = URL.createObjectURL(content);
     el("a", { href: file, download: `${name}-${what}.zip` }).click();
     setTimeout(() => URL.revokeObjectURL(file), 60_000);
