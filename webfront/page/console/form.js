@@ -97,6 +97,9 @@ export function form(options) {
   go.hidden = Boolean(live || readonly);
   const fields = el("fieldset", { class: "fields", disabled: readonly }, ...common, inline && go, more);
   const view = el("form", { class: inline ? "inline" : "stacked", "aria-label": options.label, novalidate: true, onsubmit }, fields, said);
+  if (readonly) {
+    view.prepend(el("p", { class: "dim" }, "Your role can see these settings, and cannot change them."));
+  }
   if (!inline) {
     view.append(el("div", { class: "choices" }, go));
   }

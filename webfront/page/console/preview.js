@@ -3,8 +3,8 @@
 import { button, el } from "../client/dom.js";
 import { dialog } from "../client/parts.js";
 import { formDialog } from "./form.js";
-import { count, number, plain, table } from "./parts.js";
-import { send } from "./request.js";
+import { banner, count, number, plain, table } from "./parts.js";
+import { self, send } from "./request.js";
 
 /** @typedef {import("../client/dom.js").Child} Child */
 
@@ -42,6 +42,9 @@ function consequences({ events = [], losing }) {
       { title: "Person", cell: (/** @type {any} */ u) => el("div", {}, el("bdi", {}, u.name), " ", el("small", { class: "dim" }, plain(u.user))) },
       { title: "Loses", cell: lost },
     ];
+    if (users.some((u) => u.chat && u.user === self.admin)) {
+      out.push(banner("bad", "This shuts you out too, also from the console."));
+    }
     if (users.length > 0) {
       out.push(el("p", {}, el("strong", {}, count(users.length, "person") + (users.length === 1 ? " loses" : " lose") + " access.")));
       out.push(table("Who loses access", columns, users));
