@@ -41,7 +41,7 @@ func TestCorrections(t *testing.T) {
 	alice.enter(box, "?")
 	alice.click(article("x at nine"))
 	alice.click(article("x at nine") + `//button[@aria-label="Edit"]`)
-	alice.call("POST", "/alert/dismiss", nil, nil)
+	alice.answer("Cancel")
 	alice.call("POST", "/refresh", nil, nil)
 	alice.find(article("x never mind"))
 	alice.wait("the correction after a reload", func() bool { return value() == "x never mind?" })

@@ -194,11 +194,11 @@ receivers:
 	b.find(alert + `[.//li[contains(., "host = db_1")]]`)
 	b.find(alert + `[.//strong="[FIRING] DiskFull"][contains(., "host=db_1")]`)
 	for _, receiver := range []string{"slack", "discord", "webhook"} {
-		counted := func(metric string, n int) bool {
-			return strings.Contains(answers("GET", "/metrics", ""), fmt.Sprintf("alertmanager_%s{integration=%q} %d\n", metric, receiver, n))
+		once := func(metric string) bool {
+			return strings.Contains(answers("GET", "/metrics", ""), fmt.Sprintf("alertmanager_%s{integration=%q} 1\n", metric, receiver))
 		}
-		b.wait("the end of the notification by "+receiver, func() bool { return counted("notifications_total", 1) })
-		if !counted("notification_requests_failed_total", 0) {
+		b.wait("the end of the notification by "+receiver, func() bool { return once("notification_requests_total") })
+		if once("notification_requests_failed_total") {
 			t.Errorf("%s takes the answer for a failure", receiver)
 		}
 	}
