@@ -140,12 +140,12 @@ type about struct {
 	Room        Room         `json:"room"`
 	Topic       []spans.Span `json:"topic,omitempty"` // in parts, if it has links
 	Description []spans.Span `json:"description,omitempty"`
-	Members     []member     `json:"members"`             // managers first
+	Members     []roomMember `json:"members"`             // managers first
 	Total       int          `json:"total"`               // of those that match
 	Everybody   bool         `json:"everybody,omitempty"` // a whole domain has a role too, and is not listed
 }
 
-type member struct {
+type roomMember struct {
 	Person
 	Manager   bool `json:"manager,omitempty"`
 	Presenter bool `json:"presenter,omitempty"`
@@ -162,7 +162,7 @@ func (c *call) members() error {
 	}
 	st, text := c.front.cfg.Pool.State(), c.typed()
 	own := st.Rights(r.ID, c.ticket.user)
-	out := about{Room: roomOf(st, &r, c.ticket.user), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []member{}}
+	out := about{Room: roomOf(st, &r, c.ticket.user), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
 	seen := map[event.Principal]bool{}
 	add := func(u *chat.User) {
 		if seen[u.URI] || personFit(u, text) == misfit {
@@ -171,7 +171,7 @@ func (c *call) members() error {
 		seen[u.URI] = true
 		if rights := st.Rights(r.ID, u.URI); rights.Manager || rights.Join && (own.Join || own.Manager) {
 			p := person(u.URI, u.Info.DisplayName)
-			out.Members = append(out.Members, member{p, rights.Manager, rights.Presenter, strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address})
+			out.Members = append(out.Members, roomMember{p, rights.Manager, rights.Presenter, strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address})
 		}
 	}
 	for a := range st.Access(r.ID) {
@@ -188,7 +188,7 @@ func (c *call) members() error {
 			add(&u)
 		}
 	}
-	slices.SortFunc(out.Members, func(a, b member) int { return strings.Compare(a.key, b.key) })
+	slices.SortFunc(out.Members, func(a, b roomMember) int { return strings.Compare(a.key, b.key) })
 	out.Total, out.Members = len(out.Members), out.Members[:min(len(out.Members), maxMembers)]
 	return answer.JSON(c.w, http.StatusOK, out)
 }

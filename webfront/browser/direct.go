@@ -1,9 +1,6 @@
 package browser
 
 import (
-	"cmp"
-	"strings"
-
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"
@@ -47,13 +44,4 @@ func others(st *chat.State, r *chat.Room, user event.Principal) (all []Person) {
 		}
 	}
 	return all
-}
-
-// nameOf returns what a user calls a room: a direct conversation has the names of the other people, while any of them has an account.
-func nameOf(st *chat.State, r *chat.Room, user event.Principal) string {
-	var names []string
-	for _, p := range others(st, r, user) {
-		names = append(names, p.Name)
-	}
-	return cmp.Or(strings.Join(names, ", "), r.Info.Name)
 }

@@ -163,6 +163,10 @@ func TestDirect(t *testing.T) {
 	if bob.ask("GET", "/rooms?find=alice", nil, &found, 200); found.Total != 0 {
 		t.Errorf("among the rooms: %v", names(found.Rooms))
 	}
+	var said Found
+	if bob.ask("GET", "/messages?text=hello+in:alice", nil, &said, 200); len(said.Hits) != 2 || said.Hits[0].Name != "Alice" {
+		t.Errorf("found in the conversation: %+v", said)
+	}
 	bob.ask("PATCH", path, body{"privacy": "open"}, nil, 403)
 
 	// The list of mentions has the newest first, of all rooms, and is recorded.

@@ -82,7 +82,7 @@ func (c *call) hits(st *chat.State, shown []gate.Hit) ([]Hit, error) {
 			return nil, err
 		}
 		r, _ := st.Room(h.Room)
-		all = append(all, Hit{h.Room, nameOf(st, &r, c.ticket.user), m})
+		all = append(all, Hit{h.Room, gate.RoomName(st, &r, c.ticket.user), m})
 	}
 	return all, nil
 }

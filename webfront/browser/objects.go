@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/doors/gate"
 	"parley/internal/written/spans"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -109,7 +110,7 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		addIn = a.Info
 	}
 	annotated := cat.Info.ChatHistory && st.Uses(event.Format03)
-	return Room{ID: r.ID, Name: nameOf(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
+	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read), Imports: r.Imports(read), ByTime: byTime(st, r),
 		Invited: !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user), Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,

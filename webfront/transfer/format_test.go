@@ -220,6 +220,21 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
+// A direct conversation is one in the next pool too.
+func TestDirectConversation(t *testing.T) {
+	from, to := admintest.New(t, ""), later(t)
+	town(t, from, 0)
+	from.Must(t, boss, &chat.CreateCategory{Info: event.CategoryInfo{Name: "Talk", Allowed: []event.Principal{"*"}, Direct: true}})
+	alice, bob := chat.Origin{By: "sip:alice@contoso.test", Node: "n1"}, &chat.OpenDirect{With: []event.Principal{"sip:bob@contoso.test"}}
+	id := from.Must(t, alice, bob).Result.Room
+	if _, err := load(t, to, file(export(t, from, transfer.Selection{})), false); err != nil {
+		t.Fatal(err)
+	}
+	if r, _ := to.State().Room(to.Must(t, alice, bob).Result.Room); r.ID != id || r.Info.Name != "Direct: alice@contoso.test, bob@contoso.test" {
+		t.Errorf("the same people get %+v", r)
+	}
+}
+
 // An import keeps the properties that a file of an earlier version does not have.
 func TestMissingProperties(t *testing.T) {
 	p := admintest.New(t, "")

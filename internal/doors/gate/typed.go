@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -121,7 +122,21 @@ func authors(st *chat.State, names []string) (out []event.Principal) {
 	return out
 }
 
-// in adds a room. One that the user may not read does not exist.
+// RoomName returns what a user calls a room: a direct conversation has the names of the other people, while any of them has an account.
+func RoomName(st *chat.State, r *chat.Room, user event.Principal) string {
+	if r.Info.Direct == 0 {
+		return r.Info.Name
+	}
+	var names []string
+	for a := range st.Access(r.ID) {
+		if u, _ := st.User(a.Principal); a.Principal != user {
+			names = append(names, cmp.Or(u.Info.DisplayName, a.Principal.Address()))
+		}
+	}
+	return cmp.Or(strings.Join(names, ", "), r.Info.Name)
+}
+
+// in adds a room, or else the user's direct conversations of this name. One that the user may not read does not exist.
 func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refusal {
 	for _, name := range []string{name, strings.TrimPrefix(name, "#")} {
 		if r, ok := st.RoomByName(name); ok && st.Rights(r.ID, user).ReadHistory {
@@ -131,7 +146,15 @@ func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refu
 			return nil
 		}
 	}
-	return chat.Refuse(chat.CodeNotFound, "there is no such room")
+	missing := chat.Refuse(chat.CodeNotFound, "there is no such room")
+	for r := range st.RoomsOf(user, event.RoleMember) {
+		if r.Info.Direct != 0 && event.FoldName(RoomName(st, &r, user)) == event.FoldName(strings.TrimPrefix(name, "@")) {
+			if missing = nil; !slices.Contains(a.Rooms, r.ID) {
+				a.Rooms = append(a.Rooms, r.ID)
+			}
+		}
+	}
+	return missing
 }
 
 // Years that an event.Time can hold.

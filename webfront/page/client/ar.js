@@ -96,6 +96,7 @@ export const words = {
   "is here": "موجود هنا",
   "New room": "غرفة جديدة",
   "Everybody in the organisation is a member too.": "كل من في المؤسسة عضو أيضًا.",
+  "This is the beginning of your conversation with {0}.": "هذه بداية محادثتك مع {0}.",
   "Create room": "إنشاء غرفة",
   "{0} unread": "{0} غير مقروءة",
   "Search results": "نتائج البحث",

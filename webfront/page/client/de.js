@@ -96,6 +96,7 @@ export const words = {
   "is here": "ist hier",
   "New room": "Neuer Raum",
   "Everybody in the organisation is a member too.": "Alle in der Organisation sind ebenfalls Mitglied.",
+  "This is the beginning of your conversation with {0}.": "Hier beginnt Ihre Unterhaltung mit {0}.",
   "Create room": "Raum anlegen",
   "{0} unread": "{0} ungelesen",
   "Search results": "Suchergebnisse",

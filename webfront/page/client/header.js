@@ -5,7 +5,7 @@ import { icon } from "./icons.js";
 import { iconButton, menuButton } from "./parts.js";
 import { say } from "./words.js";
 
-/** @typedef {import("./api.js").Room & {direct?: unknown}} Room @typedef {import("./parts.js").Item} Item */
+/** @typedef {import("./api.js").Room} Room @typedef {import("./parts.js").Item} Item */
 
 /** @param {Room} room */
 export const roomSign = (room) =>
@@ -17,7 +17,7 @@ export const roomIcon = (room) => icon(roomSign(room));
 /** @param {Room} room */
 export function roomKind(room) {
   const privacy = { open: say("Public"), closed: say("Private"), secret: say("Secret") }[room.privacy];
-  return [privacy, room.auditorium && say("Auditorium")].filter(Boolean).join(" · ");
+  return [!room.direct && privacy, room.auditorium && say("Auditorium")].filter(Boolean).join(" · ");
 }
 
 export class Header {

@@ -276,7 +276,11 @@ const beginning = (room) =>
     "div",
     { class: "begin" },
     roomIcon(room),
-    el("p", {}, say("This is the beginning of {0}.", room.name)),
+    el(
+      "p",
+      {},
+      room.direct ? say("This is the beginning of your conversation with {0}.", room.name) : say("This is the beginning of {0}.", room.name),
+    ),
     room.description ? el("p", { class: "dim", dir: "auto" }, room.description) : null,
   );
 
