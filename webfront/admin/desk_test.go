@@ -311,8 +311,8 @@ func TestDeskReplayRefused(t *testing.T) {
 	f.prover.feed(f)
 	f.refused(404, chat.CodeNotFound, "GET", "/feeds/archive/replay/zip", "")
 	node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
-	cut := f.pool.Must(t, node, &chat.CutFeed{Feed: "archive", Epoch: 1}).Result
-	f.pool.Must(t, node, &chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "archive", Epoch: 1, First: event.Offset(cut.First), Last: event.Offset(cut.Last)}})
+	f.pool.Must(t, node, &chat.CutFeed{Feed: "archive", Epoch: 1, First: 1, Last: 3})
+	f.pool.Must(t, node, &chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "archive", Epoch: 1, First: 1, Last: 3}})
 	p := want[admin.Problem](f, 409, "GET", "/feeds/archive/replay/zip", "")
 	if !strings.HasPrefix(p.Detail, "the delivery of 14 Nov 2023, 22:13 UTC cannot be written again") {
 		t.Error(p.Detail)
