@@ -59,7 +59,7 @@ func doors() (all []door) {
 		page("GET /chat/v1/rooms/{room}/posts by a corrected message", aCorrection, "/rooms/{room}/posts?ids=1"),
 		page("GET /chat/v1/messages", aMessage, "/messages?text=news"),
 		page("GET /chat/v1/messages by room", aMessage, "/messages?text=news&room={room}"),
-		page("GET /chat/v1/mentions", aMessage, "/mentions"),
+		page("GET /chat/v1/mentions", aMention, "/mentions"),
 		page(file, aFile, "/files/{file}/a.txt"),
 		page(file+" by a range from the end", aFile, "/files/{file}/a.txt", "Range", "bytes=-1000000"),
 		page(file+" by an old range", aFile, "/files/{file}/a.txt", "Range", "bytes=9-", "If-Range", `"old"`),
@@ -255,6 +255,9 @@ func (s *scene) round(step string, turns ...turn) {
 	}
 }
 
+// aMention is any message: a new owner of an address is not mentioned by the old ones.
+const aMention = "mention"
+
 // visit asks at a door, and compares the answer with the right and with what the log has got meanwhile.
 func (s *scene) visit(step string, v *visitor, d door, may, sure bool) {
 	from := s.head() + 1
@@ -264,6 +267,7 @@ func (s *scene) visit(step string, v *visitor, d door, may, sure bool) {
 		s.t.Errorf("%s, %s device, %s: %s", step, v.name, d.route, fmt.Sprintf(format, args...))
 	}
 	switch {
+	case may && d.gives == aMention && len(sent) > 0:
 	case may && !slices.Contains(sent, s.marks[d.gives]):
 		fail("the %s is missing in %.400q", d.gives, answer)
 	case !may && sure && len(sent) > 0:

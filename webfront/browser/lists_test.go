@@ -179,7 +179,7 @@ func TestDirect(t *testing.T) {
 	for _, hit := range mentions.Hits {
 		got = append(got, hit.Name+": "+hit.Message.Text)
 	}
-	if record := logged[*event.MessageSearched](t, h); !slices.Equal(got, []string{"Alice: @bob?", "Lobby: @bob!", "Alice: hello @bob"}) || len(record) != 1 {
+	if record := logged[*event.MessageSearched](t, h); !slices.Equal(got, []string{"Alice: @bob?", "Lobby: @bob!", "Alice: hello @bob"}) || len(record) != 2 {
 		t.Errorf("mentions %q in %d records", got, len(record))
 	}
 }

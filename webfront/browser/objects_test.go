@@ -13,7 +13,7 @@ func TestTextsOfRooms(t *testing.T) {
 	for i := range shown.NumField() {
 		var r chat.Room
 		of := reflect.ValueOf(&r.Info).Elem().FieldByName(shown.Field(i).Name)
-		if !of.IsValid() || of.Type() != reflect.TypeFor[string]() {
+		if !of.IsValid() || of.Type() != reflect.TypeFor[string]() || shown.Field(i).Name == "AddIn" { // the room has only its id
 			continue
 		}
 		of.SetString("a text")

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -99,6 +100,9 @@ func (c *call) leaveRoom() error {
 	return c.atStreams(func(id event.RoomID) (err error) {
 		if c.front.cfg.Pool.State().Joined(id, c.device.user, c.device.endpoint, c.front.cfg.Node) {
 			_, err = c.do(&chat.Part{Rooms: []event.RoomID{id}, Reason: event.PartAsked}, event.CommandID{})
+		}
+		if errors.Is(err, chat.ErrNotJoined) { // the session of a browser without a stream has just ended
+			return nil
 		}
 		return err
 	}, c.showRoom)
