@@ -139,6 +139,7 @@ func (s *stage) say(room, key string, before uint64, l *line) uint64 {
 	}
 	var posted struct{ ID uint64 }
 	s.ask(l.by, "POST", room+"/posts", post, &posted)
+	s.ask(l.by, "PUT", room+"/read", map[string]any{"id": posted.ID}, nil)
 	for emoji, users := range l.reactions {
 		for _, user := range users {
 			s.ask(user, "PUT", fmt.Sprintf("%s/posts/%d/reactions/%s", room, posted.ID, url.PathEscape(emoji)), nil, nil)
