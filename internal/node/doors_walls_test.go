@@ -27,6 +27,7 @@ var pageWalls = []string{
 	`POST /chat/v1/rooms {"name":"new","category":"{category}"}`, `PATCH /chat/v1/rooms/{room} {"topic":"new"}`,
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,
 	`PUT /chat/v1/rooms/{room}/mark {"unread_from":1}`, `POST /chat/v1/read {"rooms":{"{room}":2}}`, `GET /chat/v1/rooms/{room}/members`,
+	`GET /chat/v1/me/sign-ins`, `DELETE /chat/v1/me/sign-ins/{id}`, `GET /chat/v1/me/push`, `DELETE /chat/v1/me/push`,
 	`PATCH /chat/v1/me/preferences {"theme":"dark"}`, `POST /chat/v1/direct {"with":["{writer}"]}`,
 	`POST /chat/v1/rooms/{room}/files/{key} ?name=empty.txt&size=0`, `POST /bots/v1/files ?name=empty.txt`, `GET /chat/v1/rooms/{room}/names ?find=w`,
 	`POST /chat/v1/rooms/{room}/posts {"key":"1","text":"mine"}`, `PUT /chat/v1/rooms/{room}/posts/{message} {"key":"2","text":"still mine"}`,
@@ -40,11 +41,12 @@ var pageWalls = []string{
 	`POST /chat/v1/session {"address":"{user}","password":"` + firstPassword + `"}`, `POST /bots/v1/rooms/{room}/token`,
 }
 
-// providerWalls only sign a browser in through another service or by a link. This pool has none.
-var providerWalls = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/done", "POST /chat/v1/session/kerberos", "POST /chat/v1/session/link"}
+// providerWalls only sign a browser in through another service or by a link, which this pool has not, or are refused here.
+var providerWalls = []string{"GET /chat/v1/provider", "GET /chat/v1/provider/done", "POST /chat/v1/session/kerberos", "POST /chat/v1/session/link",
+	"PUT /chat/v1/me/push", "PUT /chat/v1/me/password"}
 
 // otherWalls are in no table of the product. The last two are only for other nodes.
-var otherWalls = []string{"/", "/rooms", "/files/v1/{sum}", "/search/v1/messages"}
+var otherWalls = []string{"/", "/rooms", "/worker.js", "/files/v1/{sum}", "/search/v1/messages"}
 
 // adminWalls has the methods of each path. GET must succeed. Changes are only foreseen, or are about something that does not exist.
 var adminWalls = `
@@ -132,7 +134,7 @@ func (v *visitor) pageWalls(silent func(route, answer string)) (offered []string
 		path, body := question(route, more)
 		room, _ := v.node.views.State().Room(v.room)
 		v.names["{message}"] = fmt.Sprint(room.LastMessage)
-		v.names["{emoji}"] = "%F0%9F%91%8D"
+		v.names["{emoji}"], v.names["{id}"] = "%F0%9F%91%8D", "0"
 		credentials := "Bearer " + v.bot
 		if strings.HasSuffix(route, "{room}/token") {
 			credentials = v.basic(firstPassword)

@@ -9,9 +9,20 @@ import (
 
 	"parley/internal/base/retry"
 	"parley/internal/setup/config"
+	"parley/internal/setup/pki"
 	"parley/internal/written"
+	"parley/webfront/browser"
 	"parley/webfront/provider"
 )
+
+// webPush returns the settings of Web Push, nil if it is off.
+func (n *Node) webPush() *browser.Push {
+	p := n.cfg.Push
+	if len(p.Services) == 0 {
+		return nil
+	}
+	return &browser.Push{Services: p.Services, Contact: p.Contact, Seeds: pki.KeyFile(n.cfg.SigningKey).Seeds, Leads: n.agent.IsLeader, Transport: retry.Transport(nil)}
+}
 
 // openProvider begins to watch the service through which people can sign in, if there is one.
 func (n *Node) openProvider() error {

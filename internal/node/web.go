@@ -168,6 +168,7 @@ func (n *Node) pages(others http.Handler) http.Handler {
 	mux.Handle("/", others)
 	mux.Handle("GET /{$}", files)
 	mux.Handle("GET /rooms", files)
+	mux.Handle("GET /worker.js", files)
 	mux.Handle("GET /assets/", files)
 	mux.HandleFunc(browser.Prefix+"/", n.chats)
 	mux.HandleFunc(browser.BotPrefix+"/", n.chats)

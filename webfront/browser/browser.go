@@ -33,6 +33,7 @@ import (
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 	"parley/webfront/internal/hub"
+	"parley/webfront/internal/notify"
 	"parley/webfront/provider"
 )
 
@@ -84,6 +85,7 @@ type Config struct {
 	DigestMD5  bool        // new passwords are also stored as MD5 hashes
 	// Organisation is the name that the page shows; empty: the domain.
 	Organisation string
+	Push         *Push // nil: there is no Web Push
 }
 
 // Front serves browsers.
@@ -93,6 +95,7 @@ type Front struct {
 	routes   []string
 	previews *preview.Maker
 	hub      *hub.Hub
+	pusher   *notify.Pusher                // nil: off
 	beat     time.Duration                 // heartbeat, but for tests
 	advanced atomic.Pointer[chan struct{}] // closed by the next run of events
 
@@ -115,6 +118,7 @@ func New(c Config) *Front {
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State), beat: heartbeat,
 		directories: logins.Directories{Vault: c.Vault}, binds: make(chan struct{}, maxBinds),
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
+	f.pusher = f.newPusher()
 	f.advanced.Store(new(make(chan struct{})))
 	mux := &routes{ServeMux: http.NewServeMux()}
 	for _, r := range []struct {
@@ -126,6 +130,12 @@ func New(c Config) *Front {
 		{"GET", "/me", inTurn(admission.SignIn, (*call).me)},
 		{"DELETE", "/session", (*call).signOut},
 		{"PATCH", "/me/preferences", (*call).setPreferences},
+		{"PUT", "/me/password", inTurn(admission.SignIn, (*call).changePassword)},
+		{"GET", "/me/sign-ins", inTurn(admission.Read, (*call).signIns)},
+		{"DELETE", "/me/sign-ins/{id}", (*call).endOwn},
+		{"GET", "/me/push", (*call).pushKey},
+		{"PUT", "/me/push", inTurn(admission.SignIn, (*call).subscribe)},
+		{"DELETE", "/me/push", (*call).subscribe},
 		{"GET", "/events", (*call).events},
 		{"GET", "/messages", inTurn(admission.Search, (*call).searchMessages)},
 		{"GET", "/people", inTurn(admission.Search, (*call).people)},
@@ -234,6 +244,9 @@ func (f *Front) fail(w http.ResponseWriter, r *http.Request, err error) {
 // for each run, in the order of the log; it only queues the run, and never waits.
 func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 	f.hub.Applied(batch, before, after)
+	if f.pusher != nil {
+		f.pusher.Applied(batch)
+	}
 	close(*f.advanced.Swap(new(make(chan struct{}))))
 }
 
@@ -245,10 +258,13 @@ func (f *Front) Settle(ctx context.Context) {
 	}
 }
 
-// Run keeps the lists of rooms current and ends the sessions of browsers that are gone, until ctx ends.
+// Run keeps the lists of rooms current, ends the sessions of browsers that are gone, and sends Web Push, until ctx ends.
 func (f *Front) Run(ctx context.Context) {
 	for range wait.Ticks(ctx, time.Second) {
 		f.tick(time.Now())
+		if f.pusher != nil {
+			f.pusher.Round(ctx, time.Now())
+		}
 	}
 }
 

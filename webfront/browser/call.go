@@ -106,6 +106,14 @@ func (w whileSignedIn) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
+// unguarded returns the request's answer, to be written also after its sign-in has ended.
+func (c *call) unguarded() http.ResponseWriter {
+	if guarded, ok := c.w.(whileSignedIn); ok {
+		return guarded.ResponseWriter
+	}
+	return c.w
+}
+
 // Unwrap is for http.ResponseController.
 func (w whileSignedIn) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 

@@ -21,7 +21,7 @@ type Told struct {
 	// was removed from the room. invited: one is invited. last: rooms of the list have new messages.
 	// mention: the first of People mentions one in a message. unmentioned: these messages no longer do. gone: rooms have left one's list.
 	// aside: messages in rooms of the list are not unread, as in Room. mentions: these rooms have these unseen ones.
-	// me: one's preferences have changed. end: the stream ends.
+	// notify: the user wants to be told of a message, for a Reason. me: one's preferences have changed. end: the stream ends.
 	Room     event.RoomID              `json:"room,omitempty"`
 	Me       *Me                       `json:"me,omitempty"`
 	Rooms    []Room                    `json:"rooms,omitempty"`
@@ -55,6 +55,7 @@ type page struct {
 	at       event.Offset              // of the last notice
 	listed   map[event.RoomID]uint64   // the rooms of its list, each with the newest message when it was told of the room
 	mentions map[event.RoomID][]uint64 // the messages that it was told of because they mention the user
+	notified map[event.RoomID]uint64   // the newest message that the user has wanted for another reason
 }
 
 // events is the stream of a tab.
@@ -117,6 +118,9 @@ func (p *page) encode(n *hub.Notice) (out []byte) {
 		own = p.mentioned(st, news)
 	case *hub.Marked:
 		own = p.marked(st, news)
+	case *notices.Posted:
+		out = slices.Clip(n.Encoded(hub.Page, func() []byte { return frame(n.Offset, told(st, n)) })) // others share it
+		own = p.wanted(st, n.Room, true, n)
 	case *hub.Preferred:
 		own = []Told{{Type: "me", Me: new(meOf(st, p.in.User))}}
 	case *hub.Digest:

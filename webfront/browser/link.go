@@ -7,7 +7,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // linked is the body of a request with a link that an administrator has made. Without a password it only asks whose link it is.
@@ -39,21 +38,8 @@ func (f *Front) followLink(w http.ResponseWriter, r *http.Request) error {
 	if in.Password == nil {
 		return answer.JSON(w, http.StatusOK, personOf(st, account.URI))
 	}
-	secret, err := (&objects.Env{Vault: f.cfg.Vault, DigestMD5: f.cfg.DigestMD5}).Secret(st, account.URI, *in.Password)
-	if err != nil {
+	if err := f.setPassword(w, r, st, account.URI, *in.Password); !breaks(err, chat.RuleEnded) {
 		return err
 	}
-	o := chat.Origin{By: account.URI, Node: f.cfg.Node, Trusted: true, Proven: st.Offset()}
-	_, err = f.give(r.Context(), o, &chat.ChangeUser{User: account.URI, Info: account.Info, Secret: secret, Revision: account.Revision})
-	if breaks(err, chat.RuleEnded) {
-		return errLink
-	}
-	if err != nil {
-		return err
-	}
-	st = f.cfg.Pool.State()
-	if err := f.start(w, r, st, account.URI, &chat.SignIn{Door: event.DoorPage}); err != nil {
-		return err
-	}
-	return answer.JSON(w, http.StatusOK, meOf(st, account.URI))
+	return errLink
 }

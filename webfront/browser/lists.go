@@ -98,6 +98,7 @@ func (p *page) digest(st *chat.State, d *hub.Digest) (out []Told) {
 		if g.LastNew > known {
 			last[g.Room] = g.Last
 		}
+		out = append(out, p.wanted(st, g.Room, false, g.Posts...)...)
 		for _, m := range g.Corrections {
 			if m.MessageID <= known {
 				continue

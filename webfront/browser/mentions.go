@@ -7,6 +7,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/hub"
+	"parley/webfront/internal/notify"
 )
 
 // allMentions reads the messages that mention the user, by room, sorted, and reports whether these are all.
@@ -78,7 +79,11 @@ func (p *page) mentioned(st *chat.State, m *hub.Mentioned) []Told {
 		}
 	}
 	p.mentions[e.Room] = append(p.mentions[e.Room], id)
-	return append(p.relist(st, []event.RoomID{e.Room}, false), Told{Type: "mention", Room: e.Room, People: []Person{personOf(st, e.By)}, Messages: []uint64{id}})
+	out := append(p.relist(st, []event.RoomID{e.Room}, false), Told{Type: "mention", Room: e.Room, People: []Person{personOf(st, e.By)}, Messages: []uint64{id}})
+	if r, _ := st.Room(e.Room); notify.WishOf(st, &r, p.in.User, false).Mentions {
+		out = append(out, notification(st, e, id, notify.Mention))
+	}
+	return out
 }
 
 // unmentioned returns the events for the messages that no longer mention the user.

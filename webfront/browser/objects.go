@@ -44,11 +44,17 @@ type Me struct {
 	Direct      bool         `json:"direct,omitempty"` // the user may begin direct conversations
 	Preferences *Preferences `json:"preferences,omitempty"`
 	StoryBytes  uint64       `json:"story_bytes"`
+
+	Password  bool   `json:"password,omitempty"`  // the pool has one of the user
+	Directory string `json:"directory,omitempty"` // name of the one that has the user's password
+	Archived  bool   `json:"archived,omitempty"`  // all rooms are
 }
 
 func meOf(st *chat.State, p event.Principal) Me {
 	l := st.Limits()
-	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), new(Preferences(st.Preferences(p))), l.StorySizeLimit}
+	own, kept := passwordsOf(st, p)
+	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), new(Preferences(st.Preferences(p))), l.StorySizeLimit,
+		own, kept, archived(st, nil)}
 }
 
 func (c *call) me() error {
@@ -98,6 +104,7 @@ type Room struct {
 	Offset   event.Offset `json:"offset,omitempty"`   // of the state that says all this: answers can overtake each other
 
 	NoGroupMentions bool `json:"no_group_mentions,omitempty"` // spans of groups mention nobody here
+	Archived        bool `json:"archived,omitempty"`          // a compliance feed takes its messages
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -117,7 +124,7 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: others(st, r, user),
-		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions}
+		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions, Archived: archived(st, r)}
 }
 
 func byName(a, b Room) int {

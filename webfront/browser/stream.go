@@ -68,9 +68,7 @@ func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Noti
 			c.front.cfg.Metrics.ended.WithLabelValues(string(reason)).Inc()
 		}
 	}()
-	if guarded, ok := c.w.(whileSignedIn); ok {
-		c.w = guarded.ResponseWriter // write checks it itself, to tell the reason
-	}
+	c.w = c.unguarded() // write checks the sign-in itself, to tell the reason
 	quiet := time.NewTimer(c.front.beat)
 	defer quiet.Stop()
 	var oldest event.Time // of the posts in out

@@ -22,9 +22,9 @@ var files embed.FS
 
 // policy lets the page run its own modules only. Texts of users can never become markup or scripts.
 // Frames are for add-ins, whose addresses administrators set.
-// The one trusted type is the address of the worker in client/kerberos.js.
+// The trusted types are the addresses of the workers in client/kerberos.js and client/device.js.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; manifest-src 'self'; " +
-	"frame-src https: http:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types ticket"
+	"frame-src https: http:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types ticket worker"
 
 // file is a file of the client, ready to send.
 type file struct {
@@ -50,6 +50,12 @@ func Handler() http.Handler {
 	}
 	mux.HandleFunc("GET /{$}", index)
 	mux.HandleFunc("GET /rooms", index) // Microsoft's clients lead to it, to create a room or to change one
+	worker := all["worker.js"]
+	mux.HandleFunc("GET /worker.js", func(w http.ResponseWriter, r *http.Request) { // a service worker keeps its address, at the top
+		w.Header().Set("Cache-Control", "no-cache")
+		w.Header().Set("Content-Security-Policy", policy)
+		worker.serve(w, r)
+	})
 	mux.HandleFunc("GET /assets/"+version+"/{name}", func(w http.ResponseWriter, r *http.Request) {
 		f, ok := all[r.PathValue("name")]
 		if !ok {
@@ -98,7 +104,7 @@ func sheet(all map[string]file) file {
 // preloads lets the browser fetch all modules at once. Translations, which are named after their language, come when they are needed.
 func preloads(all map[string]file) (links []byte) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if module, ok := strings.CutSuffix(name, ".js"); ok && len(module) > len("de") {
+		if module, ok := strings.CutSuffix(name, ".js"); ok && len(module) > len("de") && module != "worker" {
 			links = append(links, `<link rel="modulepreload" href="assets/`+name+`">`...)
 		}
 	}

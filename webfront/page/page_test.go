@@ -7,13 +7,17 @@ import (
 	"testing"
 )
 
-// The whole client stays small, so that it opens at once on a slow line.
+// What a browser loads to open the page stays small, so that it opens at once on a slow line. That has one language, and neither
+// the list of emoji nor the icons for installing.
 func TestWeight(t *testing.T) {
 	all, _ := load()
-	sum := 0
-	for _, f := range all {
-		sum += len(f.gzip)
+	sum := -min(len(all["de.js"].gzip), len(all["ar.js"].gzip))
+	for name, f := range all {
+		if name != "emoji.txt" && !strings.HasPrefix(f.mime, "image/png") {
+			sum += len(f.gzip)
+		}
 	}
+	t.Logf("%d bytes", sum)
 	if sum == 0 || sum > 150_000 {
 		t.Errorf("the client has %d bytes, compressed; at most 150,000 are allowed", sum)
 	}
@@ -25,7 +29,7 @@ func TestPreloaded(t *testing.T) {
 	page := httptest.NewRecorder()
 	Handler().ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), "GET", "/", nil))
 	for name := range all {
-		want := strings.HasSuffix(name, ".js") && name != "de.js" && name != "ar.js" // those come if the user speaks the language
+		want := strings.HasSuffix(name, ".js") && name != "de.js" && name != "ar.js" && name != "worker.js" // those come when they are needed
 		if got := strings.Contains(page.Body.String(), `"modulepreload" href="/assets/`+version+"/"+name+`"`); got != want {
 			t.Errorf("%s is preloaded: %t", name, got)
 		}

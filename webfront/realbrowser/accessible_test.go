@@ -69,9 +69,12 @@ func TestAccessible(t *testing.T) {
 	b.click(`//button[@aria-label="Account"]`)
 	check(b, "a menu")
 	b.press(escapeKey)
-	b.account("Notices")
-	check(b, "notices")
-	b.click(`//dialog//button[.="Cancel"]`)
+	for _, form := range []string{"Notifications", "Theme and language", "Change password", "Sign-ins"} {
+		b.account(form)
+		b.find(`//dialog//*[self::input or self::li]`)
+		check(b, form)
+		b.press(escapeKey)
+	}
 	b.click(`//button[.="Create room"]`)
 	b.find(`//dialog//h1`)
 	b.enter(`//input[@aria-label="Add to members"]`, "b")

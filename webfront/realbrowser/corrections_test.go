@@ -165,8 +165,9 @@ func TestCorrections(t *testing.T) {
 			constructor(title, { body }) { super(); this.title = title; window.notice = body; }
 			close() { window.notice = ""; }
 		}`)
-	bob.account("Notices")
-	bob.enter(`//input[@id=//label[contains(., "one of these words")]/@for]`, "tug"+enterKey)
+	bob.account("Notifications")
+	bob.enter(`//input[@id=//label[.="My words"]/@for]`, "tug"+enterKey)
+	bob.lacks(`//dialog`)
 	bob.click(`//nav[@aria-label="Rooms"]//a[@aria-label="Operations"]`)
 	alice.enter(box, "\uE009a\uE009x a tug"+enterKey)
 	notice := func(want string) {

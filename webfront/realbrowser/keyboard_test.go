@@ -92,7 +92,7 @@ func TestKeyboard(t *testing.T) {
 	b.press(escapeKey)
 	b.click(`//button[@aria-label="Back to the rooms"]`)
 	fits("the list of rooms")
-	b.account("Notices")
+	b.account("Notifications")
 	fits("notices")
 	b.press(escapeKey)
 	b.account("Sign out")

@@ -69,6 +69,7 @@ func (c *Config) Check(now time.Time) error {
 	c.checkPrograms(k)
 	c.checkMailServers(k)
 	c.checkOIDC(k)
+	c.checkPush(k)
 	c.checkTracing(k)
 	c.Files.S3.check(k, "files.s3")
 	c.Backup.check(k, c.Data)
@@ -449,6 +450,25 @@ func (c *Config) checkOIDC(k *checker) {
 	k.secret("oidc.client_secret_file", o.ClientSecretFile)
 	if _, err := os.Stat(o.CAFile); o.CAFile != "" && err != nil {
 		k.add("oidc.ca_file", "%v", err)
+	}
+}
+
+var pushService = regexp.MustCompile(`^https?://(\*\.[^./*?#@]+\.)?[^/*?#@]+/?$`)
+
+func (c *Config) checkPush(k *checker) {
+	if len(c.Push.Services) == 0 {
+		return
+	}
+	for _, s := range c.Push.Services {
+		if !safeURL(s) || !pushService.MatchString(s) {
+			k.add("push.services", "%q is not an address such as https://push.contoso.test or https://*.push.contoso.test", s)
+		}
+	}
+	if to := c.Push.Contact; !strings.Contains(to, "@") && !strings.HasPrefix(to, "https://") {
+		k.add("push.contact", "%q is not an address such as chat-admins@contoso.test; push services refuse a sender without one", to)
+	}
+	if c.SigningKey == "" {
+		k.add("push.services", "Web Push needs signing_key, from which its key follows")
 	}
 }
 

@@ -77,6 +77,8 @@ type Config struct {
 	Limits Limits `koanf:"limits"`
 	// Another service through which people can sign in to the chat page.
 	OIDC OIDC `koanf:"oidc"`
+	// Notifications for browsers in which the chat page is closed.
+	Push Push `koanf:"push"`
 	// File with the key that signs checkpoints of the log, so that an auditor can check the files of a feed. It is
 	// the same on every node; `parley pool init` makes it, and the auditor gets the public key, pool.vkey. Only the
 	// server's user may read it. It can have several keys, one a line: the first signs until `parley pool key rotate`
@@ -350,6 +352,15 @@ type S3 struct {
 	SessionTokenFile string `koanf:"session_token_file"`
 	// File with the trusted certificates of the S3 server, in PEM form. Empty: the system's.
 	CAFile string `koanf:"ca_file"`
+}
+
+// Push is Web Push. Every node has the same settings. It needs signing_key, from which the pool's key for the services follows.
+type Push struct {
+	// Push services to which the pool may send, as https://HOST or https://*.DOMAIN. Browsers name the address, so no other one is called.
+	// Empty: Web Push is off.
+	Services []string `koanf:"services"`
+	// E-mail address or https address at which the push services can reach the operator.
+	Contact string `koanf:"contact"`
 }
 
 // OIDC is a service for signing in to the chat page with OpenID Connect, beside the pool's own passwords. Every node has the

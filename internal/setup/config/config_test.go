@@ -281,7 +281,11 @@ func TestCheck(t *testing.T) {
 		"service without a client": {func(c *config.Config) {
 			c.OIDC = config.OIDC{Issuer: "https://login.test", ClientSecretFile: c.TLS.Cert, CAFile: "/nowhere"}
 		}, "oidc.client_id oidc.claim oidc.scopes oidc.client_secret_file oidc.ca_file"},
-		"service without TLS":    {func(c *config.Config) { c.OIDC.Issuer, c.OIDC.ClientID = "http://login.test", "parley" }, "oidc.issuer"},
+		"service without TLS": {func(c *config.Config) { c.OIDC.Issuer, c.OIDC.ClientID = "http://login.test", "parley" }, "oidc.issuer"},
+		"push to anywhere": {func(c *config.Config) {
+			c.Push = config.Push{Services: []string{"https://*.test", "https://*.push.contoso.test"}}
+			c.SigningKey = ""
+		}, "push.services push.contact push.services"},
 		"collector without http": {func(c *config.Config) { c.Tracing.Collector = "127.0.0.1:4318" }, "tracing.collector"},
 		"more than all commands": {func(c *config.Config) { c.Tracing.Part = 50 }, "tracing.part"},
 		"client without service": {func(c *config.Config) { c.OIDC.ClientID = "parley" }, "oidc.issuer"},

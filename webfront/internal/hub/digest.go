@@ -7,6 +7,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/notices"
 )
 
 // Watch makes a listener get digests of rooms, until it is closed. It knows them as they are in st; those that the hub has seen
@@ -43,7 +44,8 @@ func (h *Hub) note(e *event.Envelope, before *chat.State) {
 			first := ev.Replaces.Original()
 			g.Corrections, g.Revised = append(g.Corrections, ev), min(cmp.Or(g.Revised, first), first)
 		} else {
-			g.LastNew = ev.MessageID
+			n := &Notice{News: &notices.Posted{Event: e, Message: ev}}
+			g.LastNew, g.Posts, g.bytes = ev.MessageID, append(g.Posts, n), g.bytes+n.size()
 		}
 	case *event.MessageImported:
 		h.growth(e.Room).stale = true
@@ -161,6 +163,11 @@ func (h *Hub) sendDigests() {
 		h.sendReactions(n, h.crowds.Add)
 	}
 	for l, d := range h.due {
+		for room := range d.Stale { // one that is new in the list, such as a direct conversation with its first message
+			if g := h.grown[room]; g != nil && !h.watching.has(room, l) && !h.hearing.has(room, l) {
+				d.Grown = append(d.Grown, g)
+			}
+		}
 		l.putIn(&Notice{Offset: h.state.Offset(), News: d}, h.crowds.Add)
 	}
 	h.grown, h.due = map[event.RoomID]*Growth{}, map[*Listener]*Digest{}

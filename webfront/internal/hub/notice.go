@@ -14,7 +14,7 @@ type Notice struct {
 	At     event.Time // of a notice of package notices
 	Room   event.RoomID
 	News   notices.News // a type of package notices, or one of those below
-	forms  [Bot + 1]struct {
+	forms  [Folded + 1]struct {
 		once sync.Once
 		b    []byte
 	}
@@ -43,7 +43,9 @@ type Growth struct {
 	Room          event.RoomID
 	Last, LastNew uint64          // ids of the newest message, and of the newest that replaces none; 0: there was none
 	Corrections   []*event.Posted // and withdrawals
+	Posts         []*Notice       // the new messages. Their texts are not for listeners that do not hear the room
 	Revised       uint64          // messages from this id on may have been corrected or removed; 0: none
+	bytes         int             // of Posts
 	stale         bool            // messages were imported or removed
 }
 
@@ -54,6 +56,7 @@ type Form int
 const (
 	Page Form = iota
 	Bot
+	Folded // the text of a post, to find words in it
 )
 
 // Encoded returns a notice in a form that is the same for all its listeners. Only the first caller's encode is called.
@@ -76,7 +79,11 @@ func (n *Notice) size() int {
 	case *Reactions:
 		return fixed + item*len(news.All)
 	case *Digest:
-		return fixed + item*(len(news.Grown)+len(news.Stale))
+		size := fixed + item*(len(news.Grown)+len(news.Stale))
+		for _, g := range news.Grown {
+			size += min(g.bytes, maxWaiting/256) // all listeners share them, and a flood must not end those that keep up
+		}
+		return size
 	}
 	return fixed
 }

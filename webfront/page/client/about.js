@@ -38,11 +38,12 @@ function open(state, room) {
   let timer = 0;
   const draw = () => {
     const spans = (/** @type {"topic" | "description"} */ of) => (about && about.room[of] === room[of] ? about[of] : undefined);
-    const kind = room.direct ? say("Only these people take part. It is archived like a room.") : roomKind(room) + " · " + room.category;
+    const kind = room.direct ? say("Only these people take part.") : roomKind(room) + " · " + room.category;
     const said = [...passage(say("Topic"), room.topic, spans("topic")), ...passage(say("Description"), room.description, spans("description"))];
     const members = about?.members ?? [];
     const title = about && el("h3", {}, room.may_enter || room.manager ? say("Members: {0}", about.total) : say("Managers"));
-    renew(texts, el("p", { class: "dim" }, kind), ...said, ...(title ? [title] : []));
+    const kept = room.archived ? [el("p", { class: "dim" }, say("What is said here is archived. Deleting a message does not change that."))] : [];
+    renew(texts, el("p", { class: "dim" }, kind), ...kept, ...said, ...(title ? [title] : []));
     const here = state.people.get(room.id) ?? new Map();
     const others = box.value ? [] : [...here.values()].filter((p) => !members.some((m) => m.address === p.address));
     const parts = [

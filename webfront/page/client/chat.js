@@ -1,6 +1,7 @@
 // The chat page: what the user sees, and what happens when the server tells something.
 
 import { aboutRoom, aboutTab } from "./about.js";
+import { accountItems, wear } from "./account.js";
 import { actFor, ask, Refusal, roomPath } from "./api.js";
 import { Attachments } from "./attachments.js";
 import { browseView, mentionsView } from "./browse.js";
@@ -12,6 +13,7 @@ import { Drafts } from "./drafts.js";
 import { Frame } from "./frame.js";
 import { failed, Marks } from "./marks.js";
 import { Notices } from "./notices.js";
+import { chooseNotifications, offerNotifications, roomNotifications } from "./notifications.js";
 import { Outbox } from "./outbox.js";
 import { iconButton, sure } from "./parts.js";
 import { closeRemoved } from "./picture.js";
@@ -44,11 +46,13 @@ export class Chat {
     /** @type {Set<string>} rooms in which something has happened since then */
     this.changes = new Set();
     this.removed = false; // since then, a message was changed or removed
-    this.notices = new Notices(this);
     this.status = el("p", { role: "status", class: "status" });
     this.spoken = el("p", { "aria-live": "polite", class: "unseen" });
     this.list = new RoomList(this);
     this.listeners = new AbortController(); // on the window, until the user is signed out
+    this.notices = new Notices(this, this.listeners.signal);
+    /** @type {Promise<unknown> | null} a new password, which ends the sign-in a moment before the next one is there */
+    this.renewing = null;
     const uploaded = () => {
       this.conversation.show();
       this.outbox.send();
@@ -70,8 +74,12 @@ export class Chat {
     });
     this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () => this.signOut());
     this.frame.views.search = (text) => new Search(this.state, text);
-    this.frame.account.push(() => [{ name: say("Notices"), icon: "bell", run: () => this.notices.choose() }]);
     this.conversation.panel.tabs.pins = pinsTab(this.state, this.conversation);
+    this.frame.account.push(() => [{ name: say("Notifications"), icon: "bell", run: () => chooseNotifications(this) }, ...accountItems(this)]);
+    this.frame.foot.prepend(offerNotifications(this));
+    this.conversation.header.items.push((room) => [
+      !room.visitor && { name: say("Notifications"), icon: "bell", run: () => roomNotifications(this, room) },
+    ]);
     this.conversation.panel.tabs.about = aboutTab(this.state);
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
     this.conversation.header.items.push((room) => listItems(this.marks, room));
@@ -132,8 +140,12 @@ export class Chat {
       room: () => this.state.current ?? place()[0],
       told: (t) => this.told(t),
       status: (connected) => this.connected(connected),
-      signedOut: () => this.end(this.drafts.any() ? say("You have been signed out. What you typed is kept.") : say("You have been signed out.")),
+      signedOut: async () => {
+        await this.renewing;
+        this.end(this.drafts.any() ? say("You have been signed out. What you typed is kept.") : say("You have been signed out."));
+      },
     });
+    this.notices.start().catch(() => {}); // the next load tries again
     return ended.finally(() => {
       actFor("");
       this.marks.close();
@@ -233,6 +245,7 @@ export class Chat {
       }
     }
     this.drafts.clear();
+    this.notices.device.unsubscribe().catch(() => {}); // the pool sends nothing more anyway
     this.end("");
   }
 
@@ -273,7 +286,9 @@ export class Chat {
       case "mention":
         this.marks.mentioned({ [t.room]: t.messages });
         this.frame.shown?.mentioned?.();
-        this.notices.mentioned(t.room, this.state.rooms.get(t.room)?.name ?? say("Rooms"), t.people[0].name, t.messages[0]);
+        break;
+      case "notify":
+        this.notices.notify(t);
         break;
       case "last":
         this.state.known(Object.keys(t.last)).forEach((r) => (r.last_new = r.last = Math.max(r.last, t.last[r.id])));
@@ -317,6 +332,7 @@ export class Chat {
         break;
       case "me":
         this.state.me = t.me;
+        wear(t.me);
         break;
       case "gone":
         this.state.known(t.gone ?? []).forEach((r) => (r.gone = true));
@@ -433,9 +449,7 @@ export class Chat {
       return;
     }
     const { by, text, files, replaces, withdrawn } = t.message;
-    if (!replaces) {
-      this.notices.heard(room, t.message);
-    }
+    this.notices.heard(t);
     if (t.room === this.state.current) {
       const change = withdrawn ? say("{0} deleted a message.", by.name) : say("{0} edited a message:", by.name) + " " + text;
       fill(this.spoken, replaces ? change : [by.name + ":", text, ...(files ?? []).map((f) => f.name)].join(" "));

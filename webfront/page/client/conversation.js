@@ -310,7 +310,9 @@ export class Conversation {
   /** @param {import("./composer.js").Original} m is deleted if the user confirms it */
   async #withdraw(m) {
     const room = this.state.current;
-    const detail = say("Others will no longer see it here. The archive of your organisation keeps it.");
+    const detail = this.state.room?.archived
+      ? say("Others will no longer see it here. The archive of your organisation keeps it.")
+      : say("Others will no longer see it here. Administrators can still read it.");
     const agreed = (await sure(say("Delete this message?"), say("Delete"), { detail, danger: true })) && room === this.state.current;
     if (agreed) {
       this.#send({ text: m.text, files: m.files ?? [], replaces: m.id, withdraws: true, version: m.version ?? m.id });

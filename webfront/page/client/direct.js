@@ -37,7 +37,7 @@ export function newMessage(me, open) {
       fill(people.said, e instanceof Error ? e.message : "");
     }
   };
-  const note = el("p", { class: "dim" }, say("Only these people take part. It is archived like a room."));
+  const note = el("p", { class: "dim" }, say("Only these people take part."), " ", me.archived && say("Conversations are archived."));
   const buttons = [button(say("Cancel"), () => view.close()), el("button", { type: "submit", class: "main" }, say("Open conversation"))];
   const view = dialog(say("New message"), [people.view, note], buttons, { onsubmit });
 }

@@ -24,6 +24,7 @@ export class Frame {
   /** @type {View | null} */
   shown = null;
   tools = el("div", { class: "tools" }); // buttons beside the name of the organisation
+  foot = el("footer"); // of the side bar
   #main = el("main", { class: "view" });
   #address = ""; // of the view that is shown
   #unread = 0;
@@ -56,11 +57,14 @@ export class Frame {
       el("header", {}, el("span", { class: "logo" }), el("strong", { class: "cut", dir: "auto" }, this.organisation), this.tools),
       el("div", { class: "finder" }, icon("search"), list.box, el("kbd", { "aria-hidden": true }, say("Ctrl K"))),
       list.view,
-      el("footer", {}, otherPools(offer.other_pools), account),
+      this.foot,
     );
+    const archived = me.archived && el("p", { class: "archived" }, icon("archive"), say("Conversations are archived."));
+    fill(this.foot, otherPools(offer.other_pools), archived, account);
     this.view = el("div", { class: "chat" }, side, conversation.view, conversation.panel.view);
     addEventListener("hashchange", () => this.show(), { signal });
     signal.addEventListener("abort", () => this.shown?.close?.());
+    signal.addEventListener("abort", () => mark(0));
   }
 
   /** routed reports whether the page's address names a view. */
@@ -112,7 +116,21 @@ export class Frame {
     this.#unread = unread;
     const names = [this.shown?.title ?? this.state.room?.name, this.organisation];
     document.title = (unread > 0 ? `(${unread}) ` : "") + names.filter(Boolean).join(" · ");
+    mark(unread);
   }
+}
+
+let marked = 0;
+
+/** @param {number} unread messages, for the icon of the tab and that of the installed page */
+function mark(unread) {
+  if (unread > 0 !== marked > 0) {
+    document.querySelector("link[rel=icon]")?.setAttribute("href", new URL(unread > 0 ? "icon-unread.svg" : "icon.svg", import.meta.url).href);
+  }
+  if (unread !== marked) {
+    /** @type {any} */ (navigator).setAppBadge?.(unread).catch(() => {});
+  }
+  marked = unread;
 }
 
 /** @param {string} part of an address, which anybody may have typed */

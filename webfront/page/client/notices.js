@@ -1,138 +1,139 @@
-// Notices on the desktop: for mentions, followed rooms and words, as the user has chosen on this device. A notice goes when
-// its message is read, on whatever device.
+// Notifications. The server says which messages the user wants to be told of; each browser is turned on by itself. A notification follows
+// the changes of its message, and goes when that is read, on whatever device.
 
-import { el } from "./dom.js";
-import { careful } from "./settings.js";
+import { ask, roomPath } from "./api.js";
+import { Device, permission } from "./device.js";
+import { excerpt } from "./spans.js";
 import { say } from "./words.js";
 
-/** @typedef {{mentions: boolean, rooms: boolean, words: string}} Choice */
+/** @typedef {import("./api.js").Message} Message @typedef {import("./api.js").Told} Told */
 
 /** Notices shows them. */
 export class Notices {
-  /** @param {import("./chat.js").Chat} chat */
-  constructor(chat) {
+  /** @type {Promise<unknown>} one thing after the other, so that a deletion does not overtake the notification of its message */
+  done = Promise.resolve();
+  /** @type {Told | null} the last message that came with its text */
+  #heard = null;
+  /** @type {Map<string, {message: number, by: string}>} the last notification of each room */
+  #last = new Map();
+  #looking = false;
+
+  /** @param {import("./chat.js").Chat} chat @param {AbortSignal} signal ends with the sign-in */
+  constructor(chat, signal) {
     this.chat = chat;
-    /** @type {Map<string, {notice: Notification, id: number, by: string}>} */
-    this.shown = new Map();
-    // Chrome on Android grants the permission, but leaves notices to service workers: the constructor throws.
-    this.able = "Notification" in window;
+    this.signal = signal;
+    this.key = "parley notifications " + chat.state.me.address; // not with the drafts, which a sign-out clears
+    this.device = new Device(({ room, message }) => chat.open(room, message), signal);
+    signal.addEventListener("abort", () => this.#close(() => true));
   }
 
-  /** @returns {Choice} */
-  get choice() {
-    return { mentions: false, rooms: false, words: "", ...JSON.parse(this.chat.drafts.read("notices") ?? "{}") };
+  get on() {
+    return Boolean(localStorage.getItem(this.key) ?? this.chat.drafts.read("notices")) && permission() === "granted";
+  }
+
+  /** @param {() => unknown} job may fail: the list of rooms has the message anyway */
+  #then(job) {
+    this.done = this.done.then(job).catch(() => {});
+  }
+
+  /** start renews the subscription, which ends with each sign-in. It takes over the words that version 0.2 has kept in the browser. */
+  async start() {
+    const { drafts, state } = this.chat;
+    if (!this.on) {
+      return;
+    }
+    this.device.subscribe().catch(() => {}); // the form says why
+    const { words } = JSON.parse(drafts.read("notices") ?? "{}");
+    if (words && !state.me.preferences?.words) {
+      await ask("PATCH", "/me/preferences", { words: words.split(",") });
+    }
+    localStorage.setItem(this.key, "on");
+    drafts.write("notices", "");
+  }
+
+  /** @param {Told} t a message of a room that this browser is in */
+  heard(t) {
+    this.#heard = t;
+  }
+
+  /** @param {Told} t says that the user wants to be told of a message */
+  notify({ room, messages: [message], people: [by], reason }) {
+    const { state } = this.chat;
+    if (!this.on || (!document.hidden && document.hasFocus() && room === state.current) || this.#last.get(room)?.message === message) {
+      return;
+    }
+    this.#last.set(room, { message, by: by.name });
+    const heard = this.#heard?.room === room && this.#heard.message.id === message ? this.#heard.message : null;
+    const show = async () => {
+      const earlier = (await this.device.shown()).find((n) => n.data.room === room);
+      if (this.#last.get(room)?.message !== message || earlier?.data.message === message) {
+        return;
+      }
+      /** @type {Message | undefined} */
+      const m = heard ?? (await ask("GET", `${roomPath(room)}/posts?ids=${message}`).catch(() => null))?.messages[0];
+      const text = m && [m.title, excerpt(m), ...(m.files ?? []).map((f) => f.name)].join(" ").trim();
+      const body = by.name + ": " + (text || say("New message"));
+      if (!this.signal.aborted && !m?.withdrawn) {
+        const name = state.rooms.get(room)?.name ?? say("Rooms");
+        await this.device.show(name, body, { room, message: m?.replaces ?? m?.id ?? message }, reason !== "all");
+      }
+    };
+    this.#then(() => (navigator.locks ? navigator.locks.request("parley notices", show) : show())); // tabs take turns
   }
 
   /**
-   * heard looks at a message that somebody else has posted in a room that this browser is in.
-   * @param {import("./api.js").Room} room @param {import("./api.js").Message} m
-   */
-  heard(room, m) {
-    const { rooms, words } = this.choice;
-    const text = [m.text, ...(m.files ?? []).map((f) => f.name)].join(" ").trim();
-    const wanted = words.split(",").map((w) => w.trim().toLowerCase()).filter(Boolean);
-    if (rooms && room.followed || wanted.some((w) => text.toLowerCase().includes(w))) {
-      this.show(room.id, m.id, room.name, text, m.by.name);
-    }
-  }
-
-  /** @param {string} room @param {string} name of the room @param {string} by @param {number} id of the message */
-  mentioned(room, name, by, id) {
-    if (this.choice.mentions) {
-      this.show(room, id, name, say("{0} mentions you", by));
-    }
-  }
-
-  /** @param {string} room @param {number} id @param {string} title @param {string} text @param {string} [by] who wrote it */
-  show(room, id, title, text, by = "") {
-    if (!this.able || Notification.permission !== "granted" || !document.hidden && document.hasFocus() && room === this.chat.state.current) {
-      return;
-    }
-    /** @type {Notification} */
-    let notice;
-    try {
-      notice = new Notification(title, { body: by ? by + ": " + text : text, tag: room });
-    } catch {
-      this.able = false;
-      return;
-    }
-    notice.addEventListener("click", () => {
-      focus();
-      notice.close();
-      this.chat.open(room, id);
-    });
-    this.shown.set(room, { notice, id, by });
-  }
-
-  /**
-   * changed shows the new text of a message in its notice, or takes the notice away.
+   * changed shows the new text of a message in its notification, or takes that away.
    * @param {string} room @param {number[]} [messages] undefined: all of the room @param {string} [text] undefined: there is none
    */
   changed(room, messages, text) {
-    const shown = this.shown.get(room);
-    if (!shown || messages && !messages.includes(shown.id)) {
+    const concerns = (/** @type {Notification} */ n) => n.data.room === room && (messages?.includes(n.data.message) ?? true);
+    const by = this.#last.get(room)?.by;
+    if (!text || !by) {
+      this.#close(concerns);
       return;
     }
-    if (!text) {
-      shown.notice.close();
-      this.shown.delete(room);
-    } else if (shown.by) { // otherwise it only says who mentions the user
-      this.show(room, shown.id, shown.notice.title, text, shown.by);
-    }
+    this.#then(async () => {
+      const notice = (await this.device.shown()).find(concerns);
+      await (notice && this.device.show(notice.title, by + ": " + text, notice.data, false));
+    });
   }
 
-  /** read takes notices away whose messages were read. */
+  /** read takes notifications away whose messages were read. */
   read() {
-    for (const [room, { notice, id }] of this.shown) {
-      if ((this.chat.state.rooms.get(room)?.read ?? 0) >= id && !this.chat.state.mentions.get(room)?.includes(id)) {
-        notice.close();
-        this.shown.delete(room);
-      }
+    const { rooms, mentions } = this.chat.state;
+    if (!this.#looking && this.on) {
+      this.#looking = true;
+      this.#then(() => (this.#looking = false));
+      this.#close(({ data }) => (rooms.get(data.room)?.read ?? 0) >= data.message && !mentions.get(data.room)?.includes(data.message));
     }
   }
 
-  /** tryOut reports whether the browser can show notices. It tries only without the permission, when nothing appears. */
-  tryOut() {
-    try {
-      if (this.able && Notification.permission !== "granted") {
-        new Notification("");
-      }
-    } catch {
-      this.able = false;
-    }
-    return this.able;
+  /** @param {(notice: Notification) => boolean} which */
+  #close(which) {
+    this.#then(async () => (await this.device.shown()).filter(which).forEach((n) => this.device.close(n)));
   }
 
-  /** choose asks the user what to be told of. */
-  choose() {
-    const now = this.choice;
-    const check = (/** @type {string} */ text, /** @type {boolean} */ on) => {
-      const box = el("input", { type: "checkbox", checked: on });
-      return { box, view: el("label", { class: "check" }, box, " ", text) };
-    };
-    const mentions = check(say("When somebody mentions me"), now.mentions);
-    const rooms = check(say("For each message in rooms that I follow"), now.rooms);
-    const words = el("input", { id: "words", dir: "auto", value: now.words, autocomplete: "off" });
-    const said = el("p", { role: "alert", class: "said" });
-    const dialog = el("dialog", { "aria-label": say("Notices"), onclose: () => dialog.remove() }, el("form", { onsubmit: async (/** @type {SubmitEvent} */ e) => {
-      e.preventDefault();
-      const choice = { mentions: mentions.box.checked, rooms: rooms.box.checked, words: words.value.trim() };
-      const any = choice.mentions || choice.rooms || choice.words !== "";
-      if (any && !this.tryOut()) {
-        said.textContent = say("This browser cannot show notices of this page.");
-        return;
-      }
-      if (any && (await Notification.requestPermission()) !== "granted") {
-        said.textContent = say("The browser does not allow notices from this page. Change that in its settings.");
-        return;
-      }
-      this.chat.drafts.write("notices", any ? JSON.stringify(choice) : "");
-      dialog.close();
-    } }, el("h1", {}, say("Notices")), mentions.view, rooms.view,
-    el("div", { class: "field" }, el("label", { for: "words" }, say("For messages with one of these words, separated by commas")), words), said,
-    el("p", { class: "choices" }, el("button", { type: "submit", class: "main" }, say("Save")), el("button", { type: "button", onclick: () => dialog.close() }, say("Cancel")))));
-    careful(dialog);
-    document.body.append(dialog);
-    dialog.showModal();
+  /**
+   * turn turns notifications on or off in this browser. It throws why that fails, and returns what the user should know.
+   * @param {boolean} on
+   */
+  async turn(on) {
+    if (!on) {
+      localStorage.setItem(this.key, "");
+      await Promise.all([ask("DELETE", "/me/push"), this.device.unsubscribe()]);
+      return "";
+    }
+    if (!globalThis.Notification) {
+      throw new Error(say("This browser cannot show notifications of this page. On an iPhone, add the page to the home screen first."));
+    }
+    if ((await Notification.requestPermission()) !== "granted") {
+      throw new Error(say("The browser does not allow notifications from this page. Change that in its settings."));
+    }
+    localStorage.setItem(this.key, "on");
+    const open = say("You are told while this page is open.");
+    return this.device.subscribe().then(
+      (pushed) => (pushed ? say("You are told also while this page is closed.") : open),
+      (e) => open + " " + e.message,
+    );
   }
 }

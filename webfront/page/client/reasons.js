@@ -44,6 +44,7 @@ const known = () => {
     "the directory says that the password must be changed first": change,
     "the password cannot be checked, because the directory does not answer: try again later":
       say("Your password cannot be checked, because the directory does not answer. Try again later."),
+    "the current password is wrong": say("The current password is wrong."),
     "there is no such file": say("This file no longer exists."),
     "there is no such room": say("There is no such room."),
   };

@@ -3,8 +3,13 @@
 /** @type {Record<string, string>} */
 let words = {};
 
+// The language that the user has chosen, as account.js keeps it, goes first: with the browser's region, if that has the language.
+const chosen = globalThis.localStorage?.["parley language"];
+/** @type {readonly string[]} */
+const languages = chosen ? [...navigator.languages.filter((l) => l.startsWith(chosen + "-")), chosen, ...navigator.languages] : navigator.languages;
+
 /** locales are the user's languages, for dates and times. Some systems name one that is no language, such as C. */
-export const locales = navigator.languages.filter((l) => {
+export const locales = languages.filter((l) => {
   try {
     return Intl.DateTimeFormat.supportedLocalesOf(l).length > 0;
   } catch {
@@ -42,7 +47,7 @@ const right = ["ar", "fa", "he", "ur"]; // written from right to left
 
 /** speak loads the first of the user's languages that the page knows. */
 export async function speak() {
-  const wanted = navigator.languages.map((l) => l.split("-")[0].toLowerCase()).find((l) => ["en", "de", "ar"].includes(l)) ?? "en";
+  const wanted = languages.map((l) => l.split("-")[0].toLowerCase()).find((l) => ["en", "de", "ar"].includes(l)) ?? "en";
   if (wanted !== "en") {
     words = (await import("./" + wanted + ".js")).words;
   }

@@ -1,28 +1,72 @@
-import { bob, message, room } from "./browser.mjs";
+import { bob, Browser, message, room, settle } from "./browser.mjs";
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Notices } from "../client/notices.js";
 
-test("a browser that grants notices and cannot make them does not stop the page", () => {
-  let tried = 0;
+/** android is a browser that grants notifications, and leaves them to a service worker. */
+function android(registration) {
+  const browser = new Browser();
   class Notification {
     static permission = "granted";
+    static requestPermission = async () => "granted";
 
     constructor() {
-      tried++;
       throw new TypeError("Illegal constructor");
     }
   }
-  Object.assign(globalThis, { Notification, window: { Notification }, document: { hidden: true } });
-  const chat = { drafts: { read: () => JSON.stringify({ mentions: true, words: "text" }) } };
-  const notices = new Notices(chat);
-  notices.mentioned("lobby", "Lobby", bob.name, 1);
-  notices.heard(room(), message(2));
-  assert.equal(tried, 1);
-  assert.equal(notices.tryOut(), false);
+  Object.assign(globalThis, { Notification, document: { hidden: true } });
+  navigator.serviceWorker = registration && { register: async () => {}, ready: registration, addEventListener() {}, startMessages() {} };
+  const state = { me: bob, rooms: new Map([["lobby", room()]]), mentions: new Map() };
+  const notices = new Notices({ state, drafts: { read: () => null, write() {} } }, new AbortController().signal);
+  const notify = (id) => notices.notify({ room: "lobby", messages: [id], people: [bob], reason: "word" });
+  return { browser, notices, notify };
+}
 
-  Notification.permission = "default";
-  assert.equal(new Notices(chat).tryOut(), false);
+test("a browser that grants notifications and cannot make them does not stop the page", async () => {
+  const { notices, notify } = android();
+  localStorage.setItem(notices.key, "on");
+  notices.heard({ room: "lobby", message: message(1) });
+  notify(1);
+  await assert.doesNotReject(notices.done);
+});
+
+test("the worker shows what the page has read, and a deletion does not overtake it", async () => {
+  let shown = [];
+  const { browser, notices, notify } = android({
+    showNotification: async (title, options) => (shown = [{ title, ...options, close: () => (shown = []) }]),
+    getNotifications: async () => shown,
+  });
+  notify(1);
+  await settle();
+  assert.deepEqual(browser.requests, [], "nothing is read while notifications are off");
+  localStorage.setItem(notices.key, "on");
+  notify(1);
+  await settle();
+  await browser.requests[0].answer({ messages: [message(1)] });
+  assert.deepEqual([shown[0].title, shown[0].body], ["Lobby", "Bob: text 1"]);
+  notify(2);
+  notices.changed("lobby", [2]);
+  await settle();
+  await browser.requests[0].answer({ messages: [message(2)] });
+  await notices.done;
+  assert.deepEqual(shown, []);
+});
+
+test("a subscription for another key is replaced", async () => {
+  const done = [];
+  const subscription = { endpoint: "https://push.contoso.test/a", keys: { auth: "a", p256dh: "b" } };
+  const pushManager = {
+    getSubscription: async () => ({ options: { applicationServerKey: Uint8Array.of(1).buffer }, unsubscribe: () => done.push("ended") }),
+    subscribe: async ({ applicationServerKey }) =>
+      done.push(...applicationServerKey) && { toJSON: () => ({ ...subscription, expirationTime: null }) },
+  };
+  const { browser, notices } = android({ pushManager });
+  const turned = notices.turn(true);
+  await settle();
+  await browser.requests[0].answer({ key: "-_8" });
+  assert.deepEqual([done, browser.requests[0].body], [["ended", 251, 255], subscription]);
+  await browser.requests[0].answer(null, 204);
+  assert.match(await turned, /closed/u);
 });

@@ -1,0 +1,138 @@
+package browser
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"parley/internal/doors/logins"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory"
+	"parley/webfront/answer"
+	"parley/webfront/objects"
+)
+
+// passwordChange is the body of a request to change one's own password.
+type passwordChange struct {
+	Old string `json:"old"`
+	New string `json:"new"`
+}
+
+// errOldPassword is not errWrong, whose status would tell the page that its sign-in has ended.
+var errOldPassword = &chat.Refusal{Code: chat.CodeForbidden, Text: "the current password is wrong"}
+
+// passwordsOf says whether the pool has a password of a user, and which directory has one.
+func passwordsOf(st *chat.State, user event.Principal) (own bool, kept string) {
+	u, _ := st.User(user)
+	if logins.Keeps(st, user) {
+		kept = u.Info.Origin.Directory
+	}
+	return !directory.NoSecret(&u.Secret), kept
+}
+
+// changePassword sets the password that the pool has for the user. That ends all the user's sign-ins, so this browser gets a new one.
+func (c *call) changePassword() error {
+	var in passwordChange
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	f, user := c.front, c.in.User
+	st := f.cfg.Pool.State()
+	switch own, kept := passwordsOf(st, user); {
+	case c.device.ended(st): // while the client sent the body
+		return errSignIn
+	case !own && kept != "":
+		return chat.Refuse(chat.CodeConflict, "your password is that of the directory %s: change it there", kept)
+	case !own:
+		return chat.Refuse(chat.CodeConflict, "your account has no password here: ask an administrator for a link to choose one")
+	}
+	g := &guess{Front: f, w: c.w, r: c.r, st: st, door: event.DoorPage, password: in.Old, user: user}
+	err := g.paused()
+	if err == nil {
+		err = g.judge(g.ownPassword())
+	}
+	if err == error(errWrong) {
+		return errOldPassword
+	} else if err != nil {
+		return err
+	}
+	if err := f.setPassword(c.unguarded(), c.r, st, user, in.New); !breaks(err, chat.RuleEnded) {
+		return err
+	}
+	return errSignIn
+}
+
+// setPassword stores the password of a user who was identified against the state st, signs the browser in, and answers with the user.
+func (f *Front) setPassword(w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string) error {
+	secret, err := (&objects.Env{Vault: f.cfg.Vault, DigestMD5: f.cfg.DigestMD5}).Secret(st, user, password)
+	if err != nil {
+		return err
+	}
+	account, _ := st.User(user)
+	o := chat.Origin{By: user, Node: f.cfg.Node, Trusted: true, Proven: st.Offset()}
+	if _, err := f.give(r.Context(), o, &chat.ChangeUser{User: user, Info: account.Info, Secret: secret, Revision: account.Revision}); err != nil {
+		return err
+	}
+	st = f.cfg.Pool.State()
+	if err := f.start(w, r, st, user, &chat.SignIn{Door: event.DoorPage}); err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, meOf(st, user))
+}
+
+// ownSignIn is a browser, a SIP device or a bot's token of the user.
+type ownSignIn struct {
+	ID      event.SignInID `json:"id"`
+	Door    event.Door     `json:"door"`
+	Since   time.Time      `json:"since"`
+	Address string         `json:"address,omitempty"` // in the network, when it began
+	Client  string         `json:"client,omitempty"`
+	Room    string         `json:"room,omitempty"` // name of a token's room, if the user can see it
+	Current bool           `json:"current,omitempty"`
+}
+
+// signIns answers with the user's sign-ins, the newest first.
+func (c *call) signIns() error {
+	st, all := c.front.cfg.Pool.State(), []ownSignIn{}
+	for _, in := range slices.SortedFunc(st.SignIns(c.in.User), func(a, b chat.SignedIn) int { return cmp.Compare(b.Offset, a.Offset) }) {
+		if in.Door == event.DoorLink || in.Expired(event.Time(time.Now().UnixNano())) {
+			continue
+		}
+		own := ownSignIn{ID: in.SignIn, Door: in.Door, Since: in.Since.UTC(), Address: in.Address, Client: in.Client, Current: in.SignIn == c.in.SignIn}
+		if r, ok := st.Room(in.ForRoom); ok && st.Rights(r.ID, in.User).See {
+			own.Room = nameOf(st, &r, in.User)
+		}
+		all = append(all, own)
+	}
+	return answer.JSON(c.w, http.StatusOK, map[string][]ownSignIn{"sign_ins": all})
+}
+
+// endOwn ends a sign-in of the user. One that has ended before is no error.
+func (c *call) endOwn() error {
+	st, id := c.front.cfg.Pool.State(), event.SignInID(c.r.PathValue("id"))
+	if id == c.in.SignIn {
+		return c.signOut()
+	}
+	if _, ok := st.SignIn(c.in.User, id); ok {
+		if _, err := c.do(st.SignOutCommand(c.in.User, id), event.CommandID{}); err != nil && !errors.Is(err, chat.ErrNotFound) {
+			return err
+		}
+	}
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// archived reports whether a feed takes the messages of a room. Without a room, it reports that for all rooms.
+func archived(st *chat.State, r *chat.Room) bool {
+	for f := range st.Feeds() {
+		i := &f.Info
+		covers := len(i.Rooms)+len(i.Categories) == 0 || r != nil && (slices.Contains(i.Rooms, r.ID) || slices.Contains(i.Categories, r.Info.Category))
+		if covers && (len(i.Kinds) == 0 || slices.Contains(i.Kinds, event.KindPosted.String())) {
+			return true
+		}
+	}
+	return false
+}

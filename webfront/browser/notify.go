@@ -1,0 +1,95 @@
+package browser
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/notices"
+	"parley/webfront/answer"
+	"parley/webfront/internal/hub"
+	"parley/webfront/internal/notify"
+)
+
+// Push configures Web Push.
+type Push = notify.Config
+
+// notification is the event that tells a page to show one. It has no text: the page reads the message, which is recorded.
+func notification(st *chat.State, e *event.Envelope, id uint64, why notify.Reason) Told {
+	return Told{Type: "notify", Room: e.Room, People: []Person{personOf(st, e.By)}, Messages: []uint64{id}, Reason: string(why)}
+}
+
+// wanted returns the event for the newest of some new messages of a room that the user wants to be told of, if any. Mentions have
+// their own.
+func (p *page) wanted(st *chat.State, room event.RoomID, heard bool, posts ...*hub.Notice) []Told {
+	r, _ := st.Room(room)
+	wish := notify.WishOf(st, &r, p.in.User, heard)
+	for _, n := range slices.Backward(posts) {
+		m := n.News.(*notices.Posted)
+		id := m.Message.MessageID
+		if id <= p.notified[room] || m.Event.By == p.in.User || m.Message.Replaces.Any() {
+			continue
+		}
+		why := wish.Of(func() []byte { return n.Encoded(hub.Folded, func() []byte { return notify.Fold(m.Message) }) })
+		if why == "" {
+			continue
+		}
+		if p.notified == nil {
+			p.notified = map[event.RoomID]uint64{}
+		}
+		if p.notified[room] = id; slices.Contains(p.mentions[room], id) {
+			return nil
+		}
+		return []Told{notification(st, m.Event, id, why)}
+	}
+	return nil
+}
+
+func (f *Front) newPusher() *notify.Pusher {
+	if f.cfg.Push == nil {
+		return nil
+	}
+	return &notify.Pusher{Config: *f.cfg.Push, State: f.cfg.Pool.State, Logger: f.cfg.Logger, Give: func(ctx context.Context, user event.Principal, cmd chat.Command) error {
+		_, err := f.give(ctx, f.origin(&device{key: key{user: user}}), cmd)
+		return err
+	}}
+}
+
+// pushKey answers with the key for a subscription. It is empty if Web Push is off.
+func (c *call) pushKey() (err error) {
+	var public string
+	if p := c.front.pusher; p != nil {
+		if _, public, err = p.Key(); err != nil {
+			return err
+		}
+	}
+	return answer.JSON(c.w, http.StatusOK, map[string]string{"key": public})
+}
+
+// subscribe gives the request's sign-in a subscription, or with DELETE takes it away.
+func (c *call) subscribe() error {
+	var s *notify.Subscription
+	if c.r.Method == http.MethodPut {
+		if c.front.pusher == nil {
+			return chat.Refuse(chat.CodeNotFound, "Web Push is off in this pool")
+		}
+		s = new(notify.Subscription)
+		if err := answer.Read(c.r, s); err != nil {
+			return err
+		}
+		if err := c.front.pusher.Check(s); err != nil {
+			return err
+		}
+	}
+	for _, cmd := range notify.Subscribe(c.front.cfg.Pool.State(), &c.in, s) {
+		// Another tab may have been faster.
+		if _, err := c.do(cmd, event.CommandID{}); err != nil && !errors.Is(err, chat.ErrNotFound) && !errors.Is(err, chat.ErrConflict) {
+			return err
+		}
+	}
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
+}

@@ -1,0 +1,258 @@
+package browser
+
+import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/ecdh"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/hkdf"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math/big"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/internal/notify"
+)
+
+// says posts in a room, and returns the id of the message.
+func (b *tab) says(room event.RoomID, text string) uint64 {
+	b.t.Helper()
+	var out Committed
+	b.ask("POST", "/rooms/"+string(room)+"/posts", Post{Key: rand.Text(), Text: text}, &out, 200)
+	return out.ID
+}
+
+// notified returns the reasons of the notifications since the last call. Texts may come only as the messages of a session.
+func (b *tab) notified(heard bool) string {
+	b.t.Helper()
+	b.h.front.tick(time.Now())
+	b.ask("PATCH", "/me/preferences", body{"language": "de-" + rand.Text()[:8]}, nil, 200) // its event is the last
+	var reasons []string
+	for t := range b.events {
+		switch {
+		case t.Type == "me" && t.Me.Preferences.Language == b.h.State().Preferences(event.UserPrincipal(t.Me.Address)).Language:
+			return strings.Join(reasons, " ")
+		case !heard && (t.Message != nil || t.Text != ""):
+			b.t.Errorf("a text without a record: %+v", t)
+		case t.Type == "notify":
+			reasons = append(reasons, t.Reason)
+		}
+	}
+	return "the stream has ended"
+}
+
+func TestNotifications(t *testing.T) {
+	for _, heard := range []bool{false, true} {
+		h := newHouse(t)
+		lobby, other := h.rooms["Lobby"], h.open(t, "Other")[0]
+		alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+		bob.ask("PATCH", "/me/preferences", body{"words": []string{"outage", "Grüne Welle", "障害"}}, nil, 200)
+		bob.listen()
+		if heard {
+			bob.ask("POST", "/rooms/"+string(lobby)+"/enter", nil, nil, 200)
+		}
+		for _, c := range []struct {
+			by                *tab
+			room              event.RoomID
+			level, text, want string
+		}{
+			{alice, lobby, "", "We have an **OUTAGE**.", "word"}, {alice, lobby, "", "die grune Welle", "word"}, {alice, lobby, "", "障害が発生", "word"},
+			{alice, lobby, "", "no outages", ""}, {bob, lobby, "", "my outage", ""}, {alice, other, "", "an outage elsewhere", ""},
+			{alice, other, "", "@bob", "mention"}, {alice, lobby, "", "@here", "mention"},
+			{alice, lobby, "all", "hello", "all"}, {alice, lobby, "none", "an outage, @bob", ""},
+		} {
+			if c.by == bob && !heard {
+				continue // he would be in the room
+			}
+			bob.ask("PUT", "/rooms/"+string(lobby)+"/mark", body{"notify": c.level}, nil, 200)
+			c.by.says(c.room, c.text)
+			if got := bob.notified(heard); got != c.want {
+				t.Errorf("in the room: %t; level %q, %q: told for %q, want %q", heard, c.level, c.text, got, c.want)
+			}
+		}
+
+		g, _ := h.State().CategoryByName("General")
+		g.Info.Direct = true
+		h.Must(t, root, &chat.ChangeCategory{ID: g.ID, Info: g.Info})
+		var direct Room
+		alice.ask("POST", "/direct", body{"with": []string{"bob"}}, &direct, 200)
+		alice.says(direct.ID, "the first one")
+		if got := bob.notified(heard); got != "all" {
+			t.Errorf("told of a new direct conversation for %q", got)
+		}
+	}
+}
+
+func sure[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+var base64URL = base64.RawURLEncoding
+
+// pushService is a push service, and the browser behind it.
+type pushService struct {
+	*httptest.Server
+	key    *ecdh.PrivateKey
+	auth   []byte
+	pool   string // the key that may send
+	status atomic.Int32
+	moved  string
+
+	mu  sync.Mutex
+	got []string
+}
+
+func newPushService(t *testing.T) *pushService {
+	s := &pushService{key: sure(ecdh.P256().GenerateKey(rand.Reader)), auth: []byte(rand.Text()[:16])}
+	s.status.Store(http.StatusCreated)
+	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if !s.signed(r.Header.Get("Authorization")) || r.Header.Get("TTL") == "" || r.Header.Get("Content-Encoding") != "aes128gcm" {
+			t.Errorf("a push has the headers %v", r.Header)
+		}
+		s.got = append(s.got, r.URL.Path+" "+s.decrypt(sure(io.ReadAll(r.Body))))
+		w.Header().Set("Location", s.moved)
+		w.WriteHeader(int(s.status.Load()))
+	}))
+	t.Cleanup(s.Close)
+	return s
+}
+
+// signed checks a header as RFC 8292 says.
+func (s *pushService) signed(header string) bool {
+	token, key, _ := strings.Cut(strings.TrimPrefix(header, "vapid t="), ", k=")
+	parts := strings.Split(token, ".")
+	var claims struct{ Aud, Sub string }
+	if key != s.pool || len(parts) != 3 || json.Unmarshal(sure(base64URL.DecodeString(parts[1])), &claims) != nil {
+		return false
+	}
+	sum, signature := sha256.Sum256([]byte(parts[0]+"."+parts[1])), sure(base64URL.DecodeString(parts[2]))
+	public := sure(ecdsa.ParseUncompressedPublicKey(elliptic.P256(), sure(base64URL.DecodeString(key))))
+	return claims.Aud == s.URL && claims.Sub == "mailto:chat@contoso.test" &&
+		ecdsa.Verify(public, sum[:], new(big.Int).SetBytes(signature[:32]), new(big.Int).SetBytes(signature[32:]))
+}
+
+// decrypt does what RFC 8291 says.
+func (s *pushService) decrypt(b []byte) string {
+	salt, sender, sealed := b[:16], b[21:86], b[86:]
+	shared := sure(s.key.ECDH(sure(ecdh.P256().NewPublicKey(sender))))
+	secret := sure(hkdf.Key(sha256.New, shared, s.auth, "WebPush: info\x00"+string(s.key.PublicKey().Bytes())+string(sender), 32))
+	key := sure(hkdf.Key(sha256.New, secret, salt, "Content-Encoding: aes128gcm\x00", 16))
+	nonce := sure(hkdf.Key(sha256.New, secret, salt, "Content-Encoding: nonce\x00", 12))
+	return strings.TrimRight(string(sure(sure(cipher.NewGCM(sure(aes.NewCipher(key)))).Open(nil, nonce, sealed, nil))), "\x00\x02")
+}
+
+func (s *pushService) subscription(path string) (out notify.Subscription) {
+	out.Endpoint, out.Keys.Auth, out.Keys.P256dh = s.URL+path, base64URL.EncodeToString(s.auth), base64URL.EncodeToString(s.key.PublicKey().Bytes())
+	return out
+}
+
+func (s *pushService) take() (got []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	got, s.got = s.got, nil
+	return slices.Sorted(slices.Values(got))
+}
+
+func TestPush(t *testing.T) {
+	service, stranger := newPushService(t), newPushService(t)
+	service.moved = stranger.URL
+	h := newHouse(t)
+	h.Advance(time.Since(h.Now().UTC()))
+	lobby := h.rooms["Lobby"]
+	alice, phone, laptop := h.tab(t).signIn("alice"), h.tab(t).signIn("bob"), h.tab(t).signIn("bob")
+	phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 404) // it is off
+
+	// Two nodes see all events.
+	var leader atomic.Int32
+	var nodes [2]*Front
+	for i := range nodes {
+		h.restart(func(c *Config) {
+			c.Push = &Push{Services: []string{service.URL}, Contact: "chat@contoso.test", Leads: func() bool { return int(leader.Load()) == i },
+				Seeds: func() ([][]byte, error) { return [][]byte{[]byte("seed")}, nil }}
+		})
+		nodes[i] = h.front
+	}
+	h.OnApplied = func(run []event.Envelope, before, after *chat.State) {
+		nodes[0].Applied(run, before, after)
+		nodes[1].Applied(run, before, after)
+	}
+	want := func(what string, message uint64, devices ...string) {
+		t.Helper()
+		for _, n := range nodes {
+			n.pusher.Round(t.Context(), time.Now().Add(notify.Delay))
+			n.pusher.Wait()
+		}
+		for i, d := range devices {
+			devices[i] = fmt.Sprintf(`/%s {"room":"%s","message":%d}`, d, lobby, message)
+		}
+		if got := append(service.take(), stranger.take()...); !slices.Equal(got, devices) {
+			t.Errorf("%s: pushed %q, want %q", what, got, devices)
+		}
+	}
+	stored := func(want int) {
+		t.Helper()
+		if got := slices.Collect(h.State().Settings(event.UserPrincipal("bob@" + h.State().Domain()))); len(got) != want {
+			t.Errorf("bob has %v, want %d subscriptions", got, want)
+		}
+	}
+
+	var offer struct{ Key string }
+	phone.ask("GET", "/me/push", nil, &offer, 200)
+	service.pool = offer.Key
+	keyless := service.subscription("/phone")
+	keyless.Keys.P256dh = keyless.Keys.Auth
+	phone.ask("PUT", "/me/push", keyless, nil, 400)
+	phone.ask("PUT", "/me/push", stranger.subscription("/phone"), nil, 403)
+	phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
+	if again := h.during(t, func() { phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204) }); len(again) > 0 {
+		t.Errorf("the same subscription again leads to %v", again)
+	}
+	phone.ask("PATCH", "/me/preferences", body{"words": []string{"outage"}}, nil, 200)
+
+	want("nothing special", alice.says(lobby, "hello"))
+	want("a mention", alice.says(lobby, "@bob, look"), "phone")
+	laptop.ask("PUT", "/me/push", service.subscription("/laptop"), nil, 204)
+	alice.says(lobby, "an outage")
+	want("two words", alice.says(lobby, "another outage"), "laptop", "phone")
+	want("his own", laptop.says(lobby, "what outage?"))
+	laptop.ask("PUT", "/rooms/"+string(lobby)+"/read", Read{ID: alice.says(lobby, "this outage")}, nil, 204)
+	want("read meanwhile", 0)
+	alice.ask("DELETE", fmt.Sprintf("/rooms/%s/posts/%d?key=gone", lobby, alice.says(lobby, "no outage")), nil, nil, 200)
+	want("deleted meanwhile", 0)
+	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Board"], Info: room(h, "Board"), Access: []event.Access{{Principal: aliceURI, Role: event.RoleMember}}})
+	want("in a secret room", alice.says(h.rooms["Board"], "an outage, @bob"))
+
+	leader.Store(1)
+	want("another leader", alice.says(lobby, "@here"), "laptop", "phone")
+	laptop.ask("DELETE", "/session", nil, nil, 204)
+	want("signed out", alice.says(lobby, "@bob"), "phone")
+	stored(1)
+	service.status.Store(http.StatusTemporaryRedirect)
+	want("redirected", alice.says(lobby, "@bob"), "phone")
+	stored(1)
+	service.status.Store(http.StatusGone)
+	want("gone", alice.says(lobby, "@bob"), "phone")
+	stored(0)
+	phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
+	phone.ask("DELETE", "/me/push", nil, nil, 204)
+	want("turned off", alice.says(lobby, "@bob"))
+}

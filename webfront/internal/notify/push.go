@@ -1,0 +1,117 @@
+package notify
+
+import (
+	"context"
+	"crypto/ecdh"
+	"crypto/hkdf"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	webpush "github.com/SherClockHolmes/webpush-go"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+const (
+	sendWithin = 15 * time.Second
+	keepFor    = 24 * time.Hour // at the service, for a device that is off
+	recordSize = 256            // bytes of each message, so that its length tells nothing
+)
+
+// Config configures Web Push (RFC 8030).
+type Config struct {
+	Services  []string                 // as https://HOST or https://*.DOMAIN; nothing is sent anywhere else
+	Contact   string                   // for the services: an e-mail address or an https address
+	Seeds     func() ([][]byte, error) // secrets that all nodes have; the key of the pool follows from the first
+	Leads     func() bool              // only the leader sends
+	Transport http.RoundTripper
+}
+
+// Key returns the keys by which services know the pool (RFC 8292), in base64url.
+func (c *Config) Key() (private, public string, err error) {
+	seeds, err := c.Seeds()
+	if err != nil || len(seeds) == 0 {
+		return "", "", errors.Join(errors.New("there is no key for Web Push"), err)
+	}
+	for try := 0; ; try++ { // one number in four billion is no key
+		b, err := hkdf.Key(sha256.New, seeds[0], nil, fmt.Sprint("parley web push ", try), 32)
+		if err != nil {
+			return "", "", err
+		}
+		if k, err := ecdh.P256().NewPrivateKey(b); err == nil {
+			return base64.RawURLEncoding.EncodeToString(b), base64.RawURLEncoding.EncodeToString(k.PublicKey().Bytes()), nil
+		}
+	}
+}
+
+// place is all that a push says. It is encrypted for the device (RFC 8291).
+type place struct {
+	Room    event.RoomID `json:"room"`
+	Message uint64       `json:"message"`
+}
+
+// push is for one device.
+type push struct {
+	to     chat.PublishedSetting
+	device Subscription // the content of to
+	place
+}
+
+// send sends a push, or drops its subscription if that has ended.
+func (p *Pusher) send(ctx context.Context, m *push) error {
+	if !signedIn(p.State(), &m.to) || p.Check(&m.device) != nil { // the configuration may have changed
+		return p.drop(ctx, &m.to)
+	}
+	private, public, err := p.Key()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, sendWithin)
+	defer cancel()
+	client := &http.Client{Transport: p.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	body, _ := json.Marshal(m.place) // plain fields
+	resp, err := webpush.SendNotificationWithContext(ctx, body, &m.device, &webpush.Options{HTTPClient: client, RecordSize: recordSize, Urgency: webpush.UrgencyHigh,
+		TTL: int(keepFor.Seconds()), Subscriber: strings.TrimPrefix(p.Contact, "mailto:"), VAPIDPrivateKey: private, VAPIDPublicKey: public})
+	if failed := new(*url.Error); errors.As(err, failed) {
+		return (*failed).Err // without the address of the device
+	} else if err != nil {
+		return err
+	}
+	_ = resp.Body.Close() // read only
+	switch {
+	case resp.StatusCode == http.StatusNotFound || resp.StatusCode == http.StatusGone:
+		return p.drop(ctx, &m.to)
+	case resp.StatusCode >= http.StatusMultipleChoices:
+		return fmt.Errorf("%s answers %s", resp.Request.URL.Host, resp.Status)
+	}
+	return nil
+}
+
+// drop removes a subscription, unless the browser has got another one meanwhile.
+func (p *Pusher) drop(ctx context.Context, s *chat.PublishedSetting) error {
+	if now, _ := p.State().Setting(s.User, category, s.Instance); now.Content != s.Content {
+		return nil
+	}
+	if err := p.Give(ctx, s.User, &chat.RemoveSetting{Category: category, Instance: s.Instance}); err != nil && !errors.Is(err, chat.ErrNotFound) {
+		return fmt.Errorf("drop a subscription: %w", err)
+	}
+	return nil
+}
+
+func (p *Pusher) warn(err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.failed++; time.Since(p.warned) >= time.Minute {
+		p.Logger.Warn("Web Push has failed; users are not told of some messages", slog.Int("times", p.failed), slog.String("error", err.Error()))
+		p.failed, p.warned = 0, time.Now()
+	}
+}

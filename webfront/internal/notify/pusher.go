@@ -1,0 +1,234 @@
+package notify
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"parley/internal/written/spans"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+const (
+	// Delay is the time for a user to read a message on another device. Who does gets no push.
+	Delay = 3 * time.Second
+
+	maxPosts  = 1 << 16 // that wait for the delay
+	maxPushes = 1 << 16 // that wait for one service
+	senders   = 32      // requests to one service at a time
+)
+
+// Pusher sends Web Push for the messages that were committed while its node led. Set the exported fields before its first use.
+type Pusher struct {
+	Config
+	State  func() *chat.State
+	Give   func(context.Context, event.Principal, chat.Command) error // gives the pool a command of a user
+	Logger *slog.Logger
+
+	// Only Round uses these.
+	users map[event.Principal]bool // all who have a subscription, and some who had one; nil: not looked for yet
+	lines map[string]chan *push    // by service, so that a slow one holds up no other
+
+	mu      sync.Mutex
+	waiting []post
+	newer   []event.Principal // who may have got a subscription since the last round
+	missed  bool              // events, while another node led
+	failed  int
+	warned  time.Time
+
+	sending sync.WaitGroup
+}
+
+// post is a new message.
+type post struct {
+	event.Meta
+	*event.Posted
+	offset event.Offset
+	seen   time.Time
+}
+
+// Applied notes a run of events. It never waits.
+func (p *Pusher) Applied(run []event.Envelope) {
+	leads, now := p.Leads(), time.Now()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !leads {
+		p.missed = true
+		return
+	}
+	for i := range run {
+		switch e := run[i].Event.(type) {
+		case *event.Posted:
+			// A node that catches up sees old messages again.
+			if !e.Replaces.Any() && len(p.waiting) < maxPosts && now.Sub(run[i].At.UTC()) < time.Minute {
+				p.waiting = append(p.waiting, post{run[i].Meta, e, run[i].Offset, now})
+			}
+		case *event.SettingPublished:
+			if e.Setting.Category == category {
+				p.newer = append(p.newer, run[i].By)
+			}
+		case *event.UserRenamed:
+			p.newer = append(p.newer, e.To)
+		}
+	}
+}
+
+// Round begins to send the pushes for the messages whose delay is over: one for each device and room. Call it from one goroutine, always
+// with the same context.
+func (p *Pusher) Round(ctx context.Context, now time.Time) {
+	st, rooms := p.due(now)
+	for id, posts := range rooms {
+		r, ok := st.Room(id)
+		if !ok || !st.ShowsHistory(id) { // a device could not read the message
+			continue
+		}
+		news := read(st, &r, posts)
+		for user := range p.audience(st, &r, news) {
+			if id := newest(st, &r, user, news); id != 0 {
+				for _, s := range subscriptions(st, user) {
+					m := &push{to: s, place: place{r.ID, id}}
+					_ = json.Unmarshal([]byte(s.Content), &m.device) // send checks it
+					p.enqueue(ctx, m)
+				}
+			}
+		}
+	}
+}
+
+// due takes the messages whose delay is over, by room, and brings p.users up to the state that it returns.
+func (p *Pusher) due(now time.Time) (*chat.State, map[event.RoomID][]post) {
+	rooms := map[event.RoomID][]post{}
+	p.mu.Lock()
+	n := 0
+	for ; n < len(p.waiting) && now.Sub(p.waiting[n].seen) >= Delay; n++ {
+		rooms[p.waiting[n].Room] = append(rooms[p.waiting[n].Room], p.waiting[n])
+	}
+	newer, missed := p.newer, p.missed
+	p.waiting, p.newer, p.missed = slices.Delete(p.waiting, 0, n), nil, false
+	p.mu.Unlock()
+	st := p.State()
+	if missed {
+		p.users = nil
+	}
+	if p.users == nil && n > 0 {
+		p.users = map[event.Principal]bool{}
+		for u := range st.Users() {
+			if len(subscriptions(st, u.URI)) > 0 {
+				p.users[u.URI] = true
+			}
+		}
+	}
+	for _, user := range newer {
+		if p.users != nil {
+			p.users[user] = true
+		}
+	}
+	return st, rooms
+}
+
+// message is what the rule needs of a post.
+type message struct {
+	id       uint64
+	by       event.Principal
+	mentions []spans.Span
+	folded   func() []byte
+}
+
+// read leaves out the messages that were deleted or removed meanwhile.
+func read(st *chat.State, r *chat.Room, posts []post) (all []message) {
+	aside := r.Aside(posts[0].MessageID - 1)
+	for _, m := range posts {
+		id := m.MessageID
+		if !slices.Contains(aside, id) {
+			mentions := slices.DeleteFunc(st.Spans(m.Text, m.By, m.offset), func(s spans.Span) bool { return s.Address == "" })
+			all = append(all, message{id, m.By, mentions, sync.OnceValue(func() []byte { return Fold(m.Posted) })})
+		}
+	}
+	return all
+}
+
+// audience returns the users with a subscription whom messages may concern. It goes through the people of the room, or through all
+// those users if they are fewer.
+func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[event.Principal]bool {
+	some, left := map[event.Principal]bool{}, len(p.users)
+	add := func(user event.Principal) bool {
+		if p.users[user] {
+			some[user] = true
+		}
+		left--
+		return left >= 0
+	}
+	for _, m := range news {
+		for _, user := range spans.Mentioned(m.mentions) {
+			add(user)
+		}
+	}
+	st.Markers(r.ID)(add)
+	for a := range st.Access(r.ID) {
+		if left < 0 {
+			break
+		}
+		st.Directory().UsersIn(a.Principal)(func(u *chat.User) bool { return add(u.URI) })
+	}
+	if left < 0 {
+		return p.users
+	}
+	return some
+}
+
+// newest returns the id of the newest unread message that a user wants to be told of, 0 if there is none.
+func newest(st *chat.State, r *chat.Room, user event.Principal, news []message) uint64 {
+	wish := WishOf(st, r, user, false)
+	for _, m := range slices.Backward(news) {
+		if m.by != user && (wish.Mentions && st.Mentions(m.mentions, r.ID, user) || wish.Of(m.folded) != "") {
+			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && (m.id > mark.Read || slices.Contains(mark.Skipped, m.id)) {
+				return m.id
+			}
+		}
+	}
+	return 0
+}
+
+// enqueue puts a push into the line of its service, and opens that if it is the first.
+func (p *Pusher) enqueue(ctx context.Context, m *push) {
+	service := p.serviceOf(m.device.Endpoint)
+	line := p.lines[service]
+	if line == nil {
+		if line = make(chan *push, maxPushes); p.lines == nil {
+			p.lines = map[string]chan *push{}
+		}
+		p.lines[service] = line
+		for range senders {
+			go p.work(ctx, line)
+		}
+	}
+	p.sending.Add(1)
+	select {
+	case line <- m:
+	default:
+		p.sending.Done()
+		p.warn(errors.New("too many pushes wait for " + service))
+	}
+}
+
+func (p *Pusher) work(ctx context.Context, line <-chan *push) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case m := <-line:
+			if err := p.send(ctx, m); err != nil && ctx.Err() == nil {
+				p.warn(err)
+			}
+			p.sending.Done()
+		}
+	}
+}
+
+// Wait returns when the pushes of the rounds so far are sent or have failed. Their context must not end before.
+func (p *Pusher) Wait() { p.sending.Wait() }

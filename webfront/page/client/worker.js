@@ -1,0 +1,44 @@
+// The service worker. It shows a notification for a Web Push, and leads a click on one to its message. It keeps no pages and no messages.
+
+const worker = /** @type {any} */ (self);
+
+/** @param {string} path */
+async function get(path) {
+  const answer = await fetch("/chat/v1" + path, { signal: worker.AbortSignal.timeout(8000) });
+  return answer.ok ? answer.json() : null;
+}
+
+/**
+ * show reads the message that a push names. If it cannot, as outside the company's network, it only says that there is one: browsers
+ * end a subscription whose pushes show nothing.
+ * @param {{room: string, message: number}} data
+ */
+async function show(data) {
+  const { registration } = worker;
+  const tag = data.room;
+  const [shown] = await registration.getNotifications({ tag });
+  if (shown?.data?.message >= data.message) {
+    return registration.showNotification(shown.title, { body: shown.body, tag, data: shown.data }); // an open page was faster
+  }
+  const path = "/rooms/" + encodeURIComponent(data.room);
+  const [read, about] = await Promise.all([`${path}/posts?ids=${data.message}`, `${path}/members?find=~`].map((p) => get(p).catch(() => null)));
+  const m = read?.messages[0];
+  const text = m && [m.title, m.text, ...(m.files ?? []).map((/** @type {{name: string}} */ f) => f.name)].join(" ").trim();
+  const body = text ? m.by.name + ": " + [...text].slice(0, 300).join("") : new URLSearchParams(location.search).get("text");
+  return registration.showNotification(about?.room.name ?? location.hostname, { body, tag, data, renotify: true });
+}
+
+/** @param {{room: string, message: number}} data */
+async function lead(data) {
+  const windows = await worker.clients.matchAll({ type: "window", includeUncontrolled: true });
+  const page = windows.find((/** @type {{url: string}} */ w) => new URL(w.url).pathname === "/");
+  page?.postMessage(data);
+  return page ? page.focus() : worker.clients.openWindow(`/#${data.room}/${data.message}`);
+}
+
+worker.addEventListener("install", () => worker.skipWaiting());
+worker.addEventListener("push", (/** @type {any} */ e) => e.waitUntil(show(e.data.json())));
+worker.addEventListener("notificationclick", (/** @type {any} */ e) => {
+  e.notification.close();
+  e.waitUntil(lead(e.notification.data));
+});
