@@ -7,15 +7,15 @@ import { say } from "./words.js";
  * Objects of webfront/browser/objects.go, written by make update.
  * @typedef {{address: string, name: string}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string}} Preferences
- * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences,
- *   story_bytes: number}} Me
+ * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
+ *   password?: boolean, directory?: string, archived?: boolean}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
  * @typedef {{id: string, name: string, description?: string, topic?: string, category: string, privacy: string, auditorium?: boolean,
  *   people: number, last: number, last_new: number, read: number, skipped?: number[], aside?: number[], imports?: number[][], by_time?: boolean,
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
  *   manager?: boolean, add_in?: string, add_in_url?: string, pins?: number[], may_pin?: boolean, may_react?: boolean, visitor?: boolean,
  *   removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean, direct?: boolean, with?: Person[], revision?: number,
- *   offset?: number, no_group_mentions?: boolean}} Listed
+ *   offset?: number, no_group_mentions?: boolean, archived?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
