@@ -197,6 +197,12 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/rooms/{room}/files/{key}", purpose: "Upload a file, or its part from `offset` on", query: "?name=a.txt&size=5&offset=0", body: "Hello"},
 	{route: "GET /chat/v1/files/{file}/{name}", purpose: "Download a file"},
 	{route: "POST /chat/v1/rooms/{room}/leave", purpose: "Leave a room"},
+	{route: "GET /chat/v1/me/sign-ins", purpose: "The user's browsers, SIP devices and bots"},
+	{route: "DELETE /chat/v1/me/sign-ins/{id}", purpose: "End one of them", unsent: true},
+	{route: "PUT /chat/v1/me/password", purpose: "Change the password; the answer sets a new cookie", body: `{"old":"parley","new":"a longer one"}`, unsent: true},
+	{route: "GET /chat/v1/me/push", purpose: "The pool's `key` for [Web Push](web.md#web-push); empty if that is off"},
+	{route: "PUT /chat/v1/me/push", purpose: "Give this sign-in a subscription, with its `endpoint` and `keys`", unsent: true},
+	{route: "DELETE /chat/v1/me/push", purpose: "Take the subscription away"},
 	{route: "DELETE /chat/v1/session", purpose: "Sign out"},
 }
 

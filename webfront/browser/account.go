@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/doors/gate"
 	"parley/internal/doors/logins"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -103,7 +104,7 @@ func (c *call) signIns() error {
 		}
 		own := ownSignIn{ID: in.SignIn, Door: in.Door, Since: in.Since.UTC(), Address: in.Address, Client: in.Client, Current: in.SignIn == c.in.SignIn}
 		if r, ok := st.Room(in.ForRoom); ok && st.Rights(r.ID, in.User).See {
-			own.Room = nameOf(st, &r, in.User)
+			own.Room = gate.RoomName(st, &r, in.User)
 		}
 		all = append(all, own)
 	}
