@@ -137,6 +137,15 @@ func TestWriting(t *testing.T) {
 		}
 		b.find(lastMessage + `[p="@here built"][not(p/bdi)]`)
 	})
+	t.Run("a room of others", func(t *testing.T) {
+		if out, err := exec.Command(p.parley, "room", "new", "Night Shift", "--category", "General", "--dir", p.dir).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		b.enter(box, "#shi")
+		b.click(`//li[@role="option"][.="Night Shift"]`)
+		b.press(enterKey)
+		b.find(lastMessage + `/p/a[.="#Night Shift"]`)
+	})
 	t.Run("who cannot read", func(*testing.T) {
 		b.click(`//nav//a[@aria-label="Operations"]`)
 		b.enter(box, "@")

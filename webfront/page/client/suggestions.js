@@ -62,7 +62,7 @@ const sources = [
   {
     begun: /(?<![^\s(])#\p{L}[^\s#]*$/u,
     known: (text, state) => rooms(state.rooms.values(), text),
-    ask: async (text) => rooms(await ask("GET", "/rooms?find=" + encodeURIComponent(text)), text),
+    ask: async (text) => rooms((await ask("GET", "/rooms?find=" + encodeURIComponent(text))).rooms, text),
   },
   { begun: /(?<![^\s(]):(?:[a-z][\w+-]+|[+-]1)$/u, known: emoji, ask: (text) => loadEmoji().then(() => emoji(text)) },
 ];
