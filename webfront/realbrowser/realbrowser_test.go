@@ -197,12 +197,12 @@ func TestChat(t *testing.T) {
 	if got := p.posted(t, "from "); !slices.Equal(got, []string{"from carol"}) {
 		t.Errorf("posted: %q", got)
 	}
-	if listeners(alice) == 0 {
+	if listeners(alice) <= 1 {
 		t.Error("the page listens to nothing")
 	}
 	alice.account("Sign out")
 	alice.find(signIn)
-	if n := listeners(alice); n > 0 {
+	if n := listeners(alice); n > 1 { // the page always waits for the link to a new password
 		t.Errorf("after the sign-out, %d listeners are left", n)
 	}
 }
