@@ -214,6 +214,7 @@ func TestErased(t *testing.T) {
 	}{
 		{proof.Said{Compared: true}, "every text as it was posted, order exact"},
 		{proof.Said{Compared: true, Lacks: map[string]int{"names of files": 2}}, "the texts of messages as they were posted, order exact; the files lack what their format, or its earlier form, cannot have: 2 names of files"},
+		{proof.Said{Compared: true, Erased: 1}, "except for 1 message whose text was erased before"},
 		{proof.Said{Compared: true, Erased: 3}, "every text as it was posted except for 3 messages whose texts were erased before"},
 		{proof.Said{Compared: true, Imported: map[event.Principal]int{"admin:zoe": 4}}, "; 4 messages were imported by admin:zoe, and the log does not show who wrote them"},
 		{proof.Said{Compared: true, Lost: 2}, "proven in part: "},

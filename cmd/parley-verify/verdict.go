@@ -157,7 +157,9 @@ func state(r *proof.Report) statement {
 	if x := r.Said.Lacks; len(x) > 0 {
 		texts, lacks = "the texts of messages as they were posted", notes{fmt.Sprintf("the files lack what their format, or its earlier form, cannot have: %s", x)}
 	}
-	if n := r.Said.Erased; n > 0 {
+	if n := r.Said.Erased; n == 1 {
+		texts += " except for 1 message whose text was erased before and is not in the files"
+	} else if n > 0 {
 		texts += fmt.Sprintf(" except for %d messages whose texts were erased before and are not in the files", n)
 	}
 	s.proven = "nothing added, " + texts + ", order exact"

@@ -12,7 +12,7 @@ import (
 // Who saw a message follows from all joins, parts and reads of its room. In the log they are far apart, so the index has them side by side.
 //
 // The key of such a row is the first byte of tagVisits, the room, NUL, and the number of the block. Its value has for each event its offset,
-// time, kind and two numbers as varints, and then the user, the node and the endpoint, each after its length.
+// time, kind and two numbers as varints, and then the user, the node, the endpoint and the reason of a part, each after its length.
 func visitsKey(room event.RoomID, block event.Offset) []byte {
 	return binary.BigEndian.AppendUint32(append(append([]byte{byte(tagVisits >> 56)}, room...), 0), uint32(block))
 }
@@ -40,7 +40,11 @@ func (x *Index) noteVisit(e *event.Envelope) {
 	for _, n := range [...]uint64{uint64(e.Offset), uint64(e.At), uint64(e.Kind()), first, last} {
 		row = binary.AppendUvarint(row, n)
 	}
-	for _, text := range [...]string{string(e.By), string(e.Node), string(endpoint)} {
+	var reason event.PartReason
+	if v, ok := e.Event.(*event.Parted); ok {
+		reason = v.Reason
+	}
+	for _, text := range [...]string{string(e.By), string(e.Node), string(endpoint), string(reason)} {
 		row = append(binary.AppendUvarint(row, uint64(len(text))), text...)
 	}
 	x.visits[e.Room] = row
@@ -51,7 +55,7 @@ var errVisits = fmt.Errorf("the index of a room's readers cannot be read; run `p
 // nextVisit reads the first event of a row, and returns the rest.
 func nextVisit(row []byte, e *event.Envelope) ([]byte, error) {
 	var numbers [5]uint64
-	var texts [3]string
+	var texts [4]string
 	for i := range len(numbers) + len(texts) {
 		v, n := binary.Uvarint(row)
 		switch {
@@ -68,7 +72,7 @@ func nextVisit(row []byte, e *event.Envelope) ([]byte, error) {
 	case event.KindJoined:
 		e.Event = &event.Joined{Endpoint: event.Endpoint(texts[2])}
 	case event.KindParted:
-		e.Event = &event.Parted{Endpoint: event.Endpoint(texts[2])}
+		e.Event = &event.Parted{Endpoint: event.Endpoint(texts[2]), Reason: event.PartReason(texts[3])}
 	case event.KindHistoryRead:
 		e.Event = &event.HistoryRead{First: numbers[3], Last: numbers[4]}
 	default:
@@ -78,7 +82,7 @@ func nextVisit(row []byte, e *event.Envelope) ([]byte, error) {
 }
 
 // Visits visits the joins, parts and reads of a room's history up to last, and the events that end all sessions of a node, in order. An envelope
-// is valid only during its visit, and may have no more than who, when, where, the endpoint of a session, and the range of a read.
+// is valid only during its visit, and may have no more than who, when, where, the endpoint of a session, why it ended, and the range of a read.
 func (x *Index) Visits(ctx context.Context, log Source, room event.RoomID, last event.Offset, visit func(*event.Envelope) error) error {
 	ofNode := func(e *event.Envelope) bool {
 		return e.Kind() == event.KindNodeLost || e.Kind() == event.KindNodeStarted

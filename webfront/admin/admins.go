@@ -142,6 +142,9 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 	if err != nil {
 		return err
 	}
+	if account, err := objects.Address(s, r.PathValue("admin")); err == nil && account != p && len(shown.Roles) == 0 && cmd.Roles == 0 && s.AdminRoles(account) != 0 {
+		return chat.Refuse(chat.CodeNotFound, "there is no administrator %s; to change the roles of the account, give its whole address, %s", p, account.Address()).About(p)
+	}
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
 		return chat.Refuse(chat.CodeConflict, "%s has a credential in the configuration, which allows everything to an administrator without roles: remove the credential, or keep a role", p).About(p)
 	}

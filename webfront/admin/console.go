@@ -61,7 +61,7 @@ func admitBrowser(rt *route, w http.ResponseWriter, r *http.Request, c caller) e
 		return chat.Refuse(chat.CodeForbidden, "a sign-in counts only for requests of the console: open /admin, or send a token")
 	}
 	if c.roles == 0 {
-		return chat.Refuse(chat.CodeForbidden, "%s has no role of an administrator", c.who.Address()).Breaks(chat.RuleRole, c.who)
+		return chat.Refuse(chat.CodeForbidden, "%s has no role in this pool", c.who.Address()).Breaks(chat.RuleRole, c.who)
 	}
 	if rt.only == "" {
 		return nil

@@ -174,6 +174,82 @@ func TestDeskConversation(t *testing.T) {
 	f.refused(400, chat.CodeInvalid, "GET", "/rooms/Hall/conversation?id=1&after=1", "")
 }
 
+func toldReader(r desk.Reader) string {
+	return fmt.Sprintf("%s %s %d%v[%s]%s%s", strings.Split(r.By.Address(), "@")[0], r.Way, r.Times, r.Versions, r.Purpose,
+		map[bool]string{true: "?"}[r.Perhaps], map[bool]string{true: " erased"}[r.Erased])
+}
+
+// To be in a room is not always to listen.
+func TestDeskLive(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	hall := f.place("Hall", true)
+	rooms := []event.RoomID{hall.id}
+	device := func(user string) chat.Origin {
+		o := userOrigin(user)
+		if user == "bot" {
+			o.Endpoint = chat.EndpointOf(event.DoorBot, "token")
+		}
+		return o
+	}
+	for _, u := range []string{"bot", "gone", "late", "left", "slow"} {
+		want[objects.User](f, 201, "POST", "/users", `{"user":"`+u+`"}`)
+		f.pool.Must(t, device(u), &chat.Join{Rooms: rooms})
+	}
+	f.pool.Advance(time.Hour)
+	id := hall.say("alice", "a tulip")
+	f.pool.Must(t, device("gone"), &chat.Part{Rooms: rooms, Reason: event.PartClosed})
+	f.pool.Must(t, device("left"), &chat.Part{Rooms: rooms, Reason: event.PartAsked})
+	f.pool.Advance(2 * time.Minute)
+	f.pool.Must(t, device("late"), &chat.Part{Rooms: rooms, Reason: event.PartClosed})
+	f.pool.Must(t, device("slow"), &chat.Part{Rooms: rooms, Reason: event.PartSlow})
+	f.pool.Indexed(t)
+	for _, query := range []string{"", fmt.Sprint("?id=", id)} {
+		got := slices.DeleteFunc(want[[]desk.Reader](f, 200, "GET", "/rooms/Hall/readers"+query, ""), func(r desk.Reader) bool { return r.By == "sip:alice@contoso.test" })
+		f.same("readers"+query, joined(got, toldReader), "bob live 1[][]; bot live 1[][]?; gone live 1[][]?; late live 1[][]; left live 1[][]; slow live 1[][]?")
+	}
+}
+
+// A look stands under its own purpose, and a question whose words were erased does not pass for one that selected everything.
+func TestDeskPurposes(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	hall := f.place("Hall", true)
+	id := hall.say("alice", "a tulip")
+	hall.say("alice", "password hunter2")
+	for _, query := range []string{"tulip", "tulip&purpose=A", "tulip&purpose=B", "tulip&purpose=A", "hunter2&room=Hall&purpose=preview"} {
+		want[[]desk.SearchHit](f, 200, "GET", "/messages/page?filter="+query, "")
+	}
+	const removal = `{"filter":"hunter2","remove":true}`
+	want[map[string]any](f, 200, "POST", "/rooms/Hall/messages/remove?what_if=true", removal)
+	streamed[admin.Message](f, "/rooms/Hall/messages?filter=hunter2&purpose=C")
+	last := f.head()
+	want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Hall/messages/remove", removal)
+	f.pool.Indexed(t)
+	f = fixtureOf(t, f.pool, func(o *admin.Options) { o.Log = erasedQuestions{o.Log, "hunter2"} })
+	f.same("readers", joined(want[[]desk.Reader](f, 200, "GET", fmt.Sprint("/rooms/Hall/readers?id=", id), "")[2:], toldReader),
+		"admin:boss administrator 1[][]; admin:boss administrator 2[][A]; admin:boss administrator 1[][B]; admin:boss administrator 1[][]? erased")
+	f.same("looks", joined(want[[]desk.Deed](f, 200, "GET", fmt.Sprint("/activity?about=looks&result_size=2&before=", last+1), ""), func(d desk.Deed) string { return d.What }),
+		"Searched messages for words that were erased since; Tried out a removal for words that were erased since")
+}
+
+// erasedQuestions is a log that has carried out the erasure of a word in the questions of administrators.
+type erasedQuestions struct {
+	admin.Log
+	word string
+}
+
+func (l erasedQuestions) Read(from event.Offset, n int) ([]event.Envelope, error) {
+	run, err := l.Log.Read(from, n)
+	run = slices.Clone(run)
+	for i := range run {
+		if v, ok := run[i].Event.(*event.AdminRead); ok && strings.Contains(v.Filter, l.word) {
+			run[i].Event, run[i].Erased = &event.AdminRead{What: v.What, OnlyRoom: v.OnlyRoom, Listed: v.Listed}, true
+		}
+	}
+	return run, err
+}
+
 // The readers of a message are those who got it, and nobody who only came near.
 func TestDeskReaders(t *testing.T) {
 	f := newFixture(t)
@@ -210,6 +286,7 @@ func TestDeskReaders(t *testing.T) {
 	}
 	look("/messages/page?filter=tulip&purpose=found")
 	look("/log/events?room=hall&purpose=dumped")
+	f.pool.Advance(2 * time.Minute)
 	f.pool.Must(t, chat.Origin{By: "node:n1", Node: "n1", Trusted: true}, &chat.StartNode{Version: "test"}) // it ends bob's session
 	again := userOrigin("alice")
 	again.Incarnation = 2
@@ -221,12 +298,10 @@ func TestDeskReaders(t *testing.T) {
 	late.Incarnation = 2
 	f.pool.Must(t, late, &chat.ReadHistory{Room: hall.id, From: id, UpTo: id, Last: 1}) // users no longer get that version
 	f.pool.Indexed(t)
-	told := func(r desk.Reader) string {
-		return fmt.Sprintf("%s %s %d%v%v%s", strings.Split(r.By.Address(), "@")[0], r.Way, r.Times, r.Versions, r.Purposes, map[bool]string{true: "?"}[r.Perhaps])
-	}
+	told := toldReader
 	for name, f := range map[string]*fixture{"with the index": f, "without it": fixtureOf(t, f.pool, func(o *admin.Options) { o.Index = nil })} {
 		f.same("of the message, "+name, joined(want[[]desk.Reader](f, 200, "GET", fmt.Sprint("/rooms/Hall/readers?id=", id), ""), told),
-			"alice wrote 2[1 2][]; bob live 1[1][]; carol history 1[1][]; dan search 1[1][]; admin:boss administrator 1[1][found]; admin:boss administrator 2[1][dumped]?")
+			"alice wrote 2[1 2][]; bob live 1[1][]; carol history 1[1][]; dan search 1[1][]; admin:boss administrator 1[1][found]; admin:boss administrator 1[1][dumped]?; admin:boss administrator 1[1][]?")
 	}
 	got := joined(want[[]desk.Reader](f, 200, "GET", "/rooms/Hall/readers", ""), told)
 	if strings.Contains(got, "eve") || !strings.Contains(got, "bob live 1") || !strings.Contains(got, "fay history 1") || strings.Contains(got, "Other") || strings.Contains(got, "reads=") || strings.Contains(got, "to=3") {
@@ -234,7 +309,7 @@ func TestDeskReaders(t *testing.T) {
 	}
 	w := f.do("GET", fmt.Sprint("/rooms/Hall/readers?csv=true&id=", id), "")
 	rows, err := csv.NewReader(w.Body).ReadAll()
-	if err != nil || len(rows) != 7 || rows[4][0] != "'=dan" || !strings.HasPrefix(w.Header().Get("Content-Disposition"), "attachment") {
+	if err != nil || len(rows) != 8 || rows[4][0] != "'=dan" || !strings.HasPrefix(w.Header().Get("Content-Disposition"), "attachment") {
 		t.Errorf("as CSV: %q, %v", rows, err)
 	}
 	f.same("what fay read", joined(want[[]desk.Deed](f, 200, "GET", "/activity?about=reads&user=fay", ""), func(d desk.Deed) string { return d.RoomName + ": " + d.What }),
@@ -319,8 +394,20 @@ func TestDeskReplayRefused(t *testing.T) {
 	}
 }
 
-func TestDeskActivity(t *testing.T) {
+// Who takes a role from "alice" must not believe that the account has lost it.
+func TestRoleOfANamesake(t *testing.T) {
 	f := newFixture(t)
+	f.town()
+	const take = `{"roles":{"remove":["auditor"]}}`
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", `{"roles":{"add":["auditor"]}}`)
+	if p := want[admin.Problem](f, 404, "PATCH", "/admins/alice", take); !strings.HasSuffix(p.Detail, "alice@contoso.test") {
+		t.Error(p.Detail)
+	}
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", take)
+}
+
+func TestDeskActivity(t *testing.T) {
+	f := newFixture(t, func(o *admin.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
 	f.town()
 	hall := f.place("Hall", true)
 	since := "&since=" + url.QueryEscape((f.pool.Now() + 1).String())
@@ -345,4 +432,19 @@ func TestDeskActivity(t *testing.T) {
 	f.same("the next page", joined(want[[]desk.Deed](f, 200, "GET", fmt.Sprint("/activity?result_size=2&before=", all[2].Offset), ""), told), joined(all[3:5], told))
 	f.same("holds", joined(want[[]desk.Deed](f, 200, "GET", "/activity?about=holds&user=admin:boss", ""), told), told(all[5]))
 	f.same("a user", joined(want[[]desk.Deed](f, 200, "GET", "/activity?user=alice", ""), told), "")
+
+	f.place("Aula", true)
+	for _, step := range [][4]string{
+		{"PATCH", "/rooms/Aula", `{"managers":{"add":["carol"]}}`, "Changed the room “Aula”; now manager: carol"},
+		{"PATCH", "/rooms/Aula", `{"members":{"add":["carol","bob"]}}`, "Changed the room “Aula”; now member and manager: carol; now member: bob"},
+		{"POST", "/users/bob/password-link", "{}", "Made a link that sets the password of bob@contoso.test"},
+		{"POST", "/policies", `{"identity":"leave","enable_persistent_chat":false}`, "Set the policy “user:leave”, which forbids chat"},
+		{"POST", "/policies/grant", `{"users":["carol"],"policy":"leave"}`, "Granted the policy “user:leave” to carol"},
+		{"PUT", "/holds/Rose", `{"rooms":["Aula"],"start_date":"2023-01-01T00:00:00Z"}`, "Set the hold “Rose” on the messages of everybody in 1 room, from 1 Jan 2023, 00:00 UTC"},
+	} {
+		if w := f.do(step[0], step[1], step[2]); w.Code >= 300 {
+			t.Fatal(step, w.Body)
+		}
+		f.same(step[1], want[[]desk.Deed](f, 200, "GET", "/activity?result_size=1", "")[0].What, step[3])
+	}
 }

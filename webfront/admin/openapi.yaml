@@ -1847,6 +1847,9 @@ components:
         by:
           description: the address that means this person now, admin:NAME or node:NAME
           type: string
+        erased:
+          description: a removal has erased the question, and any purpose
+          type: boolean
         first:
           description: when; for a whole room and live, when the person came in
           type: string
@@ -1856,13 +1859,11 @@ components:
           description: for people
           type: string
         perhaps:
-          description: the log has a question that selects it, but not the answer
+          description: 'live: the device may not have been listening; otherwise the log has a question that may select it, but not the answer'
           type: boolean
-        purposes:
-          description: that the administrator gave
-          items:
-            type: string
-          type: array
+        purpose:
+          description: that the administrator gave, each of these times
+          type: string
         times:
           type: integer
         versions:

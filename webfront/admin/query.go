@@ -103,7 +103,7 @@ func (q *query) oneOf(names ...string) {
 func (q *query) period(since, until string) event.Period {
 	p := event.Period{Since: q.time(since), Until: q.time(until)}
 	if p.Until != 0 && p.Since > p.Until {
-		q.fail(chat.Refuse(chat.CodeInvalid, "%s is before the start of the period", until))
+		q.fail(chat.Refuse(chat.CodeInvalid, "the period ends before it starts (%s)", until))
 	}
 	return p
 }

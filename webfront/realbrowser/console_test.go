@@ -151,9 +151,13 @@ func TestConsole(t *testing.T) {
 	b.click(labelled("//main", "Manager") + `/option[@value="false"]`)
 	b.find(`//table[not(.//a[.="Operations"])]`)
 	b.click(`//table//a[.="Board"]`)
+	b.enter(labelled(settings, "Description"), consoleAll+"typed before")
 	b.click(`//main//button[.="Take over"]`)
 	b.click(form + `//button[.="Take over"]`)
 	b.find(`//div[label="Managers"]//li[.="Olivia"]`)
+	b.click(settings + `[contains(., "not saved it: Description.")]//button[.="Save"]`)
+	b.find(`//*[@role="status"][.="Saved."]`)
+	shows(`"description":"typed before"`, "room", "get", "Board")
 
 	// A new user sets her password by a link, which works once.
 	create("Users", "user")
@@ -270,7 +274,10 @@ func consoleRoles(t *testing.T, p *place, b *browser) {
 	// The role and the sign-in end in a page that is open.
 	p.verb(t, "admin", "set", "olivia@contoso.test", "--roles-remove", all[len(all)-1])
 	b.visit("#/users")
-	b.find(`//*[@role="alert"][contains(., "has no role")]`)
+	b.find(`//*[@class="console"][not(.//nav)]//main[contains(., "You have no role here")]`)
+	p.verb(t, "admin", "set", "olivia@contoso.test", "--roles-add", "auditor")
+	b.call("POST", "/refresh", struct{}{}, nil)
+	b.find(`//main//table`)
 	p.verb(t, "user", "sign-out", "olivia")
 	b.click(`//nav//a[.="Groups"]`)
 	b.find(`//*[@role="alert"][.="You have been signed out."]`)
@@ -283,6 +290,10 @@ func accessibleConsole(t *testing.T, p *place, check func(*browser, string)) {
 	b.run(&pages, `return [...document.querySelectorAll(".side nav a")].map((a) => a.hash)`)
 	pages = append(pages, "#/search?filter=hello", "#/search/room/Lobby?at=2200-01-01T00:00:00Z", "#/search/readers/Lobby?id=1", "#/search/person/alice?show=read",
 		"#/holds/new", "#/holds/retention", "#/holds/removal")
+	b.visit("#/search/room/Lobby")
+	check(b, "the question for a purpose")
+	b.answer("Open")
+	b.find(`//ol[@aria-label="Conversation"]`)
 	for _, theme := range []string{"light", "dark"} {
 		b.run(nil, `document.documentElement.dataset.theme = arguments[0]`, theme)
 		for _, page := range append(pages, "#/users/olivia", "#/categories/General", "#/rooms/Board") {

@@ -42,7 +42,7 @@ func TestDesk(t *testing.T) {
 			await ask("PUT", "/rooms/" + room + "/posts/" + id, { key: "2", text: "nothing to see" });
 			await as("bob");
 			const { file } = await ask("POST", "/rooms/" + room + "/files/3?name=plan.txt&size=4", "plan");
-			await ask("POST", "/rooms/" + room + "/posts", { key: "4", text: "which zeppelin?", files: [file] });
+			await ask("POST", "/rooms/" + room + "/posts", { key: "4", text: "which zeppelin?\u202e", files: [file] });
 			await as("carol");
 			await ask("POST", "/rooms/" + room + "/posts", { key: "5", text: "my PIN is 4711" });
 			await ask("DELETE", "/session");
@@ -67,6 +67,11 @@ func TestDesk(t *testing.T) {
 	field := func(label string) string { return labelled("//main", label) }
 	const hit, chosen = `//ol[@aria-label="Messages that were found"]/li`, `//ol[@aria-label="Conversation"]/li[@aria-current]`
 
+	// A link opens no message before the purpose was asked for.
+	b.visit("#/search/room/Lobby")
+	b.click(`//dialog[.//h1="Why are you looking?"]//button[.="Cancel"]`)
+	b.find(`//main[contains(., "Nothing was opened")][not(.//ol)]`)
+
 	// Who first mentioned the word? The keyboard is enough.
 	page("Search")
 	b.enter(field("Purpose"), "Inquiry 7")
@@ -76,6 +81,7 @@ func TestDesk(t *testing.T) {
 	b.press(enterKey)
 	b.find(`//*[@role="status"][.="Found 2 messages, oldest first."]`)
 	b.find(hit + `[1][.//a[.="Alice"]][.//p[.="` + first + `"][mark="zeppelin"]][contains(., "Edited or withdrawn later")]`)
+	b.find(hit + `[2]//p[.="which zeppelin?[U+202E]"]`)
 	if got := saved(hit+`[2]//a[.="plan.txt"]`, "plan.txt"); got != "plan" {
 		t.Errorf("the file has %q", got)
 	}
@@ -121,6 +127,10 @@ func TestDesk(t *testing.T) {
 	b.find(`//dialog//li[starts-with(., "Bob: ")]`)
 	b.answer("Set the hold")
 	b.find(`//main[.//h1="Zeppelin"][contains(., "In force")]`)
+	b.visit("#/holds/change/Zeppelin")
+	b.click(`//button[@aria-label="Remove bob@contoso.test"]`)
+	b.press(enterKey)
+	b.find(`//div[label="Reason"]/p[@role="alert"][contains(., "lets go of messages (bob@contoso.test)")]`)
 	b.visit("#/holds/removal")
 	b.enter(field("Room"), "Lobby")
 	b.enter(field("Reason"), "a secret")

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
+	"time"
 
 	"parley/internal/postings"
 	"parley/log/event"
@@ -26,16 +28,25 @@ const (
 	Looked   Way = "administrator"
 )
 
-// Reader is somebody who got something in one way.
+// Reader is somebody who got something in one way, under one purpose.
 type Reader struct {
 	Actor
-	Way      Way      `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console"`
-	First    string   `json:"first" doc:"when; for a whole room and live, when the person came in"`
-	Last     string   `json:"last"`
-	Times    int      `json:"times"`
-	Perhaps  bool     `json:"perhaps" doc:"the log has a question that selects it, but not the answer"`
-	Versions []int    `json:"versions,omitempty" doc:"of an edited message: which versions, from 1"`
-	Purposes []string `json:"purposes,omitempty" doc:"that the administrator gave"`
+	Way      Way    `json:"way" doc:"wrote, uploaded; live: was in the room when it was posted; history, search, download; administrator: by the admin API or the console"`
+	First    string `json:"first" doc:"when; for a whole room and live, when the person came in"`
+	Last     string `json:"last"`
+	Times    int    `json:"times"`
+	Perhaps  bool   `json:"perhaps" doc:"live: the device may not have been listening; otherwise the log has a question that may select it, but not the answer"`
+	Versions []int  `json:"versions,omitempty" doc:"of an edited message: which versions, from 1"`
+	Purpose  string `json:"purpose,omitempty" doc:"that the administrator gave, each of these times"`
+	Erased   bool   `json:"erased,omitempty" doc:"a removal has erased the question, and any purpose"`
+}
+
+// how is what all the times of a Reader have in common.
+type how struct {
+	way     Way
+	perhaps bool
+	purpose string
+	erased  bool
 }
 
 // row is a Reader that is being counted.
@@ -63,9 +74,8 @@ type tally struct {
 }
 
 type rowKey struct {
-	who     event.Principal
-	way     Way
-	perhaps bool
+	who event.Principal
+	how
 }
 
 // Readers returns who got a subject, by the time when they first did.
@@ -86,7 +96,7 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 	}
 	for i, v := range t.versions {
 		if !v.Replaces.Withdrawn && !v.ByAdmin {
-			t.add(v.By, v.At, Wrote, false, "", i)
+			t.add(v.By, v.At, how{way: Wrote}, i)
 		}
 		for _, f := range versionOf(&v.Message, false).Files {
 			t.files[f.ID] = true
@@ -106,7 +116,7 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 		if a.first != b.first {
 			return cmp.Compare(a.first, b.first)
 		}
-		return cmp.Or(cmp.Compare(rank[a.Way], rank[b.Way]), byName(a.Actor, b.Actor), cmp.Compare(a.Way, b.Way))
+		return cmp.Or(cmp.Compare(rank[a.Way], rank[b.Way]), byName(a.Actor, b.Actor), cmp.Compare(a.Way, b.Way), cmp.Compare(a.Purpose, b.Purpose), cmp.Compare(a.doubt(), b.doubt()))
 	}) {
 		r.First, r.Last = r.first.String(), r.last.String()
 		slices.Sort(r.Versions)
@@ -115,18 +125,21 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 	return out, err
 }
 
+// doubt orders rows that are otherwise alike.
+func (r *row) doubt() int { return map[bool]int{true: 2}[r.Perhaps] + map[bool]int{true: 1}[r.Erased] }
+
 func (t *tally) wholeRoom() bool { return t.Message == 0 && t.File == "" }
 
 // add notes that somebody got the subject, or some of its versions.
-func (t *tally) add(by event.Principal, at event.Time, way Way, perhaps bool, purpose string, versions ...int) {
+func (t *tally) add(by event.Principal, at event.Time, h how, versions ...int) {
 	if isNode(by) || at < t.During.Since || t.During.Until != 0 && at > t.During.Until {
 		return
 	}
 	who := t.actor(by, at)
-	r := t.rows[rowKey{who.By, way, perhaps}]
+	r := t.rows[rowKey{who.By, h}]
 	if r == nil {
-		r = &row{Reader: Reader{Actor: who, Way: way, Perhaps: perhaps}, first: at}
-		t.rows[rowKey{who.By, way, perhaps}] = r
+		r = &row{Reader: Reader{Actor: who, Way: h.way, Perhaps: h.perhaps, Purpose: h.purpose, Erased: h.erased}, first: at}
+		t.rows[rowKey{who.By, h}] = r
 	}
 	r.Times, r.first, r.last = r.Times+1, min(r.first, at), max(r.last, at)
 	for _, i := range versions {
@@ -134,9 +147,33 @@ func (t *tally) add(by event.Principal, at event.Time, way Way, perhaps bool, pu
 			r.Versions = append(r.Versions, i+1)
 		}
 	}
-	if purpose != "" && !slices.Contains(r.Purposes, purpose) {
-		r.Purposes = append(r.Purposes, purpose)
+}
+
+// unnoticed is how long a session can outlast its connection.
+const unnoticed = event.Time(time.Minute)
+
+// ofBot reports whether a session is that of a bot's token, which also has one when it only posts.
+func ofBot(j *event.Joined) bool {
+	return strings.HasPrefix(string(j.Endpoint), string(chat.EndpointOf(event.DoorBot, "")))
+}
+
+// listened returns up to when the device of a session was surely sent what was posted. end is nil if the session is open.
+func listened(joined, end *event.Envelope) event.Time {
+	if j, ok := joined.Event.(*event.Joined); !ok || ofBot(j) {
+		return 0
 	}
+	if end == nil {
+		return math.MaxInt64
+	}
+	if p, ok := end.Event.(*event.Parted); ok {
+		switch p.Reason {
+		case event.PartAsked, event.PartBye, event.PartKicked, event.PartDisabled, event.PartSignedOut:
+			return math.MaxInt64
+		case event.PartSlow: // nothing says since when it was behind
+			return 0
+		}
+	}
+	return end.At - unnoticed
 }
 
 // visits notes those who were in the room when the subject was posted, and those who read it in the history.
@@ -145,29 +182,44 @@ func (t *tally) visits(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	during := func(joined *event.Envelope, end event.Offset) {
+	times := map[event.Offset]event.Time{} // of messages
+	var failed error
+	later := func(message event.Offset, than event.Time) bool {
+		if _, known := times[message]; !known && than != math.MaxInt64 && failed == nil {
+			var e *event.Envelope
+			if e, failed = t.event(message); failed == nil {
+				times[message] = e.At
+			}
+		}
+		return times[message] > than
+	}
+	during := func(joined, ended *event.Envelope) {
+		end, sure := event.Offset(math.MaxUint64), listened(joined, ended)
+		if ended != nil {
+			end = ended.Offset
+		}
 		if t.wholeRoom() {
 			if i, _ := slices.BinarySearch(t.posted, max(joined.Offset, from)); i < len(t.posted) && t.posted[i] < end && t.posted[i] <= to {
-				t.add(joined.By, max(joined.At, t.During.Since), Live, false, "")
+				t.add(joined.By, max(joined.At, t.During.Since), how{way: Live, perhaps: sure < joined.At || later(t.posted[i], sure)})
 			}
 		}
 		for i, v := range t.versions {
 			if joined.Offset < v.Offset && v.Offset < end && v.Importer == "" && !v.Replaces.Withdrawn && joined.By != v.By {
-				t.add(joined.By, v.At, Live, false, "", i)
+				t.add(joined.By, v.At, how{way: Live, perhaps: v.At > sure}, i)
 			}
 		}
 	}
 	err = t.Index.Visits(ctx, t.Log, t.ID, to, func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.HistoryRead); ok {
-			t.got(e, History, false, "", v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
+			t.got(e, how{way: History}, v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
 		}
-		t.in.follow(e, func(joined *event.Envelope) { during(joined, e.Offset) })
+		t.in.follow(e, func(joined *event.Envelope) { during(joined, e) })
 		return nil
 	})
 	for _, joined := range t.in {
-		during(&joined, math.MaxUint64)
+		during(&joined, nil)
 	}
-	return err
+	return cmp.Or(err, failed)
 }
 
 // had returns the versions that existed at an event and that has selects. Users get only the newest, and only from the history.
@@ -183,33 +235,33 @@ func (t *tally) had(e *event.Envelope, users bool, has func(*version) bool) (out
 }
 
 // got notes who caused an event, if has selects a version, or for the whole room if they got anything.
-func (t *tally) got(e *event.Envelope, way Way, perhaps bool, purpose string, anything bool, has func(*version) bool) {
-	if versions := t.had(e, way != Looked, has); len(versions) > 0 || t.wholeRoom() && anything {
-		t.add(e.By, e.At, way, perhaps, purpose, versions...)
+func (t *tally) got(e *event.Envelope, h how, anything bool, has func(*version) bool) {
+	if versions := t.had(e, h.way != Looked, has); len(versions) > 0 || t.wholeRoom() && anything {
+		t.add(e.By, e.At, h, versions...)
 	}
 }
 
 // read notes who got the subject by an event that is no visit.
 func (t *tally) read(e *event.Envelope) error {
-	listed := func(way Way, purpose string, hits []event.Hit) {
-		t.got(e, way, false, purpose, slices.ContainsFunc(hits, func(h event.Hit) bool { return h.Room == t.ID }),
+	listed := func(by how, hits []event.Hit) {
+		t.got(e, by, slices.ContainsFunc(hits, func(h event.Hit) bool { return h.Room == t.ID }),
 			func(v *version) bool { return slices.Contains(hits, event.Hit{Room: t.ID, MessageID: v.ID}) })
 	}
 	switch v := e.Event.(type) {
 	case *event.FileUploaded:
 		if e.Room == t.ID && v.File == t.File {
 			t.uploaded = e.Offset
-			t.add(e.By, e.At, Uploaded, false, "")
+			t.add(e.By, e.At, how{way: Uploaded})
 		}
 	case *event.FileDownloaded:
 		if e.Room == t.ID && (t.wholeRoom() || t.files[v.File]) {
-			t.add(e.By, e.At, Download, false, "")
+			t.add(e.By, e.At, how{way: Download})
 		}
 	case *event.MessageSearched:
 		if len(v.Shown) > 0 {
-			listed(Searched, "", v.Shown)
+			listed(how{way: Searched}, v.Shown)
 		} else if v.Found > 0 && slices.Contains(v.Rooms, t.ID) { // before format 0.3
-			t.got(e, Searched, true, "", true, func(m *version) bool { return t.selects(v.Query, m) })
+			t.got(e, how{way: Searched, perhaps: true, erased: e.Erased}, true, func(m *version) bool { return t.selects(v.Query, m) })
 		}
 	case *event.MessagesShown:
 		asked, err := t.event(e.Offset - 1)
@@ -217,7 +269,7 @@ func (t *tally) read(e *event.Envelope) error {
 			return err
 		}
 		if read, ok := asked.Event.(*event.AdminRead); ok {
-			listed(Looked, read.Purpose, v.Shown)
+			listed(how{way: Looked, purpose: read.Purpose, erased: asked.Erased}, v.Shown)
 		}
 	case *event.AdminRead:
 		t.looked(e, v)

@@ -10,6 +10,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/match"
+	"parley/projections/chat/roles"
 	"parley/webfront/dump"
 	"parley/webfront/objects"
 )
@@ -19,17 +20,17 @@ import (
 func (t *tally) looked(e *event.Envelope, read *event.AdminRead) {
 	path, query, _ := strings.Cut(read.Filter, "?")
 	q, _ := url.ParseQuery(query) // it returns all that it could read
-	purpose := cmp.Or(read.Purpose, q.Get("purpose"))
+	maybe := how{way: Looked, perhaps: true, purpose: cmp.Or(read.Purpose, q.Get("purpose")), erased: e.Erased}
 	if read.OnlyRoom != "" && read.OnlyRoom != t.ID || read.OnlyRoom == "" && !t.mayName(path, q) {
 		return
 	}
 	if strings.HasPrefix(path, "/rooms/") && strings.HasSuffix(path, "/file") {
 		if t.wholeRoom() || t.files[event.FileID(objects.Lower(q.Get("file")))] {
-			t.add(e.By, e.At, Download, false, purpose)
+			t.add(e.By, e.At, how{way: Download, purpose: maybe.purpose})
 		}
 		return
 	}
-	if read.Listed || !dump.ShowsMessages(read.Filter) || strings.HasSuffix(path, "/messages/remove") || len(t.all) == 0 || e.Offset < t.all[0] {
+	if read.Listed || !dump.ShowsMessages(read.Filter) || triesRemoval(read) || len(t.all) == 0 || e.Offset < t.all[0] {
 		return
 	}
 	if path == "/log/events" && (q.Get("reads") == "true" || number(q, "to", math.MaxUint64) < uint64(t.all[0])) {
@@ -37,14 +38,17 @@ func (t *tally) looked(e *event.Envelope, read *event.AdminRead) {
 	}
 	if t.File != "" {
 		if t.uploaded != 0 && (path == "/backup" || path == "/data/export" || strings.HasPrefix(path, "/case/zip") || slices.Contains(q["option"], "files=true")) {
-			t.add(e.By, e.At, Looked, true, purpose)
+			t.add(e.By, e.At, maybe)
 		}
 		return
 	}
 	if versions := t.had(e, false, func(v *version) bool { return t.requested(path, q, v) }); len(versions) > 0 || t.wholeRoom() {
-		t.add(e.By, e.At, Looked, true, purpose, versions...)
+		t.add(e.By, e.At, maybe, versions...)
 	}
 }
+
+// triesRemoval reports whether a request was the what_if of a removal, whose answer has no texts. That is known even when its words are erased.
+func triesRemoval(read *event.AdminRead) bool { return read.What == string(roles.MessageRemove) }
 
 // mayName reports whether a request names no rooms, or may have meant this one.
 func (t *tally) mayName(path string, q url.Values) bool {

@@ -19,7 +19,7 @@ func ReaderRows(all []Reader) [][]string {
 	for i := range all {
 		r := &all[i]
 		rows = append(rows, []string{r.Name, r.By.Address(), ways[r.Way], map[bool]string{false: "yes", true: "no"}[r.Perhaps], second(r.First), second(r.Last),
-			strconv.Itoa(r.Times), strings.Trim(fmt.Sprint(r.Versions), "[]"), strings.Join(r.Purposes, "\n")})
+			strconv.Itoa(r.Times), strings.Trim(fmt.Sprint(r.Versions), "[]"), r.Purpose + map[bool]string{true: "(the question and any purpose were erased)"}[r.Erased]})
 	}
 	return rows
 }

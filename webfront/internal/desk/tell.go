@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/url"
+	"slices"
 	"strings"
 
 	"parley/internal/postings"
@@ -86,7 +88,7 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 	name := func(p ...event.Principal) string { return t.names(p, e.At) }
 	switch v := e.Event.(type) {
 	case *event.Joined:
-		return "Came into the room, and got its new messages from then on", ""
+		return "Came into the room" + map[bool]string{true: " with the token of a bot, to post or to listen"}[ofBot(v)], ""
 	case *event.Parted:
 		return "Went out of the room", ""
 	case *event.HistoryRead:
@@ -103,6 +105,9 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 	case *event.AdminRead:
 		path, query, _ := strings.Cut(v.Filter, "?")
 		q, _ := url.ParseQuery(query) // it returns all that it could read
+		if e.Erased {                 // only questions about messages are
+			path = map[bool]string{false: "/messages", true: "/remove"}[triesRemoval(v)]
+		}
 		return look(path, q, e.Erased), cmp.Or(v.Purpose, q.Get("purpose"))
 	case *event.AdminRefused:
 		return "Was refused: " + cmp.Or(v.Reason, v.What), ""
@@ -114,21 +119,13 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 	case *event.MessagesPurged:
 		return "Erased messages up to " + minute(min(v.Until, e.At)), ""
 	case *event.HoldSet:
-		return "Set the hold " + quoted(v.Hold) + " on the messages of " + cmp.Or(name(v.Info.Authors...), "everybody"), v.Info.Reason
+		return "Set the hold " + quoted(v.Hold) + " on the messages of " + cmp.Or(name(v.Info.Authors...), "everybody") + within(&v.Info), v.Info.Reason
 	case *event.HoldReleased:
 		return "Released the hold " + quoted(v.Hold), v.Reason
 	case *event.RoomCreated:
-		return "Created the room " + quoted(v.Info.Name), ""
+		return "Created the room " + quoted(v.Info.Name) + t.access(v.Access, e.At), ""
 	case *event.RoomChanged:
-		var in, out []event.Principal
-		for _, a := range v.Access {
-			if a.Role == 0 {
-				out = append(out, a.Principal)
-			} else {
-				in = append(in, a.Principal)
-			}
-		}
-		return "Changed the room " + quoted(v.Info.Name) + clause("gave a role to", name(in...)) + clause("took out", name(out...)), ""
+		return "Changed the room " + quoted(v.Info.Name) + t.access(v.Access, e.At), ""
 	case *event.RoomRemoved:
 		return "Removed the room " + quoted(v.Name) + " with all its messages", ""
 	case *event.CategoryCreated:
@@ -153,7 +150,42 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 	case *event.GroupRemoved:
 		return "Removed the group " + quoted(v.Name), ""
 	case *event.PolicyGranted:
-		return "Changed the policy of " + name(v.Users...), ""
+		if v.Scope == "" {
+			return "Took their own policy from " + name(v.Users...), ""
+		}
+		return "Granted the policy " + quoted(v.Scope) + " to " + name(v.Users...), ""
+	case *event.PolicySet:
+		return "Set the policy " + quoted(v.Scope) + map[bool]string{false: ", which forbids chat", true: ", which allows chat"}[v.Info.Enabled], ""
+	case *event.PolicyRemoved:
+		return "Removed the policy " + quoted(v.Scope), ""
+	case *event.ConfigurationSet:
+		return "Set the limits for " + quoted(v.Scope), ""
+	case *event.ConfigurationRemoved:
+		return "Removed the limits for " + quoted(v.Scope), ""
+	case *event.PasswordLinkIssued:
+		return "Made a link that sets the password of " + v.User.Address(), ""
+	case *event.AccountUnbound:
+		return "Untied the account " + v.User.Address() + " from its identity at the sign-in service", ""
+	case *event.UnitCreated:
+		return "Created the unit " + quoted(v.Info.Name), ""
+	case *event.UnitChanged:
+		return "Changed the unit " + quoted(v.Info.Name), ""
+	case *event.UnitRemoved:
+		return "Removed the unit " + quoted(v.Name), ""
+	case *event.AddInCreated:
+		return "Created the add-in " + quoted(v.Info.Name) + " for " + v.Info.URL, ""
+	case *event.AddInChanged:
+		return "Changed the add-in " + quoted(v.Info.Name) + " for " + v.Info.URL, ""
+	case *event.AddInRemoved:
+		return "Removed the add-in " + quoted(v.Name), ""
+	case *event.DirectorySet:
+		return "Set up or changed the directory " + quoted(v.Directory), ""
+	case *event.DirectoryRemoved:
+		return "Removed the directory " + quoted(v.Directory), ""
+	case *event.CategoryRemoved:
+		return "Removed the category with the id " + string(v.Category), ""
+	case *event.TokenRevoked:
+		return "Revoked the token " + string(v.Token), ""
 	case *event.AdminChanged:
 		if len(v.Roles) == 0 {
 			return "Took all roles from " + name(v.Admin), ""
@@ -174,10 +206,49 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 	case *event.SigningKeyRotated:
 		return "Replaced the key that signs the log", v.Reason
 	}
-	// The names of the other kinds say it: policy_set is "Set: policy".
+	// The names of the other kinds say it: endpoint_set is "Set: endpoint".
 	parts := strings.Split(e.Kind().String(), "_")
 	verb := parts[len(parts)-1]
 	return strings.ToUpper(verb[:1]) + verb[1:] + ": " + strings.Join(parts[:len(parts)-1], " "), ""
+}
+
+// access says which roles in a room some people and groups have from an event on.
+func (t *teller) access(list []event.Access, at event.Time) (out string) {
+	having := map[event.Role][]event.Principal{}
+	for _, a := range list {
+		having[a.Role] = append(having[a.Role], a.Principal)
+	}
+	for _, role := range slices.Backward(slices.Sorted(maps.Keys(having))) {
+		var words []string
+		for i, word := range []string{"member", "manager", "presenter"} { // in the order of their bits
+			if role&(1<<i) != 0 {
+				words = append(words, word)
+			}
+		}
+		out += clause(map[bool]string{false: "now " + strings.Join(words, " and ") + ":", true: "took out"}[role == 0], t.names(having[role], at))
+	}
+	return out
+}
+
+// within says how a hold is limited beside its people.
+func within(h *event.HoldInfo) (out string) {
+	var places []string
+	if len(h.Rooms) > 0 {
+		places = append(places, counted(len(h.Rooms), "room"))
+	}
+	if len(h.Categories) > 0 {
+		places = append(places, strings.Replace(counted(len(h.Categories), "category"), "ys", "ies", 1))
+	}
+	if len(places) > 0 {
+		out = " in " + strings.Join(places, " and ")
+	}
+	if h.From != 0 {
+		out += ", from " + minute(h.From)
+	}
+	if h.To != 0 {
+		out += ", up to " + minute(h.To)
+	}
+	return out
 }
 
 func clause(verb, whom string) string {
@@ -215,9 +286,6 @@ var looks = map[string]string{
 func look(path string, q url.Values, erased bool) string {
 	parts := strings.Split(strings.TrimSuffix(path, "/zip"), "/")
 	out := cmp.Or(looks[parts[len(parts)-1]], strings.TrimSpace("Read "+path))
-	if erased {
-		out = looks["messages"]
-	}
 	if out += sought(q.Get("filter"), erased); len(q["user"])+len(q["user_uri"]) > 0 {
 		out += ", about " + strings.ReplaceAll(strings.Join(append(q["user"], q["user_uri"]...), ", "), "sip:", "")
 	}

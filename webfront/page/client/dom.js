@@ -26,13 +26,17 @@ export function el(tag, attributes = {}, ...children) {
 /** @param {Child} label @param {() => unknown} onclick @param {Record<string, any>} [attributes] */
 export const button = (label, onclick, attributes) => el("button", { type: "button", ...attributes, onclick }, label);
 
+/** texts.shown makes the text of a node. The console has its own. */
+export const texts = { shown: (/** @type {string} */ text) => text };
+
 /**
  * fill replaces the children of an element.
  * @param {Element} e
  * @param {...Child} children
  */
 export function fill(e, ...children) {
-  e.replaceChildren(...children.filter((c) => c !== null && c !== undefined && c !== false).map((c) => (c instanceof Node ? c : String(c))));
+  const text = (/** @type {Child} */ c) => (e.localName === "textarea" ? String(c) : texts.shown(String(c))); // that of a field is its value
+  e.replaceChildren(...children.filter((c) => c !== null && c !== undefined && c !== false).map((c) => (c instanceof Node ? c : text(c))));
 }
 
 /**

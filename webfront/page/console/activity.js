@@ -28,7 +28,7 @@ const fields = () => [
       ["roles", "Roles and tokens"],
       ["archiving", "Feeds"],
       ["imports", "Imported messages"],
-      ["refusals", "What was refused"],
+      ["refusals", "What was refused, except previews"],
     ],
   },
   { name: "user", label: "Who", suggest: "users", placeholder: "Any administrator" },

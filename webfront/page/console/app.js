@@ -1,12 +1,14 @@
 // The start of the console: sign in as on the chat page, then show what the user's roles allow.
 
-import { el, fill } from "../client/dom.js";
+import { el, fill, texts } from "../client/dom.js";
 import { offer, signIn } from "../client/signin.js";
 import { learn } from "./described.js";
 import { run } from "./frame.js";
 import { pages } from "./pages.js";
-import { action, heading, refusal } from "./parts.js";
+import { action, heading, literal, refusal } from "./parts.js";
 import { get, Problem, self } from "./request.js";
+
+texts.shown = literal;
 
 for (let why = "", last = ""; ;) {
   const how = await offer();

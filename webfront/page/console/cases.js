@@ -108,6 +108,7 @@ function show({ main, query, signal }) {
  */
 const counted = (n, asked) => [
   el("p", { class: "figure" }, count(n.messages, "message")),
+  n.messages > 0 && el("p", { class: "dim" }, "Each edit and each withdrawal counts as one."),
   n.messages === 0 && !asked.selected_only
     ? el("p", {}, "The case proves that nothing was posted.")
     : facts([

@@ -3,7 +3,7 @@
 import { el } from "../client/dom.js";
 import { empty } from "../client/parts.js";
 import { spoken, zone } from "./days.js";
-import { actor, content, face, further, linkButton, look, marks, stamp } from "./deskparts.js";
+import { actor, content, face, further, linkButton, look, marks, numbered, stamp } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, reload } from "./links.js";
 import { action, badge, banner, card, count, facts, heading, later, link, number, plain, tabs } from "./parts.js";
@@ -37,7 +37,7 @@ export async function roomHead({ main, parts: [what, id], signal }) {
   main.append(
     heading(
       room.name,
-      "A room in the category " + room.category,
+      (room.direct ? "A direct conversation" : "A room") + " in the category " + room.category,
       linkButton("Search in it", ["search"], { room: room.name }),
       may("hold.change") && linkButton("Put on hold", ["holds", "new"], { rooms: room.name }),
       may("log.read") && linkButton("Export as a case", ["cases"], { room: room.name }),
@@ -76,7 +76,7 @@ export function said(room, m, words, ...leads) {
     el(
       "li",
       {},
-      el("p", { class: "about" }, v.withdrawn ? badge("Withdrawn by its author", "warn") : badge("Version " + (i + 1)), stamp(v.at)),
+      el("p", { class: "about" }, v.withdrawn ? badge("Withdrawn by its author", "warn") : badge("Version " + (i + 1)), stamp(v.at), numbered(v)),
       content(room, v, words),
     );
   return el(
@@ -91,6 +91,7 @@ export function said(room, m, words, ...leads) {
         { class: "about" },
         el("strong", {}, actor(m)),
         stamp(all[0].at),
+        all.length === 1 && numbered(m),
         ...marks(m),
         m.pinned && badge("Pinned"),
         m.reply_to ? link("A reply", ["search", "room", room], { id: m.reply_to }) : null,
@@ -181,7 +182,7 @@ const names = (all) =>
 async function settings(room, moment, signal) {
   const then = await get(at`/rooms/${room.id}/past`, { at: moment, purpose: purpose() }, signal);
   if (!then.existed) {
-    return el("p", { class: "dim" }, "This pool did not have the room yet. Any messages of that time were imported later.");
+    return el("p", { class: "dim" }, "The room did not exist in this pool yet.");
   }
   const entry = (/** @type {any} */ l) =>
     l.kind === "user" ? actor({ by: l.principal, name: l.name }) : el("bdi", {}, l.kind === "everyone" ? "Everyone" : `${l.name} (${l.kind})`);

@@ -104,6 +104,9 @@ export function content(room, v, words = "") {
   );
 }
 
+/** @param {Version} v is named by this number in refusals and cases */
+export const numbered = (v) => el("small", { class: "dim" }, "Message " + v.message_id);
+
 /** @param {Version} v */
 export const marks = (v) => [
   v.alert && badge("Important", "bad"),

@@ -2,7 +2,7 @@
 
 import { el } from "../client/dom.js";
 import { empty } from "../client/parts.js";
-import { dayFields, endOf, startOf } from "./days.js";
+import { zone } from "./days.js";
 import { linkButton, stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
@@ -114,7 +114,7 @@ const zips = {
 function take(name, what) {
   const run = async (/** @type {Record<string, any>} */ v) => {
     // A link would leave a refusal to the browser, which does not say why.
-    const r = await fetch(address(at`/feeds/${name}/${what}/zip`, { since: startOf(v.since), until: endOf(v.until), purpose: purpose() }));
+    const r = await fetch(address(at`/feeds/${name}/${what}/zip`, { ...v, purpose: purpose() }));
     if (!r.ok) {
       throw new Problem(await r.json());
     }
@@ -125,5 +125,10 @@ function take(name, what) {
   };
   const [verb, text] = zips[what];
   const hint = el("p", {}, text, " The zip has whole deliveries, so it may begin earlier and end later than the period.");
-  return formDialog(`${verb} the feed ${name}`, { fields: [...dayFields("since", "until"), purposeField()], submit: "Download", run }, hint);
+  /** @type {import("./fields.js").Field[]} times, so that one delivery can be left out */
+  const period = [
+    { name: "since", label: "From", kind: "time", help: "Times in " + zone() + ". Empty: from the first delivery." },
+    { name: "until", label: "To", kind: "time", help: "Empty: up to the last one." },
+  ];
+  return formDialog(`${verb} the feed ${name}`, { fields: [...period, purposeField()], submit: "Download", run }, hint);
 }

@@ -4,8 +4,9 @@ import { button, el, fill } from "../client/dom.js";
 import { dialog } from "../client/parts.js";
 import { blame } from "./blame.js";
 import { control } from "./fields.js";
-import { refusal } from "./parts.js";
-import { Problem } from "./request.js";
+import { reload } from "./links.js";
+import { banner, done as tell, refusal } from "./parts.js";
+import { Problem, self } from "./request.js";
 
 /**
  * @typedef {import("../client/dom.js").Child} Child
@@ -20,16 +21,49 @@ import { Problem } from "./request.js";
  * @property {boolean} [readonly]
  * @property {boolean} [danger]
  * @property {string} [label]
+ * @property {{of: string, signal: AbortSignal}} [draft] what is not saved when the page goes is in the next form of the same thing
  */
 
 /** @param {any} value */
 const isEmpty = (value) => value === undefined || value === "" || value.length === 0;
 
+/** @typedef {import("./fields.js").Control} Control */
+
+/** @type {Map<string, Control[]>} the fields that were changed and not saved */
+const drafts = new Map();
+
+/**
+ * keep puts the changed fields of a form aside when its page goes, and returns the notice for those that it has got back.
+ * @param {string} key @param {AbortSignal} signal @param {() => Control[]} unsaved
+ */
+function keep(key, signal, unsaved) {
+  let wanted = true;
+  const here = location.hash;
+  const named = () =>
+    unsaved()
+      .map((c) => c.label)
+      .join(", ");
+  addEventListener("beforeunload", (e) => named() && e.preventDefault(), { signal });
+  signal.addEventListener("abort", () => {
+    drafts.set(key, wanted ? unsaved() : []);
+    if (wanted && named() && location.hash !== here) {
+      tell(`Not saved: ${named()}. The form keeps it until you come back.`);
+    }
+  });
+  const discard = () => {
+    wanted = false;
+    reload();
+  };
+  return named() ? [banner("warn", `You have changed this, and not saved it: ${named()}.`, button("Discard", discard))] : [];
+}
+
 /** @param {Options} options */
-function prepare({ fields, values = {}, submit, run, inline, danger }) {
-  const items = fields.map((f) => (f instanceof Element ? f : control(f, values[f.name])));
+function prepare({ fields, values = {}, submit, run, inline, danger, draft }) {
+  const key = draft ? self.admin + " " + draft.of : "";
+  const fresh = fields.map((f) => (f instanceof Element ? f : control(f, values[f.name])));
+  const start = fresh.flatMap((c) => (c instanceof Element ? [] : [JSON.stringify(c.value())]));
+  const items = fresh.map((c) => (c instanceof Element ? c : (drafts.get(key)?.find((old) => old.field.name === c.field.name) ?? c)));
   const controls = items.flatMap((c) => (c instanceof Element ? [] : c));
-  const start = controls.map((c) => JSON.stringify(c.value()));
   const rare = controls.filter((c) => c.field.more);
   const more = el(
     "details",
@@ -83,6 +117,11 @@ function prepare({ fields, values = {}, submit, run, inline, danger }) {
     }
   };
   const common = items.flatMap((c) => (c instanceof Element ? c : c.field.more ? [] : c.view));
+  if (draft) {
+    // A form that is at work ends its page by being saved.
+    const unsaved = () => controls.filter((c, i) => !go.hasAttribute("aria-busy") && JSON.stringify(c.value()) !== start[i]);
+    common.unshift(...keep(key, draft.signal, unsaved));
+  }
   return { common, more: rare.length > 0 && more, said, go, attempt: async () => !go.hasAttribute("aria-busy") && attempt() };
 }
 

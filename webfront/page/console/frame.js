@@ -6,7 +6,7 @@ import { icon } from "../client/icons.js";
 import { empty, iconButton, initials } from "../client/parts.js";
 import { href, parse } from "./links.js";
 import { action, heading, refusal } from "./parts.js";
-import { may, self } from "./request.js";
+import { get, may, self } from "./request.js";
 
 /**
  * @typedef {import("../client/dom.js").Child} Child
@@ -43,7 +43,7 @@ function navigation(label, pages) {
 }
 
 /**
- * run shows the console until the user is signed out, and returns what the sign-in should say then.
+ * run shows the console until the user is signed out or has other roles, and returns what the sign-in should say then.
  * @param {Page[]} pages @param {{address: string, name: string}} me @param {string} organisation
  * @returns {Promise<string>}
  */
@@ -139,6 +139,13 @@ export function run(pages, me, organisation) {
   };
   addEventListener("hashchange", draw, { signal: running.signal });
   addEventListener("signedout", () => running.abort("You have been signed out."), { signal: running.signal });
+  const askRoles = async () => {
+    const { roles } = await get("/self").catch((e) => (e.rule === "A1" ? { roles: [] } : self));
+    if (String(roles) !== String(self.roles)) {
+      running.abort("");
+    }
+  };
+  addEventListener("forbidden", askRoles, { signal: running.signal });
   draw();
   return new Promise((done) =>
     running.signal.addEventListener("abort", () => {

@@ -146,7 +146,7 @@ async function showHold({ main }, h) {
       done("The hold is released.");
       reload();
     };
-    const text = `It keeps ${now} now. Unless another hold keeps them, they can be removed again, and those past their retention are erased within minutes.`;
+    const text = `It keeps ${now} now. ${unheld}`;
     await formDialog(`Release the hold ${h.hold}?`, { fields: [reason], submit: "Release", danger: true, run }, el("p", {}, text));
   };
   const rooms = (await named("rooms", h.rooms)).map((r) => r.name);
@@ -197,17 +197,43 @@ const fields = () => [
 ];
 
 /**
- * preview shows what a hold would keep, and reports whether the user agrees. Each person has a count, so that a wrong address shows.
- * @param {string} name @param {Scope} h @param {any} [old] the hold before the change
+ * narrowed returns what a hold no longer keeps after a change, in words. It is empty if it keeps all that it did.
+ * @param {Scope} old @param {Scope} next @param {(lost: Scope) => Promise<string>} placesOf
  */
-async function preview(name, h, old) {
+export async function narrowed(old, next, placesOf) {
+  const same = (/** @type {string} */ a, /** @type {string} */ b) => (plain(a) + "@").toLowerCase().startsWith((plain(b) + "@").toLowerCase());
+  const [people, rooms, categories] = /** @type {const} */ (["user_uri", "rooms", "categories"]).map((list) =>
+    (old[list] ?? []).filter((x) => !next[list]?.some((y) => same(x, y))),
+  );
+  const placed = (/** @type {Scope} */ h) => Boolean(h.rooms?.length || h.categories?.length);
+  const [start, end] = [
+    (/** @type {Scope} */ h) => Date.parse(h.start_date ?? "") || -Infinity,
+    (/** @type {Scope} */ h) => Date.parse(h.end_date ?? "") || Infinity,
+  ];
+  return [
+    next.user_uri?.length && (old.user_uri?.length ? people.map(plain).join(", ") : "all other people"),
+    placed(next) && (placed(old) ? placed({ rooms, categories }) && (await placesOf({ rooms, categories })) : "all other rooms"),
+    start(next) > start(old) && "what is before its new start",
+    end(next) < end(old) && "what is after its new end",
+  ]
+    .filter(Boolean)
+    .join("; ");
+}
+
+const unheld = "Unless another hold keeps them, they can be removed again, and those past their retention are erased within minutes.";
+
+/**
+ * preview shows what a hold would keep, and reports whether the user agrees. Each person has a count, so that a wrong address shows.
+ * @param {string} name @param {Scope} h @param {any} old the hold before the change, if any @param {string} lost see narrowed
+ */
+async function preview(name, h, old, lost) {
   const purpose = "Preview of the hold " + name;
   const people = h.user_uri ?? [];
   const each = await Promise.all(
     people.slice(0, 10).map(async (u) => el("li", {}, el("bdi", {}, plain(u)), ": " + (await covers({ ...h, user_uri: [u] }, purpose)))),
   );
   const shown = facts([
-    ["Keeps now", el("strong", {}, await covers(h, purpose))],
+    ["Will keep", el("strong", {}, await covers(h, purpose))],
     ["Kept so far", old && (await covers(old, purpose))],
     ["People", people.length > 0 ? el("ul", {}, ...each, people.length > 10 && el("li", {}, `and ${people.length - 10} more`)) : "Everybody"],
     ["Where", await where(h, 10)],
@@ -216,14 +242,15 @@ async function preview(name, h, old) {
   const effect = el("p", { class: "dim" }, "Nobody can remove these messages or their files, and they do not expire. The people are not told.");
   return formDialog(
     `${old ? "Change" : "Set"} the hold ${name}?`,
-    { fields: [], submit: old ? "Change the hold" : "Set the hold", run: () => true },
+    { fields: [], submit: old ? "Change the hold" : "Set the hold", run: () => true, danger: Boolean(lost) },
+    lost !== "" && banner("bad", `It lets go of messages: ${lost}. ${unheld}`),
     shown,
     effect,
   );
 }
 
 /** @param {View} view @param {any} [old] the hold that is changed */
-async function showForm({ main, query }, old) {
+async function showForm({ main, query, signal }, old) {
   const run = async (/** @type {Values} */ v, /** @type {Values} */ changed) => {
     const { hold: name = old?.hold, ...given } = old ? changed : v;
     /** @type {Values} */
@@ -232,7 +259,12 @@ async function showForm({ main, query }, old) {
       body[field] &&= moment(body[field]);
     }
     await send("PUT", at`/holds/${name}`, body, { what_if: true });
-    if (await preview(name, { ...old, ...body }, old)) {
+    const next = { ...old, ...body };
+    const lost = old ? await narrowed(old, next, (h) => where(h, 10)) : "";
+    if (lost && !changed.reason) {
+      throw Object.assign(new Problem({ detail: `this change lets go of messages (${lost}): add why` }), { field: "reason" });
+    }
+    if (await preview(name, next, old, lost)) {
       await send("PUT", at`/holds/${name}`, body);
       done(old ? "The hold is changed." : "The hold is set.");
       go(["holds", "hold", name]);
@@ -247,7 +279,14 @@ async function showForm({ main, query }, old) {
         end_date: dayOf(old.end_date),
       }
     : valuesOf(fields(), query);
-  const view = form({ fields: fields().slice(old ? 1 : 0), values, submit: "Show what it keeps", label: "Hold", run });
+  const view = form({
+    fields: fields().slice(old ? 1 : 0),
+    values,
+    submit: "Show what it keeps",
+    label: "Hold",
+    run,
+    draft: { of: location.hash, signal },
+  });
   view.classList.add("asking", "card");
   main.append(
     el("a", { class: "back", href: href(["holds"]) }, "All holds"),

@@ -86,7 +86,7 @@ function plots(minutes) {
     plot("People connected", number(minutes.at(-1)?.people ?? 0), of("people"), number),
     plot(
       minutes.length < 60 ? "Posts since this node started" : "Posts in the last hour",
-      number(posts),
+      number(posts) + " in all",
       of("posts"),
       (n) => number(n) + " a minute",
     ),

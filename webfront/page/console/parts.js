@@ -11,6 +11,13 @@ import { may, Problem } from "./request.js";
  * @typedef {{title: string, cell: (row: any) => Child, number?: boolean}} Column
  */
 
+/**
+ * literal writes controls, and what would change the order of other characters, as their numbers.
+ * @param {string} text
+ */
+export const literal = (text) =>
+  text.replace(/(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, (c) => `[U+${c.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}]`);
+
 /** @param {string} title @param {Child} [hint] @param {...Child} actions */
 export function heading(title, hint, ...actions) {
   document.title = title + " – parley console";
@@ -102,7 +109,14 @@ export const when = (time) =>
     ? el(
         "time",
         { datetime: new Date(time).toISOString(), title: time },
-        new Date(time).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" }),
+        new Date(time).toLocaleString("en-GB", {
+          day: "numeric",
+          month: "short",
+          year: "numeric",
+          hour: "2-digit",
+          minute: "2-digit",
+          timeZoneName: "short",
+        }),
       )
     : "";
 

@@ -71,6 +71,8 @@ export const policies = resource(
     // One that is not set keeps nobody out, so its form must not begin by forbidding.
     values: (p) => ({ enable_persistent_chat: p.enable_persistent_chat || p.revision === 0 }),
     complete: (p) => p.revision === 0,
+    warning: ({ enable_persistent_chat: allows = true }, p) =>
+      p.revision === 0 && `This policy is not set so far. Saving sets it, and it then ${allows ? "allows" : "forbids"} chat.`,
     labels: { identity: null, granted: null },
     summary: effect,
     cards: (p, signal) => [forUsers(p) && granted(p, signal)],

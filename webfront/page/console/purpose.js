@@ -4,7 +4,8 @@ import { el, fill } from "../client/dom.js";
 import { icon } from "../client/icons.js";
 import { control } from "./fields.js";
 import { formDialog } from "./form.js";
-import { action } from "./parts.js";
+import { reload } from "./links.js";
+import { action, banner, heading } from "./parts.js";
 import { self } from "./request.js";
 
 const key = () => "parley.purpose " + self.admin;
@@ -31,17 +32,42 @@ export function purposeField() {
   return view;
 }
 
+/** @param {string} submit @returns {Promise<boolean | undefined>} */
+const ask = (submit) =>
+  formDialog("Why are you looking?", {
+    fields: [field],
+    values: { purpose: purpose() },
+    submit,
+    run(v) {
+      keep((v.purpose ?? "").slice(0, 250));
+      return true;
+    },
+  });
+
+/**
+ * askedOnce asks for the purpose before the first look of a tab, and reports whether the user goes on. If not, it says so on the page.
+ * @param {Element} main
+ */
+export async function askedOnce(main) {
+  if (sessionStorage.getItem(key()) !== null) {
+    return true;
+  }
+  main.append(heading("Search"), banner("", "Nothing was opened, and no look is recorded.", action("Open it", reload)));
+  main.removeAttribute("aria-busy");
+  if (!(await ask("Open"))) {
+    return false;
+  }
+  fill(main);
+  main.setAttribute("aria-busy", "true");
+  return true;
+}
+
 /** purposeLine says under which purpose a page is recorded, and lets the user give another for what follows. */
 export function purposeLine() {
   const view = el("div");
   const text = el("p", { class: "grow" });
   const change = action("", async () => {
-    await formDialog("Why are you looking?", {
-      fields: [field],
-      values: { purpose: purpose() },
-      submit: "Save",
-      run: (v) => keep((v.purpose ?? "").slice(0, 250)),
-    });
+    await ask("Save");
     draw();
   });
   const draw = () => {

@@ -33,7 +33,10 @@ const columns = [
         r.perhaps && " ",
         r.perhaps && badge("Perhaps", "warn"),
         r.versions && el("small", {}, (r.versions.length > 1 ? "Versions " : "Version ") + r.versions.join(", ")),
-        r.purposes && el("small", {}, "Purpose: ", el("bdi", {}, r.purposes.slice(0, 5).join("; ")), r.purposes.length > 5 && " …"),
+        r.purpose && el("small", {}, "Purpose: ", el("bdi", {}, r.purpose)),
+        r.erased &&
+          el("small", {}, "A removal has erased the question and any purpose." + (r.perhaps ? " It may have been about other messages." : "")),
+        r.way === "administrator" && !r.purpose && !r.erased && el("small", {}, "Without a purpose"),
       ),
   },
   { title: "First", cell: (r) => stamp(r.first) },
@@ -42,8 +45,9 @@ const columns = [
 ];
 
 const meaning =
-  "The log says what reached a person’s device, not whether they looked at it. “Perhaps” means that their recorded question selects it, " +
-  "and that the log does not have the answer. Archives and backups have copies too.";
+  "The log says what was sent to a person’s device, not whether it arrived or was looked at. “Perhaps” beside “Live” means that the device may " +
+  "not have been listening: it was a bot, or its connection ended about then. Elsewhere it means that the log has a question that may select it, " +
+  "and not the answer. Archives and backups have copies too.";
 
 /** @param {import("./frame.js").View} view */
 export async function showReaders(view) {
@@ -70,6 +74,6 @@ export async function showReaders(view) {
   }
   const path = at`/rooms/${room.id}/readers`;
   const subject = file ? { file } : { id: id || "", since: startOf(query.get("since")), until: endOf(query.get("until")) };
-  const list = paged("Who saw it", columns, (skip, result_size) => look(path, { ...subject, skip, result_size }, signal), "Nobody did.");
+  const list = paged("Who saw it", columns, (skip, result_size) => look(path, { ...subject, skip, result_size }, signal), "The log names nobody.");
   main.append(card("Who saw " + what, list, el("div", { class: "choices" }, el("small", { class: "dim grow" }, meaning), csvButton(path, subject))));
 }

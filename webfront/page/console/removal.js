@@ -2,12 +2,12 @@
 
 import { el } from "../client/dom.js";
 import { dayFields, endOf, spoken, startOf } from "./days.js";
-import { stamp } from "./deskparts.js";
+import { look, stamp } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { reload } from "./links.js";
 import { action, badge, card, count, done, number, paged, plain, table } from "./parts.js";
 import { confirm } from "./preview.js";
-import { at, lines, may, Problem, send, some } from "./request.js";
+import { at, may, Problem, send, some } from "./request.js";
 
 /**
  * @typedef {import("./fields.js").Field} Field
@@ -51,7 +51,7 @@ export function removeOne(room, id, preview) {
 const going = [
   { title: "When", cell: (m) => stamp(m.at) },
   { title: "Written by", cell: (m) => plain(m.by) },
-  { title: "Text", cell: (m) => el("p", { class: "written", dir: "auto" }, m.body.length > 300 ? m.body.slice(0, 300) + "…" : m.body) },
+  { title: "Text", cell: (m) => el("p", { class: "written", dir: "auto" }, m.text.length > 300 ? m.text.slice(0, 300) + "…" : m.text) },
 ];
 
 /** @param {Values} v @returns {Promise<boolean>} */
@@ -69,12 +69,14 @@ async function removeMany(v) {
     if (ids.length === 0) {
       throw new Problem({ detail: "no message matches, so there is nothing to remove" });
     }
-    const first = await lines(path, { ...which, result_size: 20, purpose: "Preview of a removal: " + v.reason.slice(0, 200) });
-    const shown = first.filter((m) => ids.includes(m.message_id));
+    // The log lists the answer of this route, so it still says what was shown when the words are erased.
+    const purpose = "Preview of a removal: " + v.reason.slice(0, 200);
+    const first = await look("/messages/page", { ...which, room: v.room, oldest_first: true, result_size: 20, purpose });
+    const shown = first.rows.filter((m) => ids.includes(m.message_id));
     const rest = ids.length > shown.length && el("p", {}, `And ${number(ids.length - shown.length)} more, or other versions of these.`);
     const parts = [
       agreed && el("p", {}, el("strong", {}, "The room has changed meanwhile.")),
-      table("Messages that would be removed", going, shown),
+      table("Messages that would be removed", going, shown, "Their texts cannot be shown here."),
       rest,
     ];
     if (!(await confirm(`Remove ${count(ids.length, "message")}?`, "Remove for good", ...parts, el("p", { class: "dim" }, forGood)))) {
@@ -100,7 +102,7 @@ export function removalView() {
   const view = form({ fields, submit: "Show what would be removed", label: "Removal", run: removeMany });
   view.classList.add("asking");
   const hint =
-    "Nothing is removed before you have seen it. A single message can also be removed in its conversation. What a hold keeps cannot be removed.";
+    "Nothing is removed before you have seen it. A single message can also be removed in its conversation. If a hold keeps one of the messages, none is removed: leave out its people or days.";
   return card("Remove messages from a room", el("p", { class: "dim" }, hint), view);
 }
 
@@ -122,7 +124,7 @@ async function expiring(c, days) {
     ),
     p.held > 0 && el("p", {}, `Holds keep ${count(p.held, "older message")}.`),
     p.waiting > 0 && el("p", {}, `It will erase ${count(p.waiting, "further message")} when the feeds have delivered.`),
-    el("p", {}, `From then on, each message is erased when it is ${kept(days)} old.`),
+    el("p", {}, `From then on, each message is erased at the first midnight (UTC) at which it is ${kept(days)} old.`),
   ];
 }
 

@@ -43,7 +43,8 @@ export const address = (path, query) => "/api/v1" + path + queryText(query);
 const unreachable = () => new Problem({ code: "unreachable", detail: "the server cannot be reached" });
 
 /**
- * ask returns a good answer, or throws. If the user is no longer signed in, the window gets the event "signedout".
+ * ask returns a good answer, or throws. If the user is no longer signed in, the window gets the event "signedout"; if a role
+ * is lacking, "forbidden".
  * @param {string} method
  * @param {string} path
  * @param {{query?: Query, body?: object, signal?: AbortSignal}} options
@@ -68,6 +69,9 @@ async function ask(method, path, options) {
     }
     if (r.status === 401) {
       dispatchEvent(new Event("signedout"));
+    }
+    if (r.status === 403 && path !== "/self") {
+      dispatchEvent(new Event("forbidden"));
     }
     throw await r.json().then((p) => new Problem(p), unreachable); // a proxy does not answer in JSON
   }

@@ -36,7 +36,7 @@ import { get, may, Problem, some } from "./request.js";
  * @property {(o: any, signal: AbortSignal) => Child[]} [cards] the first three stand beside the form, the others below it
  * @property {(o: any) => Child[]} [actions]
  * @property {(o: any) => Child} removal what is lost with one
- * @property {(changed: Record<string, any>) => Child | Promise<Child>} [warning] what a change does that what_if cannot tell
+ * @property {(changed: Record<string, any>, o: any) => Child | Promise<Child>} [warning] what a change does that what_if cannot tell
  * @property {Record<string, any>} [force] parameters of a removal
  * @property {boolean} [lists] its objects have lists of principals
  */
@@ -138,8 +138,8 @@ export function resource(page, r) {
     return { now, problem };
   }
 
-  /** @param {any} o */
-  function settings(o) {
+  /** @param {any} o @param {AbortSignal} signal */
+  function settings(o, signal) {
     const cut = (/** @type {import("./fields.js").Field} */ f) =>
       o[f.name]?.length === listSize && f.kind === "edits" ? { ...f, help: `Only the first ${listSize} are shown. The others stay as they are.` } : f;
     const fields = fieldsOf("PATCH", r.route, r.fields).map(cut);
@@ -150,7 +150,7 @@ export function resource(page, r) {
       }
       const [body, note] = [
         { ...(r.complete?.(seen) && values), ...changed, revision: seen.revision },
-        await r.warning?.({ ...changed, id: r.id(o) }),
+        await r.warning?.({ ...changed, id: r.id(o) }, seen),
       ];
       try {
         const saved = await change({
@@ -178,7 +178,10 @@ export function resource(page, r) {
     };
     const rest = Object.keys(o).filter((name) => !fields.some((f) => f.name === name) && name !== "revision" && r.labels?.[name] !== null);
     return {
-      edit: card("Settings", form({ fields, values: valuesOf(o), submit: "Save", run, readonly: !allowed("PATCH", r.route) })),
+      edit: card(
+        "Settings",
+        form({ fields, values: valuesOf(o), submit: "Save", run, readonly: !allowed("PATCH", r.route), draft: { of: pathOf(r.id(o)), signal } }),
+      ),
       details: facts(rest.map((name) => [r.labels?.[name] ?? labelOf(name), shown(name, o[name])])),
     };
   }
@@ -205,7 +208,7 @@ export function resource(page, r) {
   /** @param {import("./frame.js").View} view */
   async function one({ main, parts, signal }) {
     const o = await get(pathOf(parts[0]), detail(listSize), signal);
-    const { edit, details } = settings(o);
+    const { edit, details } = settings(o, signal);
     const cards = [...(r.cards?.(o, signal) ?? []), details.childElementCount > 0 && card("Details", details)].filter(Boolean);
     const removal = allowed("DELETE", r.route) && action("Remove", () => remove(o), { class: "warns" });
     fill(

@@ -19,7 +19,7 @@ async function expiring({ id, retention_days }) {
   const gone = await send("POST", at`/categories/${id}/purge`, { retention_days }, { what_if: true });
   const held = gone.held > 0 ? ` A legal hold keeps ${number(gone.held)} more.` : "";
   const now = count(gone.messages + gone.waiting, "message");
-  return `Messages older than ${count(retention_days, "day")} are erased for good, within minutes and from then on: now ${now}.${held}`;
+  return `Messages older than ${count(retention_days, "day")} are erased for good, within minutes and then at each midnight (UTC): now ${now}.${held}`;
 }
 
 export const categories = resource(
@@ -207,7 +207,7 @@ export const rooms = resource(
     erases: "removal",
     cards: (r) => [why({ room: r.id })],
     removal: (r) =>
-      `Every node erases its messages (${number(r.last_message_id)} were posted) and files (${bytes(r.file_bytes)}) for good. ` +
+      `Every node erases its messages (posted so far: ${number(r.last_message_id)}) and files (${bytes(r.file_bytes)}) for good. ` +
       "Archives and earlier backups keep their copies. To keep the messages, disable the room instead.",
   },
 );

@@ -5,11 +5,11 @@ import { empty } from "../client/parts.js";
 import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";
-import { actor, answered, content, face, further, linkButton, look, marks, stamp, valuesOf } from "./deskparts.js";
+import { actor, answered, content, face, further, linkButton, look, marks, numbered, stamp, valuesOf } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, remember } from "./links.js";
 import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.js";
-import { purpose, purposeField, purposeLine } from "./purpose.js";
+import { askedOnce, purpose, purposeField, purposeLine } from "./purpose.js";
 import { showReaders } from "./readers.js";
 import { at, get, may } from "./request.js";
 
@@ -24,8 +24,11 @@ export const search = {
   title: "Search",
   right: "message.read",
   section: "Compliance",
-  show(view) {
+  async show(view) {
     const [what, name] = view.parts;
+    if ((name || String(view.query)) && !(await askedOnce(view.main))) {
+      return undefined;
+    }
     if (name) {
       return (what === "person" ? showPerson : what === "readers" ? showReaders : showConversation)(view);
     }
@@ -42,6 +45,8 @@ export const search = {
     rooms: (room) => linkButton("Read the room", ["search", "room", room.id]),
   },
 };
+
+const withoutWords = "Holds and cases do not go by words: they take all messages of the people, rooms and days that you choose.";
 
 /** The server counts up to one more than this. */
 const counted = 10_000;
@@ -144,7 +149,8 @@ async function hits({ order, filter = "", match_clause, user_uri, room, start_da
     may("hold.change") && linkButton("Put on hold", ["holds", "new"], { user_uri, rooms: room, start_date, end_date }),
     may("log.read") && linkButton("Export as a case", ["cases"], { user: user_uri, room: rooms, since: start_date, until: end_date }),
   );
-  return el("div", { class: "stack" }, next, list, more);
+  const wider = filter && (may("hold.change") || may("log.read")) && el("small", { class: "dim" }, withoutWords);
+  return el("div", { class: "stack" }, next, wider, list, more);
 }
 
 /** @param {Hit} h @param {string} words */
@@ -162,6 +168,7 @@ const hit = (h, words) =>
         el("strong", {}, actor(h)),
         el("span", {}, "in ", link(h.room_name, ["search", "room", h.room_id])),
         stamp(h.at),
+        numbered(h),
         h.earlier_version && badge("Edited or withdrawn later", "warn"),
         ...marks(h),
       ),

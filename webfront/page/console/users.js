@@ -156,7 +156,7 @@ async function rights(u, signal) {
     "div",
     { class: "stack" },
     facts([
-      ["Policy", u.policy ? link(policyName(u.policy), ["policies", u.policy]) : "That of the pool"],
+      ["Policy", u.policy ? link(policyName(u.policy), ["policies", u.policy]) : "None of their own"],
       ["Roles", admins && (roleNames(has) || "None")],
       [
         "Rooms",

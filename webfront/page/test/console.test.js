@@ -6,8 +6,10 @@ import { test } from "node:test";
 import { blame } from "../console/blame.js";
 import { fieldsOf, learn } from "../console/described.js";
 import { entries } from "../console/fields.js";
+import { narrowed } from "../console/holds.js";
 import { href, parse } from "../console/links.js";
 import { verdict } from "../console/overview.js";
+import { literal } from "../console/parts.js";
 import { at, Problem } from "../console/request.js";
 
 test("a new property appears in the form by itself", async () => {
@@ -64,6 +66,25 @@ test("lists are split as people paste them", () => {
     "Thomas, Martin",
     "OU=Sales,DC=x",
   ]);
+});
+
+test("nothing in a text can change the order of what an officer reads", () => {
+  assert.equal(literal("\u202egnp.exe \u2067a\u2069\u0008\u0085"), "[U+202E]gnp.exe [U+2067]a[U+2069][U+0008][U+0085]");
+  const usual = "مرحبا\u200f\tx\r\n👩\u200d💻";
+  assert.equal(literal(usual), usual);
+});
+
+test("a change of a hold says what it lets go of", async () => {
+  const two = { user_uri: ["sip:alice@x.test", "sip:bob@x.test"], rooms: ["r1", "r2"], categories: [], start_date: "2026-02-01T00:00:00Z" };
+  for (const [old, change, lost] of [
+    [two, { user_uri: ["Alice"] }, "bob@x.test"],
+    [two, { user_uri: [], rooms: [], start_date: "" }, ""],
+    [two, { user_uri: [...two.user_uri, "carol"], start_date: "2026-01-01T00:00:00Z" }, ""],
+    [two, { rooms: ["r2"], start_date: "2026-03-01T00:00:00Z" }, "r1; what is before its new start"],
+    [{}, { user_uri: ["bob"], categories: ["c"], end_date: "2026-03-01T00:00:00Z" }, "all other people; all other rooms; what is after its new end"],
+  ]) {
+    assert.equal(await narrowed(old, { ...old, ...change }, async (h) => String(h.rooms)), lost);
+  }
 });
 
 test("any name survives an address", () => {
