@@ -302,7 +302,7 @@ func accessibleConsole(t *testing.T, p *place, check func(*browser, string)) {
 		}
 		b.enter(labelled("//main", "Person"), "dave"+enterKey)
 		b.find(`//li[@class="unmet"]`)
-		b.enter(labelled("//main", "Members"), "a")
+		b.enter(labelled("//main", "Members"), consoleAll+"a") // the form keeps what was typed in the other theme
 		b.find(`//*[@role="option"]`)
 		check(b, theme+" reasons and suggestions")
 		b.click(`//main//button[.="Remove"]`)

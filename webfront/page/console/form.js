@@ -32,6 +32,9 @@ const isEmpty = (value) => value === undefined || value === "" || value.length =
 /** @type {Map<string, Control[]>} the fields that were changed and not saved */
 const drafts = new Map();
 
+/** @type {WeakMap<Control, string | undefined>} what was stored when the user began to change a field */
+const began = new WeakMap();
+
 /**
  * keep puts the changed fields of a form aside when its page goes, and returns the notice for those that it has got back.
  * @param {string} key @param {AbortSignal} signal @param {() => Control[]} unsaved
@@ -121,6 +124,10 @@ function prepare({ fields, values = {}, submit, run, inline, danger, draft }) {
     // A form that is at work ends its page by being saved.
     const unsaved = () => controls.filter((c, i) => !go.hasAttribute("aria-busy") && JSON.stringify(c.value()) !== start[i]);
     common.unshift(...keep(key, draft.signal, unsaved));
+    controls.forEach((c, i) => {
+      began.set(c, began.has(c) ? began.get(c) : start[i]);
+      c.say(began.get(c) === start[i] ? "" : `This was changed meanwhile, to ${start[i] ?? "nothing"}. Saving replaces that.`);
+    });
   }
   return { common, more: rare.length > 0 && more, said, go, attempt: async () => !go.hasAttribute("aria-busy") && attempt() };
 }
