@@ -208,7 +208,7 @@ var table = []row{
 		may: []string{"internal/written/spans", "internal/written/words", "log/event", "projections/chat"}, never: []ban{noRaft, noSIP}},
 	{pkg: "webfront/internal/download", may: []string{"compliance/render", "webfront/answer"}},
 	{pkg: "webfront/internal/desk", may: []string{"internal/erasure/traces", "internal/postings", "internal/written/rtf", "internal/written/words", "log/event", "projections/chat",
-		"projections/chat/match", "projections/history", "search", "webfront/dump", "webfront/objects"}, never: []ban{noRaft, noSIP}},
+		"projections/chat/match", "projections/chat/roles", "projections/history", "search", "webfront/dump", "webfront/objects"}, never: []ban{noRaft, noSIP}},
 	{pkg: "webfront/internal/tickets", may: []string{"log/event", "projections/chat"}},
 	{pkg: "webfront/files/preview", may: []string{"log/event"}, never: []ban{noRaft, noSIP, noViews}},
 	{pkg: "webfront/files/s3", libs: []string{awssdk + "/aws"}, never: []ban{{"log", "a bucket has objects: what they are is known above it"}, noViews}},
