@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 
 // tiny are sizes that only test that the benches work; the figures have no meaning.
 func tiny(t *testing.T, out io.Writer) *options {
-	return &options{rounds: 1, restarts: 1, period: 100 * time.Millisecond, members: 5, posts: 20, events: 600, storm: 5, idle: 10, readers: 5, stream: 600, audited: 20_000, messages: 1000, history: 500, moved: 12_000, scale: 40,
+	return &options{rounds: 1, restarts: 1, period: 100 * time.Millisecond, members: 5, posts: 20, events: 600, storm: 5, idle: 10, readers: 5, stream: 600, audited: 20_000, messages: 1000, history: 500, moved: 6000, scale: 40,
 		dir: t.TempDir(), json: true, out: out, log: testLog{t}}
 }
 
@@ -39,7 +39,7 @@ func (l testLog) Write(p []byte) (int, error) {
 
 // TestBenches runs every bench with real servers, processes and clients.
 func TestBenches(t *testing.T) {
-	want := map[string]int{"commit": 7, "fanout": 4, "signing": 3, "rejoin": 4, "memory": 2, "stall": 5, "compliance": 14, "backup": 3, "search": 16, "posts": 4, "newnode": 7, "movein": 7, "ldap": 2}
+	want := map[string]int{"commit": 7, "fanout": 4, "signing": 3, "rejoin": 4, "memory": 2, "stall": 5, "compliance": 14, "backup": 3, "search": 16, "posts": 4, "newnode": 7, "movein": 8, "ldap": 2}
 	for _, b := range benches {
 		t.Run(b.name, func(t *testing.T) {
 			if _, err := exec.LookPath("sqlite3"); err != nil && b.name == "search" && os.Getenv("CI") == "" {

@@ -23,7 +23,7 @@ var open = map[string]string{
 	".Roles": "the same", ".Scanner": "the same", ".Adapter": "the same", ".Kinds": "the same", ".Scheme": "the same",
 	".Feed": "verifiers find the receipts of a feed by it", ".ArchiveFeeds": "names of feeds", ".AddIn": "a GUID",
 	"feed_receipt.Name":       "made of the feed and the offsets; `feed prove` of 0.2 finds the files by it",
-	"message_imported.Source": "the address of a pool", "token_issued.SHA256": "of 256 random bits", "signed_in.SHA256": "the same",
+	"message_imported.Source": "the address of a pool", "token_issued.SHA256": "of 256 random bits", "signed_in.SHA256": "the same", "password_link_issued.SHA256": "the same",
 	"signing_key_rotated.Old": "public", "signing_key_rotated.New": "public", "signing_key_rotated.Signatures": "public",
 }
 
