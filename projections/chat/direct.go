@@ -94,7 +94,7 @@ func (s *State) directName(people []event.Principal) string {
 	for _, p := range people {
 		addresses = append(addresses, p.Address())
 	}
-	base := directPrefix + strings.Join(addresses, ", ")
+	base := directPrefix + strings.Join(addresses, " + ") // options take lists of rooms with commas
 	if letters, most := []rune(base), MaxNameCharacters-16; len(letters) > most {
 		base = string(letters[:most]) + "…"
 	}

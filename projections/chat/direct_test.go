@@ -27,7 +27,7 @@ func directRule(s *scene) {
 	if again := s.must(as("bob"), with("alice", "bob", "alice")); again.Result.Room != id || len(again.Events) > 0 {
 		s.t.Fatalf("the same people get %+v", again)
 	}
-	if i := s.info(id); i.Name != "Direct: alice@contoso.test, bob@contoso.test" || i.Category != front || s.s.Rights(id, user("carol")).See {
+	if i := s.info(id); i.Name != "Direct: alice@contoso.test + bob@contoso.test" || i.Category != front || s.s.Rights(id, user("carol")).See {
 		s.t.Fatalf("%+v", i)
 	}
 	hall := s.make(event.RoomInfo{Name: "Hall", Privacy: event.PrivacySecret}, give(user("carol"), manager))
@@ -41,7 +41,7 @@ func directRule(s *scene) {
 		{admin, s.change(admin, id, func(i *event.RoomInfo) { i.Privacy = event.PrivacyOpen })},
 		{admin, s.change(admin, id, func(i *event.RoomInfo) { i.Direct = 0 })},
 		{admin, s.change(admin, hall, func(i *event.RoomInfo) { i.Direct = 2 })},
-		{as("carol"), s.change(admin, hall, func(i *event.RoomInfo) { i.Name = " direct: alice@contoso.test, bob@contoso.test" })},
+		{as("carol"), s.change(admin, hall, func(i *event.RoomInfo) { i.Name = " direct: alice@contoso.test + bob@contoso.test" })},
 		{as("carol"), s.change(admin, hall, func(i *event.RoomInfo) { i.Name = "Direct: x@y" })},
 	} {
 		if _, _, err := s.do(try.by, try.c); err == nil || AsRefusal(err).Rule != RuleDirect {
@@ -82,7 +82,7 @@ func TestDirect(t *testing.T) {
 	}
 	s.must(admin, &CreateUser{User: user("bob"), Info: event.UserInfo{Enabled: true}})
 	other := s.must(as("alice"), with("bob")).Result.Room
-	if name := s.info(other).Name; name != "Direct: alice@contoso.test, bob@contoso.test (2)" || s.s.Rights(two, user("bob")).See {
+	if name := s.info(other).Name; name != "Direct: alice@contoso.test + bob@contoso.test (2)" || s.s.Rights(two, user("bob")).See {
 		t.Errorf("a new owner of the address gets %q", name)
 	}
 }

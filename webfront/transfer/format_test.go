@@ -230,7 +230,7 @@ func TestDirectConversation(t *testing.T) {
 	if _, err := load(t, to, file(export(t, from, transfer.Selection{})), false); err != nil {
 		t.Fatal(err)
 	}
-	if r, _ := to.State().Room(to.Must(t, alice, bob).Result.Room); r.ID != id || r.Info.Name != "Direct: alice@contoso.test, bob@contoso.test" {
+	if r, _ := to.State().Room(to.Must(t, alice, bob).Result.Room); r.ID != id || r.Info.Name != "Direct: alice@contoso.test + bob@contoso.test" {
 		t.Errorf("the same people get %+v", r)
 	}
 }
