@@ -17,7 +17,7 @@ import (
 func TestCase(t *testing.T) {
 	p := start(t)
 	p.sandbox(t)
-	verifier, downloads := buildVerifier(t), t.TempDir()
+	verifier, downloads := filepath.Join(bin, "parley-verify"), t.TempDir()
 
 	const text, content = "<script>document.title = 'ran'</script> שלום", "the figures"
 	shared := filepath.Join(t.TempDir(), "Prüfung #1.txt")

@@ -14,7 +14,7 @@ import (
 func TestDesk(t *testing.T) {
 	p := start(t)
 	p.sandbox(t)
-	verifier, downloads := buildVerifier(t), t.TempDir()
+	verifier, downloads := filepath.Join(bin, "parley-verify"), t.TempDir()
 	p.verb(t, "feed", "set", "archive", "--adapter", "jsonl", "--every", "0s", "--option", "dir="+t.TempDir(), "--option", "files=true")
 	var room struct{ ID string }
 	if err := json.Unmarshal([]byte(p.verb(t, "room", "get", "Lobby", "--json")), &room); err != nil {

@@ -19,7 +19,7 @@ import (
 
 const packages = "chromium chromium-driver"
 
-// bin is the directory of the program while the tests run.
+// bin is the directory of the programs while the tests run.
 var bin string
 
 func TestMain(m *testing.M) {
@@ -35,28 +35,15 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// program builds parley for the first test that needs it and returns its path.
-var program = sync.OnceValues(func() (string, error) {
-	to := filepath.Join(bin, "parley")
-	build := exec.Command("go", "build", "-trimpath", "-o", to, "parley/cmd/parley")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as `make build` does: the packages of Go are compiled once for both
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("%w\n%s", err, out)
+// build builds the programs for the first test that needs them.
+var build = sync.OnceValue(func() error {
+	cmd := exec.Command("go", "build", "-trimpath", "-o", bin, "parley/cmd/parley", "parley/cmd/parley-verify")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as `make build` does: the packages of Go are compiled once for both
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%w\n%s", err, out)
 	}
-	return to, nil
+	return nil
 })
-
-// buildVerifier builds parley-verify and returns its path.
-func buildVerifier(t *testing.T) string {
-	t.Helper()
-	to := filepath.Join(bin, "parley-verify")
-	build := exec.Command("go", "build", "-trimpath", "-o", to, "parley/cmd/parley-verify")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return to
-}
 
 // place is a running pool and a browser driver.
 type place struct {
@@ -80,11 +67,10 @@ func start(t *testing.T) *place {
 			t.Skipf("%v; as root: apt-get install %s", err, packages)
 		}
 	}
-	parley, err := program()
-	if err != nil {
+	if err := build(); err != nil {
 		t.Fatal(err)
 	}
-	p := &place{parley: parley, dir: filepath.Join(t.TempDir(), "pool"), base: freeBase(t)}
+	p := &place{parley: filepath.Join(bin, "parley"), dir: filepath.Join(t.TempDir(), "pool"), base: freeBase(t)}
 	p.startDriver(t)
 	return p
 }

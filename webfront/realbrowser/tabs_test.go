@@ -105,7 +105,7 @@ func TestManyTabs(t *testing.T) {
 	alice.click(lobby)
 	holds("nor this", 0)
 	alice.find(article("only Alice writes this"))
-	alice.find(messages + `//article[header/strong[.="Alice"]][p[.="only Alice writes this"]]`)
+	alice.find(messages + `//article[@aria-label="Alice"][p[.="only Alice writes this"]]`)
 	to(tabs[len(tabs)-1])
 	alice.find(signIn)
 }
