@@ -66,8 +66,14 @@ func (c *call) changePassword() error {
 	return errSignIn
 }
 
+// minPassword is the least number of characters in a password that a user chooses.
+const minPassword = 8
+
 // setPassword stores the password of a user who was identified against the state st, signs the browser in, and answers with the user.
 func (f *Front) setPassword(w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string) error {
+	if len([]rune(password)) < minPassword {
+		return chat.Refuse(chat.CodeInvalid, "the password needs at least %d characters", minPassword)
+	}
 	secret, err := (&objects.Env{Vault: f.cfg.Vault, DigestMD5: f.cfg.DigestMD5}).Secret(st, user, password)
 	if err != nil {
 		return err

@@ -149,7 +149,7 @@ func (c *call) botMessage() (*Post, error) {
 	if err != nil {
 		return nil, err
 	}
-	got, err := hook.Read(body, c.r.Header.Get("Content-Type"))
+	got, err := hook.Read(body, c.r.Header.Get("Content-Type"), c.r.URL.Query().Get("markup"))
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}

@@ -29,7 +29,7 @@ func TestPasswordLink(t *testing.T) {
 	replaced, link := issue(time.Hour), issue(time.Hour)
 	follow(replaced, "replaced", 404)
 	follow(link+"x", "altered", 404)
-	follow(link, "", 400)
+	follow(link, "short", 400)
 
 	// A link is no sign-in, and a sign-in is no link.
 	server, _ := url.Parse(h.server.URL)
@@ -42,10 +42,10 @@ func TestPasswordLink(t *testing.T) {
 	if holder.ask("POST", "/session/link", linked{Link: link}, &whose, 200); whose.Name != "Alice" {
 		t.Errorf("the link is for %+v", whose)
 	}
-	follow(link, "her own", 200).ask("GET", "/me", nil, nil, 200)
+	follow(link, "her very own", 200).ask("GET", "/me", nil, nil, 200)
 	follow(link, "again", 404)
 	old.ask("GET", "/me", nil, nil, 401)
-	h.tab(t).ask("POST", "/session", Credentials{Address: "alice", Password: "her own"}, nil, 200)
+	h.tab(t).ask("POST", "/session", Credentials{Address: "alice", Password: "her very own"}, nil, 200)
 
 	link = issue(time.Hour)
 	h.Must(t, root, &chat.SignOut{User: aliceURI})

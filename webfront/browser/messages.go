@@ -147,9 +147,12 @@ func (c *call) committed(post *chat.Post, out chat.Outcome, err error) error {
 			out.At = m.At
 		}
 	}
+	st := c.front.cfg.Pool.State()
+	all := newSpans(st, post.Text, c.device.user, out.Offset, out.At)
 	return answer.JSON(c.w, http.StatusOK, struct {
 		Committed
-		Spans []spans.Span `json:"spans,omitempty"` // the page shows the message before the stream has it
-		OK    bool         `json:"ok"`              // programs that were made for Slack take an answer without it for a failure
-	}{Committed{ID: out.Result.MessageID, At: out.At.UTC(), Offset: out.Offset}, newSpans(c.front.cfg.Pool.State(), post.Text, c.device.user, out.Offset, out.At), true})
+		Spans   []spans.Span `json:"spans,omitempty"`   // the page shows the message before the stream has it
+		OK      bool         `json:"ok"`                // programs that were made for Slack take an answer without it for a failure
+		Outside []Person     `json:"outside,omitempty"` // are mentioned, but cannot read the room and are not told
+	}{Committed{ID: out.Result.MessageID, At: out.At.UTC(), Offset: out.Offset}, all, true, outsiders(st, post.Room, all)})
 }

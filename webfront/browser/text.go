@@ -34,7 +34,7 @@ func withNames(st *chat.State, text string, by event.Principal, at event.Time, a
 			s.Address, s.Name = p.Address, p.Name
 		}
 	}
-	return spans.WithRooms(text, all, func(typed string) (id, name string) {
+	return spans.WithRooms(text, spans.WithWholeNames(all), func(typed string) (id, name string) {
 		r, ok := st.RoomByName(typed)
 		if !ok || r.Info.Privacy == event.PrivacySecret {
 			return "", ""
@@ -44,4 +44,14 @@ func withNames(st *chat.State, text string, by event.Principal, at event.Time, a
 		}
 		return string(r.ID), r.Info.Name
 	})
+}
+
+// outsiders returns whom spans mention in a room that they cannot read.
+func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Person) {
+	for _, user := range spans.Mentioned(all) {
+		if rights := st.Rights(room, user); !rights.Join && !rights.ReadHistory {
+			people = append(people, personOf(st, user))
+		}
+	}
+	return people
 }

@@ -43,6 +43,19 @@ func TestRoomsInTexts(t *testing.T) {
 	}
 }
 
+func TestWholeNames(t *testing.T) {
+	h := newHouse(t)
+	h.Must(t, root, &chat.CreateUser{User: principalOf("nina"), Info: event.UserInfo{DisplayName: "Nina New"}})
+	alice := h.tab(t).signIn("alice")
+	for _, want := range []string{"@Nina New| by name", "ask |@nina new", "@Nina New|'s", "@Nina| Newton", "@nina| now"} {
+		var got struct{ Spans []spans.Span }
+		alice.ask("POST", "/rooms/"+string(h.rooms["Lobby"])+"/posts", Post{Key: want, Text: strings.ReplaceAll(want, "|", "")}, &got, 200)
+		if len(got.Spans) != 2 || got.Spans[0].Text+"|"+got.Spans[1].Text != want {
+			t.Errorf("%s: %+v", want, got.Spans)
+		}
+	}
+}
+
 func TestGroupsAndSuggestions(t *testing.T) {
 	h := newHouse(t)
 	h.setPassword(t, "bea", "secret bea", true)
@@ -79,6 +92,11 @@ func TestGroupsAndSuggestions(t *testing.T) {
 	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Ops"], Info: info})
 	tells("@bob", "@here", "@Build Team")
 	suggests("team", "[]")
+
+	var got struct{ Outside []Person }
+	if alice.ask("POST", ops+"/posts", Post{Key: "outside", Text: "@bea, @bob, @bea"}, &got, 200); fmt.Sprint(got.Outside) != "[{bea@contoso.test Bea}]" {
+		t.Errorf("not told: %v", got.Outside)
+	}
 }
 
 // The forms themselves are tested in package hook.
@@ -95,6 +113,10 @@ func TestLongHooks(t *testing.T) {
 		if m := next(); (m.Title == "Disk") != (lines > 1) || strings.HasSuffix(m.Text, "…") != (lines == 10000) || !strings.HasPrefix(m.Text, "**[Disk](https://a.test)**\ngrößer als") {
 			t.Errorf("%d lines: title %q, %d bytes", lines, m.Title, len(m.Text))
 		}
+	}
+	b.expect(b.do("POST", "/messages?markup=slack", `{"text":"*a*"}`), 200)
+	if m := next(); m.Text != "**a**" {
+		t.Errorf("with markup=slack: %q", m.Text)
 	}
 	b.expect(b.do("POST", "/messages", strings.Repeat("a", 9000)), 413)
 	b.expect(b.do("POST", "/messages", `{"text":"a","title":{"of":"another system"},"story":7}`, "Content-Type", "application/json"), 200)

@@ -169,8 +169,8 @@ func TestConsole(t *testing.T) {
 	b.click(form + `//button[.="Close"]`)
 	nora := open(t, p.driver, link, "en")
 	nora.quiet = true
-	nora.enter(labelled("", "New password"), "her own")
-	nora.enter(labelled("", "Repeat the password"), "her own"+enterKey)
+	nora.enter(labelled("", "New password"), "her very own")
+	nora.enter(labelled("", "Repeat the password"), "her very own"+enterKey)
 	nora.find(`//nav[@aria-label="Rooms"]`)
 
 	// She loses her laptop.

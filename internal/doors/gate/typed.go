@@ -20,14 +20,15 @@ type Asked struct {
 }
 
 // typedWord is an operator with its value, a phrase in quotes, or a word.
-var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|has):(?:["“„«]([^"“”»]*)["“”»]|([^\s\p{Z}]+))|["“„«][^"“”»]*["“”»]|[^\s\p{Z}]+`)
+var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):(?:["“„«]([^"“”»]*)["“”»]|([^\s\p{Z}]+))|["“„«][^"“”»]*["“”»]|[^\s\p{Z}]+`)
 
 // Ask takes these operators out of the text of a query. Their values may be in quotes; an operator in quotes is text.
 //
-//	from:PERSON   by this person, or by any of several: an address, or words of a name
+//	from:PERSON   by this person, or by any of several: an address, words of a name, or me
 //	in:ROOM       in this room, or in any of several
 //	before:DAY    before this day in the zone, as 2024-12-31; or before a time as in RFC 3339
 //	after:DAY     after this day or time
+//	on:DAY        on this day
 //	has:file      with a file
 func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Location) (Asked, *chat.Refusal) {
 	if len(q.Text) > chat.MaxQueryBytes {
@@ -42,10 +43,13 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 		var refusal *chat.Refusal
 		switch operator, value := strings.ToLower(m[1]), m[2]+m[3]; operator {
 		case "from":
+			if _, taken := st.User(event.UserPrincipal("me@" + st.Domain())); !taken && strings.EqualFold(value, "me") {
+				value = user.Address()
+			}
 			people = append(people, strings.TrimPrefix(value, "@"))
 		case "in":
 			refusal = a.in(st, user, value)
-		case "before", "after":
+		case "before", "after", "on":
 			refusal = a.limit(operator, value, zone)
 		case "has":
 			if a.HasFile = true; !strings.EqualFold(value, "file") {
@@ -160,21 +164,25 @@ func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refu
 // Years that an event.Time can hold.
 const firstYear, lastYear = 1970, 2261
 
-// limit narrows the period by the operator before or after.
+// limit narrows the period by the operator before, after or on.
 func (a *Asked) limit(operator, value string, zone *time.Location) *chat.Refusal {
 	start, err := time.ParseInLocation(time.DateOnly, value, zone)
 	end := start.AddDate(0, 0, 1)
-	if err != nil {
+	if err != nil && operator != "on" {
 		start, err = time.Parse(time.RFC3339, value)
 		end = start.Add(1)
 	}
 	if err != nil || start.Year() < firstYear || start.Year() > lastYear {
 		return chat.Refuse(chat.CodeInvalid, "%s:%s is not a day from %d to %d; write it like %[1]s:2024-12-31", operator, value, firstYear, lastYear)
 	}
-	last := max(event.Time(start.UnixNano())-1, 1) // 0 would be an open end
-	if operator == "after" {
+	if operator == "on" { // not before its start, and before its end
+		start, end = end, start
+	}
+	if operator != "before" {
 		a.From = max(a.From, event.Time(end.UnixNano()))
-	} else if a.To == 0 || last < a.To {
+	}
+	last := max(event.Time(start.UnixNano())-1, 1) // 0 would be an open end
+	if operator != "after" && (a.To == 0 || last < a.To) {
 		a.To = last
 	}
 	return nil

@@ -38,6 +38,7 @@ func TestAsk(t *testing.T) {
 		`after:2024-02-28 before:2024-03-05`:  {Query: query{From: at("2024-02-28T22:00:00Z"), To: at("2024-03-04T22:00:00Z") - 1}},
 		`before:2024-03-05 before:2025-01-01`: {Query: query{To: at("2024-03-04T22:00:00Z") - 1}},
 		`after:2024-02-28T10:00:00Z`:          {Query: query{From: at("2024-02-28T10:00:00Z") + 1}},
+		`from:Me on:2024-03-05`:               {Query: query{Authors: []event.Principal{alice.By}, From: at("2024-03-04T22:00:00Z"), To: at("2024-03-05T22:00:00Z") - 1}},
 		`before:1970-01-01`:                   {Query: query{To: 1}},
 		`"a from:bob" login:x from: 5" disk`:  {Query: query{Text: `"a from:bob" login:x from: 5" disk`}},
 	} {
@@ -46,7 +47,7 @@ func TestAsk(t *testing.T) {
 		}
 	}
 	for typed, want := range map[string]string{
-		"after:monday": "after:2024-12-31", "before:9999-01-01": "2261", "before:2024-02-30": "not a day", "has:link": "has:file",
+		"after:monday": "after:2024-12-31", "before:9999-01-01": "2261", "before:2024-02-30": "not a day", "has:link": "has:file", "on:friday": "on:2024-12-31",
 		"in:Desk x": "no such room", "in:Nowhere x": "no such room", "from:lee": "whole name", `from:"no one"`: "nobody",
 		strings.Repeat("x", chat.MaxQueryBytes+1): "1024",
 	} {

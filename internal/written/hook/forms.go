@@ -4,27 +4,31 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"parley/internal/written/mrkdwn"
 )
 
-// slackish matches what a text has only if it was written for Slack.
-var slackish = regexp.MustCompile(`<(?:https?://[^\s<>|]+\|[^<>]+|!(?:here|channel|everyone)(?:\|\w+)?)>`)
+// slackFields show that an object was made for Slack. Its text never does, or the messages of one sender would be read in two ways.
+var slackFields = []string{"attachments", "blocks", "channel", "username", "icon_emoji", "icon_url", "mrkdwn"}
 
 // noticeOf returns the text of an object. That of a program which was written for this server stays as it is.
-func noticeOf(o map[string]any, slack bool) Notice {
+func noticeOf(o map[string]any, payload bool, markup string) Notice {
 	text := cmp.Or(word(o, "text"), word(o, "Text"), word(o, "TEXT"))
-	if slack || o["blocks"] != nil || o["attachments"] != nil || o["icon_emoji"] != nil || o["icon_url"] != nil || slackish.MatchString(text) {
+	if markup == "none" && text != "" {
+		return Notice{Text: text}
+	}
+	if payload || markup == "slack" || slices.ContainsFunc(slackFields, func(name string) bool { return o[name] != nil && o[name] != false }) {
+		prepare(o["blocks"])
+		prepare(o["attachments"])
 		// Beside blocks, Slack shows the text only in notifications.
 		lines := []string{cmp.Or(mrkdwn.Blocks(o["blocks"]), text)}
 		for _, a := range objects(o["attachments"]) {
 			lines = append(lines, mrkdwn.Attachment(a, "*"))
 		}
-		if markup := joined(lines...); markup != "" {
-			return Notice{Text: mrkdwn.Styled(markup), Composed: true}
+		if all := joined(lines...); all != "" {
+			return Notice{Text: mrkdwn.Styled(all), Composed: true}
 		}
 	}
 	if text != "" {
@@ -44,6 +48,27 @@ func noticeOf(o map[string]any, slack bool) Notice {
 		}
 	}
 	return Notice{Text: joined(lines...), Composed: true}
+}
+
+// prepare changes blocks and attachments so that they look as in Slack: plain texts keep their marks, and a button with an address is a link.
+func prepare(v any) {
+	for _, o := range objects(v) {
+		label, _ := o["text"].(map[string]any)
+		switch kind := word(o, "type"); {
+		case kind == "button" && label != nil && word(o, "url") != "":
+			o["type"], o["text"] = "link", mrkdwn.Unescape(word(label, "text"))
+		case kind == "plain_text":
+			o["text"] = mrkdwn.Literal(word(o, "text"))
+		case word(o, "title") != "":
+			o["title"] = mrkdwn.Literal(word(o, "title"))
+		}
+		for _, part := range o {
+			if inner, ok := part.(map[string]any); ok {
+				part = []any{inner}
+			}
+			prepare(part)
+		}
+	}
 }
 
 // alert returns the text for an alert of Alertmanager's webhook.

@@ -24,8 +24,12 @@ type Notice struct {
 	Composed bool   // the text was made of a form of another system, which does not know the limits here
 }
 
-// Read returns the notice in a body with a Content-Type.
-func Read(body []byte, contentType string) (n Notice, err error) {
+// Read returns the notice in a body with a Content-Type. markup is that of the text of an object: "slack", "none" for a text that stays as it
+// is, or "" if the other fields are to tell.
+func Read(body []byte, contentType, markup string) (n Notice, err error) {
+	if markup != "" && markup != "slack" && markup != "none" {
+		return Notice{}, fmt.Errorf("markup=%q is not known; write slack or none", markup)
+	}
 	kind, with, _ := mime.ParseMediaType(contentType)
 	field, charset := "", with["charset"]
 	switch kind {
@@ -48,7 +52,7 @@ func Read(body []byte, contentType string) (n Notice, err error) {
 		if err := json.Unmarshal([]byte(text), &object); err != nil && isJSON {
 			return Notice{}, fmt.Errorf("the JSON of the request is not valid: %w", err)
 		}
-		if n := noticeOf(object, field == "payload"); isJSON || n.Text != "" {
+		if n := noticeOf(object, field == "payload", markup); isJSON || n.Text != "" {
 			n.JSON = []byte(text)
 			return n, nil
 		}

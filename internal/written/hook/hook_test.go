@@ -18,7 +18,8 @@ const (
 // Content-Type, body, and the text or a part of the error. The objects have the fields that the sources of these systems send.
 var samples = [][3]string{
 	{form, "100% done & text=b+c\n", "100% done & text=b+c"},
-	{object, `{"text":"*a* &lt; :tada:","title":"b","username":"c"}`, "*a* &lt; :tada:"},
+	{object, `{"text":"*a* &lt; :tada:","title":"b","mrkdwn":false}`, "*a* &lt; :tada:"},
+	{object, `{"text":"*a* <https://ci.test|b> <!here>"}`, "*a* <https://ci.test|b> <!here>"},
 	{object, `{"Text":"a"}`, "a"},
 	{"text/plain", `{"text":"a"}`, `{"text":"a"}`},
 	{form, `{"load":3}`, `{"load":3}`},
@@ -29,7 +30,13 @@ var samples = [][3]string{
 	{form + "; charset=windows-1252", "channel=x&text=gr%FC%DF+dich", "grüß dich"},
 	{parts, "--b\r\nContent-Disposition: form-data; name=payload\r\n\r\n{\"text\":\"a\"}\r\n--b--\r\n", "a"},
 
-	{object, `{"text":"<https://ci.test/a(1)|Build 7> :x: <!here> _b_ <https://ci.test|a]b>"}`, "[Build 7](https://ci.test/a%281%29) ❌ @here _b_ a]b <https://ci.test>"},
+	{object, `{"text":"*Build* failed :x: a &lt; b &amp; c","channel":"#x"}`, "**Build** failed ❌ a < b & c"},
+	{object, `{"text":"~old~ ~a b~, ~5 to ~7 ~/a:~/b x~y~z ` + "`~c~`" + `","mrkdwn":true}`, "~~old~~ ~~a b~~, ~5 to ~7 ~/a:~/b x~y~z `~c~`"},
+	{object, `{"text":"<mailto:a@b.test|mail> <ftp://b.test|get>","username":"ci"}`, "[mail](mailto:a@b.test) get <ftp://b.test>"},
+	{object, `{"attachments":[{"title":"disk_full *x*","fields":[{"title":"a_b","value":"*c*"}]}]}`, "**`disk_full *x*`**\na_b: **c**"},
+	{object, `{"blocks":[{"type":"header","text":{"type":"plain_text","text":"For @nina"}},
+		{"type":"actions","elements":[{"type":"button","text":{"type":"plain_text","text":"Open"},"url":"https://b.test"}]}]}`, "`For @nina`\n[Open](https://b.test)"},
+	{object, `{"username":"ci","text":"<https://ci.test/a(1)|Build 7> :x: <!here> _b_ <https://ci.test|a]b>"}`, "[Build 7](https://ci.test/a%281%29) ❌ @here _b_ a]b <https://ci.test>"},
 	{object, `{"channel":"#ops","attachments":[{"title":"[FIRING:1] Disk (db1)","title_link":"http://am.test/#/alerts?receiver=a","text":"","fallback":"b","footer":"",
 		"fields":[{"title":"Free","value":3}],"actions":[{"type":"button","text":"Silence","url":"http://am.test/s"}]}]}`,
 		"**[[FIRING:1] Disk (db1)](http://am.test/#/alerts?receiver=a)**\nFree: 3\n[Silence](http://am.test/s)"},
@@ -58,9 +65,17 @@ var samples = [][3]string{
 
 func TestRead(t *testing.T) {
 	for _, s := range samples {
-		got, err := hook.Read([]byte(s[1]), s[0])
+		got, err := hook.Read([]byte(s[1]), s[0], "")
 		if why, fails := strings.CutPrefix(s[2], "error: "); fails != (err != nil) || fails && !strings.Contains(err.Error(), why) || !fails && got.Text != s[2] {
 			t.Errorf("%s %q:\n got %q, %v\nwant %q", s[0], s[1], got.Text, err, s[2])
+		}
+	}
+}
+
+func TestMarkupOfTheAddress(t *testing.T) {
+	for _, s := range [][3]string{{"slack", `{"text":"*a* &lt;"}`, "**a** <"}, {"none", `{"text":"*a* &lt;","channel":"#x"}`, "*a* &lt;"}, {"html", `{"text":"a"}`, ""}} {
+		if got, err := hook.Read([]byte(s[1]), object, s[0]); got.Text != s[2] || (err != nil) != (s[2] == "") {
+			t.Errorf("markup=%s: %q, %v", s[0], got.Text, err)
 		}
 	}
 }
@@ -72,7 +87,7 @@ func TestDamaged(t *testing.T) {
 		a, b := samples[random.IntN(len(samples))], samples[random.IntN(len(samples))]
 		from, other := random.IntN(len(a[1])), b[1][random.IntN(len(b[1])):]
 		body := a[1][:from] + other[:min(len(other), random.IntN(8))] + a[1][min(len(a[1]), from+random.IntN(8)):]
-		if got, err := hook.Read([]byte(body), a[0]); err == nil && !utf8.ValidString(got.Text) {
+		if got, err := hook.Read([]byte(body), a[0], ""); err == nil && !utf8.ValidString(got.Text) {
 			t.Fatalf("seed %d: %q is %q", seed, body, got.Text)
 		}
 	}

@@ -31,7 +31,7 @@ func Text(markup string, names Names) string {
 	return join(cut(nil, markup, names, false))
 }
 
-// Styled is Text for a message that is to look as in Slack: *this* is strong, and a link hides behind its label.
+// Styled is Text for a message that is to look as in Slack: *this* is strong, ~this~ is struck, and a link hides behind its label.
 func Styled(markup string) string {
 	all := cut(nil, markup, func(string) string { return "" }, false)
 	for i, p := range all {
@@ -43,15 +43,43 @@ func Styled(markup string) string {
 	}
 	text := join(all)
 	var out strings.Builder
+	code := false
 	for _, s := range spans.Parse(text, nil) {
-		if out.WriteString(s.Text); s.Text == "*" && (s.Style == spans.Emphasis || s.Type == spans.Close) {
-			out.WriteString("*")
+		switch {
+		case s.Type == spans.Text && !code:
+			s.Text = struck.ReplaceAllString(s.Text, "~$0~")
+		case s.Type == spans.Open || s.Type == spans.Close:
+			code = s.Style == spans.Code || s.Style == spans.Block
+			if s.Text == "*" && s.Style != spans.Item {
+				s.Text = "**"
+			}
 		}
+		out.WriteString(s.Text)
 	}
-	return cmp.Or(out.String(), text)
+	if out.Len() == 0 {
+		return struck.ReplaceAllString(text, "~$0~")
+	}
+	return out.String()
 }
 
-var parentheses = strings.NewReplacer("(", "%28", ")", "%29")
+// Literal returns the markup for a field that Slack shows as it is. A message has no escapes, so a line that would lose marks or mention
+// somebody becomes code, unless it has a backtick.
+func Literal(field string) string {
+	lines := strings.Split(field, "\n")
+	for i, line := range lines {
+		changes := strings.ContainsAny(line, "*_~[") && (spans.Plain(line) != line || struck.MatchString(line))
+		if (changes || mention.MatchString(line)) && !strings.Contains(line, "`") {
+			lines[i] = "`" + line + "`"
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+var (
+	parentheses = strings.NewReplacer("(", "%28", ")", "%29")
+	struck      = regexp.MustCompile(`\B~[^\s~/.](?:[^~\n]*[^\s~])?~\B`)
+	mention     = regexp.MustCompile(`\B[@＠][\pL\pN]`)
+)
 
 // piece is a part of the result. Its kind is a type of spans. A link in angle brackets follows its label.
 type piece struct{ kind, text string }
@@ -131,12 +159,10 @@ func reference(all []piece, inside string, names Names) []piece {
 	}
 	url := link(target)
 	switch {
-	case label != "" && url != "":
-		return append(withText(all, label+" "), piece{spans.Link, "<" + url + ">"})
+	case label != "":
+		return append(withText(all, label+" "), piece{spans.Link, "<" + cmp.Or(url, target) + ">"})
 	case url != "":
 		return append(all, piece{spans.Link, url})
-	case label != "":
-		return withText(all, label+" <"+target+">")
 	case target != Unescape(inside) || strings.HasPrefix(rest, "//"):
 		return withText(all, target)
 	}

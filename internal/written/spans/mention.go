@@ -2,6 +2,7 @@ package spans
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -98,3 +99,19 @@ func continues(letter, r rune) bool {
 func cased(r rune) bool { return unicode.IsLower(r) || unicode.IsUpper(r) }
 
 func katakana(r rune) bool { return r == 'ー' || unicode.Is(unicode.Katakana, r) }
+
+// WithWholeNames lets each mention take in the rest of its Name, if the text goes on with that: "@ann Lee" is one mention of Ann Lee.
+func WithWholeNames(all []Span) []Span {
+	for i := 1; i < len(all); i++ {
+		s, next := &all[i-1], &all[i]
+		if s.Type != Mention || next.Type != Text {
+			continue
+		}
+		_, at := utf8.DecodeRuneInString(s.Text)
+		n := len(s.Name) - len(s.Text[at:])
+		if n > 0 && n <= len(next.Text) && strings.EqualFold(s.Text[at:]+next.Text[:n], s.Name) && ends(last(s.Name), next.Text[n:]) {
+			s.Text, next.Text = s.Text+next.Text[:n], next.Text[n:]
+		}
+	}
+	return slices.DeleteFunc(all, func(s Span) bool { return s.Type == Text && s.Text == "" })
+}

@@ -97,7 +97,7 @@ function changePassword(chat) {
   }
   const labels = [say("Current password"), say("New password"), say("Repeat the password")];
   const inputs = labels.map((_, i) =>
-    el("input", { id: "password" + i, type: "password", required: true, autocomplete: i ? "new-password" : "current-password" }),
+    el("input", { id: "password" + i, type: "password", required: true, minlength: i && 8, autocomplete: i ? "new-password" : "current-password" }),
   );
   const body = [
     elsewhere && el("p", { class: "banner" }, elsewhere, " ", say("This form changes the separate password that you have here.")),

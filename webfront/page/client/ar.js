@@ -135,7 +135,6 @@ export const words = {
   "Also here": "موجودون هنا أيضًا",
   "Show only unread rooms": "عرض الغرف غير المقروءة فقط",
   "is here": "موجود هنا",
-  "New room": "غرفة جديدة",
   "Everybody in the organisation is a member too.": "كل من في المؤسسة عضو أيضًا.",
   "This is the beginning of your conversation with {0}.": "هذه بداية محادثتك مع {0}.",
   "Create room": "إنشاء غرفة",

@@ -46,7 +46,7 @@ export function browseView(chat) {
     "div",
     { class: "choices" },
     box,
-    button(say("New room"), () => chat.edit(null)),
+    button(say("Create room"), () => chat.edit(null)),
   );
   return {
     title: say("Browse rooms"),

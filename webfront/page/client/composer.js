@@ -7,7 +7,7 @@ import { Extras } from "./extras.js";
 import { formats, inBlock, insert } from "./format.js";
 import { icon } from "./icons.js";
 import { iconButton, menuButton, sure } from "./parts.js";
-import { Suggestions } from "./suggestions.js";
+import { salutation, Suggestions } from "./suggestions.js";
 import { say } from "./words.js";
 
 /** @typedef {Pick<import("./api.js").Message, "id" | "version" | "text" | "files">} Original a message that the user corrects */
@@ -20,6 +20,7 @@ const over = (text, limit) => [...text.slice(new TextEncoder().encodeInto(text, 
 export class Composer {
   #toldTooLong = false; // the page says that the text is too long
   #enteredWhileComposing = false; // Enter was pressed while an input method was composing
+  #salutation = ""; // what the reply has put at the beginning of the box
 
   /**
    * @param {import("./state.js").State} state @param {import("./drafts.js").Drafts} drafts
@@ -42,6 +43,9 @@ export class Composer {
       on.tell(warning);
     });
     this.extras = new Extras(state, drafts, () => {
+      if (!this.extras.value.reply_to) {
+        this.#salute("");
+      }
       this.#typed();
       (this.extras.story && !this.extras.title.value ? this.extras.title : this).focus();
     });
@@ -65,13 +69,8 @@ export class Composer {
     this.editBar = el("p", { class: "editing", hidden: true }, el("span", {}, say("Edit your message")), cancel);
     this.asStory = button(say("Write a story"), () => this.extras.storyButton.click());
     this.asFile = button(say("Send as a file"), () => this.#sendAsFile());
-    this.longBar = el(
-      "p",
-      { class: "editing", hidden: true },
-      el("span", { class: "grow" }, say("This text is too long.")),
-      this.asStory,
-      this.asFile,
-    );
+    this.tooLong = el("span", { class: "grow" }, say("This text is too long."));
+    this.longBar = el("p", { class: "editing", hidden: true }, this.tooLong, this.asStory, this.asFile);
     const { replyBar, title, alertButton, storyButton } = this.extras;
     const above = [this.editBar, replyBar, this.longBar, this.suggestions.view, attachments.view, pick, title];
     this.view = el("form", { class: "composer" }, ...above, this.box, this.attachButton, ...this.tools, alertButton, storyButton, this.sendButton);
@@ -124,6 +123,7 @@ export class Composer {
     const { edit } = this;
     const { room } = this.state;
     this.box.value = !room?.may_post ? "" : (edit?.text ?? this.drafts.get(room.id));
+    this.#salutation = this.box.value.startsWith(this.#salutation) && this.extras.value.reply_to ? this.#salutation : "";
     this.editBar.hidden = !edit || !room?.may_post;
     this.attachments.view.hidden = Boolean(edit); // files go with the next message
     this.attachments.show();
@@ -133,15 +133,25 @@ export class Composer {
     this.#grow();
   }
 
-  /** @param {{id: number}} m is answered by the message that the user is writing */
+  /** @param {import("./api.js").Message} m is answered by the message that the user is writing */
   async reply(m) {
     if (this.edit && (await this.#mayDiscard())) {
       this.#endEdit();
     }
     if (!this.edit) {
       this.extras.set({ reply_to: m.id });
+      this.#salute(salutation(m, this.state));
       this.focus();
     }
+  }
+
+  /** @param {string} words take the place of the salutation before */
+  #salute(words) {
+    const { value } = this.box;
+    const rest = value.startsWith(this.#salutation) ? value.slice(this.#salutation.length) : value;
+    this.#salutation = rest.startsWith(words) ? "" : words + (/^[`>*+\d-]/u.test(rest) ? "\n" : ""); // a block begins its line
+    this.box.value = this.#salutation + rest;
+    this.#typed();
   }
 
   /** mayDiscard asks if the correction that the user is writing has changes. */
@@ -241,7 +251,7 @@ export class Composer {
     if (excess > 0 || this.#toldTooLong) {
       this.on.tell(excess > 0 ? say("The message is too long. Characters over the limit: {0}.", excess) : "");
     }
-    this.#toldTooLong = excess > 0;
+    this.tooLong.hidden = this.#toldTooLong = excess > 0;
     return excess === 0;
   }
 
@@ -262,6 +272,7 @@ export class Composer {
     } else if (plain && e.key === "Escape" && this.extras.value.reply_to) {
       e.preventDefault();
       this.extras.set({ reply_to: undefined });
+      this.#salute("");
     } else if (plain && e.key === "ArrowUp" && !this.box.value && !this.edit && this.on.editLast()) {
       e.preventDefault();
     } else if (sends && (e.isComposing || e.keyCode === 229)) {
@@ -326,6 +337,7 @@ export class Composer {
     } else if (room && (text || files.length > 0) && this.#fits(text)) {
       this.on.tell("");
       this.box.value = "";
+      this.#salutation = "";
       this.extras.clear();
       this.suggestions.hide();
       this.#typed();

@@ -135,7 +135,6 @@ export const words = {
   "Also here": "Außerdem hier",
   "Show only unread rooms": "Nur ungelesene Räume zeigen",
   "is here": "ist hier",
-  "New room": "Neuer Raum",
   "Everybody in the organisation is a member too.": "Alle in der Organisation sind ebenfalls Mitglied.",
   "This is the beginning of your conversation with {0}.": "Hier beginnt Ihre Unterhaltung mit {0}.",
   "Create room": "Raum anlegen",

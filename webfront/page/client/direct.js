@@ -20,7 +20,7 @@ export async function conversationWith(addresses) {
 
 /** @param {import("./api.js").Me} me @param {(r: Room) => void} open */
 export function newMessage(me, open) {
-  const people = new People(say("To"), say("Add people"), [], {});
+  const people = new People(say("To"), say("Add people"), [], { but: me.address });
   const onsubmit = async () => {
     if (!(await people.settle())) {
       return;

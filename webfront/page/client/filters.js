@@ -14,7 +14,7 @@ import { compare, fold, say } from "./words.js";
  */
 
 // As the server reads it (internal/doors/gate): an operator with its value, a phrase in quotes, or a word.
-const typed = /(from|in|before|after|has):(?:["“„«]([^"“”»]*)["“”»]|(\S+))|["“„«][^"“”»]*["“”»]|\S+/giu;
+const typed = /(from|in|before|after|on|has):(?:["“„«]([^"“”»]*)["“”»]|(\S+))|["“„«][^"“”»]*["“”»]|\S+/giu;
 
 /** @param {string} text @returns {Query} */
 export function parse(text) {
@@ -38,10 +38,10 @@ export const written = ({ words, filters }) =>
  */
 export function filterBar(filters, state, change) {
   /** @type {Record<string, string>} */
-  const names = { from: say("From"), in: say("In"), after: say("After"), before: say("Before") };
+  const names = { from: say("From"), in: say("In"), after: say("After"), before: say("Before"), on: say("Day") };
   const active = filters.map((filter) => {
     const [operator, value] = filter;
-    const text = operator === "has" ? say("With a file") : names[operator] + ": " + value;
+    const text = /^has,file$/iu.test(String(filter)) ? say("With a file") : (names[operator] ?? operator) + ": " + value;
     const remove = iconButton("close", say("Remove {0}", text), () => change(filters.filter((f) => f !== filter)));
     return el("li", { class: "on" }, el("bdi", {}, text), remove);
   });

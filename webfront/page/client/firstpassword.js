@@ -33,7 +33,9 @@ export async function followLink() {
 function choose(link, user, why) {
   const field = (/** @type {string} */ label, /** @type {HTMLInputElement} */ input) =>
     el("div", { class: "field" }, el("label", { for: input.id }, label), input);
-  const [first, second] = ["password", "again"].map((id) => el("input", { id, type: "password", autocomplete: "new-password", required: true }));
+  const [first, second] = ["password", "again"].map((id) =>
+    el("input", { id, type: "password", autocomplete: "new-password", required: true, minlength: 8 }),
+  );
   const said = el("p", { role: "alert", class: "said" });
   const go = el("button", { type: "submit", class: "main" }, say("Save and sign in"));
   return new Promise((done) => {

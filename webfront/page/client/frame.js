@@ -27,6 +27,7 @@ export class Frame {
   foot = el("footer"); // of the side bar
   #main = el("main", { class: "view" });
   #address = ""; // of the view that is shown
+  /** @type {number | "•"} */
   #unread = 0;
 
   /**
@@ -111,24 +112,25 @@ export class Frame {
     this.conversation.panel.content?.changed?.(room, messages, text);
   }
 
-  /** @param {number} unread messages, for the title of the tab */
+  /** @param {number | "•"} unread for the title of the tab: the sum of the numbers in the list, or a dot if rooms are only bold */
   count(unread) {
     this.#unread = unread;
     const names = [this.shown?.title ?? this.state.room?.name, this.organisation];
-    document.title = (unread > 0 ? `(${unread}) ` : "") + names.filter(Boolean).join(" · ");
+    document.title = (unread ? `(${unread}) ` : "") + names.filter(Boolean).join(" · ");
     mark(unread);
   }
 }
 
+/** @type {number | "•"} */
 let marked = 0;
 
-/** @param {number} unread messages, for the icon of the tab and that of the installed page */
+/** @param {number | "•"} unread for the icon of the tab and that of the installed page */
 function mark(unread) {
-  if (unread > 0 !== marked > 0) {
-    document.querySelector("link[rel=icon]")?.setAttribute("href", new URL(unread > 0 ? "icon-unread.svg" : "icon.svg", import.meta.url).href);
+  if (!unread !== !marked) {
+    document.querySelector("link[rel=icon]")?.setAttribute("href", new URL(unread ? "icon-unread.svg" : "icon.svg", import.meta.url).href);
   }
   if (unread !== marked) {
-    /** @type {any} */ (navigator).setAppBadge?.(unread).catch(() => {});
+    /** @type {any} */ (navigator).setAppBadge?.(unread === "•" ? undefined : unread).catch(() => {});
   }
   marked = unread;
 }

@@ -7,9 +7,17 @@ import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room @typedef {import("./parts.js").Item} Item */
 
-/** @param {Room} room */
+/** @param {Room} room has no privacy if only a draft remembers it */
 export const roomSign = (room) =>
-  room.direct ? "chat" : room.auditorium ? "megaphone" : room.privacy === "secret" ? "secret" : room.privacy === "closed" ? "lock" : "hash";
+  room.direct || !room.privacy
+    ? "chat"
+    : room.auditorium
+      ? "megaphone"
+      : room.privacy === "secret"
+        ? "secret"
+        : room.privacy === "closed"
+          ? "lock"
+          : "hash";
 
 /** @param {Room} room */
 export const roomIcon = (room) => icon(roomSign(room));

@@ -2,6 +2,7 @@
 
 import { ask, newKey, Refusal, roomPath } from "./api.js";
 import { Attachment } from "./attachments.js";
+import { toast } from "./parts.js";
 import { say } from "./words.js";
 
 /**
@@ -181,9 +182,9 @@ export class Outbox {
 
   /**
    * sent shows a message that the server has.
-   * @param {Timeline} line @param {Draft} d @param {Pick<import("./api.js").Message, "id" | "at" | "spans">} done
+   * @param {Timeline} line @param {Draft} d @param {Pick<import("./api.js").Message, "id" | "at" | "spans"> & {outside?: {name: string}[]}} answer
    */
-  sent(line, d, done) {
+  sent(line, d, { outside = [], ...done }) {
     // The user wrote these after this one, and must not be told that it is a change from another device.
     const edit = this.drafts.edits.get(line.room.id);
     if (edit && edit.id === d.replaces) {
@@ -200,6 +201,9 @@ export class Outbox {
       this.on.refill(line.room.id);
     }
     this.on.sent(d);
+    if (outside.length > 0) {
+      toast(outside.map((p) => say("{0} cannot read this room, and is not told.", p.name)).join(" "));
+    }
   }
 
   /** @param {Draft} d */

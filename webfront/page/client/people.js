@@ -22,7 +22,7 @@ export class People {
 
   /**
    * @param {string} title @param {string} label of the box to add somebody @param {Person[]} list
-   * @param {{groups?: boolean, also?: People}} options also: gets everybody who is added here
+   * @param {{groups?: boolean, also?: People, but?: string}} options also: gets everybody who is added here; but: is not suggested
    */
   constructor(title, label, list, options) {
     this.list = [...list];
@@ -48,7 +48,8 @@ export class People {
   #find(text) {
     if (this.#asked?.text !== text) {
       const query = new URLSearchParams({ find: text, groups: String(Boolean(this.options.groups)) });
-      this.#asked = { text, answer: ask("GET", "/people?" + query).catch(() => []) };
+      const others = (/** @type {Person[]} */ all) => all.filter((p) => p.address !== this.options.but);
+      this.#asked = { text, answer: ask("GET", "/people?" + query).then(others, () => []) };
     }
     return this.#asked.answer;
   }

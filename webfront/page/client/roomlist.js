@@ -6,7 +6,7 @@ import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
 import { initials, menuButton, toast } from "./parts.js";
 import { Switcher } from "./switcher.js";
-import { muted, unread, weight } from "./unread.js";
+import { due, muted, unread, weight } from "./unread.js";
 import { compare, say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room */
@@ -113,7 +113,8 @@ export class RoomList {
     for (const link of [this.mentions, this.browse]) {
       link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
     }
-    frame.count(mine.reduce((n, r) => n + this.#weight(r), 0));
+    const number = mine.reduce((n, r) => n + due(r, state.mentionsIn(r.id).length), 0);
+    frame.count(number || (mine.some((r) => this.#weight(r) > 0) ? "•" : 0));
   }
 
   /**

@@ -6,6 +6,7 @@ import { filterBar, parse, written } from "./filters.js";
 import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
 import { empty, initials } from "./parts.js";
+import { plain } from "./spans.js";
 import { fold, locales, say } from "./words.js";
 
 /** @typedef {{room: string, name: string, message: import("./api.js").Message}} Hit */
@@ -139,7 +140,8 @@ export function hitView({ room: id, name, message: m }, words = "", room = undef
     el("small", {}, el("time", { datetime: m.at }, moment.format(new Date(m.at)))),
     m.importer && el("small", {}, say("imported by {0}", m.importer.name)),
   );
-  return el("li", {}, el("a", { href: "#" + id + "/" + m.id }, initials(m.by), about, el("span", { dir: "auto" }, ...excerpt(m, words))));
+  const parts = passage(m, words).map(([text, kind]) => (kind === "found" ? el("mark", {}, text) : kind ? el("bdi", { class: kind }, text) : text));
+  return el("li", {}, el("a", { href: "#" + id + "/" + m.id }, initials(m.by), about, el("span", { dir: "auto" }, ...parts)));
 }
 
 /**
@@ -147,7 +149,7 @@ export function hitView({ room: id, name, message: m }, words = "", room = undef
  * @param {Error} error
  */
 export function refused(error) {
-  if (error instanceof Refusal && error.code === "invalid") {
+  if (error instanceof Refusal && error.code === "invalid" && !/^(before|after|on|has):/u.test(error.message)) {
     const more = say("You can add {0}.", "from:bob, in:Lobby, before:2024-12-31, after:2024-12-31, has:file");
     return `${say("Search for one or a few words.")} ${more} (${error.message})`;
   }
@@ -155,27 +157,35 @@ export function refused(error) {
 }
 
 /**
- * excerpt returns the part of a message around the first word that was searched for, with all these words marked.
- * @param {import("./api.js").Message} message
- * @param {string} wanted
+ * passage returns the part of a message around the first word that was searched for, or else its first mention, with these set apart.
+ * @param {import("./api.js").Message} message @param {string} wanted
+ * @returns {[text: string, kind?: string][]}
  */
-function excerpt(message, wanted) {
-  const words = message.spans?.flatMap((s) => (["open", "close", "markup"].includes(s.type) && s.style !== "item" ? [] : s.text)).join("");
-  const text = [message.title, words ?? message.text, ...(message.files ?? []).map((f) => f.name)].filter(Boolean).join(" · ");
-  const found = places(text, wanted);
-  const first = found[0]?.[0] ?? 0;
+export function passage(message, wanted) {
+  let text = message.title ? message.title + " · " : "";
+  /** @type {[number, number, string][]} */
+  const mentions = [];
+  plain(message).forEach((words, i) => {
+    if (message.spans?.[i].type === "mention") {
+      mentions.push([text.length, text.length + words.length, "mention"]);
+    }
+    text += words;
+  });
+  text = [text, ...(message.files ?? []).map((f) => f.name)].filter(Boolean).join(" · ");
+  const found = places(text, wanted).map(([a, b]) => /** @type {[number, number, string]} */ ([a, b, "found"]));
+  const first = (found[0] ?? mentions[0])?.[0] ?? 0;
   const from = first < 160 ? 0 : first - 80;
   const to = Math.min(text.length, from + 320);
-  /** @type {import("./dom.js").Child[]} */
-  const parts = [from > 0 && "…"];
+  /** @type {[string, string?][]} */
+  const parts = from > 0 ? [["…"]] : [];
   let end = from;
-  for (const [a, b] of found) {
+  for (const [a, b, kind] of [...found, ...mentions.filter((m) => !found.some((f) => f[0] < m[1] && f[1] > m[0]))].sort((x, y) => x[0] - y[0])) {
     if (a >= end && b <= to) {
-      parts.push(text.slice(end, a), el("mark", {}, text.slice(a, b)));
+      parts.push([text.slice(end, a)], [text.slice(a, b), kind]);
       end = b;
     }
   }
-  return [...parts, text.slice(end, to), to < text.length && "…"];
+  return [...parts, [text.slice(end, to) + (to < text.length ? "…" : "")]];
 }
 
 /**
@@ -185,13 +195,13 @@ function excerpt(message, wanted) {
  */
 export function places(text, wanted) {
   // Without its accents a text has another length, so each letter remembers its place.
-  let plain = "";
+  let folded = "";
   /** @type {number[]} */
   const at = [];
   for (const { 0: letter, index = 0 } of text.matchAll(/./gsu)) {
-    const folded = fold(letter);
-    plain += folded;
-    at.push(...Array(folded.length).fill(index));
+    const letters = fold(letter);
+    folded += letters;
+    at.push(...Array(letters.length).fill(index));
   }
   at.push(text.length);
   return fold(parse(wanted).words)
@@ -200,10 +210,10 @@ export function places(text, wanted) {
     .flatMap((word) => {
       /** @type {number[]} */
       const all = [];
-      for (let i = plain.indexOf(word); i >= 0; i = plain.indexOf(word, i + word.length)) {
+      for (let i = folded.indexOf(word); i >= 0; i = folded.indexOf(word, i + word.length)) {
         all.push(i);
       }
-      const begin = all.filter((i) => !/[\p{L}\p{N}]$/u.test(plain.slice(0, i)));
+      const begin = all.filter((i) => !/[\p{L}\p{N}]$/u.test(folded.slice(0, i)));
       return (begin.length > 0 ? begin : all).map((i) => /** @type {[number, number]} */ ([at[i], at[i + word.length]]));
     })
     .sort((a, b) => a[0] - b[0]);

@@ -183,19 +183,22 @@ export function textView(m, reader = {}) {
 }
 
 /**
- * excerpt returns the beginning of a text in one line, without its markup.
+ * plain returns what each span of a text reads as, without markup. What is struck or quoted keeps its marks: they change what it means.
  * @param {Written} m
  */
-export function excerpt(m) {
-  const all = spansOf(m);
-  const words = all.map((s, i) => {
+export const plain = (m) =>
+  spansOf(m).map((s, i, all) => {
     if (["open", "close", "markup"].includes(s.type) || afterLabel(all, i)) {
-      return s.style === "item" ? s.text + " " : "";
+      return s.style === "item" ? s.text + " " : s.style === "quote" ? "> " : s.text === "~~" ? s.text : "";
     }
     return s.type === "mention" && s.name && s.name !== s.address ? "@" + s.name : s.text;
   });
-  return [...words.join("").replace(/\s+/gu, " ").trim().slice(0, 600)].slice(0, 300).join("");
-}
+
+/**
+ * excerpt returns the beginning of a text in one line, without its markup.
+ * @param {Written} m
+ */
+export const excerpt = (m) => [...plain(m).join("").replace(/\s+/gu, " ").trim().slice(0, 600)].slice(0, 300).join("");
 
 /**
  * names reports whether a message mentions a user, by name or with `@here`.

@@ -22,15 +22,26 @@ const most = 8;
 const fits = (name, text) => (" " + fold(name).replace(/[-_]/gu, " ")).includes(" " + fold(text).replace(/[-_]/gu, " "));
 
 /**
- * person writes a name that means this person and no namesake: without the domain only if that is the user's own.
- * @param {Named} p @param {State} state @returns {Option}
+ * mentionOf writes a name that means this person and no namesake: without the domain only if that is the user's own.
+ * @param {Named} p @param {Named} me
  */
+function mentionOf(p, me) {
+  const [short, domain] = p.address.split("@");
+  return "@" + (domain === me.address.split("@")[1] ? short : p.address);
+}
+
+/**
+ * salutation returns what a reply begins with: a mention, so that the answered author is told, on every client.
+ * @param {import("./api.js").Message} m @param {Pick<State, "me" | "room">} state
+ */
+export const salutation = (m, { me, room }) => (m.importer || room?.direct || m.by.address === me.address ? "" : mentionOf(m.by, me) + " ");
+
+/** @param {Named} p @param {State} state @returns {Option} */
 function person(p, { me }) {
   if (p.group) {
     return { text: "@" + p.address, sign: icon("users"), name: "@" + p.address, hint: p.name ? say("Group") : say("Everybody in this room") };
   }
-  const [short, domain] = p.address.split("@");
-  const text = "@" + (domain === me.address.split("@")[1] ? short : p.address);
+  const text = mentionOf(p, me);
   const warning = p.outside ? say("{0} cannot read this room, and is not told.", p.name) : undefined;
   return { text, sign: initials(p, "small"), name: p.name, hint: text, warning };
 }

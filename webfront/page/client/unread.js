@@ -33,6 +33,12 @@ export const muted = (r) => r.notify === "none";
 export const weight = (r, mentions) => Math.max(muted(r) ? 0 : unread(r), mentions);
 
 /**
+ * due returns the number that a room shows: its mentions, and in a direct conversation all that is unread.
+ * @param {Room} r @param {number} mentions that were not in view
+ */
+export const due = (r, mentions) => (r.direct ? weight(r, mentions) : mentions);
+
+/**
  * fit says how well a name matches a folded text: 0 wholly, 1 at its beginning, 2 at that of a word, 3 inside, 4 not.
  * @param {string} name @param {string} text
  */

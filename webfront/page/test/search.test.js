@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { Refusal } from "../client/api.js";
 import { parse, written } from "../client/filters.js";
-import { places, refused } from "../client/search.js";
+import { passage, places, refused } from "../client/search.js";
 
 test("the words of a hit are marked in all their usual forms", () => {
   for (const [wanted, text, marked] of [
@@ -26,7 +26,16 @@ test("the words of a hit are marked in all their usual forms", () => {
 });
 
 test("a refused search shows the reason", () => {
-  assert.match(refused(new Refusal(400, "invalid", "before:gestern is not a day")), /^Search for one .*before:gestern is not a day/u);
+  assert.equal(refused(new Refusal(400, "invalid", "before:gestern is not a day")), "before:gestern is not a day");
+  assert.match(refused(new Refusal(400, "invalid", "no words")), /^Search for one .*no words/u);
+});
+
+test("a hit shows mentions by name, and begins near the first", () => {
+  const nina = { type: "mention", text: "@nina", address: "nina@contoso.test", name: "Nina New" };
+  const hit = (before, wanted) => passage({ text: before + "@nina", spans: [{ type: "text", text: before }, nina] }, wanted).join("|");
+  assert.equal(hit("hello ", ""), "hello |@Nina New,mention|");
+  assert.equal(hit("hello ", "nina"), "hello @|Nina,found| New");
+  assert.equal(hit("x".repeat(500), ""), `…|${"x".repeat(80)}|@Nina New,mention|`);
 });
 
 test("filters are the operators of the text, and words in quotes are none", () => {
@@ -41,3 +50,26 @@ test("a search keeps its filters, whatever the words are", () =>
     const filters = Array.from({ length: draw(3) }, () => [draw(2) ? "in" : "from", some(["a", " ", "é", "in:", "@", "#"])]);
     assert.deepEqual(parse(written({ words: some(['"', "x", " ", "„", "»"]), filters })).filters, filters);
   }));
+
+test("a hit keeps what changes the meaning, and its words apart", () => {
+  const spans = [
+    ["open", "~~", "struck"],
+    ["text", "approved"],
+    ["close", "~~"],
+    ["text", " see "],
+    ["open", "[", "label"],
+    ["text", "the plan"],
+    ["close", "]("],
+    ["link", "https://ex.test/p"],
+    ["markup", ")"],
+    ["text", "\n"],
+    ["open", "1.", "item"],
+    ["markup", " "],
+    ["text", "stop\n"],
+    ["close", ""],
+    ["open", "", "quote"],
+    ["markup", "> "],
+    ["text", "never"],
+  ].map(([type, text, style]) => ({ type, text, style }));
+  assert.equal(passage({ text: "", spans }, "").join(""), "~~approved~~ see the plan\n1. stop\n> never");
+});

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { State } from "../client/state.js";
-import { fit, unread, weight } from "../client/unread.js";
+import { due, fit, unread, weight } from "../client/unread.js";
 
 const mine = (fields) => room({ may_enter: true, history: true, last_new: fields.last, ...fields });
 
@@ -41,4 +41,9 @@ test("the read position goes back only when the user has marked messages as unre
 test("the whole name comes first, then beginnings", () => {
   const fits = ["ÖPS", "opsec", "it-ops", "devops", "lobby"].map((name) => fit(name, "ops"));
   assert.deepEqual(fits, [0, 1, 2, 3, 4]);
+});
+
+test("the tab counts what the list shows as numbers", () => {
+  const number = (fields) => due(mine({ last: 9, ...fields }), 2);
+  assert.deepEqual([number({}), number({ direct: true }), number({ direct: true, notify: "none" })], [2, 9, 2]);
 });
