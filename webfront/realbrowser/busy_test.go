@@ -31,7 +31,7 @@ func TestBusyRoom(t *testing.T) {
 	written := 0
 	measure := func(loaded int) {
 		t.Helper()
-		time.Sleep(time.Second) // until the page rests
+		alice.run(nil, `return new Promise((rests) => requestIdleCallback(() => rests()))`)
 		alice.run(nil, `window.draws = 0; new MutationObserver(() => window.draws++).observe(document.querySelector("[aria-label=Messages]"), { childList: true })`)
 		begin, at := alice.used(), time.Now()
 		for range *busyNew {

@@ -17,22 +17,29 @@ func TestOverTheRate(t *testing.T) {
 	alice.quiet = true // the browser reports each refusal as an error
 	alice.click(`//button[.="Alice"]`)
 	alice.click(lobby)
+	alice.find(`//*[@class="begin"]`)
 	var want []string
-	for i := range limit + 2 {
-		want = append(want, fmt.Sprintf("burst %d", i))
+	next := func() string {
+		want = append(want, fmt.Sprintf("burst %d", len(want)))
+		return want[len(want)-1]
 	}
 	elsewhere := p.writer(t, "alice")
-	for _, text := range want[:limit] {
-		elsewhere(text)
+	for range limit {
+		elsewhere(next())
 	}
-	for _, text := range want[limit:] {
-		alice.enter(box, text+enterKey)
-	}
-	alice.find(article(want[limit+1]))
+	// On a slow machine the limit allows more messages by now.
+	alice.wait("a refusal", func() bool {
+		var page struct{ Refused, Waiting bool }
+		alice.run(&page, `return { refused: performance.getEntriesByType("resource").some((r) => r.responseStatus === 429),
+			waiting: Boolean(document.querySelector("article[aria-busy=true]")) }`)
+		if !page.Refused && !page.Waiting {
+			alice.run(nil, `const box = document.querySelector("textarea");
+				for (box.value of arguments) box.form.requestSubmit()`, next(), next())
+		}
+		return page.Refused
+	})
+	alice.find(article(want[len(want)-1]))
 	if got := p.posted(t, "burst "); !slices.Equal(got, want) {
 		t.Errorf("the log has %q", got)
 	}
-	var refused int
-	alice.run(&refused, `return performance.getEntriesByType("resource").filter((r) => r.responseStatus === 429).length`)
-	t.Logf("the page was refused %d times", refused)
 }
