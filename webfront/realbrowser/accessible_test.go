@@ -35,7 +35,6 @@ func TestAccessible(t *testing.T) {
 			t.Errorf("%s:\n%s", what, strings.Join(found, "\n"))
 		}
 	}
-	accessibleConsole(t, p, check)
 	b := open(t, p.driver, p.page(1), "en")
 	b.find(signIn)
 	check(b, "sign-in")
@@ -95,4 +94,6 @@ func TestAccessible(t *testing.T) {
 	phone.click(lobby)
 	phone.find(article("hello @bob, see https://contoso.test/"))
 	check(phone, "a room on a phone")
+
+	accessibleConsole(t, p, check) // last, so that its pages have messages and readers to show
 }
