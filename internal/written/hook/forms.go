@@ -11,7 +11,8 @@ import (
 )
 
 // slackFields show that an object was made for Slack. Its text never does, or the messages of one sender would be read in two ways.
-var slackFields = []string{"attachments", "blocks", "channel", "username", "icon_emoji", "icon_url", "mrkdwn"}
+// Nor do channel and username, which programs for version 0.2 may send with a text that is to stay as it is.
+var slackFields = []string{"attachments", "blocks", "icon_emoji", "icon_url", "mrkdwn"}
 
 // noticeOf returns the text of an object. That of a program which was written for this server stays as it is.
 func noticeOf(o map[string]any, payload bool, markup string) Notice {

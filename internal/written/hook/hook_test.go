@@ -30,13 +30,14 @@ var samples = [][3]string{
 	{form + "; charset=windows-1252", "channel=x&text=gr%FC%DF+dich", "grüß dich"},
 	{parts, "--b\r\nContent-Disposition: form-data; name=payload\r\n\r\n{\"text\":\"a\"}\r\n--b--\r\n", "a"},
 
-	{object, `{"text":"*Build* failed :x: a &lt; b &amp; c","channel":"#x"}`, "**Build** failed ❌ a < b & c"},
+	{object, `{"text":"*Build* failed :x: a &lt; b &amp; c","icon_url":"x"}`, "**Build** failed ❌ a < b & c"},
+	{object, `{"text":"*a* &lt;","channel":"#x","username":"ci"}`, "*a* &lt;"},
 	{object, `{"text":"~old~ ~a b~, ~5 to ~7 ~/a:~/b x~y~z ` + "`~c~`" + `","mrkdwn":true}`, "~~old~~ ~~a b~~, ~5 to ~7 ~/a:~/b x~y~z `~c~`"},
-	{object, `{"text":"<mailto:a@b.test|mail> <ftp://b.test|get>","username":"ci"}`, "[mail](mailto:a@b.test) get <ftp://b.test>"},
+	{object, `{"text":"<mailto:a@b.test|mail> <ftp://b.test|get>","icon_emoji":":robot_face:"}`, "[mail](mailto:a@b.test) get <ftp://b.test>"},
 	{object, `{"attachments":[{"title":"disk_full *x*","fields":[{"title":"a_b","value":"*c*"}]}]}`, "**`disk_full *x*`**\na_b: **c**"},
 	{object, `{"blocks":[{"type":"header","text":{"type":"plain_text","text":"For @nina"}},
 		{"type":"actions","elements":[{"type":"button","text":{"type":"plain_text","text":"Open"},"url":"https://b.test"}]}]}`, "`For @nina`\n[Open](https://b.test)"},
-	{object, `{"username":"ci","text":"<https://ci.test/a(1)|Build 7> :x: <!here> _b_ <https://ci.test|a]b>"}`, "[Build 7](https://ci.test/a%281%29) ❌ @here _b_ a]b <https://ci.test>"},
+	{object, `{"icon_emoji":":robot_face:","text":"<https://ci.test/a(1)|Build 7> :x: <!here> _b_ <https://ci.test|a]b>"}`, "[Build 7](https://ci.test/a%281%29) ❌ @here _b_ a]b <https://ci.test>"},
 	{object, `{"channel":"#ops","attachments":[{"title":"[FIRING:1] Disk (db1)","title_link":"http://am.test/#/alerts?receiver=a","text":"","fallback":"b","footer":"",
 		"fields":[{"title":"Free","value":3}],"actions":[{"type":"button","text":"Silence","url":"http://am.test/s"}]}]}`,
 		"**[[FIRING:1] Disk (db1)](http://am.test/#/alerts?receiver=a)**\nFree: 3\n[Silence](http://am.test/s)"},
@@ -73,7 +74,7 @@ func TestRead(t *testing.T) {
 }
 
 func TestMarkupOfTheAddress(t *testing.T) {
-	for _, s := range [][3]string{{"slack", `{"text":"*a* &lt;"}`, "**a** <"}, {"none", `{"text":"*a* &lt;","channel":"#x"}`, "*a* &lt;"}, {"html", `{"text":"a"}`, ""}} {
+	for _, s := range [][3]string{{"slack", `{"text":"*a* &lt;"}`, "**a** <"}, {"none", `{"text":"*a* &lt;","mrkdwn":true}`, "*a* &lt;"}, {"html", `{"text":"a"}`, ""}} {
 		if got, err := hook.Read([]byte(s[1]), object, s[0]); got.Text != s[2] || (err != nil) != (s[2] == "") {
 			t.Errorf("markup=%s: %q, %v", s[0], got.Text, err)
 		}
