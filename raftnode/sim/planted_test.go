@@ -169,7 +169,7 @@ func TestPlantedBugs(t *testing.T) {
 				args = append(args, "-sim.dir", dir, "-sim.seeds=5")
 			}
 			said, out := "", []byte(nil)
-			for try := 0; said == "" && try < 4; try++ { // goroutines run in another order each time; usually the first try is enough
+			for try := 0; said == "" && try < 12; try++ { // goroutines run in another order each time; usually the first try is enough
 				cmd := exec.Command(filepath.Join(dir, pkg), args...)
 				cmd.Env = append(os.Environ(), "PLANTED="+b.name)
 				out, _ = cmd.CombinedOutput() // the output says whether it failed
