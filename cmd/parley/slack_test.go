@@ -120,7 +120,7 @@ func shownTo(t *testing.T, get func(path string) []byte) (all []string) {
 			}
 			line := fmt.Sprintf("%s %s: %s", m.At.Format("15:04:05"), strings.Fields(m.By.Name)[0], m.Text)
 			for _, s := range m.Spans {
-				if s.Type != "text" {
+				if s.Type != "text" && s.Type != "markup" {
 					line += " (" + s.Type + " " + s.Address + s.URL + ")"
 				}
 			}

@@ -193,6 +193,7 @@ func (d *domain) browser(t *testing.T, p *pool) {
 	d.kinit(t, "u1")
 	driver.ask("POST", "/url", page)
 	shows("ann@contoso.test")
+	has(t, run(`document.querySelector("button[aria-label=Account]").click()`), "200 ")
 	click("Sign out")
 	click(computer)
 	shows("ann@contoso.test")
