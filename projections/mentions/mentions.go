@@ -75,7 +75,7 @@ type Mentions struct {
 
 	mu       sync.RWMutex
 	accounts addresses.Book
-	groups   map[event.GroupID]string // their names
+	groups   *map[event.GroupID]string // their names; a pointer, because Mentions of version 0.2 is comparable
 	domain   string
 	at       event.Offset // of the last event that they know
 }
@@ -87,7 +87,9 @@ var (
 )
 
 // New returns a projection without rows, for a projections.Store to run.
-func New() *Mentions { return &Mentions{accounts: addresses.New(), groups: map[event.GroupID]string{}} }
+func New() *Mentions {
+	return &Mentions{accounts: addresses.New(), groups: &map[event.GroupID]string{}}
+}
 
 // Fork implements Forker.
 func (m *Mentions) Fork() projections.Projection { return New() }
@@ -117,7 +119,7 @@ func (m *Mentions) Load(r projections.Reader, at event.Offset) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.accounts, m.groups, m.domain, m.at = accounts, groups, string(domain), at
+	m.accounts, m.groups, m.domain, m.at = accounts, &groups, string(domain), at
 	m.rows.Store(&r)
 	return nil
 }
@@ -135,11 +137,11 @@ func (m *Mentions) learn(w projections.Writer, e *event.Envelope) error {
 		return w.Set(key(user), strconv.AppendBool(nil, exists))
 	}
 	group := func(id event.GroupID, name string) error {
-		if m.groups[id] == name {
+		if (*m.groups)[id] == name {
 			return nil
 		}
-		m.accounts.SetGroup(id, e.Offset, m.groups[id], name)
-		m.groups[id] = name
+		m.accounts.SetGroup(id, e.Offset, (*m.groups)[id], name)
+		(*m.groups)[id] = name
 		return w.Set(key(event.GroupPrincipal(id)), []byte(name))
 	}
 	switch v := e.Event.(type) {
