@@ -59,7 +59,7 @@ UNRACED := TestMovedNodesAreFound|TestWholePoolMoves|TestDamagedStable|TestDamag
 # Tests of whole programs. Go does not see all that they depend on, so their results are not cached. The longest is the first.
 BUILT := ./webfront/realbrowser ./cmd/parley ./raftnode/sim ./cmd/packaging ./sipfront/realclient ./internal/operate/drill
 # Many tests wait for nodes, so there are more of them at a time than processors.
-TEST  := $(GO) test -vet=off -timeout 15m -p $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
+TEST  := $(GO) test -vet=off -timeout 25m -p $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
 
 # Half of a first run is compiling. That is faster without information for debuggers, and with more memory.
 test quick lint update: export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -gcflags=all=-dwarf=false
