@@ -160,6 +160,7 @@ func withPebble(t *testing.T, plain bool) {
 		t.Errorf("a second certificate was ordered after %v", gap)
 	}
 	use("with the second one")
+	x.stop(slices.Index(x.nodes[:], stays)) // first, because it needs a majority to record that the phone has left
 }
 
 // balance passes each connection on to an address.

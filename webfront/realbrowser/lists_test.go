@@ -130,6 +130,10 @@ func TestOwnRooms(t *testing.T) {
 func (o *office) joining() {
 	laptop, phone := o.devices[0], o.devices[1]
 	o.room("devops", "bob")
+	for _, b := range o.devices { // a page without a room opens the first one that it gets, and would read the mention
+		b.click(listed("Rooms", "devops"))
+		b.find(`//h1[.="devops"]`)
+	}
 	ops := o.room("ops")
 	laptop.find(listed("Rooms to join", "Lobby"))
 	o.post(ops, "@bob, can you sign this?")
