@@ -65,8 +65,13 @@ func TestToldAndAccount(t *testing.T) {
 
 	// A push names a message, and the worker reads it.
 	room, id := post("Nothing that he has asked for")
+	bob.find(`//nav//a[@aria-label="Operations"][contains(@aria-description, "1 unread")]`) // his node has it
 	bob.devTools("ServiceWorker.enable", map[string]any{}, nil)
-	bob.devTools("ServiceWorker.deliverPushMessage", map[string]any{"origin": origin, "registrationId": "0", "data": fmt.Sprintf(`{"room":%q,"message":%v}`, room, id)}, nil)
+	bob.wait("the push", func() (shown bool) { // the browser does not say whether it has delivered one
+		bob.devTools("ServiceWorker.deliverPushMessage", map[string]any{"origin": origin, "registrationId": "0", "data": fmt.Sprintf(`{"room":%q,"message":%v}`, room, id)}, nil)
+		bob.run(&shown, `return new Promise((done) => setTimeout(done, 500)).then(() => navigator.serviceWorker.ready).then((r) => r.getNotifications()).then((all) => all.length > 0)`)
+		return shown
+	})
 	bob.told("Operations/Alice: Nothing that he has asked for")
 	bob.choose(`//main/header//button[@aria-label="More"]`, "Notifications")
 	bob.click(`//dialog//label[.=" Every message"]`)
