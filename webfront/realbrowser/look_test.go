@@ -43,11 +43,15 @@ func TestLook(t *testing.T) {
 		const upload = async (name, body) => (await (await fetch(room + "/files/" + name + "?name=" + name + "&size=" + body.size, { method: "POST", body })).json()).file;
 		const plan = await upload("plan.txt", new Blob(["1. swim"])), canvas = new OffscreenCanvas(400, 2400);
 		canvas.getContext("2d");
-		await Promise.all(Array.from({ length: 24 }, (_, i) => post({ key: "f" + i, text: "", files: [{ ...plan, name: "plan" + i + ".txt" }] })));
+		for (let i = 0; i < 24; i++) { // in turn: a page of files takes in all that were posted in the millisecond of its last one
+			await post({ key: "f" + i, text: "", files: [{ ...plan, name: "plan" + i + ".txt" }] });
+			await new Promise((done) => setTimeout(done, 2));
+		}
 		await post({ key: "tall", text: "a zeppelin, upright", alert: true, files: [await upload("tall.png", await canvas.convertToBlob())] });
 	})()`)
 	alice.find(article("a zeppelin, upright") + `[@aria-label="Alice, Important"]/header[contains(., "Important")]`)
 
+	tool("projection", "wait") // the index of searches
 	t.Run("zoom", func(*testing.T) { zoom(alice) })
 	t.Run("window", func(t *testing.T) { window(t, alice) })
 	t.Run("filters", func(*testing.T) { filters(alice) })
