@@ -74,8 +74,9 @@ func TestLinksOfPages(t *testing.T) {
 				}
 			}
 		}
-		if path.Dir(name) == "docs" && !strings.Contains(pages["README.md"], "]("+name+")") {
-			t.Errorf("README.md has no link to %s", name)
+		const index = "docs/README.md"
+		if path.Dir(name) == "docs" && name != index && !strings.Contains(pages[index], "]("+path.Base(name)+")") {
+			t.Errorf("%s has no link to %s", index, name)
 		}
 	}
 }
