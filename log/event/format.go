@@ -6,6 +6,10 @@ import "parley/log/wire"
 // nodes can: from its first event, or from FormatRaised.
 const Format03 = "v0.3"
 
+// Format04 is the format of version 0.4. A pool that began with an earlier format uses it only after an operator has
+// finished the upgrade; until then its nodes can go back to 0.3. The files of feeds, cases and proofs keep Format03.
+const Format04 = "v0.4"
+
 // FormatRaised says that all members of the pool know a format, and that the following events have it. Nodes of earlier
 // versions cannot take part any more.
 type FormatRaised struct{ Format string }

@@ -108,6 +108,7 @@ var commands = []row{
 	command(86, admins(roles.PoolItself), (*decider).raiseFormat),
 	command(87, admins(roles.PoolItself), (*decider).renewCommandKey),
 	command(88, admins(roles.PoolItself), (*decider).chooseVoters),
+	command(89, admins(roles.PoolChange), (*decider).finishUpgrade),
 
 	command(100, users(roles.ActAsUser), (*decider).signIn),
 	command(101, users(roles.UserChange), (*decider).signOut),

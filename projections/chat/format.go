@@ -2,6 +2,9 @@ package chat
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
+	"strings"
 
 	"golang.org/x/mod/semver"
 
@@ -9,11 +12,15 @@ import (
 	"parley/log/wire"
 )
 
-// newestFormat is the newest format that this version writes.
-const newestFormat = event.Format03
+// newestFormat is the newest format that this version writes. New pools start in it.
+const newestFormat = event.Format04
 
-// RaiseFormat makes the pool use the newest format, if each of its members last ran a version that knows it. Otherwise it changes
-// nothing. The state does not know the members, so the command has them.
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.4.
+func NewestFormat() string { return newestFormat[1:] }
+
+// RaiseFormat makes a pool of 0.1 or 0.2 use format 0.3, if each of its members last ran a version that knows it.
+// Otherwise it changes nothing. The state does not know the members, so the command has them. Later formats need
+// FinishUpgrade.
 type RaiseFormat struct{ Members []event.NodeID }
 
 func (m *RaiseFormat) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Members) }
@@ -22,22 +29,85 @@ func (d *decider) raiseFormat(c *RaiseFormat) (Decision, error) {
 	if !d.s.MayRaiseFormat(c.Members) {
 		return Decision{}, nil
 	}
-	return d.one("", &event.FormatRaised{Format: newestFormat}, Result{})
+	return d.one("", &event.FormatRaised{Format: event.Format03}, Result{})
 }
 
 // MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version that it
 // had, because it may come back with it. So does one that has not started yet, whose version nobody knows.
 func (s *State) MayRaiseFormat(members []event.NodeID) bool {
-	if !s.head.formed || s.Uses(newestFormat) || len(members) == 0 {
+	if !s.head.formed || s.Uses(event.Format03) || len(members) == 0 {
 		return false
 	}
 	for _, id := range members {
-		if n := s.nodes.Get(id); n == nil || !event.Knows(n.Version, newestFormat) {
+		if n := s.nodes.Get(id); n == nil || !event.Knows(n.Version, event.Format03) {
 			return false
 		}
 	}
-	_, old := s.runsBefore(newestFormat)
+	_, old := s.runsBefore(event.Format03)
 	return !old
+}
+
+// FinishUpgrade makes the pool use a newer format. Afterwards no node can go back to an earlier release. The command
+// changes nothing if the pool uses the format already.
+type FinishUpgrade struct {
+	Members []event.NodeID // all nodes of the pool
+	Format  string         // in the form of State.Format
+}
+
+// Code implements Command.
+func (m *FinishUpgrade) Code(c *wire.Coder) {
+	wire.Strs(c, 1, &m.Members)
+	wire.Str(c, 2, &m.Format)
+}
+
+func (d *decider) finishUpgrade(c *FinishUpgrade) (Decision, error) {
+	format := "v" + c.Format
+	if format != newestFormat {
+		return Decision{}, Refuse(CodeUnsupported,
+			"cannot finish the upgrade to format %q: the leader's version writes format %s; install one version on all nodes",
+			c.Format, NewestFormat())
+	}
+	if d.s.Uses(format) {
+		return Decision{}, nil
+	}
+	if len(c.Members) == 0 {
+		return Decision{}, Refuse(CodeInvalid, "cannot finish the upgrade: the nodes of the pool are not known")
+	}
+	if obstacles := d.s.UpgradeObstacles(c.Members); len(obstacles) > 0 {
+		return Decision{}, RefuseUpgrade(obstacles)
+	}
+	return d.one("", &event.FormatRaised{Format: format}, Result{})
+}
+
+// RefuseUpgrade returns the refusal of FinishUpgrade for a list of UpgradeObstacles.
+func RefuseUpgrade(obstacles []string) error {
+	return Refuse(CodeConflict,
+		"cannot finish the upgrade: %s. Run version %s on every node, or remove a node that is gone with `parley pool remove`",
+		strings.Join(obstacles, "; "), NewestFormat())
+}
+
+// UpgradeObstacles describes each node that prevents FinishUpgrade. A member that is down prevents it even if it last
+// ran this version: it may be on its way back to the previous one.
+func (s *State) UpgradeObstacles(members []event.NodeID) []string {
+	ids := slices.Clone(members)
+	for n := range s.Nodes() {
+		if n.Alive { // it may have joined after the list of members was made
+			ids = append(ids, n.ID)
+		}
+	}
+	slices.Sort(ids)
+	var obstacles []string
+	for _, id := range slices.Compact(ids) {
+		switch n := s.nodes.Get(id); {
+		case n == nil:
+			obstacles = append(obstacles, fmt.Sprintf("%s has never started", id))
+		case !n.Alive:
+			obstacles = append(obstacles, fmt.Sprintf("%s is down, and last ran version %s", id, n.Version))
+		case !event.Knows(n.Version, newestFormat):
+			obstacles = append(obstacles, fmt.Sprintf("%s runs version %s", id, n.Version))
+		}
+	}
+	return obstacles
 }
 
 // Uses reports whether the pool writes a format, such as event.Format03. Until then it writes only what 0.2 did.
@@ -82,7 +152,11 @@ func (s *State) known(events []event.Draft) error {
 		switch events[i].Event.(type) {
 		case *event.PoolFormed, *event.FormatRaised:
 		default:
-			if semver.Compare(since, event.Format03) >= 0 {
+			if semver.Compare(since, event.Format03) > 0 {
+				return Refuse(CodeUnsupported,
+					"this needs format %s; when all nodes run that version, run `parley pool upgrade finish`", since[1:])
+			}
+			if since == event.Format03 {
 				return Refuse(CodeUnsupported, "all nodes need version %s or later for this, also those that are down; upgrade them, or remove them from the pool", since[1:])
 			}
 		}

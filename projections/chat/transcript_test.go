@@ -392,6 +392,12 @@ func (x *transcript) command(w *words) (Command, error) {
 			c.Members = append(c.Members, event.NodeID(id))
 		}
 		return c, nil
+	case "finish-upgrade":
+		c := &FinishUpgrade{Format: w.str("format", NewestFormat())}
+		for _, id := range w.plain[1:] {
+			c.Members = append(c.Members, event.NodeID(id))
+		}
+		return c, nil
 	case "lose-node":
 		return &LoseNode{Node: event.NodeID(w.arg(1)), Incarnation: event.Incarnation(w.num("lost", 1)), Reason: w.str("reason", "")}, nil
 	case "create-user", "change-user":
