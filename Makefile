@@ -94,13 +94,18 @@ update: ## write what follows from the code: schemas, golden files, transcripts,
 	CGO_ENABLED=0 $(GO) test -vet=off -trimpath -run 'Page$$' ./compliance ./cmd/parley -update # after the others: it reads openapi.yaml
 
 .PHONY: lint
-lint: ## gofmt, vet, staticcheck, tsc, ESLint, Prettier, tidy go.mod, exported names of the releases
+lint: ## gofmt, vet, staticcheck, golangci-lint, tsc, ESLint, Prettier, tidy go.mod, exported names of the releases
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$unformatted" ]; then echo "gofmt these:"; echo "$$unformatted"; exit 1; fi
 	CGO_ENABLED=0 $(GO) vet -trimpath ./...
 	CGO_ENABLED=0 GOFLAGS="$$($(GO) env GOFLAGS) -trimpath" $(GO) tool staticcheck ./...
+	@$(MAKE) --no-print-directory lint-new
 	@$(MAKE) --no-print-directory lint-page
 	$(GO) mod tidy -diff
 	@$(MAKE) --no-print-directory lint-api
+
+.PHONY: lint-new
+lint-new: ## golangci-lint on the Go lines that are new since release 0.3
+	GO="$(GO)" scripts/lint-new.sh
 
 # A file *.api has the exported names of a release: `go tool apidiff -m -w FILE parley` in its tree, then `zip -d FILE 'parley/cmd/*'`.
 .PHONY: lint-api
