@@ -58,11 +58,13 @@ func (n *Node) openFront() error {
 	}
 	open := n.cfg.SIP.LoopbackWithoutChallenge
 	if a := n.cfg.Listen.SIP; a != "" {
-		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tcp", Addr: a, Setting: "listen.sip", Proxies: n.proxies, AllowUnchallenged: open},
+		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tcp", Addr: a, Setting: "listen.sip",
+			Proxies: n.proxies.Port("sip"), AllowUnchallenged: open},
 			sipfront.Listener{Network: "udp", Addr: a, Setting: "listen.sip", AllowUnchallenged: open})
 	}
 	if a := n.cfg.Listen.SIPS; a != "" {
-		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tls", Addr: a, Setting: "listen.sips", Proxies: n.proxies, TLS: n.identity.Server(), AllowUnchallenged: open})
+		c.Listeners = append(c.Listeners, sipfront.Listener{Network: "tls", Addr: a, Setting: "listen.sips",
+			Proxies: n.proxies.Port("sips"), TLS: n.identity.Server(), AllowUnchallenged: open})
 	}
 	for i, l := range c.Listeners {
 		if !config.IsLoopback(l.Addr) {

@@ -48,7 +48,8 @@ func Open(cfg config.Config, logger *slog.Logger) (*Node, error) {
 func open(cfg config.Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(),
 		raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
-	n.proxies = proxies.New(cfg.Proxies(), logger)
+	n.proxies = proxies.New(proxies.Settings{TrustedProxies: cfg.Proxies(), ProxyProtocol: cfg.ProxyProtocol,
+		ForwardedHeader: cfg.ForwardedHeader}, logger)
 	n.browserMetrics = browser.NewMetrics()
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)

@@ -102,7 +102,8 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 		if n.adminAPI, err = listen(a, "administrators", "listen.admin"); err != nil {
 			return errors.Join(err, n.https.Close())
 		}
-		n.serveHTTPS(n.adminAPI, administration(browser.ForConsole(http.HandlerFunc(n.chats), api), api, console))
+		signIn := browser.ForConsole(http.HandlerFunc(n.chats), api)
+		n.serveHTTPS("admin", n.adminAPI, administration(signIn, api, console))
 		api, console = forNodes(api), http.HandlerFunc(noConsole)
 	}
 	mux := http.NewServeMux()
@@ -111,7 +112,7 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)
 	}
-	n.serveHTTPS(n.https, n.pages(administration(mux, api, console)))
+	n.serveHTTPS("https", n.https, n.pages(administration(mux, api, console)))
 	return nil
 }
 
@@ -126,10 +127,11 @@ func forNodes(api http.Handler) http.Handler {
 	})
 }
 
-// serveHTTPS serves a port that may be behind a load balancer.
-func (n *Node) serveHTTPS(ln net.Listener, h http.Handler) {
+// serveHTTPS serves a port that may be behind a load balancer. name is its key in the section listen.
+func (n *Node) serveHTTPS(name string, ln net.Listener, h http.Handler) {
 	ready := n.readiness()
-	n.serveHTTP(httpd.TLS(n.proxies.Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.logger), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	secure := httpd.TLS(n.proxies.Port(name).Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.logger)
+	n.serveHTTP(secure, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" { // with any method: HAProxy asks with OPTIONS
 			ready.ServeHTTP(w, r)
 			return

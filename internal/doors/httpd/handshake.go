@@ -57,7 +57,7 @@ func (h *handshakes) shake(conn net.Conn) {
 			_ = conn.Close()
 		}
 	}()
-	if h.turns.Wait(h.ctx, admission.ConnectHTTPS, 1, admission.Briefly) != nil {
+	if !fromProxy(conn) && h.turns.Wait(h.ctx, admission.ConnectHTTPS, 1, admission.Briefly) != nil {
 		_ = conn.Close()
 		return
 	}
@@ -68,6 +68,13 @@ func (h *handshakes) shake(conn net.Conn) {
 	if !h.give(accepted{conn: c}) {
 		_ = conn.Close()
 	}
+}
+
+// fromProxy reports whether a connection is a trusted proxy's own. Its handshake does not wait: the proxy would take a
+// busy node for a hung one, and send all its clients to the others. The requests on it still wait for their turn.
+func fromProxy(conn net.Conn) bool {
+	c, ok := conn.(interface{ FromProxy() bool })
+	return ok && c.FromProxy()
 }
 
 // give passes a result to Accept. It reports false if the listener is closed.

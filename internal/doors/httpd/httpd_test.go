@@ -32,7 +32,9 @@ func (p inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
 // The guard of passwords and the log of sign-ins go by RemoteAddr.
 func TestRelayedClientsKeepTheirAddress(t *testing.T) {
 	logger := slog.New(slog.DiscardHandler)
-	other := New(t.Context(), proxies.New(nil, logger).Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.RemoteAddr) })), logger).Handler
+	echo := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.RemoteAddr) })
+	trust := proxies.New(proxies.Settings{ForwardedHeader: "Forwarded"}, logger)
+	other := New(t.Context(), trust.Handler(echo), logger).Handler
 	for _, c := range []struct {
 		client, claims string
 		node           bool

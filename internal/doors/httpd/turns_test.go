@@ -6,11 +6,13 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/netip"
 	"testing"
 	"time"
 
 	"parley/internal/doors/admission"
 	"parley/internal/doors/admission/admissiontest"
+	"parley/internal/doors/proxies"
 )
 
 // A node that is too busy spends no handshake on a connection.
@@ -30,5 +32,27 @@ func TestHandshakeRefused(t *testing.T) {
 	_ = conn.SetReadDeadline(time.Now().Add(time.Minute))
 	if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Errorf("the connection was not closed: %v", err)
+	}
+}
+
+// A proxy must be able to tell a busy node from a hung one.
+func TestHandshakeOfProxyDoesNotWait(t *testing.T) {
+	node := admissiontest.New(t)
+	node.Stall(admission.ConnectHTTPS)
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	logger := slog.New(slog.DiscardHandler)
+	trust := proxies.New(proxies.Settings{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}, logger)
+	greeted := make(chan struct{}, 1)
+	server := &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		greeted <- struct{}{}
+		return nil, errors.New("no certificate")
+	}}
+	defer TLS(trust.Port("https").Listener(ln), server, node.Queue, logger).Close()
+	_, err = tls.Dial("tcp", ln.Addr().String(), &tls.Config{ServerName: "n1"})
+	if len(greeted) == 0 {
+		t.Errorf("the handshake has not begun: %v", err)
 	}
 }

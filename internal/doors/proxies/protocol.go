@@ -8,18 +8,41 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/pires/go-proxyproto"
 )
 
-// headerWithin is how long a proxy may take for its first bytes. After that the connection counts as its own.
+// headerWithin is how long a proxy may take for its first bytes.
 const headerWithin = 5 * time.Second
 
-// Listener returns a listener that understands the PROXY protocol, versions 1 and 2. A trusted proxy may begin a connection
-// with such a header; the connection of anybody else ends if it has one. Accept never waits for a header.
-func (t *Trust) Listener(ln net.Listener) net.Listener {
-	l := &listener{Listener: ln, trust: t, next: make(chan accepted)}
+// Port is one listener of a node.
+type Port struct {
+	trust *Trust
+	name  string
+}
+
+// Port returns the listener with a name in proxy_protocol, such as "sips".
+func (t *Trust) Port(name string) Port { return Port{t, name} }
+
+// requires reports whether trusted proxies must send a header.
+func (p Port) requires() bool { return slices.Contains(p.trust.settings.ProxyProtocol, p.name) }
+
+// guesses reports whether trusted proxies may send a header or not. Section 2 of the protocol's specification forbids
+// that; it is for configurations without the setting.
+func (p Port) guesses() bool { return p.trust.settings.ProxyProtocol == nil }
+
+// refuse logs why a connection is closed.
+func (p Port) refuse(why string, from net.Addr, more ...any) {
+	more = append(more, slog.String("listener", "listen."+p.name))
+	p.trust.warn(&p.trust.protocolSaid, "a connection is refused, because "+why, hostOf(from.String()), more...)
+}
+
+// Listener returns a listener that understands the PROXY protocol, versions 1 and 2. Anybody but a trusted proxy
+// connects without a header. Accept never waits for a header.
+func (p Port) Listener(ln net.Listener) net.Listener {
+	l := &listener{Listener: ln, port: p, next: make(chan accepted)}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	go l.run()
 	return l
@@ -27,7 +50,7 @@ func (t *Trust) Listener(ln net.Listener) net.Listener {
 
 type listener struct {
 	net.Listener
-	trust  *Trust
+	port   Port
 	ctx    context.Context // ends when the listener is closed
 	cancel context.CancelFunc
 	next   chan accepted
@@ -40,14 +63,17 @@ type accepted struct {
 
 func (l *listener) run() {
 	for l.ctx.Err() == nil {
-		switch c, err := l.Listener.Accept(); {
-		case err != nil:
+		c, err := l.Listener.Accept()
+		if err != nil {
 			l.give(accepted{err: err}) // the server may pause before it takes the next one
-		case l.trust.has(hostOf(c.RemoteAddr().String())):
-			go l.readHeader(c)
-		default:
-			l.give(accepted{conn: &conn{Conn: c, client: c.RemoteAddr(), suspect: l.trust}})
+			continue
 		}
+		trusted := l.port.trust.has(hostOf(c.RemoteAddr().String()))
+		if trusted && (l.port.requires() || l.port.guesses()) {
+			go l.readHeader(c)
+			continue
+		}
+		l.give(accepted{conn: &conn{Conn: c, client: c.RemoteAddr(), fromProxy: trusted, unread: &l.port}})
 	}
 }
 
@@ -58,16 +84,23 @@ func (l *listener) readHeader(c net.Conn) {
 		_ = c.Close()
 		return
 	}
-	out := &conn{Conn: c, client: c.RemoteAddr()}
-	switch h, err := proxyproto.Read(in); {
-	case errors.Is(err, proxyproto.ErrNoProxyProtocol), errors.Is(err, os.ErrDeadlineExceeded):
+	out := &conn{Conn: c, client: c.RemoteAddr(), fromProxy: true}
+	h, err := proxyproto.Read(in)
+	missing := errors.Is(err, proxyproto.ErrNoProxyProtocol) || errors.Is(err, os.ErrDeadlineExceeded)
+	switch {
+	case missing && l.port.guesses():
+	case missing:
+		l.port.refuse("it comes from a trusted proxy without the PROXY protocol, which proxy_protocol requires",
+			out.client)
+		_ = c.Close()
+		return
 	case err != nil:
-		l.trust.warn(&l.trust.protocolSaid, "a connection is refused, because its header of the PROXY protocol is not valid", hostOf(out.client.String()), slog.String("error", err.Error()))
+		l.port.refuse("its header of the PROXY protocol is not valid", out.client, slog.String("error", err.Error()))
 		_ = c.Close()
 		return
 	default:
 		if client, _, ok := h.TCPAddrs(); ok && h.Command.IsProxy() {
-			out.client = client
+			out.client, out.fromProxy = client, false
 		}
 	}
 	out.read, _ = in.Peek(in.Buffered())
@@ -102,12 +135,13 @@ func (l *listener) Close() error {
 // conn is a connection with the address of its client. Unlike the library's, it keeps no buffer.
 type conn struct {
 	net.Conn
-	client  net.Addr
-	read    []byte // came after the header
-	suspect *Trust // until the first bytes of a peer that may not send a header were seen
+	client    net.Addr
+	fromProxy bool   // see FromProxy
+	read      []byte // came after the header
+	unread    *Port  // until the first bytes of a peer that may not send a header were seen
 }
 
-var errUntrusted = errors.New("the PROXY protocol from an address that is not in trusted_proxies")
+var errUnexpectedHeader = errors.New("the PROXY protocol is not expected on this connection")
 
 func (c *conn) Read(b []byte) (int, error) {
 	if len(c.read) > 0 {
@@ -118,15 +152,25 @@ func (c *conn) Read(b []byte) (int, error) {
 		return n, nil
 	}
 	n, err := c.Conn.Read(b)
-	if t := c.suspect; t != nil && n > 0 {
-		// This only names the cause: to TLS and SIP a header is malformed input.
-		if c.suspect = nil; bytes.HasPrefix(b[:n], proxyproto.SIGV1) || bytes.HasPrefix(b[:n], proxyproto.SIGV2) {
-			t.warn(&t.protocolSaid, "a connection with the PROXY protocol is refused, because its sender is not in trusted_proxies", hostOf(c.client.String()))
-			return 0, errUntrusted
-		}
+	port := c.unread
+	if port == nil || n == 0 {
+		return n, err
 	}
-	return n, err
+	c.unread = nil
+	if !bytes.HasPrefix(b[:n], proxyproto.SIGV1) && !bytes.HasPrefix(b[:n], proxyproto.SIGV2) {
+		return n, err
+	}
+	// This only names the cause: to TLS and SIP a header is malformed input.
+	if c.fromProxy {
+		port.refuse("it has the PROXY protocol, and the listener is not in proxy_protocol", c.client)
+	} else {
+		port.refuse("it has the PROXY protocol, and its sender is not in trusted_proxies", c.client)
+	}
+	return 0, errUnexpectedHeader
 }
+
+// FromProxy reports whether the connection is a trusted proxy's own, and not that of a client which it passes on.
+func (c *conn) FromProxy() bool { return c.fromProxy }
 
 func (c *conn) RemoteAddr() net.Addr { return c.client }
 

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -13,25 +14,37 @@ import (
 // warnEvery is the least time between two lines in the log: anybody can cause one.
 const warnEvery = time.Minute
 
+// Settings say who may name a client, and how. They are the keys of the configuration with the same names.
+type Settings struct {
+	TrustedProxies []netip.Prefix
+	// ProxyProtocol has the listeners that require the PROXY protocol from proxies. If it is nil, all listeners guess.
+	ProxyProtocol []string
+	// ForwardedHeader is the only header that counts; with "none" no header does. If it is empty, both do.
+	ForwardedHeader string
+}
+
 // Trust knows who is believed when they name a client.
 type Trust struct {
-	networks []netip.Prefix
+	settings Settings
 	logger   *slog.Logger
 
 	headerSaid, protocolSaid atomic.Int64 // Unix nanoseconds of the last warning
 }
 
-// New returns the trust in the proxies of some networks.
-func New(networks []netip.Prefix, logger *slog.Logger) *Trust {
-	return &Trust{networks: networks, logger: logger}
+// New returns the trust in some proxies.
+func New(settings Settings, logger *slog.Logger) *Trust {
+	return &Trust{settings: settings, logger: logger}
 }
 
 func (t *Trust) has(a netip.Addr) bool {
-	return slices.ContainsFunc(t.networks, func(n netip.Prefix) bool { return n.Contains(a) })
+	return slices.ContainsFunc(t.settings.TrustedProxies, func(n netip.Prefix) bool { return n.Contains(a) })
 }
 
-// hostOf returns the IP address in HOST or HOST:PORT, in one spelling. It is invalid if there is none.
+// hostOf returns the IP address in HOST, [HOST] or HOST:PORT, in one spelling. It is invalid if there is none.
 func hostOf(text string) netip.Addr {
+	if strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]") {
+		text = text[1 : len(text)-1]
+	}
 	a, err := netip.ParseAddr(text)
 	if err != nil {
 		withPort, _ := netip.ParseAddrPort(text)

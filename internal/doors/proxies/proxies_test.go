@@ -23,7 +23,7 @@ func trusting(said io.Writer, networks ...string) *Trust {
 	for _, n := range networks {
 		all = append(all, netip.MustParsePrefix(n))
 	}
-	return New(all, slog.New(slog.NewTextHandler(said, nil)))
+	return New(Settings{TrustedProxies: all}, slog.New(slog.NewTextHandler(said, nil)))
 }
 
 // seen returns the address that a handler sees. A peer "node" has a certificate of the pool.
@@ -43,6 +43,7 @@ func TestHeaders(t *testing.T) {
 		{"[::ffff:10.0.0.1]", "::ffff:192.0.2.1", "", "192.0.2.1", ""},
 		{"10.0.0.1", "192.0.2.66, 192.0.2.1:5000 ,, 10.0.0.2", "", "192.0.2.1", ""},
 		{"10.0.0.1", "192.0.2.66\n[2001:DB8::1]:5000", "", "2001:db8::1", ""},
+		{"10.0.0.1", "[2001:db8::5]", "", "2001:db8::5", ""},
 		{"10.0.0.1", "10.0.0.3, 10.0.0.2", "", "10.0.0.3", ""},
 		{"10.0.0.1", "192.0.2.66, unknown", "", "10.0.0.1", ""},
 		{"10.0.0.1", "", "for=192.0.2.66, For=192.0.2.1;proto=https;by=10.0.0.1", "192.0.2.1", ""},
@@ -68,6 +69,29 @@ func TestHeaders(t *testing.T) {
 		got := seen(trust, c.peer, h)
 		if lines := min(len(c.said), 1); got != c.want || !strings.Contains(said.String(), c.said) || strings.Count(said.String(), "\n") != lines {
 			t.Errorf("%+v: got %s and the log %q", c, got, &said)
+		}
+	}
+}
+
+func TestOnlyTheNamedHeaderCounts(t *testing.T) {
+	both := http.Header{"X-Forwarded-For": {"192.0.2.1"}, "Forwarded": {"for=192.0.2.2"}}
+	for _, c := range []struct {
+		setting, peer string
+		header        http.Header
+		want          string
+	}{
+		{"x-forwarded-for", "10.0.0.1", both, "192.0.2.1"},
+		{"X-Forwarded-For", "10.0.0.1", http.Header{"Forwarded": {"for=192.0.2.2"}}, "10.0.0.1"},
+		{"X-Forwarded-For", "192.0.2.9", both, "192.0.2.9"},
+		{"Forwarded", "10.0.0.1", both, "192.0.2.2"},
+		{"Forwarded", "10.0.0.1", http.Header{"X-Forwarded-For": {"192.0.2.1"}}, "10.0.0.1"},
+		{"none", "10.0.0.1", both, "10.0.0.1"},
+		{"none", "node", both, "192.0.2.1"},
+	} {
+		trust := trusting(io.Discard, "10.0.0.0/28")
+		trust.settings.ForwardedHeader = c.setting
+		if got := seen(trust, c.peer, c.header); got != c.want {
+			t.Errorf("%+v: got %s", c, got)
 		}
 	}
 }
@@ -103,22 +127,33 @@ func TestProtocol(t *testing.T) {
 		t.Fatal(err)
 	}
 	body := strings.Repeat("PUBLISH ", 100) // more than is read with the header
-	for _, c := range []struct{ trusted, header, from, said string }{
-		{"127.0.0.1/32", line, "192.0.2.1", ""},
-		{"127.0.0.1/32", string(binary), "2001:db8::1", ""},
-		{"127.0.0.1/32", "", "127.0.0.1", ""},
-		{"127.0.0.1/32", "PROXY UNKNOWN\r\n", "127.0.0.1", ""},
-		{"127.0.0.1/32", "PROXY TCP4 somebody\r\n", "", "not valid"},
-		{"10.0.0.0/28", "", "127.0.0.1", ""},
-		{"10.0.0.0/28", line, "", "not in trusted_proxies"},
-		{"10.0.0.0/28", string(binary), "", "not in trusted_proxies"},
+	for _, c := range []struct{ setting, trusted, header, from, said string }{
+		{"", "127.0.0.1/32", line, "192.0.2.1", ""},
+		{"", "127.0.0.1/32", string(binary), "2001:db8::1", ""},
+		{"", "127.0.0.1/32", "", "127.0.0.1", ""},
+		{"", "127.0.0.1/32", "PROXY UNKNOWN\r\n", "127.0.0.1", ""},
+		{"", "127.0.0.1/32", "PROXY TCP4 somebody\r\n", "", "not valid"},
+		{"", "10.0.0.0/28", "", "127.0.0.1", ""},
+		{"", "10.0.0.0/28", line, "", "not in trusted_proxies"},
+		{"", "10.0.0.0/28", string(binary), "", "not in trusted_proxies"},
+		{"sips", "127.0.0.1/32", line, "192.0.2.1", ""},
+		{"sips", "127.0.0.1/32", "", "", "proxy_protocol requires"},
+		{"sips", "10.0.0.0/28", "", "127.0.0.1", ""},
+		{"sips", "10.0.0.0/28", line, "", "not in trusted_proxies"},
+		{"https", "127.0.0.1/32", "", "127.0.0.1", ""},
+		{"https", "127.0.0.1/32", line, "", "not in proxy_protocol"},
+		{"none", "127.0.0.1/32", string(binary), "", "not in proxy_protocol"},
 	} {
 		socket, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
 		said := make(lines, 10)
-		ln := trusting(said, c.trusted).Listener(socket)
+		trust := trusting(said, c.trusted)
+		if c.setting != "" {
+			trust.settings.ProxyProtocol = []string{c.setting}
+		}
+		ln := trust.Port("sips").Listener(socket)
 		go func() { // it answers with the address and all that it has read
 			for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
 				go func() {
@@ -155,7 +190,11 @@ func TestProtocol(t *testing.T) {
 		if c.said != "" && (len(said) != 1 || !strings.Contains(<-said, c.said)) || len(said) > 0 {
 			t.Errorf("%+v: the log does not name the cause in one line", c)
 		}
-		if got := echo("next"); got != "127.0.0.1 next" {
+		next := "next"
+		if c.setting == "sips" && c.trusted == "127.0.0.1/32" {
+			next = "PROXY UNKNOWN\r\nnext"
+		}
+		if got := echo(next); got != "127.0.0.1 next" {
 			t.Errorf("%+v: the next client got %q", c, got)
 		}
 		ln.Close()

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/internal/written"
@@ -19,6 +20,11 @@ func (c *Config) Alike() map[string]string {
 		out["backup"] = "s3://" + b.S3.Bucket + path.Join("/", b.Dir)
 	} else if b.Scheduled() {
 		out["backup"] = "a directory"
+	}
+	out["proxy_protocol"] = c.proxyProtocolText()
+	out["forwarded_header"] = ""
+	if c.ForwardedHeader != "" { // in quotes, because none is a value too
+		out["forwarded_header"] = strconv.Quote(strings.ToLower(c.ForwardedHeader))
 	}
 	var locked []string
 	for _, b := range c.LockedBuckets {

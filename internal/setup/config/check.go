@@ -155,23 +155,14 @@ func (c *Config) checkListen(k *checker) {
 	if c.Listen.SIP == "" && c.Listen.SIPS == "" {
 		k.add("listen.sip", "neither listen.sip nor listen.sips is set, so no client could sign in")
 	}
-	seen := map[string]string{}
-	for _, l := range []struct{ key, addr string }{
-		{"listen.sip", c.Listen.SIP}, {"listen.sips", c.Listen.SIPS}, {"listen.https", c.Listen.HTTPS},
-		{"listen.peer", c.Listen.Peer}, {"listen.ops", c.Listen.Ops}, {"listen.metrics", c.Listen.Metrics}, {"listen.admin", c.Listen.Admin},
-	} {
-		if l.addr == "" {
-			continue
+	for _, l := range c.Listeners() {
+		if _, err := checkAddr(l.Addr); err != nil && strings.HasPrefix(l.Key, "listen.") { // checkTLS has the other
+			k.add(l.Key, "%v", err)
 		}
-		port, err := checkAddr(l.addr)
-		if err != nil {
-			k.add(l.key, "%v", err)
-			continue
-		}
-		if other, dup := seen[l.addr]; dup && port != 0 {
-			k.add(l.key, "%s is also the value of %s; give each service its own port", l.addr, other)
-		}
-		seen[l.addr] = l.key
+	}
+	collisions, _ := c.collisions()
+	for _, p := range collisions {
+		k.problems = append(k.problems, p)
 	}
 	if _, err := checkAddr(c.Listen.Ops); err == nil && !IsLoopback(c.Listen.Ops) {
 		k.add("listen.ops", "%s is not a loopback address, and this service has no access control; use 127.0.0.1:PORT, and listen.metrics for other machines", c.Listen.Ops)
@@ -294,6 +285,7 @@ func (c *Config) checkSIP(k *checker) {
 		n        int
 		min, max int
 	}{
+		{"https.max_connections", c.HTTPS.MaxConnections, 1, 1_000_000},
 		{"sip.max_connections", c.SIP.MaxConnections, 1, 1_000_000},
 		{"sip.max_connections_per_source", c.SIP.MaxConnectionsPerSource, 1, 1_000_000},
 	} {

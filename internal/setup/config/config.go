@@ -41,8 +41,15 @@ type Config struct {
 	// with Kerberos tickets. It is read again when it changes. Empty: the page asks for no ticket.
 	NegotiateKeytab string `koanf:"negotiate_keytab"`
 	// Addresses or networks of proxies and load balancers, such as 10.0.0.5 or 10.0.0.0/28. They are believed when they name the
-	// client's address, in X-Forwarded-For, in Forwarded or with the PROXY protocol. Nobody else is.
+	// client's address, as proxy_protocol and forwarded_header say. Nobody else is.
 	TrustedProxies []string `koanf:"trusted_proxies"`
+	// Listeners on which trusted proxies must begin each connection with the PROXY protocol: some of sip, sips, https
+	// and admin, or none. The other listeners refuse the protocol. Not set: every listener accepts connections with
+	// and without it, which is not safe.
+	ProxyProtocol []string `koanf:"proxy_protocol"`
+	// HTTP header in which trusted proxies name the client: X-Forwarded-For, Forwarded or none. Not set: both headers
+	// count, unless they differ.
+	ForwardedHeader string `koanf:"forwarded_header"`
 	// The organisation's other pools, such as one for each country. SIP clients are told of them, and the chat page links to them.
 	OtherPools []OtherPool `koanf:"other_pools"`
 	// Addresses to listen on.
@@ -63,6 +70,8 @@ type Config struct {
 	Raft Raft `koanf:"raft"`
 	// The SIP front end.
 	SIP SIP `koanf:"sip"`
+	// Limits of listen.https.
+	HTTPS HTTPS `koanf:"https"`
 	// Who may use the admin API.
 	Admin Admin `koanf:"admin"`
 	// Search for damage in the background.
@@ -240,6 +249,14 @@ type SIP struct {
 	LeaderWait time.Duration `koanf:"leader_wait"`
 	// SIP servers through which clients reach the pool. They connect to listen.sips and show a certificate.
 	FrontEnds []FrontEnd `koanf:"front_ends"`
+}
+
+// HTTPS holds the limits of listen.https.
+type HTTPS struct {
+	// Maximum number of connections to listen.https. A node uses at most half of its file descriptors for them, if
+	// that is less. Above the limit, browsers and bots get 503; administrators, other nodes and /readyz are still
+	// served.
+	MaxConnections int `koanf:"max_connections"`
 }
 
 // FrontEnd is a SIP server in front of the pool.
@@ -468,6 +485,7 @@ func Default() Config {
 
 			ReplaceVoterAfter: 30 * time.Second,
 		},
+		HTTPS:     HTTPS{MaxConnections: 30_000},
 		Tracing:   Tracing{Part: 1},
 		Limits:    Limits{PostsPerMinute: 3000, ReadsPerMinute: 5000, ChangesPerMinute: 10_000},
 		Scrub:     Scrub{Every: 24 * time.Hour, CompareEvery: 10 * time.Minute},

@@ -65,11 +65,7 @@ func (c *Config) checkNetwork(k *checker) {
 			k.add("negotiate_keytab", "%v", err)
 		}
 	}
-	for i, text := range c.TrustedProxies {
-		if _, err := parseNetwork(text); err != nil {
-			k.add(fmt.Sprintf("trusted_proxies[%d]", i), "%v", err)
-		}
-	}
+	c.checkProxies(k)
 	names, uris := map[string]bool{}, map[string]bool{}
 	for i, p := range c.OtherPools {
 		key := fmt.Sprintf("other_pools[%d]", i)

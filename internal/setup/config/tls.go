@@ -111,6 +111,8 @@ func (c *Config) Warnings(now time.Time) (out []string) {
 			out = append(out, fmt.Sprintf(format, args...))
 		}
 	}
+	_, out = c.collisions()
+	out = append(out, c.proxyWarnings()...)
 	t := &c.TLS
 	if own, err := pki.ReadOwn("", t.CA, t.Cert, t.Key, now); err == nil {
 		cert := own.Cert.Leaf

@@ -22,7 +22,9 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 	} else if apart {
 		out = append(out, Finding{Node: p.Nodes[0], Warning: "peers: no configuration has the present address of any node there, so the nodes do not find each other if all have moved; `parley pool renew` writes the addresses"})
 	}
-	taken, alike := map[string]string{}, map[string]map[string]string{}
+	alike := map[string]map[string]string{}
+	var hosts config.Hosts
+	var earlier []*config.Config
 	ours, _ := pki.Authorities(p.CA()) // without them there is nothing to compare
 	var first config.Config
 	for i, n := range p.Nodes {
@@ -49,16 +51,12 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 		if c.PoolURI != first.PoolURI {
 			add("pool_uri", "%s, but node %s has %s; all nodes of a pool have the same", c.PoolURI, first.Node, first.PoolURI)
 		}
-		for _, l := range []struct{ key, addr string }{{"listen.sip", c.Listen.SIP}, {"listen.sips", c.Listen.SIPS}, {"listen.https", c.Listen.HTTPS}, {"listen.peer", c.Listen.Peer}, {"listen.metrics", c.Listen.Metrics}, {"listen.admin", c.Listen.Admin}} {
-			if l.addr == "" {
-				continue
+		for _, other := range earlier {
+			for _, problem := range hosts.Collisions(&c, other) {
+				out = append(out, Finding{Node: n, Problem: problem})
 			}
-			addr := c.Reached(l.addr)
-			if other := taken[addr]; other != "" && other != c.Node {
-				add(l.key, "%s is also an address of node %s; give one of the two another host or another port", addr, other)
-			}
-			taken[addr] = c.Node
 		}
+		earlier = append(earlier, &c)
 	}
 	for _, n := range p.Nodes {
 		for _, w := range config.Unlike(n.ID, alike) {

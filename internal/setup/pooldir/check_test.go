@@ -14,9 +14,10 @@ func TestSettingsDiffer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	const proxied = "forwarded_header: Forwarded\nproxy_protocol: none\n"
 	for i, more := range []string{
-		"public_url: https://chat.a.test\ntrusted_proxies: [192.0.2.1]\n",
-		"public_url: https://Chat.a.test/\ntrusted_proxies: [192.0.2.2]\nbackup: {dir: here}\n",
+		"public_url: https://chat.a.test\ntrusted_proxies: [192.0.2.1]\n" + proxied,
+		"public_url: https://Chat.a.test/\ntrusted_proxies: [192.0.2.2]\nbackup: {dir: here}\n" + proxied,
 		"public_url: https://talk.a.test\nbackup: {dir: there}\n",
 	} {
 		b, err := os.ReadFile(p.Nodes[i].Config)
@@ -34,6 +35,8 @@ func TestSettingsDiffer(t *testing.T) {
 	}
 	if err != nil || !slices.Equal(got, []string{
 		"backup: n1 has none, and n2 has a directory; give all nodes the same",
+		"forwarded_header: n3 has none, and n1 has \"forwarded\"; give all nodes the same",
+		"proxy_protocol: n3 has none, and n1 has [none]; give all nodes the same",
 		"public_url: n3 has https://talk.a.test, and n1 has https://chat.a.test; give all nodes the same",
 		"trusted_proxies: n3 has none, and n1 has this setting; give all nodes the same",
 	}) {
