@@ -124,7 +124,7 @@ type Log struct {
 // including a store that does not open, is of class event.ErrCorrupt. Verify finds the rest.
 func Open(dir string, o Options) (*Log, error) {
 	if o.FS == nil {
-		o.FS = vfs.Default
+		o.FS = guard.Patient(vfs.Default)
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)

@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/base/shortage"
 	"parley/log/compaction"
 	"parley/log/event"
 	"parley/log/guard"
@@ -112,7 +113,9 @@ func (l *Log) openPebble(o Options) (err error) {
 		// Pebble can panic when it replays a damaged write-ahead log.
 		if r := recover(); r != nil {
 			l.logger.Debug("the store of the log panicked while it was opened", attrDir, l.dir, attrDetail, string(debug.Stack()))
-			err = fmt.Errorf("the store does not open: %v: %w", r, event.ErrCorrupt)
+			if err = fmt.Errorf("the store does not open: %v", r); !shortage.Is(err) {
+				err = fmt.Errorf("%w: %w", err, event.ErrCorrupt)
+			}
 		}
 	}()
 	c := compaction.New(func() bool { return l.fault.Err() != nil })
@@ -205,6 +208,8 @@ func classify(err error) error {
 		return err
 	case errors.Is(err, pebble.ErrClosed):
 		return ErrClosed
+	case shortage.Is(err): // also if Pebble has kept only its text
+		return err
 	case pebble.IsCorruptionError(err):
 		return fmt.Errorf("%w: %w", event.ErrCorrupt, tidy{err})
 	case strings.Contains(err.Error(), "lock held by current process"):

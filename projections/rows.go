@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"parley/internal/base/shortage"
 	"parley/log/event"
 	"parley/log/wire"
 )
@@ -115,7 +116,7 @@ func openRows(s *Store, p Projection) (*rows, error) {
 			attrVersion, p.Version(), attrOffset, r.cp.Offset, attrEvents, uint64(r.oldOffset))
 	}
 	if err := r.load(); err != nil {
-		if r.cp.Offset == 0 {
+		if r.cp.Offset == 0 || shortage.Is(err) {
 			return nil, err
 		}
 		s.o.Logger.Warn("the data of a projection cannot be read, so it is rebuilt", attrProjection, r.name, attrErr, err)

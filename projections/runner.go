@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"parley/internal/base/shortage"
 	"parley/internal/base/wait"
 	"parley/log"
 	"parley/log/event"
@@ -210,7 +211,8 @@ func (r *Runner) hold(ctx context.Context, again *RetryError, err error) {
 	err = fmt.Errorf("%w and tries again soon: %s, which has applied the log up to event %d: %w", ErrStopped, r.o.Name, r.Offset(), err)
 	r.mu.Lock()
 	if r.err == nil {
-		r.o.Logger.Warn("a projection cannot continue and tries again; check whether the disk is full", attrProjection, r.o.Name, attrOffset, r.Offset(), attrErr, err)
+		r.o.Logger.Warn("a projection cannot continue and tries again",
+			attrProjection, r.o.Name, attrOffset, r.Offset(), attrErr, err)
 	}
 	r.err = err
 	r.waiters.fail(err)
@@ -397,6 +399,9 @@ func (r *Runner) reset() error {
 func (r *Runner) read(from event.Offset, n int) ([]event.Envelope, error) {
 	head := r.src.Head().Offset // before the read, because the log may grow meanwhile, and then an empty result is right
 	run, err := r.src.Read(from, n)
+	if shortage.Is(err) {
+		err = &RetryError{After: time.Second, Err: err}
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the log from event %d on: %w", from, err)
 	}

@@ -16,6 +16,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/internal/base/shortage"
+	"parley/log/guard"
 )
 
 // Options of a Store. The zero value is a store on the real disk.
@@ -51,7 +54,7 @@ type Store struct {
 // log.
 func OpenStore(dir string, o Options) (*Store, error) {
 	if o.FS == nil {
-		o.FS = vfs.Default
+		o.FS = guard.Patient(vfs.Default)
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -87,6 +90,9 @@ var ErrDamaged = errors.New("the views are damaged, and the next start rebuilds 
 
 // damaged returns true also for a store that a newer version of Pebble wrote, because the log has everything.
 func damaged(err error) bool {
+	if shortage.Is(err) { // Pebble has the same words for a manifest that it cannot open for whatever reason
+		return false
+	}
 	return err != nil && (errors.Is(err, ErrDamaged) || pebble.IsCorruptionError(err) || slices.ContainsFunc([]string{
 		"unknown format major version", "unknown to the objstorage provider", "object size mismatch", "could not open manifest", "is not pristine",
 	}, func(text string) bool { return strings.Contains(err.Error(), text) }))
@@ -111,7 +117,9 @@ func (s *Store) open() (err error) {
 	defer func() {
 		// Pebble can panic when it replays a damaged write-ahead log.
 		if r := recover(); r != nil {
-			err = fmt.Errorf("%w: %v", ErrDamaged, r)
+			if err = fmt.Errorf("the store does not open: %v", r); !shortage.Is(err) {
+				err = fmt.Errorf("%w: %w", ErrDamaged, err)
+			}
 		}
 	}()
 	s.failed = nil

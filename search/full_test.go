@@ -9,9 +9,9 @@ import (
 	"parley/projections/projectionstest"
 )
 
-// TestDiskFull: while nothing can be written, an index says why, searches go on with what it has, and it catches up by
+// TestLostDirectory: while nothing can be written, an index says why, searches go on with what it has, and it catches up by
 // itself as soon as it can be written again.
-func TestDiskFull(t *testing.T) {
+func TestLostDirectory(t *testing.T) {
 	before := retryAfter
 	retryAfter = 10 * time.Millisecond
 	t.Cleanup(func() { retryAfter = before })
@@ -33,7 +33,7 @@ func TestDiskFull(t *testing.T) {
 		t.Fatal("there is nothing to find")
 	}
 
-	// A directory in the place of the file and the lack of one do what a full disk does.
+	// The index loses its files, and a directory in the place of a file keeps a new index from being begun.
 	block := filepath.Join(dir, messagesName, "current.new")
 	if err := os.Mkdir(block, 0o700); err != nil {
 		t.Fatal(err)

@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/blevesearch/bleve/v2"
@@ -21,6 +20,7 @@ import (
 	"github.com/blevesearch/bleve/v2/mapping"
 	bolt "go.etcd.io/bbolt/errors"
 
+	"parley/internal/base/shortage"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections"
@@ -52,8 +52,8 @@ const (
 	closeWait = 10 * time.Second
 
 	// An index that cannot be written is rebuilt at once, and again after pauses that grow from retryAfter to retryMost,
-	// because a rebuild may fail each time at the same event. As long as no new index can be begun, which is what a full
-	// disk does, the pause stays short, since that costs nothing.
+	// because a rebuild may fail each time at the same event. As long as no new index can be begun, the pause stays
+	// short, since that costs nothing.
 	retryMost = 10 * time.Minute
 	// well is how long an index works after a rebuild until its next failure counts as the first.
 	well = time.Hour
@@ -89,7 +89,6 @@ type index struct {
 
 	cp       projections.Checkpoint // may be ahead of what is written
 	written  event.Offset           // checkpoint in the index
-	failures uint64                 // failures of Bleve's background work that were counted so far
 	latest   int                    // highest number of a directory that was begun
 	broken   error                  // why nothing more is written until it is rebuilt; nil: it is well
 	rebuilds int                    // in a row
@@ -118,6 +117,8 @@ func openIndex(dir string, k kind, logger *slog.Logger) (*index, error) {
 			return i, i.removeOthers()
 		case errors.Is(err, bolt.ErrTimeout):
 			return nil, fmt.Errorf("cannot open the search index %s: another process uses it: %w", dir, err)
+		case shortage.Is(err):
+			return nil, fmt.Errorf("cannot open the search index %s: %w; %s", dir, err, shortage.Cause(err))
 		}
 		logger.Warn("a search index cannot be used, and is rebuilt", attrIndex, k.name, attrDir, dir, attrErr, err)
 	}
@@ -184,6 +185,10 @@ func (i *index) removeOthers() error {
 // open opens an existing index and reads its checkpoint.
 func (i *index) open(number int) (err error) {
 	defer recovered(&err)()
+	if err := checkDescriptors(i.path(number)); err != nil {
+		return err
+	}
+	_ = takeBackgroundFailure(i.path(number)) // it belongs to an index that was closed
 	b, err := bleve.OpenUsing(i.path(number), config())
 	if err != nil {
 		return err
@@ -206,7 +211,6 @@ func (i *index) open(number int) (err error) {
 		return errors.Join(err, b.Close())
 	}
 	i.b, i.number, i.latest, i.cp, i.written = b, number, number, cp, cp.Offset
-	i.failures = i.backgroundFailures()
 	return nil
 }
 
@@ -219,11 +223,12 @@ func (i *index) create(number int) error {
 	if err != nil {
 		return err
 	}
+	_ = takeBackgroundFailure(i.path(number)) // it belongs to an index that was closed
 	b, err := bleve.NewUsing(i.path(number), m, scorch.Name, scorch.Name, config())
 	if err != nil {
 		return err
 	}
-	i.b, i.number, i.latest, i.written, i.failures = b, number, number, 0, 0
+	i.b, i.number, i.latest, i.written = b, number, number, 0
 	i.cp = projections.Checkpoint{Version: i.kind.version}
 	return nil
 }
@@ -242,7 +247,7 @@ func (i *index) begin(number int) error {
 func config() map[string]any {
 	// The index can be rebuilt from the log, so Batch need not wait for the disk. If another process has it open, that
 	// is an error after a second.
-	return map[string]any{"unsafe_batch": true, "bolt_timeout": "1s",
+	return map[string]any{"unsafe_batch": true, "bolt_timeout": "1s", "asyncErrorCallbackName": failureCallback,
 		"scorchMergePlanOptions": map[string]any{"MaxSegmentSize": 2 * closedSegment, "FloorSegmentSize": smallSegment}}
 }
 
@@ -263,10 +268,16 @@ func (i *index) Checkpoint() projections.Checkpoint { return i.cp }
 
 // Apply implements Sink. A run without documents only moves the position in memory, so it is read again after a crash.
 //
-// If writing fails, the index is rebuilt as soon as a new one can be begun. Until then searches use the old one.
+// During a shortage of file descriptors or disk space the index waits: Bleve keeps in memory what it could not write.
+// If writing fails for another reason, the index is rebuilt as soon as a new one can be begun. Until then searches use
+// the old one.
 func (i *index) Apply(run []event.Envelope) error {
 	if i.broken == nil {
 		err := i.apply(run)
+		if shortage.Is(err) {
+			// Without its chain: the runner gives up on an event that cannot be folded.
+			return &projections.RetryError{After: retryAfter, Err: errors.New(err.Error())}
+		}
 		var f *projections.FoldError
 		if err == nil || errors.As(err, &f) || i.beside {
 			return err
@@ -297,6 +308,9 @@ func (i *index) mend() error {
 }
 
 func (i *index) apply(run []event.Envelope) (err error) {
+	if err := i.backgroundFailure(); err != nil {
+		return err
+	}
 	batch := i.b.NewBatch()
 	changed := false
 	for k, e := range run {
@@ -377,22 +391,16 @@ func (i *index) write(batch *bleve.Batch, cp projections.Checkpoint) (err error)
 	if err := i.b.Batch(batch); err != nil {
 		return fmt.Errorf("cannot write the search index: %w", err)
 	}
-	i.written = cp.Offset
-	if n := i.backgroundFailures(); n > i.failures {
-		i.failures = n
-		return errors.New("the search index could not be written in the background")
-	}
+	i.cp, i.written = cp, cp.Offset
 	return nil
 }
 
-// backgroundFailures returns how often Bleve's background work failed, which it reports only in its statistics.
-func (i *index) backgroundFailures() uint64 {
-	if s, err := scorchOf(i.b); err == nil {
-		if st, ok := s.Stats().(*scorch.Stats); ok {
-			return atomic.LoadUint64(&st.TotOnErrors)
-		}
+// backgroundFailure returns an error if Bleve's background work has failed since the last call.
+func (i *index) backgroundFailure() error {
+	if err := takeBackgroundFailure(i.path(i.number)); err != nil {
+		return fmt.Errorf("the search index could not be written in the background: %w", err)
 	}
-	return 0
+	return nil
 }
 
 // scorchOf returns the engine of an index.
@@ -450,7 +458,7 @@ func later(what string, err ...error) error {
 func (i *index) replace(o *index) {
 	i.mu.Lock()
 	old, dir := i.b, i.path(i.number)
-	i.b, i.number, i.cp, i.written, i.failures = o.b, o.number, o.cp, o.written, o.failures
+	i.b, i.number, i.cp, i.written = o.b, o.number, o.cp, o.written
 	i.summaries.of = nil
 	i.mu.Unlock()
 	i.broken = nil
@@ -512,7 +520,8 @@ func (i *index) flush() (err error) {
 	case err := <-done:
 		return err
 	case <-time.After(closeWait):
-		return fmt.Errorf("the search index %s was not written to the disk within %v", i.kind.name, closeWait)
+		late := fmt.Errorf("the search index %s was not written to the disk within %v", i.kind.name, closeWait)
+		return errors.Join(late, i.backgroundFailure())
 	}
 }
 

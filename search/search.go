@@ -4,6 +4,7 @@
 //
 // An index that does not open, belongs to another log, or has a different format version is deleted and rebuilt from
 // the log while the node runs. Until the rebuild ends, search results are incomplete, and those of Search.Find say so.
+// A lack of file descriptors or disk space deletes no index.
 //
 // The index of messages has their texts in the form in which they are compared (words.Fold). Only Search.Audit finds
 // earlier versions, and messages that were posted while their category had the chat history off. Removed messages are

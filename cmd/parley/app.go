@@ -19,6 +19,7 @@ import (
 	"golang.org/x/term"
 
 	"parley/cmd/internal/verbs"
+	"parley/internal/base/shortage"
 	"parley/internal/node"
 	"parley/internal/node/repeats"
 	"parley/internal/setup/config"
@@ -484,9 +485,9 @@ func (a *app) loadConfig(fs *pflag.FlagSet) (config.Config, error) {
 func (a *app) logger(level slog.Leveler) *slog.Logger {
 	o := &slog.HandlerOptions{Level: level}
 	if terminal(a.stderr) {
-		return slog.New(repeats.New(slog.NewTextHandler(a.stderr, o)))
+		return slog.New(shortage.LogHandler(repeats.New(slog.NewTextHandler(a.stderr, o))))
 	}
-	a.log = slog.New(repeats.New(slog.NewJSONHandler(a.stderr, o)))
+	a.log = slog.New(shortage.LogHandler(repeats.New(slog.NewJSONHandler(a.stderr, o))))
 	return a.log
 }
 

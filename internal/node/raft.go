@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"parley/internal/base/shortage"
 	"parley/internal/disks/datadir"
 	"parley/internal/node/duties"
 	"parley/internal/node/members"
@@ -25,6 +26,7 @@ func (n *Node) openRaft() error {
 	if err != nil {
 		return err
 	}
+	ln = shortage.Listener(ln, n.logger)
 	n.peer = ln.Addr()
 	var founders []raftnode.Server
 	for _, p := range n.cfg.Peers {

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"time"
 
+	"parley/internal/base/shortage"
 	"parley/log"
 	"parley/log/event"
 )
@@ -41,7 +42,7 @@ type Config struct {
 	// get a message before its text is erased. nil: no limit.
 	Limit func() event.Offset
 	// Copies erase their copies of the bodies that removals up to an offset name. An error ends Run, and after the next
-	// start the rest is repeated.
+	// start the rest is repeated. After a lack of file descriptors or disk space, Run repeats it.
 	Copies []func(ctx context.Context, to event.Offset) error
 	Gather time.Duration // 0: DefaultGather
 	Logger *slog.Logger  // nil: no log
@@ -96,7 +97,9 @@ func run(ctx context.Context, c Config) error {
 		if n > 0 {
 			c.Logger.Info("the texts of removed messages were erased", keyBodies, n, keyOffset, uint64(to))
 		}
-		if err != nil {
+		if shortage.Is(err) && !errors.Is(err, log.ErrFailed) {
+			c.Logger.Warn("the erasure of removed messages is not complete, and is repeated", "error", err)
+		} else if err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/base/shortage"
 	"parley/internal/base/wait"
 	"parley/log"
 	"parley/log/event"
@@ -57,6 +58,10 @@ func Run(ctx context.Context, c Config) error {
 	}
 	for {
 		err := pass(ctx, c)
+		if shortage.Is(err) {
+			c.Logger.Warn("the check of the log was interrupted, and begins again", "error", err)
+			err = wait.Sleep(ctx, min(c.Every, time.Minute))
+		}
 		if ctx.Err() != nil || errors.Is(err, log.ErrClosed) {
 			return nil
 		}

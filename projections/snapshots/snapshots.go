@@ -27,6 +27,7 @@ import (
 	"slices"
 	"sync"
 
+	"parley/internal/base/shortage"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -185,7 +186,12 @@ func (s *Store) Rewrite(ctx context.Context, before event.Offset, clean func(*ch
 		if err != nil {
 			return err
 		}
-		if changed && s.Take(state) != nil {
+		if !changed {
+			continue
+		}
+		if err := s.Take(state); shortage.Is(err) {
+			return err
+		} else if err != nil {
 			s.remove(before)
 		}
 	}
@@ -312,8 +318,8 @@ func (s *Store) Before(ctx context.Context, at event.Offset) (*chat.State, error
 		o := s.have[i]
 		s.mu.Unlock()
 		state, err := s.load(o)
-		if err == nil {
-			return state, nil
+		if err == nil || shortage.Is(err) {
+			return state, err
 		}
 		if !errors.Is(err, fs.ErrNotExist) { // it may have been pruned just now
 			s.o.Logger.Warn("a snapshot of the room state cannot be used, and is deleted", keyFile, name(o), keyError, err)

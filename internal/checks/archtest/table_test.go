@@ -76,7 +76,10 @@ var testOnly = map[string][]string{
 }
 
 // everybody are small packages that all may import. A pure package may import only the pure ones.
-var everybody = []string{"internal/written/plain", "internal/written/filename", "internal/base/wait", "internal/base/durable", "internal/base/retry"}
+var everybody = []string{
+	"internal/written/plain", "internal/written/filename", "internal/base/wait", "internal/base/durable",
+	"internal/base/retry", "internal/base/shortage",
+}
 
 // table says which packages may import which. The comment of each package says what it is for.
 var table = []row{
@@ -250,6 +253,7 @@ var table = []row{
 	{pkg: "internal/base/wait"},
 	{pkg: "internal/base/durable"},
 	{pkg: "internal/base/retry"},
+	{pkg: "internal/base/shortage"},
 	{pkg: "internal/version"},
 	{pkg: "internal/checks/traits", may: []string{"log/event"}},
 	{pkg: "internal/checks/*"},

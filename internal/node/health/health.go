@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 
+	"parley/internal/base/shortage"
 	"parley/internal/disks/disk"
 	"parley/log/event"
 	"parley/projections"
@@ -24,6 +25,8 @@ func Projection(err error) error {
 		return nil
 	case disk.Full(err):
 		return fmt.Errorf("%w. The disk is full: free space on it", err)
+	case shortage.Is(err) && errors.As(err, new(*projections.RetryError)):
+		return fmt.Errorf("%w. The node goes on by itself when the shortage is over", err)
 	case errors.As(err, new(*projections.RetryError)):
 		return fmt.Errorf("%w. The node tries again by itself; if that does not help, look at its disk", err)
 	}

@@ -3,6 +3,7 @@ package views
 import (
 	"context"
 
+	"parley/internal/base/shortage"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -29,10 +30,10 @@ func (v *Views) purgeRows(ctx context.Context, to event.Offset) error {
 }
 
 // purgeIndex does the same with the search index. An index that has stopped does not prevent the erasure: before it
-// is used again, it is rebuilt from a log without the text.
+// is used again, it is rebuilt from a log without the text. An index outlasts a shortage, so the eraser must try again.
 func (v *Views) purgeIndex(ctx context.Context, to event.Offset) error {
 	err := v.Search.Purge(ctx, to)
-	if err != nil && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil && !shortage.Is(err) {
 		v.logger.Error("words of removed messages could not be removed from the search index; they stay there until it is rebuilt", "error", err)
 		return nil
 	}
