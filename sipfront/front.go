@@ -27,6 +27,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/base/shortage"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/commands"
@@ -141,6 +142,7 @@ func (f *Front) bind(l Listener) error {
 			}
 			b.tcp = ln
 		}
+		b.tcp = shortage.Listener(b.tcp, f.log)
 		if l.Proxies != nil {
 			b.tcp = l.Proxies.Listener(b.tcp)
 		}

@@ -2,6 +2,7 @@ package eml
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/smtp"
@@ -12,7 +13,7 @@ import (
 )
 
 // signIn signs in with a mechanism that the server offers. The connection must be encrypted.
-func signIn(ctx context.Context, c *smtp.Client, server *compliance.MailServer, host string) error {
+func signIn(ctx context.Context, c *smtp.Client, server *compliance.MailServer) error {
 	if server.User == "" {
 		return nil
 	}
@@ -27,18 +28,30 @@ func signIn(ctx context.Context, c *smtp.Client, server *compliance.MailServer, 
 			return err
 		}
 		// A server that refuses the token first sends the details, and wants an empty line.
-		return c.Auth(&script{"XOAUTH2", []byte("user=" + server.User + "\x01auth=Bearer " + token + "\x01\x01"), []string{""}})
+		return c.Auth(clientFirst("XOAUTH2", "user="+server.User+"\x01auth=Bearer "+token+"\x01\x01", ""))
 	}
 	password, err := server.Password()
 	switch {
 	case err != nil:
 		return err
 	case offers("PLAIN") || list == "": // some servers take what they do not announce
-		return c.Auth(smtp.PlainAuth("", server.User, password, host))
+		return c.Auth(clientFirst("PLAIN", "\x00"+server.User+"\x00"+password))
 	case offers("LOGIN"): // servers word their two questions differently
 		return c.Auth(&script{"LOGIN", nil, []string{server.User, password}})
 	}
 	return fmt.Errorf("the server offers %q, and a password needs PLAIN or LOGIN; for XOAUTH2 set oauth or token_file", list)
+}
+
+// maxCommand is the length of a command line that all servers take, with its line end (RFC 5321 section 4.5.3.1.4).
+const maxCommand = 512
+
+// clientFirst returns a mechanism that begins with a response of the client. If that would make the command AUTH too
+// long, it is sent on a line of its own, after the server's empty challenge (RFC 4954 section 4).
+func clientFirst(name, response string, later ...string) *script {
+	if len("AUTH "+name+" \r\n")+base64.StdEncoding.EncodedLen(len(response)) > maxCommand {
+		return &script{name, nil, append([]string{response}, later...)}
+	}
+	return &script{name, []byte(response), later}
 }
 
 // script is a mechanism whose answers do not depend on the questions.

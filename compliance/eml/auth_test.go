@@ -36,9 +36,13 @@ func answerSignIn(conn net.Conn, conf *tls.Config, implicit bool, mechanisms str
 		c = textproto.NewConn(tls.Server(conn, conf))
 		_, _ = c.ReadLine()
 	}
-	words := strings.Fields(ask("250-hello\r\n250 AUTH " + mechanisms))
-	if len(words) < 2 {
+	command := ask("250-hello\r\n250 AUTH " + mechanisms)
+	words := strings.Fields(command)
+	if len(words) < 2 || len(command+"\r\n") > 512 {
 		return ""
+	}
+	if len(words) == 2 && words[1] != "LOGIN" {
+		words = append(words, ask("334 "))
 	}
 	if heard = words[1]; heard == "LOGIN" {
 		hear(ask("334 VXNlcm5hbWU6"))
@@ -60,6 +64,7 @@ func TestSignIn(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer ln.Close()
+	long := strings.Repeat("t", 1600)
 	for _, c := range []struct {
 		address                     string
 		implicit                    bool
@@ -70,6 +75,9 @@ func TestSignIn(t *testing.T) {
 		{"example.com:465", false, "LOGIN XOAUTH2", "t", "XOAUTH2 user=u^Aauth=Bearer t^A^A", ""},
 		{"example.com:2465", true, "login", "", "LOGIN u secret", ""},
 		{"example.com:587", false, "XOAUTH2", "expired", "XOAUTH2 user=u^Aauth=Bearer expired^A^A", "5.7.3"},
+		{"example.com:587", false, "XOAUTH2", long, "XOAUTH2 user=u^Aauth=Bearer " + long + "^A^A", ""},
+		{"example.com:587", false, "XOAUTH2", long + "expired",
+			"XOAUTH2 user=u^Aauth=Bearer " + long + "expired^A^A", "5.7.3"},
 		{"example.com:587", false, "XOAUTH2", "", "", "token_file"},
 		{"example.com:587", false, "PLAIN", "t", "", "password_file"},
 		{"other.test:465", false, "LOGIN", "", "", "certificate"},

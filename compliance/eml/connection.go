@@ -88,7 +88,7 @@ func (a *SMTP) greet(ctx context.Context, conn net.Conn) (*connection, error) {
 			return nil, fmt.Errorf("STARTTLS: %w", err)
 		}
 	}
-	if err = c.within(limitCommand, func() error { return signIn(ctx, c.Client, server, host) }); err != nil {
+	if err = c.within(limitCommand, func() error { return signIn(ctx, c.Client, server) }); err != nil {
 		return nil, fmt.Errorf("sign in as %s: %w", server.User, err)
 	}
 	return c, nil

@@ -11,8 +11,10 @@ import (
 	"net/http"
 	"syscall"
 
+	"parley/internal/base/shortage"
 	"parley/internal/doors/httpd"
 	"parley/internal/node/acme"
+	"parley/internal/node/health"
 	"parley/internal/node/members"
 	"parley/internal/node/views"
 	"parley/projections/chat"
@@ -31,6 +33,7 @@ type ports struct {
 	https, ops, metrics net.Listener
 	adminAPI            net.Listener
 	web                 []*http.Server
+	httpsLimit          *httpd.ConnectionLimit
 }
 
 // listen opens the port of a setting of the configuration.
@@ -55,6 +58,9 @@ const maxOpsBody = 1 << 20
 
 // openWeb opens the ports for HTTP.
 func (n *Node) openWeb() (err error) {
+	n.httpsLimit = httpd.NewConnectionLimit(n.cfg.HTTPS.MaxConnections, n.logger)
+	n.registry.MustRegister(n.httpsLimit.Collectors()...)
+	n.registry.MustRegister(health.Descriptors{})
 	n.registerMetrics()
 	checks := n.checks()
 	n.health = ops.NewMonitor(checks, n.logger)
@@ -112,7 +118,7 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 	if n.acme != nil {
 		mux.Handle("POST "+acme.Path, n.acme)
 	}
-	n.serveHTTPS("https", n.https, n.pages(administration(mux, api, console)))
+	n.serveHTTPS("https", n.httpsLimit.Listener(n.https), n.pages(administration(mux, api, console)))
 	return nil
 }
 
@@ -130,14 +136,16 @@ func forNodes(api http.Handler) http.Handler {
 // serveHTTPS serves a port that may be behind a load balancer. name is its key in the section listen.
 func (n *Node) serveHTTPS(name string, ln net.Listener, h http.Handler) {
 	ready := n.readiness()
+	ln = shortage.Listener(ln, n.logger)
 	secure := httpd.TLS(n.proxies.Port(name).Listener(ln), n.identity.WebServer(n.cfg.Node), n.admission, n.logger)
-	n.serveHTTP(secure, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	withReadiness := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" { // with any method: HAProxy asks with OPTIONS
 			ready.ServeHTTP(w, r)
 			return
 		}
 		h.ServeHTTP(w, r)
-	}))
+	})
+	n.serveHTTP(secure, httpd.RefuseSurplus(withReadiness, browser.Prefix+"/", browser.BotPrefix+"/"))
 }
 
 // readiness tells a load balancer whether to send browsers and bots here, or with ?sip new SIP clients.
@@ -158,7 +166,10 @@ func (n *Node) readiness() http.Handler {
 
 func (n *Node) serveHTTP(ln net.Listener, h http.Handler) {
 	s := httpd.New(n.run, n.proxies.Handler(h), n.logger)
-	s.Handler, s.ConnContext = n.membersOnly(s.Handler), browser.ConnContext
+	s.Handler = n.membersOnly(s.Handler)
+	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
+		return browser.ConnContext(httpd.ConnContext(ctx, conn), conn)
+	}
 	n.web = append(n.web, s)
 	n.vital(func(context.Context) error { return fmt.Errorf("serve HTTP on %s: %w", ln.Addr(), s.Serve(ln)) })
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"parley/log/event"
+	"parley/projections/chat/passwords"
 	"parley/sipfront/flow"
 )
 
@@ -22,6 +23,10 @@ type client struct {
 	user   event.Principal
 }
 
+func clientOf(f *Flow, r *Request) client {
+	return client{passwords.Shorten(f.Source), passwords.Shorten(r.User)}
+}
+
 const (
 	oldMemory = 2 * time.Hour // the same as a registration
 	maxOld    = 10_000        // with more clients the table is cleared
@@ -35,7 +40,7 @@ func (o *oldClients) only(f *Flow, r *Request) bool {
 	if !r.Message.Is("REGISTER") {
 		return false
 	}
-	k := client{f.Source, r.User}
+	k := clientOf(f, r)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if at, ok := o.asked[k]; ok && r.Now.Sub(at) < oldMemory {
@@ -50,7 +55,7 @@ func (o *oldClients) only(f *Flow, r *Request) bool {
 
 // answered records the algorithm that a client has used, whether or not the password was correct.
 func (o *oldClients) answered(f *Flow, r *Request, old bool) {
-	k := client{f.Source, r.User}
+	k := clientOf(f, r)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if !old {

@@ -56,6 +56,7 @@ const (
 
 // Pause returns how long passwords of an account from a source are refused unseen, 0 if they are not.
 func (g *Guard) Pause(user event.Principal, source string, now time.Time) time.Duration {
+	user, source = Shorten(user), Shorten(source)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	wrong, all, known := 0, 0, false
@@ -118,6 +119,7 @@ func (g *Guard) Right(user event.Principal, source string, now time.Time) {
 }
 
 func (g *Guard) note(user event.Principal, source string, now time.Time, wrong bool) {
+	user, source = Shorten(user), Shorten(source)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.own == nil || g.pairs >= maxPairs {
@@ -184,6 +186,7 @@ func (g *Guard) Recent(now time.Time) []Guess {
 func (g *Guard) Learn(from event.NodeID, all []Guess) {
 	l := ledger{}
 	for _, v := range all {
+		v.User, v.Source = Shorten(v.User), Shorten(v.Source) // nodes of version 0.3 send long names whole
 		o := l[v.Source]
 		if o == nil {
 			o = &origin{users: map[event.Principal]seen{}}
