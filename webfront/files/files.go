@@ -55,6 +55,8 @@ type Config struct {
 	Settled func(context.Context) error
 	// Keeps returns what legal holds keep in a room; nil: nothing.
 	Keeps func(event.RoomID) []event.Keep
+	// Withheld returns the files whose contents stay after their removal, because an archive lacks them; nil: none.
+	Withheld func() ([]event.FileID, error)
 	// Members returns this node, with its vote, and the others.
 	Members func() (self Member, others []Member)
 	// Client returns a client that connects to another node with this node's certificate.
