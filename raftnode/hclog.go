@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
 // Attribute keys.
@@ -19,13 +22,46 @@ const (
 	keyWhy   = "why"
 )
 
-// hcLogger writes raft's log messages to a slog.Logger. An unreachable peer is normal in a pool, so errors become warnings;
-// errors that end the node go to Config.Fatal. While a peer is unreachable, raft repeats the same errors several times a second.
+// hcLogger writes raft's log messages to a slog.Logger. Errors become warnings, because those that end the node go to
+// Config.Fatal. Routine messages are written only at the level debug.
 type hcLogger struct {
 	hclog.Logger // discards; implements the methods that raft does not use
 	to           *slog.Logger
 	name         string
 	implied      []any
+}
+
+// routine has the beginnings of what raft logs at each restart of a node and each election. The node reports the same
+// events in its own words: that a member does not answer, and who leads.
+var routine = []string{
+	"failed to contact", "failed to heartbeat to", "failed to appendEntries to", "failed to pipeline appendEntries",
+	"failed to start pipeline replication to", "failed to make requestVote RPC", "failed to decode incoming command",
+	"failed to flush response", "failed to get previous log", "appendEntries rejected", "previous log term mis-match",
+	"heartbeat timeout reached", "Election timeout reached", "rejecting vote request", "rejecting pre-vote request",
+	"duplicate requestVote", "peer has newer term", "new leader elected",
+	"pipelining replication", "aborting pipeline replication",
+}
+
+func isRoutine(msg string) bool {
+	if strings.HasPrefix(msg, "failed to contact quorum") { // why a leader steps down
+		return false
+	}
+	return slices.ContainsFunc(routine, func(start string) bool { return strings.HasPrefix(msg, start) })
+}
+
+// readable returns a value of a log message in a form for people.
+func readable(value any) any {
+	switch v := value.(type) {
+	case hclog.Format:
+		if len(v) > 0 {
+			return fmt.Sprintf(fmt.Sprint(v[0]), v[1:]...)
+		}
+	case raft.Server:
+		return string(v.ID)
+	case time.Duration:
+		return v.String()
+	}
+	return value
 }
 
 func newHCLog(to *slog.Logger, name string) *hcLogger {
@@ -41,6 +77,9 @@ func (l *hcLogger) Log(level hclog.Level, msg string, args ...any) {
 	case hclog.Warn, hclog.Error:
 		to = slog.LevelWarn
 	}
+	if isRoutine(msg) {
+		to = slog.LevelDebug
+	}
 	ctx := context.Background()
 	if !l.to.Enabled(ctx, to) {
 		return
@@ -50,10 +89,7 @@ func (l *hcLogger) Log(level hclog.Level, msg string, args ...any) {
 		if i%2 == 0 && slices.Contains([]any{slog.TimeKey, slog.LevelKey, slog.MessageKey, "node", "part"}, a) { // each line has them
 			a = fmt.Sprint("raft-", a)
 		}
-		if f, ok := a.(hclog.Format); ok && len(f) > 0 {
-			a = fmt.Sprintf(fmt.Sprint(f[0]), f[1:]...)
-		}
-		attrs = append(attrs, a)
+		attrs = append(attrs, readable(a))
 	}
 	l.to.Log(ctx, to, "raft: "+msg, attrs...)
 }

@@ -251,6 +251,7 @@ func (n *Node) open() error {
 	n.trans = newTransport(n, logger)
 	n.streams.start()
 	n.work.Go(n.vouch.run)
+	n.work.Go(func() { n.vouch.pauses.watch(n.ctx) })
 	if n.cfg.Log.LastIndex() > 0 {
 		if err := n.vouch.meet(); err != nil {
 			return err

@@ -28,8 +28,8 @@ type Presence struct {
 	Certificate string
 }
 
-// Presence returns all members, in the order of the membership. In the first seconds after the start of this node settled is
-// false: the others may not have answered yet.
+// Presence returns all members, in the order of the membership. In the first seconds after the start of this node,
+// or after its process has stood still, settled is false: the others may not have answered yet.
 func (n *Node) Presence() (out []Presence, settled bool) {
 	v := n.vouch
 	own := n.HasVote()
@@ -50,6 +50,10 @@ func (n *Node) Presence() (out []Presence, settled bool) {
 			p.Calls = oneWay(c.at, v.heard[p.ID].at) && time.Since(c.since) >= vouchFresh // a node that ends at each start has not moved
 		}
 		out = append(out, p)
+	}
+	silent := slices.ContainsFunc(out, func(p Presence) bool { return !p.Answers })
+	if silent && v.pauses.recent(time.Now()) {
+		return out, false
 	}
 	return out, time.Since(v.started) >= vouchFresh
 }

@@ -46,6 +46,7 @@ type vouching struct {
 	node    *Node
 	process string
 	started time.Time
+	pauses  pauses
 
 	mu        sync.Mutex
 	row       standing

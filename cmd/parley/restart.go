@@ -44,8 +44,9 @@ func (a *app) poolRestartCmd() *cobra.Command {
 		Long: "Restart all nodes, or the nodes that you name, one after the other, while people chat. Each node hands its clients\n" +
 			"over to the others (see `parley pool drain`) and restarts with the currently installed program.\n" +
 			"A node must catch up with the log before the next node restarts; the leader comes last. The command\n" +
-			"stops at the first problem. It refuses to start unless all nodes are ready, at least three are voters, and the installed\n" +
-			"program of each node accepts its configuration.",
+			"stops at the first problem. It refuses to start unless all nodes are ready, at least three are voters,\n" +
+			"and each node could start again: the installed program accepts its configuration, and its data\n" +
+			"directory can be written and has space. A node whose only fault is a stopped projection may be named.",
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().DurationVar(&within, "timeout", 10*time.Minute, "maximum `TIME` that a node may take to come back")

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/internal/base/wait"
+	"parley/internal/disks/datadir"
 	"parley/internal/disks/disk"
 	"parley/internal/node"
 	"parley/internal/node/notify"
@@ -64,7 +65,8 @@ func (a *app) serveCmd() *cobra.Command {
 			}
 			logger.Info("log level read again; certificates and keys are read whenever they change", "level", level.Level())
 		})()
-		err = a.serve(cmd.Context(), []config.Config{c}, logger, nil)
+		keepReserve := func(ctx context.Context) { datadir.KeepReserve(ctx, c.Data, logger) }
+		err = a.serve(cmd.Context(), []config.Config{c}, logger, keepReserve)
 		if err != errRestart { //nolint:errorlint // also if anything else went wrong
 			return err
 		}
@@ -110,7 +112,8 @@ func onHangup(do func()) (stop func()) {
 func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.Logger, beside func(context.Context)) (err error) {
 	defer func() {
 		if disk.Full(err) {
-			err = fmt.Errorf("the data disk is full: free space on it, or take a larger one (docs/runbook.md, Sizes and growth), and start again: %w", err)
+			err = fmt.Errorf("the data disk is full: free space on it, and start again. In the data directory, "+
+				"delete only the file %s (docs/runbook.md, A full disk): %w", datadir.Reserve, err)
 		}
 	}()
 	manager := notify.New(a.env)

@@ -19,10 +19,12 @@ func (a *app) poolStatusCmd() *cobra.Command {
 		Long: "Show all nodes: which is the leader, how far each has read the log, and how many sessions each has.\n" +
 			"VOTE is yes or no; it is lent while another node, the stand-in, votes in its place. If the nodes name their sites, a line for\n" +
 			"each site says what its loss would mean. Each node's problems go to standard error.\n" +
-			"The exit code is 3 if no node answers, or if the pool accepts no commands because it has no leader or its nodes have\n" +
-			"committed different events.",
+			"READY is yes if /readyz of the node passes; otherwise a line below the table names the failed checks.\n" +
+			"The exit code is 3 if no node answers or no node is ready, or if the pool accepts no commands\n" +
+			"because it has no leader or its nodes have committed different events.",
 		Args: cobra.NoArgs,
 	}
+	allReady := cmd.Flags().Bool("all-ready", false, "end with exit code 3 unless every node is ready")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		c := a.pool()
 		nodes, err := c.Status(cmd.Context())
@@ -34,7 +36,7 @@ func (a *app) poolStatusCmd() *cobra.Command {
 			if err := emitAll(a, nodes); err != nil {
 				return err
 			}
-			return led(nodes)
+			return cmp.Or(led(nodes), readiness(nodes, *allReady))
 		}
 		a.table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS READY VOTE SITE", func(row func(...any)) {
 			for _, n := range nodes {
@@ -47,11 +49,16 @@ func (a *app) poolStatusCmd() *cobra.Command {
 				row(n.Node, shownState(n), n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients, ready, cmp.Or(n.Vote, "-"), cmp.Or(n.Site, "-"))
 			}
 		})
+		for _, n := range nodes {
+			if len(n.Failing) > 0 {
+				a.say("%s is not ready; failed checks: %s", n.Node, strings.Join(n.Failing, ", "))
+			}
+		}
 		for _, loss := range doctor.Losses(nodes) {
 			a.say("%s", loss.Text)
 		}
 		a.warn(warnings(nodes)...)
-		return led(nodes)
+		return cmp.Or(led(nodes), readiness(nodes, *allReady))
 	}
 	return cmd
 }
@@ -95,6 +102,22 @@ func distinct(problems []string) (out []string) {
 		}
 	}
 	return out
+}
+
+// readiness returns an error if no node is ready, or, with all, if any node is not.
+func readiness(nodes []admin.NodeStatus, all bool) error {
+	unready := slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool {
+		return n.Ready || n.FirstRelease() && !all // version 0.1 does not tell
+	})
+	if len(unready) == 0 || len(unready) < len(nodes) && !all {
+		return nil
+	}
+	first := unready[0]
+	why := cmp.Or(first.WhyNotReady(), "it gives no reason")
+	if len(unready) == len(nodes) {
+		return class.Errorf(errUnavailable, "pool status: no node is ready; %s: %s", first.Node, why)
+	}
+	return class.Errorf(errUnavailable, "pool status: %s is not ready: %s", first.Node, why)
 }
 
 // led returns an error if the pool accepts no commands.

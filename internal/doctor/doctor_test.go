@@ -43,6 +43,10 @@ func TestExamine(t *testing.T) {
 			f.Machines[2] = admin.Machine{Node: "n3", Error: "refused"}
 			f.Machines[0].SpareVoters, f.Machines[1].SpareVoters = 0, 0
 		}, "health/n3/does not answer n1\nquorum//start the nodes that are down"},
+		"a voter was killed, and the others have not missed it yet": {func(f *Facts) {
+			f.Nodes[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown, Vote: admin.VoteYes}
+			f.Machines[2] = admin.Machine{Node: "n3", Error: "refused"}
+		}, "health/n3/no answer\nquorum//if one more voter fails"},
 		"a node whose address is unknown": {func(f *Facts) {
 			f.Machines[2] = admin.Machine{Node: "n3", Error: "no address"}
 			f.Machines[0].SpareVoters, f.Machines[1].SpareVoters = 0, 0

@@ -15,7 +15,7 @@ func quorum(f Facts, out *findings) {
 	if len(known) == 0 || slices.ContainsFunc(f.Nodes, admin.NodeStatus.Disputes) { // the finding of health says what to do first
 		return
 	}
-	spare := spareVoters(f.Nodes, known)
+	spare := min(spareVoters(f.Nodes, known), spareByStatus(f.Nodes))
 	away, voters := len(known) < len(f.Machines), 0
 	for _, n := range f.Nodes {
 		away = away || n.State == admin.StateDown
@@ -37,7 +37,7 @@ func quorum(f Facts, out *findings) {
 	case spare == 0:
 		out.bad("quorum", "", "if one voter fails, posts wait: have at least three voters (`parley pool add`, `parley pool promote`)")
 	case away:
-		out.ok("quorum", "the nodes that answer say that the pool can lose %d more of its voters. One that has just stopped may be among these", spare)
+		out.ok("quorum", "without the nodes that are away, the pool can lose %d more of its voters", spare)
 	case voters%2 == 0:
 		out.bad("quorum", "", "%d voters can lose no more of them than %d, and if half of them are at one site, its loss stops the pool: choose an odd number with `parley pool voters`", voters, voters-1)
 	case spare == 1:
@@ -57,6 +57,22 @@ func spareVoters(nodes []admin.NodeStatus, known []admin.Machine) int {
 		return known[i].SpareVoters
 	}
 	return slices.MinFunc(known, func(a, b admin.Machine) int { return cmp.Compare(a.SpareVoters, b.SpareVoters) }).SpareVoters
+}
+
+// spareByStatus returns how many more voters the pool can lose if those that did not answer are gone. The nodes
+// themselves need some seconds to miss one.
+func spareByStatus(nodes []admin.NodeStatus) int {
+	voters, running := 0, 0
+	for _, n := range nodes {
+		isDown := n.State == admin.StateDown
+		if n.Votes() || isDown && n.Vote == "" { // version 0.2 does not tell the vote of a node that is down
+			voters++
+			if !isDown {
+				running++
+			}
+		}
+	}
+	return running - (voters/2 + 1)
 }
 
 // which returns the names of the nodes that pass a test.

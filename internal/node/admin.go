@@ -68,7 +68,7 @@ func (p adminPool) Node() admin.NodeStatus {
 	if f := p.n.front.Load(); f != nil {
 		s.Clients = f.Sessions()
 	}
-	s.Ready, s.Idle = p.n.isReady(), p.Idle()
+	s.Ready, s.Failing, s.Idle = p.n.isReady(), p.n.health.Failing(), p.Idle()
 	s.Problems, s.Unchecked = p.n.Problems(), p.n.health.Unchecked()
 	return s
 }

@@ -17,7 +17,7 @@ import (
 	"parley/webfront/ops"
 )
 
-// checks are the conditions of /readyz: whether people can chat on this node.
+// checks are the conditions of /readyz: whether people can chat on this node. docs/machines.md lists them.
 func (n *Node) checks() []ops.Check {
 	type check = func(context.Context) error
 	quick := func(problem func() error) check { return func(context.Context) error { return problem() } }
@@ -66,7 +66,8 @@ func (n *Node) checks() []ops.Check {
 		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.files.Check)},
 		{Name: "member", Logged: true, Run: quick(n.members.Outside)},
 		{Name: "one-history", Run: quick(n.members.Halted)},
-		{Name: "vote", Warn: true, Logged: true, Run: undisputed(quick(n.members.Voteless))},
+		// A pool with a leader has a majority that passes this check, so it cannot take all nodes out of service.
+		{Name: "vote", Logged: true, Run: undisputed(quick(n.members.Voteless))},
 		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},
@@ -155,16 +156,9 @@ func (n *Node) Waits() string {
 	return cmp.Or(n.members.Waits(), n.views.Behind(), "the pool has not yet noted the start of this node")
 }
 
-// isReady reports whether the node serves clients and its vote counts, if it has one: another node can go down now.
-func (n *Node) isReady() bool {
-	select {
-	case <-n.ready:
-	default:
-		return false
-	}
-	_, _, led := n.raft.Leader()
-	return led && !n.isStranded() && !n.members.Drained.Load() && n.raft.Voteless() == "" && !n.raft.Removed() && n.log.Err() == nil
-}
+// isReady reports whether no health check fails: the node serves clients, and its vote counts if it has one. This is
+// the only meaning of "ready": a new condition belongs in checks.
+func (n *Node) isReady() bool { return n.health.IsReady() }
 
 // Problems returns the health checks that fail or warn, each with its reason.
 func (n *Node) Problems() []string { return n.health.Problems() }

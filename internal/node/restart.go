@@ -8,6 +8,8 @@ import (
 	"reflect"
 
 	"parley/internal/disks/datadir"
+	"parley/internal/node/compare"
+	"parley/internal/node/health"
 	"parley/internal/setup/config"
 	"parley/internal/setup/pki"
 	"parley/log/event"
@@ -52,10 +54,31 @@ func (n *Node) mayStart(ctx context.Context) error {
 	if err == nil {
 		err = next.follows(&n.cfg, n.views.State().Format())
 	}
+	if err == nil {
+		err = n.dataAllowsStart(next)
+	}
 	if err != nil {
 		return chat.Refuse(chat.CodeConflict, "%s would not start again: %v", n.id, err)
 	}
 	return nil
+}
+
+// dataAllowsStart returns what a start would find wrong with the data directory and its disk.
+func (n *Node) dataAllowsStart(next Next) error {
+	dir := n.cfg.Data
+	if next.Config != nil {
+		dir = next.Config.Data
+	}
+	if err := n.kept(); err != nil {
+		return err
+	}
+	if err := compare.Quarantined(dir); err != nil {
+		return err
+	}
+	if err := health.Disk(dir).Full(); err != nil { // whatever has filled the disk may take the reserve too
+		return err
+	}
+	return datadir.Restartable(dir)
 }
 
 // follows finds what a check of the configuration alone cannot: whether it fits the pool, the data and the machine of a node that runs.

@@ -60,12 +60,14 @@ func TestDrain(t *testing.T) {
 		defer c.Close()
 		cs = append(cs, c)
 	}
+	until(t, "the node is ready", func() bool { return pool(drained).Node().Ready })
 	if n := pool(drained).Node(); n.Clients != clients || !n.Ready || n.Drained {
 		t.Fatalf("before: %+v", n)
 	}
 	if err := pool(drained).Drain(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	until(t, "the drained node is not ready", func() bool { return !pool(drained).Node().Ready })
 	if n := pool(drained).Node(); n.Clients != 0 || n.Sessions != 0 || n.Ready || !n.Drained || x.nodes[drained].raft.IsLeader() {
 		t.Errorf("drained: %+v, leads: %v", n, x.nodes[drained].raft.IsLeader())
 	}

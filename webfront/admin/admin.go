@@ -127,7 +127,8 @@ type NodeStatus struct {
 	Version   string       `json:"version"`
 	Sessions  int          `json:"sessions" doc:"sessions in rooms on this node"`
 	Clients   int          `json:"clients" doc:"SIP clients that are signed in on this node"`
-	Ready     bool         `json:"ready" doc:"it serves clients, and its vote counts if it has one"`
+	Ready     bool         `json:"ready" doc:"its /readyz passes: it serves clients, and its vote counts"`
+	Failing   []string     `json:"failing,omitempty" doc:"names of the checks of its /readyz that fail"`
 	Drained   bool         `json:"drained,omitempty" doc:"it accepts no clients until a restart, or until it is taken back"`
 	Idle      bool         `json:"idle,omitempty" doc:"it is not among the active servers, so it accepts no new SIP clients"`
 	Problems  []string     `json:"problems,omitempty" doc:"checks of its /readyz that fail or warn, with the reason; why it is down"`
@@ -162,6 +163,18 @@ func (s NodeStatus) Disputes() bool { return s.Reports("one-history") }
 // Reports says whether a health check of the node fails or warns.
 func (s NodeStatus) Reports(check string) bool {
 	return slices.ContainsFunc(s.Problems, func(p string) bool { return strings.HasPrefix(p, check+": ") })
+}
+
+// WhyNotReady returns the problem that keeps the node from being ready, or "" if it reports none. A node before version
+// 0.4 does not tell failures from warnings, so its first problem is taken.
+func (s NodeStatus) WhyNotReady() string {
+	for _, problem := range s.Problems {
+		check, _, _ := strings.Cut(problem, ": ")
+		if len(s.Failing) == 0 || slices.Contains(s.Failing, check) {
+			return problem
+		}
+	}
+	return ""
 }
 
 // FeedStatus is the status of a compliance feed, a line of `feed list --json`.

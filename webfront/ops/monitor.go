@@ -130,12 +130,25 @@ func (m *Monitor) list(which func(error) bool) (out []string) {
 	return out
 }
 
+// Failing returns the names of the checks that kept the node from being ready in the last run.
+func (m *Monitor) Failing() (names []string) {
+	for c, err := range m.results {
+		if c.fails(err) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// IsReady reports whether /readyz passed in the last run.
+func (m *Monitor) IsReady() bool { return m.ready(time.Now()) }
+
 // ready reports whether no check failed in the last run, and whether there was one lately.
 func (m *Monitor) ready(now time.Time, without ...string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for i, c := range m.checks {
-		if err := m.state[i].err; failed(err) && !c.warns(err) && !slices.Contains(without, c.Name) {
+		if c.fails(m.state[i].err) && !slices.Contains(without, c.Name) {
 			return false
 		}
 	}
@@ -146,7 +159,7 @@ func (m *Monitor) ready(now time.Time, without ...string) bool {
 func (m *Monitor) alive(ctx context.Context) bool {
 	live := living(m.checks)
 	for i, err := range runAll(ctx, live, nil) {
-		if failed(err) && !live[i].warns(err) {
+		if live[i].fails(err) {
 			return false
 		}
 	}

@@ -55,6 +55,9 @@ func failed(err error) bool { return err != nil && !unchecked(err) }
 // warns reports whether the node is ready in spite of an error of the check.
 func (c Check) warns(err error) bool { return c.Warn || errors.As(err, new(warning)) }
 
+// fails reports whether a result of the check keeps the node from being ready.
+func (c Check) fails(err error) bool { return failed(err) && !c.warns(err) }
+
 func (c Check) detail() string {
 	if c.Detail != nil {
 		if text := c.Detail(); text != "" {

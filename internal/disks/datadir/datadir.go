@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"parley/internal/base/class"
+	"parley/internal/disks/disk"
 	"parley/log"
 	"parley/log/event"
 	"parley/raftnode"
@@ -62,6 +63,9 @@ func Claimable(dir string, o Owner) error {
 	case err == nil:
 		err = id.belongs(o)
 	}
+	if err == nil {
+		_, err = usable(dir)
+	}
 	if err != nil {
 		return fmt.Errorf("data directory %s: %w", dir, err)
 	}
@@ -101,6 +105,11 @@ func claim(dir string, o Owner) (Identity, error) {
 			return Identity{}, err
 		}
 		next.Pool = formed.Chain.String()
+	}
+	if room, err := disk.Of(dir); err == nil { // not all systems tell
+		if err := releaseReserve(dir, room); err != nil {
+			return Identity{}, fmt.Errorf("free the reserve for a start on a full disk: %w", err)
+		}
 	}
 	if next.equal(old) {
 		return old, nil

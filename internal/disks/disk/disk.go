@@ -13,6 +13,8 @@ import (
 type Room struct {
 	Free  uint64 // bytes that this user may still write
 	Total uint64
+	// NoInodes says that no file can be created, however many bytes are free.
+	NoInodes bool
 }
 
 // Full reports whether an error says that a disk is full, or that a quota is used up. Some libraries keep only

@@ -11,5 +11,6 @@ func Of(dir string) (Room, error) {
 		return Room{}, err
 	}
 	size := uint64(st.Bsize)
-	return Room{Free: uint64(max(st.Bavail, 0)) * size, Total: st.Blocks * size}, nil
+	noInodes := st.Files > 0 && st.Ffree == 0 // file systems without a limit report 0 for both
+	return Room{Free: uint64(max(st.Bavail, 0)) * size, Total: st.Blocks * size, NoInodes: noInodes}, nil
 }

@@ -29,10 +29,22 @@ func diskProblem(r disk.Room, err error) error {
 		return ops.Unchecked("this system does not tell the free space")
 	case err != nil:
 		return ops.Warning(fmt.Errorf("the free space of the data disk is not known: %w", err))
-	case r.Free < diskFull:
-		return fmt.Errorf("the data disk is full: free space on it; %d of %d MB are left", r.Free>>20, r.Total>>20)
+	case fullDisk(r) != nil:
+		return fullDisk(r)
 	case r.Free < r.Total/10 && r.Free < diskLow:
 		return ops.Warning(fmt.Errorf("the data disk is nearly full: free space on it, or the node will end; %d of %d MB are left", r.Free>>20, r.Total>>20))
+	}
+	return nil
+}
+
+func fullDisk(r disk.Room) error {
+	const recipe = "(docs/runbook.md, A full disk)"
+	switch {
+	case r.Free < diskFull:
+		return fmt.Errorf("the data disk is full: free space on it; %d of %d MB are left %s",
+			r.Free>>20, r.Total>>20, recipe)
+	case r.NoInodes:
+		return errors.New("the data disk is full: it has no free inodes, so no file can be created " + recipe)
 	}
 	return nil
 }
@@ -42,6 +54,14 @@ type Disk string
 
 // Problem reports a disk that is full, or nearly.
 func (d Disk) Problem() error { return diskProblem(disk.Of(string(d))) }
+
+// Full returns an error if the disk is known to be full.
+func (d Disk) Full() error {
+	if room, err := disk.Of(string(d)); err == nil {
+		return fullDisk(room)
+	}
+	return nil
+}
 
 var (
 	diskFreeDesc = prometheus.NewDesc("parley_data_disk_free_bytes", "Bytes that the node may still write to its data disk.", nil, nil)

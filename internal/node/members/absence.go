@@ -135,7 +135,7 @@ func (p *Pool) Watch(ctx context.Context, logger *slog.Logger, out func() bool) 
 			switch known := slices.Contains(told, m.ID); {
 			case !m.Answers:
 				silent = append(silent, m.ID)
-				if !known && slices.Contains(before, m.ID) { // twice in a row: after a pause of this process all seem to be silent
+				if !known && slices.Contains(before, m.ID) { // twice in a row
 					told = append(told, m.ID)
 					logger.Warn("a node does not answer", "member", string(m.ID), "consequence", reserveText(reserve(members)))
 				}

@@ -80,7 +80,8 @@ func (p *Pool) MayStop() error {
 }
 
 func (p *Pool) unsettled() error {
-	return chat.Refuse(chat.CodeUnavailable, "%s has just started and has not heard from the other nodes yet: try again", p.id)
+	return chat.Refuse(chat.CodeUnavailable,
+		"%s has just started or stood still, and has not heard from the other nodes yet: try again", p.id)
 }
 
 // MaySendAway refuses to send the clients of this node away if they would have no other node.

@@ -30,7 +30,24 @@ type Restart struct {
 
 // reason says why a node is not ready, in the words of its first failed check.
 func reason(n admin.NodeStatus) string {
-	return strings.Join(append(slices.Clone(n.Problems[:min(1, len(n.Problems))]), "see `parley pool status`"), "; ")
+	const more = "see `parley pool status`"
+	if why := n.WhyNotReady(); why != "" {
+		return why + "; " + more
+	}
+	return more
+}
+
+// failsOnly reports whether a node is not ready, and the names of all its failed checks begin with a prefix.
+func failsOnly(n admin.NodeStatus, prefix string) bool {
+	other := func(check string) bool { return !strings.HasPrefix(check, prefix) }
+	return len(n.Failing) > 0 && !slices.ContainsFunc(n.Failing, other)
+}
+
+// hasFullDisk reports whether a node says that its disk is full. Before version 0.4 it calls itself ready nevertheless.
+func hasFullDisk(n admin.NodeStatus) bool {
+	return slices.ContainsFunc(n.Problems, func(p string) bool {
+		return strings.HasPrefix(p, "disk: the data disk is full")
+	})
 }
 
 // refuseFirstRelease refuses a pool with a node that is too old for this package.
@@ -55,7 +72,9 @@ func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err er
 		return nil, err
 	}
 	for _, n := range all {
-		if n.State == admin.StateDown || !n.Ready {
+		// A restart is the repair for a stopped projection, so the operator may name such a node.
+		repairs := slices.Contains(named, string(n.Node)) && failsOnly(n, "projection-")
+		if n.State == admin.StateDown || !n.Ready && !repairs || hasFullDisk(n) {
 			return nil, fmt.Errorf("%s is not ready: %s", n.Node, reason(n))
 		}
 		if n.State != admin.StateStandby {
@@ -159,7 +178,10 @@ func (r *Restart) find(ctx context.Context, id event.NodeID) (admin.NodeStatus, 
 // Shares returns how many clients each node has to send away, so that all have about the same number. Differences of up to a tenth
 // are left. Idle nodes keep their clients, and get none.
 func Shares(all []admin.NodeStatus) map[event.NodeID]int {
-	serving := slices.DeleteFunc(slices.Clone(all), func(n admin.NodeStatus) bool { return !n.Ready || n.Idle || n.State == admin.StateDown })
+	serving := slices.DeleteFunc(slices.Clone(all), func(n admin.NodeStatus) bool {
+		overfull := failsOnly(n, "connections") // spreading its clients is the repair
+		return !n.Ready && !overfull || n.Idle || n.State == admin.StateDown
+	})
 	total := 0
 	for _, n := range serving {
 		total += n.Clients

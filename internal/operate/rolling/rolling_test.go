@@ -72,3 +72,42 @@ func TestFirstRelease(t *testing.T) {
 		}
 	}
 }
+
+// A node whose /readyz fails stops a restart, unless the restart is the repair. The reason is never a mere warning.
+func TestOrderOfUnreadyNodes(t *testing.T) {
+	const fullDisk = "disk: the data disk is full"
+	stopped := admin.NodeStatus{Failing: []string{"projection-history"}, Problems: []string{"projection-history: x"}}
+	for _, c := range []struct {
+		third admin.NodeStatus
+		named []string
+		want  string
+	}{
+		{admin.NodeStatus{Failing: []string{"disk"}, Problems: []string{"clock: off", fullDisk}}, []string{"n3"},
+			"n3 is not ready: " + fullDisk},
+		{admin.NodeStatus{Version: "0.3.0", Ready: true, Problems: []string{fullDisk}}, nil, fullDisk},
+		{stopped, []string{"n3"}, "[n3] <nil>"},
+		{stopped, []string{"n2"}, "n3 is not ready"},
+		{stopped, nil, "n3 is not ready"},
+	} {
+		c.third.Node, c.third.State = "n3", admin.StateVoter
+		order, err := Order([]admin.NodeStatus{
+			{Node: "n1", State: admin.StateLeader, Ready: true},
+			{Node: "n2", State: admin.StateVoter, Ready: true},
+			c.third,
+		}, c.named)
+		if got := fmt.Sprint(order, " ", err); !strings.Contains(got, c.want) {
+			t.Errorf("%+v, %v: %s, want %s", c.third, c.named, got, c.want)
+		}
+	}
+}
+
+// A node at its limit of connections is not ready, and is the one that must send clients away.
+func TestSharesOfFullNode(t *testing.T) {
+	got := Shares([]admin.NodeStatus{
+		{Node: "n1", Clients: 100, Failing: []string{"connections"}},
+		{Node: "n2", Ready: true},
+	})
+	if got["n1"] != 50 {
+		t.Errorf("got %v", got)
+	}
+}

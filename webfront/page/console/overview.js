@@ -14,6 +14,35 @@ const every = 10_000; // milliseconds
 /** @param {any} n */
 const votes = (n) => n.vote === "yes" || n.vote === "stand-in" || (!n.vote && ["leader", "voter"].includes(n.state));
 
+/** These health checks concern only SIP clients: browsers and bots can use a node on which they fail. */
+const sipChecks = ["active-servers", "connections"];
+
+/**
+ * reason returns what a health check of a node reports.
+ * @param {any} node
+ * @param {string} check
+ * @returns {string | undefined}
+ */
+function reason(node, check) {
+  /** @type {string[]} */
+  const problems = node.problems ?? [];
+  return problems.find((problem) => problem.startsWith(check + ": "))?.slice(check.length + 2);
+}
+
+/**
+ * noneReady is the verdict on a pool that has a leader, and no node that is ready.
+ * @param {any[]} nodes
+ * @returns {{tone: "warn", title: string, text: string}}
+ */
+function noneReady(nodes) {
+  const failing = nodes.filter((n) => n.failing);
+  const sipOnly = failing.find((n) => n.failing.every((/** @type {string} */ check) => sipChecks.includes(check)));
+  const example = sipOnly ?? failing[0];
+  const why = example ? ` ${example.node}: ${reason(example, example.failing[0])}` : "";
+  const title = sipOnly ? "SIP clients cannot sign in" : "People cannot chat";
+  return { tone: "warn", title, text: "No node is ready." + why };
+}
+
 /**
  * verdict says whether people can chat.
  * @param {any[]} nodes
@@ -29,7 +58,11 @@ export function verdict(nodes) {
     return { tone: "warn", title: "People cannot chat", text: `The pool has no leader with a majority. ${answer} Start the nodes that are down.` };
   }
   if (serving === 0) {
-    return { tone: "warn", title: "People cannot chat", text: "No node serves clients." };
+    return noneReady(nodes);
+  }
+  const refused = nodes.map((n) => reason(n, "archive")).find(Boolean);
+  if (refused) {
+    return { tone: "warn", title: "People cannot post in some rooms", text: `An archive is behind, so ${refused}` };
   }
   const reserve = spare > 0 ? `The pool can lose ${count(spare, "voter")}.` : "The pool cannot lose a voter.";
   const text = `Nodes that serve them: ${serving} of ${nodes.length}. The leader is ${leader.node}. ${answer} ${reserve}`;
@@ -52,7 +85,13 @@ function nodeState(n) {
   if (n.state === "down" || n.state === "outside") {
     return badge(n.state === "down" ? "Down" : "Not in the pool", "bad");
   }
-  return n.drained ? badge("Drained", "warn") : !n.ready ? badge("Not ready", "warn") : n.problems ? badge("Warns", "warn") : badge("Ready", "good");
+  if (n.drained) {
+    return badge("Drained", "warn");
+  }
+  if (!n.ready) {
+    return badge(n.failing ? "Not ready: " + n.failing.join(", ") : "Not ready", "bad");
+  }
+  return n.problems ? badge("Warns", "warn") : badge("Ready", "good");
 }
 
 /** @param {any[]} nodes */
