@@ -3,13 +3,16 @@
 groups:
   - name: parley
     rules:
-      # The other alerts need a node that answers. The last hour counts too, because service discovery drops targets that are gone.
+      # The other alerts need a node that answers. Service discovery drops targets that are gone, so a job counts for
+      # 15 days after its last target, and without any job the alert does not end. Silence it for a retired pool.
       - alert: ParleyAllNodesDown
-        expr: max by (job) (max_over_time(up{job=~"parley.*"}[1h])) unless max by (job) (up{job=~"parley.*"}) == 1
+        expr: >-
+          (max by (job) (max_over_time(up{job=~"parley.*"}[15d])) unless max by (job) (up{job=~"parley.*"}) == 1)
+          or on () absent(up{job=~"parley.*"})
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node of {{ $labels.job }} answers"
+          summary: 'No node of {{ or $labels.job "parley" }} answers'
           description: Start the nodes. If they run, Prometheus cannot reach them, and no other alert of this pool works.
       - alert: ParleyNoLeader
         expr: sum by (job) (parley_raft_is_leader) == 0
@@ -30,10 +33,30 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "People cannot chat on {{ $labels.instance }}: {{ $labels.check }}"
+          summary: "{{ $labels.instance }} is not ready: {{ $labels.check }}"
           description: "`parley pool status` shows the reason and what to do."
+      - alert: ParleyDrained
+        expr: parley_health_check{check="drained"} == 2
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is drained, and accepts no clients"
+          description: After the maintenance, restart the node or run `parley pool drain NODE --undo`.
+      - alert: ParleyPostsRefused
+        expr: max by (job, check) (parley_health_check{check="archive"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "People cannot post in some rooms of {{ $labels.job }}, because an archive is behind"
+          description: "`parley pool status` names the categories and the feed. Repair or resume the feed."
+      - alert: ParleyNodeAway
+        expr: max by (job, check) (parley_health_check{check="nodes"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of {{ $labels.job }} does not answer the other nodes, or cannot vote"
+          description: "`parley pool status` names the node, and says what to do."
       - alert: ParleyHealthWarning
-        expr: parley_health_check{check!~"certificate|disk|nodes"} == 1
+        expr: parley_health_check{check!~"archive|nodes"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -57,6 +80,13 @@ groups:
         expr: parley_certificate_not_after_seconds - time() < 3 * 86400
         labels: {severity: critical}
         annotations: *certificate
+      # The check public-certificate warns earlier, in the last quarter of the certificate's life.
+      - alert: ParleyPublicCertificateEnds
+        expr: (parley_public_certificate_not_after_seconds > 0) - time() < 86400
+        labels: {severity: critical}
+        annotations:
+          summary: "The public certificate of {{ $labels.instance }} has expired, or expires within a day"
+          description: Browsers and SIP clients cannot connect with an expired one. See docs/certificates.md.
       - alert: ParleyDiskLow
         expr: parley_data_disk_free_bytes / parley_data_disk_size_bytes < 0.15
         for: 5m
@@ -89,7 +119,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has damaged data, or its state differs from that of other nodes"
-          description: "`parley pool status` and the log of the node say what differs. Replace the data of the node that is wrong."
+          description: >-
+            `parley pool status` and the server log say what differs. Keep every data directory: it may have the only
+            copy of some messages. See docs/runbook.md.
       - alert: ParleyBackupOld
         expr: time() - max by (job) (parley_backup_last_success_timestamp_seconds) > 1.5 * max by (job) (parley_backup_interval_seconds > 0)
         for: 30m
@@ -97,6 +129,20 @@ groups:
         annotations:
           summary: "A scheduled backup of {{ $labels.job }} is missing"
           description: "`parley doctor` says how old the newest one is, and why the last attempt has failed."
+      - alert: ParleyBackupFails
+        expr: max by (job) (parley_backup_failing) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scheduled backup of {{ $labels.job }} fails, or its destination is missing"
+          description: "`parley doctor` says why. Is the share mounted?"
+      - alert: ParleyNoBackup
+        expr: max by (job) (parley_backup_last_started_timestamp_seconds) == 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has no backup"
+          description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See docs/backup.md.
       - alert: ParleyDirectoryOld
         expr: time() - max by (job, directory) (parley_directory_last_success_timestamp_seconds) > 2 * max by (job, directory) (parley_directory_interval_seconds > 0)
         for: 15m

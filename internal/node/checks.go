@@ -70,6 +70,8 @@ func (n *Node) checks() []ops.Check {
 		{Name: "vote", Logged: true, Run: undisputed(quick(n.members.Voteless))},
 		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
+		{Name: "https-connections", Warn: true, Run: quick(n.httpsLimit.Problem)},
+		{Name: "descriptors", Run: quick(health.Descriptors{}.Problem)},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},
 		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
 		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
@@ -83,8 +85,9 @@ func (n *Node) checks() []ops.Check {
 	for _, r := range n.views.Runners() {
 		out = append(out, ops.Check{Name: "projection-" + r.Name(), Logged: true, Run: quick(func() error { return health.Projection(r.Err()) })})
 	}
-	for i := range out { // what they would find on a stranded node follows from that
-		out[i].Run = unless(n.isStranded, "data fails", out[i].Run)
+	for i, c := range out {
+		named := func(ctx context.Context) error { return health.NameShortage(c.Run(ctx)) }
+		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
 	}
 	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(n.whyStranded)})
 }

@@ -1865,6 +1865,11 @@ components:
         drained:
           description: it accepts no clients until a restart, or until it is taken back
           type: boolean
+        failing:
+          description: names of the checks of its /readyz that fail
+          items:
+            type: string
+          type: array
         idle:
           description: it is not among the active servers, so it accepts no new SIP clients
           type: boolean
@@ -1882,7 +1887,7 @@ components:
             type: string
           type: array
         ready:
-          description: it serves clients, and its vote counts if it has one
+          description: 'its /readyz passes: it serves clients, and its vote counts'
           type: boolean
         sessions:
           description: sessions in rooms on this node

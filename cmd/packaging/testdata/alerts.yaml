@@ -22,6 +22,7 @@ tests:
   - name: the limits of the product's management pack
     interval: 1m
     input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x60}
       - {series: 'parley_requests_waiting{job="parley", instance="busy"}', values: 0 51 51 51 51 0}
       - {series: 'parley_requests_waiting{job="parley", instance="peak"}', values: 0 999 0 0 999 0}
       - {series: 'parley_sip_deliver_seconds_count{job="parley", instance="late"}', values: 0+5x10}
@@ -51,6 +52,43 @@ tests:
         exp_samples:
           - {labels: '{alertname="ParleyAllNodesDown", job="parley"}', value: 1}
           - {labels: '{alertname="ParleyAllNodesDown", job="parley gone"}', value: 1}
+      - expr: count by (job) (ALERTS{alertstate="firing", alertname="ParleyAllNodesDown", job="parley gone"})
+        eval_time: 5h
+        exp_samples:
+          - {labels: '{job="parley gone"}', value: 1}
+  - name: no node was ever discovered
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="ParleyAllNodesDown"}', value: 1}
+  - name: outages that /readyz only warns of are critical at once
+    interval: 1m
+    input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x60}
+      - {series: 'parley_health_check{job="lag", instance="n1", check="archive"}', values: 1x5}
+      - {series: 'parley_public_certificate_not_after_seconds{job="expired", instance="n1"}', values: 1x5}
+      - {series: 'parley_public_certificate_not_after_seconds{job="valid", instance="n1"}', values: 999999x5}
+      - {series: 'parley_public_certificate_not_after_seconds{job="not ordered yet", instance="n1"}', values: 0x5}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="ParleyPostsRefused", job="lag"}', value: 1}
+          - {labels: '{alertname="ParleyPublicCertificateEnds", job="expired"}', value: 1}
+  - name: no backup at all, and one that fails
+    interval: 1m
+    input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x70}
+      - {series: 'parley_backup_last_started_timestamp_seconds{job="none", instance="n1"}', values: 0x70}
+      - {series: 'parley_backup_last_started_timestamp_seconds{job="fails", instance="n1"}', values: 5x70}
+      - {series: 'parley_backup_failing{job="fails", instance="n1"}', values: 1x70}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{alertname="ParleyNoBackup", job="none"}', value: 1}
+          - {labels: '{alertname="ParleyBackupFails", job="fails"}', value: 1}
   - name: what ends soon, and who is missing
     interval: 1m
     input_series:
@@ -78,6 +116,7 @@ tests:
   - name: directories
     interval: 1m
     input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x60}
       - {series: 'parley_directory_interval_seconds{job="parley", instance="n1", directory="read"}', values: 300x60}
       - {series: 'parley_directory_last_success_timestamp_seconds{job="parley", instance="n1", directory="read"}', values: 0+60x60}
       - {series: 'parley_directory_interval_seconds{job="parley", instance="n1", directory="stopped"}', values: 300x60}
@@ -90,6 +129,7 @@ tests:
   - name: backups, of which only the leader knows
     interval: 1m
     input_series:
+      - {series: 'up{job="parley", instance="n1"}', values: 1x60}
       - {series: 'parley_backup_interval_seconds{job="kept", instance="n1"}', values: 600x60}
       - {series: 'parley_backup_last_success_timestamp_seconds{job="kept", instance="n1"}', values: 0x60}
       - {series: 'parley_backup_last_success_timestamp_seconds{job="kept", instance="n2"}', values: 0+60x60}

@@ -42,7 +42,8 @@ func (h *Held) Err() error {
 			continue
 		}
 		return fmt.Errorf("the data directory %s was removed or exchanged while this node ran (%s %s): stop the node, put its own directory back, and start it. "+
-			"If the directory is lost and the pool has other nodes, start the node with an empty one", h.dir, name, what)
+			"If the directory is lost and other nodes have the data, keep what is left of it, "+
+			"and start the node with an empty one", h.dir, name, what)
 	}
 	return nil
 }

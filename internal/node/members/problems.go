@@ -67,9 +67,12 @@ func (p *Pool) Disputed() string {
 	if why == "" {
 		return ""
 	}
-	next := "Then decide which of them has the messages that people need, and start the other one with an empty directory"
+	next := "Then decide which of them has the messages that people need, move the data directory of the other one " +
+		"to a safe place, and start it with an empty one"
 	if len(astray) > 0 {
-		next = fmt.Sprintf("The others go on without the events of %[1]s: then start %[1]s with an empty directory", event.And(astray))
+		next = fmt.Sprintf("The others go on without the events of %[1]s, even if it is they that run on old copies. "+
+			"If they do not, move the data directory of %[1]s to a safe place, and start it with an empty one",
+			event.And(astray))
 	}
 	return why + ". If a node has a wrong disk, such as an old copy, stop it and put the right one back. If none has, keep the data directories of all these nodes in another place: " +
 		"each may have the only copy of accepted messages. " + next + " (docs/runbook.md, Wrong disks)"
