@@ -63,11 +63,16 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 		if !a.json {
 			a.say("Done. Recover the pool on no other node. Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some seconds.", names(s.Recovery.Kept, ", "))
 			if len(s.Rejoin) > 0 {
-				a.say("Start %s without a change to the data directory, and the other nodes with empty ones.", names(s.Rejoin, ", "))
+				a.say("Start %s without a change to the data directory. On the other nodes, move the old data to a safe "+
+					"place, and start them with empty directories.", names(s.Rejoin, ", "))
 			} else {
-				a.say("Start the other nodes, those that have lost their disks with empty data directories.")
+				a.say("Start the other nodes. Those that have lost their disks start with empty data directories; " +
+					"keep whatever is left of the old ones.")
 			}
 			a.say("Then add each of them: parley pool add NODE --voter")
+			a.say("Passwords, sign-ins, tokens and rights are back as of %s, even those that were changed later.\n%s",
+				s.Recovery.After, credentialAdvice)
+			a.say("Make a backup into a new directory: the log may no longer continue the old backup.")
 		}
 		return nil
 	}
@@ -97,6 +102,8 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 		a.say("The lost nodes had at least %d more entries of the log.", r.Missing)
 	}
 	a.say("Events that were acknowledged after %s may be missing.", r.After)
+	a.say("New messages will get ids that no missing message had. That needs format 0.4: if `parley pool upgrade " +
+		"finish` has not been run, the recovery finishes the upgrade, and release 0.3 can no longer be started.")
 	for _, p := range answering {
 		a.say("%s. If the pool is alive, do not recover it: only start this node.", p)
 	}

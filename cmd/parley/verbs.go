@@ -332,7 +332,8 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 		}
 	}
 	if r.v.Question != "" {
-		if err := r.a.confirm(&r.changes, fmt.Sprintf(r.v.Question, strings.Join(arg, " "))); err != nil {
+		question := strings.ReplaceAll(r.v.Question, "%s", strings.Join(arg, " "))
+		if err := r.a.confirm(&r.changes, question); err != nil {
 			return fmt.Errorf("%s: %w", r.v.Words, err)
 		}
 	}

@@ -52,8 +52,8 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 	trail := s.Holds().Trail(room.ID)
 	var open *chat.PurgeMessages // the range in progress
 	ranged := 0
-	for first := uint64(1); first <= room.LastMessage; {
-		page, err := read(ctx, room.ID, first, min(first+pageIDs-1, room.LastMessage))
+	for first, last := range room.IDPages(1, room.LastMessage, pageIDs) {
+		page, err := read(ctx, room.ID, first, last)
 		if err != nil {
 			return p, fmt.Errorf("cannot find the expired messages of room %s: %w", room.ID, err)
 		}
@@ -84,7 +84,6 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 				open.Last = ref
 			}
 		}
-		first += pageIDs
 	}
 	p.unseen(&trail, s, receipts)
 	return p, nil

@@ -47,6 +47,8 @@ type Restored struct {
 	Unset   []string // those of them that were set in the configuration files of the old pool, which no backup has
 	Waiting []string // feeds for which the log keeps removed texts, because they have not delivered the removal
 
+	IDFloor uint64 // new messages get higher ids
+
 	NewKey bool // the old pool's key that signs checkpoints is missing, so auditors need the new public key
 
 	// AssumedKey is the public key that was taken for that of the old pool, if its log names none.
@@ -330,9 +332,12 @@ func claim(c config.Config) error {
 }
 
 // opening returns the first batch of the new history. It records the restore, replaces the key that signs checkpoints,
-// and pauses the compliance feeds: they would write to where those of the old pool write.
+// and pauses the compliance feeds: they would write to where those of the old pool write. It also raises an older
+// format, in which message ids cannot skip those of the old pool.
 func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.Time) ([]byte, error) {
-	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event)}
+	at := max(event.Time(now.UnixNano()), r.At+1)
+	r.IDFloor = max(event.IDFloorAt(at), r.State.IDFloor()+1)
+	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event), IDFloor: r.IDFloor}
 	for _, m := range members {
 		recovered.Kept = append(recovered.Kept, m.ID)
 	}
@@ -351,7 +356,10 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: "the pool was restored from a backup"})
 		}
 	}
-	b := event.Batch{Base: r.Event + 1, At: max(event.Time(now.UnixNano()), r.At+1), Prev: r.chain, Salts: rand.Reader}
+	if !r.State.Uses(event.Format04) {
+		events = append(events, &event.FormatRaised{Format: event.Format04})
+	}
+	b := event.Batch{Base: r.Event + 1, At: at, Prev: r.chain, Salts: rand.Reader}
 	for _, e := range events {
 		b.Events = append(b.Events, event.Draft{Meta: event.Meta{By: event.NodePrincipal(members[0].ID), Node: members[0].ID, Salted: r.State.Uses(event.Format03)}, Event: e})
 	}

@@ -97,7 +97,7 @@ func (n *Node) openSequencer() {
 	n.seq = sequencer.New(sequencer.Config[chat.Request, chat.Result]{
 		Proposer: proposer{n},
 		Open: func(ctx context.Context) (sequencer.Decider[chat.Request, chat.Result], sequencer.Head, error) {
-			return duties.Scratch(ctx, n.log.Head(), n.views, n.cfg.Limits)
+			return n.agent.Scratch(ctx, n.log.Head())
 		},
 		Now:     func() event.Time { return n.raft.Now() }, // it is called only while this node leads
 		Logger:  n.logger,

@@ -65,11 +65,11 @@ func (x *Index) Messages(ctx context.Context, log Log, s *chat.State, rooms []ev
 func count(s *chat.State, rooms []event.RoomID) (n uint64) {
 	for _, id := range rooms {
 		r, _ := s.Room(id)
-		n += r.LastMessage
+		n += r.MessageCount()
 	}
 	if len(rooms) == 0 {
 		for r := range s.Rooms() {
-			n += r.LastMessage
+			n += r.MessageCount()
 		}
 	}
 	return n

@@ -5,7 +5,7 @@ import "parley/log/wire"
 // Posted is a message in a room. Its text is the body.
 type Posted struct {
 	Endpoint  Endpoint
-	MessageID uint64 // per room, from 1, dense
+	MessageID uint64 // per room, from 1; rises by one, but jumps after PoolRecovered
 	Alert     bool   // high importance
 	Unlogged  bool   // chat history is off: the message is delivered and archived, but not kept for reading
 	Text      string // body: plain text, LF line ends

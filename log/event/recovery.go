@@ -13,7 +13,20 @@ type PoolRecovered struct {
 	Missing    uint64   // entries that the lost nodes are known to have had and the kept nodes do not have
 	After      Time     // the time of the last event that was kept; later acknowledged commands may be missing too
 	Reason     string   `hidden:"body"`
+
+	// IDFloor is above every message id of the missing events. Later messages get higher ids, in all rooms.
+	IDFloor uint64 `json:",omitempty" since:"v0.4"`
 }
+
+// nanosecondsPerID is the pace of IDFloorAt: 100,000 ids a second.
+const nanosecondsPerID = 10_000
+
+// IDFloorAt returns the IDFloor for a restore or a recovery at a time.
+//
+// Nobody knows how many messages are missing, or whether the same backup was restored before, so the floor follows the
+// clock. It rises faster than a room can get messages. It has at most 15 digits, which JavaScript and spreadsheets keep
+// exactly.
+func IDFloorAt(t Time) uint64 { return uint64(max(t, 0)) / nanosecondsPerID }
 
 // RestoredUpTo begins the reason of a pool that was made from a backup.
 const RestoredUpTo = "restored from a backup up to event "
@@ -32,4 +45,5 @@ func (e *PoolRecovered) code(c *wire.Coder) {
 	wire.Uint(c, 3, &e.Missing)
 	wire.Int(c, 4, &e.After)
 	wire.Str(c, 5, &e.Reason)
+	wire.Uint(c, 6, &e.IDFloor)
 }

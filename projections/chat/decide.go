@@ -34,7 +34,11 @@ func Decide(s *State, r Request, env Env) (Decision, error) {
 			len(out.Events), event.MaxBatchEvents)
 	}
 	if err == nil {
-		if err = s.known(out.Events); err != nil {
+		// The nodes that a recovery gives up still count as running, but their versions no longer matter.
+		if _, recovery := r.Command.(*RecordRecovery); !recovery {
+			err = s.known(out.Events)
+		}
+		if err != nil {
 			out = Decision{}
 		}
 		s.hide(&r.Origin, out.Events)

@@ -113,10 +113,16 @@ func (d *decider) importMessages(c *ImportMessages) (Decision, error) {
 	if c.Sifted && (c.After != t.imported || !anyOrder && len(c.Messages) > 0 && c.Messages[0].ID <= t.lastMessage) {
 		return Decision{}, inRoom(c.Room, CodeConflict, "cannot import the messages: room %q has got others since they were compared with it; try again", r.Info.Name).Breaks(RuleImport, "")
 	}
+	if !anyOrder && len(c.Messages) > 0 && d.s.IDFloor() != 0 { // such a command keeps the ids of its file
+		const refusal = "cannot import into room %q with the ids of the file, because the pool was restored or recovered"
+		return Decision{}, inRoom(c.Room, CodeConflict, refusal, r.Info.Name).Breaks(RuleImport, "")
+	}
 	var bad faults
 	var hidden []event.Posting
 	out, before := Decision{Result: Result{Room: c.Room, Last: t.imported}}, uint64(0)
-	ids := numbering{before: t.lastMessage, last: t.lastMessage, renumber: c.Renumber, given: make(map[version]*event.MessageImported, len(c.Messages))}
+	taken := d.s.lastTakenID(t)
+	ids := numbering{before: taken, last: taken, renumber: c.Renumber}
+	ids.given = make(map[version]*event.MessageImported, len(c.Messages))
 	for i := range c.Messages {
 		m := &c.Messages[i]
 		switch f := checkImported(m, d.env.At); {
@@ -256,12 +262,13 @@ func (s *State) messageImported(e *event.Envelope, v *event.MessageImported, sav
 		return contradiction("there is no room %s", e.Room)
 	}
 	t := s.tally(e.Room)
-	if v.MessageID <= t.lastMessage {
-		return contradiction("the imported message %d comes after message %d in room %s", v.MessageID, t.lastMessage, e.Room)
+	if taken := s.lastTakenID(t); v.MessageID <= taken {
+		return contradiction("the imported message %d comes after message %d in room %s", v.MessageID, taken, e.Room)
 	}
 	if s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
 		t.beginRun()
 	}
+	t.skipToFloor(s.IDFloor())
 	t.came(e.Offset, v.MessageID, v.Replaces)
 	t.imported = v.MessageID
 	s.tallies.Put(save, t)

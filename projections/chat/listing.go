@@ -48,7 +48,8 @@ func (s *State) Markers(room event.RoomID) iter.Seq[event.Principal] {
 }
 
 // ReadUpTo returns the id of the last message of a room that counts as read by a user. The later ones are unread, but for Room.Aside,
-// Room.Imports and Room.Removed. Nothing is unread in a room that is not Listed, and nothing from before the user's time.
+// Room.Unposted and Room.Removed. Nothing is unread in a room that is not Listed, and nothing from before the user's
+// time.
 func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 {
 	m := s.Mark(user, r.ID)
 	read := m.Read
@@ -84,14 +85,9 @@ func (r *Room) Removed(after uint64) (out [][2]uint64) {
 // remove adds ranges to those of Room.Removed.
 func (t *tally) remove(more [][2]uint64) {
 	all := append((&Room{removed: t.removed}).Removed(0), more...)
-	slices.SortFunc(all, func(a, b [2]uint64) int { return cmp.Compare(a[0], b[0]) })
 	var ends []uint64
-	for _, run := range all {
-		if n := len(ends); n > 0 && run[0] <= ends[n-1]+1 {
-			ends[n-1] = max(ends[n-1], run[1])
-		} else {
-			ends = append(ends, run[:]...)
-		}
+	for _, run := range mergeRanges(all) {
+		ends = append(ends, run[:]...)
 	}
 	t.removed = slices.Clone(ends[max(0, len(ends)-2*maxRemovedRuns):])
 }

@@ -123,7 +123,7 @@ func (d *decider) postAs(c *Post, replaces event.Replaced) (Decision, error) {
 	if d.unarchived(r, cat) {
 		return Decision{}, inRoom(c.Room, CodeNotArchived, "cannot post to room %s while its archive is behind; try again later", c.Room)
 	}
-	id := d.s.lastMessage(c.Room) + 1
+	id := max(d.s.lastMessage(c.Room), d.s.IDFloor()) + 1
 	if c.ReplyTo >= id || replaces.Any() && c.ReplyTo >= replaces.Original() {
 		return Decision{}, inRoom(c.Room, CodeInvalid, "cannot answer message %d: it is not an earlier message of the room", c.ReplyTo)
 	}
@@ -296,7 +296,8 @@ func (d *decider) historyRange(c *ReadHistory, last uint64) (from, to uint64) {
 	}
 	n = min(n, MaxHistory)
 	if c.UpTo == 0 {
-		return max(1, last-min(n, last)+1), last
+		room, _ := d.s.Room(c.Room)
+		return room.firstOfNewest(n), last
 	}
 	from, to = max(c.From, 1), min(c.UpTo, last)
 	if from > to {
@@ -372,12 +373,13 @@ func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
 		return contradiction("there is no room %s", e.Room)
 	}
 	t := s.tally(e.Room)
-	if v.MessageID != t.lastMessage+1 {
-		return contradiction("message %d comes after message %d in room %s", v.MessageID, t.lastMessage, e.Room)
+	if taken := s.lastTakenID(t); v.MessageID != taken+1 {
+		return contradiction("message %d comes after message %d in room %s", v.MessageID, taken, e.Room)
 	}
 	if v.Replaces.MessageID >= v.MessageID {
 		return contradiction("message %d replaces the later message %d in room %s", v.MessageID, v.Replaces.MessageID, e.Room)
 	}
+	t.skipToFloor(s.IDFloor())
 	t.came(e.Offset, v.MessageID, v.Replaces)
 	s.tallies.Put(save, t)
 	s.holds.Came(save, e)

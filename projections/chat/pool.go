@@ -45,6 +45,9 @@ type RemoveEndpoint struct{ Address event.Principal }
 func (m *RemoveEndpoint) Code(c *wire.Coder) { wire.Str(c, 1, &m.Address) }
 
 // RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
+//
+// The event gets an id floor, which needs format 0.4. A pool of an older format is raised to it only if the command has
+// an IDFloor already: `parley pool recover` sets one, after it has told the operator.
 type RecordRecovery struct{ Recovery event.PoolRecovered }
 
 func (m *RecordRecovery) Code(c *wire.Coder) {
@@ -53,6 +56,7 @@ func (m *RecordRecovery) Code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.Recovery.Missing)
 	wire.Int(c, 4, &m.Recovery.After)
 	wire.Str(c, 5, &m.Recovery.Reason)
+	wire.Uint(c, 6, &m.Recovery.IDFloor)
 }
 
 // formPool creates the pool. Repeating it with the same names succeeds without an event.
@@ -128,11 +132,24 @@ func (d *decider) recordRecovery(c *RecordRecovery) (Decision, error) {
 	if err := checkLine("reason", c.Recovery.Reason, MaxDescriptionBytes); err != nil {
 		return Decision{}, err
 	}
-	return d.one("", &c.Recovery, Result{})
+	recovered := c.Recovery
+	hasFloors := d.s.Uses(event.Format04)
+	if !hasFloors && recovered.IDFloor == 0 {
+		return d.one("", &recovered, Result{})
+	}
+	recovered.IDFloor = max(recovered.IDFloor, event.IDFloorAt(d.env.At), d.s.IDFloor()+1)
+	events := []event.Draft{d.draft("", &recovered)}
+	if !hasFloors {
+		events = append(events, d.draft("", &event.FormatRaised{Format: event.Format04}))
+	}
+	return Decision{Events: events}, nil
 }
 
 // foldPool folds the events of policies, configurations, add-ins, administrators, holds, feeds and keys.
 func (s *State) foldPool(e *event.Envelope, save Saver) (known bool, err error) {
+	if recovered, ok := e.Event.(*event.PoolRecovered); ok {
+		s.head.idFloor = max(s.head.idFloor, recovered.IDFloor)
+	}
 	limit := s.book.Limits().ParticipantUpdateLimit
 	if known, err = s.book.Fold(e.Event, e.Offset, save); !known {
 		known, err = s.reg.Fold(e, save)

@@ -30,6 +30,8 @@ type Room struct {
 	aside        aside        // of the newest messages
 	runs         []uint64     // first and last id of each import; the last one ends at LastImported. Shared: do not change it
 	removed      []uint64     // first and last id of each range of Removed. Shared too
+	gaps         []uint64     // first and last id of each gap before LastMessage. Shared too
+	idFloor      uint64       // State.IDFloor
 }
 
 // Aside returns which messages after one are not new to anybody: corrections, withdrawals, and messages that were withdrawn or
@@ -464,7 +466,9 @@ func (s *State) ForgetTexts(id event.RoomID) {
 
 func (s *State) room(r *Room) Room {
 	v := *r
+	v.idFloor = s.head.idFloor
 	if t := s.tallies.Get(r.ID); t != nil {
+		v.gaps = t.gaps
 		v.LastNew, v.aside, v.LastImported, v.runs, v.removed = t.lastNew, t.aside, t.imported, t.runs, t.removed
 		v.LastMessage, v.Participants, v.Quiet, v.FileBytes = t.lastMessage, t.participants, t.quiet, t.fileBytes
 	}
@@ -534,6 +538,7 @@ type tally struct {
 	aside        aside        // as in Room
 	runs         []uint64     // as in Room
 	removed      []uint64     // as in Room
+	gaps         []uint64     // as in Room
 }
 
 func (t *tally) code(c *wire.Coder) {
@@ -548,6 +553,7 @@ func (t *tally) code(c *wire.Coder) {
 	c.Fixed(9, t.aside[:])
 	wire.Uints(c, 10, &t.runs)
 	wire.Uints(c, 11, &t.removed)
+	wire.Uints(c, 12, &t.gaps)
 }
 
 // came counts a message.

@@ -80,6 +80,7 @@ type head struct {
 	format  string       // see Uses
 
 	lengthened event.Offset // the last event that made the shortest retention of a room longer
+	idFloor    uint64       // see IDFloor
 }
 
 func (h *head) code(c *wire.Coder) {
@@ -93,6 +94,7 @@ func (h *head) code(c *wire.Coder) {
 	wire.Uint(c, 8, &h.awaited)
 	wire.Str(c, 9, &h.format)
 	wire.Uint(c, 17, &h.lengthened)
+	wire.Uint(c, 18, &h.idFloor)
 }
 
 // NewState returns the state before the first event.

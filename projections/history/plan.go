@@ -58,14 +58,16 @@ func (t Timeline) Plan(s *chat.State, room event.RoomID, in Span, back bool, n i
 		}
 	}
 	// The leader may know newer posts than this node. A page at the end has them, or a client that has just joined would miss them.
+	end := max(tail, s.IDFloor()) + chat.MaxHistory
 	switch last := len(p.Reads) - 1; {
 	case p.in.Last.At != math.MaxInt64 && last < 0:
 		p.Reads = []chat.ReadHistory{{Room: room, From: 2, UpTo: 1}} // nothing
 	case p.in.Last.At != math.MaxInt64:
 	case counted && last >= 0 && p.Reads[last].UpTo == tail:
-		p.Reads[last].UpTo += chat.MaxHistory
+		p.Reads[last].UpTo = end
 	default:
-		p.Reads = append(p.Reads, chat.ReadHistory{Room: room, From: tail + 1, UpTo: tail + chat.MaxHistory, Last: chat.MaxHistory})
+		newer := chat.ReadHistory{Room: room, From: end - chat.MaxHistory + 1, UpTo: end, Last: chat.MaxHistory}
+		p.Reads = append(p.Reads, newer)
 	}
 	return p, nil
 }

@@ -42,7 +42,7 @@ func (p *Page) AddByTime(room *xccos.ChanIB, st *chat.State, read []history.Mess
 		}
 	}
 	if r, _ := st.Room(p.Read.Room); room.Exceeded && !p.limited {
-		room.Total = r.LastMessage
+		room.Total = r.MessageCount()
 	}
 	room.Posts = p.posts(st, shown)
 	return next

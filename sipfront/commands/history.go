@@ -42,11 +42,12 @@ func (d *Desk) context(k *Call) {
 	})
 }
 
-// ordersByTime reports whether a room has imported messages, so that its ids may not be in the order of posting.
+// ordersByTime reports whether a room cannot be paged by its ids: it has imported messages, whose ids may not be in the
+// order of posting, or its ids have gaps.
 func (d *Desk) ordersByTime(room event.RoomID) bool {
 	_, can := d.Pool.(history.Timelines)
 	r, _ := d.Pool.State().Room(room)
-	return can && r.LastImported != 0
+	return can && (r.LastImported != 0 || r.HasGaps())
 }
 
 // byTime plans the answer for such a room. in are the dates of the query, and limit is how many messages it gets if it has no number.

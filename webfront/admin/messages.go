@@ -224,8 +224,8 @@ const pageIDs = 512
 // messages returns the messages of a room with first <= id <= last, oldest first.
 func (a *API) messages(ctx context.Context, s *chat.State, room event.RoomID, first, last uint64) iter.Seq2[found, error] {
 	return func(yield func(found, error) bool) {
-		for from := first; from <= last; from += pageIDs {
-			to := min(from+pageIDs-1, last)
+		r, _ := s.Room(room)
+		for from, to := range r.IDPages(first, min(last, r.LastMessage), pageIDs) {
 			kept, err := a.History(ctx, room, from, to)
 			var unlogged []history.Message
 			if err == nil && a.Traces != nil {
@@ -288,15 +288,19 @@ func (a *API) byTime(ctx context.Context, s *chat.State, room chat.Room, sel sel
 		}
 		var unlogged []history.Message // they ascend, but for imported ones that are hidden
 		trail := s.Holds().Trail(room.ID)
-		next := trail.First.MessageID
+		nextPage, stop := iter.Pull2(room.IDPages(max(trail.First.MessageID, 1), trail.Last.MessageID, pageIDs))
+		defer stop()
 		before := func(p history.Place) bool {
 			for {
-				for len(unlogged) == 0 && a.Traces != nil && next != 0 && next <= trail.Last.MessageID {
-					if unlogged, err = a.Traces.Unlogged(ctx, s, room.ID, next, min(next+pageIDs-1, trail.Last.MessageID)); err != nil {
+				for len(unlogged) == 0 && a.Traces != nil {
+					first, last, more := nextPage()
+					if !more {
+						break
+					}
+					if unlogged, err = a.Traces.Unlogged(ctx, s, room.ID, first, last); err != nil {
 						yield(found{}, err)
 						return false
 					}
-					next += pageIDs
 				}
 				if len(unlogged) == 0 || unlogged[0].Place().Compare(p) > 0 {
 					return true

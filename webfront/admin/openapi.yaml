@@ -2401,6 +2401,9 @@ components:
               - type: string
               - $ref: '#/components/schemas/WhoObject'
           type: array
+        message_count:
+          description: posted or imported so far, removed ones too
+          type: integer
         name:
           type: string
         participants:
@@ -2780,6 +2783,14 @@ components:
           type: integer
         user:
           type: string
+      type: object
+    SignedOutAll:
+      properties:
+        offset:
+          type: integer
+        users:
+          description: how many accounts were signed out
+          type: integer
       type: object
     SyncDirectory:
       properties:
@@ -8039,6 +8050,33 @@ paths:
         default:
           $ref: '#/components/responses/Problem'
       summary: The caller and the allowed actions
+  /sign-ins:
+    delete:
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SignedOutAll'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: End the sign-ins, tokens and connections of all users
+      x-right: admin.change
+      x-roles:
+        - administrator
   /status:
     get:
       responses:

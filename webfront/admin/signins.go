@@ -2,11 +2,16 @@ package admin
 
 import (
 	"cmp"
+	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -35,6 +40,12 @@ type SignedOut struct {
 	User   event.Principal `json:"user"`
 	Ended  string          `json:"ended" doc:"what has ended, in words"`
 	Offset event.Offset    `json:"offset"`
+}
+
+// SignedOutAll is the answer to DELETE /sign-ins.
+type SignedOutAll struct {
+	Users  int          `json:"users" doc:"how many accounts were signed out"`
+	Offset event.Offset `json:"offset"`
 }
 
 // Unbound is the answer to DELETE /users/{user}/binding.
@@ -67,6 +78,8 @@ func (a *API) signInRoutes() []route {
 			out: []SignIn{}, params: []param{poolParam}, handle: a.signIns},
 		{method: "DELETE", path: "/users/{user}/sign-ins", right: roles.UserChange, summary: "End all sign-ins, tokens and connections of a user, or one; after the answer no node accepts them",
 			out: SignedOut{}, params: []param{{Name: "id", Doc: "only this one"}, whatIf}, handle: a.signOut},
+		{method: "DELETE", path: "/sign-ins", right: roles.AdminChange, out: SignedOutAll{}, params: []param{whatIf},
+			summary: "End the sign-ins, tokens and connections of all users", handle: a.signOutAll},
 		{method: "DELETE", path: "/users/{user}/binding", right: roles.UserChange, summary: "Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it",
 			out: Unbound{}, params: []param{whatIf}, handle: a.unbind},
 		{method: "POST", path: "/users/{user}/password-link", right: roles.UserChange, in: struct{}{}, out: PasswordLink{}, params: []param{whatIf}, handle: a.passwordLink,
@@ -141,6 +154,64 @@ func (a *API) signOut(w http.ResponseWriter, r *http.Request) error {
 	return a.submit(w, r, o, &chat.SignOut{User: user, ID: id}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, SignedOut{User: user, Ended: ended, Offset: out.Offset})
 	})
+}
+
+// signOutsAtOnce is how many commands of signOutAll are in flight, so that they share commits.
+const signOutsAtOnce = 64
+
+// signOutAll signs out every account, even one without a listed sign-in: cookies of release 0.2 are not listed.
+func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
+	origin, err := a.origin(r, nil)
+	if err != nil {
+		return err
+	}
+	var others, own []chat.Request
+	for user := range a.Pool.State().Users() {
+		request := chat.Request{Origin: part(origin, string(user.URI)), Command: &chat.SignOut{User: user.URI}}
+		if user.URI == origin.By {
+			own = append(own, request)
+		} else {
+			others = append(others, request)
+		}
+	}
+	if asksWhatIf(r) {
+		return a.foresee(w, append(others, own...)...)
+	}
+	var done SignedOutAll
+	for _, requests := range [][]chat.Request{others, own} { // the caller's own sign-in must last until the end
+		if err := a.signOutEach(r.Context(), requests, &done); err != nil {
+			return fmt.Errorf("only %d accounts were signed out; run the command again: %w", done.Users, err)
+		}
+	}
+	a.confirmed(r.Context(), w, done.Offset)
+	return answer.JSON(w, http.StatusOK, done)
+}
+
+// signOutEach submits SignOut commands, and counts them in done.
+func (a *API) signOutEach(ctx context.Context, requests []chat.Request, done *SignedOutAll) error {
+	var counting sync.Mutex
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(signOutsAtOnce)
+	for _, request := range requests {
+		if ctx.Err() != nil {
+			return cmp.Or(group.Wait(), ctx.Err())
+		}
+		group.Go(func() error {
+			outcome, err := a.persist(ctx, request)
+			if errors.Is(err, chat.ErrNotFound) { // the account was removed meanwhile, with its sign-ins
+				return nil
+			}
+			if err != nil {
+				return err
+			}
+			counting.Lock()
+			defer counting.Unlock()
+			done.Users++
+			done.Offset = max(done.Offset, outcome.Offset)
+			return nil
+		})
+	}
+	return group.Wait()
 }
 
 func (a *API) unbind(w http.ResponseWriter, r *http.Request) error {

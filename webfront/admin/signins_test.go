@@ -17,6 +17,38 @@ import (
 
 const zoe event.Principal = "sip:zoe@contoso.test"
 
+// One request ends the sign-ins of everybody. The caller's own token ends too, but not before the others.
+func TestSignOutAll(t *testing.T) {
+	f := newFixture(t)
+	const others = 100
+	for i := range others {
+		user := want[objects.User](f, 201, "POST", "/users", fmt.Sprintf(`{"user":"zulu%d"}`, i))
+		signIn := &chat.SignIn{ID: chat.SignInIDOf(1), Door: event.DoorPage, SHA256: make([]byte, 32), Expires: 1 << 62}
+		f.pool.Must(t, chat.Origin{By: user.User, Node: "n1", Incarnation: 1}, signIn)
+	}
+	signedIn := func() (count int) {
+		state := f.pool.State()
+		for user := range state.Users() {
+			for range state.SignIns(user.URI) {
+				count++
+			}
+		}
+		return count
+	}
+	want[objects.User](f, 201, "POST", "/users", `{"user":"zoe"}`)
+	token := f.issue("zoe@contoso.test", "administrator")
+	f.refused(403, chat.CodeForbidden, "DELETE", "/sign-ins", "", as(f.issue("ann", "user-administrator"))...)
+	want[admin.WhatIf](f, 200, "DELETE", "/sign-ins?what_if=true", "")
+	if got := signedIn(); got != others {
+		t.Fatalf("%d sign-ins are left after a refusal and a preview, want %d", got, others)
+	}
+	done := want[admin.SignedOutAll](f, 200, "DELETE", "/sign-ins", "", as(token)...)
+	if left := signedIn(); left != 0 || done.Users <= others {
+		t.Errorf("%d accounts were signed out, and %d sign-ins are left", done.Users, left)
+	}
+	f.refused(401, admin.CodeUnauthenticated, "GET", "/self", "", as(token)...)
+}
+
 // The sign-ins of all doors are listed, and end one by one or together.
 func TestSignIns(t *testing.T) {
 	f := newFixture(t)

@@ -45,7 +45,7 @@ func (c *call) botListen() error {
 	defer c.hangUp(l)
 	out := answer.NewStream(c.w)
 	if t, ok := c.timelines(&room); ok {
-		last, err = c.catchUpByTime(out, t, room.ID, last, last >= room.LastMessage)
+		last, err = c.catchUpByTime(out, t, room.ID, last, last >= room.LastMessage || room.InGap(last))
 	} else {
 		last, err = c.catchUp(out, room.ID, last)
 	}
@@ -114,8 +114,9 @@ func (c *call) catchUp(out *answer.Stream, room event.RoomID, last uint64) (uint
 	}
 }
 
-// catchUpByTime is catchUp for a room with imported messages. It sends those that were posted after the one with an id, so no
-// history that was imported meanwhile. current: that id was the room's highest, and the program lacks only higher ones.
+// catchUpByTime is catchUp for a room with imported messages or gaps in its ids. It sends the messages that were posted
+// after the one with an id, so no history that was imported meanwhile. current says that the id was the room's highest
+// when the program got it, so that the program lacks only higher ids.
 func (c *call) catchUpByTime(out *answer.Stream, from history.Timelines, room event.RoomID, last uint64, current bool) (uint64, error) {
 	var in history.Span
 	for begun := false; ; begun = true {

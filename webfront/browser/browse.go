@@ -96,7 +96,7 @@ func (c *call) findRooms() error {
 			if most = maxSuggested; st.Listed(&r, user) || st.Mark(user, r.ID).Standing == event.StandingLeft {
 				continue
 			}
-			m.order = [2]int64{-int64(r.Participants), -int64(r.LastMessage)}
+			m.order = [2]int64{-int64(r.Participants), -int64(r.MessageCount())}
 		}
 		found = append(found, m)
 	}

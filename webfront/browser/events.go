@@ -37,6 +37,9 @@ type Told struct {
 	Reason   string                    `json:"reason,omitempty"` // with end and expelled (docs/bots.md)
 
 	Reactions map[uint64]*Reactions `json:"reactions,omitempty"` // with the type reactions: all that these messages have now
+
+	// IDFloor comes with state. It changes when the pool is restored or recovered: what the client has may be gone.
+	IDFloor uint64 `json:"id_floor,omitempty"`
 }
 
 // frame returns an event in the form of the stream (HTML standard, Server-sent events). Its id is the offset in the log.

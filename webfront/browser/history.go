@@ -15,7 +15,7 @@ type History struct {
 	Messages []Message `json:"messages"`
 	First    uint64    `json:"first"` // ids that were read, to go on before or after; 0: none
 	Last     uint64    `json:"last"`
-	ByTime   *ByTime   `json:"by_time,omitempty"` // only in a room with imported messages
+	ByTime   *ByTime   `json:"by_time,omitempty"` // only in a room with imported messages or gaps in its ids
 }
 
 // ByTime says where a part of the history stands if its ids do not tell.
@@ -74,7 +74,7 @@ func (c *call) readHistory() error {
 
 // byTime reports whether the history of a room is read by its timeline. Nodes and pages of version 0.2 know only ids.
 func byTime(st *chat.State, r *chat.Room) bool {
-	return r.LastImported != 0 && st.Uses(event.Format03) && st.ShowsHistory(r.ID)
+	return (r.LastImported != 0 || r.HasGaps()) && st.Uses(event.Format03) && st.ShowsHistory(r.ID)
 }
 
 // timelines returns the source of the order of posting, if a room needs it.
@@ -83,7 +83,7 @@ func (c *call) timelines(r *chat.Room) (history.Timelines, bool) {
 	return t, ok && byTime(c.front.cfg.Pool.State(), r)
 }
 
-// readByTime is readHistory for a room with imported messages.
+// readByTime is readHistory for a room with imported messages or gaps in its ids.
 func (c *call) readByTime(from history.Timelines, id event.RoomID, before, after, around uint64, limit int) error {
 	st := c.front.cfg.Pool.State()
 	room, _ := st.Room(id)

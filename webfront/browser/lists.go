@@ -51,7 +51,7 @@ func (p *page) roomOf(st *chat.State, r *chat.Room) Room {
 
 // state returns the first event of the stream.
 func (p *page) state(st *chat.State) *Told {
-	t := &Told{Type: "state", Me: new(meOf(st, p.in.User)), Mentions: p.loadMentions(st)}
+	t := &Told{Type: "state", Me: new(meOf(st, p.in.User)), Mentions: p.loadMentions(st), IDFloor: st.IDFloor()}
 	for _, list := range p.relist(st, p.candidates(st), false) {
 		t.Rooms = list.Rooms
 	}

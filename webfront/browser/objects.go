@@ -76,8 +76,8 @@ type Room struct {
 	Read        uint64       `json:"read"`              // id of the last message that the user has read
 	Skipped     []uint64     `json:"skipped,omitempty"` // ids up to it of messages that mention the user and were not in view
 	Aside       []uint64     `json:"aside,omitempty"`   // ids after it that are not unread: corrections, and messages that their authors have deleted
-	Imports     [][2]uint64  `json:"imports,omitempty"` // first and last ids of imported messages after it, which are not unread either
-	ByTime      bool         `json:"by_time,omitempty"` // it has imported messages, so its history is not in the order of ids
+	Imports     [][2]uint64  `json:"imports,omitempty"` // ranges of later ids that were imported or skipped
+	ByTime      bool         `json:"by_time,omitempty"` // its history is paged by time, not by ids
 	Invited     bool         `json:"invited,omitempty"` // the user has become a member and has not opened it yet
 	Followed    bool         `json:"followed"`
 	History     bool         `json:"history"` // messages can be read later
@@ -121,7 +121,8 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
-		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read), Imports: r.Imports(read), ByTime: byTime(st, r),
+		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
+		Imports: r.Unposted(read), ByTime: byTime(st, r),
 		Invited: !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user), Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,

@@ -41,8 +41,8 @@ func (e *Env) Messages(ctx context.Context, room chat.Room) iter.Seq2[history.Me
 // pages returns the messages that read has for the ids of a room.
 func pages(room chat.Room, read func(first, last uint64) ([]history.Message, error)) iter.Seq2[history.Message, error] {
 	return func(yield func(history.Message, error) bool) {
-		for first := uint64(1); first <= room.LastMessage; first += pageMessages {
-			page, err := read(first, min(first+pageMessages-1, room.LastMessage))
+		for first, last := range room.IDPages(1, room.LastMessage, pageMessages) {
+			page, err := read(first, last)
 			if err != nil {
 				yield(history.Message{}, err)
 				return

@@ -33,6 +33,7 @@ type Room struct {
 	Presenters   []Who             `json:"presenters"`
 	Participants int               `json:"participants" doc:"number of users in it now"`
 	LastMessage  uint64            `json:"last_message_id"`
+	MessageCount uint64            `json:"message_count" doc:"posted or imported so far, removed ones too"`
 	FileQuota    string            `json:"file_quota" doc:"maximum total size of its files; empty: no limit"`
 	FileBytes    uint64            `json:"file_bytes" doc:"size of its files"`
 	CreatedBy    event.Principal   `json:"created_by"`
@@ -115,7 +116,8 @@ func showRoom(v View, r chat.Room) Room {
 		Room: chat.RoomURI(s.Domain(), r.ID), SIP: chat.RoomAddress(s.Domain(), r.ID), ID: r.ID, Name: r.Info.Name, Description: r.Info.Description, Topic: r.Info.Topic,
 		CategoryID: r.Info.Category, Type: r.Info.Type, Privacy: r.Info.Privacy, Invitations: r.Info.Invitations,
 		AddIn: r.Info.AddIn, Disabled: r.Info.Disabled, Participants: r.Participants, LastMessage: r.LastMessage,
-		FileQuota: ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
+		MessageCount: r.MessageCount(),
+		FileQuota:    ShowSize(r.Info.FileQuota), FileBytes: r.FileBytes,
 		CreatedBy: r.CreatedBy, CreatedAt: r.CreatedAt.String(), UpdatedBy: r.UpdatedBy, UpdatedAt: r.UpdatedAt.String(),
 		Revision: r.Revision, Direct: r.Info.Direct != 0, Managed: managed(s, r.ID), GroupMentions: !r.Info.NoGroupMentions,
 		Walls: wallsOf(s, r.ID), Frozen: s.Frozen(r.ID),

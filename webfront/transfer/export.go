@@ -261,8 +261,8 @@ func (e *exporter) all(ctx context.Context, r chat.Room) iter.Seq2[history.Messa
 			return
 		}
 		for first, last := range e.among.Ranges(&r) {
-			for ; first <= last; first += pageMessages {
-				page, err := e.messages(ctx, r.ID, first, min(first+pageMessages-1, last))
+			for from, to := range r.IDPages(first, last, pageMessages) {
+				page, err := e.messages(ctx, r.ID, from, to)
 				if err != nil {
 					yield(history.Message{}, err)
 					return

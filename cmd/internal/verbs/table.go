@@ -130,7 +130,7 @@ func rooms() []Verb {
 				Option{Name: "chat-content-exceeds-mb", Slow: true, Kind: Number, Value: "N", Max: 1<<31 - 1, Help: "only rooms with more than N MiB of messages; this reads all messages"},
 				both(asObject), listSize)),
 		columns: []Column{{"NAME", "name"}, {"CATEGORY", "category"}, {"TYPE", "type"}, {"PRIVACY", "privacy"}, {"DISABLED", "disabled"}, {"MEMBERS", "members"},
-			{"PRESENT", "participants"}, {"MESSAGES", "last_message_id"}, {"ROOM", "room"}},
+			{"PRESENT", "participants"}, {"MESSAGES", "message_count"}, {"ROOM", "room"}},
 	}.verbs()
 	for i := range out[0].Options {
 		if o := &out[0].Options[i]; o.Name == "category" {
@@ -308,6 +308,13 @@ func directory() []Verb {
 				"themselves. To keep somebody out, set a new password or disable the account with `parley user set`.",
 			Method: http.MethodDelete, Path: "/users/{}/sign-ins", Right: roles.UserChange, Done: "ended for {user}: {ended} (event {offset})",
 			Options: query(Option{Name: "id", Value: "ID", Help: "end only this one; 'parley user sign-ins' shows the ids"})},
+		Verb{Words: "user sign-out-all", Short: "End the sign-ins, tokens and connections of all users",
+			Long: "Use it after a restore or a recovery, which brings back sign-ins and tokens that had been ended.\n" +
+				"Everybody must sign in again, and bots need new tokens. Passwords do not change. The tokens of\n" +
+				"administrators who have no account stay valid: `parley admin token rm` revokes those.",
+			Method: http.MethodDelete, Path: "/sign-ins", Right: roles.AdminChange, Slow: true,
+			Question: "Sign out all users, and revoke the tokens of all bots?",
+			Done:     "signed out {users} accounts (event {offset})"},
 		Verb{Words: "user password-link", Arg: One, ArgWord: "ADDRESS", ArgFlag: "identity", Short: "Make a link with which a user sets a password",
 			Long:   "Hand the link to the user. It works once, for 7 days, and replaces an earlier link. A password that the user has stays valid until\nthe link is used. `parley user sign-out` revokes it.",
 			Method: http.MethodPost, Path: "/users/{}/password-link", Right: roles.UserChange, Done: "{link}"},

@@ -188,5 +188,6 @@ func (s Survey) Recover(reason string) (err error) {
 	defer func() { err = errors.Join(err, l.Close()) }()
 	r := s.Recovery
 	r.Reason = reason
+	r.IDFloor = event.IDFloorAt(event.Time(time.Now().UnixNano()))
 	return raftnode.Recover(filepath.Join(data, datadir.Raft), l, s.members, r)
 }

@@ -3,12 +3,11 @@ package duties
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 
 	"parley/internal/doors/rates"
-	"parley/internal/node/views"
-	"parley/internal/setup/config"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -22,6 +21,25 @@ type decider struct {
 	rates *rates.Limiter
 	rooms *state.Rooms
 	since event.Offset // at which state was cloned from rooms
+
+	// recovery returns the recovery that this node has still to record. It is nil once there is none.
+	recovery func() (*event.PoolRecovered, error)
+}
+
+// awaitRecovery refuses new messages until a recovery is in the log: they would get the ids of lost ones.
+func (d *decider) awaitRecovery(events []event.Draft) error {
+	if d.recovery == nil || !slices.ContainsFunc(events, takesMessageID) {
+		return nil
+	}
+	if pending, err := d.recovery(); pending != nil || err != nil {
+		return chat.Refuse(chat.CodeUnavailable, "the pool is recording its recovery; try again")
+	}
+	d.recovery = nil
+	return nil
+}
+
+func takesMessageID(e event.Draft) bool {
+	return e.Event.Kind() == event.KindPosted || e.Event.Kind() == event.KindMessageImported
 }
 
 func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Result, error) {
@@ -31,6 +49,9 @@ func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Res
 		}
 	}
 	dec, err := chat.Decide(d.state, r, chat.Env{At: at, NewID: uuid.NewString})
+	if err := d.awaitRecovery(dec.Events); err != nil {
+		return nil, chat.Result{}, err
+	}
 	if err == nil && d.state.Uses(event.Format03) { // earlier nodes would pass the refusal on as an internal error
 		if err := d.rates.Take(&r.Origin, dec.Events, at); err != nil {
 			return nil, chat.Result{}, err
@@ -44,7 +65,10 @@ func (d *decider) Fold(e event.Envelope) error { return d.state.Fold(e, nil) }
 
 // Scratch returns a scratch state at the head of the committed log. The sequencer calls it after the barrier of
 // its term, so no other node writes and the head does not change.
-func Scratch(ctx context.Context, head log.Head, v *views.Views, l config.Limits) (sequencer.Decider[chat.Request, chat.Result], sequencer.Head, error) {
+func (a *Agent) Scratch(
+	ctx context.Context, head log.Head,
+) (sequencer.Decider[chat.Request, chat.Result], sequencer.Head, error) {
+	v, l := a.Views, a.Config.Limits
 	if err := v.Rooms.WaitFor(ctx, head.Offset); err != nil {
 		return nil, sequencer.Head{}, fmt.Errorf("wait for the room state at event %d: %w", head.Offset, err)
 	}
@@ -53,5 +77,6 @@ func Scratch(ctx context.Context, head log.Head, v *views.Views, l config.Limits
 		return nil, sequencer.Head{}, fmt.Errorf("the room state ends at event %d, but the log at event %d: another node leads now", s.Offset(), head.Offset)
 	}
 	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
-	return &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset()}, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
+	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery}
+	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }

@@ -1,7 +1,7 @@
 // The start of the page: sign in, then chat.
 
 import { wear } from "./account.js";
-import { Chat } from "./chat.js";
+import { Chat, restored } from "./chat.js";
 import { followLink } from "./firstpassword.js";
 import { offer, signIn } from "./signin.js";
 import { speak } from "./words.js";
@@ -11,13 +11,14 @@ await speak();
 addEventListener("hashchange", () => location.hash.startsWith("#password=") && location.reload());
 
 for (let why = await followLink(), last = ""; ; ) {
+  const afterRestore = why === restored;
   const how = await offer();
   const mine = !last || how.me?.address === last; // otherwise somebody else has signed in, in another tab
-  const me = mine && how.me || await signIn(how, why, !last); // who has signed out is not signed in again unasked
+  const me = mine && how.me || await signIn(how, afterRestore ? "" : why, !last); // who has signed out is not signed in again unasked
   if (wear(me)) {
     location.reload();
     break;
   }
   last = me.address;
-  why = await new Chat(me, how).run();
+  why = await new Chat(me, how).run(afterRestore);
 }

@@ -1,6 +1,7 @@
 /** Arabic. @type {Record<string, string>} */
 export const words = {
   "The server cannot be reached.": "تعذّر الوصول إلى الخادم.",
+  "The server was restored. The latest messages may be missing.": "تمت استعادة الخادم. قد تكون أحدث الرسائل مفقودة.",
   "You have been signed out.": "تم تسجيل خروجك.",
   "You have been signed out. What you typed is kept.": "تم تسجيل خروجك. ما كتبته محفوظ.",
   "The connection is lost. Trying again…": "انقطع الاتصال. تجري إعادة المحاولة…",

@@ -15,7 +15,7 @@ import { failed, Marks } from "./marks.js";
 import { Notices } from "./notices.js";
 import { chooseNotifications, offerNotifications, roomNotifications } from "./notifications.js";
 import { Outbox } from "./outbox.js";
-import { iconButton, sure } from "./parts.js";
+import { iconButton, sure, toast } from "./parts.js";
 import { closeRemoved } from "./picture.js";
 import { pinsTab } from "./replies.js";
 import { RoomList } from "./roomlist.js";
@@ -28,7 +28,11 @@ import { say } from "./words.js";
 /** @typedef {import("./api.js").Room} Room */
 
 const retryAfter = 2000; // milliseconds, if the server was busy
+const restoreNoticeFor = 20_000; // milliseconds
 const rest = 100; // milliseconds between two times that the page is drawn: in a busy room, several messages are drawn together
+
+/** restored is why a Chat ends when the pool was restored or recovered. The next one loads everything again. */
+export const restored = "restored";
 
 /** Chat is the page of a user who has signed in. */
 export class Chat {
@@ -47,6 +51,8 @@ export class Chat {
     this.changes = new Set();
     this.removed = false; // since then, a message was changed or removed
     this.putOut = ""; // the room that was shown when the user was put out of it
+    /** @type {number | null} of the pool when this page first connected; a restore or a recovery changes it */
+    this.idFloor = null;
     this.status = el("p", { role: "status", class: "status" });
     this.spoken = el("p", { "aria-live": "polite", class: "unseen" });
     this.list = new RoomList(this);
@@ -92,8 +98,11 @@ export class Chat {
     this.end = () => {};
   }
 
-  /** run shows the page until the user is signed out, and returns why. */
-  run() {
+  /**
+   * run shows the page until the user is signed out or the pool is restored, and returns why.
+   * @param {boolean} afterRestore the previous Chat has ended because the pool was restored
+   */
+  run(afterRestore) {
     /** @type {Promise<string>} */
     const ended = new Promise((done) => (this.end = done));
     actFor(this.state.me.address);
@@ -101,6 +110,9 @@ export class Chat {
     this.view = this.frame.view;
     this.view.append(this.status, this.spoken);
     fill(document.body, this.view);
+    if (afterRestore) {
+      toast(say("The server was restored. The latest messages may be missing."), restoreNoticeFor);
+    }
     const moved = () => {
       const [room, message] = place();
       if (room && room === this.state.current && !message) {
@@ -398,6 +410,11 @@ export class Chat {
 
   /** @param {import("./api.js").Told} t */
   begin(t) {
+    this.idFloor ??= t.id_floor ?? 0;
+    if (this.idFloor !== (t.id_floor ?? 0)) {
+      this.end(restored); // the pool may lack any message, room, read marker or search result that this page shows
+      return;
+    }
     this.state.me = t.me;
     this.compose.hidden = !t.me.direct;
     this.state.rooms.forEach((r) => (r.gone = true));

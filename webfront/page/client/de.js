@@ -1,6 +1,7 @@
 /** German. @type {Record<string, string>} */
 export const words = {
   "The server cannot be reached.": "Der Server ist nicht erreichbar.",
+  "The server was restored. The latest messages may be missing.": "Der Server wurde wiederhergestellt. Die neuesten Nachrichten können fehlen.",
   "You have been signed out.": "Sie wurden abgemeldet.",
   "You have been signed out. What you typed is kept.": "Sie wurden abgemeldet. Was Sie geschrieben haben, bleibt erhalten.",
   "The connection is lost. Trying again…": "Die Verbindung ist unterbrochen. Neuer Versuch…",

@@ -51,13 +51,13 @@ export const empty = (sign, title, text, ...buttons) =>
     buttons.some(Boolean) && el("div", { class: "choices" }, ...buttons),
   );
 
-/** @param {string} text is shown, and spoken, for a moment */
-export function toast(text) {
+/** @param {string} text is shown, and spoken, for a moment @param {number} [milliseconds] how long it stays */
+export function toast(text, milliseconds = 3000) {
   document.querySelector(".toast")?.remove();
   const view = el("p", { class: "toast", role: "status" });
   document.body.append(view);
   requestAnimationFrame(() => view.append(text)); // screen readers say what changes in a status, not what it begins with
-  setTimeout(() => view.remove(), 3000);
+  setTimeout(() => view.remove(), milliseconds);
 }
 
 /**

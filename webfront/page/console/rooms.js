@@ -145,7 +145,7 @@ export const rooms = resource(
       { title: "Category", cell: (r) => link(r.category, ["categories", r.category_id]) },
       { title: "Managers", cell: (r) => (r.managed || r.direct ? whoList(r.managers) : badge("No manager", "warn")) },
       { title: "In it now", cell: (r) => number(r.participants), number: true },
-      { title: "Messages", cell: (r) => number(r.last_message_id), number: true },
+      { title: "Messages", cell: (r) => number(r.message_count), number: true },
     ],
     listed: { direct: "false" },
     filters: {
@@ -204,8 +204,9 @@ export const rooms = resource(
       managed: null,
       frozen: null,
       direct: null,
+      last_message_id: null,
       participants: "In it now",
-      last_message_id: "Messages",
+      message_count: "Messages",
       file_bytes: "Size of its files",
     },
     summary: (r) => el("span", {}, marks(r), " in ", link(r.category, ["categories", r.category_id])),
@@ -228,7 +229,7 @@ export const rooms = resource(
     erases: "removal",
     cards: (r) => [why({ room: r.id })],
     removal: (r) =>
-      `Every node erases its messages (posted so far: ${number(r.last_message_id)}) and files (${bytes(r.file_bytes)}) for good. ` +
+      `Every node erases its messages (posted so far: ${number(r.message_count)}) and files (${bytes(r.file_bytes)}) for good. ` +
       "Archives and earlier backups keep their copies. To keep the messages, disable the room instead.",
   },
 );

@@ -67,7 +67,9 @@ var leading = []event.Kind{event.KindJoined, event.KindPosted, event.KindHistory
 	event.KindFileDownloaded, event.KindReacted, event.KindPinned, event.KindWallSet, event.KindWallRemoved, event.KindCrossingApproved}
 
 // restoring are the kinds that a restore from a backup writes. It decides nothing, so it ends no crossings.
-var restoring = []event.Kind{event.KindPoolRecovered, event.KindSigningKeyRotated, event.KindFeedPaused}
+var restoring = []event.Kind{
+	event.KindPoolRecovered, event.KindSigningKeyRotated, event.KindFeedPaused, event.KindFormatRaised,
+}
 
 // Add takes the next event, and its label, which may be nil unless it is a policy's. Without a name the report has an id. Without
 // the label that says so, an account is not disabled by its directory, which can only add breaches.

@@ -1,0 +1,132 @@
+package chat
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"parley/log/event"
+)
+
+// recoverPool records a recovery an hour later, and returns the new id floor.
+func (s *scene) recoverPool() uint64 {
+	s.t.Helper()
+	s.now += event.Time(time.Hour)
+	s.must(admin, &RecordRecovery{Recovery: event.PoolRecovered{Kept: []event.NodeID{"n1"}}})
+	return s.s.IDFloor()
+}
+
+func TestIDsJumpAfterRecovery(t *testing.T) {
+	p, g := demoPool(t, "alice")
+	s := &scene{p, t, g}
+	hall := s.make(event.RoomInfo{Name: "Hall", Privacy: event.PrivacyOpen})
+	s.say("alice", hall, 3)
+	first := s.recoverPool()
+	if first != event.IDFloorAt(s.s.At()) {
+		t.Fatalf("the floor is %d at %s", first, s.s.At())
+	}
+	if got := s.say("alice", hall, 2); got[0].MessageID != first+1 || got[1].MessageID != first+2 {
+		t.Errorf("after the floor %d came %v", first, got)
+	}
+	s.recoverPool() // nobody posts before the next one
+	last := s.recoverPool()
+	s.say("alice", hall, 1)
+
+	room, _ := s.loaded().Room(hall)
+	if got, want := room.Gaps(0), [][2]uint64{{4, first}, {first + 3, last}}; !slices.Equal(got, want) {
+		t.Errorf("the gaps are %v, want %v", got, want)
+	}
+	if room.MessageCount() != 6 || !room.InGap(4) || room.InGap(first+1) {
+		t.Errorf("the room counts %d messages, with the gaps %v", room.MessageCount(), room.Gaps(0))
+	}
+	for count, wantFirst := range map[uint64]uint64{1: last + 1, 2: first + 2, 3: first + 1, 4: 3, 50: 1} {
+		read := s.must(as("alice"), &ReadHistory{Room: hall, Last: count}).Result
+		if read.First != wantFirst || read.Last != last+1 {
+			t.Errorf("the last %d messages are %d to %d, want from %d", count, read.First, read.Last, wantFirst)
+		}
+	}
+
+	// The lost history may have had a room of this name, whose ids a bot remembers.
+	yard := s.make(event.RoomInfo{Name: "Yard", Privacy: event.PrivacyOpen})
+	if got := s.say("alice", yard, 1)[0].MessageID; got != last+1 {
+		t.Errorf("a new room begins with the id %d, want %d", got, last+1)
+	}
+}
+
+// A lost message can have been in an export. It comes back under a new id, and unread counts skip the gap.
+func TestImportAfterRecovery(t *testing.T) {
+	p, g := demoPool(t, "alice")
+	s := &scene{p, t, g}
+	hall := s.make(event.RoomInfo{Name: "Hall", Privacy: event.PrivacyOpen})
+	s.say("alice", hall, 3)
+	floor := s.recoverPool()
+	lost := []ImportedMessage{{ID: 4, Author: user("alice"), PostedAt: 1, Text: "lost"}}
+	_, _, err := s.do(admin, &ImportMessages{Room: hall, Messages: lost})
+	wantCode(t, err, CodeConflict)
+	imported := s.must(admin, &ImportMessages{Room: hall, Messages: lost, Sifted: true})
+	if e := imported.Events[0].Event.(*event.MessageImported); e.MessageID != floor+1 || e.SourceID != 4 {
+		t.Errorf("message 4 was imported as %d, with the source id %d", e.MessageID, e.SourceID)
+	}
+	room, _ := s.loaded().Room(hall)
+	if got, want := room.Unposted(0), [][2]uint64{{4, floor + 1}}; !slices.Equal(got, want) {
+		t.Errorf("nobody has posted in %v, want %v", got, want)
+	}
+}
+
+// Only a recovery that the operator has ordered finishes an upgrade, even while a lost node counts as running 0.3.
+func TestRecoveryBeforeUpgradeIsFinished(t *testing.T) {
+	p := newPool(t)
+	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain, Before03: true})
+	p.must(admin, &StartNode{Version: "0.3.0"})
+	p.must(admin, &RaiseFormat{Members: []event.NodeID{"n1"}})
+	p.must(admin, &RecordRecovery{})
+	if p.s.Uses(event.Format04) || p.s.IDFloor() != 0 {
+		t.Fatalf("an automatic recovery left format %s and the floor %d", p.s.Format(), p.s.IDFloor())
+	}
+	p.must(admin, &RecordRecovery{Recovery: event.PoolRecovered{IDFloor: 1}})
+	if !p.s.Uses(event.Format04) || p.s.IDFloor() == 0 {
+		t.Errorf("an ordered recovery left format %s and the floor %d", p.s.Format(), p.s.IDFloor())
+	}
+}
+
+// The pages have exactly the ids of the range that are in no gap.
+func TestIDPages(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	for range 2000 {
+		var room Room
+		for range rng.IntN(4) {
+			from := room.LastMessage + 1
+			to := from + rng.Uint64N(8)
+			room.gaps = append(room.gaps, from, to)
+			room.LastMessage = to + 1 + rng.Uint64N(8)
+		}
+		room.idFloor = rng.Uint64N(60)
+		first, last, size := rng.Uint64N(50), rng.Uint64N(70), 1+rng.Uint64N(6)
+		var got, want []uint64
+		for id := first; id <= last; id++ {
+			if !room.InGap(id) {
+				want = append(want, id)
+			}
+		}
+		for from, to := range room.IDPages(first, last, size) {
+			if to < from || to-from >= size {
+				t.Fatalf("a page of at most %d ids is %d to %d", size, from, to)
+			}
+			for id := from; id <= to; id++ {
+				got = append(got, id)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Fatalf("%d to %d with the gaps %v: %v, want %v", first, last, room.Gaps(0), got, want)
+		}
+	}
+	pages := 0
+	for range new(Room).IDPages(math.MaxUint64-2, math.MaxUint64, 2) {
+		pages++
+	}
+	if pages != 2 {
+		t.Errorf("the three highest ids are on %d pages of two", pages)
+	}
+}
