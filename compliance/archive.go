@@ -57,24 +57,7 @@ type File interface {
 type OS struct{}
 
 // MkdirAll implements FS. Directories can be read by the group, not by everyone.
-func (o OS) MkdirAll(dir string) error {
-	if info, err := os.Stat(dir); err == nil {
-		if !info.IsDir() {
-			return fmt.Errorf("%s is not a directory", dir)
-		}
-		return nil
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	parent := filepath.Dir(dir)
-	if err := o.MkdirAll(parent); err != nil {
-		return err
-	}
-	if err := os.Mkdir(dir, 0o750); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	return durable.Sync(parent) // also if another process has just created it
-}
+func (OS) MkdirAll(dir string) error { return durable.MkdirAll(dir, 0o750) }
 
 // Create implements FS.
 func (OS) Create(name string) (File, error) {

@@ -35,9 +35,13 @@ type Fault struct {
 }
 
 // Watch compares the files of a feed in one directory with its receipts, and reports files that are missing, altered or
-// foreign. Nodes may have directories of their own. So a node only misses a file if it has delivered that file to this
-// directory itself; files that other nodes have delivered are checked if they are there.
+// foreign. Nodes may have directories of their own. So a node misses a file only if it has delivered that file to this
+// directory itself, has seen it there, or if the node that delivered it has left the pool. Other files are checked if
+// they are there.
 type Watch struct {
+	// Left reports whether a node has left the pool, so that the others must watch its files; nil: none has.
+	Left func(event.NodeID) bool
+
 	receipts *receipts.Receipts
 	feed     string
 	node     event.NodeID
@@ -61,7 +65,7 @@ type Watch struct {
 // watched is a file with a receipt.
 type watched struct {
 	first, last event.Offset
-	own         bool // this node delivered it to this directory
+	by          event.NodeID // that delivered it to this directory; "": it was delivered elsewhere
 	sum         []byte
 	read        time.Time // when its content was last compared
 	size        int64     // as of then
@@ -85,31 +89,46 @@ func directory(name string) string {
 // Places knows the directories to which a node has delivered files, including former directories of a feed and those of
 // removed feeds.
 type Places struct {
+	// Left reports whether a node has left the pool, so that its directories count too; nil: none has.
+	Left func(event.NodeID) bool
+
 	receipts *receipts.Receipts
 	node     event.NodeID
 	next     event.Offset      // first event that was not read yet
 	set      map[string]string // by feed: the directory of its last feed_set
-	dirs     map[string][]string
+	used     []placeUse
+}
+
+// placeUse says that a node has delivered files of a feed to a directory.
+type placeUse struct {
+	feed, dir string
+	by        event.NodeID
 }
 
 // NewPlaces returns the Places of a node.
 func NewPlaces(r *receipts.Receipts, node event.NodeID) *Places {
-	return &Places{receipts: r, node: node, next: 1, set: map[string]string{}, dirs: map[string][]string{}}
+	return &Places{receipts: r, node: node, next: 1, set: map[string]string{}}
 }
 
 // Dirs returns the directories by feed. Those of the nodes' configuration files are not among them, because the log does not have them.
 func (p *Places) Dirs() (map[string][]string, error) {
 	err := p.receipts.From(p.next, func(r *receipts.Row) bool {
 		p.next = r.Offset + 1
-		switch dir := p.set[r.Feed]; {
+		switch use := (placeUse{r.Feed, p.set[r.Feed], deliverer(r)}); {
 		case r.Kind == event.KindFeedSet:
 			p.set[r.Feed] = directory(r.Name)
-		case r.Kind == event.KindFeedReceipt && r.Name != "" && r.By == event.NodePrincipal(p.node) && dir != "" && !slices.Contains(p.dirs[r.Feed], dir):
-			p.dirs[r.Feed] = append(p.dirs[r.Feed], dir)
+		case r.Kind == event.KindFeedReceipt && r.Name != "" && use.dir != "" && !slices.Contains(p.used, use):
+			p.used = append(p.used, use)
 		}
 		return true
 	})
-	return p.dirs, err
+	dirs := map[string][]string{}
+	for _, use := range p.used {
+		if (use.by == p.node || p.Left != nil && p.Left(use.by)) && !slices.Contains(dirs[use.feed], use.dir) {
+			dirs[use.feed] = append(dirs[use.feed], use.dir)
+		}
+	}
+	return dirs, err
 }
 
 // follow reads the new receipts.
@@ -126,13 +145,16 @@ func (w *Watch) follow() error {
 			w.set = directory(r.Name)
 			if !w.known && w.set != w.dir {
 				for _, f := range w.files { // they are where the configuration file said
-					f.own = false
+					f.by = ""
 				}
 			}
 			w.known, w.dirs[w.set], w.copies = true, true, w.copies || r.Copies
 		case r.Kind == event.KindFeedReceipt:
 			if w.last = r.Last; r.Name != "" {
-				w.files[r.Name] = &watched{first: r.First, last: r.Last, own: r.By == event.NodePrincipal(w.node) && (!w.known || w.set == w.dir), sum: r.SHA256}
+				w.files[r.Name] = &watched{first: r.First, last: r.Last, sum: r.SHA256}
+				if !w.known || w.set == w.dir {
+					w.files[r.Name].by = deliverer(r)
+				}
 			}
 		}
 		return true
@@ -179,7 +201,7 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 		for _, name := range names {
 			f, what := w.files[name], ""
 			if !there[name] {
-				if f.own && !w.moved(name) {
+				if w.expects(f) && !w.moved(name) {
 					what = "missing"
 				}
 			} else if err := w.compare(ctx, name, f); err != nil {
@@ -215,6 +237,17 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 	}
 	slices.SortFunc(out, func(a, b Fault) int { return strings.Compare(a.Name, b.Name) })
 	return out, nil
+}
+
+// deliverer returns the node that has issued a receipt.
+func deliverer(r *receipts.Row) event.NodeID {
+	return event.NodeID(strings.TrimPrefix(string(r.By), string(event.NodePrincipal(""))))
+}
+
+// expects reports whether a file must be in the directory as this node sees it.
+func (w *Watch) expects(f *watched) bool {
+	seen := !f.read.IsZero()
+	return f.by != "" && (f.by == w.node || seen || w.Left != nil && w.Left(f.by))
 }
 
 // moved reports whether a file is in another directory that the feed has had, where it is compared too.
@@ -287,7 +320,7 @@ func (w *Watch) compare(ctx context.Context, name string, f *watched) error {
 		hexSum, file, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "  ")
 		var sum []byte
 		if _, err := fmt.Sscanf(hexSum, "%x", &sum); ok && err == nil && w.files[file] == nil {
-			w.files[file] = &watched{first: f.first, last: f.last, own: f.own, sum: sum}
+			w.files[file] = &watched{first: f.first, last: f.last, by: f.by, sum: sum}
 		}
 	}
 	return nil

@@ -259,6 +259,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.sandboxCmd(), a.serveCmd())
 	root.AddCommand(a.objectCmds()...)
 	root.AddCommand(a.dataCmd(), a.backupCmd(), a.logCmd(), a.feedCmd(), a.caseCmd(), a.projectionCmd(), a.drillCmd(), a.doctorCmd(), a.testCmd(), a.manCmd(), a.versionCmd())
+	root.AddCommand(a.destinationCmd())
 	root.SetIn(a.stdin)
 	root.SetOut(a.stdout) // must be set before the completion command is created, which keeps it
 	root.SetErr(a.stderr)

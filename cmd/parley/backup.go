@@ -95,7 +95,7 @@ func (a *app) backupCreateCmd() *cobra.Command {
 				o.Copy = func(after backup.Mark, shared event.Offset, w io.Writer) error {
 					return backup.CopyStopped(cmd.Context(), l, data, after, shared, w, &damage)
 				}
-				if out, err = set.Create(o); err != nil {
+				if out, err = set.CreateFromStopped(cmd.Context(), l, o); err != nil {
 					return err
 				}
 				complete = true
@@ -105,10 +105,7 @@ func (a *app) backupCreateCmd() *cobra.Command {
 				return errors.Join(damage, err)
 			})
 		} else {
-			o.Copy = func(after backup.Mark, shared event.Offset, w io.Writer) error {
-				return backup.CopyPool(cmd.Context(), a.pool(), after, shared, w)
-			}
-			if out, err = set.Create(o); err != nil {
+			if out, err = set.CreateFromPool(cmd.Context(), a.pool(), o); err != nil {
 				err = failed("backup create", err)
 			} else if o.Keys != nil {
 				lacks, _ = a.pool().SigningKey(cmd.Context()) // it is only for a hint
@@ -134,6 +131,9 @@ func (a *app) backupCreateCmd() *cobra.Command {
 
 // showCreated prints the result of backup create. keys says whether it had the pool's keys, and lacks is the one that these lack.
 func (a *app) showCreated(out backup.Created, keys bool, lacks string) error {
+	for _, note := range out.Notes {
+		a.hint("NOTE: %s", note)
+	}
 	if a.json {
 		r := map[string]any{"file": out.Name, "events": 0}
 		if out.Name != "" {

@@ -147,7 +147,8 @@ func TestSandbox(t *testing.T) {
 	}
 	until(t, "the doctor finds only what a sandbox has", func() bool { // a node is not ready at once
 		found := parley(t, 1, "doctor", "--json", "--dir", dir)
-		return strings.Count(found, `"ok":false`) == 2 && strings.Count(found, `"check":"settings","ok":false,"nodes":"n1, n2, n3"`) == 2 &&
+		return strings.Count(found, `"ok":false`) == 3 && strings.Contains(found, "its log records no backup") &&
+			strings.Count(found, `"check":"settings","ok":false,"nodes":"n1, n2, n3"`) == 2 &&
 			strings.Contains(found, `"check":"clocks","ok":true`) && strings.Contains(found, `"check":"disks","ok":true`)
 	})
 	revoked(t, dir)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/destination"
 	"parley/internal/setup/config"
 	"parley/webfront/files/s3"
 )
@@ -27,9 +28,17 @@ type Place struct {
 // OpenAt is Open for a directory or for s3://BUCKET/DIR, whose server and keys are in the usual variables of the environment.
 // ctx is for all uses of the result.
 func OpenAt(ctx context.Context, name string) (*Set, error) {
+	p, err := placeAt(name)
+	if err != nil {
+		return nil, err
+	}
+	return p.Open(ctx)
+}
+
+func placeAt(name string) (*Place, error) {
 	address, ok := strings.CutPrefix(name, scheme)
 	if !ok {
-		return Open(name)
+		return &Place{Dir: name}, nil
 	}
 	c := config.S3{Endpoint: cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL")), CAFile: os.Getenv("AWS_CA_BUNDLE"),
 		Region: cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), config.Default().Backup.S3.Region)}
@@ -45,7 +54,14 @@ func OpenAt(ctx context.Context, name string) (*Set, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	return p.Open(ctx)
+	return &p, nil
+}
+
+func (p *Place) destination() destination.Place {
+	if p.Bucket == nil {
+		return directory(p.Dir).place()
+	}
+	return destination.Place{Dir: p.Dir, Bucket: p.Bucket}
 }
 
 // String returns the place as OpenAt takes it.
@@ -86,9 +102,12 @@ func (b bucket) list() (parts []Part, err error) {
 			return nil
 		}
 		p, ok := b.known[base]
-		if !ok || !p.Written.Equal(at) {
+		// A lifecycle rule archives the oldest files first, so complete backups are asked for each time.
+		if !ok || !p.Written.Equal(at) || p.From.Entry == 0 && path.Ext(base) == extension || p.archived {
 			p = Part{Name: b.name(base), Written: at}
-			p.Header, err = readHeader(b, p.Name)
+			if p.Header, err = readHeader(b, p.Name); s3.Archived(err) {
+				p.archived, err = true, nil
+			}
 		}
 		known[base], parts = p, append(parts, p)
 		return err
@@ -98,6 +117,8 @@ func (b bucket) list() (parts []Part, err error) {
 	}
 	return parts, err
 }
+
+func (b bucket) place() destination.Place { return b.destination() }
 
 func (b bucket) open(name string) (io.ReadCloser, error) { return b.Bucket.Get(b.ctx, b.object(name)) }
 

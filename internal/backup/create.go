@@ -41,6 +41,7 @@ type Created struct {
 	RemovedFiles int      // files of removed messages that it has got
 
 	Removed []string // old files of the backup
+	Notes   []string // about the destination, for the user
 }
 
 // Create adds files to the backup. It continues the newest ones. If there is an error after the log was copied, the result has the

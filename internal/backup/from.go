@@ -36,9 +36,17 @@ func SignedWith(ctx context.Context, l *log.Log, last event.Offset) (key string,
 
 // CopyPool gets the log and the contents of shared files from a running node.
 func CopyPool(ctx context.Context, c *client.Client, after Mark, shared event.Offset, w io.Writer) error {
+	return copyPool(ctx, c, after, shared, "", w)
+}
+
+// copyPool is CopyPool that lets the log record the destination, unless that is empty.
+func copyPool(ctx context.Context, c *client.Client, after Mark, shared event.Offset, to string, w io.Writer) error {
 	q := url.Values{"files": {fmt.Sprint(shared)}}
 	if after.Entry > 0 {
 		q.Set("after", after.String())
+	}
+	if to != "" {
+		q.Set("to", to)
 	}
 	get := func() error {
 		return c.Stream(ctx, client.Get(q, "backup"), func(line []byte) error {
@@ -51,9 +59,12 @@ func CopyPool(ctx context.Context, c *client.Client, after Mark, shared event.Of
 		})
 	}
 	err := get()
-	if errors.Is(err, chat.ErrInvalid) { // a node of an earlier version does not know the parameter, and has sent nothing
-		q.Del("files")
-		err = get()
+	// A node of an earlier version does not know these parameters, and has sent nothing.
+	for _, newer := range []string{"to", "files"} {
+		if errors.Is(err, chat.ErrInvalid) && q.Has(newer) {
+			q.Del(newer)
+			err = get()
+		}
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -12,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/wait"
+	"parley/internal/destination"
 	"parley/internal/doors/gate"
 	"parley/internal/setup/config"
 	"parley/log/event"
@@ -32,10 +34,17 @@ type Schedule struct {
 	Inspection func() *gate.Inspection
 	Who        chat.Origin
 	Logger     *slog.Logger
+	Guard      *destination.Guard
+	History    *History
+	Private    bool // no other node can reach the directory
 
-	mu   sync.Mutex
-	last time.Time // of the last event in the newest whole backup that this node knows of
-	err  error     // of the last attempt
+	damaged bool // the next file must not build on the newest one; only attempts use it
+
+	mu      sync.Mutex
+	last    time.Time // of the last event in the newest whole backup that this node knows of
+	err     error     // of the last attempt
+	missing error     // why the destination could not be used at the last look
+	left    error     // Set.Leftovers after the last attempt
 }
 
 // Pauses after failures. They double.
@@ -46,6 +55,9 @@ const (
 
 // Run works until ctx ends.
 func (s *Schedule) Run(ctx context.Context) {
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() { s.watch(ctx) })
 	for range wait.NowAndTicks(ctx, time.Second) {
 		if !s.Leads() {
 			continue
@@ -58,7 +70,7 @@ func (s *Schedule) Run(ctx context.Context) {
 		end()
 		work.Wait()
 		s.mu.Lock()
-		s.err = nil // the next leader tells
+		s.err, s.left = nil, nil // the next leader tells
 		s.mu.Unlock()
 	}
 }
@@ -81,6 +93,10 @@ func (s *Schedule) lead(ctx context.Context) {
 			next = pause
 			s.Logger.Warn("a backup has failed; the node tries again", "to", s.Place.String(), "retry_in", pause, "error", err)
 		}
+		if destination.IsMissing(err) { // the backup is made as soon as the destination is back
+			s.awaitDestination(ctx, next)
+			next = 0
+		}
 		if wait.Sleep(ctx, next) != nil {
 			return
 		}
@@ -89,32 +105,61 @@ func (s *Schedule) lead(ctx context.Context) {
 
 // attempt makes a backup, unless there is one from slot or later.
 func (s *Schedule) attempt(ctx context.Context, slot time.Time) error {
+	use := s.use()
+	if err := s.Guard.Prepare(ctx, use); err != nil {
+		return err
+	}
+	s.setMissing(nil)
 	set, err := s.Place.Open(ctx)
 	if err != nil {
 		return err
 	}
+	made, err := s.addTo(ctx, *set, slot)
+	if gone := use.Confirm(ctx); gone != nil && (err == nil || destination.IsMissing(gone)) {
+		return gone
+	}
+	var left error
+	if s.Config.Keep > 0 {
+		left = set.Leftovers()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.left = left
+	if !made.IsZero() {
+		s.last = made
+	}
+	return err
+}
+
+// addTo is attempt for a destination that has its mark. It returns up to when the backup is whole, if it knows that.
+func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made time.Time, err error) {
+	s.mu.Lock()
+	failed := s.err
+	s.mu.Unlock()
 	// After a failure the newest file may lack the files that users share.
-	if last := set.Last(); last != nil && set.Gap() == nil && s.Err() == nil {
+	if last := set.Last(); last != nil && set.Gap() == nil && failed == nil {
 		if err := s.Source.Continues(last.To.String()); err != nil {
-			return err
+			return made, err
 		}
-		if s.note(last.end()); !last.end().Before(slot) {
-			return nil
+		made = last.end()
+		if s.note(made); !made.Before(slot) {
+			return made, nil
 		}
 	}
 	c := &s.Config
-	o := Creating{FullEvery: c.FullEvery, Keep: c.Keep}
+	o := Creating{FullEvery: c.FullEvery, Keep: c.Keep, Full: s.damaged}
 	if o.Lock, err = NewLock(c.PassphraseFile, c.Recipients); err != nil {
-		return err
+		return made, err
 	}
 	if o.Lock != nil && s.KeyFile != "" {
 		if o.Keys, err = os.ReadFile(s.KeyFile); err != nil {
-			return err
+			return made, err
 		}
 	}
 	read := s.Inspection()
-	if err := read.Record(ctx, s.Who, &chat.RecordRead{What: string(roles.BackupRun), Filter: "/backup"}); err != nil {
-		return err
+	record := &chat.RecordRead{What: string(roles.BackupRun), Filter: requestFor(s.Place.destination().String())}
+	if err := read.Record(ctx, s.Who, record); err != nil {
+		return made, err
 	}
 	o.Copy = func(after Mark, shared event.Offset, w io.Writer) error {
 		from := ""
@@ -123,12 +168,14 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time) error {
 		}
 		return s.Source.Copy(ctx, from, &shared, recorded{w, ctx, read})
 	}
+	set.store = readingBack{set.store}
 	out, err := set.Create(o)
+	s.damaged = errors.Is(err, errUnremoved) || s.damaged && out.Shared == nil
 	if out.Name != "" && out.Shared != nil {
-		s.note(out.end())
+		made = out.end()
 		s.Logger.Info("a backup was made", "file", out.Name, "bytes", out.Bytes, "shared_missing", out.Shared.Shared.Missing, "removed", len(out.Removed))
 	}
-	return err
+	return made, err
 }
 
 // recorded is a writer for Copy that records the messages which come after the first record.
@@ -153,10 +200,20 @@ func (s *Schedule) Last() time.Time {
 	return s.last
 }
 
-// Err returns why the last attempt of this leader has failed, or nil.
+// Leftovers returns the result of Set.Leftovers after the last attempt of this leader.
+func (s *Schedule) Leftovers() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.left
+}
+
+// Err returns why this node cannot use the destination, or why its last attempt as the leader has failed, or nil.
 func (s *Schedule) Err() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.missing != nil {
+		return fmt.Errorf("this node cannot make backups: %w", s.missing)
+	}
 	if s.err == nil {
 		return nil
 	}
@@ -176,6 +233,14 @@ func (s *Schedule) Collectors() []prometheus.Collector {
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_last_success_timestamp_seconds",
 			Help: "Up to when the scheduled backup has the log, as a Unix time; 0: this node knows of none. Only the leader keeps up."},
 			func() float64 { return float64(max(0, s.Last().Unix())) }),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_failing",
+			Help: "1 if this node cannot use the destination of scheduled backups, or its last attempt has failed."},
+			func() float64 {
+				if s.Err() != nil {
+					return 1
+				}
+				return 0
+			}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_interval_seconds",
 			Help: "Time between two scheduled backups; 0: there are none."}, s.Config.Every.Seconds),
 	}

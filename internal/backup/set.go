@@ -32,6 +32,8 @@ type Part struct {
 	Name string // with its directory
 	Header
 	Written time.Time // zero in the result of Create
+
+	archived bool // it is in an archive storage class, so its header is not known
 }
 
 // Set is a backup: the files in a directory. The directory may have several files that begin at the first event; each
@@ -41,7 +43,8 @@ type Set struct {
 	Parts  []Part // by their ends, the newest last
 	Shared []Part // the files with contents of files that users share, in the same order
 
-	store store
+	archived []Part // files that cannot be read until the S3 server has restored them
+	store    store
 }
 
 // Open reads which files a backup has. A directory that does not exist yet has none.
@@ -54,9 +57,12 @@ func openIn(st store, dir string) (*Set, error) {
 		return nil, err
 	}
 	for _, p := range all {
-		if filepath.Ext(p.Name) == extension {
+		switch {
+		case p.archived:
+			s.archived = append(s.archived, p)
+		case filepath.Ext(p.Name) == extension:
 			s.Parts = append(s.Parts, p)
-		} else {
+		default:
 			s.Shared = append(s.Shared, p)
 		}
 	}
@@ -117,6 +123,15 @@ func (m Moment) String() string {
 
 // path returns the files that lead from the first event to a moment.
 func (s *Set) path(m Moment) ([]Part, error) {
+	path, err := s.readablePath(m)
+	if archived := s.archivedError(m, path); archived != nil {
+		return nil, archived
+	}
+	return path, err
+}
+
+// readablePath is path without regard to files in an archive storage class.
+func (s *Set) readablePath(m Moment) ([]Part, error) {
 	last := s.Last()
 	if last == nil {
 		return nil, fmt.Errorf("%s has no backup; use the directory that `parley backup create` wrote", s.Dir)

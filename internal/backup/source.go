@@ -9,6 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	projected "parley/projections/files"
+	"parley/webfront/admin"
 	"parley/webfront/files"
 )
 
@@ -19,6 +20,12 @@ type Source struct {
 	Index   *projected.Files
 	Indexed func(context.Context, event.Offset) error // waits until Index has an event
 	Behind  func(event.Offset) []string               // returns the feeds that have not delivered an event
+	History *History
+}
+
+// Last implements admin.BackupHistory.
+func (s Source) Last(ctx context.Context, place string) (admin.BackupRun, error) {
+	return s.History.Last(ctx, place)
 }
 
 // Continues refuses a backup that is not of this log.

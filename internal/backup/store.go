@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"parley/internal/base/durable"
+	"parley/internal/destination"
 )
 
 // store is where the files of a backup are. Their names are whole paths or addresses.
@@ -19,6 +20,7 @@ type store interface {
 	// create begins a file that continues at a mark.
 	create(from Mark, extension string) (draft, error)
 	remove(name string) error
+	place() destination.Place
 }
 
 // draft is a file that nobody sees before commit. Its header can be written last.
@@ -65,8 +67,17 @@ func (directory) open(name string) (io.ReadCloser, error) { return os.Open(name)
 
 func (directory) remove(name string) error { return os.Remove(name) }
 
+// place has the absolute path, because the log records it.
+func (d directory) place() destination.Place {
+	dir, err := filepath.Abs(string(d))
+	if err != nil { // there is no working directory, and writing fails too
+		dir = string(d)
+	}
+	return destination.Place{Dir: dir}
+}
+
 func (d directory) create(Mark, string) (draft, error) {
-	if err := os.MkdirAll(string(d), 0o700); err != nil {
+	if err := os.MkdirAll(string(d), dirMode); err != nil {
 		return nil, err
 	}
 	if err := removeUnfinished(string(d)); err != nil {

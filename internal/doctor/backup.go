@@ -1,6 +1,11 @@
 package doctor
 
-import "time"
+import (
+	"cmp"
+	"time"
+
+	"parley/webfront/admin"
+)
 
 // Backup is the newest file of a backup.
 type Backup struct {
@@ -26,6 +31,7 @@ func backups(f Facts, out *findings) {
 	}
 	switch b := f.Backup; {
 	case b == nil:
+		unscheduled(f, out)
 	case b.Broken != nil:
 		out.bad("backup", "", "a restore would fail: %v", b.Broken)
 	case b.Last.IsZero():
@@ -39,5 +45,36 @@ func backups(f Facts, out *findings) {
 		if b.Unmatched != nil {
 			out.unknown("backup", "", "whether it is of this pool: %v", b.Unmatched)
 		}
+	}
+}
+
+// unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.
+func unscheduled(f Facts, out *findings) {
+	var last *admin.BackupRun
+	for _, m := range f.known() {
+		if m.Backup != nil || m.Alike["backup"] != "" {
+			return
+		}
+		if run := m.LastBackup; run != nil && (last == nil || run.At > last.At) {
+			last = run
+		}
+	}
+	if last == nil {
+		out.unknown("backup", "", "no node says that it has a schedule, or when the last backup was made; "+
+			"`--backup DIR` looks at the files of one")
+		return
+	}
+	began := time.Unix(last.At, 0).UTC()
+	switch {
+	case last.At == 0:
+		out.bad("backup", "", "the pool has no backup schedule, and its log records no backup: set backup.dir on "+
+			"every node, or run `parley backup create`. A backup of stopped nodes (--data) is not recorded: "+
+			"give it with --backup")
+	case f.Now.Sub(began) > late:
+		out.bad("backup", "", "the pool has no backup schedule, and its last backup began at %s: set backup.dir on "+
+			"every node, or run `parley backup create` every day", began.Format(time.RFC3339))
+	default:
+		out.unknown("backup", "", "whether the backup that %s began at %s is complete: the pool has no schedule, "+
+			"and `--backup %s` looks at the files", last.By, began.Format(time.RFC3339), cmp.Or(last.To, "DIR"))
 	}
 }

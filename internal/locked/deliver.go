@@ -48,6 +48,9 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	if err == nil {
 		err = f.bucket.CheckLock(ctx) // each time: the name may be that of another bucket by now
 	}
+	if err == nil {
+		err = a.checkPresent(ctx, f, at, cut.Feed)
+	}
 	if err != nil {
 		return compliance.Receipt{}, err
 	}
@@ -166,6 +169,9 @@ func (a *Archive) Claim(ctx context.Context, s Settings, feed string, whatIf boo
 	f, err := a.own(ctx, &s, feed)
 	if err == nil {
 		err = f.bucket.CheckLock(ctx)
+	}
+	if err == nil {
+		err = a.checkPresent(ctx, f, s.place(feed), feed)
 	}
 	if err != nil {
 		return err

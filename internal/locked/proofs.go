@@ -97,6 +97,9 @@ func (p *prover) prove(ctx context.Context, r *event.FeedReceipt, last bool) (do
 	if err != nil || len(o.Versions) > 0 {
 		return true, err
 	}
+	if err := p.checkPresent(ctx, f, p.at, r.Feed); err != nil {
+		return false, err
+	}
 	file, err := os.CreateTemp(p.Spool, "proof-*.tmp")
 	if err != nil {
 		return false, err

@@ -126,6 +126,7 @@ func (n *Node) machine(ctx context.Context, m admin.Member) (admin.Machine, erro
 	}
 	out := admin.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
+	out.LastBackup = n.backupHistory.Known()
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"fmt"
 
 	"parley/internal/backup"
@@ -10,11 +11,21 @@ import (
 )
 
 func (n *Node) backupSource() backup.Source {
-	return backup.Source{Log: n.log, Files: n.files, Index: n.views.Files.Rows, Indexed: n.views.Files.WaitFor, Behind: n.archives.Feeds.Behind}
+	return backup.Source{Log: n.log, Files: n.files, Index: n.views.Files.Rows, Indexed: n.views.Files.WaitFor,
+		Behind: n.archives.Feeds.Behind, History: n.backupHistory}
 }
 
 // openBackups prepares the backups that this node makes while it leads, if there are any.
 func (n *Node) openBackups() error {
+	n.backupHistory = &backup.History{Log: n.log, Index: n.views.Postings.Rows}
+	n.registry.MustRegister(n.backupHistory)
+	n.background(func(ctx context.Context) {
+		select {
+		case <-n.ready: // before that, the node may lack the events of the last backup
+			n.backupHistory.Run(ctx)
+		case <-ctx.Done():
+		}
+	})
 	c := n.cfg.Backup
 	if !c.Scheduled() {
 		return nil
@@ -25,6 +36,7 @@ func (n *Node) openBackups() error {
 	}
 	n.backups = &backup.Schedule{Config: c, Place: backup.Place{Dir: c.Dir, Bucket: bucket}, KeyFile: n.cfg.SigningKey, Source: n.backupSource(),
 		Leads: n.agent.IsLeader, Who: n.agent.Request(nil).Origin, Logger: n.logger,
+		Guard: n.destinations, History: n.backupHistory, Private: bucket == nil && n.cfg.Private(c.Dir),
 		Inspection: func() *gate.Inspection {
 			return &gate.Inspection{Submit: n.Do, Events: n.log.Read, May: func() error { return nil }}
 		}}
@@ -41,7 +53,7 @@ func (n *Node) backupProblem() error {
 	case n.backups.Last().IsZero():
 		return ops.Unchecked("this leader has not made or found a backup yet")
 	}
-	return nil
+	return n.backups.Leftovers()
 }
 
 // backupStatus returns nil unless this node makes backups now.

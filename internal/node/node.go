@@ -24,6 +24,7 @@ import (
 
 	"parley/internal/audit"
 	"parley/internal/backup"
+	"parley/internal/destination"
 	"parley/internal/disks/datadir"
 	"parley/internal/doors/admission"
 	"parley/internal/doors/proxies"
@@ -104,11 +105,14 @@ type parts struct {
 	archives *archives.Archives
 	prover   *audit.Prover
 	comparer *compare.Comparer
-	backups  *backup.Schedule   // nil: none is configured
-	provider *provider.Provider // nil: none is configured
-	acme     *acme.Keeper       // nil without tls.acme
-	health   *ops.Monitor
-	pulse    health.Pulse
+	backups  *backup.Schedule // nil: none is configured
+
+	backupHistory *backup.History
+	destinations  *destination.Guard
+	provider      *provider.Provider // nil: none is configured
+	acme          *acme.Keeper       // nil without tls.acme
+	health        *ops.Monitor
+	pulse         health.Pulse
 
 	directories *directories.Runner
 }

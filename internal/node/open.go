@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/audit"
+	"parley/internal/destination"
 	"parley/internal/disks/datadir"
 	"parley/internal/doors/admission"
 	"parley/internal/doors/proxies"
@@ -147,6 +148,8 @@ func (n *Node) openFiles() error {
 	if c.Bucket, err = n.cfg.Files.S3.Open(); err != nil {
 		return fmt.Errorf("files.s3: %w", err)
 	}
+	n.destinations = destination.NewGuard(n.cfg.Data, n.logger)
+	c.Destinations = n.destinations
 	n.files = files.New(c)
 	return nil
 }
@@ -158,7 +161,7 @@ func (n *Node) openReaders() error {
 	n.archives = &archives.Archives{Config: &n.cfg, Log: n.log, Views: n.views, Files: n.files, Pool: n.agent, Now: n.raft.Now, Logger: n.logger}
 	n.prover = &audit.Prover{Node: n.id, Log: n.log, Index: n.views.Postings.Rows, Views: n.views, Base: n.views.Snapshots.Before, Receipts: n.views.Receipts.Rows,
 		Files: n.files, Keys: pki.KeyFile(n.cfg.SigningKey), Static: n.cfg.Feeds, Adapter: n.archives.Adapter, Spool: n.spool}
-	n.archives.Prove = n.prover.Zip
+	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.prover.Zip, n.destinations, n.members.IDs
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Leads: n.agent.IsLeader, Vault: n.vault, Admission: n.admission,
 		Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}

@@ -23,6 +23,19 @@ type Backups interface {
 	Copy(ctx context.Context, after string, files *event.Offset, w io.Writer) error
 }
 
+// BackupHistory is what Backups may also do.
+type BackupHistory interface {
+	// Last returns the last backup to a destination, or with "" the last one of this pool.
+	Last(ctx context.Context, to string) (BackupRun, error)
+}
+
+// BackupRun is a backup as the log records it: when it begins, so it may have failed.
+type BackupRun struct {
+	At int64           `json:"at" doc:"when it began, in seconds since 1970; 0: the log records none"`
+	By event.Principal `json:"by,omitempty" doc:"the administrator, or the node with a schedule"`
+	To string          `json:"to,omitempty" doc:"the directory, or s3://BUCKET/DIR; not recorded before 0.4"`
+}
+
 // ScheduledBackup is the state of the backups that the leader makes.
 type ScheduledBackup struct {
 	To      string `json:"to" doc:"the directory, or s3://BUCKET/DIR"`
@@ -53,7 +66,23 @@ func (a *API) backupRoutes() []route {
 	return []route{{method: "GET", path: "/backup", right: roles.BackupRun, recorded: true, lines: true, out: BackupPiece{}, handle: a.backup,
 		summary: "The committed log for a backup, in pieces (docs/backup.md)",
 		params: []param{{Name: "after", Doc: "where the last backup ended; default: the whole log"},
-			{Name: "files", Kind: "integer", Doc: "also the contents of the files that users have shared after this event; default: none"}}}}
+			{Name: "files", Kind: "integer",
+				Doc: "also the contents of the files that users have shared after this event; default: none"},
+			{Name: "to", Doc: "where the backup is stored, for the record in the log"}}},
+		{method: "GET", path: "/backup/last", right: roles.BackupRun, out: BackupRun{}, handle: a.lastBackup,
+			summary: "The last backup that the log records",
+			params:  []param{{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"}}}}
+}
+
+func (a *API) lastBackup(w http.ResponseWriter, r *http.Request) error {
+	var run BackupRun
+	if history, ok := a.Backups.(BackupHistory); ok {
+		var err error
+		if run, err = history.Last(r.Context(), r.URL.Query().Get("to")); err != nil {
+			return err
+		}
+	}
+	return answer.JSON(w, http.StatusOK, run)
 }
 
 func (a *API) backup(w http.ResponseWriter, r *http.Request) error {

@@ -176,6 +176,18 @@ components:
           contentEncoding: base64
           type: string
       type: object
+    BackupRun:
+      properties:
+        at:
+          description: 'when it began, in seconds since 1970; 0: the log records none'
+          type: integer
+        by:
+          description: the administrator, or the node with a schedule
+          type: string
+        to:
+          description: the directory, or s3://BUCKET/DIR; not recorded before 0.4
+          type: string
+      type: object
     BotToken:
       properties:
         address:
@@ -1629,6 +1641,10 @@ components:
         growth_per_day:
           description: bytes by which log and derived data grew a day in the last week, as an estimate; without shared files
           type: integer
+        last_backup:
+          allOf:
+            - $ref: '#/components/schemas/BackupRun'
+          description: the last backup in the log, once the node has read the log
         node:
           type: string
         public_certificate_not_after:
@@ -3893,6 +3909,11 @@ paths:
           name: files
           schema:
             type: integer
+        - description: where the backup is stored, for the record in the log
+          in: query
+          name: to
+          schema:
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -3909,6 +3930,28 @@ paths:
           $ref: '#/components/responses/Problem'
       summary: The committed log for a backup, in pieces (docs/backup.md)
       x-recorded: true
+      x-right: backup.run
+      x-roles:
+        - administrator
+        - auditor
+  /backup/last:
+    get:
+      parameters:
+        - description: 'only backups to this directory or bucket; default: all of this pool'
+          in: query
+          name: to
+          schema:
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/BackupRun'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The last backup that the log records
       x-right: backup.run
       x-roles:
         - administrator

@@ -2,13 +2,16 @@ package files
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path"
 	"sync"
 	"time"
 
+	"parley/internal/destination"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -47,6 +50,7 @@ type probe struct {
 	failing   bool      // Bucket.Failing after it
 	err       error
 	versions  bool
+	unmarked  bool // Service.unmarked after it
 }
 
 // lookAtBucket returns what keeps the bucket from working. It asks again when other requests have fared otherwise than the last look.
@@ -58,14 +62,19 @@ func (s *Service) lookAtBucket(ctx context.Context, now time.Time) error {
 	if p.err != nil {
 		pause = min(max(p.at.Sub(p.since)/4, probeSoonest), probeFailing)
 	}
-	if now.Sub(p.at) >= pause || p.failing != b.Failing() {
+	if now.Sub(p.at) >= pause || p.failing != b.Failing() || p.unmarked != s.unmarked.Load() {
 		if p.err == nil {
 			p.since = now
 		}
-		p.err = b.Check(ctx)
+		if p.err = b.Check(ctx); p.err == nil {
+			p.err = s.checkMark(ctx, false)
+		}
+		p.unmarked = s.unmarked.Load()
 		p.at, p.failing, p.versions = now, b.Failing(), p.err == nil && b.KeepsVersions(ctx)
 	}
 	switch {
+	case destination.IsMissing(p.err):
+		return fmt.Errorf("users cannot upload files: %w", p.err)
 	case p.err != nil:
 		return fmt.Errorf("%w. Until the S3 store works, users cannot upload files, and can download only those of which a node has a copy: look at the S3 server, and at files.s3 in the configuration", p.err)
 	case p.versions:
@@ -78,6 +87,11 @@ func (s *Service) lookAtBucket(ctx context.Context, now time.Time) error {
 func (s *Service) CheckBucket(ctx context.Context) error {
 	if err := s.lookAtBucket(ctx, time.Now()); err != nil {
 		return err
+	}
+	if name := s.archived.Load(); name != nil {
+		return fmt.Errorf("the object %s is in an archive storage class, such as Glacier, so users, archives and "+
+			"backups cannot read that file: restore the objects of the S3 bucket %s, and remove the lifecycle rule "+
+			"that moves them", *name, s.cfg.Bucket.Name())
 	}
 	if n := s.Missing(); n > 0 {
 		return fmt.Errorf("%d files that users share may be only on the disk of this node, and not in the S3 store yet: keep the node running", n)
@@ -114,6 +128,7 @@ func (s *Service) Move(ctx context.Context, now time.Time, delivered event.Offse
 	if err := s.cfg.Settled(ctx); err != nil {
 		return err
 	}
+	s.retryArchived(ctx)
 	var here []blobs.Sum
 	waiting := 0
 	err := s.cfg.Store.Each(func(sum blobs.Sum, at time.Time) error {
@@ -128,7 +143,9 @@ func (s *Service) Move(ctx context.Context, now time.Time, delivered event.Offse
 	})
 	s.setMissing(waiting)
 	if err == nil && len(here) > 0 {
-		err = s.cfg.Bucket.Check(ctx)
+		if err = s.cfg.Bucket.Check(ctx); err == nil {
+			err = s.checkMark(ctx, true)
+		}
 	}
 	for _, sum := range here {
 		if err == nil {
@@ -149,6 +166,21 @@ func (s *Service) Move(ctx context.Context, now time.Time, delivered event.Offse
 		}
 	}
 	return err
+}
+
+// retryArchived ends the warning about an archived object once that can be read again, or is gone.
+func (s *Service) retryArchived(ctx context.Context) {
+	name := s.archived.Load()
+	if name == nil {
+		return
+	}
+	content, err := s.cfg.Bucket.Get(ctx, *name)
+	if err == nil {
+		err = content.Close()
+	}
+	if err == nil || errors.Is(err, fs.ErrNotExist) {
+		s.archived.CompareAndSwap(name, nil)
+	}
 }
 
 // move makes sure that the bucket returns a content of this node. If it returns anything else, it is given the content again.

@@ -24,6 +24,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"parley/internal/destination"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -50,6 +51,8 @@ type Config struct {
 	Store  *blobs.Store
 	Bucket *s3.Bucket // nil: the nodes store the contents
 	Index  *files.Files
+	// Destinations keeps files out of a bucket that has lost its mark; nil: the bucket gets no mark.
+	Destinations *destination.Guard
 	// Settled returns once Index has every event that is committed on this node. Without them a file that is needed looks like
 	// one that is not.
 	Settled func(context.Context) error
@@ -78,6 +81,9 @@ type Service struct {
 	moved   map[blobs.Sum]bool // contents on this disk that the bucket has; only Move uses it
 	swept   sweep              // only CleanBucket uses it
 	probe   probe
+
+	unmarked atomic.Bool            // the bucket lacked its mark at the last look
+	archived atomic.Pointer[string] // the last object that was found in an archive storage class; nil: none
 
 	mu      sync.Mutex
 	uploads map[Key]*upload
@@ -260,6 +266,9 @@ func (s *Service) keep(ctx context.Context, sum blobs.Sum) error {
 	}
 	if s.cfg.Bucket == nil {
 		return s.spread(ctx, sum)
+	}
+	if err := s.checkMark(ctx, true); err != nil {
+		return s.silent(err)
 	}
 	content, err := s.cfg.Store.Open(sum)
 	// If the client has gone, it asks again when this has ended.

@@ -16,6 +16,7 @@ import (
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/files/s3"
 )
 
 // Prefix begins the path at which nodes exchange contents.
@@ -189,12 +190,21 @@ func (s *Service) fetchStored(ctx context.Context, sum blobs.Sum, stay bool) (*o
 	}
 	from, err := s.cfg.Bucket.Get(ctx, name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		// In the wrong bucket nothing exists, and archives and backups would go without the file for good.
+		if err = s.checkMark(ctx, false); err == nil {
+			return nil, nil
+		}
+	}
+	if s3.Archived(err) {
+		s.archived.Store(&name)
 	}
 	if err != nil {
 		return nil, s.silent(err)
 	}
 	defer from.Close() //nolint:errcheck // read only
+	if archived := s.archived.Load(); archived != nil && *archived == name {
+		s.archived.CompareAndSwap(archived, nil)
+	}
 	content, err := s.receive(sum, from, stay)
 	if err != nil {
 		return nil, s.silent(err)

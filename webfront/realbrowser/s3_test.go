@@ -336,7 +336,7 @@ func TestS3Backups(t *testing.T) {
 	if out := parley("backup", "create", "--dir", p.dir, "--passphrase-file", passphrase, address); !strings.Contains(out, "2 files that users share") {
 		t.Fatal(out)
 	}
-	old, err := filepath.Glob(filepath.Join(b.dir, "our pool+1", "*"))
+	old, err := filepath.Glob(filepath.Join(b.dir, "our pool+1", "0*"))
 	if err != nil || len(old) != 2 {
 		t.Fatal(old, err)
 	}

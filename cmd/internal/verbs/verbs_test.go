@@ -65,6 +65,7 @@ var inPath = regexp.MustCompile(`\{\w+\}`)
 var elsewhere = map[string]string{
 	"get /openapi.json": "none: it describes the others", "get /findings": "doctor", "get /pulse": "none: plots of the console", "get /upkeep": "none: the console shows it",
 	"get /backup":       "backup create",
+	"get /backup/last":  "backup create",
 	"get /openapi.yaml": "none: it describes the others", "get /node": "pool status; and nodes ask each other", "get /status": "pool status",
 	"post /members": "pool add", "delete /members/{}": "pool remove", "post /members/{}/promote": "pool promote", "post /members/{}/demote": "pool demote", "post /leader": "pool transfer", "post /projections/{}/rebuild": "projection rebuild",
 	"post /members/{}/drain": "pool drain", "delete /members/{}/drain": "pool drain --undo", "post /members/{}/restart": "pool restart", "post /members/{}/shed": "pool balance", "get /case": "case export",

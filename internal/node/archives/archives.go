@@ -19,6 +19,7 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/eml"
+	"parley/internal/destination"
 	"parley/internal/locked"
 	"parley/internal/node/views"
 	"parley/internal/setup/config"
@@ -30,7 +31,7 @@ import (
 	"parley/webfront/ops"
 )
 
-// Archives are the compliance feeds of a node. The caller sets the fields up to Logger, and calls Open.
+// Archives are the compliance feeds of a node. The caller sets the fields up to Members, and calls Open.
 type Archives struct {
 	Config *config.Config
 	Log    *log.Log
@@ -40,6 +41,9 @@ type Archives struct {
 	Now    func() event.Time
 	Prove  func(ctx context.Context, w io.Writer, feed string, first, last event.Offset, before *chat.State) error // as in locked.Archive
 	Logger *slog.Logger
+
+	Destinations *destination.Guard
+	Members      func() []event.NodeID // the nodes of the pool; none: not known yet
 
 	Feeds  *compliance.Feeds
 	Locked *locked.Archive
@@ -63,14 +67,14 @@ func (a *Archives) Open(r prometheus.Registerer) error {
 		}
 		movable := compliance.Kind{Targets: slices.Concat(k.Targets, locked.Options)}
 		info := movable.Effective(cut, now)
-		return a.Adapter(&info, nil, "")
+		return a.deliveryAdapter(&info)
 	}}
 	cfg.Base, cfg.Newest = a.Views.Snapshots.Before, a.Views.Rooms.Rows.Clone
 	cfg.Sealer = func() compliance.Seal { return a.Locked.Sealer(a.Logger) }
 	r.MustRegister(cfg.Metrics.Collectors()...)
 	r.MustRegister(compliance.SilencedMetric(a.Pool.State))
 	for _, c := range a.Config.Feeds {
-		adapter, err := a.Adapter(fromFile(c.Adapter, c.Dir), nil, "")
+		adapter, err := a.deliveryAdapter(fromFile(c.Adapter, c.Dir))
 		if err != nil {
 			return fmt.Errorf("compliance feed %s: %w", c.Name, err)
 		}
@@ -113,11 +117,8 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 		if o.Name == "bucket" {
 			return a.checkBucket(name, info, whatIf)
 		}
-		if o.Name == "dir" && whatIf {
-			return compliance.Look(o.Value)
-		}
 		if o.Name == "dir" {
-			return compliance.Probe(compliance.OS{}, o.Value, a.Pool.Node())
+			return a.checkDirectory(o.Value, whatIf)
 		}
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 
 	"parley/compliance"
 	"parley/internal/base/wait"
+	"parley/internal/destination"
 	"parley/log/event"
 	"parley/webfront/admin"
 )
@@ -34,10 +35,14 @@ func (a *Archives) Watch(ctx context.Context) {
 	type place struct{ feed, dir string }
 	watches, places, before := map[place]*compliance.Watch{}, compliance.NewPlaces(a.Views.Receipts.Rows, a.Pool.Node()), map[string]bool{}
 	mends := map[compliance.Fault]string{}
+	var members []event.NodeID
+	left := func(id event.NodeID) bool { return len(members) > 0 && !slices.Contains(members, id) }
+	places.Left = left
 	for rest := watchEvery; wait.Sleep(ctx, rest) == nil; {
 		head := a.Log.Head()
 		behind := a.Views.Receipts.WaitFor(ctx, head.Offset)
 		began := time.Now()
+		members = a.Members()
 		present, buckets, feeds := a.dirs(), a.bucketFaults(), map[string]bool{}
 		earlier, err := places.Dirs()
 		if err != nil && behind == nil {
@@ -51,12 +56,17 @@ func (a *Archives) Watch(ctx context.Context) {
 			}
 			feeds[feed] = true
 			count, wrong := bucket.count, slices.Clone(bucket.texts)
+			var unchecked error
 			for _, dir := range dirs {
 				at := place{feed, dir}
 				if watches[at] == nil {
 					watches[at] = compliance.NewWatch(a.Views.Receipts.Rows, feed, dir, a.Pool.Node())
+					watches[at].Left = left
 				}
 				faults, err := []compliance.Fault(nil), behind
+				if err == nil && dir == present[feed] {
+					err = a.lookAtDirectory(ctx, feed, dir)
+				}
 				if err == nil {
 					faults, err = watches[at].Look(ctx, head.At)
 				}
@@ -64,9 +74,16 @@ func (a *Archives) Watch(ctx context.Context) {
 					return
 				}
 				text := ""
-				if err != nil {
+				switch {
+				case destination.IsMissing(err):
+					text = err.Error()
+					count++
+				case err != nil:
 					text = fmt.Sprintf("its files cannot be checked: %v", err)
-				} else {
+					unchecked = errors.Join(unchecked, err)
+				case len(faults) > 0 && dir != present[feed] && isEmpty(dir):
+					text = "it is empty. Is it mounted? If its files were moved on purpose, remove the directory"
+				default:
 					text = a.describe(ctx, feed, faults, mends)
 				}
 				if text != "" && dir != present[feed] {
@@ -77,12 +94,15 @@ func (a *Archives) Watch(ctx context.Context) {
 				}
 			}
 			a.wrongFiles.WithLabelValues(feed).Set(float64(count))
-			a.set(feed, strings.Join(wrong, "; "))
+			if count > 0 {
+				unchecked = nil // what was found matters more
+			}
+			a.set(feed, strings.Join(wrong, "; "), unchecked)
 		}
 		for feed := range before {
 			if !feeds[feed] {
 				a.wrongFiles.DeleteLabelValues(feed)
-				a.set(feed, "")
+				a.set(feed, "", nil)
 			}
 		}
 		before = feeds
@@ -105,6 +125,12 @@ func directories(present string, earlier []string) (out []string) {
 		}
 	}
 	return out
+}
+
+// isEmpty reports whether a directory looks like the mount point of a share that is not mounted.
+func isEmpty(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	return err == nil && len(entries) == 0
 }
 
 // dirs returns the present directories of the feeds that have files.
@@ -170,8 +196,9 @@ func foreign(feed, name string, head event.Offset) string {
 	return "the feed never delivered it; move it away, but keep it if the pool was ever put back to an older copy"
 }
 
-// set notes what is wrong with the files of a feed, "" if nothing is, and logs a change.
-func (a *Archives) set(feed, wrong string) {
+// set notes what is wrong with the files of a feed, "" if nothing is, and logs a change. unchecked is not nil
+// if all that is wrong is that the files could not be checked.
+func (a *Archives) set(feed, wrong string, unchecked error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.wrong[feed] == wrong {
@@ -180,6 +207,10 @@ func (a *Archives) set(feed, wrong string) {
 	if a.wrong[feed] = wrong; wrong == "" {
 		delete(a.wrong, feed)
 		a.Logger.Info("the files of a feed are complete and unaltered again", "feed", feed)
+		return
+	}
+	if unchecked != nil {
+		a.Logger.Warn("the files of a feed cannot be checked", "feed", feed, "error", unchecked)
 		return
 	}
 	a.Logger.Error("files of a feed are missing, altered or foreign", "feed", feed, "error", wrong)

@@ -50,6 +50,8 @@ type Bucket struct {
 	client  http.Client
 	found   atomic.Pointer[Addressing] // nil: not known yet
 	failing atomic.Bool
+
+	leftVersion atomic.Bool // the last deletion has only laid a marker over a version
 }
 
 // New returns a bucket. It is asked for nothing yet.
@@ -68,9 +70,18 @@ func (b *Bucket) Name() string { return b.cfg.Bucket }
 // Failing reports whether the last request has failed.
 func (b *Bucket) Failing() bool { return b.failing.Load() }
 
-// Put stores an object of size bytes with a SHA-256. The request is repeated only if body is an io.ReaderAt, which is read from its first byte.
+// Put stores an object of size bytes with a SHA-256. If body is an io.ReaderAt, it is read from its first byte. Only
+// then the request is repeated, and has the Content-MD5 that a bucket with a default retention demands.
 func (b *Bucket) Put(ctx context.Context, name string, body io.Reader, size int64, sum [sha256.Size]byte) error {
-	return b.ask(ctx, request{method: http.MethodPut, name: name, body: body, size: size, sum: sum}, nil)
+	r := request{method: http.MethodPut, name: name, body: body, size: size}
+	if whole, ok := body.(io.ReaderAt); ok {
+		var err error
+		if r, err = r.withDigest(io.NewSectionReader(whole, 0, size)); err != nil {
+			return err
+		}
+	}
+	r.sum = sum // the caller's, so that the server refuses a content that has changed
+	return b.ask(ctx, r, nil)
 }
 
 // Get reads an object. If the connection breaks after a part of it, the rest is asked for.
@@ -143,10 +154,17 @@ func (b *Bucket) Has(ctx context.Context, name string) error {
 
 // Remove deletes an object, if it is there.
 func (b *Bucket) Remove(ctx context.Context, name string) error {
-	if err := b.ask(ctx, request{method: http.MethodDelete, name: name}, nil); !errors.Is(err, fs.ErrNotExist) {
+	resp, err := b.do(ctx, request{method: http.MethodDelete, name: name})
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
 		return err
 	}
-	return nil
+	// While versioning is suspended, the marker has the version "null" and replaces the object.
+	marker := resp.Header.Get("X-Amz-Delete-Marker") == "true"
+	b.leftVersion.Store(marker && resp.Header.Get("X-Amz-Version-Id") != "null")
+	return resp.Body.Close()
 }
 
 // page is a part of a list.
@@ -190,11 +208,4 @@ func (b *Bucket) Each(ctx context.Context, prefix string, visit func(name string
 // Check returns why the bucket cannot be read, if it cannot.
 func (b *Bucket) Check(ctx context.Context) error {
 	return b.ask(ctx, listing("", "", 1), new(page))
-}
-
-// KeepsVersions reports whether the bucket says that it keeps deleted objects. Not every server and key can tell.
-func (b *Bucket) KeepsVersions(ctx context.Context) bool {
-	a, err := b.addressing(ctx)
-	var answer struct{ Status string }
-	return err == nil && b.ask(ctx, request{method: http.MethodGet, query: url.Values{"versioning": {""}}, addressing: a}, &answer) == nil && answer.Status == "Enabled"
 }

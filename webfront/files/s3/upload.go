@@ -1,10 +1,12 @@
 package s3
 
 import (
+	"bytes"
 	"context"
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -83,19 +85,29 @@ func (u *Upload) flush() error {
 	return err
 }
 
-func (u *Upload) put(number int, content []byte) (part, error) {
-	q := url.Values{"uploadId": {u.id}, "partNumber": {strconv.Itoa(number)}}
-	resp, err := u.b.do(u.ctx, request{method: http.MethodPut, name: u.name, query: q}.withBytes(content))
-	if err != nil {
-		return part{}, err
+// send sends a part, or without a query the whole object. A bucket with a default retention demands its Content-MD5.
+func (u *Upload) send(query url.Values, content []byte) (etag string, err error) {
+	r := request{method: http.MethodPut, name: u.name, query: query}
+	if r, err = r.withDigest(io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content)))); err != nil {
+		return "", err
 	}
-	return part{number, resp.Header.Get("ETag")}, resp.Body.Close()
+	resp, err := u.b.do(u.ctx, r)
+	if err != nil {
+		return "", err
+	}
+	return resp.Header.Get("ETag"), resp.Body.Close()
+}
+
+func (u *Upload) put(number int, content []byte) (part, error) {
+	etag, err := u.send(url.Values{"uploadId": {u.id}, "partNumber": {strconv.Itoa(number)}}, content)
+	return part{number, etag}, err
 }
 
 // Commit makes the object.
 func (u *Upload) Commit() error {
 	if len(u.next) == 0 {
-		return u.b.ask(u.ctx, request{method: http.MethodPut, name: u.name}.withBytes(u.first), nil)
+		_, err := u.send(nil, u.first)
+		return err
 	}
 	if err := u.flush(); err != nil {
 		return err

@@ -4,7 +4,9 @@ package s3test
 import (
 	"bytes"
 	"cmp"
+	"crypto/md5"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
 	"encoding/xml"
 	"io"
@@ -39,17 +41,24 @@ type Server struct {
 	Ago time.Duration
 	// Versions makes the bucket say that it keeps versions.
 	Versions bool
+	// NoSettings refuses questions about versioning and lifecycle rules, as for a key without these rights.
+	NoSettings bool
+	// Lifecycle has the XML of the bucket's lifecycle rules.
+	Lifecycle string
+	// Retention makes the bucket demand a Content-MD5 for each upload, as Amazon S3 does with a default retention.
+	Retention bool
 
 	mu      sync.Mutex
 	objects map[string]object
 	down    bool
 	parts   map[string][]byte // of uploads, by the name and their number
 	asked   int
+	cold    map[string]bool // objects in an archive storage class
 }
 
 // New starts a server, until the test ends.
 func New(t *testing.T) *Server {
-	s := &Server{objects: map[string]object{}, parts: map[string][]byte{}}
+	s := &Server{objects: map[string]object{}, parts: map[string][]byte{}, cold: map[string]bool{}}
 	h := httptest.NewServer(s)
 	t.Cleanup(h.Close)
 	s.URL = h.URL
@@ -70,6 +79,15 @@ func (s *Server) Down(down bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.down = down
+}
+
+// Archive moves objects to an archive storage class, from which they cannot be read, or back.
+func (s *Server) Archive(archived bool, names ...string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, name := range names {
+		s.cold[name] = archived
+	}
 }
 
 // Names returns the names of all objects, in order.
@@ -110,6 +128,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(http.StatusForbidden, "InvalidAccessKeyId")
 	case !ok:
 		refuse(http.StatusNotFound, "NoSuchBucket")
+	case s.NoSettings && (q.Has("versioning") || q.Has("lifecycle")):
+		refuse(http.StatusForbidden, "AccessDenied")
+	case q.Has("lifecycle") && s.Lifecycle == "":
+		refuse(http.StatusNotFound, "NoSuchLifecycleConfiguration")
+	case q.Has("lifecycle"):
+		_, _ = io.WriteString(w, "<LifecycleConfiguration>"+s.Lifecycle+"</LifecycleConfiguration>")
 	case q.Has("versioning") && s.Versions:
 		_, _ = io.WriteString(w, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
 	case r.Method == http.MethodGet && name == "":
@@ -131,6 +155,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			refuse(http.StatusBadRequest, "XAmzContentSHA256Mismatch")
 			return
 		}
+		if sum := md5.Sum(b); s.Retention && r.Header.Get("Content-Md5") != base64.StdEncoding.EncodeToString(sum[:]) {
+			refuse(http.StatusBadRequest, "InvalidRequest")
+			return
+		}
 		if q.Has("partNumber") {
 			s.parts[name+" "+q.Get("partNumber")] = b
 			return
@@ -138,9 +166,15 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.objects[name] = object{b, time.Now().Add(-s.Ago)}
 	case r.Method == http.MethodDelete:
 		delete(s.objects, name)
+		if s.Versions {
+			w.Header().Set("X-Amz-Delete-Marker", "true")
+			w.Header().Set("X-Amz-Version-Id", "1")
+		}
 		w.WriteHeader(http.StatusNoContent)
 	case !found:
 		refuse(http.StatusNotFound, "NoSuchKey")
+	case s.cold[name] && r.Method == http.MethodGet:
+		refuse(http.StatusForbidden, "InvalidObjectState")
 	default:
 		http.ServeContent(w, r, "", o.at, bytes.NewReader(o.content))
 	}

@@ -1,0 +1,88 @@
+package backup
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"os"
+)
+
+// errUnremoved says that the backup has a file that could not be read back.
+var errUnremoved = errors.New("it cannot be removed, so the next backup copies everything")
+
+// readingBack is a store that reads each new file back, and removes it if that fails: later files must not build on
+// it. It compares the stored bytes, so it needs no key.
+type readingBack struct{ store }
+
+func (s readingBack) create(from Mark, extension string) (draft, error) {
+	d, err := s.store.create(from, extension)
+	if err != nil {
+		return nil, err
+	}
+	return &checkedDraft{draft: d, store: s.store, rest: sha256.New()}, nil
+}
+
+// checkedDraft keeps what is needed to recognise its file.
+type checkedDraft struct {
+	draft
+	store  store
+	header []byte    // the first headerBytes, which are written twice
+	rest   hash.Hash // of all that follows
+}
+
+func (d *checkedDraft) Write(b []byte) (int, error) {
+	n, err := d.draft.Write(b)
+	inHeader := min(n, headerBytes-len(d.header))
+	d.header = append(d.header, b[:inHeader]...)
+	d.rest.Write(b[inHeader:n])
+	return n, err
+}
+
+func (d *checkedDraft) WriteAt(b []byte, at int64) (int, error) {
+	copy(d.header[at:], b)
+	return d.draft.WriteAt(b, at)
+}
+
+func (d *checkedDraft) commit(h *Header) (string, error) {
+	name, err := d.draft.commit(h)
+	if name == "" {
+		return "", err
+	}
+	if err == nil {
+		err = d.compare(name)
+	}
+	if err == nil {
+		return name, nil
+	}
+	err = fmt.Errorf("the new file %s could not be read back: %w", name, err)
+	if stays := d.store.remove(name); stays != nil {
+		return "", fmt.Errorf("%w; %w: %w", err, errUnremoved, stays)
+	}
+	return "", err
+}
+
+func (d *checkedDraft) compare(name string) error {
+	stored, err := d.store.open(name)
+	if err != nil {
+		return err
+	}
+	defer stored.Close() //nolint:errcheck // it was only read
+	if file, ok := stored.(*os.File); ok {
+		dropCache(file)
+	}
+	header, err := io.ReadAll(io.LimitReader(stored, headerBytes))
+	if err != nil {
+		return err
+	}
+	rest := sha256.New()
+	if _, err := io.Copy(rest, stored); err != nil {
+		return err
+	}
+	if !bytes.Equal(header, d.header) || !bytes.Equal(rest.Sum(nil), d.rest.Sum(nil)) {
+		return errors.New("it differs from what was written; check the disk, the share or the S3 server")
+	}
+	return nil
+}

@@ -1,0 +1,129 @@
+package destination
+
+import (
+	"context"
+	"encoding/json"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"parley/internal/base/durable"
+)
+
+// Use is a destination with its purpose.
+type Use struct {
+	Place
+	Purpose string      // such as "backup" or "feed archive"; "": the destination is not remembered
+	Perm    fs.FileMode // of a new directory
+	// Lacks is asked about a destination without a mark. It returns what shows that the destination should have
+	// contents, as a clause; "" if it has them, or if nothing was ever written there. moved says that this node has
+	// used another destination for the purpose, so the settings were changed.
+	Lacks func(ctx context.Context, moved bool) (why string, err error)
+}
+
+// Guard decides whether a node may write to a destination. It remembers where the node has seen a mark, also across
+// restarts. The zero value remembers that only while the process runs.
+type Guard struct {
+	file   string
+	logger *slog.Logger
+
+	mu      sync.Mutex
+	marked  map[string]string // destinations by purpose
+	unsaved bool
+}
+
+// memoryFile is the file of a Guard in the data directory. Without it, Use.Lacks alone decides.
+const memoryFile = "destinations.json"
+
+// NewGuard returns the guard of the node with a data directory.
+func NewGuard(data string, logger *slog.Logger) *Guard {
+	g := &Guard{file: filepath.Join(data, memoryFile), logger: logger}
+	content, err := os.ReadFile(g.file)
+	if err == nil {
+		err = json.Unmarshal(content, &g.marked)
+	}
+	if err != nil && !os.IsNotExist(err) {
+		logger.Warn("the list of destinations that this node has used cannot be read; the node makes a new one",
+			"file", g.file, "error", err)
+	}
+	return g
+}
+
+// Check returns a *MissingError if the destination has no mark and must not get one. It writes nothing there.
+func (g *Guard) Check(ctx context.Context, u Use) error {
+	_, err := g.inspect(ctx, u)
+	return err
+}
+
+// Prepare is Check for a writer: it marks a destination that is new, or that an earlier version has filled.
+func (g *Guard) Prepare(ctx context.Context, u Use) error {
+	marked, err := g.inspect(ctx, u)
+	if err != nil || marked {
+		return err
+	}
+	if err := u.Mark(ctx, u.Perm); err != nil {
+		return err
+	}
+	g.remember(u)
+	return nil
+}
+
+func (g *Guard) inspect(ctx context.Context, u Use) (marked bool, err error) {
+	// The memory comes first: another goroutine may mark the destination right after this one has looked.
+	wasMarked, moved := g.recall(u)
+	if marked, err = u.Marked(ctx); err != nil {
+		return false, err
+	}
+	why := markedBefore
+	if !marked && !wasMarked {
+		if why, err = u.Lacks(ctx, moved); err != nil || why == "" {
+			return false, err
+		}
+		// Another node may have marked and used the destination meanwhile.
+		if marked, err = u.Marked(ctx); err != nil {
+			return false, err
+		}
+	}
+	if !marked {
+		return false, &MissingError{Place: u.Place, Why: why}
+	}
+	g.remember(u)
+	return true, nil
+}
+
+// recall reports whether the destination had a mark, for any purpose, and whether the purpose had another destination.
+func (g *Guard) recall(u Use) (wasMarked, moved bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	before := g.marked[u.Purpose]
+	return slices.Contains(slices.Collect(maps.Values(g.marked)), u.String()), before != "" && before != u.String()
+}
+
+// remember notes a mark. A full disk must not stop deliveries to another one, so the next call tries again to save it.
+func (g *Guard) remember(u Use) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if u.Purpose == "" || g.marked[u.Purpose] == u.String() && !g.unsaved {
+		return
+	}
+	if g.marked == nil {
+		g.marked = map[string]string{}
+	}
+	g.marked[u.Purpose] = u.String()
+	if g.file == "" {
+		return
+	}
+	content, err := json.Marshal(g.marked)
+	if err == nil {
+		err = durable.WriteFile(g.file, content)
+	}
+	if err != nil && !g.unsaved {
+		g.logger.Warn("the list of destinations that this node has used cannot be saved; the node tries again",
+			"file", g.file, "error", err)
+	}
+	g.unsaved = err != nil
+}

@@ -1,0 +1,112 @@
+package archives
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"path/filepath"
+	"slices"
+
+	"parley/compliance"
+	"parley/internal/destination"
+	"parley/log/event"
+)
+
+// dirMode is the permissions of a new directory, as with compliance.OS.
+const dirMode = 0o750
+
+// use returns the directory of a feed as a destination.
+func (a *Archives) use(feed, dir string) destination.Use {
+	lacks := func(ctx context.Context, moved bool) (string, error) { return a.lacks(ctx, dir, moved) }
+	return destination.Use{Place: destination.Place{Dir: dir}, Purpose: "feed " + feed, Perm: dirMode, Lacks: lacks}
+}
+
+// lacks implements destination.Use.Lacks. The receipts of all feeds count, because feeds may share a directory.
+func (a *Archives) lacks(ctx context.Context, dir string, moved bool) (string, error) {
+	if err := a.Views.Receipts.WaitFor(ctx, a.Log.Head().Offset); err != nil {
+		return "", err
+	}
+	var static []string
+	for _, c := range a.Config.Feeds {
+		if !moved && filepath.Clean(c.Dir) == filepath.Clean(dir) {
+			static = append(static, c.Name)
+		}
+	}
+	var only event.NodeID
+	if a.Config.Private(dir) {
+		only = a.Pool.Node()
+	}
+	r, err := compliance.Lacking(a.Views.Receipts.Rows, dir, static, only)
+	if err != nil || r == nil {
+		return "", err
+	}
+	return fmt.Sprintf("%s has delivered files of feed %s there, and none of them is in it", r.By, r.Feed), nil
+}
+
+// checkDirectory is Check for the directory of a feed with valid options.
+func (a *Archives) checkDirectory(dir string, whatIf bool) error {
+	if err := compliance.Look(dir); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), claimWithin)
+	defer cancel()
+	use := a.use("", dir)
+	use.Purpose = "" // the feed does not have the directory yet
+	if err := a.Destinations.Check(ctx, use); err != nil || whatIf {
+		return err
+	}
+	// The owner of the feed makes the mark. If it writes to another disk, the nodes that have the share miss the mark.
+	return compliance.Probe(compliance.OS{}, dir, a.Pool.Node())
+}
+
+// lookAtDirectory returns why a feed cannot use its present directory on this node. The owner marks it.
+func (a *Archives) lookAtDirectory(ctx context.Context, feed, dir string) error {
+	if fd, _ := a.Pool.State().Feed(feed); fd.Owner == a.Pool.Node() && !fd.Paused {
+		return a.Destinations.Prepare(ctx, a.use(feed, dir))
+	}
+	return a.Destinations.Check(ctx, a.use(feed, dir))
+}
+
+// deliveryAdapter is Adapter for deliveries: the result writes nothing to a destination that is missing.
+func (a *Archives) deliveryAdapter(info *event.FeedInfo) (compliance.Adapter, error) {
+	adapter, err := a.Adapter(info, nil, "")
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.IndexFunc(info.Options, func(o event.FeedOption) bool { return o.Name == "dir" }); i >= 0 {
+		return &markedDirectory{adapter, a, info.Options[i].Value}, nil
+	}
+	return adapter, nil
+}
+
+// markedDirectory is an adapter whose directory must have its mark before and after each delivery.
+type markedDirectory struct {
+	compliance.Adapter
+	archives *Archives
+	dir      string
+}
+
+// Deliver implements compliance.Adapter.
+func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
+	run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
+	use := m.archives.use(cut.Feed, m.dir)
+	if err := m.archives.Destinations.Prepare(ctx, use); err != nil {
+		return compliance.Receipt{}, err
+	}
+	receipt, err := m.Adapter.Deliver(ctx, cut, run)
+	if gone := use.Confirm(ctx); gone != nil {
+		return compliance.Receipt{}, gone
+	}
+	return receipt, err
+}
+
+// Tidy implements compliance.Tidier.
+func (m *markedDirectory) Tidy(feed string, nodes []event.NodeID) error {
+	switch t := m.Adapter.(type) {
+	case compliance.Tidier:
+		return t.Tidy(feed, nodes)
+	case interface{ Tidy(feed string) error }: // an adapter of version 0.1
+		return t.Tidy(feed)
+	}
+	return nil
+}
