@@ -32,6 +32,7 @@ import (
 	"parley/internal/written"
 	"parley/projections/chat"
 	"parley/webfront/admin"
+	"parley/webfront/answer"
 )
 
 // ErrUnavailable says that no node could handle the request now: none answered, or none knows a leader.
@@ -186,7 +187,7 @@ func newHTTP(trust *tls.Config, answer time.Duration) *http.Client {
 			ResponseHeaderTimeout: answer,
 			ExpectContinueTimeout: answer, // a node can refuse an upload before it is sent
 		},
-		// A node that does not lead redirects a change of the membership to the leader. That is safe: the address
+		// A node before version 0.4 redirects a change of the membership to the leader. That is safe: the address
 		// comes from a node with a trusted certificate, and the leader needs one too.
 		CheckRedirect: func(r *http.Request, via []*http.Request) error {
 			if len(via) > 3 {
@@ -477,11 +478,38 @@ func (c *Client) sendToNode(ctx context.Context, h *http.Client, base string, r 
 	return resp, err
 }
 
+// errNoInPath says that a node is older than version 0.4, and takes names only in the path.
+var errNoInPath = errors.New("the node does not know the parameter " + answer.InPath)
+
 // send sends the request to one address. It returns only successful answers; the caller must close the body.
 func (c *Client) send(ctx context.Context, h *http.Client, base string, r Request, body []byte) (*http.Response, error) {
+	resp, err := c.roundTrip(ctx, h, base, namesInQuery(r), body)
+	if errors.Is(err, errNoInPath) {
+		return c.roundTrip(ctx, h, base, r, body)
+	}
+	return resp, err
+}
+
+// namesInQuery moves the names that a proxy may refuse or rewrite from the path of a request into its query.
+func namesInQuery(r Request) Request {
+	query := url.Values{}
+	maps.Copy(query, r.Query)
+	r.Path, r.Query = slices.Clone(r.Path), query
+	for i, name := range r.Path {
+		if answer.UnsafeInPath(name) {
+			r.Path[i] = answer.Placeholder
+			query.Add(answer.InPath, name)
+		}
+	}
+	return r
+}
+
+// roundTrip is send for a request as it is.
+func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r Request,
+	body []byte) (*http.Response, error) {
 	segments := make([]string, len(r.Path))
 	for i, s := range r.Path {
-		segments[i] = url.PathEscape(s)
+		segments[i] = answer.EscapeSegment(s)
 	}
 	u := base + admin.Prefix + "/" + strings.Join(segments, "/")
 	if c.purpose != "" && r.Method == http.MethodGet {
@@ -532,6 +560,10 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 		if resp.StatusCode == http.StatusRequestEntityTooLarge {
 			return nil, fmt.Errorf("%s answered %s: a proxy limits the size of requests; name a node itself with --server, or see docs/moving-in.md", base, resp.Status)
 		}
+		if resp.StatusCode >= http.StatusBadGateway && resp.StatusCode <= http.StatusGatewayTimeout {
+			why := "a proxy answered " + resp.Status + " in the place of a node"
+			return nil, &unavailable{host: req.URL.Host, why: why, answered: true}
+		}
 		return nil, fmt.Errorf("%s answered %s, which is not an answer of the admin API; give the HTTPS address of a node (listen.https)", base, resp.Status)
 	}
 	if errors.Is(p, chat.ErrUnavailable) {
@@ -539,6 +571,9 @@ func (c *Client) send(ctx context.Context, h *http.Client, base string, r Reques
 	}
 	if p.Status == http.StatusNotFound && strings.HasPrefix(p.Detail, "no such resource: ") { // the text of all versions
 		return nil, class.Errorf(p, "the node at %s does not know this request (%s); it probably runs an older version than this program: see docs/runbook.md, Upgrading", req.URL.Host, p.Detail)
+	}
+	if strings.HasSuffix(p.Detail, ` has no parameter "`+answer.InPath+`"`) { // the text of all versions
+		return nil, errNoInPath
 	}
 	if p.Detail == admin.Elsewhere {
 		return nil, class.Errorf(ErrElsewhere, "%s: %s, with which the node was started", req.URL.Host, p.Detail)

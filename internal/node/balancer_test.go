@@ -241,9 +241,26 @@ func TestBehindBalancer(t *testing.T) {
 		if _, err := x.nodes[1].nodes.Status(t.Context(), admin.Member{ID: "n1", HTTPS: at.HTTPS}, 0); err != nil {
 			t.Errorf("another node: %v", err)
 		}
-		until(t, "a redirect to the administrators' port of another node", func() bool {
-			return strings.HasPrefix(call(at.Admin, "DELETE", "/members/n2/drain").Header.Get("Location"), "https://"+x.nodes[1].Addresses().Admin+"/")
-		})
+		// No node redirects: the client may know only the name of a load balancer.
+		for _, n := range x.nodes {
+			for _, c := range []struct {
+				method, path, body string
+				status             int
+			}{
+				{"DELETE", "/members/n2/drain", "", 200},
+				{"POST", "/members/n2/drain?what_if=true", "", 200},
+				{"POST", "/members/n2/shed", `{"clients":0}`, 400},
+				{"POST", "/members/n2/restart?what_if=true", "", 409},
+				{"POST", "/members/n2/promote", "", 200},
+				{"POST", "/directories/-/sync?in_path=a%2Fb", "{}", 404},
+			} {
+				resp := b.send(n.Addresses().Admin, c.method, admin.Prefix+c.path, c.body,
+					"Authorization", "Bearer "+strings.TrimSpace(string(token)))
+				if got, err := io.ReadAll(resp.Body); err != nil || resp.StatusCode != c.status {
+					t.Errorf("%s, %+v: %s %s, %v", n.id, c, resp.Status, got, err)
+				}
+			}
+		}
 	})
 
 	t.Run("readyz", func(t *testing.T) {

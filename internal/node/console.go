@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"parley/internal/doctor"
-	"parley/internal/doors/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
@@ -41,14 +40,6 @@ func (n *Node) visitor(r *http.Request) (event.Principal, *chat.State, bool) {
 		}
 		return n.views.State()
 	})
-}
-
-// relay is admin.Options.Relay.
-func (n *Node) relay(w http.ResponseWriter, r *http.Request, to admin.Member) {
-	if c, err := r.Cookie("parley"); err == nil && r.TLS == nil { // of the sandbox, where it has another name than over TLS
-		r.Header.Set("Cookie", "__Host-"+c.String())
-	}
-	httpd.Relay(n.run, w, r, to.HTTPS, n.nodes.Client(to.ID).Transport, n.logger)
 }
 
 // pageURL returns the address of the chat page, without the last slash.

@@ -180,11 +180,11 @@ func (x *trio) console(t *testing.T) {
 		s.want(401, "GET", api+"/users", "")
 	})
 
-	// A browser cannot follow a redirect to another node, so its node passes the request on, with its body.
+	// A node passes a request on that only another node can serve, with its body.
 	t.Run("other nodes", func(t *testing.T) {
 		follower := slices.IndexFunc(x.nodes, func(n *Node) bool { return n.Leader() != string(n.id) })
 		s := x.seat(t, follower, "dora", "administrator")
-		s.want(307, "POST", api+"/directories/none/sync", "{}", "Authorization", "Bearer dora")
+		s.want(404, "POST", api+"/directories/none/sync", "{}", "Authorization", "Bearer dora")
 		if got := s.want(404, "POST", api+"/directories/none/sync", `{"force":true}`); !strings.Contains(got, "none") {
 			t.Errorf("the leader says %s", got)
 		}

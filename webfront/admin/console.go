@@ -1,9 +1,7 @@
 package admin
 
 import (
-	"bytes"
 	"encoding/json"
-	"io"
 	"net/http"
 	"net/url"
 	"sync"
@@ -56,20 +54,14 @@ func (a *API) visitor(r *http.Request, current bool) (c caller, known bool) {
 }
 
 // admitBrowser refuses what the console has not sent, and users without a role. Neither is recorded: every user could fill the log.
-func admitBrowser(rt *route, w http.ResponseWriter, r *http.Request, c caller) error {
+func admitBrowser(r *http.Request, c caller) error {
 	if !fromConsole(r) {
 		return chat.Refuse(chat.CodeForbidden, "a sign-in counts only for requests of the console: open /admin, or send a token")
 	}
 	if c.roles == 0 {
 		return chat.Refuse(chat.CodeForbidden, "%s has no role in this pool", c.who.Address()).Breaks(chat.RuleRole, c.who)
 	}
-	if rt.only == "" {
-		return nil
-	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody)) // relay needs it again
-	r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
-	r.Body, _ = r.GetBody()
-	return err
+	return nil
 }
 
 // fromConsole reports whether a script of this site has sent a request, or whether it is for a download or picture that the console
@@ -81,14 +73,4 @@ func fromConsole(r *http.Request) bool {
 	}
 	from, err := url.Parse(r.Referer())
 	return r.Method == http.MethodGet && site == "same-origin" && err == nil && from.Path == "/admin"
-}
-
-// relay passes the request of a browser to the node that alone can serve it, once.
-func (a *API) relay(w http.ResponseWriter, r *http.Request, to Member) {
-	if a.Relay == nil || r.GetBody == nil || r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-		answer.WriteProblem(w, chat.Refuse(chat.CodeUnavailable, "only %s can do this now: try again", to.ID))
-		return
-	}
-	r.Body, _ = r.GetBody() // it is in memory
-	a.Relay(w, r, to)
 }

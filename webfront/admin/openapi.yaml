@@ -3227,6 +3227,9 @@ info:
     what_if=true answers what a change would write, and writes nothing. A change is answered when every node that lives shows
     it; nodes that did not in time are named in the header Parley-Unconfirmed, and follow when they can.
 
+    Proxies refuse or rewrite some names in a path, such as those with a slash. On every route you may write "-" in the place
+    of a name, and give the name in the parameter in_path: /holds/-?in_path=2026%2F14.
+
     x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
     read what, before anything is read.
   title: parley admin API
@@ -5011,7 +5014,7 @@ paths:
                 $ref: '#/components/schemas/DirectoryRun'
           description: one JSON object per line
         "307":
-          description: only the leader can; ask at Location
+          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Read an LDAP directory now, and make the pool agree; answers with lines of progress, then the result
@@ -6197,7 +6200,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only the leader can; ask at Location
+          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Transfer the leadership
@@ -6441,7 +6444,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only the leader can; ask at Location
+          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Add a node as a standby or as a voter; a voter gets its vote after it has caught up
@@ -6470,7 +6473,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only the leader can; ask at Location
+          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Remove a node
@@ -6499,7 +6502,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only the leader can; ask at Location
+          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a voter a standby; refused if the other voters need it
@@ -6528,7 +6531,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only that node can; ask at Location
+          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a drained node accept clients again
@@ -6556,7 +6559,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only that node can; ask at Location
+          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a node hand its clients and the leadership over to the others; the answer comes when it has none left
@@ -6585,7 +6588,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only the leader can; ask at Location
+          description: 'only from nodes before version 0.4: ask the leader at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a standby a voter; waits until it has caught up
@@ -6614,7 +6617,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only that node can; ask at Location
+          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too
@@ -6649,7 +6652,7 @@ paths:
                 $ref: '#/components/schemas/MemberChanged'
           description: done
         "307":
-          description: only that node can; ask at Location
+          description: 'only from nodes before version 0.4: ask that node at Location'
         default:
           $ref: '#/components/responses/Problem'
       summary: Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do

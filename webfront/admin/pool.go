@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	_ "embed" // the API description
 	"errors"
@@ -379,7 +378,7 @@ func (a *API) known(id event.NodeID) bool {
 	return slices.ContainsFunc(a.Pool.Members(), func(m Member) bool { return m.ID == id })
 }
 
-// change changes the membership. Only the leader can; other nodes redirect the client.
+// change changes the membership. Only the leader can; other nodes pass the request on.
 func (a *API) change(w http.ResponseWriter, r *http.Request, action string, id event.NodeID, do func(context.Context) error) error {
 	return a.changeMember(w, r, MemberChanged{Action: action, Node: id}, do)
 }
@@ -395,7 +394,7 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 	if errors.Is(err, ErrNotLeader) {
 		l := leaderOf(a.Pool.Members())
 		if l.ID != "" && l.ID != a.Options.Node && l.HTTPS != "" {
-			a.redirect(w, r, l)
+			a.passOn(w, r, l)
 			return nil
 		}
 	}
@@ -411,18 +410,7 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 	return answer.JSON(w, http.StatusOK, out)
 }
 
-// redirect sends the client to another node.
-func (a *API) redirect(w http.ResponseWriter, r *http.Request, to Member) {
-	if callerOf(r).browser {
-		a.relay(w, r, to)
-		return
-	}
-	u := url.URL{Scheme: "https", Host: cmp.Or(to.Admin, to.HTTPS), Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: r.URL.RawQuery}
-	w.Header().Set("Location", u.String())
-	w.WriteHeader(http.StatusTemporaryRedirect)
-}
-
-// onMember does something on the node in the path. Other nodes redirect the client.
+// onMember does something on the node in the path. Other nodes pass the request on.
 func (a *API) onMember(w http.ResponseWriter, r *http.Request, action string, do func(context.Context) error) error {
 	id, err := a.member(r)
 	if err != nil {
@@ -439,7 +427,7 @@ func (a *API) onMember(w http.ResponseWriter, r *http.Request, action string, do
 		case m.HTTPS == "":
 			return chat.Refuse(chat.CodeUnavailable, "%s has not contacted %s yet; send the request to %[1]s itself", id, a.Options.Node)
 		default:
-			a.redirect(w, r, m)
+			a.passOn(w, r, m)
 		}
 	}
 	return nil

@@ -5,7 +5,6 @@ import (
 	"math"
 	"net/http"
 	"net/url"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -251,7 +250,7 @@ func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) e
 			return err
 		}
 		rs.a.confirmed(r.Context(), w, e.Offset)
-		again := Removed{Removed: nameOfRemoved(e, path.Base(r.URL.Path)), Offset: e.Offset}
+		again := Removed{Removed: nameOfRemoved(e, r.PathValue(rs.Key)), Offset: e.Offset}
 		if e.Kind() == event.KindRoomRemoved {
 			again.Note = copiesStay
 		}

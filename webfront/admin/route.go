@@ -34,7 +34,7 @@ type route struct {
 	file         bool    // the answer is a file that a user has shared
 	status       int     // of success; 0: 200
 	maxBody      int64   // 0: maxBody
-	only         string  // who can serve it: theLeader or thatNode. Other nodes redirect the client. "": any node
+	only         string  // who can serve it: theLeader or thatNode. Other nodes pass it on. "": any node
 	handle       handler
 }
 
@@ -121,6 +121,9 @@ func (a *API) guard(rt route) http.Handler {
 }
 
 func (a *API) serve(rt route, w http.ResponseWriter, r *http.Request) error {
+	if err := answer.FillPath(r); err != nil {
+		return err
+	}
 	// Only nodes have certificates of the pool's own authority.
 	node := rt.nodes && r.TLS != nil && len(r.TLS.VerifiedChains) > 0
 	current := a.Current == nil || a.Current()
@@ -138,7 +141,7 @@ func (a *API) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 		return chat.Refuse(CodeUnauthenticated, "the credential is missing, unknown, expired or revoked; send Authorization: Bearer TOKEN")
 	}
 	if c.browser {
-		if err := admitBrowser(&rt, w, r, c); err != nil {
+		if err := admitBrowser(r, c); err != nil {
 			return err
 		}
 	}
@@ -168,6 +171,11 @@ func (a *API) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 		limit = maxBody
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, limit)
+	if rt.only != "" {
+		if err := keepBody(r); err != nil {
+			return err
+		}
+	}
 	x := a.inspection(r, rt.right)
 	if rt.recorded {
 		w = inspected{w, x}

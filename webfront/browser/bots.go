@@ -77,6 +77,9 @@ type Token struct {
 
 // issueToken gives a user who sends the password a token for a room. It is valid until it is revoked or the user's access ends.
 func (f *Front) issueToken(w http.ResponseWriter, r *http.Request) error {
+	if err := answer.FillPath(r); err != nil {
+		return err
+	}
 	name, password, _ := r.BasicAuth()
 	st := f.cfg.Pool.State()
 	user, scheme, err := f.identify(w, r, st, event.DoorBot, name, password)

@@ -3,6 +3,7 @@ package browser
 import (
 	"context"
 	"net/http"
+	"strconv"
 	"time"
 
 	"parley/internal/doors/admission"
@@ -16,6 +17,19 @@ const (
 	heartbeat   = 15 * time.Second
 	writeWithin = 30 * time.Second
 )
+
+// heartbeatHeader asks for a heartbeat after fewer seconds of silence. A proxy without health checks sends it, so that
+// a short read timeout finds a node that hangs.
+const heartbeatHeader = "Parley-Heartbeat"
+
+// beatEvery returns how long the stream of a request may be silent.
+func (c *call) beatEvery() time.Duration {
+	seconds, err := strconv.ParseUint(c.r.Header.Get(heartbeatHeader), 10, 8)
+	if err != nil || seconds == 0 {
+		return c.front.beat
+	}
+	return min(c.front.beat, time.Duration(seconds)*time.Second)
+}
 
 // noLeader ends the streams of a node that is cut off. With beats they would look alive, and their clients would not try another node.
 const noLeader hub.Reason = "no_leader"
@@ -69,7 +83,8 @@ func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Noti
 		}
 	}()
 	c.w = c.unguarded() // write checks the sign-in itself, to tell the reason
-	quiet := time.NewTimer(c.front.beat)
+	every := c.beatEvery()
+	quiet := time.NewTimer(every)
 	defer quiet.Stop()
 	var oldest event.Time // of the posts in out
 	for out, ended := [][]byte{first}, hub.Reason(""); ; {
@@ -77,7 +92,7 @@ func (c *call) stream(l *hub.Listener, first, beat []byte, encode func(*hub.Noti
 			if why, ok := c.write(out, oldest); !ok {
 				return why
 			}
-			quiet.Reset(c.front.beat)
+			quiet.Reset(every)
 		}
 		if ended != "" {
 			return ended

@@ -4,12 +4,16 @@ package httpd
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
 	"time"
+
+	"parley/projections/chat"
+	"parley/webfront/answer"
 )
 
 // New returns a server with the limits of all ports. Its requests end with ctx.
@@ -20,13 +24,20 @@ func New(ctx context.Context, h http.Handler, logger *slog.Logger) *http.Server 
 }
 
 // Relay lets the node at addr answer a request, for as long as ctx lasts. via must have the certificate of this node, so that
-// the other one believes the address of the client.
+// the other one believes the address of the client. If via fails, the answer is its refusal, or else 503.
 func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, addr string, via http.RoundTripper, logger *slog.Logger) {
 	both, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(ctx, cancel)()
 	proxy := httputil.ReverseProxy{Transport: via,
 		ErrorLog: slog.NewLogLogger(logger.Handler(), slog.LevelDebug), // browsers that are gone
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			logger.Debug("a request could not be passed on", "to", addr, "error", err)
+			if !errors.As(err, new(*chat.Refusal)) { // the cause is not for everybody
+				err = chat.Refuse(chat.CodeUnavailable, "the server for this request does not answer: try again")
+			}
+			answer.WriteProblem(w, err)
+		},
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.SetURL(&url.URL{Scheme: "https", Host: addr})
 			p.Out.Host = p.In.Host // of which the page and its cookie are

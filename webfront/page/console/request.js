@@ -39,8 +39,24 @@ export function queryText(query = {}) {
   return all.length > 0 ? "?" + new URLSearchParams(all) : "";
 }
 
-/** @param {string} path @param {Query} [query] */
-export const address = (path, query) => "/api/v1" + path + queryText(query);
+/**
+ * address returns the URL of a request. Names that a proxy may refuse or rewrite move from the path into the query,
+ * by the rule of webfront/answer/inpath.go.
+ * @param {string} path with escaped names
+ * @param {Query} [query]
+ */
+export function address(path, query) {
+  const parameters = new URLSearchParams(queryText(query));
+  const segments = path.split("/").map((segment) => {
+    const name = decodeURIComponent(segment);
+    if (!/^(?:\.\.?|-)$|[/\\%;?#]/u.test(name)) {
+      return segment;
+    }
+    parameters.append("in_path", name);
+    return "-";
+  });
+  return "/api/v1" + segments.join("/") + queryText(parameters);
+}
 
 const unreachable = () => new Problem({ code: "unreachable", detail: "the server cannot be reached" });
 
@@ -58,10 +74,15 @@ async function ask(method, path, options) {
     ...(body && { "Content-Type": "application/json" }),
     ...(method !== "GET" && { "Idempotency-Key": crypto.getRandomValues(new Uint32Array(4)).join("-") }),
   };
-  for (let tries = method === "GET" ? 1 : 3; ; tries--) {
-    const r = await fetch(address(path, query), { method, headers, signal, body: body && JSON.stringify(body) }).catch((e) => {
+  const request = (/** @type {string} */ url) =>
+    fetch(url, { method, headers, signal, body: body && JSON.stringify(body) }).catch((e) => {
       throw signal?.aborted ? e : unreachable();
     });
+  for (let tries = method === "GET" ? 1 : 3; ; tries--) {
+    let r = await request(address(path, query));
+    if (r.status === 400 && (await r.clone().text()).includes('has no parameter \\"in_path\\"')) {
+      r = await request("/api/v1" + path + queryText(query)); // during an upgrade, from a node before version 0.4
+    }
     if (r.ok) {
       return r;
     }

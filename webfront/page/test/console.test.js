@@ -10,7 +10,7 @@ import { narrowed } from "../console/holds.js";
 import { href, parse } from "../console/links.js";
 import { verdict } from "../console/overview.js";
 import { literal } from "../console/parts.js";
-import { at, Problem } from "../console/request.js";
+import { address, at, get, Problem } from "../console/request.js";
 
 test("a new property appears in the form by itself", async () => {
   const ref = (name) => ({ $ref: "#/components/schemas/" + name });
@@ -118,4 +118,21 @@ test("people can chat if a leader has a majority, and a node serves them", () =>
     ["good", "note", "warn", "warn"],
   );
   assert.equal(verdict([{ node: "n1", state: "leader", ready: true, drained: true }]).title, "People cannot chat");
+});
+
+test("names that proxies rewrite are sent in the query", () => {
+  assert.equal(address(at`/holds/${"case 1"}`, { skip: 1 }), "/api/v1/holds/case%201?skip=1");
+  for (const name of ["2026/14", ".", "..", "-", "100%", "%2F", "EMEA\\Sales", "a?b#c;d"]) {
+    const url = new URL(address(at`/rooms/${name}/messages`, { skip: 1 }), "https://chat.contoso.test");
+    assert.equal(url.pathname, "/api/v1/rooms/-/messages");
+    assert.deepEqual(Object.fromEntries(url.searchParams), { skip: "1", in_path: name });
+  }
+});
+
+test("an older node gets such names in the path", async (t) => {
+  const refusal = JSON.stringify({ detail: 'GET /holds/{hold} has no parameter "in_path"' });
+  t.mock.method(globalThis, "fetch", (url) =>
+    Promise.resolve(url.includes("in_path") ? new Response(refusal, { status: 400 }) : new Response(`"${url}"`)),
+  );
+  assert.equal(await get(at`/holds/${"2026/14"}`), "/api/v1/holds/2026%2F14");
 });

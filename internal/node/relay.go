@@ -1,0 +1,70 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"parley/internal/base/wait"
+	"parley/internal/doors/httpd"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+// relayPatience is for how many seconds in a row a node may count as down while it works on a request that was passed
+// on. The request has no other limit: a directory sync can take minutes.
+const relayPatience = 3
+
+var errSilent = errors.New("it has gone silent")
+
+// relay is admin.Options.Relay.
+func (n *Node) relay(w http.ResponseWriter, r *http.Request, to admin.Member) {
+	if c, err := r.Cookie("parley"); err == nil && r.TLS == nil { // the sandbox has another name for it than TLS
+		r.Header.Set("Cookie", "__Host-"+c.String())
+	}
+	ctx, cancel := context.WithCancelCause(r.Context())
+	defer cancel(nil)
+	go func() {
+		if staysDown(ctx, to.ID, n.admin().Members) {
+			cancel(errSilent)
+		}
+	}()
+	via := adminRelay{to.ID, n.nodes.Client(to.ID).Transport}
+	httpd.Relay(n.run, w, r.WithContext(ctx), to.HTTPS, via, n.logger)
+}
+
+// staysDown returns true when a node has been down for relayPatience, and false when ctx ends.
+func staysDown(ctx context.Context, id event.NodeID, members func() []admin.Member) bool {
+	isDown := func(m admin.Member) bool { return m.ID == id && m.State == admin.StateDown }
+	for seconds := 0; seconds < relayPatience; {
+		if wait.Sleep(ctx, time.Second) != nil {
+			return false
+		}
+		seconds++
+		if !slices.ContainsFunc(members(), isDown) {
+			seconds = 0
+		}
+	}
+	return true
+}
+
+// adminRelay carries requests of administrators to another node, and turns its failures into refusals.
+type adminRelay struct {
+	to  event.NodeID
+	via http.RoundTripper
+}
+
+func (a adminRelay) RoundTrip(r *http.Request) (*http.Response, error) {
+	resp, err := a.via.RoundTrip(r)
+	if err != nil {
+		return nil, chat.Refuse(chat.CodeUnavailable, "the request is for %s, which does not answer: %v", a.to, err)
+	}
+	if resp.StatusCode == http.StatusTemporaryRedirect { // from a node before version 0.4 that no longer leads
+		resp.Body.Close() //nolint:errcheck // it is not needed
+		return nil, chat.Refuse(chat.CodeUnavailable, "%s no longer leads: try again", a.to)
+	}
+	return resp, nil
+}
