@@ -44,7 +44,9 @@ spec:
   replicas: 3
   ordinals: {start: 1}
   podManagementPolicy: Parallel # the first node does not get ready alone
-  minReadySeconds: 15
+  # Kubernetes' own rollout would replace a pod while another is down. Evict the pods, as docs/containers.md shows:
+  # evictions keep to the budget above.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: parley}
   template:
@@ -54,12 +56,12 @@ spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels: {app.kubernetes.io/name: parley}
+      affinity:
+        podAntiAffinity: # a pod waits rather than share a machine, whose loss would cost two votes
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: parley}
       securityContext:
         runAsNonRoot: true
         fsGroup: 65532
@@ -67,7 +69,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: parley
-          image: example.invalid/parley:0.3.0
+          image: example.invalid/parley:0.4.0
           args: [serve, --config, /etc/parley/n$(INDEX)/parley.yaml]
           env:
             - name: INDEX

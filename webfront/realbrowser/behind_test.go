@@ -29,7 +29,7 @@ func behind(t *testing.T, startProxy func(*nodes)) *nodes {
 	p := start(t)
 	page := "https://" + p.local(proxyHTTPS)
 	n := p.startPool(t, "public_url: "+page, "trusted_proxies: [127.0.0.1]", "other_pools: [{name: <b>Germany, public_url: 'https://chat.de.contoso.test'}]")
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: n.trust(), DialContext: outside.DialContext}}
+	client := n.client()
 	ready := func(addr string) {
 		n.until(addr+" to be ready", func() bool {
 			resp, err := client.Get("https://" + addr + "/readyz")

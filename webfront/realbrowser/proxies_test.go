@@ -3,6 +3,7 @@ package realbrowser
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"flag"
@@ -21,7 +22,7 @@ import (
 	"testing"
 )
 
-var realProxies = flag.Bool("proxies", false, "run nginx and HAProxy in front of a pool")
+var realProxies = flag.Bool("proxies", false, "run nginx, HAProxy and Apache in front of a pool")
 
 // Ports of a proxy, above the base. The first node leaves them free.
 const (
@@ -33,19 +34,104 @@ func (p *place) local(port int) string { return fmt.Sprintf("127.0.0.1:%d", p.ba
 
 func TestGoProxy(t *testing.T) { behind(t, goProxy) }
 
-func TestRealProxies(t *testing.T) {
+func needProxies(t *testing.T) {
+	t.Helper()
 	if !*realProxies {
 		t.Skip("make peers runs it")
 	}
-	t.Run("nginx", func(t *testing.T) { behind(t, func(n *nodes) { nginx(n, n.recipe("nginx.conf")) }) })
+}
+
+// recipe is a real proxy with its configuration.
+type recipe struct {
+	name          string
+	proxyProtocol string // the setting of the nodes
+	start         func(*nodes)
+}
+
+var (
+	nginxRecipe   = recipe{"nginx", "none", func(n *nodes) { nginx(n, n.recipe("nginx.conf")) }}
+	haproxyRecipe = recipe{"haproxy", "[sips]", func(n *nodes) {
+		file := n.write("haproxy.cfg", n.recipe("haproxy.cfg"))
+		run(n.t, exec.CommandContext(noCancel(n.t), "haproxy", "-db", "-f", file))
+	}}
+)
+
+// noCancel is the context of a program that run ends by itself.
+func noCancel(t *testing.T) context.Context {
+	t.Helper()
+	return context.WithoutCancel(t.Context())
+}
+
+// forEachRecipe runs a test with each recipe of the manual.
+func forEachRecipe(t *testing.T, test func(*testing.T, recipe)) {
+	t.Helper()
+	needProxies(t)
+	for _, r := range []recipe{nginxRecipe, haproxyRecipe} {
+		t.Run(r.name, func(t *testing.T) { test(t, r) })
+	}
+}
+
+// startPool starts three nodes with the settings that the recipe names, and then the proxy.
+func (r recipe) startPool(t *testing.T) *nodes {
+	t.Helper()
+	p := start(t)
+	n := p.startPool(t, "public_url: "+p.proxyURL(), "trusted_proxies: [127.0.0.1]",
+		"forwarded_header: X-Forwarded-For", "proxy_protocol: "+r.proxyProtocol)
+	n.allReady()
+	r.start(n)
+	n.until("the proxy", func() bool { return n.status(n.proxyURL()+"/readyz") == http.StatusOK })
+	return n
+}
+
+func (p *place) proxyURL() string { return "https://" + p.local(proxyHTTPS) }
+
+// client returns an HTTP client at another address than the proxy's.
+func (n *nodes) client() *http.Client {
+	return &http.Client{Transport: &http.Transport{TLSClientConfig: n.trust(), DialContext: outside.DialContext}}
+}
+
+// status returns the status of the answer to a GET, or 0 if there is none.
+func (n *nodes) status(address string) int {
+	r, err := http.NewRequestWithContext(n.t.Context(), http.MethodGet, address, nil)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	r.Close = true
+	resp, err := n.client().Do(r)
+	if err != nil || resp.Body.Close() != nil {
+		return 0
+	}
+	return resp.StatusCode
+}
+
+func (n *nodes) allReady() {
+	n.t.Helper()
+	for i := range n.cmd {
+		n.until(n.https(i)+" to be ready", func() bool { return n.status("https://"+n.https(i)+"/readyz") == http.StatusOK })
+	}
+}
+
+// inLobby returns a browser in which a user has signed in through the proxy, and sees the Lobby.
+func (n *nodes) inLobby(user string) *browser {
+	b := open(n.t, n.driver, n.proxyURL(), "en")
+	b.quiet = true // the browser reports each lost connection
+	b.enter(address, user)
+	b.enter(password, "parley"+enterKey)
+	b.click(lobby)
+	b.find(`//h1[.="Lobby"]`)
+	return b
+}
+
+func TestRealProxies(t *testing.T) {
+	needProxies(t)
+	t.Run("nginx", func(t *testing.T) { behind(t, nginxRecipe.start) })
 	t.Run("nginx with its defaults", func(t *testing.T) {
-		quicker := regexp.MustCompile(`keepalive .*|proxy_http_version .*|proxy_set_header Connection .*|proxy_connect_timeout .*| fail_timeout=2s`)
-		behind(t, func(n *nodes) { nginx(n, quicker.ReplaceAllString(n.recipe("nginx.conf"), "")) })
+		tuning := regexp.MustCompile(`keepalive.*|proxy_http_version .*|proxy_set_header (Connection|Parley).*|` +
+			`proxy_\w+_timeout .*| fail_timeout=\w+`)
+		behind(t, func(n *nodes) { nginx(n, tuning.ReplaceAllString(n.recipe("nginx.conf"), "")) })
 	})
 	t.Run("haproxy", func(t *testing.T) {
-		n := behind(t, func(n *nodes) {
-			run(t, exec.Command("haproxy", "-db", "-f", n.write("haproxy.cfg", n.recipe("haproxy.cfg"))))
-		})
+		n := behind(t, haproxyRecipe.start)
 		var c net.Conn
 		n.until("a connection for SIP", func() bool {
 			secure, err := tls.DialWithDialer(outside, "tcp", n.local(proxySIPS), n.trust())
