@@ -189,6 +189,9 @@ type ACME struct {
 	KeyID string `koanf:"key_id"`
 	// File that holds the HMAC key which belongs to tls.acme.key_id, in Base64. Readable by the server's user only.
 	HMACKeyFile string `koanf:"hmac_key_file"`
+	// Raise this number to get a new account and a new certificate, both with new keys, such as after a node was
+	// stolen.
+	Generation int `koanf:"generation"`
 }
 
 // Peer is a node that forms the pool.
