@@ -169,6 +169,10 @@ func (c *client) admit(m *flow.Message, st *chat.State) event.Principal {
 		c.refuse(m, 400, "From Is Not a SIP Address", "bad_from")
 		return ""
 	}
+	if len(from) > chat.MaxPrincipalBytes {
+		c.refuse(m, 400, "From Is Longer Than "+strconv.Itoa(chat.MaxPrincipalBytes)+" Bytes", "bad_from")
+		return ""
+	}
 	if len(flow.Param(m.Get(flow.From), "epid")) > chat.MaxPrincipalBytes {
 		c.refuse(m, 400, "epid Is Longer Than "+strconv.Itoa(chat.MaxPrincipalBytes)+" Bytes", "malformed")
 		return ""

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/sipfront/flow"
 )
 
@@ -98,7 +99,7 @@ func (c *client) whose(m *flow.Message) *client {
 			}
 		}
 	}
-	if who == "" || !m.Request() {
+	if who == "" || len(who) > chat.MaxPrincipalBytes || !m.Request() {
 		return c
 	}
 	k := markOf(m)

@@ -203,3 +203,12 @@ func TestManyNames(t *testing.T) {
 	w.send("%s", register(4, digestOf(w.want(401), "SHA-256", "REGISTER", "sip:contoso.test", "00000001")))
 	w.want(200)
 }
+
+func TestLongNameIsRefusedBeforeAChallenge(t *testing.T) {
+	w := serve(t, challenged).wire()
+	address := "<sip:" + strings.Repeat("a", 5000) + "@contoso.test>"
+	w.send("%s", change(change(register(1), "From", "From: "+address+";tag=t"), "To", "To: "+address))
+	w.want(400)
+	w.send("%s", register(2))
+	w.want(401)
+}

@@ -5,11 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"parley/projections/chat/passwords"
 	"parley/sipfront/flow"
 )
 
 // mark is what a request says about the device that sent it. Anybody can write these values, so they only select
-// the client whose proof is asked for.
+// the client whose proof is asked for. They are kept before any proof, so long ones are shortened.
 type mark struct {
 	epid, instance, contact string
 	tag, callID             string // tag: of From
@@ -18,10 +19,15 @@ type mark struct {
 
 func markOf(m *flow.Message) mark {
 	from, contact := m.Get(flow.From), m.Get(flow.Contact)
-	k := mark{epid: strings.ToLower(string(flow.Param(from, "epid"))), tag: string(flow.Param(from, "tag")), callID: string(m.Get(flow.CallID)),
-		instance: strings.ToLower(string(flow.Param(contact, "+sip.instance"))), way: m.Way()}
+	k := mark{
+		epid:     passwords.Shorten(strings.ToLower(string(flow.Param(from, "epid")))),
+		instance: passwords.Shorten(strings.ToLower(string(flow.Param(contact, "+sip.instance")))),
+		tag:      passwords.Shorten(string(flow.Param(from, "tag"))),
+		callID:   passwords.Shorten(string(m.Get(flow.CallID))),
+		way:      m.Way(),
+	}
 	if !bytes.Equal(contact, []byte("*")) {
-		k.contact = string(flow.Addr(contact))
+		k.contact = passwords.Shorten(string(flow.Addr(contact)))
 	}
 	return k
 }
@@ -59,7 +65,7 @@ func (c *client) likeness(m *flow.Message, k *mark) int {
 		}
 		return otherDevice
 	case k.callID == own.callID, k.contact != "" && k.contact == own.contact,
-		slices.ContainsFunc(c.contacts, func(b contact) bool { return b.uri == k.contact }):
+		slices.ContainsFunc(c.contacts, func(b contact) bool { return passwords.Shorten(b.uri) == k.contact }):
 		return sameName
 	case m.Is("REGISTER") && k.contact != "" && (len(c.contacts) > 0 || c.in == nil && own.contact != ""):
 		return otherDevice
