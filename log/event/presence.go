@@ -13,6 +13,9 @@ type Setting struct {
 	Content    string `hidden:"body"`
 }
 
+// PushSetting is the category of the settings that have Web Push subscriptions, which are secrets.
+const PushSetting = "webPush"
+
 // Code visits the fields.
 func (s *Setting) Code(c *wire.Coder) {
 	wire.Str(c, 1, &s.Category)

@@ -84,7 +84,11 @@ func (c *call) subscribe() error {
 			return err
 		}
 	}
-	for _, cmd := range notify.Subscribe(c.front.cfg.Pool.State(), &c.in, s) {
+	commands, err := c.front.pusher.Subscribe(c.front.cfg.Pool.State(), &c.in, s)
+	if err != nil {
+		return err
+	}
+	for _, cmd := range commands {
 		// Another tab may have been faster.
 		if _, err := c.do(cmd, event.CommandID{}); err != nil && !errors.Is(err, chat.ErrNotFound) && !errors.Is(err, chat.ErrConflict) {
 			return err

@@ -223,6 +223,12 @@ func TestPush(t *testing.T) {
 	phone.ask("PUT", "/me/push", keyless, nil, 400)
 	phone.ask("PUT", "/me/push", stranger.subscription("/phone"), nil, 403)
 	phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
+	for setting := range h.State().Settings(event.UserPrincipal("bob@" + h.State().Domain())) {
+		secret := service.subscription("/phone").Keys.Auth
+		if strings.Contains(setting.Content, secret) || strings.Contains(setting.Content, service.URL) {
+			t.Errorf("the log has the subscription in plain text: %s", setting.Content)
+		}
+	}
 	if again := h.during(t, func() { phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204) }); len(again) > 0 {
 		t.Errorf("the same subscription again leads to %v", again)
 	}

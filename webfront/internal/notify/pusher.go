@@ -2,7 +2,6 @@ package notify
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"log/slog"
 	"slices"
@@ -82,6 +81,14 @@ func (p *Pusher) Applied(run []event.Envelope) {
 // with the same context.
 func (p *Pusher) Round(ctx context.Context, now time.Time) {
 	st, rooms := p.due(now)
+	if len(rooms) == 0 {
+		return
+	}
+	keys, err := p.sealer()
+	if err != nil {
+		p.warn(err)
+		return
+	}
 	for id, posts := range rooms {
 		r, ok := st.Room(id)
 		if !ok || !st.ShowsHistory(id) { // a device could not read the message
@@ -91,9 +98,8 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 		for user := range p.audience(st, &r, news) {
 			if id := newest(st, &r, user, news); id != 0 {
 				for _, s := range subscriptions(st, user) {
-					m := &push{to: s, place: place{r.ID, id}}
-					_ = json.Unmarshal([]byte(s.Content), &m.device) // send checks it
-					p.enqueue(ctx, m)
+					device, _ := keys.open(s.Content) // send drops one that cannot be read
+					p.enqueue(ctx, &push{to: s, device: device, place: place{r.ID, id}})
 				}
 			}
 		}

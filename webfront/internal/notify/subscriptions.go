@@ -15,7 +15,7 @@ import (
 )
 
 // category is that of the settings which hold subscriptions. Their instance is the id of the sign-in, without which they count for nothing.
-const category = "webPush"
+const category = event.PushSetting
 
 const maxEndpoint = 2000 // bytes
 
@@ -60,19 +60,39 @@ func serves(service string, u *url.URL) bool {
 }
 
 // Subscribe returns the commands that give a sign-in a subscription, or with nil none. They also remove those of ended sign-ins, and
-// the same one of another sign-in.
-func Subscribe(st *chat.State, in *chat.SignedIn, s *Subscription) (all []chat.Command) {
-	content, _ := json.Marshal(s) // texts
-	instance, _ := strconv.ParseUint(string(in.SignIn), 16, 64)
-	for _, p := range subscriptions(st, in.User) {
-		if own := p.Instance == instance; own && s == nil || !own && (!signedIn(st, &p) || p.Content == string(content)) {
-			all = append(all, &chat.RemoveSetting{Category: category, Instance: p.Instance})
+// the same one of another sign-in. Without a subscription, p may be nil.
+func (p *Pusher) Subscribe(st *chat.State, in *chat.SignedIn, s *Subscription) (all []chat.Command, err error) {
+	var content string
+	isSame := func(string) bool { return false }
+	if s != nil {
+		keys, err := p.sealer()
+		if err != nil {
+			return nil, err
+		}
+		plain, err := json.Marshal(s)
+		if err != nil {
+			return nil, err
+		}
+		if content = string(plain); st.Uses(event.Format04) {
+			content = keys.seal(plain)
+		}
+		isSame = func(stored string) bool {
+			other, ok := keys.open(stored)
+			return ok && other == *s
 		}
 	}
-	if old, _ := st.Setting(in.User, category, instance); s != nil && old.Content != string(content) {
-		all = append(all, &chat.PublishSetting{Setting: event.Setting{Category: category, Instance: instance, Version: old.Version, Content: string(content)}})
+	instance, _ := strconv.ParseUint(string(in.SignIn), 16, 64)
+	for _, old := range subscriptions(st, in.User) {
+		own := old.Instance == instance
+		if own && s == nil || !own && (!signedIn(st, &old) || isSame(old.Content)) {
+			all = append(all, &chat.RemoveSetting{Category: category, Instance: old.Instance})
+		}
 	}
-	return all
+	if old, _ := st.Setting(in.User, category, instance); s != nil && old.Content != content {
+		setting := event.Setting{Category: category, Instance: instance, Version: old.Version, Content: content}
+		all = append(all, &chat.PublishSetting{Setting: setting})
+	}
+	return all, nil
 }
 
 func subscriptions(st *chat.State, user event.Principal) (all []chat.PublishedSetting) {
