@@ -122,15 +122,23 @@ time than its receipt says, and then exits with 1.`}
 
 // bucketFaults prints what is wrong in a bucket. Foreign objects are no error, as in a directory.
 func (a *app) bucketFaults(b *audit.ReadBack) error {
-	wrong := 0
+	wrong, archived := 0, 0
 	for i := 0; b != nil && i < len(b.Faults); i++ {
 		f := b.Faults[i]
-		if fmt.Fprintf(a.stderr, "parley: %s\n", plain.Line(f.Name+" "+f.Text)); f.What != "foreign" {
+		fmt.Fprintf(a.stderr, "parley: %s\n", plain.Line(f.Name+" "+f.Text))
+		switch f.What {
+		case "foreign":
+		case "archived":
+			archived++
+		default:
 			wrong++
 		}
 	}
 	if wrong > 0 {
-		return fmt.Errorf("feed prove: the bucket is not as the receipts say; findings: %d", wrong)
+		return fmt.Errorf("feed prove: the bucket is not as the receipts say; findings: %d", wrong+archived)
+	}
+	if archived > 0 {
+		return fmt.Errorf("feed prove: the proof lacks objects that must be restored in the bucket first: %d", archived)
 	}
 	return nil
 }

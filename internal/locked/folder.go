@@ -140,6 +140,10 @@ func (f *folder) same(ctx context.Context, name, version string, content *io.Sec
 	if err == nil && !bytes.Equal(got, want) {
 		return errTaken
 	}
+	if s3.Archived(err) {
+		return fmt.Errorf("%s%s is in an archive storage class such as Glacier, and the feed must read it; "+
+			"restore it, or give the feed another folder with the option folder: %w", f, name, err)
+	}
 	return err
 }
 

@@ -21,7 +21,7 @@ import (
 // Fault is an object that is not as the receipts say.
 type Fault struct {
 	Name string // its address
-	What string // missing, altered, marker, version, lock or foreign
+	What string // missing, altered, marker, version, lock, archived or foreign
 	Text string // what follows the name in a sentence
 }
 
@@ -348,6 +348,10 @@ func (c *comparison) object(ctx context.Context, o s3.Object, version string, su
 		_, err := io.Copy(io.Discard, content)
 		return err
 	})
+	if s3.Archived(err) {
+		return false, c.fault(l, o.Name, "archived", "was not compared: its version %s is in an archive storage class "+
+			"such as Glacier, where it cannot be read; restore it (aws s3api restore-object), and prove again", version)
+	}
 	if err == nil && !bytes.Equal(got, sum) {
 		return false, c.fault(l, o.Name, "altered", "is altered: its version %s has another content than was delivered", version)
 	}

@@ -35,7 +35,7 @@ type FeedDelivery struct {
 // BucketFault is an object in a locked bucket that is not as the receipts say.
 type BucketFault struct {
 	Name string `json:"name" doc:"its address"`
-	What string `json:"what" doc:"missing, altered, marker (of a deletion), version (a second one), lock (weaker than in the receipt) or foreign"`
+	What string `json:"what" doc:"missing, altered, marker (deleted), version, lock (too weak), archived or foreign"`
 	Text string `json:"text" doc:"what follows the name in a sentence"`
 }
 
@@ -166,7 +166,13 @@ func (a *API) readBack(ctx context.Context, fd *chat.Feed, from, to event.Offset
 // parley-verify finds it. It returns the ranges of events that are in no bucket.
 func (a *API) bucketInto(ctx context.Context, z *download.Zip, feed string, from, to event.Offset) (others [][2]event.Offset, err error) {
 	fd, _ := a.Pool.State().Feed(feed)
-	err = a.readBack(ctx, &fd, from, to, locked.Reader{File: z.Copy, Fault: func(locked.Fault) error { return nil }, Delivery: func(d locked.Delivery) error {
+	refuseArchived := func(f locked.Fault) error { // parley-verify would call the object missing
+		if f.What == "archived" {
+			return chat.Refuse(chat.CodeConflict, "%v", f)
+		}
+		return nil
+	}
+	reader := locked.Reader{File: z.Copy, Fault: refuseArchived, Delivery: func(d locked.Delivery) error {
 		switch n := len(others); {
 		case d.Lock.Bucket != "":
 		case n > 0 && others[n-1][1]+1 == d.First:
@@ -175,6 +181,7 @@ func (a *API) bucketInto(ctx context.Context, z *download.Zip, feed string, from
 			others = append(others, [2]event.Offset{d.First, d.Last})
 		}
 		return nil
-	}})
+	}}
+	err = a.readBack(ctx, &fd, from, to, reader)
 	return others, err
 }

@@ -238,11 +238,25 @@ func (b *Bucket) addressing(ctx context.Context) (Addressing, error) {
 	a := InPath
 	list := listing("", "", 1)
 	list.addressing = InPath
-	if err := b.ask(ctx, list, new(page)); errors.Is(err, fs.ErrNotExist) {
+	switch err := b.ask(ctx, list, new(page)); {
+	case err == nil:
+	case errors.Is(err, fs.ErrNotExist):
 		a = InHost
-	} else if err != nil {
+	case codeOf(err) != "AccessDenied":
 		return "", err
+	case b.tellsOfLock(ctx, InHost): // the key of a locked bucket need not have s3:ListBucket
+		a = InHost
+	case !b.tellsOfLock(ctx, InPath):
+		return "", fmt.Errorf("%w; the key needs s3:ListBucket, or s3:GetBucketObjectLockConfiguration for a locked "+
+			"bucket. Or set addressing, which says whether the endpoint is the bucket's own host", err)
 	}
 	b.found.Store(&a)
 	return a, nil
+}
+
+// tellsOfLock reports whether the server says if the bucket has Object Lock when it is asked in a form of addresses.
+func (b *Bucket) tellsOfLock(ctx context.Context, a Addressing) bool {
+	var answer struct{ ObjectLockEnabled string }
+	err := b.ask(ctx, request{method: http.MethodGet, query: url.Values{"object-lock": {""}}, addressing: a}, &answer)
+	return err == nil && answer.ObjectLockEnabled != "" || codeOf(err) == "ObjectLockConfigurationNotFoundError"
 }
