@@ -21,6 +21,8 @@ var offWhen = map[string]func(value string, now time.Time) (off bool, err error)
 	"accountexpirationdate":          date,            // PowerShell
 	"nsaccountlock":                  yes,             // 389, FreeIPA
 	"pwdaccountlockedtime":           lockedForGood,   // OpenLDAP
+	"pwdendtime":                     generalizedTime, // OpenLDAP
+	"pwdstarttime":                   notYet,          // OpenLDAP
 	"krbprincipalexpiration":         generalizedTime, // FreeIPA
 	"shadowexpire":                   shadowDay,       // RFC 2307
 	"sambaacctflags":                 sambaFlags,      // Samba 3
@@ -120,6 +122,12 @@ func lockedForGood(v string, _ time.Time) (bool, error) {
 func generalizedTime(v string, now time.Time) (bool, error) {
 	t, err := parseGeneralized(v)
 	return err == nil && !t.After(now), err
+}
+
+// notYet reads the time from which an account can be used.
+func notYet(v string, now time.Time) (bool, error) {
+	t, err := parseGeneralized(v)
+	return err == nil && t.After(now), err
 }
 
 func parseGeneralized(v string) (time.Time, error) {
