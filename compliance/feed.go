@@ -205,8 +205,10 @@ func (f *Feed) Status() Status {
 		if state.Uses(event.Format03) {
 			release = fmt.Sprintf("release %s --mails %d --reason WHY", fd.Name, fd.Refused)
 		}
-		s.Refused = fmt.Sprintf("the target has refused %d messages for good, so they are not in the archive, and nothing from then on is purged or erased: "+
-			"`parley log dump --kind feed_receipt --from %d` names them, `parley feed replay %s --out DIR` writes them, and `parley feed %s` says that they are archived or given up",
+		s.Refused = fmt.Sprintf("the target has refused %d messages for good, so they are not in the archive, "+
+			"and what they contain is not erased: `parley log dump --kind feed_receipt --from %d` names them, "+
+			"`parley feed replay %s --refused --out DIR` writes them, "+
+			"and `parley feed %s` says that they are archived or given up",
 			fd.Refused, fd.RefusedAt, fd.Name, release)
 	}
 	if s.State == StateStandby || s.State == StatePaused {

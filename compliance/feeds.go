@@ -25,6 +25,8 @@ type Feeds struct {
 	src    Source
 	logger *slog.Logger
 
+	refusals refusals
+
 	count   atomic.Int32 // of running
 	mu      sync.Mutex
 	running map[string]*Feed

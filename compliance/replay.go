@@ -1,6 +1,7 @@
 package compliance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,30 @@ var ErrNoReplay = errors.New("this adapter cannot write again what it has delive
 // nil.
 func Replay(ctx context.Context, src Source, feed string, from, to event.Offset, base func(context.Context, event.Offset) (*chat.State, error),
 	mk func(fs FS, cut *event.FeedInfo) (Adapter, error), each func(Replayed) error) error {
+	return replay{feed: feed, from: from, to: to, base: base, adapter: mk}.run(ctx, src, each)
+}
+
+// ReplayRefused is Replay for the refused mails of a feed that are not released. Its results have only their files, and
+// no receipt. A receipt covers all mails of a delivery, so it is not compared if a text of another one was erased since.
+func ReplayRefused(ctx context.Context, src Source, feed *chat.Feed, from, to event.Offset,
+	mk func(fs FS, cut *event.FeedInfo) (Adapter, error), each func(Replayed) error) error {
+	if feed.Refused == 0 {
+		return nil
+	}
+	return replay{feed: feed.Name, from: from, to: to, adapter: mk, refusedSince: feed.RefusedAt}.run(ctx, src, each)
+}
+
+// replay has the arguments of a replay.
+type replay struct {
+	feed         string
+	from, to     event.Offset
+	base         func(context.Context, event.Offset) (*chat.State, error)
+	adapter      func(FS, *event.FeedInfo) (Adapter, error)
+	refusedSince event.Offset // only the refused mails of the receipts from here on; 0: all files
+}
+
+func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) error {
+	feed, from, to, base := p.feed, p.from, p.to, p.base
 	// Read the log once for the receipts, which come after their ranges, while the state follows cut by cut.
 	at := chat.NewStateToRead() // for the configuration of the feed when each cut was made
 	state := chat.NewStateToRead()
@@ -66,6 +91,9 @@ func Replay(ctx context.Context, src Source, feed string, from, to event.Offset,
 			if r.First > to {
 				return nil
 			}
+			if p.refusedSince != 0 && (len(r.Refused) == 0 || e.Offset < p.refusedSince) {
+				continue
+			}
 			if state.Offset() >= r.First { // the base was too new
 				state = chat.NewStateToRead()
 			}
@@ -76,7 +104,7 @@ func Replay(ctx context.Context, src Source, feed string, from, to event.Offset,
 			if err != nil {
 				return err
 			}
-			again, next, err := replayForms(ctx, asDelivered, state, &fd, r, mk)
+			again, next, err := p.inAnyForm(ctx, asDelivered, state, &fd, r)
 			if err != nil {
 				return fmt.Errorf("cannot write the events %d to %d of feed %s again: %w", r.First, r.Last, feed, err)
 			}
@@ -88,16 +116,16 @@ func Replay(ctx context.Context, src Source, feed string, from, to event.Offset,
 	}
 }
 
-// replayForms writes a cut again in the form that matches its receipt.
-func replayForms(ctx context.Context, src Source, state *chat.State, fd *chat.Feed, r *event.FeedReceipt,
-	mk func(FS, *event.FeedInfo) (Adapter, error)) (out Replayed, next *chat.State, err error) {
+// inAnyForm writes a cut again in the form that matches its receipt.
+func (p replay) inAnyForm(ctx context.Context, src Source, state *chat.State, fd *chat.Feed,
+	r *event.FeedReceipt) (out Replayed, next *chat.State, err error) {
 	info := &fd.CutInfo
 	if fd.CutFormat == event.Format03 {
-		return replayCut(ctx, src, state, info, r, form03, mk)
+		return p.inForm(ctx, src, state, info, r, form03)
 	}
 	var first error
 	for _, f := range forms {
-		if out, next, err = replayCut(ctx, src, state, info, r, f, mk); !errors.Is(err, ErrReplay) {
+		if out, next, err = p.inForm(ctx, src, state, info, r, f); !errors.Is(err, ErrReplay) {
 			return out, next, err
 		}
 		if first == nil {
@@ -107,10 +135,10 @@ func replayForms(ctx context.Context, src Source, state *chat.State, fd *chat.Fe
 	return out, nil, first
 }
 
-func replayCut(ctx context.Context, src Source, state *chat.State, info *event.FeedInfo, r *event.FeedReceipt,
-	form form, mk func(FS, *event.FeedInfo) (Adapter, error)) (Replayed, *chat.State, error) {
+func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info *event.FeedInfo, r *event.FeedReceipt,
+	form form) (Replayed, *chat.State, error) {
 	m := NewMemory()
-	a, err := mk(m, info)
+	a, err := p.adapter(m, info)
 	if err != nil {
 		return Replayed{}, nil, err
 	}
@@ -120,10 +148,12 @@ func replayCut(ctx context.Context, src Source, state *chat.State, info *event.F
 	}
 	cut.form, cut.limit = form, r.Limit
 	since := event.Offset(0) // the first text that was erased after the delivery
+	isRefused, refusedAreWhole := inRefusedMail(r), true
 	got, err := a.Deliver(ctx, cut, func(yield func(event.Envelope, error) bool) {
 		for e, err := range run {
-			if w, _ := src.(without); e.Erased && since == 0 && (w.gone == nil || !w.gone.has(&e)) {
-				since = e.Offset
+			if w, _ := src.(without); e.Erased && (w.gone == nil || !w.gone.has(&e)) {
+				since = cmp.Or(since, e.Offset)
+				refusedAreWhole = refusedAreWhole && !isRefused(&e)
 			}
 			if !yield(e, err) {
 				return
@@ -133,7 +163,13 @@ func replayCut(ctx context.Context, src Source, state *chat.State, info *event.F
 	if err != nil {
 		return Replayed{}, nil, err
 	}
-	if !cut.dir.ended || got.Name != r.Name || got.Bytes != r.Bytes || !got.Empty() && string(got.SHA256[:]) != string(r.SHA256) {
+	same := got.Name == r.Name && got.Bytes == r.Bytes && (got.Empty() || string(got.SHA256[:]) == string(r.SHA256))
+	onlyOthersErased := since != 0 && refusedAreWhole
+	if p.refusedSince != 0 && cut.dir.ended && (same || onlyOthersErased) {
+		files, err := refusedFiles(r, m.Files())
+		return Replayed{First: r.First, Last: r.Last, Files: files}, cut.dir.state, err
+	}
+	if !cut.dir.ended || !same {
 		why := ErrReplay
 		if since != 0 {
 			why = fmt.Errorf("%w, perhaps because the text of event %d was erased since", ErrReplay, since)
@@ -141,4 +177,17 @@ func replayCut(ctx context.Context, src Source, state *chat.State, info *event.F
 		return Replayed{}, nil, fmt.Errorf("%w: this is %q with %d bytes, and the receipt has %q with %d", why, got.Name, got.Bytes, r.Name, r.Bytes)
 	}
 	return Replayed{First: r.First, Last: r.Last, Receipt: got, Files: m.Files()}, cut.dir.state, nil
+}
+
+// refusedFiles selects the files that a receipt names as refused.
+func refusedFiles(r *event.FeedReceipt, all map[string][]byte) (map[string][]byte, error) {
+	files := map[string][]byte{}
+	for _, refused := range r.Refused {
+		content, ok := all[refused.Name]
+		if !ok {
+			return nil, fmt.Errorf("%w: the refused file %q is not among them", ErrReplay, refused.Name)
+		}
+		files[refused.Name] = content
+	}
+	return files, nil
 }

@@ -33,6 +33,10 @@ type erasure struct {
 	done    event.Offset // all removals up to this offset
 	owed    []span       // ascending and separate
 	written event.Offset // done, as stored in the row
+
+	// Only in memory, while EraseExcept has spared a body. After a restart the removals from done on are read again.
+	partly event.Offset   // the removals up to this offset are carried out, except for:
+	spared []event.Offset // ascending
 }
 
 const spanLen = 16
@@ -124,6 +128,14 @@ func (l *Log) Erased() event.Offset {
 //
 // A removal with a time reads the log up to it, a purge reads its range. Several of them in one call share the reading.
 func (l *Log) Erase(ctx context.Context, to event.Offset, also ...func(context.Context) error) (n int, err error) {
+	return l.EraseExcept(ctx, to, nil, also...)
+}
+
+// EraseExcept is Erase, but spares the bodies of the events in except, which is ascending. If a removal names one of
+// them, Erased stays before that removal, and the first call without the event erases its body.
+func (l *Log) EraseExcept(
+	ctx context.Context, to event.Offset, except []event.Offset, also ...func(context.Context) error,
+) (n int, err error) {
 	if err := l.enterWrite(); err != nil {
 		return 0, err
 	}
@@ -140,11 +152,16 @@ func (l *Log) Erase(ctx context.Context, to event.Offset, also ...func(context.C
 	e.owed = slices.Clone(e.owed)
 	to = min(to, l.mark.Offset)
 	l.mu.Unlock()
-	if to <= e.done && len(e.owed) == 0 {
+	run := eraseRun{l: l, ctx: ctx, also: also, erasure: e, purged: purges{}, except: except}
+	after := e.done
+	released := slices.ContainsFunc(e.spared, func(o event.Offset) bool { return !run.excepts(o) })
+	if len(e.spared) > 0 && !released {
+		after, run.spared = e.partly, slices.Clone(e.spared)
+	}
+	if to <= after && len(e.owed) == 0 {
 		return 0, nil
 	}
-	run := eraseRun{l: l, ctx: ctx, also: also, erasure: e, purged: purges{}}
-	if err := run.removals(e.done+1, to); err != nil {
+	if err := run.removals(after+1, to); err != nil {
 		return 0, err
 	}
 	err = run.erase()
@@ -152,7 +169,7 @@ func (l *Log) Erase(ctx context.Context, to event.Offset, also ...func(context.C
 	if err != nil {
 		return run.bodies, err
 	}
-	if err := run.finish(max(to, e.done)); err != nil {
+	if err := run.finish(max(to, after)); err != nil {
 		return run.bodies, fmt.Errorf("cannot record that texts are erased up to event %d: %w", to, err)
 	}
 	return run.bodies, nil
@@ -223,6 +240,9 @@ type eraseRun struct {
 	also    []func(context.Context) error
 	erasure erasure
 	bodies  int // erased so far
+
+	except []event.Offset // ascending
+	spared []event.Offset // those of them that a removal names
 
 	listed   []listed       // by offset
 	texts    []event.Offset // of events that are not messages, ascending
@@ -427,11 +447,20 @@ func (r *eraseRun) positions(e *entry) (out []int, err error) {
 		if m, ok := event.MessageOf(v); ok && !named && !v.Erased {
 			named = slices.ContainsFunc(r.clears, func(c removal) bool { return c.room == v.Room && v.Offset < c.at && m.At <= c.Until }) || r.purged.name(v, &m)
 		}
-		if named {
+		switch {
+		case !named:
+		case r.excepts(v.Offset) && !v.Erased:
+			r.spared = append(r.spared, v.Offset)
+		default:
 			out = append(out, i)
 		}
 	}
 	return out, nil
+}
+
+func (r *eraseRun) excepts(o event.Offset) bool {
+	_, found := slices.BinarySearch(r.except, o)
+	return found
 }
 
 // rewrite adds the body row of an entry to the batch.
@@ -531,6 +560,11 @@ func (r *eraseRun) finish(done event.Offset) error {
 				return err
 			}
 		}
+	}
+	slices.Sort(r.spared)
+	r.erasure.partly, r.erasure.spared = done, slices.Compact(r.spared)
+	if len(r.spared) > 0 {
+		done = r.erasure.done
 	}
 	r.erasure.owed, r.erasure.done = nil, done
 	if owed || done >= r.erasure.written+eraseEvery {

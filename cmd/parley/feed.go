@@ -240,6 +240,7 @@ If the archive has already stored a part of the large delivery, it gets those ev
 func (a *app) feedReplayCmd() *cobra.Command {
 	var from, to uint64
 	var out string
+	var refused bool
 	cmd := &cobra.Command{Use: "replay NAME --out DIR", Short: "Write the delivered files of a feed once more, byte for byte, into a directory on this machine", Args: cobra.ExactArgs(1),
 		Long: `Write the delivered files of a feed once more, byte for byte, into a directory on this machine. If any event of a delivery is in the
 range from --from to --to, the command writes all files of that delivery. The node makes the files from the log, not from the archive, and
@@ -247,6 +248,7 @@ compares each delivery with its receipt. If a file already exists in DIR, it mus
 	cmd.Flags().Uint64Var(&from, "from", 0, "begin with event `OFFSET`")
 	cmd.Flags().Uint64Var(&to, "to", 0, "end with event `OFFSET`; default: the last that was delivered")
 	cmd.Flags().StringVar(&out, "out", "", "`DIR` for the files")
+	cmd.Flags().BoolVar(&refused, "refused", false, "write only the mails that were refused for good and are not released")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if out == "" {
 			return usagef("feed replay: --out DIR is required")
@@ -255,12 +257,16 @@ compares each delivery with its receipt. If a file already exists in DIR, it mus
 			return usagef("feed replay: --from %d is after --to %d", from, to)
 		}
 		var cuts, files int
-		err := audit.Replay(cmd.Context(), a.pool(), args[0], out, from, to, func(r audit.Cut) error {
+		replay, unnamed := audit.Replay, "nothing"
+		if refused {
+			replay, unnamed = audit.ReplayRefused, "refused mail"
+		}
+		err := replay(cmd.Context(), a.pool(), args[0], out, from, to, func(r audit.Cut) error {
 			cuts, files = cuts+1, files+r.Files
 			if a.json {
 				return a.emit(r)
 			}
-			a.say("%d to %d: %s (%d files)", r.First, r.Last, cmp.Or(r.Name, "nothing"), r.Files)
+			a.say("%d to %d: %s (%d files)", r.First, r.Last, cmp.Or(r.Name, unnamed), r.Files)
 			return nil
 		})
 		if err == nil {

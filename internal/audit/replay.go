@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"path/filepath"
 	"strings"
 
@@ -28,9 +29,20 @@ type Cut struct {
 
 // Replay writes what a feed has delivered from..to into a directory again. It calls each for a delivery whose files are complete.
 func Replay(ctx context.Context, c *client.Client, feed, dir string, from, to uint64, each func(Cut) error) error {
+	return replay(ctx, c, feed, dir, client.Numbers(map[string]uint64{"from": from, "to": to}), each)
+}
+
+// ReplayRefused is Replay for the refused mails that are not released.
+func ReplayRefused(ctx context.Context, c *client.Client, feed, dir string, from, to uint64, each func(Cut) error) error {
+	query := client.Numbers(map[string]uint64{"from": from, "to": to})
+	query.Set("refused", "true")
+	return replay(ctx, c, feed, dir, query, each)
+}
+
+func replay(ctx context.Context, c *client.Client, feed, dir string, query url.Values, each func(Cut) error) error {
 	cuts := 0
 	rc := receiver{dir: dir, archive: map[string][]byte{}, each: func(cut Cut) error { cuts++; return each(cut) }}
-	err := c.Stream(ctx, client.Get(client.Numbers(map[string]uint64{"from": from, "to": to}), "feeds", feed, "replay"), rc.line)
+	err := c.Stream(ctx, client.Get(query, "feeds", feed, "replay"), rc.line)
 	if err == nil && (!rc.ended || len(rc.archive) > 0) {
 		return class.Errorf(client.ErrUnavailable, "the node ended its answer too early: the files of %d deliveries are complete, and the others are missing; try again", cuts)
 	}

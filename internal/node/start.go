@@ -75,7 +75,10 @@ var eraseGather = eraser.DefaultGather
 // erase erases the text of removed messages. It waits until every feed has delivered the message, because archives
 // must get the text.
 func (n *Node) erase(ctx context.Context) error {
-	err := eraser.Run(ctx, eraser.Config{Log: n.log, Logger: n.logger, Limit: n.archives.Delivered, Gather: eraseGather, Copies: n.views.Purges()})
+	err := eraser.Run(ctx, eraser.Config{
+		Log: n.archives.ErasableLog(), Logger: n.logger, Limit: n.archives.Delivered, Gather: eraseGather,
+		Copies: n.views.Purges(),
+	})
 	if errors.Is(err, log.ErrRemoval) {
 		// The reason would be the same on every node and after every start, so the node must not end.
 		n.logger.Error("this node does not erase the texts of removed messages any more", keyError, err)

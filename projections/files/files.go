@@ -535,6 +535,16 @@ func (f *Files) Needed(sum []byte, after event.Offset) (needed, known bool, err 
 	return needed, known, err
 }
 
+// HasContent reports whether a file, which may have been removed, has the content with a SHA-256.
+func (f *Files) HasContent(id event.FileID, sum []byte) (bool, error) {
+	r, err := f.reader()
+	if err != nil {
+		return false, err
+	}
+	_, has, err := r.Get(key(rowContent, sum, []byte(id)))
+	return has, err
+}
+
 // RemovedBetween returns the SHA-256 of the files that were removed after an event, up to another one.
 func (f *Files) RemovedBetween(after, until event.Offset) (sums [][sha256.Size]byte, err error) {
 	r, err := f.reader()

@@ -29,6 +29,8 @@ type FeedOps struct {
 	Check func(feed string, info *event.FeedInfo, whatIf bool) error
 	// Replay writes again what a feed has delivered of some events, cut by cut.
 	Replay func(ctx context.Context, feed string, from, to event.Offset, each func(ReplayedCut) error) error
+	// ReplayRefused is Replay for the refused mails that are not released. Its cuts have no name.
+	ReplayRefused func(ctx context.Context, feed string, from, to event.Offset, each func(ReplayedCut) error) error
 	// Remote asks another node for its status of the feeds.
 	Remote func(ctx context.Context, m Member) ([]FeedStatus, error)
 	// Locked has the receipts of feeds, and their locked buckets.
@@ -132,7 +134,11 @@ func (a *API) feedRoutes() []route {
 		{method: "POST", path: "/feeds/{feed}/cut", right: roles.FeedChange, in: FeedCut{}, out: Feed{}, params: []param{whatIf}, handle: onFeed(a, cutFeed),
 			summary: "Split a delivery that keeps failing because it is too large for the archive; the target may then have some events twice"},
 		{method: "GET", path: "/feeds/{feed}/replay", right: roles.LogRead, recorded: true, lines: true, out: FeedFile{}, handle: a.replayFeed,
-			params:  []param{{Name: "from", Kind: "integer", Doc: "first event; default: the first"}, {Name: "to", Kind: "integer", Doc: "last event; default: the last that was delivered"}},
+			params: []param{
+				{Name: "from", Kind: "integer", Doc: "first event; default: the first"},
+				{Name: "to", Kind: "integer", Doc: "last event; default: the last that was delivered"},
+				{Name: "refused", Kind: "boolean", Doc: "only the mails that were refused for good and are not released"},
+			},
 			summary: "Write again what the feed has delivered of a range, byte for byte, in whole cuts; answers with lines that have parts of the files"},
 	}
 }
@@ -395,12 +401,16 @@ const piece = 256 << 10
 func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 	v, name := queryOf(r), a.feedName(r)
 	from, to := v.offset("from"), v.offset("to")
+	replay := a.FeedOps.Replay
+	if v.Get("refused") == "true" {
+		replay = a.FeedOps.ReplayRefused
+	}
 	if v.err != nil {
 		return v.err
 	}
 	s := a.Pool.State()
 	fd, ok := s.Feed(name)
-	if !ok || a.FeedOps.Replay == nil {
+	if !ok || replay == nil {
 		return chat.Refuse(chat.CodeNotFound, "there is nothing to replay: the log has no delivery of a feed %q", name)
 	}
 	if from = max(from, 1); to == 0 || to > fd.Receipt {
@@ -413,7 +423,7 @@ func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 	if from > to {
 		return out.Object(FeedFile{Ended: true})
 	}
-	err := a.FeedOps.Replay(r.Context(), name, from, to, func(c ReplayedCut) error {
+	err := replay(r.Context(), name, from, to, func(c ReplayedCut) error {
 		for _, n := range slices.Sorted(maps.Keys(c.Files)) {
 			data := c.Files[n]
 			for {

@@ -18,7 +18,28 @@ const fresh = 20 * time.Minute
 // unneeded reports whether a content can be deleted that was stored some time ago.
 func (s *Service) unneeded(sum blobs.Sum, ago time.Duration, delivered event.Offset) (bool, error) {
 	needed, known, err := s.cfg.Index.Needed(sum[:], delivered)
-	return err == nil && !needed && (ago > unnamed || known && ago > fresh), err
+	if err != nil || needed || ago <= fresh || !known && ago <= unnamed {
+		return false, err
+	}
+	withheld, err := s.withheld(sum)
+	return err == nil && !withheld, err
+}
+
+// withheld reports whether a content is that of a file in Config.Withheld.
+func (s *Service) withheld(sum blobs.Sum) (bool, error) {
+	if s.cfg.Withheld == nil {
+		return false, nil
+	}
+	ids, err := s.cfg.Withheld()
+	if err != nil {
+		return false, err
+	}
+	for _, id := range ids {
+		if has, err := s.cfg.Index.HasContent(id, sum[:]); has || err != nil {
+			return has, err
+		}
+	}
+	return false, nil
 }
 
 // Clean deletes the contents on this node that no file needs any more, and uploads that have stopped. delivered is the event up to which every feed has delivered.

@@ -43,7 +43,8 @@ func (v *Views) purgeIndex(ctx context.Context, to event.Offset) error {
 // purgeSnapshots takes the topics and descriptions of removed rooms out of the snapshots of the room state. Reading them
 // takes seconds in a large pool, so it is done only if other texts than those of messages were erased.
 func (v *Views) purgeSnapshots(ctx context.Context, to event.Offset) error {
-	if last, err := v.Finder.LastErasure(); err != nil || last <= v.snapshotsPurged {
+	purged := min(v.snapshotsPurged, v.log.Erased()) // a text that was spared may have been erased only now
+	if last, err := v.Finder.LastErasure(); err != nil || last <= purged {
 		return err
 	}
 	now := v.State()

@@ -1,0 +1,46 @@
+package archives
+
+import (
+	"context"
+
+	"parley/compliance"
+	"parley/log"
+	"parley/log/eraser"
+	"parley/log/event"
+	"parley/webfront/admin"
+)
+
+// ErasableLog returns the log for the eraser. It erases nothing that a refused mail contains.
+func (a *Archives) ErasableLog() eraser.Log { return erasableLog{a.Log, a.Feeds} }
+
+type erasableLog struct {
+	*log.Log
+	feeds *compliance.Feeds
+}
+
+func (l erasableLog) Erase(ctx context.Context, to event.Offset, also ...func(context.Context) error) (int, error) {
+	withheld, err := l.feeds.Withheld(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return l.EraseExcept(ctx, to, withheld.Events, also...)
+}
+
+// WithheldFiles returns the shared files that refused mails name.
+func (a *Archives) WithheldFiles(ctx context.Context) ([]event.FileID, error) {
+	withheld, err := a.Feeds.Withheld(ctx)
+	return withheld.Files, err
+}
+
+// ReplayRefused writes again, in memory, the refused mails of a feed that are not released.
+func (a *Archives) ReplayRefused(
+	ctx context.Context, name string, from, to event.Offset, each func(admin.ReplayedCut) error,
+) error {
+	feed, _ := a.Views.State().Feed(name)
+	adapter := func(fs compliance.FS, cut *event.FeedInfo) (compliance.Adapter, error) {
+		return a.Adapter(cut, fs, "replay")
+	}
+	return replayRefusal(compliance.ReplayRefused(ctx, a.Log, &feed, from, to, adapter, func(r compliance.Replayed) error {
+		return each(admin.ReplayedCut{First: r.First, Last: r.Last, Files: r.Files})
+	}))
+}
