@@ -196,9 +196,10 @@ func (a *app) feedReleaseCmd() *cobra.Command {
 	var f changeFlags
 	var c admin.FeedRelease
 	cmd := &cobra.Command{Use: "release NAME --mails NUMBER --reason WHY", Short: "Say that refused mails are archived in another way, or given up", Args: cobra.ExactArgs(1),
-		Long: `Say that the mails that a server has refused for good are archived in another way, or given up. Until then the pool keeps their
-messages, and all later ones: it neither purges them nor erases removed ones. Afterwards the archive may be the only place that has them.`,
-		Example: `  parley feed replay mail --out DIR
+		Long: `Say that the mails that a server has refused for good are archived in another way, or given up.
+Until then the pool erases nothing that these mails contain, even if their messages are removed or purged.
+Afterwards the archive may be the only place that has them.`,
+		Example: `  parley feed replay mail --refused --out DIR
   parley feed release mail --mails 2 --reason "imported into the archive from DIR"`}
 	f.add(cmd)
 	cmd.Flags().Uint64Var(&c.Mails, "mails", 0, "`NUMBER` of refused mails, as in the status of the feed; if there are more by now, nothing is released")

@@ -218,7 +218,7 @@ components:
           description: what follows the name in a sentence
           type: string
         what:
-          description: missing, altered, marker (of a deletion), version (a second one), lock (weaker than in the receipt) or foreign
+          description: missing, altered, marker (deleted), version, lock (too weak), archived or foreign
           type: string
       type: object
     BucketLine:
@@ -5626,7 +5626,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Say that the mails that a server has refused for good are archived in another way, or given up; then their messages can be purged and erased
+      summary: Say that the mails that a server has refused for good are archived in another way, or given up; then their messages can be erased
       x-right: feed.change
       x-roles:
         - administrator
@@ -5648,6 +5648,11 @@ paths:
           name: to
           schema:
             type: integer
+        - description: only the mails that were refused for good and are not released
+          in: query
+          name: refused
+          schema:
+            type: boolean
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
