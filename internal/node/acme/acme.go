@@ -36,7 +36,7 @@ type Config struct {
 // Keeper has the certificate of one node.
 type Keeper struct {
 	cfg      Config
-	settings string // the authority and the names
+	settings string // the authority, the names and the generation
 
 	saving sync.Mutex // locked from a change of the state until it is stored; handshakes do not wait for it
 
@@ -53,6 +53,12 @@ func New(cfg Config) *Keeper {
 	k := &Keeper{cfg: cfg, settings: cfg.Directory + " " + strings.Join(slices.Sorted(slices.Values(cfg.Names)), " ")}
 	if err := k.load(); err != nil {
 		cfg.Logger.Warn("the stored certificate for clients cannot be read; this node gets it from the others, or a new one", "error", err)
+	}
+	if cfg.Generation != 0 {
+		k.settings += fmt.Sprintf(" (generation %d)", cfg.Generation)
+	}
+	if k.state.Generation != cfg.Generation {
+		k.state.Account, k.state.Generation = nil, cfg.Generation
 	}
 	k.show(time.Now())
 	return k

@@ -138,3 +138,24 @@ func TestRateLimit(t *testing.T) {
 		t.Errorf("%+v", k.state.Attempt)
 	}
 }
+
+// With another generation a node orders anew, and takes the old account neither from its disk nor from other nodes.
+func TestGeneration(t *testing.T) {
+	old := keeper(t, "https://a.test")
+	k := keeper(t, "https://a.test", old)
+	old.change(func(s *state) {
+		s.Account, s.Issued = []byte("stolen"), issued{Settings: old.settings, Due: time.Now().Add(time.Hour)}
+	})
+	shareWithAll(t, k)
+	raised := k.cfg
+	raised.Generation++
+	k = New(raised)
+	shareWithAll(t, k)
+	if k.state.Account != nil || !k.state.mayOrder(k.settings, time.Now()) {
+		t.Errorf("the node goes on with the old keys: %+v", k.state)
+	}
+	k.change(func(s *state) { s.Account = []byte("new") })
+	if account := New(raised).state.Account; string(account) != "new" {
+		t.Errorf("after a restart the account is %q", account)
+	}
+}

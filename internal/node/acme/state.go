@@ -9,14 +9,15 @@ import (
 
 // state is what the nodes store and exchange.
 type state struct {
-	Account []byte  `json:"account,omitempty"` // its key, in the form SEC 1
-	Issued  issued  `json:"issued"`
-	Attempt attempt `json:"attempt"`
+	Account    []byte  `json:"account,omitempty"`    // its key, in the form SEC 1
+	Generation int     `json:"generation,omitempty"` // tls.acme.generation, for which the account is
+	Issued     issued  `json:"issued"`
+	Attempt    attempt `json:"attempt"`
 }
 
 // issued is a certificate.
 type issued struct {
-	Settings string    `json:"settings"` // the authority and the names
+	Settings string    `json:"settings"` // the authority, the names and the generation
 	PEM      string    `json:"pem"`      // with chain and key
 	Due      time.Time `json:"due"`      // when it is renewed
 }
@@ -43,7 +44,7 @@ func (s *state) mayOrder(settings string, now time.Time) bool {
 
 // merge takes what is newer in the state of another node.
 func (s *state) merge(other state, settings string) {
-	if s.Account == nil {
+	if s.Account == nil && s.Generation == other.Generation {
 		s.Account = other.Account
 	}
 	if other.Issued.Settings == settings && (s.Issued.Settings != settings || other.Issued.Due.After(s.Issued.Due)) {
