@@ -29,7 +29,11 @@ func (l *line) fields(ev event.Event, erased bool) {
 	case *event.UserChanged:
 		l.user(ev.User, ev.Info, ev.Secret, erased)
 	case *event.SettingPublished:
-		l.plain(reflect.ValueOf(ev.Setting))
+		setting := ev.Setting
+		if setting.Category == event.PushSetting {
+			setting.Content = "" // before format 0.4 it is not encrypted
+		}
+		l.plain(reflect.ValueOf(setting))
 	case *event.MessageImported:
 		l.add("message_id", ev.MessageID)
 		l.add("author", ev.Author)
