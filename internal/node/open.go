@@ -150,6 +150,7 @@ func (n *Node) openFiles() error {
 	}
 	n.destinations = destination.NewGuard(n.cfg.Data, n.logger)
 	c.Destinations = n.destinations
+	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }
 	n.files = files.New(c)
 	return nil
 }

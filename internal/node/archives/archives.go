@@ -208,5 +208,6 @@ func (a *Archives) Silencing() error {
 	return errors.Join(errs...)
 }
 
-// Delivered returns the last offset up to which every feed has a receipt.
-func (a *Archives) Delivered() event.Offset { return a.Feeds.Slowest(a.Log.Head().Offset) }
+// Delivered returns the last offset up to which every feed has a receipt. What refused mails contain must stay
+// all the same: see ErasableLog and WithheldFiles.
+func (a *Archives) Delivered() event.Offset { return a.Feeds.Receipted(a.Log.Head().Offset) }
