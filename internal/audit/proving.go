@@ -174,7 +174,8 @@ func Write(ctx context.Context, c *client.Client, f Options) (out Written, err e
 			return out, fmt.Errorf("a receipt names the file %q, which is not a valid name", name)
 		}
 		if err := place(find(from, name), filepath.Join(f.Out, name), f.Link); err != nil {
-			return out, fmt.Errorf("%w; each node has the files that it delivered: copy those of all nodes into one directory, and give it with --files", err)
+			return out, fmt.Errorf("%w; is the archive mounted on this machine? If each node has the files that it "+
+				"delivered, copy those of all nodes into one directory, and give it with --files", err)
 		}
 		if !proof.IsList(name) {
 			continue

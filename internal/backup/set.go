@@ -134,7 +134,8 @@ func (s *Set) path(m Moment) ([]Part, error) {
 func (s *Set) readablePath(m Moment) ([]Part, error) {
 	last := s.Last()
 	if last == nil {
-		return nil, fmt.Errorf("%s has no backup; use the directory that `parley backup create` wrote", s.Dir)
+		return nil, fmt.Errorf("%s has no backup; use the directory that `parley backup create` wrote. "+
+			"If this is that directory, is it mounted?", s.Dir)
 	}
 	var broken []Part
 	for _, end := range slices.Backward(s.Parts) {

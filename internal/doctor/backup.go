@@ -35,7 +35,7 @@ func backups(f Facts, out *findings) {
 	case b.Broken != nil:
 		out.bad("backup", "", "a restore would fail: %v", b.Broken)
 	case b.Last.IsZero():
-		out.bad("backup", "", "%s has no backup: `parley backup create` makes one", b.Dir)
+		out.bad("backup", "", "%s has no backup. Is it mounted? If it is new, `parley backup create` makes one", b.Dir)
 	case b.Foreign:
 		out.bad("backup", "", "the backup in %s is not of this pool, or this pool has lost the last event of the backup, for example because it was restored: use the directory with the backup of this pool, or make a backup in a new directory with `parley backup create`", b.Dir)
 	case f.Now.Sub(b.Last) > late:
