@@ -63,8 +63,8 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 		if !a.json {
 			a.say("Done. Recover the pool on no other node. Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some seconds.", names(s.Recovery.Kept, ", "))
 			if len(s.Rejoin) > 0 {
-				a.say("Start %s without a change to the data directory. On the other nodes, move the old data to a safe "+
-					"place, and start them with empty directories.", names(s.Rejoin, ", "))
+				a.say("Start %s without a change to the data directory. On the other nodes, move the old data to a "+
+					"safe place, and start them with empty directories.", names(s.Rejoin, ", "))
 			} else {
 				a.say("Start the other nodes. Those that have lost their disks start with empty data directories; " +
 					"keep whatever is left of the old ones.")

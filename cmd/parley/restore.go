@@ -145,8 +145,8 @@ func (a *app) sayRestoreChecklist(r backup.Restored) {
 			"them, copy their settings to the files of all new nodes, and restart these", strings.Join(r.Unset, ", "))
 	}
 	if names := categoriesWithArchiveLag(r.State); len(names) > 0 {
-		a.say("* These categories refuse posts while their feeds are behind (--archive-lag), so resume the feeds first: %s",
-			strings.Join(names, ", "))
+		a.say("* These categories refuse posts while their feeds are behind (--archive-lag), so resume the feeds "+
+			"first: %s", strings.Join(names, ", "))
 	}
 	a.say("* No backup is scheduled. Add a `backup` section with a new directory to the parley.yaml of each node")
 	a.say("* Passwords, sign-ins and tokens are back as of %s, even those that were changed or ended later.\n%s",

@@ -114,7 +114,7 @@ func (d *decider) importMessages(c *ImportMessages) (Decision, error) {
 		return Decision{}, inRoom(c.Room, CodeConflict, "cannot import the messages: room %q has got others since they were compared with it; try again", r.Info.Name).Breaks(RuleImport, "")
 	}
 	if !anyOrder && len(c.Messages) > 0 && d.s.IDFloor() != 0 { // such a command keeps the ids of its file
-		const refusal = "cannot import into room %q with the ids of the file, because the pool was restored or recovered"
+		const refusal = "cannot import into room %q with the ids of the file: the pool was restored or recovered"
 		return Decision{}, inRoom(c.Room, CodeConflict, refusal, r.Info.Name).Breaks(RuleImport, "")
 	}
 	var bad faults

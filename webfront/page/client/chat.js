@@ -475,7 +475,7 @@ export class Chat {
       }
       if (room.visitor) {
         this.marks.set(room.id, { joined: true }); // who writes in a room wants the answers
-      } else if (room.read === t.message.id - 1) {
+      } else if (this.state.timeline(t.room).firstUnread === t.message.id) {
         room.read = t.message.id; // what the user wrote is not new, also if it was on another device
         this.marks.tell(t.room);
       }
