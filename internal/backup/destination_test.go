@@ -79,7 +79,8 @@ func TestScheduleGoesByTheLog(t *testing.T) {
 	history, empty := &History{Log: s.pool.Log}, t.TempDir()
 	expect := func(what, dir string, private, missing bool) {
 		t.Helper()
-		schedule := Schedule{Place: Place{Dir: dir}, History: history, Private: private, Who: chat.Origin{By: "node:n2"}}
+		schedule := Schedule{Place: Place{Dir: dir}, History: history, Private: private}
+		schedule.Who.By = "node:n2"
 		if err := new(destination.Guard).Check(t.Context(), schedule.use()); destination.IsMissing(err) != missing {
 			t.Errorf("%s: %v", what, err)
 		}

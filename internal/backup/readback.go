@@ -69,7 +69,7 @@ func (d *checkedDraft) compare(name string) error {
 	if err != nil {
 		return err
 	}
-	defer stored.Close() //nolint:errcheck // it was only read
+	defer stored.Close()
 	if file, ok := stored.(*os.File); ok {
 		dropCache(file)
 	}

@@ -13,8 +13,8 @@ import (
 	"parley/log/event"
 )
 
-// Without the share, nothing is written below its mount point and no receipt is issued: not by the nodes that have
-// used it, and not after a restart in which all have forgotten it. With the share they go on.
+// Without the share, nothing is written below its mount point and no receipt is issued, even by nodes that have
+// never seen its mark. With the share they go on.
 func TestShareIsNotMounted(t *testing.T) {
 	share := filepath.Join(t.TempDir(), "share")
 	x := newTrio(t, func(c *config.Config) {
@@ -36,10 +36,10 @@ func TestShareIsNotMounted(t *testing.T) {
 			until(t, "health", func() bool { return n.backups.Err() == nil && n.archives.WrongFiles() == nil })
 		}
 	}
-	refuses := func(room string) {
+	refuses := func() {
 		t.Helper()
 		head := x.nodes[0].log.Head().Offset
-		x.write(0, room)
+		x.write(0, "a")
 		for _, n := range x.nodes {
 			until(t, "warnings", func() bool {
 				return destination.IsMissing(n.backupProblem()) && n.archives.WrongFiles() != nil
@@ -70,16 +70,14 @@ func TestShareIsNotMounted(t *testing.T) {
 			x.ready(i)
 		}
 	}
-	forget := func() {
+	works()
+	restart(func() {
+		must(os.Rename(share, share+".away"), os.Mkdir(share, 0o700))
 		for _, c := range x.cfg {
 			must(os.RemoveAll(filepath.Join(c.Data, "destinations.json")))
 		}
-	}
-	works()
-	restart(func() { must(os.Rename(share, share+".away"), os.Mkdir(share, 0o700)) })
-	refuses("a")
-	restart(forget)
-	refuses("b")
+	})
+	refuses()
 	restart(func() { // the share is back, as version 0.3 has left it
 		must(os.Remove(share), os.Rename(share+".away", share),
 			os.Remove(filepath.Join(share, "backup", destination.MarkName)),

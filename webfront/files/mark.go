@@ -18,11 +18,11 @@ func (s *Service) checkMark(ctx context.Context, writer bool) error {
 		return nil
 	}
 	pool, err := s.cfg.Index.Pool()
-	if err != nil && writer {
-		return err
-	}
-	if err != nil { // the node is starting, and does not know its directory yet
+	if pool == "" && !writer { // the node is starting, and does not know its directory yet
 		return nil
+	}
+	if err != nil {
+		return err
 	}
 	use := destination.Use{Place: destination.Place{Dir: pool, Bucket: s.cfg.Bucket}, Purpose: "files",
 		Lacks: func(ctx context.Context, _ bool) (string, error) { return s.bucketLacks(ctx, pool) }}

@@ -170,6 +170,7 @@ func TestLargeObject(t *testing.T) {
 			resp.Body = io.NopCloser(io.MultiReader(io.LimitReader(resp.Body, passes), iotest.ErrReader(io.ErrUnexpectedEOF)))
 		}
 	}})
+	server.Retention = true
 	u := b.Upload(t.Context(), "large")
 	_, written := io.Copy(u, io.LimitReader(bytes.NewReader(content), 1<<30))
 	_, changed := u.WriteAt([]byte("head"), 0)
