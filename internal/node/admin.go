@@ -94,7 +94,10 @@ func (n *Node) adminOptions() admin.Options {
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
 		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Search: n.views.Search, Receipts: n.archives.Delivered, Files: n.files,
-		FeedOps: admin.FeedOps{Check: n.archives.Check, Replay: n.archives.Replay, Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient)},
+		FeedOps: admin.FeedOps{
+			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
+			Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
+		},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
 	}

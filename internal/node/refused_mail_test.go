@@ -1,7 +1,10 @@
 package node
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -100,6 +103,11 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 		}
 		return mails
 	}
+	var line admin.FeedFile
+	c.firstLine(alice, "/feeds/mail/replay?refused=true", &line)
+	if !strings.Contains(line.File, string(rooms["Refused"])) {
+		t.Errorf("the admin API replays %q first", line.File)
+	}
 	asSent := replay()
 	if len(asSent) != 1 {
 		t.Fatalf("%d mails were refused, want 1", len(asSent))
@@ -121,5 +129,23 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 	onlyLeft()
 	if mails := replay(); len(mails) != 0 {
 		t.Errorf("a replay gives %d mails that were released", len(mails))
+	}
+}
+
+// firstLine decodes the first object of an answer of the admin API.
+func (c *canaries) firstLine(b *both, path string, into any) {
+	c.t.Helper()
+	url := "https://" + c.n.Addresses().HTTPS + admin.Prefix + path
+	request, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet, url, nil)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	request.Header.Set("Authorization", "Bearer "+c.token)
+	response, err := b.web.Do(request)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	if err := errors.Join(json.NewDecoder(response.Body).Decode(into), response.Body.Close()); err != nil {
+		c.t.Fatal(err)
 	}
 }
