@@ -1,8 +1,10 @@
 package shortage
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"strings"
 )
 
 // keyEffect is the attribute that has the message of the code that met the shortage.
@@ -42,9 +44,20 @@ func causeInRecord(record *slog.Record) string {
 		if err, isError := value.Any().(error); isError {
 			cause = Cause(err)
 		} else if attr.Key == "error" || attr.Key == "detail" {
-			cause = causeInText(value.String())
+			cause = cmp.Or(causeInText(value.String()), causeInFinding(value.String()))
 		}
 		return true
 	})
 	return cause
+}
+
+// causeInFinding recognises the findings of the health checks that measure a shortage, and so have no error number.
+func causeInFinding(text string) string {
+	switch {
+	case strings.HasPrefix(text, NoDescriptors):
+		return NoDescriptors
+	case strings.HasPrefix(text, "the data disk is full"):
+		return noSpace
+	}
+	return ""
 }

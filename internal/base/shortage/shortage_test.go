@@ -40,6 +40,7 @@ func TestLogNamesTheCause(t *testing.T) {
 	}{
 		{slog.LevelWarn, slog.Any("error", failedOpen(syscall.EMFILE)), NoDescriptors},
 		{slog.LevelError, slog.String("error", failedOpen(syscall.ENOSPC).Error()), noSpace},
+		{slog.LevelWarn, slog.String("error", NoDescriptors+"; the limit is 3"), NoDescriptors},
 		{slog.LevelWarn, slog.Any("cause", failedOpen(syscall.ENOSPC)), noSpace},
 		{slog.LevelWarn, slog.Any("error", failedOpen(syscall.EIO)), original},
 		{slog.LevelWarn, slog.String("room", "help: too many open files"), original},
