@@ -51,6 +51,9 @@ func (l *Log) Append(records []Record) error {
 			entries = append(entries, e)
 		}
 	}
+	if err := l.putRequirements(b, entries); err != nil {
+		return fmt.Errorf("cannot record the format of the log: %w", err)
+	}
 	if err := l.submit(b, nil, true); err != nil {
 		return fmt.Errorf("cannot append the entries %d to %d: %w", records[0].Index, records[len(records)-1].Index, err)
 	}
@@ -134,6 +137,9 @@ func (l *Log) TruncateSuffix(from event.Index) error {
 	b := l.db.NewBatch()
 	defer l.release(b)
 	if err := b.DeleteRange(entryKey(from, partEntry), entriesTo, nil); err != nil {
+		return fmt.Errorf("cannot remove the entries from entry %d on: %w", from, err)
+	}
+	if err := l.dropRequirements(b, from); err != nil {
 		return fmt.Errorf("cannot remove the entries from entry %d on: %w", from, err)
 	}
 	// The log ends at from-1 once the batch is handed over, even if its sync fails.

@@ -126,12 +126,8 @@ func (l *Log) load() error {
 		return err
 	}
 	if known {
-		p, err := open(formatKey, format)
-		if err != nil {
+		if err := checkFormatRow(format); err != nil {
 			return err
-		}
-		if string(p) != formatName {
-			return fmt.Errorf("the directory has data of the format %q, not a log: %w", p, event.ErrCorrupt)
 		}
 	}
 	row, marked, err := l.get(l.db, markKey)
@@ -223,7 +219,7 @@ func (l *Log) bounds(r pebble.Reader) (first, last event.Index, err error) {
 func (l *Log) writeFormat() error {
 	b := l.db.NewBatch()
 	defer l.release(b)
-	if err := b.Set(formatKey, seal(formatKey, append(beginRow(len(formatName)), formatName...)), nil); err != nil {
+	if err := b.Set(formatKey, requirements(nil).row(), nil); err != nil {
 		return err
 	}
 	return l.submit(b, nil, true)

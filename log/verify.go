@@ -149,7 +149,12 @@ func (v *verifier) frame() (err error) {
 	// Skip the two large regions. They are scanned later.
 	for ok := it.First(); ok; {
 		switch k := it.Key(); {
-		case string(k) == string(formatKey), string(k) == string(markKey), string(k) == string(eraseKey):
+		case string(k) == string(formatKey):
+			if _, err := parseFormatRow(it.Value()); err != nil {
+				return err
+			}
+			ok = it.Next()
+		case string(k) == string(markKey), string(k) == string(eraseKey):
 			if _, err := open(k, it.Value()); err != nil {
 				return err
 			}

@@ -2,7 +2,6 @@ package backup
 
 import (
 	"bufio"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -174,7 +173,7 @@ func (w *Writer) receive(r *bufio.Reader, progress func(int64)) (e end, err erro
 				progress(n)
 			}
 		case itemEnd:
-			return e, json.Unmarshal(b, &e)
+			return w.receiveEnd(b)
 		default:
 			return e, unknownKind(kind)
 		}

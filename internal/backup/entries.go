@@ -62,6 +62,7 @@ type end struct {
 	Mark
 	Domain   string   `json:"domain"` // of the pool
 	Unerased Unerased `json:"unerased,omitzero"`
+	Oldest   string   `json:"oldest,omitempty"` // the oldest release that may read the entries; see event.OldestRelease
 }
 
 // Unerased describes the removals and purges in a copy that the node had not carried out when the copy began. The copy may
@@ -271,6 +272,10 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 		unerased.Feeds = behind(unerased.Last)
 	}
 	stop := end{Mark: last, Unerased: unerased}
+	var err error
+	if stop.Oldest, err = l.OldestRelease(last.Entry); err != nil {
+		return 0, err
+	}
 	first, err := l.Read(1, 1)
 	if err != nil {
 		return 0, err

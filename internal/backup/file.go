@@ -20,8 +20,13 @@ import (
 	"parley/projections/chat"
 )
 
-// fileFormat is the newest version of the format of files. Only files with a sealed key have version 2.
-const fileFormat = 2
+// Versions of the format of files. A file has the lowest one that fits, so that earlier releases read what they can.
+const (
+	formatPlain     = 1
+	formatSealedKey = 2
+	format04        = 3 // its events need release 0.4; earlier releases say that a newer version wrote it
+	fileFormat      = format04
+)
 
 // headerBytes is the size of the first line of a file, filled up with spaces. It is written last.
 const headerBytes = 1024
@@ -77,7 +82,7 @@ func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *W
 	if err != nil {
 		return nil, err
 	}
-	w := &Writer{h: Header{Format: 1, From: from, Encrypted: lock != nil}, file: file, sum: sha256.New()}
+	w := &Writer{h: Header{Format: formatPlain, From: from, Encrypted: lock != nil}, file: file, sum: sha256.New()}
 	f := counted{file, &w.size}
 	defer func() {
 		if err != nil {
@@ -91,7 +96,7 @@ func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *W
 	if lock != nil {
 		w.h.Recipients = lock.mark
 		if w.h.SealedKey = len(lock.sealed); w.h.SealedKey > 0 {
-			w.h.Format = fileFormat
+			w.h.Format = formatSealedKey
 		}
 		if _, err := f.Write(lock.sealed); err != nil {
 			return nil, err
@@ -112,6 +117,17 @@ func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *W
 		return w, writeItem(w.out, itemKeys, keys)
 	}
 	return w, nil
+}
+
+// receiveEnd reads the item that follows the entries, and gives the file the format that these entries need.
+func (w *Writer) receiveEnd(item []byte) (e end, err error) {
+	if err := json.Unmarshal(item, &e); err != nil {
+		return e, err
+	}
+	if e.Oldest != "" {
+		w.h.Format = format04
+	}
+	return e, nil
 }
 
 // counted counts the bytes that are written.

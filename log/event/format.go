@@ -1,6 +1,12 @@
 package event
 
-import "parley/log/wire"
+import (
+	"cmp"
+
+	"golang.org/x/mod/semver"
+
+	"parley/log/wire"
+)
 
 // Format03 is the format of the stored data of version 0.3, in the form of the tag since. A pool uses it only when all its
 // nodes can: from its first event, or from FormatRaised.
@@ -10,14 +16,40 @@ const Format03 = "v0.3"
 // finished the upgrade; until then its nodes can go back to 0.3. The files of feeds, cases and proofs keep Format03.
 const Format04 = "v0.4"
 
+// Supported reports whether this version can read a format.
+func Supported(format string) bool { return semver.Compare(format, Format04) <= 0 }
+
+// OldestRelease returns the oldest release that may open data with this event, such as v0.4. It is empty for most
+// events. Format 0.3 alone requires nothing, because releases 0.2 and 0.3 cannot be refused separately.
+func OldestRelease(e Event) string {
+	var release string
+	switch v := e.(type) {
+	case *PoolFormed:
+		release = v.Format
+	case *FormatRaised:
+		release = cmp.Or(v.Oldest, v.Format)
+	}
+	if semver.Compare(release, Format04) < 0 {
+		return ""
+	}
+	return semver.MajorMinor(release)
+}
+
 // FormatRaised says that all members of the pool know a format, and that the following events have it. Nodes of earlier
 // versions cannot take part any more.
-type FormatRaised struct{ Format string }
+type FormatRaised struct {
+	Format string
+	// Oldest is the oldest release that may open the data, if that is later than Format: no node ran the release of Format.
+	Oldest string `json:",omitempty" since:"v0.4"`
+}
 
 // Kind implements Event.
 func (*FormatRaised) Kind() Kind { return KindFormatRaised }
 
-func (e *FormatRaised) code(c *wire.Coder) { wire.Str(c, 1, &e.Format) }
+func (e *FormatRaised) code(c *wire.Coder) {
+	wire.Str(c, 1, &e.Format)
+	wire.Str(c, 2, &e.Oldest)
+}
 
 // CommandKeySet sets the key with which the ids of the following commands are encrypted in Meta.Command. An id is a hash of
 // what the client sent, so without a key it would confirm a guessed text.

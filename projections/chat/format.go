@@ -29,21 +29,28 @@ func (d *decider) raiseFormat(c *RaiseFormat) (Decision, error) {
 	if !d.s.MayRaiseFormat(c.Members) {
 		return Decision{}, nil
 	}
-	return d.one("", &event.FormatRaised{Format: event.Format03}, Result{})
+	raised := &event.FormatRaised{Format: event.Format03}
+	if d.s.allLastRan(c.Members, event.Format04) {
+		// The pool has skipped release 0.3. Release 0.2 must refuse its data, and 0.3 then does so too.
+		raised.Oldest = event.Format04
+	}
+	return d.one("", raised, Result{})
 }
 
 // MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version that it
 // had, because it may come back with it. So does one that has not started yet, whose version nobody knows.
 func (s *State) MayRaiseFormat(members []event.NodeID) bool {
-	if !s.head.formed || s.Uses(event.Format03) || len(members) == 0 {
-		return false
-	}
+	return s.head.formed && !s.Uses(event.Format03) && len(members) > 0 && s.allLastRan(members, event.Format03)
+}
+
+// allLastRan reports whether the members, and all other nodes that run, last started with a release or a later one.
+func (s *State) allLastRan(members []event.NodeID, release string) bool {
 	for _, id := range members {
-		if n := s.nodes.Get(id); n == nil || !event.Knows(n.Version, event.Format03) {
+		if n := s.nodes.Get(id); n == nil || !event.Knows(n.Version, release) {
 			return false
 		}
 	}
-	_, old := s.runsBefore(event.Format03)
+	_, old := s.runsBefore(release)
 	return !old
 }
 
@@ -119,7 +126,7 @@ func (s *State) Uses(format string) bool {
 func (s *State) Format() string { return cmp.Or(s.head.format, "v0.2")[1:] }
 
 func (s *State) setFormat(format string) error {
-	if semver.Compare(format, newestFormat) > 0 {
+	if !event.Supported(format) {
 		return unknownKind{}
 	}
 	s.head.format = format

@@ -98,8 +98,8 @@ func (a *Agent) watchPeers(ctx context.Context) {
 	}
 }
 
-// keepFormat lets the pool use the format of this version as soon as all its members run it, and renews the key that the
-// format needs.
+// keepFormat lets the pool use format 0.3 as soon as all its members know it, and renews the key that the format needs.
+// Later formats wait for `parley pool upgrade finish`.
 func (a *Agent) keepFormat(ctx context.Context) error {
 	var members []event.NodeID
 	for _, m := range a.Raft.Status() {
@@ -110,6 +110,7 @@ func (a *Agent) keepFormat(ctx context.Context) error {
 		if _, err := a.Submit(ctx, &chat.RaiseFormat{Members: members}); err != nil {
 			return err
 		}
+		a.Logger.Info("no node runs release 0.2 any more, so the pool now writes format 0.3; no node can go back to 0.2")
 	} else if !st.CommandKeyDue(event.Time(time.Now().UnixNano())) {
 		return nil
 	}

@@ -23,6 +23,9 @@ func (a *Agent) Start(ctx context.Context) error {
 	if err := a.Views.CatchUp(ctx, o); err != nil {
 		return err
 	}
+	if err := a.Views.RecordFormat(); err != nil {
+		return fmt.Errorf("record the format of the pool in the log: %w", err)
+	}
 	if err := a.keepFormat(ctx); err != nil { // the leader tries it too, but the first clients would be quicker
 		a.Logger.Debug("the format of the pool was not raised at the start", "error", err)
 	}
