@@ -30,6 +30,7 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 			"the old one. The command computes the state of the rooms from the events of a backup, and compares it with what the pool shows\n" +
 			"for the same moment. The comparison covers the settings, roles and sessions of all rooms. For the busiest rooms, it also covers\n" +
 			"the last messages and who may see them.\n\n" +
+			"The command warns of each account whose access the upgrade widens.\n" +
 			"The pool is not changed. Exit code 1: something differs.",
 		Example: "  parley backup create --dir pool /backup/parley\n  ./parley-new pool canary --dir pool /backup/parley",
 		Args:    cobra.ExactArgs(1),
@@ -57,6 +58,9 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 		r := canaryLine{Version: version.Number, Pool: n.Version}
 		if r.Result, err = t.Run(cmd.Context(), c); err != nil {
 			return failed("pool canary", err)
+		}
+		for _, account := range r.Widened {
+			a.complain("warning: ", account.Advice())
 		}
 		if a.json {
 			if err := a.emit(r); err != nil {

@@ -46,7 +46,9 @@ func (a *app) poolRestartCmd() *cobra.Command {
 			"A node must catch up with the log before the next node restarts; the leader comes last. The command\n" +
 			"stops at the first problem. It refuses to start unless all nodes are ready, at least three are voters,\n" +
 			"and each node could start again: the installed program accepts its configuration, and its data\n" +
-			"directory can be written and has space. A node whose only fault is a stopped projection may be named.",
+			"directory can be written and has space. A node whose only fault is a stopped projection may be named.\n\n" +
+			"When the last node of release 0.2 restarts with a newer one, the pool moves to format 0.3 by itself,\n" +
+			"and no node can go back. Later formats wait for `parley pool upgrade finish`.",
 		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().DurationVar(&within, "timeout", 10*time.Minute, "maximum `TIME` that a node may take to come back")
@@ -65,6 +67,7 @@ func (a *app) poolRestartCmd() *cobra.Command {
 		if err := r.Check(cmd.Context(), all, order); err != nil {
 			return fmt.Errorf("pool restart: nothing was restarted: %w", explain(err))
 		}
+		a.announceAutomaticStep(all, order)
 		if whatIf {
 			for _, id := range order {
 				r.Say(id, "would restart")
@@ -80,6 +83,7 @@ func (a *app) poolRestartCmd() *cobra.Command {
 				return fmt.Errorf("pool restart: %s: %w%s", id, explain(err), next)
 			}
 		}
+		a.remindOfUpgrade(cmd.Context(), c)
 		if err := rolling.Balance(cmd.Context(), c, r.Say); err != nil {
 			return fmt.Errorf("pool restart: all nodes have restarted, but the clients are not spread evenly: %w; `parley pool balance` does it", explain(err))
 		}

@@ -569,8 +569,8 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 	if errors.Is(p, chat.ErrUnavailable) {
 		return nil, &unavailable{req.URL.Host, p.Detail, true, time.Duration(p.RetryAfter) * time.Second}
 	}
-	if p.Status == http.StatusNotFound && strings.HasPrefix(p.Detail, "no such resource: ") { // the text of all versions
-		return nil, class.Errorf(p, "the node at %s does not know this request (%s); it probably runs an older version than this program: see docs/runbook.md, Upgrading", req.URL.Host, p.Detail)
+	if err := explainOlderNode(req.URL.Host, p); err != nil {
+		return nil, err
 	}
 	if strings.HasSuffix(p.Detail, ` has no parameter "`+answer.InPath+`"`) { // the text of all versions
 		return nil, errNoInPath

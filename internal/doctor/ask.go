@@ -31,6 +31,9 @@ func Ask(ctx context.Context, c *client.Client) (f Facts, err error) {
 	if err := c.Do(ctx, client.Get(nil, "feeds"), &f.Feeds); err != nil && !errors.Is(err, client.ErrUnavailable) {
 		return f, err
 	}
+	if f.Upgrade, err = askUpgrade(ctx, c); err != nil {
+		return f, err
+	}
 	var self struct{ May []roles.Action } // a request that is refused would be recorded, at each run of an operator
 	if err = c.Do(ctx, client.Get(nil, "self"), &self); err == nil && slices.Contains(self.May, roles.WallRead) {
 		err = c.Do(ctx, client.Get(url.Values{"list_size": {fmt.Sprint(walls.Few)}}, "walls"), &f.Walls)

@@ -33,6 +33,7 @@ type Facts struct {
 	Feeds    []admin.FeedStatus
 	Backup   *Backup
 	Walls    []walls.Wall
+	Upgrade  *admin.Upgrade
 	Written  []event.NodeID // the nodes in the directory of the pool
 }
 
@@ -115,6 +116,7 @@ func Examine(f Facts) []Finding {
 	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, votes, sites, clocks, certificates, disks, feeds, backups, settings} {
 		look(f, &out)
 	}
+	upgrade(f, &out)
 	for _, x := range walls.Findings(f.Walls) {
 		out = append(out, Finding{Check: "walls", OK: x.OK, Text: x.Text})
 	}
@@ -353,7 +355,7 @@ func feeds(f Facts, out *findings) {
 		}
 	}
 	switch {
-	case out.bads() > before:
+	case out.bads() > before || f.reported("feeds"):
 	case len(f.Feeds) == 0:
 		out.ok("feeds", "the pool has no feeds: nothing is archived")
 	default:

@@ -50,9 +50,13 @@ func (n *Node) mayStart(ctx context.Context) error {
 	if r == nil || r.Next == nil {
 		return errSharedProcess
 	}
+	oldest, err := n.views.OldestRelease()
+	if err != nil {
+		return err
+	}
 	next, err := r.Next(ctx)
 	if err == nil {
-		err = next.follows(&n.cfg, n.views.State().Format())
+		err = next.follows(&n.cfg, oldest)
 	}
 	if err == nil {
 		err = n.dataAllowsStart(next)

@@ -18,6 +18,15 @@ components:
     "":
       properties: {}
       type: object
+    Account:
+      properties:
+        address:
+          type: string
+        roles:
+          items:
+            type: string
+          type: array
+      type: object
     ActiveServers:
       properties:
         active_servers:
@@ -2018,7 +2027,7 @@ components:
           description: 'maximum total size of all files, from the configuration that applies; empty: no limit'
           type: string
         format:
-          description: format of the data that the pool writes, such as 0.3; it rises when all members run a newer version
+          description: format of the data that the pool writes, such as 0.3; see /upgrade
           type: string
         formed:
           type: boolean
@@ -2973,6 +2982,34 @@ components:
           type: string
         revision:
           description: 'fail with 409 (data collision) if the object has changed since this revision; default: do not check'
+          type: integer
+      type: object
+    Upgrade:
+      properties:
+        finished:
+          description: the pool writes the newest format
+          type: boolean
+        format:
+          description: format of the data that the pool writes, such as 0.3
+          type: string
+        newest_format:
+          description: format that the version of the answering node can write
+          type: string
+        obstacles:
+          description: the nodes that prevent finishing the upgrade, each with the reason
+          items:
+            type: string
+          type: array
+        oldest_release:
+          description: oldest release that a node can still be started with
+          type: string
+        widened:
+          description: these accounts; empty without the right admin.read
+          items:
+            $ref: '#/components/schemas/Account'
+          type: array
+        widened_count:
+          description: number of accounts whose access the upgrade has widened
           type: integer
       type: object
     Upkeep:
@@ -8323,6 +8360,46 @@ paths:
       x-roles:
         - administrator
         - user-administrator
+  /upgrade:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Upgrade'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Whether the upgrade is finished, what prevents that, and whose access it has widened
+      x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
+  /upgrade/finish:
+    post:
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Upgrade'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Make the pool write the newest format; afterwards no node can go back to an earlier release
+      x-right: pool.change
+      x-roles:
+        - administrator
+        - operator
   /upkeep:
     get:
       responses:

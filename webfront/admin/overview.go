@@ -60,6 +60,7 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	machines := a.machines(r.Context())
 	wg.Wait()
 	found := a.Examine(nodes, machines, feeds)
+	found = append(found, a.upgradeFindings(r, nodes)...)
 	if callerOf(r).may(roles.WallRead) == nil {
 		for _, x := range walls.Findings(walls.List(a.Pool.State(), walls.Few)) {
 			found = append(found, Finding{Check: "walls", OK: x.OK, Text: x.Text})

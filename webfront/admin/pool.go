@@ -79,7 +79,7 @@ type PoolInfo struct {
 	PoolURI string       `json:"pool_uri"`
 	Site    string       `json:"site" doc:"empty: none"`
 	Formed  bool         `json:"formed"`
-	Format  string       `json:"format" doc:"format of the data that the pool writes, such as 0.3; it rises when all members run a newer version"`
+	Format  string       `json:"format" doc:"format of the data that the pool writes, such as 0.3; see /upgrade"`
 	Leader  event.NodeID `json:"leader" doc:"empty: none known"`
 	Node    event.NodeID `json:"node" doc:"which answers"`
 	Offset  event.Offset `json:"offset" doc:"offset of the room state in the answer"`

@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"slices"
 
+	"parley/internal/upgrade"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/past"
@@ -31,6 +32,8 @@ type Result struct {
 	Messages    int          `json:"messages"` // of the rooms that were read
 	Differences []string     `json:"differences"`
 	More        int          `json:"more"` // differences that are not described
+
+	Widened []upgrade.Account `json:"widened"` // accounts whose access the upgrade widens; they are no difference
 }
 
 func (r *Result) differ(format string, args ...any) {

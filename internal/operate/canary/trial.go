@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"parley/internal/backup"
 	"parley/internal/client"
 	"parley/internal/doctor"
+	"parley/internal/upgrade"
 	"parley/log"
 	"parley/log/event"
 )
@@ -56,12 +58,19 @@ func (t Trial) Run(ctx context.Context, c *client.Client) (r Result, err error) 
 		return r, err
 	}
 	defer func() { err = errors.Join(err, l.Close()) }()
+	widened, err := upgrade.Widened(ctx, applied.State, l, nil, event.Time(time.Now().UnixNano()))
+	if err != nil {
+		return r, err
+	}
 	progress, end = t.Progress("the pool applies its log")
 	defer end()
-	return Compare(ctx, l, applied.State, func(ctx context.Context, at event.Offset, room string, messages int, line func([]byte) error) error {
+	pool := func(ctx context.Context, at event.Offset, room string, messages int, line func([]byte) error) error {
 		if err := c.State(ctx, fmt.Sprint(at), room, messages, progress, line); err != nil {
 			return fmt.Errorf("log state: %w", err)
 		}
 		return nil
-	}, t.Rooms, t.Messages)
+	}
+	r, err = Compare(ctx, l, applied.State, pool, t.Rooms, t.Messages)
+	r.Widened = append([]upgrade.Account{}, widened...)
+	return r, err
 }
