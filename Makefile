@@ -61,6 +61,10 @@ BUILT := ./webfront/realbrowser ./cmd/parley ./raftnode/sim ./cmd/packaging ./si
 # Many tests wait for nodes, so there are more of them at a time than processors.
 TEST  := $(GO) test -vet=off -timeout 25m -p $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
 
+# The commits of the releases 0.1, 0.2 and 0.3. `make test` upgrades a pool of the last one, if git has its commit.
+RELEASES := 740ecda 11f3d513 f4cee6fd
+PREVIOUS := $(BIN)/released/$(lastword $(RELEASES))
+
 # Half of a first run is compiling. That is faster without information for debuggers, and with more memory.
 test quick lint update: export GOFLAGS := $(shell $(GO) env GOFLAGS 2>/dev/null) -gcflags=all=-dwarf=false
 test quick lint update: export GOGC := 400
@@ -69,7 +73,9 @@ test quick lint update: export GOMEMLIMIT := 2GiB
 .PHONY: test test-raced test-many test-plain
 test: deps ## what CI runs: lint, race tests, the real client (installs its packages on Debian as root)
 	@$(MAKE) --no-print-directory -j2 lint test-raced test-many test-plain test-page
-	CGO_ENABLED=0 $(TEST) -trimpath -count=1 $(BUILT)
+	@if git cat-file -e $(notdir $(PREVIOUS)) 2>/dev/null; then $(MAKE) --no-print-directory $(PREVIOUS); \
+	else echo "the upgrade from the previous release is not tested without the git history"; [ -z "$$CI" ]; fi
+	RELEASED_PROGRAMS="$(abspath $(BIN))/released" CGO_ENABLED=0 $(TEST) -trimpath -count=1 $(BUILT)
 test-raced:
 	$(TEST) $(RACE) -skip '$(MANY)' $(RACED)
 test-plain:
@@ -139,7 +145,8 @@ deps: ## install what the tests with real clients and of XML need (Debian, root)
 	elif [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq $(APT) >/dev/null; \
 	else echo "the tests with real clients and of XML need these Debian packages: $(APT)"; [ -z "$$CI" ] || exit 1; fi
-	@missing=$$(command -v node >/dev/null || echo nodejs; command -v npm >/dev/null || echo npm); \
+	@missing=$$(command -v node >/dev/null || echo nodejs; command -v npm >/dev/null || echo npm; \
+	  command -v promtool >/dev/null || echo prometheus); \
 	if [ -n "$$missing" ] && [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
 	  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends --no-remove $$missing >/dev/null; fi
 
@@ -177,8 +184,8 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -run 'TestClamd$$' ./webfront/files -clamd "$(abspath $(BIN))/clamav/usr/sbin/clamd" -v
 	@[ -x "$(BIN)/versitygw" ] || CGO_ENABLED=0 GOBIN="$(abspath $(BIN))" $(GO) install -p 2 $(VERSITY)
 	$(GO) test -count=1 -timeout 15m -run TestS3 ./webfront/realbrowser -s3gateway "$(abspath $(BIN))/versitygw" -v
-	@command -v nginx >/dev/null && command -v haproxy >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq nginx haproxy >/dev/null
-	$(GO) test -count=1 -timeout 15m -run 'TestRealProxies$$' ./webfront/realbrowser -proxies -v
+	@command -v nginx >/dev/null && command -v haproxy >/dev/null && command -v apache2 >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq nginx haproxy apache2 >/dev/null
+	$(GO) test -count=1 -timeout 25m -run 'TestRealProxies' ./webfront/realbrowser -proxies -v
 	@command -v pebble-challtestsrv >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq pebble >/dev/null
 	$(GO) test -count=1 -timeout 15m -run 'TestPebble$$' ./internal/node -pebble
 	@command -v umoci >/dev/null && command -v skopeo >/dev/null && command -v curl >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq umoci skopeo curl >/dev/null
@@ -186,12 +193,9 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -timeout 15m -run 'TestImage$$' ./cmd/packaging -image "$(abspath $(BIN))"/image/*.image.tar -v
 	@$(MAKE) --no-print-directory upgrade
 
-# The commits of the releases 0.1 and 0.2.
-RELEASES := 740ecda 11f3d513
-
 .PHONY: upgrade
 upgrade: $(RELEASES:%=$(BIN)/released/%) ## a pool of each release, built from git, is upgraded node by node while clients post
-	$(GO) test -count=1 -timeout 15m -run 'TestUpgrade$$' ./cmd/parley -upgrade.from "$(abspath $(BIN))/released" -v
+	$(GO) test -count=1 -timeout 30m -run 'TestUpgrade$$|TestUpgradeFrom03' ./cmd/parley -upgrade.from "$(abspath $(BIN))/released" -v
 
 $(BIN)/released/%:
 	@mkdir -p "$(@D)"

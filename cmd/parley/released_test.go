@@ -82,9 +82,13 @@ func TestWhatReleasesStored(t *testing.T) {
 			defer b.end()
 
 			keepsFields(t, text(t, in("dump.jsonl")), at("log", "dump"))
-			if at("log", "dump", "--kind", "format_raised") == "" {
-				t.Error("the pool has not changed to the new format")
+			contains(t, at("pool", "get"), `"format":"0.3"`)
+			if version == "0.3.0" {
+				contains(t, at("wall", "get", "Deals"), `"name":"Deals"`)
+				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
+				contains(t, at("message", "get", "Lobby"), "👍")
 			}
+			contains(t, at("pool", "upgrade", "finish"), `"format":"0.4"`)
 			at("test", "message", "--timeout", "60s")
 			at("log", "verify", "--checkpoint", in("checkpoint"), "--key", in("pool.vkey"))
 			for _, adapter := range []string{"lyncxml", "jsonl", "csv", "eml", "actiance"} {

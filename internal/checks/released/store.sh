@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # store.sh BIN OUT.tar.gz lets the programs of a release in BIN store one of everything, as a fixture for later versions: a data
-# directory, an export, archives with their proofs, and from 0.2 on a backup, cases and the token of a bot. It needs root, because
-# it works in namespaces of its own, and curl and jq.
+# directory, an export, archives with their proofs, from 0.2 on a backup, cases and the token of a bot, and from
+# 0.3 on a reaction, a minimum retention and a wall with its proof. It needs root, because it works in namespaces of its
+# own, and curl and jq.
 set -euo pipefail
 [ -n "${INSIDE:-}" ] || INSIDE=1 exec unshare --net --mount "$0" "$(realpath "$1")" "$(realpath "$2")"
 PATH=$1:$PATH out=$2
@@ -32,7 +33,14 @@ if has backup; then
 	web GET "/chat/v1/files/$(jq -r .id <<<"$file")/terms.txt"
 	p message rm Lobby --filter PIN --replace-message 'removed by compliance' --force
 	web POST "/bots/v1/rooms/$lobby/token" -u 'zoe:correct horse' | jq -r .token >bot.token
+	! has wall || web PUT "/chat/v1/rooms/$lobby/posts/$id/reactions/%F0%9F%91%8D"
 	rm jar
+fi
+if has wall; then
+	p group new Banking --members-add alice
+	p group new Research --members-add bob
+	p wall new Deals --between Banking --and Research --exempt Lobby --force
+	p category new Records --keep-at-least 7 --force
 fi
 for a in $adapters; do
 	mkdir -p "archives/$a"
@@ -47,6 +55,7 @@ for a in $adapters; do
 	! has case || p case export --room Lobby --format "$a" --option files=true --out "proofs/case-$a"
 done
 ! has case || p case export --user zoe --since "$(p log dump --json --kind hold_set | jq -r .at)" --out proofs/case-since
+! has wall || p wall prove Deals --out proofs/wall.zip
 parley log checkpoint --dir pool >checkpoint
 p data export export.jsonl
 ! has backup || p backup create backup
