@@ -11,10 +11,11 @@ import (
 	"parley/internal/doors/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/raftnode"
 	"parley/webfront/admin"
 )
 
-// relayPatience is for how many seconds in a row a node may count as down while it works on a request that was passed
+// relayPatience is for how many seconds in a row a node may count as silent while it has a request that was passed
 // on. The request has no other limit: a directory sync can take minutes.
 const relayPatience = 3
 
@@ -28,7 +29,7 @@ func (n *Node) relay(w http.ResponseWriter, r *http.Request, to admin.Member) {
 	ctx, cancel := context.WithCancelCause(r.Context())
 	defer cancel(nil)
 	go func() {
-		if staysDown(ctx, to.ID, n.admin().Members) {
+		if staysSilent(ctx, to.ID, n.raft.Presence) {
 			cancel(errSilent)
 		}
 	}()
@@ -36,15 +37,15 @@ func (n *Node) relay(w http.ResponseWriter, r *http.Request, to admin.Member) {
 	httpd.Relay(n.run, w, r.WithContext(ctx), to.HTTPS, via, n.logger)
 }
 
-// staysDown returns true when a node has been down for relayPatience, and false when ctx ends.
-func staysDown(ctx context.Context, id event.NodeID, members func() []admin.Member) bool {
-	isDown := func(m admin.Member) bool { return m.ID == id && m.State == admin.StateDown }
+// staysSilent returns true when a node has not answered this one for relayPatience, and false when ctx ends.
+func staysSilent(ctx context.Context, id event.NodeID, presence func() ([]raftnode.Presence, bool)) bool {
+	isSilent := func(m raftnode.Presence) bool { return m.ID == id && !m.Answers }
 	for seconds := 0; seconds < relayPatience; {
 		if wait.Sleep(ctx, time.Second) != nil {
 			return false
 		}
 		seconds++
-		if !slices.ContainsFunc(members(), isDown) {
+		if members, settled := presence(); !settled || !slices.ContainsFunc(members, isSilent) {
 			seconds = 0
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"parley/internal/doors/httpd"
-	"parley/webfront/admin"
+	"parley/raftnode"
 )
 
 func TestRelayFailsWithoutRedirect(t *testing.T) {
@@ -30,19 +30,18 @@ func TestRelayFailsWithoutRedirect(t *testing.T) {
 	ask("n2, which does not answer")
 }
 
-func TestRelayGivesUpOnlyOnNodeThatStaysDown(t *testing.T) {
-	const up, down = admin.StateLeader, admin.StateDown
-	for want, states := range map[bool][]string{true: {down}, false: {down, down, up}} {
+func TestRelayGivesUpOnlyOnNodeThatStaysSilent(t *testing.T) {
+	for want, answers := range map[bool][]bool{true: {false}, false: {false, false, true}} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
 			looks := 0
-			members := func() []admin.Member {
+			presence := func() ([]raftnode.Presence, bool) {
 				looks++
-				return []admin.Member{{ID: "n2", State: states[looks%len(states)]}, {ID: "n3", State: down}}
+				return []raftnode.Presence{{ID: "n2", Answers: answers[looks%len(answers)]}, {ID: "n3"}}, true
 			}
-			if got := staysDown(ctx, "n2", members); got != want {
-				t.Errorf("%q: %t", states, got)
+			if got := staysSilent(ctx, "n2", presence); got != want {
+				t.Errorf("%v: %t", answers, got)
 			}
 		})
 	}
