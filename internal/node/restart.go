@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"reflect"
 
 	"parley/internal/disks/datadir"
 	"parley/internal/node/compare"
@@ -105,29 +103,5 @@ func (next Next) follows(now *config.Config, format string) error {
 	if owner.Authorities, err = id.Authorities(); err != nil {
 		return err
 	}
-	return errors.Join(datadir.Claimable(c.Data, owner), canListen(now.Listen, c.Listen))
-}
-
-// canListen tries the addresses of a new configuration. A port that the node has now will be free, so there it tries only the host.
-func canListen(now, next config.Listen) error {
-	own := map[string]bool{}
-	for _, addr := range reflect.ValueOf(now).Fields() {
-		_, port, _ := net.SplitHostPort(addr.String()) // an empty one has no port
-		own[port] = true
-	}
-	for key, addr := range reflect.ValueOf(next).Fields() {
-		host, port, err := net.SplitHostPort(addr.String())
-		if err != nil {
-			continue // it is not set
-		}
-		if own[port] {
-			port = "0"
-		}
-		l, err := listen(net.JoinHostPort(host, port), "the next start", "listen."+key.Tag.Get("koanf"))
-		if err != nil {
-			return err
-		}
-		l.Close() //nolint:errcheck // it was only tried
-	}
-	return nil
+	return errors.Join(datadir.Claimable(c.Data, owner), tryPorts(now, c))
 }

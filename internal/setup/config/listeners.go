@@ -101,6 +101,12 @@ func hostIn(addr string) string {
 	return host
 }
 
+// Collide reports whether one machine cannot listen on both of two addresses.
+func (h *Hosts) Collide(a, b string) bool {
+	hostA, hostB, shared := sharePort(a, b)
+	return shared && h.overlap(hostA, hostB)
+}
+
 // collisions returns the listeners of this node that collide, and warnings about those that cannot be compared.
 func (c *Config) collisions() (problems []*Problem, warnings []string) {
 	var hosts Hosts
