@@ -77,6 +77,7 @@ var elsewhere = map[string]string{
 	"get /feeds/{}/replay/zip": "feed replay, which writes a directory", "get /feeds/{}/proof/zip": "feed prove, which writes a directory",
 	"get /feeds/{}/deliveries": "feed deliveries", "get /feeds/{}/bucket": "feed prove", "get /locked-buckets": "none: the console offers them",
 	"get /node/keys": "none: nodes ask each other", "get /keys": "pool key list", "post /keys": "pool key rotate",
+	"get /upgrade": "pool upgrade status", "post /upgrade/finish": "pool upgrade finish",
 	"get /node/digest":  "none: nodes ask each other",
 	"get /node/machine": "none: nodes ask each other", "get /machines": "doctor",
 	"get /node/directories": "none: nodes ask each other", "post /directories/{}/sync": "directory sync",
