@@ -113,7 +113,7 @@ lint: ## gofmt, vet, staticcheck, golangci-lint, tsc, ESLint, Prettier, tidy go.
 lint-new: ## golangci-lint on the Go lines that are new since release 0.3
 	GO="$(GO)" scripts/lint-new.sh
 
-# A file *.api has the exported names of a release: `go tool apidiff -m -w FILE parley` in its tree, then `zip -d FILE 'parley/cmd/*'`.
+# A file *.api has the exported names of a release: `go tool apidiff -m -w FILE parley` in its tree, then `zip -d FILE 'parley/cmd/*' '*/internal/*'`.
 .PHONY: lint-api
 lint-api:
 	@set -e; for api in internal/checks/released/testdata/*.api; do \

@@ -84,7 +84,7 @@ func TestWhatReleasesStored(t *testing.T) {
 			keepsFields(t, text(t, in("dump.jsonl")), at("log", "dump"))
 			contains(t, at("pool", "get"), `"format":"0.3"`)
 			if version == "0.3.0" {
-				contains(t, at("wall", "get", "Deals"), `"name":"Deals"`)
+				contains(t, at("wall", "get", "Deals"), `"wall":"Deals"`)
 				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
 				contains(t, at("message", "get", "Lobby"), "👍")
 			}

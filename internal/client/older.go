@@ -9,9 +9,9 @@ import (
 )
 
 // explainOlderNode returns an error with advice if a node has refused a request because it does not know its route, one
-// of its parameters or one of its fields. Otherwise it returns nil. All releases use these texts.
+// of its parameters or one of its fields. Otherwise it returns nil. These are the texts of the releases.
 func explainOlderNode(host string, p *admin.Problem) error {
-	_, field, unknownField := strings.Cut(p.Detail, "json: unknown field ")
+	before, field, unknownField := strings.Cut(p.Detail, "json: unknown field ")
 	_, parameter, unknownParameter := strings.Cut(p.Detail, " has no parameter ")
 	var unknown string
 	switch {
@@ -19,7 +19,7 @@ func explainOlderNode(host string, p *admin.Problem) error {
 		unknown = "this request (" + p.Detail + ")"
 	case p.Status != http.StatusBadRequest:
 		return nil
-	case unknownField && strings.HasPrefix(p.Detail, "the JSON of the request is not valid: "):
+	case unknownField && (before == "the JSON of the request is not valid: " || before == "read the body: "):
 		unknown = "the field " + field + " of this request"
 	case unknownParameter && strings.HasPrefix(parameter, `"`):
 		unknown = "the parameter " + parameter + " of this request"

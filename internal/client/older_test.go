@@ -15,6 +15,7 @@ func TestExplainOlderNode(t *testing.T) {
 	}{
 		{404, "no such resource: GET /api/v1/upgrade", "this request (no such resource: GET /api/v1/upgrade)"},
 		{400, `the JSON of the request is not valid: json: unknown field "keep_days"`, `field "keep_days"`},
+		{400, `read the body: json: unknown field "keep_days"`, `field "keep_days"`},
 		{400, `GET /rooms has no parameter "skip"`, `parameter "skip"`},
 		{404, `there is no room "json: unknown field x"`, ""},
 		{400, `line 3: json: unknown field "colour"`, ""},

@@ -37,8 +37,8 @@ func (d *decider) raiseFormat(c *RaiseFormat) (Decision, error) {
 	return d.one("", raised, Result{})
 }
 
-// MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version that it
-// had, because it may come back with it. So does one that has not started yet, whose version nobody knows.
+// MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version
+// that it had, because it may come back with it. So does one that has not started yet, whose version nobody knows.
 func (s *State) MayRaiseFormat(members []event.NodeID) bool {
 	return s.head.formed && !s.Uses(event.Format03) && len(members) > 0 && s.allLastRan(members, event.Format03)
 }
@@ -71,7 +71,8 @@ func (d *decider) finishUpgrade(c *FinishUpgrade) (Decision, error) {
 	format := "v" + c.Format
 	if format != newestFormat {
 		return Decision{}, Refuse(CodeUnsupported,
-			"cannot finish the upgrade to format %q: the leader's version writes format %s; install one version on all nodes",
+			"cannot finish the upgrade to format %q: the leader's version writes format %s; "+
+				"install one version on all nodes",
 			c.Format, NewestFormat())
 	}
 	if d.s.Uses(format) {
@@ -89,7 +90,8 @@ func (d *decider) finishUpgrade(c *FinishUpgrade) (Decision, error) {
 // RefuseUpgrade returns the refusal of FinishUpgrade for a list of UpgradeObstacles.
 func RefuseUpgrade(obstacles []string) error {
 	return Refuse(CodeConflict,
-		"cannot finish the upgrade: %s. Run version %s on every node, or remove a node that is gone with `parley pool remove`",
+		"cannot finish the upgrade: %s. Run version %s on every node, "+
+			"or remove a node that is gone with `parley pool remove`",
 		strings.Join(obstacles, "; "), NewestFormat())
 }
 
