@@ -37,7 +37,7 @@ func Replay(ctx context.Context, src Source, feed string, from, to event.Offset,
 }
 
 // ReplayRefused is Replay for the refused mails of a feed that are not released. Its results have only their files, and
-// no receipt. A receipt covers all mails of a delivery, so it is not compared if a text of another one was erased since.
+// no receipt. A receipt covers all mails of a delivery, so it is not compared if another mail has lost a text.
 func ReplayRefused(ctx context.Context, src Source, feed *chat.Feed, from, to event.Offset,
 	mk func(fs FS, cut *event.FeedInfo) (Adapter, error), each func(Replayed) error) error {
 	if feed.Refused == 0 {

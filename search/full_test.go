@@ -9,8 +9,8 @@ import (
 	"parley/projections/projectionstest"
 )
 
-// TestLostDirectory: while nothing can be written, an index says why, searches go on with what it has, and it catches up by
-// itself as soon as it can be written again.
+// TestLostDirectory: while nothing can be written, an index says why, searches go on with what it has, and it catches
+// up by itself as soon as it can be written again.
 func TestLostDirectory(t *testing.T) {
 	before := retryAfter
 	retryAfter = 10 * time.Millisecond

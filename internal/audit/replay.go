@@ -33,7 +33,9 @@ func Replay(ctx context.Context, c *client.Client, feed, dir string, from, to ui
 }
 
 // ReplayRefused is Replay for the refused mails that are not released.
-func ReplayRefused(ctx context.Context, c *client.Client, feed, dir string, from, to uint64, each func(Cut) error) error {
+func ReplayRefused(
+	ctx context.Context, c *client.Client, feed, dir string, from, to uint64, each func(Cut) error,
+) error {
 	query := client.Numbers(map[string]uint64{"from": from, "to": to})
 	query.Set("refused", "true")
 	return replay(ctx, c, feed, dir, query, each)

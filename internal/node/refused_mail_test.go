@@ -47,7 +47,8 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 		var upload browser.Upload
 		url := fmt.Sprintf("%s%s/files/%s?name=a.txt&size=%d", alice.url, path, field, len(content))
 		c.send(alice, "POST", url, content, &upload)
-		alice.ask("POST", path+"/posts", browser.Post{Key: field, Text: c.mark(field), Files: []browser.File{*upload.File}})
+		files := []browser.File{*upload.File}
+		alice.ask("POST", path+"/posts", browser.Post{Key: field, Text: c.mark(field), Files: files})
 	}
 	delivered := func() {
 		t.Helper()
@@ -92,7 +93,8 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 	delivered()
 	replay := func() (mails []string) {
 		t.Helper()
-		err := c.n.archives.ReplayRefused(t.Context(), "mail", 1, c.n.log.Head().Offset, func(cut admin.ReplayedCut) error {
+		head := c.n.log.Head().Offset
+		err := c.n.archives.ReplayRefused(t.Context(), "mail", 1, head, func(cut admin.ReplayedCut) error {
 			for _, mail := range cut.Files {
 				mails = append(mails, string(mail))
 			}

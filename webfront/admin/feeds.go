@@ -130,15 +130,15 @@ func (a *API) feedRoutes() []route {
 			summary: "Pause a feed; once it is resumed, it delivers what it has missed"},
 		{method: "POST", path: "/feeds/{feed}/resume", right: roles.FeedPause, in: struct{}{}, out: Feed{}, params: []param{whatIf}, handle: withBody(a, a.resumeFeed), summary: "Resume a feed"},
 		{method: "POST", path: "/feeds/{feed}/release", right: roles.FeedChange, in: FeedRelease{}, out: Feed{}, params: []param{whatIf}, handle: onFeed(a, releaseFeed),
-			summary: "Say that the mails that a server has refused for good are archived in another way, or given up; " +
-				"then their messages can be erased"},
+			summary: "Say that the mails that a server has refused for good are archived in another way, or " +
+				"given up; then their messages can be erased"},
 		{method: "POST", path: "/feeds/{feed}/cut", right: roles.FeedChange, in: FeedCut{}, out: Feed{}, params: []param{whatIf}, handle: onFeed(a, cutFeed),
 			summary: "Split a delivery that keeps failing because it is too large for the archive; the target may then have some events twice"},
 		{method: "GET", path: "/feeds/{feed}/replay", right: roles.LogRead, recorded: true, lines: true, out: FeedFile{}, handle: a.replayFeed,
 			params: []param{
 				{Name: "from", Kind: "integer", Doc: "first event; default: the first"},
 				{Name: "to", Kind: "integer", Doc: "last event; default: the last that was delivered"},
-				{Name: "refused", Kind: "boolean", Doc: "only the mails that were refused for good and are not released"},
+				{Name: "refused", Kind: "boolean", Doc: "only the refused mails that are not released"},
 			},
 			summary: "Write again what the feed has delivered of a range, byte for byte, in whole cuts; answers with lines that have parts of the files"},
 	}

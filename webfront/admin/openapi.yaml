@@ -5685,7 +5685,7 @@ paths:
           name: to
           schema:
             type: integer
-        - description: only the mails that were refused for good and are not released
+        - description: only the refused mails that are not released
           in: query
           name: refused
           schema:

@@ -13,7 +13,7 @@ import (
 const (
 	NoDescriptors = "this node is out of file descriptors: raise its limit (LimitNOFILE, ulimit -n), " +
 		"or lower https.max_connections and sip.max_connections"
-	noSystemDescriptors = "this machine is out of file descriptors: raise fs.file-max, or stop the program that has them"
+	noSystemDescriptors = "this machine is out of file descriptors: raise fs.file-max, or stop what uses them"
 	noSpace             = "a disk is full: free space on it"
 	noQuota             = "a disk is full for this user: raise the disk quota, or free space"
 	noLargerFiles       = "a file has reached the maximum size: raise the limit (LimitFSIZE, ulimit -f)"

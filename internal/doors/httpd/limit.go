@@ -37,10 +37,11 @@ type ConnectionLimit struct {
 
 // NewConnectionLimit returns a limit of at most so many connections.
 func NewConnectionLimit(configured int, logger *slog.Logger) *ConnectionLimit {
-	return &ConnectionLimit{configured: configured, logger: logger, refused: prometheus.NewCounter(prometheus.CounterOpts{
+	refused := prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "parley_https_connections_refused_total",
 		Help: "Connections to listen.https that were refused or closed because of the limit.",
-	})}
+	})
+	return &ConnectionLimit{configured: configured, logger: logger, refused: refused}
 }
 
 // limits returns the maximum numbers of connections. They leave descriptors for files and for the other ports.
@@ -68,8 +69,8 @@ func (l *ConnectionLimit) Problem() error {
 	}
 	switch {
 	case open >= limit:
-		return fmt.Errorf("this node refuses new browsers and bots, because it has its maximum of %d HTTPS connections: %s",
-			limit, advice)
+		return fmt.Errorf("this node refuses new browsers and bots, "+
+			"because it has its maximum of %d HTTPS connections: %s", limit, advice)
 	case open*10 >= limit*9:
 		return fmt.Errorf("this node has nearly its maximum of %d HTTPS connections: %s", limit, advice)
 	}

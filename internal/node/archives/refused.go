@@ -40,7 +40,8 @@ func (a *Archives) ReplayRefused(
 	adapter := func(fs compliance.FS, cut *event.FeedInfo) (compliance.Adapter, error) {
 		return a.Adapter(cut, fs, "replay")
 	}
-	return replayRefusal(compliance.ReplayRefused(ctx, a.Log, &feed, from, to, adapter, func(r compliance.Replayed) error {
+	err := compliance.ReplayRefused(ctx, a.Log, &feed, from, to, adapter, func(r compliance.Replayed) error {
 		return each(admin.ReplayedCut{First: r.First, Last: r.Last, Files: r.Files})
-	}))
+	})
+	return replayRefusal(err)
 }

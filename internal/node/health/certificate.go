@@ -101,8 +101,8 @@ func FollowAuthorities(ctx context.Context, id *pki.Identity, data string, store
 			err = stored.Renew(data, now)
 		}
 		if err != nil {
-			logger.Warn("this node cannot compare the pool's certificate authorities with those in its data directory, "+
-				"or store new ones; it tries again every minute", "error", err)
+			logger.Warn("this node cannot compare the pool's certificate authorities with those in its data "+
+				"directory, or store new ones; it tries again every minute", "error", err)
 		}
 	}
 }

@@ -39,7 +39,8 @@ func TestDescriptorsAreCounted(t *testing.T) {
 
 func TestNameShortage(t *testing.T) {
 	finding := fmt.Errorf("files are missing: %w", syscall.EMFILE)
-	if got := NameShortage(finding); !strings.HasPrefix(got.Error(), shortage.NoDescriptors) || !errors.Is(got, finding) {
+	got := NameShortage(finding)
+	if !strings.HasPrefix(got.Error(), shortage.NoDescriptors) || !errors.Is(got, finding) {
 		t.Errorf("got %v", got)
 	}
 	if got := NameShortage(os.ErrNotExist); got.Error() != os.ErrNotExist.Error() {
