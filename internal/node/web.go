@@ -155,7 +155,7 @@ func (n *Node) readiness() http.Handler {
 		switch {
 		case !r.URL.Query().Has("sip"):
 			web.ServeHTTP(w, r)
-		case n.isReady() && n.members.Idle():
+		case n.starting("the node") == nil && n.members.Idle():
 			w.Header().Set("Cache-Control", "no-store")
 			http.Error(w, "idle", http.StatusServiceUnavailable)
 		default:
