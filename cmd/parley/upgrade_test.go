@@ -57,7 +57,8 @@ func upgrade(t *testing.T, old string) {
 	backup := filepath.Join(t.TempDir(), "backup")
 	at("backup", "create", backup, "--server", "n1")
 	contains(t, p.succeeds("parley", "pool", "canary", backup, "--server", "n1"), "dave@contoso.test has the role")
-	contains(t, p.fails("parley", "category", "set", "General", "--keep-at-least", "7", "--server", "n3"), "older version")
+	refusal := p.fails("parley", "category", "set", "General", "--keep-at-least", "7", "--server", "n3")
+	contains(t, refusal, "older version")
 	if filepath.Base(old) == release02 {
 		contains(t, p.succeeds("parley", "pool", "restart", "--what-if"), "n3 is the last node with release 0.2")
 	}
@@ -93,7 +94,9 @@ func upgrade(t *testing.T, old string) {
 }
 
 func TestLastNodeBefore03(t *testing.T) {
-	all := []admin.NodeStatus{{Node: "a", Version: "0.2.0"}, {Node: "b", Version: "0.2.0"}, {Node: "c", Version: "0.4.0"}}
+	all := []admin.NodeStatus{
+		{Node: "a", Version: "0.2.0"}, {Node: "b", Version: "0.2.0"}, {Node: "c", Version: "0.4.0"},
+	}
 	for want, order := range map[event.NodeID][]event.NodeID{"a": {"b", "a", "c"}, "b": {"a", "b"}, "": {"a", "c"}} {
 		if got := lastNodeBefore03(all, order); got != want {
 			t.Errorf("%v: %q, want %q", order, got, want)

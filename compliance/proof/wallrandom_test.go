@@ -96,7 +96,8 @@ func (c *chance) ofRooms() chat.Command {
 	old.Messages[0].PostedAt = pick(c, 1e18, c.now-hour*event.Time(c.IntN(100)))
 	return pick[chat.Command](c, &chat.CreateRoom{ID: id, Info: c.roomInfo(), Access: some(c, 2, c.access)}, &chat.CreateRoom{ID: id, Info: c.roomInfo()},
 		&chat.ChangeRoom{ID: id, Info: c.roomInfo()}, c.room(id, nil, c.access()), c.room(id, nil, c.access()), c.room(id, nil, c.access(), c.access()),
-		pick[chat.Command](c, &chat.RemoveRoom{ID: id}, &chat.RemoveRoom{ID: id}, &chat.StartNode{Version: "0.4.0"}, old, old), old)
+		pick[chat.Command](c, &chat.RemoveRoom{ID: id}, &chat.RemoveRoom{ID: id},
+			&chat.StartNode{Version: "0.4.0"}, old, old), old)
 }
 
 func (c *chance) ofWalls() (event.Principal, chat.Command) {

@@ -1,5 +1,5 @@
-// Package upgrade finds what an upgrade changes for the accounts of a pool. `parley pool canary` reports it before the
-// upgrade, and `parley doctor` and the console afterwards.
+// Package upgrade finds what an upgrade changes: to which release the nodes can go back, and which accounts gain
+// access. `parley pool canary`, `parley doctor` and the console report it.
 package upgrade
 
 import (
@@ -24,8 +24,9 @@ type Account struct {
 func (a Account) Advice() string {
 	roles := strings.Join(a.Roles, ",")
 	return fmt.Sprintf("%[1]s has the role %[2]s and no valid token. Release 0.2 gave such an account no access; "+
-		"later releases let it use the console with its chat sign-in. To end that, run "+
-		"`parley admin set %[1]s --roles-remove %[2]s`; to confirm it, then add the role again", a.Address, roles)
+		"later releases let it use the console with its chat sign-in. To take the access away, run "+
+		"`parley admin set %[1]s --roles-remove %[2]s`. To keep it and end this warning, run that command and then "+
+		"add the role again", a.Address, roles)
 }
 
 // Widened returns the enabled accounts that got their roles under release 0.1 or 0.2 and have no valid token. An

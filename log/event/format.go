@@ -39,7 +39,7 @@ func OldestRelease(e Event) string {
 // versions cannot take part any more.
 type FormatRaised struct {
 	Format string
-	// Oldest is the oldest release that may open the data, if that is later than Format: no node ran the release of Format.
+	// Oldest is the oldest release that may open the data. It is set if the pool has skipped the release of Format.
 	Oldest string `json:",omitempty" since:"v0.4"`
 }
 

@@ -85,27 +85,18 @@ func UpgradeObstacles(nodes []NodeStatus) []string {
 	return obstacles
 }
 
-// releaseLog is a Log that knows which releases it refuses.
-type releaseLog interface {
-	OldestRelease(upTo event.Index) (string, error)
-	LastIndex() event.Index
-}
-
 // upgradeStatus needs nodes, the status of all members, only while the upgrade is not finished.
 func (a *API) upgradeStatus(ctx context.Context, c caller, nodes []NodeStatus) (Upgrade, error) {
 	s := a.Pool.State()
 	u := Upgrade{Format: s.Format(), NewestFormat: chat.NewestFormat(), Finished: usesNewestFormat(s),
-		OldestRelease: s.Format(), Obstacles: []string{}, Widened: []upgrade.Account{}}
+		OldestRelease: chat.NewestFormat(), Obstacles: []string{}, Widened: []upgrade.Account{}}
 	if !u.Finished {
 		u.Obstacles = UpgradeObstacles(nodes)
 	}
-	if l, ok := a.Log.(releaseLog); ok {
-		release, err := l.OldestRelease(l.LastIndex())
-		if err != nil {
+	if l, ok := a.Log.(upgrade.Log); ok { // otherwise no way back is promised
+		var err error
+		if u.OldestRelease, err = upgrade.OldestRelease(s, l); err != nil {
 			return u, err
-		}
-		if release != "" && !s.Uses(release) {
-			u.OldestRelease = strings.TrimPrefix(release, "v")
 		}
 	}
 	widened, err := upgrade.Widened(ctx, s, a.Log, a.Index, a.Now())
@@ -150,7 +141,7 @@ func (u Upgrade) Summary() string {
 	}
 	next := "When you want to keep this version"
 	if len(u.Obstacles) > 0 {
-		next = fmt.Sprintf("Not all nodes are ready for the last step: %s. When they are", strings.Join(u.Obstacles, "; "))
+		next = "Not all nodes are ready for the last step: " + strings.Join(u.Obstacles, "; ") + ". When they are"
 	}
 	return fmt.Sprintf("the upgrade to %s is not finished: the pool writes format %s, and %s. "+
 		"%s, run `parley pool upgrade finish`", u.NewestFormat, u.Format, back, next)

@@ -1,17 +1,10 @@
 package views
 
-import "strings"
+import "parley/internal/upgrade"
 
 // RecordFormat makes the log refuse the releases that cannot read the pool's format. The log does that by itself,
 // unless an earlier release has stored the event that raised the format.
 func (v *Views) RecordFormat() error { return v.log.RequireFormat("v" + v.State().Format()) }
 
 // OldestRelease returns the oldest release that can start on this node's data, such as 0.3.
-func (v *Views) OldestRelease() (string, error) {
-	s := v.State()
-	release, err := v.log.OldestRelease(v.log.LastIndex())
-	if release == "" || s.Uses(release) {
-		return s.Format(), err
-	}
-	return strings.TrimPrefix(release, "v"), err
-}
+func (v *Views) OldestRelease() (string, error) { return upgrade.OldestRelease(v.State(), v.log) }
