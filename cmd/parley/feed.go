@@ -249,7 +249,7 @@ compares each delivery with its receipt. If a file already exists in DIR, it mus
 	cmd.Flags().Uint64Var(&from, "from", 0, "begin with event `OFFSET`")
 	cmd.Flags().Uint64Var(&to, "to", 0, "end with event `OFFSET`; default: the last that was delivered")
 	cmd.Flags().StringVar(&out, "out", "", "`DIR` for the files")
-	cmd.Flags().BoolVar(&refused, "refused", false, "write only the mails that were refused for good and are not released")
+	cmd.Flags().BoolVar(&refused, "refused", false, "write only the refused mails that are not released")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if out == "" {
 			return usagef("feed replay: --out DIR is required")

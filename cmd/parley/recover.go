@@ -9,6 +9,7 @@ import (
 
 	"parley/internal/disks/stopped"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
 func (a *app) poolRecoverCmd() *cobra.Command {
@@ -36,6 +37,9 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 		}
 		if reason == "" && !whatIf {
 			return usagef("pool recover: --reason TEXT is required")
+		}
+		if len(reason) > chat.MaxDescriptionBytes {
+			return usagef("pool recover: --reason is too long; the maximum is %d bytes", chat.MaxDescriptionBytes)
 		}
 		s, err := stopped.Look(dirs)
 		if err != nil {
@@ -70,7 +74,7 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 					"keep whatever is left of the old ones.")
 			}
 			a.say("Then add each of them: parley pool add NODE --voter")
-			a.say("Passwords, sign-ins, tokens and rights are back as of %s, even those that were changed later.\n%s",
+			a.say("Changes after %s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s",
 				s.Recovery.After, credentialAdvice)
 			a.say("Make a backup into a new directory: the log may no longer continue the old backup.")
 		}
@@ -86,7 +90,8 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 			return err
 		}
 		return a.emit(map[string]any{"pool": s.Domain, "goes_on_with": s.Found[s.Best].Node, "kept": r.Kept, "lost": r.Lost,
-			"missing_entries": r.Missing, "missing_after": r.After.String(), "answering": answering})
+			"missing_entries": r.Missing, "missing_after": r.After.String(), "answering": answering,
+			"finishes_upgrade": s.FinishesUpgrade})
 	}
 	a.table("NODE ENTRY EVENTS LAST-EVENT DIRECTORY", func(row func(...any)) {
 		for _, f := range s.Found {
@@ -102,8 +107,10 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 		a.say("The lost nodes had at least %d more entries of the log.", r.Missing)
 	}
 	a.say("Events that were acknowledged after %s may be missing.", r.After)
-	a.say("New messages will get ids that no missing message had. That needs format 0.4: if `parley pool upgrade " +
-		"finish` has not been run, the recovery finishes the upgrade, and release 0.3 can no longer be started.")
+	a.say("New messages will get ids that no missing message had.")
+	if s.FinishesUpgrade {
+		a.say("That needs format 0.4, so the recovery finishes the upgrade: earlier releases will no longer start.")
+	}
 	for _, p := range answering {
 		a.say("%s. If the pool is alive, do not recover it: only start this node.", p)
 	}

@@ -4,9 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-
-	"parley/internal/base/class"
-	"parley/log/event"
 )
 
 // archivedError returns an error if a restore needs files that are in an archive storage class. path is the files that
@@ -22,7 +19,7 @@ func (s *Set) archivedError(m Moment, path []Part) error {
 	if len(needed) == 0 {
 		return nil
 	}
-	return class.Errorf(event.ErrCorrupt, "%d files of the backup are in an archive storage class, such as Glacier, "+
+	return fmt.Errorf("%d files of the backup are in an archive storage class, such as Glacier, "+
 		"and cannot be read, among them %s. Restore them on the S3 server (`aws s3api restore-object`), "+
 		"or make a new backup with `parley backup create --full`", len(needed), needed[0].Name)
 }

@@ -53,7 +53,7 @@ func (p Place) Marked(ctx context.Context) (bool, error) {
 		})
 		return found, err
 	}
-	_, err := os.Stat(filepath.Join(p.Dir, MarkName))
+	err := disk.check(ctx, filepath.Join(p.Dir, MarkName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -88,6 +89,20 @@ func TestRecoveryBeforeUpgradeIsFinished(t *testing.T) {
 	p.must(admin, &RecordRecovery{Recovery: event.PoolRecovered{IDFloor: 1}})
 	if !p.s.Uses(event.Format04) || p.s.IDFloor() == 0 {
 		t.Errorf("an ordered recovery left format %s and the floor %d", p.s.Format(), p.s.IDFloor())
+	}
+}
+
+// Posts wait for the event of a recovery, so no reason may keep it out of the log.
+func TestRecoveryTakesAnyReason(t *testing.T) {
+	p, _ := demoPool(t)
+	for reason, want := range map[string]string{
+		"ticket 17:\r\n\tfire\xff":                     "ticket 17: fire",
+		"x" + strings.Repeat("é", MaxDescriptionBytes): "x" + strings.Repeat("é", (MaxDescriptionBytes-1)/2),
+	} {
+		recorded := p.must(admin, &RecordRecovery{Recovery: event.PoolRecovered{Reason: reason}})
+		if got := recorded.Events[0].Event.(*event.PoolRecovered).Reason; got != want {
+			t.Errorf("the reason %q was recorded as %q", reason, got)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"strings"
+	"unicode"
 
 	"parley/log/event"
 	"parley/log/wire"
@@ -129,10 +130,8 @@ func (d *decider) removeEndpoint(c *RemoveEndpoint) (Decision, error) {
 
 // recordRecovery records the recovery as a node reports it. The id of the command detects a repetition.
 func (d *decider) recordRecovery(c *RecordRecovery) (Decision, error) {
-	if err := checkLine("reason", c.Recovery.Reason, MaxDescriptionBytes); err != nil {
-		return Decision{}, err
-	}
 	recovered := c.Recovery
+	recovered.Reason = oneLine(recovered.Reason, MaxDescriptionBytes) // nobody can post until this is recorded
 	hasFloors := d.s.Uses(event.Format04)
 	if !hasFloors && recovered.IDFloor == 0 {
 		return d.one("", &recovered, Result{})
@@ -143,6 +142,12 @@ func (d *decider) recordRecovery(c *RecordRecovery) (Decision, error) {
 		events = append(events, d.draft("", &event.FormatRaised{Format: event.Format04}))
 	}
 	return Decision{Events: events}, nil
+}
+
+// oneLine turns any text into one that checkLine accepts.
+func oneLine(text string, limit int) string {
+	line := strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
+	return strings.ToValidUTF8(line[:min(len(line), limit)], "")
 }
 
 // foldPool folds the events of policies, configurations, add-ins, administrators, holds, feeds and keys.

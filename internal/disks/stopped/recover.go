@@ -35,6 +35,9 @@ type Survey struct {
 	Rejoin   []event.NodeID      // other nodes whose directories were given; they keep these
 	members  []raftnode.Server
 	others   []Place // where the members answered whose directories were not given
+
+	// FinishesUpgrade says that earlier releases can read the log now, but not after the recovery.
+	FinishesUpgrade bool
 }
 
 // Place is an address of a node.
@@ -167,6 +170,11 @@ func Look(dirs []string) (s Survey, err error) {
 			}
 		}
 	}
+	oldest, err := best.Log.OldestRelease(best.Log.LastIndex())
+	if err != nil {
+		return s, fmt.Errorf("%s: %w", best.Name, err)
+	}
+	s.FinishesUpgrade = oldest != event.Format04
 	s.Recovery.After = best.Log.Head().At
 	run, err := best.Log.Read(1, 1)
 	if err != nil || len(run) == 0 {

@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/postings"
 	"parley/log/event"
+	"parley/projections/chat"
 	"parley/webfront/dump"
 	"parley/webfront/objects"
 )
@@ -95,7 +96,10 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 		if v.Last == 0 {
 			return "Opened the history, and got no message", ""
 		}
-		return "Read the history: " + map[bool]string{true: "up to "}[v.Last > v.First] + counted(v.Last-v.First+1, "message"), ""
+		if v.Last == v.First {
+			return "Read the history: 1 message", ""
+		}
+		return "Read the history: up to " + counted(mostRead(v), "message"), ""
 	case *event.MessageSearched:
 		return fmt.Sprintf("Searched%s, and got %s", sought(v.Query.Text, e.Erased), counted(v.Found, "message")), ""
 	case *event.FileDownloaded:
@@ -309,4 +313,14 @@ func look(path string, q url.Values, erased bool) string {
 		out += ", about " + strings.ReplaceAll(strings.Join(append(q["user"], q["user_uri"]...), ", "), "sip:", "")
 	}
 	return out
+}
+
+// mostRead returns how many messages a read can have shown. Its range of ids may be far wider than that: imports and
+// restores leave gaps.
+func mostRead(read *event.HistoryRead) uint64 {
+	ids := read.Last - read.First + 1
+	if ids <= chat.MaxHistory {
+		return ids
+	}
+	return min(cmp.Or(read.Asked, chat.MaxHistory), chat.MaxHistory)
 }
