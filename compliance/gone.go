@@ -11,7 +11,7 @@ import (
 
 // gone has the messages, other texts and shared files that were removed before a feed was set. Each node erases texts on its own, so nodes could
 // deliver different bytes. For such a feed they therefore count as erased on all nodes. Texts that are
-// removed later wait for the feed; see Feeds.Slowest.
+// removed later wait for the feed; see Feeds.Receipted.
 type gone struct {
 	since  event.Offset // the feed's
 	listed map[event.Offset]bool

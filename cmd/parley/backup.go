@@ -194,6 +194,9 @@ func (a *app) sayRemoved(out backup.Created) {
 			why, when = "their erasure waits until these feeds have delivered the removal: "+strings.Join(u.Feeds, ", "), "a minute after that delivery (`parley feed list`)"
 		}
 		a.say("NOTE: the backup may have the texts that were removed or purged by %s, because %s. "+again, events, why, when)
+		if len(u.Feeds) > 0 {
+			a.say("NOTE: %s", refusedMailStays)
+		}
 	}
 	if out.RemovedFiles > 0 {
 		a.say("NOTE: the backup has %d files of removed messages, because the pool had not removed them yet, or a legal hold or a shortest retention keeps a message of another room that links to them. "+again,
@@ -315,3 +318,7 @@ func (a *app) sayLacking(x backup.Contents) {
 		a.say("NOTE: the backup lacks %d files that users share. A .files of it is lost, or they were removed before it was made, or no node had them", x.Lacking)
 	}
 }
+
+// refusedMailStays follows a list of the feeds for which erasures wait.
+const refusedMailStays = "if `parley feed list` shows refused mail for one of these feeds, " +
+	"the texts of that mail stay until `parley feed release`, even after the feed has delivered their removal"

@@ -56,7 +56,7 @@ func causeInFinding(text string) string {
 	switch {
 	case strings.HasPrefix(text, NoDescriptors):
 		return NoDescriptors
-	case strings.HasPrefix(text, "the data disk is full"):
+	case strings.HasPrefix(text, DataDiskFull):
 		return noSpace
 	}
 	return ""

@@ -20,6 +20,9 @@ const (
 	noMemory            = "this node is out of memory or memory mappings: add memory, or raise vm.max_map_count"
 )
 
+// DataDiskFull begins the finding of the health check that measures the data disk.
+const DataDiskFull = "the data disk is full"
+
 var causes = []struct {
 	errno   syscall.Errno
 	message string
