@@ -25,7 +25,8 @@ func decoding(next http.Handler) http.Handler {
 func before04(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Has("in_path") {
-			answer.WriteProblem(w, chat.Refuse(chat.CodeInvalid, `GET /categories/{category} has no parameter "in_path"`))
+			const text = `GET /categories/{category} has no parameter "in_path"`
+			answer.WriteProblem(w, chat.Refuse(chat.CodeInvalid, text))
 			return
 		}
 		next.ServeHTTP(w, r)
@@ -35,7 +36,8 @@ func before04(next http.Handler) http.Handler {
 func TestNamesThatProxiesRewrite(t *testing.T) {
 	s := newSite(t)
 	proxied, older := s.client(s.serve(decoding(s.api))), s.client(s.serve(before04(s.api)))
-	for _, name := range []string{"2026/14", "a//b/", "a/../b", ".", "..", "-", "100%", "%2F", `EMEA\Sales`, "a?b#c;d", "/"} {
+	names := []string{"2026/14", "a//b/", "a/../b", ".", "..", "-", "100%", "%2F", `EMEA\Sales`, "a?b#c;d", "/"}
+	for _, name := range names {
 		create := Request{Method: "POST", Path: []string{"categories"}, Body: map[string]string{"name": name}}
 		if err := proxied.Do(t.Context(), create, nil); err != nil {
 			t.Fatalf("%q: %v", name, err)

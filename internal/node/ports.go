@@ -16,7 +16,7 @@ func tryPorts(now, next *config.Config) error {
 	var opened []io.Closer
 	defer func() {
 		for _, port := range opened {
-			port.Close() //nolint:errcheck // it was only tried
+			_ = port.Close() // it was only tried
 		}
 	}()
 	for _, l := range next.Listeners() {

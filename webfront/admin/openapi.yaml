@@ -3264,8 +3264,8 @@ info:
     what_if=true answers what a change would write, and writes nothing. A change is answered when every node that lives shows
     it; nodes that did not in time are named in the header Parley-Unconfirmed, and follow when they can.
 
-    Proxies refuse or rewrite some names in a path, such as those with a slash. On every route you may write "-" in the place
-    of a name, and give the name in the parameter in_path: /holds/-?in_path=2026%2F14.
+    Proxies refuse or rewrite some names in a path, such as those with a slash. On every route you may write "-" in the
+    place of a name, and give the name in the parameter in_path: /holds/-?in_path=2026%2F14.
 
     x-right is what a caller must be allowed to do, and x-roles who is. Routes with x-recorded write an event that says who
     read what, before anything is read.

@@ -107,7 +107,8 @@ func (n *nodes) status(address string) int {
 func (n *nodes) allReady() {
 	n.t.Helper()
 	for i := range n.cmd {
-		n.until(n.https(i)+" to be ready", func() bool { return n.status("https://"+n.https(i)+"/readyz") == http.StatusOK })
+		check := "https://" + n.https(i) + "/readyz"
+		n.until(check, func() bool { return n.status(check) == http.StatusOK })
 	}
 }
 

@@ -44,7 +44,8 @@ func TestHandshakeOfProxyDoesNotWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	logger := slog.New(slog.DiscardHandler)
-	trust := proxies.New(proxies.Settings{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}, logger)
+	loopback := []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
+	trust := proxies.New(proxies.Settings{TrustedProxies: loopback}, logger)
 	greeted := make(chan struct{}, 1)
 	server := &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		greeted <- struct{}{}

@@ -142,7 +142,8 @@ func (h *Hosts) Collisions(c, other *Config) (problems []*Problem) {
 			oneAddress := h.isRemote(reachedA) && h.same(reachedA, reachedB)
 			if oneAddress || h.sameMachine(c, other) && h.overlap(a, b) {
 				text := fmt.Sprintf("%s is also an address of node %s (%s: %s); "+
-					"give one of the two another host or another port", c.Reached(l.Addr), other.Node, taken.Key, taken.Addr)
+					"give one of the two another host or another port",
+					c.Reached(l.Addr), other.Node, taken.Key, taken.Addr)
 				problems = append(problems, &Problem{Key: l.Key, Text: text})
 			}
 		}
