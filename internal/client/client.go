@@ -569,11 +569,11 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 	if errors.Is(p, chat.ErrUnavailable) {
 		return nil, &unavailable{req.URL.Host, p.Detail, true, time.Duration(p.RetryAfter) * time.Second}
 	}
-	if err := explainOlderNode(req.URL.Host, p); err != nil {
-		return nil, err
-	}
 	if strings.HasSuffix(p.Detail, ` has no parameter "`+answer.InPath+`"`) { // the text of all versions
 		return nil, errNoInPath
+	}
+	if err := explainOlderNode(req.URL.Host, p); err != nil {
+		return nil, err
 	}
 	if p.Detail == admin.Elsewhere {
 		return nil, class.Errorf(ErrElsewhere, "%s: %s, with which the node was started", req.URL.Host, p.Detail)
