@@ -6,7 +6,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"parley/internal/written"
@@ -22,10 +21,7 @@ func (c *Config) Alike() map[string]string {
 		out["backup"] = "a directory"
 	}
 	out["proxy_protocol"] = c.proxyProtocolText()
-	out["forwarded_header"] = ""
-	if c.ForwardedHeader != "" { // in quotes, because none is a value too
-		out["forwarded_header"] = strconv.Quote(strings.ToLower(c.ForwardedHeader))
-	}
+	out["forwarded_header"] = strings.ToLower(c.ForwardedHeader)
 	var locked []string
 	for _, b := range c.LockedBuckets {
 		locked = append(locked, b.Bucket)
@@ -46,7 +42,12 @@ func Unlike(node string, all map[string]map[string]string) (out []string) {
 	for _, key := range slices.Sorted(maps.Keys(all[node])) {
 		i := slices.IndexFunc(names, func(name string) bool { return all[name][key] != "" })
 		if i >= 0 && all[names[i]][key] != all[node][key] {
-			out = append(out, fmt.Sprintf("%s: %s has %s, and %s has %s; give all nodes the same", key, node, cmp.Or(all[node][key], "none"), names[i], all[names[i]][key]))
+			own := "has " + cmp.Or(all[node][key], "none")
+			if all[node][key] == "" && (key == "proxy_protocol" || key == "forwarded_header") { // none is a value there
+				own = "does not set it"
+			}
+			out = append(out, fmt.Sprintf("%s: %s %s, and %s has %s; give all nodes the same",
+				key, node, own, names[i], all[names[i]][key]))
 		}
 	}
 	return out

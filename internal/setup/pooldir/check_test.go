@@ -35,8 +35,8 @@ func TestSettingsDiffer(t *testing.T) {
 	}
 	if err != nil || !slices.Equal(got, []string{
 		"backup: n1 has none, and n2 has a directory; give all nodes the same",
-		"forwarded_header: n3 has none, and n1 has \"forwarded\"; give all nodes the same",
-		"proxy_protocol: n3 has none, and n1 has [none]; give all nodes the same",
+		"forwarded_header: n3 does not set it, and n1 has forwarded; give all nodes the same",
+		"proxy_protocol: n3 does not set it, and n1 has [none]; give all nodes the same",
 		"public_url: n3 has https://talk.a.test, and n1 has https://chat.a.test; give all nodes the same",
 		"trusted_proxies: n3 has none, and n1 has this setting; give all nodes the same",
 	}) {
