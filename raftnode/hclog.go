@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -58,7 +57,9 @@ func readable(value any) any {
 		}
 	case raft.Server:
 		return string(v.ID)
-	case time.Duration:
+	case error:
+		return v
+	case fmt.Stringer: // such as durations, and the Raft node itself
 		return v.String()
 	}
 	return value

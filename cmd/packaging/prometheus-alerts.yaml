@@ -143,6 +143,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no backup"
           description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See docs/backup.md.
+      - alert: ParleyUpgradeUnfinished
+        expr: max by (job) (parley_upgrade_unfinished) > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "The upgrade of {{ $labels.job }} is not finished"
+          description: "`parley doctor` says what is left. After `parley pool upgrade finish` there is no way back."
       - alert: ParleyDirectoryOld
         expr: time() - max by (job, directory) (parley_directory_last_success_timestamp_seconds) > 2 * max by (job, directory) (parley_directory_interval_seconds > 0)
         for: 15m

@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"parley/internal/base/shortage"
 	"parley/internal/node/health"
+	"parley/internal/setup/config"
 	"parley/internal/version"
 	"parley/projections/chat"
 	"parley/raftnode"
@@ -55,7 +58,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "clock", Warn: true, Run: withOthers(quick(n.members.Clock))},
 		{Name: "certificate", Logged: true, Run: quick(func() error { return health.Certificate(n.identity) })},
 		{Name: "public-certificate", Warn: true, Run: quick(n.publicProblem)}, // failing would take all nodes out at once
-		{Name: "feeds", Warn: true, Run: quick(n.archives.Failing)},
+		{Name: "feeds", Warn: true, Run: quick(n.feedsProblem)},
 		{Name: "archive-files", Warn: true, Logged: true, Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
 		{Name: "archive", Warn: true, Run: quick(n.archives.Silencing)},
 		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures
@@ -71,7 +74,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
 		{Name: "https-connections", Warn: true, Run: quick(n.httpsLimit.Problem)},
-		{Name: "descriptors", Run: quick(health.Descriptors{}.Problem)},
+		{Name: "descriptors", Run: quick(n.descriptorsProblem)},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},
 		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
 		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
@@ -90,6 +93,32 @@ func (n *Node) checks() []ops.Check {
 		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
 	}
 	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(n.whyStranded)})
+}
+
+// descriptorsProblem checks the file descriptors, and tells the other nodes if none is free.
+func (n *Node) descriptorsProblem() error {
+	problem := health.Descriptors{}.Problem()
+	n.members.TellOutOfDescriptors(problem != nil && strings.HasPrefix(problem.Error(), shortage.NoDescriptors))
+	return problem
+}
+
+// feedsProblem names the feeds that do not archive. These include a paused feed that the log knows from configuration
+// files, and that the file of this node lacks, as after a restore. If it is not paused, the operator has ended it.
+func (n *Node) feedsProblem() error {
+	var problems []error
+	for feed := range n.views.State().Feeds() {
+		inFile := slices.ContainsFunc(n.cfg.Feeds, func(f config.Feed) bool { return f.Name == feed.Name })
+		if feed.Paused && feed.Active() && !feed.Configured() && !inFile {
+			problems = append(problems, fmt.Errorf("feed %s is paused, and this node's configuration file lacks it: "+
+				"write it under feeds again, restart the node, and run `parley feed resume %[1]s`. "+
+				"If the feed has ended on purpose, run only that command", feed.Name))
+		}
+	}
+	failing := n.archives.Failing()
+	if len(problems) > 0 && errors.As(failing, new(ops.Unchecked)) {
+		failing = nil // it would hide the problems
+	}
+	return errors.Join(append(problems, failing)...)
 }
 
 // hearsOthers reports whether another member answers this node.
@@ -135,6 +164,13 @@ func (n *Node) registerMetrics() {
 			func() float64 { return float64(n.router.Waiting()) }),
 		gauge("parley_certificate_not_after_seconds", "When the certificate of this node ends, as a Unix time.",
 			func() float64 { return float64(n.identity.NotAfter().Unix()) }),
+		gauge("parley_upgrade_unfinished", "1 while the pool uses an older format than this program's newest.",
+			func() float64 {
+				if n.current.Load() && n.views.State().Format() != chat.NewestFormat() {
+					return 1
+				}
+				return 0
+			}),
 		gauge("parley_proof_key_missing", "1 while this node does not have the key that signs checkpoints, so that it cannot sign any.",
 			func() float64 {
 				if n.prover.KeyMissing() != nil {

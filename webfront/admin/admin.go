@@ -115,6 +115,8 @@ type Member struct {
 	Admin string // where administrators reach its API; empty: at HTTPS
 	Site  string
 	Vote  string // see NodeStatus
+	// OutOfDescriptors says that the node has last reported that it has no free file descriptor.
+	OutOfDescriptors bool
 }
 
 // NodeStatus is the status of a node, a line of `pool status --json`.

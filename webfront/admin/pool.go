@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/base/shortage"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -263,6 +264,9 @@ func (a *API) statusOf(ctx context.Context, m Member) (st NodeStatus) {
 		}
 		switch {
 		case err == nil:
+		case m.OutOfDescriptors: // so it accepts no connection, and cannot say that itself
+			return NodeStatus{State: m.State, Failing: []string{"descriptors"}, Problems: []string{
+				"descriptors: " + shortage.NoDescriptors + "; that was its last report, and now it does not answer"}}
 		case a.Runs != nil && a.Runs(m.ID):
 			st = NodeStatus{Problems: []string{fmt.Sprintf("runs, but its HTTPS port %s does not answer %s (%v): nodes need it too, so check the network", m.HTTPS, a.Options.Node, err)}}
 		default:

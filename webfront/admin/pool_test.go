@@ -37,8 +37,11 @@ func TestStatus(t *testing.T) {
 		{ID: "n5", State: admin.StateStandby}, // added later: this node does not know its address
 	}
 	got := fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	if w := "[{n1 leader 2 2 7 test 0 0 false false false [] [] 0  } {n2 voter 1 9 8 v 7 0 false false false [] [] 0  } {n3 down 0 0 0  0 0 false false false [does not answer n1 (no answer): start it if it is down, or check the network] [] 0  } " +
-		"{n4 voter 9 9 0 v 0 0 false false false [] [] 0  } {n5 standby 0 0 9  0 0 false false false [] [] 0  }]"; got != w {
+	w := "[{n1 leader 2 2 7 test 0 0 false [] false false [] [] 0  } " +
+		"{n2 voter 1 9 8 v 7 0 false [] false false [] [] 0  } {n3 down 0 0 0  0 0 false [] false false " +
+		"[does not answer n1 (no answer): start it if it is down, or check the network] [] 0  } " +
+		"{n4 voter 9 9 0 v 0 0 false [] false false [] [] 0  } {n5 standby 0 0 9  0 0 false [] false false [] [] 0  }]"
+	if got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}
 	if looked != 1 {

@@ -27,6 +27,9 @@ type Pool struct {
 	cfg   *config.Config
 	raft  *raftnode.Node
 	state func() *chat.State
+
+	noticeMu sync.Mutex
+	notice   notice // what this node has last told the others
 }
 
 // New returns the pool of the node with a configuration. state returns its newest room state.
@@ -39,7 +42,7 @@ func (p *Pool) Members() (out []admin.Member) {
 	chosen := p.state().ChosenVoters()
 	for _, m := range p.raft.Status() {
 		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State),
-			Site: m.Site, Vote: voteOf(m, chosen)})
+			Site: m.Site, Vote: voteOf(m, chosen), OutOfDescriptors: p.noticeOf(m.ID).OutOfDescriptors})
 	}
 	if out == nil {
 		return p.founders()

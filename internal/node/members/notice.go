@@ -26,13 +26,31 @@ type notice struct {
 	Addresses
 	Drained bool `json:"drained,omitempty"`
 	Closed  bool `json:"closed,omitempty"` // it accepts no clients: it starts, stops or is drained
+	// OutOfDescriptors travels on connections that are open already. The node cannot accept a request for its status.
+	OutOfDescriptors bool `json:"out_of_descriptors,omitempty"`
 }
 
 // Tell sends the addresses of this node to the other nodes, which have no other source for them, and whether it accepts clients.
 func (p *Pool) Tell(a Addresses, open bool) {
 	a.HTTPS = Reached(p.cfg, a.HTTPS, p.cfg.Self().HTTPS)
-	b, _ := json.Marshal(notice{a, p.Drained.Load(), !open}) // it has only strings
-	p.raft.Tell(b)
+	p.changeNotice(func(n *notice) { n.Addresses, n.Drained, n.Closed = a, p.Drained.Load(), !open })
+}
+
+// TellOutOfDescriptors tells the other nodes whether this one has run out of file descriptors.
+func (p *Pool) TellOutOfDescriptors(out bool) {
+	p.changeNotice(func(n *notice) { n.OutOfDescriptors = out })
+}
+
+// changeNotice changes the notice of this node, and sends it if it is new.
+func (p *Pool) changeNotice(change func(*notice)) {
+	p.noticeMu.Lock()
+	defer p.noticeMu.Unlock()
+	before := p.notice
+	change(&p.notice)
+	if p.notice != before {
+		b, _ := json.Marshal(p.notice) // it has only strings and booleans
+		p.raft.Tell(b)
+	}
 }
 
 // noticeOf returns what another node has said about itself.

@@ -1,13 +1,11 @@
 package drill
 
 import (
-	"context"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -30,22 +28,31 @@ import (
 )
 
 var (
-	everyFault = flag.Bool("faults.all", false, "all faults, not only the quick ones")
-	faultsRun  = flag.String("faults.run", "", "only faults whose name matches this `regexp`")
+	everyFault  = flag.Bool("faults.all", false, "all faults, not only the quick ones")
+	faultsRun   = flag.String("faults.run", "", "only faults whose name matches this `regexp`")
+	previous    = flag.String("faults.previous", "", "`program` of the previous release, for the faults of upgrades")
+	faultWithin = flag.Duration("faults.within", DefaultWithin, "how long a fault may take to show, and to be gone")
 )
 
 // fault is something that goes wrong, and what says so.
 type fault struct {
 	name     string
 	quick    bool // also in the usual tests
-	machines bool // needs machines for the nodes
-	set      func(*scene)
-	mend     func(*scene)
-	// at returns the node whose /readyz, metrics and status say it; nil: a node that is not concerned.
+	machines bool // needs machines for the nodes, or disks
+	clock    bool // needs the program whose clock can be wrong
+	previous bool // needs the program of the previous release
+
+	pool func(*scene) // opens a pool for this fault alone; nil: it takes the common one
+	set  func(*scene)
+	mend func(*scene)
+	// at returns the node whose /readyz and status say it; nil: a node that is not concerned.
 	at    func(*scene) event.NodeID
-	asked func(*scene) event.NodeID // whose status says it, if that is another node
-	check string                    // of /readyz
-	says  string                    // part of its text; LEADER, ONE and OTHER are names of nodes
+	asked func(*scene) event.NodeID // to which commands and the console go, if that is another node
+
+	check string // of /readyz; empty: the nodes are ready and do not warn, and only doctor and the console tell
+	says  string // part of the text everywhere; LEADER, ONE and OTHER are names of nodes
+	alert string // fires besides the alert about the check
+	logs  string // part of a line in the server log of the node
 }
 
 // scene is the pool in which things go wrong.
@@ -53,7 +60,9 @@ type scene struct {
 	t                  *testing.T
 	box                *Sandbox
 	pool               *Pool
+	program            string        // parley, as it is built from this tree
 	leader, one, other event.NodeID  // who leads before the fault, and the others
+	prepared           func()        // sets the fault, if its pool has prepared that
 	undo               func() error  // how to mend it
 	began              time.Time     // of the fault, if set went on after that
 	shown, gone        time.Duration // how long it took until the fault showed everywhere, and until all was well again
@@ -64,7 +73,8 @@ func first(s *scene) event.NodeID { return s.one }
 
 // faults are what the pool must tell of. Each mends itself before the next one.
 var faults = []fault{
-	{name: "a node is killed", quick: true, set: func(s *scene) { s.signal(syscall.SIGKILL, s.one) }, mend: func(s *scene) { s.start(s.one) },
+	{name: "a node is killed", quick: true, alert: "ParleyNoReserve",
+		set: func(s *scene) { s.signal(syscall.SIGKILL, s.one) }, mend: func(s *scene) { s.start(s.one) },
 		check: "nodes", says: "ONE does not answer"},
 	{name: "the leader is killed", set: func(s *scene) { s.signal(syscall.SIGKILL, s.leader) }, mend: func(s *scene) { s.start(s.leader) },
 		check: "nodes", says: "LEADER does not answer"},
@@ -73,7 +83,7 @@ var faults = []fault{
 	{name: "the leader hangs", set: func(s *scene) { s.signal(syscall.SIGSTOP, s.leader) }, mend: func(s *scene) { s.signal(syscall.SIGCONT, s.leader) },
 		check: "nodes", says: "LEADER does not answer"},
 	{name: "two of three nodes are down", set: func(s *scene) { s.signal(syscall.SIGKILL, s.leader, s.one) }, mend: func(s *scene) { s.start(s.leader, s.one) },
-		check: "leader", says: "the pool has no leader, so posts wait"},
+		check: "leader", says: "the pool has no leader, so posts wait", alert: "ParleyNoLeader"},
 	{name: "two of three nodes have new disks, and the third is down", set: func(s *scene) {
 		s.signal(syscall.SIGKILL, s.one, s.other, s.leader)
 		for _, id := range []event.NodeID{s.one, s.other} {
@@ -117,16 +127,18 @@ var faults = []fault{
 		s.undo = func() error { return errors.Join(os.RemoveAll(data), os.Rename(data+".old", data)) }
 	}, mend: func(s *scene) { s.signal(syscall.SIGTERM, s.one); s.back(); s.start(s.one) },
 		at: first, check: "data", says: "was removed or exchanged"},
-	{name: "the clock of the leader is 10 minutes ahead", set: func(s *scene) { s.misdate("10m") }, mend: (*scene).back,
+	{name: "the clock of the leader is 10 minutes ahead", clock: true,
+		set: func(s *scene) { s.misdate("10m") }, mend: (*scene).back,
 		at: first, check: "clock", says: "10m0s ahead of most others"},
-	{name: "the clock of the leader is 10 minutes behind", set: func(s *scene) { s.misdate("-10m") }, mend: (*scene).back,
+	{name: "the clock of the leader is 10 minutes behind", clock: true,
+		set: func(s *scene) { s.misdate("-10m") }, mend: (*scene).back,
 		at: first, check: "clock", says: "10m0s behind most others"},
 	{name: "a node moves to another address", set: func(s *scene) {
 		s.signal(syscall.SIGTERM, s.one)
 		file := s.file(s.one, "parley.yaml")
 		s.write(file, movedPeer.ReplaceAllString(s.read(file), "${1}9$2"))
 	}, mend: func(s *scene) { s.start(s.one) }, check: "nodes", says: "ONE does not answer"},
-	{name: "a node was added and never started", set: (*scene).add, mend: func(s *scene) { s.start("n4"); s.parley("pool", "promote", "n4") },
+	{name: "a node was added and never started", set: (*scene).add, mend: func(s *scene) { s.start("n4") },
 		check: "nodes", says: "n4 does not answer"},
 	{name: "a node was removed and still runs", set: func(s *scene) {
 		if len(s.box.Pool.Nodes) == len(s.pool.nodes) {
@@ -333,6 +345,7 @@ func (s *scene) add() {
 	}
 	s.parley(verb...)
 	s.reopen()
+	s.must(appendTo(s.file("n4", pooldir.ConfigFile), backupSetting(s.box.Dir())))
 }
 
 // reopen reads which nodes the pool has.
@@ -408,134 +421,37 @@ func (s *scene) status(id event.NodeID) ([]admin.NodeStatus, error) {
 	return rolling.Status(s.t.Context(), c)
 }
 
-// page returns a page of a node that only its own machine can read.
-func (s *scene) page(id event.NodeID, path string) string {
-	c := http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, network, addr string) (conn net.Conn, err error) {
-		dial := func() error { conn, err = (&net.Dialer{}).DialContext(ctx, network, addr); return err }
-		if s.box.machines == nil {
-			return conn, dial()
-		}
-		return conn, s.box.machines.within(number(id), dial)
-	}}}
-	resp, err := c.Get("http://" + s.config(id).Listen.Ops + path)
-	if err != nil {
-		return err.Error()
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(resp.Body)
-	if err != nil {
-		return err.Error()
-	}
-	return string(b)
-}
-
-// surface is one of the places where a fault shows.
-type surface struct {
-	name  string
-	shows func() string // what it says of the fault, "" while it says nothing
-}
-
-func (s *scene) surfaces(f fault) []surface {
-	at := s.other
-	if f.at != nil {
-		at = f.at(s)
-	}
-	asked := at
-	if f.asked != nil {
-		asked = f.asked(s)
-	}
-	says := strings.NewReplacer("LEADER", string(s.leader), "ONE", string(s.one), "OTHER", string(s.other)).Replace(f.says)
-	line := func(page, begin string, want string) string {
-		for l := range strings.Lines(page) {
-			if strings.HasPrefix(l, begin) && strings.Contains(l, want) {
-				return strings.TrimSpace(l)
-			}
-		}
-		return ""
-	}
-	return []surface{
-		{"readyz", func() string {
-			page := s.page(at, "/readyz?verbose")
-			return line(page, "[-]"+f.check, says) + line(page, "[!]"+f.check, says)
-		}},
-		{"metric", func() string {
-			page, metric := s.page(at, "/metrics"), fmt.Sprintf("parley_health_check{check=%q} ", f.check)
-			return line(page, metric+"1", "") + line(page, metric+"2", "")
-		}},
-		{"status", func() string {
-			all, err := s.status(asked)
-			for _, n := range all {
-				for _, p := range n.Problems {
-					if err == nil && strings.Contains(p, says) {
-						return fmt.Sprintf("%s %s: %s", n.Node, n.State, p)
-					}
-				}
-			}
-			return ""
-		}},
-	}
-}
-
-// wrong returns what some node still complains about, "" if all is well.
-func (s *scene) wrong() string {
-	var members []admin.NodeStatus
-	for _, n := range s.box.Pool.Nodes {
-		id := event.NodeID(n.ID)
-		page := s.page(id, "/readyz?verbose")
-		if !strings.HasSuffix(page, "readyz check passed\n") || strings.Contains(page, "[!]") {
-			return n.ID + ": " + page
-		}
-		for l := range strings.Lines(s.page(id, "/metrics")) {
-			if strings.HasPrefix(l, "parley_health_check{") && !strings.HasSuffix(l, " 0\n") {
-				return n.ID + ": " + l
-			}
-		}
-		all, err := s.status(id)
-		if err != nil {
-			return n.ID + ": " + err.Error()
-		}
-		for _, m := range all {
-			if m.State == admin.StateDown || !m.Ready || len(m.Problems) > 0 {
-				return fmt.Sprintf("%s says: %+v", n.ID, m)
-			}
-		}
-		if members = all; len(all) != len(s.box.Pool.Nodes) {
-			return fmt.Sprintf("%s knows %d nodes", n.ID, len(all))
-		}
-	}
-	for _, m := range members {
-		if m.State == admin.StateLeader {
-			return ""
-		}
-	}
-	return "nobody leads"
-}
-
 // green waits until all is well, and returns how long that took.
 func (s *scene) green() time.Duration {
 	s.t.Helper()
 	began, last := time.Now(), ""
 	for last = s.wrong(); last != ""; last = s.wrong() {
-		if time.Since(began) > DefaultWithin {
-			s.t.Fatalf("after %v not all is well: %s", DefaultWithin, last)
+		if time.Since(began) > *faultWithin {
+			s.t.Fatalf("after %v not all is well: %s", *faultWithin, last)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 	return time.Since(began)
 }
 
-// Whatever goes wrong shows in /readyz, in the metrics and in the status of the pool, and is gone there after it is mended.
+// Whatever goes wrong shows in /readyz, `pool status`, `doctor`, the console and the alerts. They agree, name the
+// cause, and are clear again after the repair.
 func TestFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a pool")
 	}
+	needTools(t)
+	match := regexp.MustCompile(*faultsRun)
+	chosen := slices.DeleteFunc(slices.Concat(faults, accidents), func(f fault) bool {
+		return !match.MatchString(f.name) || !f.quick && !*everyFault
+	})
 	const inside = "DRILL_TEST_PROGRAM"
 	program := os.Getenv(inside)
 	refused := RefusesMachines()
 	if program == "" {
 		program = filepath.Join(t.TempDir(), "parley")
 		build := exec.Command("go", "build", "-trimpath", "-o", program)
-		if *everyFault {
+		if slices.ContainsFunc(chosen, func(f fault) bool { return f.clock }) {
 			build.Args = append(build.Args, misdated(t))
 		}
 		build.Args = append(build.Args, "parley/cmd/parley")
@@ -553,11 +469,58 @@ func TestFaults(t *testing.T) {
 		}
 		t.Logf("without the faults that need machines: %v", refused)
 	}
-	box, err := OpenSandbox(SandboxOptions{Program: program, Environ: os.Environ(), Nodes: 3, Enclosed: refused == nil})
-	if err != nil {
-		t.Fatal(err)
+	common := &scene{t: t, program: program}
+	common.open(SandboxOptions{Enclosed: refused == nil}, backupSetting)
+	tried := 0
+	var shown, gone time.Duration // of the slowest
+	for _, f := range chosen {
+		ok := t.Run(f.name, func(t *testing.T) {
+			if f.machines && refused != nil {
+				t.Skip(refused)
+			}
+			if f.previous && *previous == "" {
+				t.Skip("it needs -faults.previous")
+			}
+			s := &scene{t: t, program: program, box: common.box, pool: common.pool}
+			if f.pool != nil {
+				f.pool(s)
+			} else {
+				s.green()
+			}
+			s.try(f)
+			tried, shown, gone = tried+1, max(shown, s.shown), max(gone, s.gone)
+		})
+		if !ok && f.pool == nil {
+			return // the next one would find a pool that is not well
+		}
 	}
-	defer func() {
+	t.Logf("%d of %d faults: each shows everywhere within %.1f s, and is gone %.1f s after it is mended",
+		tried, len(chosen), shown.Seconds(), gone.Seconds())
+}
+
+// open starts a pool of three nodes for the scene, until its test ends. settings returns lines for the configuration
+// of each node, given the directory of the sandbox.
+func (s *scene) open(with SandboxOptions, settings func(dir string) string) {
+	with.Program, with.Environ, with.Nodes = cmp.Or(with.Program, s.program), os.Environ(), 3
+	create := with.Restore
+	if create == nil {
+		create = func(dir string, o pooldir.Options) (*pooldir.Pool, error) { return pooldir.Init(dir, o, time.Now()) }
+	}
+	with.Restore = func(dir string, o pooldir.Options) (*pooldir.Pool, error) {
+		pool, err := create(dir, o)
+		if err != nil {
+			return nil, err
+		}
+		for _, n := range pool.Nodes {
+			s.must(appendTo(filepath.Join(dir, n.ID, pooldir.ConfigFile), settings(filepath.Dir(dir))))
+		}
+		s.must(os.WriteFile(passphraseFile(filepath.Dir(dir)), []byte("only for this test\n"), 0o600))
+		return pool, os.Mkdir(backupShare(filepath.Dir(dir)), 0o700)
+	}
+	box, err := OpenSandbox(with)
+	s.must(err)
+	t := s.t
+	t.Cleanup(func() {
 		if t.Failed() {
 			for _, n := range box.Pool.Nodes {
 				b, err := os.ReadFile(filepath.Join(box.Dir(), n.ID+".log"))
@@ -567,28 +530,34 @@ func TestFaults(t *testing.T) {
 		if err := box.Close(false); err != nil {
 			t.Error(err)
 		}
-	}()
-	pool, err := Open(t.Context(), Options{Dir: box.Pool, Sandbox: box, Clients: 4, Within: DefaultWithin, Say: func(Step) {}})
+	})
+	s.box = box
+	s.furnish()
+}
+
+// furnish waits for the nodes that the pool has now, and makes a room and accounts.
+func (s *scene) furnish() {
+	o := Options{Dir: s.box.Pool, Sandbox: s.box, Clients: 4, Within: DefaultWithin, Say: func(Step) {}}
+	pool, err := Open(s.t.Context(), o)
+	s.must(err)
+	s.pool = pool
+}
+
+func backupShare(sandbox string) string { return filepath.Join(sandbox, "backups") }
+
+// backupSetting gives a pool a backup schedule. Without one, doctor has something to do.
+func backupSetting(sandbox string) string {
+	return fmt.Sprintf("backup: {dir: %q, passphrase_file: %q}", backupShare(sandbox), passphraseFile(sandbox))
+}
+
+func passphraseFile(sandbox string) string { return filepath.Join(sandbox, "passphrase") }
+
+func appendTo(file, lines string) error {
+	old, err := os.ReadFile(file)
 	if err != nil {
-		t.Fatal(err)
+		return err
 	}
-	match, tried := regexp.MustCompile(*faultsRun), 0
-	var shown, gone time.Duration // of the slowest
-	for _, f := range faults {
-		if !match.MatchString(f.name) || !f.quick && !*everyFault || f.machines && box.machines == nil {
-			continue
-		}
-		ok := t.Run(f.name, func(t *testing.T) {
-			s := &scene{t: t, box: box, pool: pool}
-			s.green()
-			s.try(f)
-			tried, shown, gone = tried+1, max(shown, s.shown), max(gone, s.gone)
-		})
-		if !ok {
-			return // the next one would find a pool that is not well
-		}
-	}
-	t.Logf("%d faults: each shows everywhere within %.1f s, and is gone %.1f s after it is mended", tried, shown.Seconds(), gone.Seconds())
+	return os.WriteFile(file, fmt.Appendf(old, "\n%s\n", lines), 0o600)
 }
 
 func (s *scene) try(f fault) {
@@ -602,10 +571,10 @@ func (s *scene) try(f fault) {
 		began = time.Now()
 	}
 	for _, x := range s.surfaces(f) {
-		text := x.shows()
-		for ; text == ""; text = x.shows() {
-			if time.Since(began) > DefaultWithin {
-				s.t.Errorf("%s says nothing after %v:\n%s", x.name, DefaultWithin, s.page(s.other, "/readyz?verbose"))
+		text, err := x.shows()
+		for ; err != nil; text, err = x.shows() {
+			if time.Since(began) > *faultWithin {
+				s.t.Errorf("%s does not tell of the fault after %v: %v", x.name, *faultWithin, err)
 				break
 			}
 			time.Sleep(100 * time.Millisecond)
