@@ -137,11 +137,14 @@ groups:
           summary: "The scheduled backup of {{ $labels.job }} fails, or its destination is missing"
           description: "`parley doctor` says why. Is the share mounted?"
       - alert: ParleyNoBackup
-        expr: max by (job) (parley_backup_last_started_timestamp_seconds) == 0
+        expr: >-
+          max by (job) (parley_backup_last_started_timestamp_seconds) == 0
+          or (time() - max by (job) (parley_backup_last_started_timestamp_seconds) > 26 * 3600
+          unless max by (job) (parley_backup_interval_seconds) > 0)
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has no backup"
+          summary: "{{ $labels.job }} has no backup, or no schedule and none of the last 26 hours"
           description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See docs/backup.md.
       - alert: ParleyUpgradeUnfinished
         expr: max by (job) (parley_upgrade_unfinished) > 0

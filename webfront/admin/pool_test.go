@@ -55,7 +55,9 @@ func TestStatus(t *testing.T) {
 	}
 	f.pool.Nodes = []admin.Member{{ID: "n5", State: admin.StateLeader}} // n1 was removed, and still runs
 	got = fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	if w := "[{n5 leader 0 0 0  0 0 false false false [] [] 0  } {n1 outside 2 2 0 test 0 0 false false false [] [] 0  }]"; got != w {
+	w = "[{n5 leader 0 0 0  0 0 false [] false false [] [] 0  } " +
+		"{n1 outside 2 2 0 test 0 0 false [] false false [] [] 0  }]"
+	if got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}
 }

@@ -76,6 +76,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="ParleyPostsRefused", job="lag"}', value: 1}
           - {labels: '{alertname="ParleyPublicCertificateEnds", job="expired"}', value: 1}
+  - name: without a schedule, the last backup must be recent
+    interval: 1m
+    input_series:
+      - {series: 'parley_backup_last_started_timestamp_seconds{job="by hand", instance="n1"}', values: -99999x70}
+      - {series: 'parley_backup_last_started_timestamp_seconds{job="weekly", instance="n1"}', values: -99999x70}
+      - {series: 'parley_backup_interval_seconds{job="weekly", instance="n1"}', values: 604800x70}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertstate="firing", alertname="ParleyNoBackup"})
+        eval_time: 65m
+        exp_samples:
+          - {labels: '{job="by hand"}', value: 1}
   - name: no backup at all, and one that fails
     interval: 1m
     input_series:

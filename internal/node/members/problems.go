@@ -70,9 +70,9 @@ func (p *Pool) Disputed() string {
 	next := "Then decide which of them has the messages that people need, move the data directory of the other one " +
 		"to a safe place, and start it with an empty one"
 	if len(astray) > 0 {
-		next = fmt.Sprintf("The others go on without the events of %[1]s, even if it is they that run on old copies. "+
-			"If they do not, move the data directory of %[1]s to a safe place, and start it with an empty one",
-			event.And(astray))
+		next = fmt.Sprintf("The other nodes go on without the events of %[1]s. First check that they do not run on "+
+			"old copies of their disks. Then move the data directory of %[1]s to a safe place, "+
+			"and start %[1]s with an empty one", event.And(astray))
 	}
 	return why + ". If a node has a wrong disk, such as an old copy, stop it and put the right one back. If none has, keep the data directories of all these nodes in another place: " +
 		"each may have the only copy of accepted messages. " + next + " (docs/runbook.md, Wrong disks)"

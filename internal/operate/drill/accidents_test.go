@@ -103,6 +103,10 @@ var accidents = []fault{
 	{name: "an upgrade is not finished", previous: true,
 		pool: func(s *scene) { s.open(SandboxOptions{Program: *previous}, backupSetting) },
 		set: func(s *scene) {
+			s.must(s.pool.until(s.t.Context(), "the first backup is made", func() bool {
+				files, err := filepath.Glob(filepath.Join(backupShare(s.box.Dir()), "*.backup"))
+				return err == nil && len(files) > 0
+			}))
 			for _, id := range s.pool.nodes {
 				s.restartWith(s.program, id)
 				s.must(s.pool.whole(s.t.Context()))

@@ -62,7 +62,7 @@ func (s *scene) surfaces(f fault) []surface {
 func needTools(t *testing.T) {
 	for _, tool := range []string{"promtool", "node"} {
 		if !installed(tool) {
-			t.Logf("%s is missing, so the alerts (promtool) or the console's verdict (node) are not checked", tool)
+			t.Logf("%s is missing, so the alerts (promtool) or the console (node) are not checked", tool)
 			if os.Getenv("CI") != "" {
 				t.FailNow()
 			}
@@ -221,9 +221,9 @@ func (s *scene) findings(asked event.NodeID) string {
 
 // consoleShows returns a line of the console's overview. Its verdict must agree with the status of the nodes.
 func (s *scene) consoleShows(asked event.NodeID, says string) (string, error) {
-	line, err := lineWith(s.findings(asked), says)
-	if err != nil || !installed("node") {
-		return line, err
+	list := s.findings(asked)
+	if !installed("node") {
+		return "not checked", nil
 	}
 	nodes, err := s.status(asked)
 	if err != nil {
@@ -236,16 +236,19 @@ func (s *scene) consoleShows(asked event.NodeID, says string) (string, error) {
 	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return !n.Ready }):
 		want = "note"
 	}
-	verdict, err := lineWith(s.verdict(nodes), want+": ")
-	return verdict + "; " + line, err
+	verdict := s.verdict(nodes)
+	if !strings.HasPrefix(verdict, want+": ") {
+		return "", fmt.Errorf("the verdict is not of the tone %q: %s", want, verdict)
+	}
+	return lineWith(list+verdict, says)
 }
 
-// verdict runs the console's own code, and returns the tone and the title of the banner of its overview.
+// verdict runs the console's own code, and returns the tone and the words of the banner of its overview.
 func (s *scene) verdict(nodes []admin.NodeStatus) string {
 	const script = `await import("./test/browser.mjs");
 		const { verdict } = await import("./console/overview.js");
-		const { tone, title } = verdict(JSON.parse(process.argv[1]));
-		console.log(tone + ": " + title);`
+		const { tone, title, text } = verdict(JSON.parse(process.argv[1]));
+		console.log(tone + ": " + title + ". " + text);`
 	status, err := json.Marshal(nodes)
 	s.must(err)
 	cmd := exec.CommandContext(s.t.Context(), "node", "--input-type=module", "--eval", script, string(status))

@@ -37,16 +37,18 @@ func reason(n admin.NodeStatus) string {
 	return more
 }
 
-// failsOnly reports whether a node is not ready, and the names of all its failed checks begin with a prefix.
-func failsOnly(n admin.NodeStatus, prefix string) bool {
-	other := func(check string) bool { return !strings.HasPrefix(check, prefix) }
+// failsOnly reports whether a node is not ready, and the name of each failed check begins with one of the prefixes.
+func failsOnly(n admin.NodeStatus, prefixes ...string) bool {
+	other := func(check string) bool {
+		return !slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(check, prefix) })
+	}
 	return len(n.Failing) > 0 && !slices.ContainsFunc(n.Failing, other)
 }
 
 // hasFullDisk reports whether a node says that its disk is full. Before version 0.4 it calls itself ready nevertheless.
 func hasFullDisk(n admin.NodeStatus) bool {
 	return slices.ContainsFunc(n.Problems, func(p string) bool {
-		return strings.HasPrefix(p, "disk: the data disk is full")
+		return strings.HasPrefix(p, "disk: the data disk is full") // as the earlier releases word it
 	})
 }
 
@@ -72,8 +74,8 @@ func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err er
 		return nil, err
 	}
 	for _, n := range all {
-		// A restart is the repair for a stopped projection, so the operator may name such a node.
-		repairs := slices.Contains(named, string(n.Node)) && failsOnly(n, "projection-")
+		// A restart repairs a stopped projection, and applies a higher limit, so the operator may name such a node.
+		repairs := slices.Contains(named, string(n.Node)) && failsOnly(n, "projection-", "connections")
 		if n.State == admin.StateDown || !n.Ready && !repairs || hasFullDisk(n) {
 			return nil, fmt.Errorf("%s is not ready: %s", n.Node, reason(n))
 		}

@@ -36,7 +36,7 @@ func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
 			return v, fmt.Errorf("%s is named twice", name)
 		case at < 0:
 			return v, fmt.Errorf("the pool has no node %s", name)
-		case all[at].State == admin.StateDown || !all[at].Ready:
+		case all[at].State == admin.StateDown || !canVote(all[at]):
 			return v, fmt.Errorf("%s is not ready: %s", name, reason(all[at]))
 		case all[at].State == admin.StateStandby || all[at].Vote == admin.VoteStandIn:
 			v.Promote = append(v.Promote, all[at].Node)
@@ -53,6 +53,9 @@ func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
 	}
 	return v, nil
 }
+
+// canVote reports whether a node is ready, or only accepts no new SIP clients, as after the loss of the active site.
+func canVote(n admin.NodeStatus) bool { return n.Ready || failsOnly(n, "active-servers", "connections") }
 
 // Do takes the steps. say is told of each.
 func (v Votes) Do(ctx context.Context, c *client.Client, say func(node event.NodeID, step string)) error {

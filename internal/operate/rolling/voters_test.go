@@ -30,3 +30,15 @@ func TestNamed(t *testing.T) {
 		}
 	}
 }
+
+// After the loss of the active site, the idle nodes get the votes although SIP clients cannot sign in yet.
+func TestIdleNodesCanBeNamed(t *testing.T) {
+	idle := admin.NodeStatus{Node: "n5", State: admin.StateLeader, Failing: []string{"active-servers"}}
+	if _, err := Named([]admin.NodeStatus{idle}, []string{"n5"}); err != nil {
+		t.Error(err)
+	}
+	idle.Failing = append(idle.Failing, "disk")
+	if _, err := Named([]admin.NodeStatus{idle}, []string{"n5"}); err == nil {
+		t.Error("a node with a full disk gets a vote")
+	}
+}

@@ -30,6 +30,15 @@ function reason(node, check) {
 }
 
 /**
+ * firstFailure returns why a node is not ready, to be appended to a text. It is empty without a node.
+ * @param {any} node
+ * @returns {string}
+ */
+function firstFailure(node) {
+  return node ? ` ${node.node}: ${reason(node, node.failing[0])}` : "";
+}
+
+/**
  * noneReady is the verdict on a pool that has a leader, and no node that is ready.
  * @param {any[]} nodes
  * @returns {{tone: "warn", title: string, text: string}}
@@ -37,8 +46,7 @@ function reason(node, check) {
 function noneReady(nodes) {
   const failing = nodes.filter((n) => n.failing);
   const sipOnly = failing.find((n) => n.failing.every((/** @type {string} */ check) => sipChecks.includes(check)));
-  const example = sipOnly ?? failing[0];
-  const why = example ? ` ${example.node}: ${reason(example, example.failing[0])}` : "";
+  const why = firstFailure(sipOnly ?? failing[0]);
   const title = sipOnly ? "SIP clients cannot sign in" : "People cannot chat";
   return { tone: "warn", title, text: "No node is ready." + why };
 }
@@ -55,7 +63,9 @@ export function verdict(nodes) {
   const spare = alive - (Math.floor(voters.length / 2) + 1);
   const answer = `Voters that answer: ${alive} of ${voters.length}.`;
   if (!leader || spare < 0) {
-    return { tone: "warn", title: "People cannot chat", text: `The pool has no leader with a majority. ${answer} Start the nodes that are down.` };
+    const next = firstFailure(nodes.find((n) => n.failing)) || " Start the nodes that are down.";
+    const text = `The pool has no leader with a majority. ${answer}${next}`;
+    return { tone: "warn", title: "People cannot chat", text };
   }
   if (serving === 0) {
     return noneReady(nodes);
