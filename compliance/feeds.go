@@ -160,7 +160,8 @@ func (f *Feeds) List() []Status {
 }
 
 // Slowest returns the offset up to which all feeds have delivered everything, at most head. Paused feeds and feeds that
-// have not started count, because what they have not delivered must not be erased.
+// have not started count, because what they have not delivered must not be erased. It stops before refused
+// mail; nodes use Receipted and Withheld instead, which hold up only that mail.
 func (f *Feeds) Slowest(head event.Offset) event.Offset {
 	s := f.pool.State()
 	head = min(head, s.Offset()) // a feed may have been set after it

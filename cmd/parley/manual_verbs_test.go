@@ -44,6 +44,8 @@ var laterRoutes = map[string][]string{
 	"doctor": {"GET /machines", "GET /feeds"}, "pool top": {"GET /feeds"}, "pool canary": {"GET /log/state"}, "backup create": {"GET /backup"},
 	"pool restart": {"POST /members/x/restart"}, "pool voters": {"POST /members/x/promote"}, "pool balance": {"POST /members/x/shed"},
 	"feed prove": {"GET /log/records", "GET /feeds/x/texts", "GET /feeds/x/bucket"}, "drill run": {"POST /rooms", "POST /leader"},
+
+	"pool upgrade finish": {"POST /upgrade/finish"},
 }
 
 // firstRoute returns a function that runs a verb until its first request, and returns that.

@@ -108,6 +108,7 @@ func (a *app) showRestored(r backup.Restored, apart bool) error {
 	}
 	if len(r.Waiting) > 0 {
 		a.say("NOTE: the log may have texts that were removed, until these feeds have delivered the removal or are removed: %s", strings.Join(r.Waiting, ", "))
+		a.say("NOTE: %s", refusedMailStays)
 	}
 	if n := r.Files - r.Lacking; n > 0 {
 		a.say("The data of node %s has %d files that users share; the other nodes fetch them from it", r.SharedOn, n)
