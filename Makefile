@@ -50,7 +50,7 @@ man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
 
 # Packages whose goroutines share memory. Only their tests run with the race detector, which makes everything several times slower.
-RACED := ./internal/locked ./raftnode ./internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
+RACED := ./internal/destination ./internal/locked ./raftnode ./internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
          ./internal/doors/admission ./internal/doors/delivery ./internal/doors/httpd ./internal/doors/proxies ./internal/walls ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/internal/notify ./webfront/ops ./webfront/transfer
 # Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
 MANY  := ^Test(Alterations|Tamper|Cost|SharedState|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles|EveryDoor)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
@@ -159,8 +159,8 @@ drill: ## kill -9 of the leader under load, 20 rounds, separate processes
 	$(GO) test -count=1 -timeout 30m -run TestKillLeader ./cmd/parley/... -drill.rounds=20 -v
 
 .PHONY: faults
-faults: ## faults in a pool of processes: how soon health, metrics and status tell of each, and that it is mended
-	$(GO) test -count=1 -timeout 30m -run TestFaults ./internal/operate/drill -faults.all -v
+faults: deps $(PREVIOUS) ## faults in a pool of processes: /readyz, pool status, doctor, the console and the alerts name each, and are clear after its repair
+	$(GO) test -count=1 -timeout 45m -run TestFaults ./internal/operate/drill -faults.all -faults.previous "$(abspath $(PREVIOUS))" -v
 
 .PHONY: peers
 peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, people come from OpenLDAP, Prometheus reads the alerts, Alertmanager posts one, a user signs in through LemonLDAP::NG, versitygw has the files and a locked archive, a user of Firefox chats, nginx, HAProxy and Kamailio stand in front; pools of the releases are upgraded (installs them on Debian as root)
