@@ -154,7 +154,7 @@ func (c *posting) endWithEachPostOnce() {
 // runProgram runs a program, checks whether it succeeds, and returns all its output.
 func runProgram(t *testing.T, succeeds bool, program string, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute) // a node that should be refused must not run for ever
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute) // a node that is not refused would run for ever
 	defer cancel()
 	out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
 	if (err == nil) != succeeds {

@@ -83,9 +83,9 @@ func decidedSince03(
 	}
 	events := postings.Range(1, last)
 	if index != nil {
-		events = index.Find(1, last, postings.All{
-			postings.Kinds(event.KindFormatRaised, event.KindAdminChanged, event.KindTokenIssued, event.KindUserRenamed),
-		})
+		kinds := postings.Kinds(
+			event.KindFormatRaised, event.KindAdminChanged, event.KindTokenIssued, event.KindUserRenamed)
+		events = index.Find(1, last, postings.All{kinds})
 	}
 	raised, decided := false, map[event.Principal]bool{}
 	err = events.Each(ctx, log, func(e *event.Envelope) error {

@@ -163,7 +163,7 @@ func (s *State) known(events []event.Draft) error {
 		default:
 			if semver.Compare(since, event.Format03) > 0 {
 				return Refuse(CodeUnsupported,
-					"this needs format %s; when all nodes run that version, run `parley pool upgrade finish`", since[1:])
+					"this needs format %s; when all nodes have it, run `parley pool upgrade finish`", since[1:])
 			}
 			if since == event.Format03 {
 				return Refuse(CodeUnsupported, "all nodes need version %s or later for this, also those that are down; upgrade them, or remove them from the pool", since[1:])

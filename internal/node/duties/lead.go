@@ -110,7 +110,7 @@ func (a *Agent) keepFormat(ctx context.Context) error {
 		if _, err := a.Submit(ctx, &chat.RaiseFormat{Members: members}); err != nil {
 			return err
 		}
-		a.Logger.Info("no node runs release 0.2 any more, so the pool now writes format 0.3; no node can go back to 0.2")
+		a.Logger.Info("no node runs release 0.2 any more, so the pool now writes format 0.3; there is no way back")
 	} else if !st.CommandKeyDue(event.Time(time.Now().UnixNano())) {
 		return nil
 	}
