@@ -11,7 +11,8 @@ import (
 var (
 	// destroys finds advice to wipe a data directory. No node can know that another one has everything that it has.
 	destroys = regexp.MustCompile(`(?i)(^|[,.:*] |and |then )(empty|wipe|clear|delete|remove|replace) ` +
-		`(the|its|their|this) (data director|disk|data of|directory instead)|rm -r\S* /var/lib/parley(/\*|/log|/raft|\s)`)
+		`(the|its|their|this) (data director|disk|data of|directory instead)` +
+		`|rm -r\S* /var/lib/parley(/\*|/log|/raft|\s)`)
 	// startsEmpty finds advice to start a node without its data, and keeps finds what must go with that.
 	startsEmpty = regexp.MustCompile(`(?i)\bstart [^.]*with (an |a new, )?empty (one|director|data director)`)
 	keeps       = regexp.MustCompile(`(?i)\bkeep|\bmove\b`)

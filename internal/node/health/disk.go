@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/base/shortage"
 	"parley/internal/disks/datadir"
 	"parley/internal/disks/disk"
 	"parley/log"
@@ -41,10 +42,10 @@ func fullDisk(r disk.Room) error {
 	const recipe = "(docs/runbook.md, A full disk)"
 	switch {
 	case r.Free < diskFull:
-		return fmt.Errorf("the data disk is full: free space on it; %d of %d MB are left %s",
+		return fmt.Errorf(shortage.DataDiskFull+": free space on it; %d of %d MB are left %s",
 			r.Free>>20, r.Total>>20, recipe)
 	case r.NoInodes:
-		return errors.New("the data disk is full: it has no free inodes, so no file can be created " + recipe)
+		return errors.New(shortage.DataDiskFull + ": it has no free inodes, so no file can be created " + recipe)
 	}
 	return nil
 }

@@ -66,7 +66,8 @@ var accidents = []fault{
 		at: first, check: "descriptors", says: "file descriptors"},
 	{name: "a node has no file descriptor left",
 		set: func(s *scene) { s.limitDescriptors(0) }, mend: (*scene).back,
-		at: first, asked: leads, check: "descriptors", says: "out of file descriptors", logs: "out of file descriptors"},
+		at: first, asked: leads, check: "descriptors", says: "out of file descriptors",
+		logs: "out of file descriptors"},
 	{name: "a node has its maximum of HTTPS connections", set: (*scene).exhaustConnections, mend: (*scene).back,
 		at: first, check: "https-connections", says: "HTTPS connections"},
 	{name: "a public certificate is about to expire", set: (*scene).expiringPublicCertificate, mend: (*scene).back,
@@ -397,7 +398,8 @@ func (s *scene) uploader() func(content string) error {
 		}
 		return json.NewDecoder(resp.Body).Decode(&answer)
 	}
-	s.must(s.pool.until(s.t.Context(), "a bot has a token", func() bool { return post("rooms/Files/token", "") == nil }))
+	hasToken := func() bool { return post("rooms/Files/token", "") == nil }
+	s.must(s.pool.until(s.t.Context(), "a bot has a token", hasToken))
 	return func(content string) error { return post("files?name=note.txt", content) }
 }
 

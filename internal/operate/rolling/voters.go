@@ -55,7 +55,9 @@ func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
 }
 
 // canVote reports whether a node is ready, or only accepts no new SIP clients, as after the loss of the active site.
-func canVote(n admin.NodeStatus) bool { return n.Ready || failsOnly(n, "active-servers", "connections") }
+func canVote(n admin.NodeStatus) bool {
+	return n.Ready || failsOnly(n, "active-servers", "connections")
+}
 
 // Do takes the steps. say is told of each.
 func (v Votes) Do(ctx context.Context, c *client.Client, say func(node event.NodeID, step string)) error {
