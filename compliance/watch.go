@@ -39,6 +39,8 @@ type Fault struct {
 // directory itself, has seen it there, or if the node that delivered it has left the pool. Other files are checked if
 // they are there.
 type Watch struct {
+	// Progress, unless nil, is called before each file. While it is not called, the directory may hang.
+	Progress func()
 	// Left reports whether a node has left the pool, so that the others must watch its files; nil: none has.
 	Left func(event.NodeID) bool
 
@@ -199,6 +201,9 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 		}
 		slices.SortFunc(names, func(a, b string) int { return w.files[a].read.Compare(w.files[b].read) })
 		for _, name := range names {
+			if w.Progress != nil {
+				w.Progress()
+			}
 			f, what := w.files[name], ""
 			if !there[name] {
 				if w.expects(f) && !w.moved(name) {

@@ -171,12 +171,17 @@ func (n *Node) answers(id event.NodeID, addr string) bool {
 // Runs reports whether another member has called this node for some seconds, so that it is not just starting, and
 // accepts a call now.
 func (n *Node) Runs(id event.NodeID) bool {
-	v, s := n.vouch, n.member(id)
+	s := n.member(id)
+	return s != nil && n.Calls(id) && n.answers(id, string(s.Address))
+}
+
+// Calls reports whether another node has called this one for some seconds, and still does.
+func (n *Node) Calls(id event.NodeID) bool {
+	v := n.vouch
 	v.mu.Lock()
+	defer v.mu.Unlock()
 	p := v.live[id]
-	calls := p != nil && p.conns > 0 && time.Since(p.at) < vouchFresh && time.Since(p.since) >= vouchFresh
-	v.mu.Unlock()
-	return s != nil && calls && n.answers(id, string(s.Address))
+	return p != nil && p.conns > 0 && time.Since(p.at) < vouchFresh && time.Since(p.since) >= vouchFresh
 }
 
 // saidBy returns the address that a node reports for itself, or nothing if it has not called yet.

@@ -91,7 +91,7 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 		}
 		return a.emit(map[string]any{"pool": s.Domain, "goes_on_with": s.Found[s.Best].Node, "kept": r.Kept, "lost": r.Lost,
 			"missing_entries": r.Missing, "missing_after": r.After.String(), "answering": answering,
-			"finishes_upgrade": s.FinishesUpgrade})
+			"ends_way_back": s.EndsWayBack})
 	}
 	a.table("NODE ENTRY EVENTS LAST-EVENT DIRECTORY", func(row func(...any)) {
 		for _, f := range s.Found {
@@ -108,7 +108,7 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 	}
 	a.say("Events that were acknowledged after %s may be missing.", r.After)
 	a.say("New messages will get ids that no missing message had.")
-	if s.FinishesUpgrade {
+	if s.EndsWayBack {
 		a.say("That needs format 0.4, so the recovery finishes the upgrade: earlier releases will no longer start.")
 	}
 	for _, p := range answering {

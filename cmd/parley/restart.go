@@ -46,8 +46,8 @@ func (a *app) poolRestartCmd() *cobra.Command {
 			"A node must catch up with the log before the next node restarts; the leader comes last. The command\n" +
 			"stops at the first problem. It refuses to start unless all nodes are ready, at least three are voters,\n" +
 			"and each node could start again: the installed program accepts its configuration, and its data\n" +
-			"directory can be written and has space. A node that you name may have a stopped projection,\n" +
-			"or its maximum of SIP connections.\n\n" +
+			"directory can be written and has space. If you name a node, it is also restarted when its only\n" +
+			"fault is a stopped projection or too many SIP connections.\n\n" +
 			"When the last node of release 0.2 restarts with a newer one, the pool moves to format 0.3 by itself,\n" +
 			"and no node can go back. Later formats wait for `parley pool upgrade finish`.",
 		Args: cobra.ArbitraryArgs,

@@ -110,8 +110,8 @@ func (n *Node) feedsProblem() error {
 		inFile := slices.ContainsFunc(n.cfg.Feeds, func(f config.Feed) bool { return f.Name == feed.Name })
 		if feed.Paused && feed.Active() && !feed.Configured() && !inFile {
 			problems = append(problems, fmt.Errorf("feed %s is paused, and this node's configuration file lacks it: "+
-				"write it under feeds again, restart the node, and run `parley feed resume %[1]s`. "+
-				"If the feed has ended on purpose, run only that command", feed.Name))
+				"add it to `feeds:` on every node, restart the nodes, and run `parley feed resume %[1]s`. "+
+				"If you no longer want the feed, `parley feed resume %[1]s` alone ends this warning", feed.Name))
 		}
 	}
 	failing := n.archives.Failing()

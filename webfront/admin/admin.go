@@ -115,7 +115,7 @@ type Member struct {
 	Admin string // where administrators reach its API; empty: at HTTPS
 	Site  string
 	Vote  string // see NodeStatus
-	// OutOfDescriptors says that the node has last reported that it has no free file descriptor.
+	// OutOfDescriptors says that the node still calls this one, and reports that it has no free file descriptor.
 	OutOfDescriptors bool
 }
 

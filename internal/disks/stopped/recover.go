@@ -36,8 +36,8 @@ type Survey struct {
 	members  []raftnode.Server
 	others   []Place // where the members answered whose directories were not given
 
-	// FinishesUpgrade says that earlier releases can read the log now, but not after the recovery.
-	FinishesUpgrade bool
+	// EndsWayBack says that earlier releases can read the log now, but not after the recovery.
+	EndsWayBack bool
 }
 
 // Place is an address of a node.
@@ -174,7 +174,7 @@ func Look(dirs []string) (s Survey, err error) {
 	if err != nil {
 		return s, fmt.Errorf("%s: %w", best.Name, err)
 	}
-	s.FinishesUpgrade = oldest != event.Format04
+	s.EndsWayBack = oldest != event.Format04
 	s.Recovery.After = best.Log.Head().At
 	run, err := best.Log.Read(1, 1)
 	if err != nil || len(run) == 0 {

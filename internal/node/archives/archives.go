@@ -50,6 +50,7 @@ type Archives struct {
 
 	wrongFiles *prometheus.GaugeVec
 	watched    atomic.Bool
+	progress   progress // of Watch
 	mu         sync.Mutex
 	wrong      map[string]string // by feed: what is wrong with its files, in one line
 	inBuckets  map[string]looked // by feed

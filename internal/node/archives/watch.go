@@ -49,6 +49,7 @@ func (a *Archives) Watch(ctx context.Context) {
 			behind = err
 		}
 		for _, feed := range slices.Concat(slices.Collect(maps.Keys(present)), slices.Collect(maps.Keys(earlier)), slices.Collect(maps.Keys(buckets))) {
+			a.progress.note(feed)
 			dirs := directories(present[feed], earlier[feed])
 			bucket, inBucket := buckets[feed]
 			if feeds[feed] || len(dirs) == 0 && !inBucket {
@@ -62,6 +63,7 @@ func (a *Archives) Watch(ctx context.Context) {
 				if watches[at] == nil {
 					watches[at] = compliance.NewWatch(a.Views.Receipts.Rows, feed, dir, a.Pool.Node())
 					watches[at].Left = left
+					watches[at].Progress = func() { a.progress.note(feed) }
 				}
 				faults, err := []compliance.Fault(nil), behind
 				if err == nil && dir == present[feed] {
@@ -106,6 +108,7 @@ func (a *Archives) Watch(ctx context.Context) {
 			}
 		}
 		before = feeds
+		a.progress.rest()
 		a.watched.Store(true)
 		rest = min(max(watchEvery, watchRest*time.Since(began)), watchAtLeast)
 	}
@@ -230,7 +233,7 @@ func (a *Archives) Watched() bool { return a.watched.Load() }
 func (a *Archives) WrongFiles() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	var errs []error
+	errs := []error{a.progress.stalled()}
 	for _, feed := range slices.Sorted(maps.Keys(a.wrong)) {
 		errs = append(errs, fmt.Errorf("feed %s: %s", feed, a.wrong[feed]))
 	}

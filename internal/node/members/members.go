@@ -42,7 +42,8 @@ func (p *Pool) Members() (out []admin.Member) {
 	chosen := p.state().ChosenVoters()
 	for _, m := range p.raft.Status() {
 		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State),
-			Site: m.Site, Vote: voteOf(m, chosen), OutOfDescriptors: p.noticeOf(m.ID).OutOfDescriptors})
+			Site: m.Site, Vote: voteOf(m, chosen),
+			OutOfDescriptors: p.noticeOf(m.ID).OutOfDescriptors && p.raft.Calls(m.ID)})
 	}
 	if out == nil {
 		return p.founders()

@@ -59,8 +59,6 @@ var accidents = []fault{
 			s.parley("category", "set", s.pool.category(), "--archive-lag", "0s", "--force")
 		},
 		check: "archive", says: "users cannot post", alert: "ParleyPostsRefused"},
-	{name: "a node stands still for some seconds", set: (*scene).pause, mend: (*scene).back,
-		check: "nodes", says: "ONE does not answer"},
 	{name: "a node has few file descriptors left",
 		set: func(s *scene) { s.limitDescriptors(500) }, mend: (*scene).back,
 		at: first, check: "descriptors", says: "file descriptors"},

@@ -78,7 +78,7 @@ var faults = []fault{
 		check: "nodes", says: "ONE does not answer"},
 	{name: "the leader is killed", set: func(s *scene) { s.signal(syscall.SIGKILL, s.leader) }, mend: func(s *scene) { s.start(s.leader) },
 		check: "nodes", says: "LEADER does not answer"},
-	{name: "a node hangs", set: func(s *scene) { s.signal(syscall.SIGSTOP, s.one) }, mend: func(s *scene) { s.signal(syscall.SIGCONT, s.one) },
+	{name: "a node hangs", set: (*scene).pause, mend: (*scene).back,
 		check: "nodes", says: "ONE does not answer"},
 	{name: "the leader hangs", set: func(s *scene) { s.signal(syscall.SIGSTOP, s.leader) }, mend: func(s *scene) { s.signal(syscall.SIGCONT, s.leader) },
 		check: "nodes", says: "LEADER does not answer"},
