@@ -44,7 +44,7 @@ func (f *fileSystem) check(ctx context.Context, name string) error {
 	case <-late.C:
 		f.hung.Store(name, true)
 		go func() {
-			<-answer
+			<-answer //nolint:errcheck // only the end of the call matters; the next check asks again
 			f.hung.Delete(name)
 		}()
 		return errNoAnswer

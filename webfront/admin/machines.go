@@ -28,7 +28,7 @@ type Machine struct {
 	Alike  map[string]string `json:"alike,omitempty" doc:"a summary of settings that all nodes should have in common"`
 	Backup *ScheduledBackup  `json:"backup,omitempty" doc:"only of the leader, if the nodes make backups"`
 
-	LastBackup *BackupRun `json:"last_backup,omitempty" doc:"the last backup in the log, once the node has read the log"`
+	LastBackup *BackupRun `json:"last_backup,omitempty" doc:"the last backup in the log, once the node has read it"`
 }
 
 // machineWithin is how long to wait for another node.

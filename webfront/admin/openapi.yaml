@@ -1653,7 +1653,7 @@ components:
         last_backup:
           allOf:
             - $ref: '#/components/schemas/BackupRun'
-          description: the last backup in the log, once the node has read the log
+          description: the last backup in the log, once the node has read it
         node:
           type: string
         public_certificate_not_after:
