@@ -94,6 +94,8 @@ type Client struct {
 	// before has the URL of listen.https for that of listen.admin. A node that has not restarted since it got the setting answers there.
 	before map[string]string
 
+	askAgainWithin time.Duration // see sendUntilServed
+
 	credentials string // as in the options
 	purpose     string // the same
 	broken      error  // see Failing
@@ -115,6 +117,7 @@ type Options struct {
 // New finds the nodes and the credential.
 func New(o Options) (*Client, error) {
 	c := &Client{dir: o.Dir, credentials: o.Credentials, purpose: o.Purpose, warn: o.Warn, before: map[string]string{}}
+	c.askAgainWithin = askAgainWithin
 	caFile := ""
 	if o.Dir != "" {
 		p, err := pooldir.Open(o.Dir)
@@ -385,7 +388,7 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 	var failed []*unavailable
 	var unfit error // other nodes may have a certificate that is trusted, or the API at the known address
 	for _, base := range c.urls {
-		resp, err := c.sendToNode(ctx, h, base, r, body)
+		resp, err := c.sendUntilServed(ctx, h, base, r, body)
 		if err == nil {
 			err = use(resp)
 			resp.Body.Close() //nolint:errcheck // the body was read, or is not needed
@@ -419,6 +422,10 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 	if len(c.urls) == 1 && failed[0].why == notHTTPS {
 		return class.Errorf(ErrUnavailable, "%s: %s", failed[0].host, notHTTPS)
 	}
+	if len(c.urls) == 1 && otherProtocol.MatchString(failed[0].why) {
+		return class.Errorf(ErrUnavailable, "%s does not answer as the admin API does: %s; check that this is the "+
+			"port of listen.https or listen.admin, and try again", failed[0].host, failed[0].why)
+	}
 	if len(c.urls) == 1 {
 		return class.Errorf(ErrUnavailable, "%s does not answer: %s; %s", failed[0].host, failed[0].why, c.otherNode())
 	}
@@ -432,6 +439,9 @@ func (c *Client) otherNode() string {
 	}
 	return "start the node and try again, or name another one with --server: " + strings.Join(c.names, ", ")
 }
+
+// otherProtocol matches the errors of a request to a node's port for SIP or for other nodes.
+var otherProtocol = regexp.MustCompile(`malformed HTTP|remote error: tls: `)
 
 const notHTTPS = "this port is not for HTTPS; use the one of listen.https in the configuration of the node"
 
@@ -585,17 +595,22 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 }
 
 func (c *Client) classify(base string, err error) error {
+	if errors.Is(err, errRedirected) {
+		return errRedirected
+	}
+	var cert *tls.CertificateVerificationError
+	untrusted := errors.As(err, &cert)
 	var ue *url.Error
 	asked := strings.TrimPrefix(base, "https://")
 	failed := asked
 	if errors.As(err, &ue) {
-		if to, e := url.Parse(ue.URL); e == nil && to.Host != "" && errors.As(err, new(*net.OpError)) {
+		to, e := url.Parse(ue.URL)
+		if e == nil && to.Host != "" && (untrusted || errors.As(err, new(*net.OpError))) {
 			failed = to.Host
 		}
 		err = ue.Err
 	}
-	var cert *tls.CertificateVerificationError
-	if errors.As(err, &cert) {
+	if untrusted {
 		advice := "put the pool's ca.pem into the directory of the credential, or use --dir"
 		invalid := x509.CertificateInvalidError{}
 		switch {
@@ -603,13 +618,21 @@ func (c *Client) classify(base string, err error) error {
 			advice = "make new ones with `parley pool renew` and copy them to the nodes"
 		case errors.As(cert.Err, new(x509.HostnameError)):
 			advice = "if the node has moved, make a new one with `parley pool renew` and copy it to the node"
+		case c.dir == "" && failed != asked:
+			advice = "nodes before version 0.4 do not pass requests on: use --dir, " +
+				"or add the pool's CA to the ca.pem next to the credential"
 		case c.dir != "":
 			advice = "the node does not belong to the pool in " + c.dir + ". If the pool was restored from a backup, use the directory of the new pool"
+		}
+		if failed != asked {
+			return deadEnd{fmt.Errorf("%s redirects the request to https://%s: %w: %w; %s",
+				base, failed, ErrUntrusted, cert.Err, advice)}
 		}
 		return fmt.Errorf("%s: %w: %v; %s", base, ErrUntrusted, cert.Err, advice)
 	}
 	var op *net.OpError
-	if errors.As(err, &op) && op.Op == "dial" {
+	unsent := errors.As(err, &op) && op.Op == "dial"
+	if unsent {
 		err = op.Err // the message already has the address
 	}
 	var sys *os.SyscallError
@@ -621,7 +644,11 @@ func (c *Client) classify(base string, err error) error {
 		why = notHTTPS
 	}
 	if failed != asked {
-		return &unavailable{asked, "the request is for " + failed + ", which does not answer: " + why, true, 0}
+		silent := &unavailable{asked, "the request is for " + failed + ", which does not answer: " + why, true, 0}
+		if unsent {
+			return deadEnd{silent}
+		}
+		return silent
 	}
 	return &unavailable{asked, why, false, 0}
 }

@@ -127,14 +127,23 @@ func (r *Restart) Node(ctx context.Context, id event.NodeID) error {
 	if err != nil {
 		return err
 	}
+	drain, err := r.reachableWhenDrained(ctx, id)
+	if err != nil {
+		return err
+	}
 	steady, cancel := context.WithTimeout(context.WithoutCancel(ctx), stepsWithin) // an interrupt must not leave the node drained
 	defer cancel()
-	r.Say(id, "is drained")
-	if err := r.ask(steady, id, "drain"); err != nil {
-		return err
+	if drain {
+		r.Say(id, "is drained")
+		if err := r.ask(steady, id, "drain"); err != nil {
+			return err
+		}
 	}
 	r.Say(id, "restarts")
 	if err := r.ask(steady, id, "restart"); err != nil {
+		if !drain {
+			return err
+		}
 		if r.Client.Do(steady, client.Request{Method: http.MethodDelete, Path: []string{"members", string(id), "drain"}}, nil) != nil {
 			err = fmt.Errorf("%w; the node is drained: `parley pool drain %s --undo` lets it accept clients again", err, id)
 		}
@@ -159,6 +168,18 @@ func (r *Restart) Node(ctx context.Context, id event.NodeID) error {
 		_ = wait.Sleep(ctx, 200*time.Millisecond)
 	}
 	return ctx.Err()
+}
+
+// reachableWhenDrained reports whether a node could still be told to restart after a drain. A load balancer leaves a
+// drained node out, and only nodes since version 0.4 pass requests on to it. A node that restarts without a drain sends
+// its clients away while it stops.
+func (r *Restart) reachableWhenDrained(ctx context.Context, id event.NodeID) (bool, error) {
+	all, err := Status(ctx, r.Client)
+	if err != nil {
+		return false, err
+	}
+	passesOn := func(n admin.NodeStatus) bool { return n.Node != id && n.Ready && event.Knows(n.Version, "v0.4") }
+	return slices.ContainsFunc(all, passesOn) || !r.Client.Balanced(ctx), nil
 }
 
 func (r *Restart) ask(ctx context.Context, id event.NodeID, what string) error {
