@@ -239,6 +239,8 @@ type Options struct {
 	Remote func(ctx context.Context, m Member, at event.Offset) (NodeStatus, error)
 	// Runs reports whether another node answers on its port for nodes; nil: one whose API does not answer is down.
 	Runs func(event.NodeID) bool
+	// Silent reports whether another node is known not to answer on its port for nodes; nil: none is.
+	Silent func(event.NodeID) bool
 	// Look brings the problems of this node up to date before its status is told; nil: they are.
 	Look func(ctx context.Context)
 	// MayStart returns why this node would not start again, or nil. It is asked before a restart; nil: nothing is checked.

@@ -255,6 +255,9 @@ func (a *API) statusOf(ctx context.Context, m Member) (st NodeStatus) {
 	switch {
 	case m.ID == a.Options.Node:
 		st = a.node(ctx)
+	case m.HTTPS == "" && a.Silent != nil && a.Silent(m.ID): // without a leader, m.State does not say so
+		return NodeStatus{State: StateDown, Problems: []string{
+			fmt.Sprintf("does not answer %s: start it if it is down, or check the network", a.Options.Node)}}
 	case a.Remote == nil || m.HTTPS == "":
 	default:
 		var err error

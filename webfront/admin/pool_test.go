@@ -62,6 +62,18 @@ func TestStatus(t *testing.T) {
 	}
 }
 
+// A node that has restarted alone knows neither a leader nor the HTTPS addresses of the others.
+func TestSilentNodeIsDownWithoutLeader(t *testing.T) {
+	f := newFixture(t, func(o *admin.Options) { o.Silent = func(id event.NodeID) bool { return id == "n2" } })
+	f.pool.Nodes = []admin.Member{
+		{ID: "n1", State: admin.StateVoter}, {ID: "n2", State: admin.StateVoter}, {ID: "n3", State: admin.StateVoter},
+	}
+	all := want[[]admin.NodeStatus](f, 200, "GET", "/status", "")
+	if all[1].State != admin.StateDown || all[1].Lag != 0 || all[2].State != admin.StateVoter {
+		t.Errorf("%+v", all)
+	}
+}
+
 func TestRemoteStatus(t *testing.T) {
 	f := newFixture(t)
 	srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

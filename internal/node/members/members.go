@@ -111,6 +111,12 @@ func (p *Pool) Accepting() (out []event.NodeID) {
 	return out
 }
 
+// Silent reports whether a member has had the time to answer this node, and does not.
+func (p *Pool) Silent(id event.NodeID) bool {
+	members, settled := p.raft.Presence()
+	return settled && slices.ContainsFunc(members, func(m raftnode.Presence) bool { return m.ID == id && !m.Answers })
+}
+
 // Substitute returns a node that serves browsers.
 func (p *Pool) Substitute() (admin.Member, bool) {
 	open := p.Accepting()
