@@ -271,7 +271,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 	k.add(cmd)
 	cmd.Flags().StringVar(&at, "at", "", atHelp)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		m, err := backup.ParseMoment(at)
+		m, err := backup.ParseMoment(fullMoment(at))
 		if err != nil {
 			return usagef("backup verify: --at %w", err)
 		}

@@ -6,10 +6,20 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/cmd/internal/verbs"
 	"parley/internal/disks/stopped"
 	"parley/log"
 	"parley/webfront/past"
 )
+
+// fullMoment returns the value of --at with a time in the form of RFC 3339. A date is the start of that day in UTC.
+// Other texts, such as offsets, stay as they are.
+func fullMoment(at string) string {
+	if full, err := verbs.ParseTime(at); err == nil {
+		return full
+	}
+	return at
+}
 
 func (a *app) logStateCmd() *cobra.Command {
 	var at, room string
@@ -31,6 +41,7 @@ That takes about a second per million events.`}
 			return usagef("log state: --room can be given only once")
 		}
 		room = strings.Join(rooms, "")
+		at = fullMoment(at)
 		switch {
 		case at == "":
 			return usagef("log state: give an offset or a time with --at")

@@ -185,7 +185,7 @@ func machines(f Facts, out *findings) {
 	}
 }
 
-const again = "try again when it is ready, or ask another one with --server"
+const again = "try again when it is ready, or ask another one with --server if one runs"
 
 func versions(f Facts, out *findings) {
 	var all []string
@@ -293,7 +293,12 @@ func disks(f Facts, out *findings) {
 			continue
 		}
 		if days := daysLeft(m); days < roomFor {
-			out.bad("disks", m.Node, "%s are free, and log and derived data grow by %s a day: enlarge the disk within %d days", size(m.DiskFree), size(m.GrowthPerDay), days)
+			within := fmt.Sprintf("%d days", days)
+			if days <= 1 {
+				within = "a day"
+			}
+			out.bad("disks", m.Node, "%s are free, and log and derived data grow by %s a day: "+
+				"enlarge the disk within %s", size(m.DiskFree), size(m.GrowthPerDay), within)
 		}
 		if least.Node == "" || m.DiskFree < least.DiskFree {
 			least = m

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/base/class"
 	"parley/internal/disks/datadir"
 	"parley/log"
 	"parley/log/event"
@@ -101,6 +102,10 @@ func Look(dirs []string) (s Survey, err error) {
 	}()
 	for _, data := range dirs {
 		n, lost, err := open(data)
+		if errors.Is(err, log.ErrInUse) {
+			return s, class.Errorf(log.ErrInUse, "a running node uses %s; a recovery needs stopped nodes. "+
+				"Stop it only if `parley pool status` shows that the pool has lost its majority", data)
+		}
 		if err != nil {
 			return s, err
 		}
