@@ -288,7 +288,9 @@ func TestCaseWithholdsOldSearches(t *testing.T) {
 // Every format says that an imported text is not by its author.
 func TestCaseMarksTheTextOfAnAdministrator(t *testing.T) {
 	w := newMarked(t).World
-	first := w.Must(trusted(&chat.ImportMessages{Room: adaptertest.Lobby, Source: "old.test",
+	lobby, _ := w.State().Room(adaptertest.Lobby)
+	first := w.Must(trusted(&chat.ImportMessages{Room: lobby.ID, Source: "old.test",
+		Sifted: true, After: lobby.LastImported,
 		Messages: []chat.ImportedMessage{{ID: 99, Author: adaptertest.Alice, PostedAt: 1, Text: "I agree", RTF: `{\rtf1 yes}`, ByAdmin: true}}})).Offset
 	l := newLedger(t, w, 0)
 	for _, k := range caseKinds {

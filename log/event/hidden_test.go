@@ -21,6 +21,8 @@ var open = map[string]string{
 	"pool_formed.Domain": "every proof names the pool", "pool_formed.PoolURI": "the same",
 	".Format": "of the program", ".Version": "the same", "node_lost.Reason": "the same", ".What": "the same", ".Rule": "the same",
 	".Roles": "the same", ".Scanner": "the same", ".Adapter": "the same", ".Kinds": "the same", ".Scheme": "the same",
+	"format_raised.Oldest": "a release of the program",
+
 	".Feed": "verifiers find the receipts of a feed by it", ".ArchiveFeeds": "names of feeds", ".AddIn": "a GUID",
 	"feed_receipt.Name":       "made of the feed and the offsets; `feed prove` of 0.2 finds the files by it",
 	"message_imported.Source": "the address of a pool", "token_issued.SHA256": "of 256 random bits", "signed_in.SHA256": "the same", "password_link_issued.SHA256": "the same",

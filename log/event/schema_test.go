@@ -234,5 +234,5 @@ func schemaType(t reflect.Type) string {
 
 // schemaName returns the name of a field in the schema: add_in for AddIn, sha256 for SHA256.
 func schemaName(name string) string {
-	return strings.ToLower(regexp.MustCompile(`([a-z0-9]|URL)([A-Z])`).ReplaceAllString(name, "${1}_$2"))
+	return strings.ToLower(regexp.MustCompile(`([a-z0-9]|URL|ID)([A-Z])`).ReplaceAllString(name, "${1}_$2"))
 }

@@ -30,7 +30,8 @@ func (d *decider) raiseFormat(c *RaiseFormat) (Decision, error) {
 		return Decision{}, nil
 	}
 	raised := &event.FormatRaised{Format: event.Format03}
-	if d.s.allLastRan(c.Members, event.Format04) {
+	unnumbered := func(id event.NodeID) bool { return !semver.IsValid("v" + d.s.nodes.Get(id).Version) }
+	if d.s.allLastRan(c.Members, event.Format04) && !slices.ContainsFunc(c.Members, unnumbered) {
 		// The pool has skipped release 0.3. Release 0.2 must refuse its data, and 0.3 then does so too.
 		raised.Oldest = event.Format04
 	}
