@@ -65,7 +65,11 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 			return fmt.Errorf("pool recover: %w", err)
 		}
 		if !a.json {
-			a.say("Done. Recover the pool on no other node. Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some seconds.", names(s.Recovery.Kept, ", "))
+			a.say("Done. Recover the pool on no other node.")
+			a.say("If feeds write to directories: before you start a node, %s.",
+				laterFilesAdvice(s.Found[s.Best].Events))
+			a.say("Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some "+
+				"seconds.", names(s.Recovery.Kept, ", "))
 			if len(s.Rejoin) > 0 {
 				a.say("Start %s without a change to the data directory. On the other nodes, move the old data to a "+
 					"safe place, and start them with empty directories.", names(s.Rejoin, ", "))

@@ -12,6 +12,7 @@ import (
 	"parley/internal/backup"
 	"parley/internal/setup/config"
 	"parley/internal/setup/pooldir"
+	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/past"
 )
@@ -134,12 +135,20 @@ const credentialAdvice = `  End the sign-ins and tokens of all users and bots:  
   Revoke a token of an administrator:                 parley admin token get, parley admin token rm TOKEN
   Replace a password:                                 parley user set ADDRESS --password-file FILE`
 
+// laterFilesAdvice says what to do with the archive files of lost events, whose offsets the pool uses again.
+func laterFilesAdvice(lastKept event.Offset) string {
+	return fmt.Sprintf("move the archive files that end after event %d (the second number in FEED-FIRST-LAST) to "+
+		"another place, and keep them: they have the lost messages, and new files can get the same names", lastKept)
+}
+
 // sayRestoreChecklist names what a restore leaves for the operator to do.
 func (a *app) sayRestoreChecklist(r backup.Restored) {
 	a.say("Needs your attention once the pool runs (add --dir %s to each command):", r.Pool.Dir)
 	if len(r.Feeds) > 0 {
 		a.say("* Paused compliance feeds: %s. Nothing is archived until you check where they write, and run: "+
 			"parley feed resume FEED", strings.Join(r.Feeds, ", "))
+		a.say("  Before you resume a feed, %s. If the old pool still runs, give the feed a new directory instead",
+			laterFilesAdvice(r.Event))
 	}
 	if len(r.Unset) > 0 {
 		a.say("  NOTE: these feeds were set in the old nodes' configuration files, under feeds: %s. Before you resume "+

@@ -269,6 +269,9 @@ func TestDamage(t *testing.T) {
 		return err
 	}
 	for i := 0; i < len(good); i += 7 {
+		if i == headerBytes+5 { // the size of the compression's window, which does not change the content
+			continue
+		}
 		b := append([]byte(nil), good...)
 		b[i] ^= 0x10
 		if err := check(b); err == nil {

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/url"
+	"os"
+	"path/filepath"
 
 	"parley/internal/client"
 	"parley/internal/destination"
@@ -75,22 +78,38 @@ func (s *Set) createMarked(ctx context.Context, o Creating, last lastRun) (Creat
 			notes = append(notes, left.Error())
 		}
 	}
-	out.Notes = notes
+	out.Notes = append(out.Notes, notes...)
 	return out, err
 }
 
 // empty reports whether the destination has no file of a backup.
 func (s *Set) empty() bool { return len(s.Parts)+len(s.Shared)+len(s.archived) == 0 }
 
-// MarkAt marks a directory or s3://BUCKET/DIR as a destination, and reports whether it had the mark already.
-func MarkAt(ctx context.Context, name string) (place destination.Place, marked bool, err error) {
+// Marking is the result of MarkAt.
+type Marking struct {
+	Place   destination.Place
+	Already bool // it had the mark
+	Created bool // the directory did not exist
+}
+
+// MarkAt marks a directory or s3://BUCKET/DIR as a destination. It creates a missing directory, but not its parent:
+// that is more likely a typing mistake, or a share that is not mounted.
+func MarkAt(ctx context.Context, name string) (m Marking, err error) {
 	p, err := placeAt(name)
 	if err != nil {
-		return place, false, err
+		return m, err
 	}
-	place = p.destination()
-	if marked, err = place.Marked(ctx); err != nil || marked {
-		return place, marked, err
+	m.Place = p.destination()
+	if m.Already, err = m.Place.Marked(ctx); err != nil || m.Already {
+		return m, err
 	}
-	return place, false, place.Mark(ctx, dirMode)
+	if m.Place.Bucket == nil {
+		parent := filepath.Dir(m.Place.Dir)
+		if _, err := os.Stat(parent); errors.Is(err, fs.ErrNotExist) {
+			return m, fmt.Errorf("%s does not exist. Is the name right, and is it mounted? If so, create it", parent)
+		}
+		_, err := os.Stat(m.Place.Dir)
+		m.Created = errors.Is(err, fs.ErrNotExist)
+	}
+	return m, m.Place.Mark(ctx, dirMode)
 }

@@ -43,18 +43,25 @@ type Created struct {
 	Notes   []string // about the destination, for the user
 }
 
-// Create adds files to the backup. It continues the newest ones. If there is an error after the log was copied, the result has the
-// file with the log.
+// Create adds files to the backup. It continues the newest ones, unless one is truncated. If there is an error after
+// the log was copied, the result has the file with the log.
 func (s *Set) Create(o Creating) (out Created, err error) {
 	rekeyed := !o.Full && o.Lock.replaces(s.Last()) // the new key alone must restore everything
-	o.Full = o.Full || rekeyed || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
-	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0 || rekeyed) {
+	var truncated error
+	if last := s.Last(); last != nil && !o.Full && (o.Lock != nil || !last.Encrypted) { // else prepareLock refuses
+		truncated = s.Truncated()
+	}
+	forced := rekeyed || truncated != nil
+	o.Full = o.Full || forced || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
+	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0 || forced) {
 		// A pool that was restored with these settings must not replace the backups of the old one.
 		if err := o.Copy(last.To, last.To.Event, io.Discard); err != nil {
 			return out, err
 		}
 	}
-	if out, err = s.add(o); err != nil || o.Keep == 0 || out.Shared == nil {
+	out, err = s.add(o)
+	out.Notes = notesOnTruncation(truncated)
+	if err != nil || o.Keep == 0 || out.Shared == nil {
 		return out, err
 	}
 	if out.Removed, err = s.prune(o.Keep); err != nil {

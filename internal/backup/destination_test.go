@@ -65,8 +65,11 @@ func TestByHandNeedsTheMark(t *testing.T) {
 	if out, err := create(t.TempDir()); err != nil || len(out.Notes) > 0 {
 		t.Errorf("another directory: %v, %v", out.Notes, err)
 	}
-	if _, _, err := MarkAt(t.Context(), dir); err != nil {
-		t.Fatal(err)
+	if _, err := MarkAt(t.Context(), filepath.Join(s.dir, "shaer", "backup")); err == nil {
+		t.Error("a directory without its parent was marked")
+	}
+	if m, err := MarkAt(t.Context(), dir); err != nil || !m.Created {
+		t.Fatal(m, err)
 	}
 	if _, err := create(dir); err != nil {
 		t.Errorf("after it was marked: %v", err)

@@ -41,6 +41,8 @@ type Header struct {
 	SealedKey int    `json:"sealed_key,omitempty"` // bytes of the key after this line, which is encrypted with the passphrase
 	// Recipients is a hash of the public keys for which the file is encrypted. Files before 0.3 have none.
 	Recipients string `json:"recipients,omitempty"`
+	// Size is the bytes of the whole file, so that its truncation shows without the key. Files before 0.4 have none.
+	Size int64 `json:"size,omitempty"`
 
 	Shared *Shared `json:"shared_files,omitempty"` // only if the file has the contents of files that users share
 }
@@ -74,6 +76,10 @@ type Writer struct {
 	layers []io.WriteCloser // the innermost first
 	out    io.Writer
 	sum    hash.Hash
+
+	compressor *zstd.Encoder
+	prefix     int64 // bytes of the file before the compressed items
+	compressed int64 // bytes of these so far, without encryption
 }
 
 // create begins a file that continues at a mark.
@@ -107,11 +113,12 @@ func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *W
 		}
 		under, w.layers = sealed, append(w.layers, sealed)
 	}
+	w.prefix, under = w.size, counted{under, &w.compressed}
 	z, err := zstd.NewWriter(under, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1))
 	if err != nil {
 		return nil, err
 	}
-	w.layers = append(w.layers, z)
+	w.compressor, w.layers = z, append(w.layers, z)
 	w.out = io.MultiWriter(z, w.sum)
 	if lock != nil && len(keys) > 0 {
 		return w, writeItem(w.out, itemKeys, keys)
@@ -149,6 +156,9 @@ func (w *Writer) finish(domain string, to Mark, shared *Shared) (name string, er
 		}
 	}()
 	w.h.Domain, w.h.To, w.h.Shared = domain, to, shared
+	if w.h.Size, err = w.finalSize(); err != nil {
+		return "", err
+	}
 	line, err := w.h.line()
 	if err != nil {
 		return "", err
@@ -161,6 +171,9 @@ func (w *Writer) finish(domain string, to Mark, shared *Shared) (name string, er
 		if err := w.layers[i].Close(); err != nil {
 			return "", err
 		}
+	}
+	if w.size != w.h.Size {
+		return "", fmt.Errorf("%w: the new file has %d bytes instead of %d", chat.ErrInternal, w.size, w.h.Size)
 	}
 	if _, err := w.file.WriteAt(line, 0); err != nil {
 		return "", err

@@ -20,9 +20,9 @@ func (s *Set) fullIsDue(every time.Duration, now time.Time) bool {
 // end returns the time of the last event in a file.
 func (p *Part) end() time.Time { return time.Unix(0, int64(p.To.At)) }
 
-// complete returns the files that begin at the first event, the newest last.
+// complete returns the files that begin at the first event and are not truncated, the newest last.
 func (s *Set) complete() []Part {
-	return slices.DeleteFunc(slices.Clone(s.Parts), func(p Part) bool { return p.From.Entry > 0 })
+	return slices.DeleteFunc(slices.Clone(s.Parts), func(p Part) bool { return p.From.Entry > 0 || p.truncated() })
 }
 
 // needless returns the files that are older than the last keep complete backups, and that no newer file needs; the newest first, so that

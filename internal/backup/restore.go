@@ -353,7 +353,9 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			if !f.Configured() {
 				r.Unset = append(r.Unset, f.Name)
 			}
-			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: "the pool was restored from a backup"})
+			reason := fmt.Sprintf("the pool was restored from a backup; "+
+				"first move archive files that end after event %d to a safe place", r.Event)
+			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: reason})
 		}
 	}
 	if !r.State.Uses(event.Format04) {

@@ -137,7 +137,7 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made tim
 	failed := s.err
 	s.mu.Unlock()
 	// After a failure the newest file may lack the files that users share.
-	if last := set.Last(); last != nil && set.Gap() == nil && failed == nil {
+	if last := set.Last(); last != nil && set.Gap() == nil && set.Truncated() == nil && failed == nil {
 		if err := s.Source.Continues(last.To.String()); err != nil {
 			return made, err
 		}
@@ -170,6 +170,9 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made tim
 	}
 	set.store = readingBack{set.store}
 	out, err := set.Create(o)
+	for _, note := range out.Notes {
+		s.Logger.Warn("a file of the backup is damaged", "error", note)
+	}
 	s.damaged = errors.Is(err, errUnremoved) || s.damaged && out.Shared == nil
 	if out.Name != "" && out.Shared != nil {
 		made = out.end()
@@ -217,11 +220,11 @@ func (s *Schedule) Err() error {
 	if s.err == nil {
 		return nil
 	}
-	newest := "none is known"
+	newest := ""
 	if !s.last.IsZero() {
-		newest = "the newest is of " + s.last.UTC().Format(time.RFC3339)
+		newest = ", and the newest is of " + s.last.UTC().Format(time.RFC3339)
 	}
-	return fmt.Errorf("the backup to %s has failed, and %s: %w", &s.Place, newest, s.err)
+	return fmt.Errorf("the backup to %s has failed%s: %w", &s.Place, newest, s.err)
 }
 
 // Collectors returns the metrics. They are 0 if s is nil.

@@ -33,7 +33,8 @@ type Part struct {
 	Header
 	Written time.Time // zero in the result of Create
 
-	archived bool // it is in an archive storage class, so its header is not known
+	archived bool  // it is in an archive storage class, so its header is not known
+	stored   int64 // its size in a directory; 0: not known
 }
 
 // Set is a backup: the files in a directory. The directory may have several files that begin at the first event; each
@@ -137,18 +138,24 @@ func (s *Set) readablePath(m Moment) ([]Part, error) {
 		return nil, fmt.Errorf("%s has no backup; use the directory that `parley backup create` wrote. "+
 			"If this is that directory, is it mounted?", s.Dir)
 	}
-	var broken []Part
+	var broken, truncated []Part
 	for _, end := range slices.Backward(s.Parts) {
 		if m == (Moment{}) && !end.To.same(last.To) || m != (Moment{}) && !m.in(&end.Header) {
 			continue
 		}
 		path := s.back(end)
-		if path[0].From.Entry == 0 {
+		complete := path[0].From.Entry == 0
+		switch {
+		case complete && !slices.ContainsFunc(path, Part.truncated):
 			return path, nil
-		}
-		if broken == nil {
+		case complete && truncated == nil:
+			truncated = path
+		case !complete && broken == nil:
 			broken = path
 		}
+	}
+	if truncated != nil { // the moment may be before the damage
+		return truncated, nil
 	}
 	if broken == nil {
 		return nil, fmt.Errorf("%s is not in the backup, which ends with event %d at %s", m, last.To.Event, last.To.At)

@@ -57,7 +57,7 @@ func (d directory) list() (parts []Part, err error) {
 		if err != nil {
 			return nil, err
 		}
-		p.Written = info.ModTime()
+		p.Written, p.stored = info.ModTime(), info.Size()
 		parts = append(parts, p)
 	}
 	return parts, nil

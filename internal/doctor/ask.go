@@ -51,6 +51,11 @@ func NewestBackup(ctx context.Context, c *client.Client, dir string, nodes []adm
 	if err == nil {
 		err = set.Gap()
 	}
+	if err == nil {
+		if err = set.Truncated(); err != nil {
+			err = fmt.Errorf("%w. Replace it with another copy, or make a new backup with `parley backup create`", err)
+		}
+	}
 	if errors.Is(err, event.ErrCorrupt) {
 		return &Backup{Dir: dir, Broken: err}, nil
 	}
@@ -62,8 +67,11 @@ func NewestBackup(ctx context.Context, c *client.Client, dir string, nodes []adm
 	if last == nil {
 		return b, nil
 	}
-	b.Last = last.Written
+	b.Last = last.To.At.UTC() // a copy of an old file looks new
 	end := last.To.Event
+	b.Current = slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool {
+		return n.State == admin.StateLeader && n.Committed == end
+	})
 	if end == 0 {
 		return b, nil
 	}

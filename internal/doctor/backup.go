@@ -10,7 +10,9 @@ import (
 // Backup is the newest file of a backup.
 type Backup struct {
 	Dir  string
-	Last time.Time // zero: there is none
+	Last time.Time // of its last event; zero: there is none
+	// Current says that the pool has no later event.
+	Current bool
 	// Foreign says that the pool does not have the last event of the backup, or was restored from it.
 	Foreign   bool
 	Unmatched error // why Foreign is not known
@@ -38,10 +40,12 @@ func backups(f Facts, out *findings) {
 		out.bad("backup", "", "%s has no backup. Is it mounted? If it is new, `parley backup create` makes one", b.Dir)
 	case b.Foreign:
 		out.bad("backup", "", "the backup in %s is not of this pool, or this pool has lost the last event of the backup, for example because it was restored: use the directory with the backup of this pool, or make a backup in a new directory with `parley backup create`", b.Dir)
-	case f.Now.Sub(b.Last) > late:
-		out.bad("backup", "", "the newest file in %s is of %s: run `parley backup create` every day", b.Dir, b.Last.UTC().Format(time.DateOnly))
+	case f.Now.Sub(b.Last) > late && !b.Current:
+		out.bad("backup", "", "the last event in %s is of %s: run `parley backup create` every day",
+			b.Dir, b.Last.UTC().Format(time.DateOnly))
 	default:
-		out.ok("backup", "the newest file in %s is %v old; only `parley backup verify` reads the contents", b.Dir, f.Now.Sub(b.Last).Round(time.Second))
+		out.ok("backup", "the last event in %s is %v old; only `parley backup verify` reads the contents",
+			b.Dir, max(0, f.Now.Sub(b.Last)).Round(time.Second))
 		if b.Unmatched != nil {
 			out.unknown("backup", "", "whether it is of this pool: %v", b.Unmatched)
 		}

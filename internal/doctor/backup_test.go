@@ -1,10 +1,16 @@
 package doctor
 
 import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"parley/internal/backup"
+	"parley/log/event"
 	"parley/webfront/admin"
 )
 
@@ -27,6 +33,30 @@ func TestNoSchedule(t *testing.T) {
 		backups(f, &got)
 		if len(got) != 1 || got[0].OK || got[0].Skipped != c.skipped || !strings.Contains(got[0].Text, want) {
 			t.Errorf("got %+v, want %q", got, want)
+		}
+	}
+}
+
+// The age is that of the last event, whenever the file was copied. It does not matter while the pool has no later one.
+func TestAgeOfBackup(t *testing.T) {
+	dir, at := t.TempDir(), now.AddDate(0, 0, -3)
+	header, err := json.Marshal(backup.Header{Format: 1, To: backup.Mark{At: event.Time(at.UnixNano())}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "copy.backup"), fmt.Appendf(nil, "%-1024s", header), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for committed, ok := range map[event.Offset]bool{0: true, 1: false} {
+		f := healthy()
+		nodes := []admin.NodeStatus{{State: admin.StateLeader, Committed: committed}}
+		if f.Backup, err = NewestBackup(t.Context(), nil, dir, nodes); err != nil || !f.Backup.Last.Equal(at) {
+			t.Fatalf("%+v, %v", f.Backup, err)
+		}
+		var got findings
+		backups(f, &got)
+		if len(got) != 1 || got[0].OK != ok {
+			t.Errorf("with %d later events: %+v", committed, got)
 		}
 	}
 }
