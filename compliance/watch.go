@@ -60,6 +60,8 @@ type Watch struct {
 	files  map[string]*watched
 	cuts   map[event.Offset]bool // first events of the cuts whose list of files could not be read
 
+	found, missing int // delivered files at the last look
+
 	looked time.Time
 	budget int64 // bytes of unchanged files that the next look may read
 }
@@ -188,6 +190,7 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 		there[name], copied = true, copied || w.files[name] != nil
 	}
 	w.cuts = map[event.Offset]bool{}
+	w.found, w.missing = 0, 0
 	var out []Fault
 	w.budget = min(hashBudget, w.budget+int64(min(time.Since(w.looked), time.Minute).Seconds()*hashRate))
 	w.looked = time.Now()
@@ -208,11 +211,15 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 			if !there[name] {
 				if w.expects(f) && !w.moved(name) {
 					what = "missing"
+					w.missing++
 				}
 			} else if err := w.compare(ctx, name, f); err != nil {
 				return nil, err
 			} else if f.altered {
 				what = "altered"
+			}
+			if there[name] {
+				w.found++
 			}
 			if what != "" {
 				out = append(out, Fault{name, what, f.first, f.last})
@@ -243,6 +250,10 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 	slices.SortFunc(out, func(a, b Fault) int { return strings.Compare(a.Name, b.Name) })
 	return out, nil
 }
+
+// MostlyMissing reports whether the last look has missed several files, and more than it found. Then the directory may
+// be the mount point of a share that is not mounted.
+func (w *Watch) MostlyMissing() bool { return w.missing > max(1, w.found) }
 
 // deliverer returns the node that has issued a receipt.
 func deliverer(r *receipts.Row) event.NodeID {

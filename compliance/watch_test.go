@@ -193,3 +193,25 @@ func TestWatchEarlierDirectory(t *testing.T) {
 	}
 	look(fmt.Sprintf("[{%s missing 1 1} {%s altered 2 2}]", a, b))
 }
+
+// A directory that lacks most of its files may be a bare mount point.
+func TestWatchMostlyMissing(t *testing.T) {
+	l, dir := projectionstest.NewLog(t), t.TempDir()
+	sum := sha256.Sum256(nil)
+	name := func(n event.Offset) string { return fmt.Sprintf("arc-%020d-%020d.csv", n, n) }
+	for n := event.Offset(1); n <= 4; n++ {
+		l.Add(event.Draft{Meta: event.Meta{By: event.NodePrincipal("n1")},
+			Event: &event.FeedReceipt{Feed: "arc", First: n, Last: n, Name: name(n), SHA256: sum[:]}})
+	}
+	list, run := receiptsOf(t, l)
+	projectionstest.Wait(t, run, l.Head().Offset)
+	w := compliance.NewWatch(list, "arc", dir, "n1")
+	for found := event.Offset(1); found <= 4; found++ {
+		if err := os.WriteFile(filepath.Join(dir, name(found)), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := w.Look(t.Context(), l.Head().At); err != nil || w.MostlyMissing() != (found == 1) {
+			t.Errorf("with %d of 4 files: %v, %v", found, w.MostlyMissing(), err)
+		}
+	}
+}
