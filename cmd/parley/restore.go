@@ -46,7 +46,7 @@ func (a *app) backupRestoreCmd() *cobra.Command {
 		if a.dir == "" {
 			return usagef("backup restore: --dir DIR is required: the directory for the new pool")
 		}
-		if o.At, err = backup.ParseMoment(at); err != nil {
+		if o.At, err = backup.ParseMoment(fullMoment(at)); err != nil {
 			return usagef("backup restore: --at %w", err)
 		}
 		if o.Pool.Hosts, err = hostsOf(hosts); err != nil {
