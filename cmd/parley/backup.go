@@ -254,7 +254,8 @@ func (k *backupKey) key(cmd *cobra.Command) (*backup.Key, error) {
 	return backup.NewKey(k.passphrase, k.identity)
 }
 
-const atHelp = "last `OFFSET` to read from the backup, or a time such as 2026-01-31T08:15:00Z; default: the end"
+const atHelp = "last `OFFSET` to read from the backup, or a time such as 2026-01-31T08:15:00Z " +
+	"(a date alone means the start of that day in UTC); default: the end"
 
 func (a *app) backupVerifyCmd() *cobra.Command {
 	var k backupKey

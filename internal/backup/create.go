@@ -51,6 +51,11 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 	if last := s.Last(); last != nil && !o.Full && (o.Lock != nil || !last.Encrypted) { // else prepareLock refuses
 		truncated = s.Truncated()
 	}
+	if truncated != nil && !rekeyed { // a complete backup would take any passphrase, and nobody has asked for one
+		if err := o.prepareLock(s.store, s.Last()); errors.Is(err, ErrKey) {
+			return out, err
+		}
+	}
 	forced := rekeyed || truncated != nil
 	o.Full = o.Full || forced || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
 	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0 || forced) {
@@ -60,7 +65,9 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 		}
 	}
 	out, err = s.add(o)
-	out.Notes = notesOnTruncation(truncated)
+	if out.Name != "" {
+		out.Notes = notesOnTruncation(truncated)
+	}
 	if err != nil || o.Keep == 0 || out.Shared == nil {
 		return out, err
 	}

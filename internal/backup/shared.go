@@ -282,7 +282,7 @@ func (s *Set) Contents(ctx context.Context, r *Applied, key *Key, into *blobs.St
 	belongs := func(p Part) bool { return slices.ContainsFunc(r.Parts, func(x Part) bool { return x.To.same(p.To) }) }
 	for _, own := range []bool{true, false} {
 		for _, p := range s.Shared {
-			if belongs(p) != own || !own && out.Lacking == 0 {
+			if belongs(p) != own || !own && (out.Lacking == 0 || p.truncated()) || s.replaced(p) {
 				continue
 			}
 			err := s.readContents(ctx, p.Name, key, func(sum blobs.Sum) (content, error) {

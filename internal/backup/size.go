@@ -34,12 +34,19 @@ func (w *Writer) finalSize() (int64, error) {
 // truncated reports whether a file is known to be shorter than it was written.
 func (p Part) truncated() bool { return p.stored > 0 && p.stored < p.Size }
 
+// replaced reports whether a file with shared contents is truncated, and an intact one covers its events.
+func (s *Set) replaced(p Part) bool {
+	return p.truncated() && slices.ContainsFunc(s.Shared, func(other Part) bool {
+		return !other.truncated() && other.To.same(p.To) && other.From.Event <= p.From.Event
+	})
+}
+
 // Truncated returns an error if a file that a restore of the newest state reads is shorter than its header says.
 func (s *Set) Truncated() error {
 	path, _ := s.readablePath(Moment{}) // Gap reports a missing file
 	needed := slices.Clone(path)
 	for _, shared := range s.Shared {
-		if slices.ContainsFunc(path, func(p Part) bool { return p.To.same(shared.To) }) {
+		if !s.replaced(shared) && slices.ContainsFunc(path, func(p Part) bool { return p.To.same(shared.To) }) {
 			needed = append(needed, shared)
 		}
 	}

@@ -81,9 +81,6 @@ func TestTruncatedFileIsNotContinued(t *testing.T) {
 		if _, err := reopen(t, s.dir).Create(s.from(Creating{})); err == nil {
 			t.Errorf("%s: the encryption was dropped", name)
 		}
-		if filepath.Ext(name) == sharedExtension { // the others are replaced even if there is no new event
-			s.upload("table")
-		}
 		out, err := reopen(t, s.dir).Create(s.from(o))
 		if err != nil || out.Name == "" || out.From.Entry != 0 || !strings.Contains(strings.Join(out.Notes, ""), name) {
 			t.Errorf("the run after %s was truncated: %+v, %v", name, out, err)

@@ -57,8 +57,8 @@ func (c *Client) Balanced(ctx context.Context) bool {
 		var answering admin.NodeStatus
 		c.http.CloseIdleConnections()
 		switch err := c.Do(ctx, Get(nil, "node"), &answering); {
-		case err != nil:
-			return false
+		case err != nil: // a balancer may refuse a request just after a node has restarted
+			continue
 		case first.Node == "":
 			first = answering
 		case first.Node != answering.Node:

@@ -86,8 +86,8 @@ func (a *Archives) Watch(ctx context.Context) {
 				case len(faults) > 0 && dir != present[feed] && isEmpty(dir):
 					text = "it is empty. Is it mounted? If its files were moved on purpose, remove the directory"
 				case watches[at].MostlyMissing():
-					text = a.describe(ctx, feed, faults, mends) +
-						". But first look at " + dir + ", which lacks most of the delivered files. Is it mounted?"
+					text = dir + " lacks most of the delivered files. Is it mounted? If it is: " +
+						a.describe(ctx, feed, faults, mends)
 				default:
 					text = a.describe(ctx, feed, faults, mends)
 				}

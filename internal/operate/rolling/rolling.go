@@ -138,6 +138,8 @@ func (r *Restart) Node(ctx context.Context, id event.NodeID) error {
 		if err := r.ask(steady, id, "drain"); err != nil {
 			return err
 		}
+	} else {
+		r.Say(id, "is not drained first: the load balancer could not reach it afterwards")
 	}
 	r.Say(id, "restarts")
 	if err := r.ask(steady, id, "restart"); err != nil {
