@@ -236,7 +236,8 @@ func measured(t *testing.T, root, ops string) {
 			t.Errorf("%s: %d metrics", file, len(found))
 		}
 		for _, m := range found {
-			if !strings.HasPrefix(m, "parley_directory_") { // only a pool with a directory has these
+			// Only a pool with a directory, or with a public certificate, has their metrics.
+			if !strings.HasPrefix(m, "parley_directory_") && !strings.HasPrefix(m, "parley_public_certificate_") {
 				named[m] = file
 			}
 		}
