@@ -101,6 +101,8 @@ func TestFinishUpgrade(t *testing.T) {
 // A pool that went from 0.2 to this version has no way back, and nothing promises one.
 func TestUpgradeThatSkips03(t *testing.T) {
 	u := newUpgrading(t)
+	n1 := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
+	u.pool.Must(t, n1, &chat.StartNode{Version: "0.4.0"})
 	u.startN2("0.2.0")
 	if got := u.status(); got.Format != "0.2" || got.OldestRelease != "0.2" {
 		t.Errorf("with a node of 0.2: %+v", got)
