@@ -94,7 +94,7 @@ var accidents = []fault{
 		set: (*scene).trigger, mend: (*scene).back,
 		at: owner, check: "feeds", says: "refused"},
 	{name: "a pool was restored, and its feed is paused", pool: ownPool,
-		set: (*scene).restore, mend: func(s *scene) { s.parley("feed", "resume", "archive") },
+		set: (*scene).restore, mend: (*scene).back,
 		at: warning("feeds"), check: "feeds", says: "parley feed resume archive"},
 	{name: "a paused feed is gone from the configuration files", pool: ownPool,
 		set: (*scene).forgetFeed, mend: (*scene).back,
@@ -459,6 +459,8 @@ func (s *scene) restore() {
 	s.archive()
 	s.green()
 	old, backup := s.box, filepath.Join(s.box.Dir(), "by-hand")
+	archive := s.archives()
+	s.undo = func() error { return s.resumeAfterRestore(archive) }
 	s.parley("backup", "create", backup)
 	s.must(old.kill())
 	s.open(SandboxOptions{Restore: func(dir string, o pooldir.Options) (*pooldir.Pool, error) {
@@ -467,4 +469,26 @@ func (s *scene) restore() {
 		return pooldir.Open(dir)
 	}}, backupSetting)
 	s.began = time.Now()
+}
+
+// resumeAfterRestore follows the manual: it moves away the files whose receipts the restored pool lacks, and resumes
+// the feed. The old pool may have delivered such a file just after the backup.
+func (s *scene) resumeAfterRestore(archive string) error {
+	args := []string{"feed", "deliveries", "archive", "--result-size", "0", "--json", "--dir", s.box.Pool.Dir}
+	delivered, err := exec.Command(s.program, args...).Output()
+	if err != nil {
+		return err
+	}
+	files, err := filepath.Glob(filepath.Join(archive, "archive-*"))
+	if err != nil {
+		return err
+	}
+	kept := s.t.TempDir()
+	for _, file := range files {
+		if name := filepath.Base(file); !strings.Contains(string(delivered), name) {
+			s.must(os.Rename(file, filepath.Join(kept, name)))
+		}
+	}
+	s.parley("feed", "resume", "archive")
+	return nil
 }
