@@ -72,7 +72,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	var committed []log.Committed
 	defer f.disk.begin()()
 	// If Commit fails, the node ends: it must not serve data that it cannot read. Other nodes may still have it.
-	err := watch(fmt.Sprintf("commit up to entry %d", last), f.deadline, f.fatal, func() (err error) {
+	err := f.disk.watch(fmt.Sprintf("commit up to entry %d", last), f.deadline, f.fatal, func() (err error) {
 		if committed, err = f.log.Commit(event.Index(last)); err != nil {
 			return err
 		}

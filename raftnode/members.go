@@ -70,15 +70,16 @@ func (n *Node) Status() []Member {
 	return out
 }
 
-// Down returns the members that have been silent for longer than Timers.Silent. Only the leader knows them; on other
-// nodes the result is empty.
+// Down returns the members that have been silent for longer than Timers.Silent and this node's Grace. Only the leader
+// knows them; on other nodes the result is empty.
 func (n *Node) Down() []event.NodeID {
 	if !n.IsLeader() {
 		return nil
 	}
 	var out []event.NodeID
+	patience := n.cfg.Timers.Silent + n.lateness.grace()
 	for _, m := range n.Status() {
-		if m.State == StateDown {
+		if m.State == StateDown && m.LastContact > patience {
 			out = append(out, m.ID)
 		}
 	}

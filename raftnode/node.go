@@ -192,6 +192,7 @@ func (n *Node) open() error {
 	n.streams = newStreamLayer(n)
 	n.places, n.clocks = newPlaces(n), newClocks(n.cfg.Now)
 	n.lateness = &lateness{beat: n.cfg.Timers.beat(), longest: n.cfg.Timers.longestGrace()}
+	n.disk.lateness = n.lateness
 	inner := n.cfg.Stable
 	if inner == nil {
 		b, err := openBolt(filepath.Join(n.cfg.Dir, "raft.db"))

@@ -12,15 +12,17 @@ import (
 //
 // While the node waits for its disk, the loop may only be slow: a write that hangs ends the node after StoreDeadline
 // (see watch), and a read after twice that time (here). Without disk access some seconds are enough. The loop counts
-// ticks instead of measuring time, so that a pause of the whole process does not look like a hang.
+// ticks instead of measuring time, so that a pause of the whole process does not look like a hang. Ticks count less
+// while the process is overloaded, because its end would only add a crowd of returning clients to the load.
 func (n *Node) watchLoop() {
 	tick := time.NewTicker(loopEvery)
 	defer tick.Stop()
 	var answered chan struct{}
+	var asked time.Time
 	var waited, idle time.Duration
 	for {
 		if answered == nil {
-			answered, waited, idle = make(chan struct{}), 0, 0
+			answered, asked, waited, idle = make(chan struct{}), time.Now(), 0, 0
 			go func() {
 				defer close(answered)
 				// The loop answers this call in every state. It always refuses, because a pool needs members.
@@ -38,12 +40,18 @@ func (n *Node) watchLoop() {
 			continue
 		default:
 		}
-		waited += loopEvery
-		if idle += loopEvery; n.disk.calls.Load() > 0 {
+		counted := loopEvery
+		if n.lateness.severe() {
+			counted /= lateFactor
+		}
+		waited += counted
+		if idle += counted; n.disk.calls.Load() > 0 {
 			idle = 0
 		}
 		if idle >= loopPatience || waited >= 2*n.cfg.StoreDeadline {
-			n.fatal(fmt.Errorf("package raft has not responded for %v, so this node ends and another one can lead", waited))
+			silence := time.Since(asked).Round(time.Second)
+			const text = "package raft has not responded for %v, so this node ends and another one can lead"
+			n.fatal(fmt.Errorf(text, silence))
 			return
 		}
 	}

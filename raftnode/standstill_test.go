@@ -15,17 +15,7 @@ import (
 func TestNodeEndsWhenRaftStandsStill(t *testing.T) {
 	inBubble(t, names(3), func(t *testing.T, b *bubble) {
 		l := b.leader()
-		free := make(chan struct{})
-		defer close(free)
-		l.lines.block("rejecting vote request", free)
-		member := event.NodeID("n1") // others get no stream
-		if l.ID() == member {
-			member = "n2"
-		}
-		go func() {
-			ask := raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("n9"), Addr: []byte("n9")}, Term: 1}
-			_ = b.stranger(member).RequestVote(raft.ServerID(l.ID()), raft.ServerAddress(l.ID()), &ask, &raft.RequestVoteResponse{})
-		}()
+		defer hangMainLoop(b, l)()
 		time.Sleep(3 * time.Second)
 		if err := l.failed(); err != nil || !l.IsLeader() {
 			t.Errorf("after 3 s: leads %v, %v", l.IsLeader(), err)
@@ -61,11 +51,87 @@ func TestWriteThatEndsSoonAfterItsDeadline(t *testing.T) {
 	for took, hangs := range map[time.Duration]bool{10*time.Second + time.Millisecond: false, 12 * time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
 			var failed error
-			must(t, watch("write", 10*time.Second, func(err error) { failed = err }, func() error { time.Sleep(took); return nil }))
+			must(t, new(inUse).watch("write", 10*time.Second, func(err error) { failed = err }, sleeping(took)))
 			synctest.Wait()
 			if (failed != nil) != hangs {
 				t.Errorf("a write that took %v: %v", took, failed)
 			}
 		})
 	}
+}
+
+func sleeping(d time.Duration) func() error {
+	return func() error {
+		time.Sleep(d)
+		return nil
+	}
+}
+
+// hangMainLoop makes the main loop of a node wait until release is called.
+func hangMainLoop(b *bubble, l *bubbleNode) (release func()) {
+	free := make(chan struct{})
+	l.lines.block("rejecting vote request", free)
+	member := event.NodeID("n1") // others get no stream
+	if l.ID() == member {
+		member = "n2"
+	}
+	go func() {
+		header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("n9"), Addr: []byte("n9")}
+		ask, id := raft.RequestVoteRequest{RPCHeader: header, Term: 1}, l.ID()
+		_ = b.stranger(member).RequestVote(raft.ServerID(id), raft.ServerAddress(id), &ask, &raft.RequestVoteResponse{})
+	}()
+	return func() { close(free) }
+}
+
+// overload lets some time pass in which a process is very late. Virtual time never is.
+func overload(l *lateness, d time.Duration) {
+	for range d / time.Second {
+		l.mu.Lock()
+		l.extra = l.longest
+		l.mu.Unlock()
+		time.Sleep(time.Second)
+	}
+}
+
+func TestOverloadedNodeEndsItselfLater(t *testing.T) {
+	inBubble(t, names(3), func(t *testing.T, b *bubble) {
+		l := b.leader()
+		defer hangMainLoop(b, l)()
+		overload(l.lateness, 40*time.Second)
+		must(t, l.failed())
+		overload(l.lateness, 15*time.Second)
+		if l.failed() == nil {
+			t.Error("after 55 s it has not ended itself")
+		}
+	})
+}
+
+func TestWriteOfOverloadedNodeMayTakeLonger(t *testing.T) {
+	for took, hangs := range map[time.Duration]bool{90 * time.Second: false, 110 * time.Second: true} {
+		synctest.Test(t, func(t *testing.T) {
+			disk := &inUse{lateness: &lateness{beat: time.Second, longest: 6 * time.Second}}
+			go overload(disk.lateness, took-time.Second)
+			failed := make(chan error, 1)
+			must(t, disk.watch("write", 10*time.Second, func(err error) { failed <- err }, sleeping(took)))
+			synctest.Wait()
+			if (len(failed) > 0) != hangs {
+				t.Errorf("a write that took %v: taken for hung is %v", took, !hangs)
+			}
+		})
+	}
+}
+
+func TestOverloadedLeaderGivesNodesUpLater(t *testing.T) {
+	inBubble(t, names(3), func(t *testing.T, b *bubble) {
+		l := b.settledLeader()
+		b.others(l)[0].port.freeze(true)
+		overload(l.lateness, l.cfg.Timers.Silent+time.Second)
+		if down := l.Down(); len(down) > 0 {
+			t.Errorf("%v is down already", down)
+		}
+		overload(l.lateness, l.lateness.longest)
+		if down := l.Down(); len(down) != 1 {
+			t.Errorf("%v are down, want one node", down)
+		}
+	})
 }

@@ -21,15 +21,22 @@ import (
 
 // watch runs one synced write. It calls fatal if the write fails or takes longer than the deadline. A write that
 // hangs cannot be cancelled, so the process has to end. If the process itself was paused, the deadline may have
-// passed when it continues, so the write gets another tenth of the deadline.
-func watch(what string, deadline time.Duration, fatal func(error), write func() error) error {
+// passed when it continues, so the write gets another tenth of the deadline. While the process runs late, the write may
+// only be waiting for a processor, and gets up to lateFactor times the deadline.
+func (u *inUse) watch(what string, deadline time.Duration, fatal func(error), write func() error) error {
 	done := make(chan struct{})
 	defer close(done)
 	t := time.AfterFunc(deadline, func() {
-		select {
-		case <-done:
-		case <-time.After(deadline / 10):
-			fatal(fmt.Errorf("the disk hangs: it did not %s within %v", what, deadline))
+		for waited := deadline; ; waited += deadline / 10 {
+			select {
+			case <-done:
+				return
+			case <-time.After(deadline / 10):
+			}
+			if !u.runsLate() || waited >= lateFactor*deadline {
+				fatal(fmt.Errorf("the disk hangs: it did not %s within %v", what, waited))
+				return
+			}
 		}
 	})
 	defer t.Stop()
@@ -41,7 +48,12 @@ func watch(what string, deadline time.Duration, fatal func(error), write func() 
 }
 
 // inUse counts the running disk calls of the node. A nil inUse counts nothing.
-type inUse struct{ calls atomic.Int64 }
+type inUse struct {
+	calls    atomic.Int64
+	lateness *lateness
+}
+
+func (u *inUse) runsLate() bool { return u != nil && u.lateness != nil && u.lateness.severe() }
 
 func (u *inUse) begin() (end func()) {
 	if u == nil {
@@ -112,7 +124,7 @@ func (s *logStore) StoreLogs(logs []*raft.Log) error {
 	what := fmt.Sprintf("store entries %d to %d", logs[0].Index, logs[len(logs)-1].Index)
 	newest := records[len(records)-1]
 	defer s.disk.begin()()
-	if err := watch(what, s.deadline, s.fatal, func() error {
+	if err := s.disk.watch(what, s.deadline, s.fatal, func() error {
 		if s.storing != nil {
 			s.storing()
 		}
@@ -171,7 +183,7 @@ func (s *logStore) DeleteRange(first, last uint64) error {
 	// removed or not.
 	s.vouched = false
 	what := fmt.Sprintf("remove entries %d to %d", first, last)
-	return watch(what, s.deadline, s.fatal, func() error { return s.log.TruncateSuffix(event.Index(first)) })
+	return s.disk.watch(what, s.deadline, s.fatal, func() error { return s.log.TruncateSuffix(event.Index(first)) })
 }
 
 // lowerPromise is called before a truncation. If it were called after it, a crash in between would make the node
@@ -359,7 +371,7 @@ func (s *stableStore) Set(key, value []byte) error {
 func (s *stableStore) write(key, value []byte) error {
 	defer s.disk.begin()()
 	framed := binary.BigEndian.AppendUint32(bytes.Clone(value), checksum(key, value))
-	return watch(fmt.Sprintf("write %s", key), s.deadline, s.fatal, func() (err error) {
+	return s.disk.watch(fmt.Sprintf("write %s", key), s.deadline, s.fatal, func() (err error) {
 		defer boltPanics("raft.db", &err)()
 		return s.inner.Set(key, framed)
 	})
