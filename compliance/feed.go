@@ -92,6 +92,7 @@ type Feed struct {
 	base    *chat.State  // at the last receipt, nil if this node is not the owner
 	next    *chat.State  // a copy of the node's state, to become the base when the feed has reached it
 	shared  event.Offset // of the last such copy
+	spares  spareStates  // while another node owns the feed
 	pending pending
 	lastCut time.Time
 	every   time.Duration
@@ -329,17 +330,22 @@ func (f *Feed) round(ctx context.Context) error {
 	f.pace(&fd)
 	if fd.Paused { // not even tidy: in a restored pool, the archive and its temporary files are those of the original
 		f.standby()
+		f.spares = spareStates{}
 		_ = wait.Sleep(ctx, lookAgain/4)
 		return nil
 	}
 	f.tidy(state, &fd)
 	if !fd.Configured() && f.cfg.Adapter == nil { // removed, or not known to this node yet
 		f.standby()
+		f.spares = spareStates{}
 		_ = wait.Sleep(ctx, lookAgain/4)
 		return nil
 	}
 	if !known || fd.Owner != f.pool.Node() {
 		f.standby()
+		if known && f.cfg.Newest != nil {
+			f.spares.follow(fd.Receipt, state.Offset(), f.cfg.Newest)
+		}
 		owner, alive := state.Node(fd.Owner)
 		if known && alive && owner.Alive || !f.pool.IsLeader() {
 			_ = wait.Sleep(ctx, lookAgain/4)
@@ -426,8 +432,8 @@ func (f *Feed) rebase(ctx context.Context, at event.Offset) error {
 	f.base, f.pending = nil, pending{}
 	if base == nil || base.Offset() > at {
 		f.set(func(s *Status) { s.State = StateCatchingUp })
-		base = nil
-		if f.cfg.Base != nil {
+		base = f.spares.take(at)
+		if base == nil && f.cfg.Base != nil {
 			b, err := f.cfg.Base(ctx, at)
 			if err != nil {
 				return fmt.Errorf("cannot load the room state for feed %s: %w", f.cfg.Name, err)

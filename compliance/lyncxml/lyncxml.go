@@ -164,6 +164,8 @@ type document struct {
 	cfg   Config
 	rooms map[event.RoomID]*conversation
 	order []*conversation // by first event
+
+	scratch []byte // for one message
 }
 
 // conversation has the messages of one room in the range.
@@ -239,12 +241,7 @@ func (d *document) message(a render.Act, typ string, t text) {
 		d.rooms[a.Room] = c
 		d.order = append(d.order, c)
 	}
-	var b []byte
-	if c.first != nil {
-		b = c.messages.AvailableBuffer()
-		b = append(b, "      <Message"...)
-	}
-	b = attr(b, "type", typ)
+	b := attr(d.scratch[:0], "type", typ)
 	b = attr(b, "content", t.content)
 	b = attr(b, "id", strconv.FormatUint(a.MessageID, 10))
 	if !render.Carried(t.content) {
@@ -283,12 +280,15 @@ func (d *document) message(a render.Act, typ string, t text) {
 	b = append(b, " />\n        "...)
 	b = instant(b, "DateTimeUTC", said)
 	b = append(b, '\n')
-	if c.first == nil {
-		c.first = b
-		c.messages.WriteString("      <Message")
-	}
+	d.scratch = b
+	const opening, closing = "      <Message", "      </Message>\n"
+	c.messages.Grow(len(opening) + len(b) + len(closing))
+	c.messages.WriteString(opening)
 	c.messages.Write(b)
-	c.messages.WriteString("      </Message>\n")
+	if c.first == nil {
+		c.first = c.messages.Bytes()[len(opening):] // the buffer only grows, so these bytes stay
+	}
+	c.messages.WriteString(closing)
 	c.end = a.At
 	if d.cfg.Transform != nil {
 		d.entry(c, a, typ, t, &p)
