@@ -46,7 +46,12 @@ type RunnerOptions struct {
 	AfterImports bool
 	// ReuseRuns says that the sink does not keep a run after Apply, so that its memory can take the next one.
 	ReuseRuns bool
+	// YieldTo makes a runner that is catching up pause while users wait for the node. It may be nil.
+	YieldTo Load
 }
+
+// Load tells whether users wait for the node.
+type Load interface{ Busy() bool }
 
 // Runner reads a log into a Sink, on its own goroutine.
 type Runner struct {
@@ -250,7 +255,7 @@ func (r *Runner) follow(ctx context.Context) error {
 			err = wait.Sleep(ctx, importRest)
 		}
 		if err == nil {
-			err = r.step(ctx)
+			err = r.yieldingStep(ctx)
 		}
 		var again *RetryError
 		switch {
@@ -322,6 +327,19 @@ func (r *Runner) linger(ctx context.Context, goal event.Offset) error {
 		return fmt.Errorf("stopped waiting for event %d: %w", full, err)
 	}
 	return ctx.Err()
+}
+
+// yieldingStep is step, followed by a pause if there is much more to do and the node is busy.
+func (r *Runner) yieldingStep(ctx context.Context) error {
+	const restPerWork, longestRest = 3, time.Second
+	began := time.Now()
+	if err := r.step(ctx); err != nil {
+		return err
+	}
+	if r.o.YieldTo == nil || r.Lag() < uint64(r.o.MaxRun) || !r.o.YieldTo.Busy() {
+		return nil
+	}
+	return wait.Sleep(ctx, min(restPerWork*time.Since(began), longestRest))
 }
 
 // step applies what one read returns.

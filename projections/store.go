@@ -42,6 +42,8 @@ type Store struct {
 	stop   chan struct{} // closed by Close
 	synced sync.WaitGroup
 
+	compactions compactionPacer
+
 	inUse    sync.RWMutex // read-locked by each call that uses db, locked by Close
 	starting sync.Mutex   // one Run at a time
 
@@ -67,6 +69,7 @@ func OpenStore(dir string, o Options) (*Store, error) {
 		o.SyncEvery = time.Second
 	}
 	s := &Store{dir: dir, o: o, dirty: make(chan struct{}, 1), stop: make(chan struct{})}
+	s.compactions.stop = s.stop
 	err := s.open()
 	if damaged(err) {
 		o.Logger.Warn("the views are damaged, and are rebuilt from the log", attrDir, dir, attrErr, err)
@@ -128,9 +131,9 @@ func (s *Store) open() (err error) {
 		return ErrDamaged
 	}
 	p := &pebble.Options{
-		FS:                    guardFS{s.o.FS, s},
+		FS:                    guardFS{pacedFS{s.o.FS, &s.compactions}, s},
 		CacheSize:             s.o.CacheBytes,
-		MemTableSize:          16 << 20,
+		MemTableSize:          32 << 20,
 		L0CompactionThreshold: 8, // rows change all over the store, so each compaction rewrites most of it
 		L0StopWritesThreshold: 48,
 		FormatMajorVersion:    pebble.FormatNewest,
@@ -140,6 +143,8 @@ func (s *Store) open() (err error) {
 			// Pebble retries a failed flush at once and for ever, so we stop at the first failure.
 			BackgroundError: func(err error) { _ = s.fail(fmt.Errorf("a job in the background failed: %w", err)) },
 			DataCorruption:  func(i pebble.DataCorruptionInfo) { s.condemn(fmt.Errorf("%s: %w", i.Path, i.Details)) },
+			FlushEnd:        func(pebble.FlushInfo) { s.compactions.flushes.Add(1) },
+			CompactionBegin: s.compactions.begin,
 		},
 	}
 	for i := range p.Levels {

@@ -49,6 +49,8 @@ type Options struct {
 	Linger time.Duration // how long a message may wait for others before it is indexed; 0: 1 s
 	Within time.Duration // how long Find may search; 0: 2 s
 	Hold   bool          // an empty index of messages stays so until Release, because a copy may save the work
+
+	YieldTo projections.Load // while it is busy, the index of messages catches up more slowly; may be nil
 }
 
 // Search has the two indexes with their runners.
@@ -88,7 +90,8 @@ func New(ctx context.Context, dir string, src projections.Source, o Options) (*S
 		roomsRun: projections.Follow(ctx, src, rooms, projections.RunnerOptions{Name: "search_" + roomsName,
 			Logger: o.Logger, ReuseRuns: true}),
 		messagesRun: projections.Follow(ctx, held{src, released.Done()}, messages, projections.RunnerOptions{AfterImports: true,
-			Name: "search_" + messagesName, Logger: o.Logger, MaxRun: 5 * projections.DefaultRun, Linger: o.Linger}),
+			Name: "search_" + messagesName, Logger: o.Logger, MaxRun: 5 * projections.DefaultRun, Linger: o.Linger,
+			YieldTo: o.YieldTo}),
 	}, nil
 }
 

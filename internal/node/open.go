@@ -120,7 +120,7 @@ func (n *Node) openStores() (err error) {
 	if n.log, err = log.Open(filepath.Join(n.cfg.Data, datadir.Log), log.Options{Logger: n.logger}); err != nil {
 		return fmt.Errorf("open the log: %w", datadir.Damaged(n.cfg.Data, err))
 	}
-	if n.views, err = views.Open(n.run, n.cfg.Data, n.log, n.logger, n.applied); err != nil {
+	if n.views, err = views.Open(n.run, n.cfg.Data, n.log, n.logger, n.admission, n.applied); err != nil {
 		return err
 	}
 	n.background(func(ctx context.Context) { n.views.Snapshots.RunYielding(ctx, n.admission.Busy) })

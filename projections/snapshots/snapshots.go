@@ -178,7 +178,7 @@ func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 	if now.Offset() < s.due() {
 		return // offered while the previous one was written
 	}
-	if err := s.take(now, wait.Gently(ctx.Done())); err != nil {
+	if err := s.take(now, wait.Slowly(ctx.Done())); err != nil {
 		s.o.Logger.Warn("a snapshot of the room state could not be written", keyOffset, now.Offset(), keyError, err)
 	}
 	s.prune()

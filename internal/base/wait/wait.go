@@ -45,22 +45,3 @@ func NowAndTicks(ctx context.Context, d time.Duration) func(yield func() bool) {
 		}
 	}
 }
-
-// Gently returns a function for long work in the background to call after each small step. It pauses, so that the work takes a
-// quarter of a processor and the node's people do not notice it. It pauses no more after half a minute, or when hurry is closed.
-func Gently(hurry <-chan struct{}) (step func()) {
-	began, steps := time.Now(), 0
-	since := began
-	return func() {
-		if steps++; steps%256 != 0 {
-			return
-		}
-		if worked := time.Since(since); worked > 2*time.Millisecond && time.Since(began) < 30*time.Second {
-			select {
-			case <-time.After(3 * worked):
-			case <-hurry:
-			}
-			since = time.Now()
-		}
-	}
-}

@@ -1,6 +1,7 @@
 package wait
 
 import (
+	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,4 +25,21 @@ func TestGently(t *testing.T) {
 			t.Errorf("a second of work took %v, ten took %v, and one in a hurry %v", short, long, hurried)
 		}
 	})
+}
+
+func TestSlowPaceTakesAFortiethOfTheProcessors(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	for processors, want := range map[int]time.Duration{2: 20 * time.Second, 8: 5 * time.Second, 64: time.Second} {
+		runtime.GOMAXPROCS(processors)
+		synctest.Test(t, func(t *testing.T) {
+			began, pace := time.Now(), NewSlowPace(nil)
+			for range 200 {
+				time.Sleep(5 * time.Millisecond)
+				pace.Step()
+			}
+			if took := time.Since(began); took != want {
+				t.Errorf("with %d processors a second of work took %v, want %v", processors, took, want)
+			}
+		})
+	}
 }

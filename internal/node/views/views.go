@@ -41,7 +41,9 @@ type Views struct {
 
 // Open opens the views in a data directory. They follow the log until ctx ends. applied is told of each run of events that the
 // room state has applied, and must not block. An empty index of messages waits for Search.Release.
-func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, applied func(run []event.Envelope, before, after *chat.State)) (*Views, error) {
+func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, load projections.Load,
+	applied func(run []event.Envelope, before, after *chat.State),
+) (*Views, error) {
 	store, err := projections.OpenStore(filepath.Join(data, datadir.Views), projections.Options{Logger: logger})
 	if err != nil {
 		return nil, fmt.Errorf("open the views: %w", err)
@@ -54,7 +56,7 @@ func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, app
 		v.Snapshots.Offer(after)
 		applied(run, before, after)
 	})
-	if err := v.open(ctx, data); err != nil {
+	if err := v.open(ctx, data, load); err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
 	return v, nil
@@ -68,7 +70,7 @@ func (v *Views) name(unreadable iter.Seq[chat.PublishedSetting]) {
 	}
 }
 
-func (v *Views) open(ctx context.Context, data string) (err error) {
+func (v *Views) open(ctx context.Context, data string, load projections.Load) (err error) {
 	// They are in the directory of the views, so that an operator who deletes wrong views deletes them too.
 	v.Snapshots, err = snapshots.Open(snapshots.Options{Dir: filepath.Join(data, datadir.Views, "snapshots"), Version: v.Rooms.Rows.Version(),
 		Logger: v.logger, Keep: v.feedReceipts, Chain: v.ChainAt})
@@ -81,7 +83,8 @@ func (v *Views) open(ctx context.Context, data string) (err error) {
 		}
 	}
 	v.Finder = &traces.Finder{Index: v.Traces.Rows, Run: v.Traces.Runner, Log: v.log, History: v.History, Timeline: v.Timeline}
-	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, search.Options{Logger: v.logger, Hold: true}); err != nil {
+	options := search.Options{Logger: v.logger, Hold: true, YieldTo: load}
+	if v.Search, err = search.New(ctx, filepath.Join(data, datadir.Search), v.log, options); err != nil {
 		return fmt.Errorf("open the search indexes: %w", err)
 	}
 	return nil

@@ -1,0 +1,61 @@
+package wait
+
+import (
+	"runtime"
+	"time"
+)
+
+// workBetweenPauses is how long paced work runs without a pause.
+const workBetweenPauses = 2 * time.Millisecond
+
+// Pace makes long work in the background pause, so that the node's users do not notice it. It is for one goroutine.
+type Pace struct {
+	rest    float64 // length of a pause, as a multiple of the work before it
+	hurry   <-chan struct{}
+	resumed time.Time
+}
+
+// NewSlowPace returns the pace for work that nobody waits for. It takes a fortieth of the processors. There are no more
+// pauses once hurry is closed.
+func NewSlowPace(hurry <-chan struct{}) *Pace {
+	const share = 40
+	return &Pace{rest: share/float64(runtime.GOMAXPROCS(0)) - 1, hurry: hurry, resumed: time.Now()}
+}
+
+// Step pauses if enough work was done since the last pause.
+func (p *Pace) Step() {
+	const longestPause = time.Second // the work may have waited for a disk, or the process was stopped
+	worked := time.Since(p.resumed)
+	if worked <= workBetweenPauses {
+		return
+	}
+	select {
+	case <-time.After(min(time.Duration(p.rest*float64(worked)), longestPause)):
+	case <-p.hurry:
+	}
+	p.resumed = time.Now()
+}
+
+// forSmallSteps returns a Step that seldom reads the clock, and pauses no more after a time.
+func (p *Pace) forSmallSteps(patience time.Duration) (step func()) {
+	const stepsPerLook = 256
+	began, steps := time.Now(), 0
+	return func() {
+		steps++
+		if steps%stepsPerLook == 0 && time.Since(began) < patience {
+			p.Step()
+		}
+	}
+}
+
+// Gently returns a function to call after each small step of long work. It pauses, so that the work takes a quarter of
+// one processor. It pauses no more after half a minute, or when hurry is closed.
+func Gently(hurry <-chan struct{}) (step func()) {
+	pace := &Pace{rest: 3, hurry: hurry, resumed: time.Now()}
+	return pace.forSmallSteps(30 * time.Second)
+}
+
+// Slowly is Gently at the pace of NewSlowPace, for up to five minutes.
+func Slowly(hurry <-chan struct{}) (step func()) {
+	return NewSlowPace(hurry).forSmallSteps(5 * time.Minute)
+}

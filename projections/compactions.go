@@ -1,0 +1,61 @@
+package projections
+
+import (
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"parley/internal/base/wait"
+	"parley/log/guard"
+)
+
+// mostFlushesBehind is how many flushed tables may wait for a compaction before compactions run at full speed. Readers
+// have to look into each of them.
+const mostFlushesBehind = 6
+
+// compactionPacer slows compactions down. Rows change all over the store, so a compaction rewrites most of it, and
+// would keep a processor from the users for seconds.
+type compactionPacer struct {
+	stop    <-chan struct{} // closed when the store closes
+	flushes atomic.Int32    // whose tables no compaction has taken yet
+	purges  atomic.Int32    // that wait for compactions
+}
+
+func (p *compactionPacer) begin(compaction pebble.CompactionInfo) {
+	if len(compaction.Input) > 0 && compaction.Input[0].Level == 0 {
+		p.flushes.Store(0)
+	}
+}
+
+func (p *compactionPacer) urgent() bool {
+	return p.purges.Load() > 0 || p.flushes.Load() >= mostFlushesBehind
+}
+
+// pacedFS pauses between the writes of compactions.
+type pacedFS struct {
+	vfs.FS
+	pacer *compactionPacer
+}
+
+// Create creates a file.
+func (fs pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	file, err := fs.FS.Create(name, category)
+	if err != nil || category != guard.CompactionWrites {
+		return file, err
+	}
+	return &pacedFile{File: file, pacer: fs.pacer, pace: wait.NewSlowPace(fs.pacer.stop)}, nil
+}
+
+type pacedFile struct {
+	vfs.File
+	pacer *compactionPacer
+	pace  *wait.Pace
+}
+
+func (f *pacedFile) Write(b []byte) (int, error) {
+	if !f.pacer.urgent() {
+		f.pace.Step()
+	}
+	return f.File.Write(b)
+}
