@@ -18,6 +18,10 @@ const (
 	// The line of Presence takes a step in each tick. Its steps are longer if it would otherwise need more ticks than these.
 	tick      = 50 * time.Millisecond
 	mostTicks = 160
+
+	slowStep     = time.Millisecond
+	restPerStep  = 8           // after a slow step, the line of Crowds rests this many times as long
+	longestRests = time.Second // together, for one message
 )
 
 // Line sends to connections in turn, on a goroutine that runs while any of them waits. A connection is in it at most once.
@@ -31,7 +35,8 @@ type Line[T comparable] struct {
 	longest int            // of queue, since it was empty
 }
 
-// Crowds returns a line for messages to many. It goes as fast as the processors allow, but lets other work pass after each step.
+// Crowds returns a line for messages to many. It lets other work pass after each step, and rests if processors are
+// scarce.
 func Crowds[T comparable](send func(T)) *Line[T] { return &Line[T]{send: send} }
 
 // Presence returns a line for notices of who comes and goes. It is slow, so that one write takes many of them when thousands
@@ -54,15 +59,32 @@ func (l *Line[T]) Add(c T) {
 
 func (l *Line[T]) run() {
 	for next := l.take(); next != nil; next = l.take() {
+		began := time.Now()
 		for _, c := range next {
 			l.send(c)
 		}
 		if l.paced {
 			time.Sleep(tick)
-		} else {
-			runtime.Gosched()
+			continue
 		}
+		runtime.Gosched()
+		time.Sleep(l.restAfter(time.Since(began)))
 	}
+}
+
+// restAfter returns how long a line of Crowds rests after a step. A slow step shows that processors are scarce. Without
+// a rest, each stage of a conversation's post would then wait behind the deliveries of this line.
+func (l *Line[T]) restAfter(took time.Duration) time.Duration {
+	if took < slowStep {
+		return 0
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.queue) == 0 {
+		return 0
+	}
+	steps := time.Duration(l.longest/step + 1)
+	return min(restPerStep*took, longestRests/steps)
 }
 
 // take returns the connections of the next step, or nil if the goroutine is to end.

@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"runtime"
 	"sync"
 	"time"
 )
@@ -12,8 +13,10 @@ const (
 	quietChanges = 3 // in a window; with more, the pool is busy
 	// A pacer sends so many updates in a tick at most. With thousands of clients their windows get longer, and the
 	// cost stays the same however many people come and go.
-	updatesPerTick     = 8
-	busyUpdatesPerTick = 1 // while people wait for the node
+	updatesPerTick     = 4
+	busyUpdatesPerTick = 1 // while people wait for the node, or the node waits for a processor
+
+	lateAfter = 5 * time.Millisecond // a tick that comes so late shows that processors are scarce
 )
 
 // Pacer says when the recipients of presence updates have their turn. The caller collects the changes meanwhile.
@@ -64,9 +67,9 @@ func (p *Pacer[T]) Add(recipient T) {
 }
 
 func (p *Pacer[T]) run() {
-	for {
+	for late := false; ; {
 		most := updatesPerTick
-		if p.busy() {
+		if late || p.busy() {
 			most = busyUpdatesPerTick
 		}
 		due, pause := p.take(most)
@@ -76,7 +79,10 @@ func (p *Pacer[T]) run() {
 		if pause == 0 {
 			return
 		}
+		next := time.Now().Add(pause)
 		time.Sleep(pause)
+		runtime.Gosched() // a timer goes before the goroutines that wait for a processor
+		late = time.Since(next) > lateAfter
 	}
 }
 

@@ -12,7 +12,7 @@ func TestUpdatesWaitForTheirWindow(t *testing.T) {
 		people  int
 		busy    bool
 		longest time.Duration
-	}{{1, false, Window}, {1600, false, Window + 10*time.Second}, {200, true, Window + 10*time.Second}} {
+	}{{1, false, Window}, {800, false, Window + 10*time.Second}, {200, true, Window + 10*time.Second}} {
 		people, longest := c.people, c.longest
 		synctest.Test(t, func(t *testing.T) {
 			began, sent := time.Now(), make(chan time.Duration, 2*people)
