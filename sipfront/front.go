@@ -341,8 +341,15 @@ func (f *Front) tick() {
 			return
 		case now := <-t.C:
 			f.sweep(now)
+			t.Reset(sweepEvery(f.signIns.len()))
 		}
 	}
+}
+
+// sweepEvery returns the time between two sweeps. A sweep looks at each device, so it is rarer when there are many.
+func sweepEvery(devices int) time.Duration {
+	const devicesPerSecond, longest = 2000, 5
+	return time.Second * time.Duration(min(max(devices/devicesPerSecond, 1), longest))
 }
 
 func (f *Front) sweep(now time.Time) {

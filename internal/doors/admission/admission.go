@@ -249,6 +249,7 @@ func (q *Queue) next(took time.Duration, round *sync.WaitGroup) bool {
 	}
 	q.left, q.used = max(min(q.left, 0)+q.size, 0), false
 	now := time.Now()
+	q.admitOverdueHandshakes(now, round)
 	for k := range kinds {
 		line := slices.DeleteFunc(q.waiting[k], func(w *waiter) bool {
 			late := now.Sub(w.since) > w.patience || w.ctx.Err() != nil
@@ -259,11 +260,28 @@ func (q *Queue) next(took time.Duration, round *sync.WaitGroup) bool {
 		})
 		n := 0
 		for ; n < len(line) && (q.left > 0 || n == 0); n++ { // one of each kind in any case, so that none stands still
-			q.spend(k, line[n].cost)
-			round.Add(1)
-			line[n].turn <- round
+			q.admit(k, line[n], round)
 		}
 		q.waiting[k] = slices.Delete(line, 0, n)
 	}
 	return true
+}
+
+// admitOverdueHandshakes lets handshakes go first once they have used half of their patience. A client that is
+// connected can be told when to try again. One that is turned away before pauses longer each time, up to minutes.
+func (q *Queue) admitOverdueHandshakes(now time.Time, round *sync.WaitGroup) {
+	for _, k := range []Kind{ConnectHTTPS, ConnectSIP} {
+		line, reserved := q.waiting[k], q.left/2
+		n := 0
+		for ; n < len(line) && q.left > reserved && now.Sub(line[n].since) > line[n].patience/2; n++ {
+			q.admit(k, line[n], round)
+		}
+		q.waiting[k] = slices.Delete(line, 0, n)
+	}
+}
+
+func (q *Queue) admit(k Kind, w *waiter, round *sync.WaitGroup) {
+	q.spend(k, w.cost)
+	round.Add(1)
+	w.turn <- round
 }

@@ -204,3 +204,30 @@ func TestOnlyARushMakesANodeBusy(t *testing.T) {
 		}
 	})
 }
+
+// A client whose handshake is given up pauses longer each time, so it must get in although earlier kinds fill all rounds.
+func TestOverdueHandshakesGoFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newMachine(t, 4*time.Millisecond)
+		var work sync.WaitGroup
+		for range 20_000 {
+			work.Go(func() { _ = m.do(Join, Forever) })
+		}
+		time.Sleep(time.Second)
+		var refused, early atomic.Int64
+		for range 300 {
+			work.Go(func() {
+				began := time.Now()
+				if m.do(ConnectSIP, Connecting) != nil {
+					refused.Add(1)
+				} else if time.Since(began) < Connecting/2 {
+					early.Add(1)
+				}
+			})
+		}
+		work.Wait()
+		if refused.Load() > 0 || early.Load() > 100 {
+			t.Errorf("of 300 handshakes, %d were refused, and %d passed the joins early", refused.Load(), early.Load())
+		}
+	})
+}

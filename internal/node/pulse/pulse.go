@@ -15,7 +15,7 @@ import (
 
 const (
 	minutes    = 60
-	countEvery = 15 * time.Second
+	countEvery = 30 * time.Second
 )
 
 // Hour has the last minutes. The zero value is ready, and counts once Run has begun.

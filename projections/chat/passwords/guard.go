@@ -19,6 +19,8 @@ type Guard struct {
 	own    ledger
 	others map[event.NodeID]ledger
 	pairs  int // in own
+
+	guessing ledger // the sources of own that have had wrong passwords lately; most have only signed in
 }
 
 // ledger has what is known of sources.
@@ -123,7 +125,7 @@ func (g *Guard) note(user event.Principal, source string, now time.Time, wrong b
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.own == nil || g.pairs >= maxPairs {
-		g.own, g.pairs = ledger{}, 0
+		g.own, g.guessing, g.pairs = ledger{}, ledger{}, 0
 	}
 	o := g.own[source]
 	if o == nil {
@@ -148,6 +150,9 @@ func (g *Guard) note(user event.Principal, source string, now time.Time, wrong b
 	if wrong || o.last == 0 {
 		o.last = v.Last
 	}
+	if wrong {
+		g.guessing[source] = o
+	}
 }
 
 // forget deletes the wrong passwords from a source, but keeps the accounts that have signed in from it.
@@ -168,8 +173,9 @@ func (g *Guard) Recent(now time.Time) []Guess {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	out := []Guess{}
-	for _, o := range g.own {
+	for source, o := range g.guessing {
 		if o.wrong == 0 || old(o.last, now) {
+			delete(g.guessing, source)
 			continue
 		}
 		for _, v := range o.users {
