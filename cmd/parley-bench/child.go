@@ -49,6 +49,8 @@ type childConfig struct {
 	Feed      bool          // the pool writes a compliance feed
 	Crowd     *company.Plan // clients to run
 	Memory    int           // GOMEMLIMIT in MiB; 0: none
+
+	LowPriority bool // other processes get the processors first
 }
 
 // order is a command for the child.
@@ -112,6 +114,11 @@ func serveChild(cfg childConfig, in *json.Decoder, out *json.Encoder) (err error
 	c := &child{cfg: cfg}
 	defer func() { err = errors.Join(err, c.close()) }()
 	hello := answer{}
+	if cfg.LowPriority {
+		if err := lowerPriority(); err != nil {
+			return fmt.Errorf("lower the priority: %w", err)
+		}
+	}
 	if cfg.Dir != "" {
 		if err := c.start(); err != nil {
 			return err
@@ -465,8 +472,10 @@ func spawn(ctx context.Context, cfg childConfig, stderr io.Writer) (*process, er
 	if cfg.Memory > 0 {
 		p.cmd.Env = append(p.cmd.Env, fmt.Sprintf("GOMEMLIMIT=%dMiB", cfg.Memory))
 	}
-	if cfg.Crowd != nil { // there are two or more, and threads that wake each other only take time from the nodes
-		p.cmd.Env = append(p.cmd.Env, "GOMAXPROCS=1")
+	if cfg.Crowd != nil {
+		// There are two or more, and threads that wake each other only take time from the nodes. Garbage is collected
+		// only when the memory is full, because that holds up all clients of the process.
+		p.cmd.Env = append(p.cmd.Env, "GOMAXPROCS=1", "GOGC=off")
 	}
 	p.cmd.Stderr = stderr
 	if p.in, err = p.cmd.StdinPipe(); err != nil {

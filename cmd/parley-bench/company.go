@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,8 +29,11 @@ const (
 	nodeConnections  = 19_000
 	crowdConnections = 10_000
 	// GOMEMLIMIT of the processes in MiB, so that the full size fits a machine with 24 GiB.
-	nodeMemory  = 2800
-	crowdMemory = 950
+	nodeMemory    = 2800
+	clientsMemory = 7600 // of all crowds together
+	// With more people than these, the clients get the processors before the nodes. Real clients have processors of
+	// their own, and do not wait for each other.
+	fewPeople = 1000
 )
 
 // day is a period that the company plays.
@@ -140,7 +144,8 @@ func (f *firm) start(ctx context.Context) error {
 	return together(f.plan.Parts, func(i int) (err error) {
 		plan := f.plan
 		plan.Part = i
-		if f.crowds[i], err = spawn(ctx, childConfig{Crowd: &plan, Memory: crowdMemory}, f.log); err == nil {
+		memory := min(clientsMemory/plan.Parts, f.model.Connected/plan.Parts/5+100) // 200 KiB a person are plenty
+		if f.crowds[i], err = spawn(ctx, childConfig{Crowd: &plan, Memory: memory}, f.log); err == nil {
 			f.progress("company: profiles of crowd %d are at http://%s/debug/pprof/", i+1, f.crowds[i].hello.Ops)
 		}
 		return err
@@ -148,7 +153,9 @@ func (f *firm) start(ctx context.Context) error {
 }
 
 func (f *firm) startNode(ctx context.Context, i int) (err error) {
-	f.nodes[i], err = spawn(ctx, childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true, Memory: nodeMemory}, f.log)
+	cfg := childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true, Memory: nodeMemory}
+	cfg.LowPriority = f.model.Connected > fewPeople
+	f.nodes[i], err = spawn(ctx, cfg, f.log)
 	return err
 }
 
@@ -357,6 +364,7 @@ func (c *child) companyWork(ctx context.Context, work string, o order, a *answer
 		return c.crowd.Enter(ctx)
 	case "prepare":
 		c.crowd.Prepare(o.Day.Period, o.Day.Rate)
+		runtime.GC() // so that the clients are not held up during the day
 		return nil
 	case "play":
 		return c.crowd.Play(ctx, o.At)

@@ -129,7 +129,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fs.IntVar(&o.messages, "messages", 0, "search: messages in the index")
 	fs.IntVar(&o.history, "history", 0, "newnode: messages in the pool")
 	fs.IntVar(&o.moved, "moved", 0, "movein: messages in the old server; the imports beside posts and with kills have a tenth")
-	fs.StringVar(&o.text, "text", "", "search: `FILE` with real text, a message in each line; made-up messages otherwise")
+	fs.StringVar(&o.text, "text", "",
+		"search and movein: `FILE` with real text, a message in each line; made-up messages otherwise")
 	fs.IntVar(&o.percent, "scale", 10, "company and console: size in `PERCENT` of the model, 1 to 100")
 	fs.DurationVar(&o.day, "for", time.Minute, "company: how long its day is played")
 	o.rates = []float64{1}

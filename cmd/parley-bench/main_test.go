@@ -40,8 +40,10 @@ func (l testLog) Write(p []byte) (int, error) {
 
 // TestBenches runs every bench with real servers, processes and clients.
 func TestBenches(t *testing.T) {
-	want := map[string]int{"commit": 7, "fanout": 4, "signing": 3, "rejoin": 4, "memory": 2, "stall": 5, "compliance": 14, "backup": 3, "search": 16, "posts": 4, "newnode": 7, "movein": 8, "ldap": 2}
-	want["failover"] = 6
+	want := map[string]int{
+		"commit": 7, "fanout": 4, "signing": 3, "rejoin": 4, "memory": 2, "stall": 5, "compliance": 14,
+		"backup": 3, "search": 16, "posts": 4, "newnode": 7, "movein": 9, "ldap": 2, "failover": 6,
+	}
 	for _, b := range benches {
 		t.Run(b.name, func(t *testing.T) {
 			if _, err := exec.LookPath("sqlite3"); err != nil && b.name == "search" && os.Getenv("CI") == "" {

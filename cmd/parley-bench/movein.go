@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"parley/internal/base/wait"
 	"parley/internal/client"
 	"parley/internal/intake/convert"
 	"parley/internal/intake/exportfile"
@@ -31,7 +32,14 @@ const (
 // moveInBench converts a generated database of Persistent Chat and imports it. It imports a smaller one while people post, and
 // again into a node that it kills. It fails unless each message is in the pool once.
 func moveInBench(ctx context.Context, o *options, r *report) error {
-	old, err := oldServer(ctx, o, "whole", o.moved)
+	var text func() string
+	if o.text != "" {
+		var err error
+		if text, err = texts(o.text, r, o.moved); err != nil {
+			return err
+		}
+	}
+	old, err := oldServer(ctx, o, "whole", o.moved, text)
 	if err != nil {
 		return err
 	}
@@ -39,7 +47,7 @@ func moveInBench(ctx context.Context, o *options, r *report) error {
 	if err = errors.Join(err, os.Remove(old.file)); err != nil {
 		return err
 	}
-	small, err := oldServer(ctx, o, "tenth", max(o.moved/10, min(o.moved, 20_000)))
+	small, err := oldServer(ctx, o, "tenth", max(o.moved/10, min(o.moved, 20_000)), text)
 	if err != nil {
 		return err
 	}
@@ -63,6 +71,8 @@ func moveInBench(ctx context.Context, o *options, r *report) error {
 	add("the same: peak memory", "MiB", "MiB of dump", mib(old.converted), float64(old.bytes)/(1<<20), atMost("value", 512))
 	add("importing them: sent, checked, committed and read back", "messages/s", reading, rate(moved.took), rate(old.read), atLeast("value", 20_000))
 	add("the same: peak memory of the node", "MiB", "MiB before", mib(moved.after), mib(moved.before), atMost("value", 512))
+	add("the same until the index has them", "messages for a second of the node's CPU", reading,
+		rate(moved.indexed.CPU-moved.before.CPU), rate(old.read), atLeast("value", 7500))
 	add(fmt.Sprintf("importing %d while people post %d times a second", small.messages, talkRate), "messages/s", "messages/s while nobody posts",
 		float64(small.messages)/beside.took.Seconds(), rate(moved.took), atLeast("value", 20_000))
 	add("a post meanwhile: median", "ms", "ms before", ms(percentile(beside.with.waits, 50)), ms(percentile(beside.without.waits, 50)), atMost("ratio", 2))
@@ -80,10 +90,11 @@ type dump struct {
 	read      time.Duration // to parse the file
 }
 
-func oldServer(ctx context.Context, o *options, name string, messages int) (d dump, err error) {
+func oldServer(ctx context.Context, o *options, name string, messages int, text func() string) (d dump, err error) {
 	dir := filepath.Join(o.dir, name)
 	o.progress("movein: generating and converting %d messages", messages)
-	if err := mgctest.Write(dir, mgctest.Size{Seed: 1, Users: oldUsers / o.scale, Rooms: oldRooms / o.scale, Messages: messages}); err != nil {
+	size := mgctest.Size{Seed: 1, Users: oldUsers / o.scale, Rooms: oldRooms / o.scale, Messages: messages, Text: text}
+	if err := mgctest.Write(dir, size); err != nil {
 		return d, err
 	}
 	command, err := spawn(ctx, childConfig{}, o.log)
@@ -127,6 +138,7 @@ func convertDump(ctx context.Context, dir string) error {
 type move struct {
 	took          time.Duration
 	before, after answer
+	indexed       answer // when the search index has caught up
 	with, without talked
 }
 
@@ -160,7 +172,24 @@ func moveIn(ctx context.Context, o *options, d dump, talking bool) (m move, err 
 	if err == nil {
 		m.after, err = p.do(order{Do: "company status"})
 	}
+	if err == nil && !talking {
+		m.indexed, err = awaitIndex(ctx, p)
+	}
 	return m, err
+}
+
+// awaitIndex returns the status of a node once its index of messages has caught up.
+func awaitIndex(ctx context.Context, p *process) (answer, error) {
+	for range wait.NowAndTicks(ctx, lagEvery) {
+		lag, err := p.metric(ctx, "parley_search_lag_events")
+		if err != nil {
+			return answer{}, err
+		}
+		if lag == 0 {
+			return p.do(order{Do: "company status"})
+		}
+	}
+	return answer{}, ctx.Err()
 }
 
 // importDump does what `parley data import` does, and fails unless all rooms are equal.

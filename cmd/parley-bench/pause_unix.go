@@ -8,3 +8,12 @@ import "syscall"
 func (p *process) pause() error { return p.cmd.Process.Signal(syscall.SIGSTOP) }
 
 func (p *process) resume() error { return p.cmd.Process.Signal(syscall.SIGCONT) }
+
+// lowerPriority lowers the priority of this process. Only a process group lets Linux do that for all threads at once.
+func lowerPriority() error {
+	const niceness = 10
+	if err := syscall.Setpgid(0, 0); err != nil {
+		return err
+	}
+	return syscall.Setpriority(syscall.PRIO_PGRP, 0, niceness)
+}

@@ -28,6 +28,8 @@ type Size struct {
 	Users, Rooms, Messages int
 	FileEvery              int       // every so many messages link to a file in the share; 0: none
 	Since, Until           time.Time // only the messages of this period; zero: no limit
+
+	Text func() string // returns the text of the next message; nil: texts are made of a few words
 }
 
 // The messages are spread evenly over these ten years.
@@ -188,6 +190,9 @@ func (g *generator) messages() {
 				said.WriteString(words[random.IntN(len(words))] + " ")
 			}
 			text, rtf, exact, alert := said.String()+strconv.Itoa(i), any(nil), any(nil), 0
+			if g.Text != nil {
+				text = g.Text()
+			}
 			last[room]++
 			if at, _ := lync.Time(ticks); at.Before(g.Since) || !g.Until.IsZero() && !at.Before(g.Until) {
 				continue
