@@ -49,8 +49,6 @@ type childConfig struct {
 	Feed      bool          // the pool writes a compliance feed
 	Crowd     *company.Plan // clients to run
 	Memory    int           // GOMEMLIMIT in MiB; 0: none
-
-	LowPriority bool // other processes get the processors first
 }
 
 // order is a command for the child.
@@ -114,11 +112,6 @@ func serveChild(cfg childConfig, in *json.Decoder, out *json.Encoder) (err error
 	c := &child{cfg: cfg}
 	defer func() { err = errors.Join(err, c.close()) }()
 	hello := answer{}
-	if cfg.LowPriority {
-		if err := lowerPriority(); err != nil {
-			return fmt.Errorf("lower the priority: %w", err)
-		}
-	}
 	if cfg.Dir != "" {
 		if err := c.start(); err != nil {
 			return err

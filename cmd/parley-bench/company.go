@@ -31,9 +31,6 @@ const (
 	// GOMEMLIMIT of the processes in MiB, so that the full size fits a machine with 24 GiB.
 	nodeMemory    = 2800
 	clientsMemory = 7600 // of all crowds together
-	// With more people than these, the clients get the processors before the nodes. Real clients have processors of
-	// their own, and do not wait for each other.
-	fewPeople = 1000
 )
 
 // day is a period that the company plays.
@@ -86,6 +83,9 @@ func companyBench(ctx context.Context, o *options, r *report) error {
 		return err
 	}
 	if _, err := f.phase(ctx, r, day{name: fmt.Sprintf("signing %d people in", m.Connected)}); err != nil {
+		return err
+	}
+	if err := f.preferClients(); err != nil {
 		return err
 	}
 	held, missed := 0.0, math.Inf(1)
@@ -153,9 +153,18 @@ func (f *firm) start(ctx context.Context) error {
 }
 
 func (f *firm) startNode(ctx context.Context, i int) (err error) {
-	cfg := childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true, Memory: nodeMemory}
-	cfg.LowPriority = f.model.Connected > fewPeople
-	f.nodes[i], err = spawn(ctx, cfg, f.log)
+	f.nodes[i], err = spawn(ctx, childConfig{Dir: f.pool, Node: i, Passwords: true, Feed: true, Memory: nodeMemory}, f.log)
+	return err
+}
+
+// preferClients gives the clients the processors before the nodes. Real clients have processors of their own, and do
+// not wait for each other. A few clients never do, and then the nodes need not suffer from other programs.
+func (f *firm) preferClients() error {
+	const few = 1000
+	if f.model.Connected <= few {
+		return nil
+	}
+	_, err := orderAll(f.nodes, order{Do: "company yield"})
 	return err
 }
 
@@ -209,7 +218,9 @@ func (f *firm) killLeader(ctx context.Context) (time.Time, error) {
 	f.nodes[i].kill()
 	f.nodes[i], f.used[i] = nil, all[i]
 	if f.plan.Stay {
-		err = f.startNode(ctx, i)
+		if err = f.startNode(ctx, i); err == nil {
+			err = f.preferClients()
+		}
 	}
 	return at, err
 }
@@ -360,6 +371,8 @@ func (c *child) companyWork(ctx context.Context, work string, o order, a *answer
 		}
 		a.Peak, err = processStatus("VmHWM:")
 		return err
+	case "yield":
+		return lowerPriority()
 	case "enter":
 		return c.crowd.Enter(ctx)
 	case "prepare":
