@@ -1,8 +1,12 @@
 package heap
 
 import (
+	"bytes"
+	"runtime"
 	"testing"
 	"testing/fstest"
+
+	"golang.org/x/sys/unix"
 )
 
 func TestLimitsOfControlGroups(t *testing.T) {
@@ -20,5 +24,23 @@ func TestLimitsOfControlGroups(t *testing.T) {
 		if got := limited(1000, root); got != want {
 			t.Errorf("%v: %d, want %d", files, got, want)
 		}
+	}
+}
+
+func TestAdvisedHeapTakesNoMemory(t *testing.T) {
+	peakMiB := func() int64 {
+		var usage unix.Rusage
+		if err := unix.Getrusage(unix.RUSAGE_SELF, &usage); err != nil {
+			t.Fatal(err)
+		}
+		return int64(usage.Maxrss) >> 10
+	}
+	before := peakMiB()
+	used := bytes.Repeat([]byte{1}, 32<<20) // the end of the heap, where the next large object begins
+	runtime.KeepAlive(used)
+	runtime.GC()
+	adviseHeap(512 << 20)
+	if grown := peakMiB() - before; grown > 200 {
+		t.Errorf("the process has grown by %d MiB", grown)
 	}
 }
