@@ -76,20 +76,31 @@ func (c *call) anotherUser() bool {
 // serve handles a request of a user who has signed in.
 func (f *Front) serve(c *call, door event.Door, credential string, h func(*call) error) {
 	w := c.w
-	err := f.authenticate(c, credential)
-	if errors.Is(err, errSignIn) && credential != "" {
-		f.cfg.SignIns.Refused(door, event.CauseWrong, c.ticket.user, c.r.RemoteAddr)
-	}
+	err := f.beginCall(c, door, credential)
 	if err == nil {
-		if err = f.enter(c); err == nil {
-			defer f.exit(c.device)
-			c.w = whileSignedIn{w, c.device, f.cfg.Pool}
-			err = h(c)
-		}
+		defer f.exit(c.device)
+		err = h(c)
 	}
 	if err != nil {
 		f.fail(w, c.r, err)
 	}
+}
+
+// beginCall checks the credential of a call, and enters its device. It is apart from serve to keep the stacks of idle
+// streams small (see stream).
+func (f *Front) beginCall(c *call, door event.Door, credential string) error {
+	err := f.authenticate(c, credential)
+	if errors.Is(err, errSignIn) && credential != "" {
+		f.cfg.SignIns.Refused(door, event.CauseWrong, c.ticket.user, c.r.RemoteAddr)
+	}
+	if err != nil {
+		return err
+	}
+	if err := f.enter(c); err != nil {
+		return err
+	}
+	c.w = whileSignedIn{c.w, c.device, f.cfg.Pool}
+	return nil
 }
 
 // whileSignedIn is an answer that stops when its sign-in ends, however long the client takes to read it.

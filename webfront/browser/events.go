@@ -70,10 +70,17 @@ func (c *call) events() error {
 		return err
 	}
 	defer c.hangUp(p.listener)
-	if why := c.stream(p.listener, first, []byte("event: beat\ndata: 1\n\n"), p.encode); why != "" {
-		_, _ = c.w.Write(frame(p.at, &Told{Type: "end", Reason: string(why)})) // the client may have gone
+	if why := c.stream(p.listener, first, pageBeat, p.encode); why != "" {
+		p.end(why)
 	}
 	return nil
+}
+
+var pageBeat = []byte("event: beat\ndata: 1\n\n")
+
+// end tells why the stream ends.
+func (p *page) end(why hub.Reason) {
+	_, _ = p.w.Write(frame(p.at, &Told{Type: "end", Reason: string(why)})) // the client may have gone
 }
 
 // openPage begins a stream with the present state. The browser is in the rooms that the user follows, in the room that the tab shows,
