@@ -57,9 +57,13 @@ func (d *detector) step() time.Duration {
 		d.standBack(grace)
 	}
 	leader, addr, known := n.Leader()
-	switch {
-	case !known:
+	if !known {
 		return d.seekLeader(grace)
+	}
+	// Unless giveUp ends this leadership, another node's election does. That makes the library forget the leader some
+	// time before it has stored the new term.
+	d.standBack(grace)
+	switch {
 	case leader == n.cfg.ID:
 		if !n.hasMajority(d.term, d.timers.Lease+grace) {
 			n.logger.Warn("this node stops leading, because most voters do not answer", keyTerm, d.term)

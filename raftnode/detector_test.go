@@ -136,3 +136,21 @@ func TestLateNodeIsPatient(t *testing.T) {
 		t.Errorf("12 s after the last delay the grace is still %v", grace)
 	}
 }
+
+// While a voter stores the new term, it knows no leader, and still has the old term.
+func TestTransferCausesOneElection(t *testing.T) {
+	for round := range 20 {
+		inBubble(t, names(5), func(t *testing.T, b *bubble) {
+			old := b.settledLeader()
+			term, others := old.Term(), b.others(old)
+			for _, n := range others[1:] {
+				n.disk.slow(time.Duration(50+10*round) * time.Millisecond)
+			}
+			must(t, old.Transfer(t.Context(), others[0].ID()))
+			time.Sleep(5 * time.Second)
+			if !others[0].leads(term + 1) {
+				t.Errorf("round %d: %s does not lead after %d elections", round, others[0].ID(), old.Term()-term)
+			}
+		})
+	}
+}

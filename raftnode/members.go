@@ -270,6 +270,9 @@ func (n *Node) spare(what string, id event.NodeID) error {
 	if spared {
 		return nil
 	}
+	if !n.IsLeader() { // the others answer only a leader
+		return fmt.Errorf("%s %s: %w", what, id, ErrNotLeader)
+	}
 	if len(silent) == 0 {
 		return fmt.Errorf("%s %s: %w: there is no other voter. Add one first, or delete the pool's directories if you do not need the pool any more", what, id, ErrNeeded)
 	}
