@@ -24,16 +24,17 @@ func (n *Node) endCandidacy() {
 
 // campaign begins an election if a majority would vote for this node. So a node that is alone in having lost the
 // leader disturbs nobody (the pre-vote of Ongaro's dissertation, section 9.6).
-func (n *Node) campaign(term uint64, within time.Duration) {
+func (n *Node) campaign(term uint64, within time.Duration) (begun bool) {
 	inbox := n.trans.inbox
 	if inbox.hasRival() || !n.winsPreVote(term, within) {
-		return
+		return false
 	}
 	if _, _, led := n.Leader(); led || n.raft.CurrentTerm() != term || inbox.hasRival() {
-		return
+		return false
 	}
 	n.endCandidacy()
 	inbox.deliver(n.ctx, &raft.TimeoutNowRequest{RPCHeader: n.header()})
+	return true
 }
 
 // winsPreVote asks the voters whether they would elect this node in the term after the given one.

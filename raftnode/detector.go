@@ -60,8 +60,8 @@ func (d *detector) step() time.Duration {
 	if !known {
 		return d.seekLeader(grace)
 	}
-	// Unless giveUp ends this leadership, another node's election does. That makes the library forget the leader some
-	// time before it has stored the new term.
+	// If another node begins an election, the library forgets the leader before it has stored the new term. This node
+	// must not campaign in that gap.
 	d.standBack(grace)
 	switch {
 	case leader == n.cfg.ID:
@@ -104,7 +104,10 @@ func (d *detector) seekLeader(grace time.Duration) time.Duration {
 	if !n.isVoter() || !n.mayStand() {
 		return beat
 	}
-	n.campaign(d.term, d.timers.Election+grace)
+	if n.campaign(d.term, d.timers.Election+grace) { // the new term shows only once it is stored
+		d.standBack(grace)
+		return 0
+	}
 	d.backoff = min(max(2*d.backoff, beat/4), d.timers.Election)
 	d.nextTry = time.Now().Add(d.backoff/2 + rand.N(d.backoff))
 	return 0

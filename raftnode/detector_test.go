@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 // settledLeader returns the leader of a pool in which every node may be elected.
@@ -137,20 +139,38 @@ func TestLateNodeIsPatient(t *testing.T) {
 	}
 }
 
-// While a voter stores the new term, it knows no leader, and still has the old term.
-func TestTransferCausesOneElection(t *testing.T) {
-	for round := range 20 {
-		inBubble(t, names(5), func(t *testing.T, b *bubble) {
-			old := b.settledLeader()
-			term, others := old.Term(), b.others(old)
-			for _, n := range others[1:] {
-				n.disk.slow(time.Duration(50+10*round) * time.Millisecond)
+// During a transfer, a voter that stores the new term knows no leader, and still has the old term.
+func TestVoterThatLosesItsLeaderToAnElectionWaits(t *testing.T) {
+	inBubble(t, names(3), func(t *testing.T, b *bubble) {
+		leader := b.settledLeader()
+		term := leader.Term()
+		leader.port.freeze(true)
+		for _, n := range b.others(leader) {
+			n.forgetLeader(t.Context(), term)
+		}
+		time.Sleep(400 * time.Millisecond)
+		for _, n := range b.others(leader) {
+			if n.Term() != term {
+				t.Errorf("%s has begun or joined an election", n.ID())
 			}
-			must(t, old.Transfer(t.Context(), others[0].ID()))
-			time.Sleep(5 * time.Second)
-			if !others[0].leads(term + 1) {
-				t.Errorf("round %d: %s does not lead after %d elections", round, others[0].ID(), old.Term()-term)
-			}
-		})
-	}
+		}
+		leader.port.freeze(false)
+	})
+}
+
+// A candidate has its old term until it has stored the new one. Here it waits at the log line before that.
+func TestSlowCandidateStandsOnce(t *testing.T) {
+	inBubble(t, names(1), func(t *testing.T, b *bubble) {
+		n := b.settledLeader()
+		term, stored := n.Term(), make(chan struct{})
+		n.lines.block("entering candidate state", stored)
+		n.forgetLeader(t.Context(), term)
+		b.until("it stands", func() bool { return n.raft.State() == raft.Candidate })
+		time.Sleep(300 * time.Millisecond)
+		close(stored)
+		time.Sleep(5 * time.Second)
+		if !n.leads(term + 1) {
+			t.Errorf("%d elections, want one", n.Term()-term)
+		}
+	})
 }

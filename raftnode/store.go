@@ -47,7 +47,7 @@ func (u *inUse) watch(what string, deadline time.Duration, fatal func(error), wr
 	return err
 }
 
-// inUse counts the running disk calls of the node. A nil inUse counts nothing.
+// inUse counts the running disk calls of the node, and watches its writes. A nil inUse counts nothing.
 type inUse struct {
 	calls    atomic.Int64
 	lateness *lateness
