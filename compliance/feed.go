@@ -432,7 +432,7 @@ func (f *Feed) rebase(ctx context.Context, at event.Offset) error {
 	f.base, f.pending = nil, pending{}
 	if base == nil || base.Offset() > at {
 		f.set(func(s *Status) { s.State = StateCatchingUp })
-		base = f.spares.take(at)
+		base = f.spares.takeAtOrBefore(at)
 		if base == nil && f.cfg.Base != nil {
 			b, err := f.cfg.Base(ctx, at)
 			if err != nil {

@@ -28,8 +28,8 @@ func (s *spareStates) follow(receipt, head event.Offset, newest func() *chat.Sta
 	}
 }
 
-// take returns the newest copy at or before an offset, or nil, and drops the others.
-func (s *spareStates) take(at event.Offset) *chat.State {
+// takeAtOrBefore returns the newest copy at or before an offset, or nil, and drops the others.
+func (s *spareStates) takeAtOrBefore(at event.Offset) *chat.State {
 	copies := []*chat.State{s.next, s.ready}
 	*s = spareStates{}
 	for _, state := range copies {

@@ -47,11 +47,11 @@ type RunnerOptions struct {
 	// ReuseRuns says that the sink does not keep a run after Apply, so that its memory can take the next one.
 	ReuseRuns bool
 	// YieldTo makes a runner that is catching up pause while users wait for the node. It may be nil.
-	YieldTo Load
+	YieldTo BusyReporter
 }
 
-// Load tells whether users wait for the node.
-type Load interface{ Busy() bool }
+// BusyReporter tells whether users wait for the node.
+type BusyReporter interface{ Busy() bool }
 
 // Runner reads a log into a Sink, on its own goroutine.
 type Runner struct {

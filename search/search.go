@@ -50,7 +50,7 @@ type Options struct {
 	Within time.Duration // how long Find may search; 0: 2 s
 	Hold   bool          // an empty index of messages stays so until Release, because a copy may save the work
 
-	YieldTo projections.Load // while it is busy, the index of messages catches up more slowly; may be nil
+	YieldTo projections.BusyReporter // while it is busy, the index of messages catches up more slowly; may be nil
 }
 
 // Search has the two indexes with their runners.

@@ -2,7 +2,10 @@
 
 package main
 
-import "syscall"
+import (
+	"errors"
+	"syscall"
+)
 
 // pause stops the child. Its connections stay open, and nothing answers on them.
 func (p *process) pause() error { return p.cmd.Process.Signal(syscall.SIGSTOP) }
@@ -15,5 +18,9 @@ func lowerPriority() error {
 	if err := syscall.Setpgid(0, 0); err != nil {
 		return err
 	}
-	return syscall.Setpriority(syscall.PRIO_PGRP, 0, niceness)
+	err := syscall.Setpriority(syscall.PRIO_PGRP, 0, niceness)
+	if errors.Is(err, syscall.EACCES) { // the whole benchmark runs with a lower priority still
+		return nil
+	}
+	return err
 }

@@ -26,6 +26,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"parley/internal/base/shortage"
@@ -80,7 +81,8 @@ type Store struct {
 	o    Options
 	work chan *chat.State
 
-	writing sync.Mutex // locked while Run or Rewrite writes and deletes files
+	writing sync.Mutex   // locked while Run or Rewrite writes and deletes files
+	waiting atomic.Int32 // calls of Rewrite that wait for that lock
 
 	mu   sync.Mutex
 	next event.Offset   // offset of the next snapshot
@@ -178,7 +180,13 @@ func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 	if now.Offset() < s.due() {
 		return // offered while the previous one was written
 	}
-	if err := s.take(now, wait.Slowly(ctx.Done())); err != nil {
+	pause := wait.Slowly(ctx.Done())
+	step := func() {
+		if s.waiting.Load() == 0 {
+			pause()
+		}
+	}
+	if err := s.take(now, step); err != nil {
 		s.o.Logger.Warn("a snapshot of the room state could not be written", keyOffset, now.Offset(), keyError, err)
 	}
 	s.prune()
@@ -187,7 +195,9 @@ func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 // Rewrite takes erased texts out of the snapshots before an offset, and no more of these are written. clean changes a state,
 // and reports whether it did. A snapshot that cannot be written again is deleted.
 func (s *Store) Rewrite(ctx context.Context, before event.Offset, clean func(*chat.State) (bool, error)) error {
+	s.waiting.Add(1)
 	s.writing.Lock()
+	s.waiting.Add(-1)
 	defer s.writing.Unlock()
 	s.mu.Lock()
 	s.next = max(s.next, before)

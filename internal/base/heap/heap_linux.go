@@ -55,15 +55,15 @@ func adviseHeap(size int) bool {
 	for ; size >= 64<<20; size /= 2 {
 		trial, err := unix.Mmap(-1, 0, size+size/4, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_ANON)
 		if err == nil && unix.Munmap(trial) == nil {
-			return unix.Madvise(untouched(size), unix.MADV_HUGEPAGE) == nil
+			return unix.Madvise(allocateUnwritten(size), unix.MADV_HUGEPAGE) == nil
 		}
 	}
 	return false
 }
 
-// untouched returns memory of the heap that was not written. With make, Go would fill all of it with zeros if a single
-// page had been used before. It does not do that for a strings.Builder.
-func untouched(size int) []byte {
+// allocateUnwritten returns memory of the heap that was not written. With make, Go would fill all of it with zeros if a
+// single page had been used before. It does not do that for a strings.Builder.
+func allocateUnwritten(size int) []byte {
 	var text strings.Builder
 	text.Grow(size)
 	text.WriteByte(0)

@@ -39,7 +39,9 @@ func TestAdvisedHeapTakesNoMemory(t *testing.T) {
 	used := bytes.Repeat([]byte{1}, 32<<20) // the end of the heap, where the next large object begins
 	runtime.KeepAlive(used)
 	runtime.GC()
-	adviseHeap(512 << 20)
+	if !adviseHeap(512 << 20) {
+		t.Skip("this system gives no huge pages")
+	}
 	if grown := peakMiB() - before; grown > 200 {
 		t.Errorf("the process has grown by %d MiB", grown)
 	}

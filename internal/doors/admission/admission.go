@@ -249,15 +249,18 @@ func (q *Queue) next(took time.Duration, round *sync.WaitGroup) bool {
 	}
 	q.left, q.used = max(min(q.left, 0)+q.size, 0), false
 	now := time.Now()
-	q.admitOverdueHandshakes(now, round)
 	for k := range kinds {
-		line := slices.DeleteFunc(q.waiting[k], func(w *waiter) bool {
+		q.waiting[k] = slices.DeleteFunc(q.waiting[k], func(w *waiter) bool {
 			late := now.Sub(w.since) > w.patience || w.ctx.Err() != nil
 			if late {
 				close(w.turn)
 			}
 			return late
 		})
+	}
+	q.admitOverdueHandshakes(now, round)
+	for k := range kinds {
+		line := q.waiting[k]
 		n := 0
 		for ; n < len(line) && (q.left > 0 || n == 0); n++ { // one of each kind in any case, so that none stands still
 			q.admit(k, line[n], round)
@@ -268,7 +271,8 @@ func (q *Queue) next(took time.Duration, round *sync.WaitGroup) bool {
 }
 
 // admitOverdueHandshakes lets handshakes go first once they have used half of their patience. A client that is
-// connected can be told when to try again. One that is turned away before pauses longer each time, up to minutes.
+// connected can be told when to try again. One that is refused before its handshake waits longer before each new
+// attempt, up to minutes. Each kind gets half of what is left of the round.
 func (q *Queue) admitOverdueHandshakes(now time.Time, round *sync.WaitGroup) {
 	for _, k := range []Kind{ConnectHTTPS, ConnectSIP} {
 		line, reserved := q.waiting[k], q.left/2

@@ -205,7 +205,7 @@ func TestOnlyARushMakesANodeBusy(t *testing.T) {
 	})
 }
 
-// A client whose handshake is given up pauses longer each time, so it must get in although earlier kinds fill all rounds.
+// A client whose handshake is given up pauses longer each time, so it must get in although joins fill all rounds.
 func TestOverdueHandshakesGoFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newMachine(t, 4*time.Millisecond)

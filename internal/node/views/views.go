@@ -41,7 +41,7 @@ type Views struct {
 
 // Open opens the views in a data directory. They follow the log until ctx ends. applied is told of each run of events that the
 // room state has applied, and must not block. An empty index of messages waits for Search.Release.
-func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, load projections.Load,
+func Open(ctx context.Context, data string, l *log.Log, logger *slog.Logger, load projections.BusyReporter,
 	applied func(run []event.Envelope, before, after *chat.State),
 ) (*Views, error) {
 	store, err := projections.OpenStore(filepath.Join(data, datadir.Views), projections.Options{Logger: logger})
@@ -70,7 +70,7 @@ func (v *Views) name(unreadable iter.Seq[chat.PublishedSetting]) {
 	}
 }
 
-func (v *Views) open(ctx context.Context, data string, load projections.Load) (err error) {
+func (v *Views) open(ctx context.Context, data string, load projections.BusyReporter) (err error) {
 	// They are in the directory of the views, so that an operator who deletes wrong views deletes them too.
 	v.Snapshots, err = snapshots.Open(snapshots.Options{Dir: filepath.Join(data, datadir.Views, "snapshots"), Version: v.Rooms.Rows.Version(),
 		Logger: v.logger, Keep: v.feedReceipts, Chain: v.ChainAt})

@@ -89,3 +89,24 @@ func TestGuardMemory(t *testing.T) {
 		t.Errorf("%d pairs, counted as %d", pairs, g.pairs)
 	}
 }
+
+func TestRecentHasASourceThatGuessesAgain(t *testing.T) {
+	var guard Guard
+	now := time.Now()
+	expect := func(when string, want int) {
+		t.Helper()
+		if got := guard.Recent(now); len(got) != want {
+			t.Errorf("%s: %v, want %d guesses", when, got, want)
+		}
+	}
+	guard.Wrong("sip:a@d.test", "host", now)
+	expect("after a wrong password", 1)
+	guard.Right("sip:a@d.test", "host", now)
+	expect("after the right one", 0)
+	guard.Wrong("sip:a@d.test", "host", now)
+	expect("after a second wrong one", 1)
+	now = now.Add(2 * remembered)
+	expect("much later", 0)
+	guard.Wrong("sip:b@d.test", "host", now)
+	expect("after a guess at another account", 1)
+}
