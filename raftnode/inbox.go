@@ -24,7 +24,7 @@ type inbox struct {
 	once  sync.Once
 
 	heard atomic.Pointer[time.Time] // when the last call of a leader arrived
-	rival atomic.Pointer[time.Time] // when a node that could win has last asked whether it would get votes
+	rival atomic.Pointer[time.Time] // when a candidate has last asked for votes, or one that could win for a pre-vote
 }
 
 func newInbox(n *Node) *inbox {
@@ -83,6 +83,7 @@ func (b *inbox) relay(from <-chan raft.RPC) {
 			case *raft.TimeoutNowRequest:
 				b.node.endCandidacy()
 			case *raft.RequestVoteRequest:
+				b.rival.Store(new(time.Now())) // a campaign that follows this call would depose its winner
 				b.node.admit(&a.RPCHeader, suffrage.Position{Term: a.LastLogTerm, Index: event.Index(a.LastLogIndex)})
 			}
 			select {

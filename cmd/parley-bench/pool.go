@@ -136,7 +136,9 @@ func (m *member) open(run context.Context, dir string, ca *pki.CA, ln net.Listen
 		ID: m.id, Dir: filepath.Join(dir, "raft"), Advertise: ln.Addr().String(), Bootstrap: founders, Fresh: true, Log: m.log,
 		Network: raftnode.TLS(ln, id.PeerServer(), func(to event.NodeID) *tls.Config { return id.PeerClient(string(to)) }),
 		OnLead: func(ctx context.Context) {
-			if err := m.seq.Lead(ctx); err != nil && run.Err() == nil {
+			err := m.seq.Lead(ctx)
+			// On a busy machine the first leader may be replaced at once. ctx then ends in a moment.
+			if err != nil && wait.Sleep(ctx, time.Second) == nil && run.Err() == nil {
 				m.broken(err)
 			}
 		},
