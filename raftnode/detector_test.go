@@ -3,6 +3,7 @@ package raftnode
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -171,6 +172,38 @@ func TestSlowCandidateStandsOnce(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		if !n.leads(term + 1) {
 			t.Errorf("%d elections, want one", n.Term()-term)
+		}
+	})
+}
+
+// A voter knows no leader until the winner calls. A campaign in that gap would depose the winner.
+func TestNoCampaignRightAfterARequestForVotes(t *testing.T) {
+	inBubble(t, names(3), func(t *testing.T, b *bubble) {
+		leader := b.settledLeader()
+		b.same(leader)
+		term, voter, candidate := leader.Term(), b.others(leader)[0], b.others(leader)[1]
+		leader.port.pull(true)
+		synctest.Wait()
+		voter.forgetLeader(t.Context(), term)
+		candidate.forgetLeader(t.Context(), term)
+
+		last := candidate.position(candidate.log.LastIndex())
+		request := &raft.RequestVoteRequest{ // as in a transfer of the leadership, no pre-vote comes before it
+			RPCHeader: candidate.header(), Term: term + 1, LastLogIndex: uint64(last.Index), LastLogTerm: last.Term,
+		}
+		var answer raft.RequestVoteResponse
+		id := voter.ID()
+		must(t, candidate.trans.RequestVote(raft.ServerID(id), raft.ServerAddress(id), request, &answer))
+		if !answer.Granted {
+			t.Fatal("the candidate did not get the vote")
+		}
+		timers := voter.cfg.Timers
+		if voter.campaign(term+1, timers.Election) {
+			t.Fatal("the voter began a campaign right after its vote")
+		}
+		time.Sleep(timers.beat())
+		if !voter.campaign(term+1, timers.Election) {
+			t.Error("the voter begins no campaign, although no winner has called")
 		}
 	})
 }

@@ -8,6 +8,9 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -254,5 +257,94 @@ func TestSnapshotsYield(t *testing.T) {
 		if s.due() != 30 {
 			t.Errorf("the next snapshot is due at event %d, so that of event 20 was not written", s.due())
 		}
+	})
+}
+
+// watchedPauses is a context that shows the pauses of takeDue. takeDue asks for Done once it has the lock, and each
+// pause receives from that channel. synctest cannot show them: its clock stands still while a goroutine works.
+type watchedPauses struct {
+	context.Context
+	onLocked func()
+	endPause chan struct{}
+}
+
+func (w watchedPauses) Done() <-chan struct{} {
+	w.onLocked()
+	return w.endPause
+}
+
+// countPauses writes a snapshot, and returns how often the writer has paused.
+func countPauses(t *testing.T, s *Store, state *chat.State, onLocked func()) (pauses int) {
+	ctx := watchedPauses{Context: t.Context(), onLocked: onLocked, endPause: make(chan struct{})}
+	written := make(chan struct{})
+	go func() {
+		defer close(written)
+		s.takeDue(ctx, state)
+	}()
+	for {
+		select {
+		case ctx.endPause <- struct{}{}:
+			pauses++
+		case <-written:
+			return pauses
+		}
+	}
+}
+
+func leaveUnchanged(*chat.State) (changed bool, err error) { return false, nil }
+
+func TestSnapshotIsHurriedForAnErasure(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // with many processors, the pauses have no length
+	p := newPast(t, 10, "a")
+	large := p.at(10).Clone() // 32 MiB: far more work than is done between two pauses
+	info := event.UserInfo{DisplayName: strings.Repeat("a", 32<<10)}
+	for i := range 1024 {
+		created := &event.UserCreated{User: event.Principal(fmt.Sprintf("sip:large%d@contoso.test", i)), Info: info}
+		next := event.Envelope{Offset: large.Offset() + 1, At: large.At(), Event: created}
+		if err := large.Fold(next, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	s := p.open(t, t.TempDir())
+	rewritten := make(chan error, 1)
+	beginErasure := func() {
+		go func() { rewritten <- s.Rewrite(t.Context(), 5, leaveUnchanged) }()
+		for tries := 0; s.waiting.Load() == 0 && tries < 10_000; tries++ {
+			time.Sleep(time.Millisecond)
+		}
+	}
+	if pauses := countPauses(t, s, large, beginErasure); pauses > 0 {
+		t.Errorf("the writer paused %d times while an erasure waited for it", pauses)
+	}
+	if err := <-rewritten; err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Contains(s.have, large.Offset()) {
+		t.Fatal("the hurried snapshot was not written")
+	}
+
+	s.next = 0 // the same snapshot is due again
+	if countPauses(t, s, large, func() {}) == 0 {
+		t.Error("the writer does not pause after the erasure has ended")
+	}
+}
+
+func TestErasureDoesNotWaitForASnapshotThatIsPutOff(t *testing.T) {
+	p, dir := newPast(t, 20, "a"), t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		s := p.open(t, dir)
+		go s.RunYielding(t.Context(), func() bool { return true })
+		s.Offer(p.at(10))
+		time.Sleep(longestYield / 2)
+		if !s.writing.TryLock() { // Rewrite would hang: synctest's clock stands still while it waits for a mutex
+			t.Fatal("the writer holds the lock while it puts a snapshot off")
+		}
+		s.writing.Unlock()
+		if err := s.Rewrite(t.Context(), 15, leaveUnchanged); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(longestYield)
+		p.found(t, s, 20, 0) // the state that was put off may contain erased texts
 	})
 }

@@ -231,3 +231,34 @@ func TestOverdueHandshakesGoFirst(t *testing.T) {
 		}
 	})
 }
+
+// Expired handshakes are the oldest, so they would use up the share of those that are only overdue.
+func TestExpiredHandshakesAreNotAdmitted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := New(nil)
+		q.size, q.left = first, -first // a full round; the test begins the next one itself
+		connect := func(ctx context.Context) <-chan error {
+			result := make(chan error, 1)
+			go func() { result <- q.Wait(ctx, ConnectSIP, 1, Connecting) }()
+			return result
+		}
+		expired := connect(t.Context())
+		time.Sleep(Connecting / 2)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancelled, overdue := connect(ctx), connect(t.Context())
+		time.Sleep(Connecting/2 + time.Second)
+		cancel()
+
+		q.left = 0
+		q.next(target, new(sync.WaitGroup))
+		if <-expired == nil {
+			t.Error("a handshake was admitted after its patience had ended")
+		}
+		if <-cancelled == nil {
+			t.Error("a handshake was admitted after its context had ended")
+		}
+		if err := <-overdue; err != nil {
+			t.Errorf("a handshake that is only overdue: %v", err)
+		}
+	})
+}

@@ -1,6 +1,9 @@
 package delivery
 
 import (
+	"runtime"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -51,4 +54,42 @@ func TestOnlyRareChangesAreQuiet(t *testing.T) {
 			t.Error("after a window without changes, the pool is not quiet")
 		}
 	})
+}
+
+// No timer is late on synctest's clock. So this test makes the only processor scarce, and counts the updates of ticks.
+func TestLatePacerSendsFewerUpdates(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	var ended atomic.Bool
+	var spinners sync.WaitGroup
+	defer spinners.Wait()
+	defer ended.Store(true)
+	for range 3 {
+		spinners.Go(func() {
+			for !ended.Load() { // Go lets it run for 10 ms at a time, which is more than lateAfter
+			}
+		})
+	}
+
+	const people = 20 * updatesPerTick
+	allAdded, stillWaiting := make(chan struct{}), make(chan int, people)
+	neverBusy := func() bool {
+		<-allAdded
+		return false
+	}
+	var pacer *Pacer[int]
+	pacer = NewPacer(0, neverBusy, func(int) {
+		pacer.mu.Lock()
+		defer pacer.mu.Unlock()
+		stillWaiting <- len(pacer.queue)
+	})
+	for person := range people {
+		pacer.Add(person)
+	}
+	close(allAdded)
+	for range people {
+		if <-stillWaiting%updatesPerTick != 0 { // a tick was not full
+			return
+		}
+	}
+	t.Errorf("each tick sent %d updates, although the pacer had to wait for the processor", updatesPerTick)
 }
