@@ -22,13 +22,20 @@ func (n *Node) endCandidacy() {
 	}
 }
 
-// campaign begins an election if a majority would vote for this node. So a node that is alone in having lost the
-// leader disturbs nobody (the pre-vote of Ongaro's dissertation, section 9.6).
+// awaitMainLoop returns when the library has finished all calls that came before, however slow the disk is. For that it
+// gets a heartbeat of a past term, which it ignores.
+func (n *Node) awaitMainLoop() { n.forgetLeader(n.ctx, 0) }
+
+// campaign begins an election if a majority would vote for this node, and reports whether it did. So a node that is
+// alone in having lost the leader disturbs nobody (the pre-vote of Ongaro's dissertation, section 9.6).
 func (n *Node) campaign(term uint64, within time.Duration) (begun bool) {
 	inbox := n.trans.inbox
 	if inbox.hasRival() || !n.winsPreVote(term, within) {
 		return false
 	}
+	// The library reports the old term until it has stored a new one. A campaign in that gap would depose the winner of
+	// the election that is under way, which may be this node itself.
+	n.awaitMainLoop()
 	if _, _, led := n.Leader(); led || n.raft.CurrentTerm() != term || inbox.hasRival() {
 		return false
 	}

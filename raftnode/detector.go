@@ -104,7 +104,7 @@ func (d *detector) seekLeader(grace time.Duration) time.Duration {
 	if !n.isVoter() || !n.mayStand() {
 		return beat
 	}
-	if n.campaign(d.term, d.timers.Election+grace) { // the new term shows only once it is stored
+	if n.campaign(d.term, d.timers.Election+grace) {
 		d.standBack(grace)
 		return 0
 	}

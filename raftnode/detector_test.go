@@ -159,6 +159,23 @@ func TestVoterThatLosesItsLeaderToAnElectionWaits(t *testing.T) {
 	})
 }
 
+func TestTransferAmongSlowDisksCausesOneElection(t *testing.T) {
+	for _, delay := range []time.Duration{50 * time.Millisecond, 150 * time.Millisecond, 250 * time.Millisecond} {
+		inBubble(t, names(5), func(t *testing.T, b *bubble) {
+			old := b.settledLeader()
+			term, others := old.Term(), b.others(old)
+			for _, n := range others[1:] {
+				n.disk.slow(delay)
+			}
+			must(t, old.Transfer(t.Context(), others[0].ID()))
+			time.Sleep(5 * time.Second)
+			if !others[0].leads(term + 1) {
+				t.Errorf("delay %v: %s does not lead after %d elections", delay, others[0].ID(), old.Term()-term)
+			}
+		})
+	}
+}
+
 // A candidate has its old term until it has stored the new one. Here it waits at the log line before that.
 func TestSlowCandidateStandsOnce(t *testing.T) {
 	inBubble(t, names(1), func(t *testing.T, b *bubble) {
@@ -167,7 +184,7 @@ func TestSlowCandidateStandsOnce(t *testing.T) {
 		n.lines.block("entering candidate state", stored)
 		n.forgetLeader(t.Context(), term)
 		b.until("it stands", func() bool { return n.raft.State() == raft.Candidate })
-		time.Sleep(300 * time.Millisecond)
+		time.Sleep(3 * time.Second) // much longer than an election takes
 		close(stored)
 		time.Sleep(5 * time.Second)
 		if !n.leads(term + 1) {

@@ -24,7 +24,8 @@ type inbox struct {
 	once  sync.Once
 
 	heard atomic.Pointer[time.Time] // when the last call of a leader arrived
-	rival atomic.Pointer[time.Time] // when a candidate has last asked for votes, or one that could win for a pre-vote
+	// When another node last asked for votes. A request for a pre-vote counts only if that node's log could win.
+	rival atomic.Pointer[time.Time]
 }
 
 func newInbox(n *Node) *inbox {
@@ -37,9 +38,15 @@ func newInbox(n *Node) *inbox {
 // hear notes a call of a leader, unless its term is over. It counts before the main loop has time for it, so a slow
 // disk of this node does not make the leader look silent.
 func (b *inbox) hear(a *raft.AppendEntriesRequest) {
-	if r := b.node.ready.Load(); r == nil || a.Term >= r.CurrentTerm() {
+	if !b.isOver(a.Term) {
 		b.heard.Store(new(time.Now()))
 	}
+}
+
+// isOver reports whether this node knows a later term.
+func (b *inbox) isOver(term uint64) bool {
+	r := b.node.ready.Load()
+	return r != nil && term < r.CurrentTerm()
 }
 
 // silence returns for how long no leader has called.
@@ -83,7 +90,9 @@ func (b *inbox) relay(from <-chan raft.RPC) {
 			case *raft.TimeoutNowRequest:
 				b.node.endCandidacy()
 			case *raft.RequestVoteRequest:
-				b.rival.Store(new(time.Now())) // a campaign that follows this call would depose its winner
+				if !b.isOver(a.Term) {
+					b.rival.Store(new(time.Now())) // a campaign that follows this call would depose its winner
+				}
 				b.node.admit(&a.RPCHeader, suffrage.Position{Term: a.LastLogTerm, Index: event.Index(a.LastLogIndex)})
 			}
 			select {

@@ -2,7 +2,7 @@ package sipfront
 
 import "time"
 
-// SweepDialogs runs the sweep of the sign-ins and dialogs, which happens once a second, for a given time.
+// SweepDialogs runs the sweep of the sign-ins and dialogs for a given time.
 func (f *Front) SweepDialogs(now time.Time) {
 	f.sweepSignIns(now)
 	f.sweepDialogs(now)

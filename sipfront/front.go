@@ -330,7 +330,7 @@ func (f *Front) Drain(ctx context.Context) error {
 	return nil
 }
 
-// tick checks the time limits of connections, dialogs and unfinished work once a second.
+// tick checks the time limits of connections, dialogs and unfinished work every 1 to 5 seconds.
 func (f *Front) tick() {
 	defer f.wg.Done()
 	t := time.NewTicker(time.Second)

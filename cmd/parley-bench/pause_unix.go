@@ -3,7 +3,7 @@
 package main
 
 import (
-	"errors"
+	"runtime"
 	"syscall"
 )
 
@@ -14,13 +14,16 @@ func (p *process) resume() error { return p.cmd.Process.Signal(syscall.SIGCONT) 
 
 // lowerPriority lowers the priority of this process. Only a process group lets Linux do that for all threads at once.
 func lowerPriority() error {
-	const niceness = 10
+	const steps, lowest = 10, 19
+	present, err := syscall.Getpriority(syscall.PRIO_PROCESS, 0)
+	if err != nil {
+		return err
+	}
+	if runtime.GOOS == "linux" { // its system call returns 20 minus the niceness
+		present = 20 - present
+	}
 	if err := syscall.Setpgid(0, 0); err != nil {
 		return err
 	}
-	err := syscall.Setpriority(syscall.PRIO_PGRP, 0, niceness)
-	if errors.Is(err, syscall.EACCES) { // the whole benchmark runs with a lower priority still
-		return nil
-	}
-	return err
+	return syscall.Setpriority(syscall.PRIO_PGRP, 0, min(present+steps, lowest))
 }

@@ -128,6 +128,9 @@ func (m *member) open(run context.Context, dir string, ca *pki.CA, ln net.Listen
 			head := m.log.Head()
 			s := chat.NewState()
 			err := compliance.FoldTo(ctx, m.log, s, head.Offset)
+			if err != nil && ctx.Err() == nil {
+				m.broken(err)
+			}
 			return scratch{s, rates.New(rates.Limits{Posts: 1e9})}, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, err
 		},
 		Now: func() event.Time { return event.Time(time.Now().UnixNano()) },
@@ -137,7 +140,7 @@ func (m *member) open(run context.Context, dir string, ca *pki.CA, ln net.Listen
 		Network: raftnode.TLS(ln, id.PeerServer(), func(to event.NodeID) *tls.Config { return id.PeerClient(string(to)) }),
 		OnLead: func(ctx context.Context) {
 			err := m.seq.Lead(ctx)
-			// On a busy machine the first leader may be replaced at once. ctx then ends in a moment.
+			// On a busy machine the first leader may be replaced at once. Lead then fails shortly before ctx ends.
 			if err != nil && wait.Sleep(ctx, time.Second) == nil && run.Err() == nil {
 				m.broken(err)
 			}

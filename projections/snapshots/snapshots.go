@@ -81,8 +81,8 @@ type Store struct {
 	o    Options
 	work chan *chat.State
 
-	writing sync.Mutex   // locked while Run or Rewrite writes and deletes files
-	waiting atomic.Int32 // calls of Rewrite that wait for that lock
+	writing         sync.Mutex   // locked while Run or Rewrite writes and deletes files
+	waitingRewrites atomic.Int32 // calls of Rewrite that wait for that lock
 
 	mu   sync.Mutex
 	next event.Offset   // offset of the next snapshot
@@ -182,7 +182,7 @@ func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 	}
 	pause := wait.Slowly(ctx.Done())
 	step := func() {
-		if s.waiting.Load() == 0 {
+		if s.waitingRewrites.Load() == 0 { // no pauses while an erasure waits
 			pause()
 		}
 	}
@@ -195,9 +195,9 @@ func (s *Store) takeDue(ctx context.Context, now *chat.State) {
 // Rewrite takes erased texts out of the snapshots before an offset, and no more of these are written. clean changes a state,
 // and reports whether it did. A snapshot that cannot be written again is deleted.
 func (s *Store) Rewrite(ctx context.Context, before event.Offset, clean func(*chat.State) (bool, error)) error {
-	s.waiting.Add(1)
+	s.waitingRewrites.Add(1)
 	s.writing.Lock()
-	s.waiting.Add(-1)
+	s.waitingRewrites.Add(-1)
 	defer s.writing.Unlock()
 	s.mu.Lock()
 	s.next = max(s.next, before)

@@ -224,6 +224,7 @@ type Raft struct {
 	// shorter time only costs processor time.
 	CommitTimeout time.Duration `koanf:"commit_timeout"`
 	// How long a write to the log may hang before this node ends its process, so that another can lead.
+	// A node that is short of processor time waits up to ten times as long.
 	StoreDeadline time.Duration `koanf:"store_deadline"`
 	// How long a voter may be silent before its vote is lent to a standby of its site that has caught up; 0: never.
 	// The voter gets it back when it returns.
