@@ -153,8 +153,7 @@ func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err erro
 // reach the offset in time, the digest is that of the end of its log. That reveals a node whose log differs: no new
 // batch continues its log, so it never reaches the offset.
 func (c *Comparer) Digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
-	passed := c.Views.State().Offset() > at
-	return c.rounds.once(at, passed, func() (admin.Digest, error) { return c.digest(ctx, at) })
+	return c.rounds.once(at, c.Views.State().Offset(), func() (admin.Digest, error) { return c.digest(ctx, at) })
 }
 
 func (c *Comparer) digest(ctx context.Context, at event.Offset) (admin.Digest, error) {

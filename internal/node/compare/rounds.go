@@ -20,6 +20,7 @@ type rounds struct {
 	done    <-chan struct{}   // closed when there are no more
 	began   time.Time
 	at      event.Offset
+	awaited event.Offset                 // the greatest offset of a round so far
 	digest  func() (admin.Digest, error) // at that offset; nil before the first question
 }
 
@@ -58,19 +59,26 @@ func (r *rounds) begin(at event.Offset) event.Offset {
 	case theirs := <-r.invited:
 		return theirs
 	default:
-		r.began, r.at, r.digest = time.Now(), at, nil
+		r.start(at)
 		return at
 	}
 }
 
+func (r *rounds) start(at event.Offset) {
+	r.began, r.at, r.digest = time.Now(), at, nil
+	r.awaited = max(r.awaited, at)
+}
+
 // once returns the digest at an offset. For the offset of a round, only the first question calls hash.
 //
-// An offset that this node has passed begins no round: slow nodes would invite each other to it for ever, and never
-// compare a newer state.
-func (r *rounds) once(at event.Offset, passed bool, hash func() (admin.Digest, error)) (admin.Digest, error) {
+// A question begins a round only if it is about the offset that this node has reached, or about a later one that it
+// has not waited for yet. Otherwise slow nodes would invite each other for ever to an offset that they have passed or
+// that a quiet pool never reaches, and would never compare their states.
+func (r *rounds) once(at, reached event.Offset, hash func() (admin.Digest, error)) (admin.Digest, error) {
 	r.mu.Lock()
-	if !passed && r.lasts > 0 && time.Since(r.began) > r.lasts {
-		r.began, r.at, r.digest = time.Now(), at, nil
+	promising := at == reached || at > max(reached, r.awaited)
+	if promising && r.lasts > 0 && time.Since(r.began) > r.lasts {
+		r.start(at)
 		select {
 		case r.invited <- at:
 		default:

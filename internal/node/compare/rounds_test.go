@@ -28,7 +28,7 @@ func TestOneHashForEachNodeAndRound(t *testing.T) {
 						at = nodes[i].begin(event.Offset(head.Add(1)))
 					}
 					for j := range nodes {
-						d, _ := nodes[j].once(at, false, func() (admin.Digest, error) {
+						d, _ := nodes[j].once(at, at-1, func() (admin.Digest, error) {
 							hashes[j].Add(1)
 							return admin.Digest{Offset: at}, nil
 						})
@@ -49,18 +49,36 @@ func TestOneHashForEachNodeAndRound(t *testing.T) {
 	})
 }
 
-func TestPassedOffsetBeginsNoRound(t *testing.T) {
+func TestWhichQuestionsBeginARound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var node rounds
-		all := node.all(t.Context(), time.Minute)
-		if _, err := node.once(7, true, func() (admin.Digest, error) { return admin.Digest{}, nil }); err != nil {
-			t.Fatal(err)
-		}
-		for at := range all {
-			if at != 0 {
-				t.Errorf("the node compares at event %d, which it has passed, instead of choosing an offset", at)
+		node.all(t.Context(), time.Minute)
+		for _, question := range []struct {
+			about       string
+			at, reached event.Offset
+			begins      bool
+		}{
+			{"an offset that the node has passed", 7, 10, false},
+			{"the node's offset", 10, 10, true},
+			{"a later offset", 14, 10, true},
+			{"that offset again, which the log has not reached", 14, 10, false},
+			{"the node's offset again", 10, 10, true},
+			{"the unreached offset after another round", 14, 10, false},
+			{"that offset once it is reached", 14, 14, true},
+			{"a still later offset", 20, 14, true},
+		} {
+			time.Sleep(time.Minute)
+			noHash := func() (admin.Digest, error) { return admin.Digest{}, nil }
+			if _, err := node.once(question.at, question.reached, noHash); err != nil {
+				t.Fatal(err)
 			}
-			break
+			began := len(node.invited) > 0
+			if began {
+				<-node.invited
+			}
+			if began != question.begins {
+				t.Errorf("a question about %s: begins a round is %v", question.about, began)
+			}
 		}
 	})
 }
