@@ -249,7 +249,9 @@ func TestExpiredHandshakesAreNotAdmitted(t *testing.T) {
 		time.Sleep(Connecting/2 + time.Second)
 		cancel()
 
+		q.mu.Lock()
 		q.left = 0
+		q.mu.Unlock()
 		q.next(target, new(sync.WaitGroup))
 		if <-expired == nil {
 			t.Error("a handshake was admitted after its patience had ended")
