@@ -80,6 +80,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "vote", Logged: true, Run: undisputed(quick(n.members.Voteless))},
 		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
 		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
+		{Name: "load", Warn: true, Run: quick(n.admission.Problem)},
 		{Name: "https-connections", Warn: true, Run: quick(n.httpsLimit.Problem)},
 		{Name: "descriptors", Run: quick(n.descriptorsProblem)},
 		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},

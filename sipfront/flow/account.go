@@ -17,6 +17,9 @@ type account struct {
 	perHost map[netip.Addr]int // flows without a known user, except loopback
 }
 
+// tooManyUnknown is the reason for a refusal at Limits.Unknown.
+const tooManyUnknown = "too_many_unknown"
+
 func newAccount(l *Limits) *account { return &account{limits: l, perHost: map[netip.Addr]int{}} }
 
 // open counts a new flow without a known user. It returns a reason if a limit is reached.
@@ -28,7 +31,7 @@ func (a *account) open(remote net.Addr) (refused string) {
 	case a.all >= a.limits.Conns:
 		return "too_many"
 	case a.unknown >= a.limits.Unknown:
-		return "too_many_unknown"
+		return tooManyUnknown
 	case !loopback && a.perHost[host] >= a.limits.UnknownPerHost:
 		return "too_many_of_host"
 	}

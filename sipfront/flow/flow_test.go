@@ -3,9 +3,11 @@ package flow
 import (
 	"bytes"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -606,7 +608,7 @@ func TestBusyIsNotHalf(t *testing.T) {
 	}
 }
 
-// Connections above the limit are refused, and closed ones make room for new ones.
+// Connections above the limit of those without a user wait, until one of those has a user or is closed.
 func TestAdmission(t *testing.T) {
 	client, c, e := pairWith(t, Limits{Unknown: 1})
 	addr := client.RemoteAddr().String()
@@ -615,22 +617,20 @@ func TestAdmission(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer second.Close()
-	if n, err := second.Read(make([]byte, 1)); err == nil {
-		t.Errorf("read %d bytes", n)
+	if _, err := second.Write([]byte(options)); err != nil {
+		t.Fatal(err)
 	}
-	if got := e.reasons(); got != "refused too_many_unknown" {
-		t.Errorf("%q", got)
+	if err := second.SetReadDeadline(time.Now().Add(100 * time.Millisecond)); err != nil {
+		t.Fatal(err)
+	}
+	if n, err := second.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) || e.reasons() != "" {
+		t.Errorf("the second connection does not wait: %d bytes, %v, %q", n, err, e.reasons())
 	}
 	c.Known()
-	third, err := net.Dial("tcp", addr)
-	if err != nil {
+	if err := second.SetReadDeadline(time.Time{}); err != nil {
 		t.Fatal(err)
 	}
-	defer third.Close()
-	if _, err := third.Write([]byte(options)); err != nil {
-		t.Fatal(err)
-	}
-	if n, err := third.Read(make([]byte, 1000)); n == 0 {
+	if n, err := second.Read(make([]byte, 1000)); n == 0 {
 		t.Error(err)
 	}
 }

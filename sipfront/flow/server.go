@@ -15,7 +15,7 @@ import (
 // fields get the defaults.
 type Limits struct {
 	Conns          int           // open flows; default 30000
-	Unknown        int           // open flows without a known user; default 2000
+	Unknown        int           // open flows without a known user; further connections wait; default 2000
 	UnknownPerHost int           // the same from one host that is not loopback; default 64
 	Idle           time.Duration // time without any data from the peer, keep-alives included; default 300 s
 	Half           time.Duration // time in which a message must be complete; default 30 s
@@ -114,7 +114,7 @@ func (s *Server) accept(nc net.Conn, conf *tls.Config, app any) { s.start(newCon
 
 func (s *Server) start(c *Conn, app any) {
 	c.account, c.App = s.account, app
-	if reason := s.admit(c); reason != "" {
+	if reason := s.admitInTurn(c); reason != "" {
 		s.handler.Refused(reason) // counted before the client can notice
 		c.tcp.Close()             //nolint:errcheck // nothing was written to it
 		return
@@ -165,6 +165,19 @@ func socketOf(nc net.Conn) (*net.TCPConn, bool) {
 	}
 	t, ok := nc.(*net.TCPConn)
 	return t, ok
+}
+
+// admitInTurn is admit, but waits while too many connections have no user yet. Each of those soon signs in or is
+// closed. Meanwhile the listener accepts nothing, so later clients wait in the kernel and cost this process no memory.
+func (s *Server) admitInTurn(c *Conn) string {
+	for {
+		if reason := s.admit(c); reason != tooManyUnknown {
+			return reason
+		}
+		time.Sleep(10 * time.Millisecond)
+		c.opened = time.Now() // its wait counts against no time limit
+		c.lastRead.Store(c.opened.UnixNano())
+	}
 }
 
 // admit counts a new connection, or returns the reason to refuse it.

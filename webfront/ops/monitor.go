@@ -95,7 +95,7 @@ func (m *Monitor) note(errs []error, regular bool) {
 		}
 		if s.times++; s.times >= sayAfter && !s.said && !c.Logged {
 			s.said = true
-			m.logger.Warn("health check fails", "check", c.Name, "error", flat(s.err))
+			m.logger.Warn("health check fails", "check", c.Name, "error", flat(s.err), "only_warns", c.warns(s.err))
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"parley/projections/chat"
@@ -82,6 +83,8 @@ type Queue struct {
 	counting  time.Time // since when spent is counted
 	spent     int
 	rushUntil time.Time
+
+	lastRefusal atomic.Pointer[time.Time] // nil: there was none
 }
 
 type waiter struct {
@@ -208,6 +211,7 @@ func (q *Queue) spend(k Kind, cost int) {
 // refuse asks for a random pause, so that the clients do not all return at the same time.
 func (q *Queue) refuse(k Kind) error {
 	q.metrics.refused[k].Inc()
+	q.lastRefusal.Store(new(time.Now()))
 	return &chat.Refusal{Code: chat.CodeUnavailable, Text: "the server is busy: try again in a few seconds", RetryAfter: 1 + rand.Uint32N(5)}
 }
 

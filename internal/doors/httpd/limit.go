@@ -140,9 +140,22 @@ func (l *ConnectionLimit) admit(conn *limitedConn) (displaced *limitedConn) {
 	return l.surplus[slices.IndexFunc(l.surplus, func(c *limitedConn) bool { return c.requests == 0 })]
 }
 
+// promote makes a surplus connection a regular one if there is room. The caller holds l.mu.
+func (l *ConnectionLimit) promote(conn *limitedConn) bool {
+	at := slices.Index(l.surplus, conn)
+	if regular, _ := l.limits(); at < 0 || l.regular >= regular {
+		return false
+	}
+	l.surplus = slices.Delete(l.surplus, at, at+1)
+	l.regular++
+	conn.regular = true
+	return true
+}
+
 func (l *ConnectionLimit) countRefusal() {
 	l.refused.Inc()
-	l.logger.Warn("HTTPS connections are refused, because this node has its maximum", "error", l.Problem())
+	limit, _ := l.limits()
+	l.logger.Warn("HTTPS connections are refused, because this node has its maximum", "limit", limit)
 }
 
 // limitedConn is a connection that counts until it is closed.
@@ -172,10 +185,11 @@ func (c *limitedConn) Close() error {
 }
 
 // beginSurplusRequest reports whether the connection is above the limit. Then the caller must call endSurplusRequest.
+// It becomes a regular connection instead if others have made room since it was accepted.
 func (c *limitedConn) beginSurplusRequest() bool {
 	c.limit.mu.Lock()
 	defer c.limit.mu.Unlock()
-	if !c.regular {
+	if !c.regular && !c.limit.promote(c) {
 		c.requests++
 	}
 	return !c.regular

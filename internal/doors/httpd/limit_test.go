@@ -84,6 +84,8 @@ func TestConnectionLimit(t *testing.T) {
 	expect(administrator, http.StatusOK, true)
 	expect(send(first, "/chat/rooms"), http.StatusOK, false)
 
+	early := dial() // above the limit, but there is room when its request comes
+	expect(send(dial(), "/readyz"), http.StatusOK, true)
 	if err := second.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -92,5 +94,6 @@ func TestConnectionLimit(t *testing.T) {
 			t.Fatal("a closed connection still counts")
 		}
 	}
-	expect(send(dial(), "/chat/rooms"), http.StatusOK, false)
+	expect(send(early, "/chat/rooms"), http.StatusOK, false)
+	expect(send(dial(), "/chat/rooms"), http.StatusServiceUnavailable, true)
 }
