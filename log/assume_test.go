@@ -38,6 +38,12 @@ func TestAssume(t *testing.T) {
 	if o, err := l.At(head.At); err != nil || o != 9 {
 		t.Errorf("the last event by time is %d, %v", o, err)
 	}
+	if at, err := l.TimeOf(9); err != nil || at != head.At {
+		t.Errorf("the time of the last event is %d, %v", at, err)
+	}
+	if _, err := l.TimeOf(10); err == nil {
+		t.Error("an event after the end has a time")
+	}
 	if err := l.Verify(context.Background(), 0, 0, nil); err != nil {
 		t.Error(err)
 	}

@@ -185,6 +185,25 @@ func (l *Log) At(t event.Time) (o event.Offset, err error) {
 	return low, nil
 }
 
+// TimeOf returns the time of a committed event. It is much cheaper than Read, which decodes the event's whole entry.
+func (l *Log) TimeOf(o event.Offset) (event.Time, error) {
+	if err := l.enter(); err != nil {
+		return 0, err
+	}
+	defer l.leave()
+	if o == 0 || o > l.Head().Offset {
+		return 0, fmt.Errorf("the log does not have event %d", o)
+	}
+	p, ok, err := l.floor(l.rows(), o)
+	if err != nil {
+		return 0, fmt.Errorf("cannot find the time of event %d: %w", o, err)
+	}
+	if !ok || p.last < o {
+		return 0, fmt.Errorf("the log does not say in which entry event %d is: %w", o, event.ErrCorrupt)
+	}
+	return p.at, nil
+}
+
 // Reader reads the log from an offset on and waits at its end. One goroutine uses it; another may call Close.
 type Reader struct {
 	l    *Log

@@ -360,6 +360,15 @@ func (m *model) checkTimes(l *log.Log, want []event.Envelope) error {
 			return fmt.Errorf("offset at %d is %d, want %d", t, got, at(t))
 		}
 	}
+	for i := len(want) - 1; i >= 0; i -= 1 + len(want)/4 {
+		got, err := l.TimeOf(want[i].Offset)
+		if err != nil {
+			return err
+		}
+		if got != want[i].At {
+			return fmt.Errorf("the time of event %d is %d, want %d", want[i].Offset, got, want[i].At)
+		}
+	}
 	return nil
 }
 

@@ -376,13 +376,16 @@ func TestLoadContradictions(t *testing.T) {
 	m.index.sound(t, m.Len())
 }
 
+// usualID is an id whose first half is unique, like those of real commands.
+func usualID(n uint64) event.CommandID { return commandID(5*n + 1) }
+
 // one returns a full memory for benchmarks.
 func one(b *testing.B) (m *Memory, next *uint64) {
 	const n = 1_000_000
 	x := New(11, n)
 	i := uint64(0)
 	for ; i < n+n/2; i++ {
-		x.Remember(nil, commandID(i), event.Offset(i+1), event.Time(i), i, 0)
+		x.Remember(nil, usualID(i), event.Offset(i+1), event.Time(i), i, 0)
 	}
 	b.ReportAllocs()
 	b.ResetTimer()
@@ -392,7 +395,7 @@ func one(b *testing.B) (m *Memory, next *uint64) {
 func BenchmarkRecallUnknown(b *testing.B) {
 	m, next := one(b)
 	for i := range b.N {
-		if _, _, _, ok := m.Recall(commandID(*next + uint64(i)*7)); ok {
+		if _, _, _, ok := m.Recall(usualID(*next + uint64(i)*7)); ok {
 			b.Fatal("an unknown command is known")
 		}
 	}
@@ -402,7 +405,7 @@ func BenchmarkRemember(b *testing.B) {
 	m, next := one(b)
 	for range b.N {
 		*next++
-		m.Remember(nil, commandID(*next), event.Offset(*next+1), event.Time(*next), 1, 0)
+		m.Remember(nil, usualID(*next), event.Offset(*next+1), event.Time(*next), 1, 0)
 	}
 }
 
@@ -412,7 +415,7 @@ func BenchmarkCopyRemember(b *testing.B) {
 	for range b.N {
 		keep = m.Copy()
 		*next++
-		m.Remember(nil, commandID(*next), event.Offset(*next+1), event.Time(*next), 1, 0)
+		m.Remember(nil, usualID(*next), event.Offset(*next+1), event.Time(*next), 1, 0)
 	}
 	if keep.Len() != m.Len() {
 		b.Fatal("the memory was not full")

@@ -44,6 +44,20 @@ func (d *Desk) event(o event.Offset) (*event.Envelope, error) {
 	return &run[0], nil
 }
 
+// timeOf returns the time of an event, without reading the event if the log can do that.
+func (d *Desk) timeOf(o event.Offset) (event.Time, error) {
+	if log, ok := d.Log.(interface {
+		TimeOf(event.Offset) (event.Time, error)
+	}); ok {
+		return log.TimeOf(o)
+	}
+	e, err := d.event(o)
+	if err != nil {
+		return 0, err
+	}
+	return e.At, nil
+}
+
 // reasonOf returns the reason that came with the command of an event, if any.
 func (d *Desk) reasonOf(e *event.Envelope) (string, error) {
 	for from := e.Offset + 1; from <= d.State.Offset(); {

@@ -195,10 +195,7 @@ func (t *tally) visits(ctx context.Context) error {
 	var failed error
 	timeOf := func(message event.Offset) event.Time {
 		if _, known := times[message]; !known && failed == nil {
-			var e *event.Envelope
-			if e, failed = t.event(message); failed == nil {
-				times[message] = e.At
-			}
+			times[message], failed = t.timeOf(message)
 		}
 		return times[message]
 	}
