@@ -33,6 +33,7 @@ type bubble struct {
 	commit time.Duration // Timers.Commit
 	avoid  sync.Map      // node ids that should not lead (Config.Avoid)
 	onLead func(context.Context, event.NodeID)
+	choice Choice        // Config.Choice
 	exists bool          // Config.Exists
 	linger time.Duration // how long a process runs on after an error that ends it
 }
@@ -123,6 +124,7 @@ func (b *bubble) open(id event.NodeID, founders []Server, disk *bubbleDisk, rows
 	}
 	n.Node, err = Open(Config{ID: id, Stable: rows, Place: disk.place, Network: n.port, Advertise: string(id), Bootstrap: founders, Exists: b.exists, Log: n.log, Now: func() event.Time { return event.Time(time.Now().UnixNano() + n.skew.Load()) },
 		Logger: slog.New(n.lines),
+		Choice: b.choice,
 		Timers: Timers{
 			Heartbeat: 2 * time.Second, Election: 600 * time.Millisecond, Lease: 2 * time.Second, Commit: b.commit,
 		},

@@ -38,7 +38,7 @@ func (n *Node) withChoice(ctx context.Context, change func(chosen []event.NodeID
 	if n.cfg.Choice == (noChoice{}) {
 		return change(nil)
 	}
-	if err := n.Barrier(ctx); err != nil { // the last leader may have recorded one
+	if err := n.barrier(ctx, submitBarrier); err != nil { // the last leader may have recorded one
 		return err
 	}
 	chosen, err := n.cfg.Choice.Voters(ctx)

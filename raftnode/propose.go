@@ -70,7 +70,7 @@ func (n *Node) Propose(s *event.Sealed) Future {
 	start := time.Now()
 	f := newFuture()
 	var r raft.ApplyFuture
-	if !n.door.pass(true, func() {
+	if !n.door.pass(submitEntry, func() {
 		n.cfg.Log.Expect(s)
 		r = n.raft.Apply(s.Data, n.cfg.StoreDeadline)
 	}) {
@@ -101,13 +101,18 @@ func (n *Node) Propose(s *event.Sealed) Future {
 }
 
 // Barrier waits until every entry of this and earlier leaders is either committed and applied to this node's log, or
-// can never be committed. It works only on the leader.
+// can never be committed. It works only on the leader. It is for the caller of Propose, who starts afresh with it:
+// after a refused entry, Propose refuses all others until Barrier is called.
 func (n *Node) Barrier(ctx context.Context) error {
+	return n.barrier(ctx, submitRestart)
+}
+
+func (n *Node) barrier(ctx context.Context, what submission) error {
 	if !n.begin() {
 		return ErrNotLeader
 	}
 	var r raft.Future
-	if !n.door.pass(false, func() { r = n.raft.Barrier(n.cfg.StoreDeadline) }) {
+	if !n.door.pass(what, func() { r = n.raft.Barrier(n.cfg.StoreDeadline) }) {
 		n.proposals.Done()
 		return errHandingOver
 	}

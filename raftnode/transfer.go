@@ -34,17 +34,28 @@ type door struct {
 	empty  chan struct{} // closed when inside becomes 0, if close waits for that
 }
 
+// submission says what a caller gives to raft.
+type submission int
+
+const (
+	submitEntry   submission = iota
+	submitRestart            // the proposer's barrier: its next entry does not build on one that was refused
+	submitBarrier            // any other barrier
+)
+
 // pass calls submit, which gives an entry or a barrier to raft, unless the door is shut. After it has refused an
-// entry it refuses all others until a caller comes with a barrier, because that caller has no earlier entries under
-// way.
-func (d *door) pass(entry bool, submit func()) bool {
+// entry it refuses all others until the proposer restarts.
+func (d *door) pass(what submission, submit func()) bool {
+	entry := what == submitEntry
 	d.mu.Lock()
 	if d.shut || entry && d.gap {
 		d.gap = d.gap || entry
 		d.mu.Unlock()
 		return false
 	}
-	d.gap = false
+	if what == submitRestart {
+		d.gap = false
+	}
 	d.inside++
 	d.mu.Unlock()
 	submit()

@@ -138,6 +138,26 @@ func TestEntriesAfterARefusedOneAreRefused(t *testing.T) {
 	})
 }
 
+// A change of the membership also waits for a barrier. The proposer has not noticed the refusal by then.
+func TestChangeOfMembersAdmitsNoEntryAfterARefusedOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := &bubble{t: t, ports: map[event.NodeID]*bubblePort{}, nodes: map[event.NodeID]*bubbleNode{}}
+		b.choice = struct{ noChoice }{}
+		defer b.stop()
+		b.found(names(3))
+		l := b.leader()
+		must(t, l.door.close(t.Context()))
+		if err := b.post(l, "during the transfer"); !errors.Is(err, ErrNotLeader) {
+			t.Errorf("during the transfer: %v", err)
+		}
+		l.door.open()
+		must(t, l.withChoice(t.Context(), func([]event.NodeID) error { return nil }))
+		if err := b.post(l, "behind it"); !errors.Is(err, ErrNotLeader) {
+			t.Errorf("behind an entry that was refused: %v", err)
+		}
+	})
+}
+
 // A node that is asked to take the leadership itself does not have it yet, so it must not say that all is done.
 func TestTransferIsAskedOfTheSuccessor(t *testing.T) {
 	inBubble(t, names(3), func(t *testing.T, b *bubble) {
