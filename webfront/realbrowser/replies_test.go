@@ -56,7 +56,7 @@ func TestRepliesReactionsAndPins(t *testing.T) {
 		b.find(chip(asked, "🚀 1", true))
 		b.press(tabKey + enterKey) // Reply
 		b.press("yes" + enterKey)
-		b.find(lastMessage + `[a[@class="quote"][bdi="ship it?"]][.//p="@bob yes"]`)
+		b.find(lastMessage + `[a[@class="quote"][bdi="ship it?"]][.//p="yes"]`)
 		focus(chip(asked, "🚀 1", true))
 		bob("PUT", fmt.Sprintf("/messages/%d/reactions/🚀", asked), "")
 		b.find(chip(asked, "🚀 2", true) + `[@title="Erin and Bob"]`)

@@ -2,6 +2,7 @@
 
 import { ask, newKey, Refusal, roomPath } from "./api.js";
 import { el, renew } from "./dom.js";
+import { roomOf } from "./drafts.js";
 import { icon } from "./icons.js";
 import { locales, say } from "./words.js";
 
@@ -114,12 +115,10 @@ export class Attachment {
 /** Attachments keeps them by room, so that none goes to a room that the user opens meanwhile. They are still there after a reload. */
 export class Attachments {
   /**
-   * @param {() => string | null} current the room that is shown
    * @param {() => void} changed is called when the messages that wait for files get on
    * @param {import("./drafts.js").Drafts} drafts
    */
-  constructor(current, changed, drafts) {
-    this.current = current;
+  constructor(changed, drafts) {
     this.changed = changed;
     this.drafts = drafts;
     /** @type {Map<string, Attachment[]>} */
@@ -127,12 +126,20 @@ export class Attachments {
     for (const [room, files] of drafts.files()) {
       this.waiting.set(room, files.map((f) => this.restore(room, f)));
     }
-    this.view = el("ul", { class: "attachments", "aria-label": say("Files"), onclick: (/** @type {MouseEvent} */ e) => {
+    /** @type {Map<HTMLElement, () => string>} the list of each box, with the key of its draft */
+    this.views = new Map();
+  }
+
+  /** @param {() => string} draftKey of a box @returns the list of its files */
+  viewOf(draftKey) {
+    const view = el("ul", { class: "attachments", "aria-label": say("Files"), onclick: (/** @type {MouseEvent} */ e) => {
       const key = e.target instanceof Element ? e.target.closest("button")?.dataset.key : null;
       if (key) {
         this.remove(key);
       }
     } });
+    this.views.set(view, draftKey);
+    return view;
   }
 
   /**
@@ -156,7 +163,7 @@ export class Attachments {
 
   /** @param {string} room @param {Kept} file @param {() => Promise<Blob | null>} content */
   attachment(room, file, content) {
-    const a = new Attachment(room, file, content, () => {
+    const a = new Attachment(roomOf(room), file, content, () => {
       // A message that did not change otherwise stays the same element, with a click that has begun.
       document.querySelectorAll(`article [data-upload="${a.key}"]`).forEach((bar) => bar.setAttribute("value", String(a.sent)));
       this.show();
@@ -222,7 +229,7 @@ export class Attachments {
   }
 
   show() {
-    renew(this.view, ...(this.waiting.get(this.current() ?? "") ?? []).map((a) => a.view));
+    this.views.forEach((draftKey, view) => renew(view, ...(this.waiting.get(draftKey()) ?? []).map((a) => a.view)));
   }
 }
 

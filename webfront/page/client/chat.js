@@ -65,7 +65,7 @@ export class Chat {
       this.conversation.show();
       this.outbox.send();
     };
-    this.attachments = new Attachments(() => this.state.current, uploaded, this.drafts);
+    this.attachments = new Attachments(uploaded, this.drafts);
     this.outbox = new Outbox(this.state, this.drafts, this.attachments, {
       changed: (id) => this.showRoom(id),
       sent: (d) => this.sent(d),

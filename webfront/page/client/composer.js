@@ -2,12 +2,13 @@
 
 import { bytes, pasted } from "./attachments.js";
 import { button, el, fill } from "./dom.js";
+import { keyOf } from "./drafts.js";
 import { lacksEmoji, loadEmoji, pickEmoji, withEmoji } from "./emoji.js";
 import { Extras } from "./extras.js";
 import { formats, inBlock, insert } from "./format.js";
 import { icon } from "./icons.js";
 import { iconButton, menuButton, sure } from "./parts.js";
-import { salutation, Suggestions } from "./suggestions.js";
+import { Suggestions } from "./suggestions.js";
 import { say } from "./words.js";
 
 /** @typedef {Pick<import("./api.js").Message, "id" | "version" | "text" | "files">} Original a message that the user corrects */
@@ -20,7 +21,6 @@ const over = (text, limit) => [...text.slice(new TextEncoder().encodeInto(text, 
 export class Composer {
   #toldTooLong = false; // the page says that the text is too long
   #enteredWhileComposing = false; // Enter was pressed while an input method was composing
-  #salutation = ""; // what the reply has put at the beginning of the box
 
   /**
    * @param {import("./state.js").State} state @param {import("./drafts.js").Drafts} drafts
@@ -31,21 +31,23 @@ export class Composer {
    * @param {() => boolean} on.editLast the user wants to edit the last message; false: there is none
    * @param {() => void} on.editing a correction has begun or ended
    * @param {(why: string) => void} on.tell
+   * @param {() => number} [thread] for the box of the panel: the first message of the thread that is shown
    */
-  constructor(state, drafts, attachments, on) {
+  constructor(state, drafts, attachments, on, thread) {
+    this.thread = thread;
     this.state = state;
     this.drafts = drafts;
     this.attachments = attachments;
     this.on = on;
-    this.box = el("textarea", { "aria-label": say("Message"), rows: "1", dir: "auto", placeholder: say("Message"), oninput: () => this.#typed() });
+    const name = thread ? say("Reply in the thread") : say("Message");
+    this.box = el("textarea", { "aria-label": name, rows: "1", dir: "auto", placeholder: name, oninput: () => this.#typed() });
     this.suggestions = new Suggestions(this.box, state, (warning) => {
       this.#typed();
       on.tell(warning);
     });
-    this.extras = new Extras(state, drafts, () => {
-      if (!this.extras.value.reply_to) {
-        this.#salute("");
-      }
+    const draftKey = () => this.draftKey;
+    this.files = attachments.viewOf(draftKey);
+    this.extras = new Extras(state, drafts, draftKey, () => {
       this.#typed();
       (this.extras.story && !this.extras.title.value ? this.extras.title : this).focus();
     });
@@ -72,7 +74,7 @@ export class Composer {
     this.tooLong = el("span", { class: "grow" }, say("This text is too long."));
     this.longBar = el("p", { class: "editing", hidden: true }, this.tooLong, this.asStory, this.asFile);
     const { replyBar, title, alertButton, storyButton } = this.extras;
-    const above = [this.editBar, replyBar, this.longBar, this.suggestions.view, attachments.view, pick, title];
+    const above = [this.editBar, replyBar, this.longBar, this.suggestions.view, this.files, pick, title];
     this.view = el("form", { class: "composer" }, ...above, this.box, this.attachButton, ...this.tools, alertButton, storyButton, this.sendButton);
     this.box.setAttribute("aria-describedby", this.extras.quoted.id);
     this.view.addEventListener("submit", (e) => {
@@ -81,9 +83,14 @@ export class Composer {
     });
   }
 
-  /** edit is the correction that the user is writing in the room. */
+  /** draftKey is the key under which the drafts keep what is in this box. */
+  get draftKey() {
+    return keyOf(this.state.current ?? "", this.thread?.());
+  }
+
+  /** edit is the correction that the user is writing in this box. */
   get edit() {
-    return this.drafts.edits.get(this.state.current ?? "");
+    return this.drafts.edits.get(this.draftKey);
   }
 
   /** @param {HTMLElement} area in which the user can drop and paste files */
@@ -109,7 +116,8 @@ export class Composer {
     const may = room.may_post;
     const whyNot = room.auditorium ? say("Only presenters can write here") : say("You cannot write here");
     const frozen = room.frozen && say("Frozen by an information barrier until compliance decides");
-    this.box.placeholder = may ? say("Message to {0}", room.name) : frozen || whyNot;
+    const invitation = this.thread ? say("Reply in the thread") : say("Message to {0}", room.name);
+    this.box.placeholder = may ? invitation : frozen || whyNot;
     this.attachButton.hidden = !may || !room.files || Boolean(this.edit);
     [...this.tools, this.sendButton].forEach((b) => (b.hidden = !may));
     this.extras.show();
@@ -123,10 +131,9 @@ export class Composer {
   load() {
     const { edit } = this;
     const { room } = this.state;
-    this.box.value = !room?.may_post ? "" : (edit?.text ?? this.drafts.get(room.id));
-    this.#salutation = this.box.value.startsWith(this.#salutation) && this.extras.value.reply_to ? this.#salutation : "";
+    this.box.value = !room?.may_post ? "" : (edit?.text ?? this.drafts.get(this.draftKey));
     this.editBar.hidden = !edit || !room?.may_post;
-    this.attachments.view.hidden = Boolean(edit); // files go with the next message
+    this.files.hidden = Boolean(edit); // files go with the next message
     this.attachments.show();
     fill(this.sendButton, ...(edit ? [say("Save")] : [icon("send"), el("span", { class: "unseen" }, say("Send"))]));
     this.suggestions.hide();
@@ -141,18 +148,8 @@ export class Composer {
     }
     if (!this.edit) {
       this.extras.set({ reply_to: m.id });
-      this.#salute(salutation(m, this.state));
       this.focus();
     }
-  }
-
-  /** @param {string} words take the place of the salutation before */
-  #salute(words) {
-    const { value } = this.box;
-    const rest = value.startsWith(this.#salutation) ? value.slice(this.#salutation.length) : value;
-    this.#salutation = rest.startsWith(words) ? "" : words + (/^[`>*+\d-]/u.test(rest) ? "\n" : ""); // a block begins its line
-    this.box.value = this.#salutation + rest;
-    this.#typed();
   }
 
   /** mayDiscard asks if the correction that the user is writing has changes. */
@@ -186,17 +183,17 @@ export class Composer {
 
   /** @param {import("./drafts.js").Edit | null} edit the draft of the room stays as it is, and comes back after it */
   #setEdit(edit) {
-    this.drafts.setEdit(this.state.current ?? "", edit);
+    this.drafts.setEdit(this.draftKey, edit);
     this.load();
     this.on.editing();
   }
 
-  /** @param {string} room @param {import("./timeline.js").Draft} d a message that was not sent: it goes before the draft of the room */
-  takeBack(room, d) {
-    const draft = this.drafts.get(room);
-    this.attachments.again(room, d.files);
-    this.drafts.set(room, d.text + (draft ? "\n" + draft : ""));
-    this.drafts.setExtra(room, { reply_to: d.reply_to, alert: d.alert, title: d.title, ...this.drafts.extra(room) });
+  /** @param {string} key of the draft @param {import("./timeline.js").Draft} d was not sent: it goes before the draft */
+  takeBack(key, d) {
+    const draft = this.drafts.get(key);
+    this.attachments.again(key, d.files);
+    this.drafts.set(key, d.text + (draft ? "\n" + draft : ""));
+    this.drafts.setExtra(key, { reply_to: d.reply_to, alert: d.alert, title: d.title, ...this.drafts.extra(key) });
     this.load();
     this.focus();
   }
@@ -208,9 +205,9 @@ export class Composer {
       this.#fits(this.box.value);
     }
     if (room && edit) {
-      this.drafts.setEdit(room.id, { ...edit, text: this.box.value });
+      this.drafts.setEdit(this.draftKey, { ...edit, text: this.box.value });
     } else if (room) {
-      this.drafts.set(room.id, this.box.value);
+      this.drafts.set(this.draftKey, this.box.value);
     }
     this.#grow();
   }
@@ -273,7 +270,6 @@ export class Composer {
     } else if (plain && e.key === "Escape" && this.extras.value.reply_to) {
       e.preventDefault();
       this.extras.set({ reply_to: undefined });
-      this.#salute("");
     } else if (plain && e.key === "ArrowUp" && !this.box.value && !this.edit && this.on.editLast()) {
       e.preventDefault();
     } else if (sends && (e.isComposing || e.keyCode === 229)) {
@@ -309,17 +305,18 @@ export class Composer {
     const large = files.find((f) => f.size > me.file_bytes);
     const small = files.filter((f) => f.size <= me.file_bytes);
     this.on.tell(large ? say("{0} is too large: {1}, at most {2}.", large.name, bytes(large.size), bytes(me.file_bytes)) : "");
-    this.attachments.add(room.id, small);
+    this.attachments.add(this.draftKey, small);
     this.focus();
   }
 
   /** submit passes the text on. The room belongs to the text from here on. */
   async #submit() {
     const { room } = this.state;
+    const { draftKey } = this;
     if (lacksEmoji(this.box.value)) {
       await Promise.race([loadEmoji(), new Promise((done) => setTimeout(done, 2000))]);
     }
-    if (room !== this.state.room) {
+    if (room !== this.state.room || draftKey !== this.draftKey) {
       return; // the text stays a draft
     }
     const text = withEmoji(this.box.value.replace(/^\s*\n/u, "").trimEnd());
@@ -327,7 +324,7 @@ export class Composer {
       this.#save(this.edit, text);
       return;
     }
-    const files = room ? [...this.attachments.of(room.id)] : [];
+    const files = room ? [...this.attachments.of(draftKey)] : [];
     const refused = files.find((f) => f.why);
     const { reply_to, alert, title } = this.extras.value;
     if (refused) {
@@ -338,7 +335,6 @@ export class Composer {
     } else if (room && (text || files.length > 0) && this.#fits(text)) {
       this.on.tell("");
       this.box.value = "";
-      this.#salutation = "";
       this.extras.clear();
       this.suggestions.hide();
       this.#typed();
@@ -346,7 +342,7 @@ export class Composer {
         this.focus();
       }
       this.on.send({ text, files, reply_to, alert, title: title?.trim() });
-      this.attachments.clear(room.id);
+      this.attachments.clear(draftKey);
     }
   }
 

@@ -10,6 +10,15 @@ import { Contents } from "./contents.js";
 /** @typedef {{reply_to?: number, alert?: boolean, title?: string}} Extra what a new message has beside its text; with a title it is a story */
 /** @typedef {"draft " | "edit " | "files "} Kind */
 
+/**
+ * keyOf returns the key of a draft. Methods that get or set a draft take it in the place of a room.
+ * @param {string} room @param {number} [thread] its first message
+ */
+export const keyOf = (room, thread) => (thread ? room + "/" + thread : room);
+
+/** @param {string} key of a draft */
+export const roomOf = (key) => key.split("/")[0];
+
 /** Drafts keeps the drafts of a user. */
 export class Drafts {
   /** @param {string} user @param {(room: string) => string} name returns the name of a room */
@@ -96,9 +105,14 @@ export class Drafts {
     }
   }
 
-  /** @param {string} room whose name is kept as long as it has any text @param {Kind} kind @param {string} text */
-  writeIn(room, kind, text) {
-    this.write(kind + room, text);
+  /** @param {string} key the name of its room is kept with any text @param {Kind} kind @param {string} text */
+  writeIn(key, kind, text) {
+    const room = roomOf(key);
+    this.write(kind + key, text);
+    if (key !== room) {
+      const others = this.threads(room).filter((other) => other !== key);
+      this.write("threads " + room, (this.writing(key) ? [...others, key] : others).join(" "));
+    }
     this.write("name " + room, this.in(room) ? this.name(room) : "");
   }
 
@@ -108,12 +122,17 @@ export class Drafts {
     return Object.keys(localStorage).flatMap((k) => (k.startsWith(begin) ? k.slice(begin.length) : []));
   }
 
+  /** @param {string} room @returns the keys of the drafts in its threads */
+  threads(room) {
+    return this.read("threads " + room)?.split(" ") ?? [];
+  }
+
   /**
-   * writing reports whether the user has begun to write in a room.
+   * writing reports whether the user has begun to write in a room, or in one of its threads.
    * @param {string} room
    */
   writing(room) {
-    return this.get(room) !== "" || this.read("edit " + room) !== null || this.read("files " + room) !== null;
+    return ["draft ", "edit ", "files ", "threads "].some((kind) => this.read(kind + room) !== null);
   }
 
   /**
@@ -153,7 +172,7 @@ export class Drafts {
    */
   rooms() {
     const ids = [...this.begun("draft "), ...this.begun("edit "), ...this.begun("files "), ...this.unsent().map((m) => m.room)];
-    return new Map(ids.map((id) => [id, this.read("name " + id) ?? id]));
+    return new Map(ids.map(roomOf).map((id) => [id, this.read("name " + id) ?? id]));
   }
 
   /** any reports whether there are texts that were not sent. */

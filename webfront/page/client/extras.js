@@ -9,16 +9,22 @@ import { say } from "./words.js";
 
 /** @typedef {import("./drafts.js").Extra} Extra */
 
+let boxes = 0; // for ids of elements
+
 export class Extras {
-  /** @param {import("./state.js").State} state @param {import("./drafts.js").Drafts} drafts @param {() => void} changed by a button */
-  constructor(state, drafts, changed) {
+  /**
+   * @param {import("./state.js").State} state @param {import("./drafts.js").Drafts} drafts
+   * @param {() => string} draftKey @param {() => void} changed by a button
+   */
+  constructor(state, drafts, draftKey, changed) {
+    this.draftKey = draftKey;
     this.state = state;
     this.drafts = drafts;
     const press = (/** @type {() => Extra} */ change) => () => {
       this.set(change());
       changed();
     };
-    this.quoted = el("span", { class: "cut grow", id: "answered" });
+    this.quoted = el("span", { class: "cut grow", id: "answered" + ++boxes });
     const cancel = press(() => ({ reply_to: undefined }));
     this.replyBar = el("p", { class: "editing", hidden: true }, icon("reply"), this.quoted, iconButton("close", say("Cancel reply"), cancel));
     const name = say("Title of the story");
@@ -31,12 +37,12 @@ export class Extras {
   }
 
   get value() {
-    return this.drafts.extra(this.state.current ?? "");
+    return this.drafts.extra(this.draftKey());
   }
 
   /** off is true while the user corrects a message, or may not write. */
   get off() {
-    return this.drafts.edits.has(this.state.current ?? "") || !this.state.room?.may_post;
+    return this.drafts.edits.has(this.draftKey()) || !this.state.room?.may_post;
   }
 
   get story() {
@@ -45,7 +51,7 @@ export class Extras {
 
   /** @param {Extra} change */
   set(change) {
-    this.drafts.setExtra(this.state.current ?? "", { ...this.value, ...change });
+    this.drafts.setExtra(this.draftKey(), { ...this.value, ...change });
     this.show();
   }
 
@@ -57,7 +63,7 @@ export class Extras {
   show() {
     const { off, story } = this;
     const { reply_to, alert = false, title = "" } = this.value;
-    const m = this.state.line?.find(reply_to);
+    const m = reply_to ? this.state.line?.related.message(reply_to) : null;
     const words = m && (m.title || excerpt(m) || m.files?.[0]?.name);
     this.replyBar.hidden = off || !reply_to;
     const whom = el("strong", {}, m ? say("Reply to {0}", m.by.name) : say("Reply to an earlier message"));

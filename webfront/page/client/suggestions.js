@@ -30,12 +30,6 @@ function mentionOf(p, me) {
   return "@" + (domain === me.address.split("@")[1] ? short : p.address);
 }
 
-/**
- * salutation returns what a reply begins with: a mention, so that the answered author is told, on every client.
- * @param {import("./api.js").Message} m @param {Pick<State, "me" | "room">} state
- */
-export const salutation = (m, { me, room }) => (m.importer || room?.direct || m.by.address === me.address ? "" : mentionOf(m.by, me) + " ");
-
 /** @param {Named} p @param {State} state @returns {Option} */
 function person(p, { me }) {
   if (p.group) {
