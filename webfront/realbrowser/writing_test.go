@@ -99,7 +99,8 @@ func TestWriting(t *testing.T) {
 		b.find(`/html[not(//dialog)]`)
 		b.enter(box, controlKey+"b")
 		b.press("now")
-		b.tab("button High importance")
+		b.tab("button Add to the message")
+		b.press(enterKey) // the menu begins with High importance
 		b.press(enterKey + enterKey)
 		b.find(lastMessage + `[contains(@aria-label, "Important")]/p/strong[.="now"]`)
 		if got := p.posted(t, "w "); !slices.Equal(got, []string{"w 🚀 `:tada:` 12:100:3 🎉 #Operations ☕**now**"}) {

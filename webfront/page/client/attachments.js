@@ -4,6 +4,7 @@ import { ask, newKey, Refusal, roomPath } from "./api.js";
 import { el, renew } from "./dom.js";
 import { roomOf } from "./drafts.js";
 import { icon } from "./icons.js";
+import { enlarge } from "./picture.js";
 import { locales, say } from "./words.js";
 
 /** @typedef {import("./api.js").Shared} Shared */
@@ -11,11 +12,15 @@ import { locales, say } from "./words.js";
 const atOnce = 200 << 10; // bytes: before a larger file the server is asked whether it takes the file, and how much of it it has
 const largestPiece = 1_000_000; // nginx accepts bodies of 1 MiB by default
 const smallestPiece = 50_000; // behind a proxy that accepts less
+const pictureType = /^image\/(?:png|jpeg|gif|webp|avif|bmp)$/u; // not SVG, which can contain scripts
 
 /** @typedef {{key: string, name: string, size: number, shared?: Shared}} Kept an attachment as drafts.js keeps it */
 
 /** Attachment is a file of the user's device on its way to the server. */
 export class Attachment {
+  /** @type {string | null} the address of its picture on this device; empty: it has none, null: that is not known */
+  #picture = null;
+
   /**
    * @param {string} room
    * @param {Kept} file shared: it was uploaded before
@@ -103,10 +108,49 @@ export class Attachment {
     return !this.why && this.sent < size && el("progress", { max: size, value: this.sent, "aria-label": name, "data-upload": this.key });
   }
 
+  async #loadPicture() {
+    this.#picture = "";
+    const content = await this.content();
+    if (!content || !pictureType.test(content.type)) {
+      return;
+    }
+    const src = URL.createObjectURL(content);
+    const readable = await el("img", { src }).decode().then(() => true, () => false);
+    if (readable && this.#picture === "") {
+      this.#picture = src;
+      this.changed();
+    } else {
+      URL.revokeObjectURL(src);
+    }
+  }
+
+  /** dropPicture frees the memory of the picture, when the file has left the box. */
+  dropPicture() {
+    URL.revokeObjectURL(this.#picture ?? "");
+    this.#picture = null;
+  }
+
+  /** thumbnail shows a picture before it is sent; a click enlarges it. Other files have an icon. */
+  get #thumbnail() {
+    const src = this.#picture;
+    if (src === null) {
+      this.#loadPicture();
+    }
+    if (!src) {
+      return icon("file");
+    }
+    const onclick = (/** @type {MouseEvent} */ e) => {
+      e.preventDefault();
+      enlarge(this.name, src, () => {});
+    };
+    return el("a", { href: src, download: this.name, onclick }, el("img", { src, alt: this.name }));
+  }
+
   get view() {
     const { name, size } = this;
     const part = this.why || this.waits || (this.sent < size ? say("{0} of {1}", bytes(this.sent), bytes(size)) : bytes(size));
-    return el("li", { class: this.why ? "failed" : null }, icon("file"), el("span", { dir: "auto", class: "name" }, name), el("small", {}, part),
+    const about = el("div", {}, el("span", { dir: "auto", class: "name" }, name), el("small", {}, part));
+    return el("li", { class: this.why ? "failed" : null }, this.#thumbnail, about,
       this.progress,
       el("button", { type: "button", class: "icon", "aria-label": say("Remove {0}", name), "data-key": this.key }, icon("close")));
   }
@@ -195,6 +239,7 @@ export class Attachments {
   remove(key) {
     for (const [room, list] of this.waiting) {
       if (list.some((a) => a.key === key)) {
+        list.find((a) => a.key === key)?.dropPicture();
         this.waiting.set(room, list.filter((a) => a.key !== key || !(a.stopped = true)));
         this.keep(room);
       }
@@ -206,6 +251,7 @@ export class Attachments {
    * @param {string} room
    */
   clear(room) {
+    this.of(room).forEach((a) => a.dropPicture());
     this.waiting.delete(room);
     this.keep(room);
   }
@@ -218,6 +264,7 @@ export class Attachments {
     const kept = this.drafts.files().get(room) ?? [];
     const known = this.of(room);
     known.forEach((a) => (a.stopped = !kept.some((f) => f.key === a.key)));
+    known.filter((a) => a.stopped).forEach((a) => a.dropPicture());
     this.waiting.set(room, kept.map((f) => known.find((a) => a.key === f.key) ?? this.restore(room, f)));
     this.show();
   }

@@ -10,6 +10,7 @@ import { Conversation } from "./conversation.js";
 import { conversationWith, newMessage, personCard } from "./direct.js";
 import { el, fill } from "./dom.js";
 import { Drafts } from "./drafts.js";
+import { keepBoxReady } from "./focus.js";
 import { Frame } from "./frame.js";
 import { failed, Marks } from "./marks.js";
 import { Notices } from "./notices.js";
@@ -146,6 +147,7 @@ export class Chat {
     document.addEventListener("visibilitychange", () => document.hidden && this.marks.flush(), { signal });
     addEventListener("keydown", keys, { signal });
     addEventListener("keydown", (e) => this.list.step(e), { signal, capture: true });
+    keepBoxReady(signal);
     addEventListener("beforeunload", (e) => this.outbox.files.some((f) => f.uploading) && e.preventDefault(), { signal });
     addEventListener("storage", (e) => this.stored(e), { signal });
     addEventListener("focus", () => this.outbox.restore(), { signal });

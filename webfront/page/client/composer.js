@@ -3,12 +3,15 @@
 import { bytes, pasted } from "./attachments.js";
 import { button, el, fill } from "./dom.js";
 import { keyOf } from "./drafts.js";
-import { lacksEmoji, loadEmoji, pickEmoji, withEmoji } from "./emoji.js";
+import { emojiNames, lacksEmoji, loadEmoji, pickEmoji, withEmoji } from "./emoji.js";
 import { Extras } from "./extras.js";
 import { formats, inBlock, insert } from "./format.js";
 import { icon } from "./icons.js";
+import { LostDraft } from "./lostdraft.js";
 import { iconButton, menuButton, sure } from "./parts.js";
+import { Paste } from "./paste.js";
 import { Suggestions } from "./suggestions.js";
+import { shortcutLetter, Undo } from "./undo.js";
 import { say } from "./words.js";
 
 /** @typedef {Pick<import("./api.js").Message, "id" | "version" | "text" | "files">} Original a message that the user corrects */
@@ -41,10 +44,15 @@ export class Composer {
     this.on = on;
     const name = thread ? say("Reply in the thread") : say("Message");
     this.box = el("textarea", { "aria-label": name, rows: "1", dir: "auto", placeholder: name, oninput: () => this.#typed() });
-    this.suggestions = new Suggestions(this.box, state, (warning) => {
-      this.#typed();
-      on.tell(warning);
+    this.suggestions = new Suggestions(this.box, state, (warning) => on.tell(warning));
+    this.undo = new Undo(this.box);
+    this.paste = new Paste(this.box, (text) => this.extras.keepLiteral(text));
+    this.box.addEventListener("beforeinput", (e) => {
+      if (e.inputType === "insertText" && e.data === ":") {
+        this.extras.pruneLiteral(this.box.value);
+      }
     });
+    this.lostDraft = new LostDraft(drafts, attachments, on.editing);
     const draftKey = () => this.draftKey;
     this.files = attachments.viewOf(draftKey);
     this.extras = new Extras(state, drafts, draftKey, () => {
@@ -59,12 +67,11 @@ export class Composer {
       this.#attach([...(pick.files ?? [])]);
       pick.value = "";
     });
-    this.attachButton = iconButton("clip", say("Attach files"), () => pick.click());
-    const emoji = iconButton("smile", say("Emoji"), async () => {
-      const chosen = await pickEmoji(emoji);
-      return chosen ? insert(this.box, chosen) : this.focus();
-    });
-    this.tools = [emoji, menuButton("code", say("Formatting"), () => formats(this.box))];
+    this.attachButton = iconButton("clip", say("Attach files"), () => pick.click(), { class: "wide" });
+    this.emojiButton = iconButton("smile", say("Emoji"), (e) => this.#pickEmoji(e.currentTarget), { class: "wide" });
+    this.moreButton = menuButton("plus", say("Add to the message"), () => this.#moreItems());
+    const formatButton = menuButton("letters", say("Formatting"), () => formats(this.box));
+    this.tools = [formatButton, this.emojiButton];
     this.sendButton = el("button", { type: "submit", class: "main" }, icon("send"), el("span", { class: "unseen" }, say("Send")));
     this.sendButton.addEventListener("mousedown", (e) => e.preventDefault()); // the focus, and a phone's keyboard, stay with the box
     const cancel = button(say("Cancel"), () => this.#endEdit());
@@ -74,8 +81,10 @@ export class Composer {
     this.tooLong = el("span", { class: "grow" }, say("This text is too long."));
     this.longBar = el("p", { class: "editing", hidden: true }, this.tooLong, this.asStory, this.asFile);
     const { replyBar, title, alertButton, storyButton } = this.extras;
-    const above = [this.editBar, replyBar, this.longBar, this.suggestions.view, this.files, pick, title];
-    this.view = el("form", { class: "composer" }, ...above, this.box, this.attachButton, ...this.tools, alertButton, storyButton, this.sendButton);
+    const bars = [this.lostDraft.view, this.editBar, replyBar, this.paste.view, this.longBar];
+    const above = [...bars, this.suggestions.view, this.files, pick, title];
+    const buttons = [...this.tools, this.attachButton, this.moreButton, alertButton, storyButton, this.sendButton];
+    this.view = el("form", { class: "composer" }, ...above, this.box, el("div", { class: "buttons" }, ...buttons));
     this.box.setAttribute("aria-describedby", this.extras.quoted.id);
     this.view.addEventListener("submit", (e) => {
       e.preventDefault();
@@ -91,6 +100,23 @@ export class Composer {
   /** edit is the correction that the user is writing in this box. */
   get edit() {
     return this.drafts.edits.get(this.draftKey);
+  }
+
+  /** @returns {import("./parts.js").Item[]} a narrow box has the buttons for files and emoji in this menu */
+  #moreItems() {
+    const { attachButton, emojiButton, extras } = this;
+    const inMenu = (/** @type {HTMLElement} */ b) => !b.hidden && b.offsetWidth === 0;
+    return [
+      inMenu(attachButton) && { name: say("Attach files"), icon: "clip", run: () => attachButton.click() },
+      inMenu(emojiButton) && { name: say("Emoji"), icon: "smile", run: () => this.#pickEmoji(this.moreButton) },
+      ...(extras.off ? [] : extras.items),
+    ];
+  }
+
+  /** @param {Element} anchor */
+  async #pickEmoji(anchor) {
+    const chosen = await pickEmoji(anchor);
+    return chosen ? insert(this.box, chosen) : this.focus();
   }
 
   /** @param {HTMLElement} area in which the user can drop and paste files */
@@ -120,6 +146,10 @@ export class Composer {
     this.box.placeholder = may ? invitation : frozen || whyNot;
     this.attachButton.hidden = !may || !room.files || Boolean(this.edit);
     [...this.tools, this.sendButton].forEach((b) => (b.hidden = !may));
+    this.moreButton.hidden = !may;
+    this.moreButton.classList.toggle("narrow", Boolean(this.edit)); // then its menu has only the emoji
+    const inThreads = room.gone || !may ? this.drafts.threads(room.id) : [];
+    this.lostDraft.show(this.thread ? [] : [...(may ? [] : [room.id]), ...inThreads]);
     this.extras.show();
     if (this.box.disabled === may) {
       this.box.disabled = !may;
@@ -131,9 +161,14 @@ export class Composer {
   load() {
     const { edit } = this;
     const { room } = this.state;
-    this.box.value = !room?.may_post ? "" : (edit?.text ?? this.drafts.get(this.draftKey));
+    if (room?.may_post) {
+      this.undo.load(this.draftKey + " " + (edit?.id ?? ""), edit?.text ?? this.drafts.get(this.draftKey));
+    } else {
+      this.undo.load("", "");
+    }
+    this.paste.dismiss();
     this.editBar.hidden = !edit || !room?.may_post;
-    this.files.hidden = Boolean(edit); // files go with the next message
+    this.files.hidden = Boolean(edit) || !room?.may_post; // files go with the next message
     this.attachments.show();
     fill(this.sendButton, ...(edit ? [say("Save")] : [icon("send"), el("span", { class: "unseen" }, say("Send"))]));
     this.suggestions.hide();
@@ -194,6 +229,7 @@ export class Composer {
     this.attachments.again(key, d.files);
     this.drafts.set(key, d.text + (draft ? "\n" + draft : ""));
     this.drafts.setExtra(key, { reply_to: d.reply_to, alert: d.alert, title: d.title, ...this.drafts.extra(key) });
+    this.extras.keepLiteral(d.text);
     this.load();
     this.focus();
   }
@@ -233,9 +269,8 @@ export class Composer {
     const file = new File([this.box.value], name + ".txt", { type: "text/plain" });
     this.#attach([file]);
     if (room?.files && file.size <= me.file_bytes) {
-      this.box.value = "";
+      insert(this.box, "", 0, this.box.value.length);
       this.extras.set({ title: undefined });
-      this.#typed();
       this.#submit();
     }
   }
@@ -256,11 +291,10 @@ export class Composer {
   /** @param {KeyboardEvent} e */
   #key(e) {
     const plain = !e.isComposing && !e.shiftKey && !e.ctrlKey && !e.altKey && !e.metaKey;
-    const control = (/Mac|iP/u.test(navigator.platform) ? e.metaKey : e.ctrlKey) && !e.altKey && !e.shiftKey;
     // The keyboard of a touch screen has no Shift+Enter, and stories and blocks of code have many lines.
     const lines = () => touchScreen() || this.extras.story || inBlock(this.box.value.slice(0, this.box.selectionStart));
     const sends = e.key === "Enter" && !e.shiftKey && (e.ctrlKey || e.metaKey || !lines());
-    const format = control && formats(this.box).find((f) => f.key === e.key);
+    const format = !e.shiftKey && formats(this.box).find((f) => f.key === shortcutLetter(e));
     if (format) {
       e.preventDefault();
       format.run();
@@ -319,7 +353,8 @@ export class Composer {
     if (room !== this.state.room || draftKey !== this.draftKey) {
       return; // the text stays a draft
     }
-    const text = withEmoji(this.box.value.replace(/^\s*\n/u, "").trimEnd());
+    const literal = new Set([...(this.extras.value.literal ?? []), ...emojiNames(this.edit?.was ?? "")]);
+    const text = withEmoji(this.box.value.replace(/^\s*\n/u, "").trimEnd(), literal);
     if (this.edit) {
       this.#save(this.edit, text);
       return;
@@ -334,7 +369,8 @@ export class Composer {
       this.extras.title.focus();
     } else if (room && (text || files.length > 0) && this.#fits(text)) {
       this.on.tell("");
-      this.box.value = "";
+      this.undo.clear();
+      this.paste.dismiss();
       this.extras.clear();
       this.suggestions.hide();
       this.#typed();

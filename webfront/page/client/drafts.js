@@ -7,7 +7,10 @@ import { Contents } from "./contents.js";
 
 /** @typedef {import("./attachments.js").Kept} Kept */
 /** @typedef {import("./api.js").Shared} Shared */
-/** @typedef {{reply_to?: number, alert?: boolean, title?: string}} Extra what a new message has beside its text; with a title it is a story */
+/**
+ * @typedef {{reply_to?: number, alert?: boolean, title?: string, literal?: string[]}} Extra what a new message has
+ *   beside its text. With a title it is a story. literal are names of emoji that were pasted, and stay as they are
+ */
 /** @typedef {"draft " | "edit " | "files "} Kind */
 
 /**

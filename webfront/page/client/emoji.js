@@ -48,10 +48,18 @@ const named = /```[^]*?(?:```|$)|`[^`\n]*`|:\/\/\S*|(?<![\p{LC}\p{N}:])((?::[\w+
 /** @param {string} text @returns whether withEmoji needs the list for it, which is not here yet */
 export const lacksEmoji = (text) => categories.length === 0 && [...text.matchAll(named)].some((m) => m[1]);
 
-/** @param {string} text @returns the text with emoji in the place of their names, such as :tada: */
-export function withEmoji(text) {
-  const one = (/** @type {string} */ typed) => categories.flat().find((e) => e.names.includes(typed.slice(1, -1)))?.emoji ?? typed;
-  return text.replace(named, (all, run) => (run ? run.replace(/:[^:]+:/gu, one) : all));
+/** @param {string} text @returns {string[]} all that could be a name of an emoji in it, such as :tada: */
+export const emojiNames = (text) => [...new Set(Array.from(text.matchAll(/(?=(:[\w+-]+:))/gu), (m) => m[1]))];
+
+/**
+ * withEmoji returns a text with emoji in the place of their names.
+ * @param {string} text @param {Set<string>} literal names that stay, because the user has not typed them
+ */
+export function withEmoji(text, literal) {
+  const all = categories.flat();
+  const find = (/** @type {string} */ name) => all.find((e) => e.names.includes(name))?.emoji;
+  const one = (/** @type {string} */ typed) => (literal.has(typed) ? typed : (find(typed.slice(1, -1)) ?? typed));
+  return text.replace(named, (match, run) => (run ? run.replace(/:[^:]+:/gu, one) : match));
 }
 
 function recent() {

@@ -2,6 +2,7 @@
 // keep them.
 
 import { el, renew } from "./dom.js";
+import { emojiNames } from "./emoji.js";
 import { icon } from "./icons.js";
 import { iconButton } from "./parts.js";
 import { excerpt } from "./spans.js";
@@ -32,7 +33,7 @@ export class Extras {
     this.title.addEventListener("input", () => this.set({ title: this.title.value }));
     const alert = press(() => ({ alert: !this.value.alert || undefined }));
     const story = press(() => ({ title: this.story ? undefined : this.title.value }));
-    this.alertButton = iconButton("alert", say("High importance"), alert);
+    this.alertButton = iconButton("alert", say("High importance"), alert, { class: "important" });
     this.storyButton = iconButton("story", say("Write a story"), story);
   }
 
@@ -56,7 +57,34 @@ export class Extras {
   }
 
   clear() {
-    this.set({ reply_to: undefined, alert: undefined, title: undefined });
+    this.set({ reply_to: undefined, alert: undefined, title: undefined, literal: undefined });
+  }
+
+  /** @param {string} text that the user has not typed: its names of emoji are sent as they are */
+  keepLiteral(text) {
+    const names = emojiNames(text);
+    if (names.length > 0) {
+      this.set({ literal: [...new Set([...(this.value.literal ?? []), ...names])] });
+    }
+  }
+
+  /** @param {string} text of the box: a name that it has lost is an emoji when the user types it */
+  pruneLiteral(text) {
+    const { literal } = this.value;
+    if (literal) {
+      const present = new Set(emojiNames(text));
+      this.set({ literal: literal.filter((name) => present.has(name)) });
+    }
+  }
+
+  /** @returns {import("./parts.js").Item[]} for the menu of the box. Their buttons are shown while they are on. */
+  get items() {
+    const { alertButton, storyButton, story } = this;
+    const alert = Boolean(this.value.alert);
+    return [
+      { name: say("High importance"), icon: "alert", checked: alert, run: () => alertButton.click() },
+      { name: say("Write a story"), icon: "story", checked: story, run: () => storyButton.click() },
+    ];
   }
 
   /** show takes the words of the answered message from the timeline: the drafts must not keep a text that may be removed. */
@@ -72,7 +100,8 @@ export class Extras {
     if (this.title.value !== title) {
       this.title.value = title;
     }
-    this.alertButton.hidden = this.storyButton.hidden = off;
+    this.alertButton.hidden = off || !alert;
+    this.storyButton.hidden = !story;
     this.alertButton.setAttribute("aria-pressed", String(alert));
     this.storyButton.setAttribute("aria-pressed", String(story));
   }

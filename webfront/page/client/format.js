@@ -3,20 +3,33 @@
 import { say } from "./words.js";
 
 /** @param {string} before the cursor @returns whether that is in a block of code which has not ended */
-export const inBlock = (before) => (before.match(/`{3,}/gu)?.length ?? 0) % 2 === 1;
+export function inBlock(before) {
+  let open = 0; // backticks of the fence that has begun the block
+  for (const { length } of before.match(/`{3,}/gu) ?? []) {
+    if (open === 0) {
+      open = length;
+    } else if (length >= open) {
+      open = 0;
+    }
+  }
+  return open > 0;
+}
 
 /** @param {string} before the cursor @returns whether that is in any code */
 export const inCode = (before) => inBlock(before) || /(?:^|[\s(])`[^`\n]*$/u.test(before.slice(-300));
 
 /**
- * insert replaces the selection as typing does, so that the user can undo it.
+ * insert replaces the selection, or another range, with the events of typing. So the user can undo it.
  * @param {HTMLTextAreaElement} box @param {string} text
  */
-export function insert(box, text) {
+export function insert(box, text, from = box.selectionStart, to = box.selectionEnd) {
+  const change = { inputType: "insertReplacementText" };
   box.focus();
-  if (!document.execCommand("insertText", false, text)) {
-    box.setRangeText(text, box.selectionStart, box.selectionEnd, "end");
-    box.dispatchEvent(new Event("input"));
+  box.dispatchEvent(new InputEvent("beforeinput", change));
+  box.setRangeText(text, from, to, "end");
+  box.dispatchEvent(new InputEvent("input", change));
+  if (box.selectionEnd === box.value.length) {
+    box.scrollTop = box.scrollHeight;
   }
 }
 

@@ -12,11 +12,12 @@ const percent = new Intl.NumberFormat(locales, { style: "percent" });
 /**
  * enlarge shows a picture until the user closes it. At first all of it is in view.
  * @param {string} name
- * @param {string} href of the file
+ * @param {string} href of the file, on the server or on this device
  * @param {() => void} failed says why the picture cannot be loaded
  */
 export function enlarge(name, href, failed) {
-  const img = el("img", { src: href + "?show=whole", alt: name, draggable: "false" });
+  const src = href.startsWith("blob:") ? href : href + "?show=whole";
+  const img = el("img", { src, alt: name, draggable: "false" });
   const stage = el("div", { class: "stage", tabindex: "0", autofocus: true, role: "group", "aria-label": name }, img);
   const size = el("output");
   const fitting = () => Math.min(1, stage.offsetWidth / img.naturalWidth, stage.offsetHeight / img.naturalHeight);

@@ -3,7 +3,7 @@
 import { ask, roomPath } from "./api.js";
 import { el, fill } from "./dom.js";
 import { findEmoji, loadEmoji } from "./emoji.js";
-import { inCode } from "./format.js";
+import { inCode, insert } from "./format.js";
 import { icon } from "./icons.js";
 import { initials } from "./parts.js";
 import { fold, say } from "./words.js";
@@ -17,6 +17,8 @@ import { fold, say } from "./words.js";
  */
 
 const most = 8;
+
+let lists = 0; // for ids of elements
 
 /** @param {string} name @param {string} text */
 const fits = (name, text) => (" " + fold(name).replace(/[-_]/gu, " ")).includes(" " + fold(text).replace(/[-_]/gu, " "));
@@ -93,7 +95,8 @@ export class Suggestions {
     this.box = box;
     this.state = state;
     this.changed = changed;
-    this.view = el("ul", { id: "suggestions", role: "listbox", class: "suggestions", "aria-label": say("Suggestions"), hidden: true });
+    const id = "suggestions" + ++lists;
+    this.view = el("ul", { id, role: "listbox", class: "suggestions", "aria-label": say("Suggestions"), hidden: true });
     this.view.addEventListener("pointerdown", (e) => {
       const at = e.target instanceof Element ? [...this.view.children].indexOf(e.target.closest("li") ?? e.target) : -1;
       e.preventDefault(); // the box keeps the focus
@@ -103,7 +106,10 @@ export class Suggestions {
     });
     box.setAttribute("aria-controls", this.view.id);
     box.addEventListener("blur", () => this.hide());
-    box.addEventListener("input", () => this.#look());
+    box.addEventListener("input", (e) => {
+      const typed = !/^(?:insertFrom|insertReplacement|history)/u.test(/** @type {InputEvent} */ (e).inputType);
+      return typed ? this.#look() : this.hide();
+    });
   }
 
   /** begun is what the user has begun before the cursor, with its sign. */
@@ -145,7 +151,7 @@ export class Suggestions {
     const line = (/** @type {Option} */ o, /** @type {number} */ i) =>
       el(
         "li",
-        { id: "suggestion" + i, role: "option", "aria-selected": String(i === this.#chosen) },
+        { id: this.view.id + "-" + i, role: "option", "aria-selected": String(i === this.#chosen) },
         o.sign,
         el("bdi", { class: "cut" }, o.name),
         o.hint && el("small", { dir: "auto", class: "cut" }, " " + o.hint),
@@ -153,7 +159,8 @@ export class Suggestions {
       );
     fill(this.view, ...this.#options.map(line));
     this.view.hidden = this.#options.length === 0;
-    this.box.setAttribute("aria-activedescendant", this.view.hidden ? "" : "suggestion" + this.#chosen);
+    this.view.classList.toggle("bytab", !this.#picked && Boolean(this.#begun?.text.startsWith(":")));
+    this.box.setAttribute("aria-activedescendant", this.view.children[this.#chosen]?.id ?? "");
   }
 
   hide() {
@@ -172,7 +179,9 @@ export class Suggestions {
     if (e.isComposing || n === 0) {
       return false;
     }
-    if (!typed || (e.key === "Enter" && (e.shiftKey || (!this.#picked && (typed === "@" || this.#options.some(whole)))))) {
+    // Enter takes an emoji only after an arrow key: ":ok" may be what the user means.
+    const complete = !this.#picked && (typed === "@" || typed.startsWith(":") || this.#options.some(whole));
+    if (!typed || (e.key === "Enter" && (e.shiftKey || e.ctrlKey || e.metaKey || complete))) {
       this.hide(); // the cursor has left the name, or that is complete and the key sends the message
       return false;
     }
@@ -195,8 +204,7 @@ export class Suggestions {
   #take(at) {
     const { text, warning = "" } = this.#options[at];
     const end = this.box.selectionStart;
-    this.box.setRangeText(text + " ", end - (this.#begun?.text.length ?? 0), end, "end");
-    this.hide();
+    insert(this.box, text + " ", end - (this.#begun?.text.length ?? 0), end);
     this.changed(warning);
   }
 }

@@ -1,0 +1,98 @@
+// Pasting text into the box, and the bar that offers other forms of what was pasted.
+
+import { pasted as pastedFiles } from "./attachments.js";
+import { apart, fenced, markupOf, mayBeCode } from "./clipboard.js";
+import { button, el, fill } from "./dom.js";
+import { inCode, insert } from "./format.js";
+import { iconButton } from "./parts.js";
+import { shortcutLetter } from "./undo.js";
+import { say } from "./words.js";
+
+export class Paste {
+  view = el("div", { class: "pasted", "aria-live": "polite" });
+  /** @type {{plain: string, written: string, at: number} | null} what the bar is about, and its form in the box */
+  #last = null;
+  #plainOnly = false; // the user has pressed Ctrl+Shift+V
+
+  /** @param {HTMLTextAreaElement} box @param {(text: string) => void} received a text was pasted or dropped */
+  constructor(box, received) {
+    this.box = box;
+    this.received = received;
+    box.addEventListener("keydown", (e) => (this.#plainOnly = e.shiftKey && shortcutLetter(e) === "v"));
+    box.addEventListener("keyup", () => (this.#plainOnly = false));
+    box.addEventListener("paste", (e) => this.#paste(e));
+    box.addEventListener("drop", (e) => received(e.dataTransfer?.getData("text/plain") ?? ""));
+    box.addEventListener("input", () => this.#find() < 0 && this.dismiss());
+  }
+
+  dismiss() {
+    this.#last = null;
+    fill(this.view);
+  }
+
+  /** find returns where the pasted text is in the box; -1 if the user has changed it. */
+  #find() {
+    if (!this.#last) {
+      return -1;
+    }
+    const { written, at } = this.#last;
+    return this.box.value.startsWith(written, at) ? at : this.box.value.indexOf(written);
+  }
+
+  /** @param {ClipboardEvent} e */
+  #paste(e) {
+    const { box } = this;
+    const data = e.clipboardData;
+    const plain = data?.getData("text/plain").replace(/\r\n?/gu, "\n");
+    if (!data || !plain || pastedFiles(data).length > 0) {
+      return;
+    }
+    this.received(plain);
+    this.dismiss();
+    const at = box.selectionStart;
+    const before = box.value.slice(0, at);
+    if (inCode(before)) {
+      return;
+    }
+    const markup = this.#plainOnly ? null : markupOf(plain, data.getData("text/html"));
+    const { text = plain, table = false } = markup ?? {};
+    const written = table ? apart(before, text, box.value.slice(box.selectionEnd), 2) : text;
+    if (written !== plain) {
+      e.preventDefault();
+      insert(box, written);
+    }
+    if (written !== plain || mayBeCode(plain)) {
+      this.#last = { plain, written, at };
+      this.#offer(table, written !== plain, mayBeCode(plain));
+    }
+  }
+
+  /** @param {boolean} table @param {boolean} converted @param {boolean} code it may be code */
+  #offer(table, converted, code) {
+    const conversion = table ? say("Pasted as a table.") : say("Pasted with the addresses of its links.");
+    const close = () => {
+      this.dismiss();
+      this.box.focus();
+    };
+    const parts = [
+      el("span", { class: "grow" }, converted ? conversion : say("Is this a log or code?")),
+      converted && button(say("Use plain text"), () => this.#rewrite(false)),
+      code && button(say("Format as code"), () => this.#rewrite(true)),
+      iconButton("close", say("Keep as it is"), close),
+    ];
+    fill(this.view, el("p", { class: "editing" }, ...parts));
+  }
+
+  /** @param {boolean} asCode otherwise the plain text takes the place of what was pasted */
+  #rewrite(asCode) {
+    const { value } = this.box;
+    const last = this.#last;
+    const from = this.#find();
+    this.dismiss();
+    if (last && from >= 0) {
+      const to = from + last.written.length;
+      const text = asCode ? apart(value.slice(0, from), fenced(last.plain), value.slice(to), 1) : last.plain;
+      insert(this.box, text, from, to);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { apart, fenced, markupOf, mayBeCode } from "../client/clipboard.js";
+
+const written = (text, html = "") => markupOf(text, html).text;
+const lines = (...all) => all.join("\n");
+
+test("cells become a table", () => {
+  const table = lines("| Region | Plan |", "| --- | ---: |", "| UK \\| IE | -1,200.50 € |", "| US |  |");
+  assert.deepEqual(markupOf("Region\tPlan\nUK | IE\t-1,200.50 €\nUS\t\n", ""), { text: table, table: true });
+  assert.equal(written("\tQ1\nUK\tx"), lines("|  | Q1 |", "| --- | --- |", "| UK | x |"));
+});
+
+test("only a cell with a line break is in quotation marks", () => {
+  const table = lines('| "a" | 5" disk |', "| --- | --- |", '| two "big" lines | "open |');
+  assert.equal(written('"a"\t5" disk\n"two ""big""\nlines"\t"open\n'), table);
+});
+
+test("text that is no rectangle of cells stays", () => {
+  for (const text of ["a\tb", "one\ntwo\n", "\tx := 1\n\ty := 2", "if x {\n\ty()\n}", "a\tb\nc\td\te", "\t\n\t", " "]) {
+    assert.deepEqual(markupOf(text, `<pre>${text}</pre>`), { text, table: false });
+  }
+  assert.equal(written("a\nb", "<table><tr><td>a<tr><td>b</table>"), "a\nb");
+});
+
+test("a table within a page keeps its merged cells, its links and the text around it", () => {
+  const html = `<style>td { x: "<a>" }</style><p>Hosts:</p><table><tr><th colspan=2>Name<th>State
+    <tr><td rowspan="2"><p>db</p><td><a href="https://x.test/1">one</a><td>up<tr><td>two<td>down</table><p>End</p>`;
+  const rows = ["| Name |  | State |", "| --- | --- | --- |", "| db | [one](https://x.test/1) | up |", "|  | two | down |"];
+  assert.equal(written("Hosts:\nName\tState\ndb\n\none\tup\ntwo\tdown\nEnd", html), lines("Hosts:", "", ...rows, "", "End"));
+});
+
+test("a table does not swallow words that only the plain text has", () => {
+  assert.equal(written("a not b", "<table><tr><td>a<td>b</table>"), "a not b");
+});
+
+test("links keep their address", () => {
+  const cases = [
+    ["here, not here", 'here, not <a href="https://x.test/?a=1&amp;b">here</a>', "here, not [here](https://x.test/?a=1&b)"],
+    ["1. the plan", "<ol><li><A title='>' HREF=https://x.test>the\n<b>plan</b></A>", "1. [the plan](https://x.test)"],
+    ["R&D é", '<a href="https://x.test/a b|c)">R&amp;D &#xe9;</a>', "[R&D é](https://x.test/a%20b%7Cc%29)"],
+    ["Go", '<a href="https://x.test/Go_(game)">Go</a>', "[Go](https://x.test/Go_(game))"],
+    ["see [1]", 'see <a href="https://x.test">[1]</a>', "see [1] <https://x.test> "],
+    ["PLAN", '<a href="https://x.test">plan</a>', "PLAN <https://x.test>"],
+    ["https://bank.test", '<a href="https://x.test">https://bank.test</a>', "https://bank.test <https://x.test> "],
+  ];
+  for (const [text, html, want] of cases) {
+    assert.equal(written(text, html), want);
+  }
+});
+
+test("an address that is shown, or that is no link, adds nothing", () => {
+  const cases = [
+    ["https://x.test", '<a href="https://x.test/">The title</a>'],
+    ["bob@x.test", '<a href="mailto:bob@x.test">bob@x.test</a>'],
+    ["run", '<a href="javascript:alert(1)">run</a><img src=x onerror=alert(1)><script>run</script>'],
+    ["<b>top</b>", '<a href="#top">&lt;b&gt;top&lt;/b&gt;</a>&#9999999;'],
+    ["f()", '<pre><a href="https://x.test">f</a>()</pre>'],
+  ];
+  for (const [text, html] of cases) {
+    assert.equal(written(text, html), text);
+  }
+});
+
+test("logs are offered as code, in fences that they cannot close", () => {
+  assert.deepEqual(["a\nb", "12:00:01 up", "ERROR x", "a word\n"].map(mayBeCode), [true, true, true, false]);
+  assert.equal(fenced("\n  a\n"), "```\n  a\n```");
+  assert.equal(fenced("a\n````\nb"), "`````\na\n````\nb\n`````");
+});
+
+test("a block has lines of its own", () => {
+  assert.equal(apart("see", "x", "\nmore", 2), "\n\nx\n");
+  assert.equal(apart("", "x", "", 1), "x\n");
+  assert.equal(apart("a\n\n\n", "x", "\n\n\n", 2), "x");
+});
+
+// In quadratic time each of these would take minutes.
+test("large and malformed content takes linear time", { timeout: 60_000 }, () => {
+  const many = (part) => part.repeat(200_000 / part.length);
+  const parts = ["<", "<a ", "<a '\"", "<!--", "<table>", "<style>", "&#", "<a href=https://x.test>y", "<td colspan=99>x"];
+  for (const part of parts) {
+    assert.ok(written(many("x "), "<table>" + many(part)).length < 1_000_000, part);
+  }
+  for (const part of ['"', '"\t', '"a\n', '""\n', " ", "\t", "\n", "(", "."]) {
+    const text = many(part) + "x";
+    assert.ok(written(text, `<a href="https://x.test/${many("(")}" ${many(" ")}>x</a>`).length < 4_000_000, part);
+  }
+  assert.equal(written(many("a\t1\n"), "<table>" + many("<tr><td>a<td>1")).split("\n").length, 50_001);
+});
