@@ -44,6 +44,7 @@ var unwritten = map[string]string{
 	".Realm": "the pool's", ".Old": "a public key", ".New": "a public key", ".Signatures": "public",
 	"messages_removed.Query.Text": "not recorded", ".Emoji": "a fixed list", "approval_dropped.Outcome": "a fixed list",
 	"preferences_set.Theme": "a fixed list", "preferences_set.Language": "the tag of a language",
+	".QuietHours.From": "a time of day", ".QuietHours.To": "a time of day", ".QuietHours.Zone": "a fixed list",
 	"format_raised.Oldest": "the program", "approval_asked.Right": "the program",
 }
 

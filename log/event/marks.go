@@ -55,6 +55,36 @@ type Preferences struct {
 	Theme    string   `hidden:"label"`
 	Language string   `hidden:"label"`
 	Notify   Notify   `hidden:"label"` // in rooms without a level of their own
+
+	DoNotDisturbUntil Time           `json:",omitempty" hidden:"label" since:"v0.4"`
+	QuietHours        QuietHours     `json:",omitzero" hidden:"label" since:"v0.4"`
+	Saved             []SavedMessage `json:",omitempty" hidden:"label" since:"v0.4"` // the latest first
+}
+
+// QuietHours is the part of each day in which a user does not want to be disturbed. It can span midnight.
+type QuietHours struct {
+	From string // time of day, such as 22:00
+	To   string // not included
+	Zone string // name in the IANA time zone database, such as Europe/Berlin
+}
+
+// Code visits the fields.
+func (q *QuietHours) Code(c *wire.Coder) {
+	wire.Str(c, 1, &q.From)
+	wire.Str(c, 2, &q.To)
+	wire.Str(c, 3, &q.Zone)
+}
+
+// SavedMessage is a message that a user has bookmarked.
+type SavedMessage struct {
+	Room    RoomID
+	Message uint64
+}
+
+// Code visits the fields.
+func (m *SavedMessage) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Uint(c, 2, &m.Message)
 }
 
 // Code visits the fields.
@@ -63,6 +93,9 @@ func (p *Preferences) Code(c *wire.Coder) {
 	wire.Str(c, 2, &p.Theme)
 	wire.Str(c, 3, &p.Language)
 	wire.Str(c, 4, &p.Notify)
+	wire.Int(c, 5, &p.DoNotDisturbUntil)
+	c.Sub(6, p.QuietHours.Code)
+	wire.Subs(c, 7, &p.Saved, (*SavedMessage).Code)
 }
 
 // PreferencesSet replaces the preferences of Meta.By.

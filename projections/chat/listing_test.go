@@ -127,7 +127,9 @@ func TestPreferences(t *testing.T) {
 	}
 	u, _ := s.s.User(user("alice"))
 	s.must(admin, &ChangeUser{User: u.URI, Info: u.Info, To: user("ann")})
-	if got := fmt.Sprint(s.loaded().Preferences(user("ann")), s.s.Preferences(u.URI)); got != "{[outage P1] dark pt-BR all} {[]   }" {
+	want := event.Preferences{Words: []string{"outage", "P1"}, Theme: "dark", Language: "pt-BR", Notify: "all"}
+	got := fmt.Sprint(s.loaded().Preferences(user("ann")), s.s.Preferences(u.URI))
+	if got != fmt.Sprint(want, event.Preferences{}) {
 		t.Errorf("after a change of the address: %s", got)
 	}
 	s.must(admin, &RemoveUser{User: user("ann")})

@@ -17,6 +17,9 @@ const (
 	MaxWordCharacters = 100
 )
 
+// MaxSaved is the most messages that a user can save. Each change of a preference writes all of them to the log.
+const MaxSaved = 200
+
 // preferences is the row of a user who has chosen something.
 type preferences struct {
 	user event.Principal
@@ -30,7 +33,9 @@ func (p *preferences) code(c *wire.Coder) {
 
 // SetPreferences changes the preferences of By that Fields names, so that two devices do not undo each other's changes.
 type SetPreferences struct {
-	Fields []string // words, theme, language, notify
+	// Fields can have words, theme, language, notify, do_not_disturb_until and quiet_hours.
+	// With save or unsave, To.Saved is added to the saved messages or removed from them.
+	Fields []string
 	To     event.Preferences
 }
 
@@ -52,6 +57,19 @@ func (d *decider) setPreferences(c *SetPreferences) (Decision, error) {
 			p.Language = c.To.Language
 		case "notify":
 			p.Notify = c.To.Notify
+		case "do_not_disturb_until":
+			p.DoNotDisturbUntil = c.To.DoNotDisturbUntil
+		case "quiet_hours":
+			p.QuietHours = c.To.QuietHours
+		case "save":
+			var err error
+			if p.Saved, err = d.withSaved(p.Saved, c.To.Saved); err != nil {
+				return Decision{}, err
+			}
+		case "unsave":
+			p.Saved = slices.DeleteFunc(slices.Clone(p.Saved), func(m event.SavedMessage) bool {
+				return slices.Contains(c.To.Saved, m)
+			})
 		default:
 			return Decision{}, Refuse(CodeInvalid, "there is no preference %q", field)
 		}
@@ -62,7 +80,42 @@ func (d *decider) setPreferences(c *SetPreferences) (Decision, error) {
 	return d.one("", (*event.PreferencesSet)(&p), Result{})
 }
 
-var languageTag = regexp.MustCompile(`^([a-z]{2,3}(-[A-Za-z0-9]{2,8}){0,2})?$`)
+// withSaved returns a list of saved messages with further ones at its front.
+func (d *decider) withSaved(saved, added []event.SavedMessage) ([]event.SavedMessage, error) {
+	for _, m := range added {
+		if slices.Contains(saved, m) {
+			continue
+		}
+		room, exists := d.s.Room(m.Room)
+		if !exists || !d.s.Rights(m.Room, d.By).ReadHistory || m.Message == 0 || m.Message > room.LastMessage {
+			return nil, Refuse(CodeNotFound, "there is no such message")
+		}
+		if len(saved) >= MaxSaved {
+			return nil, Refuse(CodeTooLarge, "you can save at most %d messages; remove one first", MaxSaved)
+		}
+		saved = slices.Concat([]event.SavedMessage{m}, saved)
+	}
+	return saved, nil
+}
+
+var (
+	languageTag = regexp.MustCompile(`^([a-z]{2,3}(-[A-Za-z0-9]{2,8}){0,2})?$`)
+	timeOfDay   = regexp.MustCompile(`^([01]\d|2[0-3]):[0-5]\d$`)
+	zoneName    = regexp.MustCompile(`^[A-Z][\w/+-]{1,63}$`)
+)
+
+// checkQuietHours checks only the form of the zone, because nodes can have different time zone databases.
+func checkQuietHours(q event.QuietHours) error {
+	switch {
+	case q == event.QuietHours{}:
+		return nil
+	case !timeOfDay.MatchString(q.From) || !timeOfDay.MatchString(q.To) || q.From == q.To:
+		return Refuse(CodeInvalid, "quiet hours need two different times of day, such as 22:00 and 07:00")
+	case !zoneName.MatchString(q.Zone):
+		return Refuse(CodeInvalid, "quiet hours need a time zone, such as Europe/Berlin")
+	}
+	return nil
+}
 
 // checkPreferences refuses invalid preferences. It trims the words, and drops empty and repeated ones.
 func checkPreferences(p *event.Preferences) error {
@@ -85,6 +138,9 @@ func checkPreferences(p *event.Preferences) error {
 		}
 	}
 	p.Words = words
+	if err := checkQuietHours(p.QuietHours); err != nil {
+		return err
+	}
 	return checkNotify(p.Notify)
 }
 
@@ -112,7 +168,7 @@ func (s *State) movePreferences(save Saver, from, to event.Principal) {
 	}
 }
 
-// Preferences returns what a user has chosen. The caller must not change the words.
+// Preferences returns what a user has chosen. The caller must not change the lists.
 func (s *State) Preferences(user event.Principal) event.Preferences {
 	p, _ := s.preferences.Value(user)
 	return p.Preferences

@@ -53,7 +53,7 @@ type Me struct {
 func meOf(st *chat.State, p event.Principal) Me {
 	l := st.Limits()
 	own, kept := passwordsOf(st, p)
-	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), new(Preferences(st.Preferences(p))), l.StorySizeLimit,
+	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), preferencesOf(st, p), l.StorySizeLimit,
 		own, kept, archived(st, nil)}
 }
 

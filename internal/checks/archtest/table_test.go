@@ -223,7 +223,7 @@ var table = []row{
 		never: []ban{noRaft, noSIP, noWeb, {pebble, "its output is a pure function of what the feed hands it"}}},
 
 	{pkg: "webfront/*", may: []string{
-		"internal/wordcheck", "webfront/internal/custodians",
+		"internal/wordcheck", "webfront/internal/custodians", "webfront/internal/presence",
 		"internal/upgrade", "internal/doors/apart", "webfront/internal/notify", "webfront/internal/desk",
 		"internal/walls", "internal/base/ldapconn", "internal/doors/logins", "internal/doors/admission",
 		"internal/doors/lockout", "webfront/internal/factors",
@@ -248,6 +248,7 @@ var table = []row{
 	{pkg: "webfront/internal/custodians", never: []ban{noRaft, noSIP},
 		may: []string{"internal/postings", "log/event", "projections/chat", "projections/chat/directory",
 			"projections/chat/holds", "webfront/objects"}},
+	{pkg: "webfront/internal/presence", may: []string{"internal/doors/apart", "log/event", "projections/chat"}},
 	{pkg: "webfront/internal/download", may: []string{"compliance/render", "webfront/answer"}},
 	{pkg: "webfront/internal/desk", may: []string{"internal/erasure/traces", "internal/postings", "internal/written/rtf", "internal/written/words", "log/event", "projections/chat",
 		"internal/walls", "projections/chat/directory", "projections/chat/match", "projections/chat/roles", "projections/history", "search", "webfront/dump", "webfront/objects"}, never: []ban{noRaft, noSIP}},

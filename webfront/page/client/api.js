@@ -6,7 +6,8 @@ import { say } from "./words.js";
 /**
  * Objects of webfront/browser/objects.go, written by make update.
  * @typedef {{address: string, name: string}} Person
- * @typedef {{words?: string[], theme?: string, language?: string, notify?: string}} Preferences
+ * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
+ *   saved?: SavedMessage[]}} Preferences
  * @typedef {Person & {domain: string, message_bytes: number, file_bytes: number, direct?: boolean, preferences?: Preferences, story_bytes: number,
  *   password?: boolean, directory?: string, archived?: boolean}} Me
  * @typedef {{id: string, name: string, size: number, type?: string, width?: number, height?: number}} Shared
@@ -22,6 +23,8 @@ import { say } from "./words.js";
  *   version?: number, hidden?: boolean, reactions?: Reactions, pinned?: boolean}} Message
  * @typedef {{emoji: string, count: number, people?: Person[]}} Reaction
  * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
+ * @typedef {{from: string, to: string, zone: string}} QuietHours
+ * @typedef {{room: string, message: number}} SavedMessage
  */
 /**
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server
