@@ -33,6 +33,18 @@ const (
 	misfit
 )
 
+// wordSeparators divide a name into words.
+const wordSeparators = " -_."
+
+// containsWords reports whether a name contains each of several folded words, in any order.
+func containsWords(name string, words []string) bool {
+	if len(words) < 2 {
+		return false
+	}
+	name = event.FoldName(name)
+	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
+}
+
 // fitOf compares a name with a folded text.
 func fitOf(name, text string) fit {
 	name = event.FoldName(name)
@@ -43,7 +55,7 @@ func fitOf(name, text string) fit {
 		return whole
 	case at == 0:
 		return beginning
-	case strings.ContainsRune(" -_.", rune(name[at-1])):
+	case strings.ContainsRune(wordSeparators, rune(name[at-1])):
 		return wordBeginning
 	}
 	return inside
@@ -83,8 +95,12 @@ func (c *call) findRooms() error {
 	}
 	var found []match
 	text, suggest, most := c.typed(), q.Get("suggest") == "true", maxFound
+	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(wordSeparators, r) })
 	for r := range st.Rooms() {
 		f := fitOf(r.Info.Name, text)
+		if f == misfit && containsWords(r.Info.Name, words) {
+			f = inside
+		}
 		if f == misfit && fitOf(r.Info.Description, text) != misfit {
 			f = elsewhere
 		}

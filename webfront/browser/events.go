@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+	"time"
 
 	"parley/internal/written/spans"
 	"parley/log/event"
@@ -39,6 +40,9 @@ type Told struct {
 	Reason   string                    `json:"reason,omitempty"` // with end and expelled (docs/bots.md)
 
 	Reactions map[uint64]*Reactions `json:"reactions,omitempty"` // with the type reactions: all that these messages have now
+
+	// LastAt comes with state: when the newest message of each direct conversation was posted.
+	LastAt map[event.RoomID]time.Time `json:"last_at,omitempty"`
 
 	// IDFloor comes with state. It changes when the pool is restored or recovered: what the client has may be gone.
 	IDFloor uint64 `json:"id_floor,omitempty"`

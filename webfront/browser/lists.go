@@ -58,6 +58,7 @@ func (p *page) state(st *chat.State) *Told {
 	for _, list := range p.relist(st, p.candidates(listable), false) {
 		t.Rooms = list.Rooms
 	}
+	t.LastAt = p.lastActivity(t.Rooms)
 	return t
 }
 

@@ -106,6 +106,7 @@ type Room struct {
 	NoGroupMentions bool `json:"no_group_mentions,omitempty"` // spans of groups mention nobody here
 	Archived        bool `json:"archived,omitempty"`          // a compliance feed takes its messages
 	Frozen          bool `json:"frozen,omitempty"`            // by a wall: nobody writes in it
+	InvitedByName   bool `json:"invited_by_name,omitempty"`   // Invited, and not through a group
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -119,11 +120,13 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	}
 	frozen := st.Frozen(r.ID)
 	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen
+	invited := !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user)
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
 		Imports: r.Unposted(read), ByTime: byTime(st, r),
-		Invited: !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user), Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
+		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,
+		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: others(st, r, user),

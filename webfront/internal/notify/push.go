@@ -4,11 +4,13 @@ import (
 	"context"
 	"crypto/ecdh"
 	"crypto/hkdf"
+	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -25,6 +27,8 @@ const (
 	sendWithin = 15 * time.Second
 	keepFor    = 24 * time.Hour // at the service, for a device that is off
 	recordSize = 256            // bytes of each message, so that its length tells nothing
+	topicBytes = 24             // 32 characters, the most that a topic may have
+	maxReason  = 512            // bytes of a refusal that go to the server log
 )
 
 // Config configures Web Push (RFC 8030).
@@ -68,6 +72,14 @@ type push struct {
 	place
 }
 
+// topic lets a push replace the one of the same room that still waits at the service (RFC 8030, section 5.4). The hash
+// is keyed with the device's secret, so the service can neither name the room nor see which devices share it.
+func (m *push) topic() string {
+	mac := hmac.New(sha256.New, []byte(m.device.Keys.Auth))
+	mac.Write([]byte("parley push topic " + m.Room))
+	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:topicBytes])
+}
+
 // send sends a push, or drops its subscription if that has ended.
 func (p *Pusher) send(ctx context.Context, m *push) error {
 	if !signedIn(p.State(), &m.to) || p.Check(&m.device) != nil { // the configuration may have changed
@@ -79,23 +91,44 @@ func (p *Pusher) send(ctx context.Context, m *push) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, sendWithin)
 	defer cancel()
-	client := &http.Client{Transport: p.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	body, _ := json.Marshal(m.place) // plain fields
-	resp, err := webpush.SendNotificationWithContext(ctx, body, &m.device, &webpush.Options{HTTPClient: client, RecordSize: recordSize, Urgency: webpush.UrgencyHigh,
-		TTL: int(keepFor.Seconds()), Subscriber: strings.TrimPrefix(p.Contact, "mailto:"), VAPIDPrivateKey: private, VAPIDPublicKey: public})
+	resp, err := webpush.SendNotificationWithContext(ctx, body, &m.device, &webpush.Options{
+		HTTPClient:      serviceClient{p.Transport, &p.tokens, public},
+		RecordSize:      recordSize,
+		Urgency:         webpush.UrgencyHigh,
+		Topic:           m.topic(),
+		TTL:             int(keepFor.Seconds()),
+		Subscriber:      strings.TrimPrefix(p.Contact, "mailto:"),
+		VAPIDPrivateKey: private,
+		VAPIDPublicKey:  public,
+	})
 	if failed := new(*url.Error); errors.As(err, failed) {
 		return (*failed).Err // without the address of the device
 	} else if err != nil {
 		return err
 	}
-	_ = resp.Body.Close() // read only
+	defer func() { _ = resp.Body.Close() }() // read only
 	switch {
 	case resp.StatusCode == http.StatusNotFound || resp.StatusCode == http.StatusGone:
 		return p.drop(ctx, &m.to)
 	case resp.StatusCode >= http.StatusMultipleChoices:
-		return fmt.Errorf("%s answers %s", resp.Request.URL.Host, resp.Status)
+		return refusal(resp)
 	}
 	return nil
+}
+
+// refusal describes a push service's answer with the reason in its body, but without the address of the device.
+func refusal(resp *http.Response) error {
+	endpoint := resp.Request.URL
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxReason))
+	if err != nil {
+		return fmt.Errorf("%s answers %s: %w", endpoint.Host, resp.Status, err)
+	}
+	reason := strings.Join(strings.Fields(string(body)), " ")
+	if device := endpoint.RequestURI(); device != "/" {
+		reason = strings.ReplaceAll(reason, device, "/...")
+	}
+	return fmt.Errorf("%s answers %s: %q", endpoint.Host, resp.Status, reason)
 }
 
 // drop removes a subscription, unless the browser has got another one meanwhile.

@@ -41,6 +41,7 @@ type Pusher struct {
 	failed  int
 	warned  time.Time
 
+	tokens  tokenCache
 	sending sync.WaitGroup
 }
 

@@ -16,7 +16,7 @@ import { say } from "./words.js";
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
  *   manager?: boolean, add_in?: string, add_in_url?: string, pins?: number[], may_pin?: boolean, may_react?: boolean, visitor?: boolean,
  *   removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean, direct?: boolean, with?: Person[], revision?: number,
- *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean}} Listed
+ *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean, invited_by_name?: boolean}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
@@ -30,7 +30,7 @@ import { say } from "./words.js";
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server
  * @typedef {{type: string, room: string, me: Me, rooms: Room[], message: Message, people: Person[], messages: number[], text?: string, spans?: Span[],
  *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
- *   reactions: Record<string, Reactions>, reason?: string, id_floor?: number}} Told
+ *   reactions: Record<string, Reactions>, reason?: string, last_at?: Record<string, string>, id_floor?: number}} Told
  */
 
 const prefix = "/chat/v1";
