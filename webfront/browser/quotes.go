@@ -76,11 +76,14 @@ func (c *call) some(room event.RoomID, ids []uint64) ([]Message, error) {
 	return out, c.annotate(room, out)
 }
 
-// readSome answers with the messages ids=ID,ID,… of a room.
+// readSome answers with the messages ids=ID,ID,… of a room, or with the message at=TIME.
 func (c *call) readSome() error {
 	room, err := c.room()
 	if err != nil {
 		return err
+	}
+	if at := c.r.URL.Query().Get("at"); at != "" {
+		return c.readAt(room.ID, at)
 	}
 	var ids []uint64
 	for text := range strings.SplitSeq(c.r.URL.Query().Get("ids"), ",") {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"time"
+	_ "time/tzdata" // a machine need not have zone files
 
 	"parley/internal/doors/gate"
 	"parley/log/event"
@@ -111,12 +112,11 @@ func (c *call) searchMessages() error {
 
 // asked returns what a request searches for.
 func (c *call) asked(st *chat.State, q url.Values) (gate.Asked, error) {
-	const day = 24 * 60
-	minutes, err := strconv.Atoi(cmp.Or(q.Get("utc_offset"), "0"))
-	if err != nil || minutes <= -day || minutes >= day {
-		return gate.Asked{}, chat.Refuse(chat.CodeInvalid, "utc_offset=%q is not a number of minutes within a day", q.Get("utc_offset"))
+	zone, err := zoneOfDays(q.Get("time_zone"), q.Get("utc_offset"))
+	if err != nil {
+		return gate.Asked{}, err
 	}
-	asked, refusal := gate.Ask(st, c.ticket.user, event.Query{Text: q.Get("text"), Match: event.MatchAll}, time.FixedZone("", minutes*60))
+	asked, refusal := gate.Ask(st, c.ticket.user, event.Query{Text: q.Get("text"), Match: event.MatchAll}, zone)
 	if refusal != nil {
 		return asked, refusal
 	}
@@ -127,6 +127,26 @@ func (c *call) asked(st *chat.State, q url.Values) (gate.Asked, error) {
 		asked.Rooms = []event.RoomID{id}
 	}
 	return asked, nil
+}
+
+// zoneOfDays returns the time zone with a name. An offset in minutes serves without a name, and for a zone that is
+// newer than this node's table.
+func zoneOfDays(name, offset string) (*time.Location, error) {
+	if name != "" {
+		zone, err := time.LoadLocation(name)
+		if err == nil && zone != time.Local {
+			return zone, nil
+		}
+		if offset == "" {
+			return nil, chat.Refuse(chat.CodeInvalid, "time_zone=%q is not a time zone such as Europe/Berlin", name)
+		}
+	}
+	const day = 24 * 60
+	minutes, err := strconv.Atoi(cmp.Or(offset, "0"))
+	if err != nil || minutes <= -day || minutes >= day {
+		return nil, chat.Refuse(chat.CodeInvalid, "utc_offset=%q is not a number of minutes within a day", offset)
+	}
+	return time.FixedZone("", minutes*60), nil
 }
 
 // find looks for words that begin with the given ones. If all of those do not fill a page, it looks inside of words too.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -21,12 +22,14 @@ type Asked struct {
 }
 
 // typedWord is an operator with its value, a phrase in quotes, or a word.
-var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):(?:["“„«]([^"“”»]*)["“”»]|([^\s\p{Z}]+))|["“„«][^"“”»]*["“”»]|[^\s\p{Z}]+`)
+var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):[\s\p{Z}]*` +
+	`(?:["“„«]([^"“”»]*)["“”»]|([^\s\p{Z}]+))|["“„«][^"“”»]*["“”»]|[^\s\p{Z}]+`)
 
-// Ask takes these operators out of the text of a query. Their values may be in quotes; an operator in quotes is text.
+// Ask takes these operators out of the text of a query. A value may follow a blank, and may be in quotes. An
+// operator in quotes is text.
 //
 //	from:PERSON   by this person, or by any of several: an address, words of a name, or me
-//	in:ROOM       in this room, or in any of several
+//	in:ROOM       in this room, or in any of several; @PERSON is the direct conversation with that person
 //	before:DAY    before this day in the zone, as 2024-12-31; or before a time as in RFC 3339
 //	after:DAY     after this day or time
 //	on:DAY        on this day
@@ -167,15 +170,55 @@ func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refu
 			return nil
 		}
 	}
-	missing := chat.Refuse(chat.CodeNotFound, "there is no such room")
-	for r := range st.RoomsOf(user, event.RoleMember) {
-		if r.Info.Direct != 0 && event.FoldName(RoomName(st, &r, user)) == event.FoldName(strings.TrimPrefix(name, "@")) {
-			if missing = nil; !slices.Contains(a.Rooms, r.ID) {
-				a.Rooms = append(a.Rooms, r.ID)
-			}
+	person, isPerson := strings.CutPrefix(name, "@")
+	found := directConversations(st, user, person)
+	if len(found) == 0 && isPerson {
+		return chat.Refuse(chat.CodeNotFound, "you have no direct conversation with this person")
+	}
+	if len(found) == 0 {
+		return chat.Refuse(chat.CodeNotFound, "there is no such room")
+	}
+	for _, id := range found {
+		if !slices.Contains(a.Rooms, id) {
+			a.Rooms = append(a.Rooms, id)
 		}
 	}
-	return missing
+	return nil
+}
+
+// directConversations returns the user's direct conversations that have this name, and those with one other person
+// whom the name means, as it does after from:.
+func directConversations(st *chat.State, user event.Principal, name string) (found []event.RoomID) {
+	people := authors(st, user, []string{name})
+	for r := range st.RoomsOf(user, event.RoleMember) {
+		if r.Info.Direct == 0 {
+			continue
+		}
+		var others []event.Principal
+		for member := range st.Access(r.ID) {
+			if member.Principal != user {
+				others = append(others, member.Principal)
+			}
+		}
+		withPerson := len(others) == 1 && slices.Contains(people, others[0])
+		if withPerson || event.FoldName(RoomName(st, &r, user)) == event.FoldName(name) {
+			found = append(found, r.ID)
+		}
+	}
+	return found
+}
+
+// startOfDay returns the first moment of a day in a zone. The day is given as its midnight in UTC. time.Date does not
+// serve, because midnight is skipped or comes twice where the clocks change at that hour.
+func startOfDay(day time.Time, zone *time.Location) time.Time {
+	const secondsPerDay = 24 * 60 * 60
+	earliest := day.Unix() - secondsPerDay
+	seconds := sort.Search(2*secondsPerDay, func(n int) bool {
+		moment := earliest + int64(n)
+		_, offset := time.Unix(moment, 0).In(zone).Zone()
+		return moment+int64(offset) >= day.Unix()
+	})
+	return time.Unix(earliest+int64(seconds), 0).In(zone)
 }
 
 // Years that an event.Time can hold.
@@ -183,8 +226,8 @@ const firstYear, lastYear = 1970, 2261
 
 // limit narrows the period by the operator before, after or on.
 func (a *Asked) limit(operator, value string, zone *time.Location) *chat.Refusal {
-	start, err := time.ParseInLocation(time.DateOnly, value, zone)
-	end := start.AddDate(0, 0, 1)
+	day, err := time.Parse(time.DateOnly, value)
+	start, end := startOfDay(day, zone), startOfDay(day.AddDate(0, 0, 1), zone)
 	if err != nil && operator != "on" {
 		start, err = time.Parse(time.RFC3339, value)
 		end = start.Add(1)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	_ "time/tzdata"
 
 	"parley/internal/doors/gate"
 	"parley/log/event"
@@ -40,7 +41,10 @@ func TestAsk(t *testing.T) {
 		`after:2024-02-28T10:00:00Z`:          {Query: query{From: at("2024-02-28T10:00:00Z") + 1}},
 		`from:Me on:2024-03-05`:               {Query: query{Authors: []event.Principal{alice.By}, From: at("2024-03-04T22:00:00Z"), To: at("2024-03-05T22:00:00Z") - 1}},
 		`before:1970-01-01`:                   {Query: query{To: 1}},
-		`"a from:bob" login:x from: 5" disk`:  {Query: query{Text: `"a from:bob" login:x from: 5" disk`}},
+		`"a from:bob" login:x 5" disk from:`:  {Query: query{Text: `"a from:bob" login:x 5" disk from:`}},
+		`x from: bob before:  2024-03-05`: {Query: query{Text: "x", Authors: []event.Principal{bob.By},
+			To: at("2024-03-04T22:00:00Z") - 1}},
+		`in: "Desk" has: file login: x`: {Query: query{Text: "login: x"}, Rooms: []event.RoomID{p.room}, HasFile: true},
 	} {
 		if got, refusal := gate.Ask(p.State(), alice.By, query{Text: typed}, zone); refusal != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, %v\nwant %+v", typed, got, refusal, want)
@@ -53,6 +57,29 @@ func TestAsk(t *testing.T) {
 	} {
 		if _, refusal := gate.Ask(p.State(), bob.By, query{Text: typed}, zone); refusal == nil || !strings.Contains(refusal.Error(), want) {
 			t.Errorf("%.20s: %v, want a refusal with %q", typed, refusal, want)
+		}
+	}
+}
+
+func TestAskOnDaysWhenTheClocksChange(t *testing.T) {
+	for _, c := range []struct{ zone, typed, from, before string }{
+		{"Europe/Berlin", "on:2024-10-27", "2024-10-26T22:00:00Z", "2024-10-27T23:00:00Z"},
+		{"Europe/Berlin", "on:2024-03-31", "2024-03-30T23:00:00Z", "2024-03-31T22:00:00Z"},
+		{"Europe/Berlin", "after:2024-01-01 before:2024-07-01", "2024-01-01T23:00:00Z", "2024-06-30T22:00:00Z"},
+		{"Africa/Cairo", "on:2024-10-31", "2024-10-30T21:00:00Z", "2024-10-31T22:00:00Z"},     // 23:00 comes twice
+		{"America/Havana", "on:2024-11-03", "2024-11-03T04:00:00Z", "2024-11-04T05:00:00Z"},   // midnight comes twice
+		{"America/Santiago", "on:2024-09-08", "2024-09-08T04:00:00Z", "2024-09-09T03:00:00Z"}, // it is skipped
+		{"America/Santiago", "on:2024-09-07", "2024-09-07T04:00:00Z", "2024-09-08T04:00:00Z"},
+		{"Pacific/Kiritimati", "on:2024-12-31", "2024-12-30T10:00:00Z", "2024-12-31T10:00:00Z"},
+	} {
+		zone, err := time.LoadLocation(c.zone)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, refusal := gate.Ask(chat.NewState(), alice.By, event.Query{Text: c.typed}, zone)
+		from, before := got.From.UTC().Format(time.RFC3339Nano), (got.To + 1).UTC().Format(time.RFC3339Nano)
+		if refusal != nil || from != c.from || before != c.before {
+			t.Errorf("%+v: from %s, before %s, %v", c, from, before, refusal)
 		}
 	}
 }

@@ -20,7 +20,7 @@ import { iconButton, sure, toast } from "./parts.js";
 import { closeRemoved } from "./picture.js";
 import { pinsTab } from "./replies.js";
 import { RoomList } from "./roomlist.js";
-import { listButton, listItems } from "./roommenu.js";
+import { jumpItem, listButton, listItems } from "./roommenu.js";
 import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
 import { State } from "./state.js";
@@ -92,6 +92,7 @@ export class Chat {
     this.conversation.panel.tabs.about = aboutTab(this.state);
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
     this.conversation.header.items.push((room) => listItems(this.marks, room));
+    this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);
     this.frame.views.browse = () => browseView(this);
     this.frame.views.mentions = () => mentionsView(this.state);
     this.compose = iconButton("compose", say("New message"), () => newMessage(me, (r) => this.took(r, true)), { hidden: !me.direct });

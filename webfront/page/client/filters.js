@@ -14,7 +14,7 @@ import { compare, fold, say } from "./words.js";
  */
 
 // As the server reads it (internal/doors/gate): an operator with its value, a phrase in quotes, or a word.
-const typed = /(from|in|before|after|on|has):(?:["“„«]([^"“”»]*)["“”»]|(\S+))|["“„«][^"“”»]*["“”»]|\S+/giu;
+const typed = /(from|in|before|after|on|has):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|["“„«][^"“”»]*["“”»]|\S+/giu;
 
 /** @param {string} text @returns {Query} */
 export function parse(text) {

@@ -1,7 +1,7 @@
 // What the header of a room offers for the user's list: join, favourite, mute, leave.
 
 import { button } from "./dom.js";
-import { iconButton } from "./parts.js";
+import { iconButton, toast } from "./parts.js";
 import { muted } from "./unread.js";
 import { say } from "./words.js";
 
@@ -28,3 +28,11 @@ export function listItems(marks, room) {
     { name: room.direct ? say("Close conversation") : say("Leave room"), icon: "leave", run: () => marks.leave(room.id) },
   ];
 }
+
+/** @param {import("./api.js").Room} room @param {Element} anchor of the dialog @returns {import("./parts.js").Item} */
+export function jumpItem(room, anchor) {
+  const run = () => import("./jump.js").then(({ jumpToDate }) => jumpToDate(room.id, anchor), unreachable);
+  return room.history && room.may_enter && { name: say("Jump to a date"), icon: "clock", run };
+}
+
+const unreachable = () => toast(say("The server cannot be reached."));

@@ -71,9 +71,14 @@ export class Search {
       fill(this.#end, empty("search", say("Search for one or a few words."), say("It finds messages and files in all rooms that you may read.")));
       return;
     }
-    // Days are those of the user's time zone, with the summer time of the first.
+    // The offset serves if the server does not know the zone's name. It has the summer time of the first day.
     const day = new Date(this.text.match(/\d{4}-\d\d-\d\d/u)?.[0] ?? Date.now());
-    const query = new URLSearchParams({ text: this.text, utc_offset: String(Math.round(-day.getTimezoneOffset()) || 0), before: String(before) });
+    const query = new URLSearchParams({
+      text: this.text,
+      time_zone: moment.resolvedOptions().timeZone ?? "",
+      utc_offset: String(Math.round(-day.getTimezoneOffset()) || 0),
+      before: String(before),
+    });
     fill(this.#status, say("Searching…"));
     fill(this.#end);
     try {

@@ -21,17 +21,20 @@ export function dayOf(time) {
   return Number.isNaN(t.getTime()) ? "" : new Date(t.getTime() - t.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
 }
 
-/** @param {string | null | undefined} day @param {string} clock @returns {string} what is no day stays as it is, for the server to refuse */
-function moment(day, clock) {
-  const t = new Date(`${day}T${clock}`);
-  return Number.isNaN(t.getTime()) ? (day ?? "") : t.toISOString();
+/** @param {string | null} [day] @returns {string} what is no day stays as it is, for the server to refuse */
+export function startOf(day) {
+  const start = new Date(`${day}T00:00`);
+  return Number.isNaN(start.getTime()) ? (day ?? "") : start.toISOString();
 }
 
-/** @param {string | null} [day] */
-export const startOf = (day) => moment(day, "00:00");
-
-/** @param {string | null} [day] */
-export const endOf = (day) => moment(day, "23:59:59.999").replace(/\.999Z$/u, ".999999999Z");
+/**
+ * endOf returns the last moment before the next day begins. 23:59 comes twice where the clocks go back at midnight.
+ * @param {string | null} [day] @returns {string} what is no day stays as it is, for the server to refuse
+ */
+export function endOf(day) {
+  const nextDay = new Date(`${day}T00:00`).setHours(24, 0, 0, 0);
+  return Number.isNaN(nextDay) ? (day ?? "") : new Date(nextDay - 1).toISOString().replace(/Z$/u, "999999Z");
+}
 
 /**
  * dayFields are the two fields of a period.

@@ -44,6 +44,12 @@ test("filters are the operators of the text, and words in quotes are none", () =
   assert.deepEqual(query.filters.map(String), ["from,bob", "in,Night Shift", "has,file"]);
 });
 
+test("a blank may follow an operator", () => {
+  const query = parse('budget from: bob in:  "Night Shift" login: x on:');
+  assert.equal(query.words, "budget login: x on:");
+  assert.deepEqual(query.filters.map(String), ["from,bob", "in,Night Shift"]);
+});
+
 test("a search keeps its filters, whatever the words are", () =>
   seeds(200, async (draw) => {
     const some = (parts) => Array.from({ length: 1 + draw(4) }, () => parts[draw(parts.length)]).join("");
