@@ -103,7 +103,7 @@ func sheet(all map[string]file) file {
 }
 
 // onDemand are the modules that the page loads only when a user manages second factors.
-var onDemand = []string{"jump.js", "factors.js", "again.js"}
+var onDemand = []string{"jump.js", "factors.js", "again.js", "unreadview.js"}
 
 // preloads lets the browser fetch all modules at once. Translations, which are named after their language, come when they are needed.
 func preloads(all map[string]file) (links []byte) {

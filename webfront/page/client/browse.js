@@ -1,4 +1,4 @@
-// Two views of the main area: all rooms that the user can see, and the messages that mention the user.
+// Views of the main area: all rooms that the user can see, the messages that mention the user, and all unread ones.
 
 import { ask } from "./api.js";
 import { button, el, fill } from "./dom.js";
@@ -116,4 +116,25 @@ export function mentionsView(state) {
     }
   };
   return { title: say("Mentions"), icon: "at", view, changed, mentioned: load };
+}
+
+/** @param {Chat} chat @returns {View} whose code is loaded on demand */
+export function allUnreadView(chat) {
+  const view = el("div");
+  /** @type {import("./unreadview.js").UnreadView | undefined} */
+  let content;
+  import("./unreadview.js").then(
+    ({ UnreadView }) => {
+      content = new UnreadView(chat);
+      fill(view, content.view);
+    },
+    () => fill(view, el("p", { role: "alert", class: "said" }, say("The server cannot be reached."))),
+  );
+  return {
+    title: say("All unread"),
+    icon: "unread",
+    view,
+    listChanged: () => content?.update(),
+    changed: (room) => content?.changed(room),
+  };
 }

@@ -4,7 +4,7 @@ import { aboutRoom, aboutTab } from "./about.js";
 import { accountItems, wear } from "./account.js";
 import { actFor, ask, Refusal, roomPath } from "./api.js";
 import { Attachments } from "./attachments.js";
-import { browseView, mentionsView } from "./browse.js";
+import { allUnreadView, browseView, mentionsView } from "./browse.js";
 import { Connection } from "./connection.js";
 import { Conversation } from "./conversation.js";
 import { conversationWith, newMessage, personCard } from "./direct.js";
@@ -19,11 +19,13 @@ import { Outbox } from "./outbox.js";
 import { iconButton, sure, toast } from "./parts.js";
 import { closeRemoved } from "./picture.js";
 import { pinsTab } from "./replies.js";
+import { cancelRetries, retryNow } from "./retry.js";
 import { RoomList } from "./roomlist.js";
 import { jumpItem, listButton, listItems } from "./roommenu.js";
 import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
 import { State } from "./state.js";
+import { shortcutLetter } from "./undo.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room */
@@ -94,6 +96,7 @@ export class Chat {
     this.conversation.header.items.push((room) => listItems(this.marks, room));
     this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);
     this.frame.views.browse = () => browseView(this);
+    this.frame.views.unread = () => allUnreadView(this);
     this.frame.views.mentions = () => mentionsView(this.state);
     this.compose = iconButton("compose", say("New message"), () => newMessage(me, (r) => this.took(r, true)), { hidden: !me.direct });
     this.frame.tools.append(this.compose);
@@ -125,7 +128,7 @@ export class Chat {
       this.list.show();
     };
     const keys = (/** @type {KeyboardEvent} */ e) => {
-      if ((e.ctrlKey || e.metaKey) && e.key.toLowerCase() === "k") {
+      if (shortcutLetter(e) === "k") {
         e.preventDefault();
         this.list.find();
       } else if (e.key === "Escape" && e.target === this.list.box && this.state.current) {
@@ -165,6 +168,7 @@ export class Chat {
     this.notices.start().catch(() => {}); // the next load tries again
     return ended.finally(() => {
       actFor("");
+      cancelRetries();
       this.marks.close();
       this.connection?.close();
       this.outbox.close();
@@ -277,6 +281,7 @@ export class Chat {
     this.view?.classList.toggle("lost", !yes);
     if (yes) {
       this.outbox.send();
+      retryNow();
     }
   }
 
@@ -433,6 +438,7 @@ export class Chat {
       }
       this.state.setRoom(r);
     }
+    this.list.order.begin(t.rooms ?? [], t.last_at);
     this.state.people.clear();
     this.state.mentions.clear();
     this.marks.mentioned(t.mentions);
@@ -522,6 +528,7 @@ export class Chat {
         this.state.timelines.get(id)?.latest();
       }
       this.drafts.setLastRoom(id);
+      this.list.switcher.remember(id);
       this.enter(id, message);
     }
     this.list.show();

@@ -75,7 +75,8 @@ export class Notices {
       const body = by.name + ": " + (text || say("New message"));
       if (!this.signal.aborted && !m?.withdrawn) {
         const name = state.rooms.get(room)?.name ?? say("Rooms");
-        await this.device.show(name, body, { room, message: m?.replaces ?? m?.id ?? message }, reason !== "all");
+        const alerts = reason !== "all" || Boolean(state.rooms.get(room)?.direct);
+        await this.device.show(name, body, { room, message: m?.replaces ?? m?.id ?? message }, alerts);
       }
     };
     this.#then(() => (navigator.locks ? navigator.locks.request("parley notices", show) : show())); // tabs take turns

@@ -5,13 +5,18 @@ import { el, renew } from "./dom.js";
 import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
 import { initials, menuButton, toast } from "./parts.js";
+import { RoomOrder } from "./roomorder.js";
 import { Switcher } from "./switcher.js";
 import { due, muted, unread, weight } from "./unread.js";
-import { compare, say } from "./words.js";
+import { UnreadHints } from "./unreadhints.js";
+import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room */
 
 const few = 10; // a user with fewer rooms is offered some
+const fewInvitations = 3; // with more personal invitations, each is only a dot
+const firstLines = 50; // of each section, until the first messages are on the screen
+const firstMessagesWithin = 1000; // milliseconds that the other lines wait for those messages
 
 /** @param {import("./icons.js").Icon} sign @param {string} name @param {Record<string, any>} attributes */
 const entry = (sign, name, attributes) =>
@@ -32,12 +37,23 @@ export class RoomList {
   #lines = new WeakMap();
   /** @type {Room[]} that the user could join */
   #offers = [];
+  #lineLimit = firstLines;
+  #growTimer = 0;
+  /** @type {string | null} the open room to which the list has scrolled */
+  #scrolledTo = null;
+  /** @type {Set<string>} rooms with a draft */
+  #drafted = new Set();
+  #namesInvitations = true;
+  order = new RoomOrder();
 
   /** @param {import("./chat.js").Chat} chat */
   constructor(chat) {
     this.chat = chat;
     this.switcher = new Switcher(chat, (r) => this.item(r));
     this.box = this.switcher.box;
+    this.allUnread = entry("unread", say("All unread"), { href: "#/unread" });
+    this.waiting = section(say("Unread direct messages"));
+    this.waiting.items.setAttribute("aria-label", say("Direct messages"));
     this.mentions = entry("at", say("Mentions"), { href: "#/mentions" });
     this.mentions.append(count(0));
     this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
@@ -54,17 +70,32 @@ export class RoomList {
       const id = e.target instanceof Element && e.target.closest("a")?.hash.slice(1);
       return id && chat.marks.set(id, { joined: true });
     });
-    const sections = [this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
-    this.all = el("div", {}, this.mentions, this.browse, ...sections);
+    const sections = [this.waiting, this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
+    this.all = el("div", {}, this.allUnread, this.mentions, this.browse, ...sections);
     this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
+    this.hints = new UnreadHints(this.view);
+  }
+
+  #sections() {
+    const { state, drafts } = this.chat;
+    const all = [...state.rooms.values()].filter((r) => state.lists(r) || r.id === state.current || drafts.in(r.id));
+    return this.order.arrange(all, state.current, (r) => this.#weight(r) > 0);
   }
 
   /** mine has the rooms of the list, in its order. */
   get mine() {
-    const { state, drafts } = this.chat;
-    const part = (/** @type {Room} */ r) => (r.followed ? 0 : r.direct ? 2 : 1);
-    const all = [...state.rooms.values()].filter((r) => state.lists(r) || r.id === state.current || drafts.in(r.id));
-    return all.sort((a, b) => part(a) - part(b) || compare(a.name, b.name));
+    return Object.values(this.#sections()).flat();
+  }
+
+  /** unreadRooms has those with unread messages: direct conversations, then rooms with mentions, then the others. */
+  get unreadRooms() {
+    const urgent = (/** @type {Room} */ r) => Number(this.#due(r) > 0);
+    return this.mine.filter((r) => this.#weight(r) > 0).sort((a, b) => urgent(b) - urgent(a));
+  }
+
+  /** @param {Room} r */
+  #due(r) {
+    return due(r, this.chat.state.mentionsIn(r.id).length);
   }
 
   /** @param {Room} r */
@@ -89,32 +120,98 @@ export class RoomList {
   /** show draws the list. */
   show() {
     const { state, frame, drafts } = this.chat;
-    const { mine } = this;
+    const sections = this.#sections();
+    const mine = Object.values(sections).flat();
     const brief = drafts.read("unread only");
-    const shown = mine.filter((r) => !brief || r.id === state.current || r.invited || this.#weight(r) > 0);
+    const shown = (/** @type {Room} */ r) => !brief || r.id === state.current || r.invited || this.#weight(r) > 0;
+    this.#drafted = new Set([...drafts.rooms().keys()].filter((id) => drafts.writing(id)));
+    this.#namesInvitations = mine.filter((r) => r.invited_by_name).length <= fewInvitations;
+    this.switcher.show(mine);
     const ids = new Set(mine.map((r) => r.id));
     this.#offers = this.#offers.filter((r) => state.rooms.get(r.id)?.visitor ?? true);
     this.all.hidden = this.switcher.active;
     /** @type {[ReturnType<section>, Room[]][]} */
     const parts = [
-      [this.favourites, shown.filter((r) => r.followed)],
-      [this.rooms, shown.filter((r) => !r.followed && !r.direct)],
-      [this.direct, shown.filter((r) => !r.followed && r.direct)],
+      [this.waiting, sections.waiting],
+      [this.favourites, sections.favourites.filter(shown)],
+      [this.rooms, sections.rooms.filter(shown)],
+      [this.direct, sections.direct.filter(shown)],
       [this.offers, this.#offers.filter((r) => !ids.has(r.id))],
     ];
     for (const [part, rooms] of parts) {
       part.view.hidden = rooms.length === 0 && part !== this.rooms;
-      renew(part.items, ...(this.switcher.active ? [] : rooms.map((r) => this.item(r))));
+      const drawn = this.switcher.active ? [] : rooms.slice(0, this.#lineLimit);
+      renew(part.items, ...drawn.map((r) => this.item(r)));
     }
-    this.switcher.show(mine);
+    if (parts.some(([, rooms]) => rooms.length > this.#lineLimit)) {
+      this.#drawRestLater();
+    } else {
+      this.#scrollToCurrent();
+    }
+    this.#pointToUnread(mine);
+    frame.shown?.listChanged?.();
     const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
     renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
     this.mentions.setAttribute("aria-description", mentions > 0 ? say("{0} unread", mentions) : "");
-    for (const link of [this.mentions, this.browse]) {
+    for (const link of [this.allUnread, this.mentions, this.browse]) {
       link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
     }
-    const number = mine.reduce((n, r) => n + due(r, state.mentionsIn(r.id).length), 0);
+    const number = mine.reduce((n, r) => n + this.#due(r), 0);
     frame.count(number || (mine.some((r) => this.#weight(r) > 0) ? "•" : 0));
+  }
+
+  /** drawRestLater lets the first messages go before the lines of a long list, which take longer to draw. */
+  #drawRestLater() {
+    const { current, line } = this.chat.state;
+    const drawAll = () => {
+      if (this.#lineLimit !== Infinity && this.view.isConnected) {
+        this.#lineLimit = Infinity;
+        this.show();
+      }
+    };
+    if (!current || line?.begun) {
+      requestAnimationFrame(() => setTimeout(drawAll)); // after the browser has painted
+    }
+    if (this.#growTimer === 0) {
+      this.#growTimer = setTimeout(drawAll, firstMessagesWithin);
+    }
+  }
+
+  /** scrollToCurrent brings a room into view once after it was opened. From then on the user scrolls. */
+  #scrollToCurrent() {
+    const { current, room } = this.chat.state;
+    if (this.switcher.active || !room) {
+      this.#scrolledTo = null;
+    } else if (current !== this.#scrolledTo) {
+      this.#scrolledTo = current;
+      requestAnimationFrame(() => this.#lines.get(room)?.item.scrollIntoView({ block: "nearest" }));
+    }
+  }
+
+  /**
+   * pointToUnread shows that other rooms have unread messages: at the edges of the list, and on a phone's back arrow.
+   * @param {Room[]} mine
+   */
+  #pointToUnread(mine) {
+    const { state, frame } = this.chat;
+    const others = mine.filter((r) => r.id !== state.current && this.#weight(r) > 0);
+    const lines = others.flatMap((r) => {
+      const line = this.#lines.get(r)?.item;
+      return line?.isConnected && !this.switcher.active ? { line, number: this.#due(r) } : [];
+    });
+    this.hints.show(lines);
+    const says = others.length > 0 ? say("Conversations with unread messages: {0}", others.length) : "";
+    const number = others.reduce((n, r) => n + this.#due(r), 0);
+    this.allUnread.classList.toggle("unread", others.length > 0);
+    this.allUnread.setAttribute("aria-description", says);
+    for (const back of frame.view.querySelectorAll("main > header > .back")) {
+      back.setAttribute("aria-description", says);
+      if (says) {
+        back.setAttribute("data-unread", number > 99 ? "99+" : String(number || ""));
+      } else {
+        back.removeAttribute("data-unread");
+      }
+    }
   }
 
   /**
@@ -122,7 +219,7 @@ export class RoomList {
    * @param {Room} r
    */
   item(r) {
-    const { state, drafts, marks } = this.chat;
+    const { state, marks } = this.chat;
     const current = r.id === state.current;
     const away = !current || marks.held === r.id;
     const has = {
@@ -130,8 +227,9 @@ export class RoomList {
       unread: away && !muted(r) ? unread(r) : 0,
       mentions: away && r.history ? state.mentionsIn(r.id).length : 0,
       failed: state.timelines.get(r.id)?.unsent.some((d) => d.state === "failed") ?? false,
-      draft: !current && drafts.writing(r.id),
+      draft: !current && this.#drafted.has(r.id),
       invited: !current && Boolean(r.invited),
+      personal: Boolean(r.invited_by_name) && this.#namesInvitations,
     };
     const says = [r.name, r.description, r.privacy, r.auditorium, r.notify, r.disabled, ...Object.values(has)].join("\n");
     let line = this.#lines.get(r);
@@ -162,7 +260,6 @@ export class RoomList {
     const next = [...all.slice(at + 1), ...all.slice(0, Math.max(at, 0))].find((r) => !onlyUnread || this.#weight(r) > 0);
     if (next) {
       this.chat.open(next.id);
-      this.#lines.get(next)?.item.scrollIntoView({ block: "nearest" });
     } else if (onlyUnread) {
       toast(say("No other room has unread messages."));
     }
@@ -187,18 +284,19 @@ export class RoomList {
     this.chat.view?.classList.remove("inroom"); // on a phone the list is hidden while a room is open
     this.box.focus();
     this.box.select();
+    this.switcher.offerRecent();
   }
 }
 
 /**
  * link shows a room in bold if it has unread messages, and with a number if they are meant for the user.
  * @param {Room} r
- * @param {Record<"unread" | "mentions", number> & Record<"current" | "failed" | "draft" | "invited", boolean>} has
+ * @param {Record<"unread" | "mentions", number> & Record<"current" | "failed" | "draft" | "invited" | "personal", boolean>} has
  */
-function link(r, { current, unread: n, mentions, failed, draft, invited }) {
-  const badge = r.disabled ? say("Disabled") : invited && say("Invited");
+function link(r, { current, unread: n, mentions, failed, draft, invited, personal }) {
+  const badge = r.disabled ? say("Disabled") : invited && personal && say("Invited");
   const words = [
-    badge,
+    badge || (invited && say("Invited")),
     muted(r) && say("muted"),
     failed && say("not sent"),
     draft && say("draft"),
@@ -220,6 +318,7 @@ function link(r, { current, unread: n, mentions, failed, draft, invited }) {
     el("span", { class: "name cut", dir: "auto" }, r.name),
     badge && el("span", { class: "badge", "data-text": badge }),
     (failed || draft || muted(r)) && icon(failed ? "alert" : draft ? "edit" : "muted"),
+    invited && !badge && number === 0 && el("span", { class: "invited-dot", title: say("Invited") }),
     number > 0 && count(number),
   );
 }

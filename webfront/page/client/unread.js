@@ -1,26 +1,39 @@
-// What is unread, and in which order rooms are found. The server says which rooms are the user's and how far the user has read
-// (docs/rules.md, Lists and unread messages); the page only counts.
-
-import { fold } from "./words.js";
+// What is unread. The server says which rooms are the user's and how far the user has read (docs/rules.md, Lists and
+// unread messages); the page only counts.
 
 /** @typedef {import("./api.js").Room} Room */
 
 /**
- * unread returns the number of unread messages: the ids after the read ones, but for those that the room sets aside.
+ * unreadRanges returns the first and last id of each run of unread messages: the ids after the read ones, but for
+ * those that the room sets aside.
  * @param {Room} r
  */
-export function unread(r) {
+function unreadRanges(r) {
   if (r.visitor || !r.history || !r.may_enter || r.last_new <= r.read) {
-    return 0;
+    return [];
   }
-  const ranges = [...(r.imports ?? []), ...(r.removed ?? []), ...(r.aside ?? []).map((id) => [id, id])].sort((a, b) => a[0] - b[0]);
-  let n = 0;
+  const aside = [...(r.imports ?? []), ...(r.removed ?? []), ...(r.aside ?? []).map((id) => [id, id])];
+  const ranges = [];
   let counted = r.read;
-  for (const [from, to] of [...ranges, [Infinity, Infinity]]) {
-    n += Math.max(Math.min(from - 1, r.last) - counted, 0);
+  for (const [from, to] of [...aside.sort((a, b) => a[0] - b[0]), [Infinity, Infinity]]) {
+    ranges.push([counted + 1, Math.min(from - 1, r.last)]);
     counted = Math.max(counted, to);
   }
-  return n;
+  return ranges.filter(([first, last]) => first <= last);
+}
+
+/** @param {Room} r @returns the number of its unread messages */
+export const unread = (r) => unreadRanges(r).reduce((n, [first, last]) => n + last - first + 1, 0);
+
+/** @param {Room} r @param {number} limit @returns the ids of its first unread messages */
+export function firstUnreadIds(r, limit) {
+  const ids = [];
+  for (const [first, last] of unreadRanges(r)) {
+    for (let id = first; id <= last && ids.length < limit; id++) {
+      ids.push(id);
+    }
+  }
+  return ids;
 }
 
 /** @param {Room} r */
@@ -37,13 +50,3 @@ export const weight = (r, mentions) => Math.max(muted(r) ? 0 : unread(r), mentio
  * @param {Room} r @param {number} mentions that were not in view
  */
 export const due = (r, mentions) => (r.direct ? weight(r, mentions) : mentions);
-
-/**
- * fit says how well a name matches a folded text: 0 wholly, 1 at its beginning, 2 at that of a word, 3 inside, 4 not.
- * @param {string} name @param {string} text
- */
-export function fit(name, text) {
-  const plain = fold(name);
-  const at = plain.indexOf(text);
-  return at < 0 ? 4 : plain === text ? 0 : at === 0 ? 1 : /[\p{L}\p{N}]/u.test(plain[at - 1]) ? 3 : 2;
-}

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { State } from "../client/state.js";
-import { due, fit, unread, weight } from "../client/unread.js";
+import { due, firstUnreadIds, unread, weight } from "../client/unread.js";
 
 const mine = (fields) => room({ may_enter: true, history: true, last_new: fields.last, ...fields });
 
@@ -17,6 +17,7 @@ test("the count is that of the ids that nothing sets aside, however the ranges o
     const ids = Array.from({ length: r.last }, (_, k) => k + 1);
     const plain = ids.filter((id) => id > r.read && !r.aside.includes(id) && ![...r.imports, ...r.removed].some(([a, b]) => a <= id && id <= b));
     assert.equal(unread(r), plain.length, JSON.stringify(r));
+    assert.deepEqual(firstUnreadIds(r, 5), plain.slice(0, 5), JSON.stringify(r));
   }
 });
 
@@ -36,11 +37,6 @@ test("the read position goes back only when the user has marked messages as unre
   assert.equal(after({ read: 5, offset: 2 }), 2);
   assert.equal(after({ read: 3, offset: 4, rewinds: 1 }), 6);
   assert.equal(after({ read: 9, offset: 3, visitor: true }), 6);
-});
-
-test("the whole name comes first, then beginnings", () => {
-  const fits = ["ÖPS", "opsec", "it-ops", "devops", "lobby"].map((name) => fit(name, "ops"));
-  assert.deepEqual(fits, [0, 1, 2, 3, 4]);
 });
 
 test("the tab counts what the list shows as numbers", () => {

@@ -1,0 +1,28 @@
+import { room } from "./browser.mjs";
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { RoomOrder } from "../client/roomorder.js";
+
+test("unread direct conversations come first, the newest on top, and the open one does not move", () => {
+  const direct = (name, fields) => room({ id: name, name, direct: true, last: 1, read: 1, ...fields });
+  const [ann, ben, cy] = [direct("Ann"), direct("Ben"), direct("Cy", { followed: true })];
+  const all = [room(), ann, ben, cy];
+  const order = new RoomOrder();
+  order.begin(all, { Ann: "2026-01-01T08:00:00Z", Ben: "2026-01-01T09:00:00Z", Cy: "2026-01-01T07:00:00Z" });
+  const list = (current) => {
+    const sections = order.arrange(all, current, (r) => r.last_new > r.read);
+    return Object.values(sections).map((rooms) => rooms.map((r) => r.name).join(" "));
+  };
+  assert.deepEqual(list(null), ["", "Cy", "Lobby", "Ben Ann"]);
+  ann.last_new++;
+  assert.deepEqual(list(null), ["Ann", "Cy", "Lobby", "Ben"]);
+  cy.last_new++;
+  assert.deepEqual(list(null), ["Cy Ann", "", "Lobby", "Ben"]);
+  ann.read = ann.last_new;
+  assert.deepEqual(list("Ann"), ["Cy Ann", "", "Lobby", "Ben"]);
+  assert.deepEqual(list("Ben"), ["Cy", "", "Lobby", "Ann Ben"]);
+  ben.last_new++;
+  assert.deepEqual(list("Ben"), ["Cy", "", "Lobby", "Ben Ann"]);
+});
