@@ -99,6 +99,24 @@ func (w *writer) Update(key []byte, change func(old []byte) ([]byte, error)) (er
 	return nil
 }
 
+// Get returns a copy of a value, and whether it exists. Like Scan it sees what was written so far, but it is cheap
+// unless Scan was called in the same run.
+func (w *writer) Get(key []byte) (value []byte, ok bool, err error) {
+	for _, c := range slices.Backward(w.changes) {
+		if bytes.Equal(w.bytes[c.key:c.value], key) {
+			return slices.Clone(w.bytes[c.value:c.end]), !c.deletes, nil
+		}
+	}
+	if w.b.Empty() {
+		return w.s.get(slices.Concat(w.prefix, key))
+	}
+	err = w.Scan(key, append(slices.Clip(key), 0), func(_, found []byte) bool {
+		value, ok = slices.Clone(found), true
+		return false
+	})
+	return value, ok, err
+}
+
 // flush moves the changes into the batch.
 func (w *writer) flush() (err error) {
 	key := func(c change) []byte { return w.bytes[c.key:c.value] }

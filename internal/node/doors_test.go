@@ -57,6 +57,7 @@ func doors() (all []door) {
 		page(history+" by a corrected message", aCorrection, "/rooms/{room}/history?before=2"),
 		page("GET /chat/v1/rooms/{room}/posts", aMessage, "/rooms/{room}/posts?ids=2"),
 		page("GET /chat/v1/rooms/{room}/posts by a corrected message", aCorrection, "/rooms/{room}/posts?ids=1"),
+		page("GET /chat/v1/rooms/{room}/posts/{message}/thread", aMessage, "/rooms/{room}/posts/2/thread"),
 		page("GET /chat/v1/messages", aMessage, "/messages?text=news"),
 		page("GET /chat/v1/messages by room", aMessage, "/messages?text=news&room={room}"),
 		page("GET /chat/v1/mentions", aMention, "/mentions"),

@@ -126,6 +126,7 @@ func New(c Config) *Front {
 		directories: logins.Directories{Vault: c.Vault, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts},
 		binds:       make(chan struct{}, maxBinds),
 		devices:     map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
+	f.hub.Followers = f.followers
 	f.pusher = f.newPusher()
 	f.advanced.Store(new(make(chan struct{})))
 	mux := &routes{ServeMux: http.NewServeMux()}
@@ -153,6 +154,7 @@ func New(c Config) *Front {
 		{"GET", "/messages", inTurn(admission.Search, (*call).searchMessages)},
 		{"GET", "/people", inTurn(admission.Search, (*call).people)},
 		{"GET", "/mentions", inTurn(admission.Search, (*call).listMentions)},
+		{"GET", "/threads", inTurn(admission.Search, (*call).listThreads)},
 		{"POST", "/direct", (*call).openDirect},
 		{"POST", "/read", (*call).markAllRead},
 		{"GET", "/categories", (*call).categories},
@@ -172,6 +174,7 @@ func New(c Config) *Front {
 		{"PUT", "/rooms/{room}/posts/{message}", (*call).correct},
 		{"DELETE", "/rooms/{room}/posts/{message}", (*call).withdraw},
 		{"GET", "/rooms/{room}/posts", inTurn(admission.Read, (*call).readSome)},
+		{"GET", "/rooms/{room}/posts/{message}/thread", inTurn(admission.Read, (*call).readThread)},
 		{"PUT", "/rooms/{room}/posts/{message}/reactions/{emoji}", (*call).react},
 		{"DELETE", "/rooms/{room}/posts/{message}/reactions/{emoji}", (*call).react},
 		{"PUT", "/rooms/{room}/pins/{message}", (*call).pin},

@@ -20,7 +20,8 @@ type Told struct {
 	// state: the stream begins. joined, left: somebody came or went. message: somebody posted. removed: messages were removed
 	// or replaced by Text. cleared: read the history again. room: the room or one's rights there have changed. expelled: one
 	// was removed from the room. invited: one is invited. last: rooms of the list have new messages.
-	// mention: the first of People mentions one in a message. unmentioned: these messages no longer do. gone: rooms have left one's list.
+	// mention: the first of People mentions one in a message, or replies in one's thread.
+	// unmentioned: these messages no longer do. gone: rooms have left one's list.
 	// aside: messages in rooms of the list are not unread, as in Room. mentions: these rooms have these unseen ones.
 	// notify: the user wants to be told of a message, for a Reason. me: one's preferences have changed. end: the stream ends.
 	// people: who is in the room that the tab shows. It replaces joined and left in a stream with a tab.
@@ -43,6 +44,9 @@ type Told struct {
 
 	// LastAt comes with state: when the newest message of each direct conversation was posted.
 	LastAt map[event.RoomID]time.Time `json:"last_at,omitempty"`
+
+	// Threads come with message and removed: the sums of those that have changed, by the id of their first message.
+	Threads map[uint64]*Replies `json:"threads,omitempty"`
 
 	// IDFloor comes with state. It changes when the pool is restored or recovered: what the client has may be gone.
 	IDFloor uint64 `json:"id_floor,omitempty"`
@@ -135,7 +139,7 @@ func (p *page) encode(n *hub.Notice) (out []byte) {
 	case *hub.Marked:
 		own = p.marked(st, news)
 	case *notices.Posted:
-		out = slices.Clip(n.Encoded(hub.Page, func() []byte { return frame(n.Offset, told(st, n)) })) // others share it
+		out = slices.Clip(p.shared(st, n))
 		own = p.wanted(st, n.Room, true, n)
 	case *hub.Asked:
 		own = []Told{{Type: "approval"}}
@@ -144,12 +148,17 @@ func (p *page) encode(n *hub.Notice) (out []byte) {
 	case *hub.Digest:
 		own = p.digest(st, news)
 	default:
-		return n.Encoded(hub.Page, func() []byte { return frame(n.Offset, told(st, n)) })
+		return p.shared(st, n)
 	}
 	for i := range own {
 		out = append(out, frame(n.Offset, &own[i])...)
 	}
 	return out
+}
+
+// shared returns the encoded event for a notice, which all pages of a room share.
+func (p *page) shared(st *chat.State, n *hub.Notice) []byte {
+	return n.Encoded(hub.Page, func() []byte { return frame(n.Offset, p.front.withThreads(told(st, n))) })
 }
 
 // told returns the event for a notice that is the same for everybody in a room.

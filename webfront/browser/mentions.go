@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"errors"
 	"log/slog"
 	"slices"
 
@@ -20,7 +21,8 @@ type MentionFinder interface {
 // maxUnseen is how many unseen mentions a page is told of in one room: the newest ones.
 const maxUnseen = chat.MaxSkipped
 
-// findMentions returns messages that mention the user, and reports whether the answer is complete.
+// findMentions returns messages that mention the user or are replies in the user's threads, and reports whether the
+// answer is complete.
 func (c *call) findMentions(q mentions.Query) (found mentions.Found, complete bool) {
 	cfg := &c.front.cfg
 	var err error
@@ -33,6 +35,10 @@ func (c *call) findMentions(q mentions.Query) (found mentions.Found, complete bo
 	} else {
 		return nil, false
 	}
+	if found == nil {
+		found = mentions.Found{}
+	}
+	err = errors.Join(err, c.findReplies(&q, found))
 	if err != nil {
 		cfg.Logger.Warn("the messages that mention a user cannot be read",
 			slog.String("user", string(c.in.User)), slog.String("error", err.Error()))

@@ -52,10 +52,11 @@ func (f *Front) newPusher() *notify.Pusher {
 	if f.cfg.Push == nil {
 		return nil
 	}
-	return &notify.Pusher{Config: *f.cfg.Push, State: f.cfg.Pool.State, Logger: f.cfg.Logger, Give: func(ctx context.Context, user event.Principal, cmd chat.Command) error {
-		_, err := f.give(ctx, f.origin(&device{key: key{user: user}}), cmd)
-		return err
-	}}
+	return &notify.Pusher{Config: *f.cfg.Push, State: f.cfg.Pool.State, Logger: f.cfg.Logger, Followers: f.followers,
+		Give: func(ctx context.Context, user event.Principal, cmd chat.Command) error {
+			_, err := f.give(ctx, f.origin(&device{key: key{user: user}}), cmd)
+			return err
+		}}
 }
 
 // pushKey answers with the key for a subscription. It is empty if Web Push is off.

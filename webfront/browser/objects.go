@@ -168,6 +168,9 @@ type Message struct {
 	// Only in the history.
 	Reactions *Reactions `json:"reactions,omitempty"`
 	Pinned    bool       `json:"pinned,omitempty"`
+	Replies   *Replies   `json:"replies,omitempty"` // of the thread that begins here
+
+	Thread uint64 `json:"thread,omitempty"` // in a reply: id of the first message of its thread
 }
 
 func posted(st *chat.State, e *event.Envelope, p *event.Posted) Message {

@@ -87,7 +87,8 @@ func (f *Front) reactionsTo(ctx context.Context, room event.RoomID, ids []uint64
 	return out, nil
 }
 
-// annotate gives messages that the user has read their reactions and pins. A correction gets those of its first version.
+// annotate gives messages that the user has read their reactions, pins and threads.
+// A correction gets those of its first version.
 func (c *call) annotate(room event.RoomID, list []Message) error {
 	ids := make([]uint64, len(list))
 	for i := range list {
@@ -100,7 +101,7 @@ func (c *call) annotate(room event.RoomID, list []Message) error {
 			m.Reactions, m.Pinned = all[ids[i]], st.IsPinned(room, ids[i])
 		}
 	}
-	return err
+	return errors.Join(err, c.addThreads(room, list, ids))
 }
 
 // reacted returns the event of a page for reactions. It has all that these messages have now, so it does not matter what the page

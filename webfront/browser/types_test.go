@@ -22,6 +22,7 @@ var pageTypes = []struct {
 	{reflect.TypeFor[Person](), "Person"}, {reflect.TypeFor[Preferences](), "Preferences"}, {reflect.TypeFor[Me](), "Me"}, {reflect.TypeFor[File](), "Shared"},
 	{reflect.TypeFor[Room](), "Listed"}, {reflect.TypeFor[spans.Span](), "Span"}, {reflect.TypeFor[Message](), "Message"},
 	{reflect.TypeFor[Reaction](), "Reaction"}, {reflect.TypeFor[Reactions](), "Reactions"},
+	{reflect.TypeFor[Replies](), "Replies"},
 	{reflect.TypeFor[QuietHours](), "QuietHours"}, {reflect.TypeFor[SavedMessage](), "SavedMessage"},
 }
 

@@ -158,6 +158,8 @@ var table = []row{
 		never: []ban{noRaft, noSIP, {bleve, "it is a projection over rows"}, {"compliance", "proofs are made from the tree, not the other way round"}}},
 	{pkg: "internal/erasure/traces", may: []string{"projections", "projections/chat", "projections/chat/match", "projections/history", "log/event", "log/wire"}, never: []ban{noRaft, noSIP, noWeb}},
 	{pkg: "internal/postings", may: []string{"projections", "projections/chat", "projections/chat/named", "log/event"}, never: []ban{noRaft, noSIP, noWeb}},
+	{pkg: "internal/threads", may: []string{"projections", "projections/chat", "log/event", "log/wire"},
+		never: []ban{noRaft, noSIP, noWeb}},
 	{pkg: "projections/mentions", may: []string{"projections", "projections/chat", "projections/internal/addresses", "internal/written/spans", "log/event", "log/wire"}, never: []ban{noRaft, noSIP, noWeb}},
 	{pkg: "projections/receipts", may: []string{"projections", "log/event", "log/wire"}, never: []ban{noRaft, noSIP, noWeb}},
 	{pkg: "projections/notices", pure: true, may: []string{"projections/chat", "projections/chat/invites", "log/event"}},
@@ -223,7 +225,7 @@ var table = []row{
 		never: []ban{noRaft, noSIP, noWeb, {pebble, "its output is a pure function of what the feed hands it"}}},
 
 	{pkg: "webfront/*", may: []string{
-		"internal/wordcheck", "webfront/internal/custodians", "webfront/internal/presence",
+		"internal/threads", "internal/wordcheck", "webfront/internal/custodians", "webfront/internal/presence",
 		"internal/upgrade", "internal/doors/apart", "webfront/internal/notify", "webfront/internal/desk",
 		"internal/walls", "internal/base/ldapconn", "internal/doors/logins", "internal/doors/admission",
 		"internal/doors/lockout", "webfront/internal/factors",
@@ -267,7 +269,8 @@ var table = []row{
 	{pkg: "webfront/files/preview", may: []string{"log/event"}, never: []ban{noRaft, noSIP, noViews}},
 	{pkg: "webfront/files/s3", libs: []string{awssdk + "/aws"}, never: []ban{{"log", "a bucket has objects: what they are is known above it"}, noViews}},
 	{pkg: "webfront/files/s3/s3test", may: []string{"webfront/files/s3"}, never: []ban{noRaft, noSIP, noViews}},
-	{pkg: "webfront/admin/admintest", may: []string{"internal/postings", "internal/erasure/traces", "webfront/admin", "log", "log/event", "projections", "projections/chat", "projections/history"}, libs: []string{pebble},
+	{pkg: "webfront/admin/admintest", may: []string{"internal/threads",
+		"internal/postings", "internal/erasure/traces", "webfront/admin", "log", "log/event", "projections", "projections/chat", "projections/history"}, libs: []string{pebble},
 		never: []ban{noRaft, noSIP}},
 
 	{pkg: "cmd/parley", may: []string{"all"}},

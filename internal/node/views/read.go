@@ -9,6 +9,7 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"parley/internal/doors/gate"
+	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -33,6 +34,17 @@ func (v *Views) History(ctx context.Context, room event.RoomID, first, last uint
 // Timeline implements history.Timelines.
 func (v *Views) Timeline(ctx context.Context) (history.Timeline, error) {
 	return v.Messages.Rows.Timeline(), v.Messages.WaitFor(ctx, v.State().Offset())
+}
+
+// farBehind is the number of events from which on nobody waits for a projection that is being built.
+const farBehind = 100_000
+
+// Threads implements threads.Source.
+func (v *Views) Threads(ctx context.Context) *threads.Index {
+	if v.Replies.Lag() < farBehind {
+		v.briefly(ctx, v.Replies.WaitFor)
+	}
+	return v.Replies.Rows
 }
 
 // Period returns the ids of a period in a room without imported messages. For other rooms fronts ask the Timeline.
@@ -158,7 +170,7 @@ func (v *Views) Hashes(ctx context.Context, size int64) (tlog.HashReader, error)
 // what there is, and an error.
 func (v *Views) NewestMentions(user event.Principal, q mentions.Query) (mentions.Found, error) {
 	at, patience := v.State().Offset(), 5*time.Second
-	if at > v.Mentions.Offset()+100_000 {
+	if at > v.Mentions.Offset()+farBehind {
 		patience = 0
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)

@@ -3,6 +3,7 @@ package views
 import (
 	"parley/internal/erasure/traces"
 	"parley/internal/postings"
+	"parley/internal/threads"
 	"parley/projections"
 	"parley/projections/files"
 	"parley/projections/history"
@@ -22,6 +23,7 @@ type Table struct {
 	Receipts *View[*receipts.Receipts]
 	Traces   *View[*traces.Index]
 	Postings *View[*postings.Index]
+	Replies  *View[*threads.Index]
 
 	rows []row
 }
@@ -37,6 +39,7 @@ func newTable(log postings.Source) (t Table) {
 	t.Receipts = enter(&t, receipts.New(), 0)
 	t.Traces = enter(&t, new(traces.Index), texts)
 	t.Postings = enter(&t, postings.New(log, postings.Block), 0)
+	t.Replies = enter(&t, new(threads.Index), 0)
 	return t
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"parley/internal/erasure/traces"
 	"parley/internal/postings"
+	"parley/internal/threads"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"
@@ -47,6 +48,9 @@ type Pool struct {
 	history *history.History
 	read    *projections.Runner
 	indexed *projections.Runner
+
+	threads  threads.Index
+	threaded *projections.Runner
 
 	mu    sync.Mutex
 	state *chat.State
@@ -102,6 +106,9 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 	}
 	p.Traces = &traces.Finder{Index: new(traces.Index), Log: l, History: p.History, Timeline: p.Timeline}
 	if p.Traces.Run, err = views.Run(context.Background(), l, p.Traces.Index); err != nil {
+		t.Fatal(err)
+	}
+	if p.threaded, err = views.Run(context.Background(), l, &p.threads); err != nil {
 		t.Fatal(err)
 	}
 	p.Index = postings.New(l, 8)
@@ -232,6 +239,12 @@ func (p *Pool) Scratch() *chat.State { return p.State() }
 // Timeline implements history.Timelines.
 func (p *Pool) Timeline(ctx context.Context) (history.Timeline, error) {
 	return p.history.Timeline(), p.read.WaitFor(ctx, p.State().Offset())
+}
+
+// Threads implements threads.Source.
+func (p *Pool) Threads(ctx context.Context) *threads.Index {
+	_ = p.threaded.WaitFor(ctx, p.State().Offset()) // then the index returns what it has
+	return &p.threads
 }
 
 // History returns messages of a room.

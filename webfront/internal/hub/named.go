@@ -9,6 +9,17 @@ import (
 	"parley/projections/chat"
 )
 
+// addressees returns the users whom a message mentions, and for a new reply those who wrote in its thread.
+func (h *Hub) addressees(st *chat.State, e *event.Envelope, p *event.Posted) []event.Principal {
+	users := h.named(st, e, p)
+	if p.ReplyTo == 0 || p.Replaces.Any() || h.Followers == nil {
+		return users
+	}
+	users = slices.Concat(users, h.Followers(e.Room, p.MessageID))
+	slices.Sort(users)
+	return slices.Compact(users)
+}
+
 // named returns the users whom a message mentions. Of groups, these are the users who listen on this node.
 func (h *Hub) named(st *chat.State, e *event.Envelope, p *event.Posted) []event.Principal {
 	all := st.Spans(p.Text, e.By, e.Offset)

@@ -21,7 +21,8 @@ type Notice struct {
 }
 
 type (
-	// Mentioned says that a message names the listener's user, who may not be in the room, nor have the right to read it.
+	// Mentioned says that a message names the listener's user or is a reply in the user's thread. The user may not be
+	// in the room, nor have the right to read it.
 	Mentioned notices.Posted
 	// Marked says that the user has read, joined, left or muted rooms, on any device.
 	Marked struct {

@@ -24,7 +24,7 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		e := &batch[i]
 		var named []event.Principal
 		if p, ok := e.Event.(*event.Posted); ok {
-			named = h.named(after, e, p)
+			named = h.addressees(after, e, p)
 		}
 		h.mu.Lock()
 		h.follow(e) // first: users who are put out of a room do not hear what follows from that

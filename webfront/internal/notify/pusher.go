@@ -29,6 +29,9 @@ type Pusher struct {
 	Give   func(context.Context, event.Principal, chat.Command) error // gives the pool a command of a user
 	Logger *slog.Logger
 
+	// Followers returns the users who wrote in the thread of a reply; nil: nobody did.
+	Followers func(room event.RoomID, reply uint64) []event.Principal
+
 	// Only Round uses these.
 	users map[event.Principal]bool // all who have a subscription, and some who had one; nil: not looked for yet
 	lines map[string]chan *push    // by service, so that a slow one holds up no other
@@ -115,7 +118,7 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 		if !ok || !st.ShowsHistory(id) { // a device could not read the message
 			continue
 		}
-		news := read(st, &r, posts)
+		news := p.read(st, &r, posts)
 		for user := range p.audience(st, &r, news) {
 			if id := newest(st, &r, user, news); id != 0 {
 				tell(user, place{Room: r.ID, Message: id})
@@ -161,16 +164,28 @@ type message struct {
 	by       event.Principal
 	mentions []spans.Span
 	folded   func() []byte
+
+	followers []event.Principal // of its thread
+}
+
+// addresses reports whether the message mentions a user, or is a reply in the user's thread.
+func (m *message) addresses(st *chat.State, room event.RoomID, user event.Principal) bool {
+	return slices.Contains(m.followers, user) || st.Mentions(m.mentions, room, user)
 }
 
 // read leaves out the messages that were deleted or removed meanwhile.
-func read(st *chat.State, r *chat.Room, posts []post) (all []message) {
+func (p *Pusher) read(st *chat.State, r *chat.Room, posts []post) (all []message) {
 	aside := r.Aside(posts[0].MessageID - 1)
 	for _, m := range posts {
 		id := m.MessageID
 		if !slices.Contains(aside, id) {
 			mentions := slices.DeleteFunc(st.Spans(m.Text, m.By, m.offset), func(s spans.Span) bool { return s.Address == "" })
-			all = append(all, message{id, m.By, mentions, sync.OnceValue(func() []byte { return Fold(m.Posted) })})
+			one := message{id: id, by: m.By, mentions: mentions}
+			one.folded = sync.OnceValue(func() []byte { return Fold(m.Posted) })
+			if m.ReplyTo != 0 && p.Followers != nil {
+				one.followers = p.Followers(r.ID, id)
+			}
+			all = append(all, one)
 		}
 	}
 	return all
@@ -188,7 +203,7 @@ func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[even
 		return left >= 0
 	}
 	for _, m := range news {
-		for _, user := range spans.Mentioned(m.mentions) {
+		for _, user := range slices.Concat(spans.Mentioned(m.mentions), m.followers) {
 			add(user)
 		}
 	}
@@ -209,7 +224,7 @@ func (p *Pusher) audience(st *chat.State, r *chat.Room, news []message) map[even
 func newest(st *chat.State, r *chat.Room, user event.Principal, news []message) uint64 {
 	wish := WishOf(st, r, user, false)
 	for _, m := range slices.Backward(news) {
-		if m.by != user && (wish.Mentions && st.Mentions(m.mentions, r.ID, user) || wish.Of(m.folded) != "") {
+		if m.by != user && (wish.Mentions && m.addresses(st, r.ID, user) || wish.Of(m.folded) != "") {
 			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && (m.id > mark.Read || slices.Contains(mark.Skipped, m.id)) {
 				return m.id
 			}

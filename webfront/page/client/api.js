@@ -20,9 +20,10 @@ import { say } from "./words.js";
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
- *   version?: number, hidden?: boolean, reactions?: Reactions, pinned?: boolean}} Message
+ *   version?: number, hidden?: boolean, reactions?: Reactions, pinned?: boolean, replies?: Replies, thread?: number}} Message
  * @typedef {{emoji: string, count: number, people?: Person[]}} Reaction
  * @typedef {{offset: number, list: Reaction[], mine?: string[]}} Reactions
+ * @typedef {{offset: number, count: number, last_at?: string}} Replies
  * @typedef {{from: string, to: string, zone: string}} QuietHours
  * @typedef {{room: string, message: number}} SavedMessage
  */
@@ -30,7 +31,8 @@ import { say } from "./words.js";
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server
  * @typedef {{type: string, room: string, me: Me, rooms: Room[], message: Message, people: Person[], messages: number[], text?: string, spans?: Span[],
  *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
- *   reactions: Record<string, Reactions>, reason?: string, last_at?: Record<string, string>, id_floor?: number}} Told
+ *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>,
+ *   reason?: string, last_at?: Record<string, string>, id_floor?: number}} Told
  */
 
 const prefix = "/chat/v1";

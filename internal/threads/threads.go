@@ -1,0 +1,87 @@
+// Package threads is the projection that groups replies into threads. It contains no message texts.
+//
+// A thread is a message, its root, with all replies to it and to those replies. Each reply copies the root from the
+// message that it answers, so a post costs the same in a thread of any length. All ids are those of first versions.
+package threads
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"parley/log/event"
+	"parley/projections"
+)
+
+// Source is implemented by a pool that has an index of threads.
+type Source interface {
+	// Threads waits briefly until the index has the events of the room state. An index that is still being built
+	// returns what it has.
+	Threads(ctx context.Context) *Index
+}
+
+// Index is the projection and its reader.
+type Index struct {
+	reader atomic.Pointer[projections.Reader]
+}
+
+var (
+	_ projections.Projection  = (*Index)(nil)
+	_ projections.Loader      = (*Index)(nil)
+	_ projections.Patient     = (*Index)(nil)
+	_ projections.Sessionless = (*Index)(nil)
+)
+
+// Name implements projections.Projection.
+func (x *Index) Name() string { return "threads" }
+
+// Version implements projections.Projection.
+func (x *Index) Version() int { return 1 }
+
+// Linger implements projections.Patient.
+func (x *Index) Linger() time.Duration { return time.Second }
+
+// IgnoresSessions implements projections.Sessionless.
+func (x *Index) IgnoresSessions() {}
+
+// Load implements projections.Loader.
+func (x *Index) Load(r projections.Reader, _ event.Offset) error {
+	x.reader.Store(&r)
+	return nil
+}
+
+func (x *Index) rows() (projections.BackReader, error) {
+	if r := x.reader.Load(); r != nil {
+		if back, ok := (*r).(projections.BackReader); ok {
+			return back, nil
+		}
+	}
+	return nil, errors.New("the threads are not loaded yet; try again")
+}
+
+// Apply implements projections.Projection.
+func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
+	if err := projections.Known(e); err != nil {
+		return err
+	}
+	rows, ok := w.(writableRows)
+	if !ok {
+		return errors.New("internal error: threads need a writer with Get, Scan and Update")
+	}
+	room := roomWriter{rows, e.Room, e.Offset}
+	switch v := event.ForUsers(&e).Event.(type) {
+	case *event.MessagesRemoved:
+		return room.remove(v)
+	case *event.MessagesPurged:
+		return room.removeIf(v.First.MessageID, v.Last.MessageID, func(m message) bool {
+			return v.Names(event.MessageRef{MessageID: m.id, Offset: m.offset}, m.by, m.at)
+		})
+	case *event.RoomRemoved:
+		return room.forget()
+	}
+	if posted, ok := event.MessageOf(&e); ok {
+		return room.post(&posted)
+	}
+	return nil
+}

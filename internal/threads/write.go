@@ -1,0 +1,175 @@
+package threads
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections"
+)
+
+// writableRows is what threads need of a writer.
+type writableRows interface {
+	projections.ReadWriter
+	projections.Updater
+	getter
+}
+
+// roomWriter applies one event to the threads of its room.
+type roomWriter struct {
+	rows   writableRows
+	room   event.RoomID
+	offset event.Offset
+}
+
+// post takes a new message, a correction or a deletion by the author.
+func (w roomWriter) post(posted *event.ChatMessage) error {
+	if posted.Replaces.Withdrawn {
+		return w.withdraw(posted.Replaces.Original())
+	}
+	if posted.Unlogged {
+		return nil
+	}
+	m := message{id: posted.ID, by: posted.By, at: posted.At, imported: posted.Importer != "", offset: w.offset,
+		original: posted.Replaces.Original()}
+	if posted.ReplyTo == 0 || m.original != 0 {
+		return w.rows.Set(key(messages+w.room, m.id), wire.Marshal(&m))
+	}
+	root, err := w.rootFor(posted.ReplyTo)
+	if err != nil {
+		return err
+	}
+	return w.addToThread(m, root)
+}
+
+// rootFor returns the root for a reply to a message. If the message is in no thread, it begins one.
+func (w roomWriter) rootFor(id uint64) (uint64, error) {
+	answered, err := getMessage(w.rows, w.room, id)
+	switch {
+	case err != nil || answered.root != 0:
+		return answered.root, err
+	case answered.original != 0 && answered.original < id:
+		return w.rootFor(answered.original)
+	case answered.by == "":
+		return id, nil
+	}
+	return id, w.addToThread(answered, id)
+}
+
+func (w roomWriter) addToThread(m message, root uint64) error {
+	m.root = root
+	value := wire.Marshal(&m)
+	for _, k := range append(m.indexKeys(w.room), key(messages+w.room, m.id)) {
+		if err := w.rows.Set(k, value); err != nil {
+			return err
+		}
+	}
+	return w.count(m, +1)
+}
+
+// withdraw takes a reply that its author has deleted out of its thread. A root stays.
+func (w roomWriter) withdraw(id uint64) error {
+	m, err := getMessage(w.rows, w.room, id)
+	if err != nil || m.root == 0 || m.root == id {
+		return err
+	}
+	return w.drop(m)
+}
+
+// remove takes out the messages of a removal. Those whose text an administrator has replaced stay.
+func (w roomWriter) remove(removal *event.MessagesRemoved) error {
+	if removal.Replaced {
+		return nil
+	}
+	if removal.Until != 0 {
+		return w.removeIf(0, math.MaxUint64, func(m message) bool { return m.at <= removal.Until })
+	}
+	named := map[uint64]bool{}
+	first, last := uint64(math.MaxUint64), uint64(0)
+	for _, ref := range removal.Messages {
+		named[ref.MessageID] = true
+		first, last = min(first, ref.MessageID), max(last, ref.MessageID)
+	}
+	return w.removeIf(first, last, func(m message) bool { return named[m.id] })
+}
+
+// removeIf takes out the messages with first <= id <= last for which isRemoved returns true.
+func (w roomWriter) removeIf(first, last uint64, isRemoved func(message) bool) error {
+	if first > last {
+		return nil
+	}
+	var removed []message
+	err := scanMessages(w.rows.Scan, key(messages+w.room, first), key(messages+w.room, last), func(m message) bool {
+		if m.by != "" && isRemoved(m) {
+			removed = append(removed, m)
+		}
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	for _, m := range removed {
+		if err := w.drop(m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w roomWriter) drop(m message) error {
+	if m.root == 0 {
+		return w.rows.Delete(key(messages+w.room, m.id))
+	}
+	if m.by == "" {
+		return nil
+	}
+	for _, k := range m.indexKeys(w.room) {
+		if err := w.rows.Delete(k); err != nil {
+			return err
+		}
+	}
+	return errors.Join(w.rows.Set(key(messages+w.room, m.id), wire.Marshal(&message{root: m.root})), w.count(m, -1))
+}
+
+// count changes the number of replies. The row stays without replies, so that clients know which count is newer.
+func (w roomWriter) count(m message, change int64) error {
+	if m.id == m.root {
+		return nil
+	}
+	return w.rows.Update(key(threadSums+w.room, m.root), func(old []byte) ([]byte, error) {
+		var sum threadSum
+		if err := wire.Unmarshal(old, &sum); err != nil {
+			return nil, err
+		}
+		return wire.Marshal(&threadSum{w.offset, sum.replies + change}), nil
+	})
+}
+
+// forget deletes all rows of a removed room. An import may make a room with its id again.
+func (w roomWriter) forget() error {
+	deleteSum := func(k []byte) error { return w.rows.Update(k, func([]byte) ([]byte, error) { return nil, nil }) }
+	return errors.Join(
+		w.removeIf(0, math.MaxUint64, func(message) bool { return true }),
+		w.deleteAll(messages, w.rows.Delete),
+		w.deleteAll(threadSums, deleteSum))
+}
+
+// deleteAll deletes the room's rows of one kind.
+func (w roomWriter) deleteAll(kind event.RoomID, deleteRow func(key []byte) error) error {
+	var keys [][]byte
+	err := w.rows.Scan(key(kind+w.room, 0), key(kind+w.room, math.MaxUint64), func(k, _ []byte) bool {
+		keys = append(keys, slices.Clone(k))
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	for _, k := range keys {
+		if err := deleteRow(k); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,332 @@
+package browser
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"math"
+	"net/http"
+	"slices"
+	"time"
+
+	"parley/internal/doors/gate"
+	"parley/internal/threads"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/mentions"
+	"parley/webfront/answer"
+)
+
+// Replies sums up a thread.
+type Replies struct {
+	Offset event.Offset `json:"offset"` // of the last change: answers and events can overtake each other
+	Count  int          `json:"count"`
+	LastAt *time.Time   `json:"last_at,omitempty"` // of the newest reply
+}
+
+// Thread is a message with all replies to it and to those replies.
+type Thread struct {
+	Root     uint64    `json:"root"`              // id of the first message, which may be gone
+	Messages []Message `json:"messages"`          // that message and the replies, oldest first
+	Earlier  uint64    `json:"earlier,omitempty"` // there are more replies before this one
+}
+
+// ListedThread is a thread in which the user wrote.
+type ListedThread struct {
+	Room    event.RoomID `json:"room"`
+	Name    string       `json:"name"`
+	Root    uint64       `json:"root"`
+	Replies int64        `json:"replies"`
+	First   *Message     `json:"first,omitempty"` // nil: it is deleted or removed
+	Last    *Message     `json:"last,omitempty"`
+}
+
+const (
+	threadPage       = 400 // replies in one answer
+	maxListedThreads = 50
+)
+
+// threadIndex returns the index of threads, or nil if the pool has none.
+func (f *Front) threadIndex(ctx context.Context) *threads.Index {
+	if source, ok := f.cfg.Pool.(threads.Source); ok {
+		return source.Threads(ctx)
+	}
+	return nil
+}
+
+func errNoThreads() error { return chat.Refuse(chat.CodeNotFound, "this server keeps no threads") }
+
+func repliesOf(thread threads.Thread) *Replies {
+	out := &Replies{Offset: thread.Offset, Count: int(thread.Replies)}
+	if thread.LastID != 0 {
+		out.LastAt = new(thread.LastAt.UTC())
+	}
+	return out
+}
+
+// threadsOf returns the roots of those of some messages that are in threads, and the sums of these threads by root.
+func (f *Front) threadsOf(ctx context.Context, room event.RoomID, ids []uint64) (
+	roots map[uint64]uint64, sums map[uint64]*Replies, err error) {
+	index := f.threadIndex(ctx)
+	if index == nil {
+		return nil, nil, nil
+	}
+	if roots, err = index.Roots(room, ids); err != nil {
+		return nil, nil, err
+	}
+	sums = map[uint64]*Replies{}
+	for _, root := range roots {
+		if sums[root] != nil {
+			continue
+		}
+		thread, err := index.Thread(room, root)
+		if err != nil {
+			return nil, nil, err
+		}
+		sums[root] = repliesOf(thread)
+	}
+	return roots, sums, nil
+}
+
+// addThreads gives each reply of a list its root, and each root its sum. ids are those of the first versions.
+func (c *call) addThreads(room event.RoomID, list []Message, ids []uint64) error {
+	roots, sums, err := c.front.threadsOf(c.r.Context(), room, ids)
+	for i := range list {
+		if root := roots[ids[i]]; root == ids[i] {
+			list[i].Replies = sums[root]
+		} else {
+			list[i].Thread = root
+		}
+	}
+	return err
+}
+
+// withThreads adds to an event of the stream what a reply, a deletion or a removal has changed about threads.
+func (f *Front) withThreads(t *Told) *Told {
+	var ids []uint64
+	switch m := t.Message; {
+	case t.Type == "removed":
+		ids = t.Messages
+	case m != nil && m.Withdrawn:
+		ids = []uint64{m.Replaces}
+	case m != nil && m.ReplyTo != 0 && m.Replaces == 0:
+		ids = []uint64{m.ID}
+	default:
+		return t
+	}
+	roots, sums, err := f.threadsOf(context.Background(), t.Room, ids)
+	if err != nil {
+		f.cfg.Logger.Warn("a thread cannot be read, so open pages lack a change of it", slog.String("error", err.Error()))
+	}
+	t.Threads = sums
+	if t.Message != nil {
+		t.Message.Thread = roots[t.Message.ID]
+	}
+	return t
+}
+
+// followers returns the users who are told of a reply because they wrote in its thread.
+func (f *Front) followers(room event.RoomID, reply uint64) []event.Principal {
+	index := f.threadIndex(context.Background())
+	if index == nil {
+		return nil
+	}
+	users, err := index.Followers(f.cfg.Pool.State(), room, reply)
+	if err != nil {
+		f.cfg.Logger.Warn("a thread cannot be read, so nobody is notified of a reply", slog.String("error", err.Error()))
+	}
+	return users
+}
+
+// findReplies adds the replies in the user's threads to the answer to a query. They count as mentions.
+func (c *call) findReplies(q *mentions.Query, found mentions.Found) error {
+	index := c.front.threadIndex(c.r.Context())
+	if index == nil {
+		return nil
+	}
+	person := c.front.cfg.Pool.State().People().Find(c.in.User)
+	rooms, err := index.ThreadRooms(person)
+	if err != nil {
+		return err
+	}
+	for _, room := range rooms {
+		if q.Rooms != nil && !slices.Contains(q.Rooms, room) {
+			continue
+		}
+		window := mentions.Window{Last: math.MaxUint64}
+		if q.Window != nil {
+			window = q.Window(room)
+		}
+		accept := func(id uint64) bool { return window.Accept == nil || window.Accept(id) }
+		replies, err := index.RepliesFor(person, room, window.First, window.Last, q.PerRoom, accept)
+		if err != nil {
+			return err
+		}
+		if len(replies) > 0 {
+			all := slices.Compact(slices.Sorted(slices.Values(append(replies, found[room]...))))
+			found[room] = all[max(0, len(all)-q.PerRoom):]
+		}
+	}
+	return nil
+}
+
+// readThread answers with the thread of the message of the path: its root and the newest replies, or those before one
+// (before=ID). A message without replies is the root of its own.
+func (c *call) readThread() error {
+	room, err := c.room()
+	if err != nil {
+		return err
+	}
+	id, err := messageID(c.r.PathValue("message"))
+	if err != nil {
+		return err
+	}
+	before := uint64(math.MaxUint64)
+	if text := c.r.URL.Query().Get("before"); text != "" {
+		if before, err = messageID(text); err != nil {
+			return err
+		}
+	}
+	if id > room.LastMessage {
+		if err := c.learn(); err != nil {
+			return err
+		}
+	}
+	thread, replies, err := c.locateThread(room.ID, id, before)
+	if err != nil {
+		return err
+	}
+	if thread.Messages, err = c.some(room.ID, append(replies, thread.Root)); err != nil {
+		return err
+	}
+	if len(thread.Messages) == 0 { // a room that shows no history does not reveal its threads
+		thread.Root, thread.Earlier = id, 0
+	}
+	slices.SortFunc(thread.Messages, func(a, b Message) int { return cmp.Compare(a.ID, b.ID) })
+	return answer.JSON(c.w, http.StatusOK, thread)
+}
+
+// locateThread returns the thread of a message without its messages, and the ids of a page of its replies.
+func (c *call) locateThread(room event.RoomID, id, before uint64) (thread Thread, replies []uint64, err error) {
+	if id, err = c.answered(room, id); err != nil {
+		return thread, nil, err
+	}
+	index := c.front.threadIndex(c.r.Context())
+	if index == nil {
+		return thread, nil, errNoThreads()
+	}
+	roots, err := index.Roots(room, []uint64{id})
+	if err != nil {
+		return thread, nil, err
+	}
+	thread.Root = cmp.Or(roots[id], id)
+	replies, err = index.Replies(room, thread.Root, before-1, threadPage+1)
+	if len(replies) > threadPage {
+		replies = replies[1:]
+		thread.Earlier = replies[0]
+	}
+	return thread, replies, err
+}
+
+// ownThread is a thread in which the user wrote.
+type ownThread struct {
+	threads.Thread
+	room event.RoomID
+	root uint64
+}
+
+// ownThreads returns the user's threads with the newest replies, in the rooms that the user may read.
+func (c *call) ownThreads(index *threads.Index, st *chat.State) ([]ownThread, error) {
+	person := st.People().Find(c.in.User)
+	rooms, err := index.ThreadRooms(person)
+	if err != nil {
+		return nil, err
+	}
+	var all []ownThread
+	for _, room := range rooms {
+		if !gate.Searchable(st, room, c.in.User) {
+			continue
+		}
+		roots, err := index.ThreadsOf(person, room)
+		if err != nil {
+			return nil, err
+		}
+		for root := range roots {
+			thread, err := index.Thread(room, root)
+			if err != nil {
+				return nil, err
+			}
+			if thread.Replies > 0 {
+				all = append(all, ownThread{thread, room, root})
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b ownThread) int {
+		return cmp.Or(cmp.Compare(b.LastAt, a.LastAt), cmp.Compare(b.Offset, a.Offset))
+	})
+	return all[:min(len(all), maxListedThreads)], nil
+}
+
+// listThreads answers with the user's threads, each with its first and its last message. It is recorded as a search.
+func (c *call) listThreads() error {
+	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
+	defer cancel()
+	st := c.front.cfg.Pool.State()
+	index := c.front.threadIndex(ctx)
+	if index == nil {
+		return errNoThreads()
+	}
+	own, err := c.ownThreads(index, st)
+	if err != nil {
+		return err
+	}
+	hits, err := c.readEnds(ctx, own)
+	if err != nil {
+		return err
+	}
+	listed := []ListedThread{}
+	for _, thread := range own {
+		one := ListedThread{Room: thread.room, Root: thread.root, Replies: thread.Replies}
+		for i := range hits {
+			switch hit := &hits[i]; {
+			case hit.Room != thread.room:
+			case hit.Message.ID == thread.root:
+				one.Name, one.First = hit.Name, &hit.Message
+			case hit.Message.ID == thread.LastID:
+				one.Name, one.Last = hit.Name, &hit.Message
+			}
+		}
+		if one.First != nil || one.Last != nil {
+			listed = append(listed, one)
+		}
+	}
+	return answer.JSON(c.w, http.StatusOK, map[string][]ListedThread{"threads": listed})
+}
+
+// readEnds reads the first and the last message of some threads, and records that.
+func (c *call) readEnds(ctx context.Context, own []ownThread) ([]Hit, error) {
+	t, err := c.front.timeline(ctx)
+	if err != nil {
+		return nil, err
+	}
+	search := c.gate().Search()
+	for _, thread := range own {
+		for _, id := range []uint64{thread.root, thread.LastID} {
+			newest, err := t.Newest(thread.room, id)
+			if err != nil {
+				return nil, err
+			}
+			if err := search.Add(ctx, thread.room, newest, nil); err != nil {
+				return nil, err
+			}
+		}
+	}
+	var shown []gate.Hit
+	query := event.Query{Text: "threads:" + c.in.User.Address(), Match: event.MatchExact}
+	search.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: 2 * maxListedThreads},
+		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
+	if err != nil {
+		return nil, err
+	}
+	return c.hits(c.front.cfg.Pool.State(), shown)
+}
