@@ -1,5 +1,5 @@
 // Package page serves the chat client for browsers: the HTML page and the JavaScript modules in the folder "client".
-// There is no build step: browsers run the files as they are.
+// There is no build step: a node joins the modules, and the style sheets, when it starts.
 package page
 
 import (
@@ -80,13 +80,20 @@ func load() (all map[string]file, version string) {
 		b, err := files.ReadFile(name)
 		h.Write([]byte(name))
 		h.Write(b)
-		all[path.Base(name)] = file{mime.TypeByExtension(path.Ext(name)), b, compress(b)}
+		all[path.Base(name)] = file{mime: mime.TypeByExtension(path.Ext(name)), plain: b}
 		return err
 	})
+	if err == nil {
+		err = bundleScripts(all)
+	}
 	if err != nil {
-		panic(err) // the files are in the program
+		panic(err) // the files are in the program, and the tests load them
 	}
 	all["page.css"] = sheet(all)
+	for name, f := range all {
+		all[name] = file{f.mime, f.plain, compress(f.plain)}
+	}
+	h.Write(all[bundleName].plain) // it also depends on how the modules are joined
 	return all, hex.EncodeToString(h.Sum(nil)[:8])
 }
 
@@ -99,19 +106,30 @@ func sheet(all map[string]file) file {
 			delete(all, name)
 		}
 	}
-	return file{all["base.css"].mime, joined, compress(joined)}
+	return file{mime: all["base.css"].mime, plain: joined}
 }
 
-// onDemand are the modules that the page loads only when a user manages second factors.
-var onDemand = []string{"jump.js", "factors.js", "again.js", "unreadview.js"}
+// entryModule starts the page.
+const entryModule = "app.js"
 
-// preloads lets the browser fetch all modules at once. Translations, which are named after their language, come when they are needed.
+// bundleScripts moves the code that the page needs at its start into one file.
+func bundleScripts(all map[string]file) error {
+	joined, err := joinModules(all, entryModule)
+	if err != nil {
+		return err
+	}
+	script := all[entryModule].mime
+	for name := range joined.exports {
+		all[name] = file{mime: script, plain: joined.facade(name)}
+	}
+	all[bundleName] = file{mime: script, plain: []byte(joined.code.String())}
+	return nil
+}
+
+// preloads lets the browser fetch the scripts of the first load at once.
 func preloads(all map[string]file) (links []byte) {
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		module, ok := strings.CutSuffix(name, ".js")
-		if ok && len(module) > len("de") && module != "worker" && !slices.Contains(onDemand, name) {
-			links = append(links, `<link rel="modulepreload" href="assets/`+name+`">`...)
-		}
+	for _, name := range append([]string{bundleName}, importsOf(all[entryModule])...) {
+		links = append(links, `<link rel="modulepreload" href="assets/`+name+`">`...)
 	}
 	return links
 }

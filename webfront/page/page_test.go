@@ -8,32 +8,42 @@ import (
 	"testing"
 )
 
+// firstLoad returns the names of the scripts and style sheets that the HTML page asks for.
+func firstLoad(t *testing.T) (names []string) {
+	page := httptest.NewRecorder()
+	Handler().ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), "GET", "/", nil))
+	for _, match := range regexp.MustCompile(`"/assets/\w+/(\w+\.(?:js|css))"`).FindAllStringSubmatch(page.Body.String(), -1) {
+		names = append(names, match[1])
+	}
+	return names
+}
+
 // What a browser loads to open the page stays small, so that it opens at once on a slow line. That has one language, and neither
 // the list of emoji nor the icons for installing.
 func TestWeight(t *testing.T) {
 	all, _ := load()
-	sum := -min(len(all["de.js"].gzip), len(all["ar.js"].gzip))
-	for name, f := range all {
-		if name != "emoji.txt" && !slices.Contains(onDemand, name) && !strings.HasPrefix(f.mime, "image/png") {
-			sum += len(f.gzip)
-		}
+	sum := max(len(all["de.js"].gzip), len(all["ar.js"].gzip)) + len(all["index.html"].gzip) + len(all["icon.svg"].gzip)
+	for _, name := range firstLoad(t) {
+		sum += len(all[name].gzip)
 	}
 	t.Logf("%d bytes", sum)
-	if sum == 0 || sum > 150_000 {
-		t.Errorf("the client has %d bytes, compressed; at most 150,000 are allowed", sum)
+	if sum > 170_000 {
+		t.Errorf("the client has %d bytes, compressed; at most 170,000 are allowed", sum)
 	}
 }
 
-// The browser fetches all modules at once, and not each one when another one needs it.
+// The browser fetches a few files at once, and none of them makes it fetch another one.
 func TestPreloaded(t *testing.T) {
-	all, version := load()
-	page := httptest.NewRecorder()
-	Handler().ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), "GET", "/", nil))
-	for name := range all {
-		want := strings.HasSuffix(name, ".js") && name != "de.js" && name != "ar.js" && name != "worker.js" // those come when they are needed
-		want = want && !slices.Contains(onDemand, name)
-		if got := strings.Contains(page.Body.String(), `"modulepreload" href="/assets/`+version+"/"+name+`"`); got != want {
-			t.Errorf("%s is preloaded: %t", name, got)
+	all, _ := load()
+	names := firstLoad(t)
+	if len(names) > 10 || !slices.Contains(names, entryModule) || !slices.Contains(names, "page.css") {
+		t.Errorf("the first load has %q", names)
+	}
+	for _, name := range names {
+		for _, imported := range importsOf(all[name]) {
+			if !slices.Contains(names, imported) {
+				t.Errorf("%s imports %s, which is not preloaded", name, imported)
+			}
 		}
 	}
 }

@@ -1,0 +1,64 @@
+package page
+
+import (
+	"strings"
+	"testing"
+)
+
+func modules(sources map[string]string) map[string]file {
+	all := map[string]file{}
+	for name, source := range sources {
+		all[name] = file{plain: []byte(source)}
+	}
+	return all
+}
+
+func TestBundle(t *testing.T) {
+	b, err := joinModules(modules(map[string]string{
+		"app.js":  "import { run } from \"./a.js\";\nimport { one } from \"./b.js\";",
+		"a.js":    "import {\n  one as first,\n} from \"./b.js\";\nexport async function run() { import(\"./late.js\"); }",
+		"b.js":    "export const { one, two } = numbers;",
+		"late.js": "export class Late {}",
+	}), "app.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = `export let $b;
+{
+const { one, two } = numbers;
+$b = { one, two };
+}
+export let $a;
+{
+const {
+  one: first,
+} = $b;
+async function run() { import("./late.js"); }
+$a = { run };
+}
+`
+	if got := b.code.String(); got != want {
+		t.Errorf("the bundle is\n%s", got)
+	}
+	const facade = "import { $b } from \"./bundle.js\";\nexport const { one, two } = $b;\n"
+	if got := string(b.facade("b.js")); got != facade {
+		t.Errorf("the facade is\n%s", got)
+	}
+}
+
+// What would behave differently in a bundle is refused.
+func TestBundleRefuses(t *testing.T) {
+	for source, want := range map[string]string{
+		`import { a } from "./app.js";`:  "import cycle: app.js imports a.js imports app.js",
+		`import { a } from "./gone.js";`: "missing module",
+		`import { c } from "./b.js";`:    "b.js does not export",
+		`import * as b from "./b.js";`:   "cannot bundle",
+		`export let a = 1;`:              "cannot bundle",
+		`export default 1;`:              "cannot bundle",
+	} {
+		all := modules(map[string]string{"app.js": `import { a } from "./a.js";`, "a.js": source, "b.js": "export const b = 1;"})
+		if _, err := joinModules(all, "app.js"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", source, err)
+		}
+	}
+}
