@@ -37,6 +37,7 @@ type ListedThread struct {
 	Name    string       `json:"name"`
 	Root    uint64       `json:"root"`
 	Replies int64        `json:"replies"`
+	Recent  []uint64     `json:"recent"`          // ids of the newest replies
 	First   *Message     `json:"first,omitempty"` // nil: it is deleted or removed
 	Last    *Message     `json:"last,omitempty"`
 }
@@ -287,6 +288,9 @@ func (c *call) listThreads() error {
 	listed := []ListedThread{}
 	for _, thread := range own {
 		one := ListedThread{Room: thread.room, Root: thread.root, Replies: thread.Replies}
+		if one.Recent, err = index.Replies(thread.room, thread.root, math.MaxUint64, maxUnseen); err != nil {
+			return err
+		}
 		for i := range hits {
 			switch hit := &hits[i]; {
 			case hit.Room != thread.room:

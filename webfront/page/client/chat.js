@@ -25,6 +25,8 @@ import { jumpItem, listButton, listItems } from "./roommenu.js";
 import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
 import { State } from "./state.js";
+import { ThreadPanel } from "./thread.js";
+import { threadsView } from "./threadlist.js";
 import { shortcutLetter } from "./undo.js";
 import { say } from "./words.js";
 
@@ -95,6 +97,9 @@ export class Chat {
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
     this.conversation.header.items.push((room) => listItems(this.marks, room));
     this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);
+    this.thread = new ThreadPanel(this);
+    this.conversation.panel.tabs.thread = this.thread;
+    this.frame.views.threads = () => threadsView(this);
     this.frame.views.browse = () => browseView(this);
     this.frame.views.unread = () => allUnreadView(this);
     this.frame.views.mentions = () => mentionsView(this.state);
@@ -299,6 +304,8 @@ export class Chat {
   /** @param {import("./api.js").Told} t */
   told(t) {
     const line = this.state.timelines.get(t.room);
+    Object.entries(t.threads ?? {}).forEach(([id, replies]) => line?.related.replied(Number(id), replies));
+    this.thread.told(t);
     switch (t.type) {
       case "state":
         this.begin(t);

@@ -140,9 +140,9 @@ export function unsentView(d, line, me, on) {
   return el(
     "article",
     { id: "m" + d.key, class: "own unsent" + (failed ? " failed" : ""), "aria-label": me.name, "aria-busy": !failed },
+    d.reply_to ? quoteView(line, d.reply_to) : null,
     initials(me),
     el("header", {}, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", {}, progress(d))),
-    d.reply_to ? quoteView(line, d.reply_to) : null,
     d.title && el("h3", { dir: "auto" }, d.title),
     d.text && el("p", { dir: "auto" }, d.withdraws ? el("del", {}, d.text) : d.text),
     ...d.files.map((f) => el("p", { dir: "auto" }, f.name, f instanceof Attachment && f.progress)),

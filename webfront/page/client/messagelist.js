@@ -244,7 +244,7 @@ export class MessageList {
  * revealByTap lets the first tap on a message only show its buttons: one that the user could not see is not pressed.
  * @param {HTMLElement} list
  */
-function revealByTap(list) {
+export function revealByTap(list) {
   /** @type {string[] | null} ids of the messages whose buttons were visible when a finger touched the list */
   let visible = null;
   const touched = (/** @type {PointerEvent} */ e) => {

@@ -6,8 +6,8 @@ import { say } from "./words.js";
 
 /**
  * @typedef {import("./api.js").Room} Room
- * @typedef {Pick<import("./frame.js").View, "view" | "close" | "changed"> & {update?: (room: Room) => void}} Content
- *   update is called whenever the room is drawn
+ * @typedef {Pick<import("./frame.js").View, "view" | "close" | "changed"> & {update?: (room: Room) => void,
+ *   shown?: () => void}} Content update is called whenever the room is drawn, shown once when the view is in the page
  * @typedef {object} Tab
  * @property {import("./icons.js").Icon} icon
  * @property {string} name
@@ -27,18 +27,37 @@ export class Panel {
   key = ""; // of the tab that is shown
   /** @type {Content | null} */
   content = null;
-  view = el("aside", { class: "panel", hidden: true, onkeydown: (/** @type {KeyboardEvent} */ e) => e.key === "Escape" && this.toggle(this.key) });
+  view = el("aside", { class: "panel", hidden: true, onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e) });
   #room = "";
   #chosen = matchMedia("(min-width: 110em)").matches ? "about" : ""; // a wide window has the space for one from the start
   #declined = new Set(); // rooms in which the user has left an eager tab
   /** @type {Element | null} has the focus again when the panel is closed */
   #opener = null;
+  /** @type {{key: string, room: string} | null} a tab that opens as soon as its room is shown */
+  #wanted = null;
 
   /** @param {() => void} chosen the user has chosen a tab, or none */
   constructor(chosen) {
     this.chosen = chosen;
     // A link to a message of the room would lead behind the panel.
     this.view.addEventListener("click", (e) => covers() && e.target instanceof Element && e.target.closest("a[href^='#']") && this.toggle(this.key));
+  }
+
+  /** @param {KeyboardEvent} e */
+  #key(e) {
+    if (e.key === "Escape" && !e.defaultPrevented && !e.isComposing) {
+      this.toggle(this.key);
+    }
+  }
+
+  /**
+   * want opens a tab anew when a room is drawn next. A tab without a button stays open only in that room.
+   * @param {string} key @param {string} room
+   */
+  want(key, room) {
+    this.#wanted = { key, room };
+    this.#opener = document.activeElement;
+    this.#declined.add(room);
   }
 
   /** @param {Room} room @returns the keys of its tabs */
@@ -63,17 +82,24 @@ export class Panel {
   show(room) {
     const moved = this.#room !== (room?.id ?? "");
     this.#room = room?.id ?? "";
-    if (moved && covers()) {
+    if (moved && (covers() || !order.includes(this.#chosen))) {
       this.#chosen = "";
     }
-    const keys = room ? this.of(room) : [];
+    const wanted = this.#wanted?.room === this.#room ? this.#wanted.key : "";
+    if (wanted || (moved && room)) {
+      this.#chosen = wanted || this.#chosen;
+      this.#wanted = null;
+    }
+    const unlisted = Object.keys(this.tabs).filter((key) => !order.includes(key));
+    const keys = room ? [...this.of(room), ...unlisted] : [];
     const eager = keys.find((k) => this.tabs[k].eager && !covers() && !this.#declined.has(this.#room));
     const key = eager ?? (keys.includes(this.#chosen) ? this.#chosen : "");
-    if (moved || key !== this.key) {
+    if (moved || wanted || key !== this.key) {
       this.key = key;
       this.content?.close?.();
       this.content = room && key ? this.tabs[key].open(room) : null;
       this.#draw();
+      this.content?.shown?.();
     } else if (room) {
       this.content?.update?.(room);
     }

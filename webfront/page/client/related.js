@@ -1,5 +1,6 @@
-// What belongs to the messages of a room and is not in them: their reactions, and the messages that replies and pins refer to. Those are
-// never copies that stay: what may have changed is forgotten, and read again when it is shown.
+// What belongs to the messages of a room and is not in them: their reactions and numbers of replies, and the
+// messages that replies and pins refer to. Those are never copies that stay: what may have changed is forgotten,
+// and read again when it is shown.
 
 import { ask, Refusal, roomPath } from "./api.js";
 
@@ -12,6 +13,8 @@ const retryAfter = 2000; // milliseconds
 export class Related {
   /** @type {Map<number, Reactions & {mineAt: number}>} mineAt: the offset as of which the user's own are known */
   #reactions = new Map();
+  /** @type {Map<number, import("./api.js").Replies>} by the id of the first message of a thread */
+  #replies = new Map();
   /** @type {Map<number, {message?: Message | null, asked?: boolean}>} */
   #apart = new Map();
 
@@ -44,9 +47,28 @@ export class Related {
     }
   }
 
+  /** @param {number} id of the first message of a thread @returns another object whenever they have changed */
+  replies(id) {
+    return this.#replies.get(id);
+  }
+
+  /**
+   * replied takes the number of replies in a thread from the stream or from an answer, whichever is newer.
+   * @param {number} id of its first message @param {import("./api.js").Replies} told
+   */
+  replied(id, told) {
+    if (told.offset > (this.#replies.get(id)?.offset ?? 0)) {
+      this.#replies.set(id, told);
+    }
+    if (this.#replies.size > most) {
+      this.#replies = new Map([...this.#replies].filter(([other]) => other === id || this.line.find(other)));
+    }
+  }
+
   /** @param {Message[]} list from the history */
   read(list) {
     list.forEach((m) => m.reactions && this.reacted(m.replaces ?? m.id, m.reactions));
+    list.forEach((m) => m.replies && this.replied(m.replaces ?? m.id, m.replies));
   }
 
   /**

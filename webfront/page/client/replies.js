@@ -1,5 +1,5 @@
-// Quotes, reactions and pins: how they look, and what their buttons ask of the server. They change inside of a message that is drawn, so
-// that the focus and a selection stay.
+// Quotes, numbers of replies, reactions and pins: how they look, and what their buttons ask of the server. They change
+// inside of a message that is drawn, so that the focus and a selection stay.
 
 import { ask, roomPath } from "./api.js";
 import { el, fill } from "./dom.js";
@@ -18,6 +18,8 @@ import { locales, say } from "./words.js";
  */
 
 const names = new Intl.ListFormat(locales);
+const clock = new Intl.DateTimeFormat(locales, { hour: "numeric", minute: "2-digit" });
+const calendar = new Intl.DateTimeFormat(locales, { dateStyle: "medium" });
 const named = 10; // people in the description of a reaction
 
 /** @param {Message} m @returns whether users see what its author wrote */
@@ -50,6 +52,7 @@ export function replyButtons(m, room, on) {
   return [
     stands(m) && room.may_react && iconButton("react", say("React"), react, { "aria-haspopup": "dialog" }),
     stands(m) && room.may_post && iconButton("reply", say("Reply"), () => on.reply(m)),
+    stands(m) && room.history && threadButton(m),
   ];
 }
 
@@ -59,30 +62,49 @@ export function pinItem(m, room, on) {
   return stands(m) && room.may_pin && { name: pinned ? say("Unpin") : say("Pin"), icon: "pin", run: () => set(!pinned, pin(room, m.id), on) };
 }
 
-/** @param {Message} m @returns its first words, or why there are none */
-function words(m) {
+/** @param {Message} m @returns a button whose click the ThreadPanel takes */
+function threadButton(m) {
+  const name = say("Open thread");
+  const attributes = { type: "button", class: "icon", title: name, "aria-label": name, "data-thread": m.id };
+  return el("button", attributes, icon("chat"));
+}
+
+/** @param {number} count */
+export const replyCount = (count) => (count === 1 ? say("1 reply") : say("{0} replies", count));
+
+/** @param {string} at @returns the time if it is today, otherwise the date */
+export function shortTime(at) {
+  const date = new Date(at);
+  return (date.toDateString() === new Date().toDateString() ? clock : calendar).format(date);
+}
+
+/** @param {Message} m @returns its first words, or why there are none. A mention that begins a reply is left out. */
+export function firstWords(m) {
   if (m.erased || m.withdrawn) {
     return m.erased ? say("This message was removed.") : say("This message was deleted by its author.");
   }
-  return m.title || excerpt(m) || (m.files ?? []).map((f) => f.name).join(", ");
+  const [first, ...rest] = m.spans ?? [];
+  const text = m.reply_to && first?.address && excerpt({ ...m, spans: rest });
+  return m.title || text || excerpt(m) || (m.files ?? []).map((f) => f.name).join(", ");
 }
 
 /** @param {Timeline} line @param {number} id of the message that another one answers */
 export function quoteView(line, id) {
   const m = line.related.message(id);
-  const head = [icon("reply"), el("span", { class: "unseen" }, say("Reply to") + " ")];
+  const head = el("span", { class: "unseen" }, say("Reply to") + " ");
   if (!m) {
-    return el("div", { class: "quote" }, ...head, el("i", { class: "cut" }, m === null ? say("A message that is not available") : "…"));
+    return el("div", { class: "quote" }, head, el("i", { class: "cut" }, m === null ? say("A message that is not available") : "…"));
   }
-  const text = el(stands(m) ? "bdi" : "i", { class: "cut" }, words(m));
-  return el("a", { class: "quote", href: `#${line.room.id}/${m.id}` }, ...head, initials(m.by, "small"), el("bdi", {}, m.by.name), " ", text);
+  const text = el(stands(m) ? "bdi" : "i", { class: "cut" }, firstWords(m));
+  return el("a", { class: "quote", href: `#${line.room.id}/${m.id}` }, head, initials(m.by, "small"), el("bdi", {}, m.by.name), " ", text);
 }
 
 /** @type {WeakMap<Element, unknown[]>} what the view of a message shows of this */
 const shown = new WeakMap();
 
 /**
- * annotate brings the pin, the quote and the reactions in the view of a message up to date, and reports whether it has changed.
+ * annotate updates the pin, the quote, the reactions and the number of replies in the view of a message, and reports
+ * whether it has changed.
  * @param {HTMLElement} view @param {Message} m @param {Timeline} line @param {Actions} on
  */
 export function annotate(view, m, line, on) {
@@ -90,23 +112,50 @@ export function annotate(view, m, line, on) {
   const answers = (stands(m) && m.reply_to) || 0;
   const quoted = answers ? related.message(answers) : null;
   const pinned = stands(m) && Boolean(room.pins?.includes(m.id));
-  const now = [stands(m) && related.reactions(m.id), pinned, quoted, quoted?.text, quoted?.version, quoted?.erased];
+  const reactions = stands(m) && related.reactions(m.id);
+  const replies = related.replies(m.replaces ?? m.id);
+  const now = [reactions, replies, pinned, quoted, quoted?.text, quoted?.version, quoted?.erased];
   const was = shown.get(view) ?? [];
   shown.set(view, now);
   const changed = now.map((v, i) => i >= was.length || v !== was[i]);
   if (changed[0]) {
     showReactions(view, m, line, on);
   }
-  if (changed.includes(true, 1)) {
+  if (changed[1]) {
+    showReplies(view, m, replies);
+  }
+  if (changed.includes(true, 2)) {
     const focused = view.querySelector(":scope > .quote:focus");
     view.querySelectorAll(":scope > :is(.pinned, .quote)").forEach((e) => e.remove());
-    const above = [pinned && el("small", { class: "pinned" }, icon("pin"), say("Pinned")), answers > 0 && quoteView(line, answers)];
-    view.querySelector("header")?.after(...above.flatMap((e) => e || []));
+    if (answers) {
+      view.prepend(quoteView(line, answers));
+    }
+    if (pinned) {
+      view.querySelector("header")?.after(el("small", { class: "pinned" }, icon("pin"), say("Pinned")));
+    }
     if (focused) {
       view.focus();
     }
   }
   return changed.includes(true);
+}
+
+/** @param {HTMLElement} view @param {Message} m @param {import("./api.js").Replies} [replies] */
+function showReplies(view, m, replies) {
+  const old = view.querySelector(":scope > .replies");
+  if (!replies?.count) {
+    old?.remove();
+    return;
+  }
+  const count = replyCount(replies.count);
+  const last = replies.last_at ? say("Last reply {0}", shortTime(replies.last_at)) : "";
+  const opener = old ?? el("button", { type: "button", class: "replies", "data-thread": m.id });
+  opener.setAttribute("aria-label", count);
+  opener.setAttribute("aria-description", last);
+  fill(opener, icon("chat"), el("span", {}, count), el("small", { "data-text": last }));
+  if (!old) {
+    view.querySelector(":scope > .actions")?.before(opener);
+  }
 }
 
 /** @param {HTMLElement} view @param {Message} m @param {Timeline} line @param {Actions} on */
@@ -136,7 +185,7 @@ function showReactions(view, m, { room, related }, on) {
   if (list.length === 0) {
     row.remove();
   } else if (!row.parentElement) {
-    view.querySelector(":scope > .actions")?.before(row);
+    view.querySelector(":scope > :is(.replies, .actions)")?.before(row);
   }
 }
 

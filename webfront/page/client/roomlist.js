@@ -56,6 +56,7 @@ export class RoomList {
     this.waiting.items.setAttribute("aria-label", say("Direct messages"));
     this.mentions = entry("at", say("Mentions"), { href: "#/mentions" });
     this.mentions.append(count(0));
+    this.threads = entry("chat", say("Threads"), { href: "#/threads" });
     this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
     this.favourites = section(say("Favourites"));
     this.rooms = section(
@@ -71,7 +72,7 @@ export class RoomList {
       return id && chat.marks.set(id, { joined: true });
     });
     const sections = [this.waiting, this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
-    this.all = el("div", {}, this.allUnread, this.mentions, this.browse, ...sections);
+    this.all = el("div", {}, this.allUnread, this.mentions, this.threads, this.browse, ...sections);
     this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
     this.hints = new UnreadHints(this.view);
   }
@@ -153,7 +154,7 @@ export class RoomList {
     const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
     renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
     this.mentions.setAttribute("aria-description", mentions > 0 ? say("{0} unread", mentions) : "");
-    for (const link of [this.allUnread, this.mentions, this.browse]) {
+    for (const link of [this.allUnread, this.mentions, this.threads, this.browse]) {
       link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
     }
     const number = mine.reduce((n, r) => n + this.#due(r), 0);

@@ -1,0 +1,288 @@
+// The thread in the panel: a message with all its replies, and a box to write in.
+
+import { Composer } from "./composer.js";
+import { button, el, fill, renew } from "./dom.js";
+import { mayCorrect, messageView, unsentView } from "./message.js";
+import { revealByTap } from "./messagelist.js";
+import { annotate, replyCount } from "./replies.js";
+import { ThreadMessages } from "./threadmessages.js";
+import { locales, say } from "./words.js";
+
+/**
+ * @typedef {import("./api.js").Message} Message
+ * @typedef {import("./api.js").Room} Room
+ * @typedef {import("./timeline.js").Timeline} Timeline
+ */
+
+const dates = new Intl.DateTimeFormat(locales, { dateStyle: "long" });
+const nearEnd = 40; // pixels
+
+/** ThreadPanel is the tab of the panel. A click on an element with data-thread opens the thread of that message. */
+export class ThreadPanel {
+  /** @type {import("./icons.js").Icon} */
+  icon = "chat";
+  name = say("Thread");
+  /** @type {ThreadMessages | null} null: the panel shows something else */
+  #thread = null;
+  #asked = 0; // the message whose thread the user has asked for
+  #placed = false; // the list has scrolled to where the user begins to read
+  /** @type {WeakMap<Message, {shows: string, view: HTMLElement}>} */
+  #views = new WeakMap();
+
+  /** @param {import("./chat.js").Chat} chat */
+  constructor(chat) {
+    const { state, drafts, attachments, conversation } = chat;
+    this.chat = chat;
+    this.said = el("p", { role: "alert", class: "said" });
+    const tell = (/** @type {string} */ why) => fill(this.said, why);
+    this.composer = new Composer(
+      state,
+      drafts,
+      attachments,
+      {
+        send: (what) => this.#send(what),
+        withdraw: async (m) => Boolean(await conversation.list.on.withdraw(/** @type {Message} */ (m))),
+        editLast: () => this.#editLast(),
+        editing: () => this.#draw(),
+        tell,
+      },
+      () => this.#thread?.root ?? this.#asked,
+    );
+    /** @type {typeof conversation.list.on} */
+    this.actions = {
+      ...conversation.list.on,
+      reply: (m) => this.composer.reply(m),
+      edit: (m) => this.composer.beginEdit(m),
+      rewrite: (d) => this.#rewrite(d),
+      tell,
+    };
+    this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#noteSeen() });
+    revealByTap(this.list);
+    this.earlier = button(say("Show earlier messages"), () => this.#load(true), { class: "earlier" });
+    const region = { role: "region", class: "thread", "aria-label": this.name };
+    this.view = el("section", region, this.list, this.said, this.composer.view);
+    this.composer.takeFilesFrom(this.view);
+    const { signal } = chat.listeners;
+    addEventListener("click", (e) => this.#clicked(e), { signal });
+    addEventListener("focus", () => this.#noteSeen(), { signal });
+    addEventListener("storage", (e) => this.#stored(e), { signal });
+  }
+
+  /** @param {MouseEvent} e */
+  #clicked(e) {
+    const { state, conversation } = this.chat;
+    const opener = e.target instanceof Element ? e.target.closest("[data-thread]") : null;
+    if (opener instanceof HTMLElement && !e.ctrlKey && !e.metaKey && !e.shiftKey) {
+      const room = opener.dataset.room ?? state.current ?? "";
+      const id = Number(opener.dataset.thread);
+      this.#asked = state.timelines.get(room)?.find(id)?.thread ?? id;
+      conversation.panel.want("thread", room);
+      if (opener.localName !== "a") {
+        conversation.show(); // a link leads to the room by itself
+      }
+    }
+  }
+
+  /** @param {StorageEvent} e tells what the user has written in another tab */
+  #stored(e) {
+    if (this.#thread && e.key?.endsWith(" " + this.composer.draftKey)) {
+      setTimeout(() => this.composer.load()); // after the drafts have heard it
+    }
+  }
+
+  /** @param {Room} room @returns {import("./panel.js").Content} */
+  open(room) {
+    this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked);
+    this.#placed = false;
+    fill(this.list);
+    fill(this.said);
+    this.composer.show(room);
+    this.#load();
+    return {
+      view: this.view,
+      update: () => this.#draw(),
+      shown: () => {
+        this.composer.load();
+        if (!matchMedia("(pointer: coarse)").matches) {
+          this.composer.focus();
+        }
+      },
+      close: () => {
+        this.#thread = null;
+        fill(this.list);
+      },
+    };
+  }
+
+  /** @param {import("./api.js").Told} t is any event of the stream */
+  told(t) {
+    if (this.#thread?.told(t)) {
+      this.#load();
+    }
+  }
+
+  /** @param {boolean} [earlier] the replies before those that are shown */
+  async #load(earlier = false) {
+    const thread = this.#thread;
+    const { draftKey } = this.composer;
+    try {
+      await thread?.load(earlier);
+    } catch (e) {
+      if (thread === this.#thread) {
+        fill(
+          this.said,
+          e instanceof Error ? e.message : String(e),
+          " ",
+          button(say("Try again"), () => this.#load(earlier)),
+        );
+      }
+      return;
+    }
+    if (thread && thread === this.#thread) {
+      fill(this.said);
+      if (draftKey !== this.composer.draftKey) {
+        this.composer.load();
+      }
+      this.chat.showRoom(thread.line.room.id);
+    }
+  }
+
+  /** draw shows the thread. The list follows its end if that is in view. Otherwise what the user reads stays put. */
+  #draw() {
+    const { list } = this;
+    const thread = this.#thread;
+    if (!thread) {
+      return;
+    }
+    this.composer.show(thread.line.room);
+    if (!thread.loaded) {
+      return;
+    }
+    const atEnd = list.scrollHeight - list.scrollTop - list.clientHeight < nearEnd;
+    const { top } = list.getBoundingClientRect();
+    const anchor = [...list.querySelectorAll(".total ~ article")].find((a) => a.getBoundingClientRect().bottom > top);
+    const anchorTop = anchor?.getBoundingClientRect().top ?? 0;
+    renew(list, ...this.#elements(thread));
+    const [firstUnseen] = this.#unseen();
+    if (!this.#placed && firstUnseen) {
+      list.scrollTop += firstUnseen.view.getBoundingClientRect().top - top - list.clientHeight / 3;
+    } else if (!this.#placed || atEnd) {
+      list.scrollTop = list.scrollHeight;
+    } else if (anchor?.isConnected) {
+      list.scrollTop += anchor.getBoundingClientRect().top - anchorTop;
+    }
+    this.#placed = true;
+    this.#noteSeen();
+  }
+
+  /** @param {ThreadMessages} thread */
+  #elements(thread) {
+    const { line, root } = thread;
+    const { first, replies, unsent } = thread.current();
+    const count = line.related.replies(root)?.count ?? replies.length;
+    /** @type {Element[]} */
+    const all = [];
+    let date = dates.format(Date.now());
+    const add = (/** @type {Message} */ m, /** @type {Message | undefined} */ before) => {
+      if (date !== dates.format(new Date(m.at))) {
+        date = dates.format(new Date(m.at));
+        all.push(el("p", { class: "date" }, date));
+      }
+      all.push(this.#article(line, m, m.reply_to !== root && m.reply_to !== before?.id));
+    };
+    if (first) {
+      add(first, undefined);
+    } else {
+      all.push(el("p", { class: "erased" }, say("A message that is not available")));
+    }
+    all.push(el("p", { class: "total" }, count > 0 ? replyCount(count) : say("No replies yet")));
+    if (thread.earlier) {
+      all.push(this.earlier);
+    }
+    replies.forEach((m, i) => add(m, replies[i - 1]));
+    for (const d of unsent) {
+      const view = unsentView(d, line, this.chat.state.me, this.actions);
+      view.id = "t" + d.key;
+      all.push(view);
+    }
+    return all;
+  }
+
+  /** @param {Timeline} line @param {Message} m @param {boolean} quotes it is not obvious what the message answers */
+  #article(line, m, quotes) {
+    const { room } = line;
+    const { me } = this.chat.state;
+    const edits = m.id === this.composer.edit?.id;
+    const rights = [room.may_post, room.may_react, mayCorrect(m, room, me)];
+    const shows = JSON.stringify([m.version, m.text, m.erased, m.by_admin, edits, quotes, rights]);
+    let known = this.#views.get(m);
+    if (known?.shows !== shows) {
+      known = { shows, view: messageView(m, room, me, this.actions, { follows: false, target: false, edits }) };
+      known.view.id = "t" + m.id;
+      this.#views.set(m, known);
+    }
+    annotate(known.view, quotes ? m : { ...m, reply_to: undefined }, line, this.actions);
+    return known.view;
+  }
+
+  /** unseen returns the messages of the list that the user was told of and has not seen yet, oldest first. */
+  #unseen() {
+    const ids = [...this.chat.state.mentionsIn(this.#thread?.line.room.id ?? "")].sort((a, b) => a - b);
+    return ids.flatMap((id) => {
+      const view = document.getElementById("t" + id);
+      return view ? { id, view } : [];
+    });
+  }
+
+  /** noteSeen takes the replies in view out of the room's count. The room's read marker stays where it is. */
+  #noteSeen() {
+    if (!this.#thread || document.hidden || !document.hasFocus()) {
+      return;
+    }
+    const { top, bottom } = this.list.getBoundingClientRect();
+    const seen = this.#unseen().flatMap(({ id, view }) => {
+      const at = view.getBoundingClientRect();
+      const middle = (at.top + at.bottom) / 2;
+      return middle > top && middle < bottom ? id : [];
+    });
+    if (seen.length > 0) {
+      this.chat.marks.saw(this.#thread.line.room.id, seen);
+    }
+  }
+
+  /** @param {import("./outbox.js").Content} what */
+  #send(what) {
+    if (!this.#thread) {
+      return;
+    }
+    const { line, root } = this.#thread;
+    this.chat.outbox.add(line, what.replaces ? what : { ...what, reply_to: what.reply_to ?? root });
+    if (!what.replaces) {
+      this.list.scrollTop = this.list.scrollHeight;
+    }
+  }
+
+  /** editLast edits the user's last reply, and reports whether there is one. */
+  #editLast() {
+    const { room, me } = this.chat.state;
+    const { replies = [], unsent = [] } = this.#thread?.current() ?? {};
+    const last = replies.filter((m) => room && mayCorrect(m, room, me) && !m.title).at(-1);
+    if (last && unsent.length === 0) {
+      this.composer.beginEdit(last);
+    }
+    return Boolean(last);
+  }
+
+  /** @param {import("./timeline.js").Draft} d was not sent: it goes back into the box */
+  async #rewrite(d) {
+    const original = this.#thread?.find(d.replaces);
+    if (!original) {
+      const reply_to = d.reply_to === this.#thread?.root ? undefined : d.reply_to;
+      this.composer.takeBack(this.composer.draftKey, { ...d, reply_to });
+    } else if (!(await this.composer.beginEdit(original, d.text))) {
+      return;
+    }
+    this.chat.outbox.take(d);
+    this.chat.conversation.show();
+  }
+}

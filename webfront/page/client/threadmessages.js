@@ -1,0 +1,98 @@
+// The messages of one thread. They are read once, and then follow the events of the stream.
+
+import { ask, roomPath } from "./api.js";
+import { Timeline } from "./timeline.js";
+
+/** @typedef {import("./api.js").Message} Message */
+
+export class ThreadMessages {
+  loaded = false;
+  earlier = 0; // there are replies before the one with this id that are not read yet
+  #turn = 0; // an answer to an earlier request may have a text that is removed
+  /** @type {Timeline} has copies of the messages, and applies edits and removals to them */
+  #own;
+
+  /** @param {Timeline} line of the room @param {number} root id of the first message; load corrects it if that is a reply */
+  constructor(line, root) {
+    this.line = line;
+    this.root = root;
+    this.#own = new Timeline(line.room);
+  }
+
+  /** @param {boolean} [earlier] read the replies before those that are here, and not the newest ones */
+  async load(earlier = false) {
+    const turn = earlier ? this.#turn : ++this.#turn;
+    const newest = this.line.room.last;
+    const path = `${roomPath(this.line.room.id)}/posts/${this.root}/thread`;
+    /** @type {{root: number, messages: Message[], earlier?: number}} */
+    const thread = await ask("GET", earlier ? path + "?before=" + this.earlier : path);
+    if (turn !== this.#turn) {
+      return;
+    }
+    if (!earlier) {
+      const read = new Set(thread.messages.map((m) => m.id));
+      this.#own.messages = this.#own.messages.filter((m) => m.id > newest && !read.has(m.id)); // were heard meanwhile
+    }
+    this.#own.add(thread.messages);
+    this.line.related.read(thread.messages);
+    this.root = thread.root;
+    this.earlier = thread.earlier ?? 0;
+    this.loaded = true;
+  }
+
+  /**
+   * told takes an event of the stream.
+   * @param {import("./api.js").Told} t
+   * @returns whether the thread must be read again
+   */
+  told(t) {
+    if (t.room !== this.line.room.id) {
+      return t.type === "state"; // the connection is back
+    }
+    switch (t.type) {
+      case "message":
+        if (t.message.replaces) {
+          this.#own.correct({ ...t.message });
+        } else {
+          this.#take(t.message);
+        }
+        return false;
+      case "removed":
+        this.#own.removed(t.messages, t.text, t.spans);
+        return !this.loaded || this.earlier > 0; // an answer may be on its way
+      case "cleared":
+        this.#own.messages = [];
+        return true;
+      default:
+        return false;
+    }
+  }
+
+  /** @param {Message} m is added if it belongs to the thread */
+  #take(m) {
+    if (m.thread === this.root || this.#has(m.reply_to)) {
+      this.#own.add([{ ...m }]);
+    }
+  }
+
+  /** @param {number | undefined} id */
+  #has(id) {
+    return id !== undefined && (id === this.root || this.find(id) !== undefined);
+  }
+
+  /** @param {number | undefined} id */
+  find(id) {
+    return this.#own.find(id);
+  }
+
+  /** current returns what there is to show. The user's own replies can be in the room before the stream has them. */
+  current() {
+    const last = this.#own.messages.reduce((id, m) => Math.max(id, m.id), this.root);
+    this.line.messages.filter((m) => m.id > last && !m.replaces && !m.hidden).forEach((m) => this.#take(m));
+    return {
+      first: this.find(this.root),
+      replies: this.#own.messages.filter((m) => m.id !== this.root && !m.withdrawn && !m.erased),
+      unsent: this.line.unsent.filter((d) => this.#has(d.replaces ?? d.reply_to)),
+    };
+  }
+}

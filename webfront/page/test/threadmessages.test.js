@@ -1,0 +1,48 @@
+import { message, room } from "./browser.mjs";
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { ThreadMessages } from "../client/threadmessages.js";
+import { Timeline } from "../client/timeline.js";
+
+const reply = (id, to, fields) => message(id, { text: "reply " + id, reply_to: to, thread: 1, ...fields });
+const texts = (thread) => thread.current().replies.map((m) => m.text);
+
+/** begin returns a thread with the root 1, and a function that answers its next request. */
+function begin() {
+  const line = new Timeline(room({ last: 3 }));
+  const thread = new ThreadMessages(line, 1);
+  const waiting = [];
+  globalThis.fetch = () => new Promise((done) => waiting.push(done));
+  const answer = (messages) => waiting.shift()(Response.json({ root: 1, messages }));
+  const told = (event) => thread.told({ room: line.room.id, ...event });
+  return { thread, answer, told };
+}
+
+test("replies and edits that overtake the answer are kept, and those of other threads are not", async () => {
+  const { thread, answer, told } = begin();
+  const loading = thread.load();
+  told({ type: "message", message: reply(4, 3) });
+  told({ type: "message", message: reply(5, 2, { thread: 2 }) });
+  told({ type: "message", message: message(6, { replaces: 3, text: "edited" }) });
+  answer([message(1), reply(3, 1)]);
+  await loading;
+  assert.deepEqual(texts(thread), ["edited", "reply 4"]);
+  told({ type: "message", message: message(7, { replaces: 4, text: "", withdrawn: true }) });
+  told({ type: "removed", messages: [6] });
+  assert.deepEqual(texts(thread), []);
+});
+
+test("an answer from before a removal is not shown", async () => {
+  const { thread, answer, told } = begin();
+  const outdated = thread.load();
+  assert.equal(told({ type: "removed", messages: [3] }), true);
+  const again = thread.load();
+  answer([message(1), reply(3, 1)]);
+  await outdated;
+  assert.deepEqual(texts(thread), []);
+  answer([message(1), reply(2, 1)]);
+  await again;
+  assert.deepEqual(texts(thread), ["reply 2"]);
+});
