@@ -1,9 +1,10 @@
-// Views of the main area: all rooms that the user can see, the messages that mention the user, and all unread ones.
+// Two views of the main area: all rooms that the user can see, and the messages that mention the user.
 
 import { ask } from "./api.js";
 import { button, el, fill } from "./dom.js";
 import { roomIcon, roomKind } from "./header.js";
 import { empty } from "./parts.js";
+import { reloadWhenConnected } from "./retry.js";
 import { hitView } from "./search.js";
 import { say } from "./words.js";
 
@@ -28,6 +29,7 @@ export function browseView(chat) {
     }
     if (found instanceof Error) {
       fill(status, found.message);
+      reloadWhenConnected(found, status, () => mine === turn && look(skip));
       return;
     }
     fill(rows, ...[...rows.children].slice(0, skip), ...found.rooms.map((/** @type {Room} */ r) => row(chat, r)));
@@ -104,6 +106,7 @@ export function mentionsView(state) {
       show();
     } catch (e) {
       fill(view, el("p", { role: "alert", class: "said" }, e instanceof Error ? e.message : ""));
+      reloadWhenConnected(e, view, load);
     }
   };
   load();
@@ -116,25 +119,4 @@ export function mentionsView(state) {
     }
   };
   return { title: say("Mentions"), icon: "at", view, changed, mentioned: load };
-}
-
-/** @param {Chat} chat @returns {View} whose code is loaded on demand */
-export function allUnreadView(chat) {
-  const view = el("div");
-  /** @type {import("./unreadview.js").UnreadView | undefined} */
-  let content;
-  import("./unreadview.js").then(
-    ({ UnreadView }) => {
-      content = new UnreadView(chat);
-      fill(view, content.view);
-    },
-    () => fill(view, el("p", { role: "alert", class: "said" }, say("The server cannot be reached."))),
-  );
-  return {
-    title: say("All unread"),
-    icon: "unread",
-    view,
-    listChanged: () => content?.update(),
-    changed: (room) => content?.changed(room),
-  };
 }

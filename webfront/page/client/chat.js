@@ -4,7 +4,7 @@ import { aboutRoom, aboutTab } from "./about.js";
 import { accountItems, wear } from "./account.js";
 import { actFor, ask, Refusal, roomPath } from "./api.js";
 import { Attachments } from "./attachments.js";
-import { allUnreadView, browseView, mentionsView } from "./browse.js";
+import { browseView, mentionsView } from "./browse.js";
 import { Connection } from "./connection.js";
 import { Conversation } from "./conversation.js";
 import { conversationWith, newMessage, personCard } from "./direct.js";
@@ -24,10 +24,12 @@ import { RoomList } from "./roomlist.js";
 import { jumpItem, listButton, listItems } from "./roommenu.js";
 import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
+import { showShortcuts } from "./shortcuts.js";
 import { State } from "./state.js";
 import { ThreadPanel } from "./thread.js";
 import { threadsView } from "./threadlist.js";
 import { shortcutLetter } from "./undo.js";
+import { UnreadView } from "./unreadview.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room */
@@ -89,6 +91,7 @@ export class Chat {
     this.frame.views.search = (text) => new Search(this.state, text);
     this.conversation.panel.tabs.pins = pinsTab(this.state, this.conversation);
     this.frame.account.push(() => [{ name: say("Notifications"), icon: "bell", run: () => chooseNotifications(this) }, ...accountItems(this)]);
+    this.frame.account.push(() => [{ name: say("Keyboard shortcuts"), icon: "info", run: showShortcuts }]);
     this.frame.foot.prepend(offerNotifications(this));
     this.conversation.header.items.push((room) => [
       !room.visitor && { name: say("Notifications"), icon: "bell", run: () => roomNotifications(this, room) },
@@ -101,7 +104,7 @@ export class Chat {
     this.conversation.panel.tabs.thread = this.thread;
     this.frame.views.threads = () => threadsView(this);
     this.frame.views.browse = () => browseView(this);
-    this.frame.views.unread = () => allUnreadView(this);
+    this.frame.views.unread = () => new UnreadView(this);
     this.frame.views.mentions = () => mentionsView(this.state);
     this.compose = iconButton("compose", say("New message"), () => newMessage(me, (r) => this.took(r, true)), { hidden: !me.direct });
     this.frame.tools.append(this.compose);
@@ -136,6 +139,9 @@ export class Chat {
       if (shortcutLetter(e) === "k") {
         e.preventDefault();
         this.list.find();
+      } else if (["/", "slash"].includes(shortcutLetter(e))) {
+        e.preventDefault();
+        showShortcuts();
       } else if (e.key === "Escape" && e.target === this.list.box && this.state.current) {
         this.view?.classList.add("inroom");
         this.conversation.focus();
@@ -286,6 +292,7 @@ export class Chat {
     this.view?.classList.toggle("lost", !yes);
     if (yes) {
       this.outbox.send();
+      this.conversation.reconnected();
       retryNow();
     }
   }

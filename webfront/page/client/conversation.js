@@ -62,6 +62,7 @@ export class Conversation {
     });
     this.above = el("a", { class: "button above", hidden: true });
     this.newest = button(say("Newest messages ↓"), () => this.toNewest(), { class: "newest", hidden: true });
+    this.unloaded = el("p", { class: "unloaded" }, say("The messages are shown when the connection is back."));
     this.said = el("p", { role: "alert", class: "said" });
     this.instead = el("div", { class: "instead" }); // of the messages and the box
     this.view = el(
@@ -69,6 +70,7 @@ export class Conversation {
       { class: "conversation" },
       this.header.view,
       this.instead,
+      this.unloaded,
       this.above,
       this.list.view,
       this.newest,
@@ -120,6 +122,13 @@ export class Conversation {
     }
   }
 
+  /** reconnected takes away an error that was about the outage. */
+  reconnected() {
+    if (this.said.textContent === say("The server cannot be reached.")) {
+      fill(this.said);
+    }
+  }
+
   /**
    * refuse says why the user cannot read the room, until the user is in it. What the user has written and not sent stays in view.
    * @param {string} title @param {string} text @param {...import("./dom.js").Child} buttons
@@ -160,6 +169,7 @@ export class Conversation {
     this.#read(); // what was in view before the news
     position.divide(room, news, { atEnd: list.atEnd, away: away(), hasMark: list.mark !== null });
     this.header.show(room);
+    this.unloaded.hidden = !room.may_enter || Boolean(line?.begun && line.wanted === null);
     this.composer.show(room);
     if (!line) {
       return;

@@ -6,6 +6,7 @@ import { button, el, fill, renew } from "./dom.js";
 import { icon } from "./icons.js";
 import { empty } from "./parts.js";
 import { enlarge } from "./picture.js";
+import { reloadWhenConnected } from "./retry.js";
 import { locales, say } from "./words.js";
 
 /** @typedef {import("./api.js").Shared} Shared @typedef {import("./api.js").Message} Message @typedef {(why: string) => void} Failed */
@@ -109,6 +110,7 @@ class RoomFiles {
     } catch (e) {
       const again = button(say("Try again"), () => this.#ask());
       fill(this.#end, el("p", { class: "said" }, /** @type {Error} */ (e).message), again);
+      reloadWhenConnected(e, again, () => this.#ask());
     }
   }
 

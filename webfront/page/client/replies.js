@@ -1,11 +1,12 @@
 // Quotes, numbers of replies, reactions and pins: how they look, and what their buttons ask of the server. They change
 // inside of a message that is drawn, so that the focus and a selection stay.
 
-import { ask, roomPath } from "./api.js";
+import { roomPath } from "./api.js";
 import { el, fill } from "./dom.js";
 import { pickEmoji } from "./emoji.js";
 import { icon } from "./icons.js";
 import { empty, iconButton, initials } from "./parts.js";
+import { askUntilAnswered } from "./retry.js";
 import { hitView } from "./search.js";
 import { excerpt } from "./spans.js";
 import { locales, say } from "./words.js";
@@ -28,8 +29,10 @@ const stands = (m) => !m.erased && !m.withdrawn && !m.by_admin;
 /** @param {boolean} yes @param {string} path of what is to be there, or not @param {Pick<Actions, "tell">} on */
 async function set(yes, path, on) {
   try {
-    await ask(yes ? "PUT" : "DELETE", path); // the stream tells the result
-    on.tell("");
+    const waiting = () => on.tell(say("This is sent when the connection is back."));
+    if (await askUntilAnswered(yes ? "PUT" : "DELETE", path, waiting)) {
+      on.tell(""); // the stream tells the result
+    }
   } catch (e) {
     on.tell(e instanceof Error ? e.message : String(e));
   }

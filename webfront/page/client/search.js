@@ -6,6 +6,7 @@ import { filterBar, parse, written } from "./filters.js";
 import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
 import { empty, initials } from "./parts.js";
+import { reloadWhenConnected } from "./retry.js";
 import { plain } from "./spans.js";
 import { fold, locales, say } from "./words.js";
 
@@ -92,6 +93,7 @@ export class Search {
         this.#list.querySelectorAll("a")[known.length]?.focus(); // the button is gone
       }
     } catch (e) {
+      reloadWhenConnected(e, this.#end, () => this.#ask(before));
       fill(this.#status, refused(/** @type {Error} */ (e)));
       fill(this.#end, before > 0 && button(say("Try again"), () => this.#ask(before)));
     }

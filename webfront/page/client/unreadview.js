@@ -4,6 +4,7 @@ import { ask, roomPath } from "./api.js";
 import { button, el, fill, renew } from "./dom.js";
 import { roomIcon } from "./header.js";
 import { empty } from "./parts.js";
+import { reloadWhenConnected } from "./retry.js";
 import { hitView } from "./search.js";
 import { firstUnreadIds, muted, weight } from "./unread.js";
 import { say } from "./words.js";
@@ -71,10 +72,13 @@ class Card {
     const shown = messages.filter((m) => !m.withdrawn && !m.erased).sort((a, b) => a.id - b.id);
     renew(this.#messages, ...shown.map((message) => hitView({ room: this.room.id, name: "", message })));
     fill(this.#problem, answer instanceof Error && answer.message);
+    reloadWhenConnected(answer, this.view, () => turn === this.#turn && this.load(ids));
   }
 }
 
 export class UnreadView {
+  title = say("All unread");
+  icon = /** @type {const} */ ("unread");
   /** @type {Map<Room, Card>} */
   #cards = new Map();
   #limit = roomsAtOnce;
@@ -89,16 +93,16 @@ export class UnreadView {
     this.more = button(say("More"), () => {
       const next = this.#limit;
       this.#limit += roomsAtOnce;
-      this.update();
+      this.listChanged();
       this.#list.children[next]?.querySelector("a")?.focus();
     });
     const head = el("div", { class: "choices" }, this.#summary, this.markAll);
     this.view = el("div", { class: "all-unread" }, head, this.#list, this.more, this.#none);
-    this.update();
+    this.listChanged();
   }
 
-  /** update follows the list of rooms. Cards keep their places while the user reads; further rooms come last. */
-  update() {
+  /** listChanged follows the list of rooms. Cards keep their places while the user reads; further rooms come last. */
+  listChanged() {
     const rooms = this.chat.list.unreadRooms;
     const stillUnread = new Set(rooms);
     const focused = this.view.contains(document.activeElement) ? document.activeElement : null;

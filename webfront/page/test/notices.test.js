@@ -54,6 +54,20 @@ test("the worker shows what the page has read, and a deletion does not overtake 
   assert.deepEqual(shown, []);
 });
 
+test("each direct message alerts again, and a plain message of a room does not", async () => {
+  const alerts = [];
+  const showNotification = async (title, { renotify }) => alerts.push([title, renotify]);
+  const { notices } = android({ showNotification, getNotifications: async () => [] });
+  localStorage.setItem(notices.key, "on");
+  notices.chat.state.rooms.set("bob", room({ id: "bob", name: "Bob", direct: true }));
+  for (const id of ["bob", "lobby"]) {
+    notices.heard({ room: id, message: message(2) });
+    notices.notify({ room: id, messages: [2], people: [bob], reason: "all" });
+    await notices.done;
+  }
+  assert.deepEqual(Object.fromEntries(alerts), { Bob: true, Lobby: false });
+});
+
 test("a subscription for another key is replaced", async () => {
   const done = [];
   const subscription = { endpoint: "https://push.contoso.test/a", keys: { auth: "a", p256dh: "b" } };

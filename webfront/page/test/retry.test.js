@@ -3,7 +3,8 @@ import { Browser, settle } from "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { askUntilAnswered, cancelRetries, retryNow } from "../client/retry.js";
+import { Refusal } from "../client/api.js";
+import { askUntilAnswered, cancelRetries, reloadWhenConnected, retryNow } from "../client/retry.js";
 
 test("a request is repeated until it is answered, and a refusal ends it", async () => {
   const browser = new Browser();
@@ -32,4 +33,15 @@ test("only the newest wish is repeated, and none after the sign-out", async () =
   cancelRetries();
   await browser.pass(60_000);
   assert.deepEqual(browser.requests, []);
+});
+
+test("a view is loaded again once, if an outage was the cause and it is still shown", () => {
+  const loaded = [];
+  const outage = new Refusal(0, "unreachable", "");
+  reloadWhenConnected(outage, { isConnected: true }, () => loaded.push("shown"));
+  reloadWhenConnected(outage, { isConnected: false }, () => loaded.push("closed"));
+  reloadWhenConnected(new Refusal(403, "denied", ""), { isConnected: true }, () => loaded.push("refused"));
+  retryNow();
+  retryNow();
+  assert.deepEqual(loaded, ["shown"]);
 });

@@ -1,0 +1,66 @@
+// The sheet of keyboard shortcuts.
+
+import { button, el } from "./dom.js";
+import { dialog } from "./parts.js";
+import { say } from "./words.js";
+
+/** @typedef {[action: string, ...keys: string[]]} Shortcut its keys are alternatives */
+
+/** @returns {[title: string, shortcuts: Shortcut[]][]} */
+function groups() {
+  const apple = /Mac|iP/u.test(navigator.platform);
+  const control = apple ? "⌘" : say("Ctrl");
+  const alt = apple ? "⌥" : "Alt";
+  const shift = say("Shift");
+  /** @type {Shortcut[]} */
+  const rooms = [
+    [say("Find a room, a person or messages"), `${control} K`],
+    [say("Previous or next room"), `${alt} ↑`, `${alt} ↓`],
+    [say("Previous or next unread room"), `${alt} ${shift} ↑`, `${alt} ${shift} ↓`],
+    [say("Keyboard shortcuts"), `${control} /`],
+  ];
+  /** @type {Shortcut[]} */
+  const messages = [
+    [say("Scroll"), say("Page Up"), say("Page Down")],
+    [say("Previous or next message, in the list"), "↑", "↓"],
+    [say("Links and actions of a message"), "Tab"],
+    [say("Leave the list, or close the panel"), "Esc"],
+  ];
+  /** @type {Shortcut[]} */
+  const writing = [
+    [say("Send"), "Enter", `${control} Enter`],
+    [say("New line"), `${shift} Enter`],
+    [say("Edit your last message, in the empty box"), "↑"],
+    [say("Cancel an edit or a reply"), "Esc"],
+    [say("Take a suggestion after @ or :"), "Tab", "Enter"],
+    [say("Bold"), `${control} B`],
+    [say("Italic"), `${control} I`],
+    [say("Code"), `${control} E`],
+    [say("Undo or redo"), `${control} Z`, `${control} ${shift} Z`],
+    [say("Paste as plain text"), `${control} ${shift} V`],
+  ];
+  return [
+    [say("Rooms"), rooms],
+    [say("Messages"), messages],
+    [say("Writing"), writing],
+  ];
+}
+
+/** @param {Shortcut} shortcut */
+function row([action, ...keys]) {
+  const alternatives = keys.map((key) => el("kbd", { dir: "ltr" }, key));
+  return el("tr", {}, el("th", { scope: "row" }, action), el("td", {}, ...alternatives));
+}
+
+/** showShortcuts opens the sheet, unless a dialog is open. */
+export function showShortcuts() {
+  if (document.querySelector("dialog[open]")) {
+    return;
+  }
+  const tables = groups().map(([title, all]) => el("table", {}, el("caption", {}, title), ...all.map(row)));
+  const close = button(say("Close"), () => view.close(), { class: "main" });
+  const view = dialog(say("Keyboard shortcuts"), tables, [close], { class: "shortcuts" });
+  const body = /** @type {HTMLElement} */ (view.querySelector(".body"));
+  body.tabIndex = 0; // the arrow keys scroll it
+  body.focus();
+}
