@@ -25,7 +25,7 @@ func writeLine(runs []run, inList bool) string {
 	if !slices.ContainsFunc(runs, needsCheck) {
 		return textOf(runs)
 	}
-	runs = merged(runs)
+	runs = protectGreaterSign(merged(runs))
 	if !inList {
 		runs = protectSign(runs)
 	}
@@ -174,6 +174,21 @@ func protectSign(runs []run) []run {
 	before.text, sign.text, after.text = first.text[:at[4]], first.text[at[4]:end], first.text[end:]
 	sign.kind = code
 	return slices.Replace(runs, 0, 1, before, sign, after)
+}
+
+var greaterThanFigure = regexp.MustCompile(`^( {0,3})>[ \t]+.*\p{Nd}`)
+
+// protectGreaterSign makes code of the > in plain text like "> 5 million". Alone, that line is no quotation, but it
+// would become part of one beside it.
+func protectGreaterSign(runs []run) []run {
+	first := runs[0]
+	at := greaterThanFigure.FindStringSubmatchIndex(first.text)
+	if at == nil || first.kind != plain || first.style != 0 {
+		return runs
+	}
+	margin := at[3]
+	return slices.Replace(runs, 0, 1,
+		run{text: first.text[:margin]}, run{kind: code, text: ">"}, run{text: first.text[margin+1:]})
 }
 
 // onlySlackMarks reports whether a run is Slack's markup, in which parley's markup is not meant.

@@ -6,7 +6,6 @@ package spans
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -23,8 +22,12 @@ const (
 )
 
 var commonMark = parser.NewParser(
-	parser.WithBlockParsers(util.Prioritized(container{parser.NewListParser()}, 1), util.Prioritized(container{parser.NewListItemParser()}, 2),
-		util.Prioritized(container{parser.NewBlockquoteParser()}, 3), util.Prioritized(fence{parser.NewFencedCodeBlockParser()}, 4),
+	parser.WithBlockParsers(
+		util.Prioritized(tableParser{}, 0),
+		util.Prioritized(container{parser.NewListParser()}, 1),
+		util.Prioritized(container{parser.NewListItemParser()}, 2),
+		util.Prioritized(container{parser.NewBlockquoteParser()}, 3),
+		util.Prioritized(fence{}, 4),
 		util.Prioritized(oneLine{parser.NewParagraphParser()}, 5)),
 	parser.WithInlineParsers(util.Prioritized(codeSpan{parser.NewCodeSpanParser()}, 1), util.Prioritized(labelled{parser.NewLinkParser()}, 2),
 		util.Prioritized(autolink{}, 3), util.Prioritized(emphasis{}, 4)))
@@ -35,6 +38,13 @@ type notes struct {
 	places []place
 	marks  map[ast.Node]gtext.Segment // that begin blocks
 	ends   map[ast.Node]int           // of the closing fences
+
+	fences     fenceIndex
+	open       openFence
+	afterFence int // where the text begins that follows the last closing fence in its line; -1 before the first one
+	cells      int // of all tables
+
+	bulletLines, quoteLines markedLines // the last ones that were read
 }
 
 var notesKey = parser.NewContextKey()
@@ -54,10 +64,12 @@ func formatted(text string, found []place) (all []Span, ok bool) {
 	if !mayHaveMarkup(text) {
 		return nil, false
 	}
-	n := &notes{text: text, marks: map[ast.Node]gtext.Segment{}, ends: map[ast.Node]int{}}
+	n := &notes{text: text, marks: map[ast.Node]gtext.Segment{}, ends: map[ast.Node]int{}, afterFence: -1}
+	source := masked(text, found)
+	n.fences = n.indexFences(source)
 	pc := parser.NewContext()
 	pc.Set(notesKey, n)
-	root := commonMark.Parse(gtext.NewReader(masked(text, found)), parser.WithContext(pc))
+	root := commonMark.Parse(gtext.NewReader(source), parser.WithContext(pc))
 	c := &cutter{text: text, places: append(n.places, found...)}
 	slices.SortStableFunc(c.places, func(a, b place) int { return cmp.Compare(a.from, b.from) })
 	c.blocks(root, n)
@@ -67,7 +79,7 @@ func formatted(text string, found []place) (all []Span, ok bool) {
 // mayHaveMarkup spares most messages the parser.
 func mayHaveMarkup(text string) bool {
 	for line := range strings.Lines(text) {
-		if strings.ContainsAny(line, "*_~`[<") || strings.ContainsRune(">-+.)", first(strings.TrimLeft(line, " \t0123456789"))) {
+		if strings.ContainsAny(line, "*_~`[<|") || strings.ContainsRune(">-+.)", first(strings.TrimLeft(line, " \t0123456789"))) {
 			return true
 		}
 	}
@@ -104,6 +116,9 @@ func (c *cutter) blocks(parent ast.Node, n *notes) {
 	for node := parent.FirstChild(); node != nil; node = node.NextSibling() {
 		var style string
 		switch v := node.(type) {
+		case *table:
+			c.table(v)
+			continue
 		case *ast.Blockquote:
 			style = Quote
 		case *ast.ListItem:
@@ -165,6 +180,9 @@ type container struct{ parser.BlockParser }
 
 func (p container) Open(parent ast.Node, r gtext.Reader, pc parser.Context) (ast.Node, parser.State) {
 	line, from := rest(r)
+	if !notesOf(pc).mayBeMark(parent, r.Source(), from) {
+		return nil, parser.NoChildren
+	}
 	mark := bytes.IndexAny(line, " \t")
 	number, was := r.Position()
 	node, state := p.BlockParser.Open(parent, r, pc)
@@ -188,11 +206,39 @@ func (p container) Open(parent ast.Node, r gtext.Reader, pc parser.Context) (ast
 	return node, state
 }
 
+// mayBeMark reports whether a list, an item or a quotation can begin at a position.
+func (n *notes) mayBeMark(parent ast.Node, source []byte, at int) bool {
+	switch {
+	case parent.Kind() == ast.KindList:
+		return true // its next item
+	case parent.Kind() == ast.KindListItem && !parent.HasChildren() && rowOfSigns.Match(source[n.marks[parent].Start:]):
+		return false
+	}
+	return at != n.afterFence && !n.isSign(source, at)
+}
+
 func (p container) Continue(node ast.Node, r gtext.Reader, pc parser.Context) parser.State {
-	if line, _ := rest(r); node.Kind() == ast.KindBlockquote && len(line) > 1 && !util.IsSpace(line[1]) {
+	if notesOf(pc).open.lazy && !hasMargin(node, r) {
+		return parser.Continue | parser.HasChildren
+	}
+	if node.Kind() == ast.KindBlockquote && !hasMargin(node, r) {
 		return parser.Close
 	}
 	return p.BlockParser.Continue(node, r, pc)
+}
+
+// hasMargin reports whether the reader's line has the mark of a quotation, or the indentation of an item.
+func hasMargin(node ast.Node, r gtext.Reader) bool {
+	whole, _ := r.PeekLine()
+	line, _ := rest(r)
+	indent, _ := util.IndentWidth(whole, r.LineOffset())
+	switch v := node.(type) {
+	case *ast.Blockquote:
+		return indent < 4 && bytes.HasPrefix(line, []byte(">")) && (len(line) == 1 || util.IsSpace(line[1]))
+	case *ast.ListItem:
+		return len(line) > 0 && indent >= v.Offset
+	}
+	return false
 }
 
 func depth(node ast.Node) (n int) {
@@ -222,59 +268,3 @@ func (oneLine) Continue(ast.Node, gtext.Reader, parser.Context) parser.State { r
 func (oneLine) Close(ast.Node, gtext.Reader, parser.Context)                 {}
 func (oneLine) CanInterruptParagraph() bool                                  { return true }
 func (oneLine) CanAcceptIndentedLine() bool                                  { return true }
-
-// fence is a block of code between backticks. As in Slack, the code may begin in the line of the first fence and end in that of the second.
-type fence struct{ parser.BlockParser }
-
-// language matches what follows a fence and is not code yet.
-var language = regexp.MustCompile(`^ ?(?:[A-Za-z][\w+#.-]{0,19})?$`)
-
-func (fence) Trigger() []byte { return []byte{'`'} }
-
-func (p fence) Open(parent ast.Node, r gtext.Reader, pc parser.Context) (ast.Node, parser.State) {
-	line, from := rest(r)
-	_, seg := r.PeekLine()
-	if seg.Stop == len(r.Source()) {
-		return nil, parser.NoChildren
-	}
-	node, state := p.BlockParser.Open(parent, r, pc)
-	if node == nil {
-		return nil, state
-	}
-	to := seg.Stop
-	if info := bytes.TrimLeft(line, "`"); !language.MatchString(notesOf(pc).text[from+len(line)-len(info) : from+len(line)]) {
-		to = from + len(line) - len(info)
-		node.Lines().Append(gtext.NewSegment(to, seg.Stop))
-	}
-	notesOf(pc).marks[node] = gtext.NewSegment(from, to)
-	return node, state
-}
-
-func (fence) Continue(node ast.Node, r gtext.Reader, pc parser.Context) parser.State {
-	n := notesOf(pc)
-	line, from := rest(r)
-	_, seg := r.PeekLine()
-	r.AdvanceToEOL()
-	code := bytes.TrimRight(line, "`")
-	if ticks, open := len(line)-len(code), n.marks[node]; ticks == 0 || open.Len() > ticks && n.text[open.Start+ticks] == '`' || bytes.Contains(code, line[len(code):]) {
-		node.Lines().Append(gtext.NewSegment(seg.Start, seg.Stop))
-		return parser.Continue | parser.NoChildren
-	}
-	if len(code) > 0 {
-		node.Lines().Append(gtext.NewSegment(seg.Start, from+len(code)))
-		n.withoutLanguage(node)
-	}
-	n.ends[node] = seg.Stop
-	return parser.Close
-}
-
-// withoutLanguage makes code of the word after a block's first fence. A block that ends in a line of its code is
-// written as in Slack, which has no languages.
-func (n *notes) withoutLanguage(block ast.Node) {
-	open := n.marks[block]
-	word := strings.TrimLeft(n.text[open.Start:open.Stop], "`")
-	if strings.TrimSpace(word) != "" {
-		n.marks[block] = gtext.NewSegment(open.Start, open.Stop-len(word))
-		block.Lines().Unshift(gtext.NewSegment(open.Stop-len(word), open.Stop))
-	}
-}

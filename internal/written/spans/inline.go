@@ -19,12 +19,12 @@ func position(r gtext.Reader) int {
 // inWord reports whether a mark beside a character is inside of a word. Scripts without spaces have marks anywhere.
 func inWord(r rune) bool { return alphanumeric(r) && !joined(r) }
 
-// codeSpan is code in a line. A backtick in a word is an apostrophe, as some keyboards type it.
+// codeSpan is code in a line.
 type codeSpan struct{ parser.InlineParser }
 
 func (p codeSpan) Parse(parent ast.Node, r gtext.Reader, pc parser.Context) ast.Node {
 	n, from := notesOf(pc), position(r)
-	if cased(last(n.text[:from])) {
+	if isApostrophe(n.text, from) {
 		return nil
 	}
 	node := p.InlineParser.Parse(parent, r, pc)
@@ -97,13 +97,15 @@ var special = regexp.MustCompile(`^__\w+__`)
 
 func (emphasis) Trigger() []byte { return []byte{'*', '_', '~'} }
 
-func (emphasis) Parse(_ ast.Node, r gtext.Reader, pc parser.Context) ast.Node {
+func (emphasis) Parse(parent ast.Node, r gtext.Reader, pc parser.Context) ast.Node {
 	line, seg := r.PeekLine()
 	marks := &run{notes: notesOf(pc), from: seg.Start}
 	d := parser.ScanDelimiter(line, r.PrecendingCharacter(), 1, marks)
 	marks.to = marks.from + d.Length
 	d.Segment = gtext.NewSegment(marks.from, marks.to)
-	before, after := last(marks.text[:marks.from]), first(strings.TrimLeft(marks.text[marks.to:], "*_~"))
+	within := parent.Lines().At(0) // a line, or a cell of a table
+	before := last(marks.text[within.Start:marks.from])
+	after := first(strings.TrimLeft(marks.text[marks.to:within.Stop], "*_~"))
 	may := (d.Char != '~' || d.Length == 2) && !(d.Char == '_' && special.Match(line[:min(len(line), 64)]))
 	d.CanOpen = d.CanOpen && may && edge(before, `([{"'`) && !strings.ContainsRune(`/\.,)]`, after)
 	d.CanClose = d.CanClose && may && edge(after, `)]}"'.,;:!?-`) && !strings.ContainsRune(`/\([`, before)

@@ -17,7 +17,9 @@ func bob(name string) (event.Principal, bool, bool) {
 var (
 	schemes = regexp.MustCompile(`^(?i:https?://|mailto:|sip:)\S+$`)
 	// hidden matches all that a page may leave out. It shows the marks of items, and the language of a block.
-	hidden = regexp.MustCompile("^(?:[-+*_~`\\[\\]()<>\\s]*|\\d+[.)]|```+ ?[\\w+#.-]*\\s*)$")
+	hidden = regexp.MustCompile("^(?:\\\\|[-+*_~`\\[\\]()<>\\s]*|\\d+[.)]|```+ ?[\\w+#.-]*\\s*)$")
+	// grid matches what a page replaces by the lines of a table.
+	grid = regexp.MustCompile(`^[|\s]*(?:\n[>\s]*[-:|\s]+)?$`)
 )
 
 // drawn returns a text as a page shows it, with styles as ‹style …›, links in ⟦⟧, mentions in ⟨⟩ and rooms in ⟪⟫.
@@ -39,7 +41,14 @@ func drawn(t testing.TB, text string) string {
 			(s.Type == Link || s.Address != "") && (strings.Contains(in, Code) || strings.Contains(in, Block) || strings.Contains(in, Label)) {
 			t.Fatalf("%q has the span %+v in %q", text, s, in)
 		}
+		if (s.Type == Cell || s.Type == Row) && (!grid.MatchString(s.Text) || !strings.HasSuffix(in, Table)) {
+			t.Fatalf("%q has the span %+v in %q", text, s, in)
+		}
 		switch s.Type {
+		case Cell:
+			out.WriteString("│")
+		case Row:
+			out.WriteString("┘")
 		case Open:
 			open = append(open, s.Style)
 			if out.WriteString("‹" + s.Style + " "); s.Style == Item {
@@ -113,6 +122,93 @@ func TestCodeKeepsItsCharacters(t *testing.T) {
 	}
 }
 
+func checkDrawn(t *testing.T, samples [][2]string) {
+	t.Helper()
+	for _, sample := range samples {
+		text, want := strings.ReplaceAll(sample[0], "´", "`"), strings.ReplaceAll(sample[1], "´", "`")
+		if got := drawn(t, text); got != want {
+			t.Errorf("%q:\n got %q\nwant %q", text, got, want)
+		}
+	}
+}
+
+func TestFiguresKeepTheirSigns(t *testing.T) {
+	for _, text := range []string{
+		"- 250k", "+ 250k", "* 1.19", "- $3", "- € 5", "- .5 %", "- EUR 250", "- (250)", "- ٥٠٠", "P/L:\n- 500\n+ 20\nso far",
+		"> 5 million", "> -5", "> 1.5", "> USD 5m\n> 3 days", "* * * * * /bin/job", "* */2 * * * a\n* 5 * * * b", "- - -",
+	} {
+		checkDrawn(t, [][2]string{{text, text}})
+	}
+	checkDrawn(t, [][2]string{
+		{"- 3 failed\n- done", "‹bullets ‹item - 3 failed\n›‹item - done››"},
+		{"* a\n* * * * * b", "‹bullets ‹item * a\n›‹item * * * * * b››"},
+		{"> 5 said\n> so", "‹quote 5 said\nso›"},
+		{"> 1. a", "‹quote ‹numbers ‹item 1. a›››"},
+		{"> **5 million**", "> ‹strong 5 million›"},
+		{"> - 250k", "‹quote - 250k›"},
+		{"- > 5", "‹bullets ‹item - > 5››"},
+	})
+}
+
+func TestFencesWithinLines(t *testing.T) {
+	checkDrawn(t, [][2]string{
+		{"log: ´´´by @bob\nfailed´´´", "log: ‹block by @bob\nfailed›"},
+		{"´´´a b\nc´´´ @bob look", "‹block a b\nc›⟨bob⟩ look"},
+		{"´´´\na\n´´´ - @bob", "‹block a\n›- ⟨bob⟩"},
+		{"**a**´´´sql\nb\n´´´.", "‹strong a›‹block b\n›."},
+		{"a´´´b\nc´´´ or ´´´@bob\ne´´´ ´f´", "a‹block b\nc›or ‹block @bob\ne›‹code f›"},
+		{"a´´´@bob´´´", "a‹code @bob›"},
+		{"´´´a = ´b´\n@bob´´´", "‹block a = ´b´\n@bob›"},
+		{"> a ´´´b\n> c´´´ d\n> e", "‹quote a ‹block b\nc›d\ne›"},
+		{"- a ´´´b\n- @bob´´´ c\n- d", "‹bullets ‹item - a ‹block b\n- @bob›c\n›‹item - d››"},
+		{"´´´\na\n´´´ b\n´´´go\nc\n´´´", "‹block a\n›b\n‹block c\n›"},
+		// These fences are text, or code.
+		{"type ´´´ first\n@bob", "type ´´´ first\n⟨bob⟩"},
+		{"type ´´´ so:\n´´´\n@bob\n´´´", "type ´´´ so:\n‹block @bob\n›"},
+		{"´´´md\ntype ´´´ for @bob\n´´´", "‹block type ´´´ for @bob\n›"},
+		{"´´´´\n´´´ @bob\n´´´´", "‹block ´´´ @bob\n›"},
+	})
+}
+
+func TestTables(t *testing.T) {
+	checkDrawn(t, [][2]string{
+		{"a\n| b | c |\n| --- | --: |\n| - 250k | > 5 |\nd | e", "a\n‹table │b│c┘│- 250k│> 5┘›d | e"},
+		{"a|b\r\n:-:|-\r\n|**c**|@bob\r\n\r\nd|e", "‹table │a│b┘│‹strong c›│⟨bob⟩┘›\r\nd|e"},
+		{"|  | a |\n|-|-|\n| b |\n| c || d | e", "‹table ││a┘│b┘│c││d│e┘›"},
+		{"|a|\n|-|\n|b \\| ´c\\|d´ ´e|@bob´ C:\\ |", "‹table │a┘│b | ‹code c|d› ‹code e|@bob› C:\\┘›"},
+		{"|*a|b*|\n|-|-|\n|[c](https://a.test)|#ops|", "‹table │*a│b*┘│‹label c›⟦https://a.test⟧│⟪1⟫┘›"},
+		{"> a|b\n> -|-\n> c|d\ne|f", "‹quote ‹table │a│b┘│c│d┘››e|f"},
+		{"´´´\na|b\n-|-\n´´´", "‹block a|b\n-|-\n›"},
+	})
+	tooLarge := "a|b\n-|-\n" + strings.Repeat("c|d\n", mostSpans)
+	for _, text := range []string{"a | b\nc | d", "a|b\n-|-|-", "a|b\n\n-|-", "a\n|-|", "|a|\n---", "|-|", `a \| b`, tooLarge} {
+		checkDrawn(t, [][2]string{{text, text}})
+	}
+}
+
+// Any cells come back in their rows and columns.
+func TestAnyTable(t *testing.T) {
+	contents := []string{"", "a", "b c", "|", "- 5", "> 5", "---", "重", `C:\`, "1.", "it`s"}
+	for seed := range uint64(1000) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		columns := 1 + random.IntN(5)
+		text, want := "", "‹table "
+		for row := range 1 + random.IntN(5) {
+			for range columns {
+				cell := contents[random.IntN(len(contents))]
+				text += "| " + strings.ReplaceAll(cell, "|", `\|`) + " "
+				want += "│" + cell
+			}
+			text += "|\n"
+			want += "┘"
+			if row == 0 {
+				text += strings.Repeat("|---", columns) + "|\n"
+			}
+		}
+		checkDrawn(t, [][2]string{{text, want + "›"}})
+	}
+}
+
 func TestNoMarkup(t *testing.T) {
 	for _, text := range []string{"snake_case_name and _private or other_name", "__init__.py __main__", `C:\paths\*.txt \\host\share\_a\b_ \*a\*`, `¯\_(ツ)_/¯ (*_*) -_- ^_^`,
 		"2*3*4", "a * b * c", "x**2 + y**2", "(a+b)*(c+d)*(e)", "count(*), sum(*)", "*.go and src/**/*.js or a/*/b/*/c", "/*comment*/", "*/5 * * * *", "int *a, *b;", "f***ing s***",
@@ -128,7 +224,8 @@ func TestNoMarkup(t *testing.T) {
 	}
 }
 
-var pieces = strings.Split("*|**|_|__|~~|`|``|```|```go\n|\n|\n|\n\n| | |  |    |\t|\r|> |>|- |-|* |+ |1. |12) |[|]|](|(|)|<|\\|!|a|b c|é|重|\u0301|\x00|\xff|@bob|#ops|https://a.test|sip:a|](http://b)|javascript:", "|")
+var pieces = append(strings.Split("*|**|_|__|~~|`|``|```|```go\n|\n|\n|\n\n| | |  |    |\t|\r|> |>|- |-|* |+ |1. |12) |[|]|](|(|)|<|\\|!|a|b c|é|重|\u0301|\x00|\xff|@bob|#ops|https://a.test|sip:a|](http://b)|javascript:", "|"),
+	"|", "|", `\|`, "|a|b|\n", "\n-|-\n", "a|b\n|:-|-:|\n", "5", "a ```b\n", "\n``` ")
 
 // drawn checks what must hold for every text.
 func TestAnyText(t *testing.T) {
@@ -149,7 +246,8 @@ func FuzzMarkup(f *testing.F) {
 
 // The speed must not depend on the size. Marks of which goldmark gets only so many in a line come also with a long rest of the line.
 func BenchmarkMarkup(b *testing.B) {
-	for _, piece := range []string{"plain words ", "some *words* and `code`\n", "> ", "- ", "- a\n", "> - a\n\n", "*a ", "*a _b ", "a* ", "[", "[a](", "[a](<", "[a](b '", "\\``", "` `` ", "```\n", "<a", "#a ", "\t"} {
+	for _, piece := range []string{"plain words ", "some *words* and `code`\n", "> ", "- ", "- a\n", "> - a\n\n", "*a ", "*a _b ", "a* ", "[", "[a](", "[a](<", "[a](b '", "\\``", "` `` ", "```\n", "<a", "#a ", "\t",
+		"|", "a|b\n-|-\n", "|a|\n|-|-|\n", "- 5\n", "> 5\n", "a ```b\n"} {
 		for _, size := range []int{8 << 10, 64 << 10, 512 << 10} {
 			for kind, text := range []string{strings.Repeat(piece, size/len(piece)), strings.Repeat(piece, mostMarks/2) + strings.Repeat("a", size)} {
 				b.Run(fmt.Sprintf("%+q/%d/%d", piece, kind, size), func(b *testing.B) {

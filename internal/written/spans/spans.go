@@ -33,6 +33,8 @@ const (
 	Open    = "open"   // the spans up to the matching Close have a style. The texts of both are markup, and may be empty
 	Close   = "close"  // ends the last Open that has not ended
 	Markup  = "markup" // what a client that draws styles leaves out
+	Cell    = "cell"   // begins a cell of a Table. Its text is the bar, so a client without tables shows them as typed
+	Row     = "row"    // ends a row of a Table. The text of the first one includes the delimiter row
 )
 
 // Styles. The first five are within a line.
@@ -47,6 +49,7 @@ const (
 	Bullets  = "bullets"
 	Numbers  = "numbers"
 	Item     = "item" // of Bullets or Numbers. The text of its Open is the bullet or number
+	Table    = "table"
 )
 
 // Here stands for all people of a room.
@@ -147,7 +150,7 @@ func (c *cutter) words(to int) {
 // counts reports whether a span that was found is one at this point of the text.
 func (c *cutter) counts(s *Span) bool {
 	switch {
-	case s.Type == Open || s.Type == Close:
+	case s.Type == Open || s.Type == Close || s.Type == Markup && s.Text == escape:
 	case slices.ContainsFunc(c.styles, literal):
 		return false
 	case s.Address != "" && !slices.Contains(c.named, s.Address):
@@ -180,7 +183,8 @@ func Plain(text string) string {
 	}
 	var out strings.Builder
 	for i, s := range all {
-		if s.Type == Text || s.Type == Link && (i == 0 || all[i-1].Text != "](") {
+		shown := s.Type == Text || s.Type == Cell || s.Type == Row
+		if shown || s.Type == Link && (i == 0 || all[i-1].Text != "](") {
 			out.WriteString(s.Text)
 		}
 	}

@@ -48,6 +48,8 @@ func marked(t testing.TB, st *chat.State, by event.Principal, text string) strin
 			out.WriteString("⟦" + s.Text + "⟧")
 		case s.Type == spans.Mention && s.Address != "":
 			out.WriteString("⟨" + strings.TrimSuffix(s.Address, "@contoso.test") + "⟩")
+		case s.Type == spans.Cell, s.Type == spans.Row:
+			out.WriteString(s.Text)
 		case s.Type == spans.Text && s.Text != "", s.Type == spans.Open, s.Type == spans.Close, s.Type == spans.Markup, s.Type == spans.Group, s.Type == spans.Link && strings.HasSuffix(s.URL, s.Text):
 			out.WriteString(s.Text)
 		default:

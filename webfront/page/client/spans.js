@@ -2,6 +2,7 @@
 
 import { button, el, fill } from "./dom.js";
 import { iconButton, toast } from "./parts.js";
+import { Table } from "./tables.js";
 import { say } from "./words.js";
 
 /**
@@ -27,6 +28,12 @@ const spansOf = (m) => m.spans ?? [{ type: "text", text: m.text }];
 
 /** @param {Span[]} all @param {number} i @returns whether this is the address that follows a label */
 const afterLabel = (all, i) => all[i].type === "link" && all[i - 1]?.type === "close" && all[i - 1].text === "](";
+
+/** @param {Span[]} all @param {number} i of a cell @returns whether it is the first one of its row */
+function beginsRow(all, i) {
+  const before = all[i - 1].type === "markup" ? all[i - 2] : all[i - 1];
+  return before.type === "row" || before.style === "table";
+}
 
 /**
  * link returns a link that opens in a new tab; those to rooms and messages open in this page.
@@ -89,7 +96,7 @@ function codeBlock(open, code) {
 
 /**
  * container returns a quotation, a list or an item. An item keeps its number, and its sign where that may mean something.
- * @param {Span} open @param {boolean} signs the text has + as well as -, as the difference of two texts has
+ * @param {Span} open @param {boolean} signs bullets are drawn as they were typed
  * @param {boolean} outermost it takes its direction from its first words, which it does only if nothing around them has its own
  */
 function container({ style = "", text }, signs, outermost) {
@@ -100,15 +107,32 @@ function container({ style = "", text }, signs, outermost) {
 }
 
 /**
- * blocks returns the paragraphs, quotations, lists and blocks of code of a text. Lines end with their line feeds, as they were typed.
+ * hasSigns reports whether the bullets of a text may be signs: one is a + as in a diff, or stands before a figure.
+ * @param {Span[]} all
+ */
+export function hasSigns(all) {
+  return all.some((s, i) => {
+    if (s.style !== "item" || /^\d/u.test(s.text)) {
+      return false;
+    }
+    const beginning = all.slice(i + 1, i + 5).map((next) => next.text.slice(0, 20));
+    return s.text === "+" || /^[^\p{L}\n]*(?:[A-Z]{0,3}\p{Sc}|[A-Z]{3})? ?\p{Nd}/u.test(beginning.join(""));
+  });
+}
+
+/**
+ * blocks returns the paragraphs, quotations, lists, tables and blocks of code of a text. Lines end with their line
+ * feeds, as they were typed.
  * @param {Written} m @param {Reader} reader
  */
 function blocks(m, reader) {
   const all = spansOf(m);
-  const signs = all.some((s) => s.style === "item" && s.text === "+");
+  const signs = hasSigns(all);
   const root = el("div");
   /** @type {HTMLElement[]} */
   const open = [root];
+  /** @type {Table | undefined} the last one that has begun */
+  let table;
   const line = () => {
     const top = open[open.length - 1];
     if (!top.matches("div, blockquote, ul, ol, li")) {
@@ -123,6 +147,13 @@ function blocks(m, reader) {
     }
     if (s.type === "close") {
       open.pop();
+    } else if (table && s.type === "cell") {
+      open[open.length - 1] = table.addCell();
+    } else if (table && s.type === "row") {
+      table.endRow(s.text);
+    } else if (style === "table") {
+      table = new Table(open.length === 1);
+      open.push(open[open.length - 1].appendChild(table.view));
     } else if (s.type !== "open") {
       line().append(leaf(all, i, reader));
     } else if (style === "block") {
@@ -155,8 +186,9 @@ export function drawn(m) {
 export function textView(m, reader = {}) {
   const all = blocks(m, reader);
   const shown = all.map((e) => e.textContent).join("");
-  const long = shown.split("\n").reduce((n, line) => n + Math.max(1, Math.ceil(line.length / lineLength)), 0) > mostLines;
-  if (!long) {
+  const lines = shown.split("\n").reduce((n, line) => n + Math.max(1, Math.ceil(line.length / lineLength)), 0);
+  const rows = spansOf(m).filter((s) => s.type === "row").length;
+  if (lines + rows <= mostLines) {
     return all.length === 1 && all[0].matches("p") ? all[0] : el("div", { class: "text" }, ...all);
   }
   const key = m.id + " " + m.at;
@@ -188,6 +220,12 @@ export function textView(m, reader = {}) {
  */
 export const plain = (m) =>
   spansOf(m).map((s, i, all) => {
+    if (s.type === "row") {
+      return "\n";
+    }
+    if (s.type === "cell") {
+      return beginsRow(all, i) ? "" : " | ";
+    }
     if (["open", "close", "markup"].includes(s.type) || afterLabel(all, i)) {
       return s.style === "item" ? s.text + " " : s.style === "quote" ? "> " : s.text === "~~" ? s.text : "";
     }
