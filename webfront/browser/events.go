@@ -47,6 +47,8 @@ type Told struct {
 
 	// Threads come with message and removed: the sums of those that have changed, by the id of their first message.
 	Threads map[uint64]*Replies `json:"threads,omitempty"`
+	// Replies come with mention, mentions and state: those of the mentions that are replies in a thread.
+	Replies map[event.RoomID][]uint64 `json:"replies,omitempty"`
 
 	// IDFloor comes with state. It changes when the pool is restored or recovered: what the client has may be gone.
 	IDFloor uint64 `json:"id_floor,omitempty"`

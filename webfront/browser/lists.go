@@ -55,6 +55,7 @@ func (p *page) state(st *chat.State) *Told {
 	listable := st.Listable(p.in.User)
 	t := &Told{Type: "state", Me: new(meOf(st, p.in.User)), IDFloor: st.IDFloor()}
 	t.Mentions = p.loadMentions(st, mentions.Query{Listable: listable})
+	t.Replies = p.repliesAmong(t.Mentions)
 	for _, list := range p.relist(st, p.candidates(listable), false) {
 		t.Rooms = list.Rooms
 	}
@@ -77,7 +78,7 @@ func (p *page) marked(st *chat.State, m *hub.Marked) []Told {
 		return p.relist(st, m.Rooms, true)
 	}
 	all := p.loadMentions(st, mentions.Query{Rooms: m.Rooms})
-	return append(p.relist(st, m.Rooms, true), Told{Type: "mentions", Mentions: all})
+	return append(p.relist(st, m.Rooms, true), Told{Type: "mentions", Mentions: all, Replies: p.repliesAmong(all)})
 }
 
 // digest returns the events for what has changed in the list.
@@ -98,7 +99,7 @@ func (p *page) digest(st *chat.State, d *hub.Digest) (out []Told) {
 			found = p.loadMentions(st, mentions.Query{Listable: listable})
 		}
 		if out = append(out, p.relist(st, p.candidates(listable), false)...); len(found) > 0 {
-			out = append(out, Told{Type: "mentions", Mentions: found})
+			out = append(out, Told{Type: "mentions", Mentions: found, Replies: p.repliesAmong(found)})
 		}
 	}
 	last, aside := map[event.RoomID]uint64{}, map[event.RoomID][]uint64{}

@@ -115,7 +115,11 @@ func (p *page) mentioned(st *chat.State, m *hub.Mentioned) []Told {
 	}
 	told := append(p.mentions[e.Room], id)
 	p.mentions[e.Room] = told[max(0, len(told)-maxUnseen):]
-	out := append(p.relist(st, []event.RoomID{e.Room}, false), Told{Type: "mention", Room: e.Room, People: []Person{personOf(st, e.By)}, Messages: []uint64{id}})
+	mention := Told{Type: "mention", Room: e.Room, People: []Person{personOf(st, e.By)}, Messages: []uint64{id}}
+	if m.Message.ReplyTo != 0 {
+		mention.Replies = p.repliesAmong(map[event.RoomID][]uint64{e.Room: {id}})
+	}
+	out := append(p.relist(st, []event.RoomID{e.Room}, false), mention)
 	if r, _ := st.Room(e.Room); notify.WishOf(st, &r, p.in.User, false).Mentions {
 		out = append(out, notification(st, e, id, notify.Mention))
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"math"
 	"net/http"
 	"slices"
@@ -169,6 +170,27 @@ func (c *call) findReplies(q *mentions.Query, found mentions.Found) error {
 		}
 	}
 	return nil
+}
+
+// repliesAmong returns those of some messages that are replies in the user's threads, by room.
+func (c *call) repliesAmong(messages map[event.RoomID][]uint64) mentions.Found {
+	if len(messages) == 0 {
+		return nil
+	}
+	query := mentions.Query{Rooms: slices.Collect(maps.Keys(messages)), PerRoom: maxUnseen}
+	query.Window = func(room event.RoomID) mentions.Window {
+		ids := messages[room]
+		if len(ids) == 0 {
+			return mentions.Window{}
+		}
+		isAmong := func(id uint64) bool { return slices.Contains(ids, id) }
+		return mentions.Window{First: slices.Min(ids), Last: slices.Max(ids), Accept: isAmong}
+	}
+	replies := mentions.Found{}
+	if err := c.findReplies(&query, replies); err != nil {
+		c.front.cfg.Logger.Warn("the threads of a user cannot be read", slog.String("error", err.Error()))
+	}
+	return replies
 }
 
 // readThread answers with the thread of the message of the path: its root and the newest replies, or those before one

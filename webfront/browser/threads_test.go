@@ -71,6 +71,8 @@ func TestThreads(t *testing.T) {
 	expect("a third reply", alice.notified(true), "mention")
 	expect("somebody outside the thread", dave.notified(true), "")
 	expect("Alice after a reload", unseen("alice"), fmt.Sprint([]uint64{first, second, third}))
+	replies := h.tab(t).signIn("alice").listen().Replies[lobby]
+	expect("the replies among those", fmt.Sprint(replies), fmt.Sprint([]uint64{first, second, third}))
 	expect("Carol, who came later", unseen("carol"), fmt.Sprint([]uint64{third}))
 	expect("Dave after a reload", unseen("dave"), "[]")
 	expect("by its root", dave.thread(lobby, question), "[when(3) both no 31st]")

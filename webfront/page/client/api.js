@@ -31,7 +31,7 @@ import { say } from "./words.js";
  * @typedef {Listed & {gone?: boolean}} Room gone: it is no longer in the user's list on the server
  * @typedef {{type: string, room: string, me: Me, rooms: Room[], message: Message, people: Person[], messages: number[], text?: string, spans?: Span[],
  *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
- *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>,
+ *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>, replies?: Record<string, number[]>,
  *   reason?: string, last_at?: Record<string, string>, id_floor?: number}} Told
  */
 

@@ -356,6 +356,7 @@ export const words = {
   "High importance": "أهمية عالية",
   "Write a story": "كتابة مقال",
   "Reply to {0}": "رد على {0}",
+  "Reply in the thread": "الرد في السلسلة",
   "Open thread": "فتح السلسلة",
   "1 reply": "رد واحد",
   "{0} replies": "الردود: {0}",

@@ -312,6 +312,7 @@ export class Chat {
   told(t) {
     const line = this.state.timelines.get(t.room);
     Object.entries(t.threads ?? {}).forEach(([id, replies]) => line?.related.replied(Number(id), replies));
+    this.state.noteReplies(t.replies);
     this.thread.told(t);
     switch (t.type) {
       case "state":

@@ -356,6 +356,7 @@ export const words = {
   "High importance": "Hohe Wichtigkeit",
   "Write a story": "Beitrag mit Titel schreiben",
   "Reply to {0}": "Antwort an {0}",
+  "Reply in the thread": "Im Thread antworten",
   "Open thread": "Thread öffnen",
   "1 reply": "1 Antwort",
   "{0} replies": "{0} Antworten",

@@ -154,6 +154,9 @@ export class RoomList {
     const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
     renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
     this.mentions.setAttribute("aria-description", mentions > 0 ? say("{0} unread", mentions) : "");
+    const replies = state.unseenReplies;
+    this.threads.classList.toggle("unread", replies > 0);
+    this.threads.setAttribute("aria-description", replies > 0 ? say("{0} unread", replies) : "");
     for (const link of [this.allUnread, this.mentions, this.threads, this.browse]) {
       link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
     }

@@ -13,6 +13,8 @@ export class State {
   people = new Map();
   /** @type {Map<string, number[]>} messages that mention the user and were not in view yet, by room */
   mentions = new Map();
+  /** @type {Map<string, Set<number>>} which of the mentions are replies in the user's threads, by room */
+  #replies = new Map();
   /** @type {string | null} id of the room that is shown */
   current = null;
 
@@ -50,6 +52,23 @@ export class State {
   /** @param {string} room */
   mentionsIn(room) {
     return this.mentions.get(room) ?? [];
+  }
+
+  /** @param {Record<string, number[]>} [replies] in the user's threads that count as mentions, by room */
+  noteReplies(replies = {}) {
+    for (const [room, ids] of Object.entries(replies)) {
+      this.#replies.set(room, new Set([...this.#unseenRepliesIn(room), ...ids]));
+    }
+  }
+
+  /** @param {string} room */
+  #unseenRepliesIn(room) {
+    return this.mentionsIn(room).filter((id) => this.#replies.get(room)?.has(id));
+  }
+
+  /** unseenReplies is the number of replies in the user's threads that were not in view yet. */
+  get unseenReplies() {
+    return [...this.#replies.keys()].reduce((n, room) => n + this.#unseenRepliesIn(room).length, 0);
   }
 
   /** @param {string} room @param {(id: number) => boolean} over the mention needs no attention any more */

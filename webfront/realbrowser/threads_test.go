@@ -1,0 +1,116 @@
+package realbrowser
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const (
+	threadPanel = `//*[@role="region"][@aria-label="Thread"]`
+	threadBox   = threadPanel + `//textarea[@aria-label="Reply in the thread"]`
+	threadsLink = `//nav//a[.="Threads"]`
+)
+
+// threadShows waits until the panel has just these texts, in this order.
+func (b *browser) threadShows(want ...string) {
+	b.t.Helper()
+	b.wait(fmt.Sprintf("the thread %q", want), func() bool {
+		got := b.texts(".thread article:not(.unsent) > p")
+		return strings.Join(got, "\n") == strings.Join(want, "\n")
+	})
+}
+
+func TestThreads(t *testing.T) {
+	p := start(t)
+	p.sandbox(t)
+	var bot struct{ Token string }
+	p.asBot(t, "", "/rooms/Lobby/token", "", &bot)
+	bob := func(method, path, body string) int {
+		t.Helper()
+		var posted struct{ ID int }
+		p.botAsks(t, method, bot.Token, path, body, &posted)
+		return posted.ID
+	}
+	bobReplies := func(to int, text string) int {
+		return bob("POST", "/messages", fmt.Sprintf(`{"text":%q,"reply_to":%d}`, text, to))
+	}
+	alice, erin := open(t, p.driver, p.page(1), "en"), open(t, p.driver, p.page(2), "en")
+	alice.click(`//button[.="Alice"]`)
+	erin.click(`//button[.="Erin"]`)
+	post := func(b *browser, to int, text string) int {
+		t.Helper()
+		_, id := b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": text, "text": text, "reply_to": to})
+		return int(id.(float64))
+	}
+	alice.click(`//nav//a[@aria-label="Operations"]`)
+	alice.find(`//main//h1[.="Operations"]`)
+
+	// Three discussions at once. Alice has written only in the first.
+	const asked, decided = "Do we pay on the 30th or the 31st?", "The 31st only"
+	question := post(alice, 0, asked)
+	lunch := post(erin, 0, "Lunch at noon?")
+	build := bob("POST", "/messages", "The build is red")
+	both := bobReplies(question, "Both")
+	bobReplies(lunch, "Yes")
+	post(erin, build, "Mended")
+	objection := post(erin, both, "That pays twice")
+	decision := bobReplies(objection, decided)
+
+	t.Run("who asked learns of the decision two replies later", func(t *testing.T) {
+		alice.find(lobby + `/*[@data-count="3"]`)
+		alice.call("POST", "/refresh", map[string]any{}, nil)
+		alice.find(lobby + `/*[@data-count="3"]`)
+		alice.click(threadsLink + `[@aria-description="3 unread"]`)
+		row := `//ul[@class="threads"][count(li)=1]/li/a`
+		alice.click(row + fmt.Sprintf(`[p[1]/bdi=%q][p[2]/bdi=%q][.//span="3 new"]`, asked, decided))
+		alice.threadShows(asked, "Both", "That pays twice", decided)
+		alice.find(threadsLink + `[@aria-description=""]`)
+	})
+	t.Run("the thread is live, and has its own box", func(t *testing.T) {
+		erin.click(lobby)
+		erin.enter(box, "a draft for the room")
+		erin.find(numbered(lunch) + `/button[.="1 reply"]`)
+		erin.click(numbered(question) + `/button[.="3 replies"]`)
+		erin.threadShows(asked, "Both", "That pays twice", decided)
+		erin.press("Thanks" + enterKey)
+		alice.threadShows(asked, "Both", "That pays twice", decided, "Thanks")
+		alice.find(numbered(question) + `/button[.="4 replies"]`)
+		alice.find(article("Thanks") + fmt.Sprintf(`/a[@class="quote"][bdi=%q]`, asked))
+		var draft string
+		erin.run(&draft, `return arguments[0].value`, map[string]string{elementKey: erin.find(box)})
+		if draft != "a draft for the room" {
+			t.Errorf("the box of the room has %q", draft)
+		}
+	})
+	t.Run("edits, deletions and removals", func(t *testing.T) {
+		bob("PUT", fmt.Sprint("/messages/", decision), "The 30th only")
+		bob("DELETE", fmt.Sprint("/messages/", both), "")
+		alice.threadShows(asked, "That pays twice", "The 30th only", "Thanks")
+		p.verb(t, "message", "rm", "Lobby", "--id", fmt.Sprint(objection), "--remove", "--force")
+		alice.threadShows(asked, "The 30th only", "Thanks")
+		alice.find(numbered(question) + `/button[.="2 replies"]`)
+	})
+	t.Run("after a lost connection", func(t *testing.T) {
+		alice.offline(true)
+		alice.find(`//*[@role="status"][contains(., "connection is lost")]`)
+		bobReplies(decision, "Booked")
+		alice.offline(false)
+		alice.threadShows(asked, "The 30th only", "Thanks", "Booked")
+		alice.find(numbered(question) + `/button[.="3 replies"]`)
+	})
+	t.Run("by keyboard, from a reply", func(t *testing.T) {
+		alice.enter(threadBox, escapeKey)
+		alice.lacks(threadPanel)
+		alice.run(nil, `arguments[0].focus()`, map[string]string{elementKey: alice.find(article("Mended"))})
+		alice.tab("button Open thread")
+		alice.press(enterKey)
+		alice.threadShows("The build is red", "Mended")
+		alice.press("Green again" + enterKey)
+		alice.threadShows("The build is red", "Mended", "Green again")
+		alice.click(`//nav//a[@aria-label="Operations"]`)
+		alice.lacks(threadPanel)
+	})
+	alice.noErrors()
+	erin.noErrors()
+}
