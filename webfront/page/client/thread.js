@@ -265,7 +265,10 @@ export class ThreadPanel {
   /** editLast edits the user's last reply, and reports whether there is one. */
   #editLast() {
     const { room, me } = this.chat.state;
-    const { replies = [], unsent = [] } = this.#thread?.current() ?? {};
+    if (!this.#thread) {
+      return false;
+    }
+    const { replies, unsent } = this.#thread.current();
     const last = replies.filter((m) => room && mayCorrect(m, room, me) && !m.title).at(-1);
     if (last && unsent.length === 0) {
       this.composer.beginEdit(last);

@@ -4,6 +4,7 @@ import { ask } from "./api.js";
 import { button, el, fill, renew } from "./dom.js";
 import { empty, initials } from "./parts.js";
 import { firstWords, replyCount, shortTime } from "./replies.js";
+import { reloadWhenConnected } from "./retry.js";
 import { say } from "./words.js";
 
 /**
@@ -38,6 +39,7 @@ export function threadsView(chat) {
     loaded = !(answer instanceof Error);
     if (!loaded) {
       fill(view, el("p", { role: "alert", class: "said" }, answer.message));
+      reloadWhenConnected(answer, view, load);
       return;
     }
     ({ threads } = answer);
