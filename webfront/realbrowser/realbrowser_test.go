@@ -251,7 +251,7 @@ func create(t *testing.T, manager, member *browser) {
 	member.click(`//nav` + lunch + `[@aria-description="draft"]`)
 	member.enter(box, backspaceKey)
 	member.search("HÜNGR")
-	member.find(`//*[@aria-label="Search results"]//span[.="z who is hungry?"]/mark[.="hungr"]`)
+	member.find(`//*[@aria-label="Search results"]//p[.="z who is hungry?"]/mark[.="hungr"]`)
 	member.call("POST", "/back", nil, nil)
 	member.find(article("z who is hungry?"))
 }

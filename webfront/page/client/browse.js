@@ -3,9 +3,9 @@
 import { ask } from "./api.js";
 import { button, el, fill } from "./dom.js";
 import { roomIcon, roomKind } from "./header.js";
+import { hitView } from "./hits.js";
 import { empty } from "./parts.js";
 import { reloadWhenConnected } from "./retry.js";
-import { hitView } from "./search.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room @typedef {import("./chat.js").Chat} Chat @typedef {import("./frame.js").View} View */
@@ -91,9 +91,9 @@ export function mentionsView(state) {
   let hits = [];
   const show = () => {
     const items = hits.map((hit) => {
-      const item = hitView(hit, "", state.rooms.get(hit.room));
+      const item = hitView(hit, { room: state.rooms.get(hit.room), me: state.me.address });
       if (state.mentionsIn(hit.room).some((id) => id === hit.message.id || id === hit.message.version)) {
-        item.querySelector("div")?.append(el("span", { class: "badge note" }, say("Unread")));
+        item.querySelector("a")?.append(el("span", { class: "badge note" }, say("Unread")));
       }
       return item;
     });

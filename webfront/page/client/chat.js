@@ -18,10 +18,12 @@ import { chooseNotifications, offerNotifications, roomNotifications } from "./no
 import { Outbox } from "./outbox.js";
 import { iconButton, sure, toast } from "./parts.js";
 import { closeRemoved } from "./picture.js";
+import { pollLinkedMessages } from "./previews.js";
 import { pinsTab } from "./replies.js";
 import { cancelRetries, retryNow } from "./retry.js";
 import { RoomList } from "./roomlist.js";
 import { jumpItem, listButton, listItems } from "./roommenu.js";
+import { savedView } from "./saved.js";
 import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
 import { showShortcuts } from "./shortcuts.js";
@@ -103,6 +105,11 @@ export class Chat {
     this.thread = new ThreadPanel(this);
     this.conversation.panel.tabs.thread = this.thread;
     this.frame.views.threads = () => threadsView(this);
+    this.frame.views.saved = () => savedView(this.state);
+    this.state.linked.redraw = () => {
+      this.conversation.show();
+      this.frame.shown?.listChanged?.();
+    };
     this.frame.views.browse = () => browseView(this);
     this.frame.views.unread = () => new UnreadView(this);
     this.frame.views.mentions = () => mentionsView(this.state);
@@ -163,13 +170,17 @@ export class Chat {
     addEventListener("keydown", keys, { signal });
     addEventListener("keydown", (e) => this.list.step(e), { signal, capture: true });
     keepBoxReady(signal);
+    pollLinkedMessages(this.state, signal);
     addEventListener("beforeunload", (e) => this.outbox.files.some((f) => f.uploading) && e.preventDefault(), { signal });
     addEventListener("storage", (e) => this.stored(e), { signal });
     addEventListener("focus", () => this.outbox.restore(), { signal });
     this.view.addEventListener("click", clicked);
     this.connection = new Connection(this.state.me.address, {
       room: () => this.state.current ?? place()[0],
-      told: (t) => this.told(t),
+      told: (t) => {
+        this.told(t);
+        this.state.linked.told(t);
+      },
       status: (connected) => this.connected(connected),
       signedOut: async () => {
         await this.renewing;
@@ -377,6 +388,7 @@ export class Chat {
       case "me":
         this.state.me = t.me;
         wear(t.me);
+        this.changes.add(this.state.current ?? ""); // its saved messages
         break;
       case "gone":
         this.state.known(t.gone ?? []).forEach((r) => (r.gone = true));

@@ -11,6 +11,8 @@ import { MessageList } from "./messagelist.js";
 import { Panel } from "./panel.js";
 import { empty, sure, toast } from "./parts.js";
 import { ReadPosition } from "./position.js";
+import { showPreviews } from "./previews.js";
+import { saveItem, showSavedSign } from "./saved.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./timeline.js").Draft} Draft @typedef {import("./timeline.js").Timeline} Timeline */
@@ -56,6 +58,11 @@ export class Conversation {
       rewrite: (d) => this.#rewrite(d),
       discard: (d) => this.#discard(d),
       tell: (why) => this.tell(why),
+      saveItem: (m, room) => saveItem(state, room, m),
+      decorate: (view, m, room) => {
+        showSavedSign(state, room.id, view, m);
+        return showPreviews(state, view, m);
+      },
       unread: (m) => on.unread(state.current ?? "", m.id),
       scrolled: () => this.#scrolled(),
       leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),

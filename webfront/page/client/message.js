@@ -3,7 +3,9 @@
 import { Attachment } from "./attachments.js";
 import { button, el } from "./dom.js";
 import { shared } from "./files.js";
+import { searchedFor } from "./hits.js";
 import { icon } from "./icons.js";
+import { markWords } from "./matches.js";
 import { attached, slow, uploads } from "./outbox.js";
 import { iconButton, initials, menuButton, toast } from "./parts.js";
 import { pinItem, quoteView, replyButtons } from "./replies.js";
@@ -15,7 +17,8 @@ import { locales, say } from "./words.js";
  * @typedef {import("./api.js").Person} Person
  * @typedef {import("./api.js").Room} Room
  * @typedef {import("./timeline.js").Draft} Draft
- * @typedef {Record<"reply" | "edit" | "withdraw" | "unread", (m: Message) => unknown> & {tell: (why: string) => void}} MessageActions
+ * @typedef {Record<"reply" | "edit" | "withdraw" | "unread", (m: Message) => unknown> & {tell: (why: string) => void} &
+ *   import("./replies.js").Decorates & {saveItem: (m: Message, room: Room) => import("./parts.js").Item}} MessageActions
  * @typedef {Record<"retry" | "sendAnew" | "rewrite" | "discard", (d: Draft) => void>} UnsentActions
  */
 
@@ -56,7 +59,7 @@ export function messageView(m, room, me, on, look) {
     m.alert && el("span", { class: "badge warn" }, icon("alert"), say("Important")),
   );
   const label = [m.by.name, m.alert && say("Important"), imported].filter(Boolean).join(", ");
-  return el(
+  const view = el(
     "article",
     { id: "m" + m.id, tabindex: "-1", class: classes.join(" "), "aria-label": label },
     initials(m.by),
@@ -67,6 +70,8 @@ export function messageView(m, room, me, on, look) {
     shared(m.files, on.tell),
     actions(m, room, me, on),
   );
+  markWords(view, look.target ? searchedFor(room.id, m.id) : "");
+  return view;
 }
 
 /** @param {Person} by */
@@ -97,6 +102,7 @@ function more(m, room, on) {
   };
   return [
     pinItem(m, room, on),
+    on.saveItem(m, room),
     { name: say("Copy link"), icon: "link", run: () => copy(new URL("/#" + room.id + "/" + m.id, location.href).href) },
     m.text !== "" && { name: say("Copy text"), icon: "copy", run: () => copy(m.text) },
     room.history && !m.importer && { name: say("Mark as unread"), icon: "unread", run: () => on.unread(m) },

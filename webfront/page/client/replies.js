@@ -4,10 +4,10 @@
 import { roomPath } from "./api.js";
 import { el, fill } from "./dom.js";
 import { pickEmoji } from "./emoji.js";
+import { hitView } from "./hits.js";
 import { icon } from "./icons.js";
 import { empty, iconButton, initials } from "./parts.js";
 import { askUntilAnswered } from "./retry.js";
-import { hitView } from "./search.js";
 import { excerpt } from "./spans.js";
 import { locales, say } from "./words.js";
 
@@ -15,7 +15,8 @@ import { locales, say } from "./words.js";
  * @typedef {import("./api.js").Message} Message
  * @typedef {import("./api.js").Room} Room
  * @typedef {import("./timeline.js").Timeline} Timeline
- * @typedef {{reply: (m: Message) => unknown, tell: (why: string) => void}} Actions
+ * @typedef {{reply: (m: Message) => unknown, tell: (why: string) => void} & Decorates} Actions
+ * @typedef {{decorate: (view: HTMLElement, m: Message, room: Room) => boolean}} Decorates reports a change of its links
  */
 
 const names = new Intl.ListFormat(locales);
@@ -140,7 +141,7 @@ export function annotate(view, m, line, on) {
       view.focus();
     }
   }
-  return changed.includes(true);
+  return on.decorate(view, m, room) || changed.includes(true);
 }
 
 /** @param {HTMLElement} view @param {Message} m @param {import("./api.js").Replies} [replies] */
@@ -207,12 +208,12 @@ export function pinsTab(state, on) {
       drawn = now;
       const focused = view.contains(document.activeElement);
       const rows = all.reverse().map((m) => {
-        const row = hitView({ room: room.id, name: "", message: m });
+        const row = hitView({ room: room.id, name: "", message: m }, { room, me: state.me.address });
         row.append(room.may_pin ? iconButton("close", say("Unpin"), () => set(false, pin(room, m.id), on)) : "");
         return row;
       });
       const how = room.may_pin && say("Pin what everybody should find again. The menu of a message does it.");
-      fill(view, pins.length > 0 ? el("ul", { class: "hits" }, ...rows) : empty("pin", say("Nothing is pinned"), how));
+      fill(view, pins.length > 0 ? el("ul", { class: "hits removable" }, ...rows) : empty("pin", say("Nothing is pinned"), how));
       if (focused) {
         view.parentElement?.focus();
       }

@@ -57,6 +57,7 @@ export class RoomList {
     this.mentions = entry("at", say("Mentions"), { href: "#/mentions" });
     this.mentions.append(count(0));
     this.threads = entry("chat", say("Threads"), { href: "#/threads" });
+    this.saved = entry("bookmark", say("Saved messages"), { href: "#/saved" });
     this.browse = entry("browse", say("Browse rooms"), { href: "#/browse" });
     this.favourites = section(say("Favourites"));
     this.rooms = section(
@@ -72,7 +73,7 @@ export class RoomList {
       return id && chat.marks.set(id, { joined: true });
     });
     const sections = [this.waiting, this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
-    this.all = el("div", {}, this.allUnread, this.mentions, this.threads, this.browse, ...sections);
+    this.all = el("div", {}, this.allUnread, this.mentions, this.threads, this.saved, this.browse, ...sections);
     this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
     this.hints = new UnreadHints(this.view);
   }
@@ -157,7 +158,7 @@ export class RoomList {
     const replies = state.unseenReplies;
     this.threads.classList.toggle("unread", replies > 0);
     this.threads.setAttribute("aria-description", replies > 0 ? say("{0} unread", replies) : "");
-    for (const link of [this.allUnread, this.mentions, this.threads, this.browse]) {
+    for (const link of [this.allUnread, this.mentions, this.threads, this.saved, this.browse]) {
       link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
     }
     const number = mine.reduce((n, r) => n + this.#due(r), 0);

@@ -3,16 +3,13 @@
 import { ask, Refusal } from "./api.js";
 import { button, el, fill } from "./dom.js";
 import { filterBar, parse, written } from "./filters.js";
-import { roomIcon } from "./header.js";
+import { hitView } from "./hits.js";
 import { icon } from "./icons.js";
-import { empty, initials } from "./parts.js";
+import { empty } from "./parts.js";
 import { reloadWhenConnected } from "./retry.js";
-import { plain } from "./spans.js";
-import { fold, locales, say } from "./words.js";
+import { say } from "./words.js";
 
-/** @typedef {{room: string, name: string, message: import("./api.js").Message}} Hit */
-
-const moment = new Intl.DateTimeFormat(locales, { dateStyle: "medium", timeStyle: "short" });
+/** @typedef {import("./hits.js").Hit} Hit */
 
 /** @param {string} text */
 const address = (text) => "#/search/" + new URLSearchParams({ text }).toString().slice("text=".length).replaceAll("+", "%20");
@@ -76,7 +73,7 @@ export class Search {
     const day = new Date(this.text.match(/\d{4}-\d\d-\d\d/u)?.[0] ?? Date.now());
     const query = new URLSearchParams({
       text: this.text,
-      time_zone: moment.resolvedOptions().timeZone ?? "",
+      time_zone: new Intl.DateTimeFormat().resolvedOptions().timeZone ?? "",
       utc_offset: String(Math.round(-day.getTimezoneOffset()) || 0),
       before: String(before),
     });
@@ -90,7 +87,7 @@ export class Search {
       this.#incomplete = found.incomplete ?? "";
       this.#show();
       if (before) {
-        this.#list.querySelectorAll("a")[known.length]?.focus(); // the button is gone
+        this.#list.children[known.length]?.querySelector("a")?.focus(); // the button is gone
       }
     } catch (e) {
       reloadWhenConnected(e, this.#end, () => this.#ask(before));
@@ -106,7 +103,11 @@ export class Search {
   changed(room, messages, text) {
     const hits = this.#hits.filter((h) => h.room === room && (messages.includes(h.message.id) || messages.includes(h.message.version ?? 0)));
     if (hits.length > 0) {
-      hits.forEach((h) => Object.assign(h.message, { text: text ?? "", spans: undefined }));
+      for (const { message } of hits) {
+        const correction = this.state.timelines.get(room)?.corrections.get(message.id);
+        const { spans, files } = correction && correction.text === text ? correction : {};
+        Object.assign(message, { text: text ?? "", spans, files });
+      }
       this.#hits = this.#hits.filter((h) => text || !hits.includes(h));
       this.#show();
     }
@@ -117,7 +118,8 @@ export class Search {
     const none = n === 0 && !this.#incomplete;
     fill(this.#status, none ? say("No messages found.") : this.#doubt() || say("Messages found: {0}", this.#before ? n + "+" : n));
     this.#status.classList.toggle("unseen", none);
-    fill(this.#list, ...this.#hits.map((h) => hitView(h, this.text, this.state.rooms.get(h.room))));
+    const { rooms, me } = this.state;
+    fill(this.#list, ...this.#hits.map((h) => hitView(h, { words: this.text, room: rooms.get(h.room), me: me.address })));
     fill(
       this.#end,
       none && empty("search", say("Nothing found"), say("Try fewer or shorter words, or remove a filter.")),
@@ -135,23 +137,6 @@ export class Search {
 }
 
 /**
- * hitView shows a message apart from its conversation, as an item of a list that leads there.
- * @param {Hit} hit @param {string} [words] are marked @param {import("./api.js").Room} [room] gives the sign beside its name
- */
-export function hitView({ room: id, name, message: m }, words = "", room = undefined) {
-  const about = el(
-    "div",
-    {},
-    el("strong", { dir: "auto" }, m.by.name),
-    name && el("small", {}, room && roomIcon(room), el("bdi", {}, name)),
-    el("small", {}, el("time", { datetime: m.at }, moment.format(new Date(m.at)))),
-    m.importer && el("small", {}, say("imported by {0}", m.importer.name)),
-  );
-  const parts = passage(m, words).map(([text, kind]) => (kind === "found" ? el("mark", {}, text) : kind ? el("bdi", { class: kind }, text) : text));
-  return el("li", {}, el("a", { href: "#" + id + "/" + m.id }, initials(m.by), about, el("span", { dir: "auto" }, ...parts)));
-}
-
-/**
  * refused returns why a search has failed.
  * @param {Error} error
  */
@@ -161,67 +146,4 @@ export function refused(error) {
     return `${say("Search for one or a few words.")} ${more} (${error.message})`;
   }
   return error.message;
-}
-
-/**
- * passage returns the part of a message around the first word that was searched for, or else its first mention, with these set apart.
- * @param {import("./api.js").Message} message @param {string} wanted
- * @returns {[text: string, kind?: string][]}
- */
-export function passage(message, wanted) {
-  let text = message.title ? message.title + " · " : "";
-  /** @type {[number, number, string][]} */
-  const mentions = [];
-  plain(message).forEach((words, i) => {
-    if (message.spans?.[i].type === "mention") {
-      mentions.push([text.length, text.length + words.length, "mention"]);
-    }
-    text += words;
-  });
-  text = [text, ...(message.files ?? []).map((f) => f.name)].filter(Boolean).join(" · ");
-  const found = places(text, wanted).map(([a, b]) => /** @type {[number, number, string]} */ ([a, b, "found"]));
-  const first = (found[0] ?? mentions[0])?.[0] ?? 0;
-  const from = first < 160 ? 0 : first - 80;
-  const to = Math.min(text.length, from + 320);
-  /** @type {[string, string?][]} */
-  const parts = from > 0 ? [["…"]] : [];
-  let end = from;
-  for (const [a, b, kind] of [...found, ...mentions.filter((m) => !found.some((f) => f[0] < m[1] && f[1] > m[0]))].sort((x, y) => x[0] - y[0])) {
-    if (a >= end && b <= to) {
-      parts.push([text.slice(end, a)], [text.slice(a, b), kind]);
-      end = b;
-    }
-  }
-  return [...parts, [text.slice(end, to) + (to < text.length ? "…" : "")]];
-}
-
-/**
- * places returns where the words are in a text, in its order: at the beginning of other words, or inside of them if there is no such place.
- * @param {string} text @param {string} wanted
- * @returns {[number, number][]}
- */
-export function places(text, wanted) {
-  // Without its accents a text has another length, so each letter remembers its place.
-  let folded = "";
-  /** @type {number[]} */
-  const at = [];
-  for (const { 0: letter, index = 0 } of text.matchAll(/./gsu)) {
-    const letters = fold(letter);
-    folded += letters;
-    at.push(...Array(letters.length).fill(index));
-  }
-  at.push(text.length);
-  return fold(parse(wanted).words)
-    .split(/[\s"“”„«»]+/u)
-    .filter(Boolean)
-    .flatMap((word) => {
-      /** @type {number[]} */
-      const all = [];
-      for (let i = folded.indexOf(word); i >= 0; i = folded.indexOf(word, i + word.length)) {
-        all.push(i);
-      }
-      const begin = all.filter((i) => !/[\p{L}\p{N}]$/u.test(folded.slice(0, i)));
-      return (begin.length > 0 ? begin : all).map((i) => /** @type {[number, number]} */ ([at[i], at[i + word.length]]));
-    })
-    .sort((a, b) => a[0] - b[0]);
 }

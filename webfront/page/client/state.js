@@ -1,5 +1,6 @@
 // What this tab knows of the user's rooms. Chat writes what the server tells; the parts of the page draw from it.
 
+import { LinkedMessages } from "./linked.js";
 import { Timeline } from "./timeline.js";
 
 /** @typedef {import("./api.js").Room} Room */
@@ -17,6 +18,7 @@ export class State {
   #replies = new Map();
   /** @type {string | null} id of the room that is shown */
   current = null;
+  linked = new LinkedMessages(this);
 
   /** @param {import("./api.js").Me} me */
   constructor(me) {

@@ -3,9 +3,9 @@
 import { ask, roomPath } from "./api.js";
 import { button, el, fill, renew } from "./dom.js";
 import { roomIcon } from "./header.js";
+import { hitView } from "./hits.js";
 import { empty } from "./parts.js";
 import { reloadWhenConnected } from "./retry.js";
-import { hitView } from "./search.js";
 import { firstUnreadIds, muted, weight } from "./unread.js";
 import { say } from "./words.js";
 

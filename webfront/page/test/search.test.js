@@ -5,7 +5,8 @@ import { test } from "node:test";
 
 import { Refusal } from "../client/api.js";
 import { parse, written } from "../client/filters.js";
-import { passage, places, refused } from "../client/search.js";
+import { passage, places } from "../client/matches.js";
+import { refused } from "../client/search.js";
 
 test("the words of a hit are marked in all their usual forms", () => {
   for (const [wanted, text, marked] of [

@@ -1,0 +1,86 @@
+// A message apart from its conversation: a search result, a mention, a pin, a saved message or the preview of a link.
+
+import { el } from "./dom.js";
+import { shared } from "./files.js";
+import { roomIcon } from "./header.js";
+import { markWords, passage } from "./matches.js";
+import { initials, toast } from "./parts.js";
+import { excerpt, textView } from "./spans.js";
+import { locales, say } from "./words.js";
+
+/**
+ * @typedef {import("./api.js").Message} Message
+ * @typedef {{room: string, name: string, message: Message}} Hit name: of the room; empty, it is not shown
+ * @typedef {object} Look
+ * @property {string} [words] are marked
+ * @property {import("./api.js").Room} [room] gives the sign beside its name
+ * @property {string} [me] the user's address
+ */
+
+const moment = new Intl.DateTimeFormat(locales, { dateStyle: "medium", timeStyle: "short" });
+
+let opened = { address: "", words: "" }; // the last hit that the user has opened
+
+/** @param {string} room @param {number} id @returns the words of the search that has led to a message, if one has */
+export const searchedFor = (room, id) => (opened.address === `#${room}/${id}` ? opened.words : "");
+
+/** @param {Hit} hit @param {Look} [look] */
+export const hitView = (hit, look) => el("li", {}, messageCard(hit, look));
+
+/**
+ * messageCard draws a message as its conversation does. Its head is a link to the message, and a click on its text
+ * follows that link too.
+ * @param {Hit} hit @param {Look} [look]
+ */
+export function messageCard({ room: id, name, message: m }, { words = "", room, me } = {}) {
+  const address = `#${id}/${m.id}`;
+  const gone = m.erased || m.withdrawn;
+  const files = gone ? [] : (m.files ?? []);
+  const link = el(
+    "a",
+    { href: address, class: "head", onclick: () => (opened = { address, words }) },
+    el("strong", { dir: "auto" }, m.by.name),
+    name && el("small", {}, room && roomIcon(room), el("bdi", {}, name)),
+    el("small", {}, el("time", { datetime: m.at }, moment.format(new Date(m.at)))),
+    m.importer && el("small", {}, say("imported by {0}", m.importer.name)),
+    m.edited && !gone && !m.by_admin && el("small", {}, say("edited {0}", moment.format(new Date(m.edited)))),
+    m.alert && el("span", { class: "badge warn" }, say("Important")),
+    !gone && el("span", { class: "unseen" }, m.title || excerpt(m) || files[0]?.name), // tells the links of a list apart
+  );
+  const content = el(
+    "div",
+    { class: "written" },
+    gone && el("p", { class: "erased" }, whyGone(m)),
+    !gone && m.title && el("p", { dir: "auto" }, el("strong", {}, m.title)),
+    !gone && m.text && textView(m, { me, groups: !room?.no_group_mentions }),
+    !gone && m.by_admin && el("small", { class: "replaced" }, say("An administrator has replaced this message.")),
+    shared(files, toast),
+  );
+  markWords(content, words);
+  if (content.querySelector(".folded :is(mark, .mention.me)")) {
+    content.prepend(foldedPassage(m, words));
+  }
+  const onclick = (/** @type {MouseEvent} */ e) => {
+    const onControl = e.target instanceof Element && e.target.closest("a, button, [data-person]");
+    const selection = getSelection();
+    const selecting = selection && !selection.isCollapsed && content.contains(selection.anchorNode);
+    if (!onControl && !selecting) {
+      link.focus({ preventScroll: true });
+      link.click();
+    }
+  };
+  return el("div", { class: "hit", onclick }, initials(m.by), link, content);
+}
+
+/** @param {Message} m */
+const whyGone = (m) => (m.erased ? say("This message was removed.") : say("This message was deleted by its author."));
+
+/**
+ * foldedPassage returns the words around what was found in a long message, if they are not at its beginning.
+ * @param {Message} m @param {string} words
+ */
+function foldedPassage(m, words) {
+  const parts = passage(m, words);
+  const drawn = parts.map(([text, kind]) => (kind ? el(kind === "found" ? "mark" : "bdi", { class: kind }, text) : text));
+  return parts[0][0] === "…" ? el("div", { class: "passage", dir: "auto" }, ...drawn) : "";
+}
