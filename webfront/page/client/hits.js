@@ -32,7 +32,8 @@ export const hitView = (hit, look) => el("li", {}, messageCard(hit, look));
  * follows that link too.
  * @param {Hit} hit @param {Look} [look]
  */
-export function messageCard({ room: id, name, message: m }, { words = "", room, me } = {}) {
+export function messageCard({ room: id, name, message: m }, look = {}) {
+  const { words = "", room, me } = look;
   const address = `#${id}/${m.id}`;
   const gone = m.erased || m.withdrawn;
   const files = gone ? [] : (m.files ?? []);

@@ -105,8 +105,8 @@ export class Search {
     if (hits.length > 0) {
       for (const { message } of hits) {
         const correction = this.state.timelines.get(room)?.corrections.get(message.id);
-        const { spans, files } = correction && correction.text === text ? correction : {};
-        Object.assign(message, { text: text ?? "", spans, files });
+        const edit = correction?.text === text ? correction : undefined;
+        Object.assign(message, { text: text ?? "", spans: edit?.spans, files: edit?.files });
       }
       this.#hits = this.#hits.filter((h) => text || !hits.includes(h));
       this.#show();

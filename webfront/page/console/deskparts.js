@@ -3,7 +3,7 @@
 import { el, fill } from "../client/dom.js";
 import { icon } from "../client/icons.js";
 import { initials } from "../client/parts.js";
-import { places } from "../client/search.js";
+import { places } from "../client/matches.js";
 import { spoken } from "./days.js";
 import { href } from "./links.js";
 import { action, badge, banner, bytes, link, plain } from "./parts.js";
