@@ -69,5 +69,8 @@ export function pollLinkedMessages(state, signal) {
     const cards = document.hasFocus() ? [...document.querySelectorAll("[data-linked]")] : [];
     state.linked.poll(cards.filter(onScreen).map((card) => card.getAttribute("data-linked") ?? ""));
   }, pollEvery);
-  signal.addEventListener("abort", () => clearInterval(timer));
+  signal.addEventListener("abort", () => {
+    clearInterval(timer);
+    state.linked.redraw = () => {}; // nothing is drawn, so nothing is read again
+  });
 }

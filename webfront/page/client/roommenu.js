@@ -29,10 +29,16 @@ export function listItems(marks, room) {
   ];
 }
 
-/** @param {import("./api.js").Room} room @param {Element} anchor of the dialog @returns {import("./parts.js").Item} */
-export function jumpItem(room, anchor) {
-  const run = () => import("./jump.js").then(({ jumpToDate }) => jumpToDate(room.id, anchor), unreachable);
-  return room.history && room.may_enter && { name: say("Jump to a date"), icon: "clock", run };
+/** @param {string} room @param {Element} anchor of the dialog @param {Date} [shown] the day that it begins with */
+export function chooseDate(room, anchor, shown) {
+  import("./jump.js").then(
+    ({ jumpToDate }) => jumpToDate(room, anchor, shown),
+    () => toast(say("The server cannot be reached.")),
+  );
 }
 
-const unreachable = () => toast(say("The server cannot be reached."));
+/** @param {Room} room @param {Element} anchor of the dialog @returns {import("./parts.js").Item} */
+export function jumpItem(room, anchor) {
+  const run = () => chooseDate(room.id, anchor);
+  return room.history && room.may_enter && { name: say("Jump to a date"), icon: "clock", run };
+}
