@@ -21,8 +21,16 @@ const moment = new Intl.DateTimeFormat(locales, { dateStyle: "medium", timeStyle
 
 let opened = { address: "", words: "" }; // the last hit that the user has opened
 
-/** @param {string} room @param {number} id @returns the words of the search that has led to a message, if one has */
-export const searchedFor = (room, id) => (opened.address === `#${room}/${id}` ? opened.words : "");
+/**
+ * markSearched marks the words of the search that has led to a message, if one has, and unfolds its text for them.
+ * @param {HTMLElement} view of the message in its conversation @param {string} room @param {number} id
+ */
+export function markSearched(view, room, id) {
+  if (opened.address === `#${room}/${id}`) {
+    markWords(view, opened.words);
+    view.querySelector(".long:has(.folded mark) > button")?.dispatchEvent(new Event("click"));
+  }
+}
 
 /** @param {Hit} hit @param {Look} [look] */
 export const hitView = (hit, look) => el("li", {}, messageCard(hit, look));
@@ -82,6 +90,6 @@ const whyGone = (m) => (m.erased ? say("This message was removed.") : say("This 
  */
 function foldedPassage(m, words) {
   const parts = passage(m, words);
-  const drawn = parts.map(([text, kind]) => (kind ? el(kind === "found" ? "mark" : "bdi", { class: kind }, text) : text));
+  const drawn = parts.map(([text, kind]) => (kind === "found" ? el("mark", {}, text) : el("span", { class: kind }, text)));
   return parts[0][0] === "…" ? el("div", { class: "passage", dir: "auto" }, ...drawn) : "";
 }

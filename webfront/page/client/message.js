@@ -3,9 +3,8 @@
 import { Attachment } from "./attachments.js";
 import { button, el } from "./dom.js";
 import { shared } from "./files.js";
-import { searchedFor } from "./hits.js";
+import { markSearched } from "./hits.js";
 import { icon } from "./icons.js";
-import { markWords } from "./matches.js";
 import { attached, slow, uploads } from "./outbox.js";
 import { iconButton, initials, menuButton, toast } from "./parts.js";
 import { pinItem, quoteView, replyButtons } from "./replies.js";
@@ -70,7 +69,9 @@ export function messageView(m, room, me, on, look) {
     shared(m.files, on.tell),
     actions(m, room, me, on),
   );
-  markWords(view, look.target ? searchedFor(room.id, m.id) : "");
+  if (look.target) {
+    markSearched(view, room.id, m.id);
+  }
   return view;
 }
 
