@@ -22,10 +22,11 @@ var files embed.FS
 
 // policy lets the page run its own modules only. Texts of users can never become markup or scripts.
 // Frames are for add-ins, whose addresses administrators set. Blobs are pictures that the user is about to send.
-// The trusted types are the addresses of the workers in client/kerberos.js and client/device.js.
+// The trusted types are the addresses of the workers in kerberos.js, device.js and colours.js.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; " +
 	"connect-src 'self'; manifest-src 'self'; " +
-	"frame-src https: http:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types ticket worker"
+	"frame-src https: http:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; " +
+	"require-trusted-types-for 'script'; trusted-types ticket worker colours"
 
 // file is a file of the client, ready to send.
 type file struct {

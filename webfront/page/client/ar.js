@@ -435,6 +435,8 @@ export const words = {
   "Pinned": "مثبّتة",
   "Pins": "الرسائل المثبّتة",
   "Reply to": "رد على",
+  "Quick reactions": "تفاعلات سريعة",
+  "Add a reaction": "إضافة تفاعل",
   "Reactions": "التفاعلات",
   "others: {0}": "آخرون: {0}",
   "A message that is not available": "رسالة غير متاحة",

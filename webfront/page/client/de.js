@@ -435,6 +435,8 @@ export const words = {
   "Pinned": "Angeheftet",
   "Pins": "Angeheftete Nachrichten",
   "Reply to": "Antwort an",
+  "Quick reactions": "Schnelle Reaktionen",
+  "Add a reaction": "Reaktion hinzufügen",
   "Reactions": "Reaktionen",
   "others: {0}": "weitere: {0}",
   "A message that is not available": "Eine Nachricht, die nicht verfügbar ist",

@@ -7,6 +7,7 @@ import { pickEmoji } from "./emoji.js";
 import { hitView } from "./hits.js";
 import { icon } from "./icons.js";
 import { empty, iconButton, initials } from "./parts.js";
+import { countReaction, markQuickReactions, quickReactions } from "./quickreactions.js";
 import { askUntilAnswered } from "./retry.js";
 import { excerpt } from "./spans.js";
 import { locales, say } from "./words.js";
@@ -39,22 +40,31 @@ async function set(yes, path, on) {
   }
 }
 
-/** @param {Room} room @param {number} id @param {string} emoji */
-const reaction = (room, id, emoji) => `${roomPath(room.id)}/posts/${id}/reactions/${encodeURIComponent(emoji)}`;
+/** @param {Message} m @param {Room} room @param {Actions} on @param {string} emoji @param {boolean} add */
+function react(m, room, on, emoji, add) {
+  if (add) {
+    countReaction(emoji);
+  }
+  return set(add, `${roomPath(room.id)}/posts/${m.id}/reactions/${encodeURIComponent(emoji)}`, on);
+}
+
+/** @param {Message} m @param {Room} room @param {Actions} on @param {HTMLElement} anchor of the picker */
+async function pickReaction(m, room, on, anchor) {
+  const emoji = await pickEmoji(anchor);
+  if (emoji) {
+    await react(m, room, on, emoji, true);
+  }
+}
 
 /** @param {Room} room @param {number} id */
 const pin = (room, id) => `${roomPath(room.id)}/pins/${id}`;
 
 /** @param {Message} m @param {Room} room @param {Actions} on @returns the first buttons of the message's bar */
 export function replyButtons(m, room, on) {
-  const react = async (/** @type {{currentTarget: HTMLElement}} */ e) => {
-    const emoji = await pickEmoji(e.currentTarget);
-    if (emoji) {
-      await set(true, reaction(room, m.id, emoji), on);
-    }
-  };
+  const pick = (/** @type {{currentTarget: HTMLElement}} */ e) => pickReaction(m, room, on, e.currentTarget);
   return [
-    stands(m) && room.may_react && iconButton("react", say("React"), react, { "aria-haspopup": "dialog" }),
+    stands(m) && room.may_react && quickReactions((emoji, add) => react(m, room, on, emoji, add)),
+    stands(m) && room.may_react && iconButton("react", say("React"), pick, { "aria-haspopup": "dialog" }),
     stands(m) && room.may_post && iconButton("reply", say("Reply"), () => on.reply(m)),
     stands(m) && room.history && threadButton(m),
   ];
@@ -167,13 +177,17 @@ function showReactions(view, m, { room, related }, on) {
   const all = stands(m) ? related.reactions(m.id) : undefined;
   const [list, mine] = [all?.list ?? [], all?.mine ?? []];
   const row = view.querySelector(":scope > .reactions") ?? el("ul", { class: "chips reactions", "aria-label": say("Reactions") });
-  const old = new Map([...row.querySelectorAll("button")].map((chip) => [chip.value, chip]));
+  const chips = [...row.querySelectorAll("button")].filter((chip) => chip.value);
+  const old = new Map(chips.map((chip) => [chip.value, chip]));
+  if (list.length > 0 && room.may_react && !row.querySelector(".add")) {
+    row.append(addChip(m, room, on));
+  }
   for (const { emoji, count, people = [] } of list) {
-    const toggle = () => set(chip.ariaPressed !== "true", reaction(room, m.id, emoji), on);
+    const toggle = () => react(m, room, on, emoji, chip.ariaPressed !== "true");
     /** @type {HTMLButtonElement} */
     const chip = old.get(emoji) ?? el("button", { type: "button", class: "chip", value: emoji, disabled: !room.may_react, onclick: toggle });
     if (!old.delete(emoji)) {
-      row.append(el("li", {}, chip));
+      row.insertBefore(el("li", {}, chip), row.querySelector(".add"));
     }
     const some = people.slice(0, named).map((p) => p.name);
     chip.title = names.format(count > some.length ? [...some, say("others: {0}", count - some.length)] : some);
@@ -187,10 +201,23 @@ function showReactions(view, m, { room, related }, on) {
     chip.parentElement?.remove();
   }
   if (list.length === 0) {
+    if (row.contains(document.activeElement)) {
+      view.focus();
+    }
     row.remove();
   } else if (!row.parentElement) {
     view.querySelector(":scope > :is(.replies, .actions)")?.before(row);
   }
+  markQuickReactions(view);
+}
+
+/** @param {Message} m @param {Room} room @param {Actions} on @returns the "+" after the reactions */
+function addChip(m, room, on) {
+  const name = say("Add a reaction");
+  const attributes = { type: "button", class: "chip", title: name, "aria-label": name, "aria-haspopup": "dialog" };
+  const chip = el("button", attributes, icon("plus"));
+  chip.addEventListener("click", () => pickReaction(m, room, on, chip));
+  return el("li", { class: "add" }, chip);
 }
 
 /** @param {import("./state.js").State} state @param {Pick<Actions, "tell">} on @returns {import("./panel.js").Tab} */

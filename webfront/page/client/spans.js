@@ -90,6 +90,13 @@ function codeBlock(open, code) {
         () => toast(say("The browser does not let this page copy.")),
       );
   const language = open.text.replaceAll("`", "").trim();
+  if (language) {
+    code.dataset.language = language;
+    import("./colours.js").then(
+      ({ colourWhenVisible }) => colourWhenVisible(code),
+      () => {}, // without a connection the code stays plain
+    );
+  }
   const parts = [language !== "" && el("small", {}, language), iconButton("copy", say("Copy"), copy), el("pre", { tabindex: "0" }, code)];
   return el("div", { class: "code", dir: "ltr" }, ...parts);
 }

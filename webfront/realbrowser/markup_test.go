@@ -1,0 +1,83 @@
+package realbrowser
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// Tables, signs, coloured code, quick reactions, and the place of the bar of actions.
+func TestMarkup(t *testing.T) {
+	p := start(t)
+	p.sandbox(t)
+	bob := p.writer(t, "bob")
+	b := open(t, p.driver, p.page(1), "en")
+	b.click(`//button[.="Alice"]`)
+	b.click(lobby)
+	b.find(box)
+	is := func(t *testing.T, script string, want any) {
+		t.Helper()
+		var got any
+		b.run(&got, `const all = (selector) => [...document.querySelectorAll("main article " + selector)];
+			return `+script)
+		if got != want {
+			t.Errorf("%s is %#v, want %#v", script, got, want)
+		}
+	}
+
+	t.Run("table", func(t *testing.T) {
+		bob("| Region | P/L |\n|---|--:|\n| <b>UK</b> \\| @alice | - 250k |\n| **US** | 7 | extra |\nso far")
+		b.find(lastMessage + `/div[p="so far"]//table[thead/tr[th[1]="Region"][th[2]="P/L"]]//td[strong="US"]`)
+		is(t, `all("td").map((cell) => cell.textContent).join()`, "<b>UK</b> | @Alice,- 250k,US,7,extra")
+		is(t, `all("td").map((cell) => getComputedStyle(cell).textAlign).join()`, "start,right,start,right,start")
+		bob(strings.Repeat("| heading ", 60) + "|\n" + strings.Repeat("|-", 60) + "|")
+		b.find(lastMessage + `//tr[count(th) = 60]`)
+		is(t, `all(".table").map((e) => e.scrollWidth > e.clientWidth).join()`, "false,true")
+		is(t, `all(".table").every((e) => e.offsetWidth < e.closest("article").offsetWidth)`, true)
+	})
+	t.Run("signs", func(*testing.T) {
+		bob("> 5 million")
+		b.find(lastMessage + `[p="> 5 million"]`)
+		bob("- fees\n- 250k")
+		b.find(lastMessage + `//li[@data-mark="-"][.="250k"]`)
+	})
+	t.Run("colours", func(t *testing.T) {
+		const loaded = `performance.getEntriesByType("resource").some((r) => r.name.endsWith("/colours.js"))`
+		is(t, loaded, false)
+		const code = "if a < b {\n\treturn \"<img src=x>\" // &amp;\n}\n"
+		bob("```go\n" + code + "```")
+		b.find(lastMessage + `//code[span[@class="token-keyword"]="return"][span[@class="token-string"]]`)
+		is(t, `all("pre").at(-1).textContent`, code)
+		is(t, loaded, true)
+	})
+	t.Run("quick reactions", func(*testing.T) {
+		bob("ship it?")
+		message := article("ship it?")
+		quick := func(emoji string, pressed bool) string {
+			return fmt.Sprintf(`//*[@aria-label="Quick reactions"]/button[@aria-label=%q][@aria-pressed="%t"]`,
+				emoji, pressed)
+		}
+		b.click(message + quick("👍", false))
+		b.find(message + quick("👍", true))
+		b.click(message + `/ul/li[last()]/button[@aria-label="Add a reaction"]`)
+		b.enter(`//dialog//input`, "rocket"+enterKey)
+		b.find(message + `/ul[li[1]="👍 1"][li[2]="🚀 1"][count(li) = 3]`)
+		b.click(message + quick("👍", true))
+		b.find(message + `/ul[li[1]="🚀 1"][count(li) = 2]`)
+	})
+	t.Run("the bar covers no link", func(t *testing.T) {
+		links := strings.Repeat("[a](https://a.test) ", 30)
+		bob("first " + links)
+		bob("second " + links)
+		b.find(article("second a"))
+		for _, width := range []int{1600, 1280, 1000, 900} {
+			b.device(width, 900, false)
+			is(t, `all("p a").filter((link) => {
+				const a = link.getBoundingClientRect();
+				const bar = link.closest("article").querySelector(".actions").getBoundingClientRect();
+				return a.right > bar.left && a.top < bar.bottom && a.bottom > bar.top;
+			}).length`, 0.0)
+		}
+	})
+	b.noErrors()
+}
