@@ -54,14 +54,42 @@ async function tokensOf(text, language) {
 async function colour({ code, language }) {
   const text = code.textContent ?? "";
   const tokens = await tokensOf(text, language);
-  if (!tokens || tokens.map((token) => token.text).join("") !== text || code.querySelector("mark")) {
-    return; // the words that a search has marked matter more than colours
+  if (!tokens || tokens.map((token) => token.text).join("") !== text) {
+    return;
   }
+  // The words that a search has marked are elements, and stay as they are.
+  const nodes = [...code.childNodes];
+  const lengths = nodes.map((node) => node.textContent?.length ?? 0);
+  cutTokens(tokens, lengths).forEach((part, i) => {
+    if (nodes[i] instanceof Text) {
+      nodes[i].replaceWith(draw(part));
+    }
+  });
+}
+
+/** @param {Token[]} tokens @param {number[]} lengths of the parts of their text @returns {Token[][]} for each part */
+function cutTokens(tokens, lengths) {
+  const rest = [...tokens].reverse();
+  return lengths.map((length) => {
+    const part = [];
+    for (let missing = length; missing > 0; missing -= part[part.length - 1].text.length) {
+      const { kind, text } = /** @type {Token} */ (rest.pop());
+      part.push({ kind, text: text.slice(0, missing) });
+      if (text.length > missing) {
+        rest.push({ kind, text: text.slice(missing) });
+      }
+    }
+    return part;
+  });
+}
+
+/** @param {Token[]} tokens */
+function draw(tokens) {
   const parts = new DocumentFragment();
-  for (const token of tokens) {
-    parts.append(token.kind ? el("span", { class: "token-" + token.kind }, token.text) : token.text);
+  for (const { kind, text } of tokens) {
+    parts.append(kind ? el("span", { class: "token-" + kind }, text) : text);
   }
-  code.replaceChildren(parts);
+  return parts;
 }
 
 async function colourWaiting() {
