@@ -7,22 +7,24 @@ import (
 	"time"
 
 	"parley/log/event"
-	"parley/projections/history"
+	"parley/projections/chat"
 )
 
 // activityWait is how long a new stream waits for a history that is behind. The list is usable without the times.
 const activityWait = 200 * time.Millisecond
 
-// lastActivity returns when the newest message of each direct conversation was posted. It reveals no text.
-func (c *call) lastActivity(rooms []Room) map[event.RoomID]time.Time {
-	hasTime := func(r Room) bool { return r.Direct && r.MayEnter && r.History && r.LastNew != 0 }
-	source, ok := c.front.cfg.Pool.(history.Timelines)
-	if !ok || !slices.ContainsFunc(rooms, hasTime) {
+// lastActivity returns when the newest message of each direct conversation was posted, if the user may read it.
+// It asks the timeline, which has no texts, so there is no read to record.
+func (c *call) lastActivity(st *chat.State, rooms []Room) map[event.RoomID]time.Time {
+	hasTime := func(r Room) bool {
+		return r.Direct && r.LastNew != 0 && st.ShowsHistory(r.ID) && st.Rights(r.ID, c.in.User).ReadHistory
+	}
+	if !slices.ContainsFunc(rooms, hasTime) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(c.r.Context(), activityWait)
 	defer cancel()
-	timeline, err := source.Timeline(ctx)
+	timeline, err := c.front.timeline(ctx)
 	if err != nil {
 		c.front.cfg.Logger.Debug("direct conversations are listed by name", slog.String("error", err.Error()))
 		return nil

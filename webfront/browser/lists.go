@@ -59,7 +59,7 @@ func (p *page) state(st *chat.State) *Told {
 	for _, list := range p.relist(st, p.candidates(listable), false) {
 		t.Rooms = list.Rooms
 	}
-	t.LastAt = p.lastActivity(t.Rooms)
+	t.LastAt = p.lastActivity(st, t.Rooms)
 	return t
 }
 
