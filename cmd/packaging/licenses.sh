@@ -7,5 +7,11 @@ set -eu
 		find "$dir" -maxdepth 1 -type f \( -iname 'licen[sc]e*' -o -iname 'copying*' -o -iname 'notice*' \) | sort | xargs -d '\n' cat
 		echo
 	done
+client=webfront/page/client
+printf '==== highlight.js, in the web client\n\n'
+sed -n '/(c) /{s/^ *//p;q}' "$client/hljs-common.min.js"
+cat "$client/hljs-LICENSE.txt"
+printf '\n==== gemoji, in the web client\n\n'
+sed -n '/^(The MIT License)$/,/^$/p' "$client/emoji.txt"
 printf '==== Go\n\n'
 cat "$("$1" env GOROOT)/LICENSE"

@@ -108,6 +108,12 @@ func TestPackages(t *testing.T) {
 			t.Errorf("%s is missing or empty: %v", name, err)
 		}
 	}
+	licences := must(t, root, "cat", "usr/share/doc/parley/LICENSES")
+	for _, holder := range []string{"The Go Authors", "Ivan Sagalaev", "Titus Wormer"} { // Go, highlight.js and gemoji
+		if !strings.Contains(licences, holder) {
+			t.Errorf("LICENSES lacks the copyright of %s", holder)
+		}
+	}
 	t.Run("rpm", func(t *testing.T) { sameFiles(t, one(t, src+"/dist/parley-1.2.3~rc.1-1.*.rpm"), root) })
 	if err := os.RemoveAll(src); err != nil {
 		t.Fatal(err)

@@ -186,6 +186,51 @@ func TestTables(t *testing.T) {
 	}
 }
 
+// Huge and odd tables keep their text. They are so large that more than linear time would exceed the time of a test.
+func TestHugeTables(t *testing.T) {
+	for name, text := range hugeTables(512 << 10) {
+		var joined strings.Builder
+		all := Parse(text, bob)
+		for _, s := range all {
+			joined.WriteString(s.Text)
+		}
+		if all != nil && joined.String() != text || len(all) > mostSpans {
+			t.Errorf("%s: %d spans have %d of %d bytes", name, len(all), joined.Len(), len(text))
+		}
+	}
+}
+
+func hugeTables(size int) map[string]string {
+	fill := func(piece string) string { return strings.Repeat(piece, size/len(piece)) }
+	const header = "|a|b|\n|-|-|\n"
+	wideHeader := strings.Repeat("|a", 1000) + "|\n" + strings.Repeat("|-", 1000) + "|\n"
+	return map[string]string{
+		"rows":           header + fill("|c|d|\n"),
+		"columns":        fill("|a") + "\n" + fill("|-"),
+		"short rows":     wideHeader + fill("|c|\n"),
+		"long row":       header + fill("|"),
+		"long cell":      header + "|" + fill("c "),
+		"escapes":        header + "|" + fill(`\|`),
+		"code":           header + fill(strings.Repeat("|`c|d`", mostMarks/2)+"\n"),
+		"tables":         fill(header + "\n"),
+		"delimiter rows": fill("|-|\n|-|-|\n"),
+		"quoted":         "> > a|b\n> > -|-\n" + fill("> > - 5|c\n"),
+	}
+}
+
+func BenchmarkTables(b *testing.B) {
+	for _, size := range []int{64 << 10, 512 << 10} {
+		for name, text := range hugeTables(size) {
+			b.Run(fmt.Sprintf("%s/%d", name, size), func(b *testing.B) {
+				b.SetBytes(int64(len(text)))
+				for b.Loop() {
+					Parse(text, bob)
+				}
+			})
+		}
+	}
+}
+
 // Any cells come back in their rows and columns.
 func TestAnyTable(t *testing.T) {
 	contents := []string{"", "a", "b c", "|", "- 5", "> 5", "---", "重", `C:\`, "1.", "it`s"}
