@@ -13,6 +13,7 @@ import { Drafts } from "./drafts.js";
 import { keepBoxReady } from "./focus.js";
 import { Frame } from "./frame.js";
 import { failed, Marks } from "./marks.js";
+import { Navigation } from "./navigation.js";
 import { Notices } from "./notices.js";
 import { chooseNotifications, offerNotifications, roomNotifications } from "./notifications.js";
 import { Outbox } from "./outbox.js";
@@ -55,6 +56,7 @@ export class Chat {
       this.list.show();
     };
     this.marks = new Marks(this.state, { room: (r) => this.took(r), changed: read });
+    this.navigation = new Navigation(me.address);
     this.drawn = -rest; // when the page was drawn
     this.timer = 0; // until it is drawn again
     /** @type {Set<string>} rooms in which something has happened since then */
@@ -86,7 +88,9 @@ export class Chat {
       saw: (id, mentions) => this.marks.saw(id, mentions),
       unread: (id, message) => this.marks.unreadFrom(id, message),
       refill: (id) => this.refill(id),
-      back: () => this.open(null),
+      skip: (room) => this.marks.skip(room),
+      setUp: (field) => this.edit(this.state.current, field),
+      back: () => this.backToList(),
       settings: () => this.edit(this.state.current),
     });
     this.frame = new Frame(this.state, offer, this.list, this.conversation, this.listeners.signal, () => this.signOut());
@@ -134,13 +138,10 @@ export class Chat {
     if (afterRestore) {
       toast(say("The server was restored. The latest messages may be missing."), restoreNoticeFor);
     }
-    const moved = () => {
-      const [room, message] = place();
-      if (room && room === this.state.current && !message) {
-        this.conversation.toNewest();
+    const moved = (/** @type {Event} */ e) => {
+      if (this.navigation.moved || !e.isTrusted) {
+        this.followAddress();
       }
-      this.open(room, message);
-      this.list.show();
     };
     const keys = (/** @type {KeyboardEvent} */ e) => {
       if (shortcutLetter(e) === "k") {
@@ -160,12 +161,15 @@ export class Chat {
         personCard(name, this.state.me, (addresses) => this.direct(addresses));
       }
       const link = e.target instanceof Element ? e.target.closest("a") : null;
-      if (link?.hash && link.href === location.href) {
-        moved(); // the browser does not tell of a link to the address that it has
+      if (link?.hash && link.href === location.href && !e.ctrlKey && !e.metaKey && !e.shiftKey) {
+        e.preventDefault(); // the browser would drop the entry's state, and tell nothing
+        this.followAddress();
       }
     };
     const { signal } = this.listeners;
     addEventListener("hashchange", moved, { signal });
+    addEventListener("popstate", (e) => e.state && moved(e), { signal }); // two entries may have the same address
+    addEventListener("pagehide", () => this.rememberPlace(), { signal });
     document.addEventListener("visibilitychange", () => document.hidden && this.marks.flush(), { signal });
     addEventListener("keydown", keys, { signal });
     addEventListener("keydown", (e) => this.list.step(e), { signal, capture: true });
@@ -247,6 +251,7 @@ export class Chat {
       this.marks.rewound(r.id);
       if (r.id === state.current) {
         this.conversation.position.newAfter = now.read;
+        this.conversation.position.lookAway();
       }
     }
     if ((now.imports?.at(-1)?.[1] ?? 0) > (was.imports?.at(-1)?.[1] ?? 0) && state.timelines.get(r.id)?.imported()) {
@@ -298,6 +303,7 @@ export class Chat {
   connected(yes) {
     if (!yes || this.view?.classList.contains("lost")) {
       this.state.timelines.forEach((line) => line.interrupted());
+      this.frame.forget();
     }
     fill(this.status, yes ? "" : say("The connection is lost. Trying again…"));
     this.view?.classList.toggle("lost", !yes);
@@ -369,6 +375,7 @@ export class Chat {
         this.changed(t.room, t.messages, t.text);
         break;
       case "cleared":
+        this.frame.forget();
         if (line) {
           line.forget();
           this.refill(t.room);
@@ -391,6 +398,7 @@ export class Chat {
         this.changes.add(this.state.current ?? ""); // its saved messages
         break;
       case "gone":
+        this.frame.forget();
         this.state.known(t.gone ?? []).forEach((r) => (r.gone = true));
         t.gone?.forEach((id) => this.changes.add(id));
         this.tidy();
@@ -411,6 +419,7 @@ export class Chat {
   lose(id, why) {
     this.state.people.delete(id);
     this.state.timelines.get(id)?.forget();
+    this.frame.forget();
     this.notices.changed(id);
     this.removed = true;
     if (id === this.state.current) {
@@ -482,10 +491,13 @@ export class Chat {
       const [room, message] = place();
       const first = room ?? (wide && !this.frame.routed ? (this.drafts.lastRoom() ?? this.list.first()?.id) : null);
       this.state.current = null;
+      if (first && !room) {
+        this.navigation.replace("#" + first);
+      }
       if (first) {
-        this.open(first, message);
+        this.show(first, message);
       } else {
-        this.frame.show();
+        this.frame.show(this.navigation.key);
         this.conversation.show();
       }
       this.provisioned();
@@ -541,43 +553,89 @@ export class Chat {
     if (id === this.state.current && !message) {
       return;
     }
+    const hash = id ? "#" + id + (message ? "/" + message : "") : "";
+    this.rememberPlace();
+    if (hash === location.hash) {
+      this.navigation.arrive();
+    } else {
+      this.navigation.push(hash);
+    }
+    this.show(id, message);
+  }
+
+  /** followAddress shows what the page's address names, after a link, Back or Forward. */
+  followAddress() {
+    const { navigation, conversation } = this;
+    const [id, message] = place();
+    this.rememberPlace();
+    navigation.arrive();
+    const again = id !== null && id === this.state.current && !message && !navigation.returned;
+    if (again && conversation.catchingUp) {
+      this.frame.show(navigation.key); // a click on the open room does not page through its unread messages
+    } else {
+      this.show(id, message, !again);
+    }
+  }
+
+  /** backToList is the back arrow of a phone. It adds nothing to the browser's history. */
+  backToList() {
+    if (!this.navigation.backToList()) {
+      this.rememberPlace();
+      this.navigation.replace("");
+      this.show(null, null);
+    }
+  }
+
+  rememberPlace() {
+    const here = this.conversation.place;
+    if (here) {
+      this.navigation.remember({ ...here, held: this.marks.held === here.room });
+    }
+  }
+
+  /**
+   * show shows a room, or the view that the page's address names.
+   * @param {string | null} id @param {number | null} message
+   * @param {boolean} [resume] the view goes to where the user was before
+   */
+  show(id, message, resume = true) {
+    const room = this.state.rooms.get(id ?? "");
+    const before = id && resume ? this.navigation.placeIn(id, room, message !== null) : undefined;
+    const sought = before ? before.message : message;
     this.marks.flush();
-    this.marks.held = "";
+    this.marks.held = before?.held && before.read === room?.read ? before.room : "";
     this.putOut = "";
     this.state.current = id;
-    if (place()[0] !== id) {
-      history.pushState(null, "", id ? "#" + id : location.pathname);
-    }
     this.tidy();
-    this.frame.show();
+    this.frame.show(this.navigation.key);
     if (id) {
-      if (!message) {
+      if (!sought) {
         this.state.timelines.get(id)?.latest();
       }
       this.drafts.setLastRoom(id);
       this.list.switcher.remember(id);
-      this.enter(id, message);
+      this.enter(id, sought);
     }
     this.list.show();
-    this.conversation.open(message);
+    this.conversation.open(message, before);
   }
 
   /** provisioned opens the form that Microsoft's clients lead to: /rooms, for an existing room with its id. */
   provisioned() {
     if (location.pathname === "/rooms") {
       const id = new URLSearchParams(location.search).get("id");
-      history.replaceState(null, "", "/" + (id ? "#" + id.toLowerCase() : location.hash));
+      history.replaceState(history.state, "", "/" + (id ? "#" + id.toLowerCase() : location.hash));
       this.edit(id?.toLowerCase() ?? null);
     }
   }
 
   /**
    * edit lets the user create a room, or change one.
-   * @param {string | null} id
+   * @param {string | null} id @param {import("./dividers.js").Field} [field] gets the focus
    */
-  async edit(id) {
+  async edit(id, field) {
     try {
-      const room = await editRoom(this.state.me, id);
+      const room = await editRoom(this.state.me, id, field);
       if (room) {
         this.took(room, true);
       }

@@ -3,7 +3,8 @@
 
 import { addInTab } from "./addin.js";
 import { Composer } from "./composer.js";
-import { button, el, fill, renew } from "./dom.js";
+import { atMidnight, floatDay } from "./dividers.js";
+import { el, fill, renew } from "./dom.js";
 import { filesTab } from "./files.js";
 import { Header } from "./header.js";
 import { mayCorrect } from "./message.js";
@@ -13,6 +14,8 @@ import { empty, sure, toast } from "./parts.js";
 import { ReadPosition } from "./position.js";
 import { showPreviews } from "./previews.js";
 import { saveItem, showSavedSign } from "./saved.js";
+import { Signposts } from "./signposts.js";
+import { unread } from "./unread.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./timeline.js").Draft} Draft @typedef {import("./timeline.js").Timeline} Timeline */
@@ -31,6 +34,8 @@ export class Conversation {
    * @param {(room: string, mentions: number[]) => void} on.saw these were in view
    * @param {(room: string, message: number) => void} on.unread it and those after it are to be unread again
    * @param {(room: string) => void} on.refill the timeline lacks messages
+   * @param {(room: import("./api.js").Room) => void} on.skip the user wants all its messages to count as read
+   * @param {(field: import("./dividers.js").Field) => void} on.setUp opens the room's settings at a field
    * @param {() => void} on.back @param {() => void} on.settings
    */
   constructor(state, outbox, signal, on) {
@@ -64,11 +69,16 @@ export class Conversation {
         return showPreviews(state, view, m);
       },
       unread: (m) => on.unread(state.current ?? "", m.id),
+      markAsRead: () => this.#markAsRead(),
+      setUp: on.setUp,
       scrolled: () => this.#scrolled(),
       leave: (forward) => (forward ? this.composer : this.header.more).focus({ preventScroll: true }),
     });
-    this.above = el("a", { class: "button above", hidden: true });
-    this.newest = button(say("Newest messages ↓"), () => this.toNewest(), { class: "newest", hidden: true });
+    this.signposts = new Signposts({
+      toUnread: () => this.#toUnread(),
+      toNewest: () => this.toNewest(),
+      markAsRead: () => this.#markAsRead(),
+    });
     this.unloaded = el("p", { class: "unloaded" }, say("The messages are shown when the connection is back."));
     this.said = el("p", { role: "alert", class: "said" });
     this.instead = el("div", { class: "instead" }); // of the messages and the box
@@ -78,30 +88,58 @@ export class Conversation {
       this.header.view,
       this.instead,
       this.unloaded,
-      this.above,
+      this.signposts.above,
       this.list.view,
-      this.newest,
+      this.signposts.newest,
       this.said,
       this.composer.view,
     );
     this.composer.takeFilesFrom(this.view);
-    addEventListener("focus", () => this.#read(), { signal });
-    new ResizeObserver(() => this.list.atEnd && this.position.placed && this.#toEnd()).observe(this.list.view);
+    addEventListener("focus", () => this.show(), { signal });
+    atMidnight(() => this.show(), signal);
+    new ResizeObserver(() => this.#scrolled()).observe(this.list.view);
   }
 
-  /** sought is the message that a link leads to, until it is shown. */
+  /** sought is the message at which the view is to begin, until it is shown. */
   get sought() {
-    return this.position.placed ? null : this.position.target;
+    const { placed, resumed, target } = this.position;
+    return placed ? null : (resumed?.id ?? target);
   }
 
-  /** @param {number | null} target the message of the current room to begin at, null: the first unread one */
-  open(target) {
-    this.position = new ReadPosition(this.state.me.address, target);
+  /** @returns {import("./navigation.js").Place | null} where the user is; null: no messages are shown yet */
+  get place() {
+    const { room } = this.state;
+    const { anchor, atEnd } = this.list.viewport;
+    if (!room || !this.position.placed || !anchor) {
+      return null;
+    }
+    const left = unread(room) > 0;
+    const message = atEnd && !left ? null : anchor.id;
+    return { room: room.id, message, offset: anchor.offset, read: room.read, unread: left };
+  }
+
+  /** catchingUp reports whether the view has got as far as the unread messages. */
+  get catchingUp() {
+    const { room } = this.state;
+    const last = this.list.viewport.onScreen().begun.at(-1) ?? 0;
+    return room !== undefined && unread(room) > 0 && last >= room.read;
+  }
+
+  /** covered reports whether the messages are out of sight, as behind the list of rooms or the panel of a phone. */
+  get #covered() {
+    return !this.list.viewport.visible || (this.panel.content !== null && matchMedia("(max-width: 45em)").matches);
+  }
+
+  /**
+   * @param {number | null} target the message of the current room to begin at, null: the first unread one
+   * @param {import("./navigation.js").Place} [place] where the user was before
+   */
+  open(target, place) {
+    this.position = new ReadPosition(this.state.me.address, target, place);
     this.list.clear();
     fill(this.said, "");
     fill(this.instead);
-    this.newest.hidden = true;
-    this.above.hidden = true;
+    this.signposts.clear();
     if (this.state.room) {
       this.loadDraft();
       if (matchMedia("(min-width: 45em)").matches) {
@@ -156,6 +194,7 @@ export class Conversation {
   /** show draws the room. What the user reads stays where it is. */
   show() {
     const { list, position } = this;
+    const { viewport } = list;
     const { room, line, current, people } = this.state;
     this.view.classList.toggle("roomless", !room);
     this.panel.show(room?.gone && !people.has(room.id) ? undefined : room);
@@ -174,14 +213,14 @@ export class Conversation {
     }
     const news = position.news(line);
     this.#read(); // what was in view before the news
-    position.divide(room, news, { atEnd: list.atEnd, away: away(), hasMark: list.mark !== null });
+    position.divide(room, news, { atEnd: viewport.atEnd, away: away() || this.#covered, hasMark: list.mark !== null });
     this.header.show(room);
     this.unloaded.hidden = !room.may_enter || Boolean(line?.begun && line.wanted === null);
     this.composer.show(room);
     if (!line) {
       return;
     }
-    const anchor = position.placed && !list.atEnd ? list.anchor() : null;
+    const anchor = viewport.atEnd ? undefined : viewport.anchor;
     if (position.placed) {
       line.narrow((anchor ? anchor.id : news.ids[0]) ?? Infinity);
     }
@@ -189,12 +228,11 @@ export class Conversation {
     position.shown(line);
     if (!position.placed) {
       this.#place(line);
-    } else if (anchor) {
-      anchor.restore();
+    } else if (viewport.atEnd) {
+      this.#followEnd(line, position.firstUnseen(line, news, document.hidden || this.#covered, Date.now()));
     } else {
-      this.#followEnd(line, position.firstUnseen(line, news, document.hidden, Date.now()));
+      viewport.restore();
     }
-    this.newest.hidden = list.atEnd && !line.apart;
     this.#read();
   }
 
@@ -210,17 +248,17 @@ export class Conversation {
    * @param {Timeline} line @param {number} [unseen]
    */
   #followEnd(line, unseen) {
-    this.#toEnd();
-    if (unseen && this.list.beginsAbove(unseen)) {
+    const { viewport } = this.list;
+    viewport.toEnd();
+    if (unseen && viewport.beginsAbove(unseen)) {
       this.position.newAfter = unseen - 1;
       this.#drawList(line);
-      this.list.bring(this.list.mark ?? this.list.find(unseen) ?? this.list.view, 0);
-      this.list.atEnd = false;
+      viewport.bring(this.list.mark ?? this.list.find(unseen) ?? this.list.view, 0);
     }
   }
 
   /**
-   * place scrolls to the target, to the first unread message, or to the end.
+   * place scrolls to where the user was, to the target, to the first unread message, or to the end.
    * @param {Timeline} line
    */
   #place(line) {
@@ -228,8 +266,8 @@ export class Conversation {
     if (!line.begun || line.wanted !== null) {
       return;
     }
-    if (position.target === null && !list.mark && !line.current && !line.apart) {
-      this.#toEnd(); // until the unread messages are here
+    if (this.sought === null && !list.mark && !line.current && !line.apart) {
+      list.viewport.toEnd(); // until the unread messages are here
       return;
     }
     const missing = position.aim(line, this.state.mentionsIn(line.room.id));
@@ -239,7 +277,12 @@ export class Conversation {
       return;
     }
     position.placed = true;
-    const { target } = position;
+    const { target, resumed } = position;
+    if (resumed) {
+      list.viewport.put(line.nearest(resumed.id), resumed.offset);
+      this.#scrolled();
+      return;
+    }
     if (target !== null && !list.find(target)) {
       this.tell(say("The message that the link leads to is no longer here."));
       this.on.saw(line.room.id, [target]);
@@ -247,81 +290,117 @@ export class Conversation {
     const message = target === null ? null : list.find(line.nearest(target));
     const first = message ?? (line.skips ? null : list.mark);
     if (first) {
-      list.bring(first, message ? 0.5 : 0);
+      list.viewport.bring(first, message ? 0.5 : 0);
       this.#scrolled();
     } else {
-      this.#toEnd();
+      list.viewport.toEnd();
     }
   }
 
-  /** toNewest shows the end of the room, also if older messages are shown apart from it. */
+  /** toNewest shows the end of the room, also if older messages are shown apart from it. All messages count as read. */
   toNewest() {
     const { line } = this.state;
-    this.position.target = null;
-    if (line && location.hash !== "#" + line.room.id) {
-      history.replaceState(null, "", "#" + line.room.id); // after a reload, the page shows the newest messages too
+    if (!line) {
+      return;
     }
-    if (line && (line.apart || line.wanted !== null)) {
-      line.latest(true);
-      this.position.placed = false;
-      this.position.newAfter = line.room.read;
-      this.on.refill(line.room.id);
+    this.on.skip(line.room);
+    history.replaceState(history.state, "", "#" + line.room.id); // the address has led to another message
+    if (line.apart || line.wanted !== null) {
+      this.#beginAnew(line, true);
     } else {
-      this.#toEnd();
+      Object.assign(this.position, { target: null, resumed: null, seeksMentions: false });
+      this.list.viewport.toEnd();
+      this.#read();
     }
   }
 
-  #toEnd() {
-    this.list.toEnd();
-    this.newest.hidden = true;
+  #toUnread() {
+    if (this.state.line) {
+      this.#beginAnew(this.state.line, false);
+      this.list.view.focus({ preventScroll: true }); // the button is gone
+    }
+  }
+
+  /** @param {Timeline} line @param {boolean} atEnd otherwise at the first unread message */
+  #beginAnew(line, atEnd) {
+    this.position = new ReadPosition(this.state.me.address, null);
+    this.position.seeksMentions = false;
+    line.latest(atEnd);
+    this.on.refill(line.room.id);
+  }
+
+  /** markAsRead reads all messages and mentions of the room. The view stays where it is. */
+  #markAsRead() {
+    const { room } = this.state;
+    if (!room) {
+      return;
+    }
+    this.on.skip(room);
+    this.on.saw(room.id, this.state.mentionsIn(room.id));
+    this.position.newAfter = room.last;
+    this.show();
+    this.list.view.focus({ preventScroll: true }); // the button is gone
   }
 
   /** scrolled notes what the user reads, and fetches more messages near the edges of the list. */
   async #scrolled() {
     const { line } = this.state;
-    const { above, below } = this.list.outside;
-    this.list.atEnd = below < 40;
-    this.newest.hidden = this.list.atEnd && !line?.apart;
+    const { viewport } = this.list;
     this.#read();
-    if (!line?.begun || this.#fetching || !this.position.placed) {
+    if (!line?.begun || this.#fetching || !this.position.placed || !viewport.visible) {
       return;
     }
+    const { above, below } = viewport.outside;
     const more = line.apart && below < 300 ? line.newer() : above < 300 && !line.whole ? line.older() : null;
     if (more) {
       this.#fetching = true;
-      this.list.atEnd = false; // what the user reads stays in its place
       await more.catch(() => {});
       this.#fetching = false;
       this.show();
     }
   }
 
-  /** read reports what the user has seen, and offers the way to mentions above the view. */
+  /** read reports what the user has seen, and points to what is out of view. Nothing else reads messages unasked. */
   #read() {
-    const { line } = this.state;
-    if (!line?.begun || !this.position.placed || away()) {
+    const { position, signposts } = this;
+    const { line, me } = this.state;
+    const { viewport } = this.list;
+    if (!line?.begun || !position.placed) {
+      position.lookAway();
       return;
     }
     const { room } = line;
-    const { seen, above } = this.position.meet(line, this.state.mentionsIn(room.id), (id) => this.list.side(id));
-    if (seen.length > 0) {
-      this.on.saw(room.id, seen);
+    const scrolled = viewport.sync();
+    const screen = viewport.onScreen();
+    if (away() || this.#covered) {
+      position.lookAway();
+    } else {
+      position.see(line, screen, scrolled);
+      const { seen, above } = position.meet(line, this.state.mentionsIn(room.id), (id) => viewport.side(id));
+      if (seen.length > 0) {
+        this.on.saw(room.id, seen);
+      }
+      this.on.read(room, position.readUpTo(line));
+      signposts.showMentions(room.id, room.history ? above : []);
+      signposts.showAbove(position.unreadAbove(line));
     }
-    this.above.hidden = above.length === 0 || !room.history;
-    if (above.length > 0) {
-      this.above.href = "#" + room.id + "/" + Math.max(...above);
-      fill(this.above, say("Mentions above: {0} ↑", above.length));
-    }
-    this.on.read(room, this.position.readUpTo(line, this.list));
+    const passed = Math.max(room.read, ...screen.ended.filter((id) => !line.byTime(line.find(id))));
+    const below = unread(room) > 0 ? line.countBetween(passed, Infinity, me.address) : 0;
+    signposts.showBelow(viewport.atEnd && !line.apart, below);
+    this.list.newLine.button.hidden = unread(room) === 0;
+    floatDay(this.list.view);
   }
 
   /** @param {import("./outbox.js").Content} what */
   #send(what) {
-    if (!what.replaces) {
+    const line = this.state.timeline(this.state.current ?? "");
+    const catchingUp = unread(line.room) > 0 && line.countBetween(line.room.read, Infinity, this.state.me.address) > 0;
+    if (!what.replaces && !catchingUp) {
       this.toNewest();
-      this.list.atEnd = true;
+    } else if (!what.replaces && !this.list.viewport.atEnd) {
+      toast(say("Your message goes below the unread ones."));
     }
-    this.outbox.add(this.state.timeline(this.state.current ?? ""), what);
+    this.outbox.add(line, what);
   }
 
   /** @param {import("./composer.js").Original} m is deleted if the user confirms it */

@@ -12,10 +12,20 @@ import { say } from "./words.js";
  * @property {import("./icons.js").Icon} icon
  * @property {Element} view
  * @property {() => void} [close]
+ * @property {() => void} [resume] the user is back: a view that has this is kept as it is for Back and Forward
  * @property {(room: string, messages: number[], text?: string) => void} [changed] messages have a new text, or none
  * @property {() => void} [listChanged] the rooms of the list, or what is unread there, may have changed
  * @property {() => void} [mentioned] another message mentions the user
  */
+
+/**
+ * @typedef {object} Visit a view that the user has left
+ * @property {View | null} view if it is kept
+ * @property {number} scrollTop
+ * @property {HTMLElement | null} focused
+ */
+
+const maxVisits = 10;
 
 export class Frame {
   /** @type {Record<string, (rest: string) => View>} by name */
@@ -27,7 +37,11 @@ export class Frame {
   tools = el("div", { class: "tools" }); // buttons beside the name of the organisation
   foot = el("footer"); // of the side bar
   #main = el("main", { class: "view" });
-  #address = ""; // of the view that is shown
+  #content = el("div");
+  #entry = ""; // of the browser's history, in which the view is shown
+  /** @type {Map<string, Visit>} by their entry, the oldest first */
+  #visits = new Map();
+  #growing = new AbortController(); // ends the wait for a view to become as long as it was
   /** @type {number | "•"} */
   #unread = 0;
 
@@ -64,7 +78,6 @@ export class Frame {
     const archived = me.archived && el("p", { class: "archived" }, icon("archive"), say("Conversations are archived."));
     fill(this.foot, otherPools(offer.other_pools), archived, account);
     this.view = el("div", { class: "chat" }, side, conversation.view, conversation.panel.view);
-    addEventListener("hashchange", () => this.show(), { signal });
     signal.addEventListener("abort", () => this.shown?.close?.());
     signal.addEventListener("abort", () => mark(0));
   }
@@ -74,18 +87,66 @@ export class Frame {
     return location.hash.startsWith("#/") && location.hash.split("/")[1] in this.views;
   }
 
-  /** show puts into the main area what the address names. */
-  show() {
-    const address = this.routed ? location.hash : "";
-    if (address !== this.#address) {
-      this.#address = address;
-      this.shown?.close?.();
-      const [, name, ...rest] = address.split("/");
-      this.shown = address ? this.views[name](decoded(rest.join("/"))) : null;
+  /** @param {string} key of the entry of the browser's history, whose address names what the main area shows */
+  show(key) {
+    const entry = this.routed ? key + location.hash : "";
+    if (entry !== this.#entry) {
+      this.#leave();
+      this.#entry = entry;
+      const visit = this.#visits.get(entry);
+      this.#visits.delete(entry);
+      const [, name, ...rest] = location.hash.split("/");
+      this.shown = entry ? (visit?.view ?? this.views[name](decoded(rest.join("/")))) : null;
       this.#draw(this.shown);
+      if (visit) {
+        this.#resume(visit);
+      }
     }
     this.view.classList.toggle("inroom", this.shown !== null || this.state.current !== null);
     this.count(this.#unread);
+  }
+
+  #leave() {
+    const { shown } = this;
+    this.#growing.abort();
+    if (!shown) {
+      return;
+    }
+    const focused = shown.view.querySelector(":focus");
+    this.#visits.set(this.#entry, {
+      view: shown.resume ? shown : null,
+      scrollTop: this.#content.scrollTop,
+      focused: shown.resume && focused instanceof HTMLElement ? focused : null,
+    });
+    this.#visits = new Map([...this.#visits].slice(-maxVisits));
+    shown.close?.();
+  }
+
+  /** @param {Visit} visit of the view that is shown */
+  #resume({ view, scrollTop, focused }) {
+    const content = this.#content;
+    view?.resume?.();
+    view?.listChanged?.();
+    focused?.focus({ preventScroll: true });
+    // A view that is not kept fetches its content again.
+    const growing = new AbortController();
+    const observer = new ResizeObserver(() => {
+      content.scrollTop = scrollTop;
+      if (content.scrollTop >= scrollTop - 1) {
+        growing.abort();
+      }
+    });
+    observer.observe(content.children[0]);
+    growing.signal.addEventListener("abort", () => observer.disconnect());
+    for (const type of ["wheel", "pointerdown", "keydown"]) {
+      content.addEventListener(type, () => growing.abort(), { signal: growing.signal, passive: true });
+    }
+    this.#growing = growing;
+  }
+
+  /** forget drops the views that are kept for Back, because they may show messages that the user cannot read. */
+  forget() {
+    this.#visits.forEach((visit) => Object.assign(visit, { view: null, focused: null }));
   }
 
   /** @param {View | null} shown */
@@ -97,8 +158,9 @@ export class Frame {
       return;
     }
     const title = el("h1", { class: "cut", tabindex: "-1" }, icon(shown.icon), shown.title);
-    const back = iconButton("back", say("Back to the rooms"), () => (location.hash = ""), { class: "back" });
-    fill(this.#main, el("header", {}, back, el("div", { class: "titles" }, title)), el("div", { class: "content" }, shown.view));
+    const back = iconButton("back", say("Back to the rooms"), this.conversation.on.back, { class: "back" });
+    this.#content = el("div", { class: "content" }, shown.view);
+    fill(this.#main, el("header", {}, back, el("div", { class: "titles" }, title)), this.#content);
     const field = matchMedia("(pointer: coarse)").matches ? null : shown.view.querySelector("input"); // a keyboard would cover the view
     this.view.classList.add("inroom");
     (field ?? title).focus();
@@ -110,6 +172,7 @@ export class Frame {
    */
   changed(room, messages, text) {
     this.shown?.changed?.(room, messages, text);
+    this.#visits.forEach((visit) => visit.view?.changed?.(room, messages, text));
     this.conversation.panel.content?.changed?.(room, messages, text);
   }
 

@@ -52,6 +52,14 @@ export class Marks {
     }
   }
 
+  /** @param {Room} room in which the user wants all messages to count as read, seen or not */
+  skip(room) {
+    if (room.id === this.held) {
+      this.held = "";
+    }
+    this.read(room, room.last);
+  }
+
   /** @param {string} id of a room @param {number[]} messages that mention the user, and were in view */
   saw(id, messages) {
     if (id !== this.held) {

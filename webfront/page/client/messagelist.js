@@ -1,19 +1,20 @@
-// The list of a room's messages: their days and groups, what is in view, and the way through them by keyboard and by touch.
+// The list of a room's messages: their days and groups, and the way through them by keyboard and by touch.
 
+import { beginning, dayHeading, dayName, NewLine } from "./dividers.js";
 import { el, fill, renew } from "./dom.js";
-import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
 import { mayCorrect, messageView, unsentView } from "./message.js";
 import { uploads } from "./outbox.js";
 import { annotate } from "./replies.js";
-import { locales, say } from "./words.js";
+import { Viewport } from "./viewport.js";
+import { say } from "./words.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
  * @typedef {object} Scene what the list shows
  * @property {import("./timeline.js").Timeline} line
  * @property {import("./api.js").Person} me
- * @property {number} newAfter the line "New" stands after the message with this id; 0: there is none
+ * @property {number} newAfter the line "New" stands after the message with this id
  * @property {number | null} target the message that a link leads to
  * @property {number} [editing] the message that the user edits
  */
@@ -21,18 +22,16 @@ import { locales, say } from "./words.js";
 const together = 5 * 60_000; // messages of one author within this time stand together, below one name and time
 const inOneGroup = 10; // so many at most: the name and the time stay in view
 
-const thisYear = new Intl.DateTimeFormat(locales, { weekday: "long", day: "numeric", month: "long" });
-const otherYear = new Intl.DateTimeFormat(locales, { dateStyle: "full" });
-const nearDays = new Intl.RelativeTimeFormat(locales, { numeric: "auto" });
-
 export class MessageList {
-  atEnd = true; // the view follows the last message
+  /** @type {Map<string, HTMLElement>} the headings of the days, by their date and text */
+  #days = new Map();
   #active = ""; // id of the element of the message that had the focus last
   /** @type {WeakMap<Message, {shows: unknown[], view: HTMLElement, nth: number, since: number}>} nth: in its group, since: when that begins */
   #views = new WeakMap();
 
   /**
    * @param {import("./message.js").MessageActions & import("./message.js").UnsentActions &
+   *   {markAsRead: () => void, setUp: (field: import("./dividers.js").Field) => void} &
    *   {scrolled: () => void, leave: (forward: boolean) => void}} on leave: the focus is to go to what is after the list, or before it
    */
   constructor(on) {
@@ -41,10 +40,13 @@ export class MessageList {
     this.view.addEventListener("keydown", (e) => this.#walk(e));
     this.view.addEventListener("focusin", (e) => this.#focused(e));
     revealByTap(this.view);
+    this.viewport = new Viewport(this.view);
+    this.newLine = new NewLine(on.markAsRead);
   }
 
   clear() {
-    this.atEnd = true;
+    this.viewport.reset();
+    this.#days.clear();
     this.#active = "";
     this.#views = new WeakMap();
     fill(this.view);
@@ -53,24 +55,27 @@ export class MessageList {
   /** @param {Scene} scene */
   show(scene) {
     renew(this.view, ...(scene.line.wanted === null ? this.#elements(scene) : []));
+    this.viewport.partial = scene.line.apart;
   }
 
   /** @param {Scene} scene */
   #elements(scene) {
     const { line, me, newAfter } = scene;
     /** @type {Element[]} */
-    const all = line.begun && line.whole ? [beginning(line.room)] : [];
+    const all = line.begun && line.whole ? [beginning(line.room, this.on.setUp)] : [];
     /** @type {Message | null} */
     let before = null;
     let date = "";
     let importer = "";
-    let marked = newAfter === 0 || (line.cut && line.above(newAfter + 1)); // there is no line, or it is further up
+    const unmarked = newAfter === 0 && (line.room.visitor || !line.room.history);
+    const furtherUp = (line.cut && line.above(newAfter + 1)) || line.countMissing(newAfter) > 0;
+    let marked = unmarked || furtherUp;
     const waiting = new Map(line.unsent.map((d) => [d.replaces, d]));
     for (const m of line.visible) {
       const at = new Date(m.at);
       if (date !== at.toDateString()) {
         date = at.toDateString();
-        all.push(el("h2", { class: "day" }, day(at)));
+        all.push(this.#day(line.room, at));
         before = null;
       }
       if (m.importer && m.importer.address !== importer) {
@@ -80,7 +85,8 @@ export class MessageList {
       }
       if (!marked && m.id > newAfter && !m.importer && m.by.address !== me.address) {
         marked = true;
-        all.push(el("p", { class: "mark" }, say("New")));
+        const count = line.countBetween(newAfter, Infinity, me.address);
+        all.push(...(count > 0 ? [this.newLine.show(count, at)] : []));
         before = null;
       }
       const d = waiting.get(m.id);
@@ -91,6 +97,14 @@ export class MessageList {
     const rest = line.unsent.filter((d) => !d.replaces || waiting.has(d.replaces));
     rest.sort((a, b) => Number(uploads(a)) - Number(uploads(b))); // as they will be sent
     return [...all, ...rest.map((d) => unsentView(d, line, me, this.on))];
+  }
+
+  /** @param {import("./api.js").Room} room @param {Date} at */
+  #day(room, at) {
+    const key = at.toDateString() + dayName(at);
+    const heading = this.#days.get(key) ?? dayHeading(room, at);
+    this.#days.set(key, heading);
+    return heading;
   }
 
   /**
@@ -133,68 +147,12 @@ export class MessageList {
 
   /** mark is the line above new messages, if it is drawn. */
   get mark() {
-    return this.view.querySelector(".mark");
+    return this.view.contains(this.newLine.view) ? this.newLine.view : null;
   }
 
   /** @param {number | undefined} id of a message */
   find(id) {
     return document.getElementById("m" + id);
-  }
-
-  /** outside has how many pixels of the list are above the view, and below it. */
-  get outside() {
-    return { above: this.view.scrollTop, below: this.view.scrollHeight - this.view.scrollTop - this.view.clientHeight };
-  }
-
-  /** @param {number} id of a message @returns where its middle is; null: it is not drawn */
-  side(id) {
-    const { top, bottom } = this.view.getBoundingClientRect();
-    const at = this.find(id)?.getBoundingClientRect();
-    const middle = at ? (at.top + at.bottom) / 2 : null;
-    return middle === null ? null : middle <= top ? "above" : middle < bottom ? "in" : "below";
-  }
-
-  /** @param {number} id */
-  beginsAbove(id) {
-    return (this.find(id)?.getBoundingClientRect().top ?? Infinity) < this.view.getBoundingClientRect().top;
-  }
-
-  /** lastInView returns the id of the last message whose end is in view or above it, 0 if there is none. */
-  lastInView() {
-    const { bottom } = this.view.getBoundingClientRect();
-    const all = [...this.view.querySelectorAll("article:not(.unsent)")].reverse();
-    return Number(all.find((a) => a.getBoundingClientRect().bottom <= bottom + 1)?.id.slice(1) ?? 0);
-  }
-
-  /** anchor notes what the user reads: the first message in view, and how to put what was in view back in its place after drawing. */
-  anchor() {
-    const view = this.view.getBoundingClientRect();
-    const all = [...this.view.querySelectorAll("article")].map((a) => ({ id: a.id, at: a.getBoundingClientRect() }));
-    const seen = all.filter(({ at }) => at.bottom > view.top && at.top < view.bottom);
-    seen.sort((a, b) => Number(a.at.top < view.top) - Number(b.at.top < view.top)); // one that begins above the view comes last
-    const restore = () => {
-      const still = seen.find((a) => document.getElementById(a.id));
-      if (still) {
-        this.view.scrollTop += (document.getElementById(still.id)?.getBoundingClientRect().top ?? 0) - still.at.top;
-      }
-    };
-    return { id: seen.map((a) => Number(a.id.slice(1))).find((id) => id > 0), restore };
-  }
-
-  /**
-   * bring scrolls the list, and not the page, to an element.
-   * @param {Element} e @param {number} part of the free space that is above it
-   */
-  bring(e, part) {
-    const view = this.view.getBoundingClientRect();
-    const at = e.getBoundingClientRect();
-    const covered = parseFloat(getComputedStyle(this.view).scrollPaddingTop) || 0; // by the date
-    this.view.scrollTop += at.top - view.top - covered - part * Math.max(0, view.height - covered - at.height);
-  }
-
-  toEnd() {
-    this.view.scrollTop = this.view.scrollHeight;
-    this.atEnd = true;
   }
 
   /**
@@ -234,7 +192,7 @@ export class MessageList {
       to.focus({ preventScroll: true });
       const at = to.getBoundingClientRect(); // scroll as little as possible until it is in view, at least its beginning
       if (at.top < view.top || at.bottom > view.bottom) {
-        this.bring(to, at.top < view.top ? 0 : 1);
+        this.viewport.bring(to, at.top < view.top ? 0 : 1);
       }
     }
   }
@@ -268,28 +226,4 @@ export function revealByTap(list) {
  */
 function reach(message, yes) {
   message?.querySelectorAll("a, button").forEach((link) => (yes ? link.removeAttribute("tabindex") : link.setAttribute("tabindex", "-1")));
-}
-
-/** @param {import("./api.js").Room} room */
-const beginning = (room) =>
-  el(
-    "div",
-    { class: "begin" },
-    roomIcon(room),
-    el(
-      "p",
-      {},
-      room.direct ? say("This is the beginning of your conversation with {0}.", room.name) : say("This is the beginning of {0}.", room.name),
-    ),
-    room.description ? el("p", { class: "dim", dir: "auto" }, room.description) : null,
-  );
-
-/** @param {Date} at */
-function day(at) {
-  const days = Math.round((new Date().setHours(0, 0, 0, 0) - new Date(at).setHours(0, 0, 0, 0)) / 86_400_000);
-  if (days < 2) {
-    const word = nearDays.format(-days, "day");
-    return word.charAt(0).toUpperCase() + word.slice(1);
-  }
-  return (days > 300 ? otherYear : thisYear).format(at);
 }

@@ -2,6 +2,7 @@
 // the conversation tells what is in view, and scrolls.
 
 import { names } from "./spans.js";
+import { unread } from "./unread.js";
 
 /**
  * @typedef {import("./timeline.js").Timeline} Timeline
@@ -13,17 +14,23 @@ const glance = 2000; // milliseconds: nobody reads a whole window of messages wi
 /** ReadPosition lasts as long as one room is shown. */
 export class ReadPosition {
   placed = false; // the view has gone to where the user should begin to read
-  targetIsMention = false; // the target is an older message that mentions the user, and no link has led there
+  seeksMentions = true; // without a target, the view begins at a mention that was skipped
+  /** @type {{from: number, to: number} | null} the ids that were on the screen, or that the user has scrolled through */
+  #seen = null;
   /** @type {number | null} the line "New" stands after the message with this id */
   newAfter = null;
   shownUpTo = 0; // the room was drawn with everything up to this id
   /** @type {{id: number, at: number}[]} messages that arrived in the last moments, while the end was in view */
   arrivals = [];
 
-  /** @param {string} user @param {number | null} target id of the message to begin at; null: the first unread one */
-  constructor(user, target) {
+  /**
+   * @param {string} user @param {number | null} target id of the message to begin at; null: the first unread one
+   * @param {import("./navigation.js").Place} [resumed] where the user was before, which goes before the target
+   */
+  constructor(user, target, resumed) {
     this.user = user;
-    this.target = target;
+    this.target = resumed?.message === null ? null : target;
+    this.resumed = resumed?.message ? { id: resumed.message, offset: resumed.offset } : null;
   }
 
   /** @param {Timeline | undefined} line @returns {News} */
@@ -80,12 +87,14 @@ export class ReadPosition {
    */
   aim(line, mentions) {
     const asked = this.target;
+    if (this.resumed) {
+      return null;
+    }
     if (asked !== null) {
       this.target = line.messages.find((m) => m.id === asked && m.hidden)?.replaces ?? asked;
-    } else if (!line.skips) {
+    } else if (this.seeksMentions) {
       const skipped = mentions.map((id) => this.placeOf(line, id)).filter((id) => id <= line.room.read);
-      this.targetIsMention = skipped.length > 0 && line.room.history;
-      this.target = this.targetIsMention ? Math.min(...skipped) : null;
+      this.target = skipped.length > 0 && line.room.history ? Math.min(...skipped) : null;
     }
     return this.target !== asked && !line.find(this.target) ? this.target : null;
   }
@@ -116,18 +125,48 @@ export class ReadPosition {
   }
 
   /**
-   * readUpTo returns the last message that the user has seen: everything that is shown, when the end is in view, otherwise the messages
-   * down to the last one in view. Corrections have no place of their own: they are read when all messages are.
-   * @param {Timeline} line @param {{atEnd: boolean, lastInView: () => number}} view
+   * see notes what is on the screen. Only the user's scrolling joins it to what was there before: any other movement
+   * may have skipped messages. Corrections have no place of their own, and are seen with the last message.
+   * @param {Timeline} line @param {{begun: number[], ended: number[]}} screen messages of which a part, and the end, is
+   *   in view
+   * @param {boolean} scrolled the user has brought the view here
    */
-  readUpTo(line, view) {
-    const { room, apart } = line;
-    const end = view.atEnd && !apart;
-    if (room.read >= room.last || (!end && this.target !== null && !this.targetIsMention)) {
-      return room.read; // a link skips messages
+  see(line, { begun, ended }, scrolled) {
+    const ordered = (/** @type {number} */ id) => !line.byTime(line.find(id));
+    const { visible } = line;
+    const last = visible.filter((m) => m.id <= this.shownUpTo || line.byTime(m)).at(-1);
+    const atEnd = !line.apart && (!last || ended.includes(last.id));
+    const to = atEnd ? this.shownUpTo : (ended.filter(ordered).at(-1) ?? 0);
+    const from = begun.find(ordered) ?? (atEnd ? to + 1 : Infinity);
+    const before = this.#seen;
+    const joined = before && (scrolled || (from <= before.to + 1 && to >= before.from - 1));
+    this.#seen = joined ? { from: Math.min(from, before.from), to: Math.max(to, before.to) } : { from, to };
+  }
+
+  /** lookAway notes that the user does not see the messages: what passes meanwhile stays unread. */
+  lookAway() {
+    this.#seen = null;
+  }
+
+  /**
+   * unreadAbove returns the number of unread messages before those that the user has seen.
+   * @param {Timeline} line
+   */
+  unreadAbove(line) {
+    const from = this.#seen?.from ?? Infinity;
+    return from < Infinity && unread(line.room) > 0 ? line.countBetween(line.room.read, from, this.user) : 0;
+  }
+
+  /**
+   * readUpTo returns where the read marker belongs. It is one id, so it cannot pass a message that was not seen.
+   * @param {Timeline} line
+   */
+  readUpTo(line) {
+    const { room } = line;
+    if (!this.#seen || room.read >= room.last || this.unreadAbove(line) > 0) {
+      return room.read;
     }
-    const seen = end ? this.shownUpTo : view.lastInView();
-    const last = !end && room.by_time && line.byTime(line.find(seen)) ? room.read : Math.max(room.read, seen);
+    const last = Math.max(room.read, this.#seen.to);
     return room.last_new <= last ? room.last : last;
   }
 }

@@ -62,6 +62,9 @@ export class Search {
     this.#ask(0);
   }
 
+  /** Back shows the hits that the view has: asking again would be another recorded search. */
+  resume() {}
+
   /** @param {number} before where the search goes on; 0: it begins */
   async #ask(before) {
     const { words, filters } = parse(this.text);

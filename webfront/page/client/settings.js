@@ -103,9 +103,10 @@ function fields(me, places, old) {
  * editRoom shows the form in a dialog. It returns the room, or null if the user has cancelled or can no longer see it.
  * @param {Me} me
  * @param {string | null} id null: a new room
+ * @param {import("./dividers.js").Field} [field] gets the focus
  * @returns {Promise<import("./api.js").Room | null>}
  */
-export async function editRoom(me, id) {
+export async function editRoom(me, id, field) {
   /** @type {[{id: string, name: string}[], Details | null]} */
   const [places, old] = await Promise.all([ask("GET", "/categories"), id ? ask("GET", roomPath(id)) : null]);
   if (old && !places.some((p) => p.id === old.category_id)) {
@@ -140,6 +141,10 @@ export async function editRoom(me, id) {
     const view = dialog(old ? say("Settings of {0}", old.name) : say("Create a room"), body, buttons, { onsubmit, class: "roomform" });
     view.addEventListener("close", () => done(null));
     careful(view);
+    if (field) {
+      const selector = field === "topic" ? "#room-topic" : `[aria-label="${say("Add to members")}"]`;
+      /** @type {HTMLElement | null} */ (view.querySelector(selector))?.focus();
+    }
   });
 }
 

@@ -4,6 +4,7 @@
 
 import { ask, roomPath } from "./api.js";
 import { Related } from "./related.js";
+import { unread } from "./unread.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
@@ -137,6 +138,29 @@ export class Timeline {
     return (this.room.imports ?? []).reduce((id, [from, to]) => (id >= from && id <= to ? to + 1 : id), this.room.read + 1);
   }
 
+  /**
+   * countBetween returns how many messages between two ids can be unread. Of those that are here, the user's own are
+   * left out.
+   * @param {number} after @param {number} before @param {string} user
+   */
+  countBetween(after, before, user) {
+    const here = this.visible.filter(
+      (m) => m.id > after && m.id < before && m.id <= this.newest && !m.importer && !m.withdrawn && !m.erased,
+    );
+    const last = Math.min(before - 1, this.room.last);
+    const later = unread({ ...this.room, read: Math.max(after, this.newest), last });
+    return this.countMissing(after, before) + here.filter((m) => m.by.address !== user).length + later;
+  }
+
+  /**
+   * countMissing returns how many messages between two ids can be unread, and are older than those that are here.
+   * @param {number} after @param {number} [before]
+   */
+  countMissing(after, before = Infinity) {
+    const first = this.messages.find((m) => !m.importer)?.id ?? this.newest + 1;
+    return this.whole ? 0 : unread({ ...this.room, read: after, last: Math.min(first, before) - 1 });
+  }
+
   /** visible has the messages that are shown. */
   get visible() {
     return this.messages.filter((m) => !m.hidden);
@@ -257,12 +281,13 @@ export class Timeline {
   async fetchNew() {
     const { part } = this;
     if (!this.begun) {
-      const unread = this.skips || this.room.read === 0 ? 0 : unseen(this.room, this.room.read);
-      if (unread > unreadAtOnce) {
+      const unmarked = this.room.read === 0 && unread(this.room) === 0; // as in a room that the user only visits
+      const due = this.skips || unmarked ? 0 : unseen(this.room, this.room.read);
+      if (due > unreadAtOnce) {
         await this.fetchAround(this.firstUnread);
         return;
       }
-      const h = await this.ask("limit=" + Math.max(unread + 20, 50));
+      const h = await this.ask("limit=" + Math.max(due + 20, 50));
       if (!h) {
         return;
       }
@@ -464,8 +489,8 @@ export class Timeline {
    */
   latest(skips = false) {
     this.skips = skips;
-    const unread = this.cut && this.above(this.firstUnread); // and not here any more
-    if (this.apart || this.room.history && (unread || this.stale && !skips || unseen(this.room, this.newest) > unreadAtOnce)) {
+    const lacksUnread = this.cut && this.above(this.firstUnread) || this.begun && this.countMissing(this.room.read) > 0;
+    if (this.apart || this.room.history && (lacksUnread || this.stale && !skips || unseen(this.room, this.newest) > unreadAtOnce)) {
       this.forget();
     } else if (this.wanted !== null) {
       this.leave();

@@ -10,7 +10,7 @@ const looking = { atEnd: true, away: false, hasMark: false };
 
 /** reading returns a room with ten messages that Alice has opened. */
 function reading(read, target = null) {
-  const line = Object.assign(new Timeline(room({ last: 10, read })), { begun: true, newest: 10 });
+  const line = Object.assign(new Timeline(room({ last: 10, read, may_enter: true })), { begun: true, newest: 10 });
   line.add(Array.from({ length: 10 }, (_, i) => message(i + 1)));
   const position = new ReadPosition(alice.address, target);
   position.divide(line.room, position.news(line), looking);
@@ -66,22 +66,51 @@ test("messages of the last two seconds cannot have been seen, nor unread ones in
   assert.equal(position.firstUnseen(line, hear(16), true, 60_000), 11);
 });
 
+/** look shows the messages from one id to another, and returns where the read marker belongs. */
+function look({ line, position }, from, to, scrolled = false) {
+  const ids = Array.from({ length: to - from + 1 }, (_, i) => from + i);
+  position.see(line, { begun: ids, ended: ids }, scrolled);
+  return position.readUpTo(line);
+}
+
 test("what is read: down to the last message in view, and all that was drawn at the end", () => {
-  const { line, position } = reading(4);
-  const upTo = (atEnd, last) => position.readUpTo(line, { atEnd, lastInView: () => last });
-  assert.deepEqual([upTo(false, 2), upTo(false, 7), upTo(true, 7)], [4, 7, 10]);
+  const page = reading(4);
+  const { line, position } = page;
+  assert.deepEqual([look(page, 1, 2), look(page, 3, 7), look(page, 7, 10)], [4, 7, 10]);
   line.heard(message(11, { replaces: 3 }));
-  assert.equal(upTo(false, 10), 11, "a correction is read with the last message");
+  assert.equal(look(page, 7, 10), 11, "a correction is read with the last message");
   line.heard(message(12));
-  assert.equal(upTo(true, 10), 10, "it is not drawn yet");
+  assert.equal(look(page, 7, 10), 10, "it is not drawn yet");
   line.apart = true;
-  assert.equal(upTo(true, 7), 7, "the end of older messages is not that of the room");
+  position.lookAway();
+  assert.equal(look(page, 5, 7), 7, "the end of older messages is not that of the room");
 });
 
-test("a link does not make the messages before it read", () => {
-  const { line, position } = reading(4, 8);
-  assert.equal(position.readUpTo(line, { atEnd: false, lastInView: () => 9 }), 4);
-  assert.equal(position.readUpTo(line, { atEnd: true }), 10);
+test("a message is read when its end was in view", () => {
+  const { line, position } = reading(4);
+  position.see(line, { begun: [5, 6, 7], ended: [5, 6] }, false);
+  assert.equal(position.readUpTo(line), 6);
+});
+
+test("a link does not make the messages before it read, also at the end of the room", () => {
+  const page = reading(4, 8);
+  assert.deepEqual([look(page, 7, 9), look(page, 8, 10, true)], [4, 4]);
+  assert.equal(page.position.unreadAbove(page.line), 2);
+  assert.equal(look(page, 4, 6, true), 10, "the user has scrolled up through them");
+});
+
+test("only the user's scrolling passes over messages", () => {
+  const [moved, scrolled] = [reading(0), reading(0)];
+  moved.line.room.read = look(moved, 1, 3);
+  scrolled.line.room.read = look(scrolled, 1, 3);
+  assert.deepEqual([look(moved, 8, 10), look(scrolled, 8, 10, true)], [3, 10]);
+});
+
+test("what passes while the user looks away stays unread", () => {
+  const page = reading(0);
+  page.line.room.read = look(page, 1, 3);
+  page.position.lookAway();
+  assert.equal(look(page, 8, 10, true), 3);
 });
 
 test("a link to a correction leads to the first version, which may have to be fetched", () => {
@@ -93,10 +122,11 @@ test("a link to a correction leads to the first version, which may have to be fe
 });
 
 test("a room begins at the oldest mention that was skipped, and reading goes on from there", () => {
-  const { line, position } = reading(6);
+  const page = reading(6);
+  const { line, position } = page;
   assert.deepEqual([position.aim(line, [9]), position.target], [null, null]);
   assert.deepEqual([position.aim(line, [5, 3, 9]), position.target], [null, 3]);
-  assert.equal(position.readUpTo(line, { atEnd: false, lastInView: () => 8 }), 8);
+  assert.equal(look(page, 2, 8), 8);
 });
 
 test("a mention is met in the place where its version is shown", () => {

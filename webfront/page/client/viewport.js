@@ -1,0 +1,176 @@
+// The visible part of a list of messages. It keeps what the user reads in its place when the list is drawn again or
+// changes its size, and it tells the user's scrolling from every other movement.
+
+const endTolerance = 16; // pixels below the view with which it still follows the end
+const edgeTolerance = 5; // pixels of a message, at the edge of the view, that hold no text
+
+/** @param {Element} article @returns the id of its message; 0: it is not sent yet */
+const idOf = (article) => (article.matches(".unsent") ? 0 : Number(article.id.slice(1)));
+
+export class Viewport {
+  atEnd = true; // the view follows the last message
+  partial = false; // the room has messages after the last one that is drawn
+  /** @type {{id: number, offset: number}[]} the messages in view, with their distance from its top */
+  #anchors = [];
+  #noted = { width: 0, height: 0, top: 0 };
+
+  /** @param {HTMLElement} list scrolls, and has an article for each message */
+  constructor(list) {
+    this.list = list;
+  }
+
+  reset() {
+    this.atEnd = true;
+    this.partial = false;
+    this.#anchors = [];
+  }
+
+  get visible() {
+    return this.list.clientHeight > 0;
+  }
+
+  /** anchor is the message that the user reads, or has read when the list was last visible. */
+  get anchor() {
+    return this.#anchors.at(0);
+  }
+
+  /** outside has how many pixels of the list are above the view, and below it. */
+  get outside() {
+    const { scrollTop, scrollHeight, clientHeight } = this.list;
+    return { above: scrollTop, below: scrollHeight - scrollTop - clientHeight };
+  }
+
+  /**
+   * sync takes note of the user's scrolling, and undoes what a new size has moved. Call it before measuring.
+   * @returns {boolean} whether the user has scrolled since the last call
+   */
+  sync() {
+    const { clientWidth, clientHeight, scrollTop } = this.list;
+    const { width, height, top } = this.#noted;
+    const clamped = scrollTop < top && this.outside.below < 1; // by the browser, because there is less to scroll
+    const scrolled = this.visible && clientWidth === width && scrollTop !== top && !clamped;
+    if (scrolled) {
+      this.#moved();
+    } else if (clientWidth !== width || clientHeight !== height) {
+      this.restore();
+    } else {
+      this.#note();
+    }
+    return scrolled;
+  }
+
+  /** restore puts what was in view back in its place. */
+  restore() {
+    const anchor = this.#anchors.find(({ id }) => this.#find(id));
+    if (this.atEnd) {
+      this.toEnd();
+    } else if (anchor && this.visible) {
+      this.put(anchor.id, anchor.offset);
+    } else {
+      this.#note();
+    }
+  }
+
+  /** @param {number} id of a message @param {number} offset in pixels from the top of the view */
+  put(id, offset) {
+    const message = this.#find(id);
+    this.#scrollBy(message ? this.#offsetOf(message) - offset : 0);
+  }
+
+  /**
+   * bring scrolls the list, and not the page, to an element.
+   * @param {Element} element @param {number} part of the free space that is above it
+   */
+  bring(element, part) {
+    const covered = parseFloat(getComputedStyle(this.list).scrollPaddingTop) || 0; // by the date
+    const free = Math.max(0, this.list.clientHeight - covered - element.getBoundingClientRect().height);
+    this.#scrollBy(this.#offsetOf(element) - covered - part * free);
+  }
+
+  toEnd() {
+    this.list.scrollTop = this.list.scrollHeight;
+    this.atEnd = true;
+    this.#note();
+  }
+
+  /** @param {number} id of a message @returns where its middle is; null: it is not drawn */
+  side(id) {
+    const message = this.#find(id);
+    if (!message) {
+      return null;
+    }
+    const middle = this.#offsetOf(message) + message.getBoundingClientRect().height / 2;
+    return middle <= 0 ? "above" : middle < this.list.clientHeight ? "in" : "below";
+  }
+
+  /** @param {number} id of a message */
+  beginsAbove(id) {
+    const message = this.#find(id);
+    return message !== null && this.#offsetOf(message) < 0;
+  }
+
+  /** onScreen returns the ids of the messages of which a part is in view, and of those whose end is in view. */
+  onScreen() {
+    const { bottom } = this.list.getBoundingClientRect();
+    const all = this.#articlesInView();
+    const ended = all.filter((article) => article.getBoundingClientRect().bottom <= bottom + edgeTolerance);
+    return { begun: all.map(idOf), ended: ended.map(idOf) };
+  }
+
+  #articlesInView() {
+    const view = this.list.getBoundingClientRect();
+    const all = [...this.list.querySelectorAll("article")];
+    const first = bisect(all, (article) => article.getBoundingClientRect().bottom > view.top + edgeTolerance);
+    const end = bisect(all, (article) => article.getBoundingClientRect().top >= view.bottom);
+    return all.slice(first, end).filter((article) => idOf(article) > 0);
+  }
+
+  /** @param {number} id */
+  #find(id) {
+    return this.list.querySelector("#m" + id);
+  }
+
+  /** @param {Element} element */
+  #offsetOf(element) {
+    return element.getBoundingClientRect().top - this.list.getBoundingClientRect().top;
+  }
+
+  /** @param {number} pixels */
+  #scrollBy(pixels) {
+    if (Math.abs(pixels) > 0.5) {
+      this.list.scrollTop += pixels; // this ends a smooth scrolling of the user
+    }
+    this.#moved();
+  }
+
+  #moved() {
+    this.atEnd = this.visible && !this.partial && this.outside.below < endTolerance;
+    this.#note();
+  }
+
+  #note() {
+    this.#noted = { width: this.list.clientWidth, height: this.list.clientHeight, top: this.list.scrollTop };
+    if (this.visible) {
+      const all = this.#articlesInView().map((article) => ({ id: idOf(article), offset: this.#offsetOf(article) }));
+      this.#anchors = all.sort((a, b) => Number(a.offset < 0) - Number(b.offset < 0)); // a cut message comes last
+    }
+  }
+}
+
+/**
+ * bisect returns the index of the first element that passes a test, which all later ones pass too.
+ * @param {Element[]} all @param {(element: Element) => boolean} passes
+ */
+function bisect(all, passes) {
+  let low = 0;
+  let high = all.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (passes(all[middle])) {
+      high = middle;
+    } else {
+      low = middle + 1;
+    }
+  }
+  return low;
+}
