@@ -137,6 +137,7 @@ export class Conversation {
   open(target, place) {
     this.position = new ReadPosition(this.state.me.address, target, place);
     this.list.clear();
+    this.state.linked.forgetUnlisted();
     fill(this.said, "");
     fill(this.instead);
     this.signposts.clear();

@@ -32,6 +32,9 @@ export function markSearched(view, room, id) {
   }
 }
 
+/** @param {Message | null | undefined} m @returns a value that changes whenever the message's card does */
+export const looks = (m) => m && [m.id, m.version, m.text, m.erased, m.withdrawn, m.by_admin];
+
 /** @param {Hit} hit @param {Look} [look] */
 export const hitView = (hit, look) => el("li", {}, messageCard(hit, look));
 

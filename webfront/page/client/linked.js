@@ -1,5 +1,5 @@
-// Messages of any room that links and bookmarks refer to. Each is read from the server, which checks the right and
-// records the read, and is read again when it may have changed. Only messages that are still drawn are read again.
+// Messages of other rooms that links and bookmarks refer to. Each is read from the server, which checks the right
+// and records the read. A message is read again when it may have changed, if it is still drawn.
 
 import { ask, Refusal, roomPath } from "./api.js";
 
@@ -35,7 +35,7 @@ export class LinkedMessages {
   /** redraw must draw at once what shows these messages. */
   redraw = () => {};
 
-  /** @param {{current: string | null, rooms: Map<string, import("./api.js").Room>}} state */
+  /** @param {{rooms: Map<string, import("./api.js").Room>}} state */
   constructor(state) {
     this.state = state;
   }
@@ -63,12 +63,10 @@ export class LinkedMessages {
   }
 
   /**
-   * told follows the stream. Of the room that is shown it tells each change. Of the other rooms in the user's list it
-   * may tell only that something has changed.
+   * told follows the stream. Of a room in the user's list it may tell only that something has changed.
    * @param {import("./api.js").Told} t
    */
   told(t) {
-    const elsewhere = (/** @type {string} */ room) => room !== this.state.current;
     if (t.type === "state") {
       this.#refresh([...this.#rooms.keys()]);
     } else if (t.type === "message" && t.message.replaces) {
@@ -76,9 +74,9 @@ export class LinkedMessages {
     } else if (t.type === "removed") {
       this.#changed(t.room, t.messages, true);
     } else if (t.type === "aside") {
-      this.#refresh(Object.keys(t.aside).filter(elsewhere));
+      this.#refresh(Object.keys(t.aside));
     } else if (t.type === "room" || t.type === "invited") {
-      this.#refresh((t.rooms ?? []).map((room) => room.id).filter(elsewhere));
+      this.#refresh((t.rooms ?? []).map((room) => room.id));
     } else if (t.type === "cleared" || t.type === "expelled" || t.type === "gone") {
       this.#refresh(t.gone ?? [t.room], true);
     }
@@ -86,12 +84,19 @@ export class LinkedMessages {
 
   /** @param {string[]} rooms whose messages are on the screen. Those outside the user's list are read again in time. */
   poll(rooms) {
-    const isSilent = (/** @type {string} */ id) => {
-      const room = this.state.rooms.get(id);
-      return id !== this.state.current && (!room || room.visitor || room.gone);
-    };
     const isOld = (/** @type {string} */ id) => Date.now() - (this.#rooms.get(id)?.readAt ?? 0) >= trustedFor;
-    this.#refresh([...new Set(rooms)].filter((id) => isSilent(id) && isOld(id)));
+    this.#refresh([...new Set(rooms)].filter((id) => this.#isUnlisted(id) && isOld(id)));
+  }
+
+  /** forgetUnlisted makes the next view read anew from rooms outside the user's list, whose changes nobody tells. */
+  forgetUnlisted() {
+    [...this.#rooms.keys()].filter((id) => this.#isUnlisted(id)).forEach((id) => this.#rooms.delete(id));
+  }
+
+  /** @param {string} id */
+  #isUnlisted(id) {
+    const room = this.state.rooms.get(id);
+    return !room || room.visitor || room.gone;
   }
 
   /** @param {string} room @param {number[]} ids of first or newest versions @param {boolean} hide */

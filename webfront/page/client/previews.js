@@ -1,7 +1,7 @@
 // Below a message with links to other messages, those messages: for a user who may read them.
 
 import { el } from "./dom.js";
-import { messageCard } from "./hits.js";
+import { looks, messageCard } from "./hits.js";
 import { linksToMessages } from "./linked.js";
 import { say } from "./words.js";
 
@@ -24,9 +24,6 @@ export function linkedCard(state, room, message) {
   return card;
 }
 
-/** @param {Message | null | undefined} m @returns a value that changes whenever the message looks different */
-export const looks = (m) => m && [m.id, m.version, m.text, m.erased, m.withdrawn, m.by_admin];
-
 /**
  * showPreviews brings the previews in the view of a message up to date, and reports whether they have changed.
  * @param {State} state @param {HTMLElement} view @param {Message} m
@@ -37,8 +34,7 @@ export function showPreviews(state, view, m) {
     return false; // a message whose text changes gets a new view
   }
   const readable = links.flatMap(({ room, id }) => {
-    const loaded = room === state.current ? state.line?.find(id) : undefined;
-    const message = loaded && !loaded.hidden ? loaded : state.linked.get(room, id);
+    const message = room === state.current ? state.line?.related.message(id) : state.linked.get(room, id);
     return message ? { room, message } : [];
   });
   const now = JSON.stringify(readable.map(({ room, message }) => [room, looks(message)]));
@@ -65,10 +61,12 @@ export function pollLinkedMessages(state, signal) {
     const { top, bottom } = card.getBoundingClientRect();
     return bottom > 0 && top < innerHeight;
   };
-  const timer = setInterval(() => {
-    const cards = document.hasFocus() ? [...document.querySelectorAll("[data-linked]")] : [];
+  const poll = () => {
+    const cards = document.hidden ? [] : [...document.querySelectorAll("[data-linked]")];
     state.linked.poll(cards.filter(onScreen).map((card) => card.getAttribute("data-linked") ?? ""));
-  }, pollEvery);
+  };
+  const timer = setInterval(poll, pollEvery);
+  document.addEventListener("visibilitychange", poll, { signal });
   signal.addEventListener("abort", () => {
     clearInterval(timer);
     state.linked.redraw = () => {}; // nothing is drawn, so nothing is read again

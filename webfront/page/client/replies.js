@@ -4,7 +4,7 @@
 import { roomPath } from "./api.js";
 import { el, fill } from "./dom.js";
 import { pickEmoji } from "./emoji.js";
-import { hitView } from "./hits.js";
+import { hitView, looks } from "./hits.js";
 import { icon } from "./icons.js";
 import { empty, iconButton, initials } from "./parts.js";
 import { countReaction, markQuickReactions, quickReactions } from "./quickreactions.js";
@@ -228,7 +228,7 @@ export function pinsTab(state, on) {
     const update = (/** @type {Room} */ room) => {
       const pins = room.pins ?? [];
       const all = pins.flatMap((id) => state.timeline(room.id).related.message(id) ?? []).filter(stands);
-      const now = JSON.stringify([pins, room.may_pin, all.map((m) => [m.id, m.version])]);
+      const now = JSON.stringify([pins, room.may_pin, all.map(looks)]);
       if (now === drawn) {
         return;
       }

@@ -2,9 +2,10 @@
 
 import { ask } from "./api.js";
 import { button, el, renew } from "./dom.js";
+import { looks } from "./hits.js";
 import { icon } from "./icons.js";
 import { empty, iconButton, toast } from "./parts.js";
-import { linkedCard, looks } from "./previews.js";
+import { linkedCard } from "./previews.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Message} Message @typedef {import("./state.js").State} State */
@@ -75,6 +76,7 @@ export function savedView(state) {
       (row?.querySelector("a") ?? list).focus();
     }
   };
+  state.linked.forgetUnlisted();
   show();
   const view = el("div", { class: "found" }, list, more, none);
   return { title: say("Saved messages"), icon: "bookmark", view, listChanged: show };

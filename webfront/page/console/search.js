@@ -1,6 +1,7 @@
 // The search through all rooms, and the ways to a room and to a person.
 
 import { el } from "../client/dom.js";
+import { parse } from "../client/filters.js";
 import { empty } from "../client/parts.js";
 import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
@@ -119,6 +120,15 @@ function showSearch({ main, query, signal }) {
   }
 }
 
+/** @param {string} words with which nothing was found. The operators of the web client's search are words here. */
+function advice(words) {
+  const [filter] = parse(words).filters;
+  if (filter) {
+    return `“${filter[0]}:” was searched for as a word. Choose people, rooms and days in the fields above.`;
+  }
+  return "Try fewer words or a longer period. What was removed or has expired cannot be found.";
+}
+
 /**
  * hits returns the answer to a search, with a button for further pages.
  * @param {Record<string, any>} values of the form @param {AbortSignal} signal
@@ -145,13 +155,7 @@ async function hits(values, signal) {
   requestAnimationFrame(() => status.append(said)); // screen readers say what changes in a status
   if (total === 0) {
     status.className = "unseen";
-    return el(
-      "div",
-      {},
-      status,
-      ...leftOut(warning),
-      empty("search", "Nothing was found", "Try fewer words or a longer period. What was removed or has expired cannot be found."),
-    );
+    return el("div", {}, status, ...leftOut(warning), empty("search", "Nothing was found", advice(filter)));
   }
   const list = el("ol", { class: "talk found", "aria-label": "Messages that were found" }, ...rows.map((h) => hit(h, filter)));
   let last = rows.at(-1);

@@ -9,7 +9,7 @@ import { LinkedMessages, linksToMessages } from "../client/linked.js";
 async function page(listed = true) {
   const browser = new Browser();
   const rooms = new Map([["plans", room({ id: "plans", visitor: !listed })]]);
-  const linked = new LinkedMessages({ current: "lobby", rooms });
+  const linked = new LinkedMessages({ rooms });
   const view = { text: undefined, drawn: true };
   linked.redraw = () => view.drawn && (view.text = linked.get("plans", 7)?.text);
   linked.redraw();
@@ -85,5 +85,15 @@ test("only a room outside the list is polled, once a minute", async () => {
       counts.push(browser.requests.length);
     }
     assert.deepEqual(counts, listed ? [0, 0, 0] : [0, 1, 1]);
+  }
+});
+
+test("another view does not begin with old texts from a room outside the list", async () => {
+  for (const listed of [true, false]) {
+    const { browser, linked } = await page(listed);
+    linked.forgetUnlisted();
+    assert.equal(linked.get("plans", 7)?.text, listed ? "Monday" : undefined);
+    await settle();
+    assert.equal(browser.requests.length, listed ? 0 : 1);
   }
 });
