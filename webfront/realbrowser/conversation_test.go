@@ -13,8 +13,11 @@ import (
 	"time"
 )
 
-// writer returns a function that posts to the lobby as a user of the sandbox, without a browser.
-func (p *place) writer(t *testing.T, user string) func(text string) {
+// newLine is the XPath of the line above new messages.
+const newLine = messages + `/p[contains(span, " new since ")]`
+
+// apiClient returns a function that sends requests as a user of the sandbox, without a browser.
+func (p *place) apiClient(t *testing.T, user string) func(method, path string, in, out any) {
 	t.Helper()
 	jar, err := cookiejar.New(nil)
 	if err != nil {
@@ -51,8 +54,15 @@ func (p *place) writer(t *testing.T, user string) func(text string) {
 			t.Fatal(err)
 		}
 	}
-	var found struct{ Rooms []struct{ ID, Name string } }
 	ask("POST", "/session", map[string]string{"address": user + "@contoso.test"}, &struct{}{})
+	return ask
+}
+
+// writer returns a function that posts to the lobby as a user of the sandbox, without a browser.
+func (p *place) writer(t *testing.T, user string) func(text string) {
+	t.Helper()
+	ask := p.apiClient(t, user)
+	var found struct{ Rooms []struct{ ID, Name string } }
 	ask("GET", "/rooms?find=Lobby", nil, &found)
 	n := 0
 	return func(text string) {
@@ -165,7 +175,8 @@ func markNew(t *testing.T, reader *browser, write func(string)) {
 	write("seen at once")
 	reader.find(article("seen at once"))
 	var marks int
-	reader.run(&marks, `return [...document.querySelectorAll("[aria-label=Messages] p")].filter((p) => p.textContent === "New").length`)
+	reader.run(&marks, `return [...document.querySelectorAll("[aria-label=Messages] > p")]
+		.filter((p) => p.textContent.includes(" new since ")).length`)
 	if marks != 0 {
 		t.Error("a message that arrives while the user looks at the room is marked as new")
 	}
@@ -181,11 +192,13 @@ func gap(reader *browser, write func(string)) {
 	}
 	reader.offline(false)
 	reader.find(article("gap 29"))
-	reader.find(messages + `/p[.="New"]/following-sibling::article[1][p="gap 0"]`)
+	reader.find(newLine + `/following-sibling::article[1][p="gap 0"]`)
 	reader.inView("gap 0")
 	reader.click(`//nav//a[@aria-label="Announcements"]`)
 	reader.find(lobby + `[contains(@aria-description, "unread")]`)
 	reader.click(lobby)
+	reader.inView("gap 0")
+	reader.end()
 	reader.inView("gap 29")
 }
 
@@ -214,7 +227,7 @@ func missed(reader *browser, write func(string)) {
 		reader.click(lobby)
 		reader.find(article(text))
 		if known {
-			reader.find(messages + `/p[.="New"]/following-sibling::article[1][p="` + text + `"]`)
+			reader.find(newLine + `/following-sibling::article[1][p="` + text + `"]`)
 		}
 	}
 }
@@ -303,20 +316,19 @@ func silence(t *testing.T, b *browser, p *place) {
 // manyUnread opens a room after a long absence. The user begins at the first unread message, goes on there after a reload, and can
 // jump to the newest one.
 func manyUnread(reader *browser, page string, write func(string)) {
-	const mark = messages + `/p[.="New"]`
 	reader.call("POST", "/url", map[string]string{"url": "about:blank"}, nil)
 	for i := range 320 {
 		write(fmt.Sprintf("unread %d", i))
 	}
 	reader.call("POST", "/url", map[string]string{"url": page}, nil)
 	reader.inView("unread 0")
-	reader.find(mark + `/following-sibling::article[1][p="unread 0"]`)
+	reader.find(newLine + `[starts-with(., "320 new")]/following-sibling::article[1][p="unread 0"]`)
 
 	reader.run(nil, `[...document.querySelectorAll("article")].find((a) => a.textContent.includes("unread 40")).scrollIntoView({ block: "end" })`)
 	reader.inView("unread 40")
 	reader.call("POST", "/refresh", nil, nil)
-	reader.find(mark + `/following-sibling::article[1][p="unread 41"]`)
-	reader.inView("unread 41")
+	reader.find(newLine + `/following-sibling::article[1][p="unread 41"]`)
+	reader.inView("unread 40")
 
 	reader.click(`//button[starts-with(., "Newest messages")]`)
 	reader.inView("unread 319")

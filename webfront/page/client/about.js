@@ -1,6 +1,7 @@
 // The tab of the panel that tells what a room is about, who belongs to it, and who is there.
 
 import { ask, roomPath } from "./api.js";
+import { setupButtons } from "./dividers.js";
 import { el, renew } from "./dom.js";
 import { roomKind } from "./header.js";
 import { initials } from "./parts.js";
@@ -9,6 +10,7 @@ import { compare, say } from "./words.js";
 
 /**
  * @typedef {import("./api.js").Room} Room
+ * @typedef {(field: import("./dividers.js").Field) => void} SetUp opens the room's settings at a field
  * @typedef {import("./api.js").Person & {manager?: boolean, presenter?: boolean}} Member
  * @typedef {{room: Room, members: Member[], total: number, everybody?: boolean} & Partial<Record<"topic" | "description", import("./api.js").Span[]>>} About
  */
@@ -28,8 +30,11 @@ function row(p, here) {
 const passage = (title, text, spans) =>
   text ? [el("h3", {}, title), el("p", { dir: "auto" }, ...drawn(/** @type {import("./api.js").Message} */ ({ text, spans })))] : [];
 
-/** @param {import("./state.js").State} state @param {Room} room @returns {import("./panel.js").Content} */
-function open(state, room) {
+/**
+ * @param {import("./state.js").State} state @param {Room} room @param {SetUp} setUp
+ * @returns {import("./panel.js").Content}
+ */
+function open(state, room, setUp) {
   const [texts, people] = [el("div"), el("div")];
   const box = el("input", { "aria-label": say("Find a member"), placeholder: say("Find a member"), autocomplete: "off", dir: "auto", hidden: true });
   /** @type {About | null} */
@@ -43,7 +48,8 @@ function open(state, room) {
     const members = about?.members ?? [];
     const title = about && el("h3", {}, room.may_enter || room.manager ? say("Members: {0}", about.total) : say("Managers"));
     const kept = room.archived ? [el("p", { class: "dim" }, say("What is said here is archived. Deleting a message does not change that."))] : [];
-    renew(texts, el("p", { class: "dim" }, kind), ...kept, ...said, ...(title ? [title] : []));
+    const setup = [setupButtons(room, setUp) ?? []].flat();
+    renew(texts, el("p", { class: "dim" }, kind), ...kept, ...said, ...setup, ...(title ? [title] : []));
     const here = state.people.get(room.id) ?? new Map();
     const others = box.value ? [] : [...here.values()].filter((p) => !members.some((m) => m.address === p.address));
     const parts = [
@@ -74,10 +80,10 @@ function open(state, room) {
   return { view: el("div", { class: "members" }, texts, box, people), update, close: () => clearTimeout(timer) };
 }
 
-/** @param {import("./state.js").State} state @returns {import("./panel.js").Tab} */
-export const aboutTab = (state) => ({
+/** @param {import("./state.js").State} state @param {SetUp} setUp @returns {import("./panel.js").Tab} */
+export const aboutTab = (state, setUp) => ({
   icon: "users",
   name: say("People"),
   count: (room) => state.people.get(room.id)?.size || room.people,
-  open: (room) => open(state, room),
+  open: (room) => open(state, room, setUp),
 });

@@ -19,6 +19,8 @@ export function browseView(chat) {
   const status = el("p", { role: "status", class: "dim" });
   const rows = el("ul", { class: "rows" });
   const more = button(say("More"), () => look(rows.children.length), { hidden: true });
+  /** @type {Room[]} */
+  let rooms = [];
   let turn = 0;
   let timer = 0;
   const look = async (/** @type {number} */ skip) => {
@@ -32,6 +34,7 @@ export function browseView(chat) {
       reloadWhenConnected(found, status, () => mine === turn && look(skip));
       return;
     }
+    rooms = [...rooms.slice(0, skip), ...found.rooms];
     fill(rows, ...[...rows.children].slice(0, skip), ...found.rooms.map((/** @type {Room} */ r) => row(chat, r)));
     fill(status, found.total ? say("Rooms found: {0}", found.total) : say("No room matches. Secret rooms are found only by their members."));
     more.hidden = !found.more;
@@ -55,6 +58,8 @@ export function browseView(chat) {
     icon: "browse",
     view: el("div", { class: "browse" }, tools, status, rows, more),
     close: () => clearTimeout(timer),
+    // The user may have joined or left rooms meanwhile.
+    resume: () => fill(rows, ...rooms.map((r) => row(chat, chat.state.rooms.get(r.id) ?? { ...r, visitor: true }))),
   };
 }
 

@@ -102,7 +102,7 @@ export class Chat {
     this.conversation.header.items.push((room) => [
       !room.visitor && { name: say("Notifications"), icon: "bell", run: () => roomNotifications(this, room) },
     ]);
-    this.conversation.panel.tabs.about = aboutTab(this.state);
+    this.conversation.panel.tabs.about = aboutTab(this.state, this.conversation.on.setUp);
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
     this.conversation.header.items.push((room) => listItems(this.marks, room));
     this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);

@@ -96,6 +96,7 @@ export class Conversation {
     );
     this.composer.takeFilesFrom(this.view);
     addEventListener("focus", () => this.show(), { signal });
+    addEventListener("close", () => this.#read(), { signal, capture: true }); // of a dialog
     atMidnight(() => this.show(), signal);
     new ResizeObserver(() => this.#scrolled()).observe(this.list.view);
   }
@@ -125,9 +126,10 @@ export class Conversation {
     return room !== undefined && unread(room) > 0 && last >= room.read;
   }
 
-  /** covered reports whether the messages are out of sight, as behind the list of rooms or the panel of a phone. */
+  /** covered reports whether the messages are out of sight: behind the list of rooms, the panel or a dialog. */
   get #covered() {
-    return !this.list.viewport.visible || (this.panel.content !== null && matchMedia("(max-width: 45em)").matches);
+    const dialog = matchMedia("(max-width: 45em)").matches ? "dialog[open]" : "dialog[open]:not(.popup)";
+    return !this.list.viewport.visible || this.panel.covering || document.querySelector(dialog) !== null;
   }
 
   /**

@@ -43,6 +43,11 @@ export class Panel {
     this.view.addEventListener("click", (e) => covers() && e.target instanceof Element && e.target.closest("a[href^='#']") && this.toggle(this.key));
   }
 
+  /** covering reports whether the panel lies over the conversation, as on a phone or a tablet. */
+  get covering() {
+    return this.content !== null && covers();
+  }
+
   /** @param {KeyboardEvent} e */
   #key(e) {
     if (e.key === "Escape" && !e.defaultPrevented && !e.isComposing) {
@@ -75,7 +80,7 @@ export class Panel {
       this.#declined.add(this.#room);
     }
     this.chosen();
-    /** @type {HTMLElement | null} */ (this.view.querySelector("h2") ?? this.#opener)?.focus();
+    /** @type {HTMLElement | null} */ (this.view.querySelector("h2") ?? this.#opener)?.focus({ preventScroll: true });
   }
 
   /** @param {Room} [room] */

@@ -101,6 +101,9 @@ export class UnreadView {
     this.listChanged();
   }
 
+  /** Back shows the cards that the view has: loading them again would be more recorded reads. */
+  resume() {}
+
   /** listChanged follows the list of rooms. Cards keep their places while the user reads; further rooms come last. */
   listChanged() {
     const rooms = this.chat.list.unreadRooms;

@@ -65,7 +65,9 @@ export class Viewport {
     if (this.atEnd) {
       this.toEnd();
     } else if (anchor && this.visible) {
-      this.put(anchor.id, anchor.offset);
+      const height = this.list.clientHeight;
+      const pushedOut = height < this.#noted.height && anchor.offset > height / 2; // as when a phone is turned
+      this.put(anchor.id, pushedOut ? height / 2 : anchor.offset);
     } else {
       this.#note();
     }
