@@ -390,6 +390,7 @@ export const words = {
   "Keep as it is": "إبقاؤه كما هو",
   "This draft cannot be sent.": "لا يمكن إرسال هذه المسودة.",
   "Delete draft": "حذف المسودة",
+  "Too large for a table.": "أكبر من أن يتسع له جدول.",
   "Formatting": "التنسيق",
   "Send as a file": "إرسال كملف",
   "A story needs a title.": "يحتاج المقال إلى عنوان.",

@@ -1,14 +1,17 @@
 // What pasted content becomes in the box: cells a table, and links markup with their address. All words come from the
 // plain text of the clipboard. Its HTML says only where links and cells are.
 
-import { htmlRuns, mostColumns } from "./htmlruns.js";
+import { mostBackticks, pipeTable, tabSeparated } from "./cells.js";
+import { htmlRuns } from "./htmlruns.js";
 
 /**
  * @typedef {import("./htmlruns.js").Run & {from: number, to: number}} Located from is -1 if the plain text lacks it
  * @typedef {{from: number, to: number, text: string}} Replacement of a part of the plain text
+ * @typedef {import("./cells.js").Cells & {from: number, to: number, links: Replacement[]}} Grid cells in the plain text
  */
 
 const longest = 2_000_000; // characters: longer HTML is ignored, and a longer text stays as it is
+const mostCells = 1500; // the server draws 4,000 spans of a message. A cell takes two, and a row one
 const mostSkipped = 1000; // characters of the plain text between two runs, such as the numbers of a list
 
 const withoutBlanks = (/** @type {string} */ text) => text.replace(/\s+/gu, "");
@@ -101,61 +104,42 @@ function linksOf(text, runs) {
   return links.sort((a, b) => a.from - b.from);
 }
 
-/** @param {string} cell */
-const isNumber = (cell) => /\d/u.test(cell) && /^[\d\s.,'’%()+−\p{Sc}-]+$/u.test(cell);
-
-/** @param {string[][]} rows of equal length @returns {string} a table whose first row is the header */
-function pipeTable(rows) {
-  const [header, ...body] = rows.map((row) => row.map((cell) => cell.replace(/\s+/gu, " ").trim()));
-  const delimiters = header.map((_, column) => {
-    const values = body.map((row) => row[column]).filter(Boolean);
-    return values.length > 0 && values.every(isNumber) ? "---:" : "---";
-  });
-  const line = (/** @type {string[]} */ row) => "| " + row.map((c) => c.replaceAll("|", "\\|")).join(" | ") + " |";
-  return [header, delimiters, ...body].map(line).join("\n");
-}
-
 /**
- * tabSeparated reads cells as spreadsheets copy them: a cell with a line break or a tab is in quotation marks.
- * @param {string} text @returns {string[][] | null} null: the text is no rectangle of cells, or is indented code
+ * gridOf finds a table of the HTML in the plain text.
+ * @param {string} text @param {Located[]} runs of its cells @param {Map<unknown, Replacement[]>} linksByCell
+ * @returns {Grid | null} null: it has only one column, or the plain text has other words
  */
-function tabSeparated(text) {
-  /** @type {string[][]} */
-  const rows = [[]];
-  const cells = /"(?=[^"\t\n]*(?:""[^"\t\n]*)*[\t\n])([^"]*(?:""[^"]*)*)"([\t\n])|([^\t\n]*)([\t\n])/guy;
-  for (const [, quoted, afterQuoted, bare, afterBare] of (text + "\n").matchAll(cells)) {
-    rows[rows.length - 1].push(quoted?.replaceAll('""', '"') ?? bare);
-    if ((afterQuoted ?? afterBare) === "\n") {
-      rows.push([]);
-    }
-  }
-  const filled = rows.filter((row) => row.length > 1 || row[0]);
-  const width = filled[0]?.length ?? 0;
-  const rectangle = width > 1 && width <= mostColumns && filled.every((row) => row.length === width);
-  return rectangle && filled.length > 1 && filled.some((row) => row[0].trim()) ? filled : null;
-}
-
-/**
- * tableOf returns the markup for a table of the HTML.
- * @param {string} text @param {Located[]} runs of its cells @param {Map<unknown, Replacement[]>} links by cell
- * @returns {Replacement | null} null: it has only one column, or the plain text has other words
- */
-function tableOf(text, runs, links) {
+function gridOf(text, runs, linksByCell) {
   const follows = (/** @type {Located} */ run, /** @type {number} */ i) =>
     run.from >= 0 && (i === 0 || text.slice(runs[i - 1].to, run.from).trim() === "");
   const columns = new Set(runs.map((run) => run.cell?.column ?? 0));
   if (columns.size < 2 || !runs.every(follows)) {
     return null;
   }
-  const width = Math.max(...columns) + 1;
   /** @type {Map<number, string[]>} */
   const rows = new Map();
-  for (const [cell, parts] of groupBy(runs, (run) => run.cell)) {
-    const row = rows.get(cell.row) ?? Array(width).fill("");
-    row[cell.column] = replaced(text, links.get(cell) ?? [], parts[0].from, parts[parts.length - 1].to);
+  const cells = groupBy(runs, (run) => run.cell);
+  for (const [cell, parts] of cells) {
+    const row = rows.get(cell.row) ?? [];
+    row[cell.column] = replaced(text, linksByCell.get(cell) ?? [], parts[0].from, parts[parts.length - 1].to);
     rows.set(cell.row, row);
   }
-  return { from: runs[0].from, to: runs[runs.length - 1].to, text: pipeTable([...rows.values()]) };
+  const links = [...cells.keys()].flatMap((cell) => linksByCell.get(cell) ?? []);
+  const width = Math.max(...columns) + 1;
+  return { from: runs[0].from, to: runs[runs.length - 1].to, rows: [...rows.values()], width, links };
+}
+
+/**
+ * gridsOf returns the tables of the HTML, or else the whole text if that consists of cells. The HTML goes first, since
+ * a browser copies a line break in a cell like the end of a row.
+ * @param {string} text @param {Located[]} runs @param {ReturnType<typeof linksOf>} links @returns {Grid[]}
+ */
+function gridsOf(text, runs, links) {
+  const linksByCell = groupBy(links, (link) => link.cell);
+  const tables = [...groupBy(runs, (run) => run.cell?.table)].filter(([table]) => !table.layout);
+  const grids = tables.flatMap(([, parts]) => gridOf(text, parts, linksByCell) ?? []);
+  const cells = grids.length === 0 && text.length <= longest && tabSeparated(replaced(text, links));
+  return cells ? [{ ...cells, from: 0, to: text.length, links }] : grids;
 }
 
 /**
@@ -168,31 +152,33 @@ export function apart(before, block, after, breaks) {
   return above + block + missing(/^\n*/u.exec(after.slice(0, breaks))?.[0] ?? "");
 }
 
+/** @param {string} text @param {Grid[]} grids @param {Replacement[]} links @returns {string} the text with both */
+function withTables(text, grids, links) {
+  const tables = grids.map(({ from, to, ...cells }) => {
+    const before = text.slice(Math.max(0, from - 2), from);
+    return { from, to, text: apart(before, pipeTable(cells), text.slice(to, to + 2), 2) };
+  });
+  const inTables = new Set(grids.flatMap((grid) => grid.links));
+  const replacements = [...tables, ...links.filter((link) => !inTables.has(link))].sort((a, b) => a.from - b.from);
+  return replaced(text, replacements).trim();
+}
+
 /**
- * markupOf returns what is to be written for the content of the clipboard.
- * @param {string} text with \n at the ends of lines @param {string} html
- * @returns {{text: string, table: boolean}} table: the text contains one
+ * markupOf returns what is to be written for the content of the clipboard. Cells stay as they are if no message could
+ * show them as a table.
+ * @param {string} text with \n at the ends of lines @param {string} html @param {number} mostBytes of a message
+ * @returns {{text: string, cells: "none" | "table" | "too many"}}
  */
-export function markupOf(text, html) {
+export function markupOf(text, html, mostBytes) {
   const runs = html && Math.max(html.length, text.length) <= longest ? locate(text, html) : [];
   const links = linksOf(text, runs);
-  const cells = text.length <= longest && tabSeparated(replaced(text, links));
-  if (cells) {
-    return { text: pipeTable(cells), table: true };
+  const grids = gridsOf(text, runs, links);
+  const count = grids.reduce((sum, { rows, width }) => sum + rows.length * width, 0);
+  const markup = count > 0 && count <= mostCells && withTables(text, grids, links);
+  if (markup && new TextEncoder().encode(markup).length <= mostBytes) {
+    return { text: markup, cells: "table" };
   }
-  const linksByCell = groupBy(links, (link) => link.cell);
-  const tables = new Map();
-  for (const [table, parts] of groupBy(runs, (run) => run.cell?.table)) {
-    const markup = !table.layout && tableOf(text, parts, linksByCell);
-    if (markup) {
-      const before = text.slice(Math.max(0, markup.from - 2), markup.from);
-      tables.set(table, { ...markup, text: apart(before, markup.text, text.slice(markup.to, markup.to + 2), 2) });
-    }
-  }
-  const outside = links.filter((link) => !tables.has(link.cell?.table));
-  const replacements = [...tables.values(), ...outside].sort((a, b) => a.from - b.from);
-  const markup = replaced(text, replacements);
-  return { text: tables.size > 0 ? markup.trim() : markup, table: tables.size > 0 };
+  return { text: replaced(text, links), cells: count > 0 ? "too many" : "none" };
 }
 
 /** @param {string} text @returns {boolean} whether it has several lines, or looks like a line of a log */
@@ -200,7 +186,6 @@ export const mayBeCode = (text) => /\n|\d:\d\d:\d\d|\b(?:DEBUG|INFO|WARN|ERROR|F
 
 /** @param {string} text @returns {string} a block of code, whose fences are longer than any backticks in the text */
 export function fenced(text) {
-  const backticks = (text.match(/`+/gu) ?? []).reduce((most, run) => Math.max(most, run.length), 2);
-  const fence = "`".repeat(backticks + 1);
+  const fence = "`".repeat(Math.max(3, mostBackticks(text) + 1));
   return `${fence}\n${text.replace(/^\n+/u, "").trimEnd()}\n${fence}`;
 }

@@ -46,7 +46,7 @@ export class Composer {
     this.box = el("textarea", { "aria-label": name, rows: "1", dir: "auto", placeholder: name, oninput: () => this.#typed() });
     this.suggestions = new Suggestions(this.box, state, (warning) => on.tell(warning));
     this.undo = new Undo(this.box);
-    this.paste = new Paste(this.box, (text) => this.extras.keepLiteral(text));
+    this.paste = new Paste(this.box, state, (text) => this.extras.keepLiteral(text));
     this.box.addEventListener("beforeinput", (e) => {
       if (e.inputType === "insertText" && e.data === ":") {
         this.extras.pruneLiteral(this.box.value);

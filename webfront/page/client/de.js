@@ -390,6 +390,7 @@ export const words = {
   "Keep as it is": "So lassen",
   "This draft cannot be sent.": "Dieser Entwurf kann nicht gesendet werden.",
   "Delete draft": "Entwurf löschen",
+  "Too large for a table.": "Zu groß für eine Tabelle.",
   "Formatting": "Formatierung",
   "Send as a file": "Als Datei senden",
   "A story needs a title.": "Ein Beitrag braucht einen Titel.",

@@ -39,12 +39,12 @@ function scrollMessages(e) {
 /** @param {AbortSignal} signal ends the listeners on the window */
 export function keepBoxReady(signal) {
   let device = "keyboard"; // or the type of the pointer, with which the last action has begun
-  /** @type {Element | null} the panel, if the user has last been in it: it may have a box of its own */
+  /** @type {Element | null} the panel, if the user has been there after the conversation: it may have a box */
   let panel = null;
   const nearestBox = () => boxIn(panel) ?? boxIn(document.querySelector("main"));
 
   const entered = (/** @type {Event} */ e) => {
-    if (e.target instanceof Element && !e.target.closest("dialog")) {
+    if (e.target instanceof Element && e.target.closest("main, aside")) {
       panel = e.target.closest("aside");
     }
   };

@@ -12,7 +12,7 @@
  * @typedef {{text: string, anchor?: Anchor, cell?: Cell}} Run
  */
 
-export const mostColumns = 100;
+const mostColumns = 100;
 
 // Each alternative matches to its end or to the end of the text, so none is tried twice.
 const tokens = /<!--[^]*?(?:-->|$)|<(\/?)([a-z!?][^\s/>]*)((?:[^>"']+|"[^"]*"?|'[^']*'?)*)>?|[^<]+|</giu;

@@ -14,9 +14,13 @@ export class Paste {
   #last = null;
   #plainOnly = false; // the user has pressed Ctrl+Shift+V
 
-  /** @param {HTMLTextAreaElement} box @param {(text: string) => void} received a text was pasted or dropped */
-  constructor(box, received) {
+  /**
+   * @param {HTMLTextAreaElement} box @param {import("./state.js").State} state
+   * @param {(text: string) => void} received a text was pasted or dropped
+   */
+  constructor(box, state, received) {
     this.box = box;
+    this.state = state;
     this.received = received;
     box.addEventListener("keydown", (e) => (this.#plainOnly = e.shiftKey && shortcutLetter(e) === "v"));
     box.addEventListener("keyup", () => (this.#plainOnly = false));
@@ -54,28 +58,33 @@ export class Paste {
     if (inCode(before)) {
       return;
     }
-    const markup = this.#plainOnly ? null : markupOf(plain, data.getData("text/html"));
-    const { text = plain, table = false } = markup ?? {};
-    const written = table ? apart(before, text, box.value.slice(box.selectionEnd), 2) : text;
+    const mostBytes = Math.max(this.state.me.message_bytes, this.state.me.story_bytes);
+    const markup = this.#plainOnly ? null : markupOf(plain, data.getData("text/html"), mostBytes);
+    const { text = plain, cells = "none" } = markup ?? {};
+    const written = cells === "table" ? apart(before, text, box.value.slice(box.selectionEnd), 2) : text;
     if (written !== plain) {
       e.preventDefault();
       insert(box, written);
     }
     if (written !== plain || mayBeCode(plain)) {
       this.#last = { plain, written, at };
-      this.#offer(table, written !== plain, mayBeCode(plain));
+      this.#offer(cells, written !== plain, mayBeCode(plain));
     }
   }
 
-  /** @param {boolean} table @param {boolean} converted @param {boolean} code it may be code */
-  #offer(table, converted, code) {
-    const conversion = table ? say("Pasted as a table.") : say("Pasted with the addresses of its links.");
+  /** @param {"none" | "table" | "too many"} cells @param {boolean} converted @param {boolean} code it may be code */
+  #offer(cells, converted, code) {
+    const notices = {
+      table: say("Pasted as a table."),
+      "too many": say("Too large for a table."),
+      none: converted ? say("Pasted with the addresses of its links.") : say("Is this a log or code?"),
+    };
     const close = () => {
       this.dismiss();
       this.box.focus();
     };
     const parts = [
-      el("span", { class: "grow" }, converted ? conversion : say("Is this a log or code?")),
+      el("span", { class: "grow" }, notices[cells]),
       converted && button(say("Use plain text"), () => this.#rewrite(false)),
       code && button(say("Format as code"), () => this.#rewrite(true)),
       iconButton("close", say("Keep as it is"), close),

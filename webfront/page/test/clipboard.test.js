@@ -3,12 +3,12 @@ import { test } from "node:test";
 
 import { apart, fenced, markupOf, mayBeCode } from "../client/clipboard.js";
 
-const written = (text, html = "") => markupOf(text, html).text;
+const written = (text, html = "") => markupOf(text, html, 64_000).text;
 const lines = (...all) => all.join("\n");
 
 test("cells become a table", () => {
   const table = lines("| Region | Plan |", "| --- | ---: |", "| UK \\| IE | -1,200.50 € |", "| US |  |");
-  assert.deepEqual(markupOf("Region\tPlan\nUK | IE\t-1,200.50 €\nUS\t\n", ""), { text: table, table: true });
+  assert.deepEqual(markupOf("Region\tPlan\nUK | IE\t-1,200.50 €\nUS\t\n", "", 8000), { text: table, cells: "table" });
   assert.equal(written("\tQ1\nUK\tx"), lines("|  | Q1 |", "| --- | --- |", "| UK | x |"));
 });
 
@@ -17,9 +17,38 @@ test("only a cell with a line break is in quotation marks", () => {
   assert.equal(written('"a"\t5" disk\n"two ""big""\nlines"\t"open\n'), table);
 });
 
+test("a line break in a cell begins no row, and joins no figures", () => {
+  const html = "<table><tr><td>a<td>100<br>200<td>c</table>";
+  assert.equal(written("a\t100\n200\tc", html), lines("| a | 100; 200 | c |", "| --- | --- | --- |"));
+  const quoted = written('"a\nb"\t1 000\nc\t"d\ne"\n', "<table><tr><td>a<br>b<td>1 000<tr><td>c<td>d<br>e</table>");
+  assert.equal(quoted, lines("| a b | 1 000 |", "| --- | --- |", "| c | d e |"));
+});
+
+test("backticks do not reach into the next cell", () => {
+  const cases = [
+    ["`", "`` ` ``"],
+    ["a `b|c", "``a `b\\|c``"],
+    ["```", "```` ``` ````"],
+    ["`a` ``b", "``` `a` ``b ```"],
+    ["`a` it`s", "`a` it`s"],
+  ];
+  for (const [cell, want] of cases) {
+    assert.equal(written(`a\tb\n${cell}\t${cell}`).split("\n")[2], `| ${want} | ${want} |`);
+  }
+});
+
+test("cells that no message can show as a table stay as they are, with their links", () => {
+  const rows = (n) => 'a\t"b\nc"\n'.repeat(n);
+  assert.equal(markupOf(rows(750), "", 64_000).cells, "table");
+  assert.deepEqual(markupOf(rows(751), "", 64_000), { text: rows(751), cells: "too many" });
+  assert.deepEqual(markupOf(rows(20), "", 128), { text: rows(20), cells: "too many" });
+  const html = '<table><tr><td><a href="https://x.test">a</a><td>b</table>';
+  assert.deepEqual(markupOf("a\tb", html, 10), { text: "[a](https://x.test)\tb", cells: "too many" });
+});
+
 test("text that is no rectangle of cells stays", () => {
   for (const text of ["a\tb", "one\ntwo\n", "\tx := 1\n\ty := 2", "if x {\n\ty()\n}", "a\tb\nc\td\te", "\t\n\t", " "]) {
-    assert.deepEqual(markupOf(text, `<pre>${text}</pre>`), { text, table: false });
+    assert.deepEqual(markupOf(text, `<pre>${text}</pre>`, 8000), { text, cells: "none" });
   }
   assert.equal(written("a\nb", "<table><tr><td>a<tr><td>b</table>"), "a\nb");
 });
@@ -86,5 +115,5 @@ test("large and malformed content takes linear time", { timeout: 60_000 }, () =>
     const text = many(part) + "x";
     assert.ok(written(text, `<a href="https://x.test/${many("(")}" ${many(" ")}>x</a>`).length < 4_000_000, part);
   }
-  assert.equal(written(many("a\t1\n"), "<table>" + many("<tr><td>a<td>1")).split("\n").length, 50_001);
+  assert.equal(written(many("a\t1\n"), "<table>" + many("<tr><td>a<td>1")), many("a\t1\n"));
 });
