@@ -15,10 +15,21 @@ function writes(e) {
   return shortcutLetter(e) === "v" || (!command && /^(?:\S|Dead|Process)$/u.test(e.key));
 }
 
+/** @param {Element} box @returns {boolean} whether the panel lies over it, as in a narrow window */
+function isCovered(box) {
+  const { x, y, width, height } = box.getBoundingClientRect();
+  return (
+    document
+      .elementFromPoint(x + width / 2, y + height / 2)
+      ?.closest("aside")
+      ?.contains(box) === false
+  );
+}
+
 /** @param {Element | null} area @returns {HTMLTextAreaElement | undefined} its box, if the user can write in it */
 function boxIn(area) {
   const box = area?.querySelector(".composer > textarea:enabled");
-  return box instanceof HTMLTextAreaElement && box.offsetWidth > 0 ? box : undefined;
+  return box instanceof HTMLTextAreaElement && box.offsetWidth > 0 && !isCovered(box) ? box : undefined;
 }
 
 /** @param {KeyboardEvent} e in a box: Page Up and Page Down scroll the messages above it, unless its own text scrolls */
