@@ -25,18 +25,24 @@ function groups() {
     [say("Previous or next message, in the list"), "↑", "↓"],
     [say("Links and actions of a message"), "Tab"],
     [say("Leave the list, or close the panel"), "Esc"],
+    [say("From the list to the header or the box"), say("Ctrl Home"), say("Ctrl End")],
+    [say("Zoom a picture in, out or to fit"), "+", "-", "0"],
   ];
   /** @type {Shortcut[]} */
   const writing = [
+    [say("Start typing anywhere to write in the box"), "A … Z", `${control} V`],
     [say("Send"), "Enter", `${control} Enter`],
     [say("New line"), `${shift} Enter`],
     [say("Edit your last message, in the empty box"), "↑"],
     [say("Cancel an edit or a reply"), "Esc"],
-    [say("Take a suggestion after @ or :"), "Tab", "Enter"],
+    [say("Choose a suggestion after @, # or :"), "↑", "↓"],
+    [say("Take the suggestion"), "Tab"],
+    [say("Close the suggestions"), "Esc"],
     [say("Bold"), `${control} B`],
     [say("Italic"), `${control} I`],
     [say("Code"), `${control} E`],
-    [say("Undo or redo"), `${control} Z`, `${control} ${shift} Z`],
+    [say("Undo"), `${control} Z`],
+    [say("Redo"), `${control} ${shift} Z`, ...(apple ? [] : [`${control} Y`])],
     [say("Paste as plain text"), `${control} ${shift} V`],
   ];
   return [
