@@ -19,6 +19,15 @@ var (
 	renaming        = regexp.MustCompile(`\s+as\s+`)
 )
 
+// leadingSpace matches the indentation and the comments at the start of a line, and lines that have nothing else.
+// No string can contain it: ESLint refuses a template literal of several lines.
+var leadingSpace = regexp.MustCompile(`(?m)^(?:\s|//.*|/\*(?s:.*?)\*/)+`)
+
+// minify drops indentation and most comments from a script or a style sheet. They are a quarter of its compressed size.
+func minify(source []byte) []byte {
+	return leadingSpace.ReplaceAll(source, nil)
+}
+
 // bundle joins JavaScript modules. One file needs one request, and compresses better than its parts.
 // Each module becomes a block, which leaves its exports in a variable.
 type bundle struct {
@@ -69,16 +78,9 @@ func (b *bundle) addImports(chain []string) error {
 
 // add appends a module whose imports are in the bundle.
 func (b *bundle) add(name string) error {
-	source := string(b.sources[name].plain)
-	for _, match := range importStatement.FindAllStringSubmatch(source, -1) {
-		statement, names, from := match[0], match[1], match[2]
-		for imported := range strings.SplitSeq(names, ",") {
-			if first := identifier.FindString(imported); first != "" && !slices.Contains(b.exports[from], first) {
-				return fmt.Errorf("%s imports %s, which %s does not export", name, first, from)
-			}
-		}
-		constants := fmt.Sprintf("const {%s} = %s;", renaming.ReplaceAllString(names, ": "), variableOf(from))
-		source = strings.Replace(source, statement, constants, 1)
+	source, err := b.resolveImports(name)
+	if err != nil {
+		return err
 	}
 	var exports []string
 	for _, match := range exportStatement.FindAllStringSubmatch(source, -1) {
@@ -93,6 +95,36 @@ func (b *bundle) add(name string) error {
 	variable := variableOf(name)
 	fmt.Fprintf(&b.code, "export let %s;\n{\n%s\n%s = { %s };\n}\n", variable, source, variable, strings.Join(exports, ", "))
 	return nil
+}
+
+// resolveImports returns the code of a module, which takes its imports from the variables of the bundle.
+func (b *bundle) resolveImports(name string) (string, error) {
+	source := string(b.sources[name].plain)
+	for _, match := range importStatement.FindAllStringSubmatch(source, -1) {
+		statement, names, from := match[0], match[1], match[2]
+		for imported := range strings.SplitSeq(names, ",") {
+			if first := identifier.FindString(imported); first != "" && !slices.Contains(b.exports[from], first) {
+				return "", fmt.Errorf("%s imports %s, which %s does not export", name, first, from)
+			}
+		}
+		constants := fmt.Sprintf("const {%s} = %s;", renaming.ReplaceAllString(names, ": "), variableOf(from))
+		source = strings.Replace(source, statement, constants, 1)
+	}
+	return source, nil
+}
+
+// entry returns the code of the entry module, which imports only the bundle. It cannot be a part of the bundle:
+// it awaits the end of the sign-in, and modules that import() loads would wait for that too.
+func (b *bundle) entry(name string) ([]byte, error) {
+	var variables []string
+	for _, imported := range importsOf(b.sources[name]) {
+		variables = append(variables, variableOf(imported))
+	}
+	source, err := b.resolveImports(name)
+	if err != nil {
+		return nil, err
+	}
+	return fmt.Appendf(nil, "import { %s } from \"./%s\";\n%s", strings.Join(variables, ", "), bundleName, source), nil
 }
 
 // facade returns the code that takes the place of a joined module, so that modules outside of the bundle share its state.

@@ -44,6 +44,24 @@ $a = { run };
 	if got := string(b.facade("b.js")); got != facade {
 		t.Errorf("the facade is\n%s", got)
 	}
+	const entry = "import { $a, $b } from \"./bundle.js\";\nconst { run } = $a;\nconst { one } = $b;"
+	if got, err := b.entry("app.js"); err != nil || string(got) != entry {
+		t.Errorf("the entry module is\n%s\n%v", got, err)
+	}
+}
+
+func TestMinify(t *testing.T) {
+	for source, want := range map[string]string{
+		"// one\n\n  a();\n  // two /*\n  b();\n":        "a();\nb();\n",
+		"/**\n * one\n */\na();\n/** two */\nb();":       "a();\nb();",
+		"a(\n  /** @type {T} */ (b) /* stays */,\n);":    "a(\n(b) /* stays */,\n);",
+		"a(\"https://x/*\",\n  /\\/\\*/u, \"*/\"); // b": "a(\"https://x/*\",\n/\\/\\*/u, \"*/\"); // b",
+		"a,\n  * > b {\n  c: d;\n}":                      "a,\n* > b {\nc: d;\n}",
+	} {
+		if got := string(minify([]byte(source))); got != want {
+			t.Errorf("%q became %q, want %q", source, got, want)
+		}
+	}
 }
 
 // What would behave differently in a bundle is refused.

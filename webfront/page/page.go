@@ -39,7 +39,7 @@ type file struct {
 func Handler() http.Handler {
 	all, version := load()
 	html := all["index.html"]
-	html.plain = bytes.Replace(html.plain, []byte("<!-- modules -->"), preloads(all), 1)
+	html.plain = bytes.Replace(html.plain, []byte("<!-- modules -->"), []byte(preloadBundle), 1)
 	html.plain = bytes.ReplaceAll(html.plain, []byte("assets/"), []byte("/assets/"+version+"/"))
 	html.gzip = compress(html.plain)
 	mux := http.NewServeMux()
@@ -94,7 +94,9 @@ func load() (all map[string]file, version string) {
 	for name, f := range all {
 		all[name] = file{f.mime, f.plain, compress(f.plain)}
 	}
-	h.Write(all[bundleName].plain) // it also depends on how the modules are joined
+	for _, name := range []string{entryModule, bundleName, "page.css"} {
+		h.Write(all[name].plain) // these also depend on how the files are joined
+	}
 	return all, hex.EncodeToString(h.Sum(nil)[:8])
 }
 
@@ -107,7 +109,7 @@ func sheet(all map[string]file) file {
 			delete(all, name)
 		}
 	}
-	return file{mime: all["base.css"].mime, plain: joined}
+	return file{mime: all["base.css"].mime, plain: minify(joined)}
 }
 
 // entryModule starts the page.
@@ -119,21 +121,21 @@ func bundleScripts(all map[string]file) error {
 	if err != nil {
 		return err
 	}
+	entry, err := joined.entry(entryModule)
+	if err != nil {
+		return err
+	}
 	script := all[entryModule].mime
+	all[entryModule] = file{mime: script, plain: entry}
 	for name := range joined.exports {
 		all[name] = file{mime: script, plain: joined.facade(name)}
 	}
-	all[bundleName] = file{mime: script, plain: []byte(joined.code.String())}
+	all[bundleName] = file{mime: script, plain: minify([]byte(joined.code.String()))}
 	return nil
 }
 
-// preloads lets the browser fetch the scripts of the first load at once.
-func preloads(all map[string]file) (links []byte) {
-	for _, name := range append([]string{bundleName}, importsOf(all[entryModule])...) {
-		links = append(links, `<link rel="modulepreload" href="assets/`+name+`">`...)
-	}
-	return links
-}
+// preloadBundle lets the browser fetch the bundle together with the entry module.
+const preloadBundle = `<link rel="modulepreload" href="assets/` + bundleName + `">`
 
 func compress(b []byte) []byte {
 	var z bytes.Buffer

@@ -36,7 +36,7 @@ func TestWeight(t *testing.T) {
 func TestPreloaded(t *testing.T) {
 	all, _ := load()
 	names := firstLoad(t)
-	if len(names) > 10 || !slices.Contains(names, entryModule) || !slices.Contains(names, "page.css") {
+	if len(names) > 3 || !slices.Contains(names, entryModule) || !slices.Contains(names, "page.css") {
 		t.Errorf("the first load has %q", names)
 	}
 	for _, name := range names {
