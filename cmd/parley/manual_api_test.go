@@ -176,7 +176,9 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/provider", purpose: "Begin a sign-in through OpenID Connect", unsent: true},
 	{route: "GET /chat/v1/provider/done", purpose: "Where that service sends the user back to", unsent: true},
 	{route: "GET /chat/v1/me", purpose: "The user"},
-	{route: "PATCH /chat/v1/me/preferences", purpose: "Change `words`, `theme`, `language` or `notify`, for all devices", body: `{"theme":"dark"}`},
+	{route: "PATCH /chat/v1/me/preferences", body: `{"theme":"dark"}`,
+		purpose: "Change `words`, `theme`, `language`, `notify`, `do_not_disturb_until` (a time, or empty) or " +
+			"`quiet_hours` (`from`, `to` and `zone`, or `{}`), for all devices"},
 	{route: "GET /chat/v1/people", purpose: "Users, by a part of their name or address; with `groups=true` also groups", query: "?find=bo"},
 	{route: "GET /chat/v1/categories", purpose: "Categories in which the user may create rooms"},
 	{route: "POST /chat/v1/rooms", purpose: "Create a room", body: `{"name":"Plans","category":"General","privacy":"open"}`},
@@ -186,10 +188,13 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/events", purpose: "Server-sent events of the followed rooms, and of those in `room`. With " +
 		"`tab=NAME`, events `people` list who is in the room last entered with that `tab`, " +
 		"instead of `joined` and `left`"},
+	{route: "PUT /chat/v1/presence", query: "?tab=1&person=bob@contoso.test",
+		purpose: "Name up to 100 people for the stream with that `tab`. Its events `presence` then have their " +
+			"[status](web.md#presence): `connected`, `do_not_disturb`, `offline`, or empty if it is not known"},
 	{route: "POST /chat/v1/rooms/{room}/enter", purpose: "Enter a room"},
 	{route: "PUT /chat/v1/rooms/{room}/follow", purpose: "Follow a room, or stop that", body: `{"follow":true}`},
 	{route: "PUT /chat/v1/rooms/{room}/mark", purpose: "Change the room in one's [list](web.md#the-list-of-rooms): `joined`, `favourite`, `notify` (`all`, `mentions`, `none`), or `unread_from` a message", body: `{"joined":true}`},
-	{route: "GET /chat/v1/rooms/{room}/members", purpose: "Who has a role in a room or has joined it", query: "?find=a"},
+	{route: "GET /chat/v1/rooms/{room}/members", purpose: "Who has a role in a room or has joined it; with `count=true` only their number", query: "?find=a"},
 	{route: "GET /chat/v1/rooms/{room}/names", purpose: "Suggest whom to mention", query: "?find=b"},
 	{route: "POST /chat/v1/rooms/{room}/posts", purpose: "Post; a request with the same key posts once", body: `{"key":"k1","text":"Hello"}`},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}", purpose: "Correct a message", body: `{"key":"k2","text":"Hello, all"}`},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"parley/internal/doors/apart"
 	"parley/internal/written/spans"
@@ -172,7 +173,7 @@ type roomMember struct {
 }
 
 // members lists the people who have a role in a room, also through groups, or have joined it. Those who may neither enter nor manage
-// the room get only its managers, whom they can ask.
+// the room get only its managers, whom they can ask. With count, the others get only the total.
 func (c *call) members() error {
 	r, err := c.room()
 	if err != nil {
@@ -181,29 +182,20 @@ func (c *call) members() error {
 	st, text := c.front.cfg.Pool.State(), c.typed()
 	own := st.Rights(r.ID, c.ticket.user)
 	out := about{Room: roomOf(st, &r, c.ticket.user), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
-	seen := map[event.Principal]bool{}
-	add := func(u *chat.User) {
-		if seen[u.URI] || personFit(u, text) == misfit {
-			return
-		}
-		seen[u.URI] = true
-		if rights := st.Rights(r.ID, u.URI); rights.Manager || rights.Join && (own.Join || own.Manager) {
-			p := person(u.URI, u.Info.DisplayName)
-			out.Members = append(out.Members, roomMember{p, rights.Manager, rights.Presenter, strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address})
-		}
+	if c.r.URL.Query().Get("count") == "true" && (own.Join || own.Manager) {
+		out.Total = c.front.memberCounts.of(st, &r, time.Now())
+		return answer.JSON(c.w, http.StatusOK, out)
 	}
-	for a := range st.Access(r.ID) {
-		if _, domain := a.Principal.Domain(); domain || a.Principal == chat.Everyone {
-			out.Everybody = own.Join
+	users, everybody := memberCandidates(st, &r)
+	out.Everybody = everybody && own.Join
+	for _, u := range users {
+		if personFit(u, text) == misfit {
 			continue
 		}
-		for u := range st.Directory().UsersIn(a.Principal) {
-			add(u)
-		}
-	}
-	for p := range st.Markers(r.ID) {
-		if u, ok := st.User(p); ok && !seen[p] && st.Listed(&r, p) {
-			add(&u)
+		if rights := st.Rights(r.ID, u.URI); rights.Manager || rights.Join && (own.Join || own.Manager) {
+			p := person(u.URI, u.Info.DisplayName)
+			key := strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address
+			out.Members = append(out.Members, roomMember{p, rights.Manager, rights.Presenter, key})
 		}
 	}
 	slices.SortFunc(out.Members, func(a, b roomMember) int { return strings.Compare(a.key, b.key) })

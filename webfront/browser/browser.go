@@ -107,6 +107,8 @@ type Front struct {
 	binds       chan struct{} // has an element for each password that a directory checks
 	guessing    locks         // by account
 
+	memberCounts memberCounts
+
 	mu      sync.Mutex
 	devices map[key]*device
 	idle    map[*device]struct{}    // those without a stream
@@ -151,6 +153,7 @@ func New(c Config) *Front {
 		{"PUT", "/me/push", inTurn(admission.SignIn, (*call).subscribe)},
 		{"DELETE", "/me/push", (*call).subscribe},
 		{"GET", "/events", (*call).events},
+		{"PUT", "/presence", (*call).observePresence},
 		{"GET", "/messages", inTurn(admission.Search, (*call).searchMessages)},
 		{"GET", "/people", inTurn(admission.Search, (*call).people)},
 		{"GET", "/mentions", inTurn(admission.Search, (*call).listMentions)},
@@ -292,5 +295,7 @@ func (f *Front) Run(ctx context.Context) {
 
 func (f *Front) tick(now time.Time) {
 	f.hub.Tick()
+	f.hub.RefreshPresence(now)
+	f.memberCounts.dropExpired(now)
 	f.endIdle(now)
 }

@@ -180,9 +180,15 @@ func (b *tab) signIn(user string) *tab {
 // listen opens the stream and returns its first event.
 func (b *tab) listen() Told {
 	b.t.Helper()
+	return b.listenAt("/events")
+}
+
+// listenAt is listen for a path with a query.
+func (b *tab) listenAt(path string) Told {
+	b.t.Helper()
 	ctx, cancel := context.WithCancel(b.t.Context())
 	b.t.Cleanup(cancel)
-	r, err := http.NewRequestWithContext(ctx, "GET", b.h.server.URL+Prefix+"/events", nil)
+	r, err := http.NewRequestWithContext(ctx, "GET", b.h.server.URL+Prefix+path, nil)
 	if err != nil {
 		b.t.Fatal(err)
 	}

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"parley/internal/doors/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"
@@ -33,15 +34,14 @@ func (c *call) openDirect() error {
 	return c.showRoom(out.Result.Room)
 }
 
-// others returns the other people of a direct conversation, and nil for a room.
-func others(st *chat.State, r *chat.Room, user event.Principal) (all []Person) {
-	if r.Info.Direct == 0 {
-		return nil
-	}
-	for a := range st.Access(r.ID) {
-		if a.Principal != user {
-			all = append(all, personOf(st, a.Principal))
+// others returns the other people of a direct conversation, and those of them who have left. A room has none.
+func others(st *chat.State, r *chat.Room, user event.Principal) (all, left []Person) {
+	for _, partner := range gate.Partners(st, r, user) {
+		p := person(partner.User, partner.Name)
+		all = append(all, p)
+		if partner.Left {
+			left = append(left, p)
 		}
 	}
-	return all
+	return all, left
 }

@@ -12,6 +12,7 @@ import (
 	"parley/projections/notices"
 	"parley/webfront/answer"
 	"parley/webfront/internal/hub"
+	"parley/webfront/internal/presence"
 )
 
 // Told is an event of the stream. Which fields it has depends on its type.
@@ -26,6 +27,7 @@ type Told struct {
 	// notify: the user wants to be told of a message, for a Reason. me: one's preferences have changed. end: the stream ends.
 	// people: who is in the room that the tab shows. It replaces joined and left in a stream with a tab.
 	// approval: the user can approve a new request in the console.
+	// presence: the status of each person whom the tab has named with PUT /presence.
 	Room     event.RoomID              `json:"room,omitempty"`
 	Me       *Me                       `json:"me,omitempty"`
 	Rooms    []Room                    `json:"rooms,omitempty"`
@@ -50,6 +52,9 @@ type Told struct {
 	// Replies come with mention, mentions and state: those of the mentions that are replies in a thread.
 	Replies map[event.RoomID][]uint64 `json:"replies,omitempty"`
 
+	// Presence has a status by address: connected, do_not_disturb, offline, or the empty text if it is not known.
+	Presence map[string]string `json:"presence,omitempty"`
+
 	// IDFloor comes with state. It changes when the pool is restored or recovered: what the client has may be gone.
 	IDFloor uint64 `json:"id_floor,omitempty"`
 }
@@ -71,6 +76,9 @@ type page struct {
 	listed   map[event.RoomID]uint64   // the rooms of its list, each with the newest message when it was told of the room
 	mentions map[event.RoomID][]uint64 // the messages that it was told of because they mention the user
 	notified map[event.RoomID]uint64   // the newest message that the user has wanted for another reason
+
+	observed []event.Principal // the people of the last presence event,
+	statuses []presence.Status // and what it said of them
 }
 
 // events is the stream of a tab.
@@ -147,6 +155,11 @@ func (p *page) encode(n *hub.Notice) (out []byte) {
 		own = []Told{{Type: "approval"}}
 	case *hub.Preferred:
 		own = []Told{{Type: "me", Me: new(meOf(st, p.in.User))}}
+		if slices.Contains(p.observed, p.in.User) { // one's own do not disturb shows at once
+			own = append(own, p.presenceOf(st, p.observed)...)
+		}
+	case *hub.PresenceDue:
+		own = p.presenceOf(st, news.People)
 	case *hub.Digest:
 		own = p.digest(st, news)
 	default:

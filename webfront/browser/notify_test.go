@@ -247,6 +247,10 @@ func TestPush(t *testing.T) {
 	h.Must(t, root, &chat.ChangeRoom{ID: h.rooms["Board"], Info: room(h, "Board"), Access: []event.Access{{Principal: aliceURI, Role: event.RoleMember}}})
 	want("in a secret room", alice.says(h.rooms["Board"], "an outage, @bob"))
 
+	phone.ask("PATCH", "/me/preferences", body{"do_not_disturb_until": time.Now().Add(time.Hour)}, nil, 200)
+	want("do not disturb", alice.says(lobby, "@bob, an outage"))
+	phone.ask("PATCH", "/me/preferences", body{"do_not_disturb_until": ""}, nil, 200)
+
 	leader.Store(1)
 	want("another leader", alice.says(lobby, "@here"), "laptop", "phone")
 	laptop.ask("DELETE", "/session", nil, nil, 204)

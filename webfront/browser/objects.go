@@ -107,6 +107,8 @@ type Room struct {
 	Archived        bool `json:"archived,omitempty"`          // a compliance feed takes its messages
 	Frozen          bool `json:"frozen,omitempty"`            // by a wall: nobody writes in it
 	InvitedByName   bool `json:"invited_by_name,omitempty"`   // Invited, and not through a group
+
+	Left []Person `json:"left,omitempty"` // those of With whose accounts are disabled or removed
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -121,6 +123,7 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	frozen := st.Frozen(r.ID)
 	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen
 	invited := !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user)
+	with, left := others(st, r, user)
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
@@ -129,7 +132,8 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
-		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: others(st, r, user),
+		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0,
+		With: with, Left: left,
 		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions, Archived: archived(st, r), Frozen: frozen}
 }
 

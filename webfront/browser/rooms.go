@@ -55,6 +55,8 @@ type Inside struct {
 	Room   Room     `json:"room"`
 	People []Person `json:"people"`         // who is there; empty if too many are
 	Many   bool     `json:"many,omitempty"` // too many people to list
+
+	Members int `json:"members,omitempty"` // the total of GET members; in a large room up to 30 seconds old
 }
 
 // enterRoom opens a session in a room. From then on the streams of this browser tell everything that happens there, and
@@ -77,6 +79,7 @@ func (c *call) showInside(id event.RoomID) error {
 	}
 	users, many := hub.RosterOf(st, id)
 	in := Inside{Room: roomOf(st, &r, c.ticket.user), People: personsOf(st, users), Many: many}
+	in.Members = c.front.memberCounts.of(st, &r, time.Now())
 	return answer.JSON(c.w, http.StatusOK, in)
 }
 

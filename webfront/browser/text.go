@@ -49,10 +49,12 @@ func withNames(st *chat.State, room event.RoomID, text string, by event.Principa
 	})
 }
 
-// outsiders returns whom spans mention in a room that they cannot read, and whom a wall keeps out of a direct conversation.
+// outsiders returns whom spans mention in a room that they cannot read. For a direct conversation it adds the people
+// who have left, and those whom an information barrier keeps out.
 func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Person) {
 	meant := spans.Mentioned(all)
 	if r, _ := st.Room(room); r.Info.Direct != 0 {
+		_, people = others(st, &r, "")
 		for a := range st.Access(room) {
 			if apart.KeptOut(st, room, a.Principal) && !slices.Contains(meant, a.Principal) {
 				meant = append(meant, a.Principal)
@@ -60,8 +62,9 @@ func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Pe
 		}
 	}
 	for _, user := range meant {
-		if rights := st.Rights(room, user); !rights.Join && !rights.ReadHistory {
-			people = append(people, personOf(st, user))
+		rights, p := st.Rights(room, user), personOf(st, user)
+		if !rights.Join && !rights.ReadHistory && !slices.Contains(people, p) {
+			people = append(people, p)
 		}
 	}
 	return people

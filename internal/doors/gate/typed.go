@@ -146,16 +146,14 @@ func nameable(st *chat.State, user event.Principal) func(event.Principal) bool {
 	}
 }
 
-// RoomName returns what a user calls a room: a direct conversation has the names of the other people, while any of them has an account.
+// RoomName returns what a user calls a room: a direct conversation has the names of the other people.
 func RoomName(st *chat.State, r *chat.Room, user event.Principal) string {
 	if r.Info.Direct == 0 {
 		return r.Info.Name
 	}
 	var names []string
-	for a := range st.Access(r.ID) {
-		if u, _ := st.User(a.Principal); a.Principal != user {
-			names = append(names, cmp.Or(u.Info.DisplayName, a.Principal.Address()))
-		}
+	for _, partner := range Partners(st, r, user) {
+		names = append(names, partner.Name)
 	}
 	return cmp.Or(strings.Join(names, ", "), r.Info.Name)
 }

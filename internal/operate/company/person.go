@@ -78,7 +78,7 @@ func newPerson(c *Crowd, n int) *person {
 	p := &person{crowd: c, number: n, rooms: c.model.RoomsOf(n), node: n / 2 % len(c.plan.Nodes), wake: make(chan struct{}, 1)}
 	p.seats = make([]seat, len(p.rooms))
 	if p.device = (&phone{user: User(n), tls: c.tls}); n%2 == 1 {
-		p.device = newWeb(User(n), c.tls)
+		p.device = newWeb(c.model, n, c.tls)
 	}
 	return p
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"parley/internal/operate/tab"
-	"parley/log/event"
 	"parley/webfront/browser"
 )
 
@@ -20,11 +19,21 @@ type web struct {
 	tab.Tab
 	heard func(message)
 	lost  func()
+
+	onScreen []string // addresses of the people whose presence it shows
 }
 
-func newWeb(user event.Principal, trust *tls.Config) *web {
-	return &web{Tab: tab.Tab{Address: user.Address(), Password: Password, TLS: trust, Within: answerWithin,
-		Busy: func(retryAfter string) error { return busyFor(retryAfter) }}}
+// peopleOnScreen is how many people a browser shows with their presence, as in its list of direct conversations.
+const peopleOnScreen = 20
+
+// newWeb returns the browser of a person. It shows the presence of the person's team and the next one.
+func newWeb(m *Model, person int, trust *tls.Config) *web {
+	var onScreen []string
+	for i := range peopleOnScreen {
+		onScreen = append(onScreen, User((person-person%teamSize+i)%m.Connected).Address())
+	}
+	return &web{Tab: tab.Tab{Address: User(person).Address(), Password: Password, TLS: trust, Within: answerWithin,
+		Busy: func(retryAfter string) error { return busyFor(retryAfter) }}, onScreen: onScreen}
 }
 
 func (t *web) signIn(ctx context.Context, at Node, heard func(message), lost func()) error {
@@ -40,7 +49,10 @@ func (t *web) join(rooms []int, had func(int) uint64) (unread []int, err error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := t.show(rooms[0]); err != nil {
+	if err := whileBusy(func() error { return t.Show(RoomID(rooms[0])) }); err != nil {
+		return nil, err
+	}
+	if err := whileBusy(func() error { return t.Observe(t.onScreen) }); err != nil {
 		return nil, err
 	}
 	newest := map[int]uint64{}
@@ -55,12 +67,11 @@ func (t *web) join(rooms []int, had func(int) uint64) (unread []int, err error) 
 	return unread, nil
 }
 
-// show opens the room that the page has on its screen. It waits by itself if the pool is busy, because a second join
-// would open a second stream.
-func (t *web) show(room int) error {
+// whileBusy repeats a request of join while the pool is busy. Repeating all of join would open a second stream.
+func whileBusy(request func() error) error {
 	for {
 		var pause busy
-		if err := t.Show(RoomID(room)); !errors.As(err, &pause) {
+		if err := request(); !errors.As(err, &pause) {
 			return err
 		}
 		time.Sleep(time.Duration(pause))

@@ -126,6 +126,11 @@ func (t *Tab) Show(room event.RoomID) error {
 	return t.Ask(http.MethodPost, "/rooms/"+string(room)+"/enter?tab="+name, nil, nil)
 }
 
+// Observe names the people on the screen, so that the stream reports their presence.
+func (t *Tab) Observe(addresses []string) error {
+	return t.Ask(http.MethodPut, "/presence?"+url.Values{"tab": {name}, "person": addresses}.Encode(), nil, nil)
+}
+
 // Listen enters rooms and returns the state with which their stream begins. Another goroutine then calls heard with each message,
 // and lost when the stream has ended.
 func (t *Tab) Listen(rooms []event.RoomID, heard func(*browser.Told), lost func()) (*browser.Told, error) {

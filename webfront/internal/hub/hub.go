@@ -11,6 +11,7 @@ package hub
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"parley/internal/doors/delivery"
 	"parley/log/event"
@@ -33,6 +34,9 @@ type Hub struct {
 
 	crowds, presence *delivery.Line[*Listener]
 	rosters          *delivery.Pacer[event.RoomID]
+	observers        *delivery.Pacer[*Listener] // of presence
+
+	presenceChecked time.Time // only RefreshPresence uses it
 
 	wantingMoves atomic.Int64 // listeners
 
@@ -52,10 +56,13 @@ type Hub struct {
 	due      map[*Listener]*Digest
 
 	reactions map[event.RoomID]*Notice // of large rooms, since the last tick
+
+	observing        index[event.Principal] // those that get the presence of the person
+	allPresenceStale bool                   // an event may have changed the presence of anybody, or who may see it
 }
 
 // New returns the hub of a node. newest returns the state after the last run that Applied has got, or a later one.
-// While busy returns true, rosters are sent less often.
+// While busy returns true, rosters and presence are sent less often.
 func New(node event.NodeID, newest func() *chat.State, busy func() bool) *Hub {
 	h := &Hub{
 		node: node, newest: newest, state: newest(),
@@ -63,6 +70,7 @@ func New(node event.NodeID, newest func() *chat.State, busy func() bool) *Hub {
 		crowds: delivery.Crowds((*Listener).poke), presence: delivery.Presence((*Listener).poke),
 	}
 	h.rosters = delivery.NewPacer(delivery.Window, busy, h.rosterDue)
+	h.observers = delivery.NewPacer(delivery.Window, busy, h.sendPresence)
 	return h
 }
 
@@ -153,6 +161,7 @@ func (l *Listener) Close() {
 		h.watching.remove(room, l)
 	}
 	h.showing.remove(l.shown, l)
+	h.setObserved(l, nil)
 	delete(h.due, l)
 }
 

@@ -35,6 +35,8 @@ type Listener struct {
 	shown  event.RoomID // under the hub's lock
 	roster *Roster      // the last one that it got; under the hub's lock
 
+	observed []event.Principal // the people whose presence it gets; under the hub's lock
+
 	mu      sync.Mutex
 	waiting []*Notice
 	size    int

@@ -82,6 +82,8 @@ func (n *Notice) size() int {
 		return fixed + len(news.Text) + item*len(news.Messages)
 	case *Roster:
 		return fixed + item*len(news.Users)
+	case *PresenceDue:
+		return fixed + item*len(news.People)
 	case *Reactions:
 		return fixed + item*len(news.All)
 	case *Digest:

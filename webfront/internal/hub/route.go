@@ -35,10 +35,12 @@ func (h *Hub) route(batch []event.Envelope, before, after *chat.State) {
 		h.tellApprovers(e)
 		h.note(e, before)
 		h.notePins(e, before)
+		h.noteLeaver(e, before)
 		h.mu.Unlock()
 	}
 	h.noteFrozen(batch, before)
 	h.noteRosters(batch)
+	h.notePresence(batch, before, after)
 }
 
 // advance moves the hub to the state after a run, and reports whether the run is to be routed.

@@ -6,6 +6,7 @@ import (
 	"parley/internal/written/words"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/internal/presence"
 )
 
 // Reason says why a user is told of a message.
@@ -29,7 +30,7 @@ type Wish struct {
 // WishOf returns the wish of a user. heard says that the messages reach the device anyway; otherwise the user must be able to read them later.
 func WishOf(st *chat.State, r *chat.Room, user event.Principal, heard bool) Wish {
 	level := st.Notify(r, user)
-	if level == event.NotifyNone {
+	if level == event.NotifyNone || silenced(st, user) {
 		return Wish{}
 	}
 	w := Wish{Mentions: true}
@@ -38,6 +39,11 @@ func WishOf(st *chat.State, r *chat.Room, user event.Principal, heard bool) Wish
 		w.all, w.words = level == event.NotifyAll, own
 	}
 	return w
+}
+
+// silenced reports whether a user does not want to be disturbed. The state has the message, so its time will do.
+func silenced(st *chat.State, user event.Principal) bool {
+	return presence.DoNotDisturb(st.Preferences(user), st.At().UTC())
 }
 
 // Of returns why the user is told of a new message of somebody else that is no mention, "" if not. folded returns Fold of the message.

@@ -110,7 +110,9 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 	}
 	for _, request := range asked {
 		for _, approver := range st.ToBeTold(request) {
-			tell(approver, place{Approval: request})
+			if !silenced(st, approver) {
+				tell(approver, place{Approval: request})
+			}
 		}
 	}
 	for id, posts := range rooms {

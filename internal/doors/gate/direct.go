@@ -1,0 +1,59 @@
+package gate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Partner is another person of a direct conversation.
+type Partner struct {
+	User event.Principal
+	Name string // the display name, or else the address
+	Left bool   // the account is disabled or removed
+}
+
+// Partners returns the other people of a user's direct conversation by address, including those whose accounts were
+// removed. It returns nil for a room.
+func Partners(st *chat.State, r *chat.Room, user event.Principal) (all []Partner) {
+	if r.Info.Direct == 0 {
+		return nil
+	}
+	roles := uint64(0)
+	for a := range st.Access(r.ID) {
+		roles++
+		if u, _ := st.User(a.Principal); a.Principal != user {
+			name := cmp.Or(u.Info.DisplayName, a.Principal.Address())
+			all = append(all, Partner{a.Principal, name, !st.Enabled(a.Principal)})
+		}
+	}
+	if roles >= r.Info.Direct {
+		return all
+	}
+	// Removing an account removes its roles. Only the name of the conversation still says who was in it.
+	for _, address := range addressesInName(r.Info.Name) {
+		person, name := st.Author(event.UserPrincipal(address), r.CreatedAt)
+		if _, exists := st.User(person); !exists && person != "" {
+			all = append(all, Partner{person, cmp.Or(name, address), true})
+		}
+	}
+	slices.SortFunc(all, func(a, b Partner) int { return cmp.Compare(a.User, b.User) })
+	return all
+}
+
+// addressesInName returns the whole addresses in a name such as "Direct: a@x + b@x (2)". A long name is cut off.
+func addressesInName(name string) (addresses []string) {
+	list, ok := strings.CutPrefix(name, "Direct: ")
+	if !ok {
+		return nil
+	}
+	for _, word := range strings.Fields(list) {
+		if strings.Contains(word, "@") && !strings.HasSuffix(word, "…") {
+			addresses = append(addresses, word)
+		}
+	}
+	return addresses
+}

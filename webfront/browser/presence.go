@@ -1,0 +1,74 @@
+package browser
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/answer"
+	"parley/webfront/internal/presence"
+)
+
+const (
+	maxObserved     = 100 // people whose presence one tab gets
+	maxAddressBytes = 320
+)
+
+// observePresence sets the people whose presence the stream of a tab reports, on the node that has that stream.
+func (c *call) observePresence() error {
+	people, err := observedPeople(c.r.URL.Query()["person"])
+	if err != nil {
+		return err
+	}
+	if c.tab() == "" {
+		return chat.Refuse(chat.CodeInvalid, "tab is missing: send the name with which the stream was opened")
+	}
+	listens := c.front.listens(c.device)
+	c.front.hub.Observe(&c.device.in, c.tab(), people)
+	if c.sentAs() == question {
+		return answer.JSON(c.w, http.StatusOK, holding{Listens: listens})
+	}
+	unsure := false
+	for _, h := range c.ask(c.mayListen(listens)) {
+		listens, unsure = listens || h.Listens, unsure || h.unsure
+	}
+	if unsure && !listens {
+		return chat.Refuse(chat.CodeUnavailable, "the server that this browser listens to did not answer: try again")
+	}
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// observedPeople returns the users with some addresses, each once. It does not check that they exist.
+func observedPeople(addresses []string) ([]event.Principal, error) {
+	if len(addresses) > maxObserved {
+		return nil, chat.Refuse(chat.CodeInvalid, "ask for the presence of at most %d people", maxObserved)
+	}
+	people := make([]event.Principal, len(addresses))
+	for i, address := range addresses {
+		people[i] = event.UserPrincipal(address)
+		if people[i] == "" || len(address) > maxAddressBytes {
+			return nil, chat.Refuse(chat.CodeInvalid, "%.100q is not the address of a person", address)
+		}
+	}
+	slices.Sort(people)
+	return slices.Compact(people), nil
+}
+
+// presenceOf returns the event with the presence of people, unless the stream has already said the same. So the time of
+// an event reveals nothing about a person behind an information barrier.
+func (p *page) presenceOf(st *chat.State, people []event.Principal) []Told {
+	statuses := presence.SeenBy(st, p.in.User, people, time.Now())
+	same := slices.Equal(people, p.observed) && slices.Equal(statuses, p.statuses)
+	p.observed, p.statuses = people, statuses
+	if same || len(people) == 0 {
+		return nil
+	}
+	byAddress := make(map[string]string, len(people))
+	for i, person := range people {
+		byAddress[person.Address()] = string(statuses[i])
+	}
+	return []Told{{Type: "presence", Presence: byAddress}}
+}
