@@ -122,7 +122,11 @@ func (h *Hub) noteLeaver(e *event.Envelope, before *chat.State) {
 	if person == "" || before.Enabled(person) == h.state.Enabled(person) {
 		return
 	}
-	for r := range before.RoomsOf(person, event.RoleMember) {
+	enabled := before // a disabled account has no rooms
+	if h.state.Enabled(person) {
+		enabled = h.state
+	}
+	for r := range enabled.RoomsOf(person, event.RoleMember) {
 		if r.Info.Direct != 0 {
 			h.noteRoom(r.ID, nil)
 		}
