@@ -1,0 +1,233 @@
+package realbrowser
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const (
+	mentionsLink     = `//nav//a[@href="#/mentions"]`
+	openThreadButton = `//button[@aria-label="Open thread"]`
+	closePanel       = `//aside[not(@hidden)]/header/button[@aria-label="Close"]`
+	backArrow        = `//main/header/button[@aria-label="Back to the rooms"]`
+)
+
+// readScene has Alice with two devices, and Bob, who writes to her with a program.
+type readScene struct {
+	laptop, phone *browser
+	alice, bob    func(method, path string, in, out any)
+	// All by the id of a room:
+	names    map[string]string
+	posts    map[string][]int       // of Bob
+	mentions map[string][]int       // those that mention Alice
+	quotes   map[string]map[int]int // the message that each reply answers
+}
+
+// Only the user makes messages read, and every view keeps its place.
+func TestReadState(t *testing.T) {
+	p := start(t)
+	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
+	s := &readScene{
+		laptop: openProbed(t, p, 1280, 800, false), phone: openProbed(t, p, 390, 844, true),
+		alice: p.apiClient(t, "alice"), bob: p.apiClient(t, "bob"),
+		names: map[string]string{}, posts: map[string][]int{},
+		mentions: map[string][]int{}, quotes: map[string]map[int]int{},
+	}
+	s.laptop.click(lobby)
+	subtest := func(name string, run func()) {
+		t.Run(name, func(sub *testing.T) {
+			s.laptop.t, s.phone.t = sub, sub
+			defer func() { s.laptop.t, s.phone.t = t, t }()
+			run()
+		})
+	}
+	subtest("the back arrow adds nothing to the history", s.backArrow)
+	subtest("covered messages stay unread", s.covered)
+	subtest("catching up", s.catchingUp)
+	subtest("Back to search results", s.backToSearch)
+	subtest("a new room", s.newRoom)
+	subtest("model", s.model)
+}
+
+// room makes a room that Alice manages, with messages of Bob, and returns its id.
+func (s *readScene) room(name string, messages int) string {
+	var made struct{ ID string }
+	s.bob("POST", "/rooms", map[string]any{"name": name, "category": "General", "privacy": "closed",
+		"members":  map[string]any{"set": []string{"alice", "bob"}},
+		"managers": map[string]any{"set": []string{"alice", "bob"}}}, &made)
+	s.names[made.ID] = name
+	s.quotes[made.ID] = map[int]int{}
+	for range messages {
+		s.post(made.ID)
+	}
+	return made.ID
+}
+
+// post lets Bob write. His messages differ in length, and some are replies or mention Alice.
+func (s *readScene) post(room string) int {
+	n := len(s.posts[room]) + 1
+	text := fmt.Sprintf("%s %d:%s", s.names[room], n, strings.Repeat(" the gateway was slow again", 1+n%3*3))
+	fields := map[string]any{"key": fmt.Sprintf("%s-%d", s.names[room], n), "text": text}
+	mentions, quoted := n%55 == 0, 0
+	if mentions {
+		fields["text"] = "@alice " + text
+	} else if n%3 == 0 {
+		quoted = s.posts[room][n/4]
+		fields["reply_to"] = quoted
+	}
+	var posted struct{ ID int }
+	s.bob("POST", "/rooms/"+room+"/posts", fields, &posted)
+	s.posts[room] = append(s.posts[room], posted.ID)
+	s.quotes[room][posted.ID] = quoted
+	if mentions {
+		s.mentions[room] = append(s.mentions[room], posted.ID)
+	}
+	return posted.ID
+}
+
+// awaitPosts waits until both devices have heard what was posted. Their streams tell of a new room after that.
+func (s *readScene) awaitPosts() {
+	room := s.room(fmt.Sprintf("fence %d", len(s.names)), 0)
+	for _, b := range []*browser{s.laptop, s.phone} {
+		b.find(s.link(room))
+		b.atRest()
+	}
+}
+
+// link is the XPath of a room in the list.
+func (s *readScene) link(room string) string { return `//nav//a[@href="#` + room + `"]` }
+
+// readMarker returns up to which message the server takes a room as read by Alice.
+func (s *readScene) readMarker(room string) int {
+	var about struct{ Room struct{ Read int } }
+	s.alice("GET", "/rooms/"+room+"/members", nil, &about)
+	return about.Room.Read
+}
+
+func (s *readScene) backArrow() {
+	b := s.phone
+	rooms := []string{s.room("north", 2), s.room("south", 2)}
+	var lengths []int
+	for i := range 4 {
+		b.click(s.link(rooms[i%2]))
+		b.showing(rooms[i%2])
+		b.click(backArrow)
+		b.waitForScreen("the list", func(now screen) bool { return now.Room == "" })
+		var length int
+		b.run(&length, `return history.length`)
+		lengths = append(lengths, length)
+	}
+	if lengths[0] != lengths[3] {
+		b.t.Errorf("the history has grown: %v", lengths)
+	}
+}
+
+func (s *readScene) covered() {
+	b := s.phone
+	room := s.room("covered", 2)
+	b.activate(s.link(room))
+	b.showing(room)
+	for _, cover := range []struct {
+		width       int
+		open, close string
+	}{
+		{390, numbered(1) + openThreadButton, closePanel},
+		{800, numbered(1) + openThreadButton, closePanel},
+		{1280, `//main/header/button[@aria-label="Settings"]`, `//dialog//footer/button[.="Cancel"]`},
+	} {
+		b.device(cover.width, 844, true)
+		b.activate(cover.open)
+		b.find(cover.close)
+		id := s.post(room)
+		b.find(numbered(id))
+		b.atRest()
+		b.find(s.link(room) + `[contains(@aria-description, "1 unread")]`)
+		b.activate(cover.close)
+		b.wait("the uncovered message to be read", func() bool { return s.readMarker(room) == id })
+	}
+	b.device(390, 844, true)
+}
+
+func (s *readScene) catchingUp() {
+	b := s.laptop
+	room := s.room("incident", 120)
+	b.click(s.link(room))
+	b.find(newLine + `[starts-with(., "120 new since")]`)
+	b.showingMessage(room, 1)
+	b.scrollScreens(0.9)
+	before := b.showing(room)
+	b.wait("what was on the screen to be read", func() bool { return s.readMarker(room) >= before.last().ID-1 })
+
+	b.click(lobby)
+	b.find(`//h1[.="Lobby"]`)
+	b.click(s.link(room))
+	b.keepsPlace(before)
+
+	// The end of the room comes into view, and nobody has asked for it.
+	b.run(nil, `location.hash = arguments[0]`, room+"/119")
+	b.showingMessage(room, 120)
+	b.click(`//button[starts-with(., "Unread above")]`)
+	b.showingMessage(room, before.last().ID+1)
+	b.click(lobby)
+	b.atRest()
+	if marker := s.readMarker(room); marker > 60 {
+		b.t.Errorf("read up to %d", marker)
+	}
+
+	b.goBack()
+	before = b.showing(room)
+	b.activate(newLine + `/button[.="Mark as read"]`)
+	b.wait("the room to be read", func() bool { return s.readMarker(room) == 120 })
+	b.keepsPlace(before)
+
+	b.click(messages + `/h2/button[@title="Jump to a date"]`)
+	b.click(`//dialog//button[.="The beginning"]`)
+	b.showingMessage(room, 1)
+}
+
+func (s *readScene) backToSearch() {
+	b := s.laptop
+	room := s.room("haystack", 45)
+	b.wait("the index", func() bool {
+		var found struct{ Hits []struct{} }
+		s.alice("GET", "/messages?text=haystack+45", nil, &found)
+		return len(found.Hits) > 0
+	})
+	b.search("haystack")
+	b.click(results + `//button[.="More"]`)
+	hit := fmt.Sprintf(`%s//a[@href="#%s/10"]`, results, room)
+	b.click(hit)
+	b.showingMessage(room, 10)
+	b.goBack()
+	element := map[string]string{elementKey: b.find(hit)}
+	b.wait("the hit in view", func() (inView bool) {
+		b.run(&inView, `const { top } = arguments[0].getBoundingClientRect(); return top > 0 && top < innerHeight`, element)
+		return inView
+	})
+}
+
+func (s *readScene) newRoom() {
+	b := s.laptop
+	room := s.room("fresh", 1)
+	b.click(s.link(room))
+	if now := b.showing(room); now.first().Top < 300 {
+		b.t.Errorf("the only message is %v pixels below the top, far from the box", now.first().Top)
+	}
+	b.click(messages + `//button[.="Add people"]`)
+	b.find(`//dialog//input[@aria-label="Add to members"]`)
+	if got := b.focused(); !strings.HasSuffix(got, "Add to members") {
+		b.t.Errorf("Add people leads to the %s", got)
+	}
+	b.answer("Cancel")
+
+	b.click(`//main/header//button[@data-tab="about"]`)
+	b.find(`//aside//button[.="Add people"]`)
+	b.click(`//aside//button[.="Set a topic"]`)
+	b.find(`//dialog//*[@id="room-topic"]`)
+	b.press("Launch")
+	b.answer("Save")
+	b.find(`//aside//p[.="Launch"]`)
+	b.lacks(`//button[.="Set a topic"]`)
+	b.click(closePanel)
+}
