@@ -215,6 +215,7 @@ func (b *browser) inView(text string) {
 
 // missed opens a room that the browser has not heard for a while, as after a long time without a connection.
 func missed(reader *browser, write func(string)) {
+	reader.end()
 	for _, known := range []bool{false, true} {
 		reader.click(`//nav//a[@aria-label="Announcements"]`)
 		reader.find(`//h1[.="Announcements"]`)
@@ -369,5 +370,5 @@ func skipMention(reader, other *browser, write func(string)) {
 		b.find(lobby + `[not(contains(@aria-description, "mentions you"))]`)
 	}
 	reader.click(lobby)
-	reader.inView("skipped 79")
+	reader.inView("@alice please look") // the room keeps its place
 }

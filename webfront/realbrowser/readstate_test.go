@@ -142,7 +142,7 @@ func (s *readScene) covered() {
 		id := s.post(room)
 		b.find(numbered(id))
 		b.atRest()
-		b.find(s.link(room) + `[contains(@aria-description, "1 unread")]`)
+		b.find(newLine + `/button[.="Mark as read"][not(@hidden)]`)
 		b.activate(cover.close)
 		b.wait("the uncovered message to be read", func() bool { return s.readMarker(room) == id })
 	}
@@ -167,7 +167,7 @@ func (s *readScene) catchingUp() {
 	// The end of the room comes into view, and nobody has asked for it.
 	b.run(nil, `location.hash = arguments[0]`, room+"/119")
 	b.showingMessage(room, 120)
-	b.click(`//button[starts-with(., "Unread above")]`)
+	b.click(`//main//button[starts-with(., "Unread above")]`)
 	b.showingMessage(room, before.last().ID+1)
 	b.click(lobby)
 	b.atRest()
