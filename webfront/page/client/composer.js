@@ -46,7 +46,11 @@ export class Composer {
     this.box = el("textarea", { "aria-label": name, rows: "1", dir: "auto", placeholder: name, oninput: () => this.#typed() });
     this.suggestions = new Suggestions(this.box, state, (warning) => on.tell(warning));
     this.undo = new Undo(this.box);
-    this.paste = new Paste(this.box, state, (text) => this.extras.keepLiteral(text));
+    this.paste = new Paste(this.box, state, {
+      received: (text) => this.extras.keepLiteral(text),
+      takesFiles: () => !this.attachButton.hidden,
+      attach: (file) => this.#attach([file]),
+    });
     this.box.addEventListener("beforeinput", (e) => {
       if (e.inputType === "insertText" && e.data === ":") {
         this.extras.pruneLiteral(this.box.value);
@@ -370,7 +374,7 @@ export class Composer {
     } else if (room && (text || files.length > 0) && this.#fits(text)) {
       this.on.tell("");
       this.undo.clear();
-      this.paste.dismiss();
+      this.paste.dismissIfChanged();
       this.extras.clear();
       this.suggestions.hide();
       this.#typed();

@@ -92,9 +92,11 @@ export class Header {
     if (!room) {
       return [];
     }
-    const keys = panel.of(room).filter((key) => !this.#tabs.get(key)?.offsetWidth); // a phone has no space for their buttons
+    const items = room.gone ? [] : this.items.flatMap((part) => part(room)).filter(Boolean);
+    // A phone has no space for the buttons of the tabs. For a room that the user has lost, they are all that is left.
+    const keys = panel.of(room).filter((key) => items.length === 0 || !this.#tabs.get(key)?.offsetWidth);
     const tabs = keys.map((key) => ({ name: panel.tabs[key].name, icon: panel.tabs[key].icon, run: () => panel.toggle(key) }));
-    return /** @type {Item[]} */ ([...tabs, "-", ...this.items.flatMap((part) => part(room))]);
+    return /** @type {Item[]} */ ([...tabs, "-", ...items]);
   }
 
   /** @param {string} text in the place of a room */

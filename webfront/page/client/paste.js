@@ -1,12 +1,14 @@
 // Pasting text into the box, and the bar that offers other forms of what was pasted.
 
-import { pasted as pastedFiles } from "./attachments.js";
+import { bytes, pasted as pastedFiles } from "./attachments.js";
 import { apart, fenced, markupOf, mayBeCode } from "./clipboard.js";
 import { button, el, fill } from "./dom.js";
 import { inCode, insert } from "./format.js";
 import { iconButton } from "./parts.js";
 import { shortcutLetter } from "./undo.js";
 import { say } from "./words.js";
+
+const longestInBox = 100_000; // characters: no message is longer, and browsers are slow with much more in a box
 
 export class Paste {
   view = el("div", { class: "pasted", "aria-live": "polite" });
@@ -16,17 +18,27 @@ export class Paste {
 
   /**
    * @param {HTMLTextAreaElement} box @param {import("./state.js").State} state
-   * @param {(text: string) => void} received a text was pasted or dropped
+   * @param {object} on
+   * @param {(text: string) => void} on.received a text was pasted or dropped
+   * @param {() => boolean} on.takesFiles
+   * @param {(file: File) => void} on.attach
    */
-  constructor(box, state, received) {
+  constructor(box, state, on) {
     this.box = box;
     this.state = state;
-    this.received = received;
+    this.on = on;
     box.addEventListener("keydown", (e) => (this.#plainOnly = e.shiftKey && shortcutLetter(e) === "v"));
     box.addEventListener("keyup", () => (this.#plainOnly = false));
     box.addEventListener("paste", (e) => this.#paste(e));
-    box.addEventListener("drop", (e) => received(e.dataTransfer?.getData("text/plain") ?? ""));
-    box.addEventListener("input", () => this.#find() < 0 && this.dismiss());
+    box.addEventListener("drop", (e) => on.received(e.dataTransfer?.getData("text/plain") ?? ""));
+    box.addEventListener("input", () => this.dismissIfChanged());
+  }
+
+  /** dismissIfChanged ends the offer for a text that was pasted into the box, and is no longer there. */
+  dismissIfChanged() {
+    if (this.#last && this.#find() < 0) {
+      this.dismiss();
+    }
   }
 
   dismiss() {
@@ -51,22 +63,25 @@ export class Paste {
     if (!data || !plain || pastedFiles(data).length > 0) {
       return;
     }
-    this.received(plain);
     this.dismiss();
     const at = box.selectionStart;
     const before = box.value.slice(0, at);
-    if (inCode(before)) {
+    const code = inCode(before);
+    const mostBytes = Math.max(this.state.me.message_bytes, this.state.me.story_bytes);
+    const markup = code || this.#plainOnly ? null : markupOf(plain, data.getData("text/html"), mostBytes);
+    const { text = plain, cells = "none" } = markup ?? {};
+    if (text.length > longestInBox) {
+      e.preventDefault();
+      this.#offerFile(text, cells === "none" ? "pasted.txt" : "pasted.tsv");
       return;
     }
-    const mostBytes = Math.max(this.state.me.message_bytes, this.state.me.story_bytes);
-    const markup = this.#plainOnly ? null : markupOf(plain, data.getData("text/html"), mostBytes);
-    const { text = plain, cells = "none" } = markup ?? {};
+    this.on.received(plain);
     const written = cells === "table" ? apart(before, text, box.value.slice(box.selectionEnd), 2) : text;
     if (written !== plain) {
       e.preventDefault();
       insert(box, written);
     }
-    if (written !== plain || mayBeCode(plain)) {
+    if (written !== plain || (!code && mayBeCode(plain))) {
       this.#last = { plain, written, at };
       this.#offer(cells, written !== plain, mayBeCode(plain));
     }
@@ -79,17 +94,40 @@ export class Paste {
       "too many": say("Too large for a table."),
       none: converted ? say("Pasted with the addresses of its links.") : say("Is this a log or code?"),
     };
+    this.#show(
+      notices[cells],
+      converted && button(say("Use plain text"), () => this.#rewrite(false)),
+      code && button(say("Format as code"), () => this.#rewrite(true)),
+    );
+  }
+
+  /** @param {string} text is too long for the box @param {string} name of its file */
+  #offerFile(text, name) {
+    const file = new File([text], name, { type: "text/plain" });
+    const attach = () => {
+      this.dismiss();
+      this.on.attach(file);
+    };
+    const paste = () => {
+      this.dismiss();
+      this.on.received(text);
+      insert(this.box, text);
+    };
+    this.#show(
+      say("Not pasted: {0} is too long for a message.", bytes(file.size)),
+      this.on.takesFiles() && button(say("Attach as a file"), attach),
+      button(say("Paste anyway"), paste),
+    );
+  }
+
+  /** @param {string} notice @param {...import("./dom.js").Child} buttons */
+  #show(notice, ...buttons) {
     const close = () => {
       this.dismiss();
       this.box.focus();
     };
-    const parts = [
-      el("span", { class: "grow" }, notices[cells]),
-      converted && button(say("Use plain text"), () => this.#rewrite(false)),
-      code && button(say("Format as code"), () => this.#rewrite(true)),
-      iconButton("close", say("Keep as it is"), close),
-    ];
-    fill(this.view, el("p", { class: "editing" }, ...parts));
+    const parts = [el("span", { class: "grow" }, notice), el("span", { class: "offers" }, ...buttons)];
+    fill(this.view, el("p", { class: "editing" }, ...parts, iconButton("close", say("Keep as it is"), close)));
   }
 
   /** @param {boolean} asCode otherwise the plain text takes the place of what was pasted */
