@@ -181,6 +181,21 @@ func (s *readScene) catchingUp() {
 	b.wait("the room to be read", func() bool { return s.readMarker(room) == 120 })
 	b.keepsPlace(before)
 
+	unreadAgain := before.Messages[2].ID
+	b.activate(numbered(unreadAgain) + `//button[@aria-label="More actions"]`)
+	b.click(`//*[@role="menu"]/button[.="Mark as unread"]`)
+	b.wait("the messages to be unread", func() bool { return s.readMarker(room) == unreadAgain-1 })
+	before = b.showing(room)
+	b.call("POST", "/refresh", nil, nil)
+	b.keepsPlace(before)
+	b.click(lobby)
+	b.atRest()
+	if marker := s.readMarker(room); marker != unreadAgain-1 {
+		b.t.Errorf("%d was marked as unread, and after a reload the room is read up to %d", unreadAgain, marker)
+	}
+	b.goBack()
+	b.keepsPlace(before)
+
 	b.click(messages + `/h2/button[@title="Jump to a date"]`)
 	b.click(`//dialog//button[.="The beginning"]`)
 	b.showingMessage(room, 1)
