@@ -12,7 +12,10 @@ function daysAgo(days) {
 }
 
 /** @param {Date} time @returns its day in the user's time zone, as a date field has it */
-const fieldValue = (time) => [time.getFullYear(), time.getMonth() + 1, time.getDate()].map((n) => String(n).padStart(2, "0")).join("-");
+function fieldValue(time) {
+  const parts = [time.getFullYear(), time.getMonth() + 1, time.getDate()];
+  return parts.map((n) => String(n).padStart(2, "0")).join("-");
+}
 
 /**
  * jumpToDate lets the user choose a day, and shows the room from there.
@@ -43,10 +46,12 @@ export function jumpToDate(room, anchor, shown = new Date()) {
     e.preventDefault();
     jump(new Date(day.value + "T00:00"), true);
   };
-  const choice = (/** @type {string} */ name, /** @type {() => unknown} */ run) => button(name, run, { class: "entry" });
+  /** @param {string} name @param {() => unknown} run */
+  const choice = (name, run) => button(name, run, { class: "entry" });
   const view = popup(
     anchor,
     say("Jump to a date"),
+    el("p", { class: "jump-title", "aria-hidden": "true" }, say("Jump to a date")),
     choice(say("Today"), () => jump(daysAgo(0), true)),
     choice(say("Yesterday"), () => jump(daysAgo(1), true)),
     choice(say("A week ago"), () => jump(daysAgo(7))),
