@@ -14,6 +14,9 @@ type Marked struct {
 	Standing Standing `json:",omitempty" hidden:"label"`
 	Notify   Notify   `json:",omitempty" hidden:"label"`
 	Rewinds  uint32   `json:",omitempty" hidden:"label"` // how often the user has marked messages as unread
+
+	// Seen are messages after Read that were in view, as in a thread, in order.
+	Seen []uint64 `json:",omitempty" hidden:"label" since:"v0.4"`
 }
 
 // Standing says why a user who has a read mark does not have the room in the list. Empty: the user has joined it.
@@ -47,6 +50,7 @@ func (e *Marked) code(c *wire.Coder) {
 	wire.Str(c, 6, &e.Standing)
 	wire.Str(c, 7, &e.Notify)
 	wire.Uint(c, 8, &e.Rewinds)
+	wire.Uints(c, 9, &e.Seen)
 }
 
 // Preferences are what a user has chosen for all devices. An empty field leaves the choice to the device.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"iter"
+	"math"
 	"slices"
 	"strconv"
 
@@ -17,6 +18,7 @@ const (
 	MaxMarks    = 50_000 // above it, those that have not changed for longest are forgotten, unless they are followed
 	MaxFollowed = 5000
 	MaxSkipped  = 500 // in one room; older ones are forgotten
+	MaxSeen     = 500 // likewise
 )
 
 // Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets it, and a
@@ -26,6 +28,7 @@ type Mark struct {
 	Room     event.RoomID
 	Read     uint64
 	Skipped  []uint64 // shared: do not change it
+	Seen     []uint64 // likewise
 	At       event.Time
 	Version  uint32 // grows with each Marked that changes the read position
 	Rewinds  uint32
@@ -41,13 +44,33 @@ func (m *Mark) readsAs(o *Mark) bool {
 	return m.Opened == o.Opened && m.Read == o.Read && slices.Equal(m.Skipped, o.Skipped)
 }
 
+// HasSeen reports whether a message was in view or counts as read, and is no mention that was skipped.
+func (m *Mark) HasSeen(id uint64) bool {
+	if id > m.Read {
+		return slices.Contains(m.Seen, id)
+	}
+	return !slices.Contains(m.Skipped, id)
+}
+
+// newestIDs returns the highest limit of those ids for which keep returns true, ascending and each once.
+func newestIDs(ids []uint64, limit int, keep func(id uint64) bool) []uint64 {
+	kept := slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return !keep(id) })
+	slices.Sort(kept)
+	kept = slices.Compact(kept)
+	return append([]uint64(nil), kept[max(0, len(kept)-limit):]...)
+}
+
+// see adds messages that were in view. It keeps those after the read position, up to an id.
+func (m *Mark) see(ids []uint64, last uint64) {
+	m.Seen = newestIDs(slices.Concat(m.Seen, ids), MaxSeen, func(id uint64) bool { return id > m.Read && id <= last })
+}
+
 // advance adds what a device has read. Another device may have read more.
 func (m *Mark) advance(read uint64, skipped []uint64) {
 	m.Opened, m.Read = true, max(m.Read, read)
-	all := slices.DeleteFunc(slices.Concat(m.Skipped, skipped), func(id uint64) bool { return id > m.Read })
-	slices.Sort(all)
-	all = slices.Compact(all)
-	m.Skipped = append([]uint64(nil), all[max(0, len(all)-MaxSkipped):]...)
+	isSkipped := func(id uint64) bool { return id <= m.Read && !slices.Contains(m.Seen, id) }
+	m.Skipped = newestIDs(slices.Concat(m.Skipped, skipped), MaxSkipped, isSkipped)
+	m.see(nil, math.MaxUint64)
 }
 
 func (m *Mark) code(c *wire.Coder) {
@@ -62,6 +85,7 @@ func (m *Mark) code(c *wire.Coder) {
 	wire.Str(c, 9, &m.Standing)
 	wire.Str(c, 10, &m.Notify)
 	wire.Uint(c, 11, &m.Rewinds)
+	wire.Uints(c, 12, &m.Seen)
 }
 
 func (m *Mark) userHint() uint64 { return table.Hint(string(m.User), skipScheme) }
@@ -88,7 +112,7 @@ type MarkChange uint8
 const (
 	MarkFollow MarkChange = iota + 1
 	MarkUnfollow
-	MarkRead   // up to Read, but for Skipped
+	MarkRead   // up to Read, but for Skipped; and Seen
 	MarkForget // the read position
 	MarkVisit  // as MarkRead, but it does not put the room into the list
 	MarkJoin   // puts the room into the list, with nothing unread
@@ -104,6 +128,7 @@ type ChangeMark struct {
 	Read    uint64
 	Skipped []uint64
 	Notify  event.Notify
+	Seen    []uint64 // only from format 0.4 on
 }
 
 func (m *ChangeMark) Code(c *wire.Coder) {
@@ -112,6 +137,7 @@ func (m *ChangeMark) Code(c *wire.Coder) {
 	wire.Uint(c, 3, &m.Read)
 	wire.Uints(c, 4, &m.Skipped)
 	wire.Str(c, 5, &m.Notify)
+	wire.Uints(c, 6, &m.Seen)
 }
 
 // changed returns a mark after a change, and whether it differs.
@@ -134,25 +160,32 @@ func (s *State) changed(old Mark, c *ChangeMark) (m Mark, differs bool) {
 		}
 		m.Skipped = slices.DeleteFunc(slices.Clone(m.Skipped), func(id uint64) bool { return id <= c.Read }) // this device has been there
 		m.advance(min(c.Read, room.LastMessage), c.Skipped)
+		if s.Uses(event.Format04) {
+			m.see(c.Seen, room.LastMessage)
+		}
 	case MarkForget:
-		m.Opened, m.Read, m.Skipped, m.Standing = false, 0, nil, ""
+		m.Opened, m.Read, m.Skipped, m.Seen, m.Standing = false, 0, nil, nil, ""
 	case MarkJoin:
 		join()
 		m.advance(0, c.Skipped)
 	case MarkLeave:
 		m.Opened, m.Read, m.Skipped, m.Followed, m.Standing = true, room.LastMessage, nil, false, event.StandingVisitor
+		m.Seen = nil
 		if rights := s.Rights(m.Room, m.User); rights.Member || rights.Manager {
 			m.Standing = event.StandingLeft
 		}
 	case MarkUnread:
-		if join(); c.Read < m.Read {
-			m.Read, m.Rewinds = c.Read, m.Rewinds+1
+		join()
+		if c.Read < m.Read || len(m.Seen) > 0 && c.Read < slices.Max(m.Seen) {
+			m.Read, m.Rewinds = min(m.Read, c.Read), m.Rewinds+1
+			m.see(nil, c.Read)
 			m.advance(0, nil) // drops what was skipped after it
 		}
 	case MarkNotify:
 		m.Notify = c.Notify
 	}
-	return m, m.Followed != old.Followed || m.Standing != old.Standing || m.Notify != old.Notify || m.Rewinds != old.Rewinds || !m.readsAs(&old)
+	return m, m.Followed != old.Followed || m.Standing != old.Standing || m.Notify != old.Notify ||
+		m.Rewinds != old.Rewinds || !m.readsAs(&old) || !slices.Equal(m.Seen, old.Seen)
 }
 
 func (d *decider) changeMark(c *ChangeMark) (Decision, error) {
@@ -175,7 +208,7 @@ func (d *decider) changeMark(c *ChangeMark) (Decision, error) {
 		}
 	}
 	return d.one("", &event.Marked{ForRoom: m.Room, Followed: m.Followed, Opened: m.Opened, Read: m.Read, Skipped: m.Skipped,
-		Standing: m.Standing, Notify: m.Notify, Rewinds: m.Rewinds}, Result{})
+		Standing: m.Standing, Notify: m.Notify, Rewinds: m.Rewinds, Seen: m.Seen}, Result{})
 }
 
 // MarkAllRead marks at most MaxJoinRooms rooms as read by By, each up to its id in Read, with their mentions. It leaves out rooms that
@@ -215,7 +248,7 @@ func (s *State) marked(e *event.Envelope, v *event.Marked, save Saver) error {
 	old := s.Mark(e.By, v.ForRoom)
 	m := old
 	m.Followed, m.Opened, m.Read, m.Skipped, m.At = v.Followed, v.Opened, v.Read, v.Skipped, e.At
-	m.Standing, m.Notify, m.Rewinds = v.Standing, v.Notify, v.Rewinds
+	m.Standing, m.Notify, m.Rewinds, m.Seen = v.Standing, v.Notify, v.Rewinds, v.Seen
 	if !m.readsAs(&old) {
 		m.Version = max(m.Version, s.outdateSettings(save, &m)) + 1
 	}

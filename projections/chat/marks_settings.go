@@ -99,7 +99,7 @@ func (s *State) remark(save Saver, at event.Time, p *PublishedSetting, content r
 	if m.At = at; p.Category == roomxml.Follow {
 		m.Followed, all = len(all) > 0, nil
 	} else if len(all) == 0 || !typed {
-		m.Opened, m.Read, m.Skipped, m.Standing = false, 0, nil, ""
+		m.Opened, m.Read, m.Skipped, m.Seen, m.Standing = false, 0, nil, nil, ""
 	}
 	for _, o := range all {
 		l := content

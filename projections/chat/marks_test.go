@@ -172,6 +172,31 @@ func TestUnreadableSettings(t *testing.T) {
 	}
 }
 
+// Messages that were in view after the read position stay read, until the user marks them as unread.
+func TestSeenMessages(t *testing.T) {
+	s, room := markPool(t, false)
+	for _, step := range []struct {
+		change ChangeMark
+		want   string // read, skipped, seen and rewinds
+	}{
+		{ChangeMark{Change: MarkRead, Read: 2, Seen: []uint64{8, 1, 5, 5, 11}}, "2 [] [5 8] 0"},
+		{ChangeMark{Change: MarkRead, Read: 2, Seen: []uint64{7}}, "2 [] [5 7 8] 0"},
+		{ChangeMark{Change: MarkRead, Read: 5, Skipped: []uint64{4, 5}}, "5 [4] [7 8] 0"}, // another device
+		{ChangeMark{Change: MarkUnread, Read: 8}, "5 [4] [7 8] 0"},
+		{ChangeMark{Change: MarkUnread, Read: 7}, "5 [4] [7] 1"},
+		{ChangeMark{Change: MarkUnread, Read: 3}, "3 [] [] 2"},
+		{ChangeMark{Change: MarkRead, Seen: []uint64{9}}, "3 [] [9] 2"},
+		{ChangeMark{Change: MarkLeave}, "10 [] [] 2"},
+	} {
+		step.change.Room = room
+		s.must(as("alice"), &step.change)
+		m := s.loaded().Mark(user("alice"), room)
+		if got := fmt.Sprint(m.Read, m.Skipped, m.Seen, m.Rewinds); got != step.want {
+			t.Errorf("after %+v: %s, want %s", step.change, got, step.want)
+		}
+	}
+}
+
 func TestLimitsOfMarks(t *testing.T) {
 	s, _ := markPool(t, false)
 	alice := event.Meta{By: user("alice")}
