@@ -27,7 +27,6 @@ var pageBlanks = []string{
 	`POST /chat/v1/rooms {"name":"{name}new","category":"{category}"}`, `PATCH /chat/v1/rooms/{room} {"topic":"new"}`,
 	`POST /chat/v1/rooms/{room}/enter`, `PUT /chat/v1/rooms/{room}/follow {"follow":true}`, `PUT /chat/v1/rooms/{room}/read {"id":2}`,
 	`PUT /chat/v1/rooms/{room}/mark {"unread_from":1}`, `POST /chat/v1/read {"rooms":{"{room}":2}}`, `GET /chat/v1/rooms/{room}/members`,
-	`GET /chat/v1/threads`, // the visitor is in no thread
 	`PUT /chat/v1/presence ?tab=1&person=somebody@example.com`,
 	`GET /chat/v1/me/sign-ins`, `DELETE /chat/v1/me/sign-ins/{id}`, `GET /chat/v1/me/push`, `DELETE /chat/v1/me/push`,
 	`PATCH /chat/v1/me/preferences {"theme":"dark"}`, `POST /chat/v1/direct {"with":["{writer}"]}`,

@@ -57,7 +57,12 @@ func doors() (all []door) {
 		page(history+" by a corrected message", aCorrection, "/rooms/{room}/history?before=2"),
 		page("GET /chat/v1/rooms/{room}/posts", aMessage, "/rooms/{room}/posts?ids=2"),
 		page("GET /chat/v1/rooms/{room}/posts by a corrected message", aCorrection, "/rooms/{room}/posts?ids=1"),
+		page("GET /chat/v1/rooms/{room}/posts by a date", aCorrection, "/rooms/{room}/posts?at=2020-01-01T00:00:00Z"),
 		page("GET /chat/v1/rooms/{room}/posts/{message}/thread", aMessage, "/rooms/{room}/posts/2/thread"),
+		door{"GET /chat/v1/threads", aMessage, func(v *visitor) string {
+			v.page("POST", "/rooms/{room}/posts", `{"key":"thread","text":"a reply","reply_to":2}`) // may be refused
+			return v.page("GET", "/threads", "").text
+		}},
 		page("GET /chat/v1/messages", aMessage, "/messages?text=news"),
 		page("GET /chat/v1/messages by room", aMessage, "/messages?text=news&room={room}"),
 		page("GET /chat/v1/mentions", aMention, "/mentions"),

@@ -35,6 +35,7 @@ type Read struct {
 	ID      uint64   `json:"id"`                // of the last message that the user has read
 	Skipped []uint64 `json:"skipped,omitempty"` // as in Room
 	Visit   bool     `json:"visit,omitempty"`   // the user does not join the room by it
+	Seen    []uint64 `json:"seen,omitempty"`    // ids after ID that were in view; they are added to those of Room
 }
 
 func (c *call) markRead() error {
@@ -45,6 +46,9 @@ func (c *call) markRead() error {
 	change := &chat.ChangeMark{Change: chat.MarkRead, Read: in.ID, Skipped: in.Skipped}
 	if in.Visit {
 		change.Change = chat.MarkVisit
+	}
+	if c.front.cfg.Pool.State().Uses(event.Format04) { // until then, the leader may not know the field
+		change.Seen = in.Seen
 	}
 	if err := c.changeMark(change); err != nil {
 		return err

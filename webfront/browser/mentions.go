@@ -74,7 +74,7 @@ func (p *page) unseenWindow(st *chat.State, r *chat.Room) mentions.Window {
 	if len(mark.Skipped) > 0 {
 		window.First = min(window.First, slices.Min(mark.Skipped))
 	}
-	window.Accept = func(id uint64) bool { return id > mark.Read || slices.Contains(mark.Skipped, id) }
+	window.Accept = func(id uint64) bool { return !mark.HasSeen(id) }
 	return window
 }
 

@@ -109,6 +109,7 @@ type Room struct {
 	InvitedByName   bool `json:"invited_by_name,omitempty"`   // Invited, and not through a group
 
 	Left []Person `json:"left,omitempty"` // those of With whose accounts are disabled or removed
+	Seen []uint64 `json:"seen,omitempty"` // ids after Read that are not unread, because they were in view
 }
 
 func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
@@ -127,7 +128,7 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
-		Imports: r.Unposted(read), ByTime: byTime(st, r),
+		Seen: m.Seen, Imports: r.Unposted(read), ByTime: byTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,

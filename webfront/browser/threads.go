@@ -44,7 +44,7 @@ type ListedThread struct {
 }
 
 const (
-	threadPage       = 400 // replies in one answer
+	threadPage       = 100 // replies in one answer
 	maxListedThreads = 50
 )
 

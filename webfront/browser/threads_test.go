@@ -73,6 +73,8 @@ func TestThreads(t *testing.T) {
 	expect("Alice after a reload", unseen("alice"), fmt.Sprint([]uint64{first, second, third}))
 	replies := h.tab(t).signIn("alice").listen().Replies[lobby]
 	expect("the replies among those", fmt.Sprint(replies), fmt.Sprint([]uint64{first, second, third}))
+	alice.ask("PUT", "/rooms/"+string(lobby)+"/read", Read{ID: question, Seen: []uint64{second}}, nil, 204)
+	expect("after Alice has seen one", unseen("alice"), fmt.Sprint([]uint64{first, third}))
 	expect("Carol, who came later", unseen("carol"), fmt.Sprint([]uint64{third}))
 	expect("Dave after a reload", unseen("dave"), "[]")
 	expect("by its root", dave.thread(lobby, question), "[when(3) both no 31st]")

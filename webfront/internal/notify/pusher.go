@@ -227,7 +227,7 @@ func newest(st *chat.State, r *chat.Room, user event.Principal, news []message) 
 	wish := WishOf(st, r, user, false)
 	for _, m := range slices.Backward(news) {
 		if m.by != user && (wish.Mentions && m.addresses(st, r.ID, user) || wish.Of(m.folded) != "") {
-			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && (m.id > mark.Read || slices.Contains(mark.Skipped, m.id)) {
+			if mark := st.Mark(user, r.ID); st.Rights(r.ID, user).ReadHistory && !mark.HasSeen(m.id) {
 				return m.id
 			}
 		}

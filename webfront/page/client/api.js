@@ -16,7 +16,8 @@ import { say } from "./words.js";
  *   invited?: boolean, followed: boolean, history: boolean, may_post: boolean, may_enter: boolean, files?: boolean, corrections?: boolean,
  *   manager?: boolean, add_in?: string, add_in_url?: string, pins?: number[], may_pin?: boolean, may_react?: boolean, visitor?: boolean,
  *   removed?: number[][], rewinds?: number, notify?: string, disabled?: boolean, direct?: boolean, with?: Person[], revision?: number,
- *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean, invited_by_name?: boolean, left?: Person[]}} Listed
+ *   offset?: number, no_group_mentions?: boolean, archived?: boolean, frozen?: boolean, invited_by_name?: boolean, left?: Person[],
+ *   seen?: number[]}} Listed
  * @typedef {{type: string, text: string, url?: string, address?: string, name?: string, style?: string}} Span
  * @typedef {{id: number, at: string, by: Person, title?: string, text: string, alert?: boolean, erased?: boolean, files?: Shared[],
  *   reply_to?: number, spans?: Span[], importer?: Person, by_admin?: boolean, replaces?: number, withdrawn?: boolean, edited?: string,
