@@ -32,6 +32,7 @@ import { State } from "./state.js";
 import { ThreadPanel } from "./thread.js";
 import { threadsView } from "./threadlist.js";
 import { shortcutLetter } from "./undo.js";
+import { isRead } from "./unread.js";
 import { UnreadView } from "./unreadview.js";
 import { say } from "./words.js";
 
@@ -331,6 +332,7 @@ export class Chat {
     Object.entries(t.threads ?? {}).forEach(([id, replies]) => line?.related.replied(Number(id), replies));
     this.state.noteReplies(t.replies);
     this.thread.told(t);
+    this.frame.shown?.told?.(t);
     switch (t.type) {
       case "state":
         this.begin(t);
@@ -385,7 +387,7 @@ export class Chat {
       case "room":
       case "invited":
         t.rooms?.forEach((r) => {
-          this.state.dropMentions(r.id, (id) => id <= r.read && !r.skipped?.includes(id)); // they were seen on another device
+          this.state.dropMentions(r.id, (id) => isRead(r, id) && !r.skipped?.includes(id)); // seen on another device
           this.update(r);
         });
         break;

@@ -388,7 +388,7 @@ export class Conversation {
       signposts.showAbove(position.unreadAbove(line));
     }
     const passed = Math.max(room.read, ...screen.ended.filter((id) => !line.byTime(line.find(id))));
-    const below = unread(room) > 0 ? line.countBetween(passed, Infinity, me.address) : 0;
+    const below = unread(room) > 0 ? line.countUnseen(passed, Infinity, me.address) : 0;
     signposts.showBelow(viewport.atEnd && !line.apart, below);
     this.list.newLine.button.hidden = unread(room) === 0;
     floatDay(this.list.view);
@@ -397,7 +397,7 @@ export class Conversation {
   /** @param {import("./outbox.js").Content} what */
   #send(what) {
     const line = this.state.timeline(this.state.current ?? "");
-    const catchingUp = unread(line.room) > 0 && line.countBetween(line.room.read, Infinity, this.state.me.address) > 0;
+    const catchingUp = unread(line.room) > 0 && line.countUnseen(line.room.read, Infinity, this.state.me.address) > 0;
     if (!what.replaces && !catchingUp) {
       this.toNewest();
     } else if (!what.replaces && !this.list.viewport.atEnd) {

@@ -16,6 +16,7 @@ import { say } from "./words.js";
  * @property {(room: string, messages: number[], text?: string) => void} [changed] messages have a new text, or none
  * @property {() => void} [listChanged] the rooms of the list, or what is unread there, may have changed
  * @property {() => void} [mentioned] another message mentions the user
+ * @property {(t: import("./api.js").Told) => void} [told] takes each event of the stream
  */
 
 /**

@@ -2,7 +2,7 @@
 
 import { ask, roomPath } from "./api.js";
 import { toast } from "./parts.js";
-import { unread } from "./unread.js";
+import { firstUnreadIds, unread } from "./unread.js";
 
 /** @typedef {import("./api.js").Room} Room */
 
@@ -24,6 +24,8 @@ export class Marks {
   #told = new Map();
   /** @type {Map<string, Set<number>>} mentions that were in view, by room: the server may not know it yet */
   #seen = new Map();
+  /** @type {Map<string, number[]>} messages after the read marker that were in view, until the server is told */
+  #unreported = new Map();
   held = ""; // the room that is shown, if messages were marked as unread there: they stay so until the user leaves it or writes
 
   /**
@@ -60,14 +62,37 @@ export class Marks {
     this.read(room, room.last);
   }
 
-  /** @param {string} id of a room @param {number[]} messages that mention the user, and were in view */
+  /** @param {string} id of a room @param {number[]} messages were in view: mentions, or messages of a thread */
   saw(id, messages) {
-    if (id !== this.held) {
-      this.#seen.set(id, new Set([...(this.#seen.get(id) ?? []), ...messages]));
-      this.state.dropMentions(id, (m) => messages.includes(m));
-      this.tell(id);
-      this.on.changed();
+    const room = this.state.rooms.get(id);
+    if (!room || id === this.held) {
+      return;
     }
+    const ahead = messages.filter((m) => m > room.read);
+    room.seen = [...(room.seen ?? []), ...ahead];
+    this.#report(id, ahead);
+    this.#seen.set(id, new Set([...(this.#seen.get(id) ?? []), ...messages]));
+    this.state.dropMentions(id, (m) => messages.includes(m));
+    queueMicrotask(() => this.tell(id)); // the caller may move the read marker too
+    this.on.changed();
+  }
+
+  /**
+   * sawInThread also moves the read marker, as far as nothing else is unread.
+   * @param {Room} room @param {number[]} messages
+   */
+  sawInThread(room, messages) {
+    const [first] = firstUnreadIds(room, 1);
+    this.saw(room.id, messages);
+    if (messages.includes(first)) {
+      const [next = room.last + 1] = firstUnreadIds(room, 1);
+      this.read(room, next - 1);
+    }
+  }
+
+  /** @param {string} id of a room @param {number[]} messages */
+  #report(id, messages) {
+    this.#unreported.set(id, [...(this.#unreported.get(id) ?? []), ...messages]);
   }
 
   /** @param {Record<string, number[]>} [mentions] that the server takes for unseen, by room */
@@ -83,6 +108,7 @@ export class Marks {
     clearTimeout(this.#told.get(id)?.timer);
     this.#told.delete(id);
     this.#seen.delete(id);
+    this.#unreported.delete(id);
     if (id === this.state.current) {
       this.held = id;
     }
@@ -108,7 +134,8 @@ export class Marks {
     m.timer = 0;
     const skipped = this.state.mentionsIn(id).filter((mention) => mention <= (room?.read ?? 0));
     const told = [room?.read, ...skipped].join(" ");
-    if (!room || told === m.told) {
+    const seen = (this.#unreported.get(id) ?? []).filter((message) => message > (room?.read ?? 0));
+    if (!room || (told === m.told && seen.length === 0)) {
       return;
     }
     const wait = m.at + readEvery(this.state.people.get(id)?.size || room.people) - Date.now();
@@ -118,10 +145,19 @@ export class Marks {
     }
     m.at = Date.now();
     m.told = told;
+    this.#unreported.delete(id);
     // A node of an earlier version refuses what it does not know.
-    const read = { id: room.read, ...(skipped.length > 0 && { skipped }), ...(room.visitor && { visit: true }) };
+    const read = {
+      id: room.read,
+      ...(skipped.length > 0 && { skipped }),
+      ...(seen.length > 0 && { seen }),
+      ...(room.visitor && { visit: true }),
+    };
     m.sent = ask("PUT", roomPath(id) + "/read", read, { keepalive: true }).catch((e) => {
       m.told = "";
+      if (e.again && this.#told.get(id) === m) {
+        this.#report(id, seen);
+      }
       if (e.again && !m.timer && this.#told.get(id) === m) {
         m.timer = setTimeout(() => this.tell(id), retryAfter);
       }

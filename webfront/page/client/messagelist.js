@@ -1,9 +1,10 @@
-// The list of a room's messages: their days and groups, and the way through them by keyboard and by touch.
+// The list of a room's messages, with their days and groups.
 
 import { beginning, dayHeading, dayName, NewLine } from "./dividers.js";
 import { el, fill, renew } from "./dom.js";
 import { icon } from "./icons.js";
 import { mayCorrect, messageView, unsentView } from "./message.js";
+import { MessageKeys } from "./messagekeys.js";
 import { uploads } from "./outbox.js";
 import { annotate } from "./replies.js";
 import { Viewport } from "./viewport.js";
@@ -25,7 +26,6 @@ const inOneGroup = 10; // so many at most: the name and the time stay in view
 export class MessageList {
   /** @type {Map<string, HTMLElement>} the headings of the days, by their date and text */
   #days = new Map();
-  #active = ""; // id of the element of the message that had the focus last
   /** @type {WeakMap<Message, {shows: unknown[], view: HTMLElement, nth: number, since: number}>} nth: in its group, since: when that begins */
   #views = new WeakMap();
 
@@ -37,17 +37,15 @@ export class MessageList {
   constructor(on) {
     this.on = on;
     this.view = el("section", { "aria-label": say("Messages"), role: "region", tabindex: "0", class: "messages", onscroll: on.scrolled });
-    this.view.addEventListener("keydown", (e) => this.#walk(e));
-    this.view.addEventListener("focusin", (e) => this.#focused(e));
-    revealByTap(this.view);
     this.viewport = new Viewport(this.view);
+    this.keys = new MessageKeys(this.viewport, on.leave);
     this.newLine = new NewLine(on.markAsRead);
   }
 
   clear() {
     this.viewport.reset();
     this.#days.clear();
-    this.#active = "";
+    this.keys.reset();
     this.#views = new WeakMap();
     fill(this.view);
   }
@@ -134,13 +132,13 @@ export class MessageList {
     ];
     if (known && shows.every((v, i) => v === known.shows[i])) {
       if (annotate(known.view, m, line, this.on)) {
-        reach(known.view, known.view.id === this.#active);
+        this.keys.drawn(known.view);
       }
       return known.view;
     }
     const view = messageView(m, line.room, me, this.on, look);
     annotate(view, m, line, this.on);
-    reach(view, view.id === this.#active);
+    this.keys.drawn(view);
     this.#views.set(m, { shows, view, nth: joined ? joined.nth + 1 : 0, since: joined?.since ?? at });
     return view;
   }
@@ -154,76 +152,4 @@ export class MessageList {
   find(id) {
     return document.getElementById("m" + id);
   }
-
-  /**
-   * focused puts the links of one message into the order of the tabulator: of the one with the focus. It would take a key for
-   * each message otherwise to get from the header to the box.
-   * @param {FocusEvent} e
-   */
-  #focused(e) {
-    const message = e.target instanceof Element ? e.target.closest("article:not(.unsent)") : null;
-    if (message && message.id !== this.#active) {
-      reach(document.getElementById(this.#active), false);
-      this.#active = message.id;
-      reach(message, true);
-    }
-  }
-
-  /**
-   * walk moves the focus from message to message, and out of the list. Ctrl+Home and Ctrl+End are those of the ARIA practices for feeds.
-   * @param {KeyboardEvent} e
-   */
-  #walk(e) {
-    const up = e.key === "ArrowUp";
-    if (e.key === "Escape" || (e.ctrlKey && (e.key === "End" || e.key === "Home"))) {
-      e.preventDefault();
-      this.on.leave(e.key !== "Home");
-    } else if ((up || e.key === "ArrowDown") && !e.ctrlKey && !e.altKey && !e.metaKey && !e.shiftKey) {
-      const view = this.view.getBoundingClientRect();
-      const all = [...this.view.querySelectorAll("article")];
-      const i = all.findIndex((a) => a.contains(document.activeElement));
-      const now = all[i]?.getBoundingClientRect();
-      const more = now && (up ? now.top < view.top - 1 && now.bottom > view.top : now.bottom > view.bottom + 1 && now.top < view.bottom);
-      const to = i < 0 ? all.filter((a) => a.getBoundingClientRect().top < view.bottom).at(-1) : all[i + (up ? -1 : 1)];
-      if (more || !to) {
-        return; // the rest of a long message scrolls into view
-      }
-      e.preventDefault();
-      to.focus({ preventScroll: true });
-      const at = to.getBoundingClientRect(); // scroll as little as possible until it is in view, at least its beginning
-      if (at.top < view.top || at.bottom > view.bottom) {
-        this.viewport.bring(to, at.top < view.top ? 0 : 1);
-      }
-    }
-  }
-}
-
-/**
- * revealByTap lets the first tap on a message only show its buttons: one that the user could not see is not pressed.
- * @param {HTMLElement} list
- */
-export function revealByTap(list) {
-  /** @type {string[] | null} ids of the messages whose buttons were visible when a finger touched the list */
-  let visible = null;
-  const touched = (/** @type {PointerEvent} */ e) => {
-    visible = e.pointerType === "touch" ? [...list.querySelectorAll("article:is(:hover, :focus-within)")].map((a) => a.id) : null;
-  };
-  const clicked = (/** @type {MouseEvent} */ e) => {
-    const control = e.target instanceof Element && e.target.closest("article > .actions button, article.follows > header a");
-    if (control && visible && !visible.includes(control.closest("article")?.id ?? "")) {
-      e.preventDefault();
-      e.stopPropagation();
-    }
-    visible = null;
-  };
-  list.addEventListener("pointerdown", touched, true);
-  list.addEventListener("click", clicked, true);
-}
-
-/**
- * reach puts the links and buttons of a message into the order of the tabulator, or takes them out of it.
- * @param {Element | null} message @param {boolean} yes
- */
-function reach(message, yes) {
-  message?.querySelectorAll("a, button").forEach((link) => (yes ? link.removeAttribute("tabindex") : link.setAttribute("tabindex", "-1")));
 }

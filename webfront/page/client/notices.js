@@ -4,6 +4,7 @@
 import { ask, roomPath } from "./api.js";
 import { Device, permission } from "./device.js";
 import { excerpt } from "./spans.js";
+import { isRead } from "./unread.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Message} Message @typedef {import("./api.js").Told} Told */
@@ -105,7 +106,10 @@ export class Notices {
     if (!this.#looking && this.on) {
       this.#looking = true;
       this.#then(() => (this.#looking = false));
-      this.#close(({ data }) => (rooms.get(data.room)?.read ?? 0) >= data.message && !mentions.get(data.room)?.includes(data.message));
+      this.#close(({ data }) => {
+        const room = rooms.get(data.room);
+        return room !== undefined && isRead(room, data.message) && !mentions.get(data.room)?.includes(data.message);
+      });
     }
   }
 

@@ -154,7 +154,7 @@ export class ReadPosition {
    */
   unreadAbove(line) {
     const from = this.#seen?.from ?? Infinity;
-    return from < Infinity && unread(line.room) > 0 ? line.countBetween(line.room.read, from, this.user) : 0;
+    return from < Infinity && unread(line.room) > 0 ? line.countUnseen(line.room.read, from, this.user) : 0;
   }
 
   /**

@@ -109,6 +109,8 @@ export class State {
       r.last_new = Math.max(r.last_new, known.last_new);
       r.read = r.rewinds === known.rewinds ? Math.max(r.read, known.read) : r.read;
       r.aside = [...new Set([...(r.aside ?? []), ...(known.aside ?? [])])].filter((id) => id > r.read);
+      const seenHere = r.rewinds === known.rewinds ? (known.seen ?? []) : [];
+      r.seen = [...new Set([...(r.seen ?? []), ...seenHere])].filter((id) => id > r.read);
       Object.keys(known).forEach((k) => k in r || Reflect.deleteProperty(known, k)); // the server leaves out what is empty
       Object.assign(known, r); // timelines and views keep the object
     }

@@ -1,11 +1,14 @@
 // The thread in the panel: a message with all its replies, and a box to write in.
 
 import { Composer } from "./composer.js";
+import { NewLine } from "./dividers.js";
 import { button, el, fill, renew } from "./dom.js";
 import { mayCorrect, messageView, unsentView } from "./message.js";
-import { revealByTap } from "./messagelist.js";
+import { MessageKeys } from "./messagekeys.js";
 import { annotate, replyCount } from "./replies.js";
 import { ThreadMessages } from "./threadmessages.js";
+import { isRead } from "./unread.js";
+import { Viewport } from "./viewport.js";
 import { locales, say } from "./words.js";
 
 /**
@@ -15,7 +18,7 @@ import { locales, say } from "./words.js";
  */
 
 const dates = new Intl.DateTimeFormat(locales, { dateStyle: "long" });
-const nearEnd = 40; // pixels
+const away = () => document.hidden || !document.hasFocus();
 
 /** ThreadPanel is the tab of the panel. A click on an element with data-thread opens the thread of that message. */
 export class ThreadPanel {
@@ -26,6 +29,9 @@ export class ThreadPanel {
   #thread = null;
   #asked = 0; // the message whose thread the user has asked for
   #placed = false; // the list has scrolled to where the user begins to read
+  #watchedUpTo = 0; // id of the last reply that the list had while the user was there
+  /** @type {number[]} the replies that were unread when the thread was opened */
+  #news = [];
   /** @type {WeakMap<Message, {shows: string, view: HTMLElement}>} */
   #views = new WeakMap();
 
@@ -57,7 +63,10 @@ export class ThreadPanel {
       tell,
     };
     this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#noteSeen() });
-    revealByTap(this.list);
+    this.viewport = new Viewport(this.list, "t");
+    this.keys = new MessageKeys(this.viewport, () => this.#leaveList());
+    this.newLine = new NewLine(() => this.#markAsRead());
+    new ResizeObserver(() => this.#noteSeen()).observe(this.list);
     this.earlier = button(say("Show earlier messages"), () => this.#load(true), { class: "earlier" });
     const region = { role: "region", class: "thread", "aria-label": this.name };
     this.view = el("section", region, this.list, this.said, this.composer.view);
@@ -66,6 +75,20 @@ export class ThreadPanel {
     addEventListener("click", (e) => this.#clicked(e), { signal });
     addEventListener("focus", () => this.#noteSeen(), { signal });
     addEventListener("storage", (e) => this.#stored(e), { signal });
+    this.storageKey = "parley thread " + state.me.address; // a reload keeps the thread open
+    const [room, root] = sessionStorage.getItem(this.storageKey)?.split("/") ?? [];
+    if (room && location.hash.startsWith("#" + room)) {
+      this.#asked = Number(root);
+      conversation.panel.want("thread", room);
+    }
+  }
+
+  #leaveList() {
+    if (this.composer.box.disabled) {
+      this.chat.conversation.panel.toggle("thread");
+    } else {
+      this.composer.focus({ preventScroll: true });
+    }
   }
 
   /** @param {MouseEvent} e */
@@ -94,6 +117,10 @@ export class ThreadPanel {
   open(room) {
     this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked);
     this.#placed = false;
+    this.#watchedUpTo = 0;
+    this.viewport.reset();
+    this.keys.reset();
+    sessionStorage.setItem(this.storageKey, `${room.id}/${this.#asked}`);
     fill(this.list);
     fill(this.said);
     this.composer.show(room);
@@ -109,6 +136,7 @@ export class ThreadPanel {
       },
       close: () => {
         this.#thread = null;
+        sessionStorage.removeItem(this.storageKey);
         fill(this.list);
       },
     };
@@ -125,6 +153,7 @@ export class ThreadPanel {
   async #load(earlier = false) {
     const thread = this.#thread;
     const { draftKey } = this.composer;
+    const focused = document.activeElement === this.earlier;
     try {
       await thread?.load(earlier);
     } catch (e) {
@@ -144,12 +173,15 @@ export class ThreadPanel {
         this.composer.load();
       }
       this.chat.showRoom(thread.line.room.id);
+      if (focused && !this.earlier.isConnected) {
+        this.list.focus({ preventScroll: true });
+      }
     }
   }
 
-  /** draw shows the thread. The list follows its end if that is in view. Otherwise what the user reads stays put. */
+  /** draw shows the thread. What the user reads stays put, and the list follows its end up to the first unread reply. */
   #draw() {
-    const { list } = this;
+    const { list, viewport } = this;
     const thread = this.#thread;
     if (!thread) {
       return;
@@ -158,18 +190,17 @@ export class ThreadPanel {
     if (!thread.loaded) {
       return;
     }
-    const atEnd = list.scrollHeight - list.scrollTop - list.clientHeight < nearEnd;
-    const { top } = list.getBoundingClientRect();
-    const anchor = [...list.querySelectorAll(".total ~ article")].find((a) => a.getBoundingClientRect().bottom > top);
-    const anchorTop = anchor?.getBoundingClientRect().top ?? 0;
+    viewport.sync();
+    const unread = this.#unread(thread).filter((m) => m.id !== thread.root && m.by.address !== this.chat.state.me.address);
+    if (!this.#placed) {
+      this.#news = unread.map((m) => m.id);
+    }
     renew(list, ...this.#elements(thread));
-    const [firstUnseen] = this.#unseen();
-    if (!this.#placed && firstUnseen) {
-      list.scrollTop += firstUnseen.view.getBoundingClientRect().top - top - list.clientHeight / 3;
-    } else if (!this.#placed || atEnd) {
-      list.scrollTop = list.scrollHeight;
-    } else if (anchor?.isConnected) {
-      list.scrollTop += anchor.getBoundingClientRect().top - anchorTop;
+    viewport.restore();
+    const arrived = unread.find((m) => m.id > this.#watchedUpTo);
+    const view = arrived && this.#views.get(arrived)?.view;
+    if (view && viewport.atEnd && viewport.beginsAbove(arrived.id)) {
+      viewport.bring(view.previousElementSibling === this.newLine.view ? this.newLine.view : view, 0);
     }
     this.#placed = true;
     this.#noteSeen();
@@ -199,7 +230,13 @@ export class ThreadPanel {
     if (thread.earlier) {
       all.push(this.earlier);
     }
-    replies.forEach((m, i) => add(m, replies[i - 1]));
+    const news = replies.filter((m) => this.#news.includes(m.id));
+    replies.forEach((m, i) => {
+      if (m === news[0]) {
+        all.push(this.newLine.show(news.length, new Date(m.at)));
+      }
+      add(m, replies[i - 1]);
+    });
     for (const d of unsent) {
       const view = unsentView(d, line, this.chat.state.me, this.actions);
       view.id = "t" + d.key;
@@ -221,32 +258,56 @@ export class ThreadPanel {
       known.view.id = "t" + m.id;
       this.#views.set(m, known);
     }
-    annotate(known.view, quotes ? m : { ...m, reply_to: undefined }, line, this.actions);
+    if (annotate(known.view, quotes ? m : { ...m, reply_to: undefined }, line, this.actions)) {
+      this.keys.drawn(known.view);
+    }
     return known.view;
   }
 
-  /** unseen returns the messages of the list that the user was told of and has not seen yet, oldest first. */
-  #unseen() {
-    const ids = [...this.chat.state.mentionsIn(this.#thread?.line.room.id ?? "")].sort((a, b) => a - b);
-    return ids.flatMap((id) => {
-      const view = document.getElementById("t" + id);
-      return view ? { id, view } : [];
-    });
+  /** @param {ThreadMessages} thread @returns its messages that are unread or are unseen mentions, oldest first */
+  #unread(thread) {
+    const { room } = thread.line;
+    const mentions = this.chat.state.mentionsIn(room.id);
+    const { first, replies } = thread.current();
+    const isUnread = (/** @type {Message} */ m) =>
+      (!room.visitor && !m.importer && !isRead(room, m.id)) || mentions.some((id) => id === m.id || id === m.version);
+    return [...(first ? [first] : []), ...replies].filter(isUnread);
   }
 
-  /** noteSeen takes the replies in view out of the room's count. The room's read marker stays where it is. */
+  /** @param {Room} room @param {Message[]} messages */
+  #markSeen(room, messages) {
+    const mentions = this.chat.state.mentionsIn(room.id);
+    const ids = messages.flatMap((m) => (m.version && mentions.includes(m.version) ? [m.id, m.version] : [m.id]));
+    if (ids.length > 0) {
+      this.chat.marks.sawInThread(room, ids);
+      this.chat.changes.add(room.id); // its conversation counts what is unread
+      setTimeout(() => this.chat.draw());
+    }
+  }
+
+  /** noteSeen marks the messages as read whose end is in view. Other messages of the room stay unread. */
   #noteSeen() {
-    if (!this.#thread || document.hidden || !document.hasFocus()) {
+    const thread = this.#thread;
+    if (!thread || !this.#placed || !this.viewport.visible) {
       return;
     }
-    const { top, bottom } = this.list.getBoundingClientRect();
-    const seen = this.#unseen().flatMap(({ id, view }) => {
-      const at = view.getBoundingClientRect();
-      const middle = (at.top + at.bottom) / 2;
-      return middle > top && middle < bottom ? id : [];
-    });
-    if (seen.length > 0) {
-      this.chat.marks.saw(this.#thread.line.room.id, seen);
+    this.viewport.sync();
+    if (!away() && !this.chat.frame.shown && this.chat.marks.held !== thread.line.room.id) {
+      const { ended } = this.viewport.onScreen();
+      const inView = this.#unread(thread).filter((m) => ended.includes(m.id));
+      this.#markSeen(thread.line.room, inView);
+      this.#watchedUpTo = thread.current().replies.at(-1)?.id ?? 0;
+    }
+    this.newLine.button.hidden = this.#unread(thread).length === 0;
+  }
+
+  #markAsRead() {
+    if (this.#thread) {
+      this.#news = [];
+      this.chat.marks.held = "";
+      this.#markSeen(this.#thread.line.room, this.#unread(this.#thread));
+      this.#draw();
+      this.list.focus({ preventScroll: true }); // the button is gone
     }
   }
 
@@ -258,7 +319,7 @@ export class ThreadPanel {
     const { line, root } = this.#thread;
     this.chat.outbox.add(line, what.replaces ? what : { ...what, reply_to: what.reply_to ?? root });
     if (!what.replaces) {
-      this.list.scrollTop = this.list.scrollHeight;
+      this.viewport.toEnd();
     }
   }
 

@@ -2,7 +2,7 @@
 
 import { ask } from "./api.js";
 import { button, el, fill, renew } from "./dom.js";
-import { empty, initials } from "./parts.js";
+import { empty, iconButton, initials } from "./parts.js";
 import { firstWords, replyCount, shortTime } from "./replies.js";
 import { reloadWhenConnected } from "./retry.js";
 import { say } from "./words.js";
@@ -13,6 +13,16 @@ import { say } from "./words.js";
  *   last?: Message}} Listed recent: the ids of its newest replies
  */
 
+const reloadEvery = 2000; // milliseconds at least between two loads: each is a recorded search
+
+/** @param {import("./api.js").Told} t @returns the rooms in which it may mean that a message was edited or removed */
+function revisedRooms(t) {
+  if (t.type === "removed" || t.message?.replaces) {
+    return [t.room];
+  }
+  return t.type === "room" ? (t.rooms ?? []).map((room) => room.id) : Object.keys(t.aside ?? {});
+}
+
 /** @param {import("./chat.js").Chat} chat @returns {import("./frame.js").View} */
 export function threadsView(chat) {
   const view = el("div");
@@ -20,15 +30,26 @@ export function threadsView(chat) {
   let threads = [];
   let turn = 0;
   let loaded = false;
-  const list = el("ul", { class: "threads" });
+  let timer = 0;
+  let drawn = "";
+  const list = el("ul", { class: "threads", tabindex: "-1" });
   const show = () => {
     if (!loaded) {
       return;
     }
-    const rows = [...draftRows(chat), ...threads.map((thread) => threadRow(chat.state, thread))];
+    const rows = [...draftRows(chat), ...threads.map((thread) => threadRow(chat, thread))];
+    const shows = JSON.stringify(rows.map((row) => row.textContent));
+    if (shows === drawn) {
+      return;
+    }
+    drawn = shows;
+    const focused = list.querySelector("li:focus-within > a")?.getAttribute("href");
     const none = empty("chat", say("No threads yet"), say("When you reply or get a reply, you find the thread here."));
     renew(list, ...rows);
     renew(view, rows.length > 0 ? list : none);
+    if (focused) {
+      ([...list.querySelectorAll("a")].find((a) => a.getAttribute("href") === focused) ?? list).focus();
+    }
   };
   const load = async () => {
     const mine = ++turn;
@@ -38,6 +59,7 @@ export function threadsView(chat) {
     }
     loaded = !(answer instanceof Error);
     if (!loaded) {
+      drawn = "";
       fill(view, el("p", { role: "alert", class: "said" }, answer.message));
       reloadWhenConnected(answer, view, load);
       return;
@@ -45,17 +67,35 @@ export function threadsView(chat) {
     ({ threads } = answer);
     show();
   };
-  const changed = (/** @type {string} */ room, /** @type {number[]} */ ids) => {
-    const isChanged = (/** @type {Message | undefined} */ m) => ids.some((id) => id === m?.id || id === m?.version);
-    const left = threads.filter((t) => t.room !== room || !(isChanged(t.first) || isChanged(t.last)));
-    if (left.length < threads.length) {
-      threads = left; // at once, even if the server does not answer
+  const loadSoon = () => {
+    timer ||= setTimeout(() => {
+      timer = 0;
+      load();
+    }, reloadEvery);
+  };
+  /** @param {(thread: Listed) => boolean} isOutdated such threads go at once, even if the server does not answer */
+  const drop = (isOutdated) => {
+    if (threads.some(isOutdated)) {
+      threads = threads.filter((thread) => !isOutdated(thread));
       show();
       load();
     }
   };
+  const changed = (/** @type {string} */ room, /** @type {number[]} */ ids) => {
+    const isChanged = (/** @type {Message | undefined} */ m) => ids.some((id) => id === m?.id || id === m?.version);
+    drop((thread) => thread.room === room && (isChanged(thread.first) || isChanged(thread.last)));
+  };
+  const told = (/** @type {import("./api.js").Told} */ t) => {
+    const revised = revisedRooms(t);
+    if (t.type === "gone" || t.type === "expelled" || t.type === "cleared") {
+      drop((thread) => (t.gone ?? [t.room]).includes(thread.room));
+    } else if (t.type === "state" || t.replies || threads.some((thread) => revised.includes(thread.room))) {
+      loadSoon();
+    }
+  };
   load();
-  return { title: say("Threads"), icon: "chat", view, changed, listChanged: show, mentioned: load };
+  const close = () => clearTimeout(timer);
+  return { title: say("Threads"), icon: "chat", view, changed, told, close, listChanged: show };
 }
 
 /** @param {string} room @param {number | string} root @param {...import("./dom.js").Child} content */
@@ -69,14 +109,16 @@ function line(m) {
   return el("p", {}, initials(m.by, "small"), author, " ", el("bdi", { class: "cut" }, firstWords(m)));
 }
 
-/** @param {import("./state.js").State} state @param {Listed} thread */
-function threadRow(state, { room, name, root, replies, recent, first, last }) {
-  const unseen = state.mentionsIn(room).filter((id) => recent.includes(id)).length;
+/** @param {import("./chat.js").Chat} chat @param {Listed} thread */
+function threadRow({ state, marks }, { room, name, root, replies, recent, first, last }) {
+  const unseen = state.mentionsIn(room).filter((id) => recent.includes(id));
   const facts = [replyCount(replies), last && shortTime(last.at)].filter(Boolean).join(" · ");
-  const badge = unseen > 0 && el("span", { class: "badge note" }, say("{0} new", unseen));
+  const badge = unseen.length > 0 && el("span", { class: "badge note" }, say("{0} new", unseen.length));
   const head = el("div", {}, el("bdi", {}, name), " ", el("small", {}, facts), " ", badge);
   const gone = el("p", { class: "erased" }, say("A message that is not available"));
-  return el("li", {}, link(room, root, head, first ? line(first) : gone, last && line(last)));
+  const read = () => state.known([room]).forEach((known) => marks.sawInThread(known, unseen));
+  const markAsRead = unseen.length > 0 && iconButton("check", say("Mark as read"), read);
+  return el("li", {}, link(room, root, head, first ? line(first) : gone, last && line(last)), markAsRead);
 }
 
 /** @param {import("./chat.js").Chat} chat */

@@ -9,10 +9,11 @@ export class ThreadMessages {
   loaded = false;
   earlier = 0; // there are replies before the one with this id that are not read yet
   #turn = 0; // an answer to an earlier request may have a text that is removed
+  #requests = 0; // that are on their way
   /** @type {Timeline} has copies of the messages, and applies edits and removals to them */
   #own;
 
-  /** @param {Timeline} line of the room @param {number} root id of the first message; load corrects it if that is a reply */
+  /** @param {Timeline} line of the room @param {number} root id of the first message, or of a reply until load */
   constructor(line, root) {
     this.line = line;
     this.root = root;
@@ -24,8 +25,9 @@ export class ThreadMessages {
     const turn = earlier ? this.#turn : ++this.#turn;
     const newest = this.line.room.last;
     const path = `${roomPath(this.line.room.id)}/posts/${this.root}/thread`;
+    this.#requests++;
     /** @type {{root: number, messages: Message[], earlier?: number}} */
-    const thread = await ask("GET", earlier ? path + "?before=" + this.earlier : path);
+    const thread = await ask("GET", earlier ? path + "?before=" + this.earlier : path).finally(() => this.#requests--);
     if (turn !== this.#turn) {
       return;
     }
@@ -59,7 +61,7 @@ export class ThreadMessages {
         return false;
       case "removed":
         this.#own.removed(t.messages, t.text, t.spans);
-        return !this.loaded || this.earlier > 0; // an answer may be on its way
+        return this.#requests > 0;
       case "cleared":
         this.#own.messages = [];
         return true;

@@ -141,15 +141,23 @@ export class Timeline {
   /**
    * countBetween returns how many messages between two ids can be unread. Of those that are here, the user's own are
    * left out.
-   * @param {number} after @param {number} before @param {string} user
+   * @param {number} after @param {number} before @param {string} user @param {Set<number>} [seen] are left out too
    */
-  countBetween(after, before, user) {
+  countBetween(after, before, user, seen) {
     const here = this.visible.filter(
       (m) => m.id > after && m.id < before && m.id <= this.newest && !m.importer && !m.withdrawn && !m.erased,
     );
     const last = Math.min(before - 1, this.room.last);
     const later = unread({ ...this.room, read: Math.max(after, this.newest), last });
-    return this.countMissing(after, before) + here.filter((m) => m.by.address !== user).length + later;
+    return this.countMissing(after, before) + here.filter((m) => m.by.address !== user && !seen?.has(m.id)).length + later;
+  }
+
+  /**
+   * countUnseen is countBetween without the messages that the user has seen elsewhere, as in a thread.
+   * @param {number} after @param {number} before @param {string} user
+   */
+  countUnseen(after, before, user) {
+    return this.countBetween(after, before, user, new Set(this.room.seen));
   }
 
   /**

@@ -5,14 +5,15 @@
 
 /**
  * unreadRanges returns the first and last id of each run of unread messages: the ids after the read ones, but for
- * those that the room sets aside.
+ * those that the room sets aside and those that were in view.
  * @param {Room} r
  */
 function unreadRanges(r) {
   if (r.visitor || !r.history || !r.may_enter || r.last_new <= r.read) {
     return [];
   }
-  const aside = [...(r.imports ?? []), ...(r.removed ?? []), ...(r.aside ?? []).map((id) => [id, id])];
+  const single = [...(r.aside ?? []), ...(r.seen ?? [])];
+  const aside = [...(r.imports ?? []), ...(r.removed ?? []), ...single.map((id) => [id, id])];
   const ranges = [];
   let counted = r.read;
   for (const [from, to] of [...aside.sort((a, b) => a[0] - b[0]), [Infinity, Infinity]]) {
@@ -35,6 +36,9 @@ export function firstUnreadIds(r, limit) {
   }
   return ids;
 }
+
+/** @param {Room} r @param {number} id @returns whether the message is up to the read marker, or was in view */
+export const isRead = (r, id) => id <= r.read || Boolean(r.seen?.includes(id));
 
 /** @param {Room} r */
 export const muted = (r) => r.notify === "none";

@@ -14,9 +14,13 @@ export class Viewport {
   #anchors = [];
   #noted = { width: 0, height: 0, top: 0 };
 
-  /** @param {HTMLElement} list scrolls, and has an article for each message */
-  constructor(list) {
+  /**
+   * @param {HTMLElement} list scrolls, and has an article for each message
+   * @param {string} [prefix] the letter before the id of a message in that of its article
+   */
+  constructor(list, prefix = "m") {
     this.list = list;
+    this.prefix = prefix;
   }
 
   reset() {
@@ -129,7 +133,7 @@ export class Viewport {
 
   /** @param {number} id */
   #find(id) {
-    return this.list.querySelector("#m" + id);
+    return this.list.querySelector("#" + this.prefix + id);
   }
 
   /** @param {Element} element */
