@@ -178,8 +178,17 @@ function openFactors() {
   );
 }
 
+/** @param {Chat} chat */
+function openDoNotDisturb({ state }) {
+  import("./donotdisturb.js").then(
+    ({ chooseDoNotDisturb }) => chooseDoNotDisturb(state),
+    () => toast(say("The server cannot be reached.")),
+  );
+}
+
 /** @param {Chat} chat @returns {import("./parts.js").Item[]} */
 export const accountItems = (chat) => [
+  { name: say("Do not disturb"), icon: "muted", run: () => openDoNotDisturb(chat) },
   { name: say("Theme and language"), icon: "sun", run: () => appearance(chat) },
   { name: say("Change password"), icon: "key", run: () => changePassword(chat) },
   { name: say("Second factor"), icon: "shield", run: openFactors },

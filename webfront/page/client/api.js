@@ -33,7 +33,8 @@ import { say } from "./words.js";
  * @typedef {{type: string, room: string, me: Me, rooms: Room[], message: Message, people: Person[], messages: number[], text?: string, spans?: Span[],
  *   last: Record<string, number>, mentions?: Record<string, number[]>, gone?: string[], aside: Record<string, number[]>,
  *   reactions: Record<string, Reactions>, threads?: Record<string, Replies>, replies?: Record<string, number[]>,
- *   reason?: string, last_at?: Record<string, string>, id_floor?: number}} Told
+ *   reason?: string, last_at?: Record<string, string>, id_floor?: number,
+ *   presence?: Record<string, string>}} Told
  */
 
 const prefix = "/chat/v1";

@@ -13,12 +13,14 @@ import { Drafts } from "./drafts.js";
 import { keepBoxReady } from "./focus.js";
 import { Frame } from "./frame.js";
 import { failed, Marks } from "./marks.js";
+import { MemberCounts } from "./membercounts.js";
 import { Navigation } from "./navigation.js";
 import { Notices } from "./notices.js";
 import { chooseNotifications, offerNotifications, roomNotifications } from "./notifications.js";
 import { Outbox } from "./outbox.js";
 import { iconButton, sure, toast } from "./parts.js";
 import { closeRemoved } from "./picture.js";
+import { Presence } from "./presence.js";
 import { pollLinkedMessages } from "./previews.js";
 import { pinsTab } from "./replies.js";
 import { cancelRetries, retryNow } from "./retry.js";
@@ -71,6 +73,8 @@ export class Chat {
     this.list = new RoomList(this);
     this.listeners = new AbortController(); // on the window, until the user is signed out
     this.notices = new Notices(this, this.listeners.signal);
+    this.presence = new Presence(() => (this.connection?.connected ? this.connection.tab : null), this.listeners.signal);
+    this.memberCounts = new MemberCounts((id) => this.showRoom(id));
     /** @type {Promise<unknown> | null} a new password, which ends the sign-in a moment before the next one is there */
     this.renewing = null;
     const uploaded = () => {
@@ -103,7 +107,7 @@ export class Chat {
     this.conversation.header.items.push((room) => [
       !room.visitor && { name: say("Notifications"), icon: "bell", run: () => roomNotifications(this, room) },
     ]);
-    this.conversation.panel.tabs.about = aboutTab(this.state, this.conversation.on.setUp);
+    this.conversation.panel.tabs.about = aboutTab(this.state, this.conversation.on.setUp, this.memberCounts);
     this.conversation.header.buttons.push((room) => listButton(this.marks, room));
     this.conversation.header.items.push((room) => listItems(this.marks, room));
     this.conversation.header.items.push((room) => [jumpItem(room, this.conversation.header.more)]);
@@ -185,6 +189,7 @@ export class Chat {
       told: (t) => {
         this.told(t);
         this.state.linked.told(t);
+        this.presence.told(t);
       },
       status: (connected) => this.connected(connected),
       signedOut: async () => {
@@ -334,6 +339,8 @@ export class Chat {
     this.thread.told(t);
     this.frame.shown?.told?.(t);
     switch (t.type) {
+      case "presence":
+        return; // it changes only dots
       case "state":
         this.begin(t);
         return;
@@ -661,7 +668,7 @@ export class Chat {
    * subscribe enters a room, and makes the stream tell who is in it. If the user has opened another room meanwhile, the
    * requests may have overtaken each other, so that one is asked for again.
    * @param {string} id
-   * @returns {Promise<{room: import("./api.js").Room, people: import("./api.js").Person[]}>}
+   * @returns {Promise<{room: import("./api.js").Room, people: import("./api.js").Person[], members?: number}>}
    */
   async subscribe(id) {
     const inside = await ask("POST", `${roomPath(id)}/enter?tab=${this.connection?.tab ?? ""}`);
@@ -681,6 +688,7 @@ export class Chat {
     try {
       const inside = await this.subscribe(id);
       this.state.setRoom(inside.room);
+      this.memberCounts.set(inside.room, inside.members);
       if (!this.state.people.has(id)) {
         this.present(id, inside.people); // until the stream tells it
       }

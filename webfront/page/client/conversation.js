@@ -10,6 +10,7 @@ import { Header } from "./header.js";
 import { mayCorrect } from "./message.js";
 import { MessageList } from "./messagelist.js";
 import { Panel } from "./panel.js";
+import { leaverNotice } from "./partners.js";
 import { empty, sure, toast } from "./parts.js";
 import { ReadPosition } from "./position.js";
 import { showPreviews } from "./previews.js";
@@ -80,6 +81,7 @@ export class Conversation {
       markAsRead: () => this.#markAsRead(),
     });
     this.unloaded = el("p", { class: "unloaded" }, say("The messages are shown when the connection is back."));
+    this.leavers = el("p", { role: "status", class: "banner note leavers" });
     this.said = el("p", { role: "alert", class: "said" });
     this.instead = el("div", { class: "instead" }); // of the messages and the box
     this.view = el(
@@ -91,6 +93,7 @@ export class Conversation {
       this.signposts.above,
       this.list.view,
       this.signposts.newest,
+      this.leavers,
       this.said,
       this.composer.view,
     );
@@ -218,6 +221,9 @@ export class Conversation {
     this.#read(); // what was in view before the news
     position.divide(room, news, { atEnd: viewport.atEnd, away: away() || this.#covered, hasMark: list.mark !== null });
     this.header.show(room);
+    if (this.leavers.textContent !== leaverNotice(room)) {
+      this.leavers.textContent = leaverNotice(room);
+    }
     this.unloaded.hidden = !room.may_enter || Boolean(line?.begun && line.wanted === null);
     this.composer.show(room);
     if (!line) {

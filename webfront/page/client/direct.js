@@ -2,8 +2,10 @@
 
 import { ask, Refusal } from "./api.js";
 import { button, el, fill } from "./dom.js";
-import { dialog, initials, popup } from "./parts.js";
+import { personSummary } from "./partners.js";
+import { dialog, popup } from "./parts.js";
 import { People } from "./people.js";
+import { presenceDot } from "./presence.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room */
@@ -52,7 +54,7 @@ export function personCard(name, me, write) {
     view.close();
     write([p.address]);
   };
-  const about = el("div", {}, el("strong", { dir: "auto" }, p.name), el("small", { class: "dim" }, p.address));
+  const status = p.address.includes("@") && presenceDot(p.address, "labelled");
   const action = me.direct && p.address !== me.address && p.address.includes("@") && button(say("Send a message"), send, { class: "main" });
-  const view = popup(name, p.name, el("div", { class: "person" }, initials(p, "large"), about, action));
+  const view = popup(name, p.name, personSummary(p, status, action));
 }

@@ -2,8 +2,9 @@
 
 import { el, fill } from "./dom.js";
 import { icon } from "./icons.js";
-import { iconButton, initials, menuButton } from "./parts.js";
+import { iconButton, menuButton } from "./parts.js";
 import { otherPools } from "./pools.js";
+import { avatar } from "./presence.js";
 import { say } from "./words.js";
 
 /**
@@ -64,7 +65,7 @@ export class Frame {
     const account = el(
       "div",
       { class: "entry account" },
-      initials(me),
+      avatar(me),
       el("span", { class: "grow" }, el("strong", { class: "cut", dir: "auto" }, me.name), el("small", { class: "cut" }, me.address)),
       menuButton("up", say("Account"), items),
     );

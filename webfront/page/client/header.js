@@ -2,7 +2,8 @@
 
 import { el, fill, renew } from "./dom.js";
 import { icon } from "./icons.js";
-import { iconButton, menuButton } from "./parts.js";
+import { onlyPartner, partnerStatus } from "./partners.js";
+import { iconButton, initials, menuButton } from "./parts.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room @typedef {import("./parts.js").Item} Item */
@@ -41,6 +42,8 @@ export class Header {
     this.panel = panel;
     this.title = el("h1", { class: "cut" });
     this.kind = el("span", { class: "badge" });
+    this.initials = el("span", { class: "partner" }); // of the other person of a direct conversation
+    this.status = el("span", { class: "partnerstatus" });
     this.about = el("p", { class: "about cut", dir: "auto" });
     this.tools = el("div", { class: "tools" });
     this.settings = iconButton("settings", say("Settings"), on.settings);
@@ -48,11 +51,11 @@ export class Header {
     const titles = el(
       "div",
       { class: "titles", onclick: () => this.#room && panel.toggle("about") },
-      el("div", {}, this.title, this.kind),
+      el("div", {}, this.title, this.kind, this.status),
       this.about,
     );
     const back = iconButton("back", say("Back to the rooms"), on.back, { class: "back" });
-    this.view = el("header", {}, back, titles, this.tools, this.settings, this.more);
+    this.view = el("header", {}, back, this.initials, titles, this.tools, this.settings, this.more);
   }
 
   /** @param {Room} room */
@@ -61,10 +64,13 @@ export class Header {
       fill(this.tools); // equal buttons would stay, and act on the room before
     }
     this.#room = room;
-    renew(this.title, roomIcon(room), el("bdi", {}, room.name));
+    const partner = onlyPartner(room);
+    renew(this.title, ...(partner ? [] : [roomIcon(room)]), el("bdi", {}, room.name));
+    renew(this.initials, ...(partner ? [initials(partner)] : []));
+    renew(this.status, ...(partner ? [partnerStatus(room, partner)] : []));
     this.kind.textContent = roomKind(room);
     this.kind.hidden = !this.kind.textContent;
-    this.about.textContent = this.about.title = room.topic ?? room.description ?? "";
+    this.about.textContent = this.about.title = partner?.address ?? room.topic ?? room.description ?? "";
     this.settings.hidden = !room.manager;
     const focused = [...this.tools.children].findIndex((b) => b === document.activeElement);
     renew(this.tools, ...this.buttons.flatMap((make) => make(room) || []), ...this.panel.of(room).map((key) => this.#tab(key, room)));
@@ -104,5 +110,6 @@ export class Header {
     this.#room = null;
     fill(this.title, el("span", {}, text));
     fill(this.about);
+    fill(this.status);
   }
 }

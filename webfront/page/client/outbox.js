@@ -2,6 +2,7 @@
 
 import { ask, newKey, Refusal, roomPath } from "./api.js";
 import { Attachment } from "./attachments.js";
+import { allHaveLeft, hasLeft } from "./partners.js";
 import { toast } from "./parts.js";
 import { say } from "./words.js";
 
@@ -182,7 +183,7 @@ export class Outbox {
 
   /**
    * sent shows a message that the server has.
-   * @param {Timeline} line @param {Draft} d @param {Pick<import("./api.js").Message, "id" | "at" | "spans"> & {outside?: {name: string}[]}} answer
+   * @param {Timeline} line @param {Draft} d @param {Pick<import("./api.js").Message, "id" | "at" | "spans"> & {outside?: import("./api.js").Person[]}} answer
    */
   sent(line, d, { outside = [], ...done }) {
     // The user wrote these after this one, and must not be told that it is a change from another device.
@@ -201,8 +202,10 @@ export class Outbox {
       this.on.refill(line.room.id);
     }
     this.on.sent(d);
-    if (outside.length > 0) {
-      toast(outside.map((p) => say("{0} cannot read this room, and is not told.", p.name)).join(" "));
+    // A group that goes on without somebody has a notice above its box, and needs no warning for each message.
+    const missed = outside.filter((p) => allHaveLeft(line.room) || !hasLeft(line.room, p));
+    if (missed.length > 0) {
+      toast(missed.map((p) => say("{0} cannot read this room, and is not told.", p.name)).join(" "));
     }
   }
 

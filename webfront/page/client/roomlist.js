@@ -4,7 +4,9 @@ import { ask } from "./api.js";
 import { el, renew } from "./dom.js";
 import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
-import { initials, menuButton, toast } from "./parts.js";
+import { allHaveLeft, onlyPartner } from "./partners.js";
+import { menuButton, toast } from "./parts.js";
+import { avatar } from "./presence.js";
 import { RoomOrder } from "./roomorder.js";
 import { Switcher } from "./switcher.js";
 import { due, muted, unread, weight } from "./unread.js";
@@ -234,6 +236,7 @@ export class RoomList {
       failed: state.timelines.get(r.id)?.unsent.some((d) => d.state === "failed") ?? false,
       draft: !current && this.#drafted.has(r.id),
       invited: !current && Boolean(r.invited),
+      left: allHaveLeft(r),
       personal: Boolean(r.invited_by_name) && this.#namesInvitations,
     };
     const says = [r.name, r.description, r.privacy, r.auditorium, r.notify, r.disabled, ...Object.values(has)].join("\n");
@@ -296,10 +299,11 @@ export class RoomList {
 /**
  * link shows a room in bold if it has unread messages, and with a number if they are meant for the user.
  * @param {Room} r
- * @param {Record<"unread" | "mentions", number> & Record<"current" | "failed" | "draft" | "invited" | "personal", boolean>} has
+ * @param {Record<"unread" | "mentions", number> & Record<"current" | "failed" | "draft" | "invited" | "personal" | "left", boolean>} has
  */
-function link(r, { current, unread: n, mentions, failed, draft, invited, personal }) {
-  const badge = r.disabled ? say("Disabled") : invited && personal && say("Invited");
+function link(r, { current, unread: n, mentions, failed, draft, invited, personal, left }) {
+  const partner = onlyPartner(r);
+  const badge = r.disabled ? say("Disabled") : (left && say("Has left")) || (invited && personal && say("Invited"));
   const words = [
     badge || (invited && say("Invited")),
     muted(r) && say("muted"),
@@ -319,7 +323,7 @@ function link(r, { current, unread: n, mentions, failed, draft, invited, persona
       "aria-label": r.name,
       "aria-description": words.filter(Boolean).join(", ") || null,
     },
-    r.with?.length === 1 ? initials(r.with[0], "small") : roomIcon(r),
+    partner ? avatar(partner, "small") : roomIcon(r),
     el("span", { class: "name cut", dir: "auto" }, r.name),
     badge && el("span", { class: "badge", "data-text": badge }),
     (failed || draft || muted(r)) && icon(failed ? "alert" : draft ? "edit" : "muted"),

@@ -4,7 +4,7 @@
 import { ask } from "./api.js";
 import { el, renew } from "./dom.js";
 import { Layout, matcher, Rank } from "./match.js";
-import { initials } from "./parts.js";
+import { avatar } from "./presence.js";
 import { searchEntry } from "./search.js";
 import { say } from "./words.js";
 
@@ -119,7 +119,7 @@ export class Switcher {
   /** @param {Person} p */
   #person(p) {
     const attributes = { type: "button", class: "entry", title: p.address, onclick: () => this.chat.direct([p.address]) };
-    return el("li", {}, el("button", attributes, initials(p, "small"), el("bdi", { class: "name cut" }, p.name)));
+    return el("li", {}, el("button", attributes, avatar(p, "small"), el("bdi", { class: "name cut" }, p.name)));
   }
 
   #typed() {
