@@ -1,12 +1,13 @@
 // How one message looks: one that the server has, and one that is on its way. What its buttons do is up to the caller.
 
 import { Attachment } from "./attachments.js";
-import { button, el } from "./dom.js";
+import { button, el, fill } from "./dom.js";
 import { shared } from "./files.js";
 import { markSearched } from "./hits.js";
 import { icon } from "./icons.js";
 import { attached, slow, uploads } from "./outbox.js";
 import { iconButton, initials, menuButton, toast } from "./parts.js";
+import { markQuickReactions } from "./quickreactions.js";
 import { pinItem, quoteView, replyButtons } from "./replies.js";
 import { names, textView } from "./spans.js";
 import { locales, say } from "./words.js";
@@ -40,8 +41,9 @@ export const mayCorrect = (m, room, me) =>
 /**
  * @param {Message} m @param {Room} room @param {Person} me @param {MessageActions} on
  * @param {{follows: boolean, target: boolean, edits: boolean}} look it stands in a group; a link leads to it; the user edits it
+ * @param {boolean} [withActions] false: the bar of actions stays empty until the caller calls addActions
  */
-export function messageView(m, room, me, on, look) {
+export function messageView(m, room, me, on, look, withActions = true) {
   const at = new Date(m.at);
   const own = m.by.address === me.address;
   const classes = Object.entries({ ...look, own, alert: m.alert, me: !own && names(m, me.address, !room.no_group_mentions) }).flatMap(([name, is]) =>
@@ -67,8 +69,11 @@ export function messageView(m, room, me, on, look) {
     body(m, room, me),
     changeNote(m),
     shared(m.files, on.tell),
-    actions(m, room, me, on),
+    el("div", { class: "actions" }),
   );
+  if (withActions) {
+    addActions(view, m, room, me, on);
+  }
   if (look.target) {
     markSearched(view, room.id, m.id);
   }
@@ -78,17 +83,20 @@ export function messageView(m, room, me, on, look) {
 /** @param {Person} by */
 const author = (by) => el("button", { type: "button", class: "author cut", dir: "auto", title: by.address, "data-person": by.address }, by.name);
 
-/** @param {Message} m @param {Room} room @param {Person} me @param {MessageActions} on */
-function actions(m, room, me, on) {
+/**
+ * addActions puts the buttons into the bar of a message's view.
+ * @param {HTMLElement} view @param {Message} m @param {Room} room @param {Person} me @param {MessageActions} on
+ */
+export function addActions(view, m, room, me, on) {
   const mine = mayCorrect(m, room, me);
-  return el(
-    "div",
-    { class: "actions" },
+  fill(
+    /** @type {Element} */ (view.querySelector(":scope > .actions")),
     ...replyButtons(m, room, on),
     mine && !m.title && iconButton("edit", say("Edit"), () => on.edit(m)),
     mine && iconButton("trash", say("Delete"), () => on.withdraw(m)),
     menuButton("more", say("More actions"), () => more(m, room, on)),
   );
+  markQuickReactions(view);
 }
 
 /** @param {Message} m @param {Room} room @param {MessageActions} on @returns {import("./parts.js").Item[]} */

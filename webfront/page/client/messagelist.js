@@ -3,9 +3,10 @@
 import { beginning, dayHeading, dayName, NewLine } from "./dividers.js";
 import { el, fill, renew } from "./dom.js";
 import { icon } from "./icons.js";
-import { mayCorrect, messageView, unsentView } from "./message.js";
+import { addActions, mayCorrect, messageView, unsentView } from "./message.js";
 import { MessageKeys } from "./messagekeys.js";
 import { uploads } from "./outbox.js";
+import { afterPaint } from "./paint.js";
 import { annotate } from "./replies.js";
 import { Viewport } from "./viewport.js";
 import { say } from "./words.js";
@@ -22,12 +23,14 @@ import { say } from "./words.js";
 
 const together = 5 * 60_000; // messages of one author within this time stand together, below one name and time
 const inOneGroup = 10; // so many at most: the name and the time stay in view
+const manyMessages = 20; // a room that opens with more shows them before their bars of actions are made
 
 export class MessageList {
   /** @type {Map<string, HTMLElement>} the headings of the days, by their date and text */
   #days = new Map();
   /** @type {WeakMap<Message, {shows: unknown[], view: HTMLElement, nth: number, since: number}>} nth: in its group, since: when that begins */
   #views = new WeakMap();
+  #opensWithMany = false;
 
   /**
    * @param {import("./message.js").MessageActions & import("./message.js").UnsentActions &
@@ -52,6 +55,7 @@ export class MessageList {
 
   /** @param {Scene} scene */
   show(scene) {
+    this.#opensWithMany = scene.line.messages.length > manyMessages && !this.view.querySelector("article");
     renew(this.view, ...(scene.line.wanted === null ? this.#elements(scene) : []));
     this.viewport.partial = scene.line.apart;
   }
@@ -136,7 +140,13 @@ export class MessageList {
       }
       return known.view;
     }
-    const view = messageView(m, line.room, me, this.on, look);
+    const view = messageView(m, line.room, me, this.on, look, !this.#opensWithMany);
+    if (this.#opensWithMany) {
+      afterPaint(() => {
+        addActions(view, m, line.room, me, this.on);
+        this.keys.drawn(view);
+      });
+    }
     annotate(view, m, line, this.on);
     this.keys.drawn(view);
     this.#views.set(m, { shows, view, nth: joined ? joined.nth + 1 : 0, since: joined?.since ?? at });

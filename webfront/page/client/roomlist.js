@@ -4,6 +4,7 @@ import { ask } from "./api.js";
 import { el, renew } from "./dom.js";
 import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
+import { afterPaint } from "./paint.js";
 import { allHaveLeft, onlyPartner } from "./partners.js";
 import { menuButton, toast } from "./parts.js";
 import { avatar } from "./presence.js";
@@ -17,8 +18,8 @@ import { say } from "./words.js";
 
 const few = 10; // a user with fewer rooms is offered some
 const fewInvitations = 3; // with more personal invitations, each is only a dot
-const firstLines = 50; // of each section, until the first messages are on the screen
-const firstMessagesWithin = 1000; // milliseconds that the other lines wait for those messages
+const firstLines = 50; // of each section are drawn before its other lines
+const firstMessagesWithin = 500; // milliseconds that a long list waits for the first messages
 
 /** @param {import("./icons.js").Icon} sign @param {string} name @param {Record<string, any>} attributes */
 const entry = (sign, name, attributes) =>
@@ -39,8 +40,8 @@ export class RoomList {
   #lines = new WeakMap();
   /** @type {Room[]} that the user could join */
   #offers = [];
-  #lineLimit = firstLines;
-  #growTimer = 0;
+  #lineLimit = 0; // a long list is drawn in steps
+  #waitTimer = 0;
   /** @type {string | null} the open room to which the list has scrolled */
   #scrolledTo = null;
   /** @type {Set<string>} rooms with a draft */
@@ -75,6 +76,7 @@ export class RoomList {
       return id && chat.marks.set(id, { joined: true });
     });
     const sections = [this.waiting, this.favourites, this.rooms, this.direct, this.offers].map((s) => s.view);
+    sections.forEach((view) => (view.hidden = view !== this.rooms.view));
     this.all = el("div", {}, this.allUnread, this.mentions, this.threads, this.saved, this.browse, ...sections);
     this.view = el("div", { class: "roomlist" }, this.all, this.switcher.view);
     this.hints = new UnreadHints(this.view);
@@ -123,6 +125,9 @@ export class RoomList {
 
   /** show draws the list. */
   show() {
+    if (this.#waitsForMessages()) {
+      return;
+    }
     const { state, frame, drafts } = this.chat;
     const sections = this.#sections();
     const mine = Object.values(sections).flat();
@@ -142,17 +147,19 @@ export class RoomList {
       [this.direct, sections.direct.filter(shown)],
       [this.offers, this.#offers.filter((r) => !ids.has(r.id))],
     ];
+    const limit = this.#lineLimit || firstLines;
     for (const [part, rooms] of parts) {
       part.view.hidden = rooms.length === 0 && part !== this.rooms;
-      const drawn = this.switcher.active ? [] : rooms.slice(0, this.#lineLimit);
+      const drawn = this.switcher.active ? [] : rooms.slice(0, limit);
       renew(part.items, ...drawn.map((r) => this.item(r)));
     }
-    if (parts.some(([, rooms]) => rooms.length > this.#lineLimit)) {
-      this.#drawRestLater();
+    if (parts.some(([, rooms]) => rooms.length > limit)) {
+      afterPaint(() => this.#growTo(Infinity));
     } else {
       this.#scrollToCurrent();
     }
-    this.#pointToUnread(mine);
+    const withUnread = mine.filter((r) => this.#weight(r) > 0);
+    this.#pointToUnread(withUnread.filter((r) => r.id !== state.current));
     frame.shown?.listChanged?.();
     const mentions = mine.reduce((n, r) => n + state.mentionsIn(r.id).length, 0);
     renew(this.mentions, ...[...this.mentions.children].slice(0, -1), count(mentions));
@@ -163,24 +170,30 @@ export class RoomList {
     for (const link of [this.allUnread, this.mentions, this.threads, this.saved, this.browse]) {
       link.ariaCurrent = link.getAttribute("href") === location.hash ? "page" : null;
     }
-    const number = mine.reduce((n, r) => n + this.#due(r), 0);
-    frame.count(number || (mine.some((r) => this.#weight(r) > 0) ? "•" : 0));
+    const number = withUnread.reduce((n, r) => n + this.#due(r), 0);
+    frame.count(number || (withUnread.length > 0 ? "•" : 0));
   }
 
-  /** drawRestLater lets the first messages go before the lines of a long list, which take longer to draw. */
-  #drawRestLater() {
-    const { current, line } = this.chat.state;
-    const drawAll = () => {
-      if (this.#lineLimit !== Infinity && this.view.isConnected) {
-        this.#lineLimit = Infinity;
-        this.show();
-      }
-    };
-    if (!current || line?.begun) {
-      requestAnimationFrame(() => setTimeout(drawAll)); // after the browser has painted
+  /** waitsForMessages reports whether a long list is not drawn yet, because the first messages go before it. */
+  #waitsForMessages() {
+    const { current, line, rooms } = this.chat.state;
+    if (this.#lineLimit > 0 || rooms.size <= firstLines || !current || this.switcher.active) {
+      return false;
     }
-    if (this.#growTimer === 0) {
-      this.#growTimer = setTimeout(drawAll, firstMessagesWithin);
+    if (this.#waitTimer === 0) {
+      this.#waitTimer = setTimeout(() => this.#growTo(firstLines), firstMessagesWithin);
+    }
+    if (line?.begun) {
+      afterPaint(() => this.#growTo(firstLines));
+    }
+    return true;
+  }
+
+  /** @param {number} limit of lines in each section */
+  #growTo(limit) {
+    if (limit > this.#lineLimit && this.view.isConnected) {
+      this.#lineLimit = limit;
+      this.show();
     }
   }
 
@@ -197,11 +210,10 @@ export class RoomList {
 
   /**
    * pointToUnread shows that other rooms have unread messages: at the edges of the list, and on a phone's back arrow.
-   * @param {Room[]} mine
+   * @param {Room[]} others
    */
-  #pointToUnread(mine) {
-    const { state, frame } = this.chat;
-    const others = mine.filter((r) => r.id !== state.current && this.#weight(r) > 0);
+  #pointToUnread(others) {
+    const { frame } = this.chat;
     const lines = others.flatMap((r) => {
       const line = this.#lines.get(r)?.item;
       return line?.isConnected && !this.switcher.active ? { line, number: this.#due(r) } : [];
