@@ -613,6 +613,9 @@ export class Chat {
     const sought = before ? before.message : message;
     this.marks.flush();
     this.marks.held = before?.held && before.read === room?.read ? before.room : "";
+    if (room && before && before.rewinds === room.rewinds && before.read > room.read && before.read <= room.last) {
+      this.marks.read(room, before.read); // a reload has overtaken the read marker
+    }
     this.putOut = "";
     this.state.current = id;
     this.tidy();

@@ -119,7 +119,7 @@ export class Conversation {
     }
     const left = unread(room) > 0;
     const message = atEnd && !left ? null : anchor.id;
-    return { room: room.id, message, offset: anchor.offset, read: room.read, unread: left };
+    return { room: room.id, message, offset: anchor.offset, read: room.read, rewinds: room.rewinds, unread: left };
   }
 
   /** catchingUp reports whether the view has got as far as the unread messages. */

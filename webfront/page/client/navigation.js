@@ -9,6 +9,7 @@ import { unread } from "./unread.js";
  * @property {number | null} message the first one in view; null: the user was at the end, and had read everything
  * @property {number} offset of that message from the top of the view, in pixels
  * @property {number} read the room's read marker at that time
+ * @property {number} [rewinds] how often messages of the room had been marked as unread
  * @property {boolean} unread messages were left
  * @property {boolean} [held] the user had marked them as unread
  *
@@ -112,7 +113,7 @@ export class Navigation {
       return own;
     }
     const last = this.#places.get(id);
-    const current = last && room && room.read <= last.read && (last.unread || unread(room) === 0);
+    const current = last?.message && room && room.read <= last.read && (last.unread || unread(room) === 0);
     return current && !linked ? { ...last, held: false } : undefined;
   }
 }

@@ -14,7 +14,6 @@ const glance = 2000; // milliseconds: nobody reads a whole window of messages wi
 /** ReadPosition lasts as long as one room is shown. */
 export class ReadPosition {
   placed = false; // the view has gone to where the user should begin to read
-  seeksMentions = true; // without a target, the view begins at a mention that was skipped
   /** @type {{from: number, to: number} | null} the ids that were on the screen, or that the user has scrolled through */
   #seen = null;
   /** @type {number | null} the line "New" stands after the message with this id */
@@ -29,6 +28,7 @@ export class ReadPosition {
    */
   constructor(user, target, resumed) {
     this.user = user;
+    this.seeksMentions = !resumed; // without a target, the view begins at a mention that was skipped
     this.target = resumed?.message === null ? null : target;
     this.resumed = resumed?.message ? { id: resumed.message, offset: resumed.offset } : null;
   }

@@ -295,8 +295,17 @@ export class Timeline {
         await this.fetchAround(this.firstUnread);
         return;
       }
+      const { last } = this.room;
       const h = await this.ask("limit=" + Math.max(due + 20, 50));
       if (!h) {
+        return;
+      }
+      const posted = h.messages.filter((m) => !m.importer && !m.replaces).map((m) => m.id);
+      const newest = Math.max(this.room.last_new, ...posted);
+      const lacksUnread = unread({ ...this.room, last_new: newest, last: (posted[0] ?? 0) - 1 }) > 0;
+      if (lacksUnread && newest > last && !h.whole && !this.skips) { // the room has more messages than this tab knew
+        Object.assign(this.room, { last: Math.max(this.room.last, newest), last_new: newest });
+        await this.fetchNew();
         return;
       }
       this.begun = true;

@@ -129,6 +129,12 @@ test("a room begins at the oldest mention that was skipped, and reading goes on 
   assert.equal(look(page, 2, 8), 8);
 });
 
+test("Back to the end of a room does not lead to a mention that was skipped", () => {
+  const { line } = reading(10);
+  const position = new ReadPosition(alice.address, null, { room: "lobby", message: null, offset: 0, read: 10 });
+  assert.deepEqual([position.aim(line, [3]), position.target], [null, null]);
+});
+
 test("a mention is met in the place where its version is shown", () => {
   const { line, position } = reading(10);
   line.heard(message(11, { replaces: 6 }));

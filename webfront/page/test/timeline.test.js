@@ -87,6 +87,17 @@ test("with very many unread messages it begins around the first, apart from the 
   assert.ok(line.apart);
 });
 
+for (const last of [0, 52]) {
+  test(`it begins with the first unread message, also if the tab knows only of ${last} of them`, async () => {
+    const [browser, server] = [new Browser(), new Server(120)];
+    const line = new Timeline(room({ last, may_enter: true }));
+    const filled = line.fill();
+    await server.serve(browser);
+    await filled;
+    assert.deepEqual([line.messages[0].id, line.messages.length, line.room.last], [1, 120, 120]);
+  });
+}
+
 test("the newest version wins, also if it comes before the message", () => {
   const line = new Timeline(room());
   line.heard(message(5, { replaces: 1, text: "newest" }));
