@@ -233,12 +233,15 @@ export class Conversation {
     if (position.placed) {
       line.narrow((anchor ? anchor.id : news.ids[0]) ?? Infinity);
     }
+    const begunAt = position.justBegunAt(Date.now());
+    const stays = begunAt && !viewport.beginsAbove(begunAt) ? begunAt : undefined;
     this.#drawList(line);
     position.shown(line);
     if (!position.placed) {
       this.#place(line);
     } else if (viewport.atEnd) {
-      this.#followEnd(line, position.firstUnseen(line, news, document.hidden || this.#covered, Date.now()));
+      const unseen = position.firstUnseen(line, news, document.hidden || this.#covered, Date.now());
+      this.#followEnd(line, unseen ?? stays);
     } else {
       viewport.restore();
     }
@@ -298,6 +301,9 @@ export class Conversation {
     }
     const message = target === null ? null : list.find(line.nearest(target));
     const first = message ?? (line.skips ? null : list.mark);
+    if (first && !message) {
+      position.beginAtUnread(line, Date.now());
+    }
     if (first) {
       list.viewport.bring(first, message ? 0.5 : 0);
       this.#scrolled();

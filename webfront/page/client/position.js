@@ -21,6 +21,8 @@ export class ReadPosition {
   shownUpTo = 0; // the room was drawn with everything up to this id
   /** @type {{id: number, at: number}[]} messages that arrived in the last moments, while the end was in view */
   arrivals = [];
+  /** @type {{id: number, at: number} | null} the first unread message, if the view began there, and when */
+  #start = null;
 
   /**
    * @param {string} user @param {number | null} target id of the message to begin at; null: the first unread one
@@ -77,6 +79,21 @@ export class ReadPosition {
     return hidden
       ? line.visible.find((m) => m.id > line.room.read && !m.importer && m.by.address !== this.user)?.id
       : Math.min(...this.arrivals.map((a) => a.id));
+  }
+
+  /** @param {Timeline} line whose view begins at the line "New" @param {number} now in milliseconds */
+  beginAtUnread(line, now) {
+    const first = line.visible.find((m) => m.id > (this.newAfter ?? 0) && !m.importer && m.by.address !== this.user);
+    this.#start = first ? { id: first.id, at: now } : null;
+  }
+
+  /**
+   * justBegunAt returns the unread message at which the view began a moment ago. What is drawn late, such as the
+   * previews of links, must not push it out of view.
+   * @param {number} now in milliseconds
+   */
+  justBegunAt(now) {
+    return this.#start && now - this.#start.at < glance ? this.#start.id : undefined;
   }
 
   /**
