@@ -300,6 +300,7 @@ func (s *boxScene) inThread() {
 	s.useBar(threadPanel+`//article[p="`+question+`"]`, "React")
 	s.click(`//dialog//button[.="👍"]`)
 	s.focusIs("textbox Reply in the thread")
+	s.find(article(question) + `/ul[contains(., "👍")]`)
 	s.click(threadPanel + `//article/p`)
 	s.press("here")
 	s.click(article(question) + `/p`)

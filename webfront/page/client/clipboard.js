@@ -11,7 +11,7 @@ import { htmlRuns } from "./htmlruns.js";
  */
 
 const longest = 2_000_000; // characters: longer HTML is ignored, and a longer text stays as it is
-const mostCells = 1500; // the server draws 4,000 spans of a message. A cell takes two, and a row one
+const mostCells = 1500; // the server draws 4,000 spans of a message. A cell takes two, a row one, and a link four
 const mostSkipped = 1000; // characters of the plain text between two runs, such as the numbers of a list
 
 const withoutBlanks = (/** @type {string} */ text) => text.replace(/\s+/gu, "");
@@ -173,7 +173,7 @@ export function markupOf(text, html, mostBytes) {
   const runs = html && Math.max(html.length, text.length) <= longest ? locate(text, html) : [];
   const links = linksOf(text, runs);
   const grids = gridsOf(text, runs, links);
-  const count = grids.reduce((sum, { rows, width }) => sum + rows.length * width, 0);
+  const count = grids.reduce((sum, grid) => sum + grid.rows.length * grid.width + 2 * grid.links.length, 0);
   const markup = count > 0 && count <= mostCells && withTables(text, grids, links);
   if (markup && new TextEncoder().encode(markup).length <= mostBytes) {
     return { text: markup, cells: "table" };
