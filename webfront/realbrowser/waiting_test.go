@@ -64,8 +64,13 @@ func TestWhatWaits(t *testing.T) {
 			t.FailNow()
 		}
 	}
+	post("direct", "Got a minute?")
 	bob.click(`//button[.="Bob"]`)
 
+	step("the first sign-in opens a room, not a direct message", func() {
+		bob.find(`//nav//ul[@aria-label="Rooms"]//a[@aria-current="page"]`)
+		bob.find(listed("Direct messages", "Alice") + `[contains(@aria-description, "1 unread")]`)
+	})
 	step("the switcher forgives, and the list follows", func() {
 		bob.find(listed("Rooms", "team-69") + `[@aria-description="Invited"][*[@class="invited-dot"]]`)
 		bob.enter(roomSearch, "taem 68"+enterKey)
@@ -85,11 +90,11 @@ func TestWhatWaits(t *testing.T) {
 		bob.waitInList("team-68")
 	})
 	step("hints point to what is out of view", func() {
-		post("direct", "Got a minute?")
-		bob.click(`//nav//button[.="Unread above"][not(@hidden)][*[@data-count="1"]]`)
+		post("direct", "It is urgent")
+		bob.click(`//nav//button[.="Unread above"][not(@hidden)][*[@data-count="2"]]`)
 		bob.waitInList("Alice")
 		bob.find(`(//nav//ul[@class="rooms"]//a)[1][@aria-label="Alice"]`)
-		bob.find(`//main/header/button[@data-unread="1"]`)
+		bob.find(`//main/header/button[@data-unread="2"]`)
 		post("team-60", "The run has stopped")
 		bob.click(`//nav//button[.="Unread below"][not(@hidden)]`)
 		bob.waitInList("team-60")
@@ -104,6 +109,13 @@ func TestWhatWaits(t *testing.T) {
 		bob.find(listed("Rooms", "team-60") + `[contains(@aria-description, "1 unread")]`)
 		bob.click(`//main//button[.="Mark all as read"]`)
 		bob.find(`//main//*[not(@hidden)]/h2[.="You have read everything"]`)
+	})
+	step("a long conversation gets its bars of actions", func() {
+		for i := range 25 {
+			post("team-13", fmt.Sprint("Line ", i))
+		}
+		bob.click(listed("Rooms", "team-13"))
+		bob.find(messages + `[count(.//article//button[@aria-label="More actions"][@tabindex="-1"]) = 25]`)
 	})
 	step("the sheet of keys", func() {
 		bob.enter(roomSearch, controlKey+"/")

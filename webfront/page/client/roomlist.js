@@ -109,9 +109,12 @@ export class RoomList {
     return weight(r, this.chat.state.mentionsIn(r.id).length);
   }
 
-  /** first returns the room to begin with: one with unread messages, otherwise the one with the most people. */
+  /**
+   * first returns the room to begin with: one with unread messages, otherwise the one with the most people.
+   * It skips unread direct messages, whose senders expect an answer: the user opens those.
+   */
   first() {
-    const open = this.mine.filter((r) => r.may_enter);
+    const open = this.mine.filter((r) => r.may_enter && !(r.direct && this.#weight(r) > 0));
     return open.sort((a, b) => Number(this.#weight(b) > 0) - Number(this.#weight(a) > 0) || b.people - a.people)[0];
   }
 
