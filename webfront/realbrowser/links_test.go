@@ -23,14 +23,18 @@ func TestLinks(t *testing.T) {
 	alice.find(`//*[@aria-label="Search results"][p="Messages found: 40+"]//small[starts-with(., "imported by ")]`)
 
 	const room = "00000000-0000-4000-8000-000000000001"
-	follow := func(id, shown int) {
+	inView := func(shown int) {
 		t.Helper()
-		alice.run(nil, `location.hash = arguments[0]`, fmt.Sprintf("%s/%d", room, id))
 		alice.wait(fmt.Sprintf("message %d in view", shown), func() (in bool) {
 			alice.run(&in, `const e = document.getElementById(arguments[0])?.getBoundingClientRect(), view = document.querySelector("[aria-label=Messages]")?.getBoundingClientRect();
 				return Boolean(e) && e.top >= view.top - 1 && e.bottom <= view.bottom + 1`, fmt.Sprintf("m%d", shown))
 			return in
 		})
+	}
+	follow := func(id, shown int) {
+		t.Helper()
+		alice.run(nil, `location.hash = arguments[0]`, fmt.Sprintf("%s/%d", room, id))
+		inView(shown)
 	}
 	whole := func() {
 		t.Helper()
@@ -49,12 +53,15 @@ func TestLinks(t *testing.T) {
 	follow(123456789, 1000)
 	alice.find(gone)
 
-	// A room opens at its newest messages again.
+	// A room opens where the user has left it, and the newest messages are one click away.
 	follow(300, 300)
 	alice.click(lobby)
 	alice.find(`//h1[.="Lobby"]`)
 	alice.click(roomLink(1))
-	alice.find(article(newest(1)))
+	inView(300)
+	whole()
+	alice.click(`//button[contains(@class, "newest")]`)
+	inView(1000)
 	whole()
 
 	// Old messages are removed while the room is open. The others stay.
