@@ -128,11 +128,12 @@ func TestFindingMessages(t *testing.T) {
 		bob.find(listed("Rooms", "digest") + `[contains(@aria-description, "unread")]`)
 		show(digest)
 		bob.find(numbered(4) + `//*[@aria-label="Linked messages"]`)
-		var inView bool
-		bob.run(&inView, `const top = (id) => document.querySelector(id).getBoundingClientRect().top;
-			return top("#m1") >= top("[aria-label=Messages]")`)
-		if !inView {
-			t.Error("the first unread message is above the view")
+		var got struct{ FirstInView, LastBelow bool }
+		bob.run(&got, `const [view, first, last] = ["[aria-label=Messages]", "#m1", "#m4"]
+				.map((selector) => document.querySelector(selector).getBoundingClientRect());
+			return { firstInView: first.top >= view.top, lastBelow: last.bottom > view.bottom }`)
+		if !got.FirstInView || !got.LastBelow {
+			t.Errorf("%+v", got)
 		}
 	})
 	t.Run("a jump to a date leaves the rest unread", func(t *testing.T) {

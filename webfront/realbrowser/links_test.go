@@ -60,7 +60,7 @@ func TestLinks(t *testing.T) {
 	alice.click(roomLink(1))
 	inView(300)
 	whole()
-	alice.click(`//button[contains(@class, "newest")]`)
+	alice.click(`//button[starts-with(., "Newest messages")]`)
 	inView(1000)
 	whole()
 

@@ -233,15 +233,16 @@ export class Conversation {
     if (position.placed) {
       line.narrow((anchor ? anchor.id : news.ids[0]) ?? Infinity);
     }
-    const begunAt = position.justBegunAt(Date.now());
-    const stays = begunAt && !viewport.beginsAbove(begunAt) ? begunAt : undefined;
+    if (position.begunAt && viewport.beginsAbove(position.begunAt)) {
+      position.begunAt = undefined; // the user has gone on
+    }
     this.#drawList(line);
     position.shown(line);
     if (!position.placed) {
       this.#place(line);
     } else if (viewport.atEnd) {
       const unseen = position.firstUnseen(line, news, document.hidden || this.#covered, Date.now());
-      this.#followEnd(line, unseen ?? stays);
+      this.#followEnd(line, unseen ?? position.begunAt);
     } else {
       viewport.restore();
     }
@@ -302,7 +303,7 @@ export class Conversation {
     const message = target === null ? null : list.find(line.nearest(target));
     const first = message ?? (line.skips ? null : list.mark);
     if (first && !message) {
-      position.beginAtUnread(line, Date.now());
+      position.beginAtUnread(line);
     }
     if (first) {
       list.viewport.bring(first, message ? 0.5 : 0);
@@ -323,7 +324,7 @@ export class Conversation {
     if (line.apart || line.wanted !== null) {
       this.#beginAnew(line, true);
     } else {
-      Object.assign(this.position, { target: null, resumed: null, seeksMentions: false });
+      Object.assign(this.position, { target: null, resumed: null, seeksMentions: false, begunAt: undefined });
       this.list.viewport.toEnd();
       this.#read();
     }

@@ -21,8 +21,12 @@ export class ReadPosition {
   shownUpTo = 0; // the room was drawn with everything up to this id
   /** @type {{id: number, at: number}[]} messages that arrived in the last moments, while the end was in view */
   arrivals = [];
-  /** @type {{id: number, at: number} | null} the first unread message, if the view began there, and when */
-  #start = null;
+  /**
+   * The unread message at which the view began, until further messages come. What is drawn late, such as the previews
+   * of links, must not push it out of view.
+   * @type {number | undefined}
+   */
+  begunAt = undefined;
 
   /**
    * @param {string} user @param {number | null} target id of the message to begin at; null: the first unread one
@@ -46,6 +50,9 @@ export class ReadPosition {
 
   /** @param {Timeline} line was drawn: what it has is no news any more */
   shown(line) {
+    if (line.newest > this.shownUpTo) {
+      this.begunAt = undefined;
+    }
     this.shownUpTo = Math.max(this.shownUpTo, line.newest);
     line.live = 0;
   }
@@ -81,19 +88,10 @@ export class ReadPosition {
       : Math.min(...this.arrivals.map((a) => a.id));
   }
 
-  /** @param {Timeline} line whose view begins at the line "New" @param {number} now in milliseconds */
-  beginAtUnread(line, now) {
-    const first = line.visible.find((m) => m.id > (this.newAfter ?? 0) && !m.importer && m.by.address !== this.user);
-    this.#start = first ? { id: first.id, at: now } : null;
-  }
-
-  /**
-   * justBegunAt returns the unread message at which the view began a moment ago. What is drawn late, such as the
-   * previews of links, must not push it out of view.
-   * @param {number} now in milliseconds
-   */
-  justBegunAt(now) {
-    return this.#start && now - this.#start.at < glance ? this.#start.id : undefined;
+  /** @param {Timeline} line whose view begins at the line "New" */
+  beginAtUnread(line) {
+    const isNew = (/** @type {import("./api.js").Message} */ m) => m.id > (this.newAfter ?? 0) && !m.importer;
+    this.begunAt = line.visible.find((m) => isNew(m) && m.by.address !== this.user)?.id;
   }
 
   /**
