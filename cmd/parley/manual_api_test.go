@@ -178,7 +178,8 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/me", purpose: "The user"},
 	{route: "PATCH /chat/v1/me/preferences", body: `{"theme":"dark"}`,
 		purpose: "Change `words`, `theme`, `language`, `notify`, `do_not_disturb_until` (a time, or empty) or " +
-			"`quiet_hours` (`from`, `to` and `zone`, or `{}`), for all devices"},
+			"`quiet_hours` (`from`, `to` and `zone`, or `{}`), for all devices. " +
+			"`save` and `unsave` take the `room` and `message` of a saved message"},
 	{route: "GET /chat/v1/people", purpose: "Users, by a part of their name or address; with `groups=true` also groups", query: "?find=bo"},
 	{route: "GET /chat/v1/categories", purpose: "Categories in which the user may create rooms"},
 	{route: "POST /chat/v1/rooms", purpose: "Create a room", body: `{"name":"Plans","category":"General","privacy":"open"}`},
