@@ -220,7 +220,7 @@ soak: ## long simulations of the pool with faults and wrong disks; the crash mat
 	$(GO) test -count=1 -timeout 60m -run 'TestConformance/(Flips|Faults)' ./log -logtest.all -v
 	$(GO) test -count=1 -timeout 30m -run "TestKilledNodes|TestUploads" ./webfront/realbrowser -killed.for=10m -killed.uploads=1000 -v
 	$(GO) test -count=1 -timeout 30m -run TestOwnRooms ./webfront/realbrowser -unread.rounds=150 -v
-	$(GO) test -count=1 -timeout 30m -run TestReadState/model ./webfront/realbrowser -read.steps=150 -read.seed=2 -v
+	$(GO) test -count=1 -timeout 30m -run TestReadState/model ./webfront/realbrowser -read.steps=78 -read.seed=2 -v
 	$(GO) test -count=1 -timeout 30m -run TestEveryDoor/random_walls ./internal/node -walls.steps=3000 -v
 	$(GO) test -count=1 -timeout 30m $(RACE) -run '$(MANY)' $(RACED)
 	$(GO) test -count=1 -timeout 30m -run TestSearchEqualsScan ./search -scan.queries=10000

@@ -61,7 +61,7 @@ func (s *readScene) model() {
 		step, d := deck[0], devices[m.random.IntN(len(devices))]
 		deck = deck[1:]
 		before := d.showing(d.room)
-		s.laptop.t.Logf("seed %d, step %d: %s on the %s, at message %d", *readSeed, i, step.name, d.name, before.first().ID)
+		d.t.Logf("seed %d, step %d: %s on the %s, at message %d", *readSeed, i, step.name, d.name, before.first().ID)
 		step.take(d, before)
 		m.check(devices)
 	}
@@ -209,6 +209,7 @@ func (m *readModel) panel(d *modelDevice, before screen) {
 	}
 	if !before.AtEnd {
 		m.post(d.room)
+		m.awaitPosts()
 	}
 	d.activate(closePanel)
 	d.keepsPlace(before)

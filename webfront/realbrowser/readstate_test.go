@@ -217,7 +217,8 @@ func (s *readScene) backToSearch() {
 	b.goBack()
 	element := map[string]string{elementKey: b.find(hit)}
 	b.wait("the hit in view", func() (inView bool) {
-		b.run(&inView, `const { top } = arguments[0].getBoundingClientRect(); return top > 0 && top < innerHeight`, element)
+		b.run(&inView, `const { top } = arguments[0].getBoundingClientRect();
+			return top > 0 && top < innerHeight`, element)
 		return inView
 	})
 }
