@@ -85,6 +85,7 @@ func TestUpgradeFrom03(t *testing.T) {
 		contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", node), "n3 runs version 0.3")
 	}
 	contains(t, restartWith("parley", "n3"), "nodes can still go back to release 0.3")
+	contains(t, p.succeeds("parley", "projection", "list"), "threads") // release 0.3 does not have it
 	contains(t, p.fails("parley", "doctor"), "run `parley pool upgrade finish`")
 	contains(t, p.succeeds("parley", "pool", "upgrade", "finish", "--what-if"), "would write format 0.4")
 	p.succeeds("parley", "room", "set", "Lobby", "--description", "written by the new version")

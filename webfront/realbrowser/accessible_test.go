@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"flag"
+	"fmt"
 	"image"
 	"image/png"
 	"os"
@@ -82,6 +83,7 @@ func TestAccessible(t *testing.T) {
 		check(b, form)
 		b.press(escapeKey)
 	}
+	accessibleViews(b, check)
 	b.click(`//button[.="Create room"]`)
 	b.find(`//dialog//h1`)
 	b.enter(`//input[@aria-label="Add to members"]`, "b")
@@ -105,3 +107,59 @@ func TestAccessible(t *testing.T) {
 
 	accessibleConsole(t, p, check) // last, so that its pages have messages and readers to show
 }
+
+// accessibleViews checks the views and dialogs for finding things, and for what is unread. The Lobby has messages.
+func accessibleViews(b *browser, check func(*browser, string)) {
+	b.t.Helper()
+	dialog := func(what string) {
+		b.t.Helper()
+		b.find(`//dialog[@open]`)
+		check(b, what)
+		b.press(escapeKey)
+		b.lacks(`//dialog[@open]`)
+	}
+	for _, item := range []string{"Keyboard shortcuts", "Do not disturb"} {
+		b.account(item)
+		dialog(item)
+	}
+	b.click(lobby)
+	b.choose(`//main/header//button[@aria-label="More"]`, "Jump to a date")
+	dialog("the jump to a date")
+
+	for i := range 20 {
+		b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": fmt.Sprint(i), "text": "one\ntwo\nthree"})
+	}
+	room, first := b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": "table", "text": accessibleMarkup})
+	var link string
+	b.run(&link, `return location.origin + "/#" + arguments[0] + "/" + arguments[1]`, room, first)
+	b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": "link", "text": "see " + link})
+	b.inRoom("Lobby", "PUT", fmt.Sprintf("/posts/%v/reactions/%%F0%%9F%%91%%8D", first), map[string]any{})
+	b.find(lastMessage + `//*[contains(., "planned")]`)
+	b.choose(lastMessage+`//button[@aria-label="More actions"]`, "Save for later")
+	b.find(lastMessage + `/*[@class="saved"]`)
+	check(b, "a table, code, a reaction, a preview and a saved message")
+	b.click(`//nav//a[.="Saved messages"]`)
+	b.find(`//main//li[@data-saved]//a`)
+	check(b, "saved messages")
+
+	b.inRoom("Lobby", "PUT", "/mark", map[string]any{"unread_from": 1})
+	b.click(`//nav//a[.="All unread"]`)
+	b.find(`//main//li[@data-room]//li`)
+	check(b, "all unread messages")
+
+	b.click(`//nav//button[@aria-label="New message"]`)
+	b.enter(`//input[@aria-label="Add people"]`, "Bob"+enterKey)
+	b.answer("Open conversation")
+	b.find(`//main//h1[.="Bob"]`)
+	check(b, "a direct conversation")
+	b.enter(box, "\ue009k") // Ctrl+K
+	b.find(`//nav//*[@role="option"]`)
+	check(b, "recent rooms")
+	b.press(escapeKey)
+
+	b.run(nil, `location.href = arguments[0]`, link)
+	b.find(`//main//button[starts-with(., "Unread above")][not(ancestor-or-self::*[@hidden])]`)
+	check(b, "a room with unread messages above the view")
+}
+
+const accessibleMarkup = "| month | planned |\n|---|---|\n| May | 250k |\n```go\nfunc main() { print(\"x\") } // done\n```"

@@ -111,6 +111,37 @@ func TestThreads(t *testing.T) {
 		alice.click(`//nav//a[@aria-label="Operations"]`)
 		alice.lacks(threadPanel)
 	})
+	t.Run("a long thread stays read, and the rest of the room unread", func(t *testing.T) {
+		const others, replies = 30, 105
+		root := post(alice, 0, "Who comes?")
+		for i := range others {
+			bob("POST", "/messages", fmt.Sprint("other ", i))
+		}
+		for i := range replies {
+			bobReplies(root, fmt.Sprint("guest ", i))
+		}
+		alice.click(threadsLink + fmt.Sprintf(`[@aria-description="%d unread"]`, replies))
+		alice.click(`//ul[@class="threads"]/li/a[p/bdi="Who comes?"]`)
+		alice.find(threadPanel + `//*[count(article)=101]/p[.="105 replies"]`)
+		alice.click(threadPanel + `//button[.="Show earlier messages"]`)
+		alice.click(threadPanel + `//*[count(article)=106]//button[.="Mark as read"]`)
+		alice.find(threadsLink + `[@aria-description=""]`)
+		alice.call("POST", "/refresh", map[string]any{}, nil)
+		alice.find(threadPanel + `//p[.="guest 104"]`)
+		alice.click(`//nav//a[@aria-label="Operations"]`)
+		alice.find(lobby + `[contains(@aria-description, "unread")][not(contains(@aria-description, "mentions"))]`)
+		alice.find(threadsLink + `[@aria-description=""]`)
+	})
+	t.Run("the list follows edits and lost rights", func(t *testing.T) {
+		last := bobReplies(question, "Paid")
+		alice.click(threadsLink)
+		alice.click(`//ul[@class="threads"]/li[a/p/bdi="Paid"]/button[@aria-label="Mark as read"]`)
+		alice.find(threadsLink + `[@aria-description=""]`)
+		bob("PUT", fmt.Sprint("/messages/", last), "Paid in full")
+		alice.find(`//ul[@class="threads"]//bdi[.="Paid in full"]`)
+		p.verb(t, "room", "set", "Lobby", "--disabled=true")
+		alice.find(`//main//*[.="No threads yet"]`)
+	})
 	alice.noErrors()
 	erin.noErrors()
 }

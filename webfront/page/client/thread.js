@@ -18,7 +18,7 @@ import { locales, say } from "./words.js";
  */
 
 const dates = new Intl.DateTimeFormat(locales, { dateStyle: "long" });
-const away = () => document.hidden || !document.hasFocus();
+const away = () => document.hidden || !document.hasFocus() || document.querySelector("dialog[open]") !== null;
 
 /** ThreadPanel is the tab of the panel. A click on an element with data-thread opens the thread of that message. */
 export class ThreadPanel {
@@ -30,7 +30,7 @@ export class ThreadPanel {
   #asked = 0; // the message whose thread the user has asked for
   #placed = false; // the list has scrolled to where the user begins to read
   #watchedUpTo = 0; // id of the last reply that the list had while the user was there
-  /** @type {number[]} the replies that were unread when the thread was opened */
+  /** @type {number[]} the replies that were unread when they were loaded */
   #news = [];
   /** @type {WeakMap<Message, {shows: string, view: HTMLElement}>} */
   #views = new WeakMap();
@@ -74,6 +74,7 @@ export class ThreadPanel {
     const { signal } = chat.listeners;
     addEventListener("click", (e) => this.#clicked(e), { signal });
     addEventListener("focus", () => this.#noteSeen(), { signal });
+    addEventListener("close", () => this.#noteSeen(), { signal, capture: true }); // of a dialog
     addEventListener("storage", (e) => this.#stored(e), { signal });
     this.storageKey = "parley thread " + state.me.address; // a reload keeps the thread open
     const [room, root] = sessionStorage.getItem(this.storageKey)?.split("/") ?? [];
@@ -118,6 +119,7 @@ export class ThreadPanel {
     this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked);
     this.#placed = false;
     this.#watchedUpTo = 0;
+    this.#news = [];
     this.viewport.reset();
     this.keys.reset();
     sessionStorage.setItem(this.storageKey, `${room.id}/${this.#asked}`);
@@ -192,9 +194,8 @@ export class ThreadPanel {
     }
     viewport.sync();
     const unread = this.#unread(thread).filter((m) => m.id !== thread.root && m.by.address !== this.chat.state.me.address);
-    if (!this.#placed) {
-      this.#news = unread.map((m) => m.id);
-    }
+    const justLoaded = unread.filter((m) => !this.#placed || m.id < this.#news[0]);
+    this.#news = [...justLoaded.map((m) => m.id), ...this.#news];
     renew(list, ...this.#elements(thread));
     viewport.restore();
     const arrived = unread.find((m) => m.id > this.#watchedUpTo);

@@ -118,7 +118,9 @@ function threadRow({ state, marks }, { room, name, root, replies, recent, first,
   const gone = el("p", { class: "erased" }, say("A message that is not available"));
   const read = () => state.known([room]).forEach((known) => marks.sawInThread(known, unseen));
   const markAsRead = unseen.length > 0 && iconButton("check", say("Mark as read"), read);
-  return el("li", {}, link(room, root, head, first ? line(first) : gone, last && line(last)), markAsRead);
+  const opener = link(room, root, head, first ? line(first) : gone, last && line(last));
+  opener.hash = `${room}/${(first ?? last)?.id ?? root}`;
+  return el("li", {}, opener, markAsRead);
 }
 
 /** @param {import("./chat.js").Chat} chat */
