@@ -10,6 +10,7 @@ import (
 // of them, and auditors all.
 func (h *doorHouse) hiding(t *testing.T) {
 	s := h.scene(t, "hiding", "")
+	s.joinThread()
 	v := s.visitor("old", 1, firstPassword)
 	for _, d := range doors() {
 		s.visit("before", v, d, true, true)

@@ -314,6 +314,15 @@ func (s *scene) write(name, method, which, more string) *mark {
 	return m
 }
 
+// joinThread lets the user reply to aMessage.
+func (s *scene) joinThread() {
+	jar := s.signIn(s.nodes[0], s.names["{user}"], firstPassword)
+	reply := fmt.Sprintf(`{"key":"thread%d","text":"a reply","reply_to":%d}`, s.head(), s.marks[aMessage].id)
+	var c browser.Committed
+	s.decode(s.request(s.nodes[0], jar, "", "POST", browser.Prefix+"/rooms/{room}/posts", reply), &c)
+	s.await(s.t, c.Offset)
+}
+
 // upload stores a file that ends with a mark, and returns it as a message has it.
 func (s *scene) upload(name, file, begin string) string {
 	m := s.newMark(name)

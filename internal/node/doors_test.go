@@ -59,10 +59,7 @@ func doors() (all []door) {
 		page("GET /chat/v1/rooms/{room}/posts by a corrected message", aCorrection, "/rooms/{room}/posts?ids=1"),
 		page("GET /chat/v1/rooms/{room}/posts by a date", aCorrection, "/rooms/{room}/posts?at=2020-01-01T00:00:00Z"),
 		page("GET /chat/v1/rooms/{room}/posts/{message}/thread", aMessage, "/rooms/{room}/posts/2/thread"),
-		door{"GET /chat/v1/threads", aMessage, func(v *visitor) string {
-			v.page("POST", "/rooms/{room}/posts", `{"key":"thread","text":"a reply","reply_to":2}`) // may be refused
-			return v.page("GET", "/threads", "").text
-		}},
+		page("GET /chat/v1/threads", aMessage, "/threads"),
 		page("GET /chat/v1/messages", aMessage, "/messages?text=news"),
 		page("GET /chat/v1/messages by room", aMessage, "/messages?text=news&room={room}"),
 		page("GET /chat/v1/mentions", aMention, "/mentions"),
@@ -193,6 +190,7 @@ func TestEveryDoor(t *testing.T) {
 func (h *doorHouse) cross(t *testing.T, row int, c *change, first ...string) {
 	s := h.scene(t, fmt.Sprint("row", row), c.room)
 	s.must(first...)
+	s.joinThread()
 	old := s.visitor("old", row%3, firstPassword)
 	s.names["{token}"] = old.tokenID
 	s.round("before", turn{old, true, true, true})
@@ -206,6 +204,9 @@ func (h *doorHouse) cross(t *testing.T, row int, c *change, first ...string) {
 		{"after", c.undo, func(o *outcome) (bool, bool) { return o.newAfter, o.oldAfter }},
 	} {
 		s.must(step.requests...)
+		if slices.Contains(step.requests, newUser) { // a new owner of the address has no threads
+			s.joinThread()
+		}
 		password := firstPassword
 		if strings.Contains(strings.Join(step.requests, ""), otherPassword) {
 			password = otherPassword

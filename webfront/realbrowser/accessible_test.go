@@ -152,8 +152,8 @@ func accessibleViews(b *browser, check func(*browser, string)) {
 	b.answer("Open conversation")
 	b.find(`//main//h1[.="Bob"]`)
 	check(b, "a direct conversation")
-	b.enter(box, "\ue009k") // Ctrl+K
-	b.find(`//nav//*[@role="option"]`)
+	b.chord(controlKey + "k")
+	b.find(`//ul[@id="switcher"]/li`)
 	check(b, "recent rooms")
 	b.press(escapeKey)
 
