@@ -64,7 +64,8 @@ func (m *memberCounts) of(st *chat.State, r *chat.Room, now time.Time) int {
 	m.mu.Lock()
 	count := m.byRoom[r.ID]
 	if count == nil || count.revision != r.Revision || now.After(count.expires) {
-		count = &memberCount{r.Revision, now.Add(keepMemberCount), sync.OnceValue(func() int { return countMembers(st, r) })}
+		value := sync.OnceValue(func() int { return countMembers(st, r) })
+		count = &memberCount{r.Revision, now.Add(keepMemberCount), value}
 		if m.byRoom == nil {
 			m.byRoom = map[event.RoomID]*memberCount{}
 		}

@@ -203,7 +203,8 @@ func TestDirectConversationNamesWhoHasLeft(t *testing.T) {
 			got = alice.want("room").Rooms[0]
 		}
 		if got.Name != "Bob, Carol" || len(got.With) != 2 || !slices.Equal(namesOf(got.Left), c.left) {
-			t.Errorf("after %+v the conversation is %q with %v, of whom %v have left", c.change, got.Name, got.With, got.Left)
+			t.Errorf("after %+v the conversation is %q with %v, of whom %v have left",
+				c.change, got.Name, got.With, got.Left)
 		}
 		var sent struct{ Outside []Person }
 		alice.ask("POST", "/rooms/"+string(group.ID)+"/posts", Post{Key: fmt.Sprint(changed), Text: "@bob"}, &sent, 200)
@@ -213,7 +214,8 @@ func TestDirectConversationNamesWhoHasLeft(t *testing.T) {
 	}
 
 	// A new account with the address is somebody else.
-	h.Must(t, root, &chat.CreateUser{User: accountOf("carol"), Info: event.UserInfo{DisplayName: "Caroline", Enabled: true}})
+	successor := event.UserInfo{DisplayName: "Caroline", Enabled: true}
+	h.Must(t, root, &chat.CreateUser{User: accountOf("carol"), Info: successor})
 	if got := h.tab(t).signIn("alice").listen().Rooms[0]; got.Name != "Bob, Carol" && got.Name != "Carol, Bob" {
 		t.Errorf("with a new owner of the address the conversation is %q", got.Name)
 	}

@@ -1,8 +1,13 @@
 package realbrowser
 
 import (
+	"bufio"
 	"fmt"
+	"net/http"
+	"net/http/cookiejar"
+	"strings"
 	"testing"
+	"time"
 )
 
 // dot selects the presence of a person of the sandbox, if it has this label.
@@ -82,6 +87,9 @@ func TestPresence(t *testing.T) {
 		alice.click(peopleButton)
 		alice.find(`//body[not(contains(@data-observed, "bob"))][contains(@data-observed, "dave")]`)
 	})
+	t.Run("the request may come to another node than the stream", func(t *testing.T) {
+		presenceAcrossNodes(t, p)
+	})
 	dave.noErrors()
 	t.Run("offline", func(t *testing.T) {
 		dave.account("Sign out")
@@ -97,4 +105,38 @@ func TestPresence(t *testing.T) {
 		alice.find(`//*[@role="status"][starts-with(., "Dave cannot read")]`)
 	})
 	alice.noErrors()
+}
+
+// presenceAcrossNodes listens at the first node and asks the second, as a browser behind a load balancer may.
+func presenceAcrossNodes(t *testing.T, p *place) {
+	jar, err := cookiejar.New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	client := &http.Client{Jar: jar, Timeout: time.Minute}
+	send := func(node int, method, path, body string) *bufio.Scanner {
+		r, err := http.NewRequestWithContext(t.Context(), method, p.page(node)+"chat/v1"+path, strings.NewReader(body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Header.Set("Content-Type", "application/json")
+		resp, err := client.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { resp.Body.Close() })
+		if resp.StatusCode >= http.StatusMultipleChoices {
+			t.Fatalf("%s %s: %s", method, path, resp.Status)
+		}
+		return bufio.NewScanner(resp.Body)
+	}
+	send(1, "POST", "/session", `{"address":"carol","password":"parley"}`)
+	stream := send(1, "GET", "/events?tab=1", "")
+	send(2, "PUT", "/presence?tab=1&person=dave@contoso.test", "")
+	for stream.Scan() {
+		if strings.Contains(stream.Text(), `"presence":{"dave@contoso.test":"connected"}`) {
+			return
+		}
+	}
+	t.Errorf("the stream has ended without Dave's presence: %v", stream.Err())
 }
