@@ -114,7 +114,7 @@ func (m *marionette) read() ([]byte, error) {
 	return text, err
 }
 
-// A user of Firefox and one of Chromium chat and share a file.
+// A user of Firefox and one of Chromium chat, share a file, and see coloured code.
 func TestFirefox(t *testing.T) {
 	if *firefox == "" {
 		t.Skip("only with -firefox: make peers")
@@ -143,4 +143,8 @@ func TestFirefox(t *testing.T) {
 			}
 		}
 	}
+	p.writer(t, "bob")("```go\nreturn 1\n```")
+	alice.find(messages + `//pre`)
+	alice.run(nil, `document.querySelector("main pre").scrollIntoView()`)
+	alice.find(messages + `//code/span[@class="token-keyword"]`) // the highlighter is a module in a worker
 }
