@@ -96,6 +96,7 @@ func TestBox(t *testing.T) {
 		{"undo", s.undo},
 		{"replies", s.replies},
 		{"cells", s.cells},
+		{"a growing box", s.growing},
 		{"links and logs", s.linksAndLogs},
 		{"pictures", s.pictures},
 		{"the box of a thread", s.inThread},
@@ -244,6 +245,22 @@ func (s *boxScene) cells() {
 
 	s.chord(controlKey + shiftKey + "v")
 	s.boxHas(box, strings.ReplaceAll(copied, "\r", ""))
+	s.chord(controlKey + "z")
+	s.boxHas(box, "")
+}
+
+// growing types into a box of several lines: the last message stays in view.
+func (s *boxScene) growing() {
+	s.pasteClipboard("one\ntwo\nthree\nfour", "")
+	s.press(" and more")
+	s.boxHas(box, "one\ntwo\nthree\nfour and more")
+	s.wait("the end of the messages", func() bool {
+		var atEnd bool
+		s.run(&atEnd, `const { scrollTop, scrollHeight, clientHeight } = document.querySelector("main .messages");
+			return scrollTop > 0 && scrollHeight - scrollTop - clientHeight < 2`)
+		return atEnd
+	})
+	s.chord(controlKey + "z")
 	s.chord(controlKey + "z")
 	s.boxHas(box, "")
 }

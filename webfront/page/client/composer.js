@@ -259,8 +259,11 @@ export class Composer {
   /** grow makes room for the text, and offers other ways to send one that is too long. */
   #grow() {
     const { box, asStory, asFile } = this;
+    // If the box shrank while it is measured, the list above would lose its place.
+    this.view.style.minHeight = this.view.getBoundingClientRect().height + "px";
     box.style.height = "auto";
     box.style.height = Math.min(box.scrollHeight + 2, innerHeight / 3) + "px";
+    this.view.style.minHeight = "";
     const long = !this.extras.off && over(box.value, this.#limit) > 0;
     asFile.hidden = !this.state.room?.files;
     asStory.hidden = !long || over(box.value, this.state.me.story_bytes) > 0;
