@@ -133,8 +133,8 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
-		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify, Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0,
-		With: with, Left: left,
+		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify,
+		Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: with, Left: left,
 		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions, Archived: archived(st, r), Frozen: frozen}
 }
 

@@ -13,8 +13,8 @@ import (
 	"parley/projections/notices"
 )
 
-// presence returns the sizes of the rosters that wait for a listener, and the number of notices Joined and Left.
-func presence(l *Listener) (rosters []int, moves int) {
+// rosterNotices returns the sizes of the rosters that wait for a listener, and the number of notices Joined and Left.
+func rosterNotices(l *Listener) (rosters []int, moves int) {
 	synctest.Wait()
 	waiting, _ := l.Take()
 	for _, n := range waiting {
@@ -36,7 +36,7 @@ func TestTabGetsOnlyTheRosterThatItShows(t *testing.T) {
 		tab, _ := h.hub.Listen(h.alice.in, "tab")
 		expect := func(after string, want ...int) {
 			t.Helper()
-			if rosters, moves := presence(tab); !slices.Equal(rosters, want) || moves > 0 {
+			if rosters, moves := rosterNotices(tab); !slices.Equal(rosters, want) || moves > 0 {
 				t.Errorf("after %s: rosters of %v people and %d other notices, want %v", after, rosters, moves, want)
 			}
 		}
@@ -59,7 +59,7 @@ func TestTabGetsOnlyTheRosterThatItShows(t *testing.T) {
 		time.Sleep(2 * delivery.Window)
 		expect("the window", 22)
 
-		if _, moves := presence(h.alice); moves != 24 {
+		if _, moves := rosterNotices(h.alice); moves != 24 {
 			t.Errorf("a stream without a tab got %d notices, want one for each of 24 moves", moves)
 		}
 		h.hub.Show(h.alice.in, "tab", h.rooms[2])

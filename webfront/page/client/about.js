@@ -60,7 +60,8 @@ function open(state, room, setUp, counts) {
     const kind = room.direct ? say("Only these people take part.") : roomKind(room) + " · " + room.category;
     const said = [...passage(say("Topic"), room.topic, spans("topic")), ...passage(say("Description"), room.description, spans("description"))];
     const members = about?.members ?? [];
-    const title = about && !room.direct && el("h3", {}, room.may_enter || room.manager ? say("Members: {0}", about.total) : say("Managers"));
+    const heading = room.may_enter || room.manager ? say("Members: {0}", about?.total ?? 0) : say("Managers");
+    const title = about && !room.direct && el("h3", {}, heading);
     const kept = room.archived ? [el("p", { class: "dim" }, say("What is said here is archived. Deleting a message does not change that."))] : [];
     const setup = [setupButtons(room, setUp) ?? []].flat();
     renew(texts, el("p", { class: "dim" }, kind), ...kept, ...said, ...setup, ...(title ? [title] : []));

@@ -73,7 +73,8 @@ export class Chat {
     this.list = new RoomList(this);
     this.listeners = new AbortController(); // on the window, until the user is signed out
     this.notices = new Notices(this, this.listeners.signal);
-    this.presence = new Presence(() => (this.connection?.connected ? this.connection.tab : null), this.listeners.signal);
+    const tab = () => (this.connection?.connected ? this.connection.tab : null);
+    this.presence = new Presence(tab, this.listeners.signal);
     this.memberCounts = new MemberCounts((id) => this.showRoom(id));
     /** @type {Promise<unknown> | null} a new password, which ends the sign-in a moment before the next one is there */
     this.renewing = null;

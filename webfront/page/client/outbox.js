@@ -183,7 +183,8 @@ export class Outbox {
 
   /**
    * sent shows a message that the server has.
-   * @param {Timeline} line @param {Draft} d @param {Pick<import("./api.js").Message, "id" | "at" | "spans"> & {outside?: import("./api.js").Person[]}} answer
+   * @param {Timeline} line @param {Draft} d
+   * @param {Pick<import("./api.js").Message, "id" | "at" | "spans"> & {outside?: import("./api.js").Person[]}} answer
    */
   sent(line, d, { outside = [], ...done }) {
     // The user wrote these after this one, and must not be told that it is a change from another device.

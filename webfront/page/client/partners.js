@@ -21,7 +21,9 @@ export const leaverNotice = (room) =>
   (room.left ?? []).map((p) => say("{0} has left the company, and will not read new messages.", p.name)).join(" ");
 
 /** @param {Room} room @param {Person} person @returns the person's presence in words, or that they have left */
-export const partnerStatus = (room, person) => (hasLeft(room, person) ? leftBadge() : presenceDot(person.address, "labelled"));
+export function partnerStatus(room, person) {
+  return hasLeft(room, person) ? leftBadge() : presenceDot(person.address, "labelled");
+}
 
 export const leftBadge = () => el("span", { class: "badge left" }, say("Has left"));
 

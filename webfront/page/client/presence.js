@@ -41,7 +41,9 @@ export function presenceDot(address, style = "") {
  * avatar returns the initials of a person with the dot in their corner.
  * @param {import("./api.js").Person} person @param {"small" | ""} [size]
  */
-export const avatar = (person, size = "") => el("span", { class: "avatar" }, initials(person, size), presenceDot(person.address));
+export function avatar(person, size = "") {
+  return el("span", { class: "avatar" }, initials(person, size), presenceDot(person.address));
+}
 
 /** @type {IntersectionObserver | null} of the user who is signed in */
 let dotObserver = null;

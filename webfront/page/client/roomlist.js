@@ -314,7 +314,8 @@ export class RoomList {
 /**
  * link shows a room in bold if it has unread messages, and with a number if they are meant for the user.
  * @param {Room} r
- * @param {Record<"unread" | "mentions", number> & Record<"current" | "failed" | "draft" | "invited" | "personal" | "left", boolean>} has
+ * @param {Record<"unread" | "mentions", number> &
+ *   Record<"current" | "failed" | "draft" | "invited" | "personal" | "left", boolean>} has
  */
 function link(r, { current, unread: n, mentions, failed, draft, invited, personal, left }) {
   const partner = onlyPartner(r);
