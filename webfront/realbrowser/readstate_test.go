@@ -132,8 +132,8 @@ func (s *readScene) covered() {
 		width       int
 		open, close string
 	}{
-		{390, numbered(1) + openThreadButton, closePanel},
-		{800, numbered(1) + openThreadButton, closePanel},
+		{390, numbered(2) + openThreadButton, closePanel}, // the new messages are not in this thread
+		{800, numbered(2) + openThreadButton, closePanel},
 		{1280, `//main/header/button[@aria-label="Settings"]`, `//dialog//footer/button[.="Cancel"]`},
 	} {
 		b.device(cover.width, 844, true)
