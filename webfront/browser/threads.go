@@ -30,6 +30,7 @@ type Thread struct {
 	Root     uint64    `json:"root"`              // id of the first message, which may be gone
 	Messages []Message `json:"messages"`          // that message and the replies, oldest first
 	Earlier  uint64    `json:"earlier,omitempty"` // there are more replies before this one
+	Replies  *Replies  `json:"replies,omitempty"` // of the whole thread
 }
 
 // ListedThread is a thread in which the user wrote.
@@ -223,7 +224,7 @@ func (c *call) readThread() error {
 		return err
 	}
 	if len(thread.Messages) == 0 { // a room that shows no history does not reveal its threads
-		thread.Root, thread.Earlier = id, 0
+		thread = Thread{Root: id, Messages: thread.Messages}
 	}
 	slices.SortFunc(thread.Messages, func(a, b Message) int { return cmp.Compare(a.ID, b.ID) })
 	return answer.JSON(c.w, http.StatusOK, thread)
@@ -243,6 +244,11 @@ func (c *call) locateThread(room event.RoomID, id, before uint64) (thread Thread
 		return thread, nil, err
 	}
 	thread.Root = cmp.Or(roots[id], id)
+	sum, err := index.Thread(room, thread.Root)
+	if err != nil {
+		return thread, nil, err
+	}
+	thread.Replies = repliesOf(sum)
 	replies, err = index.Replies(room, thread.Root, before-1, threadPage+1)
 	if len(replies) > threadPage {
 		replies = replies[1:]

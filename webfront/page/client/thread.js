@@ -209,9 +209,8 @@ export class ThreadPanel {
 
   /** @param {ThreadMessages} thread */
   #elements(thread) {
-    const { line, root } = thread;
+    const { line, root, count } = thread;
     const { first, replies, unsent } = thread.current();
-    const count = line.related.replies(root)?.count ?? replies.length;
     /** @type {Element[]} */
     const all = [];
     let date = dates.format(Date.now());

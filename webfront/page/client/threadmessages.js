@@ -26,7 +26,7 @@ export class ThreadMessages {
     const newest = this.line.room.last;
     const path = `${roomPath(this.line.room.id)}/posts/${this.root}/thread`;
     this.#requests++;
-    /** @type {{root: number, messages: Message[], earlier?: number}} */
+    /** @type {{root: number, messages: Message[], earlier?: number, replies?: import("./api.js").Replies}} */
     const thread = await ask("GET", earlier ? path + "?before=" + this.earlier : path).finally(() => this.#requests--);
     if (turn !== this.#turn) {
       return;
@@ -37,6 +37,9 @@ export class ThreadMessages {
     }
     this.#own.add(thread.messages);
     this.line.related.read(thread.messages);
+    if (thread.replies) {
+      this.line.related.replied(thread.root, thread.replies);
+    }
     this.root = thread.root;
     this.earlier = thread.earlier ?? 0;
     this.loaded = true;
@@ -64,6 +67,7 @@ export class ThreadMessages {
         return this.#requests > 0;
       case "cleared":
         this.#own.messages = [];
+        this.earlier = 0;
         return true;
       default:
         return false;
@@ -85,6 +89,12 @@ export class ThreadMessages {
   /** @param {number | undefined} id */
   find(id) {
     return this.#own.find(id);
+  }
+
+  /** count is the number of replies, with those that are not loaded. */
+  get count() {
+    const all = this.earlier > 0 ? this.line.related.replies(this.root) : undefined;
+    return all?.count ?? this.current().replies.length;
   }
 
   /** current returns what there is to show. The user's own replies can be in the room before the stream has them. */

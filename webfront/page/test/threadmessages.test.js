@@ -15,7 +15,7 @@ function begin() {
   const thread = new ThreadMessages(line, 1);
   const waiting = [];
   globalThis.fetch = () => new Promise((done) => waiting.push(done));
-  const answer = (messages) => waiting.shift()(Response.json({ root: 1, messages }));
+  const answer = (messages, more) => waiting.shift()(Response.json({ root: 1, messages, ...more }));
   const told = (event) => thread.told({ room: line.room.id, ...event });
   return { thread, answer, told };
 }
@@ -45,4 +45,14 @@ test("an answer from before a removal is not shown", async () => {
   answer([message(1), reply(2, 1)]);
   await again;
   assert.deepEqual(texts(thread), ["reply 2"]);
+});
+
+test("a long thread counts all replies without its first message, and none after the room was cleared", async () => {
+  const { thread, answer, told } = begin();
+  const loading = thread.load();
+  answer([reply(3, 1)], { earlier: 3, replies: { offset: 9, count: 2000 } });
+  await loading;
+  assert.equal(thread.count, 2000);
+  told({ type: "cleared" });
+  assert.equal(thread.count, 0);
 });
