@@ -21,9 +21,8 @@ import (
 // Name is the projection's name in the store.
 const Name = "mentions"
 
-// version of the rows. Increase it when they change, also if spans.Parse finds other mentions in the same text: an
-// upgraded node must list the mentions that a new one lists, and that the page draws.
-const version = 5
+// version of the rows. Increase it when they change.
+const version = 4
 
 // message is what a row of a message has.
 type message struct {
