@@ -246,6 +246,12 @@ export class Attachments {
     }
   }
 
+  /** @param {string} draftKey of a draft that is deleted with its files */
+  discardDraft(draftKey) {
+    this.drafts.discard(draftKey);
+    this.of(draftKey).forEach((file) => this.remove(file.key));
+  }
+
   /**
    * clear empties the list of a room: a message has the files.
    * @param {string} room

@@ -73,8 +73,8 @@ function address(href) {
   return balanced ? escaped : escaped.replaceAll("(", "%28").replaceAll(")", "%29");
 }
 
-/** @param {string} url @returns {string} what is the same in the ways to write an address in a sentence */
-const essence = (url) => url.replace(/^(?:https?:\/\/|mailto:)|[/.,;)]{1,3}$/giu, "");
+/** @param {string} url @returns {string} without its scheme, and without punctuation at its end */
+const comparableAddress = (url) => url.replace(/^(?:https?:\/\/|mailto:)|[/.,;)]{1,3}$/giu, "");
 
 /**
  * linksOf returns the markup for the links whose address the text does not show. A link whose label is not in the text
@@ -83,11 +83,11 @@ const essence = (url) => url.replace(/^(?:https?:\/\/|mailto:)|[/.,;)]{1,3}$/giu
  */
 function linksOf(text, runs) {
   const words = text.split(/[\s<>]+/u);
-  const shown = new Set(words.filter((word) => /^https?:|^www\.|@/iu.test(word)).map(essence));
+  const shown = new Set(words.filter((word) => /^https?:|^www\.|@/iu.test(word)).map(comparableAddress));
   const links = [];
   for (const [{ href }, parts] of groupBy(runs, (run) => run.anchor)) {
     const url = address(href);
-    if (!url || shown.has(essence(href))) {
+    if (!url || shown.has(comparableAddress(href))) {
       continue;
     }
     const found = parts.filter((part) => part.from >= 0);
@@ -143,10 +143,10 @@ function gridsOf(text, runs, links) {
 }
 
 /**
- * apart returns a block with the line breaks that set it apart from the texts around it.
+ * padBlock returns a block with the line breaks that set it apart from the texts around it.
  * @param {string} before @param {string} block @param {string} after @param {number} breaks on each side
  */
-export function apart(before, block, after, breaks) {
+export function padBlock(before, block, after, breaks) {
   const missing = (/** @type {string} */ present) => "\n".repeat(breaks - present.length);
   const above = before ? missing(/\n*$/u.exec(before.slice(-breaks))?.[0] ?? "") : "";
   return above + block + missing(/^\n*/u.exec(after.slice(0, breaks))?.[0] ?? "");
@@ -156,7 +156,7 @@ export function apart(before, block, after, breaks) {
 function withTables(text, grids, links) {
   const tables = grids.map(({ from, to, ...cells }) => {
     const before = text.slice(Math.max(0, from - 2), from);
-    return { from, to, text: apart(before, pipeTable(cells), text.slice(to, to + 2), 2) };
+    return { from, to, text: padBlock(before, pipeTable(cells), text.slice(to, to + 2), 2) };
   });
   const inTables = new Set(grids.flatMap((grid) => grid.links));
   const replacements = [...tables, ...links.filter((link) => !inTables.has(link))].sort((a, b) => a.from - b.from);

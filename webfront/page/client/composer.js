@@ -7,11 +7,12 @@ import { emojiNames, lacksEmoji, loadEmoji, pickEmoji, withEmoji } from "./emoji
 import { Extras } from "./extras.js";
 import { formats, inBlock, insert } from "./format.js";
 import { icon } from "./icons.js";
+import { shortcutLetter } from "./keyboard.js";
 import { LostDraft } from "./lostdraft.js";
 import { iconButton, menuButton, sure } from "./parts.js";
 import { Paste } from "./paste.js";
 import { Suggestions } from "./suggestions.js";
-import { shortcutLetter, Undo } from "./undo.js";
+import { Undo } from "./undo.js";
 import { say } from "./words.js";
 
 /** @typedef {Pick<import("./api.js").Message, "id" | "version" | "text" | "files">} Original a message that the user corrects */
@@ -53,7 +54,7 @@ export class Composer {
     });
     this.box.addEventListener("beforeinput", (e) => {
       if (e.inputType === "insertText" && e.data === ":") {
-        this.extras.pruneLiteral(this.box.value);
+        this.extras.pruneLiteral(this.box.value + "\n" + drafts.get(this.draftKey)); // an edit hides the draft
       }
     });
     this.lostDraft = new LostDraft(drafts, attachments, on.editing);
@@ -227,7 +228,15 @@ export class Composer {
     this.on.editing();
   }
 
-  /** @param {string} key of the draft @param {import("./timeline.js").Draft} d was not sent: it goes before the draft */
+  /** @param {string} key of another draft, which moves into this box */
+  takeOver(key) {
+    const { drafts, attachments } = this;
+    this.takeBack(this.draftKey, { ...drafts.extra(key), text: drafts.get(key), files: attachments.of(key) });
+    attachments.clear(key);
+    drafts.discard(key);
+  }
+
+  /** @param {string} key of the draft @param {import("./outbox.js").Content} d was not sent: it goes before the draft */
   takeBack(key, d) {
     const draft = this.drafts.get(key);
     this.attachments.again(key, d.files);

@@ -4,7 +4,7 @@
 import { addInTab } from "./addin.js";
 import { Composer } from "./composer.js";
 import { atMidnight, floatDay } from "./dividers.js";
-import { el, fill, renew } from "./dom.js";
+import { el, fill, renew, setText } from "./dom.js";
 import { filesTab } from "./files.js";
 import { Header } from "./header.js";
 import { mayCorrect } from "./message.js";
@@ -221,9 +221,7 @@ export class Conversation {
     this.#read(); // what was in view before the news
     position.divide(room, news, { atEnd: viewport.atEnd, away: away() || this.#covered, hasMark: list.mark !== null });
     this.header.show(room);
-    if (this.leavers.textContent !== leaverNotice(room)) {
-      this.leavers.textContent = leaverNotice(room);
-    }
+    setText(this.leavers, leaverNotice(room));
     this.unloaded.hidden = !room.may_enter || Boolean(line?.begun && line.wanted === null);
     this.composer.show(room);
     if (!line) {
@@ -298,7 +296,9 @@ export class Conversation {
     }
     if (target !== null && !list.find(target)) {
       this.tell(say("The message that the link leads to is no longer here."));
-      this.on.saw(line.room.id, [target]);
+      if (this.state.mentionsIn(line.room.id).includes(target)) {
+        this.on.saw(line.room.id, [target]); // any other id may be that of a message which is still to come
+      }
     }
     const message = target === null ? null : list.find(line.nearest(target));
     const first = message ?? (line.skips ? null : list.mark);

@@ -24,7 +24,7 @@ export const words = {
   "{0} new since {1}": "{0} neu seit {1}",
   "Unread above: {0} ↑": "Ungelesene weiter oben: {0} ↑",
   "Set a topic": "Thema festlegen",
-  "Your message goes below the unread ones.": "Ihre Nachricht kommt unter die ungelesenen.",
+  "Your message goes below the unread ones.": "Ihre Nachricht folgt auf die ungelesenen.",
   "Link to this message": "Link zu dieser Nachricht",
   "This message was removed.": "Diese Nachricht wurde entfernt.",
   "Not sent.": "Nicht gesendet.",

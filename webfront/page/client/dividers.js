@@ -1,6 +1,6 @@
 // What stands between messages: the beginning of a room, the dates, and the line above new messages.
 
-import { button, el } from "./dom.js";
+import { button, el, setText } from "./dom.js";
 import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
 import { chooseDate } from "./roommenu.js";
@@ -83,9 +83,7 @@ export class NewLine {
   /** @param {number} count of the new messages @param {Date} since when the first one was posted */
   show(count, since) {
     const text = say("{0} new since {1}", count, (daysAgo(since) === 0 ? clock : dayAndClock).format(since));
-    if (text !== this.#text.textContent) {
-      this.#text.textContent = text;
-    }
+    setText(this.#text, text);
     return this.view;
   }
 }

@@ -40,6 +40,16 @@ export function fill(e, ...children) {
 }
 
 /**
+ * setText changes the text of an element only if it differs. So a selection stays, and a screen reader says it once.
+ * @param {Element} e @param {string} text
+ */
+export function setText(e, text) {
+  if (e.textContent !== text) {
+    fill(e, text);
+  }
+}
+
+/**
  * renew replaces the children of an element. Those that are in both lists stay, and so do equal ones at the start and at the end: they
  * keep the focus, a selection and a click that has begun. Listeners do not count for equality.
  * @param {Element} e

@@ -14,7 +14,7 @@ import { Contents } from "./contents.js";
 /** @typedef {"draft " | "edit " | "files "} Kind */
 
 /**
- * keyOf returns the key of a draft. Methods that get or set a draft take it in the place of a room.
+ * keyOf returns the key of the draft in a room, or in one of its threads.
  * @param {string} room @param {number} [thread] its first message
  */
 export const keyOf = (room, thread) => (thread ? room + "/" + thread : room);
@@ -34,33 +34,40 @@ export class Drafts {
     this.tidy();
   }
 
-  /** @param {string} room */
-  get(room) {
-    return this.read("draft " + room) ?? "";
+  /** @param {string} key */
+  get(key) {
+    return this.read("draft " + key) ?? "";
   }
 
-  /** @param {string} room @param {string} text */
-  set(room, text) {
-    this.writeIn(room, "draft ", text);
+  /** @param {string} key @param {string} text */
+  set(key, text) {
+    this.writeIn(key, "draft ", text);
   }
 
-  /** @param {string} room @returns {Extra} */
-  extra(room) {
-    return JSON.parse(this.read("extra " + room) ?? "{}");
+  /** @param {string} key @returns {Extra} */
+  extra(key) {
+    return JSON.parse(this.read("extra " + key) ?? "{}");
   }
 
-  /** @param {string} room @param {Extra} extra */
-  setExtra(room, extra) {
+  /** @param {string} key @param {Extra} extra */
+  setExtra(key, extra) {
     const text = JSON.stringify(extra);
-    this.write("extra " + room, text === "{}" ? "" : text);
+    this.write("extra " + key, text === "{}" ? "" : text);
+  }
+
+  /** @param {string} key of a draft whose text, edit and extras are deleted */
+  discard(key) {
+    this.set(key, "");
+    this.setEdit(key, null);
+    this.setExtra(key, {});
   }
 
   /**
    * setFiles keeps the files that go with the next message.
-   * @param {string} room @param {Kept[]} files
+   * @param {string} key @param {Kept[]} files
    */
-  setFiles(room, files) {
-    this.writeIn(room, "files ", files.length > 0 ? JSON.stringify(files) : "");
+  setFiles(key, files) {
+    this.writeIn(key, "files ", files.length > 0 ? JSON.stringify(files) : "");
     this.tidy();
   }
 
@@ -92,19 +99,19 @@ export class Drafts {
 
   /**
    * setEdit keeps a correction that the user is writing; null: there is none. One that changes nothing lasts only as long as the page.
-   * @param {string} room @param {Edit | null} edit
+   * @param {string} key @param {Edit | null} edit
    */
-  setEdit(room, edit) {
-    this.noteEdit(room, edit);
-    this.writeIn(room, "edit ", edit && edit.text !== edit.was ? JSON.stringify(edit) : "");
+  setEdit(key, edit) {
+    this.noteEdit(key, edit);
+    this.writeIn(key, "edit ", edit && edit.text !== edit.was ? JSON.stringify(edit) : "");
   }
 
-  /** @param {string} room @param {Edit | null} edit */
-  noteEdit(room, edit) {
+  /** @param {string} key @param {Edit | null} edit */
+  noteEdit(key, edit) {
     if (edit) {
-      this.edits.set(room, edit);
+      this.edits.set(key, edit);
     } else {
-      this.edits.delete(room);
+      this.edits.delete(key);
     }
   }
 
@@ -132,10 +139,10 @@ export class Drafts {
 
   /**
    * writing reports whether the user has begun to write in a room, or in one of its threads.
-   * @param {string} room
+   * @param {string} key of a draft
    */
-  writing(room) {
-    return ["draft ", "edit ", "files ", "threads "].some((kind) => this.read(kind + room) !== null);
+  writing(key) {
+    return ["draft ", "edit ", "files ", "threads "].some((kind) => this.read(kind + key) !== null);
   }
 
   /**

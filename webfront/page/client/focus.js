@@ -1,7 +1,7 @@
 // Keeps the box ready: what is typed outside a field goes there, and so does the focus after an action with the mouse.
 // Tab, the arrows, Enter and the space bar stay with the element that has the focus.
 
-import { shortcutLetter } from "./undo.js";
+import { onApple, shortcutLetter } from "./keyboard.js";
 
 const fields = "textarea, select, iframe, input:not([type=checkbox], [type=radio])";
 const pageShare = 0.85; // of the list's height that Page Up and Page Down scroll
@@ -10,8 +10,9 @@ const inDialog = () => document.querySelector("dialog[open]") !== null;
 
 /** @param {KeyboardEvent} e @returns {boolean} whether the key writes or pastes something */
 function writes(e) {
-  const thirdLevel = e.getModifierState("AltGraph") || (/Mac|iP/u.test(navigator.platform) && !e.ctrlKey && !e.metaKey);
-  const command = (e.ctrlKey || e.metaKey || e.altKey) && !thirdLevel;
+  // AltGr, and Option on a Mac, write signs such as @.
+  const altWrites = e.getModifierState("AltGraph") || (onApple() && !e.ctrlKey && !e.metaKey);
+  const command = (e.ctrlKey || e.metaKey || e.altKey) && !altWrites;
   return shortcutLetter(e) === "v" || (!command && /^(?:\S|Dead|Process)$/u.test(e.key));
 }
 

@@ -33,7 +33,7 @@ export function markSearched(view, room, id) {
 }
 
 /** @param {Message | null | undefined} m @returns a value that changes whenever the message's card does */
-export const looks = (m) => m && [m.id, m.version, m.text, m.erased, m.withdrawn, m.by_admin];
+export const fingerprint = (m) => m && [m.id, m.version, m.text, m.erased, m.withdrawn, m.by_admin];
 
 /** @param {Hit} hit @param {Look} [look] */
 export const hitView = (hit, look) => el("li", {}, messageCard(hit, look));
@@ -84,8 +84,10 @@ export function messageCard({ room: id, name, message: m }, look = {}) {
   return el("div", { class: "hit", onclick }, initials(m.by), link, content);
 }
 
-/** @param {Message} m */
-const whyGone = (m) => (m.erased ? say("This message was removed.") : say("This message was deleted by its author."));
+/** @param {Message} m is erased or withdrawn */
+export function whyGone(m) {
+  return m.erased ? say("This message was removed.") : say("This message was deleted by its author.");
+}
 
 /**
  * foldedPassage returns the words around what was found in a long message, if they are not at its beginning.

@@ -5,10 +5,10 @@ import { button, el, fill } from "./dom.js";
 import { popup, toast } from "./parts.js";
 import { say } from "./words.js";
 
-/** @param {number} days @returns the beginning of the day so long ago, in the user's time zone */
-function daysAgo(days) {
+/** @param {number} daysAgo @returns the beginning of that day, in the user's time zone */
+function startOfDay(daysAgo) {
   const now = new Date();
-  return new Date(now.getFullYear(), now.getMonth(), now.getDate() - days);
+  return new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo);
 }
 
 /** @param {Date} time @returns its day in the user's time zone, as a date field has it */
@@ -52,10 +52,10 @@ export function jumpToDate(room, anchor, shown = new Date()) {
     anchor,
     say("Jump to a date"),
     el("p", { class: "jump-title", "aria-hidden": "true" }, say("Jump to a date")),
-    choice(say("Today"), () => jump(daysAgo(0), true)),
-    choice(say("Yesterday"), () => jump(daysAgo(1), true)),
-    choice(say("A week ago"), () => jump(daysAgo(7))),
-    choice(say("30 days ago"), () => jump(daysAgo(30))),
+    choice(say("Today"), () => jump(startOfDay(0), true)),
+    choice(say("Yesterday"), () => jump(startOfDay(1), true)),
+    choice(say("A week ago"), () => jump(startOfDay(7))),
+    choice(say("30 days ago"), () => jump(startOfDay(30))),
     choice(say("The beginning"), () => jump(new Date(0))),
     el("form", { class: "choices jump", onsubmit }, day, el("button", { type: "submit", class: "main" }, say("Jump"))),
     problem,

@@ -150,6 +150,7 @@ export class LinkedMessages {
     /** @type {Message[]} */
     const found = answer.messages ?? [];
     if (found.length > 0 && !this.roomName(room)) {
+      // Only the room's name is needed, so the query matches no member.
       const about = await ask("GET", roomPath(room) + "/members?find=~").catch(() => null);
       known.name = about?.room.name;
     }

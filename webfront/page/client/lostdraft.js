@@ -1,6 +1,6 @@
 // Drafts that cannot be sent, because the user may not write in their room. They can be read, copied and deleted.
 
-import { button, el, fill } from "./dom.js";
+import { button, el, setText } from "./dom.js";
 import { sure, toast } from "./parts.js";
 import { say } from "./words.js";
 
@@ -32,9 +32,7 @@ export class LostDraft {
     const text = [...keys.map((key) => drafts.extra(key).title).filter(Boolean), ...parts].join("\n");
     this.#keys = keys;
     this.view.hidden = parts.length === 0;
-    if (this.#text.textContent !== text) {
-      fill(this.#text, text); // otherwise a selection in it stays
-    }
+    setText(this.#text, text);
   }
 
   async #copy() {
@@ -51,12 +49,7 @@ export class LostDraft {
     if (!(await sure(say("Discard what you have entered?"), say("Discard"), { danger: true }))) {
       return;
     }
-    for (const key of keys) {
-      this.drafts.set(key, "");
-      this.drafts.setEdit(key, null);
-      this.drafts.setExtra(key, {});
-      this.attachments.of(key).forEach((file) => this.attachments.remove(file.key));
-    }
+    keys.forEach((key) => this.attachments.discardDraft(key));
     this.deleted();
   }
 }

@@ -68,8 +68,8 @@ function beginsNearly(word, part) {
   return wrongOrMissing || word.startsWith(rest, at) || word.startsWith(swapped, at);
 }
 
-/** Layout learns from key presses what a text would be if the user had switched to a Latin keyboard layout first. */
-export class Layout {
+/** KeyboardLayout learns from key presses which Latin letters the same keys would have written. */
+export class KeyboardLayout {
   /** @type {Map<string, string>} */
   #latin = new Map();
 

@@ -78,11 +78,16 @@ export function markWords(root, wanted) {
   }
   const { text, nodes } = textNodes(root);
   const found = places(text, wanted);
+  let next = 0; // the places before this one end before the node
   for (const { node, start } of nodes) {
+    while (found[next]?.[1] <= start) {
+      next++;
+    }
     /** @type {(Node | string)[]} */
     const parts = [];
     let done = 0;
-    for (const [from, to] of found) {
+    for (let i = next; found[i]?.[0] < start + node.length; i++) {
+      const [from, to] = found[i];
       const [first, end] = [Math.max(from - start, done), Math.min(to - start, node.length)];
       if (first < end) {
         parts.push(node.data.slice(done, first), el("mark", {}, node.data.slice(first, end)));

@@ -3,7 +3,7 @@
 import { Attachment } from "./attachments.js";
 import { button, el, fill } from "./dom.js";
 import { shared } from "./files.js";
-import { markSearched } from "./hits.js";
+import { markSearched, whyGone } from "./hits.js";
 import { icon } from "./icons.js";
 import { attached, slow, uploads } from "./outbox.js";
 import { iconButton, initials, menuButton, toast } from "./parts.js";
@@ -121,7 +121,7 @@ function more(m, room, on) {
 /** @param {Message} m @param {Room} room @param {Person} me */
 function body(m, room, me) {
   if (m.erased || m.withdrawn) {
-    return el("p", { class: "erased" }, m.erased ? say("This message was removed.") : say("This message was deleted by its author."));
+    return el("p", { class: "erased" }, whyGone(m));
   }
   const text = m.text ? textView(m, { me: me.address, groups: !room.no_group_mentions }) : null;
   if (m.by_admin) {

@@ -2,6 +2,7 @@
 
 import { ask, newKey, Refusal, roomPath } from "./api.js";
 import { Attachment } from "./attachments.js";
+import { roomOf } from "./drafts.js";
 import { allHaveLeft, hasLeft } from "./partners.js";
 import { toast } from "./parts.js";
 import { say } from "./words.js";
@@ -75,7 +76,10 @@ export class Outbox {
 
   /** close stops what is on its way: the next user of the page would send it. If nobody has signed out, the author's next page goes on with it. */
   close() {
-    this.files.forEach((f) => (f.stopped = true));
+    for (const file of this.files) {
+      file.stopped = true;
+      file.dropPicture();
+    }
     this.state.timelines.forEach((line) => (line.unsent = []));
   }
 
@@ -188,9 +192,10 @@ export class Outbox {
    */
   sent(line, d, { outside = [], ...done }) {
     // The user wrote these after this one, and must not be told that it is a change from another device.
-    const edit = this.drafts.edits.get(line.room.id);
-    if (edit && edit.id === d.replaces) {
-      this.drafts.setEdit(line.room.id, { ...edit, version: Math.max(edit.version, done.id) });
+    for (const [key, edit] of this.drafts.edits) {
+      if (roomOf(key) === line.room.id && edit.id === d.replaces) {
+        this.drafts.setEdit(key, { ...edit, version: Math.max(edit.version, done.id) });
+      }
     }
     for (const later of line.unsent.filter(({ replaces }) => replaces && replaces === d.replaces)) {
       later.version = Math.max(later.version ?? 0, done.id);

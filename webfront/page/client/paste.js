@@ -1,11 +1,11 @@
 // Pasting text into the box, and the bar that offers other forms of what was pasted.
 
 import { bytes, pasted as pastedFiles } from "./attachments.js";
-import { apart, fenced, markupOf, mayBeCode } from "./clipboard.js";
+import { padBlock, fenced, markupOf, mayBeCode } from "./clipboard.js";
 import { button, el, fill } from "./dom.js";
 import { inCode, insert } from "./format.js";
+import { shortcutLetter } from "./keyboard.js";
 import { iconButton } from "./parts.js";
-import { shortcutLetter } from "./undo.js";
 import { say } from "./words.js";
 
 const longestInBox = 100_000; // characters: no message is longer, and browsers are slow with much more in a box
@@ -76,7 +76,7 @@ export class Paste {
       return;
     }
     this.on.received(plain);
-    const written = cells === "table" ? apart(before, text, box.value.slice(box.selectionEnd), 2) : text;
+    const written = cells === "table" ? padBlock(before, text, box.value.slice(box.selectionEnd), 2) : text;
     if (written !== plain) {
       e.preventDefault();
       insert(box, written);
@@ -138,7 +138,7 @@ export class Paste {
     this.dismiss();
     if (last && from >= 0) {
       const to = from + last.written.length;
-      const text = asCode ? apart(value.slice(0, from), fenced(last.plain), value.slice(to), 1) : last.plain;
+      const text = asCode ? padBlock(value.slice(0, from), fenced(last.plain), value.slice(to), 1) : last.plain;
       insert(this.box, text, from, to);
     }
   }

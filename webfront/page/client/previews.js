@@ -1,7 +1,7 @@
 // Below a message with links to other messages, those messages: for a user who may read them.
 
 import { el } from "./dom.js";
-import { looks, messageCard } from "./hits.js";
+import { fingerprint, messageCard } from "./hits.js";
 import { linksToMessages } from "./linked.js";
 import { say } from "./words.js";
 
@@ -37,7 +37,7 @@ export function showPreviews(state, view, m) {
     const message = room === state.current ? state.line?.related.message(id) : state.linked.get(room, id);
     return message ? { room, message } : [];
   });
-  const now = JSON.stringify(readable.map(({ room, message }) => [room, looks(message)]));
+  const now = JSON.stringify(readable.map(({ room, message }) => [room, fingerprint(message)]));
   if (now === shown.get(view)) {
     return false;
   }

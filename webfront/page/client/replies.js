@@ -4,7 +4,7 @@
 import { roomPath } from "./api.js";
 import { el, fill } from "./dom.js";
 import { pickEmoji } from "./emoji.js";
-import { hitView, looks } from "./hits.js";
+import { fingerprint, hitView, whyGone } from "./hits.js";
 import { icon } from "./icons.js";
 import { empty, iconButton, initials } from "./parts.js";
 import { countReaction, markQuickReactions, quickReactions } from "./quickreactions.js";
@@ -17,7 +17,8 @@ import { locales, say } from "./words.js";
  * @typedef {import("./api.js").Room} Room
  * @typedef {import("./timeline.js").Timeline} Timeline
  * @typedef {{reply: (m: Message) => unknown, tell: (why: string) => void} & Decorates} Actions
- * @typedef {{decorate: (view: HTMLElement, m: Message, room: Room) => boolean}} Decorates reports a change of its links
+ * @typedef {{decorate: (view: HTMLElement, m: Message, room: Room) => boolean}} Decorates decorate adds previews and the
+ *   sign of a saved message to a view, and reports whether the links in the view have changed
  */
 
 const names = new Intl.ListFormat(locales);
@@ -95,7 +96,7 @@ export function shortTime(at) {
 /** @param {Message} m @returns its first words, or why there are none. A mention that begins a reply is left out. */
 export function firstWords(m) {
   if (m.erased || m.withdrawn) {
-    return m.erased ? say("This message was removed.") : say("This message was deleted by its author.");
+    return whyGone(m);
   }
   const [first, ...rest] = m.spans ?? [];
   const text = m.reply_to && first?.address && excerpt({ ...m, spans: rest });
@@ -228,7 +229,7 @@ export function pinsTab(state, on) {
     const update = (/** @type {Room} */ room) => {
       const pins = room.pins ?? [];
       const all = pins.flatMap((id) => state.timeline(room.id).related.message(id) ?? []).filter(stands);
-      const now = JSON.stringify([pins, room.may_pin, all.map(looks)]);
+      const now = JSON.stringify([pins, room.may_pin, all.map(fingerprint)]);
       if (now === drawn) {
         return;
       }

@@ -11,7 +11,7 @@ const pending = new Map();
 const unloaded = new Map();
 
 /** @param {unknown} e @returns whether the same request may succeed later */
-const isPassing = (e) => e instanceof Refusal && e.again;
+const isTemporary = (e) => e instanceof Refusal && e.again;
 
 /**
  * askUntilAnswered sends a request, and repeats it until the server accepts or refuses it. A later request for the
@@ -50,7 +50,7 @@ async function isAnswered(method, path) {
     await ask(method, path);
     return true;
   } catch (e) {
-    if (isPassing(e)) {
+    if (isTemporary(e)) {
       return false;
     }
     throw e;
@@ -62,7 +62,7 @@ async function isAnswered(method, path) {
  * @param {unknown} error @param {Element} view @param {() => unknown} load
  */
 export function reloadWhenConnected(error, view, load) {
-  if (isPassing(error)) {
+  if (isTemporary(error)) {
     unloaded.set(view, load);
   }
 }

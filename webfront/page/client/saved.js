@@ -2,7 +2,7 @@
 
 import { ask } from "./api.js";
 import { button, el, renew } from "./dom.js";
-import { looks } from "./hits.js";
+import { fingerprint } from "./hits.js";
 import { icon } from "./icons.js";
 import { empty, iconButton, toast } from "./parts.js";
 import { linkedCard } from "./previews.js";
@@ -64,7 +64,7 @@ export function savedView(state) {
     const focused = [...list.children].findIndex((row) => row.contains(document.activeElement));
     const entries = all.slice(0, limit).map(({ room, message: id }) => {
       const message = state.linked.get(room, id);
-      const key = JSON.stringify([room, id, message === undefined, looks(message)]);
+      const key = JSON.stringify([room, id, message === undefined, fingerprint(message)]);
       return /** @type {const} */ ([key, rows.get(key) ?? savedRow(state, room, id, message)]);
     });
     rows = new Map(entries);

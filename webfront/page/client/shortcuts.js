@@ -1,6 +1,7 @@
 // The sheet of keyboard shortcuts.
 
 import { button, el } from "./dom.js";
+import { onApple } from "./keyboard.js";
 import { dialog } from "./parts.js";
 import { say } from "./words.js";
 
@@ -8,7 +9,7 @@ import { say } from "./words.js";
 
 /** @returns {[title: string, shortcuts: Shortcut[]][]} */
 function groups() {
-  const apple = /Mac|iP/u.test(navigator.platform);
+  const apple = onApple();
   const control = apple ? "⌘" : say("Ctrl");
   const alt = apple ? "⌥" : "Alt";
   const shift = say("Shift");

@@ -1,7 +1,7 @@
 // The buttons that float over a conversation and lead to what is out of view: unread messages and mentions above, and
 // the newest messages below.
 
-import { button, el } from "./dom.js";
+import { button, el, setText } from "./dom.js";
 import { icon } from "./icons.js";
 import { say } from "./words.js";
 
@@ -51,12 +51,5 @@ export class Signposts {
     this.newest.setAttribute("aria-description", unread > 0 ? say("{0} unread", unread) : "");
     this.#count.hidden = unread === 0;
     this.#count.dataset.count = unread > 999 ? "999+" : String(unread);
-  }
-}
-
-/** @param {Element} element @param {string} text */
-function setText(element, text) {
-  if (element.textContent !== text) {
-    element.textContent = text;
   }
 }

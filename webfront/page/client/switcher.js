@@ -3,7 +3,7 @@
 
 import { ask } from "./api.js";
 import { el, renew } from "./dom.js";
-import { Layout, matcher, Rank } from "./match.js";
+import { KeyboardLayout, matcher, Rank } from "./match.js";
 import { avatar } from "./presence.js";
 import { searchEntry } from "./search.js";
 import { say } from "./words.js";
@@ -21,7 +21,7 @@ export class Switcher {
   #exact = false; // the first line has the whole name
   #timer = 0;
   #offersRecent = false;
-  #layout = new Layout();
+  #layout = new KeyboardLayout();
   #heading = el("h2", { hidden: true }, say("Recent rooms"));
 
   /** @param {import("./chat.js").Chat} chat @param {(r: Room) => HTMLElement} item returns the line of a room */

@@ -60,6 +60,10 @@ export class ThreadPanel {
       reply: (m) => this.composer.reply(m),
       edit: (m) => this.composer.beginEdit(m),
       rewrite: (d) => this.#rewrite(d),
+      sendAnew: (d) => {
+        chat.outbox.drop(d);
+        this.#send({ text: d.text, files: d.files });
+      },
       tell,
     };
     this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#noteSeen() });
@@ -171,13 +175,27 @@ export class ThreadPanel {
     }
     if (thread && thread === this.#thread) {
       fill(this.said);
-      if (draftKey !== this.composer.draftKey) {
-        this.composer.load();
-      }
+      this.#followRoot(thread.root, draftKey);
       this.chat.showRoom(thread.line.room.id);
       if (focused && !this.earlier.isConnected) {
         this.list.focus({ preventScroll: true });
       }
+    }
+  }
+
+  /**
+   * followRoot keeps what the user has typed before it was known that the message asked for is a reply itself.
+   * @param {number} root @param {string} formerKey of the draft in the box
+   */
+  #followRoot(root, formerKey) {
+    this.#asked = root;
+    if (formerKey === this.composer.draftKey) {
+      return;
+    }
+    if (this.chat.drafts.writing(formerKey)) {
+      this.composer.takeOver(formerKey);
+    } else {
+      this.composer.load();
     }
   }
 
@@ -313,11 +331,9 @@ export class ThreadPanel {
 
   /** @param {import("./outbox.js").Content} what */
   #send(what) {
-    if (!this.#thread) {
-      return;
-    }
-    const { line, root } = this.#thread;
-    this.chat.outbox.add(line, what.replaces ? what : { ...what, reply_to: what.reply_to ?? root });
+    const { state, outbox } = this.chat;
+    const line = state.timeline(state.current ?? ""); // the panel may have closed while the box loaded the emoji
+    outbox.add(line, what.replaces ? what : { ...what, reply_to: what.reply_to ?? this.#asked });
     if (!what.replaces) {
       this.viewport.toEnd();
     }

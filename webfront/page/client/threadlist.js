@@ -128,10 +128,7 @@ function draftRows({ drafts, attachments, list }) {
   return [...drafts.rooms()].flatMap(([room, name]) =>
     drafts.threads(room).map((key) => {
       const discard = () => {
-        drafts.set(key, "");
-        drafts.setExtra(key, {});
-        drafts.setEdit(key, null);
-        attachments.of(key).forEach((file) => attachments.remove(file.key));
+        attachments.discardDraft(key);
         list.show();
       };
       const head = el("div", {}, el("bdi", {}, name), " ", el("span", { class: "badge" }, say("Draft")));

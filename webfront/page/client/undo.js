@@ -1,6 +1,8 @@
 // Undo and redo in a text box. The browser's own history forgets what a script changes, and its command for undoable
 // changes is slow for a text of many lines.
 
+import { shortcutLetter } from "./keyboard.js";
+
 /** @typedef {{text: string, start: number, end: number}} Snapshot a text and its selection */
 
 const mostSteps = 200;
@@ -63,19 +65,6 @@ export class UndoHistory {
     this.#kind = "";
     return this.current;
   }
-}
-
-/**
- * shortcutLetter returns the letter that is pressed with Ctrl, or with Command on a Mac. On a layout without Latin
- * letters it is the letter that the key has on a US keyboard.
- * @param {KeyboardEvent} e
- */
-export function shortcutLetter(e) {
-  const control = /Mac|iP/u.test(navigator.platform) ? e.metaKey : e.ctrlKey;
-  if (!control || e.altKey) {
-    return "";
-  }
-  return (/^[ -~]$/u.test(e.key) ? e.key : e.code.replace("Key", "")).toLowerCase();
 }
 
 /** @param {string} [inputType] @returns the kind of a change that the user makes key by key */

@@ -1,7 +1,7 @@
 // The view "All unread": each room with unread messages, and the first of these. Looking at it marks nothing as read.
 
 import { ask, roomPath } from "./api.js";
-import { button, el, fill, renew } from "./dom.js";
+import { button, el, fill, renew, setText } from "./dom.js";
 import { roomIcon } from "./header.js";
 import { hitView } from "./hits.js";
 import { empty } from "./parts.js";
@@ -70,7 +70,8 @@ class Card {
     /** @type {import("./api.js").Message[]} */
     const messages = answer.messages ?? [];
     const shown = messages.filter((m) => !m.withdrawn && !m.erased).sort((a, b) => a.id - b.id);
-    renew(this.#messages, ...shown.map((message) => hitView({ room: this.room.id, name: "", message })));
+    const look = { room: this.room, me: this.chat.state.me.address };
+    renew(this.#messages, ...shown.map((message) => hitView({ room: this.room.id, name: "", message }, look)));
     fill(this.#problem, answer instanceof Error && answer.message);
     reloadWhenConnected(answer, this.view, () => turn === this.#turn && this.load(ids));
   }
@@ -116,10 +117,7 @@ export class UnreadView {
     const cards = [...this.#cards.values()];
     cards.forEach((card) => card.update());
     renew(this.#list, ...cards.map((card) => card.view));
-    const summary = say("Conversations with unread messages: {0}", rooms.length);
-    if (this.#summary.textContent !== summary) {
-      fill(this.#summary, summary);
-    }
+    setText(this.#summary, say("Conversations with unread messages: {0}", rooms.length));
     this.#summary.classList.toggle("unseen", rooms.length === 0);
     this.markAll.hidden = rooms.length === 0;
     this.#none.hidden = rooms.length > 0;

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { runInNewContext } from "node:vm";
 
-import { apart, fenced, markupOf, mayBeCode } from "../client/clipboard.js";
+import { padBlock, fenced, markupOf, mayBeCode } from "../client/clipboard.js";
 
 const written = (text, html = "") => markupOf(text, html, 64_000).text;
 const lines = (...all) => all.join("\n");
@@ -99,13 +100,12 @@ test("logs are offered as code, in fences that they cannot close", () => {
 });
 
 test("a block has lines of its own", () => {
-  assert.equal(apart("see", "x", "\nmore", 2), "\n\nx\n");
-  assert.equal(apart("", "x", "", 1), "x\n");
-  assert.equal(apart("a\n\n\n", "x", "\n\n\n", 2), "x");
+  assert.equal(padBlock("see", "x", "\nmore", 2), "\n\nx\n");
+  assert.equal(padBlock("", "x", "", 1), "x\n");
+  assert.equal(padBlock("a\n\n\n", "x", "\n\n\n", 2), "x");
 });
 
-// In quadratic time each of these would take minutes.
-test("large and malformed content takes linear time", { timeout: 60_000 }, () => {
+function pasteLargeContent() {
   const many = (part) => part.repeat(200_000 / part.length);
   const parts = ["<", "<a ", "<a '\"", "<!--", "<table>", "<style>", "&#", "<a href=https://x.test>y", "<td colspan=99>x"];
   for (const part of parts) {
@@ -116,4 +116,9 @@ test("large and malformed content takes linear time", { timeout: 60_000 }, () =>
     assert.ok(written(text, `<a href="https://x.test/${many("(")}" ${many(" ")}>x</a>`).length < 4_000_000, part);
   }
   assert.equal(written(many("a\t1\n"), "<table>" + many("<tr><td>a<td>1")), many("a\t1\n"));
+}
+
+// In quadratic time it would take minutes. The timeout of a test does not interrupt synchronous code; that of vm does.
+test("large and malformed content takes linear time", () => {
+  runInNewContext("pasteLargeContent()", { pasteLargeContent }, { timeout: 60_000 });
 });

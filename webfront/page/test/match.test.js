@@ -3,7 +3,7 @@ import "./browser.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Layout, matcher, Rank } from "../client/match.js";
+import { KeyboardLayout, matcher, Rank } from "../client/match.js";
 
 test("the whole name comes first, then beginnings", () => {
   const ranks = ["ÖPS", "opsec", "it-ops", "devops", "lobby"].map(matcher("ops"));
@@ -32,7 +32,7 @@ test("separators, the order of words and one typo are forgiven", () => {
 });
 
 test("a name that was typed on another layout is read as Latin letters", () => {
-  const layout = new Layout();
+  const layout = new KeyboardLayout();
   layout.learn({ key: "щ", code: "KeyO" });
   layout.learn({ key: "з", code: "KeyP" });
   layout.learn({ key: "ы", code: "KeyS" });

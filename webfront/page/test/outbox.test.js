@@ -235,3 +235,14 @@ test("a story that answers a message keeps its title and importance when the pag
   const { reply_to, alert, title } = lobby.find(1);
   assert.deepEqual({ reply_to, alert, title }, extra);
 });
+
+test("an edit that the user is writing in any box of the room builds on the correction that was just sent", async () => {
+  const browser = new Browser();
+  const { drafts, add } = tab();
+  const keys = ["lobby", "lobby/1", "lunch"];
+  add("second", { replaces: 2, version: 2 });
+  keys.forEach((key) => drafts.setEdit(key, { id: 2, version: 2, text: "third", was: "first", files: [] }));
+  await browser.requests[0].answer(done(3));
+  const versions = keys.map((key) => drafts.edits.get(key).version);
+  assert.deepEqual(versions, [3, 3, 2]);
+});

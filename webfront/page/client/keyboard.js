@@ -1,0 +1,16 @@
+// What a key press means on the user's kind of keyboard.
+
+export const onApple = () => /Mac|iP/u.test(navigator.platform);
+
+/**
+ * shortcutLetter returns the letter that is pressed with Ctrl, or with Command on a Mac. On a layout without Latin
+ * letters it is the letter that the key has on a US keyboard.
+ * @param {KeyboardEvent} e
+ */
+export function shortcutLetter(e) {
+  const control = onApple() ? e.metaKey : e.ctrlKey;
+  if (!control || e.altKey) {
+    return "";
+  }
+  return (/^[ -~]$/u.test(e.key) ? e.key : e.code.replace("Key", "")).toLowerCase();
+}
