@@ -100,6 +100,8 @@ func TestBox(t *testing.T) {
 		{"links and logs", s.linksAndLogs},
 		{"pictures", s.pictures},
 		{"the box of a thread", s.inThread},
+		{"a draft begun before its thread is known", s.beforeThreadIsKnown},
+		{"an edit between pasting and sending", s.editAfterPasting},
 		{"bad input", s.badInput},
 		{"the draft of a lost room", s.lostRoom},
 	} {
@@ -334,6 +336,42 @@ func (s *boxScene) inThread() {
 	s.lacks(threadPanel)
 	s.press("back" + enterKey)
 	s.find(article("back") + `[not(a[@class="quote"])]`)
+}
+
+// beforeThreadIsKnown begins with what the tab has stored if the user has opened a reply and typed at once.
+func (s *boxScene) beforeThreadIsKnown() {
+	const question, reply, draft = "Who signs?", "I do", "after lunch"
+	s.bob(question)
+	s.useBar(article(question), "Open thread")
+	s.threadShows(question)
+	s.press(reply + enterKey)
+	s.threadShows(question, reply)
+	s.run(nil, `const [reply, draft] = arguments;
+		const opened = Object.keys(sessionStorage).find((key) => key.startsWith("parley thread "));
+		const draftKey = sessionStorage[opened].replace(/\d+$/, reply.id.slice(1));
+		sessionStorage[opened] = draftKey;
+		localStorage[opened.replace("thread ", "") + " draft " + draftKey] = draft`,
+		map[string]string{elementKey: s.find(threadPanel + `//article[not(@aria-busy)][p="` + reply + `"]`)}, draft)
+	s.call("POST", "/refresh", nil, nil)
+	s.threadShows(question, reply)
+	s.boxHas(threadBox, draft)
+	s.enter(threadBox, enterKey)
+	s.threadShows(question, reply, draft)
+	s.press(escapeKey)
+	s.lacks(threadPanel)
+}
+
+func (s *boxScene) editAfterPasting() {
+	const line = "state :x: since noon"
+	s.click(box)
+	s.pasteClipboard(line, "")
+	s.boxHas(box, line)
+	s.useBar(article("back"), "Edit")
+	s.boxHas(box, "back")
+	s.press(": at two" + enterKey)
+	s.boxHas(box, line)
+	s.press(enterKey)
+	s.isArchived(line)
 }
 
 // badInput pastes HTML that would run, and tables up to the limits and far beyond them. The unit tests of clipboard.js

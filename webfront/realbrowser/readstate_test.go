@@ -47,6 +47,7 @@ func TestReadState(t *testing.T) {
 	subtest("catching up", s.catchingUp)
 	subtest("Back to search results", s.backToSearch)
 	subtest("a new room", s.newRoom)
+	subtest("a link to a message that is still to come", s.linkAhead)
 	subtest("model", s.model)
 }
 
@@ -221,6 +222,19 @@ func (s *readScene) backToSearch() {
 			return top > 0 && top < innerHeight`, element)
 		return inView
 	})
+}
+
+func (s *readScene) linkAhead() {
+	b := s.laptop
+	room := s.room("ahead", 1)
+	b.find(s.link(room))
+	b.run(nil, `location.hash = arguments[0]`, room+"/2")
+	b.find(`//*[@role="alert"][contains(., "no longer here")]`)
+	b.wait("the first message to be read", func() bool { return s.readMarker(room) == 1 })
+	b.click(lobby)
+	b.find(`//h1[.="Lobby"]`)
+	s.post(room)
+	b.find(s.link(room) + `[@aria-description="1 unread"]`)
 }
 
 func (s *readScene) newRoom() {
