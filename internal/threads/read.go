@@ -2,6 +2,7 @@ package threads
 
 import (
 	"errors"
+	"maps"
 	"math"
 	"slices"
 
@@ -19,7 +20,7 @@ type Thread struct {
 	LastAt  event.Time
 }
 
-// Thread returns the sum of the thread that begins with a message.
+// Thread returns the summary of the thread that begins with a message.
 func (x *Index) Thread(room event.RoomID, root uint64) (Thread, error) {
 	rows, err := x.rows()
 	if err != nil {
@@ -96,8 +97,8 @@ func (x *Index) Replies(room event.RoomID, root, upTo uint64, limit int) ([]uint
 	return ids, err
 }
 
-// Followers returns who wrote in the thread of a reply before it, by their present addresses. It reads one row for
-// each of them, however much they wrote.
+// Followers returns who wrote in the thread of a reply before it, sorted by their present addresses. It reads one row
+// for each of them, however much they wrote.
 func (x *Index) Followers(st *chat.State, room event.RoomID, reply uint64) ([]event.Principal, error) {
 	rows, err := x.rows()
 	if err != nil {
@@ -163,16 +164,48 @@ func (x *Index) ThreadsOf(person event.Tenures, room event.RoomID) (map[uint64]u
 	if err != nil {
 		return nil, err
 	}
+	return threadsBetween(rows, person, room, 0, math.MaxUint64)
+}
+
+// threadsBetween is ThreadsOf for the roots from firstRoot to lastRoot.
+func threadsBetween(rows projections.BackReader, person event.Tenures, room event.RoomID,
+	firstRoot, lastRoot uint64) (_ map[uint64]uint64, err error) {
 	since := map[uint64]uint64{}
 	for _, address := range person.Addresses() {
 		prefix := writerPrefix(address) + room
-		err = errors.Join(err, scanMessages(rows.Scan, key(prefix, 0), key(prefix, math.MaxUint64), func(m message) bool {
+		from, to := key(prefix, firstRoot), withID(key(prefix, lastRoot), math.MaxUint64)
+		err = errors.Join(err, scanMessages(rows.Scan, from, to, func(m message) bool {
 			if first, known := since[m.root]; (!known || m.id < first) && person.Has(m.by, m.at) {
 				since[m.root] = m.id
 			}
 			return true
 		}))
 	}
+	return since, err
+}
+
+// shortRange is the most messages that are cheaper to scan than all threads of a person who has written for years.
+const shortRange = 1000
+
+// threadsWithin is ThreadsOf for the threads that may have replies with first <= id <= last.
+func threadsWithin(rows projections.BackReader, person event.Tenures, room event.RoomID,
+	first, last uint64) (map[uint64]uint64, error) {
+	if last-first >= shortRange {
+		return threadsBetween(rows, person, room, 0, math.MaxUint64)
+	}
+	active := map[uint64]bool{}
+	err := scanMessages(rows.Scan, key(messages+room, first), key(messages+room, last), func(m message) bool {
+		if m.root != 0 && m.root != m.id {
+			active[m.root] = true
+		}
+		return true
+	})
+	if err != nil || len(active) == 0 {
+		return nil, err
+	}
+	roots := slices.Collect(maps.Keys(active))
+	since, err := threadsBetween(rows, person, room, slices.Min(roots), slices.Max(roots))
+	maps.DeleteFunc(since, func(root, _ uint64) bool { return !active[root] })
 	return since, err
 }
 
@@ -184,7 +217,7 @@ func (x *Index) RepliesFor(person event.Tenures, room event.RoomID, first, last 
 	if err != nil || first > last {
 		return nil, err
 	}
-	threads, err := x.ThreadsOf(person, room)
+	threads, err := threadsWithin(rows, person, room, first, last)
 	if err != nil {
 		return nil, err
 	}

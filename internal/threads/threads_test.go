@@ -44,10 +44,12 @@ type modelPost struct {
 
 func writer(n int) event.Principal { return event.Principal(fmt.Sprintf("sip:%d@x", n)) }
 
+const lastID = 600 // of the messages that discuss writes
+
 // discuss writes random posts, replies, deletions and removals into a log, and returns the model of them.
 func discuss(l *projectionstest.Log, writers int) (posts []*modelPost) {
 	rng := rand.New(rand.NewPCG(3, 4))
-	for id := uint64(1); id <= 600; id++ {
+	for id := uint64(1); id <= lastID; id++ {
 		post := &modelPost{id: id, root: id, by: writer(rng.IntN(writers))}
 		posted := &event.Posted{MessageID: id, Text: "x"}
 		var other *modelPost
@@ -77,6 +79,19 @@ func discuss(l *projectionstest.Log, writers int) (posts []*modelPost) {
 		posts = append(posts, post)
 	}
 	return posts
+}
+
+// repliesInSteps asks for the replies in a person's threads among a few messages at a time.
+func repliesInSteps(t *testing.T, index *threads.Index, person event.Tenures, step uint64) (all []uint64) {
+	t.Helper()
+	for first := uint64(1); first <= lastID; first += step {
+		ids, err := index.RepliesFor(person, "r", first, first+step-1, math.MaxInt, func(uint64) bool { return true })
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, ids...)
+	}
+	return all
 }
 
 // The threads equal a plain model, whatever is deleted or removed, and however the events fall into runs.
@@ -121,6 +136,11 @@ func TestThreadsEqualAModel(t *testing.T) {
 			got, err := index.RepliesFor(person, "r", 0, math.MaxUint64, math.MaxInt, func(uint64) bool { return true })
 			if err != nil || len(want) == 0 || !slices.Equal(got, want) {
 				t.Errorf("%s is told of %v (%v), want %v", writer(n), got, err, want)
+			}
+			for _, step := range []uint64{1, 50} {
+				if got := repliesInSteps(t, index, person, step); !slices.Equal(got, want) {
+					t.Errorf("in steps of %d, %s is told of %v, want %v", step, writer(n), got, want)
+				}
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package browser
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"time"
@@ -10,7 +11,7 @@ import (
 	"parley/projections/chat"
 )
 
-// activityWait is how long a new stream waits for a history that is behind. The list is usable without the times.
+// activityWait is how long a new stream waits for a history that is behind. After that it takes the times there are.
 const activityWait = 200 * time.Millisecond
 
 // lastActivity returns when the newest message of each direct conversation was posted, if the user may read it.
@@ -25,7 +26,7 @@ func (c *call) lastActivity(st *chat.State, rooms []Room) map[event.RoomID]time.
 	ctx, cancel := context.WithTimeout(c.r.Context(), activityWait)
 	defer cancel()
 	timeline, err := c.front.timeline(ctx)
-	if err != nil {
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
 		c.front.cfg.Logger.Debug("direct conversations are listed by name", slog.String("error", err.Error()))
 		return nil
 	}

@@ -22,6 +22,9 @@ func TestStateHasTheTimesOfDirectConversations(t *testing.T) {
 	before := h.Now().UTC()
 	alice.says(direct.ID, "second")
 	bob.says(h.rooms["Lobby"], "not a direct conversation")
+	if _, err := h.Timeline(t.Context()); err != nil { // a stream does not wait long for it
+		t.Fatal(err)
+	}
 	if got := bob.listen().LastAt; len(got) != 1 || got[direct.ID].Before(before) {
 		t.Errorf("times %v, want only that of the second message, from %v on", got, before)
 	}

@@ -64,4 +64,15 @@ func TestApproversAreNotified(t *testing.T) {
 	if got := service.take(); !slices.Equal(got, want) {
 		t.Errorf("pushed %q, want %q", got, want)
 	}
+
+	bob.ask("PATCH", "/me/preferences", body{"do_not_disturb_until": time.Now().Add(time.Hour)}, nil, 200)
+	h.Must(t, applicant, &chat.AskApproval{Plan: plan.Bytes(), Reason: "once more"})
+	if st := h.State(); len(st.ToBeTold(st.Offset())) != 1 {
+		t.Fatal("Bob is not asked")
+	}
+	h.front.pusher.Round(t.Context(), time.Now())
+	h.front.pusher.Wait()
+	if got := service.take(); len(got) > 0 {
+		t.Errorf("during do not disturb, pushed %q", got)
+	}
 }

@@ -64,14 +64,33 @@ func TestPresence(t *testing.T) {
 
 	bob.ask("PATCH", "/me/preferences", body{"do_not_disturb_until": time.Now().Add(time.Hour)}, nil, 200)
 	alice.wantPresence(map[string]string{"bob": "do_not_disturb", "nobody": ""})
+	alice.observe("bob", "carol")
+	alice.wantPresence(map[string]string{"bob": "do_not_disturb", "carol": "connected"})
 	bob.inLobby("leave")
 	bob.ask("PATCH", "/me/preferences", body{"do_not_disturb_until": ""}, nil, 200)
-	alice.observe("bob", "carol")
 	alice.wantPresence(map[string]string{"bob": "offline", "carol": "connected"})
 
 	alice.ask("PUT", "/presence?person=bob", nil, nil, 400)
 	alice.ask("PUT", "/presence?tab=1&person=", nil, nil, 400)
 	alice.ask("PUT", "/presence?tab=1"+strings.Repeat("&person=bob", maxObserved+1), nil, nil, 400)
+}
+
+// A SIP device needs no room to count as connected.
+func TestPresenceOfSIPDevice(t *testing.T) {
+	t.Parallel()
+	h := newHouse(t)
+	alice := h.tab(t).signIn("alice")
+	alice.listenAt("/events?tab=1")
+	alice.observe("bob")
+	alice.wantPresence(map[string]string{"bob": "offline"})
+
+	phone := h.front.origin(&device{key: key{user: accountOf("bob")}})
+	phone.Endpoint = "phone"
+	h.Must(t, phone, &chat.SignIn{ID: chat.SignInIDOf(1), Door: event.DoorSIP, Scheme: "digest"})
+	alice.wantPresence(map[string]string{"bob": "connected"})
+
+	h.Must(t, root, &chat.SignOut{User: accountOf("bob")})
+	alice.wantPresence(map[string]string{"bob": "offline"})
 }
 
 // No event announces the end of do not disturb.

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -33,6 +34,10 @@ func TestSearchInADirectConversation(t *testing.T) {
 	h.setPassword(t, "carol", "secret carol", true)
 	h.Must(t, root, &chat.ChangeUser{User: "sip:bob@contoso.test",
 		Info: event.UserInfo{DisplayName: "Robert Quill", Enabled: true}})
+	for i := range chat.MaxAuthors + 1 { // more namesakes than from: takes, and all before Bob
+		h.Must(t, root, &chat.CreateUser{User: accountOf(fmt.Sprint("a", i)),
+			Info: event.UserInfo{DisplayName: "Ann Quill", Enabled: true}})
+	}
 	general, _ := h.State().CategoryByName("General")
 	general.Info.Direct = true
 	h.Must(t, root, &chat.ChangeCategory{ID: general.ID, Info: general.Info})
@@ -50,4 +55,11 @@ func TestSearchInADirectConversation(t *testing.T) {
 		}
 	}
 	alice.ask("GET", "/messages?text=budget+in:@carol", nil, nil, 404)
+
+	h.Must(t, root, &chat.RemoveUser{User: accountOf("carol")})
+	var got Found
+	alice.ask("GET", "/messages?text=budget+in:@bob", nil, &got, 200)
+	if len(got.Hits) != 1 {
+		t.Errorf("after Carol has left the conversation of three, in:@bob finds %+v", got.Hits)
+	}
 }

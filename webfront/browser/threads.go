@@ -148,14 +148,14 @@ func (c *call) findReplies(q *mentions.Query, found mentions.Found) error {
 		return nil
 	}
 	person := c.front.cfg.Pool.State().People().Find(c.in.User)
-	rooms, err := index.ThreadRooms(person)
-	if err != nil {
-		return err
+	rooms := q.Rooms
+	if rooms == nil {
+		var err error
+		if rooms, err = index.ThreadRooms(person); err != nil {
+			return err
+		}
 	}
 	for _, room := range rooms {
-		if q.Rooms != nil && !slices.Contains(q.Rooms, room) {
-			continue
-		}
 		window := mentions.Window{Last: math.MaxUint64}
 		if q.Window != nil {
 			window = q.Window(room)

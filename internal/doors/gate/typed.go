@@ -95,18 +95,12 @@ func authors(st *chat.State, user event.Principal, names []string) (out []event.
 	mayName := nameable(st, user)
 	var wanted [][]words.Pattern
 	for _, name := range names {
-		address := name
-		if !strings.Contains(name, "@") {
-			address += "@" + st.Domain()
+		address, patterns := parsePerson(st, name, mayName)
+		if len(patterns) > 0 {
+			wanted = append(wanted, patterns)
 		}
-		p := event.UserPrincipal(address)
-		if _, known := st.User(p); !(known && mayName(p)) && address != name {
-			if all := words.Patterns(name, words.Whole); len(all) > 0 {
-				wanted = append(wanted, all)
-			}
-		}
-		if p != "" && !strings.Contains(name, " ") {
-			out = append(out, p)
+		if address != "" {
+			out = append(out, address)
 		}
 	}
 	called := func(name string) bool {
@@ -130,6 +124,24 @@ func authors(st *chat.State, user event.Principal, names []string) (out []event.
 		}
 	}
 	return out
+}
+
+// parsePerson returns the address that a typed name can be, and the words to look for in display names. There are no
+// words if it is a whole address, or the name of an account that mayName accepts.
+func parsePerson(st *chat.State, name string, mayName func(event.Principal) bool) (event.Principal, []words.Pattern) {
+	address := name
+	if !strings.Contains(name, "@") {
+		address += "@" + st.Domain()
+	}
+	person := event.UserPrincipal(address)
+	var patterns []words.Pattern
+	if _, known := st.User(person); !(known && mayName(person)) && address != name {
+		patterns = words.Patterns(name, words.Whole)
+	}
+	if strings.Contains(name, " ") {
+		person = ""
+	}
+	return person, patterns
 }
 
 // nameable returns a test for the people whose names a user may learn. The side of a removed account is not known,
@@ -185,21 +197,18 @@ func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refu
 }
 
 // directConversations returns the user's direct conversations that have this name, and those with one other person
-// whom the name means, as it does after from:.
+// whom the name means.
 func directConversations(st *chat.State, user event.Principal, name string) (found []event.RoomID) {
-	people := authors(st, user, []string{name})
+	address, patterns := parsePerson(st, name, nameable(st, user))
+	isMeant := func(p Partner) bool {
+		return p.User == address || len(patterns) > 0 && words.Finds(patterns, false, []byte(words.Fold(p.Name)))
+	}
 	for r := range st.RoomsOf(user, event.RoleMember) {
 		if r.Info.Direct == 0 {
 			continue
 		}
-		var others []event.Principal
-		for member := range st.Access(r.ID) {
-			if member.Principal != user {
-				others = append(others, member.Principal)
-			}
-		}
-		withPerson := len(others) == 1 && slices.Contains(people, others[0])
-		if withPerson || event.FoldName(RoomName(st, &r, user)) == event.FoldName(name) {
+		partners := Partners(st, &r, user)
+		if len(partners) == 1 && isMeant(partners[0]) || event.FoldName(RoomName(st, &r, user)) == event.FoldName(name) {
 			found = append(found, r.ID)
 		}
 	}

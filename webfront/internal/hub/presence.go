@@ -115,8 +115,8 @@ func (h *Hub) paceAllIfStale() {
 	}
 }
 
-// noteLeaver makes the direct conversations of a person stale whose account an event has disabled, enabled or removed.
-// The caller holds the lock.
+// noteLeaver has the direct conversations of a person sent again, if an event has disabled, enabled or removed the
+// account. The caller holds the lock.
 func (h *Hub) noteLeaver(e *event.Envelope, before *chat.State) {
 	person, _ := chat.MayEnd(e)
 	if person == "" || before.Enabled(person) == h.state.Enabled(person) {

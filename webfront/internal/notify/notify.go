@@ -41,7 +41,7 @@ func WishOf(st *chat.State, r *chat.Room, user event.Principal, heard bool) Wish
 	return w
 }
 
-// silenced reports whether a user does not want to be disturbed. The state has the message, so its time will do.
+// silenced reports whether a user does not want to be disturbed at the time of the state's newest event.
 func silenced(st *chat.State, user event.Principal) bool {
 	return presence.DoNotDisturb(st.Preferences(user), st.At().UTC())
 }

@@ -29,7 +29,7 @@ type Pusher struct {
 	Give   func(context.Context, event.Principal, chat.Command) error // gives the pool a command of a user
 	Logger *slog.Logger
 
-	// Followers returns the users who wrote in the thread of a reply; nil: nobody did.
+	// Followers returns the users who wrote in the thread of a reply, sorted; nil: nobody did.
 	Followers func(room event.RoomID, reply uint64) []event.Principal
 
 	// Only Round uses these.
@@ -172,7 +172,8 @@ type message struct {
 
 // addresses reports whether the message mentions a user, or is a reply in the user's thread.
 func (m *message) addresses(st *chat.State, room event.RoomID, user event.Principal) bool {
-	return slices.Contains(m.followers, user) || st.Mentions(m.mentions, room, user)
+	_, follows := slices.BinarySearch(m.followers, user)
+	return follows || st.Mentions(m.mentions, room, user)
 }
 
 // read leaves out the messages that were deleted or removed meanwhile.
