@@ -11,9 +11,11 @@ import (
 	"parley/webfront/answer"
 )
 
+// lastYear is the last year that an event.Time can hold.
+const lastYear = 2261
+
 // readAt answers with the first message of a room from a time on, or with the last one if all are older.
 func (c *call) readAt(room event.RoomID, text string) error {
-	const lastYear = 2261 // that an event.Time can hold
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil || at.Year() > lastYear {
 		return chat.Refuse(chat.CodeInvalid, "at=%q is not a time such as 2024-12-31T00:00:00Z", text)

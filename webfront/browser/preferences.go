@@ -97,7 +97,7 @@ func (c *call) setPreferences() error {
 
 // endOfDoNotDisturb parses a time as in RFC 3339. It returns 0 for the empty text.
 func endOfDoNotDisturb(text string) (event.Time, error) {
-	const firstYear, lastYear = 1971, 2261 // that an event.Time can hold
+	const firstYear = 1971 // in every time zone, it begins after the event.Time 0
 	if text == "" {
 		return 0, nil
 	}

@@ -67,7 +67,7 @@ func repliesOf(thread threads.Thread) *Replies {
 	return out
 }
 
-// threadsOf returns the roots of those of some messages that are in threads, and the sums of these threads by root.
+// threadsOf returns the roots of those of some messages that are in threads, and the summaries by root.
 func (f *Front) threadsOf(ctx context.Context, room event.RoomID, ids []uint64) (
 	roots map[uint64]uint64, sums map[uint64]*Replies, err error) {
 	index := f.threadIndex(ctx)
@@ -91,7 +91,7 @@ func (f *Front) threadsOf(ctx context.Context, room event.RoomID, ids []uint64) 
 	return roots, sums, nil
 }
 
-// addThreads gives each reply of a list its root, and each root its sum. ids are those of the first versions.
+// addThreads gives each reply of a list its root, and each root its summary. ids are those of first versions.
 func (c *call) addThreads(room event.RoomID, list []Message, ids []uint64) error {
 	roots, sums, err := c.front.threadsOf(c.r.Context(), room, ids)
 	for i := range list {

@@ -20,7 +20,7 @@ var (
 )
 
 // leadingSpace matches the indentation and the comments at the start of a line, and lines that have nothing else.
-// No string can contain it: ESLint refuses a template literal of several lines.
+// No string can contain it: ESLint refuses a string or a template literal of several lines.
 var leadingSpace = regexp.MustCompile(`(?m)^(?:\s|//.*|/\*(?s:.*?)\*/)+`)
 
 // minify drops indentation and most comments from a script or a style sheet. They are a quarter of its compressed size.

@@ -5,16 +5,23 @@ import globals from "globals";
 
 const exempt = readFileSync(new URL(".prettierignore", import.meta.url), "utf8").match(/^[^#\n].*/gmu) ?? [];
 
-const multilineTemplate = {
-  selector: String.raw`TemplateElement[value.raw=/\n/]`,
-  message: "Write a line break as \\n: minify in bundle.go changes the start of each line.",
-};
+// What bundle.go would change without an error. These rules hold for the exempt files too.
+const unfitForBundle = [
+  {
+    selector: String.raw`:matches(TemplateElement[value.raw=/\n/], Literal[raw=/\n/])`,
+    message: "Write a line break as \\n: minify in bundle.go changes the start of each line.",
+  },
+  {
+    selector: "ExportNamedDeclaration > VariableDeclaration[declarations.length > 1]",
+    message: "Export one constant in a statement: bundle.go finds only the first.",
+  },
+];
 
 export default [
-  { ignores: exempt },
-  js.configs.recommended,
+  { ignores: ["client/hljs-*.min.js"] },
+  { ...js.configs.recommended, ignores: exempt },
   { files: ["client/**", "console/**"], languageOptions: { ecmaVersion: 2022, globals: globals.browser } },
-  { files: ["client/**"], rules: { "no-restricted-syntax": ["error", multilineTemplate] } },
+  { files: ["client/**"], rules: { "no-restricted-syntax": ["error", ...unfitForBundle], "no-var": "error" } },
   { ignores: ["client/**", "console/**"], languageOptions: { globals: globals.node } },
-  { rules: { curly: "error", eqeqeq: "error", "no-var": "error", "prefer-const": "error", "require-unicode-regexp": "error" } },
+  { ignores: exempt, rules: { curly: "error", eqeqeq: "error", "no-var": "error", "prefer-const": "error", "require-unicode-regexp": "error" } },
 ];
