@@ -201,7 +201,9 @@ var pageExamples = []example{
 	{route: "POST /chat/v1/rooms/{room}/posts", purpose: "Post; a request with the same key posts once", body: `{"key":"k1","text":"Hello"}`},
 	{route: "PUT /chat/v1/rooms/{room}/posts/{message}", purpose: "Correct a message", body: `{"key":"k2","text":"Hello, all"}`},
 	{route: "GET /chat/v1/rooms/{room}/history", purpose: "Messages: the newest, or those `before` or `after` one", query: "?before=3&limit=50"},
-	{route: "GET /chat/v1/rooms/{room}/posts", purpose: "Some messages, such as those that `reply_to` and `pins` name. With `at=TIME` in the place of `ids`, the first message from that time on, or else the last one", query: "?ids=1,2"},
+	{route: "GET /chat/v1/rooms/{room}/posts", query: "?ids=1,2",
+		purpose: "Some messages, such as those that `reply_to` and `pins` name. " +
+			"With `at=TIME` in the place of `ids`, the first message from that time on, or else the last one"},
 	{route: "GET /chat/v1/rooms/{room}/posts/{message}/thread",
 		purpose: "The thread of a message: its first message and 100 replies, or those `before` one"},
 	{route: "GET /chat/v1/threads", purpose: "The newest threads in which the user wrote"},
@@ -209,12 +211,15 @@ var pageExamples = []example{
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}/reactions/{emoji}", purpose: "Take a reaction back"},
 	{route: "PUT /chat/v1/rooms/{room}/pins/{message}", purpose: "Pin a message"},
 	{route: "DELETE /chat/v1/rooms/{room}/pins/{message}", purpose: "Unpin it"},
-	{route: "GET /chat/v1/messages", purpose: "[Search](web.md#search) all rooms, or one `room`. Days are those of `time_zone`, such as `Europe/Berlin`, or else of `utc_offset`, in minutes", query: "?text=hello&utc_offset=60"},
+	{route: "GET /chat/v1/messages", query: "?text=hello&utc_offset=60",
+		purpose: "[Search](web.md#search) all rooms, or one `room`. " +
+			"Days are those of `time_zone`, such as `Europe/Berlin`, or else of `utc_offset`, in minutes"},
 	{route: "PUT /chat/v1/rooms/{room}/read", body: `{"id":1}`,
 		purpose: "Mark messages as read: all up to `id`, and the later ones in `seen`. " +
 			"That joins the room, unless `visit` is true"},
 	{route: "POST /chat/v1/read", purpose: "The same for up to 1,000 `rooms`, each id with that of a message", body: `{"rooms":{}}`},
-	{route: "GET /chat/v1/mentions", purpose: "The newest messages that mention the user, or reply in the user's threads"},
+	{route: "GET /chat/v1/mentions",
+		purpose: "The newest messages that mention the user, or reply in the user's threads"},
 	{route: "DELETE /chat/v1/rooms/{room}/posts/{message}", purpose: "Withdraw a message", query: "?key=k3"},
 	{route: "POST /chat/v1/rooms/{room}/files/{key}", purpose: "Upload a file, or its part from `offset` on", query: "?name=a.txt&size=5&offset=0", body: "Hello"},
 	{route: "GET /chat/v1/files/{file}/{name}", purpose: "Download a file"},

@@ -17,7 +17,8 @@ import (
 
 func open(t *testing.T, l *projectionstest.Log) (*threads.Index, *projections.Runner) {
 	t.Helper()
-	store, err := projections.OpenStore("views", projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20, MaxRun: 100})
+	options := projections.Options{FS: vfs.NewMem(), CacheBytes: 1 << 20, MaxRun: 100}
+	store, err := projections.OpenStore("views", options)
 	if err != nil {
 		t.Fatal(err)
 	}

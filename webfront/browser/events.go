@@ -47,7 +47,7 @@ type Told struct {
 	// LastAt comes with state: when the newest message of each direct conversation was posted.
 	LastAt map[event.RoomID]time.Time `json:"last_at,omitempty"`
 
-	// Threads come with message and removed: the summaries of those that have changed, by the id of their first message.
+	// Threads come with message and removed: summaries of those that have changed, by the id of their first message.
 	Threads map[uint64]*Replies `json:"threads,omitempty"`
 	// Replies come with mention, mentions and state: those of the mentions that are replies in a thread.
 	Replies map[event.RoomID][]uint64 `json:"replies,omitempty"`

@@ -53,8 +53,8 @@ type Me struct {
 func meOf(st *chat.State, p event.Principal) Me {
 	l := st.Limits()
 	own, kept := passwordsOf(st, p)
-	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p), preferencesOf(st, p), l.StorySizeLimit,
-		own, kept, archived(st, nil)}
+	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p),
+		preferencesOf(st, p), l.StorySizeLimit, own, kept, archived(st, nil)}
 }
 
 func (c *call) me() error {
@@ -130,7 +130,8 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
 		Seen: m.Seen, Imports: r.Unposted(read), ByTime: byTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,
-		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join, Files: rights.Post && cat.Info.FileUpload,
+		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join,
+		Files:       rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
 		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify,

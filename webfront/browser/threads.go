@@ -119,7 +119,8 @@ func (f *Front) withThreads(t *Told) *Told {
 	}
 	roots, sums, err := f.threadsOf(context.Background(), t.Room, ids)
 	if err != nil {
-		f.cfg.Logger.Warn("a thread cannot be read, so open pages lack a change of it", slog.String("error", err.Error()))
+		f.cfg.Logger.Warn("a thread cannot be read, so open pages lack a change of it",
+			slog.String("error", err.Error()))
 	}
 	t.Threads = sums
 	if t.Message != nil {
@@ -136,7 +137,8 @@ func (f *Front) followers(room event.RoomID, reply uint64) []event.Principal {
 	}
 	users, err := index.Followers(f.cfg.Pool.State(), room, reply)
 	if err != nil {
-		f.cfg.Logger.Warn("a thread cannot be read, so nobody is notified of a reply", slog.String("error", err.Error()))
+		f.cfg.Logger.Warn("a thread cannot be read, so nobody is notified of a reply",
+			slog.String("error", err.Error()))
 	}
 	return users
 }

@@ -93,7 +93,8 @@ func (b *bundle) add(name string) error {
 	}
 	b.exports[name] = exports
 	variable := variableOf(name)
-	fmt.Fprintf(&b.code, "export let %s;\n{\n%s\n%s = { %s };\n}\n", variable, source, variable, strings.Join(exports, ", "))
+	fmt.Fprintf(&b.code, "export let %s;\n{\n%s\n%s = { %s };\n}\n",
+		variable, source, variable, strings.Join(exports, ", "))
 	return nil
 }
 
@@ -127,7 +128,7 @@ func (b *bundle) entry(name string) ([]byte, error) {
 	return fmt.Appendf(nil, "import { %s } from \"./%s\";\n%s", strings.Join(variables, ", "), bundleName, source), nil
 }
 
-// facade returns the code that takes the place of a joined module, so that modules outside of the bundle share its state.
+// facade returns the code that takes the place of a joined module, so that other modules share its state.
 func (b *bundle) facade(name string) []byte {
 	return fmt.Appendf(nil, "import { %[1]s } from \"./%[2]s\";\nexport const { %[3]s } = %[1]s;\n",
 		variableOf(name), bundleName, strings.Join(b.exports[name], ", "))

@@ -15,8 +15,9 @@ func modules(sources map[string]string) map[string]file {
 
 func TestBundle(t *testing.T) {
 	b, err := joinModules(modules(map[string]string{
-		"app.js":  "import { run } from \"./a.js\";\nimport { one } from \"./b.js\";",
-		"a.js":    "import {\n  one as first,\n} from \"./b.js\";\nexport async function run() { import(\"./late.js\"); }",
+		"app.js": "import { run } from \"./a.js\";\nimport { one } from \"./b.js\";",
+		"a.js": "import {\n  one as first,\n} from \"./b.js\";\n" +
+			"export async function run() { import(\"./late.js\"); }",
 		"b.js":    "export const { one, two } = numbers;",
 		"late.js": "export class Late {}",
 	}), "app.js")
@@ -74,7 +75,9 @@ func TestBundleRefuses(t *testing.T) {
 		`export let a = 1;`:              "cannot bundle",
 		`export default 1;`:              "cannot bundle",
 	} {
-		all := modules(map[string]string{"app.js": `import { a } from "./a.js";`, "a.js": source, "b.js": "export const b = 1;"})
+		all := modules(map[string]string{
+			"app.js": `import { a } from "./a.js";`, "a.js": source, "b.js": "export const b = 1;",
+		})
 		if _, err := joinModules(all, "app.js"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", source, err)
 		}

@@ -12,7 +12,8 @@ import (
 func firstLoad(t *testing.T) (names []string) {
 	page := httptest.NewRecorder()
 	Handler().ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), "GET", "/", nil))
-	for _, match := range regexp.MustCompile(`"/assets/\w+/(\w+\.(?:js|css))"`).FindAllStringSubmatch(page.Body.String(), -1) {
+	asset := regexp.MustCompile(`"/assets/\w+/(\w+\.(?:js|css))"`)
+	for _, match := range asset.FindAllStringSubmatch(page.Body.String(), -1) {
 		names = append(names, match[1])
 	}
 	return names

@@ -171,4 +171,5 @@ func accessibleViews(b *browser, check func(*browser, string)) {
 	check(b, "a room with unread messages above the view")
 }
 
-const accessibleMarkup = "| month | planned |\n|---|---|\n| May | 250k |\n```go\nfunc main() { print(\"x\") } // done\n```"
+const accessibleMarkup = "| month | planned |\n|---|---|\n| May | 250k |\n" +
+	"```go\nfunc main() { print(\"x\") } // done\n```"

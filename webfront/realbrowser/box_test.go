@@ -31,7 +31,8 @@ func (b *browser) chord(keys string) {
 func (b *browser) allowClipboard() {
 	b.t.Helper()
 	for _, name := range []string{"clipboard-read", "clipboard-write"} {
-		b.call("POST", "/permissions", map[string]any{"descriptor": map[string]any{"name": name}, "state": "granted"}, nil)
+		permission := map[string]any{"descriptor": map[string]any{"name": name}, "state": "granted"}
+		b.call("POST", "/permissions", permission, nil)
 	}
 }
 
@@ -40,7 +41,8 @@ func (b *browser) pasteClipboard(text, html string) {
 	b.t.Helper()
 	b.run(nil, `addEventListener("copy", (e) => {
 			e.preventDefault();
-			["text/plain", "text/html"].forEach((type, i) => arguments[i] && e.clipboardData.setData(type, arguments[i]));
+			["text/plain", "text/html"]
+				.forEach((type, i) => arguments[i] && e.clipboardData.setData(type, arguments[i]));
 		}, { once: true })`, text, html)
 	b.chord(controlKey + "c")
 	b.chord(controlKey + "v")
@@ -378,7 +380,8 @@ func (s *boxScene) editAfterPasting() {
 // show that the time is linear.
 func (s *boxScene) badInput() {
 	const words = `<img src=x onerror="window.ran=1"> &amp; run`
-	s.pasteClipboard(words, `&lt;img src=x onerror="window.ran=1"&gt; &amp;amp; <a href="javascript:window.ran=1">run</a>
+	s.pasteClipboard(words,
+		`&lt;img src=x onerror="window.ran=1"&gt; &amp;amp; <a href="javascript:window.ran=1">run</a>
 		<img onerror="window.ran=1"><script>window.ran=1</script>`+strings.Repeat("<table><tr><td><b>", 50))
 	s.boxHas(box, words)
 	s.press(enterKey)

@@ -1,6 +1,7 @@
 package realbrowser
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -10,19 +11,13 @@ import (
 	"time"
 )
 
-// asUser sends a request with the sign-in of a browser, and returns the id in the answer.
+// asUser is request with the id as a text. It gives each post a key of its own.
 func (b *browser) asUser(method, path string, body map[string]any) string {
 	b.t.Helper()
-	var got struct{ ID, Problem string }
-	b.run(&got, `const [method, path, fields] = arguments;
-		const body = fields && JSON.stringify(path.includes("/posts") ? { key: crypto.randomUUID(), ...fields } : fields);
-		return fetch("/chat/v1" + path, { method, body, headers: { "Content-Type": "application/json" } })
-			.then(async (r) => (r.ok ? { id: String((await r.json()).id) } : { problem: await r.text() }))`,
-		method, path, body)
-	if got.Problem != "" {
-		b.t.Fatalf("%s %s: %s", method, path, got.Problem)
+	if body != nil && strings.Contains(path, "/posts") {
+		body["key"] = rand.Text()
 	}
-	return got.ID
+	return fmt.Sprint(b.request(method, path, body))
 }
 
 // waitForHits waits until the index has so many messages with a word.

@@ -56,7 +56,7 @@ func TestMarkup(t *testing.T) {
 		const code = "if a < b {\n\treturn \"<img src=x>\" // &amp;\n}\n"
 		bob("```go\n" + code + "```")
 		b.find(lastMessage + `//pre`)
-		b.run(nil, `document.querySelector("main pre").scrollIntoView()`) // the page does not follow a flood of messages
+		b.run(nil, `document.querySelector("main pre").scrollIntoView()`) // the page does not follow a flood of posts
 		b.find(lastMessage + `//code[span[@class="token-keyword"]="return"][span[@class="token-string"]]`)
 		is(t, `all("pre").at(-1).textContent`, code)
 		is(t, loaded, true)

@@ -17,7 +17,8 @@ func (b *browser) request(method, path string, body map[string]any) any {
 	}
 	b.run(&answer, `const [method, path, body] = arguments, headers = { "Content-Type": "application/json" };
 		return fetch("/chat/v1" + path, { method, headers, body: JSON.stringify(body) })
-			.then(async (r) => ({ status: r.status, id: JSON.parse((await r.text()) || "{}").id }))`, method, path, body)
+			.then(async (r) => ({ status: r.status, id: JSON.parse((await r.text()) || "{}").id }))`,
+		method, path, body)
 	if answer.Status/100 != 2 {
 		b.t.Fatalf("%s %s: status %d", method, path, answer.Status)
 	}

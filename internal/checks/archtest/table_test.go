@@ -272,7 +272,8 @@ var table = []row{
 	{pkg: "webfront/files/s3", libs: []string{awssdk + "/aws"}, never: []ban{{"log", "a bucket has objects: what they are is known above it"}, noViews}},
 	{pkg: "webfront/files/s3/s3test", may: []string{"webfront/files/s3"}, never: []ban{noRaft, noSIP, noViews}},
 	{pkg: "webfront/admin/admintest", may: []string{"internal/threads",
-		"internal/postings", "internal/erasure/traces", "webfront/admin", "log", "log/event", "projections", "projections/chat", "projections/history"}, libs: []string{pebble},
+		"internal/postings", "internal/erasure/traces", "webfront/admin", "log", "log/event",
+		"projections", "projections/chat", "projections/history"}, libs: []string{pebble},
 		never: []ban{noRaft, noSIP}},
 
 	{pkg: "cmd/parley", may: []string{"all"}},

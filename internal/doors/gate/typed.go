@@ -208,7 +208,8 @@ func directConversations(st *chat.State, user event.Principal, name string) (fou
 			continue
 		}
 		partners := Partners(st, &r, user)
-		if len(partners) == 1 && isMeant(partners[0]) || event.FoldName(RoomName(st, &r, user)) == event.FoldName(name) {
+		withPerson := len(partners) == 1 && isMeant(partners[0])
+		if withPerson || event.FoldName(RoomName(st, &r, user)) == event.FoldName(name) {
 			found = append(found, r.ID)
 		}
 	}

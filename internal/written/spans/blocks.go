@@ -79,7 +79,8 @@ func formatted(text string, found []place) (all []Span, ok bool) {
 // mayHaveMarkup spares most messages the parser.
 func mayHaveMarkup(text string) bool {
 	for line := range strings.Lines(text) {
-		if strings.ContainsAny(line, "*_~`[<|") || strings.ContainsRune(">-+.)", first(strings.TrimLeft(line, " \t0123456789"))) {
+		if strings.ContainsAny(line, "*_~`[<|") ||
+			strings.ContainsRune(">-+.)", first(strings.TrimLeft(line, " \t0123456789"))) {
 			return true
 		}
 	}

@@ -172,7 +172,8 @@ func (fence) Continue(block ast.Node, r gtext.Reader, pc parser.Context) parser.
 
 // closingFence returns the fence that ends the open block, if a line has one. The line is without blanks at its ends.
 func (n *notes) closingFence(source []byte, from, to int) (gtext.Segment, bool) {
-	runs := slices.DeleteFunc(backticks(source, from, to), func(r gtext.Segment) bool { return r.Len() < n.open.length })
+	tooShort := func(r gtext.Segment) bool { return r.Len() < n.open.length }
+	runs := slices.DeleteFunc(backticks(source, from, to), tooShort)
 	if len(runs) == 0 {
 		return gtext.Segment{}, false
 	}

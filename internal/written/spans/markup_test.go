@@ -134,8 +134,10 @@ func checkDrawn(t *testing.T, samples [][2]string) {
 
 func TestFiguresKeepTheirSigns(t *testing.T) {
 	for _, text := range []string{
-		"- 250k", "+ 250k", "* 1.19", "- $3", "- € 5", "- .5 %", "- EUR 250", "- (250)", "- ٥٠٠", "P/L:\n- 500\n+ 20\nso far",
-		"> 5 million", "> -5", "> 1.5", "> USD 5m\n> 3 days", "* * * * * /bin/job", "* */2 * * * a\n* 5 * * * b", "- - -",
+		"- 250k", "+ 250k", "* 1.19", "- $3", "- € 5", "- .5 %", "- EUR 250", "- (250)", "- ٥٠٠",
+		"P/L:\n- 500\n+ 20\nso far",
+		"> 5 million", "> -5", "> 1.5", "> USD 5m\n> 3 days",
+		"* * * * * /bin/job", "* */2 * * * a\n* 5 * * * b", "- - -",
 	} {
 		checkDrawn(t, [][2]string{{text, text}})
 	}
@@ -181,7 +183,9 @@ func TestTables(t *testing.T) {
 		{"´´´\na|b\n-|-\n´´´", "‹block a|b\n-|-\n›"},
 	})
 	tooLarge := "a|b\n-|-\n" + strings.Repeat("c|d\n", mostSpans)
-	for _, text := range []string{"a | b\nc | d", "a|b\n-|-|-", "a|b\n\n-|-", "a\n|-|", "|a|\n---", "|-|", `a \| b`, tooLarge} {
+	for _, text := range []string{
+		"a | b\nc | d", "a|b\n-|-|-", "a|b\n\n-|-", "a\n|-|", "|a|\n---", "|-|", `a \| b`, tooLarge,
+	} {
 		checkDrawn(t, [][2]string{{text, text}})
 	}
 }
@@ -269,7 +273,9 @@ func TestNoMarkup(t *testing.T) {
 	}
 }
 
-var pieces = append(strings.Split("*|**|_|__|~~|`|``|```|```go\n|\n|\n|\n\n| | |  |    |\t|\r|> |>|- |-|* |+ |1. |12) |[|]|](|(|)|<|\\|!|a|b c|é|重|\u0301|\x00|\xff|@bob|#ops|https://a.test|sip:a|](http://b)|javascript:", "|"),
+var pieces = append(strings.Split(
+	"*|**|_|__|~~|`|``|```|```go\n|\n|\n|\n\n| | |  |    |\t|\r|> |>|- |-|* |+ |1. |12) |"+
+		"[|]|](|(|)|<|\\|!|a|b c|é|重|\u0301|\x00|\xff|@bob|#ops|https://a.test|sip:a|](http://b)|javascript:", "|"),
 	"|", "|", `\|`, "|a|b|\n", "\n-|-\n", "a|b\n|:-|-:|\n", "5", "a ```b\n", "\n``` ")
 
 // drawn checks what must hold for every text.
@@ -291,7 +297,9 @@ func FuzzMarkup(f *testing.F) {
 
 // The speed must not depend on the size. Marks of which goldmark gets only so many in a line come also with a long rest of the line.
 func BenchmarkMarkup(b *testing.B) {
-	for _, piece := range []string{"plain words ", "some *words* and `code`\n", "> ", "- ", "- a\n", "> - a\n\n", "*a ", "*a _b ", "a* ", "[", "[a](", "[a](<", "[a](b '", "\\``", "` `` ", "```\n", "<a", "#a ", "\t",
+	for _, piece := range []string{"plain words ", "some *words* and `code`\n", "> ", "- ", "- a\n", "> - a\n\n",
+		"*a ", "*a _b ", "a* ", "[", "[a](", "[a](<", "[a](b '",
+		"\\``", "` `` ", "```\n", "<a", "#a ", "\t",
 		"|", "a|b\n-|-\n", "|a|\n|-|-|\n", "- 5\n", "> 5\n", "a ```b\n"} {
 		for _, size := range []int{8 << 10, 64 << 10, 512 << 10} {
 			for kind, text := range []string{strings.Repeat(piece, size/len(piece)), strings.Repeat(piece, mostMarks/2) + strings.Repeat("a", size)} {
