@@ -92,7 +92,7 @@ func TestAccessible(t *testing.T) {
 		check(b, form)
 		b.press(escapeKey)
 	}
-	accessibleViews(b, check)
+	lateMessage := accessibleViews(b, check)
 	b.click(`//button[.="Create room"]`)
 	b.find(`//dialog//h1`)
 	b.enter(`//input[@aria-label="Add to members"]`, "b")
@@ -110,15 +110,21 @@ func TestAccessible(t *testing.T) {
 	phone.click(`//button[.="Bob"]`)
 	phone.find(lobby + `[contains(@aria-description, "mentions you")]`)
 	check(phone, "the list on a phone")
+	phone.inRoom("Lobby", "PUT", "/mark", map[string]any{"unread_from": 1}) // Bob joins
+	phone.find(lobby + `[contains(@aria-description, "unread")]`)
 	phone.click(lobby)
 	phone.find(article("hello @bob, see https://contoso.test/"))
 	check(phone, "a room on a phone")
+	phone.run(nil, `location.hash = new URL(arguments[0]).hash`, lateMessage)
+	phone.find(`//main//button[starts-with(., "Unread above")][not(ancestor-or-self::*[@hidden])]`)
+	check(phone, "a room with unread messages above the view")
 
 	accessibleConsole(t, p, check) // last, so that its pages have messages and readers to show
 }
 
-// accessibleViews checks the views and dialogs for finding things, and for what is unread. The Lobby has messages.
-func accessibleViews(b *browser, check func(*browser, string)) {
+// accessibleViews checks the views and dialogs for finding things, and for what is unread. It fills the Lobby, and
+// returns the address of a message near its end.
+func accessibleViews(b *browser, check func(*browser, string)) (link string) {
 	b.t.Helper()
 	dialog := func(what string) {
 		b.t.Helper()
@@ -139,7 +145,6 @@ func accessibleViews(b *browser, check func(*browser, string)) {
 		b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": fmt.Sprint(i), "text": "one\ntwo\nthree"})
 	}
 	room, first := b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": "table", "text": accessibleMarkup})
-	var link string
 	b.run(&link, `return location.origin + "/#" + arguments[0] + "/" + arguments[1]`, room, first)
 	b.inRoom("Lobby", "POST", "/posts", map[string]any{"key": "link", "text": "see " + link})
 	b.inRoom("Lobby", "PUT", fmt.Sprintf("/posts/%v/reactions/%%F0%%9F%%91%%8D", first), map[string]any{})
@@ -165,10 +170,7 @@ func accessibleViews(b *browser, check func(*browser, string)) {
 	b.find(`//ul[@id="switcher"]/li`)
 	check(b, "recent rooms")
 	b.press(escapeKey)
-
-	b.run(nil, `location.href = arguments[0]`, link)
-	b.find(`//main//button[starts-with(., "Unread above")][not(ancestor-or-self::*[@hidden])]`)
-	check(b, "a room with unread messages above the view")
+	return link
 }
 
 const accessibleMarkup = "| month | planned |\n|---|---|\n| May | 250k |\n" +
