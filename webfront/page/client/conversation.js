@@ -6,6 +6,7 @@ import { Composer } from "./composer.js";
 import { atMidnight, floatDay } from "./dividers.js";
 import { el, fill, renew, setText } from "./dom.js";
 import { filesTab } from "./files.js";
+import { LinkFocus } from "./focus.js";
 import { Header } from "./header.js";
 import { mayCorrect } from "./message.js";
 import { MessageList } from "./messagelist.js";
@@ -44,6 +45,7 @@ export class Conversation {
     this.outbox = outbox;
     this.on = on;
     this.position = new ReadPosition(state.me.address, null);
+    this.linkFocus = new LinkFocus(signal);
     this.panel = new Panel(() => this.show());
     this.panel.tabs.files = filesTab(state, (why) => this.tell(why));
     this.panel.tabs.addin = addInTab();
@@ -146,7 +148,11 @@ export class Conversation {
     fill(this.said, "");
     fill(this.instead);
     this.signposts.clear();
+    if (target === null) {
+      this.linkFocus.cancel();
+    }
     if (this.state.room) {
+      this.view.classList.remove("roomless"); // a hidden box cannot take the focus
       this.loadDraft();
       if (matchMedia("(min-width: 45em)").matches) {
         this.focus();
@@ -307,6 +313,7 @@ export class Conversation {
     }
     if (first) {
       list.viewport.bring(first, message ? 0.5 : 0);
+      this.linkFocus.give("room", message);
       this.#scrolled();
     } else {
       list.viewport.toEnd();
@@ -386,13 +393,14 @@ export class Conversation {
       return;
     }
     const { room } = line;
-    const scrolled = viewport.sync();
-    const screen = viewport.onScreen();
+    viewport.sync();
+    const screen = viewport.seen();
     if (away() || this.#covered) {
       position.lookAway();
     } else {
-      position.see(line, screen, scrolled);
-      const { seen, above } = position.meet(line, this.state.mentionsIn(room.id), (id) => viewport.side(id));
+      position.see(line, screen);
+      const { seen: inView, above } = position.meet(line, this.state.mentionsIn(room.id), (id) => viewport.side(id));
+      const seen = inView.filter((id) => screen.begun.includes(position.placeOf(line, id)));
       if (seen.length > 0) {
         this.on.saw(room.id, seen);
       }
@@ -400,7 +408,7 @@ export class Conversation {
       signposts.showMentions(room.id, room.history ? above : []);
       signposts.showAbove(position.unreadAbove(line));
     }
-    const passed = Math.max(room.read, ...screen.ended.filter((id) => !line.byTime(line.find(id))));
+    const passed = Math.max(room.read, ...viewport.onScreen().ended.filter((id) => !line.byTime(line.find(id))));
     const below = unread(room) > 0 ? line.countUnseen(passed, Infinity, me.address) : 0;
     signposts.showBelow(viewport.atEnd && !line.apart, below);
     this.list.newLine.button.hidden = unread(room) === 0;

@@ -97,3 +97,36 @@ export function keepBoxReady(signal) {
   addEventListener("keydown", typed, { signal });
   addEventListener("keydown", scrollMessages, { signal });
 }
+
+/** LinkFocus gives the focus to a message that the user has opened by keyboard, unless the user has gone on since. */
+export class LinkFocus {
+  /** @type {"room" | "thread" | null} where the message will be shown */
+  #awaited = null;
+
+  /** @param {AbortSignal} signal ends the listeners on the window */
+  constructor(signal) {
+    const early = { signal, capture: true };
+    addEventListener("keydown", () => this.cancel(), early);
+    addEventListener("pointerdown", () => this.cancel(), early);
+    addEventListener("click", (e) => this.#clicked(e), early);
+  }
+
+  /** @param {MouseEvent} e counts no clicks if it comes from a key or a screen reader */
+  #clicked(e) {
+    if (e.isTrusted && e.detail === 0 && e.target instanceof Element) {
+      this.#awaited = e.target.closest("a[data-thread]") ? "thread" : "room";
+    }
+  }
+
+  cancel() {
+    this.#awaited = null;
+  }
+
+  /** @param {"room" | "thread"} area has scrolled to a message @param {HTMLElement | null} message */
+  give(area, message) {
+    if (message && area === this.#awaited) {
+      this.cancel();
+      message.focus({ preventScroll: true });
+    }
+  }
+}

@@ -2,7 +2,7 @@
 
 import { ask, roomPath } from "./api.js";
 import { toast } from "./parts.js";
-import { firstUnreadIds, unread } from "./unread.js";
+import { firstUnreadIds } from "./unread.js";
 
 /** @typedef {import("./api.js").Room} Room */
 
@@ -198,19 +198,30 @@ export class Marks {
     await this.set(id, { unread_from: message });
   }
 
-  /** @param {Room[]} rooms are marked as read, as far as this tab knows their messages */
-  async readAll(rooms) {
-    const due = rooms.filter((r) => unread(r) > 0 || this.state.mentionsIn(r.id).length > 0);
+  /** @param {Room} room @returns its newest message that this tab knows of */
+  newestIn(room) {
+    return Math.max(room.last, ...this.state.mentionsIn(room.id));
+  }
+
+  /**
+   * readAll marks rooms as read, and reports whether it has succeeded.
+   * @param {Room[]} rooms @param {(room: Room) => number} [upTo] returns the last message that is to be read
+   */
+  async readAll(rooms, upTo = (room) => this.newestIn(room)) {
+    const waiting = (/** @type {Room} */ r) => [...firstUnreadIds(r, 1), ...this.state.mentionsIn(r.id)];
+    const due = rooms.filter((r) => waiting(r).some((id) => id <= upTo(r)));
     try {
       for (let i = 0; i < due.length; i += atOnce) {
-        const part = due.slice(i, i + atOnce).map((r) => [r.id, Math.max(r.last, ...this.state.mentionsIn(r.id))]);
+        const part = due.slice(i, i + atOnce).map((r) => [r.id, upTo(r)]);
         await ask("POST", "/read", { rooms: Object.fromEntries(part) }); // the stream tells the result
       }
       if (due.some((r) => r.id === this.held)) {
         this.held = "";
       }
+      return true;
     } catch (e) {
       failed(e);
+      return false;
     }
   }
 

@@ -56,7 +56,11 @@ export class MessageList {
   /** @param {Scene} scene */
   show(scene) {
     this.#opensWithMany = scene.line.messages.length > manyMessages && !this.view.querySelector("article");
+    const focused = document.activeElement;
     renew(this.view, ...(scene.line.wanted === null ? this.#elements(scene) : []));
+    if (focused?.localName === "article" && !focused.isConnected) {
+      document.getElementById(focused.id)?.focus({ preventScroll: true }); // the message was drawn anew
+    }
     this.viewport.partial = scene.line.apart;
   }
 

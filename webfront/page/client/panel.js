@@ -28,6 +28,7 @@ export class Panel {
   /** @type {Content | null} */
   content = null;
   view = el("aside", { class: "panel", hidden: true, onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e) });
+  closeButton = iconButton("close", say("Close"), () => this.toggle(this.key));
   #room = "";
   #chosen = matchMedia("(min-width: 110em)").matches ? "about" : ""; // a wide window has the space for one from the start
   #declined = new Set(); // rooms in which the user has left an eager tab
@@ -118,8 +119,7 @@ export class Panel {
       return;
     }
     const { name } = this.tabs[this.key];
-    const close = iconButton("close", say("Close"), () => this.toggle(this.key));
-    const header = el("header", {}, el("h2", { class: "grow cut", tabindex: "-1" }, name), close);
+    const header = el("header", {}, el("h2", { class: "grow cut", tabindex: "-1" }, name), this.closeButton);
     this.view.setAttribute("aria-label", name);
     fill(this.view, header, el("div", { class: "content", tabindex: "0" }, this.content.view));
   }

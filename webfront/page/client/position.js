@@ -14,8 +14,9 @@ const glance = 2000; // milliseconds: nobody reads a whole window of messages wi
 /** ReadPosition lasts as long as one room is shown. */
 export class ReadPosition {
   placed = false; // the view has gone to where the user should begin to read
-  /** @type {{from: number, to: number} | null} the ids that were on the screen, or that the user has scrolled through */
+  /** @type {{from: number, to: number}[] | null} the runs of ids that were on the screen, in order */
   #seen = null;
+  #runBegins = Infinity; // the first id of the run that is on the screen
   /** @type {number | null} the line "New" stands after the message with this id */
   newAfter = null;
   shownUpTo = 0; // the room was drawn with everything up to this id
@@ -140,36 +141,51 @@ export class ReadPosition {
   }
 
   /**
-   * see notes what is on the screen. Only the user's scrolling joins it to what was there before: any other movement
-   * may have skipped messages. Corrections have no place of their own, and are seen with the last message.
+   * see notes what is on the screen. What lies between two screens is not seen, however the view has moved.
+   * Corrections have no place of their own, and are seen with the last message.
    * @param {Timeline} line @param {{begun: number[], ended: number[]}} screen messages of which a part, and the end, is
    *   in view
-   * @param {boolean} scrolled the user has brought the view here
    */
-  see(line, { begun, ended }, scrolled) {
+  see(line, { begun, ended }) {
     const ordered = (/** @type {number} */ id) => !line.byTime(line.find(id));
     const { visible } = line;
     const last = visible.filter((m) => m.id <= this.shownUpTo || line.byTime(m)).at(-1);
     const atEnd = !line.apart && (!last || ended.includes(last.id));
     const to = atEnd ? this.shownUpTo : (ended.filter(ordered).at(-1) ?? 0);
     const from = begun.find(ordered) ?? (atEnd ? to + 1 : Infinity);
-    const before = this.#seen;
-    const joined = before && (scrolled || (from <= before.to + 1 && to >= before.from - 1));
-    this.#seen = joined ? { from: Math.min(from, before.from), to: Math.max(to, before.to) } : { from, to };
+    this.#seen ??= [];
+    if (from < Infinity) {
+      this.#addRun(this.#seen, from, Math.max(to, from - 1));
+    }
+  }
+
+  /** @param {{from: number, to: number}[]} runs that were seen before @param {number} from @param {number} to */
+  #addRun(runs, from, to) {
+    const before = runs.filter((run) => run.to + 1 < from);
+    const after = runs.filter((run) => run.from - 1 > to);
+    const touching = runs.slice(before.length, runs.length - after.length);
+    const joined = { from: Math.min(from, touching[0]?.from ?? from), to: Math.max(to, touching.at(-1)?.to ?? to) };
+    this.#seen = [...before, joined, ...after];
+    this.#runBegins = joined.from;
   }
 
   /** lookAway notes that the user does not see the messages: what passes meanwhile stays unread. */
   lookAway() {
     this.#seen = null;
+    this.#runBegins = Infinity;
   }
 
   /**
-   * unreadAbove returns the number of unread messages before those that the user has seen.
+   * unreadAbove returns the number of unread messages before those that the user is going through.
    * @param {Timeline} line
    */
   unreadAbove(line) {
-    const from = this.#seen?.from ?? Infinity;
-    return from < Infinity && unread(line.room) > 0 ? line.countUnseen(line.room.read, from, this.user) : 0;
+    return this.#runBegins < Infinity ? this.#unreadBetween(line, line.room.read, this.#runBegins) : 0;
+  }
+
+  /** @param {Timeline} line @param {number} after @param {number} before */
+  #unreadBetween(line, after, before) {
+    return unread(line.room) > 0 ? line.countUnseen(after, before, this.user) : 0;
   }
 
   /**
@@ -178,10 +194,16 @@ export class ReadPosition {
    */
   readUpTo(line) {
     const { room } = line;
-    if (!this.#seen || room.read >= room.last || this.unreadAbove(line) > 0) {
+    if (!this.#seen || room.read >= room.last) {
       return room.read;
     }
-    const last = Math.max(room.read, this.#seen.to);
+    let last = room.read;
+    for (const { from, to } of this.#seen.filter((run) => run.to > room.read)) {
+      if (this.#unreadBetween(line, last, from) > 0) {
+        break;
+      }
+      last = to;
+    }
     return room.last_new <= last ? room.last : last;
   }
 }

@@ -212,11 +212,14 @@ export class RoomList {
   }
 
   /**
-   * pointToUnread shows that other rooms have unread messages: at the edges of the list, and on a phone's back arrow.
+   * pointToUnread shows that other rooms have unread messages: at the edges of the list, and on a phone's back arrow
+   * and the button that closes the panel above it.
    * @param {Room[]} others
    */
   #pointToUnread(others) {
-    const { frame } = this.chat;
+    const { frame, conversation } = this.chat;
+    const { closeButton } = conversation.panel;
+    const phone = matchMedia("(max-width: 45em)").matches;
     const lines = others.flatMap((r) => {
       const line = this.#lines.get(r)?.item;
       return line?.isConnected && !this.switcher.active ? { line, number: this.#due(r) } : [];
@@ -226,8 +229,8 @@ export class RoomList {
     const number = others.reduce((n, r) => n + this.#due(r), 0);
     this.allUnread.classList.toggle("unread", others.length > 0);
     this.allUnread.setAttribute("aria-description", says);
-    for (const back of frame.view.querySelectorAll("main > header > .back")) {
-      back.setAttribute("aria-description", says);
+    for (const back of [...frame.view.querySelectorAll("main > header > .back"), closeButton]) {
+      back.setAttribute("aria-description", phone || back !== closeButton ? says : "");
       if (says) {
         back.setAttribute("data-unread", number > 99 ? "99+" : String(number || ""));
       } else {

@@ -1,6 +1,8 @@
 // The visible part of a list of messages. It keeps what the user reads in its place when the list is drawn again or
 // changes its size, and it tells the user's scrolling from every other movement.
 
+import { Dwell, dwellTime } from "./dwell.js";
+
 const endTolerance = 16; // pixels below the view with which it still follows the end
 const edgeTolerance = 5; // pixels of a message, at the edge of the view, that hold no text
 
@@ -13,6 +15,10 @@ export class Viewport {
   /** @type {{id: number, offset: number}[]} the messages in view, with their distance from its top */
   #anchors = [];
   #noted = { width: 0, height: 0, top: 0 };
+  #dwell = new Dwell();
+  #dwellTimer = 0;
+  #byHand = false; // the user scrolls with a wheel or a finger, and not with keys or the scroll bar
+  #jumped = false; // the list was scrolled in another way since the last call of seen
 
   /**
    * @param {HTMLElement} list scrolls, and has an article for each message
@@ -21,12 +27,17 @@ export class Viewport {
   constructor(list, prefix = "m") {
     this.list = list;
     this.prefix = prefix;
+    list.addEventListener("wheel", () => (this.#byHand = true), { passive: true });
+    list.addEventListener("pointerdown", (e) => (this.#byHand = e.pointerType !== "mouse"));
+    list.addEventListener("keydown", () => (this.#byHand = false));
   }
 
   reset() {
     this.atEnd = true;
     this.partial = false;
     this.#anchors = [];
+    this.#dwell = new Dwell();
+    this.#jumped = false;
   }
 
   get visible() {
@@ -44,23 +55,20 @@ export class Viewport {
     return { above: scrollTop, below: scrollHeight - scrollTop - clientHeight };
   }
 
-  /**
-   * sync takes note of the user's scrolling, and undoes what a new size has moved. Call it before measuring.
-   * @returns {boolean} whether the user has scrolled since the last call
-   */
+  /** sync takes note of the user's scrolling, and undoes what a new size has moved. Call it before measuring. */
   sync() {
     const { clientWidth, clientHeight, scrollTop } = this.list;
     const { width, height, top } = this.#noted;
     const clamped = scrollTop < top && this.outside.below < 1; // by the browser, because there is less to scroll
     const scrolled = this.visible && clientWidth === width && scrollTop !== top && !clamped;
     if (scrolled) {
+      this.#jumped ||= !this.#byHand;
       this.#moved();
     } else if (clientWidth !== width || clientHeight !== height) {
       this.restore();
     } else {
       this.#note();
     }
-    return scrolled;
   }
 
   /** restore puts what was in view back in its place. */
@@ -121,6 +129,22 @@ export class Viewport {
     const all = this.#articlesInView();
     const ended = all.filter((article) => article.getBoundingClientRect().bottom <= bottom + edgeTolerance);
     return { begun: all.map(idOf), ended: ended.map(idOf) };
+  }
+
+  /**
+   * seen is onScreen without the messages that a jump may only be passing. The list gets another scroll event when
+   * these have had their time.
+   */
+  seen() {
+    const { begun, ended } = this.onScreen();
+    const passing = this.#dwell.passing(begun, this.#jumped, performance.now());
+    this.#jumped = false;
+    clearTimeout(this.#dwellTimer);
+    if (passing.length > 0) {
+      this.#dwellTimer = setTimeout(() => this.list.dispatchEvent(new Event("scroll")), dwellTime);
+    }
+    const stays = (/** @type {number} */ id) => !passing.includes(id);
+    return { begun: begun.filter(stays), ended: ended.filter(stays) };
   }
 
   #articlesInView() {

@@ -67,9 +67,9 @@ test("messages of the last two seconds cannot have been seen, nor unread ones in
 });
 
 /** look shows the messages from one id to another, and returns where the read marker belongs. */
-function look({ line, position }, from, to, scrolled = false) {
+function look({ line, position }, from, to) {
   const ids = Array.from({ length: to - from + 1 }, (_, i) => from + i);
-  position.see(line, { begun: ids, ended: ids }, scrolled);
+  position.see(line, { begun: ids, ended: ids });
   return position.readUpTo(line);
 }
 
@@ -88,29 +88,41 @@ test("what is read: down to the last message in view, and all that was drawn at 
 
 test("a message is read when its end was in view", () => {
   const { line, position } = reading(4);
-  position.see(line, { begun: [5, 6, 7], ended: [5, 6] }, false);
+  position.see(line, { begun: [5, 6, 7], ended: [5, 6] });
   assert.equal(position.readUpTo(line), 6);
 });
 
 test("a link does not make the messages before it read, also at the end of the room", () => {
   const page = reading(4, 8);
-  assert.deepEqual([look(page, 7, 9), look(page, 8, 10, true)], [4, 4]);
+  assert.deepEqual([look(page, 7, 9), look(page, 8, 10)], [4, 4]);
   assert.equal(page.position.unreadAbove(page.line), 2);
-  assert.equal(look(page, 4, 6, true), 10, "the user has scrolled up through them");
+  assert.equal(look(page, 4, 6), 10, "the user has scrolled up through them");
 });
 
-test("only the user's scrolling passes over messages", () => {
-  const [moved, scrolled] = [reading(0), reading(0)];
-  moved.line.room.read = look(moved, 1, 3);
-  scrolled.line.room.read = look(scrolled, 1, 3);
-  assert.deepEqual([look(moved, 8, 10), look(scrolled, 8, 10, true)], [3, 10]);
+test("a jump down reads nothing that it has passed", () => {
+  const page = reading(0);
+  page.line.room.read = look(page, 1, 3);
+  assert.deepEqual([look(page, 8, 10), page.position.unreadAbove(page.line)], [3, 4]);
+});
+
+test("a jump up reads nothing that is still ahead, until the gap was on the screen", () => {
+  const page = reading(0, 8);
+  assert.deepEqual([look(page, 7, 9), look(page, 1, 2), look(page, 5, 5)], [0, 2, 2]);
+  assert.deepEqual([look(page, 3, 4), look(page, 6, 6)], [5, 9]);
+});
+
+test("a message that is taller than the view is read at its end", () => {
+  const page = reading(0);
+  look(page, 1, 3);
+  page.position.see(page.line, { begun: [4], ended: [] });
+  assert.deepEqual([page.position.readUpTo(page.line), look(page, 5, 6), look(page, 4, 4)], [3, 3, 6]);
 });
 
 test("what passes while the user looks away stays unread", () => {
   const page = reading(0);
   page.line.room.read = look(page, 1, 3);
   page.position.lookAway();
-  assert.equal(look(page, 8, 10, true), 3);
+  assert.equal(look(page, 8, 10), 3);
 });
 
 test("a link to a correction leads to the first version, which may have to be fetched", () => {
