@@ -16,8 +16,8 @@ import (
 
 // Source is implemented by a pool that has an index of threads.
 type Source interface {
-	// Threads waits briefly until the index has the events of the room state. An index that is still being built
-	// returns what it has.
+	// Threads waits briefly until the index has the events of the room state. An index that is known to be behind
+	// returns what it has at once.
 	Threads(ctx context.Context) *Index
 }
 

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"parley/internal/doors/apart"
 	"parley/internal/doors/gate"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -34,12 +35,13 @@ func (c *call) openDirect() error {
 	return c.showRoom(out.Result.Room)
 }
 
-// others returns the other people of a direct conversation, and those of them who have left. A room has none.
+// others returns the other people of a direct conversation, and those of them who have left, as far as information
+// barriers let the user know. A room has none.
 func others(st *chat.State, r *chat.Room, user event.Principal) (all, left []Person) {
 	for _, partner := range gate.Partners(st, r, user) {
 		p := person(partner.User, partner.Name)
 		all = append(all, p)
-		if partner.Left {
+		if partner.Left && apart.Nameable(st, user)(partner.User) {
 			left = append(left, p)
 		}
 	}

@@ -3,6 +3,7 @@ package browser
 import (
 	"cmp"
 	"context"
+	"math"
 	"net/http"
 	"slices"
 
@@ -16,53 +17,41 @@ import (
 
 const maxMentioned = 50
 
-// listMentions answers with the newest messages that mention the user, as a search does. It is recorded as one.
+// mention is a message that mentions the user, or is a reply in the user's thread.
+type mention struct {
+	room event.RoomID
+	*history.Message
+}
+
+// version returns the id of the newest version of the message.
+func (m mention) version() uint64 { return cmp.Or(m.Newest, m.ID) }
+
+func newestFirst(a, b mention) int { return cmp.Compare(b.Offset, a.Offset) }
+
+// listMentions answers with messages that mention the user, the newest first. Unseen ones get their places before the
+// others. It is recorded as a search.
 func (c *call) listMentions() error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
 	st, user := c.front.cfg.Pool.State(), c.ticket.user
-	all, complete := c.findMentions(mentions.Query{PerRoom: maxMentioned})
-	if !complete {
-		return errMentionsNotReady()
+	unseen := func(id event.RoomID) mentions.Window {
+		room, _ := st.Room(id)
+		return c.unseenWindow(st, &room)
 	}
-	// The newest of each room that is not taken yet, the newest of them last. So a room costs one look, however many it has.
-	type head struct {
-		room event.RoomID
-		*history.Message
-	}
-	var heads []head
-	next := func(room event.RoomID) error {
-		for len(all[room]) > 0 {
-			id, err := c.takeNewestMention(all, room)
-			if err != nil {
-				return err
-			}
-			m, err := c.gate().About(ctx, room, id)
-			if err != nil {
-				return err
-			}
-			if m != nil && !st.Wrote(user, m.By, m.At) {
-				i, _ := slices.BinarySearchFunc(heads, m.Offset, func(h head, at event.Offset) int { return cmp.Compare(h.Offset, at) })
-				heads = slices.Insert(heads, i, head{room, m})
-				break
-			}
-		}
-		return nil
-	}
-	var err error
-	for room := range all {
-		if err == nil && gate.Searchable(st, room, user) {
-			err = next(room)
-		}
-	}
-	found := c.gate().Search()
-	for n := 0; n < maxMentioned && len(heads) > 0 && err == nil; n++ {
-		h := heads[len(heads)-1]
-		heads = heads[:len(heads)-1]
-		err = cmp.Or(found.Add(ctx, h.room, cmp.Or(h.Newest, h.ID), nil), next(h.room))
+	all := func(event.RoomID) mentions.Window { return mentions.Window{Last: math.MaxUint64} }
+	listed, err := c.fillMentions(ctx, st, nil, unseen)
+	if err == nil && len(listed) < maxMentioned {
+		listed, err = c.fillMentions(ctx, st, listed, all)
 	}
 	if err != nil {
 		return err
+	}
+	slices.SortFunc(listed, newestFirst)
+	found := c.gate().Search()
+	for _, m := range listed {
+		if err := found.Add(ctx, m.room, m.version(), nil); err != nil {
+			return err
+		}
 	}
 	var shown []gate.Hit
 	found.Record(chat.SearchMessages{Everywhere: true, Query: event.Query{Text: "@" + user.Address(), Match: event.MatchExact}, Limit: maxMentioned},
@@ -77,21 +66,72 @@ func (c *call) listMentions() error {
 	return answer.JSON(c.w, http.StatusOK, out)
 }
 
+// fillMentions fills the free places of a list with the newest mentions in the windows of all rooms.
+func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mention,
+	window func(event.RoomID) mentions.Window) ([]mention, error) {
+	candidates, complete := c.findMentions(mentions.Query{PerRoom: maxMentioned, Window: window})
+	if !complete {
+		return nil, errMentionsNotReady()
+	}
+	// The newest of each room that is not taken yet. So a room costs one look, however many it has.
+	var heads []mention
+	advance := func(room event.RoomID) error {
+		for len(candidates[room]) > 0 {
+			id, err := c.takeNewestMention(candidates, room, window(room))
+			if err != nil {
+				return err
+			}
+			m, err := c.gate().About(ctx, room, id)
+			if err != nil {
+				return err
+			}
+			if m != nil && !st.Wrote(c.ticket.user, m.By, m.At) {
+				head := mention{room, m}
+				i, _ := slices.BinarySearchFunc(heads, head, newestFirst)
+				heads = slices.Insert(heads, i, head)
+				break
+			}
+		}
+		return nil
+	}
+	for room := range candidates {
+		if !gate.Searchable(st, room, c.ticket.user) {
+			continue
+		}
+		if err := advance(room); err != nil {
+			return nil, err
+		}
+	}
+	for len(listed) < maxMentioned && len(heads) > 0 {
+		newest := heads[0]
+		heads = heads[1:]
+		isSame := func(m mention) bool { return m.room == newest.room && m.version() == newest.version() }
+		if !slices.ContainsFunc(listed, isSame) {
+			listed = append(listed, newest)
+		}
+		if err := advance(newest.room); err != nil {
+			return nil, err
+		}
+	}
+	return listed, nil
+}
+
 func errMentionsNotReady() error {
 	return chat.Refuse(chat.CodeUnavailable, "the list of mentions is not ready: try again")
 }
 
 // takeNewestMention removes the newest mention of a room from a list. If it was the last one there, it loads the
-// mentions before it.
-func (c *call) takeNewestMention(list mentions.Found, room event.RoomID) (uint64, error) {
+// mentions of the window before it.
+func (c *call) takeNewestMention(list mentions.Found, room event.RoomID, window mentions.Window) (uint64, error) {
 	ids := list[room]
 	newest := ids[len(ids)-1]
 	list[room] = ids[:len(ids)-1]
 	if len(ids) > 1 {
 		return newest, nil
 	}
+	window.Last = newest - 1
 	earlier, complete := c.findMentions(mentions.Query{Rooms: []event.RoomID{room}, PerRoom: maxMentioned,
-		Window: func(event.RoomID) mentions.Window { return mentions.Window{Last: newest - 1} }})
+		Window: func(event.RoomID) mentions.Window { return window }})
 	if !complete {
 		return 0, errMentionsNotReady()
 	}

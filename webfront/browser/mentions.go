@@ -61,8 +61,8 @@ func (p *page) loadMentions(st *chat.State, query mentions.Query) map[event.Room
 }
 
 // unseenWindow selects the messages of a room that are unread or were skipped. Later messages come as events.
-func (p *page) unseenWindow(st *chat.State, r *chat.Room) mentions.Window {
-	user := p.in.User
+func (c *call) unseenWindow(st *chat.State, r *chat.Room) mentions.Window {
+	user := c.in.User
 	if !st.Rights(r.ID, user).ReadHistory {
 		return mentions.Window{}
 	}

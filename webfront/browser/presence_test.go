@@ -258,3 +258,60 @@ func TestMemberCount(t *testing.T) {
 		}
 	}
 }
+
+func TestWhoHasLeftStaysWithinBarriers(t *testing.T) {
+	t.Parallel()
+	h := newHouse(t)
+	for _, name := range []string{"carol", "dave"} {
+		h.setPassword(t, name, "secret "+name, true)
+	}
+	general, _ := h.State().CategoryByName("General")
+	general.Info.Direct = true
+	h.Must(t, root, &chat.ChangeCategory{ID: general.ID, Info: general.Info})
+	alice := h.tab(t).signIn("alice")
+	var withBob, withAll Room
+	alice.ask("POST", "/direct", body{"with": []string{"bob"}}, &withBob, 200)
+	alice.ask("POST", "/direct", body{"with": []string{"bob", "carol", "dave"}}, &withAll, 200)
+	group := func(name string, members ...event.Principal) event.Principal {
+		create := &chat.CreateGroup{Info: event.GroupInfo{Name: name}, Members: members}
+		return event.GroupPrincipal(h.Must(t, root, create).Result.Group)
+	}
+	h.Must(t, root, &chat.SetWall{Info: event.WallInfo{Name: "Deals", Exempt: []event.RoomID{withBob.ID, withAll.ID},
+		A: group("Research", accountOf("alice"), accountOf("carol")), B: group("Banking", accountOf("bob"))}})
+	expectLeft := func(user, when, want string) {
+		t.Helper()
+		r, _ := h.State().Room(withAll.ID)
+		var names []string
+		for _, p := range roomOf(h.State(), &r, accountOf(user)).Left {
+			names = append(names, p.Name)
+		}
+		if got := fmt.Sprint(names); got != want {
+			t.Errorf("%s, %s is told that %s have left, want %s", when, user, got, want)
+		}
+	}
+	disable := func(user, name string) {
+		h.Must(t, root, &chat.ChangeUser{User: accountOf(user), Info: event.UserInfo{DisplayName: name}})
+	}
+	h.front.Settle(t.Context())
+	alice.listen()
+
+	disable("bob", "Bob")
+	expectLeft("alice", "with Bob disabled", "[]")
+	expectLeft("dave", "with Bob disabled", "[Bob]") // he is on no side
+	disable("carol", "Carol")
+	expectLeft("alice", "with Carol disabled too", "[Carol]")
+	h.front.Settle(t.Context())
+	h.front.tick(time.Now())
+	if sent := alice.want("room").Rooms; len(sent) != 1 || sent[0].ID != withAll.ID || len(sent[0].Left) != 1 {
+		t.Errorf("Alice's stream has %+v, want only the conversation with Carol", sent)
+	}
+
+	h.Must(t, root, &chat.RemoveUser{User: accountOf("bob")})
+	expectLeft("alice", "with Bob removed", "[Carol]")
+	expectLeft("dave", "with Bob removed", "[Bob Carol]")
+	var sent struct{ Outside []Person }
+	alice.ask("POST", "/rooms/"+string(withBob.ID)+"/posts", Post{Key: "k", Text: "hello"}, &sent, 200)
+	if len(sent.Outside) != 1 {
+		t.Errorf("Alice is warned that %v cannot read her message, want Bob", sent.Outside)
+	}
+}

@@ -53,6 +53,20 @@ func Listable(st *chat.State, user event.Principal, room event.RoomID) func(even
 	}
 }
 
+// Nameable returns a test for the people of whom a user may learn the name, and whether they have left. The side of a
+// removed account is not known, so it fails the test for every user who is on a side of an information barrier.
+func Nameable(st *chat.State, user event.Principal) func(event.Principal) bool {
+	onSide := false
+	for wall := range st.Walls() {
+		onSide = onSide || st.SideOf(wall.ID, user) != 0
+	}
+	listable := Listable(st, user, "")
+	return func(p event.Principal) bool {
+		_, hasAccount := st.User(p)
+		return !onSide || hasAccount && listable(p)
+	}
+}
+
 // Linkable reports whether a message in a room may link to another room. All readers get the same link, so no side that reads the first
 // may be kept out of the second.
 func Linkable(st *chat.State, from, to event.RoomID) bool {

@@ -92,7 +92,7 @@ func (a *Asked) Recorded() event.Query {
 // account. A name never means somebody across an information barrier from the user. It stops after more than
 // chat.MaxAuthors.
 func authors(st *chat.State, user event.Principal, names []string) (out []event.Principal) {
-	mayName := nameable(st, user)
+	mayName := apart.Nameable(st, user)
 	var wanted [][]words.Pattern
 	for _, name := range names {
 		address, patterns := parsePerson(st, name, mayName)
@@ -144,20 +144,6 @@ func parsePerson(st *chat.State, name string, mayName func(event.Principal) bool
 	return person, patterns
 }
 
-// nameable returns a test for the people whose names a user may learn. The side of a removed account is not known,
-// so a user who is on a side of an information barrier finds its messages only by its address.
-func nameable(st *chat.State, user event.Principal) func(event.Principal) bool {
-	onSide := false
-	for wall := range st.Walls() {
-		onSide = onSide || st.SideOf(wall.ID, user) != 0
-	}
-	listable := apart.Listable(st, user, "")
-	return func(p event.Principal) bool {
-		_, hasAccount := st.User(p)
-		return !onSide || hasAccount && listable(p)
-	}
-}
-
 // RoomName returns what a user calls a room: a direct conversation has the names of the other people.
 func RoomName(st *chat.State, r *chat.Room, user event.Principal) string {
 	if r.Info.Direct == 0 {
@@ -199,7 +185,7 @@ func (a *Asked) in(st *chat.State, user event.Principal, name string) *chat.Refu
 // directConversations returns the user's direct conversations that have this name, and those with one other person
 // whom the name means.
 func directConversations(st *chat.State, user event.Principal, name string) (found []event.RoomID) {
-	address, patterns := parsePerson(st, name, nameable(st, user))
+	address, patterns := parsePerson(st, name, apart.Nameable(st, user))
 	isMeant := func(p Partner) bool {
 		return p.User == address || len(patterns) > 0 && words.Finds(patterns, false, []byte(words.Fold(p.Name)))
 	}

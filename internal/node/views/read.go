@@ -42,7 +42,7 @@ const farBehind = 100_000
 // Threads implements threads.Source.
 func (v *Views) Threads(ctx context.Context) *threads.Index {
 	if v.Replies.Lag() < farBehind {
-		v.briefly(ctx, v.Replies.WaitFor)
+		v.threadWaits.wait(ctx, func(ctx context.Context) error { return v.Replies.WaitFor(ctx, v.State().Offset()) })
 	}
 	return v.Replies.Rows
 }
@@ -143,7 +143,7 @@ func matchOf(m event.Match) search.Match {
 
 // briefly gives an index a moment to reach the room state.
 func (v *Views) briefly(ctx context.Context, waitFor func(context.Context, event.Offset) error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, briefWait)
 	defer cancel()
 	_ = waitFor(ctx, v.State().Offset())
 }

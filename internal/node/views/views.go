@@ -36,6 +36,8 @@ type Views struct {
 	store  *projections.Store
 	logger *slog.Logger
 
+	threadWaits waitBreaker // all deliveries of the node stand still while one waits for the threads
+
 	snapshotsPurged event.Offset // they lack the texts that were erased up to here; only the eraser uses it
 }
 

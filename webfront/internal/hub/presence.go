@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/doors/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/presence"
@@ -116,7 +117,7 @@ func (h *Hub) paceAllIfStale() {
 }
 
 // noteLeaver has the direct conversations of a person sent again, if an event has disabled, enabled or removed the
-// account. The caller holds the lock.
+// account. Users across an information barrier get no event. The caller holds the lock.
 func (h *Hub) noteLeaver(e *event.Envelope, before *chat.State) {
 	person, _ := chat.MayEnd(e)
 	if person == "" || before.Enabled(person) == h.state.Enabled(person) {
@@ -127,8 +128,13 @@ func (h *Hub) noteLeaver(e *event.Envelope, before *chat.State) {
 		enabled = h.state
 	}
 	for r := range enabled.RoomsOf(person, event.RoleMember) {
-		if r.Info.Direct != 0 {
-			h.noteRoom(r.ID, nil)
+		if r.Info.Direct == 0 {
+			continue
+		}
+		for l := range h.watching.of(r.ID) {
+			if apart.Nameable(enabled, l.in.User)(person) {
+				h.digest(l).Stale[r.ID] = true
+			}
 		}
 	}
 }
