@@ -243,7 +243,7 @@ var table = []row{
 		"projections/notices", "projections/state", "compliance/proof", "compliance/retention", "search",
 		"projections/chat/feeds", "log/event"},
 		never: []ban{noRaft, noSIP, {pebble, "pages read projections, not rows"}}},
-	{pkg: "webfront/internal/hub", may: []string{"webfront/internal/presence",
+	{pkg: "webfront/internal/hub", may: []string{"webfront/internal/presence", "internal/doors/apart",
 		"internal/doors/delivery", "internal/written/spans", "log/event", "projections/chat", "projections/notices"},
 		never: []ban{noRaft, noSIP, {"encoding/json", "listeners encode, each on its own goroutine"}}},
 	{pkg: "webfront/internal/notify", libs: []string{"github.com/SherClockHolmes/webpush-go"},
