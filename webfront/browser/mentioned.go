@@ -54,7 +54,8 @@ func (c *call) listMentions() error {
 		}
 	}
 	var shown []gate.Hit
-	found.Record(chat.SearchMessages{Everywhere: true, Query: event.Query{Text: "@" + user.Address(), Match: event.MatchExact}, Limit: maxMentioned},
+	query := event.Query{Text: "@" + user.Address(), Match: event.MatchExact}
+	found.Record(chat.SearchMessages{Everywhere: true, Query: query, Limit: maxMentioned},
 		func(_ event.Offset, hits []gate.Hit, refused error) { shown, err = hits, refused })
 	out := Found{}
 	if err == nil {
