@@ -46,6 +46,7 @@ func TestReadState(t *testing.T) {
 	subtest("covered messages stay unread", s.covered)
 	subtest("catching up", s.catchingUp)
 	subtest("Back to search results", s.backToSearch)
+	subtest("a hit by keyboard, Home and End", s.jumps)
 	subtest("a new room", s.newRoom)
 	subtest("a link to a message that is still to come", s.linkAhead)
 	subtest("model", s.model)
@@ -222,6 +223,42 @@ func (s *readScene) backToSearch() {
 			return top > 0 && top < innerHeight`, element)
 		return inView
 	})
+}
+
+// openByKeyboard follows a link with Enter, and waits until the element with an id has the focus.
+func (b *browser) openByKeyboard(link, id string) {
+	b.t.Helper()
+	b.run(nil, `arguments[0].focus()`, map[string]string{elementKey: b.find(link)})
+	b.press(enterKey)
+	b.wait("the focus on "+id, func() (focused bool) {
+		b.run(&focused, `return document.activeElement.id === arguments[0]`, id)
+		return focused
+	})
+}
+
+func (s *readScene) jumps() {
+	const home, end = "\uE011", "\uE010"
+	b := s.laptop
+	room := s.room("walrus", 50)
+	b.wait("the index", func() bool {
+		var found struct{ Hits []struct{} }
+		s.alice("GET", "/messages?text=walrus+50", nil, &found)
+		return len(found.Hits) > 0
+	})
+	b.search("walrus")
+	b.openByKeyboard(fmt.Sprintf(`%s//a[@href="#%s/38"]`, results, room), "m38")
+	b.showingMessage(room, 38)
+	b.press(home)
+	top := b.showingMessage(room, 1)
+	b.wait("the first screen to be read", func() bool { return s.readMarker(room) >= top.last().ID-1 })
+	b.press(end)
+	b.showingMessage(room, 50)
+	b.find(`//main//button[starts-with(., "Unread above")][not(@hidden)]`)
+	b.click(lobby)
+	b.atRest()
+	if marker := s.readMarker(room); marker > 25 {
+		b.t.Errorf("read up to %d, with a first screen that ends at %d", marker, top.last().ID)
+	}
 }
 
 func (s *readScene) linkAhead() {

@@ -3,6 +3,7 @@ package realbrowser
 import (
 	"crypto/rand"
 	"fmt"
+	"math"
 	"testing"
 )
 
@@ -110,6 +111,41 @@ func TestWhatWaits(t *testing.T) {
 		bob.find(listed("Rooms", "team-60") + `[contains(@aria-description, "1 unread")]`)
 		bob.click(`//main//button[.="Mark all as read"]`)
 		bob.find(`//main//*[not(@hidden)]/h2[.="You have read everything"]`)
+	})
+	step("all unread leaves what came meanwhile", func() {
+		const cards = `//main//*[@class="all-unread"]/ul/li`
+		post("team-60", "The run goes on")
+		card := map[string]string{elementKey: bob.find(cards + `[contains(., "The run goes on")]`)}
+		var before, after float64
+		bob.run(&before, `return arguments[0].getBoundingClientRect().top`, card)
+		post("direct", "The decision has changed")
+		bob.find(cards + `[1][contains(., "The decision has changed")]`)
+		bob.run(&after, `return arguments[0].getBoundingClientRect().top`, card)
+		if math.Abs(after-before) > 2 {
+			bob.t.Errorf("the card has moved from %v to %v", before, after)
+		}
+		bob.find(`//main//button[.="Unread above"][not(@hidden)]`)
+		bob.activate(`//main//button[.="Mark all as read"]`)
+		bob.find(listed("Rooms", "team-60") + `[not(contains(@aria-description, "unread"))]`)
+		bob.find(`//main//button[.="Unread above"][@hidden]`) // it has come into view
+		bob.find(listed("Direct messages", "Alice") + `[contains(@aria-description, "1 unread")]`)
+		bob.click(`//main//button[.="Mark all as read"]`)
+		bob.find(`//main//*[not(@hidden)]/h2[.="You have read everything"]`)
+	})
+	step("a panel on a phone shows what waits", func() {
+		bob.click(listed("Rooms", "team-60"))
+		bob.find(numbered(1) + openThreadButton)
+		bob.device(390, 844, false)
+		bob.activate(numbered(1) + openThreadButton)
+		post("direct", "Are you there?")
+		button := map[string]string{elementKey: bob.find(closePanel + `[@data-unread="1"]`)}
+		var drawn bool
+		bob.run(&drawn, `return parseFloat(getComputedStyle(arguments[0], "::after").width) > 0`, button)
+		if !drawn {
+			bob.t.Error("the number is not drawn")
+		}
+		bob.click(closePanel)
+		bob.device(1280, 800, false)
 	})
 	step("a long conversation gets its bars of actions", func() {
 		for i := range 25 {
