@@ -349,10 +349,13 @@ func (s *boxScene) beforeThreadIsKnown() {
 	s.press(reply + enterKey)
 	s.threadShows(question, reply)
 	s.run(nil, `const [reply, draft] = arguments;
-		const opened = Object.keys(sessionStorage).find((key) => key.startsWith("parley thread "));
-		const draftKey = sessionStorage[opened].replace(/\d+$/, reply.id.slice(1));
-		sessionStorage[opened] = draftKey;
-		localStorage[opened.replace("thread ", "") + " draft " + draftKey] = draft`,
+		addEventListener("pagehide", () => {
+			const opened = Object.keys(sessionStorage).find((key) => key.startsWith("parley threads "));
+			const places = JSON.parse(sessionStorage[opened]);
+			const place = Object.assign(places.at(-1)[1], { root: Number(reply.id.slice(1)) });
+			sessionStorage[opened] = JSON.stringify(places);
+			localStorage[opened.replace("threads ", "") + " draft " + place.room + "/" + place.root] = draft;
+		})`,
 		map[string]string{elementKey: s.find(threadPanel + `//article[not(@aria-busy)][p="` + reply + `"]`)}, draft)
 	s.call("POST", "/refresh", nil, nil)
 	s.threadShows(question, reply)

@@ -10,6 +10,9 @@ const (
 	threadPanel = `//*[@role="region"][@aria-label="Thread"]`
 	threadBox   = threadPanel + `//textarea[@aria-label="Reply in the thread"]`
 	threadsLink = `//nav//a[.="Threads"]`
+
+	threadNewest = threadPanel + `/button[@class="newest"][not(@hidden)]`
+	threadLine   = threadPanel + `//p[@class="mark"]`
 )
 
 // threadShows waits until the panel has just these texts, in this order.
@@ -19,6 +22,34 @@ func (b *browser) threadShows(want ...string) {
 		got := b.texts(".thread article:not(.unsent) > p")
 		return strings.Join(got, "\n") == strings.Join(want, "\n")
 	})
+}
+
+// threadTop returns the text of the first message that is wholly in view in the panel.
+func (b *browser) threadTop() (text string) {
+	b.t.Helper()
+	b.run(&text, `const list = document.querySelector(".thread > .messages");
+		const inView = (article) => article.getBoundingClientRect().top >= list.getBoundingClientRect().top;
+		const first = [...list?.querySelectorAll("article") ?? []].find(inView);
+		return first?.querySelector(":scope > p")?.textContent ?? ""`)
+	return text
+}
+
+// threadBeginsAt waits until that message has a text.
+func (b *browser) threadBeginsAt(text string) {
+	b.t.Helper()
+	b.wait(fmt.Sprintf("%q at the top of the thread", text), func() bool { return b.threadTop() == text })
+}
+
+// unreadBelow returns what the panel says of the unread replies below its view, once Threads says the same.
+func (b *browser) unreadBelow() (count string) {
+	b.t.Helper()
+	b.wait("the same number in the panel and beside Threads", func() bool {
+		b.run(&count, `const [inPanel, inList] = [...arguments].map((path) =>
+				document.evaluate(path, document).iterateNext()?.getAttribute("aria-description"));
+			return inPanel && inPanel === inList ? inPanel : ""`, threadNewest, threadsLink)
+		return count != ""
+	})
+	return count
 }
 
 func TestThreads(t *testing.T) {
@@ -122,15 +153,89 @@ func TestThreads(t *testing.T) {
 		}
 		alice.click(threadsLink + fmt.Sprintf(`[@aria-description="%d unread"]`, replies))
 		alice.click(`//ul[@class="threads"]/li/a[p/bdi="Who comes?"]`)
-		alice.find(threadPanel + `//*[count(article)=101]/p[.="105 replies"]`)
-		alice.click(threadPanel + `//button[.="Show earlier messages"]`)
-		alice.click(threadPanel + `//*[count(article)=106]//button[.="Mark as read"]`)
+		alice.find(threadPanel + `//*[count(article)=106]/p[.="105 replies"]`)
+		alice.threadBeginsAt("guest 0")
+		alice.click(threadLine + `[starts-with(., "105 new")]/button[.="Mark as read"]`)
 		alice.find(threadsLink + `[@aria-description=""]`)
 		alice.call("POST", "/refresh", map[string]any{}, nil)
 		alice.find(threadPanel + `//p[.="guest 104"]`)
 		alice.click(`//nav//a[@aria-label="Operations"]`)
 		alice.find(lobby + `[contains(@aria-description, "unread")][not(contains(@aria-description, "mentions"))]`)
 		alice.find(threadsLink + `[@aria-description=""]`)
+	})
+	t.Run("a long thread that is read opens with its newest replies", func(t *testing.T) {
+		alice.choose(listOptions, "Mark all as read")
+		alice.find(lobby + `[not(contains(@aria-description, "unread"))]`)
+		alice.click(threadsLink)
+		alice.click(`//ul[@class="threads"]/li/a[p/bdi="Who comes?"]`)
+		alice.click(threadPanel + `//*[count(article)=101]/button[.="Show earlier messages"]`)
+		alice.find(threadPanel + `//*[count(article)=106]`)
+		alice.click(`//nav//a[@aria-label="Operations"]`)
+	})
+
+	// The room shows other messages, so that only the panel reads these replies.
+	plan := post(alice, 0, "The plan")
+	for i := range 30 {
+		bob("POST", "/messages", fmt.Sprint("aside ", i))
+	}
+	manyReplies := func(word string) {
+		for i := range 40 {
+			bobReplies(plan, fmt.Sprint(word, " ", i))
+		}
+	}
+	staysAt := func(t *testing.T, top, unread string) {
+		t.Helper()
+		alice.threadBeginsAt(top)
+		if now := alice.unreadBelow(); now != unread {
+			t.Errorf("%s, and %s before", now, unread)
+		}
+	}
+	t.Run("writing, a reload and Back keep the place among unread replies", func(t *testing.T) {
+		manyReplies("step")
+		alice.click(threadsLink + `[@aria-description="40 unread"]`)
+		alice.click(`//ul[@class="threads"]/li/a[p/bdi="The plan"]`)
+		alice.threadBeginsAt("step 0")
+		unread := alice.unreadBelow()
+		alice.enter(threadBox, "Go"+enterKey)
+		alice.find(threadPanel + `//p[.="41 replies"]`)
+		staysAt(t, "step 0", unread)
+		for range 2 {
+			alice.call("POST", "/refresh", map[string]any{}, nil)
+			staysAt(t, "step 0", unread)
+		}
+		alice.click(`//nav//a[@aria-label="Operations"]`)
+		alice.lacks(threadPanel)
+		alice.goBack()
+		staysAt(t, "step 0", unread)
+		alice.click(threadNewest)
+		alice.find(threadsLink + `[@aria-description=""]`)
+		alice.lacks(threadNewest)
+	})
+	t.Run("the panel stops at the first reply of a burst", func(t *testing.T) {
+		// The clock stands, so these come at once on a slow machine too.
+		alice.run(nil, `const now = Date.now(); window.realNow = Date.now; Date.now = () => now`)
+		manyReplies("burst")
+		alice.find(threadLine + `[starts-with(., "40 new")][following-sibling::article[1]/p="burst 0"]`)
+		alice.run(nil, `Date.now = window.realNow`)
+		alice.threadBeginsAt("burst 0")
+		alice.unreadBelow()
+		alice.run(nil, `const list = document.querySelector(".thread > .messages"); list.scrollTop = list.scrollHeight`)
+		alice.lacks(threadNewest)
+		alice.click(threadPanel + `/*[@class="above"]/button[not(@hidden)][starts-with(., "Unread above")]`)
+		alice.unreadBelow()
+		alice.click(threadNewest)
+		alice.find(threadsLink + `[@aria-description=""]`)
+	})
+	t.Run("a reply behind a dialog is new", func(t *testing.T) {
+		alice.account("Keyboard shortcuts")
+		alice.find(`//dialog[@open]`)
+		bobReplies(plan, "Unwatched")
+		alice.find(threadLine + `[starts-with(., "1 new")][following-sibling::article[1]/p="Unwatched"]`)
+		alice.find(threadsLink + `[@aria-description="1 unread"]`)
+		alice.press(escapeKey)
+		alice.find(threadsLink + `[@aria-description=""]`)
+		alice.click(`//nav//a[@aria-label="Operations"]`)
+		alice.find(`//main//h1[.="Operations"]`)
 	})
 	t.Run("the list follows edits and lost rights", func(t *testing.T) {
 		last := bobReplies(question, "Paid")

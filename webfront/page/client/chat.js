@@ -597,6 +597,7 @@ export class Chat {
   }
 
   rememberPlace() {
+    this.thread.rememberPlace();
     const here = this.conversation.place;
     if (here) {
       this.navigation.remember({ ...here, held: this.marks.held === here.room });
@@ -630,6 +631,7 @@ export class Chat {
       this.enter(id, sought);
     }
     this.list.show();
+    this.thread.resume();
     this.conversation.open(message, before);
   }
 

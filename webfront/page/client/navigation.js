@@ -21,18 +21,53 @@ import { unread } from "./unread.js";
 const maxPlaces = 300;
 const maxDepth = 40; // browsers keep about 50 entries
 
+/**
+ * StoredPlaces keeps the newest places by a key, as long as the tab lasts.
+ * @template T
+ */
+class StoredPlaces {
+  /** @type {Map<string, T>} the oldest first */
+  #places;
+  #storageKey;
+
+  /** @param {string} storageKey */
+  constructor(storageKey) {
+    this.#storageKey = storageKey;
+    this.#places = new Map(JSON.parse(sessionStorage.getItem(storageKey) ?? "[]"));
+  }
+
+  /** @param {string} key */
+  get(key) {
+    return this.#places.get(key);
+  }
+
+  /** @param {string} key @param {T | undefined} place undefined: there is none */
+  set(key, place) {
+    this.#places.delete(key);
+    if (place) {
+      this.#places = new Map([...this.#places.set(key, place)].slice(-maxPlaces));
+    }
+    try {
+      sessionStorage.setItem(this.#storageKey, JSON.stringify([...this.#places]));
+    } catch {
+      // The storage is full: the places last until the page is loaded again.
+    }
+  }
+}
+
 export class Navigation {
   /** @type {Entry} */
   #entry = { key: "", depth: null };
-  /** @type {Map<string, Place>} by the key of an entry, and by the id of a room; the oldest first */
+  /** @type {StoredPlaces<Place>} by the key of an entry, and by the id of a room */
   #places;
-  #storageKey;
+  /** @type {StoredPlaces<import("./thread.js").ThreadPlace>} by the key of an entry */
+  #threads;
   returned = false; // the user has been in the current entry before: it was reached by Back, Forward or a reload
 
   /** @param {string} user */
   constructor(user) {
-    this.#storageKey = "parley places " + user;
-    this.#places = new Map(JSON.parse(sessionStorage.getItem(this.#storageKey) ?? "[]"));
+    this.#places = new StoredPlaces("parley places " + user);
+    this.#threads = new StoredPlaces("parley threads " + user);
     this.arrive();
   }
 
@@ -89,16 +124,18 @@ export class Navigation {
 
   /** @param {Place} place where the user is in the current entry */
   remember(place) {
-    for (const key of [this.#entry.key, place.room]) {
-      this.#places.delete(key);
-      this.#places.set(key, place);
-    }
-    this.#places = new Map([...this.#places].slice(-maxPlaces));
-    try {
-      sessionStorage.setItem(this.#storageKey, JSON.stringify([...this.#places]));
-    } catch {
-      // The storage is full: the places last until the page is loaded again.
-    }
+    this.#places.set(this.#entry.key, place);
+    this.#places.set(place.room, place);
+  }
+
+  /** @param {import("./thread.js").ThreadPlace | undefined} place in the thread that is open in the current entry */
+  rememberThread(place) {
+    this.#threads.set(this.#entry.key, place);
+  }
+
+  /** thread is the one that was open in the current entry, if the user has returned to that. */
+  get thread() {
+    return this.returned ? this.#threads.get(this.#entry.key) : undefined;
   }
 
   /**

@@ -9,7 +9,7 @@ import { unread } from "./unread.js";
  * @typedef {{ids: number[], live: boolean}} News messages of others that were not shown yet; live: they were just heard, and not fetched
  */
 
-const glance = 2000; // milliseconds: nobody reads a whole window of messages within this time
+export const glance = 2000; // milliseconds: nobody reads a whole window of messages within this time
 
 /** ReadPosition lasts as long as one room is shown. */
 export class ReadPosition {

@@ -1,24 +1,23 @@
 // The thread in the panel: a message with all its replies, and a box to write in.
 
 import { Composer } from "./composer.js";
-import { NewLine } from "./dividers.js";
-import { button, el, fill, renew } from "./dom.js";
+import { button, el, fill } from "./dom.js";
 import { mayCorrect, messageView, unsentView } from "./message.js";
 import { MessageKeys } from "./messagekeys.js";
+import { toast } from "./parts.js";
 import { annotate, replyCount } from "./replies.js";
 import { ThreadMessages } from "./threadmessages.js";
-import { isRead } from "./unread.js";
-import { Viewport } from "./viewport.js";
+import { ThreadReader } from "./threadreader.js";
 import { locales, say } from "./words.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
  * @typedef {import("./api.js").Room} Room
  * @typedef {import("./timeline.js").Timeline} Timeline
+ * @typedef {{room: string, root: number, anchor?: import("./threadreader.js").Anchor}} ThreadPlace
  */
 
 const dates = new Intl.DateTimeFormat(locales, { dateStyle: "long" });
-const away = () => document.hidden || !document.hasFocus() || document.querySelector("dialog[open]") !== null;
 
 /** ThreadPanel is the tab of the panel. A click on an element with data-thread opens the thread of that message. */
 export class ThreadPanel {
@@ -28,10 +27,10 @@ export class ThreadPanel {
   /** @type {ThreadMessages | null} null: the panel shows something else */
   #thread = null;
   #asked = 0; // the message whose thread the user has asked for
-  #placed = false; // the list has scrolled to where the user begins to read
-  #watchedUpTo = 0; // id of the last reply that the list had while the user was there
-  /** @type {number[]} the replies that were unread when they were loaded */
-  #news = [];
+  /** @type {ThreadPlace["anchor"]} where the user was in that thread, before Back or a reload */
+  #resumed;
+  /** @type {ThreadPlace | undefined} the thread that a link has closed, because it covered the room */
+  #left;
   /** @type {WeakMap<Message, {shows: string, view: HTMLElement}>} */
   #views = new WeakMap();
 
@@ -66,25 +65,47 @@ export class ThreadPanel {
       },
       tell,
     };
-    this.list = el("div", { class: "messages", tabindex: "0", onscroll: () => this.#noteSeen() });
-    this.viewport = new Viewport(this.list, "t");
-    this.keys = new MessageKeys(this.viewport, () => this.#leaveList());
-    this.newLine = new NewLine(() => this.#markAsRead());
-    new ResizeObserver(() => this.#noteSeen()).observe(this.list);
+    this.reader = new ThreadReader(chat, (thread) => this.#elements(thread));
+    const { list, viewport, signposts } = this.reader;
+    this.keys = new MessageKeys(viewport, () => this.#leaveList());
     this.earlier = button(say("Show earlier messages"), () => this.#load(true), { class: "earlier" });
     const region = { role: "region", class: "thread", "aria-label": this.name };
-    this.view = el("section", region, this.list, this.said, this.composer.view);
+    this.view = el("section", region, signposts.above, list, signposts.newest, this.said, this.composer.view);
+    this.view.addEventListener("click", (e) => this.#clickedInside(e));
     this.composer.takeFilesFrom(this.view);
     const { signal } = chat.listeners;
     addEventListener("click", (e) => this.#clicked(e), { signal });
-    addEventListener("focus", () => this.#noteSeen(), { signal });
-    addEventListener("close", () => this.#noteSeen(), { signal, capture: true }); // of a dialog
     addEventListener("storage", (e) => this.#stored(e), { signal });
-    this.storageKey = "parley thread " + state.me.address; // a reload keeps the thread open
-    const [room, root] = sessionStorage.getItem(this.storageKey)?.split("/") ?? [];
-    if (room && location.hash.startsWith("#" + room)) {
-      this.#asked = Number(root);
-      conversation.panel.want("thread", room);
+  }
+
+  /** @returns {ThreadPlace | undefined} */
+  get #place() {
+    const thread = this.#thread;
+    return thread ? { room: thread.line.room.id, root: thread.root, anchor: this.reader.anchor } : undefined;
+  }
+
+  /** rememberPlace keeps the open thread with the entry of the browser's history that the user leaves. */
+  rememberPlace() {
+    this.chat.navigation.rememberThread(this.#place ?? this.#left);
+    this.#left = undefined;
+  }
+
+  /** resume opens the thread again that was open in the entry to which Back, Forward or a reload has led. */
+  resume() {
+    const { state, navigation, conversation } = this.chat;
+    const before = navigation.thread;
+    const now = this.#place;
+    if (before?.room === state.current && !(before.room === now?.room && before.root === now.root)) {
+      this.#asked = before.root;
+      this.#resumed = before.anchor;
+      conversation.panel.want("thread", before.room);
+    }
+  }
+
+  /** @param {MouseEvent} e */
+  #clickedInside(e) {
+    if (this.chat.conversation.panel.covering && e.target instanceof Element && e.target.closest("a[href^='#']")) {
+      this.#left = this.#place;
     }
   }
 
@@ -104,6 +125,7 @@ export class ThreadPanel {
       const room = opener.dataset.room ?? state.current ?? "";
       const id = Number(opener.dataset.thread);
       this.#asked = state.timelines.get(room)?.find(id)?.thread ?? id;
+      this.#resumed = undefined;
       conversation.panel.want("thread", room);
       if (opener.localName !== "a") {
         conversation.show(); // a link leads to the room by itself
@@ -121,13 +143,8 @@ export class ThreadPanel {
   /** @param {Room} room @returns {import("./panel.js").Content} */
   open(room) {
     this.#thread = new ThreadMessages(this.chat.state.timeline(room.id), this.#asked);
-    this.#placed = false;
-    this.#watchedUpTo = 0;
-    this.#news = [];
-    this.viewport.reset();
+    this.reader.open(this.#thread, this.#resumed);
     this.keys.reset();
-    sessionStorage.setItem(this.storageKey, `${room.id}/${this.#asked}`);
-    fill(this.list);
     fill(this.said);
     this.composer.show(room);
     this.#load();
@@ -142,8 +159,7 @@ export class ThreadPanel {
       },
       close: () => {
         this.#thread = null;
-        sessionStorage.removeItem(this.storageKey);
-        fill(this.list);
+        this.reader.open(null);
       },
     };
   }
@@ -161,7 +177,7 @@ export class ThreadPanel {
     const { draftKey } = this.composer;
     const focused = document.activeElement === this.earlier;
     try {
-      await thread?.load(earlier);
+      await thread?.load(earlier, (root, before) => this.reader.needs(thread.line.room, root, before));
     } catch (e) {
       if (thread === this.#thread) {
         fill(
@@ -178,7 +194,7 @@ export class ThreadPanel {
       this.#followRoot(thread.root, draftKey);
       this.chat.showRoom(thread.line.room.id);
       if (focused && !this.earlier.isConnected) {
-        this.list.focus({ preventScroll: true });
+        this.reader.list.focus({ preventScroll: true });
       }
     }
   }
@@ -199,30 +215,11 @@ export class ThreadPanel {
     }
   }
 
-  /** draw shows the thread. What the user reads stays put, and the list follows its end up to the first unread reply. */
   #draw() {
-    const { list, viewport } = this;
-    const thread = this.#thread;
-    if (!thread) {
-      return;
+    if (this.#thread) {
+      this.composer.show(this.#thread.line.room);
+      this.reader.draw();
     }
-    this.composer.show(thread.line.room);
-    if (!thread.loaded) {
-      return;
-    }
-    viewport.sync();
-    const unread = this.#unread(thread).filter((m) => m.id !== thread.root && m.by.address !== this.chat.state.me.address);
-    const justLoaded = unread.filter((m) => !this.#placed || m.id < this.#news[0]);
-    this.#news = [...justLoaded.map((m) => m.id), ...this.#news];
-    renew(list, ...this.#elements(thread));
-    viewport.restore();
-    const arrived = unread.find((m) => m.id > this.#watchedUpTo);
-    const view = arrived && this.#views.get(arrived)?.view;
-    if (view && viewport.atEnd && viewport.beginsAbove(arrived.id)) {
-      viewport.bring(view.previousElementSibling === this.newLine.view ? this.newLine.view : view, 0);
-    }
-    this.#placed = true;
-    this.#noteSeen();
   }
 
   /** @param {ThreadMessages} thread */
@@ -248,10 +245,10 @@ export class ThreadPanel {
     if (thread.earlier) {
       all.push(this.earlier);
     }
-    const news = replies.filter((m) => this.#news.includes(m.id));
+    const { news, newLine } = this.reader;
     replies.forEach((m, i) => {
       if (m === news[0]) {
-        all.push(this.newLine.show(news.length, new Date(m.at)));
+        all.push(newLine.show(news.length, new Date(m.at)));
       }
       add(m, replies[i - 1]);
     });
@@ -282,61 +279,16 @@ export class ThreadPanel {
     return known.view;
   }
 
-  /** @param {ThreadMessages} thread @returns its messages that are unread or are unseen mentions, oldest first */
-  #unread(thread) {
-    const { room } = thread.line;
-    const mentions = this.chat.state.mentionsIn(room.id);
-    const { first, replies } = thread.current();
-    const isUnread = (/** @type {Message} */ m) =>
-      (!room.visitor && !m.importer && !isRead(room, m.id)) || mentions.some((id) => id === m.id || id === m.version);
-    return [...(first ? [first] : []), ...replies].filter(isUnread);
-  }
-
-  /** @param {Room} room @param {Message[]} messages */
-  #markSeen(room, messages) {
-    const mentions = this.chat.state.mentionsIn(room.id);
-    const ids = messages.flatMap((m) => (m.version && mentions.includes(m.version) ? [m.id, m.version] : [m.id]));
-    if (ids.length > 0) {
-      this.chat.marks.sawInThread(room, ids);
-      this.chat.changes.add(room.id); // its conversation counts what is unread
-      setTimeout(() => this.chat.draw());
-    }
-  }
-
-  /** noteSeen marks the messages as read whose end is in view. Other messages of the room stay unread. */
-  #noteSeen() {
-    const thread = this.#thread;
-    if (!thread || !this.#placed || !this.viewport.visible) {
-      return;
-    }
-    this.viewport.sync();
-    if (!away() && !this.chat.frame.shown && this.chat.marks.held !== thread.line.room.id) {
-      const { ended } = this.viewport.onScreen();
-      const inView = this.#unread(thread).filter((m) => ended.includes(m.id));
-      this.#markSeen(thread.line.room, inView);
-      this.#watchedUpTo = thread.current().replies.at(-1)?.id ?? 0;
-    }
-    this.newLine.button.hidden = this.#unread(thread).length === 0;
-  }
-
-  #markAsRead() {
-    if (this.#thread) {
-      this.#news = [];
-      this.chat.marks.held = "";
-      this.#markSeen(this.#thread.line.room, this.#unread(this.#thread));
-      this.#draw();
-      this.list.focus({ preventScroll: true }); // the button is gone
-    }
-  }
-
   /** @param {import("./outbox.js").Content} what */
   #send(what) {
     const { state, outbox } = this.chat;
     const line = state.timeline(state.current ?? ""); // the panel may have closed while the box loaded the emoji
-    outbox.add(line, what.replaces ? what : { ...what, reply_to: what.reply_to ?? this.#asked });
-    if (!what.replaces) {
-      this.viewport.toEnd();
+    if (!what.replaces && this.reader.catchingUp) {
+      toast(say("Your message goes below the unread ones."));
+    } else if (!what.replaces) {
+      this.reader.viewport.toEnd();
     }
+    outbox.add(line, what.replaces ? what : { ...what, reply_to: what.reply_to ?? this.#asked });
   }
 
   /** editLast edits the user's last reply, and reports whether there is one. */

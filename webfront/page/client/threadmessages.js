@@ -3,7 +3,13 @@
 import { ask, roomPath } from "./api.js";
 import { Timeline } from "./timeline.js";
 
-/** @typedef {import("./api.js").Message} Message */
+/**
+ * @typedef {import("./api.js").Message} Message
+ * @typedef {{root: number, messages: Message[], earlier?: number, replies?: import("./api.js").Replies}} Page
+ * @typedef {(root: number, before: number) => boolean} Needs whether the replies before one have to be read too
+ */
+
+const maxPages = 10; // that are read at once, with 100 replies each
 
 export class ThreadMessages {
   loaded = false;
@@ -20,14 +26,17 @@ export class ThreadMessages {
     this.#own = new Timeline(line.room);
   }
 
-  /** @param {boolean} [earlier] read the replies before those that are here, and not the newest ones */
-  async load(earlier = false) {
+  /**
+   * @param {boolean} [earlier] read the replies before those that are here, and not the newest ones
+   * @param {Needs} [needs]
+   */
+  async load(earlier = false, needs = () => false) {
     const turn = earlier ? this.#turn : ++this.#turn;
     const newest = this.line.room.last;
-    const path = `${roomPath(this.line.room.id)}/posts/${this.root}/thread`;
+    /** @type {Needs} */
+    const goOn = (root, before) => !earlier && turn === this.#turn && needs(root, before);
     this.#requests++;
-    /** @type {{root: number, messages: Message[], earlier?: number, replies?: import("./api.js").Replies}} */
-    const thread = await ask("GET", earlier ? path + "?before=" + this.earlier : path).finally(() => this.#requests--);
+    const thread = await this.#readPages(earlier ? this.earlier : 0, goOn).finally(() => this.#requests--);
     if (turn !== this.#turn) {
       return;
     }
@@ -43,6 +52,24 @@ export class ThreadMessages {
     this.root = thread.root;
     this.earlier = thread.earlier ?? 0;
     this.loaded = true;
+  }
+
+  /**
+   * readPages reads backwards, and returns all pages as one.
+   * @param {number} before id of a reply; 0: begin with the newest ones @param {Needs} needs
+   * @returns {Promise<Page>}
+   */
+  async #readPages(before, needs) {
+    const path = `${roomPath(this.line.room.id)}/posts/${this.root}/thread`;
+    /** @type {Page} */
+    let all = await ask("GET", before > 0 ? path + "?before=" + before : path);
+    for (let pages = 1; pages < maxPages && all.earlier && needs(all.root, all.earlier); pages++) {
+      /** @type {Page} */
+      const page = await ask("GET", path + "?before=" + all.earlier);
+      const later = all.messages.filter((m) => m.id !== page.root); // each page has the first message
+      all = { ...page, messages: [...page.messages, ...later] };
+    }
+    return all;
   }
 
   /**

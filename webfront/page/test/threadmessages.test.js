@@ -56,3 +56,18 @@ test("a long thread counts all replies without its first message, and none after
   told({ type: "cleared" });
   assert.equal(thread.count, 0);
 });
+
+test("earlier pages are read as long as they are needed, and are shown together", async () => {
+  const { thread } = begin();
+  const pages = {
+    "": { messages: [message(1), reply(4, 1)], earlier: 4 },
+    4: { messages: [message(1), reply(3, 1)], earlier: 3 },
+  };
+  globalThis.fetch = async (path) => {
+    assert.deepEqual(texts(thread), []);
+    return Response.json({ root: 1, ...pages[path.split("?before=")[1] ?? ""] });
+  };
+  await thread.load(false, (root, before) => before > 3);
+  assert.deepEqual(texts(thread), ["reply 3", "reply 4"]);
+  assert.equal(thread.earlier, 3);
+});
