@@ -3,6 +3,8 @@
 import { button, el, setText } from "./dom.js";
 import { roomIcon } from "./header.js";
 import { icon } from "./icons.js";
+import { initials } from "./parts.js";
+import { onlyPartner } from "./partners.js";
 import { chooseDate } from "./roommenu.js";
 import { locales, say } from "./words.js";
 
@@ -108,5 +110,7 @@ export function beginning(room, edit) {
     ? say("This is the beginning of your conversation with {0}.", room.name)
     : say("This is the beginning of {0}.", room.name);
   const description = room.description ? el("p", { class: "dim", dir: "auto" }, room.description) : null;
-  return el("div", { class: "begin" }, roomIcon(room), el("p", {}, title), description, setupButtons(room, edit));
+  const partner = onlyPartner(room);
+  const picture = partner ? initials(partner) : roomIcon(room);
+  return el("div", { class: "begin" }, picture, el("p", {}, title), description, setupButtons(room, edit));
 }
