@@ -139,7 +139,7 @@ func TestCorrections(t *testing.T) {
 	bob.find(article("x see you"))
 
 	// A mention that is new in a correction counts, and the room opens at the message.
-	bob.run(nil, `const m = document.querySelector("[aria-label=Messages]"); m.scrollTop = m.scrollHeight`)
+	bob.end()
 	bob.inView("line 59")
 	bob.click(`//nav[@aria-label="Rooms"]//a[@aria-label="Operations"]`)
 	bob.find(`//h1[.="Operations"]`)
