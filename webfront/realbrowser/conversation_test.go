@@ -325,7 +325,13 @@ func manyUnread(reader *browser, page string, write func(string)) {
 	reader.inView("unread 0")
 	reader.find(newLine + `[starts-with(., "320 new")]/following-sibling::article[1][p="unread 0"]`)
 
-	reader.run(nil, `[...document.querySelectorAll("article")].find((a) => a.textContent.includes("unread 40")).scrollIntoView({ block: "end" })`)
+	for i := 4; i <= 40; i += 4 { // as a wheel does: a jump would leave what it passes unread
+		reader.run(nil, `const text = [...document.querySelectorAll("article > p")]
+				.find((p) => p.textContent === arguments[0]);
+			text.dispatchEvent(new WheelEvent("wheel", { bubbles: true }));
+			text.parentElement.scrollIntoView({ block: "nearest" });
+			return new Promise((done) => requestAnimationFrame(() => done(null)))`, fmt.Sprint("unread ", i))
+	}
 	reader.inView("unread 40")
 	reader.call("POST", "/refresh", nil, nil)
 	reader.find(newLine + `/following-sibling::article[1][p="unread 41"]`)
