@@ -597,7 +597,9 @@ export class Chat {
   }
 
   rememberPlace() {
-    this.thread.rememberPlace();
+    if (this.state.current) {
+      this.thread.rememberPlace();
+    }
     const here = this.conversation.place;
     if (here) {
       this.navigation.remember({ ...here, held: this.marks.held === here.room });

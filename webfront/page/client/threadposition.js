@@ -29,7 +29,10 @@ export class ThreadPosition {
     }
     const recent = this.#arrivals.filter((arrival) => now - arrival.at < glance);
     this.#arrivals = atEnd ? [...recent, ...fresh.map((id) => ({ id, at: now }))] : [];
-    const burst = fresh.length > 0 ? this.#arrivals.at(0)?.id : undefined;
+    if (this.placed && fresh.length === 0) {
+      return undefined;
+    }
+    const burst = this.#arrivals.at(0)?.id;
     return replies.find((id) => id === burst || (id > this.#reached && unread.includes(id)));
   }
 

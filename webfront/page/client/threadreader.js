@@ -177,9 +177,11 @@ export class ThreadReader {
     }
     viewport.sync();
     const { ended } = viewport.seen();
-    if (this.#watching && this.chat.marks.held !== this.#thread.line.room.id) {
+    if (this.#watching) {
       position.see(ended);
-      this.#markSeen(this.#unread().filter((m) => ended.includes(m.id)));
+      if (this.chat.marks.held !== this.#thread.line.room.id) {
+        this.#markSeen(this.#unread().filter((m) => ended.includes(m.id)));
+      }
     }
     const { above, below } = this.#outOfView();
     signposts.showAbove(above.length);

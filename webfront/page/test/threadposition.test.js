@@ -41,3 +41,10 @@ test("the line goes to the first reply that comes unwatched, and stays until the
     assert.equal(position.newFrom, 6);
   }
 });
+
+test("drawing again without a new reply leaves the view where it is", () => {
+  const position = new ThreadPosition();
+  assert.equal(position.take([2, 3, 4], [3, 4], following, 0), 3);
+  position.placed = true;
+  assert.equal(position.take([2, 3, 4], [3, 4], following, 50), undefined);
+});
