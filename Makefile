@@ -18,7 +18,7 @@ DIST     ?= dist
 PREFIX   ?= /usr/local
 DESTDIR  ?=
 VERSION  ?= $(shell cmd/packaging/version.sh)
-SOURCES   = go.mod $(wildcard .git/logs/HEAD) $(shell find cmd compliance internal log projections raftnode search sipfront webfront \
+SOURCES   = go.mod $(wildcard .git/logs/HEAD) $(shell find app cmd compliance internal log projections raftnode search sipfront webfront \
             '(' -name testdata -o -name node_modules ')' -prune -o -type f ! -name '*_test.go' -print)
 GO_BUILD  = CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=auto -ldflags "-s -w -X parley/internal/version.Number=$(VERSION)"
 
@@ -50,14 +50,14 @@ man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
 
 # Packages whose goroutines share memory. Only their tests run with the race detector, which makes everything several times slower.
-RACED := ./internal/base/heap ./internal/destination ./internal/locked ./raftnode ./internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
-         ./internal/doors/admission ./internal/doors/delivery ./internal/doors/httpd ./internal/doors/proxies ./internal/walls ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/internal/notify ./webfront/ops ./webfront/transfer
+RACED := ./internal/base/heap ./internal/destination ./internal/locked ./raftnode ./app/internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
+         ./internal/admission ./internal/delivery ./internal/httpd ./internal/httpd/proxies ./internal/walls ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/internal/notify ./webfront/ops ./webfront/transfer
 # Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
 MANY  := ^Test(Alterations|Tamper|Cost|SharedState|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles|EveryDoor)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
 # Their tests that cannot run with it.
 UNRACED := TestMovedNodesAreFound|TestWholePoolMoves|TestDamagedStable|TestDamagedFiles|TestGarbage$$
 # Tests of whole programs. Go does not see all that they depend on, so their results are not cached. The longest is the first.
-BUILT := ./webfront/realbrowser ./cmd/parley ./raftnode/sim ./cmd/packaging ./sipfront/realclient ./internal/operate/drill
+BUILT := ./webfront/realbrowser ./app/internal/cli ./raftnode/sim ./cmd/packaging ./sipfront/realclient ./app/internal/ops/drill
 # Many tests wait for nodes, so there are more of them at a time than processors.
 TEST  := $(GO) test -vet=off -timeout 25m -p $(shell expr 2 '*' $$(getconf _NPROCESSORS_ONLN))
 
@@ -80,9 +80,9 @@ test-raced:
 	$(TEST) $(RACE) -skip '$(MANY)' $(RACED)
 test-plain:
 	CGO_ENABLED=0 $(TEST) -trimpath $$($(GO) list ./... | grep -v -x -F "$$($(GO) list $(RACED) $(BUILT))")
-	CGO_ENABLED=0 $(TEST) -trimpath -tags adapters01 ./internal/checks/released
+	CGO_ENABLED=0 $(TEST) -trimpath -tags adapters01 ./internal/testutil/released
 test-many: test-raced # after it, because the tests of a package share a range of ports
-	CGO_ENABLED=0 $(TEST) -trimpath -run '$(MANY)|$(UNRACED)' ./raftnode ./sipfront ./log ./compliance ./webfront/transfer ./internal/node
+	CGO_ENABLED=0 $(TEST) -trimpath -run '$(MANY)|$(UNRACED)' ./raftnode ./sipfront ./log ./compliance ./webfront/transfer ./app/internal/node
 
 .PHONY: test-page
 test-page: ## the logic of the page, with Node and without a browser. SEEDS=5000 tries more runs of its models
@@ -91,13 +91,13 @@ test-page: ## the logic of the page, with Node and without a browser. SEEDS=5000
 
 .PHONY: quick
 quick: ## the short tests, which need only Go and no root; not those of whole programs and pools
-	CGO_ENABLED=0 $(TEST) -trimpath -short $$($(GO) list ./... | grep -v -x -F "$$($(GO) list $(BUILT) ./raftnode ./internal/node)")
+	CGO_ENABLED=0 $(TEST) -trimpath -short $$($(GO) list ./... | grep -v -x -F "$$($(GO) list $(BUILT) ./raftnode ./app/internal/node)")
 
 .PHONY: update
 update: ## write what follows from the code: schemas, golden files, transcripts, tables of the pages. Review the diff
 	CGO_ENABLED=0 $(GO) test -vet=off -trimpath -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent' \
 	  ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./webfront/dump ./webfront/transfer -update
-	CGO_ENABLED=0 $(GO) test -vet=off -trimpath -run 'Page$$' ./compliance ./cmd/parley -update # after the others: it reads openapi.yaml
+	CGO_ENABLED=0 $(GO) test -vet=off -trimpath -run 'Page$$' ./compliance ./app/internal/cli -update # after the others: it reads openapi.yaml
 
 .PHONY: lint
 lint: ## gofmt, vet, staticcheck, golangci-lint, tsc, ESLint, Prettier, tidy go.mod, exported names of the releases
@@ -116,7 +116,7 @@ lint-new: ## golangci-lint on the Go lines that are new since release 0.3
 # A file *.api has the exported names of a release: `go tool apidiff -m -w FILE parley` in its tree, then `zip -d FILE 'parley/cmd/*' '*/internal/*'`.
 .PHONY: lint-api
 lint-api:
-	@set -e; for api in internal/checks/released/testdata/*.api; do \
+	@set -e; for api in internal/testutil/released/testdata/*.api; do \
 	  echo "apidiff $$api"; \
 	  said=$$(CGO_ENABLED=0 GOFLAGS="$$($(GO) env GOFLAGS) -trimpath" $(GO) tool apidiff -m -incompatible $$api parley 2>&1) || { echo "$$said"; exit 1; }; \
 	  if echo "$$said" | grep -v -e '^Ignoring internal package' -e '^$$'; then echo "programs of this release use these names: keep them, and add new ones"; exit 1; fi; \
@@ -156,11 +156,11 @@ bench: ## short benchmarks, each with its baseline in the same run; writes the t
 
 .PHONY: drill
 drill: ## kill -9 of the leader under load, 20 rounds, separate processes
-	$(GO) test -count=1 -timeout 30m -run TestKillLeader ./cmd/parley/... -drill.rounds=20 -v
+	$(GO) test -count=1 -timeout 30m -run TestKillLeader ./app/internal/cli/... -drill.rounds=20 -v
 
 .PHONY: faults
 faults: deps $(PREVIOUS) ## faults in a pool of processes: /readyz, pool status, doctor, the console and the alerts name each, and are clear after its repair
-	$(GO) test -count=1 -timeout 45m -run TestFaults ./internal/operate/drill -faults.all -faults.previous "$(abspath $(PREVIOUS))" -v
+	$(GO) test -count=1 -timeout 45m -run TestFaults ./app/internal/ops/drill -faults.all -faults.previous "$(abspath $(PREVIOUS))" -v
 
 .PHONY: peers
 peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, people come from OpenLDAP, rsyslog gets the security events, Prometheus reads the alerts, Alertmanager posts one, a user signs in through LemonLDAP::NG, versitygw has the files and a locked archive, a user of Firefox chats, nginx, HAProxy and Kamailio stand in front; pools of the releases are upgraded (installs them on Debian as root)
@@ -172,9 +172,9 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	$(GO) test -count=1 -timeout 15m -run TestOpenLDAP ./sipfront/realclient -slapd -v
 	$(GO) test -count=1 -timeout 15m -run TestDomainGroups ./sipfront/realclient -peers -v
 	@dpkg-query -W rsyslog-gnutls >/dev/null 2>&1 || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends rsyslog rsyslog-gnutls >/dev/null
-	$(GO) test -count=1 -timeout 15m -run TestRsyslog ./cmd/parley -rsyslog /usr/sbin/rsyslogd -v
+	$(GO) test -count=1 -timeout 15m -run TestRsyslog ./app/internal/cli -rsyslog /usr/sbin/rsyslogd -v
 	@dpkg-query -W ejabberd >/dev/null 2>&1 || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ejabberd >/dev/null
-	$(GO) test -count=1 -run TestPeer ./cmd/parley-bench -ejabberd -v
+	$(GO) test -count=1 -run TestPeer ./app/internal/bench -ejabberd -v
 	@command -v promtool >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq prometheus >/dev/null
 	$(GO) test -count=1 -run TestAlerts ./cmd/packaging -v
 	@command -v prometheus-alertmanager >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends prometheus-alertmanager >/dev/null
@@ -192,7 +192,7 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 	@command -v nginx >/dev/null && command -v haproxy >/dev/null && command -v apache2 >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq nginx haproxy apache2 >/dev/null
 	$(GO) test -count=1 -timeout 25m -run 'TestRealProxies' ./webfront/realbrowser -proxies -v
 	@command -v pebble-challtestsrv >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq pebble >/dev/null
-	$(GO) test -count=1 -timeout 15m -run 'TestPebble$$' ./internal/node -pebble
+	$(GO) test -count=1 -timeout 15m -run 'TestPebble$$' ./app/internal/node -pebble
 	@command -v umoci >/dev/null && command -v skopeo >/dev/null && command -v curl >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq umoci skopeo curl >/dev/null
 	@rm -rf "$(BIN)/image" && $(MAKE) --no-print-directory image DIST="$(BIN)/image"
 	$(GO) test -count=1 -timeout 15m -run 'TestImage$$' ./cmd/packaging -image "$(abspath $(BIN))"/image/*.image.tar -v
@@ -200,7 +200,7 @@ peers: deps ## programs of others: baresip and linphonec talk with pidgin-sipe, 
 
 .PHONY: upgrade
 upgrade: $(RELEASES:%=$(BIN)/released/%) ## a pool of each release, built from git, is upgraded node by node while clients post
-	$(GO) test -count=1 -timeout 30m -run 'TestUpgrade$$|TestUpgradeFrom03' ./cmd/parley -upgrade.from "$(abspath $(BIN))/released" -v
+	$(GO) test -count=1 -timeout 30m -run 'TestUpgrade$$|TestUpgradeFrom03' ./app/internal/cli -upgrade.from "$(abspath $(BIN))/released" -v
 
 $(BIN)/released/%:
 	@mkdir -p "$(@D)"
@@ -221,7 +221,7 @@ soak: ## long simulations of the pool with faults and wrong disks; the crash mat
 	$(GO) test -count=1 -timeout 30m -run "TestKilledNodes|TestUploads" ./webfront/realbrowser -killed.for=10m -killed.uploads=1000 -v
 	$(GO) test -count=1 -timeout 30m -run TestOwnRooms ./webfront/realbrowser -unread.rounds=150 -v
 	$(GO) test -count=1 -timeout 30m -run TestReadState/model ./webfront/realbrowser -read.steps=78 -read.seed=2 -v
-	$(GO) test -count=1 -timeout 30m -run TestEveryDoor/random_walls ./internal/node -walls.steps=3000 -v
+	$(GO) test -count=1 -timeout 30m -run TestEveryDoor/random_walls ./app/internal/node -walls.steps=3000 -v
 	$(GO) test -count=1 -timeout 30m $(RACE) -run '$(MANY)' $(RACED)
 	$(GO) test -count=1 -timeout 30m -run TestSearchEqualsScan ./search -scan.queries=10000
 	$(GO) test -count=1 -timeout 30m -run TestRightDisks ./raftnode -rightdisks.seeds=200

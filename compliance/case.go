@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"
@@ -39,8 +39,8 @@ type Asked struct {
 	First         event.Offset
 	Since, Until  event.Time // 0: there is no limit
 	Rooms, People []string
-	SelectedOnly  bool            // the files must tell nothing of other events, not even who was present
-	Index         *postings.Index // of the log; nil: all events are read
+	SelectedOnly  bool              // the files must tell nothing of other events, not even who was present
+	Index         *auditindex.Index // of the log; nil: all events are read
 	// WithConversations adds what others wrote in the direct conversations of People. Rooms and times still apply.
 	WithConversations bool
 }
@@ -216,17 +216,17 @@ func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
 	if err := c.findConversations(ctx, src, c.read+1, to); err != nil {
 		return err
 	}
-	rooms := postings.Rooms(c.Rooms...)
-	needed := []postings.All{removing}
+	rooms := auditindex.Rooms(c.Rooms...)
+	needed := []auditindex.All{removing}
 	if len(rooms) > 0 {
-		needed = append(needed, postings.All{rooms, postings.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved)})
+		needed = append(needed, auditindex.All{rooms, auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved)})
 	}
 	if c.asked.Until != 0 {
-		needed = append(needed, postings.All{postings.Dated(c.asked.Since, c.asked.Until), postings.People(c.People...), rooms})
+		needed = append(needed, auditindex.All{auditindex.Dated(c.asked.Since, c.asked.Until), auditindex.People(c.People...), rooms})
 	}
 	if c.asked.Until != 0 && len(c.direct.theirs) > 0 {
-		dated := postings.Dated(c.asked.Since, c.asked.Until)
-		needed = append(needed, postings.All{dated, postings.Rooms(c.Conversations()...)})
+		dated := auditindex.Dated(c.asked.Since, c.asked.Until)
+		needed = append(needed, auditindex.All{dated, auditindex.Rooms(c.Conversations()...)})
 	}
 	first := c.read + 1
 	c.read = to

@@ -26,7 +26,7 @@ import (
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
-	"parley/internal/audit/disclosure"
+	"parley/internal/disclosure"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"

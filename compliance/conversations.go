@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 )
 
@@ -43,7 +43,7 @@ func (c *Case) findConversations(ctx context.Context, src Source, first, last ev
 		return nil
 	}
 	direct, index := &c.direct, c.asked.Index
-	creations := index.Find(first, last, postings.All{postings.Kinds(event.KindRoomCreated)})
+	creations := index.Find(first, last, auditindex.All{auditindex.Kinds(event.KindRoomCreated)})
 	err := creations.Each(ctx, src, func(e *event.Envelope) error {
 		created, ok := e.Event.(*event.RoomCreated)
 		if !ok || !c.hasRoom(e.Room) {
@@ -63,8 +63,8 @@ func (c *Case) findConversations(ctx context.Context, src Source, first, last ev
 	if err != nil || len(direct.incomplete) == 0 {
 		return err
 	}
-	imports := index.Find(first, last, postings.All{postings.People(c.People...),
-		postings.Kinds(event.KindMessageImported), postings.Rooms(slices.Sorted(maps.Keys(direct.incomplete))...)})
+	imports := index.Find(first, last, auditindex.All{auditindex.People(c.People...),
+		auditindex.Kinds(event.KindMessageImported), auditindex.Rooms(slices.Sorted(maps.Keys(direct.incomplete))...)})
 	return imports.Each(ctx, src, func(e *event.Envelope) error {
 		imported, ok := e.Event.(*event.MessageImported)
 		if ok && direct.incomplete[e.Room] && c.hasPerson(imported.Author, imported.PostedAt) {
@@ -86,7 +86,7 @@ func (c *Case) needCreations(ctx context.Context, src Source, need *needs, first
 	if !c.asked.WithConversations || c.asked.SelectedOnly {
 		return nil
 	}
-	written := c.asked.Index.Find(first, last, postings.All{postings.Kinds(writtenKinds...)})
+	written := c.asked.Index.Find(first, last, auditindex.All{auditindex.Kinds(writtenKinds...)})
 	return written.Each(ctx, src, func(e *event.Envelope) error {
 		if !slices.Contains(writtenKinds, e.Kind()) {
 			return nil

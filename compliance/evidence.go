@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -163,7 +163,7 @@ func Trace(ctx context.Context, src Source, feed string, first, last, end, size 
 	if err := need.everyRoom(ctx, src, first, last, list); err != nil {
 		return nil, err
 	}
-	if err := need.removals(ctx, src, postings.Range(first, size), erased); err != nil {
+	if err := need.removals(ctx, src, auditindex.Range(first, size), erased); err != nil {
 		return nil, err
 	}
 	return need.result(first, end), nil
@@ -340,7 +340,7 @@ func (n *needs) everyRoom(ctx context.Context, src Source, first, last event.Off
 }
 
 // removals adds the first event that removed each of some texts.
-func (n *needs) removals(ctx context.Context, src Source, among postings.Candidates, lost map[event.Offset]event.Envelope) error {
+func (n *needs) removals(ctx context.Context, src Source, among auditindex.Candidates, lost map[event.Offset]event.Envelope) error {
 	if len(lost) == 0 {
 		return nil
 	}
@@ -386,12 +386,12 @@ func (n *needs) removals(ctx context.Context, src Source, among postings.Candida
 
 // Erasures returns, for those of some events that are no messages and whose bodies were erased up to the event size, the event
 // that erased them. index may be nil.
-func Erasures(ctx context.Context, src Source, index *postings.Index, of []event.Offset, size event.Offset) (map[event.Offset]event.Offset, error) {
+func Erasures(ctx context.Context, src Source, index *auditindex.Index, of []event.Offset, size event.Offset) (map[event.Offset]event.Offset, error) {
 	out, wanted := map[event.Offset]event.Offset{}, set(of)
 	if len(of) == 0 {
 		return out, nil
 	}
-	return out, index.Find(slices.Min(of)+1, size, postings.All{postings.Kinds(event.KindTextsErased)}).Each(ctx, src, func(e *event.Envelope) error {
+	return out, index.Find(slices.Min(of)+1, size, auditindex.All{auditindex.Kinds(event.KindTextsErased)}).Each(ctx, src, func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.TextsErased); ok {
 			for _, o := range v.Events {
 				if wanted[o] && o < e.Offset && out[o] == 0 {

@@ -28,7 +28,7 @@ import (
 	"parley/compliance/eml"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
-	"parley/internal/audit/disclosure"
+	"parley/internal/disclosure"
 	"parley/log/event"
 	"parley/projections/chat"
 )

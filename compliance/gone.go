@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -55,7 +55,7 @@ func newGone(since event.Offset) *gone {
 }
 
 // removing holds for the events that add needs.
-var removing = postings.All{postings.Kinds(event.KindTextsErased, event.KindFilesRemoved, event.KindMessagesPurged, event.KindMessagesRemoved)}
+var removing = auditindex.All{auditindex.Kinds(event.KindTextsErased, event.KindFilesRemoved, event.KindMessagesPurged, event.KindMessagesRemoved)}
 
 func (g *gone) add(e *event.Envelope) {
 	switch v := e.Event.(type) {

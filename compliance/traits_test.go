@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/compliance/adaptertest"
-	"parley/internal/checks/traits"
+	"parley/internal/testutil/traits"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs golangci-lint on the Go lines that are new since release 0.3, tests and uncommitted work included.
-# Lines that have only moved, within a file or to another one, are not new.
+# Lines that have only moved, within a file or to another file or package, are not new.
 #
 #   scripts/lint-new.sh [PACKAGE...]    default: every package with new lines
 set -euo pipefail
@@ -35,7 +35,9 @@ GIT_INDEX_FILE=$work/index git add --intent-to-add -- '*.go'
 GIT_INDEX_FILE=$work/index git -c color.diff.new=green -c color.diff.newMoved=cyan \
   diff --no-ext-diff --src-prefix=a/ --dst-prefix=b/ --find-renames --color=always \
   --color-moved=blocks --color-moved-ws=ignore-all-space "$base" -- '*.go' |
-  sed -e $'s/^\033\\[36m+/ /' -e $'s/\033\\[[0-9;]*m//g' >"$work/new.patch"
+  sed -e $'s/^\033\\[36m+/ /' -e $'s/\033\\[[0-9;]*m//g' >"$work/changed.patch"
+git diff --no-ext-diff --no-color --no-renames --unified=0 "$base" -- '*.go' | sed -n 's/^-//p' >"$work/removed"
+awk -f scripts/requalified.awk "$work/removed" "$work/changed.patch" >"$work/new.patch"
 
 if [ $# = 0 ]; then
   # shellcheck disable=SC2046 # folders of Go packages have no spaces

@@ -10,7 +10,7 @@ import (
 	index_api "github.com/blevesearch/bleve_index_api"
 	"github.com/google/uuid"
 
-	"parley/internal/written/words"
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat/match"
 )

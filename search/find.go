@@ -7,7 +7,7 @@ import (
 	"math"
 	"time"
 
-	"parley/internal/written/words"
+	"parley/internal/text/words"
 	"parley/log/event"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/blevesearch/bleve/v2/search/searcher"
 	index_api "github.com/blevesearch/bleve_index_api"
 
-	"parley/internal/written/words"
+	"parley/internal/text/words"
 	"parley/log/event"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"parley/internal/written/words"
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/projectionstest"
 )

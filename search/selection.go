@@ -7,7 +7,7 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2"
 
-	"parley/internal/written/words"
+	"parley/internal/text/words"
 	"parley/log/event"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/blevesearch/bleve/v2/registry"
 	"github.com/blevesearch/bleve/v2/search/query"
 
-	"parley/internal/written/words"
+	"parley/internal/text/words"
 )
 
 // tokenizerName is the name of the tokenizer in Bleve's registry.

@@ -3,7 +3,7 @@ package sipfront
 import (
 	"sync"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/sipfront/commands"
 	"parley/sipfront/digest"

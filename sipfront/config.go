@@ -8,9 +8,9 @@ import (
 	"net"
 	"time"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/delivery"
-	"parley/internal/doors/signins"
+	"parley/internal/access/signins"
+	"parley/internal/admission"
+	"parley/internal/delivery"
 	"parley/log/event"
 	"parley/projections/chat/passwords"
 	"parley/sipfront/commands"

@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"strings"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/flow"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/blocks"

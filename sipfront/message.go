@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/apart"
-	"parley/internal/written/plain"
+	"parley/internal/access/apart"
+	"parley/internal/admission"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/commands"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
 	"parley/projections/chat"
 	"parley/sipfront/flow"
 	"parley/sipfront/internal/bodies"

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/sipfront/blocks"
 	"parley/sipfront/flow"

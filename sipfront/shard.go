@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/doors/delivery"
+	"parley/internal/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

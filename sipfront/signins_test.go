@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/doors/signins"
+	"parley/internal/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront"

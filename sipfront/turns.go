@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/sipfront/flow"
 	"parley/sipfront/xccos"
 )

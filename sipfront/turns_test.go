@@ -3,8 +3,8 @@ package sipfront_test
 import (
 	"testing"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/admission/admissiontest"
+	"parley/internal/admission"
+	"parley/internal/admission/admissiontest"
 	"parley/sipfront"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"

@@ -20,8 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/checks/freeport"
-	"parley/internal/setup/config"
+	"parley/internal/testutil/freeport"
 )
 
 // clone copies the source, as an archive without a repository has it.
@@ -317,19 +316,6 @@ func TestVersion(t *testing.T) {
 	git("commit", "-qm", "two", "--allow-empty")
 	if got := version(); !strings.HasPrefix(got, "1.2.3+1.g") {
 		t.Errorf("after a tag: %q", got)
-	}
-}
-
-// TestSample: the sample is what a node takes, but for the certificates that are not beside it.
-func TestSample(t *testing.T) {
-	c, err := config.Load(config.Sources{File: "parley.yaml"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range config.Problems(c.Check(time.Now())) {
-		if !strings.HasPrefix(p.Error(), "tls.") && !strings.HasPrefix(p.Error(), "signing_key") {
-			t.Error(p)
-		}
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"parley/compliance/proof/witness"
-	"parley/internal/written"
+	"parley/internal/text/userinput"
 )
 
 // cosign is the command of a witness: it signs the checkpoint of a request if that continues the last one it signed.
@@ -27,7 +27,7 @@ func cosign(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		flags.Usage()
 		return 2
 	}
-	secret, err := written.File(*private)
+	secret, err := userinput.File(*private)
 	if err != nil {
 		return failed(stderr, 2, "cosign", err)
 	}
@@ -55,7 +55,7 @@ func cosign(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		defer f.Close() //nolint:errcheck // read only
 		stdin = f
 	}
-	in, err := written.NewReader(io.LimitReader(stdin, witness.MaxRequest+1), "")
+	in, err := userinput.NewReader(io.LimitReader(stdin, witness.MaxRequest+1), "")
 	if err != nil {
 		return failed(stderr, 2, "cosign", err)
 	}

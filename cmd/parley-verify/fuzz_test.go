@@ -19,7 +19,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof"
-	"parley/internal/checks/released"
+	"parley/internal/testutil/released"
 )
 
 // sample is a valid proof in memory.

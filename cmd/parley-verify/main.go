@@ -29,8 +29,8 @@ import (
 
 	"parley/compliance/proof"
 	"parley/compliance/proof/witness"
-	"parley/internal/written"
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
+	"parley/internal/text/userinput"
 	"parley/log/event"
 )
 
@@ -79,7 +79,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	}
 	var earlier []byte
 	if *since != "" {
-		text, err := written.File(*since)
+		text, err := userinput.File(*since)
 		if err != nil {
 			fmt.Fprintf(stderr, "parley-verify: read the earlier checkpoint: %v\n", err)
 			return 2
@@ -176,22 +176,22 @@ func parse(flags *flag.FlagSet, args []string) (code int, done bool) {
 
 // readWitness reads the key of a witness: the key for cosignatures, or a plain note key.
 func readWitness(name string) (note.Verifier, error) {
-	text, err := written.File(name)
+	text, err := userinput.File(name)
 	if err != nil {
 		return nil, err
 	}
-	if v, err := witness.ParseVerifier(written.Trim(text)); err == nil {
+	if v, err := witness.ParseVerifier(userinput.Trim(text)); err == nil {
 		return v, nil
 	}
 	return readKey(name)
 }
 
 func readKey(name string) (note.Verifier, error) {
-	text, err := written.File(name)
+	text, err := userinput.File(name)
 	if err != nil {
 		return nil, err
 	}
-	v, err := note.NewVerifier(written.Trim(text))
+	v, err := note.NewVerifier(userinput.Trim(text))
 	if err != nil {
 		return nil, fmt.Errorf("%s is not a public key of a pool, such as pool.vkey", name)
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/checks/released"
+	"parley/internal/testutil/released"
 )
 
 // The proofs and cases that each release made, in all formats, stay valid.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/compliance/proof"
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
 )
 
 // why returns the reason in quotation marks, if there is one.

@@ -1,25 +1,12 @@
-// Command parley is the server, and the command line for administrators. It only connects the packages that do the
-// work. The file app.go defines what all verbs share: global options, exit codes and the form of errors. Most verbs
-// about rooms, users and other objects are rows of a table in package verbs, and have no code here.
+// Command parley is the server, and the command line for administrators.
 package main
 
 import (
-	"context"
 	"os"
-	"os/signal"
-	"syscall"
+
+	"parley/app"
 )
 
 func main() {
-	os.Exit(Main())
-}
-
-// Main runs the command line of this process and returns its exit code.
-func Main() int {
-	// The first signal starts an orderly stop. The channel stays registered until the process ends, so a second
-	// signal has no effect.
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
-	defer stop()
-	a := &app{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, environ: os.Environ(), open: openNode}
-	return a.run(ctx, os.Args[1:])
+	os.Exit(app.Main())
 }

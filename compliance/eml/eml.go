@@ -32,7 +32,7 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/render"
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
 	"parley/log/event"
 )
 

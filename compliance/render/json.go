@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"parley/compliance"
-	"parley/internal/written/rtf"
+	"parley/internal/text/rtf"
 	"parley/log/event"
 )
 

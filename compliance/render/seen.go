@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"parley/compliance"
-	"parley/internal/written/rtf"
+	"parley/internal/text/rtf"
 	"parley/log/event"
 )
 

@@ -27,7 +27,7 @@ import (
 	"time"
 
 	"parley/compliance"
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/files/s3"
@@ -37,7 +37,7 @@ import (
 type Archive struct {
 	Buckets map[string]*s3.Bucket // by name
 	Log     compliance.Source
-	Index   *postings.Index // of Log; it may be nil
+	Index   *auditindex.Index // of Log; it may be nil
 	State   func() *chat.State
 	Now     func() time.Time
 	// Content opens a file that a user shared; fs.ErrNotExist means that it was removed since.
@@ -153,7 +153,7 @@ var errEnough = errors.New("no more events are needed")
 // each visits the events of a type among first..last, until visit returns an error. errEnough is none.
 func each[E event.Event](ctx context.Context, a *Archive, first, last event.Offset, visit func(*event.Envelope, E) error) error {
 	var kind E
-	err := a.Index.Find(first, last, postings.All{postings.Kinds(kind.Kind())}).Each(ctx, a.Log, func(e *event.Envelope) error {
+	err := a.Index.Find(first, last, auditindex.All{auditindex.Kinds(kind.Kind())}).Each(ctx, a.Log, func(e *event.Envelope) error {
 		if v, ok := e.Event.(E); ok {
 			return visit(e, v)
 		}

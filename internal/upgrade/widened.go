@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -33,7 +33,7 @@ func (a Account) Advice() string {
 // account is left out once an administrator has changed its roles, or issued it a token, in format 0.3 or later.
 // index may be nil.
 func Widened(
-	ctx context.Context, s *chat.State, log postings.Log, index *postings.Index, now event.Time,
+	ctx context.Context, s *chat.State, log auditindex.Log, index *auditindex.Index, now event.Time,
 ) ([]Account, error) {
 	accounts := withoutToken(s, now)
 	if len(accounts) == 0 {
@@ -70,7 +70,7 @@ func withoutToken(s *chat.State, now event.Time) []event.Principal {
 // decidedSince03 returns a function that reports whether an administrator has decided on the access of an account since
 // the pool writes format 0.3.
 func decidedSince03(
-	ctx context.Context, log postings.Log, index *postings.Index, last event.Offset,
+	ctx context.Context, log auditindex.Log, index *auditindex.Index, last event.Offset,
 ) (func(event.Principal) bool, error) {
 	first, err := log.Read(1, 1)
 	if err != nil {
@@ -81,11 +81,11 @@ func decidedSince03(
 			return func(event.Principal) bool { return true }, nil
 		}
 	}
-	events := postings.Range(1, last)
+	events := auditindex.Range(1, last)
 	if index != nil {
-		kinds := postings.Kinds(
+		kinds := auditindex.Kinds(
 			event.KindFormatRaised, event.KindAdminChanged, event.KindTokenIssued, event.KindUserRenamed)
-		events = index.Find(1, last, postings.All{kinds})
+		events = index.Find(1, last, auditindex.All{kinds})
 	}
 	raised, decided := false, map[event.Principal]bool{}
 	err = events.Each(ctx, log, func(e *event.Envelope) error {

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -107,13 +107,13 @@ func (p Pool) Replay(ctx context.Context, info *event.WallInfo, since event.Time
 	}
 	people := r.cast()
 	visit := func(e *event.Envelope) error { return r.visit(e, people) }
-	if err := ReadAhead(ctx, p.Index.Find(1, start, postings.All{postings.Kinds(Rights...)}), p.Log, visit); err != nil {
+	if err := ReadAhead(ctx, p.Index.Find(1, start, auditindex.All{auditindex.Kinds(Rights...)}), p.Log, visit); err != nil {
 		return nil, err
 	}
 	if err := r.begin(ctx, start); err != nil {
 		return nil, err
 	}
-	if err := ReadAhead(ctx, postings.Range(start+1, p.State.Offset()), p.Log, visit); err != nil {
+	if err := ReadAhead(ctx, auditindex.Range(start+1, p.State.Offset()), p.Log, visit); err != nil {
 		return nil, err
 	}
 	if err := r.flush(); err != nil {

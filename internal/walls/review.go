@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"parley/compliance/proof"
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -103,13 +103,13 @@ func (p Pool) examine(ctx context.Context, w *chat.Wall, people map[event.Princi
 		}
 		return nil
 	}
-	rights := postings.All{postings.Kinds(Rights...)}
+	rights := auditindex.All{auditindex.Kinds(Rights...)}
 	if err := ReadAhead(ctx, p.Index.Find(1, before, rights), p.Log, visit); err != nil {
 		return findings, err
 	}
-	queries := []postings.All{rights, {postings.Kinds(reviewedKinds...)}}
+	queries := []auditindex.All{rights, {auditindex.Kinds(reviewedKinds...)}}
 	if len(people) > 0 {
-		queries = append(queries, postings.All{postings.People(slices.Collect(maps.Keys(people))...)})
+		queries = append(queries, auditindex.All{auditindex.People(slices.Collect(maps.Keys(people))...)})
 	}
 	if err := ReadAhead(ctx, p.Index.Find(before+1, p.State.Offset(), queries...), p.Log, visit); err != nil {
 		return findings, err

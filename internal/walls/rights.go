@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 )
 
@@ -16,7 +16,7 @@ var Rights = []event.Kind{event.KindPoolFormed, event.KindFormatRaised, event.Ki
 	event.KindWallSet, event.KindWallRemoved, event.KindRoomsSided, event.KindCrossingAsked, event.KindCrossingApproved, event.KindCrossingEnded}
 
 // ReadAhead is Candidates.Each that reads the next events meanwhile. In a replay that takes about as long as the visits.
-func ReadAhead(ctx context.Context, events postings.Candidates, log postings.Source, visit func(*event.Envelope) error) (err error) {
+func ReadAhead(ctx context.Context, events auditindex.Candidates, log auditindex.Source, visit func(*event.Envelope) error) (err error) {
 	const runEvents = 512
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -14,12 +14,12 @@ import (
 // Pool is what the questions about the past read. No answer has an event that is later than State.
 type Pool struct {
 	State *chat.State
-	Log   postings.Log
-	Index *postings.Index // nil: the whole log is read
+	Log   auditindex.Log
+	Index *auditindex.Index // nil: the whole log is read
 }
 
 // each visits the events of some kinds, and perhaps others.
-func (p Pool) each(ctx context.Context, visit func(*event.Envelope), questions ...postings.All) error {
+func (p Pool) each(ctx context.Context, visit func(*event.Envelope), questions ...auditindex.All) error {
 	return p.Index.Find(1, p.State.Offset(), questions...).Each(ctx, p.Log, func(e *event.Envelope) error { visit(e); return nil })
 }
 
@@ -109,7 +109,7 @@ func (p Pool) careers(ctx context.Context, sides [2]event.Principal) (careers, e
 		if slices.Contains(kinds, e.Kind()) {
 			t.note(e)
 		}
-	}, postings.All{postings.Kinds(kinds...)})
+	}, auditindex.All{auditindex.Kinds(kinds...)})
 	all := careers{}
 	for i, side := range sides {
 		seen := map[event.Principal][]span{}

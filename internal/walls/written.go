@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 )
 
@@ -49,7 +49,7 @@ func (p Pool) written(ctx context.Context, all careers, rooms []event.RoomID, la
 				who, _ := p.State.Author(m.By, m.At)
 				count(e.Room, all[who], e.Offset)
 			}
-		}, postings.All{postings.People(doubtful...), postings.Kinds(event.KindPosted, event.KindMessageImported)})
+		}, auditindex.All{auditindex.People(doubtful...), auditindex.Kinds(event.KindPosted, event.KindMessageImported)})
 	}
 	var claims []event.Claim
 	for _, side := range sideNumber {
@@ -69,7 +69,7 @@ func (p Pool) addresses(ctx context.Context, all careers) (plain map[event.Princ
 			who, _ := p.State.Author(v.Admin, e.At)
 			admins[who] = true
 		}
-	}, postings.All{postings.Kinds(event.KindAdminChanged)})
+	}, auditindex.All{auditindex.Kinds(event.KindAdminChanged)})
 	plain = make(map[event.Principal]*career, len(all))
 	for who, c := range all {
 		for _, t := range p.State.People().Find(who) {

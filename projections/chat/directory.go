@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/directory"

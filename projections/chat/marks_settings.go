@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/written/roomxml"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat/table"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/written/roomxml"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 )
 

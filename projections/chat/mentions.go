@@ -3,7 +3,7 @@ package chat
 import (
 	"slices"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 )
 

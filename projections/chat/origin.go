@@ -10,7 +10,7 @@ import (
 )
 
 // A command comes from a user, from an administrator or from the pool itself. An Origin is a user's unless AsPool or
-// AsAdministrator has made it. internal/checks/archtest forbids other code to set Origin.Trusted.
+// AsAdministrator has made it. app/e2e/archtest forbids other code to set Origin.Trusted.
 
 // AsPool returns the origin with the rights of the pool itself, which needs no role and no approval.
 func (o Origin) AsPool() Origin {

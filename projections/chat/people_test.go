@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"parley/internal/written/roomxml"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/passwords"

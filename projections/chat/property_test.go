@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/written/roomxml"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat/memory"
 

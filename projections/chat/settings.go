@@ -5,7 +5,7 @@ import (
 	"iter"
 	"unicode/utf8"
 
-	"parley/internal/written/roomxml"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/table"

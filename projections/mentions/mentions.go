@@ -11,7 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections"

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/xccos"

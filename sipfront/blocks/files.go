@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/written/filename"
+	"parley/internal/text/filename"
 	"parley/log/event"
 )
 

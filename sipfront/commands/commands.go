@@ -20,7 +20,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"

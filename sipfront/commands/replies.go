@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/history"
 	"parley/sipfront/blocks"

@@ -5,8 +5,8 @@ import (
 	"iter"
 	"slices"
 
-	"parley/internal/doors/apart"
-	"parley/internal/written/roomxml"
+	"parley/internal/access/apart"
+	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -21,11 +21,11 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/lockout"
-	"parley/internal/doors/signins"
+	"parley/internal/access/lockout"
+	"parley/internal/access/signins"
+	"parley/internal/admission"
+	"parley/internal/auditindex"
 	"parley/internal/erasure/traces"
-	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -232,7 +232,7 @@ type Options struct {
 	// Traces finds messages that are in no history, and other texts that a removal takes; nil: only the history counts.
 	Traces *traces.Finder
 	// Index finds events of Log for the questions of auditors; nil: they read all of it.
-	Index *postings.Index
+	Index *auditindex.Index
 	// Search finds messages of Log by their words; nil: all are read.
 	Search *search.Search
 	// Remote asks another node for its status, once it has applied the event at an offset (0: at once); see Nodes. nil:

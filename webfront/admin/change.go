@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/access/apart"
 	"parley/internal/base/wait"
-	"parley/internal/doors/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

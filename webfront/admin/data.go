@@ -14,10 +14,10 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/access/apart"
+	"parley/internal/admission"
+	"parley/internal/auditindex"
 	"parley/internal/base/wait"
-	"parley/internal/doors/admission"
-	"parley/internal/doors/apart"
-	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -91,7 +91,7 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 	if err := a.recordRead(r, dataExportScope(s, &sel)); err != nil {
 		return err
 	}
-	sel.Candidates = func(rooms []event.RoomID) (postings.IDs, error) {
+	sel.Candidates = func(rooms []event.RoomID) (auditindex.IDs, error) {
 		return a.Index.Messages(r.Context(), a.Log, s, rooms, event.Query{From: sel.Since})
 	}
 	out := answer.NewStream(w)

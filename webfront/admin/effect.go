@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"parley/compliance/retention"
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -228,7 +228,7 @@ func (c *roomChange) authors() (addresses []event.Principal) {
 
 // candidates asks the index for the messages of custodians, so that a hold on a few people does not make the preview
 // read all rooms. It returns nil if they are to be read.
-func (x *effectCounter) candidates(ctx context.Context, changes []*roomChange) (postings.IDs, error) {
+func (x *effectCounter) candidates(ctx context.Context, changes []*roomChange) (auditindex.IDs, error) {
 	people := map[event.Principal]bool{}
 	for _, c := range changes {
 		for _, address := range c.authors() {
@@ -244,7 +244,7 @@ func (x *effectCounter) candidates(ctx context.Context, changes []*roomChange) (
 }
 
 // count reads the messages of a room. It adds those that leave a hold to the numbers of their authors.
-func (x *effectCounter) count(ctx context.Context, c *roomChange, among postings.IDs, released map[event.Principal]int,
+func (x *effectCounter) count(ctx context.Context, c *roomChange, among auditindex.IDs, released map[event.Principal]int,
 ) (row RoomEffect, complete bool, err error) {
 	row = RoomEffect{ID: c.room.ID, Room: c.room.Info.Name, Erased: c.listed}
 	if c.listed > 0 && c.until == 0 {

@@ -12,7 +12,7 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/jsonl"
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -119,7 +119,7 @@ func TestIndexChangesNoAnswer(t *testing.T) {
 			last, _ := l.At(q.Until)
 			q.First = before + 1
 			var answers [2][]any
-			for i, index := range []*postings.Index{with.pool.Index, nil} {
+			for i, index := range []*auditindex.Index{with.pool.Index, nil} {
 				q.Index = index
 				c, err := compliance.Find(t.Context(), l, q, head, nil)
 				if err != nil {

@@ -11,9 +11,9 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/postings"
-	"parley/internal/written/rtf"
-	"parley/internal/written/words"
+	"parley/internal/auditindex"
+	"parley/internal/text/rtf"
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
@@ -163,8 +163,8 @@ func warnOfStrangers(w http.ResponseWriter, s *chat.State, authors []event.Princ
 // selection says which messages of a room are meant.
 type selection struct {
 	query event.Query
-	id    uint64       // 0: any
-	among postings.IDs // nil: all messages are read
+	id    uint64         // 0: any
+	among auditindex.IDs // nil: all messages are read
 
 	typed []words.Pattern // in place of the text of query
 }

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/doors/lockout"
+	"parley/internal/access/lockout"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

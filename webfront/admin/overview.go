@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat/roles"
@@ -105,9 +105,9 @@ func (a *API) lastUpkeep(ctx context.Context) (Upkeep, error) {
 		return Upkeep{}, err
 	}
 	first, last := max(before, u.upTo)+1, a.Pool.State().Offset()
-	events := postings.Range(first, last)
+	events := auditindex.Range(first, last)
 	if a.Index != nil {
-		events = a.Index.Find(first, last, postings.All{postings.Kinds(event.KindAdminRead, event.KindCategoryCreated)})
+		events = a.Index.Find(first, last, auditindex.All{auditindex.Kinds(event.KindAdminRead, event.KindCategoryCreated)})
 	}
 	err = events.Each(ctx, a.Log, func(e *event.Envelope) error {
 		switch v := e.Event.(type) {

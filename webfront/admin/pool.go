@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/access/lockout"
 	"parley/internal/base/shortage"
-	"parley/internal/doors/lockout"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

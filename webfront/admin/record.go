@@ -11,7 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

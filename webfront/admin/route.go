@@ -7,8 +7,8 @@ import (
 	"reflect"
 	"slices"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/transfer"
@@ -85,7 +85,7 @@ func (a *API) deliveryOf(ctx context.Context, feed string, of event.Offset) (*ev
 	var receipt *event.FeedReceipt
 	var at event.Offset
 	errFound := errors.New("found")
-	receipts := a.Index.Find(max(of, 1), a.Pool.Node().Committed, postings.All{postings.Kinds(event.KindFeedReceipt)})
+	receipts := a.Index.Find(max(of, 1), a.Pool.Node().Committed, auditindex.All{auditindex.Kinds(event.KindFeedReceipt)})
 	err := receipts.Each(ctx, a.Log, func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.FeedReceipt); ok && v.Feed == feed && v.Last >= of {
 			receipt, at = new(*v), e.Offset
@@ -104,7 +104,7 @@ func (a *API) deliveryOf(ctx context.Context, feed string, of event.Offset) (*ev
 func (a *API) roomsOfFeed(ctx context.Context, feed string, firstReceipt event.Offset) ([]event.RoomID, error) {
 	var rooms []event.RoomID
 	configured, limited := false, true
-	changes := a.Index.Find(1, a.Pool.Node().Committed, postings.All{postings.Kinds(event.KindFeedSet)})
+	changes := a.Index.Find(1, a.Pool.Node().Committed, auditindex.All{auditindex.Kinds(event.KindFeedSet)})
 	err := changes.Each(ctx, a.Log, func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.FeedSet); ok && v.Feed == feed {
 			configured = configured || e.Offset < firstReceipt

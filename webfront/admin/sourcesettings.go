@@ -12,7 +12,7 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"parley/internal/base/ldapconn"
-	"parley/internal/written"
+	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/dn"
@@ -124,8 +124,8 @@ func (c *DirectoryChange) apply(info event.DirectoryInfo) (event.DirectoryInfo, 
 	objects.Set(&info.CA, c.CA)
 	objects.Set(&info.AddressFrom, c.AddressFrom)
 	objects.Set(&info.Filter, c.Filter)
-	info.BindDN = written.Trim(info.BindDN)
-	info.Base = written.Trim(info.Base)
+	info.BindDN = userinput.Trim(info.BindDN)
+	info.Base = userinput.Trim(info.Base)
 	if len(info.AddressFrom) == 0 {
 		info.AddressFrom = nil
 	}
@@ -152,7 +152,7 @@ func (c *DirectoryChange) apply(info event.DirectoryInfo) (event.DirectoryInfo, 
 func serverList(typed, ca string) (string, error) {
 	separates := func(r rune) bool { return r == ',' || unicode.IsSpace(r) }
 	var urls []string
-	for url := range strings.FieldsFuncSeq(written.Bare(typed), separates) {
+	for url := range strings.FieldsFuncSeq(userinput.Bare(typed), separates) {
 		if err := (ldapconn.Server{URL: url, CA: []byte(ca)}).Check(); err != nil {
 			return "", chat.Refuse(chat.CodeInvalid, "%v", err)
 		}
@@ -173,7 +173,7 @@ func serverList(typed, ca string) (string, error) {
 
 // peopleFilter checks an LDAP filter. Like ldapsearch, it accepts one without the outer parentheses.
 func peopleFilter(typed string) (string, error) {
-	filter := written.Trim(typed)
+	filter := userinput.Trim(typed)
 	if filter == "" {
 		return "", nil
 	}
@@ -192,7 +192,7 @@ func peopleFilter(typed string) (string, error) {
 
 // syncInterval returns a typed duration in seconds.
 func syncInterval(typed string) (uint64, error) {
-	every, err := written.Duration(typed)
+	every, err := userinput.Duration(typed)
 	if err != nil {
 		return 0, chat.Refuse(chat.CodeInvalid, "the time between syncs: %v", err)
 	}

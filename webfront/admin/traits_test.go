@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/checks/traits"
+	"parley/internal/testutil/traits"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/transfer"

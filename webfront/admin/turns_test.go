@@ -3,8 +3,8 @@ package admin_test
 import (
 	"testing"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/admission/admissiontest"
+	"parley/internal/admission"
+	"parley/internal/admission/admissiontest"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 )

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/doors/apart"
-	"parley/internal/postings"
+	"parley/internal/access/apart"
+	"parley/internal/auditindex"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -29,7 +29,7 @@ func (out *WhatIf) compareAccess(
 	hidden := func(room event.RoomID) bool { return viewer.Hides(before, room) }
 	out.Events = []dump.RawLine{}
 	for i := range events {
-		if !hidden(events[i].Room) && !slices.ContainsFunc(postings.WalledRooms(events[i].Event), hidden) {
+		if !hidden(events[i].Room) && !slices.ContainsFunc(auditindex.WalledRooms(events[i].Event), hidden) {
 			out.Events = append(out.Events, dump.DraftLine(&events[i], before.Domain()))
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/doors/gate"
-	"parley/internal/doors/logins"
+	"parley/internal/access/gate"
+	"parley/internal/access/logins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

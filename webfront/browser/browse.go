@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/apart"
-	"parley/internal/written/spans"
+	"parley/internal/access/apart"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/doors/gate"
-	"parley/internal/doors/signins"
+	"parley/internal/access/gate"
+	"parley/internal/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

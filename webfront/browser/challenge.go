@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/signins"
+	"parley/internal/access/signins"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -1,8 +1,8 @@
 package browser
 
 import (
-	"parley/internal/doors/apart"
-	"parley/internal/doors/gate"
+	"parley/internal/access/apart"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

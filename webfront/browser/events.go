@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -19,7 +19,7 @@ import (
 
 	"github.com/pquerna/otp/totp"
 
-	"parley/internal/doors/logins"
+	"parley/internal/access/logins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/apart"
-	"parley/internal/written/filename"
+	"parley/internal/access/apart"
+	"parley/internal/text/filename"
 	"parley/log/event"
 	"parley/projections/chat"
 	projected "parley/projections/files"

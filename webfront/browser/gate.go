@@ -1,7 +1,7 @@
 package browser
 
 import (
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/projections/chat"
 	"parley/projections/history"
 )

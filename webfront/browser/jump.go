@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/mentions"

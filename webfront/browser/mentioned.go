@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

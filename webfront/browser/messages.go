@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

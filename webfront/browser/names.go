@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/doors/apart"
-	"parley/internal/written/spans"
+	"parley/internal/access/apart"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

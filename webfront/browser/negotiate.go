@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"parley/internal/doors/logins"
+	"parley/internal/access/logins"
 	"parley/log/event"
 )
 

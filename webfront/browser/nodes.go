@@ -9,7 +9,7 @@ import (
 	"sync"
 	"syscall"
 
-	"parley/internal/doors/httpd"
+	"parley/internal/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/gate"
-	"parley/internal/written/spans"
+	"parley/internal/access/gate"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

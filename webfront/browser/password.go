@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/access/lockout"
+	"parley/internal/access/logins"
+	"parley/internal/admission"
 	"parley/internal/base/ldapconn"
-	"parley/internal/doors/admission"
-	"parley/internal/doors/lockout"
-	"parley/internal/doors/logins"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/answer"

@@ -11,7 +11,7 @@ import (
 	"time"
 	_ "time/tzdata" // a machine need not have zone files
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/doors/admission"
+	"parley/internal/admission"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

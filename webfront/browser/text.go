@@ -3,8 +3,8 @@ package browser
 import (
 	"slices"
 
-	"parley/internal/doors/apart"
-	"parley/internal/written/spans"
+	"parley/internal/access/apart"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

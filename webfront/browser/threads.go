@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/doors/gate"
+	"parley/internal/access/gate"
 	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"testing"
 
-	"parley/internal/checks/traits"
+	"parley/internal/testutil/traits"
 )
 
 // The page and bots post each trait of a message, hear it live and in the history, and a correction keeps it.

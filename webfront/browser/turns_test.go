@@ -3,8 +3,8 @@ package browser
 import (
 	"testing"
 
-	"parley/internal/doors/admission"
-	"parley/internal/doors/admission/admissiontest"
+	"parley/internal/admission"
+	"parley/internal/admission/admissiontest"
 	"parley/webfront/answer"
 )
 

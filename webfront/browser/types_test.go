@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 )
 

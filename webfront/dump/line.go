@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )

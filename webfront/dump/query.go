@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"
@@ -38,7 +38,7 @@ type Query struct {
 	Reads bool
 	// Before is called for each selected event before its line is emitted. An error ends the run. It may be nil.
 	Before func(*event.Envelope) error
-	Index  *postings.Index // of the log; nil: all events are read
+	Index  *auditindex.Index // of the log; nil: all events are read
 	// Widened is called when the query begins to select more than its Disclosure had so far, because another room got
 	// one of the names or a user got another address. An error ends the run. It may be nil.
 	Widened func() error
@@ -113,10 +113,10 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 		}
 		q.To = min(q.To, last)
 	}
-	people, rooms, kinds := postings.People(m.users.Addresses()...), postings.Rooms(slices.Collect(maps.Keys(m.rooms))...), postings.Kinds(slices.Collect(maps.Keys(m.kinds))...)
-	selected := []postings.All{{people, rooms, kinds}}
+	people, rooms, kinds := auditindex.People(m.users.Addresses()...), auditindex.Rooms(slices.Collect(maps.Keys(m.rooms))...), auditindex.Kinds(slices.Collect(maps.Keys(m.kinds))...)
+	selected := []auditindex.All{{people, rooms, kinds}}
 	if m.readers != nil {
-		var followed []postings.All
+		var followed []auditindex.All
 		followed, selected = readersNeed(people, rooms, q.Follow)
 		if err := p.candidates(1, min(from-1, q.To), followed...).Each(ctx, src, func(e *event.Envelope) error { m.readers.learn(e); return nil }); err != nil {
 			return err
@@ -135,7 +135,7 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 		return err
 	}
 	if q.Until != 0 && m.readers == nil && (m.kinds == nil || m.kinds[event.KindMessageImported]) {
-		return p.candidates(max(from, q.To+1), end, postings.All{postings.Dated(q.Since, q.Until), people, rooms}).Each(ctx, src, func(e *event.Envelope) error { // imported later
+		return p.candidates(max(from, q.To+1), end, auditindex.All{auditindex.Dated(q.Since, q.Until), people, rooms}).Each(ctx, src, func(e *event.Envelope) error { // imported later
 			if v, ok := e.Event.(*event.MessageImported); !ok || v.PostedAt < q.Since || v.PostedAt > q.Until {
 				return nil
 			}
@@ -167,9 +167,9 @@ func (p *Prepared) Run(ctx context.Context, head event.Offset, emit func(line []
 
 // candidates returns the events first..last that the matcher must see. After Prepare those are all, because another room may get
 // one of the names.
-func (p *Prepared) candidates(first, last event.Offset, questions ...postings.All) postings.Candidates {
+func (p *Prepared) candidates(first, last event.Offset, questions ...auditindex.All) auditindex.Candidates {
 	c := p.q.Index.Find(first, min(last, p.m.learned), questions...)
-	c.Add(postings.Range(max(first, p.m.learned+1), last))
+	c.Add(auditindex.Range(max(first, p.m.learned+1), last))
 	return c
 }
 
@@ -277,7 +277,7 @@ func (m *matcher) show(e *event.Envelope, emit func([]byte) error) error {
 			}
 		}
 	}
-	ofRoom := m.rooms == nil || m.rooms[e.Room] || slices.ContainsFunc(postings.WalledRooms(e.Event), func(id event.RoomID) bool { return m.rooms[id] })
+	ofRoom := m.rooms == nil || m.rooms[e.Room] || slices.ContainsFunc(auditindex.WalledRooms(e.Event), func(id event.RoomID) bool { return m.rooms[id] })
 	if m.readers != nil {
 		for _, part := range m.readers.learn(e) {
 			if m.rooms == nil || m.rooms[part.Room] {

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 )
@@ -30,17 +30,17 @@ func newReaders() *readers {
 }
 
 // readersNeed returns the events that learn needs for some people and rooms, and these with the ones that read can select.
-func readersNeed(people, rooms postings.Any, follow bool) (learn, read []postings.All) {
-	sessions := postings.All{people, rooms, postings.Kinds(event.KindJoined, event.KindParted)}
+func readersNeed(people, rooms auditindex.Any, follow bool) (learn, read []auditindex.All) {
+	sessions := auditindex.All{people, rooms, auditindex.Kinds(event.KindJoined, event.KindParted)}
 	if follow { // any room may get one of the names later
 		sessions[1] = nil
 	}
-	learn = []postings.All{sessions, {postings.Kinds(event.KindPoolFormed, event.KindNodeLost, event.KindNodeStarted, event.KindFeedSet, event.KindFeedRemoved)}}
+	learn = []auditindex.All{sessions, {auditindex.Kinds(event.KindPoolFormed, event.KindNodeLost, event.KindNodeStarted, event.KindFeedSet, event.KindFeedRemoved)}}
 	if len(rooms) > 0 {
-		learn = append(learn, postings.All{sessions[1], postings.Kinds(event.KindRoomCreated)})
+		learn = append(learn, auditindex.All{sessions[1], auditindex.Kinds(event.KindRoomCreated)})
 	}
-	return learn, append(slices.Clip(learn), postings.All{postings.Kinds(event.KindAdminRead), people},
-		postings.All{people, rooms, postings.Kinds(event.KindHistoryRead, event.KindFileDownloaded, event.KindMessageSearched, event.KindMessagesShown)})
+	return learn, append(slices.Clip(learn), auditindex.All{auditindex.Kinds(event.KindAdminRead), people},
+		auditindex.All{people, rooms, auditindex.Kinds(event.KindHistoryRead, event.KindFileDownloaded, event.KindMessageSearched, event.KindMessagesShown)})
 }
 
 // partNodeLost is the reason of the parts that a lost node implies, as in the files of feeds. It is never in the log.

@@ -15,7 +15,7 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 	_ "golang.org/x/image/webp"
 
-	"parley/internal/written/filename"
+	"parley/internal/text/filename"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/policy"

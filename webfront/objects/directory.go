@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"slices"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -10,7 +10,7 @@ import (
 	"path"
 	"strings"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/internal/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"

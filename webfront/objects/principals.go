@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"

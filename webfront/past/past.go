@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -139,7 +139,7 @@ const progressEvery = 512
 // State applies the log up to an offset. progress may be nil; it is called often and must not block.
 func State(ctx context.Context, l Log, at event.Offset, progress func(done, total event.Offset)) (*chat.State, error) {
 	s := chat.NewState()
-	err := postings.Range(1, at).Each(ctx, l, func(e *event.Envelope) error {
+	err := auditindex.Range(1, at).Each(ctx, l, func(e *event.Envelope) error {
 		if err := s.Fold(*e, nil); err != nil {
 			return fmt.Errorf("apply event %d (%s): %w", e.Offset, e.Kind(), err)
 		}
@@ -173,7 +173,7 @@ func Detail(ctx context.Context, l Log, s *chat.State, room string, screen int, 
 }
 
 // DetailBy is Detail that reads only the events of the room, as far as an index has them.
-func DetailBy(ctx context.Context, index *postings.Index, l Log, s *chat.State, room string, screen int, emit func(any) error) error {
+func DetailBy(ctx context.Context, index *auditindex.Index, l Log, s *chat.State, room string, screen int, emit func(any) error) error {
 	r, err := objects.FindRoom(s, room)
 	if err != nil {
 		return err
@@ -185,7 +185,7 @@ func DetailBy(ctx context.Context, index *postings.Index, l Log, s *chat.State, 
 		}
 	}
 	sort.Slice(out.Sights, func(i, j int) bool { return out.Sights[i].User < out.Sights[j].User })
-	if out.Screen, err = screenOf(ctx, l, s, r.ID, index.Find(1, s.Offset(), postings.All{postings.Rooms(r.ID)}), screen); err != nil {
+	if out.Screen, err = screenOf(ctx, l, s, r.ID, index.Find(1, s.Offset(), auditindex.All{auditindex.Rooms(r.ID)}), screen); err != nil {
 		return err
 	}
 	if err := emit(Summary(s)); err != nil {
@@ -226,7 +226,7 @@ func roomOf(s *chat.State, r chat.Room) Room {
 }
 
 // screenOf applies the history projection to the room's events.
-func screenOf(ctx context.Context, l Log, s *chat.State, room event.RoomID, events postings.Candidates, n int) ([]Message, error) {
+func screenOf(ctx context.Context, l Log, s *chat.State, room event.RoomID, events auditindex.Candidates, n int) ([]Message, error) {
 	h, rows := history.New(), newRows()
 	last := uint64(0)
 	if err := h.Load(rows, 0); err != nil {

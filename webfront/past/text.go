@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
 )
 
 // Text converts a line of JSON of Lines or Detail into lines for people, without the last line end.

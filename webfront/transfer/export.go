@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -26,7 +26,7 @@ type Selection struct {
 	Since event.Time         // only messages at or after this time
 	Files *files.Service     // also the files that messages link to; nil: without files
 	// Candidates returns the messages of some rooms that may be at or after Since. It may be nil.
-	Candidates func(rooms []event.RoomID) (postings.IDs, error)
+	Candidates func(rooms []event.RoomID) (auditindex.IDs, error)
 	// Timeline returns the order of posting; nil: messages are in the order of their ids.
 	Timeline func(context.Context) (history.Timeline, error)
 	// Hidden returns the messages that are hidden from users; nil: they are left out.
@@ -83,7 +83,7 @@ type exporter struct {
 	messages History
 	sel      Selection
 	w        *Writer
-	among    postings.IDs
+	among    auditindex.IDs
 }
 
 // narrow finds the candidates among the messages.

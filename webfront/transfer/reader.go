@@ -14,7 +14,7 @@ import (
 	"strings"
 	"unicode"
 
-	"parley/internal/written"
+	"parley/internal/text/userinput"
 	"parley/projections/chat"
 )
 
@@ -45,7 +45,7 @@ func damaged(line uint32, format string, args ...any) error {
 
 // unreadable returns the error for a file that cannot be read, or is not text.
 func unreadable(err error) error {
-	if f, ok := errors.AsType[*written.Fault](err); ok {
+	if f, ok := errors.AsType[*userinput.Fault](err); ok {
 		return fmt.Errorf("%w: %w", f, ErrDamaged)
 	}
 	return fmt.Errorf("read the export file: %w", err)
@@ -87,8 +87,8 @@ func CountRows(r io.Reader) (rows int64, err error) {
 }
 
 func (a *Reader) begin(r io.Reader) (*Reader, error) {
-	text, err := written.NewReader(r, "")
-	if _, ok := errors.AsType[*written.Fault](err); ok { // such as a zip
+	text, err := userinput.NewReader(r, "")
+	if _, ok := errors.AsType[*userinput.Fault](err); ok { // such as a zip
 		return nil, noExport{}
 	} else if err != nil {
 		return nil, unreadable(err)

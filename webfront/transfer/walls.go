@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"parley/internal/written/rtf"
+	"parley/internal/text/rtf"
 	"parley/log/event"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/written/rtf"
+	"parley/internal/text/rtf"
 	"parley/log/event"
 )
 

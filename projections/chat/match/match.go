@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"parley/internal/written/rtf"
-	"parley/internal/written/words"
+	"parley/internal/text/rtf"
+	"parley/internal/text/words"
 	"parley/log/event"
 )
 

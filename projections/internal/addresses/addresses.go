@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat/table"
 )

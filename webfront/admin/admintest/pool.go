@@ -13,8 +13,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/auditindex"
 	"parley/internal/erasure/traces"
-	"parley/internal/postings"
 	"parley/internal/threads"
 	"parley/log"
 	"parley/log/event"
@@ -42,8 +42,8 @@ type Pool struct {
 	FeedList       []admin.FeedStatus
 	ProjectionList []admin.ProjectionStatus
 
-	Traces *traces.Finder  // for admin.Options
-	Index  *postings.Index // for admin.Options; its blocks are small
+	Traces *traces.Finder    // for admin.Options
+	Index  *auditindex.Index // for admin.Options; its blocks are small
 
 	history *history.History
 	read    *projections.Runner
@@ -111,7 +111,7 @@ func form(t testing.TB, dir string, before03 bool) *Pool {
 	if p.threaded, err = views.Run(context.Background(), l, &p.threads); err != nil {
 		t.Fatal(err)
 	}
-	p.Index = postings.New(l, 8)
+	p.Index = auditindex.New(l, 8)
 	if p.indexed, err = views.Run(context.Background(), l, p.Index); err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/objects"
@@ -35,8 +35,8 @@ func (sel *Selection) Has(room event.RoomID, by event.Principal, at event.Time) 
 // Resolver answers from one state, and from the log up to that state.
 type Resolver struct {
 	State *chat.State
-	Log   postings.Source
-	Index *postings.Index // nil: the whole log is read
+	Log   auditindex.Source
+	Index *auditindex.Index // nil: the whole log is read
 }
 
 // Resolve returns the people whom some names mean. A name is an address, the id or display name of a person,
@@ -144,9 +144,9 @@ func (r Resolver) formerConversations(ctx context.Context, rooms []event.RoomID,
 	}
 	slices.Sort(rooms)
 	candidates := r.Index.Find(1, r.State.Offset(),
-		postings.All{postings.Kinds(event.KindRoomCreated), postings.Rooms(rooms...)},
-		postings.All{postings.People(addresses...), postings.Rooms(rooms...),
-			postings.Kinds(event.KindMessageImported)})
+		auditindex.All{auditindex.Kinds(event.KindRoomCreated), auditindex.Rooms(rooms...)},
+		auditindex.All{auditindex.People(addresses...), auditindex.Rooms(rooms...),
+			auditindex.Kinds(event.KindMessageImported)})
 	var found []event.RoomID
 	err := candidates.Each(ctx, r.Log, func(e *event.Envelope) error {
 		tookPart := false

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/webfront/dump"
 )
@@ -170,9 +170,9 @@ type deedFilter struct {
 
 func (d *Desk) filterOf(ctx context.Context, q Inquiry) (*deedFilter, error) {
 	f := &deedFilter{Inquiry: q, d: d, people: d.State.People().Find(q.People...), roles: map[event.Principal][]event.Offset{}, kinds: Topics[q.Topic]}
-	needed := []postings.All{{postings.Kinds(event.KindAdminChanged)}}
+	needed := []auditindex.All{{auditindex.Kinds(event.KindAdminChanged)}}
 	if q.Room != "" {
-		needed = append(needed, postings.All{postings.Rooms(q.Room), postings.Kinds(event.KindRoomCreated)})
+		needed = append(needed, auditindex.All{auditindex.Rooms(q.Room), auditindex.Kinds(event.KindRoomCreated)})
 	}
 	return f, d.each(ctx, 1, d.State.Offset(), func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.AdminChanged); ok {
@@ -189,10 +189,10 @@ func (d *Desk) filterOf(ctx context.Context, q Inquiry) (*deedFilter, error) {
 	}, needed...)
 }
 
-func (f *deedFilter) questions() []postings.All {
-	who := postings.People(f.people.Addresses()...)
+func (f *deedFilter) questions() []auditindex.All {
+	who := auditindex.People(f.people.Addresses()...)
 	if len(who) == 0 && f.Topic != "reads" {
-		who = append(postings.Admins(), postings.People(f.d.State.People().Find(slices.Collect(maps.Keys(f.roles))...).Addresses()...)...)
+		who = append(auditindex.Admins(), auditindex.People(f.d.State.People().Find(slices.Collect(maps.Keys(f.roles))...).Addresses()...)...)
 	}
 	kinds := f.kinds
 	for k := range event.Kind(256) {
@@ -201,9 +201,9 @@ func (f *deedFilter) questions() []postings.All {
 		}
 	}
 	if f.Room == "" {
-		return []postings.All{{who, postings.Kinds(kinds...)}}
+		return []auditindex.All{{who, auditindex.Kinds(kinds...)}}
 	}
-	return []postings.All{{postings.Rooms(f.Room), who, postings.Kinds(kinds...)}, {postings.Kinds(event.KindAdminRead, event.KindHoldSet), who}}
+	return []auditindex.All{{auditindex.Rooms(f.Room), who, auditindex.Kinds(kinds...)}, {auditindex.Kinds(event.KindAdminRead, event.KindHoldSet), who}}
 }
 
 func (f *deedFilter) has(e *event.Envelope) bool {
@@ -245,7 +245,7 @@ func (f *deedFilter) concernsRoom(e *event.Envelope) (bool, error) {
 func roomsOf(e *event.Envelope) []event.RoomID {
 	switch v := e.Event.(type) {
 	case *event.WallSet, *event.RoomsSided:
-		return postings.WalledRooms(v)
+		return auditindex.WalledRooms(v)
 	case *event.AdminRead:
 		return v.Scope().Rooms
 	case *event.MessageSearched:

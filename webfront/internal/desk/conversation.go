@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -108,7 +108,7 @@ func (d *Desk) Sharing(ctx context.Context, room event.RoomID, file event.FileID
 			return errFound
 		}
 		return nil
-	}, postings.All{postings.Rooms(room), postings.Kinds(event.KindPosted, event.KindMessageImported)})
+	}, auditindex.All{auditindex.Rooms(room), auditindex.Kinds(event.KindPosted, event.KindMessageImported)})
 	if id != 0 {
 		return id, nil
 	}

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"strings"
 
+	"parley/internal/auditindex"
 	"parley/internal/erasure/traces"
-	"parley/internal/postings"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -23,13 +23,13 @@ type Desk struct {
 	Log      dump.Source
 	History  func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
 	Timeline func(ctx context.Context) (history.Timeline, error)
-	Traces   *traces.Finder  // nil: only the history counts in a search
-	Index    *postings.Index // nil: the whole log is read
-	Search   *search.Search  // nil: the same
+	Traces   *traces.Finder    // nil: only the history counts in a search
+	Index    *auditindex.Index // nil: the whole log is read
+	Search   *search.Search    // nil: the same
 }
 
 // each visits the events first..last of the state that may answer one of some questions, and perhaps others.
-func (d *Desk) each(ctx context.Context, first, last event.Offset, visit func(*event.Envelope) error, questions ...postings.All) error {
+func (d *Desk) each(ctx context.Context, first, last event.Offset, visit func(*event.Envelope) error, questions ...auditindex.All) error {
 	return d.Index.Find(first, min(last, d.State.Offset()), questions...).Each(ctx, d.Log, visit)
 }
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -109,7 +109,7 @@ type ground struct {
 func (d *Desk) admitted(ctx context.Context, room event.RoomID, during event.Period) ([]Insider, error) {
 	a := &admission{Desk: d, room: room, during: during, then: chat.NewStateToRead(), rows: []Insider{}, in: map[event.Principal]*access{}, changed: map[event.Principal]bool{}}
 	var last event.Envelope
-	err := walls.ReadAhead(ctx, d.Index.Find(1, d.State.Offset(), postings.All{postings.Kinds(walls.Rights...)}), d.Log, func(e *event.Envelope) error {
+	err := walls.ReadAhead(ctx, d.Index.Find(1, d.State.Offset(), auditindex.All{auditindex.Kinds(walls.Rights...)}), d.Log, func(e *event.Envelope) error {
 		if !slices.Contains(walls.Rights, e.Kind()) {
 			return nil
 		}

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/dump"
@@ -73,8 +73,8 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 			delete(roles, event.GroupPrincipal(v.Group))
 		}
 		return nil
-	}, postings.All{postings.Rooms(id), postings.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved)},
-		postings.All{postings.Kinds(event.KindCategoryCreated, event.KindCategoryChanged, event.KindGroupRemoved)})
+	}, auditindex.All{auditindex.Rooms(id), auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved)},
+		auditindex.All{auditindex.Kinds(event.KindCategoryCreated, event.KindCategoryChanged, event.KindGroupRemoved)})
 	if err == nil {
 		err = d.Index.Visits(ctx, d.Log, id, last, func(e *event.Envelope) error {
 			in.follow(e, func(*event.Envelope) {})

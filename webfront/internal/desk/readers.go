@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -111,7 +111,7 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 		}
 		kinds = append(kinds, event.KindMessageSearched, event.KindMessagesShown)
 	}
-	err = d.each(ctx, first, math.MaxUint64, t.read, postings.All{postings.Rooms(r.ID), postings.Kinds(kinds...)}, postings.All{postings.Kinds(event.KindAdminRead)})
+	err = d.each(ctx, first, math.MaxUint64, t.read, auditindex.All{auditindex.Rooms(r.ID), auditindex.Kinds(kinds...)}, auditindex.All{auditindex.Kinds(event.KindAdminRead)})
 	rank := map[Way]int{Wrote: -1, Uploaded: -1}
 	out := make([]Reader, 0, len(t.rows))
 	for _, r := range slices.SortedFunc(maps.Values(t.rows), func(a, b *row) int {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -55,8 +55,8 @@ func (d *Desk) open(ctx context.Context, of chat.Room) (r *room, err error) {
 			since = e.Offset
 		}
 		return nil
-	}, postings.All{postings.Rooms(r.ID),
-		postings.Kinds(event.KindMessagesRemoved, event.KindMessagesPurged, event.KindMessagesHidden,
+	}, auditindex.All{auditindex.Rooms(r.ID),
+		auditindex.Kinds(event.KindMessagesRemoved, event.KindMessagesPurged, event.KindMessagesHidden,
 			event.KindRoomCreated)})
 	for _, list := range []*[]event.Offset{&r.posted, &r.all} {
 		i, _ := slices.BinarySearch(*list, since)

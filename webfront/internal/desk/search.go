@@ -10,8 +10,8 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2/roaring64"
 
-	"parley/internal/postings"
-	"parley/internal/written/words"
+	"parley/internal/auditindex"
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
@@ -114,8 +114,8 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 			others, has[m.Offset] = append(others, c), true
 		}
 	}
-	events := d.Index.Find(upTo+1, d.State.Offset(), postings.All{postings.Kinds(event.KindPosted, event.KindMessageImported)})
-	events.Add(d.Index.Find(1, d.State.Offset(), postings.All{postings.Kinds(event.KindMessagesRemoved)}))
+	events := d.Index.Find(upTo+1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindPosted, event.KindMessageImported)})
+	events.Add(d.Index.Find(1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindMessagesRemoved)}))
 	err = events.Each(ctx, d.Log, func(e *event.Envelope) error {
 		if _, ok := event.MessageOf(e); ok && e.Offset > upTo {
 			add(e.Room, new(history.Of(e)))
@@ -204,7 +204,7 @@ func (d *Desk) Find(ctx context.Context, q Question, n int) (page []SearchHit, t
 }
 
 // Among returns all messages that may match.
-func (d *Desk) Among(ctx context.Context, q Question) (postings.IDs, error) {
+func (d *Desk) Among(ctx context.Context, q Question) (auditindex.IDs, error) {
 	a, err := d.prepare(q)
 	if err != nil {
 		return nil, err
@@ -213,7 +213,7 @@ func (d *Desk) Among(ctx context.Context, q Question) (postings.IDs, error) {
 	for _, c := range others {
 		hits = append(hits, c.Hit)
 	}
-	out := postings.IDs{}
+	out := auditindex.IDs{}
 	for _, h := range hits {
 		if out[h.Room] == nil {
 			out[h.Room] = roaring64.New()

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/dump"
@@ -99,7 +99,7 @@ func (t *teller) room(ctx context.Context, id event.RoomID) (_ event.RoomID, nam
 				t.removed[e.Room] = v.Name
 			}
 			return nil
-		}, postings.All{postings.Kinds(event.KindRoomRemoved)})
+		}, auditindex.All{auditindex.Kinds(event.KindRoomRemoved)})
 	}
 	return "", t.removed[id], err
 }

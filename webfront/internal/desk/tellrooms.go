@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 )
 
@@ -44,7 +44,7 @@ func (t *teller) categoryBefore(ctx context.Context, room event.RoomID, at event
 				moves = append(moves, placement{e.Offset, category})
 			}
 			return nil
-		}, postings.All{postings.Rooms(room), postings.Kinds(event.KindRoomCreated, event.KindRoomChanged)})
+		}, auditindex.All{auditindex.Rooms(room), auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged)})
 		if err != nil {
 			return "", err
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 )
 
@@ -26,7 +26,7 @@ func (t *teller) learnWalls(ctx context.Context, e *event.Envelope) error {
 			t.walls[v.Wall] = firstSet{v.Info, e.Offset}
 		}
 		return nil
-	}, postings.All{postings.Kinds(event.KindWallSet)})
+	}, auditindex.All{auditindex.Kinds(event.KindWallSet)})
 }
 
 // ofWalls is words for the events of walls and crossings.

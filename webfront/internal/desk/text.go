@@ -3,7 +3,7 @@ package desk
 import (
 	"strings"
 
-	"parley/internal/written/rtf"
+	"parley/internal/text/rtf"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"

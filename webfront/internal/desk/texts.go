@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"parley/internal/postings"
+	"parley/internal/auditindex"
 	"parley/log/event"
 )
 
@@ -70,7 +70,7 @@ func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText
 			out = append(out, d.roomChange(e, changed))
 		}
 		return nil
-	}, postings.All{postings.Rooms(rooms...), postings.Kinds(event.KindRoomCreated, event.KindRoomChanged)})
+	}, auditindex.All{auditindex.Rooms(rooms...), auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged)})
 	for i := range out {
 		_, exists := d.State.Room(out[i].Room)
 		out[i].RoomName, out[i].RoomRemoved = latest[out[i].Room].Name, !exists

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"parley/internal/doors/delivery"
+	"parley/internal/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 )

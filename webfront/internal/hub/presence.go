@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/doors/apart"
+	"parley/internal/access/apart"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/presence"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"parley/internal/doors/delivery"
+	"parley/internal/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/internal/doors/delivery"
+	"parley/internal/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

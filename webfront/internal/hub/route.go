@@ -3,7 +3,7 @@ package hub
 import (
 	"iter"
 
-	"parley/internal/doors/delivery"
+	"parley/internal/delivery"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"

@@ -3,7 +3,7 @@
 package notify
 
 import (
-	"parley/internal/written/words"
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/presence"

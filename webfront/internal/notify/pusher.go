@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"parley/internal/written/spans"
+	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 )

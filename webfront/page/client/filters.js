@@ -13,7 +13,7 @@ import { compare, fold, say } from "./words.js";
  * @typedef {{value: string, name: string, sign: Element}} Choice
  */
 
-// As the server reads it (internal/doors/gate): an operator with its value, a phrase in quotes, or a word.
+// As the server reads it (internal/access/gate): an operator with its value, a phrase in quotes, or a word.
 const typed = /(from|in|before|after|on|has):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|["“„«][^"“”»]*["“”»]|\S+/giu;
 
 /** @param {string} text @returns {Query} */

@@ -1,4 +1,4 @@
-// The text of a message with its markup, links and mentions. The server has found them (internal/written/spans).
+// The text of a message with its markup, links and mentions. The server has found them (internal/text/spans).
 
 import { button, el, fill } from "./dom.js";
 import { iconButton, toast } from "./parts.js";

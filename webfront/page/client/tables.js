@@ -1,4 +1,4 @@
-// Tables in messages. The server has found their rows and cells (internal/written/spans).
+// Tables in messages. The server has found their rows and cells (internal/text/spans).
 
 import { el } from "./dom.js";
 

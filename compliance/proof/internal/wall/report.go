@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"parley/internal/written/plain"
+	"parley/internal/text/plain"
 	"parley/log/event"
 )
 

@@ -1,0 +1,46 @@
+package archtest
+
+import (
+	"go/ast"
+	"path"
+	"testing"
+)
+
+// setsTrusted reports whether a file sets the field Trusted of a chat.Origin itself.
+func setsTrusted(name string, src []byte) (found bool) {
+	ast.Inspect(parse(name, src), func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.KeyValueExpr:
+			key, _ := node.Key.(*ast.Ident)
+			value, _ := node.Value.(*ast.Ident)
+			found = found || key != nil && key.Name == "Trusted" && value != nil && value.Name == "true"
+		case *ast.AssignStmt:
+			for _, target := range node.Lhs {
+				field, ok := target.(*ast.SelectorExpr)
+				found = found || ok && field.Sel.Name == "Trusted"
+			}
+		}
+		return true
+	})
+	return found
+}
+
+// With Trusted and a forgotten list of roles, an origin would have all rights.
+func TestRightsAreGivenExplicitly(t *testing.T) {
+	for _, p := range load(t) {
+		if _, forTests := testOnly[p.path()]; forTests || within(p.path(), "app/internal/bench") {
+			continue
+		}
+		for _, f := range p.files {
+			isDefinition := p.path() == "projections/chat" && path.Base(f.name) == "origin.go"
+			if !f.test && !isDefinition && setsTrusted(f.name, f.src) {
+				t.Errorf("%s sets Origin.Trusted: use AsPool or AsAdministrator", f.name)
+			}
+		}
+	}
+	for _, statement := range []string{"_ = chat.Origin{Trusted: true}", "origin.Trusted = true"} {
+		if !setsTrusted("x.go", []byte("package x\nfunc f() { "+statement+" }")) {
+			t.Errorf("%q is not found", statement)
+		}
+	}
+}

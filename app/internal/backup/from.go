@@ -1,0 +1,70 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+
+	"parley/app/internal/apiclient"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+// SignedWith returns the key that signs checkpoints according to the log of a stopped node, "" if the pool has its first one.
+func SignedWith(ctx context.Context, l *log.Log, last event.Offset) (key string, err error) {
+	for next := event.Offset(1); next <= last; {
+		run, err := l.Read(next, 512)
+		if err == nil {
+			err = ctx.Err()
+		}
+		if err != nil || len(run) == 0 {
+			return key, err
+		}
+		for _, e := range run {
+			if v, ok := e.Event.(*event.SigningKeyRotated); ok && e.Offset <= last {
+				key = v.New
+			}
+		}
+		next = run[len(run)-1].Offset + 1
+	}
+	return key, nil
+}
+
+// CopyPool gets the log and the contents of shared files from a running node.
+func CopyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event.Offset, w io.Writer) error {
+	return copyPool(ctx, c, after, shared, "", w)
+}
+
+// copyPool is CopyPool that lets the log record the destination, unless that is empty.
+func copyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event.Offset, to string, w io.Writer) error {
+	q := url.Values{"files": {fmt.Sprint(shared)}}
+	if after.Entry > 0 {
+		q.Set("after", after.String())
+	}
+	if to != "" {
+		q.Set("to", to)
+	}
+	get := func() error {
+		return c.Stream(ctx, apiclient.Get(q, "backup"), func(line []byte) error {
+			b, err := admin.PieceOf(line)
+			if err != nil {
+				return fmt.Errorf("read the answer: %w", err)
+			}
+			_, err = w.Write(b)
+			return err
+		})
+	}
+	err := get()
+	// A node of an earlier version does not know these parameters, and has sent nothing.
+	for _, newer := range []string{"to", "files"} {
+		if errors.Is(err, chat.ErrInvalid) && q.Has(newer) {
+			q.Del(newer)
+			err = get()
+		}
+	}
+	return err
+}

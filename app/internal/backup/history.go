@@ -1,0 +1,138 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/internal/auditindex"
+	"parley/internal/base/wait"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin"
+)
+
+// History finds the backups of a pool in its log, which records each one as a read when it begins.
+type History struct {
+	Log   *log.Log
+	Index *auditindex.Index // of Log; it may be nil
+
+	known atomic.Pointer[admin.BackupRun] // last, for those who cannot wait
+
+	mu        sync.Mutex
+	read      event.Offset               // the log up to here
+	last      admin.BackupRun            // since the pool was formed or restored
+	byPlace   map[string]admin.BackupRun // also of the pool from whose backup this one was made
+	scheduled map[event.Principal]bool   // nodes that made backups before a node recorded its destination
+	recorded  bool                       // a node has recorded its destination
+}
+
+// requestFor returns how the log records a scheduled backup: like the request of `backup create`.
+func requestFor(place string) string { return "/backup?" + url.Values{"to": {place}}.Encode() }
+
+// Last returns the last backup to a destination, or with "" the last one of this pool. It is zero if there was none.
+func (h *History) Last(ctx context.Context, place string) (admin.BackupRun, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	err := h.follow(ctx)
+	if place == "" {
+		return h.last, err
+	}
+	return h.byPlace[place], err
+}
+
+// Run keeps Known up to date until ctx ends.
+func (h *History) Run(ctx context.Context) {
+	for range wait.NowAndTicks(ctx, time.Second) {
+		if run, err := h.Last(ctx, ""); err == nil {
+			h.known.Store(&run)
+		} else {
+			h.known.Store(nil)
+		}
+	}
+}
+
+// Known returns the last backup of this pool without waiting, or nil while the log has not been read.
+func (h *History) Known() *admin.BackupRun { return h.known.Load() }
+
+var lastStarted = prometheus.NewDesc("parley_backup_last_started_timestamp_seconds",
+	"When the last backup of this pool began, on a schedule or by hand, as a Unix time; 0: the log records none.",
+	nil, nil)
+
+// Describe implements prometheus.Collector.
+func (h *History) Describe(out chan<- *prometheus.Desc) { out <- lastStarted }
+
+// Collect implements prometheus.Collector.
+func (h *History) Collect(out chan<- prometheus.Metric) {
+	if run := h.Known(); run != nil {
+		out <- prometheus.MustNewConstMetric(lastStarted, prometheus.GaugeValue, float64(run.At))
+	}
+}
+
+// expects returns what shows that the destination of the schedule has had backups, as a clause; "" if nothing does.
+// Versions before 0.4 did not record the destination, so their backups count for the present one. If only is not
+// empty, no other node can have used the destination.
+func (h *History) expects(ctx context.Context, place string, only event.Principal) (string, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err := h.follow(ctx); err != nil {
+		return "", err
+	}
+	if run := h.byPlace[place]; run.At != 0 && (only == "" || run.By == only) {
+		return usedBy(run), nil
+	}
+	if !h.recorded && (h.scheduled[only] || only == "" && len(h.scheduled) > 0) {
+		return "the log records scheduled backups, and none of them is there", nil
+	}
+	return "", nil
+}
+
+func usedBy(run admin.BackupRun) string {
+	return fmt.Sprintf("%s began a backup there at %s", run.By, time.Unix(run.At, 0).UTC().Format(time.RFC3339))
+}
+
+func (h *History) follow(ctx context.Context) error {
+	if h.byPlace == nil {
+		h.byPlace, h.scheduled = map[string]admin.BackupRun{}, map[event.Principal]bool{}
+	}
+	head := h.Log.Head().Offset
+	events := h.Index.Find(h.read+1, head, auditindex.All{auditindex.Kinds(event.KindAdminRead, event.KindPoolRecovered)})
+	err := events.Each(ctx, h.Log, func(e *event.Envelope) error {
+		h.add(e)
+		h.read = e.Offset
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("cannot find the earlier backups in the log: %w", err)
+	}
+	h.read = max(h.read, head)
+	return nil
+}
+
+func (h *History) add(e *event.Envelope) {
+	if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.NewPool() {
+		h.last, h.recorded = admin.BackupRun{}, false
+		clear(h.scheduled)
+	}
+	read, ok := e.Event.(*event.AdminRead)
+	if !ok || read.What != string(roles.BackupRun) {
+		return
+	}
+	_, query, _ := strings.Cut(read.Filter, "?")
+	params, _ := url.ParseQuery(query) // what cannot be read names no destination
+	h.last = admin.BackupRun{At: e.At.UTC().Unix(), By: e.By, To: params.Get("to")}
+	if h.last.To != "" {
+		h.byPlace[h.last.To] = h.last
+	}
+	if strings.HasPrefix(string(e.By), string(event.NodePrincipal(""))) {
+		h.scheduled[e.By] = true
+		h.recorded = h.recorded || h.last.To != ""
+	}
+}

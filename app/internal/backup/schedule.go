@@ -1,0 +1,250 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/app/internal/config"
+	"parley/internal/access/gate"
+	"parley/internal/base/wait"
+	"parley/internal/destination"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin"
+)
+
+// Schedule makes the backups of a pool while this node leads it. The backup itself says when the last one was made, so
+// a new leader goes on where the old one was.
+type Schedule struct {
+	Config  config.Backup
+	Place   Place
+	KeyFile string // with the pool's signing keys; empty: it has none
+	Source  admin.Backups
+	Leads   func() bool
+	// Inspection returns the gate through which the node reads as Who.
+	Inspection func() *gate.Inspection
+	Who        chat.Origin
+	Logger     *slog.Logger
+	Guard      *destination.Guard
+	History    *History
+	Private    bool // no other node can reach the directory
+
+	damaged bool // the next file must not build on the newest one; only attempts use it
+
+	mu      sync.Mutex
+	last    time.Time // of the last event in the newest whole backup that this node knows of
+	err     error     // of the last attempt
+	missing error     // why the destination could not be used at the last look
+	left    error     // Set.Leftovers after the last attempt
+}
+
+// Pauses after failures. They double.
+const (
+	firstPause = 15 * time.Second
+	lastPause  = time.Hour
+)
+
+// Run works until ctx ends.
+func (s *Schedule) Run(ctx context.Context) {
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() { s.watch(ctx) })
+	for range wait.NowAndTicks(ctx, time.Second) {
+		if !s.Leads() {
+			continue
+		}
+		term, end := context.WithCancel(ctx)
+		var work sync.WaitGroup
+		work.Go(func() { s.lead(term) })
+		for s.Leads() && wait.Sleep(ctx, time.Second) == nil {
+		}
+		end()
+		work.Wait()
+		s.mu.Lock()
+		s.err, s.left = nil, nil // the next leader tells
+		s.mu.Unlock()
+	}
+}
+
+func (s *Schedule) lead(ctx context.Context) {
+	for pause := time.Duration(0); ; {
+		slot := s.Config.Slot(time.Now())
+		err := s.attempt(ctx, slot)
+		if ctx.Err() != nil {
+			return
+		}
+		s.mu.Lock()
+		s.err = err
+		s.mu.Unlock()
+		next := time.Until(slot.Add(s.Config.Every))
+		if err == nil {
+			pause = 0
+		} else {
+			pause = min(max(2*pause, firstPause), lastPause, s.Config.Every)
+			next = pause
+			s.Logger.Warn("a backup has failed; the node tries again", "to", s.Place.String(), "retry_in", pause, "error", err)
+		}
+		if destination.IsMissing(err) { // the backup is made as soon as the destination is back
+			s.awaitDestination(ctx, next)
+			next = 0
+		}
+		if wait.Sleep(ctx, next) != nil {
+			return
+		}
+	}
+}
+
+// attempt makes a backup, unless there is one from slot or later.
+func (s *Schedule) attempt(ctx context.Context, slot time.Time) error {
+	use := s.use()
+	if err := s.Guard.Prepare(ctx, use); err != nil {
+		return err
+	}
+	s.setMissing(nil)
+	set, err := s.Place.Open(ctx)
+	if err != nil {
+		return err
+	}
+	made, err := s.addTo(ctx, *set, slot)
+	if gone := use.Confirm(ctx); gone != nil && (err == nil || destination.IsMissing(gone)) {
+		return gone
+	}
+	var left error
+	if s.Config.Keep > 0 {
+		left = set.Leftovers()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.left = left
+	if !made.IsZero() {
+		s.last = made
+	}
+	return err
+}
+
+// addTo is attempt for a destination that has its mark. It returns up to when the backup is whole, if it knows that.
+func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made time.Time, err error) {
+	s.mu.Lock()
+	failed := s.err
+	s.mu.Unlock()
+	// After a failure the newest file may lack the files that users share.
+	if last := set.Last(); last != nil && set.Gap() == nil && set.Truncated() == nil && failed == nil {
+		if err := s.Source.Continues(last.To.String()); err != nil {
+			return made, err
+		}
+		made = last.end()
+		if s.note(made); !made.Before(slot) {
+			return made, nil
+		}
+	}
+	c := &s.Config
+	o := Creating{FullEvery: c.FullEvery, Keep: c.Keep, Full: s.damaged}
+	if o.Lock, err = NewLock(c.PassphraseFile, c.Recipients); err != nil {
+		return made, err
+	}
+	if o.Lock != nil && s.KeyFile != "" {
+		if o.Keys, err = os.ReadFile(s.KeyFile); err != nil {
+			return made, err
+		}
+	}
+	read := s.Inspection()
+	record := &chat.RecordRead{What: string(roles.BackupRun), Filter: requestFor(s.Place.destination().String())}
+	if err := read.Record(ctx, s.Who, record); err != nil {
+		return made, err
+	}
+	o.Copy = func(after Mark, shared event.Offset, w io.Writer) error {
+		from := ""
+		if after.Entry > 0 {
+			from = after.String()
+		}
+		return s.Source.Copy(ctx, from, &shared, recorded{w, ctx, read})
+	}
+	set.store = readingBack{set.store}
+	out, err := set.Create(o)
+	for _, note := range out.Notes {
+		s.Logger.Warn("a file of the backup is damaged", "error", note)
+	}
+	s.damaged = errors.Is(err, errUnremoved) || s.damaged && out.Shared == nil
+	if out.Name != "" && out.Shared != nil {
+		made = out.end()
+		s.Logger.Info("a backup was made", "file", out.Name, "bytes", out.Bytes, "shared_missing", out.Shared.Shared.Missing, "removed", len(out.Removed))
+	}
+	return made, err
+}
+
+// recorded is a writer for Copy that records the messages which come after the first record.
+type recorded struct {
+	io.Writer
+	ctx  context.Context
+	read *gate.Inspection
+}
+
+func (r recorded) UpTo(last event.Offset) error { return r.read.ShowUpTo(r.ctx, last) }
+
+func (s *Schedule) note(last time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last = last
+}
+
+// Last returns the time up to which the pool is backed up, as far as this node knows; zero if it knows of no backup.
+func (s *Schedule) Last() time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.last
+}
+
+// Leftovers returns the result of Set.Leftovers after the last attempt of this leader.
+func (s *Schedule) Leftovers() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.left
+}
+
+// Err returns why this node cannot use the destination, or why its last attempt as the leader has failed, or nil.
+func (s *Schedule) Err() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.missing != nil {
+		return fmt.Errorf("this node cannot make backups: %w", s.missing)
+	}
+	if s.err == nil {
+		return nil
+	}
+	newest := ""
+	if !s.last.IsZero() {
+		newest = ", and the newest is of " + s.last.UTC().Format(time.RFC3339)
+	}
+	return fmt.Errorf("the backup to %s has failed%s: %w", &s.Place, newest, s.err)
+}
+
+// Collectors returns the metrics. They are 0 if s is nil.
+func (s *Schedule) Collectors() []prometheus.Collector {
+	if s == nil {
+		s = new(Schedule)
+	}
+	return []prometheus.Collector{
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_last_success_timestamp_seconds",
+			Help: "Up to when the scheduled backup has the log, as a Unix time; 0: this node knows of none. Only the leader keeps up."},
+			func() float64 { return float64(max(0, s.Last().Unix())) }),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_failing",
+			Help: "1 if this node cannot use the destination of scheduled backups, or its last attempt has failed."},
+			func() float64 {
+				if s.Err() != nil {
+					return 1
+				}
+				return 0
+			}),
+		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_interval_seconds",
+			Help: "Time between two scheduled backups; 0: there are none."}, s.Config.Every.Seconds),
+	}
+}

@@ -1,0 +1,9 @@
+//go:build !linux
+
+package bench
+
+import "os"
+
+func datasync(f *os.File) error { return f.Sync() }
+
+func fileSystem(string) string { return "" }

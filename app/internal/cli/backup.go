@@ -1,0 +1,326 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/backup"
+	"parley/app/internal/datadir/stopped"
+	"parley/app/internal/pki"
+	"parley/app/internal/pooldir"
+	"parley/internal/text/userinput"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat/roles"
+	"parley/webfront/past"
+)
+
+func (a *app) backupCmd() *cobra.Command {
+	return group("backup", "Back up a pool, and make a new pool from a backup", a.backupCreateCmd(), a.backupVerifyCmd(), a.backupRestoreCmd())
+}
+
+const bucketHelp = "BACKUP may be s3://BUCKET/DIR. Server and keys are then in the variables AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID,\n" +
+	"AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_CA_BUNDLE."
+
+func (a *app) backupCreateCmd() *cobra.Command {
+	var data, recipients []string
+	var passphrase, keyFile string
+	var fullEvery string
+	var o backup.Creating
+	cmd := &cobra.Command{
+		Use:   "create BACKUP",
+		Short: "Back up a pool into a directory or a bucket; later runs only add what is new",
+		Long: "Back up a pool into the directory BACKUP. The first run copies everything. Each later run\n" +
+			"adds what is new: one file for the events, and another for the files that users have shared. The pool keeps running. The backup\n" +
+			"contains everything up to a single point in the log. Removed texts are in it until the node has erased them, which waits\nfor all feeds; the command says if that is so.\n\n" +
+			"With a passphrase or a public key, the backup is encrypted in the age format. Only encrypted backups\n" +
+			"include the pool's signing keys. Without these keys, a restored pool needs new passwords for all accounts. The keys are read from the\n" +
+			"pool's directory (--dir) or from --signing-key. Anybody who has an unencrypted backup file can read all messages in it.\n\n" + bucketHelp + "\n\n" + roleNeeded(roles.BackupRun),
+		Example: "  parley backup create --dir pool --passphrase-file secret /backup/parley",
+		Args:    cobra.ExactArgs(1),
+	}
+	f := cmd.Flags()
+	f.StringArrayVar(&data, "data", nil, dataHelp)
+	f.BoolVar(&o.Full, "full", false, "copy everything again; older files can then be removed")
+	f.StringVar(&fullEvery, "full-every", "", "as --full, if the last complete backup is as old as `DURATION`, such as \"7 days\"")
+	f.IntVar(&o.Keep, "keep", 0, "then remove all but the last `N` complete backups and the files that they and later ones need; default: remove nothing")
+	f.StringVar(&passphrase, "passphrase-file", "", "encrypt with the passphrase in the first line of `FILE`")
+	f.StringArrayVar(&recipients, "recipient", nil, "encrypt for this public `KEY` (age1…), as printed by age-keygen; repeatable")
+	f.StringVar(&keyFile, "signing-key", "", "`FILE` with the pool's signing keys; default: pool.key in --dir")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := checkData(cmd, data); err != nil {
+			return err
+		}
+		if passphrase != "" && len(recipients) > 0 {
+			return usagef("backup create: --passphrase-file and --recipient cannot be used together")
+		}
+		if fullEvery != "" {
+			var err error
+			if o.FullEvery, err = userinput.Duration(fullEvery); err != nil {
+				return usagef("backup create: --full-every: %w", err)
+			}
+		}
+		if o.Keep < 0 || o.FullEvery < 0 {
+			return usagef("backup create: --keep and --full-every cannot be negative")
+		}
+		set, err := backup.OpenAt(cmd.Context(), args[0])
+		if err != nil {
+			return fmt.Errorf("backup create: %w", err)
+		}
+		if o.Lock, err = backup.NewLock(passphrase, recipients); err != nil {
+			return fmt.Errorf("backup create: %w", err)
+		}
+		if o.Lock != nil || keyFile != "" {
+			if o.Keys, err = a.signingKeys(keyFile); err != nil {
+				return fmt.Errorf("backup create: %w", err)
+			}
+		}
+		p := a.progress("backup create")
+		o.Progress = func(n int64) { p.count(n+1, 0, "entries") }
+		o.SharedProgress = func(n uint64) { p.count(int64(n), 0, "bytes of files that users share") }
+		var out backup.Created
+		var lacks string  // the key that signs, if the backup gets keys without it
+		var complete bool // the backup has all that could be read; an error says what could not
+		if len(data) > 0 {
+			err = a.withLog(data, "backup create", func(l *log.Log, x *stopped.Extent) error {
+				x.TakeAll()
+				var damage error
+				o.Copy = func(after backup.Mark, shared event.Offset, w io.Writer) error {
+					return backup.CopyStopped(cmd.Context(), l, data, after, shared, w, &damage)
+				}
+				if out, err = set.CreateFromStopped(cmd.Context(), l, o); err != nil {
+					return err
+				}
+				complete = true
+				if o.Keys != nil && damage == nil {
+					lacks, err = backup.SignedWith(cmd.Context(), l, x.Last)
+				}
+				return errors.Join(damage, err)
+			})
+		} else {
+			if out, err = set.CreateFromPool(cmd.Context(), a.pool(), o); err != nil {
+				err = failed("backup create", err)
+			} else if o.Keys != nil {
+				lacks, _ = a.pool().SigningKey(cmd.Context()) // it is only for a hint
+			}
+		}
+		if pki.HasKey(o.Keys, lacks) {
+			lacks = ""
+		}
+		p.done()
+		if err != nil && !complete {
+			if out.Name != "" && !errors.Is(err, backup.ErrPrune) {
+				return fmt.Errorf("%w; %s has the log, but the files that users share are missing: run the command again", err, out.Name)
+			}
+			return err
+		}
+		if err != nil {
+			err = fmt.Errorf("%w. The backup has everything that could be read", err)
+		}
+		return errors.Join(a.showCreated(out, o.Keys != nil, lacks), err)
+	}
+	return cmd
+}
+
+// showCreated prints the result of backup create. keys says whether it had the pool's keys, and lacks is the one that these lack.
+func (a *app) showCreated(out backup.Created, keys bool, lacks string) error {
+	for _, note := range out.Notes {
+		a.hint("NOTE: %s", note)
+	}
+	if a.json {
+		r := map[string]any{"file": out.Name, "events": 0}
+		if out.Name != "" {
+			r = map[string]any{"file": out.Name, "first": out.From.Event + 1, "last": out.To.Event, "at": out.To.At.String(), "chain": out.To.Chain,
+				"events": out.To.Event - out.From.Event, "bytes": out.Bytes, "encrypted": out.Encrypted, "passwords": out.Encrypted && keys}
+		}
+		if x := out.Shared; x != nil {
+			r["shared_file"], r["shared_files"], r["shared_bytes"], r["shared_missing"] = x.Name, x.Shared.Files, x.Shared.Bytes, x.Shared.Missing
+		}
+		if out.Unerased.Last != 0 {
+			r["unerased"] = out.Unerased
+		}
+		if out.RemovedFiles > 0 {
+			r["shared_removed"] = out.RemovedFiles
+		}
+		if len(out.Removed) > 0 {
+			r["removed"] = out.Removed
+		}
+		if lacks != "" {
+			r["signing_key_missing"] = lacks
+		}
+		return a.emit(r)
+	}
+	if lacks != "" {
+		a.say("NOTE: the file with the signing keys lacks %s, which signs checkpoints: replace it by the file that a node has as signing_key, and run the command again", lacks)
+	}
+	if out.Name != "" {
+		a.say("%s: events %d to %d, %d bytes", out.Name, out.From.Event+1, out.To.Event, out.Bytes)
+	}
+	a.sayShared(out.Shared)
+	a.sayRemoved(out)
+	if n := len(out.Removed); n > 0 {
+		a.say("%d old files were removed", n)
+	}
+	switch {
+	case out.Name == "":
+		if out.Shared == nil || out.Shared.Name == "" {
+			a.say("nothing is new since the last backup")
+		}
+	case !out.Encrypted:
+		a.say("NOTE: the backup is not encrypted, so it lacks the key that opens the pool's passwords: keep the pool's pool.key too, in another place")
+	case !keys:
+		a.say("NOTE: the backup lacks the key that opens the pool's passwords; give the pool's directory with --dir, or the key with --signing-key")
+	}
+	return nil
+}
+
+// sayRemoved says what a backup has got although it was removed, and why.
+func (a *app) sayRemoved(out backup.Created) {
+	const again = "To get rid of them, run `backup create --full` %s, and remove the older files if it does not print this note"
+	if u := out.Unerased; u.Last != 0 {
+		events := fmt.Sprint("event ", u.Last)
+		if u.First != u.Last {
+			events = fmt.Sprintf("events from %d to %d", u.First, u.Last)
+		}
+		why, when := "the node had not erased them yet", "when it has run for another minute"
+		if len(u.Feeds) > 0 {
+			why, when = "their erasure waits until these feeds have delivered the removal: "+strings.Join(u.Feeds, ", "), "a minute after that delivery (`parley feed list`)"
+		}
+		a.say("NOTE: the backup may have the texts that were removed or purged by %s, because %s. "+again, events, why, when)
+		if len(u.Feeds) > 0 {
+			a.say("NOTE: %s", refusedMailStays)
+		}
+	}
+	if out.RemovedFiles > 0 {
+		a.say("NOTE: the backup has %d files of removed messages, because the pool had not removed them yet, "+
+			"or a legal hold or a minimum retention keeps a message of another room that links to them. "+again,
+			out.RemovedFiles, "later")
+	}
+}
+
+// sayShared says which contents of shared files a backup got.
+func (a *app) sayShared(x *backup.Part) {
+	if x == nil {
+		a.say("NOTE: the node has an earlier version, so the files that users share are missing. After its upgrade the next run adds them")
+		return
+	}
+	if x.Name != "" {
+		a.say("%s: %d files that users share, %d bytes", x.Name, x.Shared.Files, x.Shared.Bytes)
+	}
+	if n := x.Shared.Missing; n > 0 {
+		a.say("NOTE: the contents of %d files that users share are missing, because no node that can be reached has them", n)
+	}
+	if x.Name != "" && x.Shared.Missing > 0 {
+		a.say("Once the nodes have them, remove %s and run the command again", x.Name)
+	}
+}
+
+// signingKeys reads the keys that open the pool's passwords. It returns nil if no file is named and the pool's
+// directory has none.
+func (a *app) signingKeys(file string) ([]byte, error) {
+	if file == "" {
+		if a.dir == "" {
+			return nil, nil
+		}
+		file = filepath.Join(a.dir, pooldir.SignFile)
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+			return nil, nil
+		}
+	}
+	if _, err := pki.LoadSigningKeys(file); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(file)
+}
+
+// backupKey has the options that open an encrypted backup.
+type backupKey struct{ passphrase, identity string }
+
+func (k *backupKey) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&k.passphrase, "passphrase-file", "", "`FILE` whose first line is the passphrase of the backup")
+	cmd.Flags().StringVar(&k.identity, "identity", "", "`FILE` with the private key (from age-keygen) that decrypts the backup")
+}
+
+func (k *backupKey) key(cmd *cobra.Command) (*backup.Key, error) {
+	if k.passphrase != "" && k.identity != "" {
+		return nil, usagef("%s: --passphrase-file and --identity cannot be used together", cmd.CommandPath())
+	}
+	return backup.NewKey(k.passphrase, k.identity)
+}
+
+const atHelp = "last `OFFSET` to read from the backup, or a time such as 2026-01-31T08:15:00Z " +
+	"(a date alone means the start of that day in UTC); default: the end"
+
+func (a *app) backupVerifyCmd() *cobra.Command {
+	var k backupKey
+	var at string
+	cmd := &cobra.Command{
+		Use:   "verify BACKUP",
+		Short: "Check a backup, and print what a restore would bring back",
+		Long: "Check a backup: every event and the chain over all events, and the files that users share. No pool is needed, and nothing is written.\n" +
+			"The command prints how many users and rooms a restore would bring back, and two hashes: of the log (chain) and of the state. To compare the hashes\n" +
+			"with the pool's, run `parley log state --at OFFSET`, where OFFSET is the last event that was checked.\n" +
+			"Exit code 4: the backup is damaged or incomplete.\n\n" + bucketHelp,
+		Args: cobra.ExactArgs(1),
+	}
+	k.add(cmd)
+	cmd.Flags().StringVar(&at, "at", "", atHelp)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		m, err := backup.ParseMoment(fullMoment(at))
+		if err != nil {
+			return usagef("backup verify: --at %w", err)
+		}
+		key, err := k.key(cmd)
+		if err != nil {
+			return fmt.Errorf("backup verify: %w", err)
+		}
+		set, err := backup.OpenAt(cmd.Context(), args[0])
+		if err != nil {
+			return fmt.Errorf("backup verify: %w", err)
+		}
+		p := a.progress("backup verify")
+		r, err := set.Apply(cmd.Context(), m, key, nil, p.set)
+		var shared backup.Contents
+		if err == nil {
+			shared, err = set.Contents(cmd.Context(), r, key, nil)
+		}
+		if err == nil && shared.Lacking > 0 && m == (backup.Moment{}) {
+			err = set.SharedGap(r)
+		}
+		p.done()
+		if err != nil {
+			return fmt.Errorf("backup verify: %w", err)
+		}
+		if a.json {
+			return a.emit(map[string]any{"ok": true, "files": len(r.Parts), "last": r.Event, "at": r.At.String(), "chain": r.Chain,
+				"state": past.Summary(r.State).State, "passwords": r.Keys != nil, "shared_files": shared.Files, "shared_missing": shared.Lacking})
+		}
+		s := past.Summary(r.State)
+		a.say("%d files are complete and as they were written: events 1 to %d, until %s", len(r.Parts), r.Event, r.At)
+		a.say("pool %s: %d users, %d rooms; chain %s, state %s", s.PoolURI, s.Users, s.Rooms, s.Chain, s.State)
+		if shared.Files > 0 {
+			a.say("files that users share: %d of %d", shared.Files-shared.Lacking, shared.Files)
+		}
+		a.sayLacking(shared)
+		return nil
+	}
+	return cmd
+}
+
+// sayLacking says which shared files a backup does not have.
+func (a *app) sayLacking(x backup.Contents) {
+	if x.Lacking > 0 {
+		a.say("NOTE: the backup lacks %d files that users share. A .files of it is lost, or they were removed before it was made, or no node had them", x.Lacking)
+	}
+}
+
+// refusedMailStays follows a list of the feeds for which erasures wait.
+const refusedMailStays = "if `parley feed list` shows refused mail for one of these feeds, " +
+	"the texts of that mail stay until `parley feed release`, even after the feed has delivered their removal"

@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/ops/canary"
+	"parley/internal/version"
+	"parley/log/event"
+	"parley/webfront/admin"
+	"parley/webfront/past"
+)
+
+// errDiffers ends a canary that has found differences, which are printed before.
+var errDiffers = errors.New("from the same log, this version gets another state than the running pool: do not start the nodes with this version")
+
+func (a *app) poolCanaryCmd() *cobra.Command {
+	var k backupKey
+	t := canary.Trial{Progress: func(step string) (func(done, total event.Offset), func()) {
+		p := a.progress(step)
+		return p.set, p.done
+	}}
+	cmd := &cobra.Command{
+		Use:   "canary BACKUP",
+		Short: "Try this version on a backup of the pool before the nodes run it",
+		Long: "Before an upgrade, check that the new version understands your data. Run this command with the new program, while the pool still runs\n" +
+			"the old one. The command computes the state of the rooms from the events of a backup, and compares it with what the pool shows\n" +
+			"for the same moment. The comparison covers the settings, roles and sessions of all rooms. For the busiest rooms, it also covers\n" +
+			"the last messages and who may see them.\n\n" +
+			"The command warns of each account whose access the upgrade widens.\n" +
+			"The pool is not changed. Exit code 1: something differs.",
+		Example: "  parley backup create --dir pool /backup/parley\n  ./parley-new pool canary --dir pool /backup/parley",
+		Args:    cobra.ExactArgs(1),
+	}
+	k.add(cmd)
+	cmd.Flags().IntVar(&t.Rooms, "rooms", 10, "compare messages in this many `ROOMS`, starting with the room that has the most messages; for each room the pool reads its whole log")
+	cmd.Flags().IntVar(&t.Messages, "messages", 1000, "how many of the newest `MESSAGES` to compare in each room that --rooms selects, 0 to 10000")
+	cmd.Flags().StringVar(&t.Temp, "temp", "", "`DIR` for a temporary copy of the log; default: the system's temporary directory")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if t.Rooms < 0 || t.Messages < 0 || t.Messages > past.MaxScreen {
+			return usagef("pool canary: --rooms must be 0 or more, and --messages 0 to %d", past.MaxScreen)
+		}
+		key, err := k.key(cmd)
+		if err != nil {
+			return fmt.Errorf("pool canary: %w", err)
+		}
+		t.Backup, t.Key = args[0], key
+		c, n := a.pool(), admin.NodeStatus{}
+		if err := c.Do(cmd.Context(), apiclient.Get(nil, "node"), &n); err != nil {
+			return failed("pool canary", err)
+		}
+		if n.Version == version.Number {
+			fmt.Fprintf(a.stderr, "parley: warning: the pool runs %s already, as this program does: run the program of the new version\n", n.Version)
+		}
+		r := canaryLine{Version: version.Number, Pool: n.Version}
+		if r.Result, err = t.Run(cmd.Context(), c); err != nil {
+			return failed("pool canary", err)
+		}
+		for _, account := range r.Widened {
+			a.complain("warning: ", account.Advice())
+		}
+		if a.json {
+			if err := a.emit(r); err != nil {
+				return err
+			}
+		} else {
+			for _, d := range r.Differences {
+				a.say("%s", d)
+			}
+			if r.More > 0 {
+				a.say("and %d more differences", r.More)
+			}
+			a.say("compared after event %d: %d rooms, %d messages", r.Events, r.Rooms, r.Messages)
+		}
+		if len(r.Differences) > 0 {
+			return errDiffers
+		}
+		a.say("this version, %s, shows everything as the pool does, which runs %s", r.Version, r.Pool)
+		return nil
+	}
+	return cmd
+}
+
+// canaryLine is the result of `pool canary --json`.
+type canaryLine struct {
+	canary.Result
+	Version string `json:"version"`
+	Pool    string `json:"pool_version"`
+}

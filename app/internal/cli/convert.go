@@ -1,0 +1,120 @@
+package cli
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/importer/convert"
+	"parley/app/internal/importer/exportfile"
+	"parley/app/internal/importer/lync"
+	"parley/app/internal/importer/mgc"
+	"parley/app/internal/importer/slack"
+)
+
+// sources are the systems that `data convert` reads, by the value of --from. Each takes --addresses and --team.
+var sources = map[string]func(addresses string, teams ...string) convert.Source{
+	"lyncxml":         func(addresses string, _ ...string) convert.Source { return lync.With(addresses) },
+	"persistent-chat": func(string, ...string) convert.Source { return mgc.Read },
+	"slack":           slack.With,
+}
+
+// errContentMissing fails a conversion whose file is written, so that a script does not go on to import it.
+var errContentMissing = errors.New("some words or files of the export are missing from the converted file " +
+	"(see MISSING); a later import cannot add them")
+
+func (a *app) dataConvertCmd() *cobra.Command {
+	var o convert.Options
+	systems := slices.Sorted(maps.Keys(sources))
+	cmd := &cobra.Command{
+		Use:   "convert SOURCE --from SYSTEM --domain DOMAIN --out FILE",
+		Short: "Turn the data of another chat system into a file for `parley data import`",
+		Long: "Turn the data of another chat system into a file for `parley data import` (docs/moving-in.md). The file has the messages and shared files,\n" +
+			"and the accounts, categories and rooms that they need. No pool is asked, and SOURCE is only read.\n\n" +
+			"SOURCE is, for persistent-chat, the directory that the dump script has written; for lyncxml, a compliance file or a directory of them;\n" +
+			"for slack, an export, as a zip or unpacked.\n\n" +
+			"What is left out or changed is counted with its reason, and the totals of each kind must add up.\n" +
+			"For slack, words and files are counted a second time, straight from SOURCE, for the proof of the move.\n" +
+			"The same source gives the same file. FILE has a temporary name until it is complete,\n" +
+			"and its directory needs space for the messages twice, because they are sorted there.",
+		Args: cobra.MaximumNArgs(1),
+	}
+	fs := cmd.Flags()
+	fs.StringVar(&o.From, "from", "", "the `SYSTEM` that SOURCE is from: "+strings.Join(systems, ", "))
+	fs.StringVar(&o.Domain, "domain", "", "the `DOMAIN` of the pool that will import the file")
+	fs.StringVar(&o.Out, "out", "", "the `FILE` to write; - is standard output")
+	addresses := fs.String("addresses", "", "for slack and lyncxml: a `FILE` that has on each line a user of SOURCE, a comma, and the address or id in the pool")
+	teams := fs.StringArray("team", nil, "for slack: the team `ID` of the workspace, whose users are full members; "+
+		"for Enterprise Grid, WORKSPACE=ID for each workspace")
+	a.must(cmd.RegisterFlagCompletionFunc("from", cobra.FixedCompletions(systems, cobra.ShellCompDirectiveNoFileComp)))
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		o.From = strings.ToLower(o.From)
+		switch {
+		case len(args) == 0:
+			return usagef("%s: no SOURCE given", cmd.CommandPath())
+		case sources[o.From] == nil:
+			return usagef("%s: give --from with one of %s", cmd.CommandPath(), strings.Join(systems, ", "))
+		case *addresses != "" && o.From == "persistent-chat":
+			return usagef("%s: --addresses is only for --from slack and lyncxml; the database has the ids of the directory", cmd.CommandPath())
+		case len(*teams) > 0 && o.From != "slack":
+			return usagef("%s: --team is only for --from slack", cmd.CommandPath())
+		case o.Domain == "" || o.Out == "":
+			return usagef("%s: give --domain with the domain of the pool, and --out with the file to write", cmd.CommandPath())
+		}
+		if err := convert.CheckDomain(o.Domain); err != nil {
+			return usagef("%s: --domain %w", cmd.CommandPath(), err)
+		}
+		if o.Path, o.Stdout = args[0], a.stdout; !terminal(a.stdout) { // a file keeps its bytes
+			o.Stdout = unguarded(a.stdout)
+		}
+		p := a.progress("data convert")
+		o.Progress = p.stage
+		res, err := convert.Run(cmd.Context(), sources[o.From](*addresses, *teams...), o)
+		p.done()
+		if err != nil {
+			return failed("data convert "+o.Path, err)
+		}
+		if err := a.sayConverted(&res); err != nil || len(res.Missing) == 0 {
+			return err
+		}
+		return failed("data convert "+o.Path, errContentMissing)
+	}
+	return cmd
+}
+
+func (a *app) sayConverted(res *convert.Result) error {
+	say := a.say
+	if res.File == exportfile.Std {
+		say = a.hint // standard output has the file
+	} else if a.json {
+		return a.emit(res)
+	}
+	counts := func(how string, all []convert.Count) {
+		for _, c := range all {
+			examples := ""
+			if len(c.Examples) > 0 {
+				examples = "; such as " + strings.Join(c.Examples, "; ")
+			}
+			say("%s: %s %d: %s%s", how, c.What, c.N, c.Why, examples)
+		}
+	}
+	counts("left out", res.LeftOut)
+	counts("changed", res.Changed)
+	for _, t := range res.Totals {
+		say("%s", exportfile.Sum(t))
+	}
+	if res.Contents != nil {
+		for _, line := range exportfile.ContentSums(res.Contents, res.FilesOfOtherSize()) {
+			say("%s", line)
+		}
+	}
+	counts("MISSING", res.Missing)
+	for _, n := range res.Notes {
+		say("NOTE: %s", n)
+	}
+	say("%s is written%s", res.File, exportfile.Summary(res.Counts))
+	return nil
+}

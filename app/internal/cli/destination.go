@@ -1,0 +1,51 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/backup"
+)
+
+func (a *app) destinationCmd() *cobra.Command {
+	return group("destination", "Directories and buckets that receive backups, feeds or files", a.destinationMarkCmd())
+}
+
+func (a *app) destinationMarkCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "mark PLACE",
+		Short: "Say that a directory or bucket without its mark is the right one, so that parley writes there again",
+		Long: `Say that a directory or bucket without its mark is the right one, so that parley writes there again.
+
+parley marks a destination at its first use, and writes nothing where the mark is gone: usually a share is not mounted.
+Then mount the share. Use this command only if the destination is really new or was emptied on purpose, or if each
+node has a directory of its own. Run it on the machine that has the directory, as the user who writes there. A missing
+directory is created if its parent exists. The nodes go on by themselves.
+
+PLACE is a directory or s3://BUCKET/DIR, as the error message names it. For a bucket, set the same variables as for
+` + "`parley backup create`.",
+		Example: "  parley destination mark /mnt/backup/chat",
+		Args:    cobra.ExactArgs(1),
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if args[0] == "" {
+			return usagef("destination mark: PLACE is empty")
+		}
+		m, err := backup.MarkAt(cmd.Context(), args[0])
+		switch {
+		case err != nil:
+			return fmt.Errorf("destination mark: %w", err)
+		case a.json:
+			return a.emit(map[string]any{"place": m.Place.String(), "already_marked": m.Already, "created": m.Created})
+		case m.Already:
+			a.say("%s has its mark already", m.Place)
+		case m.Created:
+			a.say("%s did not exist: it was created, and is marked", m.Place)
+		default:
+			a.say("%s is marked", m.Place)
+		}
+		return nil
+	}
+	return cmd
+}

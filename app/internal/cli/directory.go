@@ -1,0 +1,175 @@
+package cli
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"parley/internal/text/userinput"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin"
+)
+
+// readCA returns the certificates of a file in PEM, without the keys that it may have too. No name is no certificates.
+func readCA(file string) (string, error) {
+	if file == "" {
+		return "", nil
+	}
+	rest, err := userinput.PEM(file)
+	if err != nil {
+		return "", err
+	}
+	var out []byte
+	add := func(der []byte) {
+		out = append(out, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)
+	}
+	if _, err := x509.ParseCertificate(rest); err == nil { // as Windows exports it
+		add(rest)
+	}
+	for b, rest := pem.Decode(rest); b != nil; b, rest = pem.Decode(rest) {
+		if b.Type == "CERTIFICATE" {
+			add(b.Bytes)
+		}
+	}
+	if len(out) == 0 {
+		return "", fmt.Errorf("%s has no certificate in PEM or DER", file)
+	}
+	return string(out), nil
+}
+
+func (a *app) directorySyncCmd() *cobra.Command {
+	changes := changeFlags{forceHelp: "go on whatever the sync would ask, and even if it skips nearly everybody"}
+	var how admin.SyncDirectory
+	cmd := &cobra.Command{
+		Use:   "sync NAME",
+		Short: "Read a directory now, and make the pool agree with it",
+		Long: "Read a directory now, and make the accounts, groups and units of the pool agree with it. The command ends when the pool has the result.\n" +
+			"A read that fails changes nothing. Each entry and each member of a group is imported, or counted as\n" +
+			"skipped with its reason. A sync that skips nearly everybody fails.\n\n" +
+			"A sync asks for a confirmation if it would disable or rename many people, empty many groups, move many\n" +
+			"at an information barrier, or take somebody out of what a category denies, or if the directory is an\n" +
+			"older copy. It then holds back the changes in question, applies the others, and ends with exit code 1\n" +
+			"and a code for --confirm.\n\n" + roleNeeded(roles.UserChange),
+		Example:           "  parley directory sync corp --what-if",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: a.completeNames("directory"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			how.Force = changes.force
+			return failed("directory sync "+args[0], a.syncDirectory(cmd.Context(), args[0], how, &changes))
+		},
+	}
+	cmd.Flags().StringVar(&how.Confirm, "confirm", "", "go on if the sync asks what it asked with this `CODE`")
+	changes.add(cmd)
+	return cmd
+}
+
+func (a *app) syncDirectory(ctx context.Context, name string, how admin.SyncDirectory, changes *changeFlags) error {
+	const words = "directory sync"
+	c, err := a.client()
+	if err != nil {
+		return err
+	}
+	var res admin.DirectoryRun
+	p := a.progress(words)
+	err = importStream(ctx, c, changes.request(http.MethodPost, how, "directories", name, "sync"), p, 0, &res)
+	p.done()
+	if err != nil && res.Failure == "" { // a sync that fails after its read still has a report
+		return err
+	}
+	if a.json {
+		err = errors.Join(err, a.emit(res))
+	} else {
+		a.showRun(&res)
+	}
+	if res.Unconfirmed != "" {
+		a.unconfirmed(words)(res.Unconfirmed)
+	}
+	if res.Stopped && how.Confirm != "" {
+		a.warn(fmt.Sprintf("the code %q is wrong, so nothing was confirmed: it is mistyped, or the questions have "+
+			"changed since it was shown", how.Confirm))
+	}
+	if err == nil && res.Stopped && !res.WhatIf {
+		return errors.New(res.Question())
+	}
+	return err
+}
+
+func (a *app) showRun(r *admin.DirectoryRun) {
+	for _, e := range append(r.SetAside, r.Unresolved...) {
+		a.say("%s: %s", e.DN, e.Why)
+	}
+	if more := r.Odd - len(r.SetAside); more > 0 {
+		a.say("and %d more odd entries", more)
+	}
+	a.warn(r.Walls...)
+	a.warn(r.Coverage...)
+	a.warn(r.UnavailableServers...)
+	if r.FilterDoubt != "" {
+		a.warn("no account is created or enabled: " + r.FilterDoubt)
+	}
+	if r.NoAddresses != "" {
+		a.warn(r.NoAddresses)
+	}
+	a.showTotals("entries", &r.Entries)
+	if r.Uncounted != "" {
+		a.say("  %s", r.Uncounted)
+	}
+	a.showTotals("members of groups", &r.Members)
+	for _, unknown := range r.UnknownState {
+		a.say("%s", unknown.AsUnknownState())
+	}
+	switch {
+	case r.NoPasswordTimes:
+		a.say("a changed password ends no sign-ins: no entry shows pwdLastSet, pwdChangedTime or krbLastPwdChange")
+	case r.SignedOut > 0 && r.WhatIf:
+		a.say("%d sign-ins would end after a changed password", r.SignedOut)
+	case r.SignedOut > 0:
+		a.say("%d sign-ins ended after a changed password", r.SignedOut)
+	}
+	counts := &admin.DirectoryChanges{Created: r.Created, Renamed: r.Renamed, Disabled: r.Disabled,
+		Enabled: r.Enabled, Updated: r.Updated, Joined: r.Joined, Left: r.Left}
+	has := fmt.Sprintf("%d accounts, %d groups and %d units", r.Accounts, r.Groups, r.Units)
+	switch {
+	case r.Failure != "" && r.Meanwhile == nil:
+	case r.Failure != "" && r.WhatIf:
+		a.say("what if: it would apply only this: %s", r.Meanwhile)
+	case r.Failure != "":
+		a.say("applied all the same: %s (event %d)", r.Meanwhile, r.Offset)
+	case r.WhatIf:
+		for _, line := range r.Changes {
+			a.say("%s", line)
+		}
+		a.say("what if: %s: %s", has, counts)
+		for _, q := range r.Questions {
+			a.say("it needs --confirm %s: %s", r.Confirm, q)
+		}
+		if r.Meanwhile != nil {
+			a.say("without a confirmation: %s", r.Meanwhile)
+		}
+	case r.Stopped && r.Meanwhile != nil:
+		a.say("applied without a confirmation: %s (event %d)", r.Meanwhile, r.Offset)
+	case r.Stopped:
+	case r.Changed == 0 && r.SignedOut > 0:
+		a.say("%s", has)
+	case r.Changed == 0:
+		a.say("%s: no changes", has)
+	default:
+		a.say("%s: %s (event %d)", has, counts, r.Offset)
+	}
+}
+
+// showTotals accounts for the entries of a directory, or for the members of its groups.
+func (a *app) showTotals(what string, totals *admin.DirectoryTotals) {
+	if totals.Total == 0 { // also from a node of release 0.3
+		return
+	}
+	a.say("%s: %d read, %d imported, %d skipped", what, totals.Total, totals.Imported, totals.Skipped)
+	for _, skipped := range totals.Reasons {
+		a.say("  %d skipped: %s, such as %s", skipped.Count, skipped.Reason, skipped.Example)
+	}
+}

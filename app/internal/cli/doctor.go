@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/doctor"
+	"parley/app/internal/pooldir"
+	"parley/log/event"
+)
+
+func (a *app) doctorCmd() *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "doctor",
+		Short: "Check a pool for problems, and say what to do about each",
+		Long: "Check a pool for problems, and say what to do about each. The checks cover the health and versions of the nodes, how many voters the\n" +
+			"pool can lose, what the loss of a site would mean, clocks, certificates, disk space, feeds, backups, and unusual settings.\n" +
+			"The command prints a line for each check,\n" +
+			"and changes nothing. A line with ? is a check that could not look, and one with hint is a\n" +
+			"recommendation. Exit code 1: there is something to do.",
+		Example: "  parley doctor --dir pool --backup /backup/parley",
+		Args:    cobra.NoArgs,
+	}
+	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool: check how old the backup is, that its sequence of files has no gaps, and that it belongs to this pool")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		c, err := a.client()
+		if err != nil {
+			return fmt.Errorf("doctor: %w", err)
+		}
+		var found []doctor.Finding
+		f, err := doctor.Ask(cmd.Context(), c)
+		if err != nil {
+			found = doctor.Unreached(err)
+		} else {
+			if a.dir != "" {
+				p, err := pooldir.Open(a.dir)
+				if err != nil {
+					return fmt.Errorf("doctor: %w", err)
+				}
+				for _, n := range p.Nodes {
+					f.Written = append(f.Written, event.NodeID(n.ID))
+				}
+			}
+			if dir != "" {
+				if f.Backup, err = doctor.NewestBackup(cmd.Context(), c, dir, f.Nodes); err != nil {
+					return fmt.Errorf("doctor: %w", err)
+				}
+			}
+			found = doctor.Examine(f)
+		}
+		bad := 0
+		for _, x := range found {
+			if x.ToDo() {
+				bad++
+			}
+			if a.json {
+				if err := a.emit(x); err != nil {
+					return err
+				}
+			} else if x.ToDo() || !a.quiet {
+				fmt.Fprintln(a.stdout, x)
+			}
+		}
+		if bad > 0 {
+			return fmt.Errorf("doctor: problems found: %d; each line with TO DO says what to do", bad)
+		}
+		return nil
+	}
+	return cmd
+}

@@ -1,0 +1,281 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/ediscovery"
+	"parley/internal/text/userinput"
+	"parley/webfront/admin"
+)
+
+func (a *app) feedCmd() *cobra.Command {
+	return group("feed", "Compliance feeds, which deliver the log to archives outside the pool", a.feedListCmd(), a.feedStatusCmd(), a.feedDeliveriesCmd(), a.feedSetCmd(), a.feedRemoveCmd(), a.feedPauseCmd(), a.feedResumeCmd(), a.feedReleaseCmd(), a.feedCutCmd(), a.feedReplayCmd(), a.feedProveCmd())
+}
+
+func (a *app) feedListCmd() *cobra.Command {
+	list := &cobra.Command{Use: "list", Short: "Show the feeds, how far they have delivered, and their errors", Args: cobra.NoArgs}
+	list.RunE = func(cmd *cobra.Command, _ []string) error {
+		return call(a, cmd.Context(), "feed list", apiclient.Get(nil, "feeds"), func(fs []admin.FeedStatus) {
+			a.table("FEED ADAPTER STATE OWNER EPOCH OFFSET BACKLOG OLDEST ERROR", func(row func(...any)) {
+				for _, f := range fs {
+					row(f.Feed, f.Adapter, f.State, f.Owner, f.Epoch, f.Offset, f.Backlog, oldest(f), cmp.Or(f.LastError, f.FilesError, f.Refused))
+				}
+			})
+		})
+	}
+	return list
+}
+
+// oldest returns how long the oldest event of a feed has waited.
+func oldest(f admin.FeedStatus) time.Duration {
+	return time.Duration(f.OldestAgeSeconds * float64(time.Second)).Round(time.Second)
+}
+
+func (a *app) showFeed(f admin.Feed) { a.must(a.fields(f)) }
+
+func (a *app) feedStatusCmd() *cobra.Command {
+	cmd := &cobra.Command{Use: "status NAME", Short: "Show one feed with its configuration", Args: cobra.ExactArgs(1)}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return call(a, cmd.Context(), "feed status", apiclient.Get(nil, "feeds", args[0]), a.showFeed)
+	}
+	return cmd
+}
+
+func (a *app) feedDeliveriesCmd() *cobra.Command {
+	var size, skip uint64
+	cmd := &cobra.Command{Use: "deliveries NAME", Short: "List the receipts of a feed, newest first; for a locked bucket with version and lock date", Args: cobra.ExactArgs(1)}
+	cmd.Flags().Uint64Var(&size, "result-size", 20, "maximum `NUMBER` of deliveries; 0 for all")
+	cmd.Flags().Uint64Var(&skip, "skip", 0, "leave out the newest `NUMBER`")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		q := apiclient.Numbers(map[string]uint64{"result_size": size, "skip": skip})
+		return call(a, cmd.Context(), "feed deliveries", apiclient.Get(q, "feeds", args[0], "deliveries"), func(all []admin.FeedDelivery) {
+			a.table("FIRST LAST AT FILE BYTES VERSION LOCKED-UNTIL", func(row func(...any)) {
+				for _, d := range all {
+					row(d.First, d.Last, d.At, d.Name, d.Bytes, d.Version, d.LockedUntil)
+				}
+			})
+		})
+	}
+	return cmd
+}
+
+func (a *app) feedSetCmd() *cobra.Command {
+	var f changeFlags
+	var adapter, every, from, templateFile, encoding string
+	var options, rooms, categories, kinds []string
+	var maxEvents uint64
+	var create bool
+	cmd := &cobra.Command{Use: "set NAME", Short: "Make a feed or change its configuration", Args: cobra.ExactArgs(1),
+		Long: "Make a feed or change its configuration. Options that are not given keep their values. docs/compliance.md lists the adapters and their options.",
+		Example: `  parley feed set archive --adapter jsonl --option dir=/srv/archive --every 15m
+  parley feed set board --adapter eml --option dir=/srv/board --room Board --kind joined,parted,posted
+  parley feed set archive --option dir=/mnt/archive
+  parley feed set vault --adapter eml --option bucket=records --option lock=6y --option files=true`}
+	f.add(cmd)
+	f.addReason(cmd)
+	cmd.Flags().StringVar(&adapter, "adapter", "", "`KIND` of adapter for a new feed, which determines the output "+
+		"format: lyncxml, jsonl, csv, eml, smtp, actiance, external; or syslog, for security events without messages")
+	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the adapter (docs/compliance.md lists the options of each adapter); can be repeated; NAME= removes the option")
+	cmd.Flags().StringSliceVar(&rooms, "room", nil, "deliver only events of these `ROOMS`; \"\" for all")
+	cmd.Flags().StringSliceVar(&categories, "category", nil, "deliver only events of rooms of these `CATEGORIES`; \"\" for all")
+	cmd.Flags().StringSliceVar(&kinds, "kind", nil, "deliver only these `KINDS` of events, such as posted,joined; \"\" for all")
+	cmd.Flags().StringVar(&every, "every", "", "`TIME` between two deliveries: 1m to 720h, or 0s to deliver events as "+
+		"they come (default for a new feed: 15m; for syslog: 0s)")
+	cmd.Flags().Uint64Var(&maxEvents, "max-events", 0, "maximum `NUMBER` of events in one delivery; 0 for the default")
+	cmd.Flags().StringVar(&templateFile, "template", "", "`FILE` with a template for the adapter's output; the template is copied into the feed's configuration; \"\" removes the template")
+	cmd.Flags().StringVar(&encoding, "encoding", "", "with --template: "+encodingHelp)
+	cmd.Flags().StringVar(&from, "from", "", "where a new feed begins: \"first\" for the first event of the log (default), \"now\" for the next event, or an `OFFSET`")
+	cmd.Flags().BoolVar(&create, "create", false, "make a new feed: fail if it exists")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		c := admin.FeedChange{Adapter: changed(cmd, "adapter", adapter), Rooms: listed(cmd, "room", rooms), Categories: listed(cmd, "category", categories),
+			Kinds: listed(cmd, "kind", kinds), Every: changed(cmd, "every", every), MaxEvents: changed(cmd, "max-events", maxEvents), From: changed(cmd, "from", from), Create: create}
+		if c.Template = changed(cmd, "template", ""); templateFile != "" {
+			b, err := os.ReadFile(templateFile)
+			if err != nil {
+				return fmt.Errorf("feed set: read the template: %w", err)
+			}
+			if *c.Template, err = userinput.Text(b, encoding); err != nil {
+				return fmt.Errorf("feed set: read the template %s: %w", templateFile, withEncoding(err))
+			}
+		}
+		if len(options) > 0 {
+			all := map[string]string{}
+			for _, o := range options {
+				name, value, _ := strings.Cut(o, "=")
+				if name == "" {
+					return usagef("feed set: option %q is not NAME=VALUE", o)
+				}
+				all[name] = value
+			}
+			c.Options = &all
+		}
+		return call(a, cmd.Context(), "feed set", f.request(http.MethodPut, c, "feeds", args[0]), a.showFeed)
+	}
+	return cmd
+}
+
+// encodingHelp is the help of --encoding, for all verbs that read a user's file.
+const encodingHelp = "`CODE PAGE` of the file, if it is neither UTF-8 nor UTF-16: for example windows-1252 or cp850"
+
+// withEncoding adds the option --encoding to an error about a code page.
+func withEncoding(err error) error {
+	var f *userinput.Fault
+	if errors.As(err, &f) && f.CodePage {
+		return fmt.Errorf("%w; give it with --encoding, or save the file as UTF-8", err)
+	}
+	return err
+}
+
+// listed returns a list that was given; a single empty text means an empty list.
+func listed(cmd *cobra.Command, name string, list []string) *[]string {
+	if !cmd.Flags().Changed(name) {
+		return nil
+	}
+	if len(list) == 1 && list[0] == "" || list == nil {
+		list = []string{}
+	}
+	return &list
+}
+
+func (a *app) feedRemoveCmd() *cobra.Command {
+	var f changeFlags
+	cmd := &cobra.Command{Use: "rm NAME", Short: "Remove a feed; a new feed with its name continues where it ended", Args: cobra.ExactArgs(1),
+		Long: `Remove a feed. This gives up what it has not delivered (BACKLOG in ` + "`parley feed list`" + `): retention and erasure no longer wait for it.
+To keep that, pause the feed. A new feed with its name continues where it ended, without the texts that were removed meanwhile.`}
+	f.add(cmd)
+	f.addReason(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := a.confirm(&f, fmt.Sprintf("Remove feed %s: nothing is archived there any more, what it has not delivered may be purged, and its files stay?", args[0])); err != nil {
+			return fmt.Errorf("feed rm: %w", err)
+		}
+		return call(a, cmd.Context(), "feed rm", f.request(http.MethodDelete, nil, "feeds", args[0]), func(r admin.Removed) {
+			a.say("feed %s is removed (event %d)", r.Removed, r.Offset)
+		})
+	}
+	return cmd
+}
+
+// changed returns a pointer to the value of a flag that was given, otherwise nil.
+func changed[T any](cmd *cobra.Command, name string, v T) *T {
+	if !cmd.Flags().Changed(name) {
+		return nil
+	}
+	return &v
+}
+
+func (a *app) feedPauseCmd() *cobra.Command {
+	var f changeFlags
+	var reason string
+	cmd := &cobra.Command{Use: "pause NAME", Short: "Pause a feed; once it is resumed, it delivers what it has missed", Args: cobra.ExactArgs(1)}
+	f.add(cmd)
+	cmd.Flags().StringVar(&reason, "reason", "", "`REASON` for the pause, which `parley feed status` shows")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return call(a, cmd.Context(), "feed pause", f.request(http.MethodPost, admin.FeedPause{Reason: reason}, "feeds", args[0], "pause"), a.showFeed)
+	}
+	return cmd
+}
+
+func (a *app) feedResumeCmd() *cobra.Command {
+	var f changeFlags
+	cmd := &cobra.Command{Use: "resume NAME", Short: "Resume a paused feed where it stopped", Args: cobra.ExactArgs(1)}
+	f.add(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return call(a, cmd.Context(), "feed resume", f.request(http.MethodPost, struct{}{}, "feeds", args[0], "resume"), a.showFeed)
+	}
+	return cmd
+}
+
+func (a *app) feedReleaseCmd() *cobra.Command {
+	var f changeFlags
+	var c admin.FeedRelease
+	cmd := &cobra.Command{Use: "release NAME --mails NUMBER --reason WHY", Short: "Say that refused mails are archived in another way, or given up", Args: cobra.ExactArgs(1),
+		Long: `Say that the mails that a server has refused for good are archived in another way, or given up.
+Until then the pool erases nothing that these mails contain, even if their messages are removed or purged.
+Afterwards the archive may be the only place that has them.`,
+		Example: `  parley feed replay mail --refused --out DIR
+  parley feed release mail --mails 2 --reason "imported into the archive from DIR"`}
+	f.add(cmd)
+	cmd.Flags().Uint64Var(&c.Mails, "mails", 0, "`NUMBER` of refused mails, as in the status of the feed; if there are more by now, nothing is released")
+	cmd.Flags().StringVar(&c.Reason, "reason", "", "`WHY`: where the mails are archived, or why they are given up")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if c.Mails == 0 || c.Reason == "" {
+			return usagef("feed release: --mails NUMBER and --reason WHY are required")
+		}
+		return call(a, cmd.Context(), "feed release", f.request(http.MethodPost, c, "feeds", args[0], "release"), a.showFeed)
+	}
+	return cmd
+}
+
+func (a *app) feedCutCmd() *cobra.Command {
+	var f changeFlags
+	var maxEvents uint64
+	cmd := &cobra.Command{Use: "cut NAME --max-events NUMBER", Short: "Split a delivery that keeps failing because it is too large for the archive", Args: cobra.ExactArgs(1),
+		Long: `Split a delivery that keeps failing because it is too large for the archive. A feed repeats a failed delivery with the same events, even
+after its settings have changed. This command shortens that delivery to NUMBER events; the rest follows in later deliveries. Before you
+run it, limit the size of the later deliveries, as in the example.
+
+If the archive has already stored a part of the large delivery, it gets those events twice. Look for the old copy, and remove it:
+  in a directory   the files that ` + "`parley pool status`" + ` reports as "foreign"
+  in a mailbox     the mails with the old range of events in the header X-Parley-Range
+  in a program     what the program has stored for the old range, which begins with the same event as the new one`,
+		Example: `  parley feed set vault --max-events 500
+  parley feed cut vault --max-events 500`}
+	f.add(cmd)
+	cmd.Flags().Uint64Var(&maxEvents, "max-events", 0, "`NUMBER` of events that the delivery keeps; the others follow in later deliveries")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if maxEvents == 0 {
+			return usagef("feed cut: --max-events NUMBER is required")
+		}
+		return call(a, cmd.Context(), "feed cut", f.request(http.MethodPost, admin.FeedCut{MaxEvents: maxEvents}, "feeds", args[0], "cut"), a.showFeed)
+	}
+	return cmd
+}
+
+func (a *app) feedReplayCmd() *cobra.Command {
+	var from, to uint64
+	var out string
+	var refused bool
+	cmd := &cobra.Command{Use: "replay NAME --out DIR", Short: "Write the delivered files of a feed once more, byte for byte, into a directory on this machine", Args: cobra.ExactArgs(1),
+		Long: `Write the delivered files of a feed once more, byte for byte, into a directory on this machine. If any event of a delivery is in the
+range from --from to --to, the command writes all files of that delivery. The node makes the files from the log, not from the archive, and
+compares each delivery with its receipt. If a file already exists in DIR, it must be identical to the replayed file.`}
+	cmd.Flags().Uint64Var(&from, "from", 0, "begin with event `OFFSET`")
+	cmd.Flags().Uint64Var(&to, "to", 0, "end with event `OFFSET`; default: the last that was delivered")
+	cmd.Flags().StringVar(&out, "out", "", "`DIR` for the files")
+	cmd.Flags().BoolVar(&refused, "refused", false, "write only the refused mails that are not released")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if out == "" {
+			return usagef("feed replay: --out DIR is required")
+		}
+		if to != 0 && from > to {
+			return usagef("feed replay: --from %d is after --to %d", from, to)
+		}
+		var cuts, files int
+		replay, unnamed := ediscovery.Replay, "nothing"
+		if refused {
+			replay, unnamed = ediscovery.ReplayRefused, "refused mail"
+		}
+		err := replay(cmd.Context(), a.pool(), args[0], out, from, to, func(r ediscovery.Cut) error {
+			cuts, files = cuts+1, files+r.Files
+			if a.json {
+				return a.emit(r)
+			}
+			a.say("%d to %d: %s (%d files)", r.First, r.Last, cmp.Or(r.Name, unnamed), r.Files)
+			return nil
+		})
+		if err == nil {
+			a.say("%d deliveries, %d files in %s", cuts, files, out)
+		}
+		return failed("feed replay", err)
+	}
+	return cmd
+}

@@ -1,0 +1,163 @@
+package cli
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/config"
+	"parley/app/internal/pooldir"
+)
+
+// hostsOf parses the options --host n1=ADDRESS and returns the addresses, starting with that of n1.
+func hostsOf(options []string) ([]string, error) {
+	hosts := make([]string, len(options))
+	for _, o := range options {
+		node, host, ok := strings.Cut(o, "=")
+		i := 0
+		for n := range hosts {
+			if node == fmt.Sprintf("n%d", n+1) {
+				i = n + 1
+			}
+		}
+		switch {
+		case !ok:
+			return nil, fmt.Errorf("--host %s lacks the name of a node; use --host n1=ADDRESS, once for each node", o)
+		case i == 0:
+			return nil, fmt.Errorf("--host %s: there is no such node: a new pool has the nodes n1, n2 and so on, one for each --host", o)
+		case hosts[i-1] != "":
+			return nil, fmt.Errorf("--host %s: %s already has the host %s", o, node, hosts[i-1])
+		}
+		host, err := config.ParseHost(host)
+		if err != nil {
+			return nil, fmt.Errorf("--host %s: %w", o, err)
+		}
+		hosts[i-1] = host
+	}
+	return hosts, nil
+}
+
+// printDNS prints the DNS records for the pool.
+func (a *app) printDNS(records []string) {
+	if len(records) > 0 {
+		a.say("; DNS records by which clients find the pool")
+		a.say("%s", strings.Join(records, "\n"))
+	}
+}
+
+func (a *app) poolDNSCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "dns --dir DIR",
+		Short: "Print the DNS records by which clients find the pool",
+		Long: "Print the DNS records by which clients find the pool, as lines of a zone file. Microsoft's clients and\n" +
+			"pidgin-sipe look for _sipinternaltls._tcp and _sip._tls, other SIP clients for _sips._tcp and _sip._tcp.",
+		Args: cobra.NoArgs,
+	}
+	cmd.RunE = func(*cobra.Command, []string) error {
+		p, err := a.openPool("pool dns")
+		if err != nil {
+			return err
+		}
+		records, err := p.DNS()
+		if err != nil {
+			return fmt.Errorf("pool dns: %w", err)
+		}
+		if a.json {
+			for _, r := range records {
+				if err := a.emit(map[string]string{"record": r}); err != nil {
+					return err
+				}
+			}
+			return nil
+		}
+		if len(records) == 0 {
+			return fmt.Errorf("pool dns: the nodes in %s can only be reached from their own machine; `parley pool init --host` creates a pool that other machines can reach", p.Dir)
+		}
+		a.printDNS(records)
+		return nil
+	}
+	return cmd
+}
+
+// openPool opens the directory of --dir.
+func (a *app) openPool(what string) (*pooldir.Pool, error) {
+	if a.dir == "" {
+		return nil, usagef("%s: --dir DIR is required: the directory that `parley pool init` wrote", what)
+	}
+	p, err := pooldir.Open(a.dir)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", what, err)
+	}
+	return p, nil
+}
+
+const nameHelp = "further `NAME` or IP address for the certificates of the nodes, such as that of a load balancer; can be repeated"
+
+// oneNameFlags adds the options of a new pool that clients know by one name.
+func oneNameFlags(cmd *cobra.Command, o *pooldir.Options) {
+	cmd.Flags().StringArrayVar(&o.Names, "name", nil, nameHelp)
+	cmd.Flags().BoolVar(&o.SamePorts, "same-ports", false, "give every node the ports of the first one; needs --host")
+}
+
+// warnPermitted says that clients need the new certificate of the authority, if there is one.
+func (a *app) warnPermitted(p *pooldir.Pool) {
+	if len(p.Permitted) > 0 {
+		a.warn(fmt.Sprintf("%s is new, because the old one did not permit %s; browsers, SIP clients and proxies that have the old one refuse the new certificates until they get it",
+			p.CA(), strings.Join(p.Permitted, ", ")))
+	}
+}
+
+func (a *app) poolRenewCmd() *cobra.Command {
+	var names []string
+	cmd := &cobra.Command{
+		Use:   "renew --dir DIR",
+		Short: "Give every node a new certificate",
+		Long: "Give every node a new key and a series of certificates, which the node takes into use one after the other.\n" +
+			"This works even if the old certificates have expired, or if the host of a node has changed in\n" +
+			"its configuration. Running nodes read the new files without a restart. If the pool is on several machines, copy the files to each machine.\n" +
+			"If all nodes have moved, the command also writes the new addresses into every node's configuration.",
+		Args: cobra.NoArgs,
+	}
+	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp)
+	cmd.RunE = func(*cobra.Command, []string) error {
+		if _, err := pooldir.ParseNames(names); err != nil {
+			return usagef("pool renew: --name: %w", err)
+		}
+		p, err := a.openPool("pool renew")
+		if err != nil {
+			return err
+		}
+		if err := p.AddNames(names); err != nil {
+			return fmt.Errorf("pool renew: %w", err)
+		}
+		all, err := p.Renew(time.Now())
+		a.warnPermitted(p)
+		if err != nil {
+			return fmt.Errorf("pool renew: %w", err)
+		}
+		moved := false
+		for _, r := range all {
+			if a.json {
+				if err := a.emit(r); err != nil {
+					return err
+				}
+				continue
+			}
+			moved = moved || slices.ContainsFunc(r.Files, func(f string) bool { return filepath.Base(f) == pooldir.ConfigFile })
+			a.say("%s  valid until %s  %s", r.Node, r.Until.UTC().Format(time.DateOnly), strings.Join(r.Files, " "))
+			if r.Host != "" {
+				a.say("    copy them to %s, into the directory of the node's %s", r.Host, pooldir.ConfigFile)
+			}
+		}
+		a.say("A running node takes certificates and keys within seconds; no restart is needed.")
+		if moved {
+			a.say("%s of each node has new addresses in peers. A node reads them when it starts.", pooldir.ConfigFile)
+		}
+		return nil
+	}
+	return cmd
+}

@@ -1,0 +1,104 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/pooldir"
+	"parley/webfront/admin"
+	"parley/webfront/objects"
+)
+
+func (a *app) poolKeyCmd() *cobra.Command {
+	return group("key", "The key that signs checkpoints of the log", a.poolKeyNewCmd(), a.poolKeyListCmd(), a.poolKeyRotateCmd())
+}
+
+// newKey is the output of `pool key new`.
+type newKey struct {
+	Key    string `json:"key"`
+	Public string `json:"public_file"`
+}
+
+func (a *app) poolKeyNewCmd() *cobra.Command {
+	var file string
+	cmd := &cobra.Command{Use: "new", Short: "Make the next key for signing checkpoints; pool key rotate puts it into use", Args: cobra.NoArgs,
+		Long: `Make a new key for signing checkpoints. It is not used until you run ` + "`parley pool key rotate`." + `
+
+With --dir, the private key is added to DIR/pool.key and to each DIR/NODE/pool.key. With --file, it is added to that one file. If the pool
+is on several machines, copy the changed file to each node over a secure connection. No node has to be restarted.
+
+The public key is printed, and saved in a .vkey file next to pool.key.`}
+	cmd.Flags().StringVar(&file, "file", "", "add the key to this `FILE`, which contains the keys of a node")
+	cmd.RunE = func(*cobra.Command, []string) error {
+		var k newKey
+		var err error
+		switch {
+		case file != "":
+			k.Key, k.Public, err = pooldir.NewKeyIn(file)
+		case a.dir != "":
+			var p *pooldir.Pool
+			if p, err = pooldir.Open(a.dir); err == nil {
+				k.Key, k.Public, err = p.NewSigningKey()
+			}
+		default:
+			return usagef("pool key new: give --dir DIR, or --file FILE")
+		}
+		if err != nil {
+			return fmt.Errorf("pool key new: %w", err)
+		}
+		if a.json {
+			return a.emit(k)
+		}
+		a.say("%s", k.Key)
+		return nil
+	}
+	return cmd
+}
+
+func (a *app) showKeys(keys []objects.Key) {
+	a.table("KEY STATE SINCE UNTIL REVOKED-FROM NODES", func(row func(...any)) {
+		for _, k := range keys {
+			row(k.Key, k.State, k.Since, k.Until, k.RevokedFrom, cmp.Or(names(k.Nodes, ","), "-"))
+		}
+	})
+}
+
+func (a *app) poolKeyListCmd() *cobra.Command {
+	cmd := &cobra.Command{Use: "list", Short: "Show the present, earlier and unused signing keys, and the nodes that have them", Args: cobra.NoArgs}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		return call(a, cmd.Context(), "pool key list", apiclient.Get(nil, "keys"), a.showKeys)
+	}
+	return cmd
+}
+
+func (a *app) poolKeyRotateCmd() *cobra.Command {
+	var f changeFlags
+	var b admin.RotateKey
+	cmd := &cobra.Command{Use: "rotate KEY", Short: "Sign checkpoints with another key from now on", Args: cobra.ExactArgs(1),
+		Long: `Sign checkpoints with another key from now on. KEY is the public key that ` + "`parley pool key new`" + ` printed, or just its id: the eight
+characters after the first +. The log records the change, signed with both keys, so auditors can go on using the old pool.vkey.
+
+If the old key may have been stolen, add --revoke: parley-verify then refuses checkpoints that the old key signs from now on. Also hand the
+new public key to your auditors yourself, because the thief could forge a change of keys.`}
+	cmd.Flags().BoolVar(&b.Revoke, "revoke", false, "the old key is no longer safe: refuse its later checkpoints")
+	cmd.Flags().Uint64Var((*uint64)(&b.RevokedFrom), "revoked-from", 0, "with --revoke: distrust the old key from the time when the log had this many `EVENTS`; default: from now")
+	cmd.Flags().StringVar(&b.Reason, "reason", "", "`REASON`, which the log records")
+	cmd.Flags().BoolVar(&b.Force, "without-nodes", false, "change the key even if a node does not answer or does not have the new key; such a node signs nothing until it has the key")
+	f.add(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		b.Key = args[0]
+		if b.RevokedFrom != 0 && !b.Revoke {
+			return usagef("pool key rotate: --revoked-from needs --revoke")
+		}
+		if err := a.confirm(&f, "Sign with "+b.Key+" from now on, and never again with the present key?"); err != nil {
+			return fmt.Errorf("pool key rotate: %w", err)
+		}
+		a.quiet = a.quiet && f.whatIf // the keys are the answer, and no hint
+		return call(a, cmd.Context(), "pool key rotate", f.request(http.MethodPost, b, "keys"), a.showKeys)
+	}
+	return cmd
+}

@@ -1,0 +1,83 @@
+package cli
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/cli/verbs"
+	"parley/app/internal/datadir/stopped"
+	"parley/log"
+	"parley/webfront/past"
+)
+
+// fullMoment returns the value of --at with a time in the form of RFC 3339. A date is the start of that day in UTC.
+// Other texts, such as offsets, stay as they are.
+func fullMoment(at string) string {
+	if full, err := verbs.ParseTime(at); err == nil {
+		return full
+	}
+	return at
+}
+
+func (a *app) logStateCmd() *cobra.Command {
+	var at, room string
+	var data, rooms []string
+	var screen int
+	cmd := &cobra.Command{Use: "state", Short: "Print the state of the pool at a time in the past", Args: cobra.NoArgs,
+		Long: `Print the state of the pool at a time in the past: its rooms, their roles, and who was in them. With --room, print only that room,
+including who could see it and its last messages. The command computes the state from the start of the log, just as the server does.
+That takes about a second per million events.`}
+	cmd.Flags().StringVar(&at, "at", "", "show the state after the event `OFFSET`, or at a time such as 2026-01-31T08:15:00Z")
+	cmd.Flags().StringArrayVar(&rooms, "room", nil, "only this `ROOM`, by ma-chan URI, GUID or the name it had then")
+	cmd.Flags().IntVar(&screen, "messages", past.DefaultScreen, "with --room: print its last `N` messages, 0 to 10000")
+	cmd.Flags().StringArrayVar(&data, "data", nil, dataHelp)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := checkData(cmd, data); err != nil {
+			return err
+		}
+		if len(rooms) > 1 {
+			return usagef("log state: --room can be given only once")
+		}
+		room = strings.Join(rooms, "")
+		at = fullMoment(at)
+		switch {
+		case at == "":
+			return usagef("log state: give an offset or a time with --at")
+		case screen < 0 || screen > past.MaxScreen:
+			return usagef("log state: --messages %d is out of range; use 0 to %d", screen, past.MaxScreen)
+		}
+		p := a.progress("replay")
+		defer p.done()
+		show := func(line []byte) error {
+			p.done()
+			return a.printLine(line, past.Text)
+		}
+		if len(data) == 0 {
+			return failed("log state", a.pool().State(cmd.Context(), at, room, screen, p.set, show))
+		}
+		return a.withLog(data, "log state", func(l *log.Log, x *stopped.Extent) error {
+			o, err := past.Moment(l, x.Last, at)
+			if err != nil {
+				return err
+			}
+			s, err := past.State(cmd.Context(), l, o, p.set)
+			if err != nil {
+				return err
+			}
+			emit := func(v any) error {
+				b, err := json.Marshal(v)
+				if err != nil {
+					return err
+				}
+				return show(b)
+			}
+			if room != "" {
+				return past.Detail(cmd.Context(), l, s, room, screen, emit)
+			}
+			return past.Lines(s, emit)
+		})
+	}
+	return cmd
+}

@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"parley/app/internal/config"
+	"parley/app/internal/ops/drill"
+)
+
+var update = flag.Bool("update", false, "write the generated parts of the pages again")
+
+// generated compares the part of a page that has this name with text. With -update it writes the text there.
+func generated(t *testing.T, page, name, text string) {
+	t.Helper()
+	file := filepath.Join("..", "..", "..", "docs", page)
+	b, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	start, end := "<!-- "+name+", written by a test -->\n", "<!-- end -->"
+	before, rest, _ := strings.Cut(string(b), start)
+	have, after, ok := strings.Cut(rest, end)
+	switch {
+	case !ok:
+		t.Errorf("docs/%s has no place for the %s", page, name)
+	case have == text:
+	case !*update:
+		t.Errorf("docs/%s has other %s than the code; run make update", page, name)
+	default:
+		if err := os.WriteFile(file, []byte(before+start+text+end+after), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// tableHead returns the first two lines of a table.
+func tableHead(columns ...string) string {
+	return tableRow(columns...) + strings.Repeat("|---", len(columns)) + "|\n"
+}
+
+func tableRow(cells ...string) string {
+	var b strings.Builder
+	for _, c := range cells {
+		b.WriteString("| " + strings.ReplaceAll(c, "|", `\|`) + " ")
+	}
+	return b.String() + "|\n"
+}
+
+// literal returns a text as code, and nothing for an empty one.
+func literal(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "`" + text + "`"
+}
+
+func TestConfigurationPage(t *testing.T) {
+	columns := tableHead("Key", "Type", "Default", "Meaning")
+	top, sections := "## General\n\n"+columns, ""
+	all := config.Reference()
+	for i, e := range all {
+		if e.Doc == "" {
+			t.Errorf("%s has no comment", e.Key)
+		}
+		row := tableRow(literal(e.Key), e.Type, literal(e.Default), e.Doc)
+		switch {
+		case strings.Contains(e.Key, "."):
+			sections += row
+		case i+1 < len(all) && strings.Contains(all[i+1].Key, "."):
+			sections += "\n## " + e.Key + "\n\n" + e.Doc + "\n\n" + columns
+		default:
+			top += row
+		}
+	}
+	generated(t, "configuration.md", "keys", top+sections)
+}
+
+func TestDrillsPage(t *testing.T) {
+	text := tableHead("Drill", "What happens", "Nodes", "Runs on")
+	for _, d := range drill.All() {
+		on := "a sandbox"
+		switch {
+		case d.InUse:
+			on = "any pool"
+		case d.Machines:
+			on = "a sandbox with namespaces"
+		}
+		text += tableRow(literal(d.Name), d.Does, fmt.Sprint(cmp.Or(d.Nodes, 3)), on)
+	}
+	generated(t, "drills.md", "drills", text)
+}

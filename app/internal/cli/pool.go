@@ -1,0 +1,285 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/config"
+	"parley/app/internal/pooldir"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+const basePortHelp = "the ports of the first node start at `PORT` + 10, those of the second at PORT + 20, and so on"
+
+func (a *app) poolInitCmd() *cobra.Command {
+	var o pooldir.Options
+	var hosts []string
+	cmd := &cobra.Command{
+		Use:   "init --dir DIR",
+		Short: "Write configurations, certificates and an admin credential for a new pool",
+		Long: "Write configurations, certificates and an admin credential for a new pool. Without --host all nodes are on this\n" +
+			"machine and can only be reached from it. For several machines, give --host once for each node. DIR/NODE then contains\n" +
+			"all the files of that node: copy that directory to the node's machine and start the node there.\nThe administrator keeps DIR.",
+		Example: "  parley pool init --dir pool --domain example.com --host n1=192.0.2.1 --host n2=192.0.2.2 --host n3=chat3.example.com",
+		Args:    cobra.NoArgs,
+	}
+	cmd.Flags().StringArrayVar(&hosts, "host", nil, "`NODE=ADDRESS`: name or IP address at which clients and other nodes reach the node's machine; give this option once for each node")
+	cmd.Flags().StringToStringVar(&o.Sites, "site", nil, "`NODE=NAME`: the site at which the node stands; give this option once for each node. Of two sites the larger one gets the votes, or else that of n1")
+	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
+	cmd.Flags().StringVar(&o.Domain, "domain", "contoso.test", "SIP `DOMAIN` of the pool")
+	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
+	oneNameFlags(cmd, &o)
+	cmd.Flags().BoolVar(&o.Demo, "demo", false, "add demo users and rooms, and let clients on this machine sign in without a password")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
+		if a.dir == "" {
+			return usagef("pool init: --dir DIR is required: the directory for the new pool")
+		}
+		if o.Hosts, err = hostsOf(hosts); err != nil {
+			return usagef("pool init: %w", err)
+		}
+		if o.Names, err = pooldir.ParseNames(o.Names); err != nil {
+			return usagef("pool init: --name: %w", err)
+		}
+		if named := max(len(hosts), len(o.Sites)); named > 0 && !cmd.Flags().Changed("nodes") {
+			o.Nodes = named
+		}
+		if err := o.Check(); err != nil {
+			return usagef("pool init: %w", err)
+		}
+		p, err := pooldir.Init(a.dir, o, time.Now())
+		if err != nil {
+			return fmt.Errorf("pool init: %w", err)
+		}
+		records, err := p.DNS()
+		if err != nil {
+			return fmt.Errorf("pool init: %w", err)
+		}
+		a.warn(pooldir.Unresolved(cmd.Context(), o.Hosts)...)
+		for _, n := range p.Nodes {
+			if err := a.printNodeConfig(n.ID, n.Config); err != nil {
+				return err
+			}
+		}
+		if a.json {
+			line := map[string]any{"dir": p.Dir, "ca": p.CA(), "credentials": p.Token(), "demo": o.Demo}
+			if len(records) > 0 {
+				line["dns"] = records
+			}
+			return a.emit(line)
+		}
+		a.say("CA certificate %s, admin credential %s", p.CA(), p.Token())
+		if len(records) == 0 {
+			if o.Demo {
+				a.say("NOTE: --demo lets clients at 127.0.0.0/8 and ::1 sign in without a password: use it for trials only")
+			}
+			a.say("Start all nodes together: parley serve --config FILE")
+			return nil
+		}
+		if o.Demo {
+			a.say("NOTE: everybody knows the password of the demo users: use them for trials only")
+		}
+		if !cmd.Flags().Changed("domain") {
+			a.say("NOTE: the addresses of users are NAME@%s, which cannot be changed later; --domain DOMAIN sets your own domain", o.Domain)
+		}
+		a.say("Copy each node's directory to its host and start it there, in any order: parley serve --config NODE/%s", pooldir.ConfigFile)
+		a.printDNS(records)
+		return nil
+	}
+	return cmd
+}
+
+func (a *app) printNodeConfig(node, file string) error {
+	if a.json {
+		return a.emit(map[string]string{"node": node, "config": file})
+	}
+	a.say("%s  %s", node, file)
+	return nil
+}
+
+// memberChange is the answer to a change of the membership.
+type memberChange struct {
+	Action string       `json:"action"`
+	Node   event.NodeID `json:"node"`
+	WhatIf bool         `json:"what_if"`
+	Voters int          `json:"voters,omitempty"`
+
+	Addr      string `json:"addr,omitempty"`
+	Was       string `json:"was,omitempty"`
+	Unchanged bool   `json:"unchanged,omitempty"`
+}
+
+// text says what the change does, or would do.
+func (c *memberChange) text() string {
+	switch {
+	case c.Unchanged:
+		return fmt.Sprintf("%s is in the pool already, at %s: nothing to change", c.Node, c.Addr)
+	case c.Was != c.Addr:
+		return fmt.Sprintf("%s %s: it is in the pool already; its address %s is replaced by %s", c.Action, c.Node, c.Was, c.Addr)
+	}
+	return fmt.Sprintf("%s %s", c.Action, c.Node)
+}
+
+func (a *app) showChange(c memberChange) {
+	if text := c.text(); c.Unchanged || c.Was != c.Addr {
+		a.say("%s", text)
+	} else {
+		a.say("%s: done", text)
+	}
+	if c.Voters == 1 || c.Voters == 2 {
+		a.say("NOTE: %d voters run, so posts wait if one more fails. Give another node a vote with `parley pool promote`", c.Voters)
+	}
+}
+
+func (a *app) changeMember(cmd *cobra.Command, what string, r apiclient.Request) error {
+	if r.Query.Get("what_if") == "true" && !a.json {
+		c := a.pool()
+		var v memberChange
+		if err := c.Do(cmd.Context(), r, &v); err != nil {
+			return failed(what, err)
+		}
+		a.say("what if: %s", v.text())
+		return nil
+	}
+	r.Patience = apiclient.ElectWithin
+	return call(a, cmd.Context(), what, r, a.showChange)
+}
+
+func (a *app) poolAddCmd() *cobra.Command {
+	var addr, host, site string
+	var names []string
+	var voter bool
+	var f changeFlags
+	cmd := &cobra.Command{
+		Use:   "add NODE",
+		Short: "Add a node to the pool",
+		Long: "Add a node to the pool, as a standby. Start it with `parley serve`, and give it a vote with `parley pool promote`\n" +
+			"when it has caught up. With --voter, this command waits for the node to catch up and then gives it a vote;\n" +
+			"you still start the node yourself.\n" +
+			"With --dir and without --addr, the command first writes the node's configuration and certificate. If the pool is on\n" +
+			"several machines, name the node's machine with --host.",
+		Args: cobra.ExactArgs(1),
+	}
+	cmd.Flags().StringVar(&addr, "addr", "", "`HOST:PORT` at which other nodes reach the node (listen.peer in its configuration)")
+	cmd.Flags().StringVar(&host, "host", "", "name or IP `ADDRESS` of the machine of the node; needs --dir")
+	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp+"; the other nodes get it at the next renewal; needs --dir")
+	cmd.Flags().StringVar(&site, "site", "", "`NAME` of the site at which the node stands; needs --dir")
+	cmd.Flags().BoolVar(&voter, "voter", false, "wait up to 5 minutes for the node to catch up, then give it a vote")
+	f.add(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if addr == "" && a.dir == "" {
+			return usagef("pool add: no address; give --addr HOST:PORT, or --dir DIR to write the node's configuration too")
+		}
+		if _, err := pooldir.ParseNames(names); err != nil {
+			return usagef("pool add: --name: %w", err)
+		}
+		if addr != "" && len(names) > 0 {
+			return usagef("pool add: --name is for a new certificate, and a node with --addr already has one")
+		}
+		if addr != "" && host+site != "" {
+			return usagef("pool add: use --host and --site with --dir to write a new configuration, or --addr for a node that already has one")
+		}
+		if err := config.CheckSite(site); err != nil {
+			return usagef("pool add: %w", err)
+		}
+		if addr == "" {
+			p, err := pooldir.Open(a.dir)
+			if err != nil {
+				return fmt.Errorf("pool add: %w", err)
+			}
+			if f.whatIf {
+				if addr, err = p.PeerAddr(args[0], host); err != nil {
+					return fmt.Errorf("pool add: %w", err)
+				}
+			} else {
+				if err := p.AddNames(names); err != nil {
+					return fmt.Errorf("pool add: %w", err)
+				}
+				n, peer, err := p.AddNode(args[0], host, site, time.Now())
+				a.warnPermitted(p)
+				if err != nil && !errors.Is(err, pooldir.ErrExists) {
+					return fmt.Errorf("pool add: %w", err)
+				}
+				if err := a.printNodeConfig(n.ID, n.Config); err != nil {
+					return err
+				}
+				a.warn(p.Lacking(n)...)
+				addr = peer
+			}
+		}
+		b := admin.AddMember{ID: event.NodeID(args[0]), Addr: addr, Standby: !voter}
+		r := f.request(http.MethodPost, b, "members")
+		if r.Slow = voter; voter {
+			defer a.waits(catchUp, "pool add", args[0])()
+		}
+		if err := a.changeMember(cmd, "pool add", r); err != nil || f.whatIf || a.dir == "" {
+			return err
+		}
+		p, err := a.openPool("pool add")
+		if err != nil {
+			return err
+		}
+		return p.MarkAdded(args[0])
+	}
+	return cmd
+}
+
+// catchUp says why it takes long to give a node a vote.
+const catchUp = "%s: waiting until %s runs and has the whole log"
+
+func (a *app) poolMemberCmd(verb, short, method string, tail ...string) *cobra.Command {
+	var f changeFlags
+	cmd := &cobra.Command{Use: verb + " NODE", Short: short, Args: cobra.ExactArgs(1)}
+	f.add(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if verb == "remove" {
+			if err := a.confirm(&f, "Remove node "+args[0]+" from the pool?"); err != nil {
+				return fmt.Errorf("pool remove: %w", err)
+			}
+		}
+		r := f.request(method, nil, append([]string{"members", args[0]}, tail...)...)
+		r.Slow = verb == "promote" || verb == "demote"
+		if verb == "promote" {
+			defer a.waits(catchUp, "pool promote", args[0])()
+		}
+		err := a.changeMember(cmd, "pool "+verb, r)
+		if err != nil && !errors.Is(err, chat.ErrNotFound) || verb != "remove" || f.whatIf || a.dir == "" {
+			return err
+		}
+		p, failed := pooldir.Open(a.dir)
+		if failed != nil {
+			return failed
+		}
+		if err != nil { // the pool was recovered without the node, or the command is repeated
+			if !p.Has(args[0]) {
+				return err
+			}
+			if a.json {
+				a.must(a.emit(memberChange{Action: verb, Node: event.NodeID(args[0])}))
+			}
+			a.say("%s is not in the pool, and %s has it as removed now", args[0], a.dir)
+		}
+		return p.MarkRemoved(args[0])
+	}
+	return cmd
+}
+
+func (a *app) poolTransferCmd() *cobra.Command {
+	var f changeFlags
+	cmd := &cobra.Command{Use: "transfer [NODE]", Short: "Make NODE the leader; without NODE, the voter with the longest log", Args: cobra.MaximumNArgs(1)}
+	f.add(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		var b admin.Transfer
+		if len(args) == 1 {
+			b.To = event.NodeID(args[0])
+		}
+		return a.changeMember(cmd, "pool transfer", f.request(http.MethodPost, b, "leader"))
+	}
+	return cmd
+}

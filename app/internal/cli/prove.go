@@ -1,0 +1,144 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/ediscovery"
+	"parley/compliance/proof/witness"
+	"parley/internal/text/plain"
+	"parley/webfront/admin"
+)
+
+func (a *app) logCheckpointCmd() *cobra.Command {
+	var since string
+	var first bool
+	cmd := &cobra.Command{Use: "checkpoint", Short: "Print a checkpoint (the log's size and hash, signed by the pool), or a request for a witness to countersign it", Args: cobra.NoArgs,
+		Long: "Print a checkpoint: the size and the hash of the log, signed by the pool. Save the checkpoint in a file:\n" +
+			"`parley feed prove --since FILE` can later prove that the log still begins with what was signed.\n\n" +
+			"A witness is another organisation that also signs checkpoints, so that the pool cannot show two histories\n" +
+			"(docs/proof.md). With --since or --first, the command prints a request to a witness instead. The output is the\n" +
+			"HTTP body of an add-checkpoint request (C2SP tlog-witness), for `parley-verify cosign` or another program.\n" +
+			"Give the witness's answer to `parley feed prove --checkpoint FILE`."}
+	cmd.Flags().StringVar(&since, "since", "", "print a request to a witness whose last signed checkpoint is in `FILE`: the request proves that the log continues that checkpoint")
+	cmd.Flags().BoolVar(&first, "first", false, "print a request to a witness that has not signed a checkpoint of this pool yet")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if since != "" && first {
+			return usagef("log checkpoint: --since and --first cannot be used together")
+		}
+		if since != "" || first {
+			return a.witnessRequest(cmd, since)
+		}
+		return call(a, cmd.Context(), "log checkpoint", apiclient.Get(nil, "checkpoint"), func(c admin.LogCheckpoint) {
+			fmt.Fprint(a.stdout, c.Checkpoint)
+		})
+	}
+	return cmd
+}
+
+// witnessRequest prints a request for the signature of a witness. since is the file with the last checkpoint that it
+// has signed, or "".
+func (a *app) witnessRequest(cmd *cobra.Command, since string) error {
+	answer, old, err := ediscovery.Checkpoint(cmd.Context(), a.pool(), since)
+	if err != nil {
+		return failed("log checkpoint", err)
+	}
+	if a.json {
+		return a.emit(answer)
+	}
+	_, err = fmt.Fprintf(a.stdout, "%s", witness.EncodeRequest(old, answer.Consistency, []byte(answer.Checkpoint)))
+	return err
+}
+
+func (a *app) feedProveCmd() *cobra.Command {
+	var f ediscovery.Options
+	var keys []string
+	cmd := &cobra.Command{Use: "prove", Short: "Copy a feed's files, with a proof that they are complete and unaltered", Args: cobra.NoArgs,
+		Long: `Copy a feed's files into a new directory, with a proof that they are complete and unaltered. An auditor checks the proof
+without a server: parley-verify --key pool.vkey DIR. If --from or --to falls inside a file, the proof covers that whole file.
+The new directory contains the texts of the messages, so protect it as carefully as the feed's own files. Of events that the feed
+leaves out it tells what a case does: see parley case export --help.
+
+Files in a locked bucket are read back by their version. The command names what is missing, deleted, replaced or locked for a shorter
+time than its receipt says, and then exits with 1.`}
+	cmd.Flags().StringVar(&f.Feed, "feed", "", "name of the `FEED`")
+	cmd.Flags().StringVar(&f.Out, "out", "", "new `DIR` for the proof")
+	cmd.Flags().StringVar(&f.Files, "files", "", "`DIR` with the feed's files; default: the directory or the bucket to which the feed writes")
+	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links instead of copies; changing a linked file then also changes the archive")
+	cmd.Flags().StringVar(&f.Since, "since", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
+	cmd.Flags().StringVar(&f.Under, "checkpoint", "", "`FILE` with the checkpoint to use, such as one that a witness has also signed (default: a new one, signed only by the pool)")
+	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to verify --checkpoint; if the key was replaced, give this option once for each key; one of the keys must have signed the checkpoint (default: ask the pool for its keys)")
+	cmd.Flags().Uint64Var(&f.From, "from", 0, "begin with event `OFFSET`")
+	cmd.Flags().Uint64Var(&f.To, "to", 0, "end with event `OFFSET`; default: the last event that the feed has delivered")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if f.Feed == "" || f.Out == "" {
+			return usagef("feed prove: give --feed FEED and --out DIR")
+		}
+		if f.To != 0 && f.From > f.To {
+			return usagef("feed prove: --from %d is after --to %d", f.From, f.To)
+		}
+		if len(keys) > 0 && f.Under == "" {
+			return usagef("feed prove: --key needs --checkpoint FILE")
+		}
+		var err error
+		if f.Keys, err = ediscovery.ReadKeys(keys); err != nil {
+			return fmt.Errorf("feed prove: %w", err)
+		}
+		c, err := a.client()
+		if err != nil {
+			return fmt.Errorf("feed prove: %w", err)
+		}
+		p, err := ediscovery.Write(cmd.Context(), c, f)
+		if err != nil {
+			return failed("feed prove", err)
+		}
+		for _, name := range p.Foreign {
+			fmt.Fprintf(a.stderr, "parley: the proof leaves out %s: it is in the directory of feed %s, but the feed never delivered it; if the pool was put back to an older copy, keep this file\n", name, f.Feed)
+		}
+		faults := a.bucketFaults(p.Bucket)
+		if a.json {
+			return cmp.Or(a.emit(p), faults)
+		}
+		a.say("events %d to %d, %d files: the proof is in %s, with a checkpoint of %d events", p.First, p.Last, p.Files, p.Dir, p.Size)
+		if b := p.Bucket; b != nil && faults == nil {
+			a.say("read back from the locked bucket: %d deliveries, each as its receipt says, and locked until %s or later", b.Deliveries, b.LockedUntil)
+		}
+		if p.Unsalted > 0 {
+			a.say("NOTE: %s. For a receiver who must not learn that, use `parley case export --selected-only`", unsalted(p.Unsalted))
+		}
+		if p.Shared > 0 {
+			a.say("files that users shared: %d of %d are in the archive", p.Shared-p.Missing, p.Shared)
+			if p.Missing > 0 && p.Bucket == nil {
+				a.say("parley-verify names those that are missing, except for files that were removed before their delivery. Other nodes may have them: copy the archives of all nodes into one directory, and give it with --files")
+			}
+		}
+		return faults
+	}
+	return cmd
+}
+
+// bucketFaults prints what is wrong in a bucket. Foreign objects are no error, as in a directory.
+func (a *app) bucketFaults(b *ediscovery.ReadBack) error {
+	wrong, archived := 0, 0
+	for i := 0; b != nil && i < len(b.Faults); i++ {
+		f := b.Faults[i]
+		fmt.Fprintf(a.stderr, "parley: %s\n", plain.Line(f.Name+" "+f.Text))
+		switch f.What {
+		case "foreign":
+		case "archived":
+			archived++
+		default:
+			wrong++
+		}
+	}
+	if wrong > 0 {
+		return fmt.Errorf("feed prove: the bucket is not as the receipts say; findings: %d", wrong+archived)
+	}
+	if archived > 0 {
+		return fmt.Errorf("feed prove: the proof lacks objects that must be restored in the bucket first: %d", archived)
+	}
+	return nil
+}

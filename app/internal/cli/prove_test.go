@@ -1,0 +1,259 @@
+package cli
+
+import (
+	"archive/zip"
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/mod/sumdb/note"
+
+	"parley/compliance/proof"
+	"parley/webfront/admin"
+)
+
+// mailServer starts a mail server and adds it as "relay" to the configurations of the nodes, which are not running.
+func mailServer(t *testing.T, dir string, nodes []nodeLine) {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() }) //nolint:errcheck // the test has ended
+	go func() {
+		for {
+			c, err := l.Accept()
+			if err != nil {
+				return
+			}
+			go mailbox(c)
+		}
+	}()
+	for _, n := range nodes {
+		f, err := os.OpenFile(filepath.Join(dir, n.Node, "parley.yaml"), os.O_APPEND|os.O_WRONLY, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := fmt.Fprintf(f, "\nmail_servers:\n  - name: relay\n    address: %s\n    no_tls: true\n", l.Addr()); err != nil {
+			t.Fatal(err)
+		}
+		if err := f.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// proveMail: a feed that sends mail has no files to prove, and the error says so. What it has sent can be proven by
+// writing it again.
+func proveMail(t *testing.T, dir string) {
+	t.Helper()
+	parley(t, 0, "--dir", dir, "feed", "set", "post", "--adapter", "smtp", "--option", "server=relay", "--option", "to=archive@contoso.test", "--every", "1s")
+	until(t, "mail is sent", func() bool {
+		var f admin.Feed
+		if err := json.Unmarshal([]byte(parley(t, 0, "--dir", dir, "feed", "status", "post", "--json")), &f); err != nil {
+			t.Fatal(err)
+		}
+		return f.LastFile != ""
+	})
+	parley(t, 0, "--dir", dir, "feed", "pause", "post")
+	out := filepath.Join(t.TempDir(), "proof")
+	var text, errs strings.Builder
+	a := &app{stdin: strings.NewReader(""), stdout: &text, stderr: &errs, environ: []string{"HOME=" + t.TempDir()}}
+	if code := a.run(t.Context(), []string{"--dir", dir, "feed", "prove", "--feed", "post", "--out", out}); code != 1 || !strings.Contains(errs.String(), "sends mail, so it has no files to prove") {
+		t.Errorf("exit code %d: %s", code, errs.String())
+	}
+	if _, err := os.Stat(out); err == nil {
+		t.Error("it left a directory without a proof")
+	}
+	again := filepath.Join(t.TempDir(), "again")
+	parley(t, 0, "--dir", dir, "feed", "replay", "post", "--out", again)
+	parley(t, 1, "--dir", dir, "feed", "prove", "--feed", "post", "--files", t.TempDir(), "--out", out) // leaves nothing behind
+	parley(t, 0, "--dir", dir, "feed", "prove", "--feed", "post", "--files", again, "--out", out)
+	key, err := os.ReadFile(filepath.Join(dir, "pool.vkey"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := note.NewVerifier(strings.TrimSpace(string(key)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, err := proof.Verify(os.DirFS(out), nil, v); err != nil || len(r.Findings) > 0 || r.Files == 0 {
+		t.Errorf("%+v %v", r, err)
+	}
+	parley(t, 0, "--dir", dir, "feed", "rm", "post", "--force")
+}
+
+func poolKey(t *testing.T, dir string) note.Verifier {
+	t.Helper()
+	key, err := os.ReadFile(filepath.Join(dir, "pool.vkey"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := note.NewVerifier(strings.TrimSpace(string(key)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+// keep returns a new checkpoint, and a file with it.
+func keep(t *testing.T, dir string) (kept, file string) {
+	t.Helper()
+	kept, file = parley(t, 0, "--dir", dir, "--quiet", "log", "checkpoint"), filepath.Join(t.TempDir(), "kept")
+	if err := os.WriteFile(file, []byte(kept), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return kept, file
+}
+
+// proveWall: an auditor proves that a wall held, also after its removal, and with an earlier key of the pool.
+func proveWall(t *testing.T, dir string) {
+	t.Helper()
+	run := func(code int, args ...string) string {
+		t.Helper()
+		return parley(t, code, append([]string{"--dir", dir}, args...)...)
+	}
+	key := poolKey(t, dir)
+	kept, file := keep(t, dir)
+	run(0, "pool", "key", "rotate", strings.TrimSpace(run(0, "pool", "key", "new")))
+	run(0, "wall", "new", "Deals", "--between", "alice@contoso.test", "--and", "bob@contoso.test")
+	run(0, "wall", "choose", "deals", "--side", "alice@contoso.test", "--all")
+	run(0, "wall", "rm", "deals")
+	out := filepath.Join(t.TempDir(), "wall.zip")
+	for _, period := range [][]string{{"--until", "2020-01-01"}, {"--since", "2200-01-01"}} {
+		run(1, append([]string{"wall", "prove", "deals", "--out", out}, period...)...)
+	}
+	run(1, "wall", "prove", "nowhere", "--out", out)
+	run(2, "wall", "prove", "deals")
+	said := run(0, "wall", "prove", "deals", "--since-checkpoint", file, "--purpose", "for the examiner", "--out", out)
+	run(1, "wall", "prove", "deals", "--out", out)
+	z, err := zip.OpenReader(out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	r, err := proof.Verify(z, []byte(kept), key)
+	if err != nil || len(r.Findings) > 0 || !r.Followed || !strings.HasPrefix(said, r.WallReport) || !strings.HasPrefix(said, `HELD: wall "Deals"`) || !strings.Contains(said, `room "Lobby", from`) {
+		t.Errorf("%+v, %v\n%s", r, err, said)
+	}
+	reads := run(0, "log", "dump", "--json", "--kind", "admin_read")
+	if strings.Count(reads, `"filter":"/walls/`) != 1 || !strings.Contains(reads, "for the examiner") {
+		t.Errorf("the proof is not recorded once:\n%s", reads)
+	}
+	run(0, "wall", "new", "Deals", "--between", "alice@contoso.test", "--and", "bob@contoso.test")
+	run(0, "wall", "rm", "deals")
+	out = filepath.Join(t.TempDir(), "wall.zip")
+	var refusal strings.Builder
+	a := &app{stdout: &refusal, stderr: &refusal, environ: []string{"HOME=" + t.TempDir()}}
+	if a.run(t.Context(), []string{"--dir", dir, "wall", "prove", "deals", "--since", "2020-01-01", "--out", out}) != 1 || !strings.Contains(refusal.String(), string(r.Wall.ID)+" was set") {
+		t.Errorf("two walls of one name: %s", &refusal)
+	}
+	if said := run(0, "wall", "prove", string(r.Wall.ID), "--since", "2020-01-01", "--out", out); !strings.Contains(said, "NOT COVERED: from 2020-01-01") {
+		t.Errorf("the time before the wall: %s", said)
+	}
+}
+
+// exportCase: an auditor exports what one user did in one room, and can check it without a server.
+func exportCase(t *testing.T, dir string) {
+	t.Helper()
+	v := poolKey(t, dir)
+	kept, file := keep(t, dir)
+	for _, format := range []string{"csv", "eml"} {
+		out := filepath.Join(t.TempDir(), "case")
+		parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--format", format, "--since-checkpoint", file, "--out", out)
+		r, err := proof.Verify(os.DirFS(out), []byte(kept), v)
+		if err != nil || len(r.Findings) > 0 || r.Case == nil || len(r.Case.Rooms) != 1 || len(r.Case.People) != 1 || r.Said.Messages == 0 {
+			t.Errorf("%s: %+v %v", format, r, err)
+		}
+	}
+	exportGroup(t, dir)
+	only := filepath.Join(t.TempDir(), "only")
+	parley(t, 2, "--dir", dir, "case", "export", "--selected-only", "--since-checkpoint", file, "--out", only)
+	parley(t, 0, "--dir", dir, "case", "export", "--room", "lobby", "--user", "alice", "--selected-only", "--out", only)
+	if r, err := proof.Verify(os.DirFS(only), nil, v); err != nil || len(r.Findings) > 0 || r.Selection == nil || r.Selection.Vouched > 0 || r.Said.Messages == 0 {
+		t.Errorf("--selected-only: %+v %v", r, err)
+	}
+	parts := strings.SplitN(kept, "\n", 4)
+	parts[2] = "AAAA" + parts[2][4:]
+	if err := os.WriteFile(file, []byte(strings.Join(parts, "\n")), 0o600); err != nil { // of another history
+		t.Fatal(err)
+	}
+	other := filepath.Join(t.TempDir(), "other")
+	parley(t, 1, "--dir", dir, "case", "export", "--since-checkpoint", file, "--out", other)
+	parley(t, 1, "--dir", dir, "feed", "prove", "--feed", "lyncxml", "--since", file, "--out", other)
+	parley(t, 1, "--dir", dir, "log", "checkpoint", "--since", file)
+	if left, err := os.ReadDir(other); err == nil && len(left) > 0 {
+		t.Errorf("a proof that cannot be verified is left: %v", left)
+	}
+	parley(t, 1, "--dir", dir, "case", "export", "--room", "nowhere", "--out", filepath.Join(t.TempDir(), "case"))
+	parley(t, 2, "--dir", dir, "case", "export", "--since", "2026-01-31", "--until", "2026-01-30", "--out", filepath.Join(t.TempDir(), "case"))
+	parley(t, 2, "--dir", dir, "feed", "replay", "post", "--from", "2", "--to", "1", "--out", t.TempDir())
+}
+
+// exportGroup: a case of a group names the group, and the earlier owner of a member's address whom it leaves out.
+func exportGroup(t *testing.T, dir string) {
+	t.Helper()
+	parley(t, 0, "--dir", dir, "user", "new", "remade")
+	parley(t, 0, "--dir", dir, "user", "rm", "remade", "--force")
+	parley(t, 0, "--dir", dir, "user", "new", "remade")
+	parley(t, 0, "--dir", dir, "group", "new", "Custodians")
+	out := filepath.Join(t.TempDir(), "case")
+	export := []string{"--dir", dir, "case", "export", "--group", "custodians", "--with-conversations", "--out", out}
+	parley(t, 1, export...) // an empty group must not mean everybody
+	parley(t, 0, "--dir", dir, "group", "set", "Custodians", "--members-add", "alice,remade")
+	parley(t, 0, export...)
+	r, err := proof.Verify(os.DirFS(out), nil, poolKey(t, dir))
+	if err != nil || len(r.Findings) > 0 {
+		t.Fatalf("%+v %v", r, err)
+	}
+	c := r.Case
+	if len(c.People) != 2 || !c.WithConversations || len(c.EarlierOwners) != 1 || len(c.Groups) != 1 ||
+		c.Groups[0] != (proof.CaseGroup{Name: "Custodians", Members: 2}) {
+		t.Errorf("%+v", c)
+	}
+
+	// A case of a hold also has the former members of its groups.
+	parley(t, 0, "--dir", dir, "hold", "set", "matter", "--user-uri", "group:Custodians")
+	parley(t, 0, "--dir", dir, "group", "set", "Custodians", "--members-remove", "alice")
+	out = filepath.Join(t.TempDir(), "held")
+	parley(t, 0, "--dir", dir, "case", "export", "--user", "hold:matter", "--out", out)
+	r, err = proof.Verify(os.DirFS(out), nil, poolKey(t, dir))
+	if err != nil || len(r.Findings) > 0 || len(r.Case.People) != 2 {
+		t.Errorf("%+v %v", r, err)
+	}
+	parley(t, 0, "--dir", dir, "hold", "rm", "matter", "--reason", "settled", "--force")
+}
+
+// mailbox accepts every message.
+func mailbox(c net.Conn) {
+	defer c.Close() //nolint:errcheck // the peer detects the end
+	r := bufio.NewReader(c)
+	say := func(s string) { _, _ = c.Write([]byte(s + "\r\n")) }
+	say("220 mailbox")
+	for inData := false; ; {
+		line, err := r.ReadString('\n')
+		if err != nil {
+			return
+		}
+		switch word := strings.ToUpper(strings.TrimSpace(line)); {
+		case inData:
+			if word == "." {
+				inData = false
+				say("250 taken")
+			}
+		case word == "DATA":
+			inData = true
+			say("354 go on")
+		case word == "QUIT":
+			say("221 bye")
+			return
+		default:
+			say("250 mailbox")
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package cli
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"golang.org/x/mod/sumdb/note"
+
+	"parley/compliance/proof"
+	"parley/internal/testutil/freeport"
+	"parley/internal/testutil/released"
+	"parley/webfront/admin"
+)
+
+// The data directory of a released version can be opened completely: the log is unchanged, and so is everything derived
+// from it.
+func TestReleasedDirectory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a node")
+	}
+	dir := filepath.Join(t.TempDir(), "box")
+	base := fmt.Sprint(freeport.Program.Ports(t, 10) - 10)
+	parley(t, 0, "pool", "init", "--dir", dir, "--nodes", "1", "--base-port", base, "--demo")
+	data := released.Unpack(t, dir)
+	var res admin.VerifyResult
+	if err := json.Unmarshal([]byte(parley(t, 0, "log", "verify", "--json", "--data", data)), &res); err != nil || res.Last != released.Events || res.Chain != released.Chain {
+		t.Errorf("%+v, %v", res, err)
+	}
+	before := parley(t, 0, "log", "dump", "--json", "--data", data)
+
+	b := startBox(t, "--dir", dir, "--no-chatter")
+	at := func(args ...string) string { return parley(t, 0, append([]string{"--dir", dir, "--json"}, args...)...) }
+	if now := at("log", "dump"); !strings.HasPrefix(now, before) || strings.Count(before, `"kind":"posted"`) != released.Posts {
+		t.Errorf("the log does not start with the stored events:\n%s", now)
+	}
+	for what, c := range map[string]struct {
+		args []string
+		want string
+	}{
+		"rooms":      {[]string{"room", "get", "Operations"}, `"name":"Operations"`},
+		"history":    {[]string{"message", "get", "Operations"}, "alice says 5 in Operations"},
+		"search":     {[]string{"message", "get", "Lobby", "--filter", "answers"}, "bob answers 5"},
+		"holds":      {[]string{"hold", "get"}, "letter of 3 March"},
+		"feeds":      {[]string{"feed", "list"}, `"feed":"lyncxml"`},
+		"membership": {[]string{"pool", "status"}, `"state":"leader"`},
+	} {
+		if got := at(c.args...); !strings.Contains(got, c.want) {
+			t.Errorf("%s: %q is not in\n%s", what, c.want, got)
+		}
+	}
+	if got := at("message", "get", "Lobby"); strings.Contains(got, "alice says 3") || strings.Contains(got, "bob answers 4") {
+		t.Errorf("removed messages are back:\n%s", got)
+	}
+	at("test", "message", "--timeout", "60s") // and the pool accepts new messages
+	b.end()
+	parley(t, 0, "log", "verify", "--data", data)
+}
+
+// What a release has stored opens, and its pool goes on in the new format with everything that it had.
+func TestWhatReleasesStored(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts nodes")
+	}
+	for _, version := range released.Versions {
+		t.Run(version, func(t *testing.T) {
+			t.Parallel()
+			old, dir := released.UnpackAll(t, version), filepath.Join(t.TempDir(), "box")
+			in := func(name ...string) string { return filepath.Join(append([]string{old}, name...)...) }
+			at := func(args ...string) string { return parley(t, 0, append([]string{"--dir", dir, "--json"}, args...)...) }
+			parley(t, 0, "pool", "init", "--dir", dir, "--nodes", "1", "--base-port", fmt.Sprint(freeport.Program.Ports(t, 10)-10), "--demo")
+			adopt(t, old, dir)
+			b := startBox(t, "--dir", dir, "--no-chatter")
+			defer b.end()
+
+			keepsFields(t, text(t, in("dump.jsonl")), at("log", "dump"))
+			contains(t, at("pool", "get"), `"format":"0.3"`)
+			if version == "0.3.0" {
+				contains(t, at("wall", "get", "Deals"), `"wall":"Deals"`)
+				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
+				contains(t, at("message", "get", "Lobby"), "👍")
+			}
+			contains(t, at("pool", "upgrade", "finish"), `"format":"0.4"`)
+			at("test", "message", "--timeout", "60s")
+			at("log", "verify", "--checkpoint", in("checkpoint"), "--key", in("pool.vkey"))
+			for _, adapter := range []string{"lyncxml", "jsonl", "csv", "eml", "actiance"} {
+				out := t.TempDir()
+				at("feed", "replay", "to-"+adapter, "--out", filepath.Join(out, "again")) // compares with the receipts
+				at("feed", "prove", "--feed", "to-"+adapter, "--files", in("archives", adapter), "--out", filepath.Join(out, "feed"))
+				at("case", "export", "--room", "Lobby", "--format", adapter, "--out", filepath.Join(out, "case"))
+				proven(t, in("pool.vkey"), filepath.Join(out, "feed"))
+				proven(t, in("pool.vkey"), filepath.Join(out, "case"))
+			}
+			at("data", "import", in("export.jsonl"), "--force")
+			if version == "0.1.0" { // it had neither bots nor backups
+				return
+			}
+			if status := postAsBot(t, b.nodes[0].HTTPS, filepath.Join(dir, "ca.pem"), strings.TrimSpace(text(t, in("bot.token")))); status != http.StatusOK {
+				t.Errorf("the bot's token: status %d", status)
+			}
+			restored := filepath.Join(t.TempDir(), "restored")
+			parley(t, 0, "backup", "verify", in("backup"))
+			parley(t, 0, "backup", "restore", in("backup"), "--dir", restored, "--nodes", "1", "--signing-key", in("pool.key"))
+			if dump := parley(t, 0, "log", "dump", "--data", filepath.Join(restored, "n1", "data")); !strings.Contains(dump, "see the terms") {
+				t.Errorf("the restored log lacks a message:\n%s", dump)
+			}
+		})
+	}
+}
+
+func text(t *testing.T, name string) string {
+	t.Helper()
+	b, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+// adopt gives a new pool of one node the data and the signing key of an old one, whose certificates may have expired.
+func adopt(t *testing.T, old, dir string) {
+	t.Helper()
+	files := map[string]string{"n1/ca.pem": text(t, filepath.Join(dir, "ca.pem")) + text(t, filepath.Join(old, "ca.pem"))}
+	for _, name := range []string{"pool.key", "pool.vkey", "n1/pool.key"} {
+		files[name] = text(t, filepath.Join(old, filepath.Base(name)))
+	}
+	for name, content := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Rename(filepath.Join(old, "data"), filepath.Join(dir, "n1", "data")); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// keepsFields checks that each line of JSON that an old version printed has all its fields in the same line of a new one.
+func keepsFields(t *testing.T, before, now string) {
+	t.Helper()
+	old, current := json.NewDecoder(strings.NewReader(before)), json.NewDecoder(strings.NewReader(now))
+	for old.More() {
+		var was, is map[string]any
+		if err := errors.Join(old.Decode(&was), current.Decode(&is)); err != nil {
+			t.Fatal(err)
+		}
+		for name, value := range was {
+			if !reflect.DeepEqual(is[name], value) {
+				t.Errorf("event %v: %s was %v and is %v", was["offset"], name, value, is[name])
+			}
+		}
+	}
+}
+
+// proven checks a proof or a case as parley-verify does.
+func proven(t *testing.T, key, dir string) {
+	t.Helper()
+	v, err := note.NewVerifier(strings.TrimSpace(text(t, key)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, err := proof.Verify(os.DirFS(dir), nil, v); err != nil || len(r.Findings) > 0 || r.Files == 0 || !r.Said.Compared {
+		t.Errorf("%s: %+v, %v", dir, r, err)
+	}
+}
+
+func postAsBot(t *testing.T, addr, ca, token string) int {
+	t.Helper()
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(text(t, ca)))
+	c := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}}
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "https://"+addr+"/bots/v1/messages", strings.NewReader("still here"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Header.Set("Authorization", "Bearer "+token)
+	answer, err := c.Do(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	return answer.StatusCode
+}

@@ -1,0 +1,158 @@
+package cli
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/ops/rolling"
+	"parley/log/event"
+)
+
+func (a *app) poolDrainCmd() *cobra.Command {
+	var f changeFlags
+	var undo bool
+	cmd := &cobra.Command{
+		Use:   "drain NODE",
+		Short: "Make a node hand its clients and the leadership over to the others",
+		Long: "Make a node hand its clients and the leadership over to the other nodes, and wait until it has no clients left. You can then\n" +
+			"stop the node without anybody noticing. It keeps its vote and its copy of the log. After a restart, or with --undo, it accepts\nclients again.",
+		Args: cobra.ExactArgs(1),
+	}
+	cmd.Flags().BoolVar(&undo, "undo", false, "let a drained node accept clients again")
+	f.add(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		method := http.MethodPost
+		if undo {
+			method = http.MethodDelete
+		}
+		r := f.request(method, nil, "members", args[0], "drain")
+		r.Slow = true
+		return a.changeMember(cmd, "pool drain", r)
+	}
+	return cmd
+}
+
+func (a *app) poolRestartCmd() *cobra.Command {
+	var within time.Duration
+	var whatIf bool
+	cmd := &cobra.Command{
+		Use:   "restart [NODE…]",
+		Short: "Restart all nodes, one after the other, while people chat",
+		Long: "Restart all nodes, or the nodes that you name, one after the other, while people chat. Each node hands its clients\n" +
+			"over to the others (see `parley pool drain`) and restarts with the currently installed program.\n" +
+			"A node must catch up with the log before the next node restarts; the leader comes last. The command\n" +
+			"stops at the first problem. It refuses to start unless all nodes are ready, at least three are voters,\n" +
+			"and each node could start again: the installed program accepts its configuration, and its data\n" +
+			"directory can be written and has space. If you name a node, it is also restarted when its only\n" +
+			"fault is a stopped projection or too many SIP connections.\n\n" +
+			"When the last node of release 0.2 restarts with a newer one, the pool moves to format 0.3 by itself,\n" +
+			"and no node can go back. Later formats wait for `parley pool upgrade finish`.",
+		Args: cobra.ArbitraryArgs,
+	}
+	cmd.Flags().DurationVar(&within, "timeout", 10*time.Minute, "maximum `TIME` that a node may take to come back")
+	cmd.Flags().BoolVar(&whatIf, "what-if", false, "check the configurations, show the order in which the nodes would restart, and restart nothing")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		c := a.pool()
+		r := rolling.Restart{Client: c, Within: within, Say: a.sayStep}
+		all, err := rolling.Status(cmd.Context(), c)
+		if err != nil {
+			return failed("pool restart", err)
+		}
+		order, err := rolling.Order(all, args)
+		if err != nil {
+			return fmt.Errorf("pool restart: nothing was restarted: %w", err)
+		}
+		if err := r.Check(cmd.Context(), all, order); err != nil {
+			return fmt.Errorf("pool restart: nothing was restarted: %w", explain(err))
+		}
+		a.announceAutomaticStep(all, order)
+		if whatIf {
+			for _, id := range order {
+				r.Say(id, "would restart")
+			}
+			return nil
+		}
+		for i, id := range order {
+			if err := r.Node(cmd.Context(), id); err != nil {
+				next := ""
+				if left := order[i+1:]; len(left) > 0 {
+					next = "; once it is back, go on with `parley pool restart " + names(left, " ") + "`"
+				}
+				return fmt.Errorf("pool restart: %s: %w%s", id, explain(err), next)
+			}
+		}
+		a.remindOfUpgrade(cmd.Context(), c)
+		if err := rolling.Balance(cmd.Context(), c, r.Say); err != nil {
+			return fmt.Errorf("pool restart: all nodes have restarted, but the clients are not spread evenly: %w; `parley pool balance` does it", explain(err))
+		}
+		return nil
+	}
+	return cmd
+}
+
+func (a *app) poolVotersCmd() *cobra.Command {
+	var whatIf bool
+	cmd := &cobra.Command{
+		Use:   "voters NODE…",
+		Short: "Give the votes and the leadership to these nodes, for example those of another site",
+		Long: "Give the votes and the leadership to the nodes that you name, such as the nodes at another site. People can keep\n" +
+			"chatting meanwhile. The other nodes stay in the pool as standbys: they have all data and serve clients.\n" +
+			"Name an odd number of nodes, ideally three or five. If a step fails, the\n" +
+			"pool keeps running, and you can repeat the command.",
+		Example: "  parley pool voters n5 n6 n7",
+		Args:    cobra.MinimumNArgs(1),
+	}
+	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show what would change, and change nothing")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		c := a.pool()
+		all, err := rolling.Status(cmd.Context(), c)
+		if err != nil {
+			return failed("pool voters", err)
+		}
+		votes, err := rolling.Named(all, args)
+		if err != nil {
+			return fmt.Errorf("pool voters: nothing was changed: %w", err)
+		}
+		if whatIf {
+			for _, id := range votes.Promote {
+				a.sayStep(id, "would get a vote")
+			}
+			for _, id := range votes.Demote {
+				a.sayStep(id, "would become a standby")
+			}
+			return nil
+		}
+		if err := votes.Do(cmd.Context(), c, a.sayStep); err != nil {
+			return fmt.Errorf("pool voters: %w; the pool goes on, and the command can be repeated", explain(err))
+		}
+		return nil
+	}
+	return cmd
+}
+
+func (a *app) poolBalanceCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "balance",
+		Short: "Spread the SIP clients evenly over the nodes",
+		Long: "Spread the SIP clients evenly over the nodes, for example after a node was down and its clients moved to the other nodes.\n" +
+			"A node with too many clients disconnects some. It then refuses new ones for 10 seconds, as long as the other nodes accept them.\n" +
+			"`parley pool restart` also spreads the clients in this way.",
+		Args: cobra.NoArgs,
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		return failed("pool balance", rolling.Balance(cmd.Context(), a.pool(), a.sayStep))
+	}
+	return cmd
+}
+
+// sayStep prints what happens to a node.
+func (a *app) sayStep(node event.NodeID, step string) {
+	if a.json {
+		a.must(a.emit(map[string]string{"node": string(node), "step": step}))
+		return
+	}
+	a.say("%s %s", node, step)
+}

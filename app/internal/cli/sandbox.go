@@ -1,0 +1,143 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/config"
+	"parley/app/internal/demo"
+	"parley/app/internal/ops/synthetic"
+	"parley/app/internal/pooldir"
+)
+
+func (a *app) sandboxCmd() *cobra.Command {
+	o := pooldir.Options{Domain: "contoso.test", Demo: true, DemoAdmins: true}
+	var noChatter bool
+	cmd := &cobra.Command{
+		Use:   "sandbox [--dir DIR]",
+		Short: "Try parley: run a whole pool in one process, with rooms and users",
+		Long: "Run a whole pool in this process until SIGINT or SIGTERM. The pool comes with rooms and users, and each node has its\n" +
+			"own data and ports. Start the sandbox again with the same directory to continue with the same rooms and messages.",
+		Args: cobra.NoArgs,
+	}
+	cmd.Flags().IntVar(&o.Nodes, "nodes", 4, "how many nodes, `N` from 1 to 8")
+	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
+	cmd.Flags().BoolVar(&noChatter, "no-chatter", false, "keep the demo users silent: the rooms begin empty, and nobody posts now and then")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := o.Check(); err != nil {
+			return usagef("sandbox: %w", err)
+		}
+		dir := a.dir
+		if dir == "" {
+			var err error
+			if dir, err = a.sandboxDir(); err != nil {
+				return err
+			}
+		}
+		p, err := openOrInit(dir, o, cmd.Flags().Changed("nodes"), cmd.Flags().Changed("base-port"))
+		if err != nil {
+			return fmt.Errorf("sandbox: %w", err)
+		}
+		return a.sandbox(cmd.Context(), p, !noChatter)
+	}
+	return cmd
+}
+
+// openOrInit opens the sandbox in dir, or creates it. The numbers of nodes and ports of an existing sandbox are
+// fixed, so other values in the options are an error.
+func openOrInit(dir string, o pooldir.Options, nodes, port bool) (*pooldir.Pool, error) {
+	p, err := pooldir.Open(dir)
+	if errors.Is(err, pooldir.ErrNoPool) {
+		return pooldir.Init(dir, o, time.Now())
+	}
+	if err != nil {
+		return nil, err
+	}
+	if nodes && len(p.Nodes) != o.Nodes {
+		return nil, fmt.Errorf("%s is a pool of %d nodes, not %d; omit --nodes or use another --dir", p.Dir, len(p.Nodes), o.Nodes)
+	}
+	if port {
+		base, err := p.BasePort()
+		if err != nil {
+			return nil, err
+		}
+		if base != o.BasePort {
+			return nil, fmt.Errorf("%s is a pool at base port %d, not %d; omit --base-port or use another --dir", p.Dir, base, o.BasePort)
+		}
+	}
+	return p, nil
+}
+
+func (a *app) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) error {
+	var configs []config.Config
+	for _, n := range p.Nodes {
+		c, err := n.Load(nil) // environment variables would set the same value for all nodes
+		if err != nil {
+			return fmt.Errorf("sandbox: %w", err)
+		}
+		if err := c.Check(time.Now()); err != nil {
+			return fmt.Errorf("sandbox: configuration of %s refused: %w", n.ID, oneLineProblems(err))
+		}
+		configs = append(configs, c)
+	}
+	level := slog.LevelWarn // the user reads the terminal of the sandbox, so log only warnings
+	if a.quiet {
+		level = slog.LevelError
+	}
+	logger := a.logger(level)
+	return a.serve(ctx, configs, logger, func(ctx context.Context) {
+		if chatter {
+			if err := synthetic.Converse(ctx, "http://"+configs[0].Listen.Ops); err != nil && ctx.Err() == nil {
+				logger.Warn("the demo users did not finish their first conversations", "error", err)
+			}
+		}
+		a.welcome(p, configs, chatter)
+		if chatter {
+			var addrs []string
+			for _, c := range configs {
+				addrs = append(addrs, c.Listen.SIP)
+			}
+			synthetic.Chatter(ctx, addrs, configs[0].Domain, logger)
+		}
+	})
+}
+
+// welcome prints what the sandbox has, and what the user can try.
+func (a *app) welcome(p *pooldir.Pool, configs []config.Config, chatter bool) {
+	c := configs[0]
+	var users []string
+	for _, u := range demo.Users() {
+		users = append(users, u+"@"+c.Domain)
+	}
+	a.say("")
+	a.say("users     %s; password %s", strings.Join(users, " "), demo.Password)
+	a.say("rooms     Lobby (open), Operations (closed), Board (secret), Announcements (auditorium)")
+	a.say("CA        %s (trust it for TLS)", p.CA())
+	a.say("files     %s (compliance feed, every 5 s)", filepath.Join(p.Dir, "compliance"))
+	if c.SIP.LoopbackWithoutChallenge {
+		a.say("NOTE      clients at 127.0.0.0/8 and ::1 sign in without a password: use this for trials only")
+	}
+	if chatter {
+		a.say("chatter   demo users post in %s now and then (--no-chatter turns this off)", demo.Lobby)
+	}
+	a.say("")
+	a.say("Chat: http://%s/", c.Listen.Ops)
+	if c.DemoAdmins {
+		a.say("Console: http://%s/admin (olivia is an administrator, audrey an auditor, connie a compliance officer)",
+			c.Listen.Ops)
+	}
+	a.say("")
+	a.say("Try: sign in with a SIP client at %s as alice@%s", c.Listen.SIP, c.Domain)
+	a.say("     parley --dir %s pool status", p.Dir)
+	a.say("     parley --dir %s room get", p.Dir)
+	a.say("     parley --dir %s log tail", p.Dir)
+	a.say("     parley --dir %s test message", p.Dir)
+	a.say("Ctrl-C stops; the next start continues here.")
+}

@@ -1,0 +1,298 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/signal"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/config"
+	"parley/app/internal/datadir"
+	"parley/app/internal/datadir/disk"
+	"parley/app/internal/node"
+	"parley/app/internal/node/notify"
+	"parley/internal/base/wait"
+)
+
+// stopWithin is how long a clean stop may take: SIGTERM to exit. A little is left for the exit itself.
+const stopWithin = 8 * time.Second
+
+// drainWithin is how much of it users may take to be parted. The others are parted when the node starts
+// again, or as lost.
+const drainWithin = 5 * time.Second
+
+func (a *app) serveCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "serve --config FILE",
+		Short: "Run one node until SIGINT or SIGTERM",
+		Long: "Run one node until SIGINT or SIGTERM. The node prints \"ready\" when the pool has a leader and the node has read the whole\n" +
+			"log. A new pool has a leader only after all its nodes have started, in any order. On SIGHUP the node rereads the log level\n" +
+			"from its configuration. It rereads certificates and keys whenever their files change.",
+		Args: cobra.NoArgs,
+	}
+	config.AddFlags(cmd.Flags())
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		var level slog.LevelVar
+		logger := a.logger(&level)
+		c, err := a.loadConfig(cmd.Flags())
+		if err != nil {
+			return fmt.Errorf("serve: %w", err)
+		}
+		if err := c.Check(time.Now()); err != nil {
+			return fmt.Errorf("serve: configuration %s refused: %w", a.configFile, oneLineProblems(err))
+		}
+		a.warn(c.Warnings(time.Now())...)
+		if err := setLevel(&level, c); err != nil {
+			return err
+		}
+		a.next = func(ctx context.Context) (node.Next, error) { return a.installed(ctx, cmd.Flags()) }
+		defer onHangup(func() {
+			c, err := a.loadConfig(cmd.Flags())
+			if err == nil {
+				err = setLevel(&level, c)
+			}
+			if err != nil {
+				logger.Warn("the log level could not be read again", "error", err)
+				return
+			}
+			logger.Info("log level read again; certificates and keys are read whenever they change", "level", level.Level())
+		})()
+		keepReserve := func(ctx context.Context) { datadir.KeepReserve(ctx, c.Data, logger) }
+		err = a.serve(cmd.Context(), []config.Config{c}, logger, keepReserve)
+		if err != errRestart { //nolint:errorlint // also if anything else went wrong
+			return err
+		}
+		if logger.Info(err.Error()); notify.New(a.env).Present() {
+			return saidError(exitRestart)
+		}
+		return again()
+	}
+	return cmd
+}
+
+// errRestart says that the node was stopped to be started again. A service manager does that because of the exit code.
+var errRestart = errors.New("the node was stopped to be started again")
+
+func setLevel(to *slog.LevelVar, c config.Config) error {
+	level, err := c.Level()
+	if err == nil {
+		to.Set(level)
+	}
+	return err
+}
+
+// onHangup calls do at each SIGHUP, which otherwise ends a process, until the function that it returns is called.
+func onHangup(do func()) (stop func()) {
+	c := make(chan os.Signal, 1)
+	signal.Notify(c, syscall.SIGHUP)
+	done := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-c:
+				do()
+			case <-done:
+				return
+			}
+		}
+	}()
+	return func() { signal.Stop(c); close(done) }
+}
+
+// serve runs nodes until ctx ends or one of them fails, and stops them. beside runs, if not nil, after the ready
+// lines were printed; its context ends when the stop begins, and the nodes stop after it.
+func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.Logger, beside func(context.Context)) (err error) {
+	defer func() {
+		if disk.Full(err) {
+			err = fmt.Errorf("the data disk is full: free space on it, and start again. In the data directory, "+
+				"delete only the file %s (docs/runbook.md, A full disk): %w", datadir.Reserve, err)
+		}
+	}()
+	manager := notify.New(a.env)
+	var nodes []runningNode
+	defer func() {
+		status := notify.Status("ending the sessions of users, closing the data")
+		if err != nil {
+			status = notify.Status("%v", err)
+		}
+		a.tell(manager, notify.Stopping, status)
+		if stopped := stopAll(nodes, configs); stopped != nil {
+			err = errors.Join(err, stopped)
+		}
+	}()
+	for _, c := range configs {
+		a.tell(manager, notify.Status("node %s opens %s", c.Node, c.Data))
+		n, err := a.open(c, logger.With("node", c.Node))
+		if err != nil {
+			return fmt.Errorf("start node %s: %w", c.Node, err)
+		}
+		nodes = append(nodes, n)
+	}
+	restart := make(chan struct{}, 1)
+	if len(nodes) == 1 {
+		nodes[0].OnRestart(node.Restarter{Next: a.next, Begin: func() {
+			select {
+			case restart <- struct{}{}:
+			default: // it was asked before
+			}
+		}})
+	}
+	failed := make(chan error, len(nodes))
+	for i, n := range nodes {
+		go func() {
+			<-n.Done()
+			err := n.Err()
+			if err == nil {
+				err = errors.New("the node ended without an error")
+			}
+			failed <- fmt.Errorf("node %s: %w", configs[i].Node, err)
+		}()
+	}
+	for i, n := range nodes {
+		if done, err := a.await(ctx, manager, configs[i].Node, n, failed); done {
+			return err
+		}
+		a.printNode(configs[i], n)
+	}
+	last := poolLine{Ready: true, PoolURI: configs[0].PoolURI}
+	for _, n := range nodes {
+		if last.Leader = n.Leader(); last.Leader != "" {
+			break
+		}
+	}
+	a.printPool(last)
+	ready := notify.Status("ready: pool %s", last.PoolURI)
+	a.tell(manager, notify.Ready, ready)
+	if within := manager.Watchdog(); within > 0 {
+		watched, end := context.WithCancel(ctx)
+		defer end()
+		go a.heartbeat(watched, manager, within/4, nodes, ready) // nobody waits for it: it hangs with a node that hangs
+	}
+	if beside != nil {
+		runCtx, cancel := context.WithCancel(ctx)
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		defer cancel()
+		wg.Go(func() { beside(runCtx) })
+	}
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-restart:
+		return errRestart
+	case err := <-failed:
+		return err
+	}
+}
+
+// tell tells the service manager, if there is one. A server goes on without it.
+func (a *app) tell(m notify.Manager, lines ...string) {
+	if err := m.Tell(lines...); err != nil {
+		a.complain("", err.Error())
+	}
+}
+
+// heartbeat tells the service manager that the nodes are alive, for as long as all of them are, and which problems they have. well is the
+// status while they have none.
+func (a *app) heartbeat(ctx context.Context, m notify.Manager, every time.Duration, nodes []runningNode, well string) {
+	for range wait.NowAndTicks(ctx, every) {
+		alive := true
+		var problems []string
+		for _, n := range nodes {
+			alive = n.Alive() && alive
+			problems = append(problems, n.Problems()...)
+		}
+		status := well
+		if len(problems) > 0 {
+			status = notify.Status("%s", strings.Join(problems, "; "))
+		}
+		if alive && ctx.Err() == nil {
+			a.tell(m, notify.Alive, status)
+		}
+	}
+}
+
+// await waits for a node. done says that the run is over: asked to stop, or a node failed.
+func (a *app) await(ctx context.Context, m notify.Manager, name string, n runningNode, failed <-chan error) (done bool, err error) {
+	t := time.NewTicker(5 * time.Second)
+	defer t.Stop()
+	a.tell(m, notify.Status("node %s waits: %s", name, n.Waits()))
+	for began := time.Now(); ; {
+		select {
+		case <-n.Ready():
+			return false, nil
+		case err := <-failed:
+			return true, err
+		case <-ctx.Done():
+			return true, nil
+		case <-t.C:
+			why := n.Waits()
+			a.tell(m, notify.Status("node %s waits: %s", name, why))
+			a.hint("node %s has waited for %v: %s", name, time.Since(began).Round(time.Second), why)
+		}
+	}
+}
+
+// stopAll stops all nodes at once: one after the other, each would wait for votes of nodes that are gone. First all
+// of them part their users, while there is still a majority to write that down.
+func stopAll(nodes []runningNode, configs []config.Config) error {
+	begun := time.Now()
+	errs := make([]error, len(nodes))
+	each := func(what string, until time.Duration, do func(runningNode, context.Context) error) {
+		ctx, cancel := context.WithDeadline(context.Background(), begun.Add(until))
+		defer cancel()
+		var wg sync.WaitGroup
+		for i, n := range nodes {
+			wg.Go(func() {
+				if err := do(n, ctx); err != nil {
+					errs[i] = errors.Join(errs[i], fmt.Errorf("node %s %s: %w", configs[i].Node, what, err))
+				}
+			})
+		}
+		wg.Wait()
+	}
+	each("could not end the sessions of its users", drainWithin, runningNode.Drain)
+	each("did not stop in order", stopWithin, runningNode.Stop)
+	return errors.Join(errs...)
+}
+
+func (a *app) printNode(c config.Config, n runningNode) {
+	at := n.Addresses()
+	if a.json {
+		a.must(a.emit(nodeLine{Node: c.Node, SIP: at.SIP, SIPS: at.SIPS, HTTPS: at.HTTPS, Peer: at.Peer, Ops: at.Ops, Data: c.Data}))
+		return
+	}
+	a.say("%s  sip %s  sips %s  https %s  ops http://%s  data %s", c.Node, at.SIP, at.SIPS, at.HTTPS, at.Ops, c.Data)
+}
+
+func (a *app) printPool(p poolLine) {
+	if a.json {
+		a.must(a.emit(p))
+		return
+	}
+	a.say("ready: pool %s, leader %s", p.PoolURI, p.Leader)
+}
+
+// must reports a broken standard output: a server goes on without it.
+func (a *app) must(err error) {
+	if err != nil {
+		a.complain("", "write to standard output: "+err.Error())
+	}
+}
+
+// oneLineProblems turns the problems of a configuration into one line.
+func oneLineProblems(err error) error {
+	ps := config.Problems(err)
+	if len(ps) == 1 {
+		return ps[0]
+	}
+	return fmt.Errorf("%w (and %d more: parley config check)", ps[0], len(ps)-1)
+}

@@ -1,0 +1,134 @@
+package cli
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/doctor"
+	"parley/internal/base/class"
+	"parley/webfront/admin"
+)
+
+func (a *app) poolStatusCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show all nodes: the leader, how far each has read the log, and its sessions",
+		Long: "Show all nodes: which is the leader, how far each has read the log, and how many sessions each has.\n" +
+			"VOTE is yes or no; it is lent while another node, the stand-in, votes in its place. If the nodes name their sites, a line for\n" +
+			"each site says what its loss would mean. Each node's problems go to standard error.\n" +
+			"READY is yes if /readyz of the node passes; otherwise a line below the table names the failed checks.\n" +
+			"The exit code is 3 if no node answers or no node is ready, or if the pool accepts no commands\n" +
+			"because it has no leader or its nodes have committed different events.",
+		Args: cobra.NoArgs,
+	}
+	allReady := cmd.Flags().Bool("all-ready", false, "end with exit code 3 unless every node is ready")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		c := a.pool()
+		nodes, err := c.Status(cmd.Context())
+		if err != nil {
+			return failed("pool status", err)
+		}
+		c.Complete(cmd.Context(), nodes)
+		if a.json {
+			if err := emitAll(a, nodes); err != nil {
+				return err
+			}
+			return cmp.Or(led(nodes), readiness(nodes, *allReady))
+		}
+		a.table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS READY VOTE SITE", func(row func(...any)) {
+			for _, n := range nodes {
+				ready := "no"
+				if n.FirstRelease() {
+					ready = "-"
+				} else if n.Ready {
+					ready = "yes"
+				}
+				row(n.Node, shownState(n), n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.Clients, ready, cmp.Or(n.Vote, "-"), cmp.Or(n.Site, "-"))
+			}
+		})
+		for _, n := range nodes {
+			if len(n.Failing) > 0 {
+				a.say("%s is not ready; failed checks: %s", n.Node, strings.Join(n.Failing, ", "))
+			}
+		}
+		for _, loss := range doctor.Losses(nodes) {
+			a.say("%s", loss.Text)
+		}
+		a.warn(warnings(nodes)...)
+		return cmp.Or(led(nodes), readiness(nodes, *allReady))
+	}
+	return cmd
+}
+
+// shownState returns the state of a node for a table, with the reasons why it accepts no clients.
+func shownState(n admin.NodeStatus) string {
+	if n.Idle {
+		n.State += ",idle"
+	}
+	if n.Drained {
+		n.State += ",drained"
+	}
+	return n.State
+}
+
+// warnings returns the problems of all nodes. A problem that several nodes have is there once, with their names.
+func warnings(nodes []admin.NodeStatus) (out []string) {
+	var problems []string
+	of := map[string][]string{}
+	for _, n := range nodes {
+		for _, p := range distinct(n.Problems) {
+			if of[p] == nil {
+				problems = append(problems, p)
+			}
+			of[p] = append(of[p], string(n.Node))
+		}
+	}
+	for _, p := range problems {
+		out = append(out, strings.Join(of[p], ", ")+": "+p)
+	}
+	return out
+}
+
+// distinct returns the problems of a node without those whose reason an earlier one has too: without a leader, several checks of a
+// node fail for the same reason. A problem is the name of a check, a colon and the reason.
+func distinct(problems []string) (out []string) {
+	for _, p := range problems {
+		_, reason, _ := strings.Cut(p, ": ")
+		if !slices.ContainsFunc(out, func(earlier string) bool { return strings.HasSuffix(earlier, ": "+reason) }) {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// readiness returns an error if no node is ready, or, with all, if any node is not.
+func readiness(nodes []admin.NodeStatus, all bool) error {
+	unready := slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool {
+		return n.Ready || n.FirstRelease() && !all // version 0.1 does not tell
+	})
+	if len(unready) == 0 || len(unready) < len(nodes) && !all {
+		return nil
+	}
+	first := unready[0]
+	why := cmp.Or(first.WhyNotReady(), "it gives no reason")
+	if len(unready) == len(nodes) {
+		return class.Errorf(errUnavailable, "pool status: no node is ready; %s: %s", first.Node, why)
+	}
+	return class.Errorf(errUnavailable, "pool status: %s is not ready: %s", first.Node, why)
+}
+
+// led returns an error if the pool accepts no commands.
+func led(nodes []admin.NodeStatus) error {
+	switch {
+	case slices.ContainsFunc(nodes, admin.NodeStatus.Disputes):
+		return class.Errorf(errUnavailable, "pool status: the pool accepts no commands, because its nodes have committed different events")
+	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader }):
+		return nil
+	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Committed > 0 }):
+		return class.Errorf(errUnavailable, "pool status: the pool has no leader, and accepts no commands until a majority of its voters runs")
+	}
+	return class.Errorf(errUnavailable, "pool status: the pool has not formed yet; the warnings of its nodes say what is missing")
+}

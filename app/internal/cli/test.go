@@ -1,0 +1,165 @@
+package cli
+
+import (
+	"crypto/tls"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/ops/synthetic"
+	"parley/app/internal/pki"
+	"parley/app/internal/pooldir"
+	"parley/log/event"
+)
+
+func (a *app) testCmd() *cobra.Command {
+	return group("test", "Test a pool with simulated users", a.testMessageCmd())
+}
+
+func (a *app) testMessageCmd() *cobra.Command {
+	var target, receiverTarget, senderFile, receiverFile, caFile string
+	var secure bool
+	t := synthetic.Message{}
+	cmd := &cobra.Command{
+		Use:   "message",
+		Short: "Sign two users in, let them join a room and exchange two messages, and say how long it took",
+		Long: "Run a test in which two users sign in, join a room, exchange two messages, leave and sign out. Print how long the test took.\n" +
+			"If --dir names the directory of a sandbox or a demo pool, you need no other options: alice and bob meet in the room\n" +
+			"Lobby. They connect to different nodes if the pool has more than one.\n" +
+			"With --tls and --target, the test gets the certificate that users get for that name, and also trusts the authorities of this machine.",
+		Args: cobra.NoArgs,
+	}
+	f := cmd.Flags()
+	f.StringVar(&target, "target", "", "SIP `HOST:PORT` to which the sender connects")
+	f.StringVar(&receiverTarget, "receiver-target", "", "SIP `HOST:PORT` to which the receiver connects (default: the same as for the sender, or another node of the pool in --dir)")
+	f.BoolVar(&secure, "tls", false, "use TLS, and trust the certificate authority of the pool in --dir")
+	f.StringVar(&caFile, "ca-file", "", "`FILE` with further certificate authorities to trust, such as the root of the company; implies --tls")
+	f.StringVar(&t.Sender, "sender-sip-address", "", "`ADDRESS` of the sender")
+	f.StringVar(&t.Receiver, "receiver-sip-address", "", "`ADDRESS` of the receiver")
+	f.StringVar(&senderFile, "sender-password-file", "", "`FILE` with the sender's password")
+	f.StringVar(&receiverFile, "receiver-password-file", "", "`FILE` with the receiver's password")
+	f.StringVar(&t.Room, "chat-room-uri", "", "ma-chan `URI` of the room (default: the demo Lobby, or any room found)")
+	f.DurationVar(&t.Timeout, "timeout", 10*time.Second, "maximum `TIME` for each step of the test")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		secure = secure || caFile != ""
+		dir, err := a.testDir(target)
+		if err != nil {
+			return err
+		}
+		if target != "" {
+			t.Targets = []string{target}
+		}
+		if receiverTarget != "" {
+			t.Targets = append(t.Targets, receiverTarget)
+		}
+		if dir != nil {
+			if err := t.FromDir(cmd.Context(), dir, a.server, secure); err != nil {
+				return failed("test message", err)
+			}
+		}
+		for i, file := range []string{senderFile, receiverFile} {
+			if file != "" {
+				if t.Passwords[i], err = readPassword(file, a.stdin, terminal(a.stdin), a.stderr); err != nil {
+					return fmt.Errorf("test message: read password: %w", err)
+				}
+			}
+		}
+		if secure && len(t.Targets) > 0 {
+			if t.TLS, err = testTLS(dir, target+receiverTarget != "", caFile); err != nil {
+				return fmt.Errorf("test message: %w", err)
+			}
+		}
+		if t.Sender == "" || t.Receiver == "" || len(t.Targets) == 0 {
+			return usagef("test message: give --target, --sender-sip-address and --receiver-sip-address, or --dir of a demo pool")
+		}
+		if err := inDomain(dir, &t.Sender, &t.Receiver); err != nil {
+			return err
+		}
+		return a.runTestMessage(&t)
+	}
+	return cmd
+}
+
+// inDomain completes typed addresses. Those without a domain are in that of the pool, or of the other address.
+func inDomain(dir *pooldir.Pool, typed ...*string) error {
+	domain := ""
+	if dir != nil {
+		c, err := dir.Nodes[0].Load(nil)
+		if err != nil {
+			return fmt.Errorf("test message: %w", err)
+		}
+		domain = c.Domain
+	}
+	for _, t := range typed {
+		*t = event.UserPrincipal(strings.TrimSpace(*t)).Address()
+		if _, host, ok := strings.Cut(*t, "@"); ok && domain == "" {
+			domain = host
+		}
+	}
+	for _, t := range typed {
+		if strings.Contains(*t, "@") {
+			continue
+		}
+		if domain == "" {
+			return usagef("test message: %q has no domain; write %[1]s@DOMAIN, or give the pool with --dir", *t)
+		}
+		*t += "@" + domain
+	}
+	return nil
+}
+
+// testDir opens the pool directory for the test; nil: none is needed or given.
+func (a *app) testDir(target string) (*pooldir.Pool, error) {
+	if a.dir != "" {
+		return a.openPool("test message")
+	}
+	if target != "" {
+		return nil, nil
+	}
+	dir, err := a.sandboxDir()
+	if err != nil {
+		return nil, err
+	}
+	p, err := pooldir.Open(dir)
+	if err != nil {
+		return nil, usagef("test message: no pool given; use --dir DIR or --target HOST:PORT")
+	}
+	return p, nil
+}
+
+// testTLS calls a target that the user has named as clients do. The nodes of a directory are asked for their own certificates.
+func testTLS(p *pooldir.Pool, named bool, caFile string) (*tls.Config, error) {
+	var trusted []string
+	if p != nil {
+		trusted = append(trusted, p.CA())
+	}
+	if caFile != "" {
+		trusted = append(trusted, caFile)
+	} else if p != nil && !named {
+		return pki.Client(p.CA())
+	}
+	return pki.UserClient(trusted...)
+}
+
+func (a *app) runTestMessage(t *synthetic.Message) error {
+	res := t.Run()
+	if a.json {
+		if err := a.emit(res); err != nil {
+			return err
+		}
+	} else if res.Error == "" {
+		a.say("success in %.1f ms: %s on %s and %s on %s in %s", res.LatencyMS, t.Sender, res.Target, t.Receiver, res.Receiver, res.Room)
+		for _, s := range res.Steps {
+			a.say("  %-32s %8.1f ms", s.Step, s.MS)
+		}
+	}
+	if strings.Contains(res.Error, "signed by unknown authority") {
+		res.Error += "; give the root that clients trust with --ca-file. If this stays, the chain in tls.public_cert is incomplete, or that certificate is for other names"
+	}
+	if res.Error != "" {
+		return fmt.Errorf("test message: %s: %s", res.Diagnosis, res.Error)
+	}
+	return nil
+}

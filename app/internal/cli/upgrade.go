@@ -1,0 +1,156 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin"
+)
+
+func (a *app) poolUpgradeCmd() *cobra.Command {
+	return group("upgrade", "The last step of an upgrade", a.poolUpgradeStatusCmd(), a.poolUpgradeFinishCmd())
+}
+
+func (a *app) poolUpgradeStatusCmd() *cobra.Command {
+	return &cobra.Command{
+		Use:   "status",
+		Short: "Show whether the upgrade is finished, and to which release the nodes can go back",
+		Long: "Show whether the upgrade is finished, which nodes prevent that, and to which release the nodes can\n" +
+			"go back. The command also names accounts whose access the upgrade has widened.\n\n" +
+			roleNeeded(roles.PoolRead),
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			var u admin.Upgrade
+			c := a.pool()
+			if err := c.Do(cmd.Context(), apiclient.Get(nil, "upgrade"), &u); err != nil {
+				return failed("pool upgrade status", err)
+			}
+			return a.showUpgrade(u)
+		},
+	}
+}
+
+func (a *app) showUpgrade(u admin.Upgrade) error {
+	if a.json {
+		return a.emit(u)
+	}
+	for _, finding := range u.Findings() {
+		a.say("%s", finding.Text)
+	}
+	return nil
+}
+
+func (a *app) poolUpgradeFinishCmd() *cobra.Command {
+	var f changeFlags
+	cmd := &cobra.Command{
+		Use:   "finish",
+		Short: "Make the pool write the format of this version; no node can go back afterwards",
+		Long: "Make the pool write the data format of this version. Until then every node can be started with the\n" +
+			"previous release again. Afterwards the previous release refuses the data directories and new backups.\n" +
+			"Every node must be running this version; the command names the nodes that are older or down.\n" +
+			"People can keep chatting, and repeating the command changes nothing.\n\n" + roleNeeded(roles.PoolChange),
+		Example: "  parley pool upgrade finish --dir pool --what-if\n  parley pool upgrade finish --dir pool",
+		Args:    cobra.NoArgs,
+	}
+	f.add(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		return failed("pool upgrade finish", a.finishUpgrade(cmd.Context(), &f))
+	}
+	return cmd
+}
+
+func (a *app) finishUpgrade(ctx context.Context, f *changeFlags) error {
+	c := a.pool()
+	var u admin.Upgrade
+	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err != nil {
+		return nameOlderNodes(ctx, c, err)
+	}
+	if !u.Finished && len(u.Obstacles) == 0 { // otherwise nothing will change
+		question := fmt.Sprintf("Finish the upgrade to %s? No node can go back afterwards.", u.NewestFormat)
+		if err := a.confirm(f, question); err != nil {
+			return err
+		}
+	}
+	r := f.request(http.MethodPost, nil, "upgrade", "finish")
+	r.Patience = apiclient.ElectWithin
+	r.Unconfirmed = a.unconfirmed("pool upgrade finish")
+	if !f.whatIf {
+		if err := c.Do(ctx, r, &u); err != nil {
+			return nameOlderNodes(ctx, c, err)
+		}
+		return a.showUpgrade(u)
+	}
+	var foreseen admin.WhatIf
+	switch err := c.Do(ctx, r, &foreseen); {
+	case err != nil:
+		return nameOlderNodes(ctx, c, err)
+	case a.json:
+		return a.emit(foreseen)
+	case len(foreseen.Events) == 0:
+		a.say("what if: nothing would change: the pool writes format %s already", u.NewestFormat)
+	default:
+		a.say("what if: the pool would write format %s instead of %s, and no node could go back to an earlier release",
+			u.NewestFormat, u.Format)
+	}
+	return nil
+}
+
+// nameOlderNodes replaces the error of a node that is too old to know the request by the refusal that a new node gives.
+func nameOlderNodes(ctx context.Context, c *apiclient.Client, err error) error {
+	if !errors.Is(err, chat.ErrNotFound) {
+		return err
+	}
+	nodes, statusErr := c.Status(ctx)
+	if obstacles := admin.UpgradeObstacles(nodes); statusErr == nil && len(obstacles) > 0 {
+		return chat.RefuseUpgrade(obstacles)
+	}
+	return err
+}
+
+// announceAutomaticStep warns before a rolling restart that can take a pool from format 0.2 to 0.3, which needs no
+// command and cannot be undone. all is the status of the nodes, and order has those that will restart.
+func (a *app) announceAutomaticStep(all []admin.NodeStatus, order []event.NodeID) {
+	last := lastNodeBefore03(all, order)
+	if last == "" {
+		return
+	}
+	a.sayStep(last, "is the last node with release 0.2. If it restarts with a newer one, the pool moves to format 0.3 "+
+		"by itself, and no node can go back to 0.2. To try the new release first, name only the other nodes")
+}
+
+// lastNodeBefore03 returns the node after whose restart no node would run release 0.2, or "" if there is none.
+func lastNodeBefore03(all []admin.NodeStatus, order []event.NodeID) event.NodeID {
+	last := -1
+	for _, n := range all {
+		if event.Knows(n.Version, event.Format03) {
+			continue
+		}
+		position := slices.Index(order, n.Node)
+		if position < 0 {
+			return "" // this node keeps the pool in its format
+		}
+		last = max(last, position)
+	}
+	if last < 0 {
+		return ""
+	}
+	return order[last]
+}
+
+// remindOfUpgrade says after a rolling restart that only the last step of an upgrade is left.
+func (a *app) remindOfUpgrade(ctx context.Context, c *apiclient.Client) {
+	var u admin.Upgrade
+	// Nodes of earlier releases do not know the request, and the restart has succeeded whatever the answer is.
+	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err == nil && !u.Finished && len(u.Obstacles) == 0 {
+		a.hint("%s", u.Summary())
+	}
+}

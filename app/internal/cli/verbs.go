@@ -1,0 +1,509 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/show"
+	"parley/app/internal/cli/verbs"
+	"parley/log/event"
+	"parley/webfront/admin"
+	"parley/webfront/objects"
+)
+
+// objectCmds returns the commands of the verbs table, and other commands of the same groups.
+func (a *app) objectCmds() []*cobra.Command {
+	more := map[string][]*cobra.Command{
+		"user": {a.directoryImportCmd("user")}, "group": {a.directoryImportCmd("group")}, "ou": {a.directoryImportCmd("ou")},
+		"directory": {a.directorySyncCmd()}, "wall": {a.wallProveCmd()},
+		"config": {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},
+		"pool": {a.poolInitCmd(), a.poolStatusCmd(), a.poolTopCmd(), a.poolAddCmd(),
+			a.poolMemberCmd("remove", "Remove a node from the pool; its process and its data directory stay", http.MethodDelete),
+			a.poolMemberCmd("promote", "Make a standby a voter", http.MethodPost, "promote"),
+			a.poolMemberCmd("demote", "Make a voter a standby", http.MethodPost, "demote"),
+			a.poolVotersCmd(), a.poolTransferCmd(), a.poolDrainCmd(), a.poolCanaryCmd(), a.poolRestartCmd(), a.poolBalanceCmd(), a.poolRecoverCmd(), a.poolKeyCmd(),
+			a.poolRenewCmd(), a.poolDNSCmd(), a.poolUpgradeCmd()},
+	}
+	groups := map[string]*cobra.Command{}
+	var top []*cobra.Command
+	for _, g := range append([]verbs.Group{{Words: "pool", Short: "Make a pool and manage its nodes"}}, verbs.Groups()...) {
+		outer, word, nested := strings.Cut(g.Words, " ")
+		if !nested {
+			word = outer
+		}
+		c := group(word, g.Short, more[g.Words]...)
+		groups[g.Words] = c
+		if nested {
+			groups[outer].AddCommand(c)
+		} else {
+			top = append(top, c)
+		}
+	}
+	for _, v := range verbs.All() {
+		if !strings.Contains(v.Words, " ") {
+			top = append(top, a.verbCmd(v))
+			continue
+		}
+		groups[v.Object()].AddCommand(a.verbCmd(v))
+	}
+	return top
+}
+
+// verbRun is one run of a verb.
+type verbRun struct {
+	a       *app
+	v       *verbs.Verb
+	cmd     *cobra.Command
+	changes changeFlags
+	given   map[string]func() (any, error) // the value to send for each option of the table
+}
+
+// verbCmd returns the command of a verb.
+func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
+	cmd := &cobra.Command{Use: v.Use(), Short: v.Short, Long: longHelp(&v)}
+	r := &verbRun{a: a, v: &v, cmd: cmd, given: map[string]func() (any, error){}}
+	switch v.Arg {
+	case verbs.Nothing:
+		cmd.Args = cobra.NoArgs
+	case verbs.Several:
+		cmd.Args = cobra.ArbitraryArgs
+	default:
+		cmd.Args = cobra.MaximumNArgs(1)
+	}
+	if v.Arg != verbs.Nothing {
+		what := "another way to give the argument `" + v.ArgWord + "`"
+		if v.ArgFind != "" && v.Arg != verbs.Fresh {
+			what += ": " + v.ArgFind
+		}
+		cmd.Flags().String(v.ArgFlag, "", what)
+		if v.Arg != verbs.Fresh && (v.Arg != verbs.Several || v.Changes()) { // not the words of a search
+			cmd.ValidArgsFunction = a.completeNames(map[bool]string{false: v.Object(), true: "room"}[v.ArgWord == "ROOM"])
+		}
+	}
+	for i := range v.Options {
+		r.option(&v.Options[i])
+	}
+	if v.Changes() {
+		r.changes.add(cmd)
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) }
+	return cmd
+}
+
+// textFlag is the value of an option. The help shows kind as the type of the value.
+type textFlag struct {
+	kind  string
+	many  bool // the option may be repeated; otherwise the last value counts
+	texts []string
+}
+
+func (f *textFlag) Set(text string) error {
+	if !f.many {
+		f.texts = nil
+	}
+	f.texts = append(f.texts, text)
+	return nil
+}
+
+func (f *textFlag) Type() string { return f.kind }
+
+func (f *textFlag) String() string { return strings.Join(f.texts, ",") }
+
+// option adds an option of the table to the command.
+func (r *verbRun) option(o *verbs.Option) {
+	fs := r.cmd.Flags()
+	if o.Name == "force" { // all changes have this option
+		r.given[o.Name] = func() (any, error) { return r.changes.force, nil }
+		r.changes.forceHelp = o.Help
+		return
+	}
+	if o.Also != "" {
+		others := fs.GetNormalizeFunc()
+		fs.SetNormalizeFunc(func(fs *pflag.FlagSet, name string) pflag.NormalizedName {
+			if name == o.Also {
+				name = o.Name
+			}
+			return others(fs, name)
+		})
+	}
+	switch o.Kind {
+	case verbs.Flag:
+		p := fs.Bool(o.Name, false, help(o))
+		r.given[o.Name] = func() (any, error) { return *p, nil }
+	case verbs.Switch:
+		p := fs.Bool(o.Name, false, help(o))
+		r.given[o.Name] = func() (any, error) { return *p != o.Inverse, nil }
+	case verbs.Words:
+		p := &textFlag{kind: o.Value, many: true}
+		fs.Var(p, o.Name, help(o))
+		r.given[o.Name] = func() (any, error) { return append([]string{}, verbs.Split(p.texts)...), nil }
+	case verbs.List:
+		add := fs.StringArray(o.Name+"-add", nil, "add `"+o.Value+"` to the "+o.Help)
+		remove := fs.StringArray(o.Name+"-remove", nil, "remove `"+o.Value+"` from the "+o.Help)
+		only := "use `" + o.Value + "` as the whole list of " + o.Help
+		if o.Min == 0 {
+			only += "; \"\" for none"
+		}
+		set := fs.StringArray(o.Name+"-set", nil, only)
+		r.given[o.Name] = func() (any, error) {
+			c := objects.ListChange{Add: verbs.Split(*add), Remove: verbs.Split(*remove)}
+			if fs.Changed(o.Name + "-set") {
+				all := append([]string{}, verbs.Split(*set)...)
+				c.Set = &all
+			}
+			return c, nil
+		}
+	case verbs.Password:
+		word := fs.String(o.Name, "", "`PASSWORD`; other users of this machine may see it, so --"+o.Name+"-file is safer")
+		file := fs.String(o.Name+"-file", "", "`FILE` whose first line is the password; - reads it from standard input, with a prompt on a terminal")
+		r.given[o.Name] = func() (any, error) {
+			if !fs.Changed(o.Name + "-file") {
+				return *word, nil
+			}
+			if fs.Changed(o.Name) {
+				return nil, usagef("%s: --%[2]s and --%[2]s-file cannot be used together", r.cmd.CommandPath(), o.Name)
+			}
+			p, err := readPassword(*file, r.a.stdin, terminal(r.a.stdin), r.a.stderr)
+			if err != nil {
+				return nil, fmt.Errorf("%s: read password: %w", r.cmd.CommandPath(), err)
+			}
+			return p, nil
+		}
+	case verbs.Certificates:
+		file := fs.String(o.Name, "", "`FILE` "+o.Help)
+		r.given[o.Name] = func() (any, error) {
+			text, err := readCA(*file)
+			return text, failed(r.v.Words+": --"+o.Name, err)
+		}
+	default:
+		p := &textFlag{kind: o.Value, many: o.Repeated}
+		fs.Var(p, o.Name, help(o))
+		r.given[o.Name] = func() (any, error) { return r.value(o, p.String()) }
+	}
+	if o.Values != nil {
+		r.a.must(r.cmd.RegisterFlagCompletionFunc(o.Name, cobra.FixedCompletions(o.Values, cobra.ShellCompDirectiveNoFileComp)))
+	}
+}
+
+// value checks the text of an option.
+func (r *verbRun) value(o *verbs.Option, text string) (any, error) {
+	v, err := o.Check(text)
+	if err != nil {
+		return nil, usagef("%s: --%s %w", r.cmd.CommandPath(), o.Name, err)
+	}
+	return v, nil
+}
+
+// isGiven reports whether an option was given in any of its forms.
+func (r *verbRun) isGiven(o *verbs.Option) bool {
+	return slices.ContainsFunc(o.Flags(), r.cmd.Flags().Changed)
+}
+
+// argument returns the arguments of the verb.
+func (r *verbRun) argument(args []string) ([]string, error) {
+	if r.v.Arg == verbs.Nothing {
+		return nil, nil
+	}
+	if f := r.cmd.Flags(); f.Changed(r.v.ArgFlag) {
+		if len(args) > 0 {
+			return nil, usagef("%s: %s is given twice, as an argument and with --%s", r.cmd.CommandPath(), r.v.ArgWord, r.v.ArgFlag)
+		}
+		name, err := f.GetString(r.v.ArgFlag)
+		if err != nil {
+			return nil, err
+		}
+		args = []string{name}
+	}
+	switch {
+	case slices.Contains(args, ""):
+		return nil, usagef("%s: %s is empty", r.cmd.CommandPath(), r.v.ArgWord)
+	case len(args) > 0 || r.v.Arg == verbs.OneOrAll:
+		return args, nil
+	case r.v.ArgElse != "":
+		return []string{r.v.ArgElse}, nil
+	}
+	return nil, usagef("%s: no %s given", r.cmd.CommandPath(), r.v.ArgWord)
+}
+
+// request creates the request of the verb from its options and arguments.
+func (r *verbRun) request(arg []string) (apiclient.Request, error) {
+	body, q := map[string]any{}, url.Values{}
+	none := apiclient.Request{}
+	for i := range r.v.Options {
+		o := &r.v.Options[i]
+		if !r.isGiven(o) {
+			if o.Required {
+				return none, usagef("%s: --%s %s is required", r.cmd.CommandPath(), o.Name, o.Value)
+			}
+			continue
+		}
+		if r.v.Arg == verbs.OneOrAll && len(arg) > 0 && !o.Both {
+			return none, usagef("%s: --%s cannot be used together with a name (%q); leave out one of the two", r.cmd.CommandPath(), o.Name, arg[0])
+		}
+		value, err := r.given[o.Name]()
+		if err != nil {
+			return none, err
+		}
+		if !o.Query {
+			body[o.Key()] = value
+			continue
+		}
+		if list, ok := value.([]string); ok {
+			q[o.Key()] = list
+			continue
+		}
+		q.Set(o.Key(), fmt.Sprint(value))
+	}
+	for _, names := range r.v.OneOf {
+		n := 0
+		for _, name := range names {
+			if r.cmd.Flags().Changed(name) {
+				n++
+			}
+		}
+		if n != 1 {
+			return none, usagef("%s: give exactly one of --%s", r.cmd.CommandPath(), strings.Join(names, ", --"))
+		}
+	}
+	if r.v.Method == http.MethodPatch && len(body) == 0 {
+		return none, usagef("%s: nothing to change; give an option for each change", r.cmd.CommandPath())
+	}
+	switch r.v.Arg {
+	case verbs.Fresh:
+		body[r.v.ArgKey] = arg[0]
+	case verbs.Several:
+		body[r.v.ArgKey] = arg
+		if !r.v.Changes() { // the words of a search
+			q.Set(r.v.ArgKey, strings.Join(arg, " "))
+		}
+	}
+	var sent any
+	if r.v.Method == http.MethodPost || r.v.Method == http.MethodPatch || r.v.Method == http.MethodPut {
+		sent = body
+	}
+	out := apiclient.Request{Method: r.v.Method, Body: sent}
+	if r.v.Changes() {
+		out = r.changes.request(r.v.Method, sent)
+	}
+	out.Slow = r.v.Slow || slices.ContainsFunc(r.v.Options, func(o verbs.Option) bool { return o.Slow && r.isGiven(&o) })
+	for k, v := range q {
+		if out.Query == nil {
+			out.Query = url.Values{}
+		}
+		out.Query[k] = v
+	}
+	for _, s := range strings.Split(strings.Trim(r.v.Path, "/"), "/") {
+		if s == "{}" {
+			s = arg[0]
+		}
+		out.Path = append(out.Path, s)
+	}
+	if r.v.Arg == verbs.OneOrAll && len(arg) > 0 {
+		out.Path = append(out.Path, arg[0])
+	}
+	return out, nil
+}
+
+func (r *verbRun) run(ctx context.Context, args []string) error {
+	arg, err := r.argument(args)
+	if err != nil {
+		return err
+	}
+	req, err := r.request(arg)
+	if err != nil {
+		return err
+	}
+	for _, o := range r.v.Options {
+		body, _ := req.Body.(map[string]any)
+		if v, given := body[o.Key()]; given && o.Question != "" && v != false && fmt.Sprint(v) != "0" {
+			r.v.Question, r.v.Done = o.Question, cmp.Or(o.Done, r.v.Done)
+		}
+	}
+	if r.v.Question != "" {
+		question := strings.ReplaceAll(r.v.Question, "%s", strings.Join(arg, " "))
+		if err := r.a.confirm(&r.changes, question); err != nil {
+			return fmt.Errorf("%s: %w", r.v.Words, err)
+		}
+	}
+	return r.sendForPeople(ctx, req)
+}
+
+// send makes a request, and prints its answer.
+func (r *verbRun) send(ctx context.Context, req apiclient.Request) error {
+	if r.v.File || req.Query.Has("csv") {
+		return failed(r.v.Words, r.a.download(ctx, req))
+	}
+	if r.v.Lines {
+		return failed(r.v.Words, r.a.pool().Stream(ctx, req, func(line []byte) error { return r.a.printLine(line, messageText) }))
+	}
+	return call(r.a, ctx, r.v.Words, req, func(raw json.RawMessage) { r.show(raw) })
+}
+
+// download writes an answer to the standard output, unless that is a terminal: users' bytes could control it.
+func (a *app) download(ctx context.Context, req apiclient.Request) error {
+	if terminal(a.stdout) {
+		return usagef("the answer is a file: add > FILE to the command")
+	}
+	return a.pool().Download(ctx, req, unguarded(a.stdout))
+}
+
+// show prints an answer as text.
+func (r *verbRun) show(raw json.RawMessage) {
+	text := r.v.Done
+	if r.changes.whatIf {
+		text = r.v.Foreseen
+	}
+	if text != "" {
+		r.a.say("%s", show.Fill(text, raw))
+		return
+	}
+	if strings.HasPrefix(r.v.Path, "/walls") {
+		r.a.showWalls(raw)
+		return
+	}
+	if r.v.Path == "/approvals" {
+		defer r.a.explainApprovals(raw)
+	}
+	ofHolds := strings.HasPrefix(r.v.Path, "/holds")
+	if ofHolds {
+		raw = withGroupNames(raw)
+	}
+	var list []map[string]json.RawMessage
+	if r.v.Columns == nil || json.Unmarshal(raw, &list) != nil {
+		r.a.must(r.a.fields(raw))
+		var o map[string]json.RawMessage
+		if r.v.Note != "" && json.Unmarshal(raw, &o) == nil && verbs.Empty(o, r.v.NoteIf) {
+			r.a.say("%s", show.Fill(r.v.Note, raw))
+		}
+		return
+	}
+	var head []string
+	for _, c := range r.v.Columns {
+		head = append(head, c.Head)
+	}
+	r.a.table(strings.Join(head, " "), func(row func(...any)) {
+		for _, o := range list {
+			var cells []any
+			for _, c := range r.v.Columns {
+				cell := show.Cell(o, c.Key)
+				if ofHolds && c.Key == "user_uri" {
+					cell = fmt.Sprint(custodianCount(o))
+				}
+				if i := slices.IndexFunc(r.v.All, func(group []string) bool { return slices.Contains(group, c.Key) }); i >= 0 && verbs.Empty(o, r.v.All[i]) {
+					cell = "all"
+				}
+				cells = append(cells, cell)
+			}
+			row(cells...)
+		}
+	})
+}
+
+// messageLine returns a message for people.
+func messageLine(o map[string]json.RawMessage) []byte {
+	text := show.Plain(o["body"])
+	if title := show.Plain(o["title"]); title != "" {
+		text = title + ": " + text
+	}
+	line := fmt.Appendf(nil, "%s  %s  %s  %q", show.Plain(o["message_id"]), show.Plain(o["at"]), show.Plain(o["by"]), text)
+	if room := show.Plain(o["room_name"]); room != "" {
+		line = fmt.Appendf(nil, "%q  %s", room, line)
+	}
+	var links []admin.MessageLink
+	_ = json.Unmarshal(o["links"], &links) // most messages have none
+	for _, l := range links {
+		if l.Kind == event.LinkFile {
+			line = fmt.Appendf(line, "  file %q", l.Name)
+		} else if !strings.Contains(text, l.URI) || !strings.Contains(text, l.Name) {
+			line = fmt.Appendf(line, "  link %q to %q", l.Name, l.URI)
+		}
+	}
+	var traits event.Traits
+	whole, _ := json.Marshal(o) // it was JSON before
+	_ = json.Unmarshal(whole, &traits)
+	for _, trait := range traits.Listed() {
+		line = fmt.Appendf(line, "  has %q", trait)
+	}
+	if show.Plain(o["pinned"]) == "true" {
+		line = append(line, "  pinned"...)
+	}
+	var reactions []event.Reaction
+	_ = json.Unmarshal(o["reactions"], &reactions) // most messages have none
+	for _, r := range reactions {
+		line = fmt.Appendf(line, "  %d × %s", len(r.By), r.Emoji)
+	}
+	if words := show.Plain(o["rtf_words"]); words != "" {
+		line = fmt.Appendf(line, "  as RTF %q", words)
+	}
+	if show.Plain(o["unlogged"]) == "true" {
+		line = append(line, "  in no history"...)
+	}
+	if show.Plain(o["hidden"]) == "true" {
+		line = append(line, "  hidden from users"...)
+	}
+	if show.Plain(o["by_admin"]) == "true" {
+		line = append(line, "  text by an administrator"...)
+	}
+	if by := show.Plain(o["imported_by"]); by != "" {
+		line = fmt.Appendf(line, "  imported by %s", by)
+	}
+	if id := show.Plain(o["replaces"]); id != "" {
+		line = fmt.Appendf(line, "  %s message %s", map[bool]string{false: "replaces", true: "withdraws"}[show.Plain(o["withdrawn"]) == "true"], id)
+	}
+	if id := show.Plain(o["newest"]); id != "" {
+		line = fmt.Appendf(line, "  newest version: message %s", id)
+	}
+	return line
+}
+
+// messageText returns a line of a stream of messages for people.
+func messageText(line []byte) (string, error) {
+	var o map[string]json.RawMessage
+	if err := json.Unmarshal(line, &o); err != nil {
+		return "", fmt.Errorf("read the answer: %w", err)
+	}
+	return string(messageLine(o)), nil
+}
+
+// completeWithin is how long a shell waits for names.
+const completeWithin = 3 * time.Second
+
+// completeNames gets the names of objects from the pool. If that fails, the shell completes nothing.
+func (a *app) completeNames(object string) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		const none = cobra.ShellCompDirectiveNoFileComp
+		all := verbs.All()
+		i := slices.IndexFunc(all, func(v verbs.Verb) bool { return v.Words == object+" get" })
+		if i < 0 || len(args) > 0 {
+			return nil, none
+		}
+		ctx, cancel := context.WithTimeout(cmd.Context(), completeWithin)
+		defer cancel()
+		var list []map[string]json.RawMessage
+		if err := a.pool().Do(ctx, apiclient.Get(nil, strings.Trim(all[i].Path, "/")), &list); err != nil {
+			return nil, none
+		}
+		var out []cobra.Completion
+		for _, o := range list {
+			if name := show.Plain(o[all[i].Columns[0].Key]); strings.HasPrefix(strings.ToLower(name), strings.ToLower(prefix)) {
+				out = append(out, name)
+			}
+		}
+		return out, none
+	}
+}
+
+// errNotConfirmed says that the user has not confirmed, so nothing was done.
+var errNotConfirmed = errors.New("not confirmed; nothing was done")

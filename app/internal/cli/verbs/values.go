@@ -1,0 +1,97 @@
+package verbs
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/internal/text/userinput"
+)
+
+// Check converts a text into the value that the option sends, or returns an error.
+func (o *Option) Check(text string) (any, error) {
+	switch {
+	case o.Kind == Number:
+		signed, err := userinput.Number(text)
+		n := uint64(signed)
+		switch {
+		case err != nil && o.Max != 0:
+			return nil, fmt.Errorf("%w; use %d to %d", err, o.Min, o.Max)
+		case err != nil:
+			return nil, err
+		case signed < 0 || n < o.Min || o.Max != 0 && n > o.Max:
+			if o.Max == 0 {
+				return nil, fmt.Errorf("%q is less than %d; use %[2]d or more", text, o.Min)
+			}
+			return nil, fmt.Errorf("%q is not a number from %d to %d", text, o.Min, o.Max)
+		}
+		return n, nil
+	case o.Kind == End:
+		if day, err := time.Parse(time.DateOnly, userinput.Bare(text)); err == nil {
+			return day.AddDate(0, 0, 1).Add(-1).Format(time.RFC3339Nano), nil
+		}
+		return ParseTime(text)
+	case o.Kind == Time:
+		return ParseTime(text)
+	case o.Values != nil && !slices.Contains(o.Values, strings.ToLower(text)):
+		return nil, fmt.Errorf("%q is not one of %s", text, strings.Join(o.Values, ", "))
+	}
+	return text, nil
+}
+
+// timeForms are the accepted forms of a time without a time zone. It is in UTC, like the times that the program prints.
+var timeForms = []string{"2006-01-02", "2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02T15:04", "2006-01-02T15:04:05"}
+
+// ParseTime returns a time in the form of RFC 3339.
+func ParseTime(text string) (string, error) {
+	text = userinput.Bare(text)
+	if t, err := time.Parse(time.RFC3339Nano, text); err == nil {
+		return t.Format(time.RFC3339Nano), nil
+	}
+	for _, form := range timeForms {
+		if t, err := time.Parse(form, text); err == nil {
+			return t.Format(time.RFC3339Nano), nil
+		}
+	}
+	if days := userinput.Days(text); len(days) > 1 {
+		return "", fmt.Errorf("%q could mean %s or %s; write the one that you mean", text, days[0].Format(time.DateOnly), days[1].Format(time.DateOnly))
+	} else if len(days) == 1 {
+		return "", fmt.Errorf("%q is not in the right form; write it as %s, or as %[2]s 23:59 (UTC)", text, days[0].Format(time.DateOnly))
+	}
+	return "", fmt.Errorf("%q is not a time; write 2024-02-29, 2024-02-29 23:59 or 2024-02-29T23:59:59Z (UTC)", text)
+}
+
+// dnPart matches the start of a part of a distinguished name.
+var dnPart = regexp.MustCompile(`^\s*(?:[A-Za-z][A-Za-z0-9-]*|\d+(?:\.\d+)*)\s*=`)
+
+// Split splits lists at commas and semicolons. Distinguished names have commas too: a part like OU=x belongs to an
+// earlier part like CN=y. So two distinguished names must be separated by a semicolon or given one by one. A
+// backslash escapes the next character and is not removed.
+func Split(texts []string) (out []string) {
+	for _, text := range texts {
+		start, open := 0, false // open: the last item is a distinguished name that may continue
+		for i := 0; i <= len(text); i++ {
+			if i+1 < len(text) && text[i] == '\\' {
+				i++
+				continue
+			}
+			if i < len(text) && text[i] != ',' && text[i] != ';' {
+				continue
+			}
+			part := strings.TrimSpace(text[start:min(i, len(text))])
+			isStep := dnPart.MatchString(part)
+			switch {
+			case part == "":
+			case isStep && open:
+				out[len(out)-1] += "," + part
+			default:
+				out = append(out, part)
+			}
+			open = isStep && i < len(text) && text[i] == ','
+			start = i + 1
+		}
+	}
+	return out
+}

@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/internal/base/class"
+	"parley/internal/base/wait"
+	"parley/log/event"
+	"parley/webfront/admin"
+)
+
+func (a *app) projectionCmd() *cobra.Command {
+	list := &cobra.Command{Use: "list", Short: "Show how far the projections of one node have read the log", Args: cobra.NoArgs}
+	list.RunE = func(cmd *cobra.Command, _ []string) error {
+		return call(a, cmd.Context(), "projection list", apiclient.Get(nil, "projections"), func(ps []admin.ProjectionStatus) {
+			a.table("NODE PROJECTION VERSION STATE OFFSET LAG ERROR", func(row func(...any)) {
+				for _, p := range ps {
+					row(p.Node, p.Projection, p.Version, p.State, p.Offset, p.Lag, p.LastError)
+				}
+			})
+		})
+	}
+	return group("projection", "Projections: data that a node derives from the log", list, a.projectionRebuildCmd(), a.projectionWaitCmd())
+}
+
+func (a *app) projectionRebuildCmd() *cobra.Command {
+	cmd := &cobra.Command{Use: "rebuild PROJECTION", Short: "Rebuild a projection of one node from the log", Args: cobra.ExactArgs(1),
+		Long: "Rebuild a projection of one node from the log; `parley projection list` shows the names of the projections.\n" +
+			"People can keep chatting: the node uses the old data until the new data is complete.\n" +
+			"Choose the node with --server. If you also give --dir, --server accepts the node's name.",
+		Example: "  parley projection rebuild history --dir pool --server n2"}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		r := apiclient.Request{Method: http.MethodPost, Path: []string{"projections", args[0], "rebuild"}, Slow: true}
+		return call(a, cmd.Context(), "projection rebuild", r, func(p admin.ProjectionStatus) {
+			a.say("%s of node %s was rebuilt, up to event %d", p.Projection, p.Node, p.Offset)
+		})
+	}
+	return cmd
+}
+
+func (a *app) projectionWaitCmd() *cobra.Command {
+	var offset uint64
+	var within time.Duration
+	cmd := &cobra.Command{Use: "wait", Short: "Wait until the projections of one node have read the log", Args: cobra.NoArgs}
+	cmd.Flags().Uint64Var(&offset, "offset", 0, "wait until the projections have read the event at this `OFFSET`; 0: the last event in the log when the command starts")
+	cmd.Flags().DurationVar(&within, "timeout", time.Minute, "maximum `TIME` to wait")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		c := a.pool()
+		ctx, cancel := context.WithTimeout(cmd.Context(), within)
+		defer cancel()
+		var timedOut error // with the last answer
+		for goal := event.Offset(offset); ; {
+			var all []admin.ProjectionStatus
+			if err := c.Do(ctx, apiclient.Get(nil, "projections"), &all); err != nil {
+				if ctx.Err() != nil && timedOut != nil {
+					return timedOut
+				}
+				return failed("projection wait", err)
+			}
+			for _, p := range all {
+				if offset == 0 {
+					goal = max(goal, p.Offset+p.Lag)
+				}
+			}
+			offset = uint64(goal) // later events do not count
+			last := slices.MinFunc(all, func(a, b admin.ProjectionStatus) int { return cmp.Compare(a.Offset, b.Offset) })
+			if last.Offset >= goal {
+				return nil
+			}
+			timedOut = class.Errorf(errUnavailable, "projection wait: timed out after %v: the projection %q of node %s has read the log only up to event %d, not up to event %d", within, last.Projection, last.Node, last.Offset, goal)
+			if wait.Sleep(ctx, 100*time.Millisecond) != nil {
+				return timedOut
+			}
+		}
+	}
+	return cmd
+}

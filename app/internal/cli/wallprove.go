@@ -1,0 +1,51 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/ediscovery"
+)
+
+func (a *app) wallProveCmd() *cobra.Command {
+	var f logFlags
+	var out, earlier string
+	cmd := &cobra.Command{Use: "prove NAME", Short: "Write a signed report on whether a wall held, which anybody can check", Args: cobra.ExactArgs(1),
+		Long: `Write a signed report on whether a wall held in a period: no room was readable by both sides, except for the crossings and
+exemptions that it lists. NAME is the name or the GUID of the wall, which may have been removed since.
+
+The zip file has the report, report.txt, and the events from which parley-verify works out the same answer without a server:
+parley-verify --key pool.vkey FILE.zip. If the wall did not hold, the report says so, and the exit code is 1.
+
+The file has no messages. It has every event of the pool from the first one to the end of the period, without texts and with few
+names. Of each it tells who did what, when and in which room; parley case export --help lists the fields.
+Events from before format 0.3 tell more, and the report says how many there are.`,
+		Example: `  parley wall prove deals --since 2026-01-01 --until 2026-03-31 --out deals-q1.zip`}
+	cmd.Flags().StringVar(&f.since, "since", "", "the period begins at this `TIME`: a date (UTC), or a time such as 2026-01-31T08:15:00Z; default: when the wall was set")
+	cmd.Flags().StringVar(&f.until, "until", "", "the period ends at this `TIME`; a date includes the whole day; default: now, or when the wall was removed")
+	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
+	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if !ediscovery.IsZip(out) {
+			return usagef("wall prove: give a new file with --out NAME.zip")
+		}
+		if err := f.times(cmd); err != nil {
+			return err
+		}
+		w, err := ediscovery.WriteWall(cmd.Context(), a.pool(), args[0], f.query(), earlier, out)
+		if err != nil {
+			return failed("wall prove", err)
+		}
+		if a.json {
+			err = a.emit(w)
+		} else {
+			_, err = fmt.Fprintf(a.stdout, "%s\nThe proof is in %s, under a checkpoint of %d events. Check it with: parley-verify --key pool.vkey %[2]s\n", w.Report, w.File, w.Size)
+		}
+		if err == nil && !w.Held {
+			return fmt.Errorf("wall prove: wall %q did not hold; the report lists the breaches", args[0])
+		}
+		return err
+	}
+	return cmd
+}

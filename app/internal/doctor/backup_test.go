@@ -1,0 +1,62 @@
+package doctor
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/app/internal/backup"
+	"parley/log/event"
+	"parley/webfront/admin"
+)
+
+func TestNoSchedule(t *testing.T) {
+	ago := func(d time.Duration) *admin.BackupRun {
+		return &admin.BackupRun{At: now.Add(-d).Unix(), By: "admin:ann", To: "/mnt/b"}
+	}
+	for want, c := range map[string]struct {
+		last    *admin.BackupRun
+		skipped bool
+	}{
+		"records no backup":        {&admin.BackupRun{}, false},
+		"began at 2031-05-03":      {ago(72 * time.Hour), false},
+		"`--backup /mnt/b`":        {ago(time.Hour), true},
+		"no node says that it has": {nil, true},
+	} {
+		f := healthy()
+		f.Backup, f.Machines[1].LastBackup = nil, c.last
+		var got findings
+		backups(f, &got)
+		if len(got) != 1 || got[0].OK || got[0].Skipped != c.skipped || !strings.Contains(got[0].Text, want) {
+			t.Errorf("got %+v, want %q", got, want)
+		}
+	}
+}
+
+// The age is that of the last event, whenever the file was copied. It does not matter while the pool has no later one.
+func TestAgeOfBackup(t *testing.T) {
+	dir, at := t.TempDir(), now.AddDate(0, 0, -3)
+	header, err := json.Marshal(backup.Header{Format: 1, To: backup.Mark{At: event.Time(at.UnixNano())}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "copy.backup"), fmt.Appendf(nil, "%-1024s", header), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for committed, ok := range map[event.Offset]bool{0: true, 1: false} {
+		f := healthy()
+		nodes := []admin.NodeStatus{{State: admin.StateLeader, Committed: committed}}
+		if f.Backup, err = NewestBackup(t.Context(), nil, dir, nodes); err != nil || !f.Backup.Last.Equal(at) {
+			t.Fatalf("%+v, %v", f.Backup, err)
+		}
+		var got findings
+		backups(f, &got)
+		if len(got) != 1 || got[0].OK != ok {
+			t.Errorf("with %d later events: %+v", committed, got)
+		}
+	}
+}

@@ -1,0 +1,412 @@
+// Package doctor implements the checks of `parley doctor`. It takes the status reports of all nodes, and returns the
+// problems that it finds, each with advice.
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/app/internal/config"
+	"parley/internal/walls"
+	"parley/log/event"
+	chatfeeds "parley/projections/chat/feeds"
+	"parley/webfront/admin"
+	"parley/webfront/objects"
+)
+
+const (
+	// clockOff is how far a clock may be off. The pool's log has one order of time, so the fastest clock of a leader stays.
+	clockOff = time.Second
+	// roomFor is for how long a disk should have room.
+	roomFor = 30
+	// late is how old a daily backup, or what a daily feed has to archive, may be.
+	late = 26 * time.Hour
+)
+
+// Facts are what is known about a pool. What is nil is not known.
+type Facts struct {
+	Now      time.Time     // halfway between the question for Machines and the answer, by the clock of this machine
+	Within   time.Duration // by how much Now may be wrong
+	Nodes    []admin.NodeStatus
+	Machines []admin.Machine
+	Feeds    []admin.FeedStatus
+	Backup   *Backup
+	Walls    []walls.Wall
+	Upgrade  *admin.Upgrade
+	Written  []event.NodeID // the nodes in the directory of the pool
+
+	FactorRule *admin.FactorRule
+	Holds      []objects.Hold // the active ones
+}
+
+// Finding is one line of the answer.
+type Finding struct {
+	Check string `json:"check"`
+	OK    bool   `json:"ok"`
+	Nodes string `json:"nodes,omitempty"` // that it is about; empty: the pool
+	// Skipped says that the check could not look, for a reason that needs no action. It is not OK then.
+	Skipped bool   `json:"skipped,omitempty"`
+	Text    string `json:"text"` // what was found, and what to do if it is not OK
+	// Advice says that the text is a recommendation. The finding is OK, because the pool works without it.
+	Advice bool `json:"advice,omitempty"`
+}
+
+// ToDo reports whether somebody has to act.
+func (x Finding) ToDo() bool { return !x.OK && !x.Skipped }
+
+// String returns the line for people.
+func (x Finding) String() string {
+	mark := "TO DO"
+	switch {
+	case x.Advice:
+		mark = "hint"
+	case x.OK:
+		mark = "ok"
+	case x.Skipped:
+		mark = "?"
+	}
+	text := strings.Join(strings.Fields(x.Text), " ")
+	if x.Nodes != "" {
+		text = x.Nodes + ": " + text
+	}
+	return fmt.Sprintf("%-5s  %-12s  %s", mark, x.Check, text)
+}
+
+// Unreached is all that can be said of a pool that Ask could not ask.
+func Unreached(err error) []Finding { return []Finding{{Check: "reach", Text: err.Error()}} }
+
+type findings []Finding
+
+func (f *findings) ok(check, format string, args ...any) {
+	*f = append(*f, Finding{Check: check, OK: true, Text: fmt.Sprintf(format, args...)})
+}
+
+// unknown adds the line of a check that could not look.
+func (f *findings) unknown(check string, node event.NodeID, format string, args ...any) {
+	*f = append(*f, Finding{Check: check, Skipped: true, Nodes: string(node), Text: "not checked: " + fmt.Sprintf(format, args...)})
+}
+
+// bad adds a finding. If another node has the same one, the node is added to that.
+func (f *findings) bad(check string, node event.NodeID, format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	for i, old := range *f {
+		if old.Check == check && old.Text == text && !old.OK {
+			(*f)[i].Nodes += ", " + string(node)
+			return
+		}
+	}
+	*f = append(*f, Finding{Check: check, Nodes: string(node), Text: text})
+}
+
+// bads returns how many findings are not OK.
+func (f findings) bads() (n int) {
+	for _, x := range f {
+		if !x.OK {
+			n++
+		}
+	}
+	return n
+}
+
+// Examine returns what it finds, at least one line for each thing it looks at.
+func Examine(f Facts) []Finding {
+	var out findings
+	for _, n := range f.Nodes {
+		if n.FirstRelease() {
+			out.bad("versions", n.Node, "version %s does not report its health, so nothing else was checked: upgrade it (CHANGELOG.md, Upgrade from 0.1)", n.Version)
+		}
+	}
+	if len(out) > 0 {
+		return out
+	}
+	for _, look := range []func(Facts, *findings){health, versions, members, machines, quorum, votes, sites, clocks, certificates, disks, feeds, backups, settings} {
+		look(f, &out)
+	}
+	upgrade(f, &out)
+	secondFactor(f, &out)
+	legalHolds(f, &out)
+	for _, x := range walls.Findings(f.Walls) {
+		out = append(out, Finding{Check: "walls", OK: x.OK, Text: x.Text})
+	}
+	return out
+}
+
+func health(f Facts, out *findings) {
+	before := out.bads()
+	for _, n := range f.Nodes {
+		for _, p := range n.Problems {
+			out.bad("health", n.Node, "%s", p)
+		}
+		switch {
+		case len(n.Problems) > 0 || n.Ready:
+		case n.State == admin.StateDown:
+			out.bad("health", n.Node, "no answer: start the node, or look at its log messages")
+		default:
+			out.bad("health", n.Node, "no service for clients: look at the log messages of the node")
+		}
+	}
+	if out.bads() == before {
+		out.ok("health", "all %d nodes say that they are ready, and none of their checks fails%s", len(f.Nodes), skippedChecks(f))
+	}
+}
+
+// skippedChecks returns the end of a line that names the health checks which could not look.
+func skippedChecks(f Facts) string {
+	var names []string
+	for _, n := range f.Nodes {
+		for _, text := range n.Unchecked {
+			name, _, _ := strings.Cut(text, ": ")
+			names = append(names, name)
+		}
+	}
+	if slices.Sort(names); len(names) == 0 {
+		return ""
+	}
+	return "; not checked everywhere: " + strings.Join(slices.Compact(names), ", ") + " (`parley pool status --json` says why)"
+}
+
+// but returns the end of a line that names the nodes whose machines a check has not seen. sees tells that of one that has answered.
+func (f Facts) but(sees func(admin.Machine) bool) string {
+	var left []event.NodeID
+	for _, n := range f.Nodes {
+		if !slices.ContainsFunc(f.known(), func(m admin.Machine) bool { return m.Node == n.Node && sees(m) }) {
+			left = append(left, n.Node)
+		}
+	}
+	if len(left) == 0 {
+		return ""
+	}
+	return "; not checked: " + event.And(left)
+}
+
+func anyMachine(admin.Machine) bool { return true }
+
+// reported reports whether a health check fails or warns on some node. The line of health has it, and no other line may call it ok.
+func (f Facts) reported(check string) bool {
+	return slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Reports(check) })
+}
+
+// machines says so if the checks that need the machines have nothing to look at.
+func machines(f Facts, out *findings) {
+	if len(f.known()) == 0 {
+		out.bad("machines", "", "voters, clocks, certificates, disks and settings were not checked, because the node that was asked cannot tell them now: "+again)
+	}
+}
+
+const again = "try again when it is ready, or ask another one with --server if one runs"
+
+func versions(f Facts, out *findings) {
+	var all []string
+	for _, n := range f.Nodes {
+		if n.Version != "" && !slices.Contains(all, n.Version) {
+			all = append(all, n.Version)
+		}
+	}
+	if len(all) == 1 {
+		out.ok("versions", "all nodes that answer run %s", all[0])
+		return
+	}
+	for _, n := range f.Nodes {
+		if n.Version != "" {
+			out.bad("versions", n.Node, "runs %s, and others another version: install the newest one everywhere, then `parley pool restart`", n.Version)
+		}
+	}
+}
+
+// known returns the machines that have answered.
+func (f Facts) known() (out []admin.Machine) {
+	for _, m := range f.Machines {
+		if m.Error == "" {
+			out = append(out, m)
+		}
+	}
+	return out
+}
+
+// members finds nodes that the pool does not have, for example after a recovery without them. The DNS records still name them.
+func members(f Facts, out *findings) {
+	if slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Reports("one-pool") || n.Reports("leader") }) {
+		return // the nodes outside may be the ones that have the data
+	}
+	for _, id := range f.Written {
+		if !slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Node == id }) {
+			out.bad("members", id, "the pool does not have it: start it and run `parley pool add %[1]s`, or `parley pool remove %[1]s` if it is gone for good", id)
+		}
+	}
+}
+
+func clocks(f Facts, out *findings) {
+	known := f.known()
+	if len(known) == 0 {
+		return
+	}
+	off := func(m admin.Machine) time.Duration { return time.Duration(m.ClockMS-m.AskedMS) * time.Millisecond }
+	sorted := slices.Clone(known)
+	slices.SortFunc(sorted, func(a, b admin.Machine) int { return cmp.Compare(off(a), off(b)) })
+	middle, before := off(sorted[len(sorted)/2]), out.bads()
+	for _, m := range known {
+		if d := off(m) - middle; d.Abs() > clockOff {
+			out.bad("clocks", m.Node, "its clock is %s most others: check its time synchronisation, for example with `timedatectl`", apart(d))
+		}
+	}
+	if d := f.Now.Sub(time.UnixMilli(known[0].AskedMS).Add(middle)); d.Abs() > clockOff+f.Within {
+		out.bad("clocks", "", "the clock of this machine is %s the pool: check the time synchronisation of both", apart(d))
+	}
+	switch {
+	case out.bads() > before || f.reported("clock"):
+	case len(known) == 1:
+		out.ok("clocks", "the clock of %s is within %v of that of this machine%s", known[0].Node, (clockOff + f.Within).Round(100*time.Millisecond), f.but(anyMachine))
+	default:
+		out.ok("clocks", "no clock is off by more than %v%s", clockOff, f.but(anyMachine))
+	}
+}
+
+func apart(d time.Duration) string {
+	if d < 0 {
+		return (-d).Round(100*time.Millisecond).String() + " behind"
+	}
+	return d.Round(100*time.Millisecond).String() + " ahead of"
+}
+
+func certificates(f Facts, out *findings) {
+	known := f.known()
+	if len(known) == 0 {
+		return
+	}
+	first := slices.MinFunc(known, func(a, b admin.Machine) int { return cmp.Compare(a.Certificate, b.Certificate) })
+	if end := time.Unix(first.Certificate, 0); end.Sub(f.Now) > 60*24*time.Hour && !f.reported("certificate") { // after that the checks of the node warn
+		out.ok("certificates", "the first one expires on %s, that of %s%s", end.UTC().Format(time.DateOnly), first.Node, f.but(anyMachine))
+	}
+	public := slices.DeleteFunc(slices.Clone(known), func(m admin.Machine) bool { return m.PublicCertificate == 0 })
+	warned := slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool {
+		return slices.ContainsFunc(n.Problems, func(p string) bool { return strings.HasPrefix(p, "public-certificate:") })
+	})
+	if len(public) == 0 || warned {
+		return
+	}
+	for _, m := range known {
+		if m.PublicCertificate == 0 {
+			out.bad("certificates", m.Node, "it has no certificate for browsers and SIP clients, and %s has one: give it the same tls.public_cert or tls.acme", public[0].Node)
+		}
+	}
+	first = slices.MinFunc(public, func(a, b admin.Machine) int { return cmp.Compare(a.PublicCertificate, b.PublicCertificate) })
+	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s; `parley test message --tls --target NAME:PORT` tries it as a client does",
+		time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly), first.Node)
+}
+
+func disks(f Facts, out *findings) {
+	before, least := out.bads(), admin.Machine{}
+	for _, m := range f.known() {
+		if m.DiskSize == 0 {
+			continue
+		}
+		if days := daysLeft(m); days < roomFor {
+			within := fmt.Sprintf("%d days", days)
+			if days <= 1 {
+				within = "a day"
+			}
+			out.bad("disks", m.Node, "%s are free, and log and derived data grow by %s a day: "+
+				"enlarge the disk within %s", size(m.DiskFree), size(m.GrowthPerDay), within)
+		}
+		if least.Node == "" || m.DiskFree < least.DiskFree {
+			least = m
+		}
+	}
+	switch {
+	case out.bads() > before || f.reported("disk") || len(f.known()) == 0:
+	case least.Node == "":
+		out.unknown("disks", "", "the systems of the nodes do not tell the free space")
+	default:
+		out.ok("disks", "%s has the least room: %s of %s; log and derived data grow by %s a day%s", least.Node, size(least.DiskFree), size(least.DiskSize), size(least.GrowthPerDay),
+			f.but(func(m admin.Machine) bool { return m.DiskSize > 0 }))
+	}
+}
+
+// daysLeft returns for how many days a disk has room.
+func daysLeft(m admin.Machine) uint64 { return m.DiskFree / max(m.GrowthPerDay, 1) }
+
+func size(n uint64) string {
+	for _, u := range []struct {
+		name string
+		of   uint64
+	}{{"GB", 1e9}, {"MB", 1e6}} {
+		if n >= u.of {
+			return fmt.Sprintf("%.1f %s", float64(n)/float64(u.of), u.name)
+		}
+	}
+	return fmt.Sprintf("%d kB", n/1000)
+}
+
+func feeds(f Facts, out *findings) {
+	if f.Feeds == nil {
+		out.bad("feeds", "", "they were not checked, because the node that was asked cannot tell them now: "+again)
+		return
+	}
+	before := out.bads()
+	for _, x := range f.Feeds {
+		say := func(format string, args ...any) {
+			out.bad("feeds", x.Owner, "%s: %s", x.Feed, fmt.Sprintf(format, args...))
+		}
+		if x.Reason != "" || x.State == "paused" {
+			say("it is paused (%s) and archives nothing; `parley feed resume %s` continues it", cmp.Or(x.Reason, "no reason given"), x.Feed)
+		}
+		if x.LastError != "" {
+			say("the last attempt failed: %s", x.LastError)
+		} else if age := time.Duration(x.OldestAgeSeconds) * time.Second; age > late && x.State != "paused" {
+			say("events have waited for %v: look at the archive, and at the log messages of this node", age.Round(time.Hour))
+		}
+		for _, text := range []string{x.FilesError, x.Refused} {
+			if text != "" {
+				say("%s", text)
+			}
+		}
+		switch {
+		case x.State == "standby":
+			say("no node says that it delivers this feed: if that stays so, start the nodes that are down, and look at their log messages")
+		case x.Untried && x.State != "paused" && x.LastError == "":
+			out.unknown("feeds", x.Owner, "%s has delivered nothing with its present settings yet, so its archive may not work", x.Feed)
+		}
+	}
+	archives := 0
+	for _, x := range f.Feeds {
+		if x.Adapter != chatfeeds.SyslogAdapter {
+			archives++
+		}
+	}
+	switch {
+	case out.bads() > before || f.reported("feeds"):
+	case len(f.Feeds) == 0:
+		out.ok("feeds", "the pool has no feeds: nothing is archived")
+	case archives == 0:
+		out.ok("feeds", "the pool has only syslog feeds: no message is archived")
+	case archives < len(f.Feeds):
+		out.ok("feeds", "feeds whose last delivery has succeeded: %d, of which archives: %d", len(f.Feeds), archives)
+	default:
+		out.ok("feeds", "feeds whose last delivery has succeeded: %d", len(f.Feeds))
+	}
+}
+
+func settings(f Facts, out *findings) {
+	before, alike := out.bads(), map[string]map[string]string{}
+	for _, m := range f.Machines {
+		alike[string(m.Node)] = m.Alike
+	}
+	for _, m := range f.Machines {
+		if m.Error != "" && !down(f, m.Node) { // otherwise its health says so
+			out.bad("settings", m.Node, "its clock, disk and settings are not known: %s", strings.TrimSpace(m.Error))
+		}
+		for _, text := range slices.Concat(m.Unusual, config.Unlike(string(m.Node), alike)) {
+			out.bad("settings", m.Node, "%s", text)
+		}
+	}
+	if len(f.known()) > 0 && out.bads() == before {
+		out.ok("settings", "nothing unusual%s", f.but(anyMachine))
+	}
+}
+
+func down(f Facts, id event.NodeID) bool {
+	return slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Node == id && n.State == admin.StateDown })
+}

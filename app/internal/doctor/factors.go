@@ -1,0 +1,42 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"parley/app/internal/apiclient"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+// askFactorRule returns nil if the node that answers is of an earlier release, or cannot answer now.
+func askFactorRule(ctx context.Context, c *apiclient.Client) (*admin.FactorRule, error) {
+	rule := new(admin.FactorRule)
+	err := c.Do(ctx, apiclient.Get(nil, "second-factor"), rule)
+	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
+		return nil, nil
+	}
+	return rule, err
+}
+
+// secondFactor recommends the requirement where accounts have roles. It cannot be set before the upgrade is finished.
+func secondFactor(f Facts, out *findings) {
+	rule := f.FactorRule
+	if rule == nil || len(rule.Enrolled)+len(rule.NotEnrolled) == 0 || f.Upgrade != nil && !f.Upgrade.Finished {
+		return
+	}
+	finding := Finding{Check: "sign-in", OK: true, Advice: true}
+	switch {
+	case !rule.Required:
+		finding.Text = fmt.Sprintf("roles need no second factor, and %d of the %d accounts with a role have none: "+
+			"run `parley second-factor require`", len(rule.NotEnrolled), len(rule.Enrolled)+len(rule.NotEnrolled))
+	case len(rule.NotEnrolled) > 0:
+		finding.Text = fmt.Sprintf("roles need a second factor, and accounts with a role have not enrolled one (%d): "+
+			"whoever has their password can enrol one; `parley second-factor status` lists them", len(rule.NotEnrolled))
+	default:
+		finding.Advice = false
+		finding.Text = "roles need a second factor, and all accounts with a role have one"
+	}
+	*out = append(*out, finding)
+}

@@ -1,0 +1,302 @@
+package ediscovery
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"golang.org/x/mod/sumdb/note"
+	"golang.org/x/mod/sumdb/tlog"
+
+	"parley/app/internal/config"
+	"parley/app/internal/pki"
+	"parley/compliance"
+	"parley/compliance/proof"
+	"parley/internal/auditindex"
+	"parley/internal/disclosure"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/receipts"
+	"parley/webfront/admin"
+	"parley/webfront/files"
+)
+
+// Prover makes proofs and cases on a node, from its log and its Merkle tree.
+type Prover struct {
+	Node     event.NodeID
+	Log      *log.Log
+	Index    *auditindex.Index // of Log
+	Views    Views
+	Base     func(context.Context, event.Offset) (*chat.State, error) // a room state from before an event, or nil
+	Receipts *receipts.Receipts
+	Files    *files.Service
+	Keys     pki.KeyFile
+	Static   []config.Feed // the feeds of the node's configuration
+	Adapter  func(settings *event.FeedInfo, fs compliance.FS, dir string) (compliance.Adapter, error)
+	Spool    func() (dir string, free uint64) // for a case while its page is drawn
+}
+
+// Views is what a node has derived from its log.
+type Views interface {
+	State() *chat.State
+	// Settle waits until State has all that is committed on the node.
+	Settle(context.Context) error
+	// Hashes returns the hashes of the Merkle tree, once it has size events.
+	Hashes(ctx context.Context, size int64) (tlog.HashReader, error)
+}
+
+// Tree implements proof.Source.
+func (p *Prover) Tree(ctx context.Context, size int64) (tlog.HashReader, error) {
+	return p.Views.Hashes(ctx, size)
+}
+
+// Read implements proof.Source.
+func (p *Prover) Read(from event.Offset, max int) ([]event.Envelope, error) {
+	return p.Log.Read(from, max)
+}
+
+// KeyMissing returns why the node cannot sign. It is nil if the node has no file with keys.
+func (p *Prover) KeyMissing() error {
+	if p.Keys == "" {
+		return nil
+	}
+	if _, err := p.Keys.Signing(p.Node, p.Views.State().SigningKeys().Active()); err != nil {
+		return fmt.Errorf("this node cannot sign checkpoints: %w", err)
+	}
+	return nil
+}
+
+// sign signs the log up to the state of this node, with the key that the pool uses in that state. If this node does
+// not have the key, it signs nothing: auditors must not trust a checkpoint that is signed with an older key.
+func (p *Prover) sign(ctx context.Context) (size int64, signed []byte, by note.Signer, err error) {
+	if err := p.Views.Settle(ctx); err != nil {
+		return 0, nil, nil, err
+	}
+	s := p.Views.State()
+	key, err := p.Keys.Signing(p.Node, s.SigningKeys().Active())
+	if err != nil {
+		return 0, nil, nil, chat.Refuse(chat.CodeUnavailable, "the node cannot sign a checkpoint: %v", err)
+	}
+	size = int64(s.Offset())
+	tree, err := p.Tree(ctx, size)
+	if err != nil {
+		return 0, nil, nil, err
+	}
+	root, err := tlog.TreeHash(size, tree)
+	if err != nil {
+		return 0, nil, nil, fmt.Errorf("compute the root of the first %d events: %w", size, err)
+	}
+	signed, err = proof.Checkpoint{Origin: key.Name(), Size: size, Root: root}.Sign(key)
+	return size, signed, key, err
+}
+
+// tooLong refuses a checkpoint that the caller has, because this log cannot continue it.
+func tooLong(checkpoint, log int64) error {
+	return chat.Refuse(chat.CodeInvalid, "the checkpoint has %d events, but the log has only %d: the checkpoint is of another pool, or this pool was put back to an older state. Keep the checkpoint: it proves that events are missing", checkpoint, log)
+}
+
+// Checkpoint implements admin.Prover.
+func (p *Prover) Checkpoint(ctx context.Context, since int64) (out admin.LogCheckpoint, err error) {
+	size, signed, _, err := p.sign(ctx)
+	if err != nil || since == 0 {
+		return admin.LogCheckpoint{Checkpoint: string(signed)}, err
+	}
+	if since > size {
+		return out, tooLong(since, size)
+	}
+	tree, err := p.Tree(ctx, size)
+	if err != nil {
+		return out, err
+	}
+	hashes, err := proof.Consistency(tree, since, size)
+	if err != nil {
+		return out, err
+	}
+	out = admin.LogCheckpoint{Checkpoint: string(signed), Consistency: []string{}}
+	for _, h := range hashes {
+		out.Consistency = append(out.Consistency, h.String())
+	}
+	return out, nil
+}
+
+// Prove implements admin.Prover.
+func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (out admin.FeedProof, err error) {
+	var signed []byte
+	if size == 0 {
+		if size, signed, _, err = p.sign(ctx); err != nil {
+			return out, err
+		}
+	} else if head := p.Views.State().Offset(); uint64(size) > uint64(head) {
+		return out, tooLong(size, int64(head))
+	}
+	s := p.Views.State()
+	f, _ := s.Feed(feed)
+	if !f.IsArchive() {
+		return out, chat.NoArchive(feed)
+	}
+	if asked := max(from, to); asked > s.Offset() {
+		return out, chat.Refuse(chat.CodeInvalid, "there is no event %d: the log has events 1 to %d", asked, s.Offset())
+	}
+	made, err := proof.Prove(ctx, p, feed, from, to, f.Receipt, size, since)
+	if errors.Is(err, proof.ErrNotDelivered) || errors.Is(err, proof.ErrSince) {
+		return out, chat.Refuse(chat.CodeInvalid, "%v", err)
+	}
+	if err != nil {
+		return out, fmt.Errorf("prove feed %s: %w", feed, err)
+	}
+	if texts {
+		adapter := ""
+		if f.Info.Adapter == "" { // the log does not have it
+			adapter = p.static(feed).Adapter
+		}
+		if err := made.AddContents(p, adapter); err != nil {
+			return out, err
+		}
+	}
+	b, err := made.Encode()
+	if err != nil {
+		return out, err
+	}
+	out = admin.FeedProof{Proof: json.RawMessage(bytes.TrimSpace(b)), Checkpoint: string(signed), Adapter: f.Info.Adapter}
+	if texts && s.Uses(event.Format03) {
+		out.Format = proof.FormatSalted
+	}
+	if out.Keys, err = p.keys(ctx, s, size); err != nil {
+		return out, err
+	}
+	if out.Locked, err = p.locked(ctx, made); err != nil {
+		return out, err
+	}
+	for _, o := range f.Info.Options {
+		if o.Name == "dir" {
+			out.Directory = o.Value
+		}
+	}
+	if c := p.static(feed); c.Name != "" {
+		out.Adapter, out.Directory = c.Adapter, c.Dir
+	}
+	dirs, err := compliance.NewPlaces(p.Receipts, p.Node).Dirs()
+	for _, dir := range dirs[feed] {
+		if dir != filepath.Clean(out.Directory) {
+			out.Earlier = append(out.Earlier, dir)
+		}
+	}
+	return out, err
+}
+
+// static returns a feed of this node's configuration, the zero Feed if there is none with that name.
+func (p *Prover) static(feed string) config.Feed {
+	for _, c := range p.Static {
+		if c.Name == feed {
+			return c
+		}
+	}
+	return config.Feed{}
+}
+
+// Texts implements admin.Prover.
+func (p *Prover) Texts(ctx context.Context, feed string, r admin.ProvenRange, visit func(admin.ProofPiece) error) error {
+	if fd, _ := p.Views.State().Feed(feed); !fd.IsArchive() {
+		return chat.NoArchive(feed)
+	}
+	var file bytes.Buffer
+	f := disclosure.Feed{Range: disclosure.Range(r), Name: feed, Adapter: p.static(feed).Adapter, Base: p.Base, Context: &file,
+		Text:   func(o event.Offset, b []byte) error { return visit(admin.ProofPiece{Offset: o, Text: b}) },
+		Shared: func(f *event.FileUploaded) error { return visit(admin.ProofPiece{File: f.File.Name(f.Extension)}) }}
+	err := f.Write(ctx, p)
+	if errors.Is(err, compliance.ErrErasedLater) { // another node cannot do it either
+		return chat.Refuse(chat.CodeConflict, "read the texts of feed %s: %v", feed, err)
+	}
+	if err != nil {
+		return fmt.Errorf("read the texts of feed %s: %w", feed, err)
+	}
+	for file.Len() > 0 {
+		if err := visit(admin.ProofPiece{Context: file.Next(disclosure.Piece)}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// WaitFor implements compliance.Source.
+func (p *Prover) WaitFor(ctx context.Context, at event.Offset) error { return p.Log.WaitFor(ctx, at) }
+
+// Entry implements disclosure.Log.
+func (p *Prover) Entry(o event.Offset) (*event.Entry, error) {
+	run, err := p.Log.Read(o, 1)
+	if err == nil && len(run) == 0 {
+		err = errors.New("this node does not have it yet; try again")
+	}
+	if err != nil {
+		return nil, err
+	}
+	record, err := p.Log.Record(run[0].Index)
+	if err != nil {
+		return nil, fmt.Errorf("read entry %d: %w", run[0].Index, err)
+	}
+	head, bodies, err := event.Split(record.Data)
+	if err != nil {
+		return nil, fmt.Errorf("entry %d: %w", run[0].Index, err)
+	}
+	e, err := event.ParseEntry(head, bodies)
+	if err != nil {
+		return nil, fmt.Errorf("entry %d: %w", run[0].Index, err)
+	}
+	return e, nil
+}
+
+// stored returns the time and the stored bytes of one event.
+func (p *Prover) stored(ctx context.Context, o event.Offset) (at event.Time, stored []byte, err error) {
+	err = p.Records(ctx, o, o, func(t event.Time, b []byte) error {
+		at, stored = t, bytes.Clone(b)
+		return nil
+	})
+	return at, stored, err
+}
+
+// Records is admin.Prover's.
+func (p *Prover) Records(ctx context.Context, from, to event.Offset, visit func(event.Time, []byte) error) error {
+	for from <= to {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		e, err := p.Entry(from)
+		if err != nil {
+			return fmt.Errorf("read event %d: %w", from, err)
+		}
+		for ; from <= min(to, e.Last()); from++ {
+			if err := visit(e.At, e.Stored(int(from-e.Base))); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// keys returns keys.json for a checkpoint of the given size, or nil if no earlier key leads to the one that signed then.
+func (p *Prover) keys(ctx context.Context, s *chat.State, size int64) (json.RawMessage, error) {
+	k, err := p.rotations(ctx, s, size)
+	if k == nil || err != nil {
+		return nil, err
+	}
+	b, err := k.Encode()
+	return bytes.TrimSpace(b), err
+}
+
+func (p *Prover) rotations(ctx context.Context, s *chat.State, size int64) (*proof.Keys, error) {
+	var at []event.Offset
+	for _, r := range s.SigningKeys().Rotations() {
+		switch {
+		case uint64(r.Offset) > uint64(size):
+		case r.Signatures == "": // nobody vouches for the new key
+			at = nil
+		default:
+			at = append(at, r.Offset)
+		}
+	}
+	return proof.ProveKeys(ctx, p, at, size, p.stored)
+}

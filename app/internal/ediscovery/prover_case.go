@@ -1,0 +1,241 @@
+package ediscovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+
+	"parley/compliance"
+	"parley/compliance/proof"
+	"parley/compliance/proof/contents"
+	"parley/internal/auditindex"
+	"parley/internal/disclosure"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+)
+
+// Case implements admin.Prover.
+func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error, write func(name string, piece []byte) error) (lacks admin.CaseLacks, err error) {
+	if !slices.Contains(proof.CaseAdapters, q.Format) {
+		return lacks, chat.Refuse(chat.CodeInvalid, "format %q is not one of %s", q.Format, strings.Join(proof.CaseAdapters, ", "))
+	}
+	info := event.FeedInfo{Adapter: q.Format}
+	for _, name := range slices.Sorted(maps.Keys(q.Options)) {
+		info.Options = append(info.Options, event.FeedOption{Name: name, Value: q.Options[name]})
+	}
+	adapter := func(fs compliance.FS) (compliance.Adapter, error) { return p.Adapter(&info, fs, compliance.CaseFeed) }
+	if _, err := adapter(compliance.NewMemory()); err != nil {
+		return lacks, chat.Refuse(chat.CodeInvalid, "%v", err)
+	}
+	c, salted, err := p.find(ctx, &q)
+	if err != nil {
+		return lacks, err
+	}
+	byPosting := salted || q.SelectedOnly
+	if err := begin(); err != nil {
+		return lacks, err
+	}
+	if err := p.Files.Removed(ctx); err != nil { // the case must not have those of removed messages
+		return lacks, err
+	}
+	size, signed, key, err := p.sign(ctx)
+	if err != nil {
+		return lacks, err
+	}
+	_, last, err := p.between(q.Since, q.Until, event.Offset(size)) // this request is an event too
+	if byPosting && (err == nil || errors.Is(err, chat.ErrNotFound)) {
+		last, err = c.GoByPosting(ctx, p.Log, p.Views.State(), last, event.Offset(size))
+	}
+	if err != nil {
+		return lacks, err
+	}
+	if q.Earlier > size {
+		return lacks, tooLong(q.Earlier, size)
+	}
+	if err := c.CatchUp(ctx, p.Log, event.Offset(size)); err != nil {
+		return lacks, err
+	}
+	q.SetLimits(c.Limits())
+	now := p.Views.State()
+	keys, err := p.rotations(ctx, now, size)
+	if err != nil {
+		return lacks, err
+	}
+	out := disclosure.Case{Case: c, Last: last, Settings: info, Adapter: adapter, Salted: salted,
+		Checkpoint: signed, Size: size, Key: key, Keys: keys, Earlier: q.Earlier, Out: write,
+		Uploaded: func(id event.FileID) (event.Offset, error) {
+			f, _, err := p.Files.Get(id)
+			return f.Offset, err
+		},
+		Shared: func(f *event.FileUploaded, to io.Writer) (event.Offset, error) {
+			return p.share(ctx, f, event.Offset(size), to)
+		}}
+	if salted && q.Version >= admin.CaseVersionCustodians {
+		out.Now = now
+		for _, group := range q.Groups {
+			out.Groups = append(out.Groups, proof.CaseGroup(group))
+		}
+		for _, owner := range q.EarlierOwners {
+			out.EarlierOwners = append(out.EarlierOwners, proof.EarlierOwner(owner))
+		}
+	}
+	var made disclosure.Written
+	if q.Page {
+		made, err = p.withPage(ctx, &out)
+	} else {
+		made, err = out.Write(ctx, p)
+	}
+	if errors.Is(err, compliance.ErrErasedLater) {
+		return lacks, chat.Refuse(chat.CodeUnavailable, "a text was removed during the export: try again")
+	}
+	if err != nil {
+		return lacks, err
+	}
+	if l := c.Later(); l.Messages > 0 {
+		lacks.Later = &admin.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+	}
+	if l := c.Corrected(); l.Messages > 0 {
+		lacks.Newer = &admin.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+	}
+	lacks.Unshown, lacks.Vouched = made.Unshown, made.Vouched
+	return lacks, nil
+}
+
+// find starts a case, or refuses one of a time without events. salted says that it gets the format 0.3.
+func (p *Prover) find(ctx context.Context, q *admin.CaseQuery) (c *compliance.Case, salted bool, err error) {
+	if err := p.Views.Settle(ctx); err != nil {
+		return nil, false, err
+	}
+	head := p.Views.State().Offset()
+	first, _, none := p.between(q.Since, q.Until, head)
+	if none != nil && !errors.Is(none, chat.ErrNotFound) {
+		return nil, false, none
+	}
+	first = min(first, head)
+	salted = q.Version > 1 && p.Views.State().Uses(event.Format03)
+	c, err = compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
+		WithConversations: q.WithConversations && salted, // before format 0.3 there are no direct conversations
+		Index:             p.Index}, head, p.Base)
+	if err != nil {
+		return nil, false, err
+	}
+	switch l := c.Later(); {
+	case none == nil:
+	case l.Messages == 0:
+		return nil, false, none
+	case !salted && !q.SelectedOnly: // verifiers of earlier formats do not know the selection by posting
+		return nil, false, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
+	}
+	q.SetLimits(c.Limits())
+	return c, salted, nil
+}
+
+// Count says how much a case has. It reads only the messages of the case, as far as the index has them.
+func (p *Prover) Count(ctx context.Context, q admin.CaseQuery) (n admin.CaseCount, err error) {
+	c, salted, err := p.find(ctx, &q)
+	if err != nil {
+		return n, err
+	}
+	now := p.Views.State()
+	head, conversations := now.Offset(), c.Conversations()
+	_, last, _ := p.between(q.Since, q.Until, head) // find has refused what is wrong
+	byPosting, period := salted || q.SelectedOnly, event.Period{Since: q.Since, Until: q.Until}
+	chosen := func(who event.Principal, at event.Time) bool {
+		return len(c.People) == 0 || slices.Contains(c.People, who) && c.During.Allows(who, at)
+	}
+	of := func(conditions ...auditindex.Any) []auditindex.All {
+		own := auditindex.All{auditindex.People(c.People...), auditindex.Rooms(c.Rooms...)}
+		all := []auditindex.All{append(own, conditions...)}
+		if len(conversations) > 0 {
+			all = append(all, append(auditindex.All{auditindex.Rooms(conversations...)}, conditions...))
+		}
+		return all
+	}
+	kinds := auditindex.Kinds(event.KindPosted, event.KindMessageImported, event.KindFileUploaded)
+	found := p.Index.Find(c.Asked().First, last, of(kinds)...)
+	if byPosting && q.Until != 0 {
+		imports := of(auditindex.Kinds(event.KindMessageImported), auditindex.Dated(q.Since, q.Until))
+		found.Add(p.Index.Find(last+1, head, imports...))
+	}
+	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
+	err = found.Each(ctx, p.Log, func(e *event.Envelope) error {
+		m, message := event.MessageOf(e)
+		_, received := slices.BinarySearch(conversations, e.Room)
+		theirs := received || chosen(e.By, e.At) || message && chosen(m.By, m.At)
+		if len(c.Rooms) > 0 && !slices.Contains(c.Rooms, e.Room) || !theirs ||
+			byPosting && !period.Has(e, slices.Contains(c.People, e.By)) {
+			return nil
+		}
+		linked := contents.Linked(e)
+		if f, ok := e.Event.(*event.FileUploaded); ok {
+			linked = append(linked, f.File)
+		}
+		for _, id := range linked {
+			f, ok, err := p.Files.Get(id)
+			if err != nil {
+				return err
+			}
+			if ok && f.Removed == 0 && f.Room == e.Room && files[id] == "" {
+				files[id], n.FileBytes = f.Room, n.FileBytes+f.Size
+			}
+		}
+		if message {
+			author, _ := now.Author(m.By, m.At)
+			rooms[e.Room], authors[author], n.Messages = true, true, n.Messages+1
+		}
+		return nil
+	})
+	n.Rooms, n.People, n.Files = len(rooms), len(authors), len(files)
+	return n, err
+}
+
+// share writes the content of an uploaded file. If the file was removed up to the event size, it returns that event instead,
+// although some node may still have the content.
+func (p *Prover) share(ctx context.Context, f *event.FileUploaded, size event.Offset, to io.Writer) (removed event.Offset, err error) {
+	was, _, err := p.Files.Get(f.File)
+	if err != nil || was.Removed != 0 && was.Removed <= size {
+		return was.Removed, err
+	}
+	from, err := p.Files.Content(ctx, f)
+	if errors.Is(err, fs.ErrNotExist) { // a case without it could not be proven
+		return 0, chat.Refuse(chat.CodeUnavailable, "the content of file %s is missing, or was removed during the export: try again, or export the case without the option files=true", f.File)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("read the content of file %s: %w", f.File, err)
+	}
+	_, err = io.Copy(to, from)
+	return 0, errors.Join(err, from.Close())
+}
+
+// between returns the events of a time, in a log of size events. If there are none, last is first-1, and the error is of class
+// chat.ErrNotFound.
+func (p *Prover) between(since, until event.Time, size event.Offset) (first, last event.Offset, err error) {
+	first, last = 1, size
+	if until != 0 && since > until {
+		return 0, 0, chat.Refuse(chat.CodeInvalid, "the start %s is after the end %s", since, until)
+	}
+	if since != 0 {
+		o, err := p.Log.At(since - 1)
+		if err != nil {
+			return 0, 0, err
+		}
+		first = o + 1
+	}
+	if until != 0 {
+		o, err := p.Log.At(until)
+		if err != nil {
+			return 0, 0, err
+		}
+		last = min(o, size)
+	}
+	if first > last {
+		return first, last, chat.Refuse(chat.CodeNotFound, "the log has no events in this time")
+	}
+	return first, last, nil
+}

@@ -1,0 +1,95 @@
+package ediscovery
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"strings"
+
+	"parley/app/internal/apiclient"
+	"parley/compliance"
+	"parley/internal/base/class"
+	"parley/webfront/admin"
+)
+
+// Cut is a delivery that was written again, as `feed replay --json` prints it.
+type Cut struct {
+	First  uint64 `json:"first"`
+	Last   uint64 `json:"last"`
+	Name   string `json:"name"`
+	Bytes  uint64 `json:"bytes"`
+	SHA256 string `json:"sha256"`
+	Files  int    `json:"files"`
+}
+
+// Replay writes what a feed has delivered from..to into a directory again. It calls each for a delivery whose files are complete.
+func Replay(ctx context.Context, c *apiclient.Client, feed, dir string, from, to uint64, each func(Cut) error) error {
+	return replay(ctx, c, feed, dir, apiclient.Numbers(map[string]uint64{"from": from, "to": to}), each)
+}
+
+// ReplayRefused is Replay for the refused mails that are not released.
+func ReplayRefused(
+	ctx context.Context, c *apiclient.Client, feed, dir string, from, to uint64, each func(Cut) error,
+) error {
+	query := apiclient.Numbers(map[string]uint64{"from": from, "to": to})
+	query.Set("refused", "true")
+	return replay(ctx, c, feed, dir, query, each)
+}
+
+func replay(ctx context.Context, c *apiclient.Client, feed, dir string, query url.Values, each func(Cut) error) error {
+	cuts := 0
+	rc := receiver{dir: dir, archive: map[string][]byte{}, each: func(cut Cut) error { cuts++; return each(cut) }}
+	err := c.Stream(ctx, apiclient.Get(query, "feeds", feed, "replay"), rc.line)
+	if err == nil && (!rc.ended || len(rc.archive) > 0) {
+		return class.Errorf(apiclient.ErrUnavailable, "the node ended its answer too early: the files of %d deliveries are complete, and the others are missing; try again", cuts)
+	}
+	return err
+}
+
+// receiver writes the files of a replay. They get their names after their cut has ended and the file named in the
+// receipt matches the receipt. After a broken connection the incomplete files have no names.
+type receiver struct {
+	dir     string
+	archive map[string][]byte
+	each    func(Cut) error
+	ended   bool
+}
+
+func (rc *receiver) line(b []byte) error {
+	var l admin.FeedFile
+	if err := json.Unmarshal(b, &l); err != nil {
+		return fmt.Errorf("read the answer of the node: %w", err)
+	}
+	switch {
+	case l.Ended:
+		rc.ended = true
+	case l.File != "":
+		if l.File != filepath.Base(l.File) || strings.HasPrefix(l.File, ".") {
+			return fmt.Errorf("the node sent a file with the name %q, which is not valid", l.File)
+		}
+		p, err := base64.StdEncoding.DecodeString(l.Data)
+		if err != nil {
+			return fmt.Errorf("read the answer of the node: %w", err)
+		}
+		rc.archive[l.File] = append(rc.archive[l.File], p...)
+	case l.First == 0:
+		return fmt.Errorf("the node sent a line that this program does not know; use the version that the node runs: %s", b)
+	default:
+		content, there := rc.archive[l.Name]
+		if sum := sha256.Sum256(content); l.Name != "" && (!there || hex.EncodeToString(sum[:]) != l.SHA256 || uint64(len(content)) != l.Bytes) {
+			return fmt.Errorf("the node sent %s with a content that differs from what the feed has delivered; try again", l.Name)
+		}
+		if err := compliance.PlaceFiles(compliance.OS{}, rc.dir, rc.archive, l.Name); err != nil {
+			return err
+		}
+		n := len(rc.archive)
+		clear(rc.archive)
+		return rc.each(Cut{uint64(l.First), uint64(l.Last), l.Name, l.Bytes, l.SHA256, n})
+	}
+	return nil
+}

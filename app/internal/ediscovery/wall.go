@@ -1,0 +1,141 @@
+package ediscovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"parley/app/internal/apiclient"
+	"parley/compliance/proof"
+	"parley/internal/auditindex"
+	"parley/internal/disclosure"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// ProveWall passes the files of the proof of a wall to write. Before the first it calls begin, once the question is known to have an
+// answer. name is the name or the id of a wall, which may have been removed. earlier is the size of an earlier checkpoint, or 0.
+// version is that of the report.
+func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period, earlier int64, version int,
+	begin func() error, write func(name string, piece []byte) error) error {
+	if err := p.Views.Settle(ctx); err != nil {
+		return err
+	}
+	id, err := p.wall(ctx, name, period)
+	if err != nil {
+		return err
+	}
+	if err := begin(); err != nil { // its event takes the log up to now
+		return err
+	}
+	src := &proof.WallSource{Source: p, Stored: disclosure.Labelled(p), Earlier: earlier, Version: version}
+	if src.Size, src.Checkpoint, src.Key, err = p.sign(ctx); err != nil {
+		return err
+	}
+	if earlier > src.Size {
+		return tooLong(earlier, src.Size)
+	}
+	if last := p.Views.State().At(); period.Since > last {
+		return chat.Refuse(chat.CodeInvalid, "the period begins in the future, at %s; a wall can only be proven for the past", period.Since)
+	}
+	if src.Keys, err = p.rotations(ctx, p.Views.State(), src.Size); err != nil {
+		return err
+	}
+	return proof.WriteWall(ctx, src, id, period, write)
+}
+
+// wall finds the wall with a name or an id that was in force in a period. If the period has no start, it is the newest one.
+func (p *Prover) wall(ctx context.Context, name string, period event.Period) (event.WallID, error) {
+	type life struct {
+		id       event.WallID
+		from, to event.Time // to is 0 while it stands
+	}
+	var all []*life
+	known, folded := map[event.WallID]*life{}, event.FoldName(strings.TrimSpace(name))
+	err := p.Index.Find(1, p.Views.State().Offset(), auditindex.All{auditindex.Kinds(event.KindWallSet, event.KindWallRemoved)}).Each(ctx, p.Log, func(e *event.Envelope) error {
+		switch v := e.Event.(type) {
+		case *event.WallSet:
+			if known[v.Wall] == nil && (string(v.Wall) == folded || event.FoldName(v.Info.Name) == folded) {
+				known[v.Wall] = &life{id: v.Wall, from: e.At}
+				all = append(all, known[v.Wall])
+			}
+		case *event.WallRemoved:
+			if w := known[v.Wall]; w != nil && w.to == 0 {
+				w.to = e.At
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	if len(all) == 0 {
+		return "", chat.Refuse(chat.CodeNotFound, "there is no wall %q, and there was none", name)
+	}
+	stood := func(w *life) string {
+		if w.to == 0 {
+			return "was set at " + w.from.String()
+		}
+		return fmt.Sprintf("was set at %s, and removed at %s", w.from, w.to)
+	}
+	var newest event.WallID
+	var told []string
+	for _, w := range all {
+		if (period.Until == 0 || w.from <= period.Until) && (w.to == 0 || w.to >= period.Since) {
+			newest, told = w.id, append(told, string(w.id)+" "+stood(w))
+		}
+	}
+	switch {
+	case len(told) == 0:
+		return "", chat.Refuse(chat.CodeNotFound, "wall %q was not in force in this period: it %s", name, stood(all[len(all)-1]))
+	case len(told) > 1 && period.Since != 0: // the proof of one would pass for that of the whole period
+		return "", chat.Refuse(chat.CodeConflict, "%d walls were called %q in this period; prove each by its GUID: %s", len(told), name, strings.Join(told, "; "))
+	}
+	return newest, nil
+}
+
+// WallProof describes the proof of a wall, in the form that `wall prove` prints.
+type WallProof struct {
+	Wall     event.WallID `json:"wall"`
+	File     string       `json:"file"`
+	Held     bool         `json:"held"`
+	Size     int64        `json:"tree_size"`
+	Unsalted int          `json:"unsalted_events,omitempty"` // from before format 0.3, which give texts away
+	Report   string       `json:"report"`
+}
+
+// WriteWall gets the proof of a wall from a node and writes its zip file. q and earlier are as in WriteCase.
+func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Values, earlier, out string) (w WallProof, err error) {
+	if earlier != "" {
+		size, err := SizeOf(earlier)
+		if err != nil {
+			return w, err
+		}
+		q.Set("earlier", strconv.FormatInt(size, 10))
+	}
+	read := func(z fs.FS) error {
+		statement, err1 := fs.ReadFile(z, proof.FileProof)
+		checkpoint, err2 := fs.ReadFile(z, proof.FileCheckpoint)
+		report, err3 := fs.ReadFile(z, proof.FileReport)
+		p, err4 := proof.ParseProof(statement)
+		if err := errors.Join(err1, err2, err3, err4); err != nil {
+			return fmt.Errorf("read the answer of the node: %w", err)
+		}
+		if p.Wall == nil {
+			return errors.New("the answer of the node is not the proof of a wall")
+		}
+		w = WallProof{Wall: p.Wall.ID, File: out, Held: p.Wall.Held, Size: p.Size, Unsalted: p.Wall.Unsalted, Report: string(report)}
+		return continues(earlier, p, checkpoint)
+	}
+	q.Set("version", strconv.Itoa(proof.WallVersion))
+	err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
+	if err != nil && strings.Contains(err.Error(), `has no parameter "version"`) { // a node of release 0.3
+		q.Del("version")
+		err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
+	}
+	return w, err
+}

@@ -1,0 +1,409 @@
+package dirimport
+
+import (
+	"cmp"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"parley/internal/text/sheet"
+	"parley/internal/text/userinput"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/directory/dn"
+)
+
+func isColumn(name string) bool { return columnOf(name) != "" }
+
+// readCSV reads a table.
+func readCSV(in *reading) {
+	text, err := in.text()
+	if err != nil {
+		in.yield(chat.ImportRow{}, err)
+		return
+	}
+	r, err := sheet.NewReader(text, isColumn)
+	if err != nil {
+		in.yield(chat.ImportRow{}, in.failed("read the header of the CSV", err))
+		return
+	}
+	t := &table{in: in}
+	for {
+		record, line, err := r.Read()
+		var faulty *sheet.RowError
+		switch {
+		case errors.Is(err, io.EOF):
+			if t.head == nil {
+				in.yield(chat.ImportRow{}, errors.New("read the header of the CSV: the file is empty"))
+				return
+			}
+			if t.short != nil && !r.EndsLine() && !in.give(chat.ImportRow{}, t.short) {
+				return
+			}
+			in.finish()
+			return
+		case errors.As(err, &faulty):
+			if !t.bad(uint32(faulty.Line), faulty.Err) {
+				return
+			}
+		case err != nil:
+			in.yield(chat.ImportRow{}, in.failed("read CSV", err))
+			return
+		case t.head == nil:
+			if t.head, err = newHeader(record); err == nil {
+				err = t.check()
+			}
+			if err != nil {
+				in.yield(chat.ImportRow{}, fmt.Errorf("line %d: %w", line, err))
+				return
+			}
+		case !t.row(record, uint32(line)):
+			return
+		}
+	}
+}
+
+// table is the state of reading a table.
+type table struct {
+	in    *reading
+	head  *header
+	spare []attribute // reused memory of the last entry
+	short *RowError   // error for the last row if it has fewer cells than the header
+}
+
+func (t *table) has(column string) bool { return slices.Contains(t.head.columns, column) }
+
+// named returns the index of the column with this name in the file, or -1.
+func (t *table) named(name string) int {
+	return slices.IndexFunc(t.head.names, func(n string) bool { return plainName(n) == plainName(name) })
+}
+
+// check returns an error if the table has no column that identifies its objects.
+func (t *table) check() error {
+	known := func(columns ...string) bool { return slices.ContainsFunc(columns, t.has) }
+	kind := cmp.Or(t.in.o.Kind, bulk.KindUser)
+	want := ""
+	switch {
+	case known(colAttribute+"dn", "kind"), slices.ContainsFunc(t.in.o.AddressFrom, func(name string) bool { return t.named(name) >= 0 }):
+	case kind == bulk.KindUser && !known("address", colProxy, "email", colLogin):
+		want = "address"
+	case kind != bulk.KindUser && !known("name", "display_name", "id"):
+		want = "name"
+	}
+	if want != "" {
+		return fmt.Errorf("the CSV has no column %q or an equivalent one; its header is %s; columns are %s", want, strings.Join(t.head.names, ", "), strings.Join(Columns, ", "))
+	}
+	if len(t.head.passed) > 0 {
+		t.in.note(1, "unused columns", strings.Join(t.head.passed, ", "))
+	}
+	return nil
+}
+
+// typeName matches what Export-Csv writes for a property with several values.
+var typeName = regexp.MustCompile(`^(System|Microsoft)\.[\w.` + "`" + `]+(\[\]|\[.*\]|Collection|Property\S*)$`)
+
+// lost matches a letter that PowerShell has replaced by a question mark, because the encoding of the file does not have it.
+var lost = regexp.MustCompile(`\pL\?+\pL`)
+
+// row yields a row, and reports whether more rows are wanted.
+func (t *table) row(record []string, line uint32) bool {
+	t.short = nil
+	if len(record) < len(t.head.columns) { // spreadsheets omit empty cells at the end
+		t.short = &RowError{line, fmt.Errorf("the row has %d of %d cells and no line end: the file is cut off", len(record), len(t.head.columns))}
+	}
+	cells := make([]string, len(record)) // the reader reuses the memory of the record
+	for i, c := range record {
+		cells[i] = strings.Clone(c)
+		if i >= len(t.head.columns) || t.head.names[i] == "" {
+			if userinput.Trim(c) != "" {
+				return t.bad(line, fmt.Errorf("%q is in column %d, for which the header has no name: add the name, clear the cell, or put quotation marks around the cell that contains a separator", c, i+1))
+			}
+			cells[i] = ""
+		} else if typeName.MatchString(c) && t.head.columns[i] != "" && t.head.columns[i] != colKnown {
+			if slices.Contains([]string{"members", "member_of", "address", colAttribute + "member"}, t.head.columns[i]) {
+				return t.bad(line, fmt.Errorf("%s: Export-Csv has written the type %q instead of the values; join them first: @{n='%[1]s';e={$_.%[1]s -join ';'}}", t.head.names[i], c))
+			}
+			cells[i] = ""
+		}
+	}
+	if strings.HasPrefix(t.head.columns[0], colAttribute) {
+		return t.entry(cells, line)
+	}
+	row, skip, err := t.flat(cells, line)
+	if err != nil {
+		return t.bad(line, err)
+	}
+	t.in.entries++
+	if skip != "" {
+		t.in.skip(line, skip)
+		return true
+	}
+	return t.in.give(row, nil)
+}
+
+func (t *table) bad(line uint32, err error) bool {
+	t.in.entries++
+	return t.in.give(chat.ImportRow{}, &RowError{line, err})
+}
+
+// listColumns are the attributes whose cells can have several values.
+var listColumns = []string{"member", "uniquemember", "memberuid", "mail", "proxyaddresses", "objectclass"}
+
+// entry reads a row as an entry of a directory, because csvde and PowerShell write distinguished names.
+func (t *table) entry(cells []string, line uint32) bool {
+	e := &entry{line: line, partial: true, attributes: t.spare[:0]}
+	e.keepsDisplayName = !t.has(colAttribute + "displayname")
+	defer func() { t.spare = e.attributes }()
+	name := ""
+	for i, c := range cells {
+		if i >= len(t.head.columns) || userinput.Trim(c) == "" {
+			continue
+		}
+		attr := strings.TrimPrefix(t.head.columns[i], colAttribute)
+		if attr == "dn" {
+			if name == "" { // DN and distinguishedName are the same
+				name = unhex(c)
+			}
+			continue
+		}
+		values := []string{c}
+		if slices.Contains(listColumns, attr) {
+			values = list(c)
+		}
+		for _, v := range values {
+			e.attributes = append(e.attributes, attribute{name: attr, value: unhex(v)})
+		}
+	}
+	if slices.ContainsFunc(e.attributes, func(a attribute) bool {
+		return slices.Contains([]string{"displayname", "givenname", "sn"}, a.name) && lost.MatchString(a.value)
+	}) {
+		return t.bad(line, errLost)
+	}
+	if t.in.o.AddressFrom == nil && !t.has(colAttribute+"msrtcsip-primaryuseraddress") && !t.has(colAttribute+"proxyaddresses") && !t.has(colAttribute+"mail") {
+		for _, upn := range e.all("userprincipalname") {
+			e.attributes = append(e.attributes, attribute{name: "msrtcsip-primaryuseraddress", value: upn})
+		}
+	}
+	return t.in.take(e, name)
+}
+
+var errLost = errors.New("a name has a question mark inside a word: the letter is lost in the file; Export-Csv keeps it with -Encoding UTF8")
+
+// unhex decodes X'4142', which csvde writes for bytes and for text that is not ASCII.
+func unhex(v string) string {
+	if h, ok := strings.CutPrefix(v, "X'"); ok && strings.HasSuffix(h, "'") {
+		if raw, err := hex.DecodeString(strings.TrimSuffix(h, "'")); err == nil {
+			return string(raw)
+		}
+	}
+	return v
+}
+
+// flat reads a row with our columns, or equivalent ones of other programs.
+func (t *table) flat(cells []string, line uint32) (row chat.ImportRow, skip string, err error) {
+	in := t.in
+	row = chat.ImportRow{Line: line, Kind: cmp.Or(in.o.Kind, bulk.KindUser), Lenient: in.o.Lenient}
+	if i := slices.Index(t.head.columns, "kind"); i >= 0 && i < len(cells) && userinput.Trim(cells[i]) != "" {
+		row.Kind = bulk.Kind(strings.ToLower(userinput.Bare(cells[i])))
+		if row.Kind != bulk.KindUser && row.Kind != bulk.KindGroup && row.Kind != bulk.KindUnit {
+			return row, "", fmt.Errorf("the kind %q is not one of %s, %s and %s", cells[i], bulk.KindUser, bulk.KindGroup, bulk.KindUnit)
+		}
+	}
+	said := map[string]string{}
+	for i, c := range cells {
+		if i >= len(t.head.columns) {
+			break
+		}
+		column := t.head.columns[i]
+		if column == "password" {
+			said[column] = c // spaces count
+			continue
+		}
+		value := userinput.Trim(c)
+		said[column] = value
+		if err := t.cell(&row, column, value); err != nil {
+			return row, "", fmt.Errorf("%s: %w", t.head.names[i], err)
+		}
+	}
+	if row.Kind == bulk.KindUser {
+		if skip, err = t.account(&row, said, cells); skip != "" || err != nil {
+			return row, skip, err
+		}
+	} else if row.Name == "" && !t.has("name") && said["display_name"] != "" { // exported groups of Entra
+		row.Name, row.Has = said["display_name"], row.Has|bulk.HasName
+	}
+	if err := in.password(&row, said["password"], said[colHash]); err != nil {
+		return row, "", err
+	}
+	if row.Kind != bulk.KindGroup { // in a file with several kinds the column only concerns groups
+		if len(row.Members) > 0 {
+			return row, "", errors.New("only a group can have members")
+		}
+		row.Has &^= bulk.HasMembers
+	}
+	return row, "", nil
+}
+
+// cell sets a field from one cell.
+func (t *table) cell(row *chat.ImportRow, column, value string) (err error) {
+	switch column {
+	case "address":
+		row.Address = userinput.Bare(value)
+		if many := strings.FieldsFunc(row.Address, func(r rune) bool { return strings.ContainsRune(";, \n\t", r) }); len(many) > 1 && strings.Contains(many[1], "@") {
+			return fmt.Errorf("%q has %d addresses; an account can have only one", value, len(many))
+		}
+	case "id":
+		row.ID = strings.ToLower(strings.Trim(userinput.Bare(value), "{}"))
+	case "enabled", "remove", colBlocked:
+		if value == "" {
+			return nil
+		}
+		v, err := userinput.Bool(value)
+		if err != nil {
+			return err
+		}
+		if column == "remove" {
+			row.Remove = v
+		} else {
+			row.Enabled, row.Has = v == (column == "enabled"), row.Has|bulk.HasEnabled
+		}
+	case colStatus:
+		return status(row, value)
+	case colPath:
+		row.Unit, row.Has = unitOf(value), row.Has|bulk.HasUnit
+		t.in.tree.live(row)
+	case "members":
+		row.Members, row.Has = list(value), row.Has|bulk.HasMembers
+	case "member_of":
+		row.MemberOf = list(value)
+	case "display_name", "given_name", "surname":
+		if lost.MatchString(value) {
+			return errLost
+		}
+		setField(row, column, value)
+	default:
+		setField(row, column, value)
+	}
+	return nil
+}
+
+// status reads the state of an account in the words of Google and Okta.
+func status(row *chat.ImportRow, value string) error {
+	switch plainName(value) {
+	case "":
+		return nil
+	case "active", "provisioned", "recovery", "passwordexpired", "lockedout", "passwordreset":
+		row.Enabled = true
+	case "suspended", "deprovisioned", "deactivated", "staged", "archived", "inactive", "deleted":
+		row.Enabled = false
+	default:
+		on, err := userinput.Bool(value)
+		if err != nil {
+			return fmt.Errorf("%q is not a known state of an account; use active or suspended", value)
+		}
+		row.Enabled = on
+	}
+	row.Has |= bulk.HasEnabled
+	return nil
+}
+
+// unitOf returns the distinguished name of a unit that is given as a path.
+func unitOf(path string) string {
+	steps := strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
+	slices.Reverse(steps)
+	for i, s := range steps {
+		steps[i] = dn.Step("ou", s)
+	}
+	return strings.Join(steps, ",")
+}
+
+// account finds the SIP address of an account. The table may have it in another column.
+func (t *table) account(row *chat.ImportRow, said map[string]string, cells []string) (skip string, err error) {
+	if strings.EqualFold(said[colUserType], "guest") {
+		return "a guest of another organisation", nil
+	}
+	if from := t.in.o.AddressFrom; len(from) > 0 {
+		row.Address = ""
+		for _, name := range from {
+			if i := t.named(name); i >= 0 && i < len(cells) && row.Address == "" {
+				row.Address = addressInCell(name, cells[i])
+			}
+		}
+		if row.Address == "" {
+			return NoAddress, nil
+		}
+		return "", nil
+	}
+	if t.has("address") {
+		return "", nil
+	}
+	for _, from := range []struct{ column, as string }{{colProxy, "proxyAddresses"}, {"email", ""}, {colLogin, ""}} {
+		if row.Address != "" || from.column == colLogin && t.has("email") {
+			break
+		}
+		row.Address = addressInCell(from.as, said[from.column])
+	}
+	if row.Address == "" {
+		return NoAddress, nil
+	}
+	return "", nil
+}
+
+// nextProxy matches the plus sign with which Microsoft 365 joins proxy addresses. An address may contain one too.
+var nextProxy = regexp.MustCompile(`\+([A-Za-z0-9]+:)`)
+
+// addressInCell returns the first SIP address in a cell of the column for an attribute, or "".
+func addressInCell(attribute, cell string) string {
+	if strings.Contains(cell, "+") {
+		cell = nextProxy.ReplaceAllString(cell, ";$1")
+	}
+	return cmp.Or(addressesIn(attribute, list(cell))...)
+}
+
+// password sets the password of a row, if it has one. Asterisks stand for a hidden password.
+func (in *reading) password(row *chat.ImportRow, password, hash string) error {
+	switch {
+	case strings.Trim(password, "*") == "":
+		return nil
+	case row.Kind != bulk.KindUser:
+		return errors.New("only an account can have a password")
+	case hash != "":
+		return fmt.Errorf("the password is a hash (%s), which cannot be imported; give the password itself, or none", hash)
+	case in.o.Secret == nil:
+		return errors.New("passwords cannot be imported here")
+	}
+	row.Secret = in.o.Secret(event.UserPrincipal(row.Address), password)
+	return nil
+}
+
+// list splits a text at line ends and at semicolons that are not escaped, as in distinguished names. Addresses may
+// also be separated by commas.
+func list(s string) (out []string) {
+	start := 0
+	for i := 0; i <= len(s); i++ {
+		if i < len(s) && s[i] == '\\' {
+			i++
+			continue
+		}
+		if i >= len(s) || s[i] == ';' || s[i] == '\n' {
+			if item := userinput.Trim(s[start:min(i, len(s))]); item != "" {
+				out = append(out, item)
+			}
+			start = i + 1
+		}
+	}
+	if len(out) == 1 && !strings.Contains(s, "=") {
+		if parts := strings.Split(s, ","); !slices.ContainsFunc(parts, func(p string) bool { return !strings.Contains(p, "@") }) {
+			for i, p := range parts {
+				parts[i] = userinput.Trim(p)
+			}
+			return parts
+		}
+	}
+	return out
+}

@@ -1,0 +1,140 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/google/uuid"
+
+	"parley/app/internal/datadir/disk"
+	"parley/app/internal/node/health"
+	"parley/app/internal/node/members"
+	"parley/internal/version"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/browser"
+)
+
+// adminPool gives the admin API access to the node.
+type adminPool struct {
+	*members.Pool
+	n *Node
+}
+
+func (n *Node) admin() adminPool { return adminPool{n.members, n} }
+
+// Submit submits an administrator's command.
+func (p adminPool) Submit(ctx context.Context, r chat.Request) (chat.Outcome, error) {
+	if _, ok := r.Command.(*chat.SetFeed); ok { // a new feed leaves out the files whose removal is before it in the log
+		if err := p.n.files.Removed(ctx); err != nil {
+			return chat.Outcome{}, err
+		}
+	}
+	return p.n.Do(ctx, r)
+}
+
+// State returns the newest snapshot.
+func (p adminPool) State() *chat.State { return p.n.views.State() }
+
+// Scratch returns a copy of the newest snapshot that the caller may change.
+func (p adminPool) Scratch() *chat.State { return p.n.views.Rooms.Rows.Clone() }
+
+// Await waits until this node, and its chat clients, can see the event at an offset.
+func (p adminPool) Await(ctx context.Context, at event.Offset) error {
+	if err := p.n.views.Rooms.WaitFor(ctx, at); err != nil {
+		return err
+	}
+	if f := p.n.front.Load(); f != nil {
+		return f.WaitFor(ctx, at)
+	}
+	return nil
+}
+
+// Node returns this node's own figures.
+func (p adminPool) Node() admin.NodeStatus {
+	head := p.n.log.Head().Offset
+	applied := p.n.views.Rooms.Offset()
+	st := p.n.views.State()
+	self, _ := st.Node(p.n.id)
+	s := admin.NodeStatus{Node: p.n.id, Applied: applied, Committed: head, Version: version.Number, Incarnation: self.Incarnation, Drained: p.Drained.Load()}
+	if head > applied {
+		s.Lag = head - applied
+	}
+	s.Sessions = st.CountSessionsOn(p.n.id)
+	if f := p.n.front.Load(); f != nil {
+		s.Clients = f.Sessions()
+	}
+	s.Ready, s.Failing, s.Idle = p.n.isReady(), p.n.health.Failing(), p.Idle()
+	s.Problems, s.Unchecked = p.n.Problems(), p.n.health.Unchecked()
+	return s
+}
+
+// Digest returns the hashes by which this node is compared with others.
+func (p adminPool) Digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
+	return p.n.comparer.Digest(ctx, at)
+}
+
+// Projections returns the state of this node's derived data.
+func (p adminPool) Projections() []admin.ProjectionStatus { return p.n.views.Status(p.n.id) }
+
+// Rebuild makes derived data of this node again.
+func (p adminPool) Rebuild(ctx context.Context, name string) error {
+	return p.n.views.Rebuild(ctx, name)
+}
+
+// Feeds returns this node's view of the compliance feeds.
+func (p adminPool) Feeds() []admin.FeedStatus { return p.n.archives.Status() }
+
+func (n *Node) adminOptions() admin.Options {
+	o := admin.Options{Pool: n.admin(), Log: n.log, Node: n.id, Logger: n.logger, Now: n.raft.Now, NewID: uuid.NewString,
+		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
+		Silent: n.members.Silent, Attempts: &n.attempts,
+		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
+		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Search: n.views.Search, Receipts: n.archives.Delivered, Files: n.files,
+		FeedOps: admin.FeedOps{
+			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
+			Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
+		},
+		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
+		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
+		SignInOf: browser.SignInOf,
+	}
+	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
+		o.Prover, o.Keys = n.prover, n.prover.Keys
+	}
+	for _, c := range n.cfg.Admin.Credentials {
+		o.Credentials = append(o.Credentials, admin.Credential{Name: c.Name, SHA256: c.SHA256})
+	}
+	return o
+}
+
+// spool keeps imports on the data's disk. The one for temporary files is often small, or in memory.
+func (n *Node) spool() (dir string, free uint64) {
+	room, err := disk.Of(n.cfg.Data)
+	if err != nil { // not all systems tell
+		room.Free = math.MaxInt64
+	}
+	return n.cfg.Data, room.Free
+}
+
+// machine returns what a node knows about its machine.
+func (n *Node) machine(ctx context.Context, m admin.Member) (admin.Machine, error) {
+	if m.ID != n.id {
+		if m.HTTPS == "" {
+			return admin.Machine{}, fmt.Errorf("%s has not contacted %s yet", m.ID, n.id)
+		}
+		return n.nodes.Machine(ctx, m)
+	}
+	out := admin.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
+	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
+	out.LastBackup = n.backupHistory.Known()
+	if r, err := disk.Of(n.cfg.Data); err == nil {
+		out.DiskFree, out.DiskSize = r.Free, r.Total
+	}
+	growth, err := health.Disk(n.cfg.Data).Growth(n.log)
+	out.GrowthPerDay, out.ClockMS = growth, time.Now().UnixMilli()
+	return out, err
+}

@@ -1,0 +1,62 @@
+package node
+
+import (
+	"errors"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+
+	"parley/app/internal/pki"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/sipfront/siptest"
+	"parley/webfront/ops"
+)
+
+// says waits until /readyz of a node has a status and a text.
+func (x *trio) says(i, status int, text string) {
+	x.t.Helper()
+	until(x.t, "/readyz has "+text, func() bool {
+		w := httptest.NewRecorder()
+		ops.Handler(x.nodes[i].registry, x.nodes[i].checks()).ServeHTTP(w, httptest.NewRequest("GET", "/readyz?verbose", nil))
+		return w.Code == status && strings.Contains(w.Body.String(), text)
+	})
+}
+
+// Health is not green while new clients are shut out.
+func TestAdmissionChecks(t *testing.T) {
+	x := newTrio(t)
+	until(t, "n1 is the only active server", func() bool {
+		_, err := x.nodes[1].Do(t.Context(), chat.Request{Origin: chat.Origin{By: "admin:test", Trusted: true}, Command: &chat.SetActiveServers{Nodes: []event.NodeID{"n1"}}})
+		return err == nil && x.nodes[1].admin().Node().Idle
+	})
+	x.says(1, 200, "[+]active-servers ok")
+	x.stop(0)
+	x.says(1, 503, "[-]active-servers failed: no SIP client can sign in: only the active servers accept new clients, and n1 is down")
+
+	x.cfg[0].SIP.MaxConnections = 10
+	key, _, err := pki.NewSigningKey("contoso.test")
+	if err := errors.Join(err, os.WriteFile(x.cfg[0].SigningKey, []byte(key), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	x.nodes[0] = x.open(0)
+	x.ready(0)
+	x.says(1, 200, "[+]active-servers ok")
+	x.says(1, 200, "[+]passwords ok")
+	x.says(0, 200, "[!]passwords warning")
+
+	dial := func() *siptest.Client {
+		c := siptest.Dial(siptest.Options{Addr: x.nodes[0].Addresses().SIP, User: "alice@contoso.test"})
+		t.Cleanup(c.Close)
+		return c
+	}
+	for range 9 {
+		dial()
+	}
+	x.says(0, 200, "[!]connections warning")
+	last := dial()
+	x.says(0, 503, "[-]connections failed")
+	last.Close()
+	x.says(0, 200, "[!]connections warning")
+}

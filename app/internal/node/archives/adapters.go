@@ -1,0 +1,141 @@
+package archives
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+
+	"parley/app/internal/config"
+	"parley/app/internal/syslog"
+	"parley/compliance"
+	"parley/compliance/actiance"
+	"parley/compliance/csv"
+	"parley/compliance/eml"
+	"parley/compliance/external"
+	"parley/compliance/jsonl"
+	"parley/compliance/lyncxml"
+	"parley/internal/locked"
+	"parley/internal/text/userinput"
+	"parley/log/event"
+)
+
+// adapters has all adapters by name.
+var adapters = func() map[string]*compliance.Kind {
+	out := map[string]*compliance.Kind{}
+	for _, k := range []*compliance.Kind{
+		&lyncxml.Kind, &jsonl.Kind, &csv.Kind, &eml.Kind, &eml.SMTPKind, &actiance.Kind, &external.Kind, &syslog.Kind,
+	} {
+		out[k.Name] = k
+	}
+	return out
+}()
+
+// fromFile returns the settings of a feed in the configuration file.
+func fromFile(adapter, dir string) *event.FeedInfo {
+	return &event.FeedInfo{Adapter: adapter, Options: []event.FeedOption{{Name: "dir", Value: dir}}}
+}
+
+// Adapter creates the adapter for a feed's settings. fs and dir are only set for a replay.
+func (a *Archives) Adapter(info *event.FeedInfo, fs compliance.FS, dir string) (compliance.Adapter, error) {
+	k := adapters[info.Adapter]
+	if k == nil {
+		return nil, noAdapter(info.Adapter)
+	}
+	env := a.env()
+	env.FS, env.Dir = fs, dir
+	return a.made(k, info, env)
+}
+
+// env returns what this node provides to adapters.
+func (a *Archives) env() compliance.Env {
+	return compliance.Env{
+		Node: a.Pool.Node(), Program: a.program, MailServer: a.mailServer, SyslogServer: a.syslogServer,
+	}
+}
+
+func noAdapter(name string) error {
+	return fmt.Errorf("there is no adapter %q; use one of %s", name, adapterNames())
+}
+
+func adapterNames() string { return strings.Join(slices.Sorted(maps.Keys(adapters)), ", ") }
+
+func (a *Archives) made(k *compliance.Kind, info *event.FeedInfo, env compliance.Env) (compliance.Adapter, error) {
+	o := compliance.OptionsOf(info)
+	contents := o.Bool("files")
+	if contents && !slices.Contains(k.Targets, "dir") {
+		o.Fail("option files is only for archives in a directory or a bucket")
+	}
+	var bucket locked.Settings
+	if slices.Contains(k.Targets, "dir") {
+		bucket = locked.Read(o)
+	}
+	if bucket.Bucket != "" && env.FS == nil {
+		return a.lockedAdapter(k, info, bucket, env)
+	}
+	adapter, err := k.New(env, o)
+	if err == nil {
+		err = o.Err()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("adapter %s: %w", info.Adapter, err)
+	}
+	if contents && env.FS == nil && !env.Check { // a replay has the files of the adapter only
+		i := slices.IndexFunc(info.Options, func(o event.FeedOption) bool { return o.Name == "dir" })
+		adapter = compliance.WithContents(adapter, compliance.OS{}, info.Options[i].Value, a.Pool.Node(), a.openContent)
+	}
+	return adapter, nil
+}
+
+// lockedAdapter returns an adapter that writes each cut as a replay does, and stores the files in a bucket.
+func (a *Archives) lockedAdapter(k *compliance.Kind, info *event.FeedInfo, bucket locked.Settings, env compliance.Env) (compliance.Adapter, error) {
+	format := func(fs compliance.FS) (compliance.Adapter, error) {
+		env := env
+		env.FS, env.Dir = fs, bucket.Bucket
+		return a.made(k, info, env)
+	}
+	if _, err := format(compliance.NewMemory()); err != nil {
+		return nil, err
+	}
+	return a.Locked.Adapter(bucket, k.Name, compliance.HasContents(info), format)
+}
+
+// openContent opens the content of an uploaded file for an archive.
+func (a *Archives) openContent(ctx context.Context, f *event.FileUploaded) (io.ReadCloser, error) {
+	content, err := a.Files.Content(ctx, f)
+	if err != nil { // a nil *os.File is no nil io.ReadCloser
+		return nil, err
+	}
+	return content, nil
+}
+
+// program returns the command line of a program in the configuration.
+func (a *Archives) program(name string) ([]string, error) {
+	for _, p := range a.Config.Programs {
+		if p.Name == name {
+			return p.Command, nil
+		}
+	}
+	return nil, fmt.Errorf("the configuration of node %s has no program %q; add it under programs", a.Pool.Node(), name)
+}
+
+// mailServer returns a mail server of the configuration.
+func (a *Archives) mailServer(name string) (compliance.MailServer, error) {
+	for _, m := range a.Config.MailServers {
+		if m.Name == name {
+			server := compliance.MailServer{Address: m.Address, Hello: m.Hello, NoTLS: m.NoTLS, ImplicitTLS: m.ImplicitTLS, User: m.User, Token: m.Tokens(),
+				Password: func() (string, error) { return userinput.FirstLine(m.PasswordFile) }}
+			if host, err := config.ParseHost(a.Config.Host); m.Hello == "" && err == nil && net.ParseIP(host) == nil {
+				server.Hello = host
+			}
+			if m.CAFile != "" {
+				server.CA = func() ([]byte, error) { return userinput.PEM(m.CAFile) }
+			}
+			return server, nil
+		}
+	}
+	return compliance.MailServer{}, fmt.Errorf("the configuration of node %s has no mail server %q; add it under mail_servers", a.Pool.Node(), name)
+}

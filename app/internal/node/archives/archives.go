@@ -1,0 +1,219 @@
+// Package archives runs the compliance feeds of a node: it has the list of adapters, checks the settings of a feed, replays it,
+// and compares the files in its directories with the receipts.
+package archives
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/app/internal/config"
+	"parley/app/internal/node/views"
+	"parley/compliance"
+	"parley/compliance/eml"
+	"parley/internal/destination"
+	"parley/internal/locked"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/files"
+	"parley/webfront/ops"
+)
+
+// Archives are the compliance feeds of a node. The caller sets the fields up to Members, and calls Open.
+type Archives struct {
+	Config *config.Config
+	Log    *log.Log
+	Views  *views.Views
+	Files  *files.Service
+	Pool   compliance.Pool
+	Now    func() event.Time
+	Prove  func(ctx context.Context, w io.Writer, feed string, first, last event.Offset, before *chat.State) error // as in locked.Archive
+	Logger *slog.Logger
+
+	Destinations *destination.Guard
+	Members      func() []event.NodeID // the nodes of the pool; none: not known yet
+
+	Feeds  *compliance.Feeds
+	Locked *locked.Archive
+
+	wrongFiles *prometheus.GaugeVec
+	watched    atomic.Bool
+	progress   progress // of Watch
+	mu         sync.Mutex
+	wrong      map[string]string // by feed: what is wrong with its files, in one line
+	inBuckets  map[string]looked // by feed
+}
+
+// Open makes the feeds, with their metrics in r. Feeds.Run, Watch and WatchBuckets must run.
+func (a *Archives) Open(r prometheus.Registerer) error {
+	if err := a.openBuckets(); err != nil {
+		return err
+	}
+	cfg := compliance.FeedsConfig{Metrics: compliance.NewMetrics(), Make: func(cut, now *event.FeedInfo) (compliance.Adapter, error) {
+		k := adapters[cut.Adapter]
+		if k == nil {
+			return nil, fmt.Errorf("this version of parley has no adapter %q; install the version of the other nodes", cut.Adapter)
+		}
+		movable := compliance.Kind{Targets: slices.Concat(k.Targets, locked.Options)}
+		info := movable.Effective(cut, now)
+		return a.deliveryAdapter(&info)
+	}}
+	cfg.Base, cfg.Newest = a.Views.Snapshots.GentlyBefore, a.Views.Rooms.Rows.Clone
+	cfg.Sealer = func() compliance.Seal { return a.Locked.Sealer(a.Logger) }
+	r.MustRegister(cfg.Metrics.Collectors()...)
+	r.MustRegister(compliance.SilencedMetric(a.Pool.State))
+	for _, c := range a.Config.Feeds {
+		adapter, err := a.deliveryAdapter(fromFile(c.Adapter, c.Dir))
+		if err != nil {
+			return fmt.Errorf("compliance feed %s: %w", c.Name, err)
+		}
+		cfg.Static = append(cfg.Static, compliance.FeedConfig{Name: c.Name, Adapter: adapter, Every: c.Every})
+	}
+	a.wrong = map[string]string{}
+	a.wrongFiles = prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_compliance_wrong_files",
+		Help: "Files in the directory or bucket of a feed that are missing, altered or foreign, as this node sees it."}, []string{"feed"})
+	r.MustRegister(a.wrongFiles)
+	a.Feeds = compliance.NewFeeds(cfg, a.Pool, a.Log, a.Logger)
+	return nil
+}
+
+// leastEvery is the shortest allowed interval between two cuts; feeds that deliver events as they come have no
+// interval. A demo pool may use shorter intervals, because users want to see its files.
+const leastEvery = time.Minute
+
+// Check refuses settings that cannot work, before they are in the log.
+func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
+	if a.Feeds.Static(name) {
+		return errors.New("it is in the configuration files of the nodes, under feeds; change it there, on every node")
+	}
+	if e := time.Duration(info.Every); e != 0 && e < leastEvery && !a.Config.Demo {
+		return fmt.Errorf("the time between two deliveries is %v; use 1m to 720h, or 0 to deliver events as they come", e)
+	}
+	if info.Adapter == "" {
+		return fmt.Errorf("a new feed needs an adapter; use one of %s", adapterNames())
+	}
+	k := adapters[info.Adapter]
+	if k == nil {
+		return noAdapter(info.Adapter)
+	}
+	env := a.env()
+	env.Check = true
+	if _, err := a.made(k, info, env); err != nil {
+		return err
+	}
+	for _, o := range info.Options {
+		if o.Name == eml.PassOver && !a.Pool.State().Uses(event.Format03) {
+			return fmt.Errorf("all nodes need version 0.3 or later for the option %s", o.Name)
+		}
+		if o.Name == "bucket" {
+			return a.checkBucket(name, info, whatIf)
+		}
+		if o.Name == "dir" {
+			return a.checkDirectory(o.Value, whatIf)
+		}
+	}
+	return nil
+}
+
+// Replay writes again, in memory, what a feed has delivered.
+func (a *Archives) Replay(ctx context.Context, feed string, from, to event.Offset, each func(admin.ReplayedCut) error) error {
+	if fd, _ := a.Pool.State().Feed(feed); !fd.IsArchive() {
+		return chat.NoArchive(feed)
+	}
+	return replayRefusal(compliance.Replay(ctx, a.Log, feed, from, to, nil, func(fs compliance.FS, cut *event.FeedInfo) (compliance.Adapter, error) {
+		info := *cut
+		if info.Adapter == "" { // a feed of the configuration file
+			for _, c := range a.Config.Feeds {
+				if c.Name == feed {
+					info = *fromFile(c.Adapter, c.Dir)
+				}
+			}
+		}
+		return a.Adapter(&info, fs, "replay")
+	}, func(r compliance.Replayed) error {
+		return each(admin.ReplayedCut{First: r.First, Last: r.Last, Name: r.Receipt.Name, Bytes: r.Receipt.Bytes, SHA256: r.Receipt.SHA256[:], Files: r.Files})
+	}))
+}
+
+// replayRefusal turns an error into a refusal if a retry, or another node, would have the same result.
+func replayRefusal(err error) error {
+	if errors.Is(err, compliance.ErrReplay) || errors.Is(err, compliance.ErrNoReplay) {
+		return chat.Refuse(chat.CodeConflict, "%v", err)
+	}
+	return err
+}
+
+// Status returns this node's view of the compliance feeds.
+func (a *Archives) Status() []admin.FeedStatus {
+	var out []admin.FeedStatus
+	for _, s := range a.Feeds.List() {
+		fs := admin.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
+			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason, FilesError: a.wrongIn(s.Feed), Refused: s.Refused,
+			Untried: a.untried(s.Feed)}
+		if s.Oldest != 0 {
+			fs.OldestAgeSeconds = max(0, time.Since(s.Oldest.UTC()).Seconds())
+		}
+		out = append(out, fs)
+	}
+	return out
+}
+
+// untried reports whether a feed has delivered nothing since it was last set or resumed.
+func (a *Archives) untried(feed string) bool {
+	fd, _ := a.Pool.State().Feed(feed)
+	if fd.At == 0 || fd.Receipt >= fd.Revision {
+		return fd.At == 0
+	}
+	set, err := a.Log.Read(fd.Revision, 1)
+	return err != nil || len(set) == 0 || set[0].At > fd.At
+}
+
+// Failing names the feeds that are paused, that fail on this node, or whose target has refused something for good. If there are
+// none, but a target has not been reached yet, the error is an ops.Unchecked.
+func (a *Archives) Failing() error {
+	var errs []error
+	var untried []string
+	for _, s := range a.Feeds.List() {
+		if a.untried(s.Feed) {
+			untried = append(untried, s.Feed)
+		}
+		if s.State == compliance.StatePaused {
+			errs = append(errs, fmt.Errorf("feed %s is paused (%s) and archives nothing; `parley feed resume %[1]s` continues it", s.Feed, cmp.Or(s.Reason, "no reason given")))
+		}
+		if s.LastError != "" {
+			errs = append(errs, fmt.Errorf("feed %s: %s", s.Feed, s.LastError))
+		}
+		if s.Refused != "" {
+			errs = append(errs, fmt.Errorf("feed %s: %s", s.Feed, s.Refused))
+		}
+	}
+	if len(errs) == 0 && len(untried) > 0 {
+		return ops.Unchecked("nothing was delivered yet with the present settings of " + strings.Join(untried, ", "))
+	}
+	return errors.Join(errs...)
+}
+
+// Silencing names the categories in which users cannot post because an archive is behind.
+func (a *Archives) Silencing() error {
+	var errs []error
+	for c, why := range compliance.Silenced(a.Pool.State(), a.Now()) {
+		errs = append(errs, fmt.Errorf("users cannot post in category %s: %s", c.Info.Name, why))
+	}
+	return errors.Join(errs...)
+}
+
+// Delivered returns the last offset up to which every feed has a receipt. What refused mails contain must stay
+// all the same: see ErasableLog and WithheldFiles.
+func (a *Archives) Delivered() event.Offset { return a.Feeds.Receipted(a.Log.Head().Offset) }

@@ -1,0 +1,220 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+
+	"parley/app/internal/config"
+	"parley/app/internal/node/health"
+	"parley/internal/base/shortage"
+	"parley/internal/version"
+	"parley/projections/chat"
+	"parley/raftnode"
+	"parley/webfront/ops"
+)
+
+// electionTakes returns how long the node stays ready without a leader: the silence that it waits for, the election,
+// and the time between two checks.
+func (n *Node) electionTakes() time.Duration {
+	return n.cfg.Raft.HeartbeatTimeout + n.raft.Grace() + 4*time.Second
+}
+
+// checks are the conditions of /readyz: whether people can chat on this node. docs/machines.md lists them.
+func (n *Node) checks() []ops.Check {
+	type check = func(context.Context) error
+	quick := func(problem func() error) check { return func(context.Context) error { return problem() } }
+	// unless skips a check, for a reason.
+	unless := func(skip func() bool, why ops.Unchecked, run check) check {
+		return func(ctx context.Context) error {
+			if skip() {
+				return why
+			}
+			return run(ctx)
+		}
+	}
+	// given keeps a check from passing before it has what it needs to look.
+	given := func(has func() bool, otherwise ops.Unchecked, run check) check {
+		return func(ctx context.Context) error {
+			if err := run(ctx); err != nil || has() {
+				return err
+			}
+			return otherwise
+		}
+	}
+	// While nodes have committed different events, the advice of some checks is wrong, and one-history says what to do.
+	undisputed := func(run check) check {
+		return unless(func() bool { return n.members.Disputed() != "" }, "one-history fails", run)
+	}
+	settled := func(run check) check {
+		return given(func() bool { _, ok := n.raft.Presence(); return ok }, "the other nodes may not have answered yet", run)
+	}
+	withOthers := func(run check) check { return given(n.hearsOthers, "no other node answers", run) }
+	out := []ops.Check{
+		{Name: "started", Logged: true, Run: undisputed(quick(func() error { return n.starting("the node") }))},
+		{Name: "leader", Run: undisputed(ops.Tolerate(n.electionTakes, n.leaderAnswers))},
+		{Name: "log", Live: true, Run: quick(n.log.Err)},
+		{Name: "disk", Run: quick(health.Disk(n.cfg.Data).Problem)},
+		{Name: "clock", Warn: true, Run: withOthers(quick(n.members.Clock))},
+		{Name: "certificate", Logged: true, Run: quick(func() error { return health.Certificate(n.identity) })},
+		{Name: "public-certificate", Warn: true, Run: quick(n.publicProblem)}, // failing would take all nodes out at once
+		{Name: "feeds", Warn: true, Run: quick(n.feedsProblem)},
+		{Name: "archive-files", Warn: true, Logged: true, Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
+		{Name: "archive", Warn: true, Run: quick(n.archives.Silencing)},
+		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures
+		{Name: "nodes-agree", Warn: true, Logged: true, Run: given(n.comparer.Compared, "the node was not compared with another one lately", quick(n.comparer.Differing))},
+		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.Absent)))},
+		{Name: "one-pool", Warn: true, Run: withOthers(quick(n.members.Rivals))}, // a forgotten node with an old disk must not take a pool out of service
+		{Name: "drained", Logged: true, Run: quick(n.members.Draining)},          // so that load balancers leave the node out
+		{Name: "files", Warn: true, Run: given(n.files.Counted, "the node has not gone through the list of files yet", n.files.Check)},
+		{Name: "member", Logged: true, Run: quick(n.members.Outside)},
+		{Name: "one-history", Run: quick(n.members.Halted)},
+		// A pool with a leader has a majority that passes this check, so it cannot take all nodes out of service.
+		{Name: "vote", Logged: true, Run: undisputed(quick(n.members.Voteless))},
+		{Name: "active-servers", Run: settled(quick(n.members.NoActiveServer))},
+		{Name: "connections", Run: quick(func() error { return health.Connections(n.front.Load()) })},
+		{Name: "load", Warn: true, Run: quick(n.admission.Problem)},
+		{Name: "https-connections", Warn: true, Run: quick(n.httpsLimit.Problem)},
+		{Name: "descriptors", Run: quick(n.descriptorsProblem)},
+		{Name: "passwords", Warn: true, Run: quick(func() error { return health.Passwords(n.views.State(), n.vault) })},
+		{Name: "directory", Warn: true, Logged: true, Run: quick(n.directories.Problem), Detail: n.directories.Ages},
+		{Name: "search", Warn: true, Run: quick(func() error { return health.Search(n.views.Search.Lag()) })},
+	}
+	if n.provider != nil {
+		out = append(out, ops.Check{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })})
+	}
+	if n.backups != nil {
+		out = append(out, ops.Check{Name: "backup", Warn: true, Logged: true, Run: quick(n.backupProblem)})
+	}
+	for _, r := range n.views.Runners() {
+		out = append(out, ops.Check{Name: "projection-" + r.Name(), Logged: true, Run: quick(func() error { return health.Projection(r.Err()) })})
+	}
+	for i, c := range out {
+		named := func(ctx context.Context) error { return health.NameShortage(c.Run(ctx)) }
+		out[i].Run = unless(n.isStranded, "data fails", named) // what they would find follows from that
+	}
+	return append(out, ops.Check{Name: "data", Logged: true, Run: quick(n.whyStranded)})
+}
+
+// descriptorsProblem checks the file descriptors, and tells the other nodes if none is free.
+func (n *Node) descriptorsProblem() error {
+	problem := health.Descriptors{}.Problem()
+	n.members.TellOutOfDescriptors(problem != nil && strings.HasPrefix(problem.Error(), shortage.NoDescriptors))
+	return problem
+}
+
+// feedsProblem names the feeds that do not archive. These include a paused feed that the log knows from configuration
+// files, and that the file of this node lacks, as after a restore. If it is not paused, the operator has ended it.
+func (n *Node) feedsProblem() error {
+	var problems []error
+	for feed := range n.views.State().Feeds() {
+		inFile := slices.ContainsFunc(n.cfg.Feeds, func(f config.Feed) bool { return f.Name == feed.Name })
+		if feed.Paused && feed.Active() && !feed.Configured() && !inFile {
+			problems = append(problems, fmt.Errorf("feed %s is paused, and this node's configuration file lacks it: "+
+				"add it to `feeds:` on every node, restart the nodes, and run `parley feed resume %[1]s`. "+
+				"If you no longer want the feed, `parley feed resume %[1]s` alone ends this warning", feed.Name))
+		}
+	}
+	failing := n.archives.Failing()
+	if len(problems) > 0 && errors.As(failing, new(ops.Unchecked)) {
+		failing = nil // it would hide the problems
+	}
+	return errors.Join(append(problems, failing)...)
+}
+
+// hearsOthers reports whether another member answers this node.
+func (n *Node) hearsOthers() bool {
+	members, _ := n.raft.Presence()
+	return slices.ContainsFunc(members, func(m raftnode.Presence) bool { return m.ID != n.id && m.Answers })
+}
+
+// leaderAnswers submits a command without an effect, in the way that a post goes. The leader answers it once a majority has
+// confirmed that it leads.
+func (n *Node) leaderAnswers(ctx context.Context) error {
+	id, _, ok := n.raft.Leader()
+	if !ok {
+		return errors.New(n.members.Leaderless())
+	}
+	answer := make(chan error, 1)
+	nothing := n.agent.Request(&chat.LoseNode{Node: n.id}) // incarnation 0 was replaced by the first start
+	n.Submit(nothing, func(_ chat.Outcome, err error) { answer <- err })
+	var err error
+	select {
+	case err = <-answer:
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	if errors.Is(err, chat.ErrUnavailable) || ctx.Err() != nil {
+		return fmt.Errorf("%s leads the pool but does not answer, and posts wait: look at its log messages, and at the network between it and %s; `parley pool transfer` lets another node lead: %w", id, n.id, err)
+	}
+	return nil // a refusal is an answer too
+}
+
+// registerMetrics registers the metrics of the parts that are open from the start to the end.
+func (n *Node) registerMetrics(openApprovals func() int) {
+	gauge := func(name, help string, value func() float64) prometheus.Collector {
+		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value)
+	}
+	build := version.Get()
+	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_build_info", Help: "Always 1. The labels name the program that runs.",
+		ConstLabels: prometheus.Labels{"version": build.Version, "revision": build.Commit, "goversion": build.Go}}, func() float64 { return 1 }))
+	n.registry.MustRegister(slices.Concat(n.raft.Collectors(), n.views.Collectors(), n.signIns.Collectors(), n.browserMetrics.Collectors())...)
+	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		n.log.Metrics(), n.members, n.directories, health.Disk(n.cfg.Data),
+		gauge("parley_requests_waiting", "Requests of users, administrators and this node that have no answer yet.",
+			func() float64 { return float64(n.router.Waiting()) }),
+		gauge("parley_approvals_waiting", "Requests that wait for a second administrator, and have not lapsed.",
+			func() float64 { return float64(openApprovals()) }),
+		gauge("parley_certificate_not_after_seconds", "When the certificate of this node ends, as a Unix time.",
+			func() float64 { return float64(n.identity.NotAfter().Unix()) }),
+		gauge("parley_upgrade_unfinished", "1 while the pool uses an older format than this program's newest.",
+			func() float64 {
+				if n.current.Load() && n.views.State().Format() != chat.NewestFormat() {
+					return 1
+				}
+				return 0
+			}),
+		gauge("parley_proof_key_missing", "1 while this node does not have the key that signs checkpoints, so that it cannot sign any.",
+			func() float64 {
+				if n.prover.KeyMissing() != nil {
+					return 1
+				}
+				return 0
+			}))
+}
+
+// starting returns an error until the node is ready for the first time. who names the node in it.
+func (n *Node) starting(who string) error {
+	select {
+	case <-n.ready:
+		return nil
+	default:
+		return chat.Refuse(chat.CodeUnavailable, "%s is not ready yet: %s", who, n.Waits())
+	}
+}
+
+// Waits says, for people, why a node is not ready yet.
+func (n *Node) Waits() string {
+	return cmp.Or(n.members.Waits(), n.views.Behind(), "the pool has not yet noted the start of this node")
+}
+
+// isReady reports whether no health check fails: the node serves clients, and its vote counts if it has one. This is
+// the only meaning of "ready": a new condition belongs in checks.
+func (n *Node) isReady() bool { return n.health.IsReady() }
+
+// Problems returns the health checks that fail or warn, each with its reason.
+func (n *Node) Problems() []string { return n.health.Problems() }
+
+// Alive reports whether the node gets on with its work: its log can be written, and its room state has moved since the last
+// call, or has all that was committed then. A node that hangs may also not answer. One that has no leader, or is cut off
+// from the others, is alive: a new start would not help it.
+func (n *Node) Alive() bool {
+	return n.pulse.Beats(n.views.Rooms.Offset(), n.log.Head().Offset) && n.log.Err() == nil
+}

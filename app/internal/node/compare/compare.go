@@ -1,0 +1,179 @@
+// Package compare compares the log and the room state of a node with those of the others. A node that differs from most of them
+// goes into quarantine.
+package compare
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/app/internal/node/views"
+	"parley/internal/base/wait"
+	"parley/internal/version"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/state"
+	"parley/webfront/admin"
+)
+
+// Comparer compares one node with the others.
+type Comparer struct {
+	Node   event.NodeID
+	Data   string // the data directory
+	Log    *log.Log
+	Views  *views.Views
+	Others func() []admin.Member
+	Ask    func(context.Context, admin.Member, event.Offset) (admin.Digest, error)
+	Logger *slog.Logger
+
+	// For tests. If the pool becomes quiet, the offset may never be reached, and the next comparison uses another one.
+	Within time.Duration              // limits the wait for the offset; 0: 8 s. The other nodes wait for 5 s
+	Hash   func(*chat.State) [32]byte // nil: that of the state
+
+	differing atomic.Pointer[[]event.NodeID] // nodes that differed from this one; nil: nodes are not compared
+	rounds    rounds
+	compared  atomic.Bool
+}
+
+// ahead is how far in the future the compared offset is on a busy pool: all nodes must get the question before they reach it.
+const ahead = 2 * time.Second
+
+// hashWithin limits the hashing after the wait: the largest allowed state takes some 10 s on every node, and 35 with its pauses.
+const hashWithin = time.Minute
+
+// Run compares regularly until ctx ends, with metrics in r. It returns an error if it has put the node into quarantine.
+func (c *Comparer) Run(ctx context.Context, every time.Duration, r prometheus.Registerer) error {
+	differs := prometheus.NewGauge(prometheus.GaugeOpts{Name: "parley_scrub_nodes_differing",
+		Help: "Nodes whose log or state differed from this node's at the same event, when they were last compared."})
+	compared := prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_scrub_compared_total",
+		Help: "Comparisons of this node's digest with that of another node. If the number does not grow, the nodes are not compared."})
+	r.MustRegister(differs, compared)
+	var known []event.NodeID
+	for at := range c.rounds.all(ctx, every) {
+		v, err := c.at(ctx, at)
+		if at > c.Log.Head().Offset { // a log that differs does not grow: the others must be asked where it ends
+			v, err = c.Once(ctx)
+		}
+		c.compared.Store(len(v.Answers) > 0)
+		if err != nil {
+			c.Logger.Debug("nodes were not compared", "error", err) // the node is busy or alone: try again next time
+			continue
+		}
+		compared.Add(float64(len(v.Answers)))
+		now := remember(known, v.differ, v.Answers)
+		known = now
+		c.differing.Store(&now)
+		differs.Set(float64(len(now)))
+		switch {
+		case v.outvoted:
+			return quarantine(c.Data, v.Err)
+		case v.Err != nil:
+			c.Logger.Error("other nodes have other data than this one", "error", v.Err)
+		}
+	}
+	return nil
+}
+
+// Compared reports whether the last attempt has compared this node with another one.
+func (c *Comparer) Compared() bool { return c.compared.Load() }
+
+// Differing names the nodes that differed from this one.
+func (c *Comparer) Differing() error {
+	if d := c.differing.Load(); d != nil && len(*d) > 0 {
+		return fmt.Errorf("the log or the room state of %s differed from that of %s when they were last compared: look at the log messages of these nodes", event.And(*d), c.Node)
+	}
+	return nil
+}
+
+// Once gets the digests of all nodes at the same offset, and compares them.
+func (c *Comparer) Once(ctx context.Context) (Verdict, error) { return c.at(ctx, 0) }
+
+// soon returns an offset that no node has passed yet: on a quiet pool the head, where all nodes are already.
+func (c *Comparer) soon(ctx context.Context) (event.Offset, error) {
+	before := c.Log.Head().Offset
+	if err := wait.Sleep(ctx, time.Second); err != nil {
+		return 0, err
+	}
+	at := c.Log.Head().Offset
+	if rate := at - before; rate > 0 {
+		at += rate*event.Offset(ahead/time.Second) + 1
+	}
+	return at, nil
+}
+
+// at is Once at the offset that another node has chosen; 0: this one chooses.
+func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err error) {
+	within := cmp.Or(c.Within, 8*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, within+hashWithin)
+	defer cancel()
+	reach, cancelReach := context.WithTimeout(ctx, within)
+	defer cancelReach()
+	if at == 0 {
+		if at, err = c.soon(ctx); err != nil {
+			return Verdict{}, err
+		}
+		at = c.rounds.begin(at)
+	}
+	others := c.Others()
+	answers := make([]admin.Digest, len(others)) // empty for a node that is down or too slow
+	var asked sync.WaitGroup
+	for i, m := range others {
+		asked.Go(func() {
+			if d, err := c.Ask(ctx, m, at); err == nil && d.Offset <= at {
+				answers[i] = d
+			}
+		})
+	}
+	mine, err := c.Digest(reach, at)
+	if err != nil {
+		return Verdict{}, fmt.Errorf("state of this node at event %d: %w", at, err)
+	}
+	asked.Wait()
+	var aligned []admin.Digest
+	for _, d := range answers {
+		if d, ok := align(mine, d, c.Views.ChainAt); ok && d.Offset > 0 {
+			aligned = append(aligned, d)
+		}
+	}
+	v := judge(mine, aligned)
+	v.Answers = aligned
+	return v, nil
+}
+
+// Digest returns the hashes by which this node is compared at an offset. ctx limits the wait for the offset, not the
+// hashing. If the state has already passed the offset, the digest has only the chain value. If the node does not
+// reach the offset in time, the digest is that of the end of its log. That reveals a node whose log differs: no new
+// batch continues its log, so it never reaches the offset.
+func (c *Comparer) Digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
+	return c.rounds.once(at, c.Views.State().Offset(), func() (admin.Digest, error) { return c.digest(ctx, at) })
+}
+
+func (c *Comparer) digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
+	d := admin.Digest{Node: c.Node, Offset: at, Version: version.Number}
+	s, err := c.Views.Rooms.Rows.Exactly(ctx, at)
+	switch {
+	case err == nil:
+		hash := c.Hash
+		if hash == nil {
+			hash = func(s *chat.State) [32]byte { return s.HashInSteps(wait.Gently(c.rounds.stopped())) }
+		}
+		d.Chain, d.State = s.Chain().String(), fmt.Sprintf("%x", hash(s))
+		return d, nil
+	case errors.Is(err, state.ErrPassed):
+	case ctx.Err() != nil:
+		d.Offset = min(at, c.Views.State().Offset())
+	default:
+		return admin.Digest{}, err
+	}
+	chain, err := c.Views.ChainAt(d.Offset)
+	d.Chain = chain.String()
+	return d, err
+}

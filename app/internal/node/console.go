@@ -1,0 +1,59 @@
+package node
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"parley/app/internal/doctor"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/browser"
+)
+
+// administration serves the admin API and the console beside other paths.
+func administration(others, api, console http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/", others)
+	mux.Handle(admin.Prefix+"/", api)
+	mux.Handle("/admin", console)
+	mux.Handle("/admin/", console)
+	return mux
+}
+
+func noConsole(w http.ResponseWriter, _ *http.Request) {
+	http.Error(w, "The console is not at this address: use the one in listen.admin.", http.StatusNotFound)
+}
+
+// signInWithin is how long a request of the console waits for a node that does not know its sign-in yet.
+const signInWithin = 2 * time.Second
+
+// visitor is admin.Options.Visitor. It needs no front, so that the console also works on a drained node.
+func (n *Node) visitor(r *http.Request) (event.Principal, *chat.State, bool) {
+	return browser.Visitor(r, func(at event.Offset) *chat.State {
+		if n.views.State().Offset() < at {
+			ctx, cancel := context.WithTimeout(r.Context(), signInWithin)
+			defer cancel()
+			_ = n.views.Rooms.WaitFor(ctx, at) // after that the state lacks the sign-in
+		}
+		return n.views.State()
+	})
+}
+
+// pageURL returns the address of the chat page, without the last slash.
+func (n *Node) pageURL() string { return strings.TrimSuffix(n.roomPages(), "/rooms") }
+
+// examine is admin.Options.Examine.
+func examine(nodes []admin.NodeStatus, machines []admin.Machine, feeds []admin.FeedStatus) (out []admin.Finding) {
+	now := time.Now()
+	facts := doctor.Facts{Now: now, Nodes: nodes, Machines: machines, Feeds: feeds}
+	for _, m := range machines { // a silent node has made the others' answers wait
+		facts.Within = max(facts.Within, now.Sub(time.UnixMilli(m.AskedMS)))
+	}
+	for _, f := range doctor.Examine(facts) {
+		out = append(out, admin.Finding{Check: f.Check, OK: f.OK, Nodes: f.Nodes, Skipped: f.Skipped, Text: f.Text})
+	}
+	return out
+}

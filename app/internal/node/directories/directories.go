@@ -1,0 +1,296 @@
+// Package directories keeps a pool up to date with its LDAP directories. The leader makes the runs. Nothing depends on that: a run
+// that another one has overtaken is refused by the rules, and begins again.
+package directories
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"parley/app/internal/importer/dirsync"
+	"parley/app/internal/importer/ldapread"
+	"parley/internal/access/apart"
+	"parley/internal/admission"
+	"parley/internal/base/wait"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
+	"parley/webfront/admin"
+)
+
+// Pool is what runs need of a node.
+type Pool interface {
+	Submit(ctx context.Context, r chat.Request) (chat.Outcome, error)
+	State() *chat.State
+	Scratch() *chat.State
+}
+
+// Runner makes runs, and remembers the last ones. It implements admin.Directories.
+type Runner struct {
+	Pool      Pool
+	Self      chat.Origin // of scheduled runs
+	Leads     func() bool
+	Vault     *passwords.Vault
+	Admission *admission.Queue // lets chat go first
+	Others    func() []admin.Member
+	Ask       func(context.Context, admin.Member) ([]admin.Directory, error)
+	Logger    *slog.Logger
+
+	mu         sync.Mutex
+	last       map[string]admin.LastRuns
+	pending    map[string]dirsync.Pending
+	incomplete map[string]incompleteGroups
+	running    map[string]chan struct{} // closed when the run ends
+}
+
+// hearEvery is how often a node learns of the runs of the others, in seconds.
+const hearEvery = 5
+
+// Run makes the scheduled runs until ctx ends.
+func (r *Runner) Run(ctx context.Context) {
+	var runs sync.WaitGroup
+	defer runs.Wait()
+	ticks := 0
+	for range wait.NowAndTicks(ctx, time.Second) {
+		if ticks++; ticks%hearEvery == 1 {
+			r.Hear(ctx)
+		}
+		for _, name := range r.due(time.Now()) {
+			if end, _ := r.begin(name); end != nil {
+				runs.Go(func() {
+					defer end()
+					_, _ = r.run(ctx, name, r.Self, admin.SyncDirectory{}, false, func(string, int) {}) // it is remembered and logged
+				})
+			}
+		}
+	}
+}
+
+// due returns the directories that this node is to read now. The first run waits as long as any other, which leaves time for --what-if.
+func (r *Runner) due(now time.Time) (names []string) {
+	last := r.remembered()
+	for x := range r.Pool.State().Sources() {
+		if x.Info.Every > 0 && now.Sub(later(last[x.Name].LastRun, x.SetAt)) >= every(&x) && r.Leads() {
+			names = append(names, x.Name)
+		}
+	}
+	return names
+}
+
+func every(x *chat.Source) time.Duration { return time.Duration(x.Info.Every) * time.Second }
+
+func later(t time.Time, set event.Time) time.Time {
+	if at := time.Unix(0, int64(set)); at.After(t) {
+		return at
+	}
+	return t
+}
+
+// begin returns the function that ends a run, or a channel that is closed when the present run has ended.
+func (r *Runner) begin(name string) (end func(), busy <-chan struct{}) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if other := r.running[name]; other != nil {
+		return nil, other
+	}
+	if r.running == nil {
+		r.running = map[string]chan struct{}{}
+	}
+	done := make(chan struct{})
+	r.running[name] = done
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.running, name)
+		close(done)
+	}, nil
+}
+
+// Try implements admin.Directories.
+func (*Runner) Try(ctx context.Context, info *event.DirectoryInfo, password string) error {
+	return ldapread.Try(ctx, info, password)
+}
+
+// Sync implements admin.Directories. It does not join a run that has begun, which may have read too early.
+func (r *Runner) Sync(ctx context.Context, name string, by chat.Origin, how admin.SyncDirectory, whatIf bool, progress func(string, int)) (admin.DirectoryRun, error) {
+	for {
+		end, busy := r.begin(name)
+		if end != nil {
+			defer end()
+			return r.run(ctx, name, by, how, whatIf, progress)
+		}
+		select {
+		case <-busy:
+		case <-time.After(time.Second):
+			progress("wait", 0)
+		case <-ctx.Done():
+			return admin.DirectoryRun{}, ctx.Err()
+		}
+	}
+}
+
+// tries is how often a run begins again, and how often it reads for two reads that agree.
+const tries = 4
+
+// run makes a sync, and remembers how it has ended.
+func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how admin.SyncDirectory, whatIf bool,
+	progress func(string, int)) (out admin.DirectoryRun, err error) {
+	var p *planned
+	for try := 1; ; try++ {
+		if p, err = r.plan(ctx, name, by, how, whatIf, progress); err == nil && !whatIf {
+			p.Report.Offset, err = r.apply(ctx, p.Plan, by, progress)
+		}
+		overtaken := err != nil && chat.AsRefusal(err).Rule == chat.RuleOvertaken
+		if !overtaken || try == tries || wait.Sleep(ctx, time.Duration(try)*time.Second) != nil {
+			break
+		}
+	}
+	if p != nil {
+		var failed error
+		p.Report.SignedOut, failed = r.endOutdatedSignIns(ctx, name, p.passwords, by, whatIf)
+		err = cmp.Or(err, failed)
+		if !whatIf {
+			p.Report.UnavailableServers = unavailableServers(ctx, &p.source)
+		}
+		out = p.Report
+	}
+	if err == nil && p.Failure != "" {
+		err = chat.Refuse(chat.CodeConflict, "the sync has failed, and applies only what takes access away: %s. "+
+			"If that is intended, use `parley directory sync %s --force`", p.Failure, name)
+		out.Failure = p.Failure
+	}
+	if !whatIf && ctx.Err() == nil {
+		r.note(name, p, err)
+	}
+	return out, err
+}
+
+// planned is what a sync is to do: all that the directory says, or the part that needs no confirmation.
+type planned struct {
+	*dirsync.Plan
+	source    chat.Source
+	passwords []passwordChange
+}
+
+// plan reads and compares. A paged read is no snapshot: whoever moves meanwhile can be missing from it, or from
+// groups. So a plan that takes something away counts only if the next read takes the same.
+func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admin.SyncDirectory, whatIf bool,
+	progress func(string, int)) (*planned, error) {
+	src, ok := r.Pool.State().Source(name)
+	if !ok {
+		return nil, chat.NoSource(name)
+	}
+	password, err := r.Vault.Reveal(src.Info.Account(), &src.Secret)
+	if err != nil {
+		return nil, unchanged(err)
+	}
+	takes := ""
+	for range tries {
+		readAt := event.Time(time.Now().UnixNano())
+		list, err := ldapread.Read(ctx, &src.Info, password, func(entries int) error {
+			progress("read", entries)
+			return r.Admission.Wait(ctx, admission.Import, 1, admission.Forever)
+		})
+		if err != nil {
+			return nil, unchanged(err)
+		}
+		options := dirsync.Options{Source: src, Now: event.Time(time.Now().UnixNano()), NewID: uuid.NewString,
+			ReadAt: readAt, Pending: r.pendingOf(name), Viewer: apart.ViewerOf(by.By, by.Roles)}
+		p, err := dirsync.Compare(r.Pool.Scratch(), list, options)
+		if err == nil {
+			p, err = permitted(p, how)
+		}
+		if err != nil {
+			return nil, err
+		}
+		p.Report.WhatIf = whatIf
+		if whatIf || p.Takes == "" || p.Takes == takes {
+			p.Release()
+			passwords := passwordChanges(list, len(src.Info.URLs()) > 1)
+			p.Report.NoPasswordTimes = len(list.Accounts) > 0 && len(passwords) == 0
+			return &planned{p, src, passwords}, nil
+		}
+		takes = p.Takes
+	}
+	return nil, unchanged(fmt.Errorf("no two of %d reads agree, because people are being moved or disabled just now; try again later", tries))
+}
+
+// pendingOf returns the mass disabling that this node's last sync of a directory has held back.
+func (r *Runner) pendingOf(name string) dirsync.Pending {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.pending[name]
+}
+
+// keepPending remembers what pendingOf returns.
+func (r *Runner) keepPending(name string, pending dirsync.Pending) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.pending == nil {
+		r.pending = map[string]dirsync.Pending{}
+	}
+	r.pending[name] = pending
+}
+
+// permitted returns a complete plan if it may be applied, and otherwise its part that needs no confirmation.
+func permitted(complete *dirsync.Plan, how admin.SyncDirectory) (*dirsync.Plan, error) {
+	if how.Force {
+		complete.Failure = ""
+		return complete, nil
+	}
+	confirms := func(p *dirsync.Plan) bool {
+		return p.Failure == "" && (p.Report.Confirm == "" || p.Report.Confirm == how.Confirm)
+	}
+	if confirms(complete) {
+		return complete, nil
+	}
+	part, err := complete.HoldBack()
+	if err != nil {
+		return nil, err
+	}
+	if confirms(part) { // the code that --what-if has shown
+		return complete, nil
+	}
+	part.Report.Stopped = part.Failure == ""
+	return part, nil
+}
+
+// unchanged is the error of a run that has not got as far as changes. It is not of the class that means a pool without a leader.
+func unchanged(err error) error {
+	return chat.Refuse(chat.CodeConflict, "nothing was changed: %v", err)
+}
+
+// leaderWithin is how long a step waits for a leader.
+const leaderWithin = time.Minute
+
+// apply submits the steps, each in its turn. They are the directory's doing, so the roles of who asked for the run do not limit them.
+func (r *Runner) apply(ctx context.Context, p *dirsync.Plan, by chat.Origin, progress func(string, int)) (at event.Offset, _ error) {
+	rows := 0
+	for i, step := range p.Steps {
+		step.Confirmed = p.Report.Confirm != "" && !p.Report.Stopped && p.Failure == ""
+		req := chat.Request{Origin: chat.Origin{By: by.By, Node: by.Node}.AsPool(), Command: step}
+		_, _ = rand.Read(req.ID[:]) // it never fails
+		err := r.Admission.Wait(ctx, admission.Import, 1, admission.Forever)
+		for end := time.Now().Add(leaderWithin); err == nil; err = wait.Moment(ctx) {
+			var out chat.Outcome
+			if out, err = r.Pool.Submit(ctx, req); !errors.Is(err, chat.ErrUnavailable) || time.Now().After(end) {
+				at = max(at, out.Offset)
+				break
+			}
+		}
+		if err != nil {
+			return at, fmt.Errorf("the sync has ended after %d of %d steps, and the next one completes it: %w",
+				i, len(p.Steps), err)
+		}
+		rows += len(step.Rows)
+		progress("import", rows)
+	}
+	return at, nil
+}

@@ -1,0 +1,101 @@
+package directories
+
+import (
+	"crypto/sha256"
+	"slices"
+	"testing"
+	"time"
+
+	"parley/app/internal/importer/dirimport"
+	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin"
+)
+
+func TestOutdatedSignIns(t *testing.T) {
+	f := newFirm(t)
+	f.sync()
+	second := time.Unix(0, int64(f.pool.Now())).Truncate(time.Second).Add(time.Minute)
+	signIn := func(name string, number uint64) string { // at 400 ms times the number
+		at := second.Add(time.Duration(number) * 400 * time.Millisecond)
+		f.pool.Advance(at.Sub(time.Unix(0, int64(f.pool.Now()))) - time.Second) // each command takes a second
+		id := chat.SignInIDOf(number)
+		hash := sha256.Sum256([]byte(id))
+		expires := event.Time(at.Add(24 * time.Hour).UnixNano())
+		by := chat.Origin{By: user(name), Node: "n1", Endpoint: event.Endpoint(id)}
+		command := &chat.SignIn{ID: id, Door: event.DoorPage, Scheme: "bind", SHA256: hash[:], Expires: expires}
+		f.pool.Must(t, by, command)
+		return string(id)
+	}
+	at400, at800, at1200 := signIn("ann", 1), signIn("ann", 2), signIn("ann", 3)
+	signIn("ben", 4)
+	const token = "00000000-0000-4000-8000-0000000000a1"
+	hash := sha256.Sum256([]byte(token))
+	auditor, err := roles.Of("auditor")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.must(&chat.IssueToken{Token: token, Admin: user("ann"), SHA256: hash[:], Roles: auditor})
+
+	ann, _ := f.pool.State().User(user("ann"))
+	const sid = "S-1-5-21-1-2-3-1104"
+	for name, c := range map[string]struct {
+		directory, sid string
+		hasReplicas    bool
+		changed        time.Time
+		want           []string
+	}{
+		"not known":            {"corp", "", false, time.Time{}, nil},
+		"before all":           {"corp", "", false, second.Add(-time.Second), nil},
+		"between two":          {"corp", "", false, second.Add(600 * time.Millisecond), []string{token, at400}},
+		"in whole seconds":     {"corp", "", false, second, []string{token, at400, at800}},
+		"after all":            {"corp", "", false, second.Add(time.Minute), []string{token, at400, at800, at1200}},
+		"another directory":    {"other", "", false, second.Add(time.Minute), nil},
+		"in the grace period":  {"corp", sid, false, second.Add(-10 * time.Minute), nil},
+		"the period is over":   {"corp", sid, false, second.Add(-40 * time.Minute), []string{at400, at800, at1200}},
+		"OpenLDAP has none":    {"corp", "", false, second.Add(-40 * time.Minute), nil},
+		"a replica may lag":    {"corp", "", true, second.Add(-40 * time.Minute), []string{at400, at800, at1200}},
+		"signed in after that": {"corp", sid, false, second.Add(-2 * time.Hour), nil},
+	} {
+		entry := &dirimport.Object{ID: string(ann.Info.ID), SID: c.sid, PasswordChanged: c.changed}
+		list := &dirimport.Listing{Accounts: []*dirimport.Object{entry}}
+		now := event.Time(second.Add(30 * time.Minute).UnixNano())
+		var got []string
+		changes := passwordChanges(list, c.hasReplicas)
+		for _, outdated := range outdatedSignIns(f.pool.State(), c.directory, changes, now) {
+			got = append(got, outdated.ID)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: %q end, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestSyncSaysIfPasswordChangesAreHidden(t *testing.T) {
+	f := newFirm(t)
+	if !f.sync().NoPasswordTimes {
+		t.Error("no entry has the time of a password change, and the report does not say so")
+	}
+	f.change(func(c *content) { c.Entry("ann").Set("pwdLastSet", "133000000000000000") })
+	if f.sync().NoPasswordTimes {
+		t.Error("an entry has the time of a password change, and the report says that none has")
+	}
+}
+
+func TestSeveralServersHaveAGracePeriod(t *testing.T) {
+	f := newFirm(t)
+	f.change(func(c *content) { c.Entry("ann").Set("pwdLastSet", "133000000000000000") })
+	both := f.server.URL + " " + f.another("replica", base).server.URL
+	for urls, want := range map[string]bool{f.server.URL: false, both: true} {
+		f.set(func(i *event.DirectoryInfo) { i.URL = urls }, ldaptest.Password)
+		p, err := f.plan(t.Context(), f.name, chat.Origin{}, admin.SyncDirectory{}, true, func(string, int) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(p.passwords) != 1 || p.passwords[0].hasGracePeriod != want {
+			t.Errorf("%s: %+v, want a grace period: %v", urls, p.passwords, want)
+		}
+	}
+}

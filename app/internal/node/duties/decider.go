@@ -1,0 +1,96 @@
+package duties
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"parley/internal/admission/rates"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/state"
+	"parley/raftnode/sequencer"
+)
+
+// decider gives the sequencer the chat rules with a scratch state of its own.
+type decider struct {
+	state *chat.State
+	rates *rates.Limiter
+	rooms *state.Rooms
+	since event.Offset // at which state was cloned from rooms
+
+	// recovery returns the recovery that this node has still to record. It is nil once there is none.
+	recovery func() (*event.PoolRecovered, error)
+}
+
+// awaitRecovery refuses new messages until a recovery is in the log: they would get the ids of lost ones.
+func (d *decider) awaitRecovery(events []event.Draft) error {
+	if d.recovery == nil || !slices.ContainsFunc(events, takesMessageID) {
+		return nil
+	}
+	if pending, err := d.recovery(); pending != nil || err != nil {
+		return chat.Refuse(chat.CodeUnavailable, "the pool is recording its recovery; try again")
+	}
+	d.recovery = nil
+	return nil
+}
+
+func takesMessageID(e event.Draft) bool {
+	return e.Event.Kind() == event.KindPosted || e.Event.Kind() == event.KindMessageImported
+}
+
+func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Result, error) {
+	if now := d.state.Offset(); now > d.since+chat.ShareAfter && d.rooms.Current().Offset() == now { // nothing is in flight
+		if s := d.rooms.Clone(); s.Offset() == now {
+			d.state, d.since = s, now
+		}
+	}
+	if chat.IsQuery(r.Command) && d.state.Uses(event.Format03) {
+		if err := d.rates.TakeQuery(&r.Origin, at); err != nil {
+			return nil, chat.Result{}, err
+		}
+	}
+	dec, err := chat.Decide(d.state, r, chat.Env{At: at, NewID: uuid.NewString})
+	if err := d.awaitRecovery(dec.Events); err != nil {
+		return nil, chat.Result{}, err
+	}
+	if err == nil && d.state.Uses(event.Format03) { // earlier nodes would pass the refusal on as an internal error
+		if err := d.rates.Take(&r.Origin, dec.Events, at); err != nil {
+			return nil, chat.Result{}, err
+		}
+	}
+	dec.Result.Offset = dec.Offset
+	return dec.Events, dec.Result, err
+}
+
+// Patient reports whether a command is one of those that come in floods while people sign in.
+func Patient(r chat.Request) bool {
+	switch r.Command.(type) {
+	case *chat.SignIn, *chat.CloseSignIns, *chat.Join, *chat.Part, *chat.ReadHistory, *chat.ChangeMark:
+		return true
+	}
+	return false
+}
+
+func (d *decider) Fold(e event.Envelope) error { return d.state.Fold(e, nil) }
+
+// Scratch returns a scratch state at the head of the committed log. The sequencer calls it after the barrier of
+// its term, so no other node writes and the head does not change.
+func (a *Agent) Scratch(
+	ctx context.Context, head log.Head,
+) (sequencer.Decider[chat.Request, chat.Result], sequencer.Head, error) {
+	v, l := a.Views, a.Config.Limits
+	if err := v.Rooms.WaitFor(ctx, head.Offset); err != nil {
+		return nil, sequencer.Head{}, fmt.Errorf("wait for the room state at event %d: %w", head.Offset, err)
+	}
+	s := v.Rooms.Rows.Clone()
+	if s.Offset() != head.Offset {
+		return nil, sequencer.Head{}, fmt.Errorf("the room state ends at event %d, but the log at event %d: another node leads now", s.Offset(), head.Offset)
+	}
+	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
+	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery}
+	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
+}

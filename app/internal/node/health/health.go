@@ -1,0 +1,104 @@
+// Package health judges what a node finds on its machine and in its parts, and says what to do about it. Package node lists
+// the checks, and package ops runs them.
+package health
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+
+	"parley/app/internal/datadir/disk"
+	"parley/internal/base/shortage"
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
+	"parley/sipfront"
+	"parley/webfront/ops"
+	"parley/webfront/provider"
+)
+
+// Projection adds what to do to the reason why a projection does not get on.
+func Projection(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case disk.Full(err):
+		return fmt.Errorf("%w. The disk is full: free space on it", err)
+	case shortage.Is(err) && errors.As(err, new(*projections.RetryError)):
+		return fmt.Errorf("%w. The node goes on by itself when the shortage is over", err)
+	case errors.As(err, new(*projections.RetryError)):
+		return fmt.Errorf("%w. The node tries again by itself; if that does not help, look at its disk", err)
+	}
+	return fmt.Errorf("%w. Restart the node, with the version of the other nodes if that is newer", err)
+}
+
+// searchLag is how many events a search index that keeps up may be behind: two of its batches.
+const searchLag = 10_000
+
+// Search warns while a search index is far behind the log.
+func Search(lag uint64) error {
+	if lag <= searchLag {
+		return nil
+	}
+	return errors.New("the search index is behind, so searches on this node miss newer messages and rooms. It catches up by itself; parley_search_lag_events says how far it is")
+}
+
+// Connections warns when nine tenths of the SIP connections are in use, and fails when all are. f is nil while the node accepts none.
+func Connections(f *sipfront.Front) error {
+	if f == nil {
+		return ops.Unchecked("the node accepts no SIP clients now")
+	}
+	open, limit := f.Connections()
+	const advice = "spread the clients with `parley pool balance`, add a node, or raise sip.max_connections"
+	switch {
+	case open >= limit:
+		return fmt.Errorf("this node refuses new SIP clients, because it has its maximum of %d connections: %s", limit, advice)
+	case open*10 >= limit*9:
+		return ops.Warning(fmt.Errorf("this node has nearly its maximum of %d SIP connections: %s", limit, advice))
+	}
+	return nil
+}
+
+// sampledAccounts is how many accounts Passwords tries. A wrong key affects nearly all, and the check runs every few seconds.
+const sampledAccounts = 100
+
+// Passwords reports a key that does not decrypt the stored passwords.
+func Passwords(s *chat.State, vault *passwords.Vault) error {
+	tried := 0
+	for u := range s.Users() {
+		if _, err := vault.Open(u.URI, &u.Secret); err != nil {
+			return errors.New("some users cannot sign in here, because the file in signing_key does not decrypt their passwords: copy the pool's pool.key to it, or set new passwords if that key is lost")
+		}
+		if tried++; tried == sampledAccounts {
+			break
+		}
+	}
+	return nil
+}
+
+// Provider reports a sign-in service that does not answer.
+func Provider(p *provider.Provider) error {
+	if !p.Asked() {
+		return ops.Unchecked("the first question has no answer yet")
+	}
+	if err := p.Err(); err != nil {
+		return fmt.Errorf("nobody can sign in with %s; users who are signed in go on, and passwords work. Check the service at oidc.issuer: %w", p.Name(), err)
+	}
+	return nil
+}
+
+// Pulse tells whether the room state gets on.
+type Pulse struct {
+	mu                 sync.Mutex
+	applied, committed event.Offset // at the last call
+}
+
+// Beats reports whether the room state has moved since the last call, or has all that was committed then.
+func (p *Pulse) Beats(applied, committed event.Offset) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	beats := applied > p.applied || applied >= p.committed
+	p.applied, p.committed = applied, committed
+	return beats
+}

@@ -1,0 +1,177 @@
+// Package members is what a node knows of the nodes of its pool: where they are, which of them answer and accept clients, and
+// whether the pool can do without one. It also says that in words for operators.
+package members
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"parley/app/internal/config"
+	"parley/internal/access/lockout"
+	"parley/internal/base/wait"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
+	"parley/raftnode"
+	"parley/webfront/admin"
+	"parley/webfront/files"
+)
+
+// Pool is the pool as one node knows it.
+type Pool struct {
+	Drained atomic.Bool // of this node
+
+	id    event.NodeID
+	cfg   *config.Config
+	raft  *raftnode.Node
+	state func() *chat.State
+
+	noticeMu sync.Mutex
+	notice   notice // what this node has last told the others
+}
+
+// New returns the pool of the node with a configuration. state returns its newest room state.
+func New(cfg *config.Config, raft *raftnode.Node, state func() *chat.State) *Pool {
+	return &Pool{id: event.NodeID(cfg.Node), cfg: cfg, raft: raft, state: state}
+}
+
+// Members returns the members of the pool, with the addresses that the nodes have sent.
+func (p *Pool) Members() (out []admin.Member) {
+	chosen := p.state().ChosenVoters()
+	for _, m := range p.raft.Status() {
+		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State),
+			Site: m.Site, Vote: voteOf(m, chosen),
+			OutOfDescriptors: p.noticeOf(m.ID).OutOfDescriptors && p.raft.Calls(m.ID)})
+	}
+	if out == nil {
+		return p.founders()
+	}
+	return out
+}
+
+// voteOf compares the vote of a member with what operators chose.
+func voteOf(m raftnode.Member, chosen []event.NodeID) string {
+	switch own := slices.Contains(chosen, m.ID); {
+	case m.Voter && (own || len(chosen) == 0):
+		return admin.VoteYes
+	case m.Voter:
+		return admin.VoteStandIn
+	case own:
+		return admin.VoteLent
+	}
+	return admin.VoteNo
+}
+
+// founders are the members of a pool that has not formed yet.
+func (p *Pool) founders() (out []admin.Member) {
+	missing := p.raft.Forming()
+	for _, peer := range p.cfg.Peers {
+		id := event.NodeID(peer.ID)
+		m := admin.Member{ID: id, Addr: peer.Addr, HTTPS: p.httpsOf(id, peer.Addr), State: admin.StateVoter}
+		switch {
+		case slices.Contains(missing, id):
+			m.State = admin.StateDown
+		case peer.Standby:
+			m.State = admin.StateStandby
+		}
+		out = append(out, m)
+	}
+	return out
+}
+
+// Others returns the other members whose API can be called.
+func (p *Pool) Others() []admin.Member {
+	return slices.DeleteFunc(p.Members(), func(m admin.Member) bool { return m.ID == p.id || m.HTTPS == "" })
+}
+
+// ForFiles returns this node and the others, as the file service sees them.
+func (p *Pool) ForFiles() (self files.Member, others []files.Member) {
+	for _, m := range p.raft.Status() {
+		one := files.Member{ID: m.ID, HTTPS: p.httpsOf(m.ID, m.Addr), Voter: m.Voter}
+		if m.ID == p.id {
+			self = one
+		} else {
+			others = append(others, one)
+		}
+	}
+	return self, others
+}
+
+// Accepting returns the other nodes that accept clients.
+func (p *Pool) Accepting() (out []event.NodeID) {
+	active := p.state().ActiveServers() // empty: all
+	members, _ := p.raft.Presence()
+	for _, m := range members {
+		if told := p.noticeOf(m.ID); m.ID != p.id && m.Answers && !told.Drained && !told.Closed && (len(active) == 0 || slices.Contains(active, m.ID)) {
+			out = append(out, m.ID)
+		}
+	}
+	return out
+}
+
+// Silent reports whether a member has had the time to answer this node, and does not.
+func (p *Pool) Silent(id event.NodeID) bool {
+	members, settled := p.raft.Presence()
+	return settled && slices.ContainsFunc(members, func(m raftnode.Presence) bool { return m.ID == id && !m.Answers })
+}
+
+// Substitute returns a node that serves browsers.
+func (p *Pool) Substitute() (admin.Member, bool) {
+	open := p.Accepting()
+	for _, m := range p.Members() {
+		if m.HTTPS != "" && slices.Contains(open, m.ID) {
+			return m, true
+		}
+	}
+	return admin.Member{}, false
+}
+
+// Idle reports whether administrators have left this node out of the active servers.
+func (p *Pool) Idle() bool {
+	active := p.state().ActiveServers()
+	return len(active) > 0 && !slices.Contains(active, p.id)
+}
+
+// Attempts returns a function that asks the other nodes which passwords they have sent to Active Directory for an
+// account. If running nodes do not answer, one of them is taken to be sending a password just now.
+func (p *Pool) Attempts(nodes *admin.Nodes) func(context.Context, event.UserID) []lockout.History {
+	return func(ctx context.Context, user event.UserID) []lockout.History {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		running := slices.DeleteFunc(p.Others(), func(m admin.Member) bool { return m.State == admin.StateDown })
+		histories := make([]lockout.History, len(running))
+		failures := make([]error, len(running))
+		var asked sync.WaitGroup
+		for i, m := range running {
+			asked.Go(func() { histories[i], failures[i] = nodes.Attempts(ctx, m, user) })
+		}
+		asked.Wait()
+		if errors.Join(failures...) != nil {
+			histories = append(histories, lockout.History{Attempts: []lockout.Attempt{{Pending: true}}})
+		}
+		return histories
+	}
+}
+
+// HearOfGuesses asks the other nodes every second for wrong passwords, so that an attacker cannot try more passwords
+// by changing nodes.
+func (p *Pool) HearOfGuesses(ctx context.Context, nodes *admin.Nodes, guard *passwords.Guard) {
+	for range wait.Ticks(ctx, time.Second) {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		var asked sync.WaitGroup
+		for _, m := range p.Others() {
+			asked.Go(func() {
+				// The last answer of a node counts until it expires, even if the node is down.
+				if all, err := nodes.Guesses(ctx, m); err == nil {
+					guard.Learn(m.ID, all)
+				}
+			})
+		}
+		asked.Wait()
+		cancel()
+	}
+}

@@ -1,0 +1,99 @@
+package members
+
+import (
+	"encoding/json"
+	"net"
+
+	"parley/app/internal/config"
+	"parley/log/event"
+)
+
+// Addresses are the addresses at which others reach a node. An address is empty if the node does not have the service.
+type Addresses struct {
+	SIP   string `json:"sip,omitempty"`
+	SIPS  string `json:"sips,omitempty"`
+	HTTPS string `json:"https,omitempty"`
+	Peer  string `json:"peer,omitempty"`
+	Ops   string `json:"ops,omitempty"`
+	// Metrics is for monitoring systems on other machines.
+	Metrics string `json:"metrics,omitempty"`
+	// Admin is the address of the admin API, if that is not HTTPS.
+	Admin string `json:"admin,omitempty"`
+}
+
+// notice is what a node tells the others about itself.
+type notice struct {
+	Addresses
+	Drained bool `json:"drained,omitempty"`
+	Closed  bool `json:"closed,omitempty"` // it accepts no clients: it starts, stops or is drained
+	// OutOfDescriptors travels on connections that are open already. The node cannot accept a request for its status.
+	OutOfDescriptors bool `json:"out_of_descriptors,omitempty"`
+}
+
+// Tell sends the addresses of this node to the other nodes, which have no other source for them, and whether it accepts clients.
+func (p *Pool) Tell(a Addresses, open bool) {
+	a.HTTPS = Reached(p.cfg, a.HTTPS, p.cfg.Self().HTTPS)
+	p.changeNotice(func(n *notice) { n.Addresses, n.Drained, n.Closed = a, p.Drained.Load(), !open })
+}
+
+// TellOutOfDescriptors tells the other nodes whether this one has run out of file descriptors.
+func (p *Pool) TellOutOfDescriptors(out bool) {
+	p.changeNotice(func(n *notice) { n.OutOfDescriptors = out })
+}
+
+// changeNotice changes the notice of this node, and sends it if it is new.
+func (p *Pool) changeNotice(change func(*notice)) {
+	p.noticeMu.Lock()
+	defer p.noticeMu.Unlock()
+	before := p.notice
+	change(&p.notice)
+	if p.notice != before {
+		b, _ := json.Marshal(p.notice) // it has only strings and booleans
+		p.raft.Tell(b)
+	}
+}
+
+// noticeOf returns what another node has said about itself.
+func (p *Pool) noticeOf(id event.NodeID) (told notice) {
+	if b := p.raft.Told(id); b == nil || json.Unmarshal(b, &told) != nil {
+		return notice{}
+	}
+	return told
+}
+
+// IsDrained reports whether another node has said that it is drained.
+func (p *Pool) IsDrained(id event.NodeID) bool { return p.noticeOf(id).Drained }
+
+// Reached returns the address at which others reach a listener of a node. told is the address in peers. It is used
+// if it has the port of the listener, because a node may be behind an address on which it cannot listen.
+func Reached(cfg *config.Config, bound, told string) string {
+	_, port, err := net.SplitHostPort(told)
+	if _, mine, _ := net.SplitHostPort(bound); cfg.Host == "" && err == nil && port == mine {
+		return told
+	}
+	return cfg.Reached(bound)
+}
+
+// httpsOf returns the address of a member's API: the one that the member has sent, otherwise the one in the configuration.
+func (p *Pool) httpsOf(id event.NodeID, peer string) string {
+	if a := p.noticeOf(id); a.HTTPS != "" {
+		return onHostOf(peer, a.HTTPS)
+	}
+	for _, known := range p.cfg.Peers {
+		if known.ID == string(id) {
+			return known.HTTPS
+		}
+	}
+	return ""
+}
+
+// onHostOf completes the address of a listener for all addresses of its machine with the host of the node's peer address.
+func onHostOf(peer, listener string) string {
+	host, port, err := net.SplitHostPort(listener)
+	if ip := net.ParseIP(host); err == nil && (host == "" || ip != nil && ip.IsUnspecified()) {
+		if host, _, err = net.SplitHostPort(peer); err == nil {
+			return net.JoinHostPort(host, port)
+		}
+	}
+	return listener
+}

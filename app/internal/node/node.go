@@ -1,0 +1,195 @@
+// Package node assembles a node from its parts: the stores, Raft, the rules (package chat), the readers of the log
+// and the front ends. It opens them (open.go), starts them (start.go) and stops them, and has no features of its own:
+// those are in the rooms, and in the packages below this one.
+//
+// A client's command takes this path: a front end (package sipfront or browser) passes it to the router, which sends it
+// to the leader. The sequencer there decides the command according to the rules, and package raftnode stores the
+// resulting events in the logs of all nodes. On each node, readers follow the log and update the room state, the
+// history and the search index. From the same events the front ends learn what to tell their clients.
+//
+// A crash needs no special recovery: the committed mark of the log and the checkpoint of each reader say where to
+// continue.
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/app/internal/backup"
+	"parley/app/internal/config"
+	"parley/app/internal/datadir"
+	"parley/app/internal/ediscovery"
+	"parley/app/internal/node/acme"
+	"parley/app/internal/node/archives"
+	"parley/app/internal/node/compare"
+	"parley/app/internal/node/directories"
+	"parley/app/internal/node/duties"
+	"parley/app/internal/node/health"
+	"parley/app/internal/node/members"
+	"parley/app/internal/node/tracing"
+	"parley/app/internal/node/views"
+	"parley/app/internal/pki"
+	"parley/internal/access/lockout"
+	"parley/internal/access/signins"
+	"parley/internal/admission"
+	"parley/internal/destination"
+	"parley/internal/httpd/proxies"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat/passwords"
+	"parley/raftnode"
+	"parley/raftnode/submit"
+	"parley/webfront/admin"
+	"parley/webfront/files"
+	"parley/webfront/ops"
+	"parley/webfront/provider"
+)
+
+const keyError = "error"
+
+// Node is one running node.
+type Node struct {
+	cfg      config.Config
+	id       event.NodeID
+	logger   *slog.Logger
+	registry *prometheus.Registry
+
+	admission *admission.Queue
+	newest    atomic.Pointer[submitted] // the last request that was submitted
+
+	parts
+	ports
+	service
+
+	run     context.Context // ends when the node stops
+	cancel  context.CancelFunc
+	wg      sync.WaitGroup
+	raftUp  chan struct{} // closed after openRaft; raft may call this node before
+	current atomic.Bool   // the room state has everything that was committed in the pool when the node started
+	ready   chan struct{}
+	done    chan struct{}
+	stop    sync.Once
+	err     atomic.Pointer[error]
+	restart atomic.Pointer[Restarter]
+
+	held     atomic.Pointer[datadir.Held] // nil until the stores are open
+	stranded atomic.Pointer[error]        // why the node takes no part in the pool any more; nil: it does
+
+	leaderMu     sync.Mutex   // locked while the leader is read and stored
+	noLeaderFrom atomic.Int64 // unix nanoseconds since when this node knows no leader; 0: it knows one
+}
+
+// parts are set by Open, in this order, and never again.
+type parts struct {
+	identity *pki.Identity
+	proxies  *proxies.Trust
+	nodes    *admin.Nodes     // calls the other nodes
+	vault    *passwords.Vault // nil without a signing key
+	guard    passwords.Guard
+	attempts lockout.Ledger
+	tracer   *tracing.Tracer // nil without a collector
+	log      *log.Log
+	views    *views.Views
+	seq      *submit.Sequencer
+	raft     *raftnode.Node
+	members  *members.Pool
+	agent    *duties.Agent
+	router   *submit.Router
+	files    *files.Service
+	signIns  *signins.Recorder
+	archives *archives.Archives
+	prover   *ediscovery.Prover
+	comparer *compare.Comparer
+	backups  *backup.Schedule // nil: none is configured
+
+	backupHistory *backup.History
+	destinations  *destination.Guard
+	provider      *provider.Provider // nil: none is configured
+	acme          *acme.Keeper       // nil without tls.acme
+	health        *ops.Monitor
+	pulse         health.Pulse
+
+	directories *directories.Runner
+}
+
+// fail ends the node after an error; the other nodes of the pool continue. If the data directory is gone, see strand.
+func (n *Node) fail(err error) {
+	if gone := n.kept(); gone != nil { // that is the reason
+		n.strand(gone)
+		return
+	}
+	if n.err.CompareAndSwap(nil, &err) {
+		n.logger.Error("this node ends because of an error", keyError, err)
+		n.stop.Do(func() { close(n.done) })
+	}
+}
+
+// Ready returns a channel that is closed when the node has a leader and its projections are current.
+func (n *Node) Ready() <-chan struct{} { return n.ready }
+
+// Done returns a channel that is closed when the node has ended.
+func (n *Node) Done() <-chan struct{} { return n.done }
+
+// Err returns the error that ended the node.
+func (n *Node) Err() error {
+	if err := n.err.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// Stop ends the sessions of the node's users, transfers the leadership and closes everything.
+func (n *Node) Stop(ctx context.Context) error {
+	errs := []error{n.Drain(ctx)}
+	if n.raft != nil && n.raft.IsLeader() {
+		hand, cancel := context.WithTimeout(ctx, handOverWithin)
+		if err := n.raft.Transfer(hand, ""); err != nil {
+			n.logger.Info("no other node took the leadership before this node stopped", keyError, err)
+		}
+		cancel()
+	}
+	errs = append(errs, n.close(ctx))
+	n.stop.Do(func() { close(n.done) })
+	return errors.Join(append(errs, n.tracer.Close(ctx))...)
+}
+
+// handOverWithin limits the transfer of the leadership: if all nodes stop at the same time, no other node can take it.
+const handOverWithin = 2 * time.Second
+
+// close closes all open parts, and readers before the stores that they read. After a failed open some parts are missing.
+func (n *Node) close(ctx context.Context) error {
+	n.cancel()
+	var errs []error
+	for _, s := range n.web {
+		errs = append(errs, s.Close())
+	}
+	if n.router != nil {
+		n.router.Close()
+	}
+	if n.raft != nil {
+		errs = append(errs, n.raft.Shutdown(ctx))
+	}
+	stopped := make(chan struct{})
+	go func() { n.wg.Wait(); close(stopped) }()
+	select {
+	case <-stopped:
+	case <-ctx.Done():
+		// Something hangs, for example a write to an archive that does not answer. The stores stay open for it, and
+		// the process ends. That loses nothing: everything acknowledged is on disk.
+		return errors.Join(append(errs, fmt.Errorf("some work of the node did not end in time: %w", ctx.Err()))...)
+	}
+	if n.views != nil {
+		errs = append(errs, n.views.Close())
+	}
+	if n.log != nil {
+		errs = append(errs, n.log.Close())
+	}
+	return errors.Join(append(errs, n.tracer.Close(ctx))...)
+}

@@ -1,0 +1,170 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"parley/app/internal/config"
+	"parley/app/internal/datadir"
+	"parley/app/internal/ediscovery"
+	"parley/app/internal/node/archives"
+	"parley/app/internal/node/compare"
+	"parley/app/internal/node/directories"
+	"parley/app/internal/node/health"
+	"parley/app/internal/node/tracing"
+	"parley/app/internal/node/views"
+	"parley/app/internal/pki"
+	"parley/internal/access/signins"
+	"parley/internal/admission"
+	"parley/internal/destination"
+	"parley/internal/httpd/proxies"
+	"parley/log"
+	"parley/log/blobs"
+	"parley/log/event"
+	"parley/projections"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
+	"parley/webfront/admin"
+	"parley/webfront/browser"
+	"parley/webfront/files"
+)
+
+// Open starts a node. It returns before the node is ready, because that needs a leader and so other nodes.
+func Open(cfg config.Config, logger *slog.Logger) (*Node, error) {
+	n, err := open(cfg, logger)
+	if errors.Is(err, projections.ErrDamaged) {
+		logger.Warn("the projections of this node are damaged; it rebuilds them from the log", keyError, err)
+		return open(cfg, logger)
+	}
+	return n, err
+}
+
+func open(cfg config.Config, logger *slog.Logger) (*Node, error) {
+	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(),
+		raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
+	n.proxies = proxies.New(proxies.Settings{TrustedProxies: cfg.Proxies(), ProxyProtocol: cfg.ProxyProtocol,
+		ForwardedHeader: cfg.ForwardedHeader}, logger)
+	n.browserMetrics = browser.NewMetrics()
+	n.run, n.cancel = context.WithCancel(context.Background())
+	n.admission = admission.New(n.catchUp)
+	n.registry.MustRegister(n.admission.Collectors()...)
+	for _, step := range []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openFiles, n.openReaders, n.openProvider, n.openBackups, n.openPublic, n.openWeb} {
+		if err := step(); err != nil {
+			ctx, cancel := context.WithTimeout(context.Background(), closeWithin)
+			defer cancel()
+			return nil, errors.Join(err, n.close(ctx))
+		}
+	}
+	n.wg.Go(func() { health.WatchCertificate(n.run, n.identity, n.logger) })
+	n.wg.Go(func() { n.members.Watch(n.run, n.logger, n.isStranded) })
+	n.members.Tell(n.Addresses(), false)
+	n.vital(n.start)
+	return n, nil
+}
+
+// closeWithin limits the closing of a node's parts after a failed start.
+const closeWithin = 5 * time.Second
+
+// claimData checks that the data directory belongs to this node, before anything in it is opened for writing.
+func (n *Node) claimData() (err error) {
+	if n.identity, err = pki.LoadIdentity(n.cfg.TLS.CA, n.cfg.TLS.Cert, n.cfg.TLS.Key); err != nil {
+		return err
+	}
+	n.nodes = admin.NewNodes(n.identity.PeerClient)
+	if err := compare.Quarantined(n.cfg.Data); err != nil {
+		return err
+	}
+	o := datadir.Owner{Node: event.NodeID(n.cfg.Node), PoolURI: n.cfg.PoolURI}
+	if n.cfg.Domain == config.Default().Domain { // the default may mean that the key is not set; the log has the real domain
+		o.PoolURI = ""
+	}
+	if o.Authorities, err = n.identity.Authorities(); err != nil {
+		return err
+	}
+	id, err := datadir.Claim(n.cfg.Data, o)
+	if err != nil {
+		return err
+	}
+	n.wg.Go(func() { health.FollowAuthorities(n.run, n.identity, n.cfg.Data, id, n.logger) })
+	for _, d := range []string{datadir.Log, datadir.Views, datadir.Raft, datadir.Search} {
+		if err := os.MkdirAll(filepath.Join(n.cfg.Data, d), 0o700); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// openVault creates the vault that encrypts passwords. Its keys are derived from those that sign checkpoints, because
+// every node has them.
+func (n *Node) openVault() (err error) {
+	if n.cfg.SigningKey == "" {
+		n.logger.Warn("signing_key is not set, so the pool cannot encrypt passwords: users can sign in only with Digest, whose hashes are stored unencrypted")
+		return nil
+	}
+	n.vault, err = passwords.NewVault(pki.KeyFile(n.cfg.SigningKey).Seeds)
+	return err
+}
+
+// openStores opens the log, and what is derived from it.
+func (n *Node) openStores() (err error) {
+	if n.tracer, err = tracing.Open(n.cfg.Tracing, n.id, n.logger); err != nil {
+		return err
+	}
+	if n.log, err = log.Open(filepath.Join(n.cfg.Data, datadir.Log), log.Options{Logger: n.logger}); err != nil {
+		return fmt.Errorf("open the log: %w", datadir.Damaged(n.cfg.Data, err))
+	}
+	if n.views, err = views.Open(n.run, n.cfg.Data, n.log, n.logger, n.admission, n.applied); err != nil {
+		return err
+	}
+	n.background(func(ctx context.Context) { n.views.Snapshots.RunYielding(ctx, n.admission.Busy) })
+	if n.tracer != nil {
+		n.tracer.ID = func(o *chat.Origin) event.CommandID { return n.views.State().StoredID(o) }
+	}
+	return nil
+}
+
+// openFiles opens the service for the files that users share.
+func (n *Node) openFiles() error {
+	store, err := blobs.Open(filepath.Join(n.cfg.Data, datadir.Files))
+	if err != nil {
+		return fmt.Errorf("open the contents of the files that users share: %w", err)
+	}
+	c := files.Config{Store: store, Index: n.views.Files.Rows, Settled: func(ctx context.Context) error { return n.views.Files.WaitFor(ctx, n.log.Head().Offset) },
+		Members: n.members.ForFiles, Client: n.nodes.Client, Blocked: n.cfg.Files.Blocked, Unscanned: n.cfg.Files.AcceptUnscanned, Logger: n.logger}
+	c.Keeps = func(room event.RoomID) []event.Keep {
+		s := n.views.State()
+		return append(s.KeepsOfUploads(room), s.Shortest(room).Keeps(s.At())...)
+	}
+	if a := n.cfg.Files.Clamd; a != "" {
+		c.Scan = files.Clamd(a)
+	}
+	if c.Bucket, err = n.cfg.Files.S3.Open(); err != nil {
+		return fmt.Errorf("files.s3: %w", err)
+	}
+	n.destinations = destination.NewGuard(n.cfg.Data, n.logger)
+	c.Destinations = n.destinations
+	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }
+	n.files = files.New(c)
+	return nil
+}
+
+// openReaders opens the parts that need the log, its views and the pool.
+func (n *Node) openReaders() error {
+	n.signIns = signins.New(n.id, n.backend(), n.logger)
+	n.background(n.signIns.Run)
+	n.archives = &archives.Archives{Config: &n.cfg, Log: n.log, Views: n.views, Files: n.files, Pool: n.agent, Now: n.raft.Now, Logger: n.logger}
+	n.prover = &ediscovery.Prover{Node: n.id, Log: n.log, Index: n.views.Postings.Rows, Views: n.views, Base: n.views.Snapshots.Before, Receipts: n.views.Receipts.Rows,
+		Files: n.files, Keys: pki.KeyFile(n.cfg.SigningKey), Static: n.cfg.Feeds, Adapter: n.archives.Adapter, Spool: n.spool}
+	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.prover.Zip, n.destinations, n.members.IDs
+	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
+	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Leads: n.agent.IsLeader, Vault: n.vault, Admission: n.admission,
+		Others: n.members.Others, Ask: n.nodes.Directories, Logger: n.logger}
+	return n.archives.Open(n.registry)
+}

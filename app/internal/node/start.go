@@ -1,0 +1,112 @@
+package node
+
+import (
+	"context"
+	"errors"
+
+	"parley/app/internal/datadir"
+	"parley/app/internal/node/views"
+	"parley/compliance/retention"
+	"parley/log"
+	"parley/log/eraser"
+	"parley/log/scrub"
+)
+
+// start makes the node ready: it waits for a leader, starts a new incarnation, accepts clients, and begins the work in the
+// background.
+func (n *Node) start(ctx context.Context) error {
+	if err := n.agent.Start(ctx); err != nil {
+		return err
+	}
+	n.current.Store(true)
+	if err := n.agent.MakeDemo(ctx); err != nil {
+		return err
+	}
+	n.vital(n.agent.Return)
+	n.wg.Go(func() { n.views.Watch(ctx, n.fail) })
+	if err := n.openService(); err != nil {
+		return err
+	}
+	n.wg.Go(func() {
+		if err := n.archives.Feeds.Run(ctx); err != nil && ctx.Err() == nil {
+			n.logger.Error("this node delivers nothing to archives any more; restart it", keyError, err)
+		}
+	})
+	n.background(n.archives.Watch)
+	n.background(n.archives.WatchBuckets)
+	index := views.Copier{Search: n.views.Search, Log: n.log, State: n.views.State, Client: n.nodes.Client, Ahead: views.CopyFrom, Logger: n.logger}
+	n.wg.Go(func() {
+		index.Run(ctx, n.members.Others())
+		n.views.Search.Release()
+	})
+	n.vital(n.erase)
+	n.background(n.agent.EraseLeftovers)
+	n.background(n.directories.Run)
+	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })
+	n.wg.Go(func() { n.members.HearOfGuesses(ctx, n.nodes, &n.guard) })
+	if n.acme != nil {
+		n.background(n.acme.Run)
+	}
+	n.registry.MustRegister(n.backups.Collectors()...)
+	if n.backups != nil {
+		n.background(n.backups.Run)
+	}
+	n.retain()
+	n.scrub()
+	close(n.ready)
+	return nil
+}
+
+// background does work until the node stops.
+func (n *Node) background(work func(context.Context)) { n.wg.Go(func() { work(n.run) }) }
+
+// vital is background for work whose error ends the node.
+func (n *Node) vital(work func(context.Context) error) {
+	n.wg.Go(func() {
+		if err := work(n.run); err != nil && n.run.Err() == nil {
+			n.fail(err)
+		}
+	})
+}
+
+// eraseGather is how long removals wait for others. Tests shorten it.
+var eraseGather = eraser.DefaultGather
+
+// erase erases the text of removed messages. It waits until every feed has delivered the message, because archives
+// must get the text.
+func (n *Node) erase(ctx context.Context) error {
+	err := eraser.Run(ctx, eraser.Config{
+		Log: n.archives.ErasableLog(), Logger: n.logger, Limit: n.archives.Delivered, Gather: eraseGather,
+		Copies: n.views.Purges(),
+	})
+	if errors.Is(err, log.ErrRemoval) {
+		// The reason would be the same on every node and after every start, so the node must not end.
+		n.logger.Error("this node does not erase the texts of removed messages any more", keyError, err)
+		return nil
+	}
+	return err
+}
+
+// retain purges expired messages while this node leads.
+func (n *Node) retain() {
+	m := retention.NewMetrics(n.views.State)
+	n.registry.MustRegister(m.Collectors()...)
+	n.wg.Go(func() {
+		retention.Run(n.run, retention.Config{Pool: n.agent, History: n.views.History, Slowest: n.archives.Delivered, Every: n.cfg.Retention.Every,
+			Now: n.raft.Now, Metrics: m, Logger: n.logger})
+	})
+}
+
+// scrub starts the search for damage: in the log, and by comparison with the other nodes.
+func (n *Node) scrub() {
+	if every := n.cfg.Scrub.Every; every > 0 {
+		m := scrub.NewMetrics()
+		n.registry.MustRegister(m.Collectors()...)
+		n.vital(func(ctx context.Context) error {
+			return datadir.Damaged(n.cfg.Data, scrub.Run(ctx, scrub.Config{Log: n.log, Every: every, Metrics: m, Logger: n.logger}))
+		})
+	}
+	if every := n.cfg.Scrub.CompareEvery; every > 0 {
+		n.vital(func(ctx context.Context) error { return n.comparer.Run(ctx, every, n.registry) })
+	}
+}

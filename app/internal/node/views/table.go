@@ -1,0 +1,80 @@
+package views
+
+import (
+	"parley/internal/auditindex"
+	"parley/internal/erasure/traces"
+	"parley/internal/threads"
+	"parley/projections"
+	"parley/projections/files"
+	"parley/projections/history"
+	"parley/projections/mentions"
+	"parley/projections/merkle"
+	"parley/projections/receipts"
+	"parley/projections/state"
+)
+
+// Table has the projections of a node, for those who read them.
+type Table struct {
+	Rooms    *View[*state.Rooms]
+	Messages *View[*history.History]
+	Tree     *View[*merkle.Tree]
+	Files    *View[*files.Files]
+	Mentions *View[*mentions.Mentions]
+	Receipts *View[*receipts.Receipts]
+	Traces   *View[*traces.Index]
+	Postings *View[*auditindex.Index]
+	Replies  *View[*threads.Index]
+
+	rows []row
+}
+
+// newTable enters each projection. From its line follow its start, its health check and metrics, its row in `parley projection
+// list`, its rebuild, and the end of the node if it stops.
+func newTable(log auditindex.Source) (t Table) {
+	t.Rooms = enter(&t, state.New(), awaited|texts)
+	t.Messages = enter(&t, history.New(), awaited|texts)
+	t.Tree = enter(&t, merkle.New(), 0)
+	t.Files = enter(&t, files.New(), 0)
+	t.Mentions = enter(&t, mentions.New(), texts)
+	t.Receipts = enter(&t, receipts.New(), 0)
+	t.Traces = enter(&t, new(traces.Index), texts)
+	t.Postings = enter(&t, auditindex.New(log, auditindex.Block), 0)
+	t.Replies = enter(&t, new(threads.Index), 0)
+	return t
+}
+
+// traits say how a node treats a projection.
+type traits uint8
+
+const (
+	awaited traits = 1 << iota // people need it to chat, so the node is not ready before it is current
+	texts                      // its rows have what people wrote, so an erasure waits until it has deleted them
+)
+
+// View is a projection with the runner that feeds it.
+type View[P projections.Projection] struct {
+	Rows P
+	*projections.Runner
+}
+
+type row struct {
+	projection projections.Projection
+	runner     **projections.Runner // set by Open
+	traits     traits
+}
+
+func enter[P projections.Projection](t *Table, p P, is traits) *View[P] {
+	v := &View[P]{Rows: p}
+	t.rows = append(t.rows, row{p, &v.Runner, is})
+	return v
+}
+
+// with returns the runners of the projections that have all the given traits.
+func (t *Table) with(all traits) (out []*projections.Runner) {
+	for _, r := range t.rows {
+		if r.traits&all == all {
+			out = append(out, *r.runner)
+		}
+	}
+	return out
+}

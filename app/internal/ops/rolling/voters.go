@@ -1,0 +1,88 @@
+package rolling
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"parley/app/internal/apiclient"
+	"parley/log/event"
+	"parley/webfront/admin"
+)
+
+// Votes are the steps that make certain nodes the only voters. The pool works after each step. If a step fails, all
+// steps can be repeated from the beginning.
+type Votes struct {
+	Promote []event.NodeID
+	Lead    event.NodeID // gets the leadership, "" if a named node has it
+	Demote  []event.NodeID
+}
+
+// Named returns the steps for the named nodes.
+func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
+	if len(names)%2 == 0 {
+		return v, errors.New("give an odd number of nodes: a pool with four voters, for example, can lose no more of them than one with three")
+	}
+	if err := refuseFirstRelease(all); err != nil {
+		return v, err
+	}
+	var led bool
+	for i, name := range names {
+		at := slices.IndexFunc(all, func(n admin.NodeStatus) bool { return string(n.Node) == name })
+		switch {
+		case slices.Contains(names[:i], name):
+			return v, fmt.Errorf("%s is named twice", name)
+		case at < 0:
+			return v, fmt.Errorf("the pool has no node %s", name)
+		case all[at].State == admin.StateDown || !canVote(all[at]):
+			return v, fmt.Errorf("%s is not ready: %s", name, reason(all[at]))
+		case all[at].State == admin.StateStandby || all[at].Vote == admin.VoteStandIn:
+			v.Promote = append(v.Promote, all[at].Node)
+		}
+		led = led || all[at].State == admin.StateLeader
+	}
+	for _, n := range all {
+		if (n.State != admin.StateStandby || n.Vote == admin.VoteLent) && n.State != admin.StateOutside && !slices.Contains(names, string(n.Node)) {
+			v.Demote = append(v.Demote, n.Node)
+		}
+	}
+	if !led {
+		v.Lead = event.NodeID(names[0])
+	}
+	return v, nil
+}
+
+// canVote reports whether a node is ready, or only accepts no new SIP clients, as after the loss of the active site.
+func canVote(n admin.NodeStatus) bool {
+	return n.Ready || failsOnly(n, "active-servers", "connections")
+}
+
+// Do takes the steps. say is told of each.
+func (v Votes) Do(ctx context.Context, c *apiclient.Client, say func(node event.NodeID, step string)) error {
+	ask := func(id event.NodeID, what string) error {
+		say(id, map[string]string{"promote": "gets a vote", "demote": "becomes a standby"}[what])
+		if err := c.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"members", string(id), what}, Slow: true, Patience: apiclient.ElectWithin}, nil); err != nil {
+			return fmt.Errorf("%s %s: %w", what, id, err)
+		}
+		return nil
+	}
+	for _, id := range v.Promote {
+		if err := ask(id, "promote"); err != nil {
+			return err
+		}
+	}
+	if v.Lead != "" {
+		say(v.Lead, "gets the leadership")
+		if err := c.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"leader"}, Body: admin.Transfer{To: v.Lead}, Patience: apiclient.ElectWithin}, nil); err != nil {
+			return fmt.Errorf("transfer the leadership to %s: %w", v.Lead, err)
+		}
+	}
+	for _, id := range v.Demote {
+		if err := ask(id, "demote"); err != nil {
+			return err
+		}
+	}
+	return nil
+}

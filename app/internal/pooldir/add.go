@@ -1,0 +1,141 @@
+package pooldir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"parley/app/internal/config"
+)
+
+// plan returns the options for an additional node. host is its machine; it is empty in a pool on one machine.
+func (p *Pool) plan(id, host string) (o Options, index int, hash string, err error) {
+	if o, hash, err = p.options(); err != nil {
+		return o, 0, "", err
+	}
+	index, err = strconv.Atoi(strings.TrimPrefix(id, "n"))
+	if err != nil || !isNode(id) || index > MaxNodes {
+		return o, 0, "", fmt.Errorf("%q is not a possible name of a node; use n1 to n%d", id, MaxNodes)
+	}
+	o.Nodes = 0 // the new node is not a founder of the pool
+	first, err := p.Nodes[0].Load(nil)
+	if err != nil {
+		return o, 0, "", err
+	}
+	wide := !config.IsLoopback(first.Listen.Peer)
+	switch {
+	case host == "" && (wide || o.SamePorts):
+		return o, 0, "", fmt.Errorf("the nodes of this pool are on several machines; give the address of the machine of %s with --host ADDRESS", id)
+	case host != "" && loopback(host) == wide:
+		return o, 0, "", fmt.Errorf("%s and %s, the address of node %s, cannot reach each other, because one of them is a loopback address; give another --host", host, first.Reached(first.Listen.Peer), first.Node)
+	}
+	if host != "" {
+		if host, err = config.ParseHost(host); err != nil {
+			return o, 0, "", err
+		}
+		o.Hosts = make([]string, index)
+		o.Hosts[index-1] = host
+	}
+	for _, n := range p.Nodes {
+		if c, err := n.Load(nil); err == nil && o.SamePorts && c.Host == host && n.ID != id {
+			return o, 0, "", fmt.Errorf("all nodes of this pool have the same ports, and %s is on %s already; give another --host", n.ID, host)
+		}
+	}
+	return o, index, hash, nil
+}
+
+// PeerAddr returns the peer address that AddNode would give to a node.
+func (p *Pool) PeerAddr(id, host string) (string, error) {
+	if n := p.node(id); exists(n.Config) && host == "" {
+		c, err := n.Load(nil)
+		return c.Reached(c.Listen.Peer), err
+	}
+	o, i, _, err := p.plan(id, host)
+	if err != nil {
+		return "", err
+	}
+	return address(o, i, portPeer), nil
+}
+
+func (p *Pool) node(id string) Node {
+	return Node{ID: id, Config: filepath.Join(p.Dir, filepath.Base(id), ConfigFile)}
+}
+
+// AddNode writes the certificate and the configuration of an additional node and returns its peer address. host is
+// its machine; it is empty in a pool on one machine. If the node already has a directory, AddNode returns it with
+// ErrExists.
+func (p *Pool) AddNode(id, host, site string, now time.Time) (Node, string, error) {
+	addr, err := p.PeerAddr(id, host)
+	if err != nil {
+		return Node{}, "", err
+	}
+	n := p.node(id)
+	if exists(n.Config) { // the node may have been removed, and returns
+		if host != "" {
+			return n, "", fmt.Errorf("the node already has a configuration, %s; if the node has moved, change host in it and run `parley pool renew`", n.Config)
+		}
+		if c, err := n.Load(nil); err == nil && site != "" && c.Site != site {
+			return n, "", fmt.Errorf("the node already has a configuration, %s; change site in it", n.Config)
+		}
+		if err := p.MarkAdded(id); err != nil {
+			return n, "", err
+		}
+		return n, addr, fmt.Errorf("%s: %w", n.Config, ErrExists)
+	}
+	o, i, hash, err := p.plan(id, host)
+	if err != nil {
+		return n, "", err
+	}
+	if first, err := p.Nodes[0].Load(nil); err == nil && first.Site != "" && site == "" {
+		return n, "", fmt.Errorf("the nodes of this pool name their sites; give that of %s with --site NAME", id)
+	}
+	o.Sites = map[string]string{id: site}
+	names := certNames(o.Domain, id, o.host(i), o.Names)
+	ca, err := p.authority(names, now)
+	if err != nil {
+		return n, "", err
+	}
+	cert, key, err := ca.IssueSeries(id, names, now, ca.NotAfter())
+	if err != nil {
+		return n, "", err
+	}
+	files := []file{
+		{filepath.Join(id, CAFile), 0o644, ca.CertPEM()},
+		{filepath.Join(id, "cert.pem"), 0o644, cert},
+		{filepath.Join(id, "key.pem"), 0o600, key},
+	}
+	sign, err := os.ReadFile(filepath.Join(p.Dir, SignFile))
+	if err == nil {
+		files = append(files, file{filepath.Join(id, SignFile), 0o600, sign})
+	} else if !errors.Is(err, fs.ErrNotExist) { // the pool may be older than the key
+		return n, "", err
+	}
+	// Write the configuration last, because a directory with a configuration counts as a node.
+	files = append(files, file{filepath.Join(id, ConfigFile), 0o644, nodeConfig(o, i, hash, sign != nil)})
+	for _, f := range files {
+		if err := f.write(p.Dir); err != nil {
+			return n, "", err
+		}
+	}
+	c, err := n.Load(nil)
+	if err != nil {
+		return n, "", err
+	}
+	return n, addr, c.Check(now)
+}
+
+// Lacking returns a warning if the first node has settings that an added one has not: AddNode writes only those of Init.
+func (p *Pool) Lacking(n Node) []string {
+	keys, _ := config.Lacking(n.Config, p.Nodes[0].Config) // `config check` tells of files that cannot be read
+	keys = slices.DeleteFunc(keys, func(key string) bool { return key == "peers" || key == "pool_exists" || key == "demo" })
+	if len(keys) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s lacks settings that %s has: %s; add them, with the files that they name, before you start the node", n.Config, p.Nodes[0].ID, strings.Join(keys, ", "))}
+}

@@ -1,0 +1,158 @@
+package auditindex
+
+import (
+	"math"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"parley/log/event"
+)
+
+// A key is a tag in the highest byte, and a number or the hash of a name. Names with the same hash only add candidates.
+type key uint64
+
+const (
+	tagEnd       key = iota << 56 // the one row that says how far the index is
+	tagPerson                     // hash of the principal
+	tagRoom                       // hash of the id
+	tagKind                       // the kind
+	tagDay                        // see day
+	tagName                       // see nameKey: events that give a name to somebody else than had it last
+	tagRoomNames                  // those of tagName that name a room; release 0.3 reads them after a way back
+	tagAdmins                     // events of the administrators that have no account
+	tagVisits                     // see visitsKey
+)
+
+func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }
+
+// day returns the key of a period of 2^46 ns, or 20 hours.
+func day(t event.Time) key { return tagDay | key(max(t, 0)>>46) }
+
+// nameKey is the same for all spellings that package named takes for one name.
+func nameKey(name string) key {
+	if strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' || 'A' <= r && r <= 'Z' }) { // not most addresses and ids
+		name = strings.Join(strings.Fields(event.FoldName(name)), " ")
+	}
+	return hashed(tagName, name)
+}
+
+// keysOf visits the keys of an event, but for those of names. A key may come twice.
+func keysOf(e *event.Envelope, visit func(key)) {
+	person := func(p event.Principal) {
+		if p != "" {
+			visit(hashed(tagPerson, p))
+		}
+	}
+	room := func(id event.RoomID) {
+		if id != "" {
+			visit(hashed(tagRoom, id))
+		}
+	}
+	visit(tagKind | key(e.Kind()))
+	person(e.By)
+	room(e.Room)
+	if strings.HasPrefix(string(e.By), "admin:") {
+		visit(tagAdmins)
+	}
+	switch v := e.Event.(type) {
+	case *event.Posted:
+		if v.Replaces.Any() {
+			visit(day(v.Replaces.At))
+		}
+	case *event.MessageImported:
+		person(v.Author)
+		if visit(day(v.PostedAt)); v.Replaces.Any() {
+			visit(day(v.Replaces.At))
+		}
+	case *event.MessageSearched:
+		for _, id := range v.Rooms {
+			room(id)
+		}
+	case *event.MessagesShown:
+		for _, h := range v.Shown {
+			room(h.Room)
+		}
+	case *event.SignedOut:
+		person(v.User)
+	case *event.UserRenamed:
+		person(v.User)
+	case *event.PasswordLinkIssued:
+		person(v.User)
+	case *event.FactorsReset:
+		person(v.User)
+	case *event.AccountUnbound:
+		person(v.User)
+	case *event.WallSet, *event.RoomsSided:
+		for _, id := range WalledRooms(v) {
+			room(id)
+		}
+	case *event.CrossingAsked:
+		person(v.User)
+	case *event.CrossingApproved:
+		person(v.User)
+	case *event.CrossingEnded:
+		person(v.User)
+	case *event.SignInsRefused:
+		for _, a := range v.Attempts {
+			person(a.User)
+		}
+	}
+}
+
+// WalledRooms returns the rooms that an event exempts from a wall, gives to a side, or freezes. Rooms holds for it.
+func WalledRooms(e event.Event) (rooms []event.RoomID) {
+	switch v := e.(type) {
+	case *event.WallSet:
+		return v.Info.Exempt
+	case *event.RoomsSided:
+		for _, c := range v.Claims {
+			rooms = append(rooms, c.Rooms...)
+		}
+	}
+	return rooms
+}
+
+// Any is a condition: an event has one of some keys. An empty one holds for all events.
+type Any []keys
+
+// All holds for the events for which all its conditions do. The rarest should be first.
+type All []Any
+
+// keys is a range of keys, both ends included.
+type keys struct{ first, last key }
+
+func anyOf[T any](list []T, keyOf func(T) key) (out Any) {
+	for _, v := range list {
+		out = append(out, keys{keyOf(v), keyOf(v)})
+	}
+	return out
+}
+
+// People holds for what people did, for their imported messages, and where they were renamed, signed out, unbound or refused, and for
+// their crossings.
+func People(list ...event.Principal) Any {
+	return anyOf(list, func(p event.Principal) key { return hashed(tagPerson, p) })
+}
+
+// Admins holds for what administrators did that are named admin:NAME.
+func Admins() Any { return Any{{tagAdmins, tagAdmins}} }
+
+// Rooms holds for the events in rooms, and for searches in them.
+func Rooms(list ...event.RoomID) Any {
+	return anyOf(list, func(id event.RoomID) key { return hashed(tagRoom, id) })
+}
+
+// Kinds holds for the events of some kinds.
+func Kinds(list ...event.Kind) Any {
+	return anyOf(list, func(k event.Kind) key { return tagKind | key(k) })
+}
+
+// Dated holds for the events that import, correct or withdraw a message which was posted in a period; 0 is an open end. The
+// events of a period themselves need no index, because times rise with offsets.
+func Dated(since, until event.Time) Any {
+	if until == 0 {
+		until = math.MaxInt64
+	}
+	return Any{{day(since), max(day(since), day(until))}}
+}

@@ -1,0 +1,56 @@
+// Package freeport finds free ports for the nodes that tests start.
+package freeport
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"sync"
+	"testing"
+)
+
+// Range is a range of ports for the tests of one package. Packages are tested at the same time in different
+// processes, and a killed node must get its port again while other tests look for ports. So the ranges do not overlap
+// with each other, with those of parley-bench and the tests of the real client, or with the ports that the kernel
+// gives to connections. No port is given twice before the whole range was used.
+type Range struct {
+	from, to int
+	mu       sync.Mutex
+	next     int // offset from the start of the range; it wraps around
+}
+
+// The ranges.
+var (
+	Program   = &Range{from: 26000, to: 32000, next: os.Getpid() * 40} // cmd/parley
+	Node      = &Range{from: 32100, to: 32700, next: os.Getpid() * 40} // app/internal/node
+	Packaging = &Range{from: 25500, to: 25900, next: os.Getpid() * 40} // cmd/packaging
+)
+
+// Ports returns the first of n consecutive free ports.
+func (r *Range) Ports(t testing.TB, n int) int {
+	t.Helper()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for range (r.to - r.from) / n {
+		base := r.from + r.next%(r.to-r.from-n)
+		r.next += n
+		if free(base, n) {
+			return base
+		}
+	}
+	t.Fatal("no free ports")
+	return 0
+}
+
+func free(base, n int) bool {
+	for port := base; port < base+n; port++ {
+		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		if err != nil {
+			return false
+		}
+		if l.Close() != nil {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,68 @@
+package released_test
+
+import (
+	"context"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"parley/compliance"
+	"parley/compliance/adaptertest"
+	lines "parley/internal/testutil/released/testdata/lines02"
+	"parley/log/event"
+)
+
+func TestAdapterOf02(t *testing.T) { runAdapter(t, lines.Kind) }
+
+// Today's manual shows an adapter that is tested.
+func TestAdapterOfTheManual(t *testing.T) {
+	page, err1 := os.ReadFile("../../../docs/compliance.md")
+	tested, err2 := os.ReadFile("testdata/lines02/lines.go")
+	if err1 != nil || err2 != nil {
+		t.Fatal(err1, err2)
+	}
+	_, shown, _ := strings.Cut(string(page), "\npackage lines\n")
+	shown, _, ok := strings.Cut(shown, "```")
+	if !ok || !strings.Contains(string(tested), shown) {
+		t.Error("docs/compliance.md no longer shows the adapter of 0.2: add the new one to testdata, and run it here")
+	}
+}
+
+// runAdapter runs the suite for adapters, and checks that a feed calls Tidy.
+func runAdapter(t *testing.T, kind compliance.Kind) {
+	adapter := func(fs compliance.FS, dir string, node event.NodeID) compliance.Adapter {
+		a, err := kind.New(compliance.Env{Node: node, FS: fs, Dir: dir}, compliance.NewOptions(nil))
+		if err != nil {
+			panic(err)
+		}
+		return a
+	}
+	adaptertest.Run(t, adapter)
+
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := adaptertest.Scene()
+		d := adaptertest.NewDisk()
+		run := func(n event.NodeID, a compliance.Adapter) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			if err := compliance.NewFeed(compliance.FeedConfig{Name: "f", Adapter: a, Every: time.Second}, w.Node(n), w, nil).Run(ctx); err != nil {
+				t.Fatal(err)
+			}
+		}
+		run("n1", adapter(d, adaptertest.Dir, "n1"))
+		delivered := d.Files(adaptertest.Dir)
+		// n2 does not own the feed and delivers nothing, so only Tidy can delete what it left.
+		plain := adapter(d, adaptertest.Dir, "n2")
+		for _, a := range []compliance.Adapter{plain, compliance.WithContents(plain, d, adaptertest.Dir, "n2", nil)} {
+			d.Plant(adaptertest.Dir+"/.f-00000000000000000122-00000000000000000128.txt.n2.tmp", "half")
+			run("n2", a)
+			if got := d.Files(adaptertest.Dir); len(got) == 0 || !maps.Equal(got, delivered) {
+				t.Errorf("%T: there are %v, want %v", a, slices.Sorted(maps.Keys(got)), slices.Sorted(maps.Keys(delivered)))
+			}
+		}
+	})
+}

@@ -1,0 +1,95 @@
+package hook
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+
+	"parley/internal/text/userinput"
+)
+
+// Decode returns a text in UTF-8, or says why it cannot. charset is the encoding that the sender names, if any. Many
+// programs name ISO-8859-1 whatever they send, so a text that is UTF-8 is taken as that.
+func Decode(body []byte, charset string) (string, error) {
+	if strings.EqualFold(charset, "utf-8") || strings.EqualFold(charset, "utf8") {
+		charset = "" // just as many name this
+	}
+	wide := unmarkedUTF16(body)
+	isUTF8 := utf8.Valid(body) && wide == ""
+	if isUTF8 && (charset == "" || utf8.RuneCount(body) < len(body)) {
+		return strings.TrimPrefix(string(body), "\uFEFF"), nil
+	}
+	if wide != "" {
+		body = append([]byte(wide), body...)
+	}
+	text, err := userinput.Text(body, charset)
+	switch {
+	case err == nil:
+		return text, nil
+	case isUTF8: // ASCII under any name
+		return string(body), nil
+	case charset != "":
+		return "", fmt.Errorf("the text cannot be read as %s: %w", charset, err)
+	case bytes.HasPrefix(body, []byte(littleEndian)) || bytes.HasPrefix(body, []byte(bigEndian)):
+		return "", fmt.Errorf("the text cannot be read as UTF-16: %w", err)
+	}
+	if text, ok := decodeWindows1252(body); ok {
+		return text, nil
+	}
+	return "", errors.New("the text is not UTF-8; name its encoding in Content-Type, as in charset=windows-1252")
+}
+
+// The byte order marks of UTF-16.
+const (
+	littleEndian = "\xff\xfe"
+	bigEndian    = "\xfe\xff"
+)
+
+// unmarkedUTF16 returns the byte order mark that a text in UTF-16 lacks, or "" for another text. In most alphabets,
+// every other byte of UTF-16 is zero or nearly so. A single zero byte is no sign of it.
+func unmarkedUTF16(body []byte) string {
+	if len(body)%2 != 0 || bytes.HasPrefix(body, []byte(littleEndian)) || bytes.HasPrefix(body, []byte(bigEndian)) {
+		return ""
+	}
+	var low [2]int
+	for i, c := range body {
+		if c < '\t' {
+			low[i%2]++
+		}
+	}
+	switch half := len(body) / 4; {
+	case low[1] > half && low[0] <= half:
+		return littleEndian
+	case low[0] > half && low[1] <= half:
+		return bigEndian
+	}
+	return ""
+}
+
+// unambiguousLetters have the same bytes in the Windows code pages for Western and Central Europe, Turkey and the
+// Baltic. In the code pages of the Windows console, these bytes are lines, signs and rare letters.
+const unambiguousLetters = "ÄÖÜäöüßÉé"
+
+// decodeWindows1252 decodes a text that a script on Windows has sent without naming its code page. It returns false if
+// the code page could matter: for other characters than unambiguousLetters, and for a word without a letter of ASCII.
+func decodeWindows1252(body []byte) (string, bool) {
+	characters := make([]rune, len(body))
+	for i, c := range body {
+		characters[i] = charmap.Windows1252.DecodeByte(c)
+		if c == 0 || c >= utf8.RuneSelf && !strings.ContainsRune(unambiguousLetters, characters[i]) {
+			return "", false
+		}
+	}
+	text := string(characters)
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		if strings.Trim(word, unambiguousLetters) == "" {
+			return "", false
+		}
+	}
+	return text, true
+}

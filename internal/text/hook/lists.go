@@ -1,0 +1,94 @@
+package hook
+
+import (
+	"cmp"
+	"slices"
+
+	"parley/internal/text/mrkdwn"
+)
+
+// listNames are the lists of a message for Slack. Its API takes them as JSON in a string, also in the fields of a form.
+var listNames = []string{"attachments", "blocks"}
+
+// contentFields names the fields that are read in the items of a list. An item that is no object is wrapped as
+// {name: item}, with the first of these names. Blocks need no entry, since an unknown block keeps its words.
+var contentFields = map[string][]string{
+	"attachments": {"text", "pretext", "title", "title_link", "fallback", "fields", "blocks", "message_blocks",
+		"actions", "attachments", "files", "author_name", "image_url", "footer", "contentType"},
+	"fields": {"value", "title"},
+}
+
+// normalizeLists makes lists of the blocks, attachments and fields of a message, and of the blocks and fields of its
+// attachments, however they were sent. It returns the first unpaired surrogate escape in JSON that was in a string.
+func normalizeLists(message map[string]any) (halfCharacter string) {
+	var n normalizer
+	n.normalize(message, "attachments")
+	for _, o := range append(objects(message["attachments"]), message) {
+		n.normalize(o, "blocks")
+		n.normalize(o, "fields")
+	}
+	return n.halfCharacter
+}
+
+// normalizer remembers what was wrong with the JSON in strings.
+type normalizer struct{ halfCharacter string }
+
+// normalize makes a list of a field, or removes a field that has nothing to post.
+func (n *normalizer) normalize(o map[string]any, name string) {
+	var items []any
+	switch value := o[name].(type) {
+	case []any, map[string]any:
+		items = mrkdwn.List(value)
+	case string:
+		if list, ok := n.embeddedJSON(value).([]any); ok {
+			items = list
+		} else if value != "" && value != "null" {
+			items = []any{value}
+		}
+	}
+	var list []any
+	for _, item := range items {
+		list = append(list, n.itemsOf(item, contentFields[name])...)
+	}
+	_, wasList := o[name].([]any) // even an empty list shows that a message is made for Slack
+	o[name] = list
+	if len(list) == 0 && !wasList {
+		delete(o, name)
+	}
+}
+
+// itemsOf returns what an item of a list stands for. A string is read as JSON only if that has one of the fields.
+func (n *normalizer) itemsOf(item any, fields []string) (items []any) {
+	isKnown := func(o map[string]any) bool {
+		return len(o) == 0 || slices.ContainsFunc(fields, func(name string) bool { return o[name] != nil })
+	}
+	decoded := n.embeddedJSON(item)
+	if fields == nil || slices.ContainsFunc(mrkdwn.Objects(decoded), isKnown) {
+		item = decoded
+	}
+	for _, inner := range mrkdwn.List(item) {
+		object, isObject := inner.(map[string]any)
+		switch {
+		case isObject && len(object) == 0:
+		case isObject || fields == nil:
+			items = append(items, inner)
+		default:
+			items = append(items, map[string]any{fields[0]: inner})
+		}
+	}
+	return items
+}
+
+// embeddedJSON returns the list or the object that a string has as JSON. It returns any other value as it is.
+func (n *normalizer) embeddedJSON(value any) any {
+	text, _ := value.(string)
+	source, halfCharacter := repairJSON([]byte(text))
+	if inner, err := mrkdwn.Decode(source); err == nil {
+		switch inner.(type) {
+		case []any, map[string]any:
+			n.halfCharacter = cmp.Or(n.halfCharacter, halfCharacter)
+			return inner
+		}
+	}
+	return value
+}
