@@ -11,13 +11,11 @@ import (
 	"io/fs"
 	"iter"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"parley/internal/base/durable"
 	"parley/log/event"
 )
 
@@ -53,55 +51,6 @@ type FS interface {
 type File interface {
 	io.WriteCloser
 	Sync() error
-}
-
-// OS is the operating system's file system.
-type OS struct{}
-
-// MkdirAll implements FS. Directories can be read by the group, not by everyone.
-func (OS) MkdirAll(dir string) error { return durable.MkdirAll(dir, 0o750) }
-
-// Create implements FS.
-func (OS) Create(name string) (File, error) {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o640)
-	if err != nil {
-		return nil, err
-	}
-	return f, nil
-}
-
-// Open implements FS.
-func (OS) Open(name string) (io.ReadCloser, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	return f, nil
-}
-
-// Link implements FS.
-func (OS) Link(old, name string) error { return os.Link(old, name) }
-
-// Rename implements FS.
-func (OS) Rename(old, name string) error { return os.Rename(old, name) }
-
-// Remove implements FS.
-func (OS) Remove(name string) error { return os.Remove(name) }
-
-// SyncFile implements FS.
-func (OS) SyncFile(name string) error { return durable.Sync(name) }
-
-// SyncDir implements FS.
-func (OS) SyncDir(dir string) error { return durable.Sync(dir) }
-
-// Names implements FS.
-func (OS) Names(dir string) ([]string, error) {
-	d, err := os.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	names, err := d.Readdirnames(-1)
-	return names, errors.Join(err, d.Close())
 }
 
 // Archive is a directory to which complete files are added, and in which none is ever replaced. Several nodes may share
@@ -503,47 +452,6 @@ func (s *sink) Write(p []byte) (int, error) {
 	s.hash.Write(p[:n])
 	s.bytes += uint64(n)
 	return n, s.err
-}
-
-// Look checks whether a directory could be an archive, without creating or writing anything: it exists, or its nearest
-// existing parent is a directory. Probe checks whether this process may write there.
-func Look(dir string) error {
-	for {
-		info, err := os.Stat(dir)
-		switch {
-		case err == nil && info.IsDir():
-			return nil
-		case err == nil:
-			return fmt.Errorf("%s is not a directory", dir)
-		case !errors.Is(err, fs.ErrNotExist) || filepath.Dir(dir) == dir:
-			return fmt.Errorf("cannot look at the directory %s: %w", dir, err)
-		}
-		dir = filepath.Dir(dir)
-	}
-}
-
-// Probe checks whether a directory can be an archive on this node. It creates the directory, and writes and removes a
-// temporary file.
-func Probe(fsys FS, dir string, node event.NodeID) error {
-	if err := fsys.MkdirAll(dir); err != nil {
-		return fmt.Errorf("cannot make the directory %s: %w", dir, err)
-	}
-	name := filepath.Join(dir, ".probe."+string(node)+tempSuffix)
-	if err := fsys.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("cannot write into the directory %s: %w", dir, err)
-	}
-	f, err := fsys.Create(name)
-	if err != nil {
-		return fmt.Errorf("cannot write into the directory %s: %w", dir, err)
-	}
-	_, err = f.Write([]byte("probe\n"))
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close(), fsys.Remove(name)); err != nil {
-		return fmt.Errorf("cannot write into the directory %s: %w", dir, err)
-	}
-	return nil
 }
 
 // PlaceFiles adds files to a directory like Put: complete, durable, and never over a different one. If last is among

@@ -51,7 +51,7 @@ var bugs = []bug{
 	{"count a node with an empty disk", "raftnode/suffrage/view.go",
 		"return v.Self.Earned && fine",
 		"return (v.Self.Earned || BUG) && fine", "raftnode:TestNewDiskHasNoVote"},
-	{"vote without having earned it", "raftnode/vouch.go",
+	{"vote without having earned it", "raftnode/eligibility.go",
 		"	return errNoVote\n",
 		"	if BUG {\n		return nil\n	}\n	return errNoVote\n", "raftnode:TestNewDiskHasNoVote"},
 	{"drop the key that tells a command sent twice", "projections/chat/dedup.go",
@@ -109,7 +109,7 @@ var bugs = []bug{
 	{"take one's own vote away", "raftnode/outvoted.go",
 		"	if id != n.cfg.ID ||",
 		"	if BUG || id != n.cfg.ID ||", "raftnode:TestLeaderDoesNotTakeItsOwnVote"},
-	{"take what was sent before a refusal was known", "raftnode/forward.go",
+	{"take what was sent before a refusal was known", "raftnode/inbound.go",
 		"full = full && f.status == statusFollows; full",
 		"full = full && f.status == statusFollows; full && !BUG", "raftnode:TestNothingOvertakesARefusal"},
 }

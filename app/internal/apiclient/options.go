@@ -1,0 +1,163 @@
+package apiclient
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"parley/app/internal/pki"
+	"parley/app/internal/pooldir"
+	"parley/internal/text/userinput"
+)
+
+// nodeName matches the names that pool init gives.
+var nodeName = regexp.MustCompile(`^n[0-9]+$`)
+
+// Options say where the pool is, and how to sign in.
+type Options struct {
+	Warn        func(text string) // gets the warnings of nodes about requests; may be nil
+	Server      string            // URL or HOST:PORT; with Dir it can also be the name of a node
+	Before      string            // HOST:PORT of listen.https, if Server is the address in listen.admin
+	Credentials string            // file with an admin token
+	Dir         string            // directory of a sandbox or of pool init
+	Purpose     string            // of the reads, for their records; may be empty
+}
+
+// New finds the nodes and the credential.
+func New(o Options) (*Client, error) {
+	c := &Client{dir: o.Dir, credentials: o.Credentials, purpose: o.Purpose, warn: o.Warn, before: map[string]string{}}
+	c.askAgainWithin = askAgainWithin
+	caFile := ""
+	if o.Dir != "" {
+		p, err := pooldir.Open(o.Dir)
+		if err != nil {
+			return nil, err
+		}
+		if o.Credentials == "" {
+			o.Credentials = p.Token()
+		}
+		caFile = p.CA()
+		for _, n := range p.Nodes {
+			cfg, err := n.Load(nil)
+			if err != nil {
+				return nil, err
+			}
+			if cfg.Listen.HTTPS != "" {
+				c.names = append(c.names, n.ID)
+			}
+			if cfg.Listen.HTTPS != "" && (o.Server == "" || o.Server == n.ID) {
+				u := "https://" + Reachable(cfg.AdminAPI())
+				if c.urls = append(c.urls, u); cfg.Listen.Admin != "" {
+					c.before[u] = "https://" + Reachable(cfg.Reached(cfg.Listen.HTTPS))
+				}
+			}
+		}
+	}
+	// A name such as n9 is a mistyped node, and must not be looked up in DNS. Other words may be hosts.
+	if len(c.urls) == 0 && len(c.names) > 0 && nodeName.MatchString(o.Server) {
+		return nil, fmt.Errorf("the pool in %s has no node %q with an HTTPS address; use one of %s, or https://HOST:PORT", o.Dir, o.Server, strings.Join(c.names, ", "))
+	}
+	if o.Server != "" && len(c.urls) == 0 {
+		u, err := serverURL(o.Server)
+		if err != nil {
+			return nil, err
+		}
+		if c.urls = []string{u}; o.Before != "" {
+			c.before[u] = "https://" + o.Before
+		}
+	}
+	if len(c.urls) == 0 {
+		return nil, fmt.Errorf("no node in %s has an HTTPS address; set listen.https in its configuration", o.Dir)
+	}
+	if o.Credentials == "" {
+		return nil, errors.New("no credential; give one with --credentials FILE, or the pool's directory with --dir DIR")
+	}
+	var err error
+	if c.token, err = readToken(o.Credentials); err != nil {
+		return nil, err
+	}
+	if caFile == "" { // a copied credential has the pool's CA next to it; a public certificate needs none
+		if f := filepath.Join(filepath.Dir(o.Credentials), pooldir.CAFile); fileExists(f) {
+			caFile = f
+		}
+	}
+	trust, err := pki.Client(caFile)
+	if err != nil {
+		return nil, err
+	}
+	c.http, c.slow = newHTTP(trust, answerTimeout), newHTTP(trust, streamTimeout)
+	return c, nil
+}
+
+func newHTTP(trust *tls.Config, answer time.Duration) *http.Client {
+	return &http.Client{
+		Transport: &http.Transport{
+			DialContext:           (&net.Dialer{Timeout: dialTimeout}).DialContext,
+			TLSClientConfig:       trust,
+			TLSHandshakeTimeout:   dialTimeout,
+			MaxIdleConnsPerHost:   16, // for requests side by side: a handshake costs more than most of them
+			ResponseHeaderTimeout: answer,
+			ExpectContinueTimeout: answer, // a node can refuse an upload before it is sent
+		},
+		// A node before version 0.4 redirects a change of the membership to the leader. That is safe: the address
+		// comes from a node with a trusted certificate, and the leader needs one too.
+		CheckRedirect: func(r *http.Request, via []*http.Request) error {
+			if len(via) > 3 {
+				return errors.New("the request was redirected more than three times")
+			}
+			if r.URL.Scheme != "https" {
+				return fmt.Errorf("the request was redirected to %s, which is not an HTTPS address", r.URL)
+			}
+			r.Header.Set("Authorization", via[0].Header.Get("Authorization"))
+			return nil
+		},
+	}
+}
+
+func fileExists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+// Reachable turns an address to listen on into an address to call: a wildcard address becomes one of this machine.
+func Reachable(addr string) string {
+	host, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return addr
+	}
+	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+		host = "127.0.0.1"
+	}
+	return net.JoinHostPort(host, port)
+}
+
+func serverURL(s string) (string, error) {
+	if !strings.Contains(s, "://") {
+		s = "https://" + s
+	}
+	u, err := url.Parse(s)
+	if err != nil || u.Scheme != "https" || u.Host == "" || (u.Path != "" && u.Path != "/") {
+		return "", fmt.Errorf("%q is not the URL of an admin API; use https://HOST:PORT", s)
+	}
+	return "https://" + u.Host, nil
+}
+
+func readToken(file string) (string, error) {
+	text, err := userinput.File(file)
+	if err != nil {
+		return "", fmt.Errorf("read credential: %w", err)
+	}
+	t := userinput.Trim(text)
+	if t == "" || strings.ContainsAny(t, " \t\r\n") {
+		return "", fmt.Errorf("read credential %s: the file must have one admin token, and nothing else", file)
+	}
+	return t, nil
+}

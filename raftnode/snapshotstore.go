@@ -1,0 +1,110 @@
+package raftnode
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/hashicorp/raft"
+
+	"parley/log"
+	"parley/log/event"
+)
+
+// snapshotStore stores one pointer snapshot with index, term and membership, and no data. It limits what NewRaft
+// reads at start. The history is in the log and is never sent as a snapshot.
+type snapshotStore struct {
+	stable *stableStore
+	log    *log.Log
+}
+
+type snapshotPointer struct {
+	Index, Term        uint64
+	Configuration      []byte // as raft.EncodeConfiguration
+	ConfigurationIndex uint64
+}
+
+func (s *snapshotStore) pointer() (meta *raft.SnapshotMeta, ok bool, err error) {
+	b, err := s.stable.Get(snapshotKey)
+	if isNotFound(err) {
+		return nil, false, nil
+	}
+	if err != nil || len(b) == 0 {
+		return nil, false, err
+	}
+	var p snapshotPointer
+	if err := json.Unmarshal(b, &p); err != nil {
+		return nil, false, fmt.Errorf("read the snapshot pointer: %w: %w", err, event.ErrCorrupt)
+	}
+	return &raft.SnapshotMeta{Version: 1, ID: fmt.Sprintf("%d-%d", p.Term, p.Index), Index: p.Index, Term: p.Term,
+		Configuration: raft.DecodeConfiguration(p.Configuration), ConfigurationIndex: p.ConfigurationIndex}, true, nil
+}
+
+// List implements raft.SnapshotStore.
+func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
+	meta, ok, err := s.pointer()
+	if err != nil || !ok {
+		return nil, err
+	}
+	return []*raft.SnapshotMeta{meta}, nil
+}
+
+// Open implements raft.SnapshotStore.
+func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	meta, ok, err := s.pointer()
+	if err != nil {
+		return nil, nil, err
+	}
+	if !ok || meta.ID != id {
+		return nil, nil, fmt.Errorf("snapshot %s does not exist any more", id)
+	}
+	return meta, io.NopCloser(bytes.NewReader(nil)), nil
+}
+
+// Create implements raft.SnapshotStore. Raft also calls it when a leader sends a snapshot, and would keep that
+// snapshot before it tries to restore it. So Create accepts a pointer only to an entry that the log has with the same
+// term. Then the logs are equal up to there (Raft section 5.3), and everything up to the pointer is committed.
+func (s *snapshotStore) Create(_ raft.SnapshotVersion, index, term uint64, c raft.Configuration, configurationIndex uint64,
+	_ raft.Transport) (raft.SnapshotSink, error) {
+	r, err := s.log.Record(event.Index(index))
+	if err != nil {
+		return nil, fmt.Errorf("snapshot at entry %d: %w: %w", index, errNoRestore, err)
+	}
+	if r.Term != term {
+		return nil, fmt.Errorf("snapshot at entry %d of term %d: the log has this entry with term %d: %w", index, term, r.Term, errNoRestore)
+	}
+	return &snapshotSink{store: s, p: snapshotPointer{Index: index, Term: term, Configuration: raft.EncodeConfiguration(c),
+		ConfigurationIndex: configurationIndex}}, nil
+}
+
+var errNoRestore = errors.New("the log is the only copy of the history: a snapshot cannot be restored")
+
+type snapshotSink struct {
+	store    *snapshotStore
+	p        snapshotPointer
+	finished bool
+}
+
+// ID implements raft.SnapshotSink.
+func (s *snapshotSink) ID() string { return fmt.Sprintf("%d-%d", s.p.Term, s.p.Index) }
+
+// Write implements raft.SnapshotSink. There is nothing to write.
+func (s *snapshotSink) Write([]byte) (int, error) { return 0, errNoRestore }
+
+// Cancel implements raft.SnapshotSink.
+func (s *snapshotSink) Cancel() error { s.finished = true; return nil }
+
+// Close implements raft.SnapshotSink. It stores the pointer in one synced row.
+func (s *snapshotSink) Close() error {
+	if s.finished {
+		return nil
+	}
+	s.finished = true
+	b, err := json.Marshal(s.p)
+	if err != nil {
+		return err
+	}
+	return s.store.stable.Set(snapshotKey, b)
+}
