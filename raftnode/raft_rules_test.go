@@ -23,9 +23,9 @@ func TestOneVoteATerm(t *testing.T) {
 		term := voter.Term() + 100
 		var granted []event.NodeID
 		for _, id := range rivals {
-			last := voter.position(voter.log.LastIndex())
+			// Their logs are newer than the voter's, even if an entry of the old leader is still on its way to it.
 			ask := raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(id)},
-				Term: term, LastLogIndex: uint64(last.Index), LastLogTerm: last.Term, LeadershipTransfer: true}
+				Term: term, LastLogIndex: 1000, LastLogTerm: term - 1, LeadershipTransfer: true}
 			var answer raft.RequestVoteResponse
 			must(t, b.stranger(id).RequestVote(raft.ServerID(voter.ID()), raft.ServerAddress(voter.ID()), &ask, &answer))
 			if answer.Granted {
