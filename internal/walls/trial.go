@@ -49,13 +49,11 @@ func Try(s *chat.State, req chat.Request, env chat.Env, most int) (*Trial, error
 		return nil, err
 	}
 	out, before := &Trial{WhatIf: true, Frozen: []FrozenRoom{}, Events: []dump.RawLine{}}, s.Clone()
-	for i, e := range d.Events {
-		if err := s.Fold(event.Envelope{Offset: s.Offset() + 1, At: max(env.At, s.At()), Meta: e.Meta, Event: e.Event}, nil); err != nil {
-			return nil, err
-		}
-		if i < most {
-			out.Events = append(out.Events, dump.DraftLine(&e, s.Domain()))
-		}
+	if err := s.FoldDrafts(d.Events, env.At); err != nil {
+		return nil, err
+	}
+	for _, e := range first(d.Events, most) {
+		out.Events = append(out.Events, dump.DraftLine(&e, s.Domain()))
 	}
 	cmd := req.Command.(*chat.SetWall)
 	w, err := Find(s, cmd.Info.Name)

@@ -72,7 +72,7 @@ func (w *officeModel) apply(o Origin, c Command) (Decision, error) {
 	if err != nil {
 		return d, err
 	}
-	if err := w.s.foldDrafts(d.Events, w.now); err != nil {
+	if err := w.s.FoldDrafts(d.Events, w.now); err != nil {
 		w.t.Fatalf("%T: %v", c, err)
 	}
 	return d, nil

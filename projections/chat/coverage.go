@@ -76,7 +76,7 @@ func (d *decider) coverageLosses(events []event.Draft) ([]CoverageLoss, error) {
 		return nil, nil
 	}
 	after := d.s.Clone()
-	if err := after.foldDrafts(events, d.env.At); err != nil {
+	if err := after.FoldDrafts(events, d.env.At); err != nil {
 		return nil, err
 	}
 	return newComparison(d.s, after, d.env.At, d.seesHolds()).losses(&scope), nil

@@ -219,7 +219,7 @@ func decideInTime(s *State, r Request, env Env) (Decision, error) {
 			end, err = pool.withWalls(end, c)
 		}
 		if err == nil {
-			err = pool.s.foldDrafts(end.Events, env.At)
+			err = pool.s.FoldDrafts(end.Events, env.At)
 		}
 		if err != nil {
 			return Decision{}, err

@@ -25,7 +25,7 @@ func (d *decider) keepsAnAdministrator(events []event.Draft) error {
 		return nil
 	}
 	next := d.s.Clone()
-	if err := next.foldDrafts(events, d.env.At); err != nil {
+	if err := next.FoldDrafts(events, d.env.At); err != nil {
 		return err
 	}
 	if len(next.Administrators(configured, d.env.At)) > 0 {

@@ -24,7 +24,7 @@ func (d *decider) withWalls(out Decision, c Command) (Decision, error) {
 		return out, nil
 	}
 	next := d.s.Clone()
-	if err := next.foldDrafts(out.Events, d.env.At); err != nil || next.sides == nil {
+	if err := next.FoldDrafts(out.Events, d.env.At); err != nil || next.sides == nil {
 		return out, err
 	}
 	if err := d.staysOnSides(next); err != nil {
@@ -38,7 +38,7 @@ func (d *decider) withWalls(out Decision, c Command) (Decision, error) {
 	}
 	next.arrive(g.arrived, g.people)
 	sided := d.sided(next.claims(g.arrived), false)
-	if err := next.foldDrafts(sided, d.env.At); err != nil {
+	if err := next.FoldDrafts(sided, d.env.At); err != nil {
 		return Decision{}, err
 	}
 	out.Events = slices.Concat(g.uninvite(out.Events), sided, g.putOut())
@@ -68,17 +68,6 @@ func movesPeople(e event.Event) bool {
 		return true
 	}
 	return directory.Folds(e)
-}
-
-// foldDrafts applies the events of a decision to a copy that is only looked at.
-func (s *State) foldDrafts(events []event.Draft, at event.Time) error {
-	for _, e := range events {
-		e.Command = event.CommandID{}
-		if err := s.Fold(event.Envelope{Offset: s.Offset() + 1, At: max(at, s.At()), Meta: e.Meta, Event: e.Event}, nil); err != nil {
-			return Refuse(CodeInternal, "%v", err)
-		}
-	}
-	return nil
 }
 
 // guard compares the state before a decision with the next one.

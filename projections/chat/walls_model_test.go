@@ -412,7 +412,7 @@ func (w *wallWorld) refuses(o Origin, c Command) (must, sure bool) {
 		off := w.s.Clone()
 		off.sides = nil
 		d, err := Decide(off, Request{Origin: o, Command: c}, Env{At: w.now + 1, NewID: func() string { return "ffffffff-0000-4000-8000-000000000000" }})
-		if err != nil || len(d.Events) == 0 || off.foldDrafts(d.Events, w.now+1) != nil {
+		if err != nil || len(d.Events) == 0 || off.FoldDrafts(d.Events, w.now+1) != nil {
 			return true, err != nil
 		}
 		return m.breaches(w.view, viewOf(off), d.Result.Room), true

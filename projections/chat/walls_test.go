@@ -48,7 +48,7 @@ func BenchmarkWalls(b *testing.B) {
 		start := time.Now()
 		d, err := Decide(s, Request{Origin: admin, Command: c}, Env{At: s.At() + 1, NewID: func() string { return limitsID(7, int(s.Offset())) }})
 		if err == nil {
-			err = s.foldDrafts(d.Events, s.At()+1)
+			err = s.FoldDrafts(d.Events, s.At()+1)
 		}
 		if err != nil {
 			b.Fatal(err)

@@ -7,10 +7,10 @@ import "parley/log/event"
 // also tells of those who come second. Only the owner of s may call it.
 func (s *State) Arrivals(events []event.Draft, at event.Time) ([]event.Claim, error) {
 	if s.sides == nil && events[len(events)-1].Event.Kind() != event.KindWallSet {
-		return nil, s.foldDrafts(events, at)
+		return nil, s.FoldDrafts(events, at)
 	}
 	g := &guard{decider: &decider{s: s.Clone()}, next: s, arrived: arrivals{}, people: map[event.Principal]*User{}}
-	if err := s.foldDrafts(events, at); err != nil || s.sides == nil {
+	if err := s.FoldDrafts(events, at); err != nil || s.sides == nil {
 		return nil, err
 	}
 	for _, e := range events {

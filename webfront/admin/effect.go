@@ -189,8 +189,8 @@ func (x *effectCounter) ruleChanges(events []event.Draft) (changes []*roomChange
 	if !slices.ContainsFunc(events, changesRoomRules) {
 		return nil, nil
 	}
-	after := folded(x.before, events, x.now)
-	if after == nil {
+	after := x.before.Clone()
+	if after.FoldDrafts(events, x.now) != nil {
 		return nil, chat.Refuse(chat.CodeInternal, "internal error: the events of the change do not fit the state")
 	}
 	for room := range x.before.Rooms() {

@@ -60,18 +60,6 @@ func reachOfEvents(events []event.Draft) (x reachOf) {
 	return x
 }
 
-// folded returns a copy of the caller's state after the events of a change, nil if they do not fit: commands that were decided one
-// by one need not.
-func folded(s *chat.State, events []event.Draft, now event.Time) *chat.State {
-	s = s.Clone()
-	for _, e := range events {
-		if s.Fold(event.Envelope{Offset: s.Offset() + 1, At: max(now, s.At()), Meta: e.Meta, Event: e.Event}, nil) != nil {
-			return nil
-		}
-	}
-	return s
-}
-
 // losing compares who can enter which room before and after a change. It returns nil if nobody loses anything. It
 // leaves out the rooms that are hidden from the viewer.
 func losing(before, after *chat.State, events []event.Draft, viewer apart.Viewer) *Losing {

@@ -33,9 +33,9 @@ func (out *WhatIf) compareAccess(
 			out.Events = append(out.Events, dump.DraftLine(&events[i], before.Domain()))
 		}
 	}
-	after := folded(before, events, now)
-	if after == nil {
-		return nil
+	after := before.Clone()
+	if after.FoldDrafts(events, now) != nil {
+		return nil // commands that were decided one by one need not fit together
 	}
 	out.Losing = losing(before, after, events, viewer)
 	out.Opening = apart.OpeningOf(before, after, viewer)

@@ -375,10 +375,9 @@ func Try(s *chat.State, o chat.Origin, c chat.Command, now event.Time, newID fun
 	if err != nil {
 		return 0, err
 	}
-	for _, e := range d.Events {
-		if err := s.Fold(event.Envelope{Offset: s.Offset() + 1, At: at, Meta: e.Meta, Event: e.Event}, nil); err != nil {
-			return 0, fmt.Errorf("%w: the events of %T do not fit the state: %w", chat.ErrInternal, c, err)
-		}
+	if err := s.FoldDrafts(d.Events, at); err != nil {
+		// The refusal is not wrapped, or the import would report it as a bad row and go on.
+		return 0, fmt.Errorf("%w: the events of %T do not fit the state: %s", chat.ErrInternal, c, err.Error())
 	}
 	return len(d.Events), nil
 }

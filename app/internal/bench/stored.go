@@ -144,8 +144,8 @@ func makeLog(ctx context.Context, dir string, events, text int) (err error) {
 		if err == nil {
 			err = w.seal(d.Events)
 		}
-		for i := 0; i < len(d.Events) && err == nil; i++ {
-			err = state.Fold(event.Envelope{Offset: state.Offset() + 1, At: w.at, Meta: d.Events[i].Meta, Event: d.Events[i].Event}, nil)
+		if err == nil {
+			err = state.FoldDrafts(d.Events, w.at)
 		}
 		if err != nil {
 			return fmt.Errorf("%T: %w", r.Command, err)
