@@ -8,6 +8,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -81,10 +82,24 @@ func load(t *testing.T) []*pkg {
 	return all
 }
 
-// TestHouse checks every package of the module.
-func TestHouse(t *testing.T) {
+// TestImports checks every package of the module.
+func TestImports(t *testing.T) {
 	for _, fault := range check(load(t)) {
 		t.Error(fault)
+	}
+}
+
+// A row or a path that matches no package is left over from a move.
+func TestTableIsCurrent(t *testing.T) {
+	all := load(t)
+	patterns := slices.Concat(everybody, slices.Collect(maps.Keys(testOnly)))
+	for _, r := range table {
+		patterns = append(append(patterns, r.pkg), r.may...)
+	}
+	for _, pattern := range patterns {
+		if pattern != "all" && !slices.ContainsFunc(all, func(p *pkg) bool { return matches(pattern, p.path()) }) {
+			t.Errorf("the table names %s, which matches no package", pattern)
+		}
 	}
 }
 
@@ -95,6 +110,7 @@ func check(all []*pkg) (faults []string) {
 	}
 	for _, p := range all {
 		fault := func(format string, args ...any) { faults = append(faults, p.path()+": "+fmt.Sprintf(format, args...)) }
+		checkDirection(p, fault)
 		r := rowOf(p.path())
 		if r == nil {
 			fault("has no row in the import table: say what it may import, and what it must never reach")
@@ -107,22 +123,25 @@ func check(all []*pkg) (faults []string) {
 	return faults
 }
 
-// rowOf returns the row of a package, or of its directory.
+// rowOf returns the row of a package, or else the row with the longest pattern that matches it.
 func rowOf(at string) *row {
 	var found *row
 	for i := range table {
 		if table[i].pkg == at {
 			return &table[i]
 		}
-		if matches(table[i].pkg, at) {
+		if matches(table[i].pkg, at) && (found == nil || len(table[i].pkg) > len(found.pkg)) {
 			found = &table[i]
 		}
 	}
 	return found
 }
 
-// matches compares a path with that of a row, which may end in "/*".
+// matches compares a path with that of a row, which may end in "/*" or "/...".
 func matches(pattern, at string) bool {
+	if root, ok := strings.CutSuffix(pattern, "/..."); ok {
+		return within(at, root)
+	}
 	dir, ok := strings.CutSuffix(pattern, "/*")
 	return pattern == at || ok && path.Dir(at) == dir
 }
@@ -135,7 +154,7 @@ func ours(imp string) (string, bool) { return strings.CutPrefix(imp, module+"/")
 func checkImports(p *pkg, r *row, fault func(string, ...any)) {
 	for _, imp := range p.Imports {
 		if at, ok := ours(imp); ok {
-			if !reachAllowed(r, at) && !slices.Contains(r.may, "all") {
+			if !mayImport(r, at) {
 				fault("imports %s, which its row does not allow", at)
 			}
 			if users, ok := testOnly[at]; ok && p.path() != at && testOnly[p.path()] == nil &&
@@ -176,10 +195,6 @@ func checkImports(p *pkg, r *row, fault func(string, ...any)) {
 // checkReach follows the imports through our packages. It reports the whole path, so that the developer sees which
 // import to remove.
 func checkReach(p *pkg, r *row, byPath map[string]*pkg, fault func(string, ...any)) {
-	bans := r.never
-	if !within(p.path(), "cmd") {
-		bans = append(slices.Clone(bans), noCmd)
-	}
 	seen := map[string]bool{p.path(): true}
 	type step struct{ at, way string }
 	for queue := []step{{p.path(), p.path()}}; len(queue) > 0; queue = queue[1:] {
@@ -195,7 +210,7 @@ func checkReach(p *pkg, r *row, byPath map[string]*pkg, fault func(string, ...an
 			seen[at] = true
 			way := queue[0].way + " → " + at
 			queue = append(queue, step{at, way})
-			for _, b := range bans {
+			for _, b := range r.never {
 				if (b.what == "" || within(at, b.what)) && !reachAllowed(r, at) {
 					fault("reaches %s: %s", way, b.why)
 				}
@@ -205,6 +220,12 @@ func checkReach(p *pkg, r *row, byPath map[string]*pkg, fault func(string, ...an
 			}
 		}
 	}
+}
+
+// mayImport reports whether the row allows a direct import of one of our packages.
+func mayImport(r *row, at string) bool {
+	allows := func(pattern string) bool { return pattern == "all" || matches(pattern, at) }
+	return slices.ContainsFunc(r.may, allows) || slices.Contains(everybody, at)
 }
 
 // reachAllowed reports whether the row explicitly allows a package, also one of a banned directory.
@@ -256,7 +277,7 @@ func checkSyntax(p *pkg, r *row, f file, fault func(string, ...any)) {
 				fault("%s is pure and uses %s: %s", f.name, what, impure["sync"])
 			}
 			if strings.HasPrefix(what, "fmt.Print") && !within(p.path(), "cmd") {
-				fault("%s uses %s: only cmd talks to people, the rest returns or logs", f.name, what)
+				fault("%s uses %s: return the text, log it, or write it to a writer of the caller", f.name, what)
 			}
 		case *ast.CallExpr:
 			if x, ok := n.Fun.(*ast.Ident); ok && (x.Name == "println" || x.Name == "print") {
@@ -292,7 +313,6 @@ func TestChecks(t *testing.T) {
 		"far away": {[]*pkg{at("raftnode", "", mod("log")), at("log", "", mod("log/event")), at("log/event", "", mod("projections/chat")),
 			at("projections/chat", "")}, "raftnode: reaches raftnode → log → log/event → projections/chat: it must not know"},
 		"backwards":        {[]*pkg{at("log/event", "", mod("log"))}, "the vocabulary is below everything"},
-		"cmd":              {[]*pkg{at("webfront/admin", "", mod("app/internal/cli/verbs"))}, "nothing in the house knows it"},
 		"sim in a program": {[]*pkg{at("cmd/parley", "", mod("raftnode/sim"))}, "raftnode/sim, which is for tests"},
 		"siptest":          {[]*pkg{at("app/internal/bench", "", mod("sipfront/siptest"))}, ""},
 		"pure library":     {[]*pkg{at("projections/chat", "", "github.com/google/uuid")}, "is pure and imports github.com/google/uuid"},
@@ -304,7 +324,7 @@ func TestChecks(t *testing.T) {
 		"not the clock":    {[]*pkg{at("log/event", "import \"time\"\nvar t = time.Unix(0, 0)")}, ""},
 		"goroutine":        {[]*pkg{at("log/event", "func f() { go f() }")}, "starts a goroutine"},
 		"std log":          {[]*pkg{at("search", "", "log")}, "we use slog"},
-		"print":            {[]*pkg{at("search", "import \"fmt\"\nfunc f() { fmt.Println() }")}, "only cmd talks to people"},
+		"print":            {[]*pkg{at("search", "import \"fmt\"\nfunc f() { fmt.Println() }")}, "uses fmt.Println"},
 		"print in cmd":     {[]*pkg{at("cmd/parley", "import \"fmt\"\nfunc f() { fmt.Println() }")}, ""},
 		"sprint":           {[]*pkg{at("search", "import \"fmt\"\nvar s = fmt.Sprint()")}, ""},
 		"println":          {[]*pkg{at("search", "func f() { println() }")}, "uses println"},

@@ -10,6 +10,8 @@ import (
 	"testing"
 )
 
+const topFolders = "app|cmd|compliance|docs|internal|log|projections|raftnode|search|sipfront|webfront"
+
 var (
 	project = os.DirFS("../../..")
 
@@ -18,7 +20,7 @@ var (
 	notInSlug  = regexp.MustCompile(`[^\pL\pN_ -]`)
 	inlineCode = regexp.MustCompile("`[^`\n]+`")
 	link       = regexp.MustCompile(`\]\(([^):]+)\)`) // without those to other sites
-	sourcePath = regexp.MustCompile("[` ](?:\\./)?((?:cmd|compliance|docs|internal|log|projections|raftnode|search|sipfront|webfront)/[\\w./-]*)")
+	sourcePath = regexp.MustCompile("[` ](?:\\./)?((?:" + topFolders + ")/[\\w./-]*)")
 )
 
 // readPages returns the pages of the manual by path, without their blocks of code.
@@ -81,7 +83,7 @@ func TestLinksOfPages(t *testing.T) {
 	}
 }
 
-// The picture in docs/architecture.md has each folder of the top and of internal.
+// The picture in docs/architecture.md has each folder of the top, of app/internal and of internal.
 func TestPictureOfFolders(t *testing.T) {
 	page, err := fs.ReadFile(project, "docs/architecture.md")
 	if err != nil {
@@ -90,7 +92,7 @@ func TestPictureOfFolders(t *testing.T) {
 	shown := strings.Fields(string(fenced.Find(page)))
 	missing := map[string]bool{}
 	for _, p := range load(t) {
-		folder, _, _ := strings.Cut(strings.TrimPrefix(p.path(), "internal/"), "/")
+		folder := topFolder(strings.TrimPrefix(strings.TrimPrefix(p.path(), "app/internal/"), "internal/"))
 		if !slices.Contains(shown, folder+"/") && !missing[folder] {
 			missing[folder] = true
 			t.Errorf("the picture in docs/architecture.md lacks the folder of %s", p.path())
