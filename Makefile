@@ -50,7 +50,7 @@ man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
 
 # Packages whose goroutines share memory. Only their tests run with the race detector, which makes everything several times slower.
-RACED := ./internal/base/heap ./internal/destination ./internal/locked ./raftnode ./app/internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
+RACED := ./app/internal/heap ./internal/destination ./internal/locked ./raftnode ./app/internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
          ./internal/admission ./internal/delivery ./internal/httpd ./internal/httpd/proxies ./internal/walls ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/internal/notify ./webfront/ops ./webfront/transfer
 # Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
 MANY  := ^Test(Alterations|Tamper|Cost|SharedState|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles|EveryDoor)$$|^TestConformance$$/Faults|^TestConformance$$/Flips
@@ -96,7 +96,7 @@ quick: ## the short tests, which need only Go and no root; not those of whole pr
 .PHONY: update
 update: ## write what follows from the code: schemas, golden files, transcripts, tables of the pages. Review the diff
 	CGO_ENABLED=0 $(GO) test -vet=off -trimpath -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent' \
-	  ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./webfront/dump ./webfront/transfer -update
+	  ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./internal/dump ./webfront/transfer -update
 	CGO_ENABLED=0 $(GO) test -vet=off -trimpath -run 'Page$$' ./compliance ./app/internal/cli -update # after the others: it reads openapi.yaml
 
 .PHONY: lint

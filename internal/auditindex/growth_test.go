@@ -13,12 +13,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/internal/auditindex"
+	"parley/internal/dump"
 	"parley/internal/text/sampletext"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/projectionstest"
-	"parley/webfront/dump"
 )
 
 // years writes a log with the same number of events in each month. In the first ten months person 0 is there, and posts in

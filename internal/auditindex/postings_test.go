@@ -11,10 +11,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/internal/auditindex"
+	"parley/internal/dump"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/projectionstest"
-	"parley/webfront/dump"
 )
 
 const day = event.Time(24 * time.Hour)

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"parley/internal/base/durable"
-	"parley/webfront/files/s3"
+	"parley/internal/s3"
 )
 
 // MarkName is the name of the mark. It begins with a dot, like the temporary files that readers of archives skip.

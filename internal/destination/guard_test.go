@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/webfront/files/s3/s3test"
+	"parley/internal/s3/s3test"
 )
 
 func lacking(why string) func(context.Context, bool) (string, error) {

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/answer"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // Limits of requests on all HTTP ports. The size of a body is limited by its route.

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/webfront/answer"
+	"parley/internal/answer"
 )
 
 // oneConn is a listener for a connection in memory.

@@ -12,8 +12,8 @@ import (
 	"net/url"
 	"time"
 
+	"parley/internal/answer"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // New returns a server with the limits of all ports. Its requests end with ctx.

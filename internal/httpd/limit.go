@@ -12,9 +12,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/answer"
 	"parley/internal/base/shortage"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // maxSurplus is how many connections above the limit are open at a time.

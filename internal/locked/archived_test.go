@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/compliance/eml"
-	"parley/webfront/files/s3/s3test"
+	"parley/internal/s3/s3test"
 )
 
 // An object in Glacier is one finding, and the other objects are read back.

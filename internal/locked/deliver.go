@@ -16,8 +16,8 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/proof"
+	"parley/internal/s3"
 	"parley/log/event"
-	"parley/webfront/files/s3"
 )
 
 // Adapter returns the adapter that delivers to a bucket what format writes into a file system. With shared it also stores the files

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"parley/internal/base/wait"
-	"parley/webfront/files/s3"
+	"parley/internal/s3"
 )
 
 // folder has the objects of one feed. Names are relative to it.

@@ -28,9 +28,9 @@ import (
 
 	"parley/compliance"
 	"parley/internal/auditindex"
+	"parley/internal/s3"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/files/s3"
 )
 
 // Archive is the locked buckets of a node.

@@ -27,10 +27,10 @@ import (
 	"parley/compliance/eml"
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
+	"parley/internal/s3"
+	"parley/internal/s3/s3test"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/files/s3"
-	"parley/webfront/files/s3/s3test"
 )
 
 const (

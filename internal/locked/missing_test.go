@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/compliance/jsonl"
-	"parley/webfront/files/s3/s3test"
+	"parley/internal/s3/s3test"
 )
 
 // Another bucket with the same name, as after a wrong endpoint, gets neither a delivery, nor a proof, nor a mark.

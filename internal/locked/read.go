@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"parley/compliance/proof"
+	"parley/internal/s3"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/files/s3"
 )
 
 // Fault is an object that is not as the receipts say.

@@ -4,9 +4,9 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/objects"
 )
 
 // NewWall is the body of POST /walls.

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"parley/internal/dump"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/dump"
 )
 
 // Trial is the answer to a new wall with what_if.

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/objects"
 )
 
 // Wall is a wall in the API.

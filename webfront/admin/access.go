@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // caller is the administrator who sent a request.

@@ -24,17 +24,17 @@ import (
 	"parley/internal/access/lockout"
 	"parley/internal/access/signins"
 	"parley/internal/admission"
+	"parley/internal/answer"
 	"parley/internal/auditindex"
+	"parley/internal/dump"
 	"parley/internal/erasure/traces"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/projections/history"
 	"parley/search"
-	"parley/webfront/answer"
-	"parley/webfront/dump"
 	"parley/webfront/files"
-	"parley/webfront/objects"
 )
 
 // Prefix begins the path of all routes.

@@ -19,12 +19,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/objects"
 )
 
 const token = "parley_test-token"

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/registry"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // Self describes the caller.

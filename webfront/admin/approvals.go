@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // ApprovalRule says whether some changes need a second administrator.

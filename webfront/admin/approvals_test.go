@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // twoAdmins is a place with approvals. The second result has the header of the second administrator.

@@ -8,10 +8,10 @@ import (
 	"io"
 	"net/http"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // Backups copies the log for backups. It chooses the format.

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/answer"
 	"parley/internal/locked"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 	"parley/webfront/internal/download"
 )
 

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 	"parley/webfront/internal/download"
-	"parley/webfront/objects"
 )
 
 // CaseQuery selects what some people did in some rooms, for an auditor.

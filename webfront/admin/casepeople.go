@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"
-	"parley/webfront/objects"
 )
 
 // CaseVersionCustodians is the CaseQuery.Version of callers who can read cases with direct conversations, groups,

@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"parley/internal/access/apart"
+	"parley/internal/answer"
 	"parley/internal/base/wait"
+	"parley/internal/dump"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/dump"
 )
 
 // KeyHeader is the header with a key that identifies a request when it is repeated

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // ComplianceOverview says which controls are in force, and what waits for a decision.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 func TestComplianceOverview(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"parley/internal/answer"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // The console is a page that calls this API with the cookie of the chat page. A browser sends a cookie whoever makes it ask, and

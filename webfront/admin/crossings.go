@@ -4,12 +4,12 @@ import (
 	"net/http"
 	"strings"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 func (a *API) crossingRoutes() []route {

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 )
 
 // desks adds direct conversations, dave, and the group Desk, which has alice in the nested group Juniors.

@@ -16,14 +16,14 @@ import (
 
 	"parley/internal/access/apart"
 	"parley/internal/admission"
+	"parley/internal/answer"
 	"parley/internal/auditindex"
 	"parley/internal/base/wait"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 	"parley/webfront/transfer"
 )
 

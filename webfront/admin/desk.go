@@ -9,15 +9,15 @@ import (
 	"net/url"
 	"strconv"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	uploaded "parley/projections/files"
-	"parley/webfront/answer"
 	"parley/webfront/files"
 	"parley/webfront/internal/desk"
 	"parley/webfront/internal/download"
-	"parley/webfront/objects"
 )
 
 // totalHeader has the length of a list of which an answer is a page.

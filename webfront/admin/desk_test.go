@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 	"parley/webfront/past"
 )
 

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 )
 
 // A missing role is recorded whatever bytes the request has, and in a preview too.

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // previews files a request. It returns the summary, which must be the same for the applicant, in the list, and for the

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"parley/internal/access/apart"
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 func (a *API) eligibleRoutes() []route {

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"time"
 
+	"parley/internal/objects"
 	"parley/projections/chat/roles"
-	"parley/webfront/objects"
 )
 
 // Route is a row of the table of routes, for tests.

@@ -3,10 +3,10 @@ package admin
 import (
 	"net/http"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // FactorRule is the answer to /second-factor.

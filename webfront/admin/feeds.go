@@ -13,13 +13,13 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/answer"
 	"parley/internal/locked"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // FeedOps has the operations on feeds that need the node.

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // replays makes all fixtures answer replays with a cut of two files, then an empty one.

@@ -3,11 +3,11 @@ package admin
 import (
 	"net/http"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // GrantPolicy is the body of POST /policies/grant (Grant-CsPersistentChatPolicy).

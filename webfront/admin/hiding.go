@@ -6,10 +6,10 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/answer"
 )
 
 // hiddenStay is part of the answer when messages are hidden.

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 	"parley/webfront/internal/custodians"
-	"parley/webfront/objects"
 	"parley/webfront/transfer"
 )
 

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // All commands that would remove a message under a hold are refused, with the holds and messages. Others succeed.

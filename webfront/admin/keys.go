@@ -8,11 +8,11 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // KeyRing has the keys of a node that can sign checkpoints.

@@ -3,10 +3,10 @@ package admin_test
 import (
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // A replacement text goes with the last message that has it.

@@ -9,12 +9,12 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/answer"
+	"parley/internal/dump"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/dump"
-	"parley/webfront/objects"
 	"parley/webfront/past"
 )
 

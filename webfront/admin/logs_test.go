@@ -15,10 +15,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 type eventLine struct {

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 func TestPreviewsAndImportsKnowWalls(t *testing.T) {

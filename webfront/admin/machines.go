@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // Machine is what a node knows about its machine and its configuration, for `parley doctor`.

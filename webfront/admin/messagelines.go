@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 	"parley/webfront/internal/desk"
 )
 

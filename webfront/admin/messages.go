@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"parley/internal/auditindex"
+	"parley/internal/objects"
 	"parley/internal/text/rtf"
 	"parley/internal/text/words"
 	"parley/log/event"
@@ -20,7 +21,6 @@ import (
 	"parley/projections/chat/roles"
 	"parley/projections/history"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 )
 
 // MessageQuery selects messages of a room. Missing fields do not restrict it.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // Names of administrators, feeds and holds are found without regard to capital letters, and authors by their display names too.

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"parley/internal/access/lockout"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/answer"
 )
 
 // Digest has the hashes of a node's log and state at an offset. Equal digests mean that two nodes have the same data.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // Each type of object can be created, found, changed and removed. Repeated changes take effect once, changes with an

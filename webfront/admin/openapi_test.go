@@ -14,9 +14,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"parley/internal/objects"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 var update = flag.Bool("update", false, "write openapi.yaml again")

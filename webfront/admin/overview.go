@@ -7,11 +7,11 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/answer"
 	"parley/internal/auditindex"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // Finding is a line of `parley doctor`.

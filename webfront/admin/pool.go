@@ -13,14 +13,14 @@ import (
 	"time"
 
 	"parley/internal/access/lockout"
+	"parley/internal/answer"
 	"parley/internal/base/shortage"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 	"parley/projections/history"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 //go:embed openapi.yaml

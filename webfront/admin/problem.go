@@ -1,6 +1,6 @@
 package admin
 
-import "parley/webfront/answer"
+import "parley/internal/answer"
 
 // Problem is an error for the client.
 type Problem = answer.Problem

@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"net/http"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // Prover proves what feeds have delivered (docs/proof.md).

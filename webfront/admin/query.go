@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"
-	"parley/webfront/objects"
 )
 
 // query reads the parameters of a request. A missing one is 0. err is the refusal of the first one that is invalid.

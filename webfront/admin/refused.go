@@ -14,9 +14,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // recordWithin is how long a refused request waits for its record.

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"net/url"
 
+	"parley/internal/answer"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // Some requests can only be served by the leader, or by the node that they name. Any node takes them and passes them

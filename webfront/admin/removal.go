@@ -8,11 +8,11 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/answer"
 	"parley/internal/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
-	"parley/webfront/answer"
 	"parley/webfront/transfer"
 )
 

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/objects"
 )
 
 // place is a room in which alice and bob are.

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // resource serves one type of object.

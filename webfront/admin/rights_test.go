@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/objects"
 )
 
 // issue gives an administrator a token and returns it.

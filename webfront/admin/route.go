@@ -9,11 +9,11 @@ import (
 
 	"parley/internal/access/gate"
 	"parley/internal/admission"
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // route is one row of the table of routes. Requests are checked against it, and the API description is generated from

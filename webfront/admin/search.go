@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strconv"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 )
 
 // allTexts is a parameter, because programs that were written for earlier releases take each entry for a message.

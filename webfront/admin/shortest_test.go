@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 )
 
 const oneDay = 24 * time.Hour

@@ -13,12 +13,12 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 	"parley/webfront/internal/tickets"
-	"parley/webfront/objects"
 )
 
 // SignIn is a sign-in, a token or a connection of a user.

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"parley/internal/access/signins"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/objects"
 )
 
 const zoe event.Principal = "sip:zoe@contoso.test"

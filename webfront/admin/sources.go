@@ -5,11 +5,11 @@ import (
 	"net/http"
 	"time"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // Directories reads the LDAP directories of the pool.

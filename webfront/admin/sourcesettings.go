@@ -12,11 +12,11 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"parley/internal/base/ldapconn"
+	"parley/internal/objects"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/dn"
-	"parley/webfront/objects"
 )
 
 // DirectoryChange is the body of PUT /directories/{directory}. Missing fields stay as they are.

@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"strings"
 
+	"parley/internal/answer"
 	"parley/internal/upgrade"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // Upgrade says how far the upgrade of a pool is.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
@@ -14,7 +15,6 @@ import (
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/files"
-	"parley/webfront/objects"
 )
 
 // withUploads returns a fixture that knows of uploads, but has no contents of files.

@@ -9,11 +9,11 @@ import (
 
 	"parley/internal/access/apart"
 	"parley/internal/auditindex"
+	"parley/internal/dump"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/dump"
 )
 
 // viewerOf returns the caller of a request as somebody from whom an information barrier may hide rooms.

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // newDealFirm returns a firm in which the barrier keeps Rita out of Oak, where she has a role from before it.

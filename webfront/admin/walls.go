@@ -5,11 +5,11 @@ import (
 	"net/url"
 
 	"parley/internal/admission"
+	"parley/internal/answer"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 )
 
 // trialSize is the default length of the lists of a trial.

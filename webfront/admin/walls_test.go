@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/objects"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 )
 
 // firm is a fixture with the words of a story about walls.

@@ -6,13 +6,13 @@ import (
 	"net/http"
 	"strings"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/answer"
 	"parley/webfront/internal/desk"
-	"parley/webfront/objects"
 )
 
 // Condition is one of the conditions for entering a room, or the result of all.

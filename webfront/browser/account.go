@@ -9,11 +9,11 @@ import (
 
 	"parley/internal/access/gate"
 	"parley/internal/access/logins"
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // passwordChange is the body of a request to change one's own password.

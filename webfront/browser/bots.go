@@ -12,12 +12,12 @@ import (
 	"unicode"
 
 	"parley/internal/admission"
-	"parley/internal/text/hook"
+	"parley/internal/answer"
 	"parley/internal/text/mrkdwn"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
+	"parley/webfront/internal/hook"
 )
 
 // BotPrefix begins the path of requests by programs. Other than those of the page, they do not change (docs/bots.md).

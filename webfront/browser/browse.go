@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"parley/internal/access/apart"
+	"parley/internal/answer"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // How many of each an answer has.

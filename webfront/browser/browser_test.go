@@ -18,13 +18,13 @@ import (
 
 	"parley/internal/access/gate"
 	"parley/internal/access/signins"
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/search"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // pool adapts the pool of the tests.

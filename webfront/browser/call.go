@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"parley/internal/admission"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // catchUp is how long a request waits for a node that does not know its sign-in yet.

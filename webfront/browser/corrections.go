@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/answer"
 )
 
 // correct replaces a message of the user by another text.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // line is a message of a history as the page shows it.

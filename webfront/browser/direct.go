@@ -3,10 +3,10 @@ package browser
 import (
 	"parley/internal/access/apart"
 	"parley/internal/access/gate"
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // openDirect answers with the direct conversation of the user and some others, and puts it into the user's list.

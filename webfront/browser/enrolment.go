@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 	"parley/webfront/internal/factors"
 )
 

@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/answer"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
-	"parley/webfront/answer"
 	"parley/webfront/internal/hub"
 	"parley/webfront/internal/presence"
 )

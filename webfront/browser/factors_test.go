@@ -20,13 +20,13 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"parley/internal/access/logins"
+	"parley/internal/answer"
+	"parley/internal/dump"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/answer"
-	"parley/webfront/dump"
 	"parley/webfront/internal/factors"
 	"parley/webfront/internal/tickets"
 )

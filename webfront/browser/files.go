@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"parley/internal/access/apart"
+	"parley/internal/answer"
 	"parley/internal/text/filename"
 	"parley/log/event"
 	"parley/projections/chat"
 	projected "parley/projections/files"
-	"parley/webfront/answer"
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 )

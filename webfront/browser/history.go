@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"strconv"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/answer"
 )
 
 // History is a part of a room's messages, oldest first.

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"parley/internal/access/gate"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/answer"
 )
 
 // lastYear is the last year that an event.Time can hold.

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"net/http"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // linked is the body of a request with a link that an administrator has made. Without a password it only asks whose link it is.

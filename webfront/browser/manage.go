@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"parley/internal/access/apart"
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // Place is a category in which the user may create rooms.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"net/http"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // Follow is the body of a request to follow a room, or to stop that.

@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"parley/internal/access/gate"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/mentions"
-	"parley/webfront/answer"
 )
 
 const maxMentioned = 50

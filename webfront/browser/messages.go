@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/answer"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/answer"
 )
 
 // Post is the body of a request to post a message.

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"parley/internal/access/apart"
+	"parley/internal/answer"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // suggestion is whom a user can mention.

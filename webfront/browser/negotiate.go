@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"parley/internal/admission"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // negotiate signs a browser in by its Kerberos ticket (RFC 4559). Only this route challenges, and only a request without a token:

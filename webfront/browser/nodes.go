@@ -9,10 +9,10 @@ import (
 	"sync"
 	"syscall"
 
+	"parley/internal/answer"
 	"parley/internal/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // Behind a load balancer any request may come to any node. Two things stay with one: a stream, with the sessions that it hears, and

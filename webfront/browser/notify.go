@@ -6,10 +6,10 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
-	"parley/webfront/answer"
 	"parley/webfront/internal/hub"
 	"parley/webfront/internal/notify"
 )

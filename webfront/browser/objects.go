@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"parley/internal/access/gate"
+	"parley/internal/answer"
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/answer"
 )
 
 // Person is a user.

@@ -13,11 +13,11 @@ import (
 	"parley/internal/access/lockout"
 	"parley/internal/access/logins"
 	"parley/internal/admission"
+	"parley/internal/answer"
 	"parley/internal/base/ldapconn"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/answer"
 )
 
 const (

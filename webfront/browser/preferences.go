@@ -3,9 +3,9 @@ package browser
 import (
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 	"parley/webfront/internal/presence"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 	"parley/webfront/internal/presence"
 )
 

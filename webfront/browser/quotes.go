@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/notices"
-	"parley/webfront/answer"
 	"parley/webfront/internal/hub"
 )
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"parley/internal/access/apart"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 	"parley/webfront/internal/hub"
 )
 

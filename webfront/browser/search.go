@@ -12,10 +12,10 @@ import (
 	_ "time/tzdata" // a machine need not have zone files
 
 	"parley/internal/access/gate"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
-	"parley/webfront/answer"
 )
 
 // Found is the answer to a search for messages, newest first.

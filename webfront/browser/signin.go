@@ -13,9 +13,9 @@ import (
 
 	"parley/internal/access/signins"
 	"parley/internal/admission"
+	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 	"parley/webfront/internal/tickets"
 )
 

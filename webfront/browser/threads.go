@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"parley/internal/access/gate"
+	"parley/internal/answer"
 	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/mentions"
-	"parley/webfront/answer"
 )
 
 // Replies sums up a thread.

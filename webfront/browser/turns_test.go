@@ -5,7 +5,7 @@ import (
 
 	"parley/internal/admission"
 	"parley/internal/admission/admissiontest"
-	"parley/webfront/answer"
+	"parley/internal/answer"
 )
 
 func TestPostsGoFirst(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/answer"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // WebhookPrefix begins the path of incoming webhooks, which take the place of Slack's. The rest of the path is a bot's

@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/s3/s3test"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/files"
 	"parley/projections/projectionstest"
-	"parley/webfront/files/s3/s3test"
 )
 
 // form adds the first event of the pool.

@@ -25,11 +25,11 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"parley/internal/destination"
+	"parley/internal/s3"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/files"
-	"parley/webfront/files/s3"
 )
 
 // Attribute keys.

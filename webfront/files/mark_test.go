@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"parley/internal/destination"
+	"parley/internal/s3/s3test"
 	"parley/projections/chat"
-	"parley/webfront/files/s3/s3test"
 )
 
 func TestBucketNeedsItsMark(t *testing.T) {

@@ -13,10 +13,10 @@ import (
 	"os"
 	"time"
 
+	"parley/internal/s3"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/files/s3"
 )
 
 // Prefix begins the path at which nodes exchange contents.

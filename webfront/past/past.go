@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"parley/internal/auditindex"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/objects"
 )
 
 // Log is the part of *log.Log that this package needs.

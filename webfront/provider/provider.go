@@ -21,9 +21,9 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
+	"parley/internal/answer"
 	"parley/internal/base/wait"
 	"parley/projections/chat"
-	"parley/webfront/answer"
 )
 
 // Config of a provider.

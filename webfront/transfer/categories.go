@@ -1,10 +1,10 @@
 package transfer
 
 import (
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat"
-	"parley/webfront/objects"
 )
 
 // Category is a category.

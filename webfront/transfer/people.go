@@ -7,10 +7,10 @@ import (
 	"math"
 	"slices"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
-	"parley/webfront/objects"
 )
 
 // A file names people by the addresses that they had in its source. In the pool somebody may have another address by now, and an

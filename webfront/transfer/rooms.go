@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"maps"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/objects"
 )
 
 // Room is a room.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/policy"
-	"parley/webfront/objects"
 )
 
 // mapping maps ids of the file to those of the pool where they differ. An object of the pool with the same name is

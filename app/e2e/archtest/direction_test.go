@@ -22,14 +22,19 @@ func topFolder(at string) string {
 	return folder
 }
 
-// checkDirection reports the imports that run upwards, or from one front to the other.
+// checkDirection reports the imports that run upwards, or from one front to the other. Under internal, the
+// imports of tests count too.
 func checkDirection(p *pkg, fault func(string, ...any)) {
-	for _, imp := range p.Imports {
+	imports := p.Imports
+	if within(p.path(), "internal") {
+		imports = slices.Concat(imports, p.TestImports, p.XTestImports)
+	}
+	for _, imp := range imports {
+		if p.path() == "internal/access/gate" && imp == module+"/webfront/admin/admintest" {
+			continue // its tests use this pool in memory; the table keeps admintest out of all programs
+		}
 		at, ok := ours(imp)
 		users, restricted := importedOnlyBy[topFolder(at)]
-		if r := rowOf(p.path()); r != nil && slices.Contains(r.may, at) {
-			continue
-		}
 		if ok && restricted && !slices.Contains(users, topFolder(p.path())) {
 			fault("imports %s: only %s may import %s", at, strings.Join(users, ", "), topFolder(at))
 		}
@@ -58,5 +63,12 @@ func TestDirectionCanFail(t *testing.T) {
 		if refused := len(faults) > 0; refused != c.refused {
 			t.Errorf("%s imports %s: faults %q, want refused = %t", c.from, c.to, faults, c.refused)
 		}
+	}
+}
+
+func TestDirectionOfTests(t *testing.T) {
+	p := &pkg{ImportPath: module + "/internal/version", XTestImports: []string{module + "/webfront/admin"}}
+	if faults := strings.Join(check([]*pkg{p}), "\n"); !strings.Contains(faults, "may import webfront") {
+		t.Errorf("faults %q, want one about the import of webfront", faults)
 	}
 }

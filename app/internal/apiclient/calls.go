@@ -11,9 +11,9 @@ import (
 	"strconv"
 
 	"parley/internal/base/class"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // Failing returns a client whose requests all fail with err.

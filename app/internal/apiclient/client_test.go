@@ -17,11 +17,11 @@ import (
 	"time"
 
 	"parley/app/internal/pooldir"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
-	"parley/webfront/objects"
 )
 
 // site is the directory of a pool, with servers that use its certificates.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/projections/chat"
-	"parley/webfront/answer"
-	"parley/webfront/objects"
 )
 
 // decoding is a proxy that decodes and cleans paths, as nginx does with a slash after proxy_pass. Like some others, it

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/answer"
 	"parley/internal/base/class"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/answer"
 )
 
 // sendToNode is send, also to the address that the node had before listen.admin.

@@ -12,7 +12,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/destination"
-	"parley/webfront/files/s3"
+	"parley/internal/s3"
 )
 
 const scheme = "s3://"

@@ -13,10 +13,10 @@ import (
 	"filippo.io/age"
 
 	"parley/internal/destination"
+	"parley/internal/s3/s3test"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/files/s3/s3test"
 )
 
 // from returns o with the pool as its source.

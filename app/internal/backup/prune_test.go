@@ -13,9 +13,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"parley/internal/s3/s3test"
 	"parley/log/blobs"
 	"parley/log/event"
-	"parley/webfront/files/s3/s3test"
 )
 
 // Whatever was continued from where, and wherever the removal is interrupted, the last complete backups and all later files stay restorable.

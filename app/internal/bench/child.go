@@ -25,9 +25,9 @@ import (
 
 	"parley/app/internal/bench/company"
 	"parley/app/internal/config"
+	"parley/app/internal/heap"
 	"parley/app/internal/node"
 	"parley/app/internal/pooldir"
-	"parley/internal/base/heap"
 	"parley/projections/chat"
 	"parley/webfront/ops"
 )

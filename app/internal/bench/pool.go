@@ -16,9 +16,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/google/uuid"
 
+	"parley/app/internal/node/rates"
 	"parley/app/internal/pki"
 	"parley/compliance"
-	"parley/internal/admission/rates"
 	"parley/internal/base/wait"
 	"parley/log"
 	"parley/log/event"

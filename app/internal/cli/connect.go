@@ -20,10 +20,10 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/base/class"
+	"parley/internal/dump"
 	"parley/internal/text/plain"
 	"parley/projections/chat"
 	"parley/webfront/admin"
-	"parley/webfront/dump"
 )
 
 // client connects to the pool that the global flags name. Without any of them it uses the default sandbox, if there is one.

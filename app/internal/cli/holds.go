@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/objects"
 	"parley/log/event"
-	"parley/webfront/objects"
 )
 
 // custodianCount returns how many people a hold names, directly or through groups.

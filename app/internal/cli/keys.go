@@ -9,8 +9,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/pooldir"
+	"parley/internal/objects"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 func (a *app) poolKeyCmd() *cobra.Command {

@@ -15,11 +15,11 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/ediscovery"
+	"parley/internal/dump"
+	"parley/internal/objects"
 	"parley/log"
 	"parley/log/event"
 	"parley/raftnode"
-	"parley/webfront/dump"
-	"parley/webfront/objects"
 )
 
 func (a *app) logCmd() *cobra.Command {

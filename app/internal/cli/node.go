@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"parley/app/internal/config"
+	"parley/app/internal/heap"
 	"parley/app/internal/node"
-	"parley/internal/base/heap"
 )
 
 // runningNode is a node, as the command line uses it.

@@ -12,10 +12,10 @@ import (
 
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/pki"
+	"parley/internal/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
-	"parley/webfront/answer"
 )
 
 // tokenNewCmd creates the token on this machine and sends only its hash. So the pool never has the token, and it is

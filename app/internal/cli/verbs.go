@@ -18,9 +18,9 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/show"
 	"parley/app/internal/cli/verbs"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // objectCmds returns the commands of the verbs table, and other commands of the same groups.

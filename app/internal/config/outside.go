@@ -19,8 +19,8 @@ import (
 	"golang.org/x/oauth2/clientcredentials"
 
 	"parley/internal/base/retry"
+	"parley/internal/s3"
 	"parley/internal/text/userinput"
-	"parley/webfront/files/s3"
 )
 
 // Outside services: what their settings must be, and the clients that follow from them. Credentials come from settings, files and

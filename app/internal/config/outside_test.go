@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/webfront/files/s3"
+	"parley/internal/s3"
 )
 
 func secretFile(t *testing.T, content string) string {

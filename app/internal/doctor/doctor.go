@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"parley/app/internal/config"
+	"parley/internal/objects"
 	"parley/internal/walls"
 	"parley/log/event"
 	chatfeeds "parley/projections/chat/feeds"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/webfront/objects"
+	"parley/internal/objects"
 )
 
 func TestGapOfALegalHoldIsAToDo(t *testing.T) {

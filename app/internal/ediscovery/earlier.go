@@ -14,10 +14,10 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
+	"parley/internal/objects"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // Continues returns an error if the log of a checkpoint does not begin with the log of an earlier checkpoint, which is

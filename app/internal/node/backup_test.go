@@ -10,8 +10,8 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/app/internal/config"
+	"parley/internal/s3/s3test"
 	"parley/log/event"
-	"parley/webfront/files/s3/s3test"
 )
 
 // The leader makes backups, health tells when it cannot, and the next leader continues them.

@@ -25,12 +25,12 @@ import (
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
 	"parley/app/internal/config"
+	"parley/internal/s3/s3test"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin"
 	"parley/webfront/browser"
-	"parley/webfront/files/s3/s3test"
 )
 
 const (

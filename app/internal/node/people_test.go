@@ -10,12 +10,12 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	mentioned "parley/projections/mentions"
 	"parley/webfront/admin"
 	"parley/webfront/browser"
-	"parley/webfront/objects"
 )
 
 // Alice becomes alicia, and somebody else gets her address. Every door keeps the two apart.

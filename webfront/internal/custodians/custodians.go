@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"parley/internal/auditindex"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/objects"
 )
 
 // Selection is the people whom a query names.

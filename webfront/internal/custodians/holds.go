@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/holds"
-	"parley/webfront/objects"
 )
 
 const holdPrefix = "hold:"

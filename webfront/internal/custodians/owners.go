@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/objects"
 )
 
 // EarlierOwner is somebody who had an address or a display name that a query uses, and whom the query leaves out.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"parley/internal/auditindex"
+	"parley/internal/dump"
 	"parley/log/event"
-	"parley/webfront/dump"
 )
 
 // Deed is something that somebody did.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
-	"parley/webfront/objects"
 )
 
 // ChainTo returns the shortest way from a user to an entry of a list, without the user; nil if there is none.

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"parley/internal/auditindex"
+	"parley/internal/dump"
 	"parley/internal/erasure/traces"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/search"
-	"parley/webfront/dump"
 )
 
 // Desk answers one request. No answer has an event that is later than State.

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/dump"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/dump"
-	"parley/webfront/objects"
 )
 
 // RoomMoment is a room as it was at a time.

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"parley/internal/auditindex"
+	"parley/internal/dump"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/dump"
-	"parley/webfront/objects"
 )
 
 // teller puts events into plain words.

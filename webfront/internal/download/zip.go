@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/webfront/answer"
+	"parley/internal/answer"
 )
 
 const (

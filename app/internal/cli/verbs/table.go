@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/objects"
 	"parley/projections/chat/roles"
-	"parley/webfront/objects"
 )
 
 // Group is a group of verbs that start with the same words.

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/internal/text/sheet"
+	"parley/app/internal/importer/sheet"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"

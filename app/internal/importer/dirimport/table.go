@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/internal/text/sheet"
+	"parley/app/internal/importer/sheet"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"

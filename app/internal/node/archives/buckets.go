@@ -10,9 +10,9 @@ import (
 	"parley/compliance"
 	"parley/internal/base/wait"
 	"parley/internal/locked"
+	"parley/internal/s3"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/files/s3"
 )
 
 func (a *Archives) openBuckets() (err error) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"parley/internal/admission/rates"
+	"parley/app/internal/node/rates"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/admission/rates"
+	"parley/app/internal/node/rates"
 	"parley/log/event"
 	"parley/projections/chat"
 )

@@ -22,8 +22,8 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/compliance/adaptertest"
+	"parley/internal/s3/s3test"
 	"parley/log/event"
-	"parley/webfront/files/s3/s3test"
 )
 
 // accidents continue the table of faults with what happens around a pool: to its shares, its machines' limits, and in

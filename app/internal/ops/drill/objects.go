@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/objects"
 	"parley/webfront/admin"
-	"parley/webfront/objects"
 )
 
 // accounts returns how many accounts the clients of the crowd share. Two clients post less than the default rate of one user allows.

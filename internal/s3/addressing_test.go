@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/webfront/files/s3/s3test"
+	"parley/internal/s3/s3test"
 )
 
 // The key of a locked bucket need not have s3:ListBucket, also where the endpoint may be the bucket's own host.

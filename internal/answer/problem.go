@@ -11,10 +11,10 @@ import (
 	"net/http"
 	"strconv"
 
+	"parley/internal/dump"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/named"
-	"parley/webfront/dump"
 )
 
 // Problem is an error for the client: problem details of RFC 9457 with the code of the refusal.

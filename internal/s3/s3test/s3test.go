@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/webfront/files/s3"
+	"parley/internal/s3"
 )
 
 // Bucket is the name of the bucket.

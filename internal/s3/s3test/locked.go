@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/webfront/files/s3"
+	"parley/internal/s3"
 )
 
 // Stored is a version of an object, or a delete marker.

@@ -18,8 +18,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
-	"parley/webfront/files/s3"
-	"parley/webfront/files/s3/s3test"
+	"parley/internal/s3"
+	"parley/internal/s3/s3test"
 )
 
 func TestObjects(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/text/hook"
+	"parley/webfront/internal/hook"
 )
 
 // webhookSamples are like samples, for the address that takes the place of Slack's.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/text/hook"
+	"parley/webfront/internal/hook"
 )
 
 // However a request repeats and nests its parts, the text is at most a small multiple of its size.

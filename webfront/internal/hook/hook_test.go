@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"parley/internal/text/hook"
+	"parley/webfront/internal/hook"
 )
 
 const (
