@@ -31,7 +31,7 @@ func (l *line) fields(ev event.Event, erased bool) {
 	case *event.SettingPublished:
 		setting := ev.Setting
 		if setting.Category == event.PushSetting {
-			setting.Content = "" // before format 0.4 it is not encrypted
+			setting.Content = "" // it is not encrypted
 		}
 		l.plain(reflect.ValueOf(setting))
 	case *event.MessageImported:
@@ -73,6 +73,9 @@ func (l *line) fields(ev event.Event, erased bool) {
 		l.add("expires", valueOf(reflect.ValueOf(ev.Expires)))
 		l.add("address", ev.Address)
 		l.add("client", ev.Client)
+	case *event.PushSubscribed: // without the sealed subscription
+		l.add("sign_in", ev.SignIn)
+		l.add("undone", ev.Undone)
 	case *event.FactorAdded: // without the sealed secret
 		l.add("factor", ev.Factor)
 		l.add("type", ev.Type)

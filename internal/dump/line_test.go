@@ -151,6 +151,7 @@ func everyKind() []event.Event {
 		&event.FactorRemoved{Factor: "f1", Type: event.FactorTOTP},
 		&event.FactorsReset{User: "sip:bob@contoso.test"},
 		&event.FactorRuleSet{Required: true},
+		&event.PushSubscribed{SignIn: "00000000000000a1", Secret: event.Secret{Sealed: []byte("sealed-secret")}},
 	}
 }
 

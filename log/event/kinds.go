@@ -105,6 +105,8 @@ const (
 	KindFactorsReset  Kind = 209
 	KindFactorRuleSet Kind = 210
 
+	KindPushSubscribed Kind = 211
+
 	KindMarked             Kind = 130
 	KindPreferencesSet     Kind = 148
 	KindPasswordLinkIssued Kind = 153
@@ -228,6 +230,8 @@ var kinds = map[Kind]row{
 	KindFactorRefused: of[FactorRefused]("factor_refused").since("v0.4"),
 	KindFactorsReset:  of[FactorsReset]("factors_reset").since("v0.4"),
 	KindFactorRuleSet: of[FactorRuleSet]("factor_rule_set").since("v0.4"),
+
+	KindPushSubscribed: of[PushSubscribed]("push_subscribed").since("v0.4"),
 
 	KindApprovalsSet:    of[ApprovalsSet]("approvals_set").since("v0.3"),
 	KindApprovalAsked:   of[ApprovalAsked]("approval_asked").since("v0.3"),

@@ -13,7 +13,8 @@ type Setting struct {
 	Content    string `hidden:"body"`
 }
 
-// PushSetting is the category of the settings that have Web Push subscriptions, which are secrets.
+// PushSetting is the category of the settings that contain Web Push subscriptions until a pool uses format 0.4.
+// Their content is a secret. See PushSubscribed.
 const PushSetting = "webPush"
 
 // Code visits the fields.

@@ -27,7 +27,7 @@ func (e *TextsErased) Names(o Offset, k Kind) bool {
 // refuse, and the secrets of accounts stay, as does what the room state has of sign-ins and settings.
 func (k Kind) Erasable() bool {
 	return k != KindPosted && k != KindMessageImported && k != KindUserCreated && k != KindUserChanged && k != KindSignedIn && k != KindAccountBound &&
-		k != KindSettingPublished && k != KindFactorAdded
+		k != KindSettingPublished && k != KindFactorAdded && k != KindPushSubscribed
 }
 
 // RemovalOf returns a function that reports whether an event removes a message of its room, by the message's reference,

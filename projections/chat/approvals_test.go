@@ -284,7 +284,7 @@ const harmless = `pool_formed node_started node_lost joined parted posted histor
 	policy_set policy_removed policy_granted configuration_set configuration_removed compliance_set compliance_removed endpoint_set endpoint_removed
 	active_servers_set pool_placed signing_key_rotated pool_recovered format_raised command_key_set voters_chosen signed_in signed_out sign_ins_refused
 	account_bound marked preferences_set directory_removed directory_synced reacted pinned messages_hidden approval_asked approval_given approval_dropped
-	factor_added factor_removed factor_used factor_refused
+	factor_added factor_removed factor_used factor_refused push_subscribed
 	rooms_sided crossing_asked crossing_approved crossing_ended`
 
 // Commands are judged by their events, so a new way to erase has a new kind. It must be in guardedChanges, or be declared harmless.

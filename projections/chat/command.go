@@ -124,6 +124,8 @@ var commands = []row{
 	command(209, admins(roles.UserChange), (*decider).resetFactors),
 	command(210, admins(roles.AdminChange), (*decider).setFactorRule),
 
+	command(211, users(roles.ActAsUser), (*decider).subscribePush),
+
 	command(110, admins(roles.DataImport), (*decider).importFormerAddresses),
 
 	command(130, users(roles.ActAsUser), (*decider).changeMark),

@@ -81,6 +81,7 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 			return err
 		}
 		s.dropOrphans(save, "")
+		s.migratePushSettings(save)
 		return nil
 	case *event.NodeStarted:
 		return s.nodeStarted(e, v, save)
@@ -149,6 +150,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.FactorAdded, *event.FactorRemoved, *event.FactorUsed, *event.FactorRefused, *event.FactorsReset,
 		*event.FactorRuleSet:
 		return s.foldFactor(e, save)
+	case *event.PushSubscribed:
+		s.pushSubscribed(e, v, save)
+		return nil
 	case *event.FileUploaded:
 		return s.fileUploaded(e, v, save)
 	case *event.FilesRemoved:

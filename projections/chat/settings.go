@@ -80,6 +80,8 @@ func (d *decider) publishSetting(c *PublishSetting) (Decision, error) {
 		return Decision{}, err
 	}
 	switch {
+	case p.Category == event.PushSetting && d.s.Uses(event.Format04):
+		return Decision{}, Refuse(CodeUnavailable, "the pool has just finished its upgrade; subscribe again")
 	case len(p.Content) > MaxSettingBytes:
 		return Decision{}, Refuse(CodeTooLarge, "cannot publish setting %s/%d: it has %d bytes; the maximum is %d", p.Category, p.Instance, len(p.Content), MaxSettingBytes)
 	case !utf8.ValidString(p.Content):

@@ -43,6 +43,8 @@ type SignedIn struct {
 	Proof string
 	// SecondFactor says that the user has shown one.
 	SecondFactor bool
+	// Push is the Web Push subscription of the sign-in, if it has one. Read it with State.PushSubscriptions.
+	Push string `json:"-"`
 }
 
 // Expired reports whether the sign-in is too old at a time.
@@ -64,6 +66,7 @@ func (x *SignedIn) code(c *wire.Coder) {
 	wire.Uint(c, 13, &x.Offset)
 	wire.Str(c, 14, &x.Proof)
 	c.Bool(15, &x.SecondFactor)
+	wire.Str(c, 16, &x.Push)
 }
 
 func (x *SignedIn) hint() uint64 { return table.Hint(string(x.User), skipScheme) }

@@ -210,7 +210,8 @@ func TestPush(t *testing.T) {
 	}
 	stored := func(want int) {
 		t.Helper()
-		if got := slices.Collect(h.State().Settings(event.UserPrincipal("bob@" + h.State().Domain()))); len(got) != want {
+		bob := event.UserPrincipal("bob@" + h.State().Domain())
+		if got := slices.Collect(h.State().PushSubscriptions(bob)); len(got) != want {
 			t.Errorf("bob has %v, want %d subscriptions", got, want)
 		}
 	}
@@ -223,10 +224,11 @@ func TestPush(t *testing.T) {
 	phone.ask("PUT", "/me/push", keyless, nil, 400)
 	phone.ask("PUT", "/me/push", stranger.subscription("/phone"), nil, 403)
 	phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
-	for setting := range h.State().Settings(event.UserPrincipal("bob@" + h.State().Domain())) {
+	stored(1)
+	for kept := range h.State().PushSubscriptions(event.UserPrincipal("bob@" + h.State().Domain())) {
 		secret := service.subscription("/phone").Keys.Auth
-		if strings.Contains(setting.Content, secret) || strings.Contains(setting.Content, service.URL) {
-			t.Errorf("the log has the subscription in plain text: %s", setting.Content)
+		if strings.Contains(kept.Content, secret) || strings.Contains(kept.Content, service.URL) {
+			t.Errorf("the log has the subscription in plain text: %s", kept.Content)
 		}
 	}
 	if again := h.during(t, func() { phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204) }); len(again) > 0 {

@@ -15,7 +15,7 @@ func isSecurityEvent(e event.Event) bool {
 	case *event.Joined, *event.Parted, *event.Posted, *event.MessageImported, *event.Reacted, *event.Pinned,
 		*event.HistoryRead, *event.MessageSearched, *event.FileUploaded, *event.FileDownloaded, *event.Invited,
 		*event.InvitationsRead, *event.Marked, *event.PreferencesSet, *event.SettingPublished, *event.SettingRemoved,
-		*event.FeedClaimed, *event.FeedCut, *event.FeedReceipt, *event.CommandKeySet:
+		*event.FeedClaimed, *event.FeedCut, *event.FeedReceipt, *event.CommandKeySet, *event.PushSubscribed:
 		return false
 	case *event.RoomCreated:
 		return v.Info.Direct == 0 // who talks to whom is ordinary chat

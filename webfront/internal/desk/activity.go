@@ -81,7 +81,7 @@ var notDeeds = []event.Kind{event.KindReasonGiven, event.KindMessagesShown, even
 // ofUsers are the kinds of events that an administrator with an account causes as any user does.
 var ofUsers = []string{"joined", "parted", "posted", "history_read", "message_searched", "file_uploaded", "file_downloaded", "invitations_read", "marked",
 	"setting_published", "setting_removed", "signed_in", "account_bound", "reacted", "pinned", "preferences_set",
-	"factor_added", "factor_removed", "factor_used", "factor_refused"}
+	"factor_added", "factor_removed", "factor_used", "factor_refused", "push_subscribed"}
 
 // Inquiry selects deeds. Empty fields do not restrict it.
 type Inquiry struct {

@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -67,7 +68,7 @@ type place struct {
 
 // push is for one device.
 type push struct {
-	to     chat.PublishedSetting
+	to     chat.PushSubscription
 	device Subscription // the content of to
 	place
 }
@@ -82,8 +83,8 @@ func (m *push) topic() string {
 
 // send sends a push, or drops its subscription if that has ended.
 func (p *Pusher) send(ctx context.Context, m *push) error {
-	if !signedIn(p.State(), &m.to) || p.Check(&m.device) != nil { // the configuration may have changed
-		return p.drop(ctx, &m.to)
+	if !signedIn(p.State(), m.to) || p.Check(&m.device) != nil { // the configuration may have changed
+		return p.drop(ctx, m.to)
 	}
 	private, public, err := p.Key()
 	if err != nil {
@@ -110,7 +111,7 @@ func (p *Pusher) send(ctx context.Context, m *push) error {
 	defer func() { _ = resp.Body.Close() }() // read only
 	switch {
 	case resp.StatusCode == http.StatusNotFound || resp.StatusCode == http.StatusGone:
-		return p.drop(ctx, &m.to)
+		return p.drop(ctx, m.to)
 	case resp.StatusCode >= http.StatusMultipleChoices:
 		return refusal(resp)
 	}
@@ -132,11 +133,12 @@ func refusal(resp *http.Response) error {
 }
 
 // drop removes a subscription, unless the browser has got another one meanwhile.
-func (p *Pusher) drop(ctx context.Context, s *chat.PublishedSetting) error {
-	if now, _ := p.State().Setting(s.User, category, s.Instance); now.Content != s.Content {
+func (p *Pusher) drop(ctx context.Context, s chat.PushSubscription) error {
+	st := p.State()
+	if !slices.Contains(slices.Collect(st.PushSubscriptions(s.User)), s) {
 		return nil
 	}
-	if err := p.Give(ctx, s.User, &chat.RemoveSetting{Category: category, Instance: s.Instance}); err != nil && !errors.Is(err, chat.ErrNotFound) {
+	if err := p.Give(ctx, s.User, unsubscribe(st, s)); err != nil && !errors.Is(err, chat.ErrNotFound) {
 		return fmt.Errorf("drop a subscription: %w", err)
 	}
 	return nil

@@ -76,8 +76,10 @@ func (p *Pusher) Applied(run []event.Envelope) {
 			if now.Sub(run[i].At.UTC()) < time.Minute {
 				p.asked = append(p.asked, run[i].Offset)
 			}
+		case *event.PushSubscribed:
+			p.newer = append(p.newer, run[i].By)
 		case *event.SettingPublished:
-			if e.Setting.Category == category {
+			if e.Setting.Category == event.PushSetting {
 				p.newer = append(p.newer, run[i].By)
 			}
 		case *event.UserRenamed:
@@ -103,7 +105,7 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 		return
 	}
 	tell := func(user event.Principal, what place) {
-		for _, s := range subscriptions(st, user) {
+		for s := range st.PushSubscriptions(user) {
 			device, _ := keys.open(s.Content) // send drops one that cannot be read
 			p.enqueue(ctx, &push{to: s, device: device, place: what})
 		}
@@ -147,7 +149,7 @@ func (p *Pusher) due(now time.Time) (*chat.State, map[event.RoomID][]post) {
 	if p.users == nil && n > 0 {
 		p.users = map[event.Principal]bool{}
 		for u := range st.Users() {
-			if len(subscriptions(st, u.URI)) > 0 {
+			for range st.PushSubscriptions(u.URI) {
 				p.users[u.URI] = true
 			}
 		}

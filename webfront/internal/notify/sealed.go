@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// sealedPrefix begins a stored subscription that is encrypted. RFC 8291 wants its secret kept, and proofs and archives
-// have the log's settings. Before format 0.4 a subscription is stored as JSON.
+// sealedPrefix begins a stored subscription that is encrypted. RFC 8291 wants its secret kept, and backups contain
+// the log. A subscription from before format 0.4 is stored as JSON.
 const sealedPrefix = "sealed:"
 
 // sealer encrypts subscriptions with a key that changes together with Config.Key, which ends them anyway.

@@ -5,7 +5,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"net/url"
-	"strconv"
 	"strings"
 
 	webpush "github.com/SherClockHolmes/webpush-go"
@@ -13,9 +12,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 )
-
-// category is that of the settings which hold subscriptions. Their instance is the id of the sign-in, without which they count for nothing.
-const category = event.PushSetting
 
 const maxEndpoint = 2000 // bytes
 
@@ -59,10 +55,10 @@ func serves(service string, u *url.URL) bool {
 	return u.Scheme == scheme && u.Host == host
 }
 
-// Subscribe returns the commands that give a sign-in a subscription, or with nil none. They also remove those of ended sign-ins, and
-// the same one of another sign-in. Without a subscription, p may be nil.
+// Subscribe returns the commands that give a sign-in a subscription, or with nil none. They also remove those of ended
+// sign-ins, and the same one of another sign-in. Without a subscription, p may be nil.
 func (p *Pusher) Subscribe(st *chat.State, in *chat.SignedIn, s *Subscription) (all []chat.Command, err error) {
-	var content string
+	wanted := chat.PushSubscription{User: in.User, SignIn: in.SignIn}
 	isSame := func(string) bool { return false }
 	if s != nil {
 		keys, err := p.sealer()
@@ -73,38 +69,36 @@ func (p *Pusher) Subscribe(st *chat.State, in *chat.SignedIn, s *Subscription) (
 		if err != nil {
 			return nil, err
 		}
-		if content = string(plain); st.Uses(event.Format04) {
-			content = keys.seal(plain)
+		wanted.Content = string(plain) // as release 0.3 reads it
+		if st.Uses(event.Format04) {
+			wanted.Content = keys.seal(plain)
 		}
 		isSame = func(stored string) bool {
 			other, ok := keys.open(stored)
 			return ok && other == *s
 		}
 	}
-	instance, _ := strconv.ParseUint(string(in.SignIn), 16, 64)
-	for _, old := range subscriptions(st, in.User) {
-		own := old.Instance == instance
-		if own && s == nil || !own && (!signedIn(st, &old) || isSame(old.Content)) {
-			all = append(all, &chat.RemoveSetting{Category: category, Instance: old.Instance})
+	var present string
+	for old := range st.PushSubscriptions(in.User) {
+		if old.SignIn == in.SignIn {
+			present = old.Content
+		} else if !signedIn(st, old) || isSame(old.Content) {
+			all = append(all, unsubscribe(st, old))
 		}
 	}
-	if old, _ := st.Setting(in.User, category, instance); s != nil && old.Content != content {
-		setting := event.Setting{Category: category, Instance: instance, Version: old.Version, Content: content}
-		all = append(all, &chat.PublishSetting{Setting: setting})
+	if wanted.Content != present {
+		all = append(all, st.PushCommand(wanted))
 	}
 	return all, nil
 }
 
-func subscriptions(st *chat.State, user event.Principal) (all []chat.PublishedSetting) {
-	for p := range st.Settings(user) {
-		if p.Category == category {
-			all = append(all, p)
-		}
-	}
-	return all
+// unsubscribe returns the command that removes a subscription.
+func unsubscribe(st *chat.State, s chat.PushSubscription) chat.Command {
+	s.Content = ""
+	return st.PushCommand(s)
 }
 
-func signedIn(st *chat.State, p *chat.PublishedSetting) bool {
-	in, ok := st.SignIn(p.User, chat.SignInIDOf(p.Instance))
+func signedIn(st *chat.State, s chat.PushSubscription) bool {
+	in, ok := st.SignIn(s.User, s.SignIn)
 	return ok && !in.Expired(st.At())
 }

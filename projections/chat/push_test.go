@@ -1,0 +1,107 @@
+package chat
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/log/event"
+)
+
+func pushOf(signIn uint64, content string) PushSubscription {
+	return PushSubscription{User: user("alice"), SignIn: SignInIDOf(signIn), Content: content}
+}
+
+func (s *scene) subscribe(p PushSubscription) []event.Envelope {
+	s.t.Helper()
+	events, _, err := s.do(as("alice"), s.s.PushCommand(p))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return events
+}
+
+// wantPush compares the subscriptions of a user, in a state that is loaded from the saved rows.
+func (s *scene) wantPush(name string, want ...PushSubscription) {
+	s.t.Helper()
+	s.checkRows()
+	if got := slices.Collect(s.loaded().PushSubscriptions(user(name))); !slices.Equal(got, want) {
+		s.t.Errorf("%s has the subscriptions %v, want %v", name, got, want)
+	}
+}
+
+func TestPushSubscriptionsOfFormat03AreMigrated(t *testing.T) {
+	s, _ := markPool(t, true)
+	s.raise()
+	for id := range uint64(3) {
+		s.must(as("alice"), cookieSignIn(id))
+		for _, content := range []string{"first", "second"} {
+			if events := s.subscribe(pushOf(id, content)); events[0].Kind() != event.KindSettingPublished {
+				t.Fatalf("release 0.3 cannot fold %s", events[0].Kind())
+			}
+		}
+	}
+	s.subscribe(pushOf(1, ""))
+	s.must(as("alice"), &SignOut{User: user("alice"), ID: string(SignInIDOf(2))})
+	s.publish("gcFilterSetting", 0, "stays")
+	s.wantPush("alice", pushOf(0, "second"), pushOf(2, "second"))
+	if in, _ := s.s.SignIn(user("alice"), SignInIDOf(0)); in.Push != "" {
+		t.Error("the row of the sign-in differs from that of release 0.3")
+	}
+	_, _, err := s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(0), Sealed: "early"})
+	wantCode(t, err, CodeUnsupported)
+
+	late := s.s.PushCommand(pushOf(1, "late")) // of a node that has not seen the end of the upgrade
+	s.must(admin, &FinishUpgrade{Members: []event.NodeID{"n1"}, Format: NewestFormat()})
+	_, _, err = s.do(as("alice"), late)
+	wantCode(t, err, CodeUnavailable)
+	s.wantPush("alice", pushOf(0, "second"))
+	if left := slices.Collect(s.loaded().Settings(user("alice"))); len(left) != 1 || left[0].Content != "stays" {
+		t.Errorf("the settings are %+v", left)
+	}
+	s.subscribe(pushOf(0, ""))
+	s.wantPush("alice")
+}
+
+func TestSubscribePush(t *testing.T) {
+	s, _ := markPool(t, false)
+	s.must(admin, &CreateUser{User: user("bob"), Info: event.UserInfo{Enabled: true}})
+	s.must(as("alice"), cookieSignIn(1))
+	s.subscribe(pushOf(1, "first"))
+	s.subscribe(pushOf(1, "second"))
+	if again := s.subscribe(pushOf(1, "second")); len(again) > 0 {
+		t.Errorf("the same subscription again leads to %v", again)
+	}
+	_, _, err := s.do(as("bob"), &SubscribePush{SignIn: SignInIDOf(1), Sealed: "of another user"})
+	wantCode(t, err, CodeNotFound)
+	_, _, err = s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(1), Sealed: strings.Repeat("x", maxPushBytes+1)})
+	wantCode(t, err, CodeTooLarge)
+	s.wantPush("alice", pushOf(1, "second"))
+	s.wantPush("bob")
+
+	// An erasure would make the state depend on when a node has folded the event.
+	if event.KindPushSubscribed.Erasable() || !event.KindPushSubscribed.SecretBody() {
+		t.Error("a subscription can be erased, or shown")
+	}
+}
+
+func TestPushSubscriptionEndsWithItsSignIn(t *testing.T) {
+	alice, enabled := user("alice"), event.UserInfo{Enabled: true}
+	for name, end := range map[string]Command{
+		"sign-out":            &SignOut{User: alice, ID: string(SignInIDOf(1))},
+		"sign-out everywhere": &SignOut{User: alice},
+		"disabled":            &ChangeUser{User: alice},
+		"renamed":             &ChangeUser{User: alice, Info: enabled, To: user("alicia")},
+		"removed":             &RemoveUser{User: alice},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, _ := markPool(t, false)
+			s.must(as("alice"), cookieSignIn(1))
+			s.subscribe(pushOf(1, "sealed"))
+			s.wantPush("alice", pushOf(1, "sealed"))
+			s.must(admin, end)
+			s.wantPush("alice")
+			s.wantPush("alicia")
+		})
+	}
+}
