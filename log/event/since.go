@@ -44,6 +44,9 @@ func Since(e Event) string {
 			since = f.tag
 		}
 	}
+	if byValue := valueSince(e); byValue != "" && semver.Compare(byValue, since) > 0 {
+		return byValue
+	}
 	return since
 }
 

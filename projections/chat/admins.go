@@ -110,21 +110,8 @@ func (d *decider) checkAdmin(what string, p event.Principal) error {
 	return nil
 }
 
-// CheckRolesFormat refuses a role that release 0.3 does not know, as long as the pool can go back to that release.
-func (s *State) CheckRolesFormat(set roles.Set) error {
-	if s.Uses(event.Format04) || !set.Has(roles.ComplianceOfficer) {
-		return nil
-	}
-	return Refuse(CodeUnsupported,
-		"the role %s needs format 0.4; when all nodes have it, run `parley pool upgrade finish`",
-		roles.ComplianceOfficer)
-}
-
 func (d *decider) changeAdmin(c *ChangeAdmin) (Decision, error) {
 	if err := d.checkAdmin("change the roles of the administrator", c.Admin); err != nil {
-		return Decision{}, err
-	}
-	if err := d.s.CheckRolesFormat(c.Roles); err != nil {
 		return Decision{}, err
 	}
 	if d.s.reg.Admin(c.Admin) == c.Roles {
@@ -205,9 +192,6 @@ func (d *decider) recordRefusal(c *RecordRefusal) (Decision, error) {
 
 func (d *decider) issueToken(c *IssueToken) (Decision, error) {
 	if err := d.checkAdmin("issue the token", c.Admin); err != nil {
-		return Decision{}, err
-	}
-	if err := d.s.CheckRolesFormat(c.Roles); err != nil {
 		return Decision{}, err
 	}
 	if err := checkLine("the description of the token", c.Description, MaxDescriptionBytes); err != nil {

@@ -146,6 +146,9 @@ func (d *decider) askApproval(c *AskApproval) (Decision, error) {
 	}
 	origin := Origin{By: d.By, Node: d.Node, Configured: d.Configured}.AsAdministrator(d.Roles)
 	would, err := d.try(plan, origin)
+	if err == nil {
+		err = d.s.known(would.Events) // a leader of an earlier release may get the approval
+	}
 	switch {
 	case err != nil:
 	case len(would.Needs) == 0:

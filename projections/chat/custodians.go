@@ -56,10 +56,6 @@ func (d *decider) checkGroups(old, next *holds.Hold) error {
 		if !old.Released && slices.Contains(old.Info.Authors, group) {
 			continue
 		}
-		if !d.s.Uses(event.Format04) {
-			return Refuse(CodeUnsupported,
-				"a legal hold on a group needs format 0.4; when all nodes have it, run `parley pool upgrade finish`")
-		}
 		if !d.s.dir.Exists(group) {
 			return Refuse(CodeNotFound, "cannot set legal hold %q: there is no %s", next.Name, group).About(group)
 		}

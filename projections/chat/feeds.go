@@ -139,9 +139,6 @@ func (d *decider) setFeed(c *SetFeed) (Decision, error) {
 	case exists && f.Info.Adapter != info.Adapter:
 		// A cut may be open in the old format, and the bytes of its range must not depend on who delivers it when.
 		err = Refuse(CodeConflict, "cannot change feed %s: its adapter (%s) cannot be changed; create another feed for the adapter %s", c.Feed, f.Info.Adapter, info.Adapter)
-	case info.Adapter == feeds.SyslogAdapter && !d.s.Uses(event.Format04):
-		err = Refuse(CodeConflict, "cannot create feed %s: nodes of version 0.3 lack the adapter syslog; "+
-			"upgrade all nodes, and run `parley pool upgrade finish`", c.Feed)
 	case c.From > head+1:
 		err = Refuse(CodeInvalid, "cannot let feed %s start at event %d: the log ends at event %d", c.Feed, c.From, head)
 	case active && feeds.Equal(&f.Info, &info):

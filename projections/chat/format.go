@@ -146,30 +146,45 @@ func (s *State) runsBefore(since string) (Node, bool) {
 	return Node{}, false
 }
 
-// known refuses events that a node does not know: it would stop at them, or lose a part of them.
+// known refuses the events of a decision if CheckFormat refuses one of them.
 func (s *State) known(events []event.Draft) error {
 	if s.Uses(newestFormat) {
 		return nil
 	}
 	for i := range events {
-		since := event.Since(events[i].Event)
-		if since == "" || s.Uses(since) {
-			continue
+		if err := s.CheckFormat(events[i].Event); err != nil {
+			return err
 		}
-		if n, old := s.runsBefore(since); old {
-			return Refuse(CodeUnsupported, "all nodes need version %[3]s or later for this, and node %[1]s runs version %[2]s; upgrade it first", n.ID, n.Version, since[1:])
-		}
-		switch events[i].Event.(type) {
-		case *event.PoolFormed, *event.FormatRaised:
-		default:
-			if semver.Compare(since, event.Format03) > 0 {
-				return Refuse(CodeUnsupported,
-					"this needs format %s; when all nodes have it, run `parley pool upgrade finish`", since[1:])
-			}
-			if since == event.Format03 {
-				return Refuse(CodeUnsupported, "all nodes need version %s or later for this, also those that are down; upgrade them, or remove them from the pool", since[1:])
-			}
-		}
+	}
+	return nil
+}
+
+// CheckFormat refuses an event that is newer than the pool's format or than one of its nodes, which would stop at the
+// event or lose a part of it. This is the one place for such refusals: Decide checks every event here, and event.Since
+// says what is new.
+//
+// A front calls it before a command with a new field or value, because a leader of an earlier release would ignore
+// that part of the command.
+func (s *State) CheckFormat(e event.Event) error {
+	since := event.Since(e)
+	if since == "" || s.Uses(since) {
+		return nil
+	}
+	version := since[1:]
+	if n, old := s.runsBefore(since); old {
+		return Refuse(CodeUnsupported,
+			"all nodes need version %s or later for this, and node %s runs version %s; upgrade it first",
+			version, n.ID, n.Version)
+	}
+	switch kind := e.Kind(); {
+	case kind == event.KindPoolFormed || kind == event.KindFormatRaised: // they set the format
+		return nil
+	case since == event.Format03:
+		return Refuse(CodeUnsupported, "all nodes need version %s or later for this, also those that are down; "+
+			"upgrade them, or remove them from the pool", version)
+	case semver.Compare(since, event.Format03) > 0:
+		return Refuse(CodeUnsupported,
+			"this needs format %s; when all nodes have it, run `parley pool upgrade finish`", version)
 	}
 	return nil
 }

@@ -52,12 +52,7 @@ func (s *State) plan() *plan.Plan {
 }
 
 // MayRename refuses a change of an address in a pool that cannot record it yet.
-func (s *State) MayRename() error {
-	if !s.Uses(event.Format03) {
-		return Refuse(CodeUnsupported, "an address can be changed when all nodes run version 0.3 or later; `parley pool status` shows their versions")
-	}
-	return nil
-}
+func (s *State) MayRename() error { return s.CheckFormat(&event.UserRenamed{}) }
 
 // planRename adds the new address of one account to an empty plan.
 func (s *State) planRename(what string, p *plan.Plan, was, to event.Principal) error {

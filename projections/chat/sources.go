@@ -82,15 +82,6 @@ const MaxDirectoryServers = 8
 // maxPeopleFilterBytes leaves room for a filter that names some dozens of groups.
 const maxPeopleFilterBytes = 8192
 
-// CheckDirectoryFormat refuses settings that release 0.3 cannot use, as long as the pool can go back to that release.
-func (s *State) CheckDirectoryFormat(info *event.DirectoryInfo) error {
-	if s.Uses(event.Format04) || len(info.URLs()) <= 1 && info.Filter == "" {
-		return nil
-	}
-	return Refuse(CodeUnsupported,
-		"several servers and a filter need format 0.4; when all nodes have it, run `parley pool upgrade finish`")
-}
-
 // RuleOvertaken is the rule that a run ends when its directory was changed, or read by another run, since it began.
 const RuleOvertaken = "D9"
 
@@ -105,9 +96,6 @@ func (d *decider) setDirectory(c *SetDirectory) (Decision, error) {
 		}
 	}
 	if err := checkLine("the filter of the directory", i.Filter, maxPeopleFilterBytes); err != nil {
-		return Decision{}, err
-	}
-	if err := d.s.CheckDirectoryFormat(i); err != nil {
 		return Decision{}, err
 	}
 	old := d.s.sources.Get(c.Directory)

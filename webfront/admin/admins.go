@@ -148,7 +148,7 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
 		return chat.Refuse(chat.CodeConflict, "%s has a credential in the configuration, which allows everything to an administrator without roles: remove the credential, or keep a role", p).About(p)
 	}
-	if err := s.CheckRolesFormat(cmd.Roles); err != nil { // a leader of release 0.3 would drop the role silently
+	if err := s.CheckFormat(&event.AdminChanged{Roles: cmd.Roles.Names()}); err != nil {
 		return err
 	}
 	return a.submit(w, r, o, cmd, func(chat.Outcome) error {
@@ -271,7 +271,7 @@ func (a *API) issue(s *chat.State, c *TokenChange) (chat.Command, error) {
 			return nil, chat.Refuse(chat.CodeInvalid, "%v", err).About(p)
 		}
 	}
-	if err := s.CheckRolesFormat(cmd.Roles); err != nil {
+	if err := s.CheckFormat(&event.AdminChanged{Roles: cmd.Roles.Names()}); err != nil {
 		return nil, err
 	}
 	if slices.Contains(a.configured(), p) && s.AdminRoles(p) == 0 {

@@ -52,7 +52,7 @@ func (a *API) setSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 		return err
 	}
 	// The rules check this too, but the leader may still run a release that does not know these settings.
-	if err := state.CheckDirectoryFormat(&info); err != nil {
+	if err := state.CheckFormat(&event.DirectorySet{Info: info}); err != nil {
 		return err
 	}
 	password, err := a.bindPassword(c, &info, &old)
