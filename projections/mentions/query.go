@@ -104,15 +104,31 @@ func (m *Mentions) Newest(st *chat.State, user event.Principal, q Query) (Found,
 	if q.Listable == nil {
 		q.Listable = st.Listable(user)
 	}
-	for _, room := range slices.Compact(slices.Sorted(slices.Values(q.Listable))) {
-		if q.Rooms != nil && !slices.Contains(q.Rooms, room) {
-			continue
+	rooms := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(q.Listable))), func(room event.RoomID) bool {
+		return q.Rooms != nil && !slices.Contains(q.Rooms, room)
+	})
+	return s.found, s.toEverybody(rooms)
+}
+
+// toEverybody finds the mentions of everybody in some rooms, which are sorted. Most rooms have none, so each look at
+// the rows skips all rooms before the next one that has any.
+func (s *search) toEverybody(rooms []event.RoomID) error {
+	prefix := namePrefix(spans.Here)
+	for len(rooms) > 0 {
+		next, err := s.firstRoom(prefix, slices.Concat(prefix, []byte(rooms[0])))
+		if err != nil || next == "" {
+			return err
 		}
-		if err := s.byGroup(spans.Here, room); err != nil {
-			return s.found, err
+		i, found := slices.BinarySearch(rooms, next)
+		if found {
+			if err := s.byGroup(spans.Here, next); err != nil {
+				return err
+			}
+			i++
 		}
+		rooms = rooms[i:]
 	}
-	return s.found, nil
+	return nil
 }
 
 // search is one call of Newest.
@@ -163,15 +179,9 @@ func (s *search) eachRoom(name event.Principal, read func(event.Principal, event
 		}
 		return err
 	}
-	const afterRoom = 1 + 8 // bytes of a key: NUL and the id
-	prefix := append(append([]byte{rowName}, name...), 0)
-	from, end := prefix, slices.Concat(prefix, []byte{0xff})
-	for {
-		var room event.RoomID
-		err := s.rows.Scan(from, end, func(key, _ []byte) bool {
-			room = event.RoomID(key[len(prefix) : len(key)-afterRoom])
-			return false
-		})
+	prefix := namePrefix(name)
+	for from := prefix; ; {
+		room, err := s.firstRoom(prefix, from)
 		if err != nil || room == "" {
 			return err
 		}
@@ -180,6 +190,21 @@ func (s *search) eachRoom(name event.Principal, read func(event.Principal, event
 		}
 		from = slices.Concat(prefix, []byte(room), []byte{1})
 	}
+}
+
+// namePrefix returns how the keys of a name's mentions begin. The room follows.
+func namePrefix(name event.Principal) []byte {
+	return slices.Concat([]byte{rowName}, []byte(name), []byte{0})
+}
+
+// firstRoom returns the room of the first mention with a namePrefix at or after a key, or "" if there is none.
+func (s *search) firstRoom(prefix, from []byte) (room event.RoomID, err error) {
+	const afterRoom = 1 + 8 // bytes of a key: NUL and the id
+	err = s.rows.Scan(from, slices.Concat(prefix, []byte{0xff}), func(key, _ []byte) bool {
+		room = event.RoomID(key[len(prefix) : len(key)-afterRoom])
+		return false
+	})
+	return room, err
 }
 
 // byName finds the mentions of an address from the time when it was the user's.

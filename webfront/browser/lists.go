@@ -37,7 +37,7 @@ func (p *page) relist(st *chat.State, ids []event.RoomID, changed bool) []Told {
 		}
 	}
 	p.listener.Watch(st, ids) // also those that are not listed: they may come back
-	slices.SortFunc(there.Rooms, byName)
+	sortByName(there.Rooms)
 	return slices.DeleteFunc([]Told{there, gone}, func(t Told) bool { return len(t.Rooms)+len(t.Gone) == 0 })
 }
 

@@ -3,6 +3,7 @@ package browser
 import (
 	"cmp"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -139,11 +140,15 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions, Archived: archived(st, r), Frozen: frozen}
 }
 
-func byName(a, b Room) int {
-	if c := strings.Compare(event.FoldName(a.Name), event.FoldName(b.Name)); c != 0 {
-		return c
+// sortByName sorts rooms by their folded names. Folding is costly, so each name is folded once.
+func sortByName(rooms []Room) {
+	folded := make(map[event.RoomID]string, len(rooms))
+	for i := range rooms {
+		folded[rooms[i].ID] = event.FoldName(rooms[i].Name)
 	}
-	return strings.Compare(string(a.ID), string(b.ID))
+	slices.SortFunc(rooms, func(a, b Room) int {
+		return cmp.Or(cmp.Compare(folded[a.ID], folded[b.ID]), cmp.Compare(a.ID, b.ID))
+	})
 }
 
 // Message is a message of a room.
