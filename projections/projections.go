@@ -25,7 +25,6 @@ import (
 
 	"parley/log"
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // Errors. Runner.Err says why a Runner stopped.
@@ -129,16 +128,9 @@ type Observer interface {
 
 // Checkpoint says how far a Sink is, and for which version of its projection.
 type Checkpoint struct {
-	Offset  event.Offset
-	Chain   event.Chain // after the event at Offset
-	Version int
-}
-
-// Code visits the fields.
-func (c *Checkpoint) Code(e *wire.Coder) {
-	wire.Uint(e, 1, &c.Offset)
-	e.Fixed(2, c.Chain[:])
-	wire.Int(e, 3, &c.Version)
+	Offset  event.Offset `wire:"1"`
+	Chain   event.Chain  `wire:"2"` // after the event at Offset
+	Version int          `wire:"3"`
 }
 
 // Sink stores what a Runner reads. The Runner calls it from one goroutine at a time.

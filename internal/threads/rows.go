@@ -20,36 +20,24 @@ const (
 )
 
 // message is what the index keeps of a message. Every message has a row, because any may get a reply.
+//
+//wiregen:method Code
 type message struct {
-	id       uint64          // is in the key
-	root     uint64          // 0: it is in no thread
-	by       event.Principal // empty: it is gone, and only root is kept, for later replies to it
-	at       event.Time
-	imported bool
-	offset   event.Offset
-	original uint64 // in a correction: id of the first version
-}
-
-// Code reads or writes a row.
-func (m *message) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &m.root)
-	wire.Str(c, 2, &m.by)
-	wire.Int(c, 3, &m.at)
-	c.Bool(4, &m.imported)
-	wire.Uint(c, 5, &m.offset)
-	wire.Uint(c, 6, &m.original)
+	id       uint64          `wire:"-"` // is in the key
+	root     uint64          `wire:"1"` // 0: it is in no thread
+	by       event.Principal `wire:"2"` // empty: it is gone, and only root is kept, for later replies to it
+	at       event.Time      `wire:"3"`
+	imported bool            `wire:"4"`
+	offset   event.Offset    `wire:"5"`
+	original uint64          `wire:"6"` // in a correction: id of the first version
 }
 
 // threadSum counts the replies of a thread.
+//
+//wiregen:method Code
 type threadSum struct {
-	offset  event.Offset // of the last change
-	replies int64
-}
-
-// Code reads or writes a row.
-func (s *threadSum) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &s.offset)
-	wire.Int(c, 2, &s.replies)
+	offset  event.Offset `wire:"1"` // of the last change
+	replies int64        `wire:"2"`
 }
 
 // key returns a key from its beginning, which ends with a room, and an id.

@@ -22,33 +22,37 @@ type AdminRead struct {
 }
 
 // MessagesShown lists the messages whose texts administrator Meta.By got by the AdminRead just before it.
-type MessagesShown struct{ Shown []Hit }
+type MessagesShown struct {
+	Shown []Hit `wire:"1"`
+}
 
 // ReasonGiven says why administrator Meta.By made a change. It is the last event of that command.
 type ReasonGiven struct {
-	Reason string `hidden:"body"`
+	Reason string `wire:"1" hidden:"body"`
 }
 
 // AdminRefused says that administrator Meta.By tried what a rule forbids: a role is missing, or a legal hold keeps the
 // messages. Nothing else was changed. The same attempt is recorded once an hour.
 type AdminRefused struct {
-	What    string // the action, as in package projections/chat/roles: "message.remove"
-	Rule    string // the rule (docs/rules.md): "H1"
-	Reason  string `hidden:"body"` // as the administrator was told; it has no message text
-	Request string // body: method, path and query; it may contain message text
+	What    string `wire:"1"`               // the action, as in package projections/chat/roles: "message.remove"
+	Rule    string `wire:"2"`               // the rule (docs/rules.md): "H1"
+	Reason  string `wire:"3" hidden:"body"` // as the administrator was told; it has no message text
+	Request string `wirebody:"1"`           // body: method, path and query; it may contain message text
 }
 
 // TokenIssued gives an administrator a token for the admin API.
 type TokenIssued struct {
-	Token       TokenID
-	Admin       Principal
-	SHA256      []byte // of the token, which has 256 random bits and is stored nowhere
-	Expires     Time   // 0: never
-	Description string `hidden:"body"`
+	Token       TokenID   `wire:"1"`
+	Admin       Principal `wire:"2"`
+	SHA256      []byte    `wire:"3"` // of the token, which has 256 random bits and is stored nowhere
+	Expires     Time      `wire:"4"` // 0: never
+	Description string    `wire:"5" hidden:"body"`
 }
 
 // TokenRevoked ends a token.
-type TokenRevoked struct{ Token TokenID }
+type TokenRevoked struct {
+	Token TokenID `wire:"1"`
+}
 
 func (*AdminRead) Kind() Kind     { return KindAdminRead }
 func (*AdminRefused) Kind() Kind  { return KindAdminRefused }
@@ -69,20 +73,3 @@ func (e *AdminRead) codeBody(c *wire.Coder) {
 	wire.Str(c, 2, &e.Purpose)
 	wire.Optional(c, 3, &e.Disclosed, (*Disclosure).codeBody)
 }
-
-func (e *MessagesShown) code(c *wire.Coder) { wire.Subs(c, 1, &e.Shown, (*Hit).Code) }
-func (e *ReasonGiven) code(c *wire.Coder)   { wire.Str(c, 1, &e.Reason) }
-func (e *AdminRefused) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.What)
-	wire.Str(c, 2, &e.Rule)
-	wire.Str(c, 3, &e.Reason)
-}
-func (e *AdminRefused) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Request) }
-func (e *TokenIssued) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Token)
-	wire.Str(c, 2, &e.Admin)
-	c.Bytes(3, &e.SHA256)
-	wire.Int(c, 4, &e.Expires)
-	wire.Str(c, 5, &e.Description)
-}
-func (e *TokenRevoked) code(c *wire.Coder) { wire.Str(c, 1, &e.Token) }

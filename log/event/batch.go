@@ -92,26 +92,16 @@ func (c Chain) next(o Offset, at Time, leaf [sha256.Size]byte) Chain {
 	return sha256.Sum256(b[:])
 }
 
+//wiregen:method Code
 type header struct {
-	base      Offset
-	at        Time
-	prev      Chain
-	chain     Chain
-	count     uint64
-	eventsLen uint64 // uncompressed
-	bodiesLen uint64 // uncompressed, as written; erasure may shorten the block later
-	labelled  bool   // stored as the version of the entry
-}
-
-// Code visits the fields.
-func (h *header) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &h.base)
-	wire.Int(c, 2, &h.at)
-	c.Fixed(3, h.prev[:])
-	c.Fixed(4, h.chain[:])
-	wire.Uint(c, 5, &h.count)
-	wire.Uint(c, 6, &h.eventsLen)
-	wire.Uint(c, 7, &h.bodiesLen)
+	base      Offset `wire:"1"`
+	at        Time   `wire:"2"`
+	prev      Chain  `wire:"3"`
+	chain     Chain  `wire:"4"`
+	count     uint64 `wire:"5"`
+	eventsLen uint64 `wire:"6"` // uncompressed
+	bodiesLen uint64 `wire:"7"` // uncompressed, as written; erasure may shorten the block later
+	labelled  bool   `wire:"-"` // stored as the version of the entry
 }
 
 // Size returns roughly how many bytes the draft takes in an entry, with its body, before compression. An error means

@@ -1,10 +1,6 @@
 package event
 
-import (
-	"strings"
-
-	"parley/log/wire"
-)
+import "strings"
 
 // GroupID is the GUID of a group, same form as RoomID. A group imported from another directory keeps its GUID there.
 type GroupID string
@@ -50,77 +46,60 @@ func (p Principal) Unit() (id UnitID, ok bool) {
 
 // GroupInfo has the settable fields of a group, without its members.
 type GroupInfo struct {
-	Name        string `hidden:"label"` // unique in the pool, ignoring case
-	Description string `hidden:"body"`
-	Email       string `hidden:"label"`
-	Unit        UnitID // the unit that the group is in; empty: the top
+	Name        string `wire:"1" hidden:"label"` // unique in the pool, ignoring case
+	Description string `wire:"2" hidden:"body"`
+	Email       string `wire:"3" hidden:"label"`
+	Unit        UnitID `wire:"4"` // the unit that the group is in; empty: the top
 
-	Origin Origin `json:",omitzero" since:"v0.3" hidden:"label"`
-}
-
-// Code visits the fields.
-func (i *GroupInfo) Code(c *wire.Coder) {
-	wire.Str(c, 1, &i.Name)
-	wire.Str(c, 2, &i.Description)
-	wire.Str(c, 3, &i.Email)
-	wire.Str(c, 4, &i.Unit)
-	c.Sub(5, i.Origin.Code)
+	Origin Origin `wire:"5" json:",omitzero" since:"v0.3" hidden:"label"`
 }
 
 // GroupCreated creates a group. Members are users and groups.
 type GroupCreated struct {
-	Group   GroupID
-	Info    GroupInfo
-	Members []Principal
+	Group   GroupID     `wire:"1"`
+	Info    GroupInfo   `wire:"2"`
+	Members []Principal `wire:"3"`
 }
 
 // GroupChanged replaces the fields of a group and changes its members.
 type GroupChanged struct {
-	Group   GroupID
-	Info    GroupInfo
-	Added   []Principal
-	Removed []Principal
+	Group   GroupID     `wire:"1"`
+	Info    GroupInfo   `wire:"2"`
+	Added   []Principal `wire:"3"`
+	Removed []Principal `wire:"4"`
 }
 
 // GroupRemoved removes a group, its memberships and its roles in rooms.
 type GroupRemoved struct {
-	Group GroupID
-	Name  string `hidden:"label"`
+	Group GroupID `wire:"1"`
+	Name  string  `wire:"2" hidden:"label"`
 }
 
 // UnitInfo has the settable fields of an organisational unit.
 type UnitInfo struct {
-	Name        string `hidden:"label"` // unique among the units with the same parent, ignoring case
-	Description string `hidden:"body"`
-	Parent      UnitID // empty: the top
+	Name        string `wire:"1" hidden:"label"` // unique among the units with the same parent, ignoring case
+	Description string `wire:"2" hidden:"body"`
+	Parent      UnitID `wire:"3"` // empty: the top
 
-	Origin Origin `json:",omitzero" since:"v0.3" hidden:"label"`
-}
-
-// Code visits the fields.
-func (i *UnitInfo) Code(c *wire.Coder) {
-	wire.Str(c, 1, &i.Name)
-	wire.Str(c, 2, &i.Description)
-	wire.Str(c, 3, &i.Parent)
-	c.Sub(4, i.Origin.Code)
+	Origin Origin `wire:"4" json:",omitzero" since:"v0.3" hidden:"label"`
 }
 
 // UnitCreated creates an organisational unit.
 type UnitCreated struct {
-	Unit UnitID
-	Info UnitInfo
+	Unit UnitID   `wire:"1"`
+	Info UnitInfo `wire:"2"`
 }
 
 // UnitChanged replaces the fields of an organisational unit. Another parent moves it with everything in it.
 type UnitChanged struct {
-	Unit UnitID
-	Info UnitInfo
+	Unit UnitID   `wire:"1"`
+	Info UnitInfo `wire:"2"`
 }
 
 // UnitRemoved removes an empty organisational unit.
 type UnitRemoved struct {
-	Unit UnitID
-	Name string `hidden:"label"`
+	Unit UnitID `wire:"1"`
+	Name string `wire:"2" hidden:"label"`
 }
 
 func (*GroupCreated) Kind() Kind { return KindGroupCreated }
@@ -129,19 +108,3 @@ func (*GroupRemoved) Kind() Kind { return KindGroupRemoved }
 func (*UnitCreated) Kind() Kind  { return KindUnitCreated }
 func (*UnitChanged) Kind() Kind  { return KindUnitChanged }
 func (*UnitRemoved) Kind() Kind  { return KindUnitRemoved }
-
-func (e *GroupCreated) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Group)
-	c.Sub(2, e.Info.Code)
-	wire.Strs(c, 3, &e.Members)
-}
-func (e *GroupChanged) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Group)
-	c.Sub(2, e.Info.Code)
-	wire.Strs(c, 3, &e.Added)
-	wire.Strs(c, 4, &e.Removed)
-}
-func (e *GroupRemoved) code(c *wire.Coder) { wire.Str(c, 1, &e.Group); wire.Str(c, 2, &e.Name) }
-func (e *UnitCreated) code(c *wire.Coder)  { wire.Str(c, 1, &e.Unit); c.Sub(2, e.Info.Code) }
-func (e *UnitChanged) code(c *wire.Coder)  { wire.Str(c, 1, &e.Unit); c.Sub(2, e.Info.Code) }
-func (e *UnitRemoved) code(c *wire.Coder)  { wire.Str(c, 1, &e.Unit); wire.Str(c, 2, &e.Name) }

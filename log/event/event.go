@@ -106,20 +106,15 @@ type Chain [sha256.Size]byte
 func (c Chain) String() string { return hex.EncodeToString(c[:]) }
 
 // Meta has the fields that all kinds of events share. Fields that do not apply are empty.
+//
+//wiregen:method code
 type Meta struct {
-	By      Principal // who acted
-	Room    RoomID    // the room that it is about
-	Node    NodeID    // the node that the principal was connected to
-	Command CommandID // the command that caused it
-	Salted  bool      `json:",omitempty"` // it is stored as format 0.3 says: its texts and names are hidden behind salted hashes
-}
-
-func (m *Meta) code(c *wire.Coder) {
-	wire.Str(c, 1, &m.By)
-	wire.Str(c, 2, &m.Room)
-	wire.Str(c, 3, &m.Node)
-	c.Fixed(4, m.Command[:])
-	c.Bool(5, &m.Salted)
+	By      Principal `wire:"1"` // who acted
+	Room    RoomID    `wire:"2"` // the room that it is about
+	Node    NodeID    `wire:"3"` // the node that the principal was connected to
+	Command CommandID `wire:"4"` // the command that caused it
+	// it is stored as format 0.3 says: its texts and names are hidden behind salted hashes
+	Salted bool `wire:"5" json:",omitempty"`
 }
 
 // Event is a fact of some kind. kinds.go lists the kinds.

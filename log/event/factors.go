@@ -1,7 +1,5 @@
 package event
 
-import "parley/log/wire"
-
 // FactorID names a second factor of a user. It is random, and no secret.
 type FactorID string
 
@@ -29,38 +27,44 @@ const SignOutFactors SignOutReason = "factors"
 
 // FactorAdded says that Meta.By has enrolled a second factor. New recovery codes replace the earlier ones.
 type FactorAdded struct {
-	Factor FactorID
-	Type   FactorType
-	Name   string `hidden:"label"`
-	Secret Secret // body: the sealed key of one-time codes, public key of a passkey, or hashes of recovery codes
+	Factor FactorID   `wire:"1"`
+	Type   FactorType `wire:"2"`
+	Name   string     `wire:"3" hidden:"label"`
+	// body: the sealed key of one-time codes, public key of a passkey, or hashes of recovery codes
+	Secret Secret `wirebody:"inline"`
 }
 
 // FactorRemoved says that Meta.By has removed one of their own second factors.
 type FactorRemoved struct {
-	Factor FactorID
-	Type   FactorType
+	Factor FactorID   `wire:"1"`
+	Type   FactorType `wire:"2"`
 }
 
 // FactorUsed says that Meta.By has shown a second factor for a sign-in.
 type FactorUsed struct {
-	SignIn  SignInID
-	Factor  FactorID // empty with FactorProvider
-	Type    FactorType
-	Counter uint64 // the time step of a one-time code, the number of a recovery code, or the counter of a passkey
+	SignIn SignInID   `wire:"1"`
+	Factor FactorID   `wire:"2"` // empty with FactorProvider
+	Type   FactorType `wire:"3"`
+	// the time step of a one-time code, the number of a recovery code, or the counter of a passkey
+	Counter uint64 `wire:"4"`
 }
 
 // FactorRefused says that somebody passed the first step of a sign-in as Meta.By, and failed the second.
 type FactorRefused struct {
-	Door    Door
-	Cause   Cause
-	Address string `hidden:"body"` // of the client
+	Door    Door   `wire:"1"`
+	Cause   Cause  `wire:"2"`
+	Address string `wire:"3" hidden:"body"` // of the client
 }
 
 // FactorsReset says that an administrator has removed all second factors of User.
-type FactorsReset struct{ User Principal }
+type FactorsReset struct {
+	User Principal `wire:"1"`
+}
 
 // FactorRuleSet says whether accounts with a role need a second factor to use the console.
-type FactorRuleSet struct{ Required bool }
+type FactorRuleSet struct {
+	Required bool `wire:"1"`
+}
 
 // Kind implements Event.
 func (*FactorAdded) Kind() Kind { return KindFactorAdded }
@@ -79,33 +83,3 @@ func (*FactorsReset) Kind() Kind { return KindFactorsReset }
 
 // Kind implements Event.
 func (*FactorRuleSet) Kind() Kind { return KindFactorRuleSet }
-
-func (e *FactorAdded) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Factor)
-	wire.Str(c, 2, &e.Type)
-	wire.Str(c, 3, &e.Name)
-}
-
-func (e *FactorAdded) codeBody(c *wire.Coder) { e.Secret.Code(c) }
-
-func (e *FactorRemoved) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Factor)
-	wire.Str(c, 2, &e.Type)
-}
-
-func (e *FactorUsed) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.SignIn)
-	wire.Str(c, 2, &e.Factor)
-	wire.Str(c, 3, &e.Type)
-	wire.Uint(c, 4, &e.Counter)
-}
-
-func (e *FactorRefused) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Door)
-	wire.Str(c, 2, &e.Cause)
-	wire.Str(c, 3, &e.Address)
-}
-
-func (e *FactorsReset) code(c *wire.Coder) { wire.Str(c, 1, &e.User) }
-
-func (e *FactorRuleSet) code(c *wire.Coder) { c.Bool(1, &e.Required) }

@@ -3,68 +3,57 @@ package event
 import "parley/log/wire"
 
 // FeedOption is one setting of a feed's adapter, which defines its name and meaning.
-type FeedOption struct{ Name, Value string }
-
-// Code visits the fields.
-func (o *FeedOption) Code(c *wire.Coder) {
-	wire.Str(c, 1, &o.Name)
-	wire.Str(c, 2, &o.Value)
+type FeedOption struct {
+	Name, Value string `wire:"1,2"`
 }
 
 // FeedInfo is the configuration of a compliance feed. The output of a feed depends only on it and on the log. An empty
 // list selects everything.
 type FeedInfo struct {
-	Adapter    string
-	Options    []FeedOption `hidden:"label"` // ascending by name, without duplicates
-	Rooms      []RoomID
-	Categories []CategoryID
-	Kinds      []string // names of kinds, as Kind.String returns them
-	Every      int64    // nanoseconds between two cuts; 0: deliver as events come
-	MaxEvents  uint64   // in one cut; 0: the default
-	Template   string   `json:",omitempty" hidden:"label"` // template for the adapter's output; empty: the default format
-}
-
-// Code visits the fields.
-func (i *FeedInfo) Code(c *wire.Coder) {
-	wire.Str(c, 1, &i.Adapter)
-	wire.Subs(c, 2, &i.Options, (*FeedOption).Code)
-	wire.Strs(c, 3, &i.Rooms)
-	wire.Strs(c, 4, &i.Categories)
-	wire.Strs(c, 5, &i.Kinds)
-	wire.Int(c, 6, &i.Every)
-	wire.Uint(c, 7, &i.MaxEvents)
-	wire.Str(c, 8, &i.Template)
+	Adapter    string       `wire:"1"`
+	Options    []FeedOption `wire:"2" hidden:"label"` // ascending by name, without duplicates
+	Rooms      []RoomID     `wire:"3"`
+	Categories []CategoryID `wire:"4"`
+	Kinds      []string     `wire:"5"` // names of kinds, as Kind.String returns them
+	// nanoseconds between two cuts; 0: deliver as events come
+	Every     int64  `wire:"6"`
+	MaxEvents uint64 `wire:"7"` // in one cut; 0: the default
+	// template for the adapter's output; empty: the default format
+	Template string `wire:"8" json:",omitempty" hidden:"label"`
 }
 
 // FeedSet creates a feed or replaces its configuration. An open cut keeps the configuration that it was made under, but
 // is written to the new target.
 type FeedSet struct {
-	Feed string
-	Info FeedInfo
-	From Offset // the first event that a new feed delivers; 0: the feed continues where it was
+	Feed string   `wire:"1"`
+	Info FeedInfo `wire:"2"`
+	From Offset   `wire:"3"` // the first event that a new feed delivers; 0: the feed continues where it was
 }
 
 // FeedRemoved ends a feed. If it is set again it continues where it ended.
-type FeedRemoved struct{ Feed string }
+type FeedRemoved struct {
+	Feed string `wire:"1"`
+}
 
 // FeedPaused stops a feed until it is resumed. It skips nothing, and still delays purges.
 type FeedPaused struct {
-	Feed   string
-	Reason string `hidden:"body"`
+	Feed   string `wire:"1"`
+	Reason string `wire:"2" hidden:"body"`
 }
 
 // FeedResumed ends a pause. Before format 0.3 it also does what FeedReleased does.
 type FeedResumed struct {
-	Feed         string
-	StillRefused bool `json:",omitempty" since:"v0.3"` // what the target has refused still waits for a FeedReleased
+	Feed string `wire:"1"`
+	// what the target has refused still waits for a FeedReleased
+	StillRefused bool `wire:"2" json:",omitempty" since:"v0.3"`
 }
 
 // FeedReleased says that the pool need not keep any longer what the target of a feed has refused for good: an administrator has
 // archived it in another way, or gives it up.
 type FeedReleased struct {
-	Feed   string
-	Mails  uint64
-	Reason string // body
+	Feed   string `wire:"1"`
+	Mails  uint64 `wire:"2"`
+	Reason string `wirebody:"1"`
 }
 
 func (*FeedSet) Kind() Kind      { return KindFeedSet }
@@ -73,103 +62,62 @@ func (*FeedPaused) Kind() Kind   { return KindFeedPaused }
 func (*FeedResumed) Kind() Kind  { return KindFeedResumed }
 func (*FeedReleased) Kind() Kind { return KindFeedReleased }
 
-func (e *FeedSet) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Feed)
-	c.Sub(2, e.Info.Code)
-	wire.Uint(c, 3, &e.From)
-}
-func (e *FeedRemoved) code(c *wire.Coder)      { wire.Str(c, 1, &e.Feed) }
-func (e *FeedPaused) code(c *wire.Coder)       { wire.Str(c, 1, &e.Feed); wire.Str(c, 2, &e.Reason) }
-func (e *FeedResumed) code(c *wire.Coder)      { wire.Str(c, 1, &e.Feed); c.Bool(2, &e.StillRefused) }
-func (e *FeedReleased) code(c *wire.Coder)     { wire.Str(c, 1, &e.Feed); wire.Uint(c, 2, &e.Mails) }
-func (e *FeedReleased) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Reason) }
-
 // FeedClaimed makes Meta.Node the owner of a compliance feed under a new fencing epoch.
 type FeedClaimed struct {
-	Feed  string
-	Epoch uint64
+	Feed  string `wire:"1"`
+	Epoch uint64 `wire:"2"`
 }
 
 // FeedCut fixes the next range of a feed, or makes the range smaller that is not delivered yet.
 type FeedCut struct {
-	Feed    string
-	Epoch   uint64
-	First   Offset
-	Last    Offset
-	Smaller bool   `json:",omitempty" since:"v0.2"` // than the open cut, which it replaces
-	Format  string `json:",omitempty" since:"v0.3"` // of the files, whoever writes them and when; empty: 0.2 or earlier
+	Feed    string `wire:"1"`
+	Epoch   uint64 `wire:"2"`
+	First   Offset `wire:"3"`
+	Last    Offset `wire:"4"`
+	Smaller bool   `wire:"5" json:",omitempty" since:"v0.2"` // than the open cut, which it replaces
+	// of the files, whoever writes them and when; empty: 0.2 or earlier
+	Format string `wire:"6" json:",omitempty" since:"v0.3"`
 }
 
 // FeedReceipt records that a feed has delivered the range up to Last.
+//
+//wiregen:method Code
 type FeedReceipt struct {
-	Feed   string
-	Epoch  uint64
-	First  Offset
-	Last   Offset
-	Name   string // of the file; empty if the range had nothing for this feed
-	Bytes  uint64 `hidden:"label"`
-	SHA256 []byte `hidden:"label"`
+	Feed   string `wire:"1"`
+	Epoch  uint64 `wire:"2"`
+	First  Offset `wire:"3"`
+	Last   Offset `wire:"4"`
+	Name   string `wire:"5"` // of the file; empty if the range had nothing for this feed
+	Bytes  uint64 `wire:"6" hidden:"label"`
+	SHA256 []byte `wire:"7" hidden:"label"`
 
 	// Only if a mail server did not take everything as it is.
-	Limit   uint64        `json:",omitempty"`                // bytes of its largest message, if longer ones were split
-	Refused []RefusedFile `json:",omitempty" hidden:"label"` // what it will never take, so that it is not in the archive
+	// bytes of its largest message, if longer ones were split
+	Limit uint64 `wire:"8" json:",omitempty"`
+	// what it will never take, so that it is not in the archive
+	Refused []RefusedFile `wire:"9" json:",omitempty" hidden:"label"`
 
-	Lock FeedLock `json:",omitzero" since:"v0.3" hidden:"label"` // only if the target is a locked bucket
+	Lock FeedLock `wire:"10" json:",omitzero" since:"v0.3" hidden:"label"` // only if the target is a locked bucket
 }
 
 // FeedLock says where in a bucket with Object Lock a delivery is, and for how long nobody can delete it.
 type FeedLock struct {
-	Bucket  string
-	Folder  string // of the feed, without a slash at its end
-	Version string // of the object that the receipt names; empty if it names none
-	Mode    string // compliance or governance
-	Until   Time   // each object of the delivery is locked at least until then
-	Files   uint64 // of the cut, with their list
-	Shared  uint64 // copies of files that users shared
-}
-
-// Code visits the fields.
-func (l *FeedLock) Code(c *wire.Coder) {
-	wire.Str(c, 1, &l.Bucket)
-	wire.Str(c, 2, &l.Folder)
-	wire.Str(c, 3, &l.Version)
-	wire.Str(c, 4, &l.Mode)
-	wire.Int(c, 5, &l.Until)
-	wire.Uint(c, 6, &l.Files)
-	wire.Uint(c, 7, &l.Shared)
+	Bucket  string `wire:"1"`
+	Folder  string `wire:"2"` // of the feed, without a slash at its end
+	Version string `wire:"3"` // of the object that the receipt names; empty if it names none
+	Mode    string `wire:"4"` // compliance or governance
+	Until   Time   `wire:"5"` // each object of the delivery is locked at least until then
+	Files   uint64 `wire:"6"` // of the cut, with their list
+	Shared  uint64 `wire:"7"` // copies of files that users shared
 }
 
 // RefusedFile is a file that the target of a feed has refused for good.
-type RefusedFile struct{ Name, Reason string }
-
-// Code visits the fields.
-func (f *RefusedFile) Code(c *wire.Coder) { wire.Str(c, 1, &f.Name); wire.Str(c, 2, &f.Reason) }
+type RefusedFile struct {
+	Name, Reason string `wire:"1,2"`
+}
 
 func (*FeedClaimed) Kind() Kind { return KindFeedClaimed }
 func (*FeedCut) Kind() Kind     { return KindFeedCut }
 func (*FeedReceipt) Kind() Kind { return KindFeedReceipt }
 
-func (e *FeedClaimed) code(c *wire.Coder) { wire.Str(c, 1, &e.Feed); wire.Uint(c, 2, &e.Epoch) }
-func (e *FeedCut) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Feed)
-	wire.Uint(c, 2, &e.Epoch)
-	wire.Uint(c, 3, &e.First)
-	wire.Uint(c, 4, &e.Last)
-	c.Bool(5, &e.Smaller)
-	wire.Str(c, 6, &e.Format)
-}
 func (e *FeedReceipt) code(c *wire.Coder) { e.Code(c) }
-
-// Code is exported because a receipt also travels inside a command.
-func (e *FeedReceipt) Code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Feed)
-	wire.Uint(c, 2, &e.Epoch)
-	wire.Uint(c, 3, &e.First)
-	wire.Uint(c, 4, &e.Last)
-	wire.Str(c, 5, &e.Name)
-	wire.Uint(c, 6, &e.Bytes)
-	c.Bytes(7, &e.SHA256)
-	wire.Uint(c, 8, &e.Limit)
-	wire.Subs(c, 9, &e.Refused, (*RefusedFile).Code)
-	c.Sub(10, e.Lock.Code)
-}

@@ -4,8 +4,6 @@ import (
 	"cmp"
 
 	"golang.org/x/mod/semver"
-
-	"parley/log/wire"
 )
 
 // Format03 is the format of the stored data of version 0.3, in the form of the tag since. A pool uses it only when all its
@@ -38,27 +36,19 @@ func OldestRelease(e Event) string {
 // FormatRaised says that all members of the pool know a format, and that the following events have it. Nodes of earlier
 // versions cannot take part any more.
 type FormatRaised struct {
-	Format string
+	Format string `wire:"1"`
 	// Oldest is the oldest release that may open the data. It is set if the pool has skipped the release of Format.
-	Oldest string `json:",omitempty" since:"v0.4"`
+	Oldest string `wire:"2" json:",omitempty" since:"v0.4"`
 }
 
 // Kind implements Event.
 func (*FormatRaised) Kind() Kind { return KindFormatRaised }
 
-func (e *FormatRaised) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Format)
-	wire.Str(c, 2, &e.Oldest)
-}
-
 // CommandKeySet sets the key with which the ids of the following commands are encrypted in Meta.Command. An id is a hash of
 // what the client sent, so without a key it would confirm a guessed text.
 type CommandKeySet struct {
-	Key []byte // body: for AES-128. It is erased when no command with it is remembered any more
+	Key []byte `wirebody:"1"` // body: for AES-128. It is erased when no command with it is remembered any more
 }
 
 // Kind implements Event.
 func (*CommandKeySet) Kind() Kind { return KindCommandKeySet }
-
-func (*CommandKeySet) code(*wire.Coder)         {}
-func (e *CommandKeySet) codeBody(c *wire.Coder) { c.Bytes(1, &e.Key) }

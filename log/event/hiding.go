@@ -3,34 +3,23 @@ package event
 import (
 	"strconv"
 	"strings"
-
-	"parley/log/wire"
 )
 
 // Posting is a message with its author and time, which decide what keeps it and when it expires.
 type Posting struct {
-	MessageRef
-	By Principal
-	At Time
-}
-
-// Code visits the fields.
-func (p *Posting) Code(c *wire.Coder) {
-	p.MessageRef.Code(c)
-	wire.Str(c, 3, &p.By)
-	wire.Int(c, 4, &p.At)
+	MessageRef `wire:"inline"`
+	By         Principal `wire:"3"`
+	At         Time      `wire:"4"`
 }
 
 // MessagesHidden says that administrator Meta.By took messages of the room Meta.Room away from its users, with their files. Nothing is
 // erased: from here on they are like messages that were posted while the history was off.
 type MessagesHidden struct {
-	Messages []Posting // in ascending order
+	Messages []Posting `wire:"1"` // in ascending order
 }
 
 // Kind implements Event.
 func (*MessagesHidden) Kind() Kind { return KindMessagesHidden }
-
-func (e *MessagesHidden) code(c *wire.Coder) { wire.Subs(c, 1, &e.Messages, (*Posting).Code) }
 
 // Text says for people what was done.
 func (e *MessagesHidden) Text() string {

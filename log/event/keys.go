@@ -1,31 +1,22 @@
 package event
 
-import (
-	"strconv"
-
-	"parley/log/wire"
-)
+import "strconv"
 
 // SigningKeyRotated replaces the key that signs checkpoints of the log. The old key signs nothing after this event.
 // Both keys have signed the statement: the old one vouches for the new one, and the new one proves that it is in use.
 // Only a restore without the old key makes it without signatures. Then nobody vouches for the new key.
 type SigningKeyRotated struct {
-	Old, New    string // public keys as C2SP note keys, with the same name, which is the origin of checkpoints
-	RevokedFrom Offset // checkpoints of the old key with this size or more are not valid; 0: it is not revoked
-	Reason      string `hidden:"body"`
-	Signatures  string // the signature lines of a C2SP signed note under Statement: of the old key, then of the new one
+	// public keys as C2SP note keys, with the same name, which is the origin of checkpoints
+	Old, New string `wire:"1,2"`
+	// checkpoints of the old key with this size or more are not valid; 0: it is not revoked
+	RevokedFrom Offset `wire:"3"`
+	Reason      string `wire:"4" hidden:"body"`
+	// the signature lines of a C2SP signed note under Statement: of the old key, then of the new one
+	Signatures string `wire:"5"`
 }
 
 // Kind implements Event.
 func (*SigningKeyRotated) Kind() Kind { return KindSigningKeyRotated }
-
-func (e *SigningKeyRotated) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Old)
-	wire.Str(c, 2, &e.New)
-	wire.Uint(c, 3, &e.RevokedFrom)
-	wire.Str(c, 4, &e.Reason)
-	wire.Str(c, 5, &e.Signatures)
-}
 
 // Statement returns the text that both keys sign, with its line ends. It does not include Reason.
 func (e *SigningKeyRotated) Statement() string {

@@ -14,25 +14,14 @@ const (
 
 // Link is a link in a message. The text of the message contains it too, in the form that clients show.
 type Link struct {
-	Kind LinkKind
-	URI  string
-	Name string // the text that is shown; for a file its name
-	Size uint64 // bytes of a file, according to the sender
+	Kind LinkKind `wire:"1"`
+	URI  string   `wire:"2"`
+	Name string   `wire:"3"` // the text that is shown; for a file its name
+	Size uint64   `wire:"4"` // bytes of a file, according to the sender
 
-	Type   string `json:",omitempty"` // media type of an uploaded file
-	Width  uint64 `json:",omitempty"` // of a picture, in pixels
-	Height uint64 `json:",omitempty"`
-}
-
-// Code visits the fields.
-func (l *Link) Code(c *wire.Coder) {
-	wire.Str(c, 1, &l.Kind)
-	wire.Str(c, 2, &l.URI)
-	wire.Str(c, 3, &l.Name)
-	wire.Uint(c, 4, &l.Size)
-	wire.Str(c, 5, &l.Type)
-	wire.Uint(c, 6, &l.Width)
-	wire.Uint(c, 7, &l.Height)
+	Type   string `wire:"5" json:",omitempty"` // media type of an uploaded file
+	Width  uint64 `wire:"6" json:",omitempty"` // of a picture, in pixels
+	Height uint64 `wire:"7" json:",omitempty"`
 }
 
 // Match says how the words of a query are matched.
@@ -86,23 +75,14 @@ type MessageSearched struct {
 
 // Hit names a message that a search has shown.
 type Hit struct {
-	Room      RoomID
-	MessageID uint64
+	Room      RoomID `wire:"1"`
+	MessageID uint64 `wire:"2"`
 }
-
-// Code visits the fields.
-func (h *Hit) Code(c *wire.Coder) { wire.Str(c, 1, &h.Room); wire.Uint(c, 2, &h.MessageID) }
 
 // MessageRef names a message by both its id in the room and the offset of its Posted.
 type MessageRef struct {
-	MessageID uint64
-	Offset    Offset
-}
-
-// Code visits the fields.
-func (r *MessageRef) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &r.MessageID)
-	wire.Uint(c, 2, &r.Offset)
+	MessageID uint64 `wire:"1"`
+	Offset    Offset `wire:"2"`
 }
 
 // MessagesRemoved says that administrator Meta.By removed messages of the room Meta.Room: either the listed ones, or,
@@ -123,21 +103,19 @@ type MessagesRemoved struct {
 
 // Invitation tells a user about the membership in a room. IDs count up for each user, from 1.
 type Invitation struct {
-	User Principal
-	ID   uint64
-}
-
-// Code visits the fields.
-func (i *Invitation) Code(c *wire.Coder) {
-	wire.Str(c, 1, &i.User)
-	wire.Uint(c, 2, &i.ID)
+	User Principal `wire:"1"`
+	ID   uint64    `wire:"2"`
 }
 
 // Invited gives users an invitation to the room Meta.Room. It replaces an earlier one to the same room.
-type Invited struct{ Invitations []Invitation }
+type Invited struct {
+	Invitations []Invitation `wire:"1"`
+}
 
 // InvitationsRead says that Meta.By has seen the invitations up to an id.
-type InvitationsRead struct{ UpTo uint64 }
+type InvitationsRead struct {
+	UpTo uint64 `wire:"1"`
+}
 
 func (*MessageSearched) Kind() Kind { return KindMessageSearched }
 func (*MessagesRemoved) Kind() Kind { return KindMessagesRemoved }
@@ -163,22 +141,13 @@ func (e *MessagesRemoved) code(c *wire.Coder) {
 	wire.Uint(c, 6, &e.UpTo)
 }
 func (e *MessagesRemoved) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Query.Text) }
-func (e *Invited) code(c *wire.Coder)             { wire.Subs(c, 1, &e.Invitations, (*Invitation).Code) }
-func (e *InvitationsRead) code(c *wire.Coder)     { wire.Uint(c, 1, &e.UpTo) }
 
 // HistoryRead says that a user read the messages First..Last of a room (message ids; both 0: none).
 type HistoryRead struct {
-	Endpoint Endpoint
-	Asked    uint64 // how many the client asked for
-	First    uint64
-	Last     uint64
+	Endpoint Endpoint `wire:"1"`
+	Asked    uint64   `wire:"2"` // how many the client asked for
+	First    uint64   `wire:"3"`
+	Last     uint64   `wire:"4"`
 }
 
 func (*HistoryRead) Kind() Kind { return KindHistoryRead }
-
-func (e *HistoryRead) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Endpoint)
-	wire.Uint(c, 2, &e.Asked)
-	wire.Uint(c, 3, &e.First)
-	wire.Uint(c, 4, &e.Last)
-}

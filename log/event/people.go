@@ -128,34 +128,22 @@ func (l Tenures) Split() (addresses []Principal, during Tenures) {
 // UserRenamed gives an account another address, and replaces its fields. Everything that was given to the account stays
 // with it. Its sign-ins end, but for tokens.
 type UserRenamed struct {
-	User Principal
-	To   Principal
-	Info UserInfo
+	User Principal `wire:"1"`
+	To   Principal `wire:"2"`
+	Info UserInfo  `wire:"3"`
 }
 
 // FormerAddressImported says who wrote the imported messages of an address up to a time, or of a parked one at any time.
+//
+//wiregen:method Code
 type FormerAddressImported struct {
-	User        Principal
-	Until       Time
-	ID          UserID
-	DisplayName string `hidden:"label"`
+	User        Principal `wire:"1"`
+	Until       Time      `wire:"2"`
+	ID          UserID    `wire:"3"`
+	DisplayName string    `wire:"4" hidden:"label"`
 }
 
 func (*UserRenamed) Kind() Kind           { return KindUserRenamed }
 func (*FormerAddressImported) Kind() Kind { return KindFormerAddressImported }
 
-func (e *UserRenamed) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.User)
-	wire.Str(c, 2, &e.To)
-	c.Sub(3, e.Info.Code)
-}
-
 func (e *FormerAddressImported) code(c *wire.Coder) { e.Code(c) }
-
-// Code visits the fields, because they also travel inside a command.
-func (e *FormerAddressImported) Code(c *wire.Coder) {
-	wire.Str(c, 1, &e.User)
-	wire.Int(c, 2, &e.Until)
-	wire.Str(c, 3, &e.ID)
-	wire.Str(c, 4, &e.DisplayName)
-}

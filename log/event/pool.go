@@ -1,49 +1,34 @@
 package event
 
-import "parley/log/wire"
-
 // PoolFormed is the first event of a pool.
 type PoolFormed struct {
-	Domain  string // SIP domain, the authority of room URIs
-	PoolURI string // SIP URI of the pool, with "sip:"
-	Format  string `json:",omitempty" since:"v0.3"` // that the pool writes; empty: that of 0.2, until FormatRaised
+	Domain  string `wire:"1"` // SIP domain, the authority of room URIs
+	PoolURI string `wire:"2"` // SIP URI of the pool, with "sip:"
+	// that the pool writes; empty: that of 0.2, until FormatRaised
+	Format string `wire:"3" json:",omitempty" since:"v0.3"`
 }
 
 // NodeStarted opens an incarnation of a node. Sessions of earlier incarnations have ended.
 type NodeStarted struct {
-	Incarnation Incarnation
-	Version     string
+	Incarnation Incarnation `wire:"1"`
+	Version     string      `wire:"2"`
 }
 
 // NodeLost ends all sessions of an incarnation of the node Meta.Node.
 type NodeLost struct {
-	Incarnation Incarnation
-	Reason      string
+	Incarnation Incarnation `wire:"1"`
+	Reason      string      `wire:"2"`
 }
 
 func (*PoolFormed) Kind() Kind  { return KindPoolFormed }
 func (*NodeStarted) Kind() Kind { return KindNodeStarted }
 func (*NodeLost) Kind() Kind    { return KindNodeLost }
 
-func (e *PoolFormed) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Domain)
-	wire.Str(c, 2, &e.PoolURI)
-	wire.Str(c, 3, &e.Format)
-}
-func (e *NodeStarted) code(c *wire.Coder) {
-	wire.Uint(c, 1, &e.Incarnation)
-	wire.Str(c, 2, &e.Version)
-}
-func (e *NodeLost) code(c *wire.Coder) {
-	wire.Uint(c, 1, &e.Incarnation)
-	wire.Str(c, 2, &e.Reason)
-}
-
 // VotersChosen names the voters that operators chose, before the pool moves the vote of a silent one. An empty list says that all
 // votes are back.
-type VotersChosen struct{ Nodes []NodeID }
+type VotersChosen struct {
+	Nodes []NodeID `wire:"1"`
+}
 
 // Kind implements Event.
 func (*VotersChosen) Kind() Kind { return KindVotersChosen }
-
-func (e *VotersChosen) code(c *wire.Coder) { wire.Strs(c, 1, &e.Nodes) }

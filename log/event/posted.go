@@ -22,20 +22,11 @@ type Posted struct {
 // Replaced names the message that a correction replaces, or that its author has withdrawn. The message stays in the log. Users see
 // the newest version only.
 type Replaced struct {
-	MessageID uint64
-	Offset    Offset `json:",omitempty"` // 0: in the pool that it was imported from
-	At        Time   // when it was posted
-	Withdrawn bool   `json:",omitempty"` // there is no new version, so there is no text
-	First     uint64 `json:",omitempty"` // id of the first version, if MessageID is a correction itself
-}
-
-// Code visits the fields.
-func (r *Replaced) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &r.MessageID)
-	wire.Uint(c, 2, &r.Offset)
-	wire.Int(c, 3, &r.At)
-	c.Bool(4, &r.Withdrawn)
-	wire.Uint(c, 5, &r.First)
+	MessageID uint64 `wire:"1"`
+	Offset    Offset `wire:"2" json:",omitempty"` // 0: in the pool that it was imported from
+	At        Time   `wire:"3"`                   // when it was posted
+	Withdrawn bool   `wire:"4" json:",omitempty"` // there is no new version, so there is no text
+	First     uint64 `wire:"5" json:",omitempty"` // id of the first version, if MessageID is a correction itself
 }
 
 // Any reports whether a message is replaced.

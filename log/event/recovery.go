@@ -1,21 +1,18 @@
 package event
 
-import (
-	"strings"
-
-	"parley/log/wire"
-)
+import "strings"
 
 // PoolRecovered says that the pool continued after a majority of its voters had lost their disks. The log up to here is
 // that of the kept nodes. What only the lost nodes had is missing.
 type PoolRecovered struct {
-	Kept, Lost []NodeID // voters with and without their disks
-	Missing    uint64   // entries that the lost nodes are known to have had and the kept nodes do not have
-	After      Time     // the time of the last event that was kept; later acknowledged commands may be missing too
-	Reason     string   `hidden:"body"`
+	Kept, Lost []NodeID `wire:"1,2"` // voters with and without their disks
+	Missing    uint64   `wire:"3"`   // entries that the lost nodes are known to have had and the kept nodes do not have
+	// the time of the last event that was kept; later acknowledged commands may be missing too
+	After  Time   `wire:"4"`
+	Reason string `wire:"5" hidden:"body"`
 
 	// IDFloor is above every message id of the missing events. Later messages get higher ids, in all rooms.
-	IDFloor uint64 `json:",omitempty" since:"v0.4"`
+	IDFloor uint64 `wire:"6" json:",omitempty" since:"v0.4"`
 }
 
 // nanosecondsPerID is the pace of IDFloorAt: 100,000 ids a second.
@@ -38,12 +35,3 @@ func (e *PoolRecovered) NewPool() bool {
 
 // Kind implements Event.
 func (*PoolRecovered) Kind() Kind { return KindPoolRecovered }
-
-func (e *PoolRecovered) code(c *wire.Coder) {
-	wire.Strs(c, 1, &e.Kept)
-	wire.Strs(c, 2, &e.Lost)
-	wire.Uint(c, 3, &e.Missing)
-	wire.Int(c, 4, &e.After)
-	wire.Str(c, 5, &e.Reason)
-	wire.Uint(c, 6, &e.IDFloor)
-}

@@ -1,21 +1,15 @@
 package event
 
-import (
-	"slices"
-
-	"parley/log/wire"
-)
+import "slices"
 
 // TextsErased erases the bodies of earlier events that are not messages: the words of a search, the topic of a room. The
 // events stay.
 type TextsErased struct {
-	Events []Offset // ascending. Those that are not Erasable, or have no body, stay as they are
+	Events []Offset `wire:"1"` // ascending. Those that are not Erasable, or have no body, stay as they are
 }
 
 // Kind implements Event.
 func (*TextsErased) Kind() Kind { return KindTextsErased }
-
-func (e *TextsErased) code(c *wire.Coder) { wire.Uints(c, 1, &e.Events) }
 
 // Names reports whether it erases the body of an earlier event, if that has one.
 func (e *TextsErased) Names(o Offset, k Kind) bool {

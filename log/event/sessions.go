@@ -1,18 +1,16 @@
 package event
 
-import "parley/log/wire"
-
 // Joined opens a session. There is one for each user, endpoint, room and node.
 type Joined struct {
-	Endpoint    Endpoint
-	Incarnation Incarnation
+	Endpoint    Endpoint    `wire:"1"`
+	Incarnation Incarnation `wire:"2"`
 }
 
 // Parted ends a session.
 type Parted struct {
-	Endpoint    Endpoint
-	Incarnation Incarnation
-	Reason      PartReason
+	Endpoint    Endpoint    `wire:"1"`
+	Incarnation Incarnation `wire:"2"`
+	Reason      PartReason  `wire:"3"`
 }
 
 // PartReason says why a session ended.
@@ -33,13 +31,3 @@ const (
 
 func (*Joined) Kind() Kind { return KindJoined }
 func (*Parted) Kind() Kind { return KindParted }
-
-func (e *Joined) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Endpoint)
-	wire.Uint(c, 2, &e.Incarnation)
-}
-func (e *Parted) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.Endpoint)
-	wire.Uint(c, 2, &e.Incarnation)
-	wire.Str(c, 3, &e.Reason)
-}

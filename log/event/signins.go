@@ -1,7 +1,5 @@
 package event
 
-import "parley/log/wire"
-
 // SignInID names a sign-in of a user with 16 hexadecimal digits. It is no secret.
 type SignInID string
 
@@ -24,22 +22,24 @@ const (
 // removed, and when the account or a policy takes persistent chat from the user. One by SIP also ends with the incarnation of
 // the node Meta.Node.
 type SignedIn struct {
-	SignIn   SignInID
-	Door     Door
-	Scheme   string   // of SIP, with the transport, as in "digest/udp": digest, ntlm, kerberos, asserted:FRONT-END, or none on a listener without challenges. At other doors bind, kerberos or empty
-	Endpoint Endpoint // that its joins, posts and reads have
-	ForRoom  RoomID   // of a token
-	SHA256   []byte   // of the secret in a cookie or token, which is random and is stored nowhere
-	Expires  Time     // 0: never
-	Address  string   // body: the client's network address
-	Client   string   // body: the user agent
+	SignIn SignInID `wire:"1"`
+	Door   Door     `wire:"2"`
+	// of SIP, with the transport, as in "digest/udp": digest, ntlm, kerberos, asserted:FRONT-END, or none on a listener
+	// without challenges. At other doors bind, kerberos or empty
+	Scheme   string   `wire:"3"`
+	Endpoint Endpoint `wire:"4"`     // that its joins, posts and reads have
+	ForRoom  RoomID   `wire:"5"`     // of a token
+	SHA256   []byte   `wire:"6"`     // of the secret in a cookie or token, which is random and is stored nowhere
+	Expires  Time     `wire:"7"`     // 0: never
+	Address  string   `wirebody:"1"` // body: the client's network address
+	Client   string   `wirebody:"2"` // body: the user agent
 }
 
 // SignedOut ends a sign-in of User.
 type SignedOut struct {
-	User   Principal
-	SignIn SignInID // empty: all
-	Reason SignOutReason
+	User   Principal     `wire:"1"`
+	SignIn SignInID      `wire:"2"` // empty: all
+	Reason SignOutReason `wire:"3"`
 }
 
 // SignOutReason says why a sign-in has ended.
@@ -55,19 +55,19 @@ const (
 
 // SignInsRefused sums up the sign-ins that the node Meta.Node has refused since its last event of this kind.
 type SignInsRefused struct {
-	Count    uint64
-	First    Time       // by the node's clock
-	Last     Time       // by the node's clock
-	Attempts []Attempts // body: their counts add up to Count
+	Count    uint64     `wire:"1"`
+	First    Time       `wire:"2"`     // by the node's clock
+	Last     Time       `wire:"3"`     // by the node's clock
+	Attempts []Attempts `wirebody:"1"` // body: their counts add up to Count
 }
 
 // Attempts counts refused sign-ins that are alike.
 type Attempts struct {
-	User    Principal // empty: the name was no account, or there were too many accounts to list
-	Door    Door
-	Cause   Cause
-	Address string // of the client; empty: there were too many to list
-	Count   uint64
+	User    Principal `wire:"1"` // empty: the name was no account, or there were too many accounts to list
+	Door    Door      `wire:"2"`
+	Cause   Cause     `wire:"3"`
+	Address string    `wire:"4"` // of the client; empty: there were too many to list
+	Count   uint64    `wire:"5"`
 }
 
 // Cause says why a sign-in was refused.
@@ -84,71 +84,32 @@ const (
 	CauseUnchecked    Cause = "unchecked"     // no directory could be asked
 )
 
-// Code visits the fields.
-func (a *Attempts) Code(c *wire.Coder) {
-	wire.Str(c, 1, &a.User)
-	wire.Str(c, 2, &a.Door)
-	wire.Str(c, 3, &a.Cause)
-	wire.Str(c, 4, &a.Address)
-	wire.Uint(c, 5, &a.Count)
-}
-
 // AccountBound says who alone can sign in to an account through OpenID Connect.
 type AccountBound struct {
-	User    Principal
-	Issuer  string // body
-	Subject string // body
+	User    Principal `wire:"1"`
+	Issuer  string    `wirebody:"1"`
+	Subject string    `wirebody:"2"`
 }
 
 // AccountUnbound undoes AccountBound. The next sign-in through OpenID Connect binds the account again.
-type AccountUnbound struct{ User Principal }
+type AccountUnbound struct {
+	User Principal `wire:"1"`
+}
 
 // PasswordLinkIssued says that whoever has a link may set the password of User. The link replaces an earlier one, and ends as a
 // sign-in does, so it works once.
 type PasswordLinkIssued struct {
-	User    Principal
-	SignIn  SignInID
-	SHA256  []byte // of the secret in the link, which is random and is stored nowhere
-	Expires Time
+	User    Principal `wire:"1"`
+	SignIn  SignInID  `wire:"2"`
+	SHA256  []byte    `wire:"3"` // of the secret in the link, which is random and is stored nowhere
+	Expires Time      `wire:"4"`
 }
 
 // Kind implements Event.
 func (*PasswordLinkIssued) Kind() Kind { return KindPasswordLinkIssued }
-
-func (e *PasswordLinkIssued) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.User)
-	wire.Str(c, 2, &e.SignIn)
-	c.Bytes(3, &e.SHA256)
-	wire.Int(c, 4, &e.Expires)
-}
 
 func (*SignedIn) Kind() Kind       { return KindSignedIn }
 func (*SignedOut) Kind() Kind      { return KindSignedOut }
 func (*SignInsRefused) Kind() Kind { return KindSignInsRefused }
 func (*AccountBound) Kind() Kind   { return KindAccountBound }
 func (*AccountUnbound) Kind() Kind { return KindAccountUnbound }
-
-func (e *SignedIn) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.SignIn)
-	wire.Str(c, 2, &e.Door)
-	wire.Str(c, 3, &e.Scheme)
-	wire.Str(c, 4, &e.Endpoint)
-	wire.Str(c, 5, &e.ForRoom)
-	c.Bytes(6, &e.SHA256)
-	wire.Int(c, 7, &e.Expires)
-}
-func (e *SignedIn) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Address); wire.Str(c, 2, &e.Client) }
-func (e *SignedOut) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.User)
-	wire.Str(c, 2, &e.SignIn)
-	wire.Str(c, 3, &e.Reason)
-}
-func (e *SignInsRefused) code(c *wire.Coder) {
-	wire.Uint(c, 1, &e.Count)
-	wire.Int(c, 2, &e.First)
-	wire.Int(c, 3, &e.Last)
-}
-func (e *SignInsRefused) codeBody(c *wire.Coder) { wire.Subs(c, 1, &e.Attempts, (*Attempts).Code) }
-func (e *AccountBound) code(c *wire.Coder)       { wire.Str(c, 1, &e.User) }
-func (e *AccountBound) codeBody(c *wire.Coder)   { wire.Str(c, 1, &e.Issuer); wire.Str(c, 2, &e.Subject) }
-func (e *AccountUnbound) code(c *wire.Coder)     { wire.Str(c, 1, &e.User) }

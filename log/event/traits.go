@@ -13,9 +13,11 @@ import (
 // published them under its own names and numbers. docs/extend.md has the steps.
 //
 // Its own fields are numbers and switches. They are never erased, and every proof shows them.
+//
+//wiregen:method code
 type Traits struct {
-	BodyTraits
-	ReplyTo uint64 `json:"reply_to,omitempty" since:"v0.3" doc:"id of the message that this one answers"`
+	BodyTraits `wire:"-"` // has a method of its own
+	ReplyTo    uint64     `wire:"16" json:"reply_to,omitempty" since:"v0.3" doc:"id of the message that this one answers"`
 }
 
 // BodyTraits has the traits that are erased with the text of the message.
@@ -23,7 +25,6 @@ type BodyTraits struct{}
 
 // Traits are visited among the fields of each shape, which keeps the numbers up to 15 for itself. Both types share 16 to 63.
 
-func (t *Traits) code(c *wire.Coder)         { wire.Uint(c, 16, &t.ReplyTo) }
 func (t *BodyTraits) codeBody(c *wire.Coder) {}
 
 // CodeTraits visits all traits, for commands and rows.

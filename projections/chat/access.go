@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/table"
 )
@@ -142,10 +141,10 @@ func outside(id event.RoomID, cat *category, p event.Principal, in []directory.R
 
 // grant gives a principal roles in a room.
 type grant struct {
-	room      event.RoomID
-	principal event.Principal
-	role      event.Role
-	after     uint64 // id of the newest message when the principal became a member
+	room      event.RoomID    `wire:"1"`
+	principal event.Principal `wire:"2"`
+	role      event.Role      `wire:"3"`
+	after     uint64          `wire:"4"` // id of the newest message when the principal became a member
 }
 
 func (g *grant) hint() uint64 { return table.Hint(string(g.room), 0) }
@@ -153,13 +152,6 @@ func (g *grant) hint() uint64 { return table.Hint(string(g.room), 0) }
 func (g *grant) userHint() uint64 { return table.Hint(string(g.principal), skipScheme) }
 
 func (g *grant) parts() []string { return []string{string(g.room), string(g.principal)} }
-
-func (g *grant) code(c *wire.Coder) {
-	wire.Str(c, 1, &g.room)
-	wire.Str(c, 2, &g.principal)
-	wire.Uint(c, 3, &g.role)
-	wire.Uint(c, 4, &g.after)
-}
 
 func grantsByRoom(a, b *grant) bool {
 	if a.room != b.room {

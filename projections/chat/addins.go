@@ -5,36 +5,27 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/registry"
 )
 
 // CreateAddIn registers an add-in. An empty ID gets a new one.
 type CreateAddIn struct {
-	ID   event.AddInID
-	Info event.AddInInfo
+	ID   event.AddInID   `wire:"1"`
+	Info event.AddInInfo `wire:"2"`
 }
-
-func (m *CreateAddIn) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID); c.Sub(2, m.Info.Code) }
 
 // ChangeAddIn replaces the fields of an add-in.
 type ChangeAddIn struct {
-	ID       event.AddInID
-	Info     event.AddInInfo
-	Revision event.Offset
-}
-
-func (m *ChangeAddIn) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	wire.Uint(c, 3, &m.Revision)
+	ID       event.AddInID   `wire:"1"`
+	Info     event.AddInInfo `wire:"2"`
+	Revision event.Offset    `wire:"3"`
 }
 
 // RemoveAddIn removes an add-in that no room uses.
-type RemoveAddIn struct{ ID event.AddInID }
-
-func (m *RemoveAddIn) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID) }
+type RemoveAddIn struct {
+	ID event.AddInID `wire:"1"`
+}
 
 // Limits of add-ins.
 const (

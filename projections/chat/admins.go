@@ -14,11 +14,9 @@ import (
 
 // ChangeAdmin sets the roles of an administrator ("admin:NAME", or the account of a user).
 type ChangeAdmin struct {
-	Admin event.Principal
-	Roles roles.Set
+	Admin event.Principal `wire:"1"`
+	Roles roles.Set       `wire:"2"`
 }
-
-func (m *ChangeAdmin) Code(c *wire.Coder) { wire.Str(c, 1, &m.Admin); wire.Uint(c, 2, &m.Roles) }
 
 // RecordRead records that an administrator is about to read data of others. What names the right that is used, Filter the
 // query.
@@ -49,45 +47,28 @@ func (m *RecordRead) Code(c *wire.Coder) {
 
 // RecordRefusal records that a rule has stopped an administrator.
 type RecordRefusal struct {
-	What    string       // the right that the request needs
-	Room    event.RoomID // that the refusal is about, if any
-	Rule    string
-	Reason  string
-	Request string // method, path and query
-}
-
-func (m *RecordRefusal) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.What)
-	wire.Str(c, 2, &m.Room)
-	wire.Str(c, 3, &m.Rule)
-	wire.Str(c, 4, &m.Reason)
-	wire.Str(c, 5, &m.Request)
+	What    string       `wire:"1"` // the right that the request needs
+	Room    event.RoomID `wire:"2"` // that the refusal is about, if any
+	Rule    string       `wire:"3"`
+	Reason  string       `wire:"4"`
+	Request string       `wire:"5"` // method, path and query
 }
 
 // IssueToken lets an administrator use the admin API with a token of 256 random bits. The pool gets only its SHA-256. An
 // empty Token gets a new id.
 type IssueToken struct {
-	Token       event.TokenID
-	Admin       event.Principal // "admin:NAME", or the account of a user
-	SHA256      []byte
-	Expires     event.Time // 0: never
-	Description string
-	Roles       roles.Set // given to the administrator in addition to the present ones
-}
-
-func (m *IssueToken) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Token)
-	wire.Str(c, 2, &m.Admin)
-	c.Bytes(3, &m.SHA256)
-	wire.Int(c, 4, &m.Expires)
-	wire.Str(c, 5, &m.Description)
-	wire.Uint(c, 6, &m.Roles)
+	Token       event.TokenID   `wire:"1"`
+	Admin       event.Principal `wire:"2"` // "admin:NAME", or the account of a user
+	SHA256      []byte          `wire:"3"`
+	Expires     event.Time      `wire:"4"` // 0: never
+	Description string          `wire:"5"`
+	Roles       roles.Set       `wire:"6"` // given to the administrator in addition to the present ones
 }
 
 // RevokeToken ends a token.
-type RevokeToken struct{ Token event.TokenID }
-
-func (m *RevokeToken) Code(c *wire.Coder) { wire.Str(c, 1, &m.Token) }
+type RevokeToken struct {
+	Token event.TokenID `wire:"1"`
+}
 
 const (
 	MaxTokens      = 1000

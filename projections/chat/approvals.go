@@ -49,72 +49,49 @@ func (r *ApprovalRule) code(c *wire.Coder) {
 }
 
 // Approval is a request that has not ended. It may have expired. Its plan is only in the log.
+//
+//wiregen:method code
 type Approval struct {
-	Number    event.Offset // of its event.ApprovalAsked
-	Applicant event.Principal
-	At        event.Time
-	Expires   event.Time
-	What      []string
-	Reason    string
-	sum       []byte
-	hadRoles  bool // if not, the applicant has a credential in the configuration
+	Number    event.Offset    `wire:"1"` // of its event.ApprovalAsked
+	Applicant event.Principal `wire:"2"`
+	At        event.Time      `wire:"3"`
+	Expires   event.Time      `wire:"4"`
+	What      []string        `wire:"5"`
+	Reason    string          `wire:"6"`
+	sum       []byte          `wire:"7"`
+	hadRoles  bool            `wire:"8"` // if not, the applicant has a credential in the configuration
 
 	// Since format 0.4.
-	Reach  string // the rooms, people and revisions that it reached when it was made, in words
-	effect []byte // the hash of all that it reached
-	right  roles.Action
-}
-
-func (a *Approval) code(c *wire.Coder) {
-	wire.Uint(c, 1, &a.Number)
-	wire.Str(c, 2, &a.Applicant)
-	wire.Int(c, 3, &a.At)
-	wire.Int(c, 4, &a.Expires)
-	wire.Strs(c, 5, &a.What)
-	wire.Str(c, 6, &a.Reason)
-	c.Bytes(7, &a.sum)
-	c.Bool(8, &a.hadRoles)
-	wire.Str(c, 9, &a.Reach)
-	c.Bytes(10, &a.effect)
-	wire.Str(c, 11, &a.right)
+	Reach  string       `wire:"9"`  // the rooms, people and revisions that it reached when it was made, in words
+	effect []byte       `wire:"10"` // the hash of all that it reached
+	right  roles.Action `wire:"11"`
 }
 
 // SetApprovals turns approvals on or off. Configured has the administrators in the configuration of the caller's node.
 type SetApprovals struct {
-	On         bool
-	Configured []event.Principal
+	On         bool              `wire:"1"`
+	Configured []event.Principal `wire:"2"`
 }
-
-func (m *SetApprovals) Code(c *wire.Coder) { c.Bool(1, &m.On); wire.Strs(c, 2, &m.Configured) }
 
 // AskApproval asks for a change that was refused by RuleSecond. Result.First is the number of the request.
 type AskApproval struct {
-	Plan   event.Plan
-	Reason string
+	Plan   event.Plan `wire:"1"`
+	Reason string     `wire:"2"`
 	// Repeats has the waiting requests whose plans this one repeats (Plan.Repeats); the state lacks their plans. It
 	// replaces those that have its applicant and its words. Before format 0.4 these two alone decide.
-	Repeats []event.Offset
-}
-
-// Code implements Command.
-func (m *AskApproval) Code(c *wire.Coder) {
-	c.Bytes(1, (*[]byte)(&m.Plan))
-	wire.Str(c, 2, &m.Reason)
-	wire.Uints(c, 3, &m.Repeats)
+	Repeats []event.Offset `wire:"3"`
 }
 
 // Approve carries out a request. Plan is that of its event, in which the caller has planned a removal again.
 type Approve struct {
-	Approval event.Offset
-	Plan     event.Plan
+	Approval event.Offset `wire:"1"`
+	Plan     event.Plan   `wire:"2"`
 }
 
-func (m *Approve) Code(c *wire.Coder) { wire.Uint(c, 1, &m.Approval); c.Bytes(2, (*[]byte)(&m.Plan)) }
-
 // DropApproval declines a request, or withdraws the caller's own.
-type DropApproval struct{ Approval event.Offset }
-
-func (m *DropApproval) Code(c *wire.Coder) { wire.Uint(c, 1, &m.Approval) }
+type DropApproval struct {
+	Approval event.Offset `wire:"1"`
+}
 
 func (d *decider) setApprovals(c *SetApprovals) (Decision, error) {
 	if _, on := d.s.ApprovalRule(); on == c.On {

@@ -45,29 +45,21 @@ func (g *category) covers(p event.Principal, in []directory.Ref) bool {
 
 // CreateCategory creates a category. An empty ID gets a new one.
 type CreateCategory struct {
-	ID   event.CategoryID
-	Info event.CategoryInfo
+	ID   event.CategoryID   `wire:"1"`
+	Info event.CategoryInfo `wire:"2"`
 }
-
-func (m *CreateCategory) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID); c.Sub(2, m.Info.Code) }
 
 // ChangeCategory replaces the fields of a category. Revision 0 skips the check for a concurrent change.
 type ChangeCategory struct {
-	ID       event.CategoryID
-	Info     event.CategoryInfo
-	Revision event.Offset
-}
-
-func (m *ChangeCategory) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	wire.Uint(c, 3, &m.Revision)
+	ID       event.CategoryID   `wire:"1"`
+	Info     event.CategoryInfo `wire:"2"`
+	Revision event.Offset       `wire:"3"`
 }
 
 // RemoveCategory removes an empty category.
-type RemoveCategory struct{ ID event.CategoryID }
-
-func (m *RemoveCategory) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID) }
+type RemoveCategory struct {
+	ID event.CategoryID `wire:"1"`
+}
 
 func (d *decider) checkCategory(id event.CategoryID, info *event.CategoryInfo) error {
 	info.Name = strings.TrimSpace(info.Name)

@@ -277,44 +277,25 @@ func (r *Request) Code(c *wire.Coder) {
 
 // Result is what the caller gets besides the offset of the events.
 type Result struct {
-	Duplicate bool         // the command took effect before; there is no new event
-	Refused   []Refusal    // rooms of a batch that were refused, or rooms of a search that show no history
-	Room      event.RoomID // created or changed
-	Category  event.CategoryID
-	MessageID uint64 // of a post
-	First     uint64 // range of message ids (history) or offsets (feed cut)
-	Last      uint64
-	Epoch     uint64
-	Version   uint64       // of a setting
-	Offset    event.Offset // of a duplicate: the last event that the command led to the first time
-	Group     event.GroupID
-	Unit      event.UnitID
-	Changed   uint64 // rows of an import that changed something
-	AddIn     event.AddInID
-	Token     event.TokenID
-	File      event.FileID
-	Lowered   []string // where approvals are off: how the command of an administrator lowers coverage, in words
-}
-
-// Code reads or writes the result.
-func (r *Result) Code(c *wire.Coder) {
-	c.Bool(1, &r.Duplicate)
-	wire.Subs(c, 2, &r.Refused, (*Refusal).code)
-	wire.Str(c, 3, &r.Room)
-	wire.Str(c, 4, &r.Category)
-	wire.Uint(c, 5, &r.MessageID)
-	wire.Uint(c, 6, &r.First)
-	wire.Uint(c, 7, &r.Last)
-	wire.Uint(c, 8, &r.Epoch)
-	wire.Uint(c, 9, &r.Version)
-	wire.Uint(c, 10, &r.Offset)
-	wire.Str(c, 11, &r.Group)
-	wire.Str(c, 12, &r.Unit)
-	wire.Uint(c, 13, &r.Changed)
-	wire.Str(c, 14, &r.AddIn)
-	wire.Str(c, 15, &r.Token)
-	wire.Str(c, 16, &r.File)
-	wire.Strs(c, 20, &r.Lowered)
+	Duplicate bool `wire:"1"` // the command took effect before; there is no new event
+	// rooms of a batch that were refused, or rooms of a search that show no history
+	Refused   []Refusal        `wire:"2"`
+	Room      event.RoomID     `wire:"3"` // created or changed
+	Category  event.CategoryID `wire:"4"`
+	MessageID uint64           `wire:"5"` // of a post
+	First     uint64           `wire:"6"` // range of message ids (history) or offsets (feed cut)
+	Last      uint64           `wire:"7"`
+	Epoch     uint64           `wire:"8"`
+	Version   uint64           `wire:"9"`  // of a setting
+	Offset    event.Offset     `wire:"10"` // of a duplicate: the last event that the command led to the first time
+	Group     event.GroupID    `wire:"11"`
+	Unit      event.UnitID     `wire:"12"`
+	Changed   uint64           `wire:"13"` // rows of an import that changed something
+	AddIn     event.AddInID    `wire:"14"`
+	Token     event.TokenID    `wire:"15"`
+	File      event.FileID     `wire:"16"`
+	// where approvals are off: how the command of an administrator lowers coverage, in words
+	Lowered []string `wire:"20"`
 }
 
 // Outcome is the result of a command that is committed.

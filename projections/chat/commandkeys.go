@@ -43,16 +43,9 @@ func (k *commandKey) stored(id event.CommandID) event.CommandID {
 
 // commandKeys is a table with one row. A key lasts as long as commands are remembered, so two are enough to find a retry.
 type commandKeys struct {
-	present, previous commandKey
-	retired           []event.Offset // events of earlier keys that are not erased; never changed in place
-	removal           event.Offset   // the last event that removed messages
-}
-
-func (t *commandKeys) code(c *wire.Coder) {
-	c.Sub(1, t.present.code)
-	c.Sub(2, t.previous.code)
-	wire.Uints(c, 3, &t.retired)
-	wire.Uint(c, 4, &t.removal)
+	present, previous commandKey     `wire:"1,2"`
+	retired           []event.Offset `wire:"3"` // events of earlier keys that are not erased; never changed in place
+	removal           event.Offset   `wire:"4"` // the last event that removed messages
 }
 
 func commandKeysRow(*commandKeys) []byte { return []byte{rowCommandKeys} }
@@ -96,9 +89,9 @@ func (t *commandKeys) fold(e *event.Envelope, save Saver) {
 }
 
 // RenewCommandKey sets the key for the ids of commands, if one is due (State.CommandKeyDue).
-type RenewCommandKey struct{ Key [aes.BlockSize]byte } // random
-
-func (m *RenewCommandKey) Code(c *wire.Coder) { c.Fixed(1, m.Key[:]) }
+type RenewCommandKey struct {
+	Key [aes.BlockSize]byte `wire:"1"`
+} // random
 
 func (d *decider) renewCommandKey(c *RenewCommandKey) (out Decision, err error) {
 	if !d.s.CommandKeyDue(d.env.At) {

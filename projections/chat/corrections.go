@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // CorrectWithin is how long after its first version a message can be corrected or withdrawn.
@@ -12,41 +11,25 @@ const CorrectWithin = 24 * time.Hour
 
 // Correct replaces a message of the caller by a new version, or withdraws it.
 type Correct struct {
-	New      Post // for a withdrawal only the room
-	Withdraw bool
-	Old      Version
-	Saw      uint64 // id of the version that the author has seen; 0: whichever is the newest
-}
-
-func (m *Correct) Code(c *wire.Coder) {
-	c.Sub(1, m.New.Code)
-	c.Bool(2, &m.Withdraw)
-	c.Sub(3, m.Old.code)
-	wire.Uint(c, 4, &m.Saw)
+	New      Post    `wire:"1"` // for a withdrawal only the room
+	Withdraw bool    `wire:"2"`
+	Old      Version `wire:"3"`
+	Saw      uint64  `wire:"4"` // id of the version that the author has seen; 0: whichever is the newest
 }
 
 // Version is the newest version of a message, as the caller's node read it in its history. The state does not have it. An empty
 // MessageRef means that there is no such message.
+//
+//wiregen:method code
 type Version struct {
-	event.MessageRef
-	By       event.Principal
-	At       event.Time // when it was posted
-	Replaces event.Replaced
-	First    event.Time // when the first version was posted
-	Imported bool
-	ByAdmin  bool         // an administrator has replaced the author's text
-	Seen     event.Offset // the history had all events up to here
-}
-
-func (v *Version) code(c *wire.Coder) {
-	c.Sub(1, v.MessageRef.Code)
-	wire.Str(c, 2, &v.By)
-	wire.Int(c, 3, &v.At)
-	c.Sub(4, v.Replaces.Code)
-	wire.Int(c, 5, &v.First)
-	c.Bool(6, &v.Imported)
-	wire.Uint(c, 7, &v.Seen)
-	c.Bool(8, &v.ByAdmin)
+	event.MessageRef `wire:"1"`
+	By               event.Principal `wire:"2"`
+	At               event.Time      `wire:"3"` // when it was posted
+	Replaces         event.Replaced  `wire:"4"`
+	First            event.Time      `wire:"5"` // when the first version was posted
+	Imported         bool            `wire:"6"`
+	ByAdmin          bool            `wire:"8"` // an administrator has replaced the author's text
+	Seen             event.Offset    `wire:"7"` // the history had all events up to here
 }
 
 // correct decides a correction or a withdrawal (rule R16). What the caller's node has read counts only if no message of the room was

@@ -18,80 +18,48 @@ const (
 )
 
 // Crossing lets one person into one room through some walls, for a time (rule W5). It has no effect until it is approved.
+//
+//wiregen:method code
 type Crossing struct {
-	Room       event.RoomID
-	User       event.Principal
-	Walls      []event.WallID // that kept the person out when it was asked for; later ones still do
-	Until      event.Time
-	Reason     string
-	AskedBy    event.Principal
-	AskedAt    event.Time
-	ApprovedBy event.Principal // empty: it waits
-	ApprovedAt event.Time
-	Revision   event.Offset // of the application
-	gaveRole   bool
-}
-
-func (x *Crossing) code(c *wire.Coder) {
-	wire.Str(c, 1, &x.Room)
-	wire.Str(c, 2, &x.User)
-	wire.Strs(c, 3, &x.Walls)
-	wire.Int(c, 4, &x.Until)
-	wire.Str(c, 5, &x.Reason)
-	wire.Str(c, 6, &x.AskedBy)
-	wire.Int(c, 7, &x.AskedAt)
-	wire.Str(c, 8, &x.ApprovedBy)
-	wire.Int(c, 9, &x.ApprovedAt)
-	wire.Uint(c, 10, &x.Revision)
-	c.Bool(11, &x.gaveRole)
+	Room       event.RoomID    `wire:"1"`
+	User       event.Principal `wire:"2"`
+	Walls      []event.WallID  `wire:"3"` // that kept the person out when it was asked for; later ones still do
+	Until      event.Time      `wire:"4"`
+	Reason     string          `wire:"5"`
+	AskedBy    event.Principal `wire:"6"`
+	AskedAt    event.Time      `wire:"7"`
+	ApprovedBy event.Principal `wire:"8"` // empty: it waits
+	ApprovedAt event.Time      `wire:"9"`
+	Revision   event.Offset    `wire:"10"` // of the application
+	gaveRole   bool            `wire:"11"`
 }
 
 // crossers are the crossings into one room, oldest first.
 type crossers struct {
-	room event.RoomID
-	list []Crossing
-}
-
-func (x *crossers) code(c *wire.Coder) {
-	wire.Str(c, 1, &x.room)
-	wire.Subs(c, 2, &x.list, (*Crossing).code)
+	room event.RoomID `wire:"1"`
+	list []Crossing   `wire:"2"`
 }
 
 // AskCrossing applies for a crossing.
 type AskCrossing struct {
-	Room   event.RoomID
-	User   event.Principal
-	Until  event.Time
-	Reason string
-}
-
-func (m *AskCrossing) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Str(c, 2, &m.User)
-	wire.Int(c, 3, &m.Until)
-	wire.Str(c, 4, &m.Reason)
+	Room   event.RoomID    `wire:"1"`
+	User   event.Principal `wire:"2"`
+	Until  event.Time      `wire:"3"`
+	Reason string          `wire:"4"`
 }
 
 // ApproveCrossing approves the application with this Revision, or with 0 the one that waits.
 type ApproveCrossing struct {
-	Room     event.RoomID
-	User     event.Principal
-	Revision event.Offset
-}
-
-func (m *ApproveCrossing) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Str(c, 2, &m.User)
-	wire.Uint(c, 3, &m.Revision)
+	Room     event.RoomID    `wire:"1"`
+	User     event.Principal `wire:"2"`
+	Revision event.Offset    `wire:"3"`
 }
 
 // EndCrossing ends a crossing before its time, or withdraws or declines the application.
 type EndCrossing struct {
-	Room event.RoomID
-	User event.Principal
+	Room event.RoomID    `wire:"1"`
+	User event.Principal `wire:"2"`
 }
-
-func (m *EndCrossing) Code(c *wire.Coder) { wire.Str(c, 1, &m.Room); wire.Str(c, 2, &m.User) }
 
 // EndCrossings ends the crossings whose time is over, in a pool in which nothing else happens: every decision does that first.
 type EndCrossings struct{}

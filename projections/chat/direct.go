@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // A direct conversation is a secret room that has its people as members and no manager. So rights, archives, holds and retention need
@@ -21,9 +20,9 @@ const RuleDirect = "R20"
 const directPrefix = "Direct: "
 
 // OpenDirect finds the direct conversation of By and some others, or creates it. Result.Room is its id.
-type OpenDirect struct{ With []event.Principal }
-
-func (m *OpenDirect) Code(c *wire.Coder) { wire.Strs(c, 1, &m.With) }
+type OpenDirect struct {
+	With []event.Principal `wire:"1"`
+}
 
 func (d *decider) openDirect(c *OpenDirect) (Decision, error) {
 	if _, err := d.actor(); err != nil {

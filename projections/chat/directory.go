@@ -11,7 +11,6 @@ import (
 
 	"parley/internal/text/spans"
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/directory/plan"
@@ -29,111 +28,74 @@ type User = directory.User
 
 // CreateUser creates an account.
 type CreateUser struct {
-	User   event.Principal
-	Info   event.UserInfo
-	Secret event.Secret
-}
-
-func (m *CreateUser) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.User)
-	c.Sub(2, m.Info.Code)
-	c.Sub(3, m.Secret.Code)
+	User   event.Principal `wire:"1"`
+	Info   event.UserInfo  `wire:"2"`
+	Secret event.Secret    `wire:"3"`
 }
 
 // ChangeUser replaces the fields of an account. An empty secret keeps the old one. Revision 0 skips the check for a
 // concurrent change.
 type ChangeUser struct {
-	User     event.Principal
-	Info     event.UserInfo
-	Secret   event.Secret
-	Revision event.Offset
-	To       event.Principal // the new address, for which Secret is made; empty: it stays
-}
-
-func (m *ChangeUser) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.User)
-	c.Sub(2, m.Info.Code)
-	c.Sub(3, m.Secret.Code)
-	wire.Uint(c, 4, &m.Revision)
-	wire.Str(c, 5, &m.To)
+	User     event.Principal `wire:"1"`
+	Info     event.UserInfo  `wire:"2"`
+	Secret   event.Secret    `wire:"3"`
+	Revision event.Offset    `wire:"4"`
+	To       event.Principal `wire:"5"` // the new address, for which Secret is made; empty: it stays
 }
 
 // RemoveUser removes an account.
-type RemoveUser struct{ User event.Principal }
-
-func (m *RemoveUser) Code(c *wire.Coder) { wire.Str(c, 1, &m.User) }
+type RemoveUser struct {
+	User event.Principal `wire:"1"`
+}
 
 // CreateGroup creates a group. An empty ID gets a new one. Members are users and groups.
 type CreateGroup struct {
-	ID      event.GroupID
-	Info    event.GroupInfo
-	Members []event.Principal
-}
-
-func (m *CreateGroup) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	wire.Strs(c, 3, &m.Members)
+	ID      event.GroupID     `wire:"1"`
+	Info    event.GroupInfo   `wire:"2"`
+	Members []event.Principal `wire:"3"`
 }
 
 // ChangeGroup replaces the fields of a group, then adds the members in Add and removes those in Remove. With Replace
 // the members become exactly Add, and Remove must be empty. Revision 0 skips the check for a concurrent change.
 type ChangeGroup struct {
-	ID       event.GroupID
-	Info     event.GroupInfo
-	Replace  bool
-	Add      []event.Principal
-	Remove   []event.Principal
-	Revision event.Offset
-}
-
-func (m *ChangeGroup) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	c.Bool(3, &m.Replace)
-	wire.Strs(c, 4, &m.Add)
-	wire.Strs(c, 5, &m.Remove)
-	wire.Uint(c, 6, &m.Revision)
+	ID       event.GroupID     `wire:"1"`
+	Info     event.GroupInfo   `wire:"2"`
+	Replace  bool              `wire:"3"`
+	Add      []event.Principal `wire:"4"`
+	Remove   []event.Principal `wire:"5"`
+	Revision event.Offset      `wire:"6"`
 }
 
 // RemoveGroup removes a group, its roles in rooms and its memberships. A group that a category names must be removed
 // from the category first.
-type RemoveGroup struct{ ID event.GroupID }
-
-func (m *RemoveGroup) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID) }
+type RemoveGroup struct {
+	ID event.GroupID `wire:"1"`
+}
 
 // CreateUnit creates an organisational unit. An empty ID gets a new one.
 type CreateUnit struct {
-	ID   event.UnitID
-	Info event.UnitInfo
+	ID   event.UnitID   `wire:"1"`
+	Info event.UnitInfo `wire:"2"`
 }
-
-func (m *CreateUnit) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID); c.Sub(2, m.Info.Code) }
 
 // ChangeUnit replaces the fields of an organisational unit. Revision 0 skips the check for a concurrent change.
 type ChangeUnit struct {
-	ID       event.UnitID
-	Info     event.UnitInfo
-	Revision event.Offset
-}
-
-func (m *ChangeUnit) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	wire.Uint(c, 3, &m.Revision)
+	ID       event.UnitID   `wire:"1"`
+	Info     event.UnitInfo `wire:"2"`
+	Revision event.Offset   `wire:"3"`
 }
 
 // RemoveUnit removes an organisational unit. It must be empty, and no category may name it.
-type RemoveUnit struct{ ID event.UnitID }
-
-func (m *RemoveUnit) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID) }
+type RemoveUnit struct {
+	ID event.UnitID `wire:"1"`
+}
 
 // ImportDirectory creates, changes and removes accounts, groups and units, at most MaxImportRows. Rows may refer to
 // each other in any order. Rows that change nothing lead to no event, so an import can be repeated. If one row is
 // invalid nothing is changed, and Refusal.Rows lists all invalid rows.
-type ImportDirectory struct{ Rows []bulk.Row }
-
-func (m *ImportDirectory) Code(c *wire.Coder) { wire.Subs(c, 1, &m.Rows, (*bulk.Row).Code) }
+type ImportDirectory struct {
+	Rows []bulk.Row `wire:"1"`
+}
 
 // MaxImportRows bounds one import, so that its events fit into one entry of the log.
 const MaxImportRows = 20_000

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/roles"
@@ -17,11 +16,9 @@ import (
 
 // ending is the last end of a user's access. It outlives the account.
 type ending struct {
-	user event.Principal
-	at   event.Offset
+	user event.Principal `wire:"1"`
+	at   event.Offset    `wire:"2"`
 }
-
-func (e *ending) code(c *wire.Coder) { wire.Str(c, 1, &e.user); wire.Uint(c, 2, &e.at) }
 
 // Ended reports whether a user's access has ended after an offset. A front asks with the offset of the state against which it
 // has checked the user's credentials. Once true, it stays true.

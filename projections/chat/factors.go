@@ -72,17 +72,10 @@ func (f *Factor) accepts(proof *FactorProof) bool {
 
 // enrolment has the second factors of one user. A user without any has no row.
 type enrolment struct {
-	user      event.Principal
-	factors   []Factor
-	wrong     int // refusals since the last accepted factor
-	lastWrong event.Time
-}
-
-func (e *enrolment) code(c *wire.Coder) {
-	wire.Str(c, 1, &e.user)
-	wire.Subs(c, 2, &e.factors, (*Factor).code)
-	wire.Int(c, 3, &e.wrong)
-	wire.Int(c, 4, &e.lastWrong)
+	user      event.Principal `wire:"1"`
+	factors   []Factor        `wire:"2"`
+	wrong     int             `wire:"3"` // refusals since the last accepted factor
+	lastWrong event.Time      `wire:"4"`
 }
 
 func (e *enrolment) key() event.Principal { return e.user }
@@ -125,23 +118,18 @@ func (e *enrolment) checkPause(now event.Time) error {
 }
 
 // factorRule is the row of a pool that requires a second factor for all roles.
-type factorRule struct{ since event.Time }
-
-func (r *factorRule) code(c *wire.Coder) { wire.Int(c, 1, &r.since) }
-
-// FactorProof is a second factor that a node has checked.
-type FactorProof struct {
-	Type       event.FactorType // empty: none was shown
-	Factor     event.FactorID
-	Counter    uint64       // as in event.FactorUsed
-	Challenged event.Offset // the end of the log when the challenge for a passkey was made
+type factorRule struct {
+	since event.Time `wire:"1"`
 }
 
-func (p *FactorProof) code(c *wire.Coder) {
-	wire.Str(c, 1, &p.Type)
-	wire.Str(c, 2, &p.Factor)
-	wire.Uint(c, 3, &p.Counter)
-	wire.Uint(c, 4, &p.Challenged)
+// FactorProof is a second factor that a node has checked.
+//
+//wiregen:method code
+type FactorProof struct {
+	Type       event.FactorType `wire:"1"` // empty: none was shown
+	Factor     event.FactorID   `wire:"2"`
+	Counter    uint64           `wire:"3"` // as in event.FactorUsed
+	Challenged event.Offset     `wire:"4"` // the end of the log when the challenge for a passkey was made
 }
 
 // NewFactor is a factor in a command.
@@ -164,42 +152,22 @@ func (f *NewFactor) check(types ...event.FactorType) error {
 // AddFactor enrols a passkey or an authenticator app for By, who has just shown that it works. The first one also
 // stores the recovery codes, and ends the user's other browser sign-ins that had no second factor.
 type AddFactor struct {
-	SignIn   event.SignInID // of the browser that asks
-	Factor   NewFactor
-	Counter  uint64 // as in event.FactorUsed
-	Recovery NewFactor
-}
-
-// Code implements Command.
-func (m *AddFactor) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.SignIn)
-	c.Sub(2, m.Factor.code)
-	wire.Uint(c, 3, &m.Counter)
-	c.Sub(4, m.Recovery.code)
+	SignIn   event.SignInID `wire:"1"` // of the browser that asks
+	Factor   NewFactor      `wire:"2"`
+	Counter  uint64         `wire:"3"` // as in event.FactorUsed
+	Recovery NewFactor      `wire:"4"`
 }
 
 // RenewRecoveryCodes replaces the recovery codes of By.
 type RenewRecoveryCodes struct {
-	SignIn   event.SignInID // of the browser that asks
-	Recovery NewFactor
-}
-
-// Code implements Command.
-func (m *RenewRecoveryCodes) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.SignIn)
-	c.Sub(2, m.Recovery.code)
+	SignIn   event.SignInID `wire:"1"` // of the browser that asks
+	Recovery NewFactor      `wire:"2"`
 }
 
 // RemoveFactor removes a passkey or an authenticator app of By. The recovery codes go with the last one.
 type RemoveFactor struct {
-	SignIn event.SignInID // of the browser that asks
-	Factor event.FactorID
-}
-
-// Code implements Command.
-func (m *RemoveFactor) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.SignIn)
-	wire.Str(c, 2, &m.Factor)
+	SignIn event.SignInID `wire:"1"` // of the browser that asks
+	Factor event.FactorID `wire:"2"`
 }
 
 // RecordRefusedFactor records and counts a second factor of By that was wrong or used before. During a pause it is
@@ -214,16 +182,14 @@ func (m *RecordRefusedFactor) Code(c *wire.Coder) {
 }
 
 // ResetFactors removes all second factors of a user, and ends the user's browser sign-ins.
-type ResetFactors struct{ User event.Principal }
-
-// Code implements Command.
-func (m *ResetFactors) Code(c *wire.Coder) { wire.Str(c, 1, &m.User) }
+type ResetFactors struct {
+	User event.Principal `wire:"1"`
+}
 
 // SetFactorRule says whether accounts with a role need a second factor to use the console.
-type SetFactorRule struct{ Required bool }
-
-// Code implements Command.
-func (m *SetFactorRule) Code(c *wire.Coder) { c.Bool(1, &m.Required) }
+type SetFactorRule struct {
+	Required bool `wire:"1"`
+}
 
 func refuseWithoutFactor(user event.Principal) error {
 	return Refuse(CodeForbidden, "%s has a second factor, and must use it", user.Address()).

@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/feeds"
 )
 
@@ -34,84 +33,61 @@ const (
 // event of the log; an existing feed continues where it is, and From must be 0. Revision 0 skips the check for a concurrent
 // change. The caller checks whether the adapter can do what Info asks: the rules know no adapters.
 type SetFeed struct {
-	Feed     string
-	Info     event.FeedInfo
-	From     event.Offset
-	Create   bool // fail if the feed exists
-	Revision event.Offset
-}
-
-func (m *SetFeed) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Feed)
-	c.Sub(2, m.Info.Code)
-	wire.Uint(c, 3, &m.From)
-	c.Bool(4, &m.Create)
-	wire.Uint(c, 5, &m.Revision)
+	Feed     string         `wire:"1"`
+	Info     event.FeedInfo `wire:"2"`
+	From     event.Offset   `wire:"3"`
+	Create   bool           `wire:"4"` // fail if the feed exists
+	Revision event.Offset   `wire:"5"`
 }
 
 // RemoveFeed ends a feed. If it is set again it continues where it ended.
-type RemoveFeed struct{ Feed string }
-
-func (m *RemoveFeed) Code(c *wire.Coder) { wire.Str(c, 1, &m.Feed) }
+type RemoveFeed struct {
+	Feed string `wire:"1"`
+}
 
 // PauseFeed stops a feed until it is resumed.
-type PauseFeed struct{ Feed, Reason string }
-
-func (m *PauseFeed) Code(c *wire.Coder) { wire.Str(c, 1, &m.Feed); wire.Str(c, 2, &m.Reason) }
+type PauseFeed struct {
+	Feed, Reason string `wire:"1,2"`
+}
 
 // ResumeFeed ends a pause. Before format 0.3 it also does what ReleaseFeed does.
-type ResumeFeed struct{ Feed string }
-
-func (m *ResumeFeed) Code(c *wire.Coder) { wire.Str(c, 1, &m.Feed) }
+type ResumeFeed struct {
+	Feed string `wire:"1"`
+}
 
 // ReleaseFeed lets the pool purge and erase what the target of a feed has refused for good. Mails must be their number, so
 // that none is given up of which the caller does not know.
 type ReleaseFeed struct {
-	Feed   string
-	Mails  uint64
-	Reason string
-}
-
-func (m *ReleaseFeed) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Feed)
-	wire.Uint(c, 2, &m.Mails)
-	wire.Str(c, 3, &m.Reason)
+	Feed   string `wire:"1"`
+	Mails  uint64 `wire:"2"`
+	Reason string `wire:"3"`
 }
 
 // ClaimFeed makes Origin.Node the owner of a feed. Result.Epoch is its fencing epoch.
-type ClaimFeed struct{ Feed string }
-
-func (m *ClaimFeed) Code(c *wire.Coder) { wire.Str(c, 1, &m.Feed) }
+type ClaimFeed struct {
+	Feed string `wire:"1"`
+}
 
 // CutFeed fixes the next range that a feed delivers. First must follow the last receipt. If a cut is open it stays:
 // Result.First and Result.Last are the range to deliver.
 type CutFeed struct {
-	Feed  string
-	Epoch uint64
-	First event.Offset
-	Last  event.Offset
-}
-
-func (m *CutFeed) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Feed)
-	wire.Uint(c, 2, &m.Epoch)
-	wire.Uint(c, 3, &m.First)
-	wire.Uint(c, 4, &m.Last)
+	Feed  string       `wire:"1"`
+	Epoch uint64       `wire:"2"`
+	First event.Offset `wire:"3"`
+	Last  event.Offset `wire:"4"`
 }
 
 // ShrinkCut makes the open cut of a feed smaller, for a target that cannot take it as it is. The events that are no longer in
 // it come with the next cuts. The smaller cut has the present settings of the feed.
 type ShrinkCut struct {
-	Feed      string
-	MaxEvents uint64 // in the cut then
+	Feed      string `wire:"1"`
+	MaxEvents uint64 `wire:"2"` // in the cut then
 }
 
-func (m *ShrinkCut) Code(c *wire.Coder) { wire.Str(c, 1, &m.Feed); wire.Uint(c, 2, &m.MaxEvents) }
-
 // ReceiptFeed records that the range of the open cut is delivered.
-type ReceiptFeed struct{ Receipt event.FeedReceipt }
-
-func (m *ReceiptFeed) Code(c *wire.Coder) { c.Sub(1, m.Receipt.Code) }
+type ReceiptFeed struct {
+	Receipt event.FeedReceipt `wire:"1"`
+}
 
 func (d *decider) setFeed(c *SetFeed) (Decision, error) {
 	if err := CheckFeedName(c.Feed); err != nil {

@@ -14,63 +14,34 @@ import (
 
 // UploadFile records a file whose content a majority of the nodes has. Messages can link to it from then on.
 type UploadFile struct {
-	Room      event.RoomID
-	Size      uint64
-	SHA256    []byte
-	Type      string // media type
-	Extension string // of the name, without the dot
-	Width     uint64 // of a picture, in pixels
-	Height    uint64
-	Scanner   string // that found no virus
-}
-
-func (m *UploadFile) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Uint(c, 2, &m.Size)
-	c.Bytes(3, &m.SHA256)
-	wire.Str(c, 4, &m.Type)
-	wire.Str(c, 5, &m.Extension)
-	wire.Uint(c, 6, &m.Width)
-	wire.Uint(c, 7, &m.Height)
-	wire.Str(c, 8, &m.Scanner)
+	Room      event.RoomID `wire:"1"`
+	Size      uint64       `wire:"2"`
+	SHA256    []byte       `wire:"3"`
+	Type      string       `wire:"4"` // media type
+	Extension string       `wire:"5"` // of the name, without the dot
+	Width     uint64       `wire:"6"` // of a picture, in pixels
+	Height    uint64       `wire:"7"`
+	Scanner   string       `wire:"8"` // that found no virus
 }
 
 // ImportFile records a file of an export file, under the id that it had in the exported pool. A majority of the nodes has its content.
 type ImportFile struct {
-	File      event.FileID
-	Room      event.RoomID
-	Size      uint64
-	SHA256    []byte
-	Type      string // as in UploadFile
-	Extension string
-	Width     uint64
-	Height    uint64
-	Scanner   string
-}
-
-func (m *ImportFile) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.File)
-	wire.Str(c, 2, &m.Room)
-	wire.Uint(c, 3, &m.Size)
-	c.Bytes(4, &m.SHA256)
-	wire.Str(c, 5, &m.Type)
-	wire.Str(c, 6, &m.Extension)
-	wire.Uint(c, 7, &m.Width)
-	wire.Uint(c, 8, &m.Height)
-	wire.Str(c, 9, &m.Scanner)
+	File      event.FileID `wire:"1"`
+	Room      event.RoomID `wire:"2"`
+	Size      uint64       `wire:"3"`
+	SHA256    []byte       `wire:"4"`
+	Type      string       `wire:"5"` // as in UploadFile
+	Extension string       `wire:"6"`
+	Width     uint64       `wire:"7"`
+	Height    uint64       `wire:"8"`
+	Scanner   string       `wire:"9"`
 }
 
 // DownloadFile records that the caller gets a file.
 type DownloadFile struct {
-	Room      event.RoomID // of the file
-	File      event.FileID
-	Extension string
-}
-
-func (m *DownloadFile) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Str(c, 2, &m.File)
-	wire.Str(c, 3, &m.Extension)
+	Room      event.RoomID `wire:"1"` // of the file
+	File      event.FileID `wire:"2"`
+	Extension string       `wire:"3"`
 }
 
 // RemoveFiles records that no message of a room links to files any more. The pool itself gives it.

@@ -9,7 +9,6 @@ import (
 	"golang.org/x/mod/semver"
 
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // newestFormat is the newest format that this version writes. New pools start in it.
@@ -21,9 +20,9 @@ func NewestFormat() string { return newestFormat[1:] }
 // RaiseFormat makes a pool of 0.1 or 0.2 use format 0.3, if each of its members last ran a version that knows it.
 // Otherwise it changes nothing. The state does not know the members, so the command has them. Later formats need
 // FinishUpgrade.
-type RaiseFormat struct{ Members []event.NodeID }
-
-func (m *RaiseFormat) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Members) }
+type RaiseFormat struct {
+	Members []event.NodeID `wire:"1"`
+}
 
 func (d *decider) raiseFormat(c *RaiseFormat) (Decision, error) {
 	if !d.s.MayRaiseFormat(c.Members) {
@@ -58,14 +57,8 @@ func (s *State) allLastRan(members []event.NodeID, release string) bool {
 // FinishUpgrade makes the pool use a newer format. Afterwards no node can go back to an earlier release. The command
 // changes nothing if the pool uses the format already.
 type FinishUpgrade struct {
-	Members []event.NodeID // all nodes of the pool
-	Format  string         // in the form of State.Format
-}
-
-// Code implements Command.
-func (m *FinishUpgrade) Code(c *wire.Coder) {
-	wire.Strs(c, 1, &m.Members)
-	wire.Str(c, 2, &m.Format)
+	Members []event.NodeID `wire:"1"` // all nodes of the pool
+	Format  string         `wire:"2"` // in the form of State.Format
 }
 
 func (d *decider) finishUpgrade(c *FinishUpgrade) (Decision, error) {

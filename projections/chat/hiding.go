@@ -1,22 +1,13 @@
 package chat
 
-import (
-	"parley/log/event"
-	"parley/log/wire"
-)
+import "parley/log/event"
 
 // HideMessages takes messages away from the users of a room. It erases nothing, so neither a hold nor a shortest retention refuses it.
 // The caller lists the messages as for RemoveMessages.
 type HideMessages struct {
-	Room     event.RoomID
-	Messages []event.Posting
-	Seen     event.Offset // of the state in which the caller found them
-}
-
-func (m *HideMessages) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Subs(c, 2, &m.Messages, (*event.Posting).Code)
-	wire.Uint(c, 3, &m.Seen)
+	Room     event.RoomID    `wire:"1"`
+	Messages []event.Posting `wire:"2"`
+	Seen     event.Offset    `wire:"3"` // of the state in which the caller found them
 }
 
 func (d *decider) hideMessages(c *HideMessages) (Decision, error) {

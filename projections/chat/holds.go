@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/holds"
 )
 
@@ -23,58 +22,46 @@ const (
 
 // SetHold creates a legal hold or replaces its definition. Revision 0 skips the check for a concurrent change.
 type SetHold struct {
-	Hold     string
-	Info     event.HoldInfo
-	Create   bool // fail if the hold exists
-	Revision event.Offset
-}
-
-func (m *SetHold) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Hold)
-	c.Sub(2, m.Info.Code)
-	c.Bool(3, &m.Create)
-	wire.Uint(c, 4, &m.Revision)
+	Hold     string         `wire:"1"`
+	Info     event.HoldInfo `wire:"2"`
+	Create   bool           `wire:"3"` // fail if the hold exists
+	Revision event.Offset   `wire:"4"`
 }
 
 // ReleaseHold ends a legal hold.
-type ReleaseHold struct{ Hold, Reason string }
-
-func (m *ReleaseHold) Code(c *wire.Coder) { wire.Str(c, 1, &m.Hold); wire.Str(c, 2, &m.Reason) }
+type ReleaseHold struct {
+	Hold, Reason string `wire:"1,2"`
+}
 
 // Fact is the author and time of a message. Only the history has them, not the state, so the caller of a removal reads
 // them there and adds them to the command.
+//
+//wiregen:method code
 type Fact struct {
-	By event.Principal
-	At event.Time
+	By event.Principal `wire:"1"`
+	At event.Time      `wire:"2"`
 }
-
-func (f *Fact) code(c *wire.Coder) { wire.Str(c, 1, &f.By); wire.Int(c, 2, &f.At) }
 
 // Look is the part of a removal that proves that legal holds permit it. The caller has read all messages of the room up
 // to To, and none of those to be removed is under one of the listed holds. A hold that is missing in the list, or has
 // changed since, still blocks the removal.
+//
+//wiregen:method code
 type Look struct {
-	Holds []Seen
-	To    uint64 // id of the last message that was read
+	Holds []Seen `wire:"1"`
+	To    uint64 `wire:"2"` // id of the last message that was read
 
-	Until   event.Time   // the shortest retention keeps none of those to be removed from this time on,
-	Periods event.Offset // according to the state at this offset
-}
-
-func (l *Look) code(c *wire.Coder) {
-	wire.Subs(c, 1, &l.Holds, (*Seen).code)
-	wire.Uint(c, 2, &l.To)
-	wire.Int(c, 3, &l.Until)
-	wire.Uint(c, 4, &l.Periods)
+	Until   event.Time   `wire:"3"` // the shortest retention keeps none of those to be removed from this time on,
+	Periods event.Offset `wire:"4"` // according to the state at this offset
 }
 
 // Seen is a hold at a revision.
+//
+//wiregen:method code
 type Seen struct {
-	Hold     string
-	Revision event.Offset
+	Hold     string       `wire:"1"`
+	Revision event.Offset `wire:"2"`
 }
-
-func (s *Seen) code(c *wire.Coder) { wire.Str(c, 1, &s.Hold); wire.Uint(c, 2, &s.Revision) }
 
 func (d *decider) setHold(c *SetHold) (Decision, error) {
 	if err := checkTitle("hold", c.Hold, MaxNameCharacters); err != nil {

@@ -27,22 +27,13 @@ const RuleImport = "R17"
 // then keeps its id if that is above the room's newest, and gets the next one otherwise. A command that is not sifted, and any
 // in a pool before format 0.3, must ascend by id; it skips the messages whose id is not above the room's newest.
 type ImportMessages struct {
-	Room     event.RoomID
-	Source   string // the pool they come from
-	Messages []ImportedMessage
+	Room     event.RoomID      `wire:"1"`
+	Source   string            `wire:"2"` // the pool they come from
+	Messages []ImportedMessage `wire:"3"`
 
-	Renumber bool   // no message keeps its id: those of the file have wide gaps
-	Sifted   bool   // the room had none of the messages,
-	After    uint64 // when this was the id of its newest imported one
-}
-
-func (m *ImportMessages) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Str(c, 2, &m.Source)
-	wire.Subs(c, 3, &m.Messages, (*ImportedMessage).code)
-	c.Bool(4, &m.Renumber)
-	c.Bool(5, &m.Sifted)
-	wire.Uint(c, 6, &m.After)
+	Renumber bool   `wire:"4"` // no message keeps its id: those of the file have wide gaps
+	Sifted   bool   `wire:"5"` // the room had none of the messages,
+	After    uint64 `wire:"6"` // when this was the id of its newest imported one
 }
 
 // ImportedMessage is a message of an export file.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/invites"
 )
@@ -18,9 +17,9 @@ const (
 )
 
 // ReadInvitations says that By has seen the invitations up to an id (State.Invitations).
-type ReadInvitations struct{ UpTo uint64 }
-
-func (m *ReadInvitations) Code(c *wire.Coder) { wire.Uint(c, 1, &m.UpTo) }
+type ReadInvitations struct {
+	UpTo uint64 `wire:"1"`
+}
 
 // invite adds invitations for the users who become members of a room, by name or through a group or unit. A domain and
 // "everyone" invite nobody. Existing members and the caller are not invited. The category must allow invitations as

@@ -9,7 +9,6 @@ import (
 	"strconv"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
@@ -23,19 +22,21 @@ const (
 
 // Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets it, and a
 // place in empty.
+//
+//wiregen:method code
 type Mark struct {
-	User     event.Principal
-	Room     event.RoomID
-	Read     uint64
-	Skipped  []uint64 // shared: do not change it
-	Seen     []uint64 // likewise
-	At       event.Time
-	Version  uint32 // grows with each Marked that changes the read position
-	Rewinds  uint32
-	Standing event.Standing
-	Notify   event.Notify
-	Followed bool
-	Opened   bool
+	User     event.Principal `wire:"1"`
+	Room     event.RoomID    `wire:"2"`
+	Read     uint64          `wire:"3"`
+	Skipped  []uint64        `wire:"4"`  // shared: do not change it
+	Seen     []uint64        `wire:"12"` // likewise
+	At       event.Time      `wire:"5"`
+	Version  uint32          `wire:"6"` // grows with each Marked that changes the read position
+	Rewinds  uint32          `wire:"11"`
+	Standing event.Standing  `wire:"9"`
+	Notify   event.Notify    `wire:"10"`
+	Followed bool            `wire:"7"`
+	Opened   bool            `wire:"8"`
 }
 
 func (m *Mark) empty() bool { return !m.Followed && !m.Opened && m.Notify == "" }
@@ -73,21 +74,6 @@ func (m *Mark) advance(read uint64, skipped []uint64) {
 	m.see(nil, math.MaxUint64)
 }
 
-func (m *Mark) code(c *wire.Coder) {
-	wire.Str(c, 1, &m.User)
-	wire.Str(c, 2, &m.Room)
-	wire.Uint(c, 3, &m.Read)
-	wire.Uints(c, 4, &m.Skipped)
-	wire.Int(c, 5, &m.At)
-	wire.Uint(c, 6, &m.Version)
-	c.Bool(7, &m.Followed)
-	c.Bool(8, &m.Opened)
-	wire.Str(c, 9, &m.Standing)
-	wire.Str(c, 10, &m.Notify)
-	wire.Uint(c, 11, &m.Rewinds)
-	wire.Uints(c, 12, &m.Seen)
-}
-
 func (m *Mark) userHint() uint64 { return table.Hint(string(m.User), skipScheme) }
 func (m *Mark) roomHint() uint64 { return table.Hint(string(m.Room), 0) }
 
@@ -123,21 +109,12 @@ const (
 
 // ChangeMark changes a mark of By. Give the command that MarkCommand makes of it.
 type ChangeMark struct {
-	Room    event.RoomID
-	Change  MarkChange
-	Read    uint64
-	Skipped []uint64
-	Notify  event.Notify
-	Seen    []uint64 // only from format 0.4 on
-}
-
-func (m *ChangeMark) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Uint(c, 2, &m.Change)
-	wire.Uint(c, 3, &m.Read)
-	wire.Uints(c, 4, &m.Skipped)
-	wire.Str(c, 5, &m.Notify)
-	wire.Uints(c, 6, &m.Seen)
+	Room    event.RoomID `wire:"1"`
+	Change  MarkChange   `wire:"2"`
+	Read    uint64       `wire:"3"`
+	Skipped []uint64     `wire:"4"`
+	Notify  event.Notify `wire:"5"`
+	Seen    []uint64     `wire:"6"` // only from format 0.4 on
 }
 
 // changed returns a mark after a change, and whether it differs.
@@ -214,11 +191,9 @@ func (d *decider) changeMark(c *ChangeMark) (Decision, error) {
 // MarkAllRead marks at most MaxJoinRooms rooms as read by By, each up to its id in Read, with their mentions. It leaves out rooms that
 // By does not see, and puts none into the list.
 type MarkAllRead struct {
-	Rooms []event.RoomID
-	Read  []uint64
+	Rooms []event.RoomID `wire:"1"`
+	Read  []uint64       `wire:"2"`
 }
-
-func (m *MarkAllRead) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Rooms); wire.Uints(c, 2, &m.Read) }
 
 func (d *decider) markAllRead(c *MarkAllRead) (out Decision, err error) {
 	if len(c.Rooms) > MaxJoinRooms || len(c.Rooms) != len(c.Read) || len(sorted(c.Rooms)) != len(c.Rooms) {

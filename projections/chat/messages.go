@@ -51,52 +51,33 @@ func (m *Post) Code(c *wire.Coder) {
 // if Last is 0. With UpTo it asks for the ids From to UpTo, at most Last of them. To read by time, the caller finds the ids
 // in the history first. Result.First and Result.Last are the ids to show.
 type ReadHistory struct {
-	Room event.RoomID
-	Last uint64
-	From uint64
-	UpTo uint64
+	Room event.RoomID `wire:"1"`
+	Last uint64       `wire:"2"`
+	From uint64       `wire:"3"`
+	UpTo uint64       `wire:"4"`
 
 	// Counted says that the caller has limited the number of messages from From to UpTo, so that the range is not shortened,
 	// however many ids it has. Since format 0.3.
-	Counted bool
-}
-
-func (m *ReadHistory) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Uint(c, 2, &m.Last)
-	wire.Uint(c, 3, &m.From)
-	wire.Uint(c, 4, &m.UpTo)
-	c.Bool(5, &m.Counted)
+	Counted bool `wire:"5"`
 }
 
 // ReadMessages asks for at most MaxHistory messages of a room that need not follow each other, such as pinned ones. Each run of ids
 // is a read. Result.Last is the highest id to show.
 type ReadMessages struct {
-	Room event.RoomID
-	IDs  []uint64
+	Room event.RoomID `wire:"1"`
+	IDs  []uint64     `wire:"2"`
 }
-
-func (m *ReadMessages) Code(c *wire.Coder) { wire.Str(c, 1, &m.Room); wire.Uints(c, 2, &m.IDs) }
 
 // SearchMessages records that By searched rooms and was shown Found messages. By must have the right to read every room: the
 // caller checks State.Rights and State.ShowsHistory before it searches. Nothing is shown of the rooms in Result.Refused.
 type SearchMessages struct {
-	Rooms []event.RoomID
-	Query event.Query
-	Limit uint64
-	Found uint64
+	Rooms []event.RoomID `wire:"1"`
+	Query event.Query    `wire:"2"`
+	Limit uint64         `wire:"3"`
+	Found uint64         `wire:"4"`
 
-	Shown      []event.Hit // in Rooms; since format 0.3
-	Everywhere bool        // as in the event; Rooms may be empty then
-}
-
-func (m *SearchMessages) Code(c *wire.Coder) {
-	wire.Strs(c, 1, &m.Rooms)
-	c.Sub(2, m.Query.Code)
-	wire.Uint(c, 3, &m.Limit)
-	wire.Uint(c, 4, &m.Found)
-	wire.Subs(c, 5, &m.Shown, (*event.Hit).Code)
-	c.Bool(6, &m.Everywhere)
+	Shown      []event.Hit `wire:"5"` // in Rooms; since format 0.3
+	Everywhere bool        `wire:"6"` // as in the event; Rooms may be empty then
 }
 
 // post decides a message (rules R6 and R14).

@@ -5,53 +5,40 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // Node is a server process of the pool, as the log knows it.
+//
+//wiregen:method code
 type Node struct {
-	ID          event.NodeID
-	Incarnation event.Incarnation // the newest
-	Alive       bool              // started and not lost since
-	Version     string
-	Since       event.Offset // of the event that started it or reported it lost
-}
-
-func (n *Node) code(c *wire.Coder) {
-	wire.Str(c, 1, &n.ID)
-	wire.Uint(c, 2, &n.Incarnation)
-	c.Bool(3, &n.Alive)
-	wire.Str(c, 4, &n.Version)
-	wire.Uint(c, 5, &n.Since)
+	ID          event.NodeID      `wire:"1"`
+	Incarnation event.Incarnation `wire:"2"` // the newest
+	Alive       bool              `wire:"3"` // started and not lost since
+	Version     string            `wire:"4"`
+	Since       event.Offset      `wire:"5"` // of the event that started it or reported it lost
 }
 
 // StartNode opens a new incarnation of Origin.Node. Result.Epoch is its number.
-type StartNode struct{ Version string }
-
-func (m *StartNode) Code(c *wire.Coder) { wire.Str(c, 1, &m.Version) }
+type StartNode struct {
+	Version string `wire:"1"`
+}
 
 // LoseNode ends an incarnation of a node that does not answer.
 type LoseNode struct {
-	Node        event.NodeID
-	Incarnation event.Incarnation
-	Reason      string
-}
-
-func (m *LoseNode) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Node)
-	wire.Uint(c, 2, &m.Incarnation)
-	wire.Str(c, 3, &m.Reason)
+	Node        event.NodeID      `wire:"1"`
+	Incarnation event.Incarnation `wire:"2"`
+	Reason      string            `wire:"3"`
 }
 
 // SetActiveServers sets the nodes that accept new connections. An empty list means all.
-type SetActiveServers struct{ Nodes []event.NodeID }
-
-func (m *SetActiveServers) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Nodes) }
+type SetActiveServers struct {
+	Nodes []event.NodeID `wire:"1"`
+}
 
 // ChooseVoters records the voters that operators chose, while other nodes have their votes. An empty list ends that.
-type ChooseVoters struct{ Nodes []event.NodeID }
-
-func (m *ChooseVoters) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Nodes) }
+type ChooseVoters struct {
+	Nodes []event.NodeID `wire:"1"`
+}
 
 func (d *decider) startNode(c *StartNode) (Decision, error) {
 	if d.Node == "" {

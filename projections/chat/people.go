@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory/plan"
 	"parley/projections/chat/table"
 	"parley/projections/internal/people"
@@ -202,10 +201,8 @@ func (s *State) SignInFrom(user event.Principal, id event.SignInID) (SignedIn, b
 
 // ImportFormerAddresses records who had addresses in the system that messages are imported from. An entry without an id gets
 // one that follows from its address and name. Entries that the pool has, or that it Contradicts, lead to no event.
-type ImportFormerAddresses struct{ List []event.FormerAddressImported }
-
-func (m *ImportFormerAddresses) Code(c *wire.Coder) {
-	wire.Subs(c, 1, &m.List, (*event.FormerAddressImported).Code)
+type ImportFormerAddresses struct {
+	List []event.FormerAddressImported `wire:"1"`
 }
 
 func idOf(f *event.FormerAddressImported) event.UserID {

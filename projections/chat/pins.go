@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // MaxPins is how many messages of a room can be pinned.
@@ -14,27 +13,18 @@ const MaxPins = 100
 const RulePin = "R19"
 
 // Pin is a pinned message.
+//
+//wiregen:method code
 type Pin struct {
-	event.Subject
-	By event.Principal // who pinned it; empty: it was imported with its pin
-	At event.Time
-}
-
-func (p *Pin) code(c *wire.Coder) {
-	p.Subject.Code(c)
-	wire.Str(c, 4, &p.By)
-	wire.Int(c, 5, &p.At)
+	event.Subject `wire:"inline"`
+	By            event.Principal `wire:"4"` // who pinned it; empty: it was imported with its pin
+	At            event.Time      `wire:"5"`
 }
 
 // pinboard has the pins of a room. A room without pins has none.
 type pinboard struct {
-	room event.RoomID
-	pins []Pin
-}
-
-func (b *pinboard) code(c *wire.Coder) {
-	wire.Str(c, 1, &b.room)
-	wire.Subs(c, 2, &b.pins, (*Pin).code)
+	room event.RoomID `wire:"1"`
+	pins []Pin        `wire:"2"`
 }
 
 // Pins returns the pins of a room, the oldest first. The list is shared: do not change it.
@@ -53,15 +43,9 @@ func (r Rights) MayPin() bool { return r.Post || r.Manager && r.ReadHistory }
 
 // SetPin pins a message, or unpins it. If it is so already, there is no event.
 type SetPin struct {
-	Room event.RoomID
-	To   Target
-	Undo bool
-}
-
-func (m *SetPin) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	c.Sub(2, m.To.code)
-	c.Bool(3, &m.Undo)
+	Room event.RoomID `wire:"1"`
+	To   Target       `wire:"2"`
+	Undo bool         `wire:"3"`
 }
 
 func (d *decider) setPin(c *SetPin) (Decision, error) {

@@ -2,7 +2,6 @@ package chat
 
 import (
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/policy"
 )
 
@@ -11,75 +10,50 @@ import (
 // Here and in the commands below, scopes are in canonical form (policy.ParseScope), Revision 0 skips the check for a
 // concurrent change, and Create fails if the scope has one already. Without Create all but the global one must exist.
 type SetPolicy struct {
-	Scope    event.Scope
-	Info     event.PolicyInfo
-	Create   bool
-	Revision event.Offset
-}
-
-func (m *SetPolicy) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Scope)
-	c.Sub(2, m.Info.Code)
-	c.Bool(3, &m.Create)
-	wire.Uint(c, 4, &m.Revision)
+	Scope    event.Scope      `wire:"1"`
+	Info     event.PolicyInfo `wire:"2"`
+	Create   bool             `wire:"3"`
+	Revision event.Offset     `wire:"4"`
 }
 
 // RemovePolicy removes the policy of a scope. Force removes it although it is granted to users.
 type RemovePolicy struct {
-	Scope event.Scope
-	Force bool
+	Scope event.Scope `wire:"1"`
+	Force bool        `wire:"2"`
 }
-
-func (m *RemovePolicy) Code(c *wire.Coder) { wire.Str(c, 1, &m.Scope); c.Bool(2, &m.Force) }
 
 // GrantPolicy grants the policy of a scope "user:TAG" to users, at most MaxPrincipals. An empty scope revokes their
 // grants.
 type GrantPolicy struct {
-	Users []event.Principal
-	Scope event.Scope
+	Users []event.Principal `wire:"1"`
+	Scope event.Scope       `wire:"2"`
 }
-
-func (m *GrantPolicy) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Users); wire.Str(c, 2, &m.Scope) }
 
 // SetConfiguration creates or replaces the configuration of a scope.
 type SetConfiguration struct {
-	Scope    event.Scope
-	Info     event.ConfigurationInfo
-	Create   bool
-	Revision event.Offset
-}
-
-func (m *SetConfiguration) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Scope)
-	c.Sub(2, m.Info.Code)
-	c.Bool(3, &m.Create)
-	wire.Uint(c, 4, &m.Revision)
+	Scope    event.Scope             `wire:"1"`
+	Info     event.ConfigurationInfo `wire:"2"`
+	Create   bool                    `wire:"3"`
+	Revision event.Offset            `wire:"4"`
 }
 
 // RemoveConfiguration removes the configuration of a scope. The global one then has its defaults.
-type RemoveConfiguration struct{ Scope event.Scope }
-
-func (m *RemoveConfiguration) Code(c *wire.Coder) { wire.Str(c, 1, &m.Scope) }
+type RemoveConfiguration struct {
+	Scope event.Scope `wire:"1"`
+}
 
 // SetCompliance creates or replaces the compliance configuration of a scope.
 type SetCompliance struct {
-	Scope    event.Scope
-	Info     event.ComplianceInfo
-	Create   bool
-	Revision event.Offset
-}
-
-func (m *SetCompliance) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Scope)
-	c.Sub(2, m.Info.Code)
-	c.Bool(3, &m.Create)
-	wire.Uint(c, 4, &m.Revision)
+	Scope    event.Scope          `wire:"1"`
+	Info     event.ComplianceInfo `wire:"2"`
+	Create   bool                 `wire:"3"`
+	Revision event.Offset         `wire:"4"`
 }
 
 // RemoveCompliance removes the compliance configuration of a scope.
-type RemoveCompliance struct{ Scope event.Scope }
-
-func (m *RemoveCompliance) Code(c *wire.Coder) { wire.Str(c, 1, &m.Scope) }
+type RemoveCompliance struct {
+	Scope event.Scope `wire:"1"`
+}
 
 // maxPolicies bounds the scopes that have a policy.
 const maxPolicies = 10_000

@@ -14,36 +14,26 @@ import (
 
 // FormPool is the first command of a pool.
 type FormPool struct {
-	Domain, PoolURI string
-	Before03        bool // the pool writes the format of 0.2 until RaiseFormat, as one that was formed by that version
-}
-
-func (m *FormPool) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Domain)
-	wire.Str(c, 2, &m.PoolURI)
-	c.Bool(3, &m.Before03)
+	Domain, PoolURI string `wire:"1,2"`
+	// the pool writes the format of 0.2 until RaiseFormat, as one that was formed by that version
+	Before03 bool `wire:"3"`
 }
 
 // PlacePool sets the site of the pool, in lower case; empty for none.
-type PlacePool struct{ Site string }
-
-func (m *PlacePool) Code(c *wire.Coder) { wire.Str(c, 1, &m.Site) }
+type PlacePool struct {
+	Site string `wire:"1"`
+}
 
 // SetEndpoint adds another SIP address of the pool, for older clients, or changes its display name.
 type SetEndpoint struct {
-	Address     event.Principal
-	DisplayName string
-}
-
-func (m *SetEndpoint) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Address)
-	wire.Str(c, 2, &m.DisplayName)
+	Address     event.Principal `wire:"1"`
+	DisplayName string          `wire:"2"`
 }
 
 // RemoveEndpoint removes an additional SIP address of the pool.
-type RemoveEndpoint struct{ Address event.Principal }
-
-func (m *RemoveEndpoint) Code(c *wire.Coder) { wire.Str(c, 1, &m.Address) }
+type RemoveEndpoint struct {
+	Address event.Principal `wire:"1"`
+}
 
 // RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
 //

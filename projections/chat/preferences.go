@@ -22,24 +22,17 @@ const MaxSaved = 200
 
 // preferences is the row of a user who has chosen something.
 type preferences struct {
-	user event.Principal
-	event.Preferences
-}
-
-func (p *preferences) code(c *wire.Coder) {
-	wire.Str(c, 1, &p.user)
-	c.Sub(2, p.Preferences.Code)
+	user              event.Principal `wire:"1"`
+	event.Preferences `wire:"2"`
 }
 
 // SetPreferences changes the preferences of By that Fields names, so that two devices do not undo each other's changes.
 type SetPreferences struct {
 	// Fields can have words, theme, language, notify, do_not_disturb_until and quiet_hours.
 	// With save or unsave, To.Saved is added to the saved messages or removed from them.
-	Fields []string
-	To     event.Preferences
+	Fields []string          `wire:"1"`
+	To     event.Preferences `wire:"2"`
 }
-
-func (m *SetPreferences) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Fields); c.Sub(2, m.To.Code) }
 
 func (d *decider) setPreferences(c *SetPreferences) (Decision, error) {
 	if _, err := d.actor(); err != nil {

@@ -4,7 +4,6 @@ import (
 	"iter"
 
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // maxPushBytes limits a stored Web Push subscription.
@@ -22,14 +21,8 @@ type PushSubscription struct {
 // SubscribePush gives a sign-in of By a Web Push subscription, or removes it if Sealed is empty. Get the command from
 // State.PushCommand.
 type SubscribePush struct {
-	SignIn event.SignInID
-	Sealed string
-}
-
-// Code implements Command.
-func (m *SubscribePush) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.SignIn)
-	wire.Str(c, 2, &m.Sealed)
+	SignIn event.SignInID `wire:"1"`
+	Sealed string         `wire:"2"`
 }
 
 func (d *decider) subscribePush(c *SubscribePush) (Decision, error) {

@@ -4,7 +4,6 @@ import (
 	"regexp"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory/plan"
 )
 
@@ -19,35 +18,24 @@ const RuleReact = "R18"
 
 // Target is a message as the caller's node has found it in its history, which the state does not have. Its MessageID is 0 if users
 // cannot see what its author wrote: it is missing, withdrawn, or replaced by an administrator.
+//
+//wiregen:method code
 type Target struct {
-	event.Subject
-	Seen event.Offset // the history had all events up to here
+	event.Subject `wire:"inline"`
+	Seen          event.Offset `wire:"4"` // the history had all events up to here
 }
-
-func (t *Target) code(c *wire.Coder) { t.Subject.Code(c); wire.Uint(c, 4, &t.Seen) }
 
 // React puts an emoji of the caller below a message, or takes it back. The state has no reactions, so the caller says what its history
 // has, and leaves out a command that would change nothing.
 type React struct {
-	Room  event.RoomID
-	To    Target
-	Emoji string
-	Undo  bool
+	Room  event.RoomID `wire:"1"`
+	To    Target       `wire:"2"`
+	Emoji string       `wire:"3"`
+	Undo  bool         `wire:"4"`
 
-	Others, Total uint64          // other emoji that the message has, and all its reactions
-	Under         event.Principal // with Undo: the address in the reaction,
-	At            event.Time      // and its time
-}
-
-func (m *React) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	c.Sub(2, m.To.code)
-	wire.Str(c, 3, &m.Emoji)
-	c.Bool(4, &m.Undo)
-	wire.Uint(c, 5, &m.Others)
-	wire.Uint(c, 6, &m.Total)
-	wire.Str(c, 7, &m.Under)
-	wire.Int(c, 8, &m.At)
+	Others, Total uint64          `wire:"5,6"` // other emoji that the message has, and all its reactions
+	Under         event.Principal `wire:"7"`   // with Undo: the address in the reaction,
+	At            event.Time      `wire:"8"`   // and its time
 }
 
 // Parts of an emoji (Unicode Technical Standard 51, section 1.4.9). A pictograph is any character of the blocks that have emoji, so

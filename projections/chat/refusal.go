@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"parley/log/event"
-	"parley/log/wire"
 )
 
 // Code is the class of a refusal. The names follow the conditions of Microsoft's SDK (docs/protocol.md, Results).
@@ -56,27 +55,26 @@ var classes = map[Code]error{
 }
 
 // Refusal says why a command, or one room of a batch, was refused. It travels between nodes.
+//
+//wiregen:method code
 type Refusal struct {
-	Code Code
-	Text string // one line for people: what was refused and why; never message text
-	Room event.RoomID
+	Code Code         `wire:"1"`
+	Text string       `wire:"2"` // one line for people: what was refused and why; never message text
+	Room event.RoomID `wire:"3"`
 
-	Rule      string          // the rule that is broken (docs/rules.md)
-	Principal event.Principal // the principal that the refusal is about, if any
-	Rows      []RowFault      // all invalid rows of an import, a change of roles or a grant
+	Rule      string          `wire:"4"` // the rule that is broken (docs/rules.md)
+	Principal event.Principal `wire:"5"` // the principal that the refusal is about, if any
+	Rows      []RowFault      `wire:"6"` // all invalid rows of an import, a change of roles or a grant
 
-	RetryAfter uint32 // seconds; with CodeTooFast, and with CodeUnavailable if a busy node has done nothing
+	RetryAfter uint32 `wire:"7"` // seconds; with CodeTooFast, and with CodeUnavailable if a busy node has done nothing
 }
 
 // RowFault says what is wrong with a row.
+//
+//wiregen:method code
 type RowFault struct {
-	Line uint32 // line of the file, or place in the list; from 1
-	Text string
-}
-
-func (f *RowFault) code(c *wire.Coder) {
-	wire.Uint(c, 1, &f.Line)
-	wire.Str(c, 2, &f.Text)
+	Line uint32 `wire:"1"` // line of the file, or place in the list; from 1
+	Text string `wire:"2"`
 }
 
 // Error returns the text.
@@ -88,16 +86,6 @@ func (r *Refusal) Unwrap() error {
 		return c
 	}
 	return ErrInvalid
-}
-
-func (r *Refusal) code(c *wire.Coder) {
-	wire.Str(c, 1, &r.Code)
-	wire.Str(c, 2, &r.Text)
-	wire.Str(c, 3, &r.Room)
-	wire.Str(c, 4, &r.Rule)
-	wire.Str(c, 5, &r.Principal)
-	wire.Subs(c, 6, &r.Rows, (*RowFault).code)
-	wire.Uint(c, 7, &r.RetryAfter)
 }
 
 // maxRefusalBytes bounds the text: parts of it may come from a client.

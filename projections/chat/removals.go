@@ -6,7 +6,6 @@ import (
 	"unicode/utf8"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/holds"
 )
 
@@ -19,65 +18,37 @@ const (
 // RemoveMessages removes messages of a room, or replaces their text. The caller has searched the history with Query
 // (package match) and lists what it found in ascending order, at most MaxRemoved messages: more take several commands.
 type RemoveMessages struct {
-	Room     event.RoomID
-	Messages []event.MessageRef
-	Replace  bool
-	Text     string // with Replace; empty: DefaultReplacement
-	Query    event.Query
-	Facts    []Fact // one for each message; without them every legal hold of the room blocks the removal
-}
-
-func (m *RemoveMessages) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Subs(c, 2, &m.Messages, (*event.MessageRef).Code)
-	c.Bool(3, &m.Replace)
-	wire.Str(c, 4, &m.Text)
-	c.Sub(5, m.Query.Code)
-	wire.Subs(c, 6, &m.Facts, (*Fact).code)
+	Room     event.RoomID       `wire:"1"`
+	Messages []event.MessageRef `wire:"2"`
+	Replace  bool               `wire:"3"`
+	Text     string             `wire:"4"` // with Replace; empty: DefaultReplacement
+	Query    event.Query        `wire:"5"`
+	// one for each message; without them every legal hold of the room blocks the removal
+	Facts []Fact `wire:"6"`
 }
 
 // ClearRoom removes all messages of a room up to and including a time. A time in the future means now.
 type ClearRoom struct {
-	Room  event.RoomID
-	Until event.Time
-	Look  Look
-	UpTo  uint64 // as in event.MessagesRemoved
-}
-
-func (m *ClearRoom) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Int(c, 2, &m.Until)
-	c.Sub(3, m.Look.code)
-	wire.Uint(c, 4, &m.UpTo)
+	Room  event.RoomID `wire:"1"`
+	Until event.Time   `wire:"2"`
+	Look  Look         `wire:"3"`
+	UpTo  uint64       `wire:"4"` // as in event.MessagesRemoved
 }
 
 // PurgeMessages removes the expired messages in a range of a room: those up to a time, except those that are kept (KeepsAt).
 // The retention of the room's category must have ended for that time, and every feed must have a receipt for Last.
 type PurgeMessages struct {
-	Room        event.RoomID
-	First, Last event.MessageRef // the ends of the range need not be messages
-	Until       event.Time
-}
-
-func (m *PurgeMessages) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	c.Sub(2, m.First.Code)
-	c.Sub(3, m.Last.Code)
-	wire.Int(c, 4, &m.Until)
+	Room        event.RoomID     `wire:"1"`
+	First, Last event.MessageRef `wire:"2,3"` // the ends of the range need not be messages
+	Until       event.Time       `wire:"4"`
 }
 
 // EraseTexts erases the bodies of events that go with removed messages or rooms (event.TextsErased). The caller has checked
 // that no legal hold or shortest retention covers them, and that the state does not need them.
 type EraseTexts struct {
-	Room   event.RoomID   // it may have been removed
-	Events []event.Offset // ascending, at most MaxRemoved
-	Holds  event.Offset   // the KeepEpoch of the state that the caller has checked
-}
-
-func (m *EraseTexts) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Uints(c, 2, &m.Events)
-	wire.Uint(c, 3, &m.Holds)
+	Room   event.RoomID   `wire:"1"` // it may have been removed
+	Events []event.Offset `wire:"2"` // ascending, at most MaxRemoved
+	Holds  event.Offset   `wire:"3"` // the KeepEpoch of the state that the caller has checked
 }
 
 func (d *decider) eraseTexts(c *EraseTexts) (Decision, error) {

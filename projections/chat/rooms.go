@@ -84,41 +84,26 @@ func (r *Room) code(c *wire.Coder) {
 
 // CreateRoom creates a room. An empty ID gets a new one. Only administrators can limit its files.
 type CreateRoom struct {
-	ID     event.RoomID
-	Info   event.RoomInfo
-	Access []event.Access
-}
-
-func (m *CreateRoom) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	wire.Subs(c, 3, &m.Access, (*event.Access).Code)
+	ID     event.RoomID   `wire:"1"`
+	Info   event.RoomInfo `wire:"2"`
+	Access []event.Access `wire:"3"`
 }
 
 // ChangeRoom replaces the fields of a room and sets the roles of the listed principals. Empty fields for category,
 // type, privacy and invitations keep their values, and so does the limit for files unless an administrator changes the room.
 // Revision 0 skips the check for a concurrent change.
 type ChangeRoom struct {
-	ID       event.RoomID
-	Info     event.RoomInfo
-	Access   []event.Access
-	Revision event.Offset
-}
-
-func (m *ChangeRoom) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	wire.Subs(c, 3, &m.Access, (*event.Access).Code)
-	wire.Uint(c, 4, &m.Revision)
+	ID       event.RoomID   `wire:"1"`
+	Info     event.RoomInfo `wire:"2"`
+	Access   []event.Access `wire:"3"`
+	Revision event.Offset   `wire:"4"`
 }
 
 // RemoveRoom removes a room with its messages.
 type RemoveRoom struct {
-	ID   event.RoomID
-	Look Look
+	ID   event.RoomID `wire:"1"`
+	Look Look         `wire:"2"`
 }
-
-func (m *RemoveRoom) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID); c.Sub(2, m.Look.code) }
 
 const roomScheme = "ma-chan://"
 
@@ -527,34 +512,19 @@ func (s *State) RoomsOf(by event.Principal, role event.Role) iter.Seq[Room] {
 // tally is the part of a room that changes with each message and session. It has its own row, so that a post saves few
 // bytes.
 type tally struct {
-	room         event.RoomID
-	lastMessage  uint64
-	participants int
-	quiet        bool
-	fileBytes    uint64
-	imported     uint64       // id of the newest message that was imported
-	lastNew      uint64       // as in Room
-	revised      event.Offset // of the newest event that replaced or removed messages
-	aside        aside        // as in Room
-	runs         []uint64     // as in Room
-	removed      []uint64     // as in Room
-	gaps         []uint64     // as in Room
-	sessions     occupancy    // not in the row: they have rows of their own
-}
-
-func (t *tally) code(c *wire.Coder) {
-	wire.Str(c, 1, &t.room)
-	wire.Uint(c, 2, &t.lastMessage)
-	wire.Int(c, 3, &t.participants)
-	c.Bool(4, &t.quiet)
-	wire.Uint(c, 5, &t.fileBytes)
-	wire.Uint(c, 6, &t.imported)
-	wire.Uint(c, 7, &t.lastNew)
-	wire.Uint(c, 8, &t.revised)
-	c.Fixed(9, t.aside[:])
-	wire.Uints(c, 10, &t.runs)
-	wire.Uints(c, 11, &t.removed)
-	wire.Uints(c, 12, &t.gaps)
+	room         event.RoomID `wire:"1"`
+	lastMessage  uint64       `wire:"2"`
+	participants int          `wire:"3"`
+	quiet        bool         `wire:"4"`
+	fileBytes    uint64       `wire:"5"`
+	imported     uint64       `wire:"6"`  // id of the newest message that was imported
+	lastNew      uint64       `wire:"7"`  // as in Room
+	revised      event.Offset `wire:"8"`  // of the newest event that replaced or removed messages
+	aside        aside        `wire:"9"`  // as in Room
+	runs         []uint64     `wire:"10"` // as in Room
+	removed      []uint64     `wire:"11"` // as in Room
+	gaps         []uint64     `wire:"12"` // as in Room
+	sessions     occupancy    `wire:"-"`  // not in the row: they have rows of their own
 }
 
 // came counts a message.

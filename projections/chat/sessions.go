@@ -6,18 +6,19 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
 // Session is the presence of a user in a room on one endpoint, served by one node.
+//
+//wiregen:method code
 type Session struct {
-	Room        event.RoomID
-	User        event.Principal
-	Endpoint    event.Endpoint
-	Node        event.NodeID
-	Incarnation event.Incarnation
-	Since       event.Offset
+	Room        event.RoomID      `wire:"1"`
+	User        event.Principal   `wire:"2"`
+	Endpoint    event.Endpoint    `wire:"3"`
+	Node        event.NodeID      `wire:"4"`
+	Incarnation event.Incarnation `wire:"5"`
+	Since       event.Offset      `wire:"6"`
 }
 
 // Participant is a user in the roster of a room.
@@ -34,19 +35,15 @@ const MaxJoinRooms = 1000
 // Join opens sessions of (By, Endpoint) in rooms. With Batch, rooms that are refused are listed in Result.Refused and
 // the others are joined; without it one refusal fails the command.
 type Join struct {
-	Rooms []event.RoomID
-	Batch bool
+	Rooms []event.RoomID `wire:"1"`
+	Batch bool           `wire:"2"`
 }
-
-func (m *Join) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Rooms); c.Bool(2, &m.Batch) }
 
 // Part ends the sessions of (By, Endpoint) on Origin.Node in these rooms.
 type Part struct {
-	Rooms  []event.RoomID
-	Reason event.PartReason
+	Rooms  []event.RoomID   `wire:"1"`
+	Reason event.PartReason `wire:"2"`
 }
-
-func (m *Part) Code(c *wire.Coder) { wire.Strs(c, 1, &m.Rooms); wire.Str(c, 2, &m.Reason) }
 
 // atHome refuses a command from an old incarnation of a node: nobody would end a session opened for it.
 func (d *decider) atHome() error {
@@ -212,15 +209,6 @@ var hintSeed = maphash.MakeSeed()
 // key returns the key of the session's row.
 func (x *Session) key() []byte {
 	return table.Key(rowSession, string(x.Room), string(x.User), string(x.Endpoint), string(x.Node))
-}
-
-func (x *Session) code(c *wire.Coder) {
-	wire.Str(c, 1, &x.Room)
-	wire.Str(c, 2, &x.User)
-	wire.Str(c, 3, &x.Endpoint)
-	wire.Str(c, 4, &x.Node)
-	wire.Uint(c, 5, &x.Incarnation)
-	wire.Uint(c, 6, &x.Since)
 }
 
 func sessionsByUser(a, b *Session) bool {

@@ -7,7 +7,6 @@ import (
 
 	"parley/internal/text/roomxml"
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
@@ -18,20 +17,14 @@ const (
 )
 
 // PublishedSetting is a presence publication of a user.
+//
+//wiregen:method code
 type PublishedSetting struct {
-	event.Setting
-	User        event.Principal
-	PublishedAt event.Time
-	Room        event.RoomID // if the setting is a Mark
-	Outdated    bool         // the Mark has changed since the content was published
-}
-
-func (p *PublishedSetting) code(c *wire.Coder) {
-	wire.Str(c, 1, &p.User)
-	c.Sub(2, p.Setting.Code)
-	wire.Int(c, 3, &p.PublishedAt)
-	wire.Str(c, 4, &p.Room)
-	c.Bool(5, &p.Outdated)
+	event.Setting `wire:"2"`
+	User          event.Principal `wire:"1"`
+	PublishedAt   event.Time      `wire:"3"`
+	Room          event.RoomID    `wire:"4"` // if the setting is a Mark
+	Outdated      bool            `wire:"5"` // the Mark has changed since the content was published
 }
 
 func (p *PublishedSetting) hint() uint64 { return table.Hint(string(p.User), skipScheme) }
@@ -51,19 +44,14 @@ func settingsByUser(a, b *PublishedSetting) bool {
 }
 
 // PublishSetting stores a presence publication of By. Setting.Version is the version that the client saw last.
-type PublishSetting struct{ Setting event.Setting }
-
-func (m *PublishSetting) Code(c *wire.Coder) { c.Sub(1, m.Setting.Code) }
+type PublishSetting struct {
+	Setting event.Setting `wire:"1"`
+}
 
 // RemoveSetting removes a presence publication of By.
 type RemoveSetting struct {
-	Category string
-	Instance uint64
-}
-
-func (m *RemoveSetting) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Category)
-	wire.Uint(c, 2, &m.Instance)
+	Category string `wire:"1"`
+	Instance uint64 `wire:"2"`
 }
 
 // publishSetting stores a publication if the client has seen the present version (the entity tag of RFC 3903). After a

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/holds"
 )
 
@@ -14,18 +13,14 @@ import (
 const RuleShortest = "H2"
 
 // Period is a shortest retention that applies to a room: that of its category, or a longer one that it had before.
+//
+//wiregen:method code
 type Period struct {
-	Days     uint64
-	Category string       // its name at the time
-	Last     event.Offset // of the event that lowered it, or moved or removed the room. It keeps nothing later; 0: it is in force
-	Ended    event.Time   // of that event
-}
-
-func (p *Period) code(c *wire.Coder) {
-	wire.Uint(c, 1, &p.Days)
-	wire.Str(c, 2, &p.Category)
-	wire.Uint(c, 3, &p.Last)
-	wire.Int(c, 4, &p.Ended)
+	Days     uint64 `wire:"1"`
+	Category string `wire:"2"` // its name at the time
+	// of the event that lowered it, or moved or removed the room. It keeps nothing later; 0: it is in force
+	Last  event.Offset `wire:"3"`
+	Ended event.Time   `wire:"4"` // of that event
 }
 
 // until returns when the period is over for what was posted at a time. Nothing that an ended one keeps was posted after its end.
@@ -36,13 +31,8 @@ func (p *Period) until(at event.Time) event.Time {
 // promises has the periods of a room that have ended, the oldest and longest first. Most rooms have none. They outlast the room,
 // for its topics and the words of its searches.
 type promises struct {
-	room    event.RoomID
-	periods []Period
-}
-
-func (p *promises) code(c *wire.Coder) {
-	wire.Str(c, 1, &p.room)
-	wire.Subs(c, 2, &p.periods, (*Period).code)
+	room    event.RoomID `wire:"1"`
+	periods []Period     `wire:"2"`
 }
 
 // Periods are all that apply to a room.

@@ -81,18 +81,13 @@ func signInsByUser(a, b *SignedIn) bool {
 }
 
 // Binding says who alone can sign in to an account through OpenID Connect.
+//
+//wiregen:method code
 type Binding struct {
-	User    event.Principal
-	Issuer  string
-	Subject string
-	Since   event.Time
-}
-
-func (b *Binding) code(c *wire.Coder) {
-	wire.Str(c, 1, &b.User)
-	wire.Str(c, 2, &b.Issuer)
-	wire.Str(c, 3, &b.Subject)
-	wire.Int(c, 4, &b.Since)
+	User    event.Principal `wire:"1"`
+	Issuer  string          `wire:"2"`
+	Subject string          `wire:"3"`
+	Since   event.Time      `wire:"4"`
 }
 
 // SignInIDOf returns the id of a sign-in for a random number.
@@ -107,63 +102,41 @@ func signInNumber(id event.SignInID) (n uint64, ok bool) {
 // SignIn records that By has signed in on Origin.Endpoint. The caller has checked the credentials against the state at
 // Origin.Proven.
 type SignIn struct {
-	ID      event.SignInID
-	Door    event.Door
-	Scheme  string
-	Room    event.RoomID
-	SHA256  []byte
-	Expires event.Time
-	Address string
-	Client  string
-	Issuer  string // with event.DoorProvider
-	Subject string
-	Factor  FactorProof
-}
-
-func (m *SignIn) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	wire.Str(c, 2, &m.Door)
-	wire.Str(c, 3, &m.Scheme)
-	wire.Str(c, 4, &m.Room)
-	c.Bytes(5, &m.SHA256)
-	wire.Int(c, 6, &m.Expires)
-	wire.Str(c, 7, &m.Address)
-	wire.Str(c, 8, &m.Client)
-	wire.Str(c, 9, &m.Issuer)
-	wire.Str(c, 10, &m.Subject)
-	c.Sub(11, m.Factor.code)
+	ID      event.SignInID `wire:"1"`
+	Door    event.Door     `wire:"2"`
+	Scheme  string         `wire:"3"`
+	Room    event.RoomID   `wire:"4"`
+	SHA256  []byte         `wire:"5"`
+	Expires event.Time     `wire:"6"`
+	Address string         `wire:"7"`
+	Client  string         `wire:"8"`
+	Issuer  string         `wire:"9"` // with event.DoorProvider
+	Subject string         `wire:"10"`
+	Factor  FactorProof    `wire:"11"`
 }
 
 // SignOut ends a sign-in of a user, or one of the user's tokens for the admin API. Without an ID it ends all. Users can sign
 // out only themselves.
 type SignOut struct {
-	User event.Principal
-	ID   string
+	User event.Principal `wire:"1"`
+	ID   string          `wire:"2"`
 }
 
-func (m *SignOut) Code(c *wire.Coder) { wire.Str(c, 1, &m.User); wire.Str(c, 2, &m.ID) }
-
 // CloseSignIns ends sign-ins whose connections have ended. It skips those that have ended before.
-type CloseSignIns struct{ SignIns []SignOut }
-
-func (m *CloseSignIns) Code(c *wire.Coder) { wire.Subs(c, 1, &m.SignIns, (*SignOut).Code) }
+type CloseSignIns struct {
+	SignIns []SignOut `wire:"1"`
+}
 
 // RecordRefusedSignIns records sign-ins that Origin.Node has refused between two times.
 type RecordRefusedSignIns struct {
-	First, Last event.Time
-	Attempts    []event.Attempts
-}
-
-func (m *RecordRefusedSignIns) Code(c *wire.Coder) {
-	wire.Int(c, 1, &m.First)
-	wire.Int(c, 2, &m.Last)
-	wire.Subs(c, 3, &m.Attempts, (*event.Attempts).Code)
+	First, Last event.Time       `wire:"1,2"`
+	Attempts    []event.Attempts `wire:"3"`
 }
 
 // UnbindAccount undoes the binding of an account, and ends its sign-ins through OpenID Connect.
-type UnbindAccount struct{ User event.Principal }
-
-func (m *UnbindAccount) Code(c *wire.Coder) { wire.Str(c, 1, &m.User) }
+type UnbindAccount struct {
+	User event.Principal `wire:"1"`
+}
 
 func (c *SignIn) check() error {
 	_, valid := signInNumber(c.ID)

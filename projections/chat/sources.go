@@ -11,45 +11,30 @@ import (
 )
 
 // Source is an LDAP directory that accounts, groups and units come from.
+//
+//wiregen:method code
 type Source struct {
-	Name     string
-	Info     event.DirectoryInfo
-	Secret   event.Secret // the password of Info.BindDN, sealed
-	Revision event.Offset
-	SetAt    event.Time
-	Serial   uint64              // grows with each change of the source and each SyncDirectory
-	Mark     event.DirectoryMark // of the last read that changed something
-}
-
-func (x *Source) code(c *wire.Coder) {
-	wire.Str(c, 1, &x.Name)
-	c.Sub(2, x.Info.Code)
-	c.Sub(3, x.Secret.Code)
-	wire.Uint(c, 4, &x.Revision)
-	wire.Int(c, 5, &x.SetAt)
-	wire.Uint(c, 6, &x.Serial)
-	c.Sub(7, x.Mark.Code)
+	Name     string              `wire:"1"`
+	Info     event.DirectoryInfo `wire:"2"`
+	Secret   event.Secret        `wire:"3"` // the password of Info.BindDN, sealed
+	Revision event.Offset        `wire:"4"`
+	SetAt    event.Time          `wire:"5"`
+	Serial   uint64              `wire:"6"` // grows with each change of the source and each SyncDirectory
+	Mark     event.DirectoryMark `wire:"7"` // of the last read that changed something
 }
 
 // SetDirectory adds a directory or replaces it. Revision 0 skips the check for a concurrent change.
 type SetDirectory struct {
-	Directory string
-	Info      event.DirectoryInfo
-	Secret    event.Secret
-	Revision  event.Offset
-}
-
-func (m *SetDirectory) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Directory)
-	c.Sub(2, m.Info.Code)
-	c.Sub(3, m.Secret.Code)
-	wire.Uint(c, 4, &m.Revision)
+	Directory string              `wire:"1"`
+	Info      event.DirectoryInfo `wire:"2"`
+	Secret    event.Secret        `wire:"3"`
+	Revision  event.Offset        `wire:"4"`
 }
 
 // RemoveDirectory removes a directory. Its accounts, groups and units stay as they are.
-type RemoveDirectory struct{ Directory string }
-
-func (m *RemoveDirectory) Code(c *wire.Coder) { wire.Str(c, 1, &m.Directory) }
+type RemoveDirectory struct {
+	Directory string `wire:"1"`
+}
 
 // SyncDirectory is ImportDirectory for one step of a run. Serial is that of the source before the directory was read, plus the steps
 // since. Another one is a conflict, so an older read never undoes a newer one, whichever node has made it.

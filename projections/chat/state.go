@@ -2,7 +2,6 @@ package chat
 
 import (
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/holds"
@@ -71,32 +70,18 @@ type State struct {
 
 // head is the position in the log and the fields of the pool itself.
 type head struct {
-	offset  event.Offset
-	at      event.Time
-	chain   event.Chain
-	index   event.Index
-	formed  bool
-	domain  string
-	poolURI string
-	awaited event.Offset // the last event that feeds have to deliver
-	format  string       // see Uses
+	offset  event.Offset `wire:"1"`
+	at      event.Time   `wire:"2"`
+	chain   event.Chain  `wire:"3"`
+	index   event.Index  `wire:"4"`
+	formed  bool         `wire:"5"`
+	domain  string       `wire:"6"`
+	poolURI string       `wire:"7"`
+	awaited event.Offset `wire:"8"` // the last event that feeds have to deliver
+	format  string       `wire:"9"` // see Uses
 
-	lengthened event.Offset // the last event that made the shortest retention of a room longer
-	idFloor    uint64       // see IDFloor
-}
-
-func (h *head) code(c *wire.Coder) {
-	wire.Uint(c, 1, &h.offset)
-	wire.Int(c, 2, &h.at)
-	c.Fixed(3, h.chain[:])
-	wire.Uint(c, 4, &h.index)
-	c.Bool(5, &h.formed)
-	wire.Str(c, 6, &h.domain)
-	wire.Str(c, 7, &h.poolURI)
-	wire.Uint(c, 8, &h.awaited)
-	wire.Str(c, 9, &h.format)
-	wire.Uint(c, 17, &h.lengthened)
-	wire.Uint(c, 18, &h.idFloor)
+	lengthened event.Offset `wire:"17"` // the last event that made the shortest retention of a room longer
+	idFloor    uint64       `wire:"18"` // see IDFloor
 }
 
 // NewState returns the state before the first event.

@@ -31,44 +31,31 @@ const (
 )
 
 // Wall is a wall with its fields.
+//
+//wiregen:method code
 type Wall struct {
-	ID       event.WallID
-	Info     event.WallInfo
-	Revision event.Offset
-	SetBy    event.Principal // who put it up
-	SetAt    event.Time
-	slot     uint16 // its place in a wallSet
-}
-
-func (w *Wall) code(c *wire.Coder) {
-	wire.Str(c, 1, &w.ID)
-	c.Sub(2, w.Info.Code)
-	wire.Uint(c, 3, &w.Revision)
-	wire.Str(c, 4, &w.SetBy)
-	wire.Int(c, 5, &w.SetAt)
-	wire.Uint(c, 6, &w.slot)
+	ID       event.WallID    `wire:"1"`
+	Info     event.WallInfo  `wire:"2"`
+	Revision event.Offset    `wire:"3"`
+	SetBy    event.Principal `wire:"4"` // who put it up
+	SetAt    event.Time      `wire:"5"`
+	slot     uint16          `wire:"6"` // its place in a wallSet
 }
 
 // SetWall puts up a wall, or replaces the exemptions of the one with this ID. An empty ID gets a new one. Revision 0 skips the check
 // for a concurrent change.
 type SetWall struct {
-	ID       event.WallID
-	Info     event.WallInfo
-	Revision event.Offset
-	Past     []event.Claim // for a new wall: rooms in which a side has written, which the state does not know. Wall is not read
-}
-
-func (m *SetWall) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.ID)
-	c.Sub(2, m.Info.Code)
-	wire.Uint(c, 3, &m.Revision)
-	wire.Subs(c, 4, &m.Past, (*event.Claim).Code)
+	ID       event.WallID   `wire:"1"`
+	Info     event.WallInfo `wire:"2"`
+	Revision event.Offset   `wire:"3"`
+	// for a new wall: rooms in which a side has written, which the state does not know. Wall is not read
+	Past []event.Claim `wire:"4"`
 }
 
 // RemoveWall takes a wall down.
-type RemoveWall struct{ ID event.WallID }
-
-func (m *RemoveWall) Code(c *wire.Coder) { wire.Str(c, 1, &m.ID) }
+type RemoveWall struct {
+	ID event.WallID `wire:"1"`
+}
 
 // ChooseSide gives frozen rooms to one side of a wall.
 type ChooseSide struct {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections"
 )
 
@@ -24,22 +23,23 @@ const Unposted = 24 * time.Hour
 
 // File is an uploaded file.
 type File struct {
-	ID        event.FileID
-	Room      event.RoomID
-	By        event.Principal
-	At        event.Time
-	Offset    event.Offset // of its event
-	Size      uint64
-	SHA256    []byte
-	Type      string
-	Extension string
-	Width     uint64
-	Height    uint64
-	Messages  uint64       // of its room that link to it
-	Replaced  uint64       // how many of them are hidden, or their authors have replaced or withdrawn
-	Due       event.Time   // when it is to be removed, unless a message links to it by then; 0: a message does
-	Removed   event.Offset // of the removal; 0: it exists
-	Dropped   bool         // no message of its room has it, but one had it, or may have had it
+	ID        event.FileID    `wire:"-"`
+	Room      event.RoomID    `wire:"1"`
+	By        event.Principal `wire:"2"`
+	At        event.Time      `wire:"3"`
+	Offset    event.Offset    `wire:"4"` // of its event
+	Size      uint64          `wire:"5"`
+	SHA256    []byte          `wire:"6"`
+	Type      string          `wire:"7"`
+	Extension string          `wire:"8"`
+	Width     uint64          `wire:"9"`
+	Height    uint64          `wire:"10"`
+	Messages  uint64          `wire:"11"` // of its room that link to it
+	Replaced  uint64          `wire:"14"` // how many of them are hidden, or their authors have replaced or withdrawn
+	// when it is to be removed, unless a message links to it by then; 0: a message does
+	Due     event.Time   `wire:"12"`
+	Removed event.Offset `wire:"13"` // of the removal; 0: it exists
+	Dropped bool         `wire:"15"` // no message of its room has it, but one had it, or may have had it
 }
 
 // DueAt reports whether the file is to be removed by a time.
@@ -51,43 +51,17 @@ func (f *File) NeverPosted() bool { return f.Due == f.At+event.Time(Unposted) }
 // Shown reports whether users can have the file: not if no message with it is left that they see.
 func (f *File) Shown() bool { return f.Messages == 0 && !f.Dropped || f.Replaced < f.Messages }
 
-// Code reads or writes a row without the id, which is in the key.
-func (f *File) Code(c *wire.Coder) {
-	wire.Str(c, 1, &f.Room)
-	wire.Str(c, 2, &f.By)
-	wire.Int(c, 3, &f.At)
-	wire.Uint(c, 4, &f.Offset)
-	wire.Uint(c, 5, &f.Size)
-	c.Bytes(6, &f.SHA256)
-	wire.Str(c, 7, &f.Type)
-	wire.Str(c, 8, &f.Extension)
-	wire.Uint(c, 9, &f.Width)
-	wire.Uint(c, 10, &f.Height)
-	wire.Uint(c, 11, &f.Messages)
-	wire.Int(c, 12, &f.Due)
-	wire.Uint(c, 13, &f.Removed)
-	wire.Uint(c, 14, &f.Replaced)
-	c.Bool(15, &f.Dropped)
-}
-
 // message is what a row of a message with files has.
+//
+//wiregen:method Code
 type message struct {
-	offset event.Offset
-	by     event.Principal
-	at     event.Time
-	files  []event.FileID
+	offset event.Offset    `wire:"1"`
+	by     event.Principal `wire:"2"`
+	at     event.Time      `wire:"3"`
+	files  []event.FileID  `wire:"4"`
 
-	replaced bool           // by its author, or hidden
-	noted    []event.FileID // the files for which it has a rowLink
-}
-
-func (m *message) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &m.offset)
-	wire.Str(c, 2, &m.by)
-	wire.Int(c, 3, &m.at)
-	wire.Strs(c, 4, &m.files)
-	c.Bool(5, &m.replaced)
-	wire.Strs(c, 6, &m.noted)
+	replaced bool           `wire:"5"` // by its author, or hidden
+	noted    []event.FileID `wire:"6"` // the files for which it has a rowLink
 }
 
 // Rows. Numbers are big-endian.

@@ -25,29 +25,19 @@ const Name = "mentions"
 const version = 4
 
 // message is what a row of a message has.
+//
+//wiregen:method Code
 type message struct {
-	offset   event.Offset
-	by       event.Principal
-	at       event.Time
-	mentions []mention
+	offset   event.Offset    `wire:"1"`
+	by       event.Principal `wire:"2"`
+	at       event.Time      `wire:"3"`
+	mentions []mention       `wire:"4"`
 }
 
 // mention is a name with the id of the version that was the first to have it.
 type mention struct {
-	name event.Principal
-	id   uint64
-}
-
-func (m *mention) code(c *wire.Coder) {
-	wire.Str(c, 1, &m.name)
-	wire.Uint(c, 2, &m.id)
-}
-
-func (m *message) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &m.offset)
-	wire.Str(c, 2, &m.by)
-	wire.Int(c, 3, &m.at)
-	wire.Subs(c, 4, &m.mentions, (*mention).code)
+	name event.Principal `wire:"1"`
+	id   uint64          `wire:"2"`
 }
 
 // Rows: 'm', room, NUL, id of the newest version (8 bytes): message. 'n', name, NUL, room, NUL, message id: its time (8 bytes) and

@@ -23,27 +23,15 @@ const version = 1
 
 // Row is an event that says which files are in an archive.
 type Row struct {
-	Offset event.Offset
-	Kind   event.Kind      // feed_set, feed_cut, feed_receipt or file_uploaded
-	By     event.Principal // the node that delivered
-	Feed   string
-	First  event.Offset // of the cut
-	Last   event.Offset
-	Name   string // of the file; of feed_set the directory
-	SHA256 []byte
-	Copies bool // of feed_set: the feed copies the files that users share
-}
-
-// Code reads or writes a row without the offset, which is the key.
-func (r *Row) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &r.Kind)
-	wire.Str(c, 2, &r.By)
-	wire.Str(c, 3, &r.Feed)
-	wire.Uint(c, 4, &r.First)
-	wire.Uint(c, 5, &r.Last)
-	wire.Str(c, 6, &r.Name)
-	c.Bytes(7, &r.SHA256)
-	c.Bool(8, &r.Copies)
+	Offset event.Offset    `wire:"-"`
+	Kind   event.Kind      `wire:"1"` // feed_set, feed_cut, feed_receipt or file_uploaded
+	By     event.Principal `wire:"2"` // the node that delivered
+	Feed   string          `wire:"3"`
+	First  event.Offset    `wire:"4"` // of the cut
+	Last   event.Offset    `wire:"5"`
+	Name   string          `wire:"6"` // of the file; of feed_set the directory
+	SHA256 []byte          `wire:"7"`
+	Copies bool            `wire:"8"` // of feed_set: the feed copies the files that users share
 }
 
 // ErrNotRunning is returned by reads before a Store has loaded the projection.

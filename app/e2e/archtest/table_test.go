@@ -254,6 +254,7 @@ var table = []row{
 	{pkg: "internal/upgrade", may: []string{"internal/auditindex", "log/event", "projections/chat"},
 		never: []ban{noRaft}},
 	{pkg: "internal/version"},
+	{pkg: "internal/wiregen"},
 	{pkg: "internal/walls",
 		may: []string{"compliance/proof", "internal/auditindex", "log/event", "projections/chat",
 			"projections/chat/directory", "projections/chat/roles", "internal/dump", "internal/objects"},

@@ -12,23 +12,19 @@ import (
 	"unicode/utf8"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
 	"parley/projections/history"
 )
 
 // question is a search, or a request of an administrator with a filter.
+//
+//wiregen:method Code
 type question struct {
-	words []string // as match.FoldedWords returns them
-	any   bool     // one of them is enough
-	room  string   // id of the only room that it is about, or what a request calls it; empty: there is no such room
-}
-
-func (q *question) Code(c *wire.Coder) {
-	wire.Strs(c, 1, &q.words)
-	c.Bool(2, &q.any)
-	wire.Str(c, 3, &q.room)
+	words []string `wire:"1"` // as match.FoldedWords returns them
+	any   bool     `wire:"2"` // one of them is enough
+	// id of the only room that it is about, or what a request calls it; empty: there is no such room
+	room string `wire:"3"`
 }
 
 // questionOf returns the question of an event. It has no words if there is none.

@@ -51,22 +51,15 @@ func span[T ~uint64](kind byte, room event.RoomID, first, last T) (from, end []b
 func numberOf(k []byte) uint64 { return binary.BigEndian.Uint64(k[len(k)-8:]) }
 
 // trace has what removals and holds need to know of an event.
+//
+//wiregen:method Code
 type trace struct {
-	offset      event.Offset
-	by          event.Principal
-	at          event.Time
-	replacement bool
-	reaction    event.Subject // its message; zero: the event is no reaction
-	hidden      bool
-}
-
-func (t *trace) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &t.offset)
-	wire.Str(c, 2, &t.by)
-	wire.Int(c, 3, &t.at)
-	c.Bool(4, &t.replacement)
-	c.Sub(5, t.reaction.Code)
-	c.Bool(6, &t.hidden)
+	offset      event.Offset    `wire:"1"`
+	by          event.Principal `wire:"2"`
+	at          event.Time      `wire:"3"`
+	replacement bool            `wire:"4"`
+	reaction    event.Subject   `wire:"5"` // its message; zero: the event is no reaction
+	hidden      bool            `wire:"6"`
 }
 
 // scanner is a projections.Reader or a projections.ReadWriter.

@@ -21,27 +21,34 @@ import (
 )
 
 // User is an account.
+//
+//wiregen:method code
 type User struct {
-	URI      event.Principal
-	in       []Ref // groups, unit and domain that it is in directly, ascending; never changed in place
-	number   Number
-	Info     event.UserInfo
-	Secret   event.Secret
-	Revision event.Offset
+	URI event.Principal `wire:"1"`
+	// groups, unit and domain that it is in directly, ascending; never changed in place
+	in       []Ref          `wire:"-"`
+	number   Number         `wire:"-"`
+	Info     event.UserInfo `wire:"2"`
+	Secret   event.Secret   `wire:"3"`
+	Revision event.Offset   `wire:"4"`
 }
 
 // Group is a group with its fields. Directory.Members returns its members.
+//
+//wiregen:method code
 type Group struct {
-	ID       event.GroupID
-	Info     event.GroupInfo
-	Revision event.Offset // of the last change of fields or members
+	ID       event.GroupID   `wire:"1"`
+	Info     event.GroupInfo `wire:"2"`
+	Revision event.Offset    `wire:"3"` // of the last change of fields or members
 }
 
 // Unit is an organisational unit.
+//
+//wiregen:method code
 type Unit struct {
-	ID       event.UnitID
-	Info     event.UnitInfo
-	Revision event.Offset
+	ID       event.UnitID   `wire:"1"`
+	Info     event.UnitInfo `wire:"2"`
+	Revision event.Offset   `wire:"3"`
 }
 
 // Ref is the number of a principal that stands for more than one user. Numbers are small and dense, equal in all copies

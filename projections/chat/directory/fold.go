@@ -5,28 +5,8 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
-
-func (u *User) code(c *wire.Coder) {
-	wire.Str(c, 1, &u.URI)
-	c.Sub(2, u.Info.Code)
-	c.Sub(3, u.Secret.Code)
-	wire.Uint(c, 4, &u.Revision)
-}
-
-func (g *Group) code(c *wire.Coder) {
-	wire.Str(c, 1, &g.ID)
-	c.Sub(2, g.Info.Code)
-	wire.Uint(c, 3, &g.Revision)
-}
-
-func (u *Unit) code(c *wire.Coder) {
-	wire.Str(c, 1, &u.ID)
-	c.Sub(2, u.Info.Code)
-	wire.Uint(c, 3, &u.Revision)
-}
 
 // Folds reports whether Fold handles an event.
 func Folds(e event.Event) bool {

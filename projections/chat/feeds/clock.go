@@ -5,7 +5,6 @@ import (
 	"sort"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
@@ -17,23 +16,16 @@ const precision = 16
 
 // span is a range of the log with events that feeds have to deliver.
 type span struct {
-	first, last event.Offset // last is 0 in the newest span, which is open
-	from, to    event.Time   // time of the first event, and a time not before that of the last
-}
-
-func (s *span) code(c *wire.Coder) {
-	wire.Uint(c, 1, &s.first)
-	wire.Uint(c, 2, &s.last)
-	wire.Int(c, 3, &s.from)
-	wire.Int(c, 4, &s.to)
+	first, last event.Offset `wire:"1,2"` // last is 0 in the newest span, which is open
+	from, to    event.Time   `wire:"3,4"` // time of the first event, and a time not before that of the last
 }
 
 // clock knows the times of the events that feeds have to deliver: to the second for new events, to a sixteenth of their
 // age for old ones, so that a log of ten years takes some hundred spans. A time is never too late. It is a value: what
 // it points to is never changed.
 type clock struct {
-	spans  []span
-	prefix byte
+	spans  []span `wire:"1"`
+	prefix byte   `wire:"-"`
 }
 
 // note adds an event that feeds have to deliver. before is the last such event, 0 if there was none.
@@ -74,8 +66,6 @@ func (k *clock) after(offset, newest event.Offset) event.Time {
 }
 
 func (k *clock) key() []byte { return []byte{k.prefix} }
-
-func (k *clock) code(c *wire.Coder) { wire.Subs(c, 1, &k.spans, (*span).code) }
 
 func (k *clock) encode() []byte { return table.Encode(k, (*clock).code) }
 

@@ -10,33 +10,39 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
 // Feed is a compliance feed.
+//
+//wiregen:method code
 type Feed struct {
-	Name     string
-	Owner    event.NodeID
-	Epoch    uint64       // fencing epoch of the owner
-	CutFirst event.Offset // the open cut; 0: none
-	CutLast  event.Offset
-	Receipt  event.Offset // last offset delivered, 0: none yet. A feed that starts in the middle of the log has the offset before its first event
-	Last     event.FeedReceipt
-	At       event.Time // of the last receipt
+	Name     string       `wire:"1"`
+	Owner    event.NodeID `wire:"2"`
+	Epoch    uint64       `wire:"3"` // fencing epoch of the owner
+	CutFirst event.Offset `wire:"4"` // the open cut; 0: none
+	CutLast  event.Offset `wire:"5"`
+	// last offset delivered, 0: none yet. A feed that starts in the middle of the log has the offset before its first
+	// event
+	Receipt event.Offset      `wire:"6"`
+	Last    event.FeedReceipt `wire:"7"`
+	At      event.Time        `wire:"8"` // of the last receipt
 
-	Revision  event.Offset   // of the newest event that set, removed, paused or resumed it; 0: a feed of the nodes' configuration files
-	Info      event.FeedInfo // the present configuration; empty without a revision
-	CutInfo   event.FeedInfo // the configuration when the open cut was made
-	CutFormat string         // of the files of the open cut; see event.FeedCut
-	Paused    bool
-	Reason    string // of the pause
-	Removed   bool
+	// of the newest event that set, removed, paused or resumed it; 0: a feed of the nodes' configuration files
+	Revision  event.Offset   `wire:"9"`
+	Info      event.FeedInfo `wire:"10"` // the present configuration; empty without a revision
+	CutInfo   event.FeedInfo `wire:"11"` // the configuration when the open cut was made
+	CutFormat string         `wire:"18"` // of the files of the open cut; see event.FeedCut
+	Paused    bool           `wire:"12"`
+	Reason    string         `wire:"13"` // of the pause
+	Removed   bool           `wire:"14"`
 
-	Refused   uint64       // files that the target has refused for good and that nobody has released
-	RefusedAt event.Offset // of the first receipt that names one
+	Refused   uint64       `wire:"16"` // files that the target has refused for good and that nobody has released
+	RefusedAt event.Offset `wire:"17"` // of the first receipt that names one
 
-	Since event.Offset // of the event that set it, or set it again after a removal; for a feed of the nodes' configuration files: that claimed it first
+	// of the event that set it, or set it again after a removal; for a feed of the nodes' configuration files: that
+	// claimed it first
+	Since event.Offset `wire:"15"`
 }
 
 // Configured reports whether the feed is configured in the log, and not in the nodes' configuration files.
@@ -51,27 +57,6 @@ func (f *Feed) IsArchive() bool { return f.Info.Adapter != SyslogAdapter }
 
 // Active reports whether the feed can be paused, resumed or removed: it is configured in the log, or a node has claimed it.
 func (f *Feed) Active() bool { return !f.Removed && (f.Epoch != 0 || f.Configured()) }
-
-func (f *Feed) code(c *wire.Coder) {
-	wire.Str(c, 1, &f.Name)
-	wire.Str(c, 2, &f.Owner)
-	wire.Uint(c, 3, &f.Epoch)
-	wire.Uint(c, 4, &f.CutFirst)
-	wire.Uint(c, 5, &f.CutLast)
-	wire.Uint(c, 6, &f.Receipt)
-	c.Sub(7, f.Last.Code)
-	wire.Int(c, 8, &f.At)
-	wire.Uint(c, 9, &f.Revision)
-	c.Sub(10, f.Info.Code)
-	c.Sub(11, f.CutInfo.Code)
-	c.Bool(12, &f.Paused)
-	wire.Str(c, 13, &f.Reason)
-	c.Bool(14, &f.Removed)
-	wire.Uint(c, 15, &f.Since)
-	wire.Uint(c, 16, &f.Refused)
-	wire.Uint(c, 17, &f.RefusedAt)
-	wire.Str(c, 18, &f.CutFormat)
-}
 
 // MinEvery is the shortest interval between two cuts: 1 s in nanoseconds.
 const MinEvery = 1_000_000_000

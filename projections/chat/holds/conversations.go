@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 	"parley/projections/internal/people"
 )
@@ -12,24 +11,14 @@ import (
 // conversation lists everybody who has taken part in a direct conversation. The room's members would not do, because
 // people leave, accounts are removed, and imported authors may never have had an account.
 type conversation struct {
-	room    event.RoomID
-	parties []party
+	room    event.RoomID `wire:"1"`
+	parties []party      `wire:"2"`
 }
 
 // party is the person who had an address at a time.
 type party struct {
-	address event.Principal
-	at      event.Time
-}
-
-func (p *party) code(c *wire.Coder) {
-	wire.Str(c, 1, &p.address)
-	wire.Int(c, 2, &p.at)
-}
-
-func (v *conversation) code(c *wire.Coder) {
-	wire.Str(c, 1, &v.room)
-	wire.Subs(c, 2, &v.parties, (*party).code)
+	address event.Principal `wire:"1"`
+	at      event.Time      `wire:"2"`
 }
 
 // AddParty records that the person who had an address at a time takes part in a direct conversation.

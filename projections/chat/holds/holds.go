@@ -12,7 +12,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
@@ -23,45 +22,27 @@ const Day = 24 * 3600 * 1_000_000_000
 const MaxDays = 36_525
 
 // Hold is a legal hold.
+//
+//wiregen:method code
 type Hold struct {
-	Name       string
-	Info       event.HoldInfo
-	Revision   event.Offset    // of the newest event that changed it or gave it members
-	By         event.Principal // who set it, or set it again after a release
-	At         event.Time
-	Since      event.Offset
-	Released   bool // it keeps nothing, and can be set again
-	ReleasedBy event.Principal
-	ReleasedAt event.Time
-	Why        string   // of the release
-	Members    []Member // of the groups among its authors, ascending
-}
-
-func (h *Hold) code(c *wire.Coder) {
-	wire.Str(c, 1, &h.Name)
-	c.Sub(2, h.Info.Code)
-	wire.Uint(c, 3, &h.Revision)
-	wire.Str(c, 4, &h.By)
-	wire.Int(c, 5, &h.At)
-	wire.Uint(c, 6, &h.Since)
-	c.Bool(7, &h.Released)
-	wire.Str(c, 8, &h.ReleasedBy)
-	wire.Int(c, 9, &h.ReleasedAt)
-	wire.Str(c, 10, &h.Why)
-	wire.Subs(c, 11, &h.Members, (*Member).code)
+	Name       string          `wire:"1"`
+	Info       event.HoldInfo  `wire:"2"`
+	Revision   event.Offset    `wire:"3"` // of the newest event that changed it or gave it members
+	By         event.Principal `wire:"4"` // who set it, or set it again after a release
+	At         event.Time      `wire:"5"`
+	Since      event.Offset    `wire:"6"`
+	Released   bool            `wire:"7"` // it keeps nothing, and can be set again
+	ReleasedBy event.Principal `wire:"8"`
+	ReleasedAt event.Time      `wire:"9"`
+	Why        string          `wire:"10"` // of the release
+	Members    []Member        `wire:"11"` // of the groups among its authors, ascending
 }
 
 // move says that a room left a category. The messages before that event were posted in the category.
 type move struct {
-	room     event.RoomID
-	at       event.Offset
-	category event.CategoryID
-}
-
-func (m *move) code(c *wire.Coder) {
-	wire.Str(c, 1, &m.room)
-	wire.Uint(c, 2, &m.at)
-	wire.Str(c, 3, &m.category)
+	room     event.RoomID     `wire:"1"`
+	at       event.Offset     `wire:"2"`
+	category event.CategoryID `wire:"3"`
 }
 
 func (m *move) hint() uint64    { return table.Hint(string(m.room), 0) }
@@ -76,26 +57,18 @@ func movesByRoom(a, b *move) bool {
 
 // Trail records the messages of a room that the history does not have in order of time: messages that are not in the
 // history, and imported messages, which are older than those before them.
+//
+//wiregen:method code
 type Trail struct {
-	Room     event.RoomID
-	Imported uint64 // id of the newest imported message
+	Room     event.RoomID `wire:"1"`
+	Imported uint64       `wire:"2"` // id of the newest imported message
 
 	// Messages that are not in the history and whose text may still be in the log. First.MessageID 0: none.
-	First, Last     event.MessageRef
-	FirstAt, LastAt event.Time   // FirstAt is not after the first of them
-	Until           event.Time   // time of a purge that left some because of a hold: of the messages up to this time only those are left
-	Epoch           event.Offset // Holds.Epoch at that purge
-}
-
-func (t *Trail) code(c *wire.Coder) {
-	wire.Str(c, 1, &t.Room)
-	wire.Uint(c, 2, &t.Imported)
-	c.Sub(3, t.First.Code)
-	c.Sub(4, t.Last.Code)
-	wire.Int(c, 5, &t.FirstAt)
-	wire.Int(c, 6, &t.LastAt)
-	wire.Int(c, 7, &t.Until)
-	wire.Uint(c, 8, &t.Epoch)
+	First, Last     event.MessageRef `wire:"3,4"`
+	FirstAt, LastAt event.Time       `wire:"5,6"` // FirstAt is not after the first of them
+	// time of a purge that left some because of a hold: of the messages up to this time only those are left
+	Until event.Time   `wire:"7"`
+	Epoch event.Offset `wire:"8"` // Holds.Epoch at that purge
 }
 
 // Unseen reports whether a purge up to a time may find messages that are not in the history.

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/table"
 	"parley/projections/internal/people"
@@ -14,14 +13,11 @@ import (
 
 // Member is a person who was in a group at some time while a hold named the group. The person stays a custodian as
 // long as the hold names the group, so no change of the directory can take messages out of a hold.
+//
+//wiregen:method code
 type Member struct {
-	Group event.Principal
-	ID    event.UserID
-}
-
-func (m *Member) code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Group)
-	wire.Str(c, 2, &m.ID)
+	Group event.Principal `wire:"1"`
+	ID    event.UserID    `wire:"2"`
 }
 
 func compareMembers(a, b Member) int {

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
@@ -17,18 +16,20 @@ import (
 const PerUser = 1000
 
 // Invitation tells User about the membership in Room. A later one to the same room replaces it.
+//
+//wiregen:method code
 type Invitation struct {
-	User event.Principal
-	Room event.RoomID
-	ID   uint64 // per user, from 1; numbers of replaced and dropped invitations are missing
-	At   event.Time
+	User event.Principal `wire:"1"`
+	Room event.RoomID    `wire:"2"`
+	ID   uint64          `wire:"3"` // per user, from 1; numbers of replaced and dropped invitations are missing
+	At   event.Time      `wire:"4"`
 }
 
 // inbox has the counters of a user. It stays when the invitations are gone, so that no number is used twice.
 type inbox struct {
-	user event.Principal
-	last uint64 // last number used
-	read uint64 // last number seen by the user
+	user event.Principal `wire:"1"`
+	last uint64          `wire:"2"` // last number used
+	read uint64          `wire:"3"` // last number seen by the user
 }
 
 // Box has all invitations. It is a copy-on-write value: Copy takes O(1).
@@ -214,17 +215,4 @@ func (b *Box) Rename(from, to event.Principal, save table.Saver) {
 	if box.user = to; box.last != 0 {
 		b.inboxes.Put(save, &box)
 	}
-}
-
-func (i *Invitation) code(c *wire.Coder) {
-	wire.Str(c, 1, &i.User)
-	wire.Str(c, 2, &i.Room)
-	wire.Uint(c, 3, &i.ID)
-	wire.Int(c, 4, &i.At)
-}
-
-func (i *inbox) code(c *wire.Coder) {
-	wire.Str(c, 1, &i.user)
-	wire.Uint(c, 2, &i.last)
-	wire.Uint(c, 3, &i.read)
 }

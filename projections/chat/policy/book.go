@@ -5,35 +5,42 @@ import (
 	"iter"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
 // Policy is the policy of a scope.
+//
+//wiregen:method code
 type Policy struct {
-	Scope    event.Scope
-	Info     event.PolicyInfo
-	Revision event.Offset
+	Scope    event.Scope      `wire:"1"`
+	Info     event.PolicyInfo `wire:"2"`
+	Revision event.Offset     `wire:"3"`
 }
 
 // Configuration is the configuration of a scope.
+//
+//wiregen:method code
 type Configuration struct {
-	Scope    event.Scope
-	Info     event.ConfigurationInfo
-	Revision event.Offset // 0: never set, these are the defaults
+	Scope    event.Scope             `wire:"1"`
+	Info     event.ConfigurationInfo `wire:"2"`
+	Revision event.Offset            `wire:"3"` // 0: never set, these are the defaults
 }
 
 // Compliance is the compliance configuration of a scope.
+//
+//wiregen:method code
 type Compliance struct {
-	Scope    event.Scope
-	Info     event.ComplianceInfo
-	Revision event.Offset
+	Scope    event.Scope          `wire:"1"`
+	Info     event.ComplianceInfo `wire:"2"`
+	Revision event.Offset         `wire:"3"`
 }
 
 // Grant is the policy that is granted to a user.
+//
+//wiregen:method code
 type Grant struct {
-	User  event.Principal
-	Scope event.Scope
+	User  event.Principal `wire:"1"`
+	Scope event.Scope     `wire:"2"`
 }
 
 // Book has all policies, configurations and grants. It is a copy-on-write value: Copy takes O(1).
@@ -242,27 +249,4 @@ func (b *Book) Rename(save table.Saver, from, to event.Principal) {
 		b.grants.Remove(save, from)
 		b.grants.Put(save, &Grant{to, g.Scope})
 	}
-}
-
-func (p *Policy) code(c *wire.Coder) {
-	wire.Str(c, 1, &p.Scope)
-	c.Sub(2, p.Info.Code)
-	wire.Uint(c, 3, &p.Revision)
-}
-
-func (x *Configuration) code(c *wire.Coder) {
-	wire.Str(c, 1, &x.Scope)
-	c.Sub(2, x.Info.Code)
-	wire.Uint(c, 3, &x.Revision)
-}
-
-func (x *Compliance) code(c *wire.Coder) {
-	wire.Str(c, 1, &x.Scope)
-	c.Sub(2, x.Info.Code)
-	wire.Uint(c, 3, &x.Revision)
-}
-
-func (g *Grant) code(c *wire.Coder) {
-	wire.Str(c, 1, &g.User)
-	wire.Str(c, 2, &g.Scope)
 }

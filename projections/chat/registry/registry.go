@@ -8,47 +8,54 @@ import (
 	"iter"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/roles"
 	"parley/projections/chat/table"
 )
 
 // AddIn is a web page that clients show next to a room.
+//
+//wiregen:method code
 type AddIn struct {
-	ID       event.AddInID
-	Info     event.AddInInfo
-	Revision event.Offset
+	ID       event.AddInID   `wire:"1"`
+	Info     event.AddInInfo `wire:"2"`
+	Revision event.Offset    `wire:"3"`
 }
 
 // Admin is an administrator with role names.
+//
+//wiregen:method code
 type Admin struct {
-	Name  event.Principal
-	Roles []string
+	Name  event.Principal `wire:"1"`
+	Roles []string        `wire:"2"`
 }
 
 // Endpoint is an additional SIP address of the pool.
+//
+//wiregen:method code
 type Endpoint struct {
-	Address     event.Principal
-	DisplayName string
+	Address     event.Principal `wire:"1"`
+	DisplayName string          `wire:"2"`
 }
 
 // Token is a credential of the admin API, known by its hash.
+//
+//wiregen:method code
 type Token struct {
-	ID          event.TokenID
-	Admin       event.Principal
-	SHA256      []byte
-	Expires     event.Time // 0: never
-	Description string
-	Issued      event.Time
-	By          event.Principal // who issued it
-	Revision    event.Offset
+	ID          event.TokenID   `wire:"1"`
+	Admin       event.Principal `wire:"2"`
+	SHA256      []byte          `wire:"3"`
+	Expires     event.Time      `wire:"4"` // 0: never
+	Description string          `wire:"5"`
+	Issued      event.Time      `wire:"6"`
+	By          event.Principal `wire:"7"` // who issued it
+	Revision    event.Offset    `wire:"8"`
 }
 
 // place is the one row for site, active nodes and chosen voters.
 type place struct {
-	site   string
-	active []event.NodeID
-	voters []event.NodeID
+	site   string         `wire:"1"`
+	active []event.NodeID `wire:"2"`
+	voters []event.NodeID `wire:"3"`
 }
 
 // Registry has the add-ins, administrators, tokens, additional SIP addresses, accepting nodes and the site of a pool.
@@ -244,31 +251,4 @@ func (r *Registry) Fold(e *event.Envelope, save table.Saver) (known bool, err er
 		return false, nil
 	}
 	return true, nil
-}
-
-func (a *AddIn) code(c *wire.Coder) {
-	wire.Str(c, 1, &a.ID)
-	c.Sub(2, a.Info.Code)
-	wire.Uint(c, 3, &a.Revision)
-}
-
-func (t *Token) code(c *wire.Coder) {
-	wire.Str(c, 1, &t.ID)
-	wire.Str(c, 2, &t.Admin)
-	c.Bytes(3, &t.SHA256)
-	wire.Int(c, 4, &t.Expires)
-	wire.Str(c, 5, &t.Description)
-	wire.Int(c, 6, &t.Issued)
-	wire.Str(c, 7, &t.By)
-	wire.Uint(c, 8, &t.Revision)
-}
-
-func (a *Admin) code(c *wire.Coder) { wire.Str(c, 1, &a.Name); wire.Strs(c, 2, &a.Roles) }
-
-func (e *Endpoint) code(c *wire.Coder) { wire.Str(c, 1, &e.Address); wire.Str(c, 2, &e.DisplayName) }
-
-func (p *place) code(c *wire.Coder) {
-	wire.Str(c, 1, &p.site)
-	wire.Strs(c, 2, &p.active)
-	wire.Strs(c, 3, &p.voters)
 }

@@ -14,7 +14,6 @@ import (
 	"slices"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/table"
 )
 
@@ -23,26 +22,19 @@ const present = event.Time(math.MaxInt64)
 
 // Owner says that an address was a person's up to a time. So is everything under that address after the owner before: a pool
 // does not know when the authors of imported messages got their addresses.
+//
+//wiregen:method code
 type Owner struct {
-	Address  event.Principal
-	Until    event.Time // included
-	ID       event.UserID
-	Since    event.Time // when the account got the address; 0: it had it in another system
-	Imported event.Time // in that case: when the pool learned of it
-	Name     string     // display name of a person without an account
+	Address  event.Principal `wire:"1"`
+	Until    event.Time      `wire:"2"` // included
+	ID       event.UserID    `wire:"3"`
+	Since    event.Time      `wire:"4"` // when the account got the address; 0: it had it in another system
+	Imported event.Time      `wire:"6"` // in that case: when the pool learned of it
+	Name     string          `wire:"5"` // display name of a person without an account
 }
 
 // Present reports whether an account has the address now.
 func (o *Owner) Present() bool { return o.Until == present }
-
-func (o *Owner) code(c *wire.Coder) {
-	wire.Str(c, 1, &o.Address)
-	wire.Int(c, 2, &o.Until)
-	wire.Str(c, 3, &o.ID)
-	wire.Int(c, 4, &o.Since)
-	wire.Str(c, 5, &o.Name)
-	wire.Int(c, 6, &o.Imported)
-}
 
 func (o *Owner) parts() []string {
 	return []string{string(o.Address), fmt.Sprintf("%016x", int64(o.Until))}

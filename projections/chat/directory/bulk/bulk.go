@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"parley/log/event"
-	"parley/log/wire"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/dn"
 	"parley/projections/chat/directory/plan"
@@ -49,59 +48,35 @@ const (
 //
 // Units, members and groups are given in the forms that plan.Resolve accepts.
 type Row struct {
-	Line   uint32 // line of the file where the row begins, from 1
-	Kind   Kind
-	Remove bool // remove the object; the other fields are ignored
+	Line   uint32 `wire:"1"` // line of the file where the row begins, from 1
+	Kind   Kind   `wire:"2"`
+	Remove bool   `wire:"3"` // remove the object; the other fields are ignored
 
-	Address string // of an account, with or without "sip:"
-	ID      string // GUID; a new object gets it, and so does an account that has none from a directory; empty: found by name
-	Has     Fields
+	Address string `wire:"4"` // of an account, with or without "sip:"
+	// GUID; a new object gets it, and so does an account that has none from a directory; empty: found by name
+	ID  string `wire:"5"`
+	Has Fields `wire:"6"`
 
-	Name        string // of a group or unit; relative name (cn) of an account
-	Unit        string // the unit it is in, for a unit the parent; empty: the top
-	DisplayName string
-	Email       string
-	Description string
-	GivenName   string
-	Surname     string
-	Company     string
-	Enabled     bool
-	Secret      event.Secret // of an account; empty: keeps the old one
+	Name        string       `wire:"7"` // of a group or unit; relative name (cn) of an account
+	Unit        string       `wire:"8"` // the unit it is in, for a unit the parent; empty: the top
+	DisplayName string       `wire:"9"`
+	Email       string       `wire:"10"`
+	Description string       `wire:"11"`
+	GivenName   string       `wire:"12"`
+	Surname     string       `wire:"13"`
+	Company     string       `wire:"14"`
+	Enabled     bool         `wire:"15"`
+	Secret      event.Secret `wire:"16"` // of an account; empty: keeps the old one
 
-	Members  []string // of a group: exactly these, if Has includes them
-	MemberOf []string // groups to which the account or group is added
-	Lenient  bool     // ignore Members that do not exist, such as the computers of another directory
+	Members  []string `wire:"17"` // of a group: exactly these, if Has includes them
+	MemberOf []string `wire:"18"` // groups to which the account or group is added
+	Lenient  bool     `wire:"19"` // ignore Members that do not exist, such as the computers of another directory
 
 	// Only runs of a live directory have these.
-	Origin  event.Origin
-	Leaves  []string // groups, as principals, from which the account or group is removed
-	Joining []string // principals that are added to the group with the ID. Such a row says nothing else, and a group can have several
-}
-
-// Code visits the fields.
-func (r *Row) Code(c *wire.Coder) {
-	wire.Uint(c, 1, &r.Line)
-	wire.Str(c, 2, &r.Kind)
-	c.Bool(3, &r.Remove)
-	wire.Str(c, 4, &r.Address)
-	wire.Str(c, 5, &r.ID)
-	wire.Uint(c, 6, &r.Has)
-	wire.Str(c, 7, &r.Name)
-	wire.Str(c, 8, &r.Unit)
-	wire.Str(c, 9, &r.DisplayName)
-	wire.Str(c, 10, &r.Email)
-	wire.Str(c, 11, &r.Description)
-	wire.Str(c, 12, &r.GivenName)
-	wire.Str(c, 13, &r.Surname)
-	wire.Str(c, 14, &r.Company)
-	c.Bool(15, &r.Enabled)
-	c.Sub(16, r.Secret.Code)
-	wire.Strs(c, 17, &r.Members)
-	wire.Strs(c, 18, &r.MemberOf)
-	c.Bool(19, &r.Lenient)
-	c.Sub(24, r.Origin.Code)
-	wire.Strs(c, 25, &r.Leaves)
-	wire.Strs(c, 26, &r.Joining)
+	Origin event.Origin `wire:"24"`
+	Leaves []string     `wire:"25"` // groups, as principals, from which the account or group is removed
+	// principals that are added to the group with the ID. Such a row says nothing else, and a group can have several
+	Joining []string `wire:"26"`
 }
 
 // BadRow is an invalid row.
