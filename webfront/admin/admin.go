@@ -18,7 +18,6 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"parley/internal/access/lockout"
@@ -36,12 +35,6 @@ import (
 	"parley/search"
 	"parley/webfront/files"
 )
-
-// Prefix begins the path of all routes.
-const Prefix = "/api/v1"
-
-// Elsewhere is the detail of the problem with which listen.https answers while the API is at listen.admin.
-const Elsewhere = "the admin API is not at this address: use the one in listen.admin"
 
 // maxBody is the default limit for the body of a request in bytes. A list of 10,000 principals fits.
 const maxBody = 1 << 20
@@ -106,108 +99,6 @@ type Log interface {
 
 // ErrNotLeader says that only the leader can do this.
 var ErrNotLeader = fmt.Errorf("this node does not lead: %w", chat.ErrUnavailable)
-
-// Member is a node as Raft knows it.
-type Member struct {
-	ID    event.NodeID
-	Addr  string // peer address
-	HTTPS string // of its API; empty if this node does not know it
-	State string // leader, voter, standby, down
-	Admin string // where administrators reach its API; empty: at HTTPS
-	Site  string
-	Vote  string // see NodeStatus
-	// OutOfDescriptors says that the node still calls this one, and reports that it has no free file descriptor.
-	OutOfDescriptors bool
-}
-
-// NodeStatus is the status of a node, a line of `pool status --json`.
-type NodeStatus struct {
-	Node      event.NodeID `json:"node"`
-	State     string       `json:"state" doc:"leader, voter, standby, down; outside: the asked node does not belong to the pool"`
-	Applied   event.Offset `json:"applied" doc:"event offset up to which the node's room state is"`
-	Committed event.Offset `json:"committed" doc:"event offset of the node's committed mark"`
-	Lag       event.Offset `json:"lag" doc:"committed events that it has not applied yet"`
-	Version   string       `json:"version"`
-	Sessions  int          `json:"sessions" doc:"sessions in rooms on this node"`
-	Clients   int          `json:"clients" doc:"SIP clients that are signed in on this node"`
-	Ready     bool         `json:"ready" doc:"its /readyz passes: it serves clients, and its vote counts"`
-	Failing   []string     `json:"failing,omitempty" doc:"names of the checks of its /readyz that fail"`
-	Drained   bool         `json:"drained,omitempty" doc:"it accepts no clients until a restart, or until it is taken back"`
-	Idle      bool         `json:"idle,omitempty" doc:"it is not among the active servers, so it accepts no new SIP clients"`
-	Problems  []string     `json:"problems,omitempty" doc:"checks of its /readyz that fail or warn, with the reason; why it is down"`
-	Unchecked []string     `json:"unchecked,omitempty" doc:"checks of its /readyz that could not look, with the reason"`
-
-	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`
-
-	Site string `json:"site,omitempty" doc:"where it stands"`
-	Vote string `json:"vote,omitempty" doc:"also of a node that is down: yes, no; lent: it gets its vote back when it has caught up; stand-in: it votes until then"`
-}
-
-// The values of NodeStatus.Vote.
-const (
-	VoteYes     = "yes"
-	VoteNo      = "no"
-	VoteLent    = "lent"
-	VoteStandIn = "stand-in"
-)
-
-// Votes reports whether the node counts for the quorum. Before version 0.3 that is not known of a node that is down.
-func (s NodeStatus) Votes() bool {
-	return s.Vote == VoteYes || s.Vote == VoteStandIn || s.Vote == "" && (s.State == StateLeader || s.State == StateVoter)
-}
-
-// FirstRelease reports whether the node runs version 0.1, which reports neither Ready nor Problems, and cannot be drained or restarted
-// through the API.
-func (s NodeStatus) FirstRelease() bool { return !event.Knows(s.Version, "v0.2") }
-
-// Disputes reports whether the node accepts no commands because it and another one have committed different events.
-func (s NodeStatus) Disputes() bool { return s.Reports("one-history") }
-
-// Reports says whether a health check of the node fails or warns.
-func (s NodeStatus) Reports(check string) bool {
-	return slices.ContainsFunc(s.Problems, func(p string) bool { return strings.HasPrefix(p, check+": ") })
-}
-
-// WhyNotReady returns the problem that keeps the node from being ready, or "" if it reports none. A node before version
-// 0.4 does not tell failures from warnings, so its first problem is taken.
-func (s NodeStatus) WhyNotReady() string {
-	for _, problem := range s.Problems {
-		check, _, _ := strings.Cut(problem, ": ")
-		if len(s.Failing) == 0 || slices.Contains(s.Failing, check) {
-			return problem
-		}
-	}
-	return ""
-}
-
-// FeedStatus is the status of a compliance feed, a line of `feed list --json`.
-type FeedStatus struct {
-	Feed             string       `json:"feed"`
-	Adapter          string       `json:"adapter"`
-	State            string       `json:"state" doc:"standby (the owner did not answer), starting, catching_up, waiting, delivering, failing, paused"`
-	Owner            event.NodeID `json:"owner"`
-	Epoch            uint64       `json:"epoch"`
-	Offset           event.Offset `json:"offset" doc:"of the last receipt"`
-	Backlog          uint64       `json:"backlog" doc:"events after the last receipt"`
-	OldestAgeSeconds float64      `json:"oldest_age_seconds"`
-	LastError        string       `json:"last_error" doc:"error of the last attempt; empty after a success"`
-	FilesError       string       `json:"files_error,omitempty" doc:"files in its directory or bucket that are missing, altered or foreign, and how to mend them; a directory is checked every 5 seconds"`
-	Refused          string       `json:"refused,omitempty" doc:"what the target has refused for good and nobody has released, and what to do"`
-	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
-	Reason           string       `json:"reason" doc:"reason of a pause"`
-	Untried          bool         `json:"untried,omitempty" doc:"it has delivered nothing since it was last set or resumed, so its target may not work"`
-}
-
-// ProjectionStatus is the status of derived data on one node, a line of `projection list --json`.
-type ProjectionStatus struct {
-	Projection string       `json:"projection"`
-	Node       event.NodeID `json:"node"`
-	Version    int          `json:"version"`
-	State      string       `json:"state" doc:"running, rebuilding, stopped"`
-	Offset     event.Offset `json:"offset"`
-	Lag        event.Offset `json:"lag"`
-	LastError  string       `json:"last_error"`
-}
 
 // Credential is an administrator who is defined in the node's configuration. Without roles in the pool such an
 // administrator may do everything.

@@ -17,26 +17,6 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// Self describes the caller.
-type Self struct {
-	Admin event.Principal `json:"admin"`
-	Roles []string        `json:"roles"`
-	May   []roles.Action  `json:"may" doc:"actions that these roles allow"`
-}
-
-// Admin is an administrator with roles and allowed actions.
-type Admin struct {
-	Admin      event.Principal `json:"admin" doc:"admin:NAME, or the address of an account"`
-	Roles      []string        `json:"roles" doc:"such as administrator, auditor or compliance-officer"`
-	Tokens     int             `json:"tokens" doc:"number of valid tokens that the pool has issued"`
-	Configured bool            `json:"configured" doc:"has a credential in the configuration of the node that answers"`
-}
-
-// AdminChange is the body of PATCH /admins/{admin}.
-type AdminChange struct {
-	Roles *objects.ListChange `json:"roles,omitempty" doc:"names of roles"`
-}
-
 func (a *API) adminRoutes() []route {
 	return []route{
 		{method: "GET", path: "/admins", right: roles.AdminRead, summary: "Administrators with their roles", out: []Admin{}, handle: a.listAdmins},
@@ -177,30 +157,6 @@ func changeRoles(c caller, p event.Principal, old []string, change *objects.List
 		return nil, chat.Refuse(chat.CodeConflict, "%s cannot remove their own role %s; another administrator can", p, roles.Administrator).About(p)
 	}
 	return &chat.ChangeAdmin{Admin: p, Roles: set}, nil
-}
-
-// Token is an issued token without its secret.
-type Token struct {
-	Token       event.TokenID   `json:"token" doc:"GUID of the token"`
-	Admin       event.Principal `json:"admin"`
-	Roles       []string        `json:"roles" doc:"of the administrator"`
-	Description string          `json:"description"`
-	Expires     string          `json:"expires" doc:"empty: never"`
-	Expired     bool            `json:"expired"`
-	IssuedAt    string          `json:"issued_at"`
-	IssuedBy    event.Principal `json:"issued_by"`
-	Revision    event.Offset    `json:"revision"`
-}
-
-// TokenChange is the body of POST. The caller makes the token, of at least 256 random bits, and sends only its hash. So
-// the token is stored nowhere, and a lost answer does no harm.
-type TokenChange struct {
-	Admin       *string  `json:"admin,omitempty" doc:"NAME or admin:NAME, or the address of an account; required"`
-	Roles       []string `json:"roles,omitempty" doc:"roles to add to those of the administrator"`
-	SHA256      *string  `json:"sha256,omitempty" doc:"SHA-256 of the token in hex; required"`
-	Expires     *string  `json:"expires,omitempty" doc:"RFC 3339; absent: never"`
-	Description *string  `json:"description,omitempty"`
-	objects.Seen
 }
 
 func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *TokenChange] {

@@ -17,40 +17,6 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// ApprovalRule says whether some changes need a second administrator.
-type ApprovalRule struct {
-	On             bool              `json:"on"`
-	By             event.Principal   `json:"by" doc:"who turned it on"`
-	Since          string            `json:"since"`
-	Administrators []event.Principal `json:"administrators" doc:"who can ask and approve; each counts as a person of their own"`
-	Waiting        int               `json:"waiting" doc:"requests that the caller can see, without lapsed ones"`
-}
-
-// Approval is a request that waits for a second administrator.
-type Approval struct {
-	Approval  event.Offset      `json:"approval" doc:"its number: the offset of its event"`
-	Applicant event.Principal   `json:"applicant"`
-	AskedAt   string            `json:"asked_at"`
-	Expires   string            `json:"expires"`
-	What      string            `json:"what" doc:"what needs the approval, in words"`
-	Reason    string            `json:"reason"`
-	Approvers []event.Principal `json:"approvers" doc:"who can approve it now; nobody if it has lapsed"`
-	Room      event.RoomID      `json:"room_id,omitempty" doc:"whose messages it erases"`
-	Messages  []uint64          `json:"message_ids,omitempty" doc:"the first hundred, unless it clears or removes the room"`
-
-	State  string  `json:"state" doc:"waiting, or lapsed"`
-	Lapsed string  `json:"lapsed,omitempty" doc:"why it can no longer be approved: what it reaches has changed"`
-	Reach  string  `json:"reach,omitempty" doc:"the rooms, people and revisions that it was asked for, in words"`
-	Effect *Effect `json:"effect,omitempty" doc:"what it would do now"`
-}
-
-// ApprovalEnded is the answer to an approval, and to its refusal or withdrawal.
-type ApprovalEnded struct {
-	Approval event.Offset `json:"approval"`
-	Offset   event.Offset `json:"offset"`
-	Note     string       `json:"note,omitempty" doc:"of a removal, for people: where copies stay"`
-}
-
 func (a *API) approvalRoutes() []route {
 	const rule, one = "/approval-rule", "/approvals/{approval}"
 	return []route{

@@ -1,11 +1,6 @@
 package admin
 
 import (
-	"bytes"
-	"context"
-	"encoding/base64"
-	"encoding/json"
-	"io"
 	"net/http"
 
 	"parley/internal/answer"
@@ -13,54 +8,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
-
-// Backups copies the log for backups. It chooses the format.
-type Backups interface {
-	// Continues returns an error if the log does not continue the backup that ended at a place.
-	Continues(after string) error
-	// Copy writes what was committed after it. Unless files is nil, the contents of the files follow that users have shared after
-	// this event.
-	Copy(ctx context.Context, after string, files *event.Offset, w io.Writer) error
-}
-
-// BackupHistory is what Backups may also do.
-type BackupHistory interface {
-	// Last returns the last backup to a destination, or with "" the last one of this pool.
-	Last(ctx context.Context, to string) (BackupRun, error)
-}
-
-// BackupRun is a backup as the log records it: when it begins, so it may have failed.
-type BackupRun struct {
-	At int64           `json:"at" doc:"when it began, in seconds since 1970; 0: the log records none"`
-	By event.Principal `json:"by,omitempty" doc:"the administrator, or the node with a schedule"`
-	To string          `json:"to,omitempty" doc:"the directory, or s3://BUCKET/DIR; not recorded before 0.4"`
-}
-
-// ScheduledBackup is the state of the backups that the leader makes.
-type ScheduledBackup struct {
-	To      string `json:"to" doc:"the directory, or s3://BUCKET/DIR"`
-	Every   int64  `json:"every_seconds" doc:"the time between two backups"`
-	Last    int64  `json:"last" doc:"up to when the backup has the log, in seconds since 1970; 0: there is none"`
-	Failing bool   `json:"failing" doc:"the last attempt has failed; the health check backup says why"`
-}
-
-// BackupPiece is a part of the copy. The client joins the parts.
-type BackupPiece struct {
-	Data []byte `json:"data"`
-}
-
-// PieceOf returns the data of a line with a BackupPiece. The usual form is read without package json, which takes most of the time of
-// a large backup otherwise.
-func PieceOf(line []byte) ([]byte, error) {
-	text, begins := bytes.CutPrefix(line, []byte(`{"data":"`))
-	text, ends := bytes.CutSuffix(text, []byte(`"}`))
-	if b, err := base64.StdEncoding.AppendDecode(nil, text); begins && ends && err == nil {
-		return b, nil
-	}
-	var p BackupPiece
-	err := json.Unmarshal(line, &p)
-	return p.Data, err
-}
 
 func (a *API) backupRoutes() []route {
 	return []route{{method: "GET", path: "/backup", right: roles.BackupRun, recorded: true, lines: true, out: BackupPiece{}, handle: a.backup,
@@ -148,7 +95,7 @@ func (p *pieces) flush() error {
 	if len(p.buf) == 0 {
 		return nil
 	}
-	err := p.out.Add(BackupPiece{p.buf})
+	err := p.out.Add(BackupPiece{Data: p.buf})
 	p.buf = p.buf[:0]
 	return err
 }

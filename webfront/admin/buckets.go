@@ -18,36 +18,6 @@ import (
 	"parley/webfront/internal/download"
 )
 
-// FeedDelivery is a receipt of a feed.
-type FeedDelivery struct {
-	First       event.Offset `json:"first"`
-	Last        event.Offset `json:"last"`
-	At          string       `json:"at" doc:"time of the receipt"`
-	Name        string       `json:"name" doc:"of the file, or of the list of several; empty: there was nothing to write"`
-	Bytes       uint64       `json:"bytes"`
-	SHA256      string       `json:"sha256"`
-	Folder      string       `json:"folder,omitempty" doc:"in a locked bucket, as s3://BUCKET/FOLDER; absent: the feed had another target"`
-	Version     string       `json:"version,omitempty" doc:"of the object with that name"`
-	LockMode    string       `json:"lock_mode,omitempty" doc:"compliance or governance"`
-	LockedUntil string       `json:"locked_until,omitempty" doc:"each object of the delivery is locked at least until then"`
-}
-
-// BucketFault is an object in a locked bucket that is not as the receipts say.
-type BucketFault struct {
-	Name string `json:"name" doc:"its address"`
-	What string `json:"what" doc:"missing, altered, marker (deleted), version, lock (too weak), archived or foreign"`
-	Text string `json:"text" doc:"what follows the name in a sentence"`
-}
-
-// BucketLine is a line of what is read back from the locked buckets of a feed.
-type BucketLine struct {
-	File     string        `json:"file,omitempty" doc:"name of a file; its parts come in order"`
-	Data     []byte        `json:"data,omitempty" doc:"part of the file"`
-	Fault    *BucketFault  `json:"fault,omitempty"`
-	Delivery *FeedDelivery `json:"delivery,omitempty" doc:"follows its files and faults"`
-	Ended    bool          `json:"ended,omitempty" doc:"true in the last line: the answer is complete"`
-}
-
 func (a *API) bucketRoutes() []route {
 	return []route{
 		{method: "GET", path: "/locked-buckets", right: roles.FeedRead, out: []string{}, handle: a.listBuckets,

@@ -18,67 +18,9 @@ import (
 	"parley/webfront/internal/download"
 )
 
-// CaseQuery selects what some people did in some rooms, for an auditor.
-type CaseQuery struct {
-	Rooms, People []string // empty: all
-	Since, Until  event.Time
-	Format        string // an adapter
-	Options       map[string]string
-	Earlier       int64 // size of an earlier checkpoint, to prove that the log continues it; 0: none
-	SelectedOnly  bool  // tell nothing of other events
-	Version       int64 // the highest N of the format parley-case/N that the caller reads; 0 means 1
-	Page          bool  // with a page, as the zip file has it. The pieces of each file then follow each other
-
-	WithConversations bool        // also what others wrote in the direct conversations of People
-	Groups            []CaseGroup // whose members are among People
-	EarlierOwners     []CaseEarlierOwner
-	notes             []string // for the caller: who is left out
-	limits            *event.Disclosure
-}
-
-// SetLimits tells the API to which rooms, people and times a Prover has resolved the query. A Prover calls it before
-// it begins, and again before the first piece if they have grown. Otherwise the read is recorded as one of everything.
-func (q *CaseQuery) SetLimits(limits event.Disclosure) {
-	if q.limits != nil {
-		*q.limits = limits
-	}
-}
-
-// CaseCount says how much a case has.
-type CaseCount struct {
-	Messages  int    `json:"messages" doc:"each correction and withdrawal counts"`
-	Rooms     int    `json:"rooms" doc:"with these messages"`
-	People    int    `json:"people" doc:"who wrote them"`
-	Files     int    `json:"files" doc:"that were shared, and that the pool still has"`
-	FileBytes uint64 `json:"file_bytes"`
-	Notes     string `json:"notes,omitempty" doc:"who is left out, such as earlier owners; one note a line"`
-}
-
 // caseCounter is a Prover that can count a case without making it.
 type caseCounter interface {
 	Count(context.Context, CaseQuery) (CaseCount, error)
-}
-
-// ImportedLater counts messages of a case that were posted in its time, and imported after it.
-type ImportedLater struct {
-	Messages int    `json:"messages"`
-	First    string `json:"first" doc:"when the first was imported"`
-	Last     string `json:"last"`
-}
-
-// CorrectedLater counts messages of a case that their authors corrected or withdrew after its time.
-type CorrectedLater struct {
-	Messages int    `json:"messages"`
-	First    string `json:"first" doc:"when the first was corrected or withdrawn"`
-	Last     string `json:"last"`
-}
-
-// CaseLacks says what a case does not have, although one may expect it there.
-type CaseLacks struct {
-	Later   *ImportedLater
-	Newer   *CorrectedLater
-	Unshown map[string]int // events by kind that the format cannot have
-	Vouched int            // with SelectedOnly: events that only the signature of the case vouches for
 }
 
 func (a *API) caseRoutes() []route {
@@ -116,8 +58,8 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, Prover, Cas
 		if err := a.resolveCasePeople(r.Context(), &q); err != nil {
 			return err
 		}
-		addWarnings(w, q.notes)
-		q.limits = new(event.Disclosure)
+		addWarnings(w, q.Notes)
+		q.Limits = new(event.Disclosure)
 		select {
 		case a.rebuilds <- struct{}{}:
 			defer func() { <-a.rebuilds }()
@@ -163,12 +105,12 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p Prover, q Case
 	q.Version = max(q.Version, zipVersion)
 	n, err := counter.Count(r.Context(), q)
 	if err == nil {
-		err = a.recordPolled(r, *q.limits)
+		err = a.recordPolled(r, *q.Limits)
 	}
 	if err != nil {
 		return err
 	}
-	n.Notes = strings.Join(q.notes, "\n")
+	n.Notes = strings.Join(q.Notes, "\n")
 	return answer.JSON(w, http.StatusOK, n)
 }
 
@@ -190,7 +132,7 @@ type caseExport struct {
 }
 
 func (x *caseExport) record() error {
-	scope := *x.query.limits
+	scope := *x.query.Limits
 	scope.Messages, scope.Details, scope.SearchWords = true, true, true
 	scope.Files = x.query.Options["files"] != "" && x.query.Options["files"] != "false"
 	x.conversations = len(scope.Conversations)
@@ -201,7 +143,7 @@ func (x *caseExport) record() error {
 // cover that end.
 func (x *caseExport) showing(write func(name string, piece []byte) error) func(string, []byte) error {
 	cover := sync.OnceValue(func() error {
-		if len(x.query.limits.Conversations) > x.conversations { // somebody has just begun one
+		if len(x.query.Limits.Conversations) > x.conversations { // somebody has just begun one
 			if err := x.record(); err != nil {
 				return err
 			}

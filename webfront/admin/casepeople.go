@@ -5,28 +5,9 @@ import (
 	"slices"
 
 	"parley/internal/objects"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"
 )
-
-// CaseVersionCustodians is the CaseQuery.Version of callers who can read cases with direct conversations, groups,
-// earlier owners and renamed authors.
-const CaseVersionCustodians = 3
-
-// CaseGroup is a group whose present members are among the people of a case.
-type CaseGroup struct {
-	Name    string
-	Members int
-}
-
-// CaseEarlierOwner is somebody who had the address or the name of one of the people of a case, and is left out.
-type CaseEarlierOwner struct {
-	Had     string     // the address, or the display name
-	Until   event.Time // 0: it is not known
-	Name    string
-	Address event.Principal // that selects this person
-}
 
 // resolveCasePeople replaces the groups and holds in a query by their people, and finds the earlier owners that the
 // query leaves out. The prover looks the other names up in the log, which also knows removed people.
@@ -59,9 +40,9 @@ func (a *API) resolveCasePeople(ctx context.Context, q *CaseQuery) error {
 		return owner.Until != 0 && owner.Until < q.Since
 	})
 	for _, owner := range owners {
-		q.EarlierOwners = append(q.EarlierOwners, CaseEarlierOwner{owner.Had, owner.Until, owner.Name, owner.AskAs})
+		q.EarlierOwners = append(q.EarlierOwners, CaseEarlierOwner{Had: owner.Had, Until: owner.Until, Name: owner.Name, Address: owner.AskAs})
 	}
-	q.notes = append(q.notes, custodians.Notes(owners)...)
+	q.Notes = append(q.Notes, custodians.Notes(owners)...)
 	return nil
 }
 
@@ -76,8 +57,8 @@ func (a *API) addCaseGroup(ctx context.Context, state *chat.State, q *CaseQuery,
 		return err
 	}
 	id, _ := named[0].Group()
-	q.Groups = append(q.Groups, CaseGroup{state.Directory().Group(id).Info.Name, len(members.People)})
-	q.notes = append(q.notes, members.Notes[0]) // the others name earlier owners, which the caller finds for all people
+	q.Groups = append(q.Groups, CaseGroup{Name: state.Directory().Group(id).Info.Name, Members: len(members.People)})
+	q.Notes = append(q.Notes, members.Notes[0]) // the others name earlier owners, which the caller finds for all people
 	for _, member := range members.People {
 		q.People = append(q.People, member.Address())
 	}

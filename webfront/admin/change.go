@@ -15,22 +15,13 @@ import (
 	"parley/internal/access/apart"
 	"parley/internal/answer"
 	"parley/internal/base/wait"
-	"parley/internal/dump"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
 
-// KeyHeader is the header with a key that identifies a request when it is repeated
-// (draft-ietf-httpapi-idempotency-key-header).
-const KeyHeader = "Idempotency-Key"
-
 // maxKey is the maximum length of the key in bytes.
 const maxKey = 255
-
-// UnconfirmedHeader is the header that names the nodes which had not applied a change when it was answered, and why. It
-// is missing if all had.
-const UnconfirmedHeader = "Parley-Unconfirmed"
 
 // originOf returns the origin of a command. parts identify the command for retries.
 func (a *API) originOf(c caller, words ...string) chat.Origin {
@@ -101,20 +92,6 @@ func withBody[T any](a *API, change func(http.ResponseWriter, *http.Request, cha
 	}
 }
 
-// WhatIf is the answer to a request with what_if.
-type WhatIf struct {
-	WhatIf bool           `json:"what_if"`
-	Events []dump.RawLine `json:"events" doc:"events that would be written; empty: nothing would change"`
-	Losing *Losing        `json:"losing,omitempty" doc:"who would lose access, whether they are connected or not"`
-
-	Opening *apart.Opening `json:"opening,omitempty" doc:"who would leave a side of a barrier, or get rooms across one"`
-
-	NeedsApproval []string `json:"needs_approval,omitempty" doc:"what in it would need a reason and a second administrator, in words"`
-
-	LowersCoverage []string `json:"lowers_coverage,omitempty" doc:"where approvals are off: what messages would lose"`
-	Effect         *Effect  `json:"effect,omitempty" doc:"of a change that needs an approval, or of an approval"`
-}
-
 func asksWhatIf(r *http.Request) bool { return r.URL.Query().Get(whatIf.Name) == "true" }
 
 // submit decides a command (what_if=true) or commits it. done writes the answer after a commit.
@@ -167,7 +144,7 @@ func (a *API) foresee(ctx context.Context, w http.ResponseWriter, reqs ...chat.R
 		}
 	}
 	warnOfCoverage(w, out.LowersCoverage)
-	for _, text := range out.compareAccess(viewer, s, all.Events, a.Now()) {
+	for _, text := range compareAccess(&out, viewer, s, all.Events, a.Now()) {
 		w.Header().Add(WarningHeader, text)
 	}
 	return answer.JSON(w, http.StatusOK, out)

@@ -10,25 +10,6 @@ import (
 	"parley/projections/chat"
 )
 
-// ComplianceOverview says which controls are in force, and what waits for a decision.
-type ComplianceOverview struct {
-	ApprovalsOn      bool          `json:"approvals_on" doc:"risky changes need a second administrator"`
-	OpenRequests     int           `json:"open_requests" doc:"requests that the caller can see, without lapsed ones"`
-	WaitingCrossings int           `json:"waiting_crossings" doc:"wall crossings that wait for an approval"`
-	Holds            int           `json:"holds" doc:"legal holds in force"`
-	Barriers         int           `json:"barriers" doc:"information barriers"`
-	Categories       int           `json:"categories" doc:"all categories"`
-	Gaps             []CategoryGap `json:"gaps" doc:"categories without an archive or a minimum retention, by name"`
-}
-
-// CategoryGap is a category that lacks an archive, a minimum retention, or both.
-type CategoryGap struct {
-	Category        string           `json:"category"`
-	ID              event.CategoryID `json:"id"`
-	Archive         string           `json:"archive" doc:"all_rooms; paused: only by paused feeds; some_rooms; none"`
-	KeepAtLeastDays uint64           `json:"keep_at_least_days" doc:"the minimum retention; 0: none"`
-}
-
 // The values of CategoryGap.Archive.
 const (
 	archiveAllRooms  = "all_rooms"

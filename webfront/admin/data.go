@@ -31,12 +31,6 @@ import (
 // is checked.
 const maxArchive = 64 << 30
 
-// ImportProgress is the progress of an import.
-type ImportProgress struct {
-	Pass string `json:"pass" doc:"check, import or compare"`
-	Rows int    `json:"rows_done"`
-}
-
 // roomsInResult limits the length of the result's line.
 const roomsInResult = 1000
 
@@ -120,12 +114,12 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 	a.recordRefusedInStream(r, err)
 	compared := len(res.Rooms) > 0
 	for ; len(res.Rooms) > roomsInResult || len(res.Rooms) > 0 && err != nil; res.Rooms = res.Rooms[1:] {
-		if err := out.Add(comparedRoom{ImportProgress{"compare", res.Rows}, &res.Rooms[0]}); err != nil {
+		if err := out.Add(comparedRoom{ImportProgress{Pass: "compare", Rows: res.Rows}, &res.Rooms[0]}); err != nil {
 			return out.End(err)
 		}
 	}
 	if err != nil && compared {
-		if err := out.Add(failedProof{ImportProgress{"compare", res.Rows}, &res}); err != nil {
+		if err := out.Add(failedProof{ImportProgress{Pass: "compare", Rows: res.Rows}, &res}); err != nil {
 			return out.End(err)
 		}
 	}
@@ -175,7 +169,7 @@ func progress(s *answer.Stream) func(pass string, rows int) {
 	return func(pass string, rows int) {
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressEvery)
-			_ = s.Object(ImportProgress{pass, rows}) // if the client has gone, the request's context ends
+			_ = s.Object(ImportProgress{Pass: pass, Rows: rows}) // if the client has gone, the request's context ends
 		}
 	}
 }
@@ -212,48 +206,6 @@ func (a *API) spool(body io.Reader) (*os.File, []byte, error) {
 
 // maxImport is the maximum size of an import of the directory in bytes. 200,000 accounts fit.
 const maxImport = 256 << 20
-
-// ImportRow is one account, group or organisational unit of an import. Missing fields stay as they are; in a new object
-// they are empty, and a new account is enabled.
-type ImportRow struct {
-	Line        uint32    `json:"line" doc:"line of the file, for messages"`
-	Kind        string    `json:"kind" doc:"user, group or ou"`
-	Remove      bool      `json:"remove,omitempty" doc:"remove the object"`
-	Address     string    `json:"address,omitempty" doc:"of an account"`
-	ID          string    `json:"id,omitempty" doc:"GUID; an account that has it gets the address"`
-	Name        *string   `json:"name,omitempty"`
-	Unit        *string   `json:"unit,omitempty" doc:"distinguished name of the organisational unit; for a unit, its parent"`
-	DisplayName *string   `json:"display_name,omitempty"`
-	Email       *string   `json:"email,omitempty"`
-	Description *string   `json:"description,omitempty"`
-	GivenName   *string   `json:"given_name,omitempty"`
-	Surname     *string   `json:"surname,omitempty"`
-	Company     *string   `json:"company,omitempty"`
-	Enabled     *bool     `json:"enabled,omitempty"`
-	Password    *string   `json:"password,omitempty"`
-	Members     *[]string `json:"members,omitempty" doc:"of a group: replaces all members"`
-	MemberOf    []string  `json:"member_of,omitempty" doc:"groups to which the object is added"`
-	Lenient     bool      `json:"lenient,omitempty" doc:"ignore members that are not in the directory"`
-}
-
-// ImportDirectory is the body of POST /directory/import.
-type ImportDirectory struct {
-	Rows []ImportRow `json:"rows"`
-}
-
-// DirectoryImported is the answer to POST /directory/import.
-type DirectoryImported struct {
-	Rows    int          `json:"rows"`
-	Changed int          `json:"changed" doc:"events that were written, or would be with what_if"`
-	Offset  event.Offset `json:"offset" doc:"offset of the last event; 0: none"`
-	WhatIf  bool         `json:"what_if"`
-	// Header UnconfirmedHeader, because the answer has begun already.
-	Unconfirmed string `json:"unconfirmed,omitempty" doc:"nodes that have not applied it yet, and why"`
-
-	Walls *[]string `json:"walls,omitempty" doc:"for people: who is on both sides of a wall, or moves at one"`
-
-	Coverage *[]string `json:"coverage,omitempty" doc:"for people: whose messages are less protected afterwards"`
-}
 
 func (a *API) directoryRoutes() []route {
 	return []route{{method: "POST", path: "/directory/import", right: roles.UserChange, imports: true, in: ImportDirectory{}, out: DirectoryImported{}, lines: true, params: []param{whatIf}, maxBody: maxImport,

@@ -16,38 +16,6 @@ import (
 	"parley/projections/chat"
 )
 
-// Effect is the preview of a change that needs an approval. The applicant and the approver get the same one.
-type Effect struct {
-	Summary []string `json:"summary" doc:"for people: the other fields in sentences"`
-
-	Erased   int            `json:"erased" doc:"messages that it erases or replaces, or that expire by it at once"`
-	Released int            `json:"released" doc:"messages that leave a legal hold"`
-	Rooms    []RoomEffect   `json:"rooms" doc:"that have such messages, those with the most first; at most 1000"`
-	People   []PersonEffect `json:"people" doc:"who loses coverage, by address; at most 1000"`
-
-	RoomCount      int    `json:"room_count" doc:"the number of all these rooms"`
-	PeopleCount    int    `json:"people_count" doc:"the number of all these people"`
-	UncountedRooms int    `json:"uncounted_rooms" doc:"rooms that it reaches, and that were too long to count"`
-	Replacement    string `json:"replacement,omitempty" doc:"the text that is put in the place of the messages"`
-
-	Unavailable string `json:"unavailable,omitempty" doc:"why nothing was counted; the numbers then mean nothing"`
-}
-
-// RoomEffect is what a change does to the messages of one room.
-type RoomEffect struct {
-	ID       event.RoomID `json:"room_id"`
-	Room     string       `json:"room"`
-	Erased   int          `json:"erased"`
-	Released int          `json:"released"`
-}
-
-// PersonEffect is somebody whose messages a change leaves less protected.
-type PersonEffect struct {
-	User     event.Principal `json:"user"`
-	Name     string          `json:"name"`
-	Released int             `json:"released" doc:"their messages that leave a legal hold"`
-}
-
 const (
 	maxEffectRows    = 1000      // rooms, and people
 	maxEffectLines   = 20        // of each in the summary
@@ -150,8 +118,8 @@ func (x *effectCounter) effectOf(ctx context.Context, events []event.Draft, loss
 			out.Released += row.Released
 		}
 	}
-	out.fill(x.before, released)
-	out.summarize(len(changes) > 0)
+	fillEffect(out, x.before, released)
+	summarizeEffect(out, len(changes) > 0)
 	return out, nil
 }
 
@@ -270,8 +238,8 @@ func (x *effectCounter) count(ctx context.Context, c *roomChange, among auditind
 	return row, true, nil
 }
 
-// fill sorts and shortens the lists.
-func (e *Effect) fill(s *chat.State, released map[event.Principal]int) {
+// fillEffect sorts and shortens the lists.
+func fillEffect(e *Effect, s *chat.State, released map[event.Principal]int) {
 	slices.SortFunc(e.Rooms, func(a, b RoomEffect) int {
 		return cmp.Or(b.Erased-a.Erased, b.Released-a.Released, strings.Compare(a.Room, b.Room))
 	})
@@ -283,8 +251,8 @@ func (e *Effect) fill(s *chat.State, released map[event.Principal]int) {
 	}
 }
 
-// summarize writes the summary. reachesRooms says that the change could concern messages that exist.
-func (e *Effect) summarize(reachesRooms bool) {
+// summarizeEffect writes the summary. reachesRooms says that the change could concern messages that exist.
+func summarizeEffect(e *Effect, reachesRooms bool) {
 	e.Summary = []string{}
 	say := func(format string, args ...any) { e.Summary = append(e.Summary, fmt.Sprintf(format, args...)) }
 	switch {

@@ -9,19 +9,6 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// FactorRule is the answer to /second-factor.
-type FactorRule struct {
-	Required    bool              `json:"required" doc:"accounts with a role need a second factor to use the console"`
-	Enrolled    []event.Principal `json:"enrolled" doc:"accounts with a role and a passkey or an authenticator app"`
-	NotEnrolled []event.Principal `json:"not_enrolled" doc:"the other accounts with a role"`
-}
-
-// FactorsReset is the answer to DELETE /users/{user}/second-factors.
-type FactorsReset struct {
-	User   event.Principal `json:"user"`
-	Offset event.Offset    `json:"offset"`
-}
-
 func (a *API) factorRoutes() []route {
 	return []route{
 		{method: "GET", path: "/second-factor", right: roles.AdminRead, out: FactorRule{}, handle: show(a.factorRule),

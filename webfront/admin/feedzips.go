@@ -115,7 +115,7 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover Prover) er
 		})
 	}
 	if err == nil {
-		err = a.textsInto(ctx, z, prover, feed, ProvenRange{p.First, p.Last, p.End, p.Size}, len(replayed) > 0)
+		err = a.textsInto(ctx, z, prover, feed, ProvenRange{First: p.First, Last: p.Last, End: p.End, Size: p.Size}, len(replayed) > 0)
 	}
 	return a.endZip(r, z, err)
 }

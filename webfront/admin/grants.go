@@ -5,23 +5,9 @@ import (
 
 	"parley/internal/answer"
 	"parley/internal/objects"
-	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
-
-// GrantPolicy is the body of POST /policies/grant (Grant-CsPersistentChatPolicy).
-type GrantPolicy struct {
-	Users  []string `json:"users" doc:"at least one"`
-	Policy *string  `json:"policy" doc:"name of a policy for users; null revokes the users' grants"`
-}
-
-// Granted is the answer to POST /policies/grant.
-type Granted struct {
-	Users  []event.Principal `json:"users"`
-	Policy event.Scope       `json:"policy"`
-	Offset event.Offset      `json:"offset"`
-}
 
 func (a *API) grantRoutes() []route {
 	return []route{{method: "POST", path: "/policies/grant", right: roles.PolicyGrant, summary: "Grant a policy to users, to all of them or none",

@@ -24,15 +24,6 @@ type KeyRing interface {
 	Vouch(e event.SigningKeyRotated) (event.SigningKeyRotated, error)
 }
 
-// RotateKey is the body of POST /keys.
-type RotateKey struct {
-	Key         string       `json:"key" doc:"the new public key, or the hash in it (8 hexadecimal digits)"`
-	Revoke      bool         `json:"revoke,omitempty" doc:"the old key is compromised: its checkpoints from revoked_from on are not valid"`
-	RevokedFrom event.Offset `json:"revoked_from,omitempty" doc:"size of the first checkpoint that is not valid; default: the present size of the log"`
-	Reason      string       `json:"reason,omitempty"`
-	Force       bool         `json:"force,omitempty" doc:"rotate even if a node does not answer or does not have the key; it cannot sign until it has"`
-}
-
 func (a *API) keyRoutes() []route {
 	return []route{
 		{method: "GET", path: "/node/keys", right: roles.PoolRead, nodes: true, out: objects.NodeKeys{}, handle: a.nodeKeys,

@@ -177,30 +177,13 @@ func checkRange(from, to, head event.Offset) error {
 	return nil
 }
 
-// VerifyResult is the result of a verification.
-type VerifyResult struct {
-	OK    bool         `json:"ok"`
-	First event.Offset `json:"first" doc:"0: the log was empty"`
-	Last  event.Offset `json:"last"`
-	Chain string       `json:"chain" doc:"after the last event, in hex"`
-	Trees []Tree       `json:"trees,omitempty" doc:"for each requested size"`
-	// Restored tells a pool that was made from a backup from the one that was backed up: up to there they have the same events.
-	Restored bool `json:"restored,omitempty" doc:"a new pool began after the last event, with this log from a backup"`
-}
-
-// VerifyProgress is the progress of a verification.
-type VerifyProgress struct {
-	Done  event.Offset `json:"done"`
-	Total event.Offset `json:"total"`
-}
-
 // progressIn returns a function that writes a line of progress now and then.
 func progressIn(s *answer.Stream) func(done, total event.Offset) {
 	next := time.Now().Add(progressEvery)
 	return func(done, total event.Offset) {
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressEvery)
-			_ = s.Object(VerifyProgress{done, total}) // if the client has gone, the request's context ends
+			_ = s.Object(VerifyProgress{Done: done, Total: total}) // if the client has gone, the request's context ends
 		}
 	}
 }

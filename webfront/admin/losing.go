@@ -9,23 +9,6 @@ import (
 	"parley/projections/chat/directory"
 )
 
-// Losing says whom a change would shut out. Its events name only those who are in a room at that moment.
-type Losing struct {
-	Users []Loss `json:"users" doc:"by address"`
-	More  int    `json:"more" doc:"further users who may lose access; their rooms were not compared"`
-}
-
-// Loss is what one user would lose.
-type Loss struct {
-	User       event.Principal `json:"user"`
-	Name       string          `json:"name"`
-	Chat       bool            `json:"chat" doc:"the user could no longer use persistent chat at all"`
-	Categories []string        `json:"categories,omitempty" doc:"that would no longer admit the user"`
-	Rooms      []string        `json:"rooms,omitempty" doc:"the first 5 that the user could no longer enter"`
-	RoomCount  int             `json:"room_count" doc:"the number of all these rooms"`
-	Uncounted  bool            `json:"uncounted,omitempty" doc:"the rooms were not compared, because that would take too long"`
-}
-
 const (
 	maxLosses     = 50      // users in an answer
 	maxComparison = 100_000 // pairs of a user and a room
@@ -88,7 +71,7 @@ func losing(before, after *chat.State, events []event.Draft, viewer apart.Viewer
 		loss := lossOf(before, after, u)
 		if loss.Uncounted = compared > maxComparison; !loss.Uncounted && !loss.Chat {
 			compared += len(rooms)
-			loss.count(before, after, rooms)
+			countLoss(&loss, before, after, rooms)
 		}
 		switch {
 		case loss.Chat || loss.RoomCount+len(loss.Categories) > 0:
@@ -130,7 +113,7 @@ func lossOf(before, after *chat.State, u *chat.User) Loss {
 	return loss
 }
 
-func (loss *Loss) count(before, after *chat.State, rooms []event.RoomID) {
+func countLoss(loss *Loss, before, after *chat.State, rooms []event.RoomID) {
 	for _, id := range rooms {
 		if before.Rights(id, loss.User).Join && !after.Rights(id, loss.User).Join {
 			if loss.RoomCount++; loss.RoomCount <= roomsOfLoss {

@@ -57,7 +57,7 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	}
 	warnOfStrangers(w, l.state, people.People)
 	q.UserURI = nil
-	if l.anybody, err = q.selection(w, l.state, l.only); err != nil {
+	if l.anybody, err = selectionOf(&q, w, l.state, l.only); err != nil {
 		return err
 	}
 	l.own, l.conversations = l.anybody, among(people.Conversations, l.roomIDs())

@@ -23,84 +23,6 @@ import (
 	"parley/webfront/internal/desk"
 )
 
-// MessageQuery selects messages of a room. Missing fields do not restrict it.
-type MessageQuery struct {
-	Filter        string   `json:"filter,omitempty" doc:"words separated by blanks"`
-	MatchClause   string   `json:"match_clause,omitempty" doc:"all (default): every word; or: any word; exact: the words as one phrase"`
-	CaseSensitive bool     `json:"case_sensitive,omitempty"`
-	StartDate     string   `json:"start_date,omitempty" doc:"posted at or after, RFC 3339"`
-	EndDate       string   `json:"end_date,omitempty" doc:"posted at or before, RFC 3339"`
-	UserURI       []string `json:"user_uri,omitempty" doc:"posted by one of these"`
-	ID            *uint64  `json:"id,omitempty" doc:"only the message with this message_id"`
-}
-
-// RemoveMessages is the body of POST /rooms/{room}/messages/remove: Remove-CsPersistentChatMessage.
-type RemoveMessages struct {
-	MessageQuery
-	Remove         bool    `json:"remove,omitempty" doc:"remove the messages instead of replacing them"`
-	ReplaceMessage *string `json:"replace_message,omitempty" doc:"replacement text; default: This message was replaced by the Persistent Chat administrator."`
-	Hide           bool    `json:"hide,omitempty" doc:"only hide the messages and their files from users: nothing is erased, so neither a legal hold nor a shortest retention refuses it"`
-}
-
-// MessagesRemoved is the answer to requests that remove messages or clear a room.
-type MessagesRemoved struct {
-	Room     string       `json:"room"`
-	Messages int          `json:"messages" doc:"number of messages removed by this request; each version of a message counts"`
-	Offset   event.Offset `json:"offset" doc:"offset of the last event; 0: there was nothing to remove"`
-	Note     string       `json:"note,omitempty" doc:"for people: where copies stay"`
-}
-
-// ClearRoom is the body of POST /rooms/{room}/clear: Clear-CsPersistentChatRoom.
-type ClearRoom struct {
-	EndDate *string `json:"end_date" doc:"remove messages posted at or before this time, RFC 3339; required"`
-}
-
-// Message is a message of a room.
-type Message struct {
-	Room   string          `json:"room"`
-	ID     uint64          `json:"message_id"`
-	Offset event.Offset    `json:"offset"`
-	At     string          `json:"at"`
-	By     event.Principal `json:"by"`
-	Alert  bool            `json:"alert"`
-	Title  string          `json:"title" doc:"title of a story"`
-	Body   string          `json:"body"`
-	Erased bool            `json:"erased"`
-	event.Traits
-
-	ImportedBy event.Principal `json:"imported_by,omitempty" doc:"who imported the message; without it, the author posted it here"`
-	ByAdmin    bool            `json:"by_admin,omitempty" doc:"an administrator has put this text in the place of the author's"`
-	Replaces   uint64          `json:"replaces,omitempty" doc:"message_id of the message that this one corrects, or that its author has withdrawn"`
-	Withdrawn  bool            `json:"withdrawn,omitempty" doc:"the author has withdrawn the message that is named in replaces"`
-	Newest     uint64          `json:"newest,omitempty" doc:"message_id of the newest version, which users see; without it, it is this one"`
-
-	Links    *[]MessageLink `json:"links,omitempty" doc:"its files and other links"` // a pointer, so that messages can be compared
-	RTFWords string         `json:"rtf_words,omitempty" doc:"what its RTF form says, if that is something else than body"`
-	Unlogged bool           `json:"unlogged,omitempty" doc:"the history was off: only the log has the message"`
-
-	Pinned    bool              `json:"pinned,omitempty" doc:"only of a first version"`
-	Reactions *[]event.Reaction `json:"reactions,omitempty" doc:"only of a first version; those that were taken back are in the log"`
-
-	Hidden bool `json:"hidden,omitempty" doc:"an administrator has hidden it from users"`
-}
-
-// MessageLink is a file or another link in a message.
-type MessageLink struct {
-	Kind event.LinkKind `json:"kind" doc:"file, url or room"`
-	Name string         `json:"name" doc:"as users see it"`
-	URI  string         `json:"uri"`
-}
-
-// FoundMessage is a line of GET /messages.
-type FoundMessage struct {
-	Message
-	RoomName string          `json:"room_name"`
-	Author   event.Principal `json:"author" doc:"the same as by"`
-	Text     string          `json:"text" doc:"the same as body"`
-
-	Kind string `json:"kind,omitempty" doc:"with all_texts, if it is no message: room_change or upload"`
-}
-
 func (a *API) messageRoutes() []route {
 	selecting := []param{{Name: "filter", Doc: "words separated by blanks"}, {Name: "match_clause", Values: []string{"all", "or", "exact"}},
 		{Name: "case_sensitive", Kind: "boolean"}, {Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
@@ -119,8 +41,8 @@ func (a *API) messageRoutes() []route {
 	}
 }
 
-// query converts the query for the rules, and adds warnings about it to the answer.
-func (m *MessageQuery) query(w http.ResponseWriter, s *chat.State) (q event.Query, err error) {
+// eventQuery converts the query for the rules, and adds warnings about it to the answer.
+func eventQuery(m *MessageQuery, w http.ResponseWriter, s *chat.State) (q event.Query, err error) {
 	q = event.Query{Text: m.Filter, Match: event.Match(objects.Lower(m.MatchClause)), CaseSensitive: m.CaseSensitive}
 	switch q.Match {
 	case "":
@@ -145,9 +67,6 @@ func (m *MessageQuery) query(w http.ResponseWriter, s *chat.State) (q event.Quer
 	warnOfEarlierOwners(w, s, m.UserURI)
 	return q, nil
 }
-
-// WarningHeader has a text for the user about a request that is valid, but may be a mistake. An answer can have several.
-const WarningHeader = "Parley-Warning"
 
 // warnOfStrangers names the first of some authors that has no account. That may be a misspelt name, but also a person who has left, or
 // whose messages are yet to be imported.
@@ -189,14 +108,14 @@ func (sel *selection) has(texts []string) bool {
 	return len(sel.typed) == 0 || words.Finds(sel.typed, sel.query.Match == event.MatchOr, []byte(words.Fold(strings.Join(texts, "\n"))))
 }
 
-// selection converts the query for a room.
-func (m *MessageQuery) selection(w http.ResponseWriter, s *chat.State, room chat.Room) (sel selection, err error) {
+// selectionOf converts the query for a room.
+func selectionOf(m *MessageQuery, w http.ResponseWriter, s *chat.State, room chat.Room) (sel selection, err error) {
 	if m.ID != nil {
 		if sel.id = *m.ID; sel.id == 0 || sel.id > room.LastMessage {
 			return sel, chat.Refuse(chat.CodeNotFound, "room %q has no message with the id %d", room.Info.Name, sel.id)
 		}
 	}
-	sel.query, err = m.query(w, s)
+	sel.query, err = eventQuery(m, w, s)
 	return sel, err
 }
 
@@ -413,7 +332,7 @@ func showMessage(room string, m *found) Message {
 		ByAdmin: m.ByAdmin, Replaces: m.Replaces.MessageID, Withdrawn: m.Replaces.Withdrawn, Newest: m.Newest, Unlogged: m.unlogged && !m.Hidden, Hidden: m.Hidden, Traits: m.Traits}
 	var links []MessageLink
 	for _, l := range m.Links {
-		links, out.Links = append(links, MessageLink{l.Kind, l.Name, l.URI}), &links
+		links, out.Links = append(links, MessageLink{Kind: l.Kind, Name: l.Name, URI: l.URI}), &links
 	}
 	if said, other := rtf.Other(m.RTF, m.Text); other {
 		out.RTFWords = said
@@ -436,7 +355,7 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if err != nil {
 		return err
 	}
-	sel, err := c.selection(w, s, room)
+	sel, err := selectionOf(&c.MessageQuery, w, s, room)
 	if err != nil {
 		return err
 	}

@@ -20,15 +20,6 @@ import (
 	"parley/projections/chat/passwords"
 )
 
-// Digest has the hashes of a node's log and state at an offset. Equal digests mean that two nodes have the same data.
-type Digest struct {
-	Node    event.NodeID `json:"node"`
-	Offset  event.Offset `json:"offset"`
-	Version string       `json:"version" doc:"version of the program; states are compared only between equal versions"`
-	Chain   string       `json:"chain" doc:"of the log, in hex"`
-	State   string       `json:"state" doc:"hexadecimal hash of the room state; empty: only the log can be compared"`
-}
-
 // digestWithin is how long a node waits to reach an offset.
 const digestWithin = 5 * time.Second
 

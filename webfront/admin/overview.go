@@ -14,31 +14,6 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// Finding is a line of `parley doctor`.
-type Finding struct {
-	Check   string `json:"check"`
-	OK      bool   `json:"ok"`
-	Nodes   string `json:"nodes,omitempty" doc:"that it is about; empty: the pool"`
-	Skipped bool   `json:"skipped,omitempty" doc:"the check could not look, for a reason that needs no action"`
-	Text    string `json:"text" doc:"what was found, and what to do if it is not ok"`
-}
-
-// Minute is what happened in the pool in one minute.
-type Minute struct {
-	At     time.Time `json:"at" doc:"its start"`
-	Posts  int       `json:"posts"`
-	WaitMS float64   `json:"wait_ms" doc:"the longest time from the stamp of a post until the node that answers had applied it"`
-	People int       `json:"people" doc:"users who were in a room, at the last count"`
-}
-
-// Upkeep says when the pool was last backed up and drilled, as far as the last 90 days of its log tell.
-type Upkeep struct {
-	BackupAt string          `json:"backup_at" doc:"when an administrator last began a backup; empty: none did. Scheduled ones are in /machines"`
-	BackupBy event.Principal `json:"backup_by"`
-	DrillAt  string          `json:"drill_at" doc:"when drills last began on this pool; empty: none did. Those on a copy leave no trace here"`
-	DrillBy  event.Principal `json:"drill_by"`
-}
-
 func (a *API) overviewRoutes() []route {
 	return []route{
 		{method: "GET", path: "/findings", right: roles.PoolRead, summary: "What parley doctor finds, with what to do", out: []Finding{}, handle: a.getFindings},

@@ -79,26 +79,6 @@ func (a *API) getOpenAPI(w http.ResponseWriter, _ *http.Request) error {
 	return err
 }
 
-// PoolInfo describes the pool.
-type PoolInfo struct {
-	Domain  string       `json:"domain"`
-	PoolURI string       `json:"pool_uri"`
-	Site    string       `json:"site" doc:"empty: none"`
-	Formed  bool         `json:"formed"`
-	Format  string       `json:"format" doc:"format of the data that the pool writes, such as 0.3; see /upgrade"`
-	Leader  event.NodeID `json:"leader" doc:"empty: none known"`
-	Node    event.NodeID `json:"node" doc:"which answers"`
-	Offset  event.Offset `json:"offset" doc:"offset of the room state in the answer"`
-
-	FileQuota string `json:"file_quota" doc:"maximum total size of all files, from the configuration that applies; empty: no limit"`
-	FileBytes uint64 `json:"file_bytes" doc:"size of the files of all rooms"`
-}
-
-// PoolChange is the body of PATCH /pool.
-type PoolChange struct {
-	Site *string `json:"site,omitempty" doc:"name of the site, empty for none; policies and configurations of site:NAME apply to the pool"`
-}
-
 func (a *API) poolInfo() PoolInfo {
 	s := a.Pool.State()
 	return PoolInfo{Domain: s.Domain(), Format: s.Format(), PoolURI: s.PoolURI(), Site: s.Site(), Formed: s.Formed(),
@@ -112,18 +92,6 @@ func (a *API) setPool(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	return a.submit(w, r, o, &chat.PlacePool{Site: objects.Lower(*c.Site)}, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.poolInfo())
 	})
-}
-
-// ActiveServers says which nodes accept new connections.
-type ActiveServers struct {
-	ActiveServers []event.NodeID `json:"active_servers" doc:"nodes that accept new connections"`
-	IdleServers   []event.NodeID `json:"idle_servers" doc:"nodes that only keep existing connections"`
-}
-
-// ActiveServersChange is the body of PATCH /active-servers (Set-CsPersistentChatActiveServer).
-type ActiveServersChange struct {
-	ActiveServers *objects.ListChange `json:"active_servers,omitempty" doc:"names of nodes"`
-	Swap          bool                `json:"swap,omitempty" doc:"swap the active and the idle nodes"`
 }
 
 func (a *API) activeServers() (out ActiveServers) {
@@ -177,16 +145,6 @@ func leaderOf(ms []Member) Member {
 	}
 	return Member{}
 }
-
-// States of a node.
-const (
-	StateLeader  = "leader"
-	StateVoter   = "voter"
-	StateStandby = "standby"
-	StateDown    = "down"
-	// StateOutside is the state of a node that does not belong to the pool. Only the node itself tells of it.
-	StateOutside = "outside"
-)
 
 // awaitWithin is the maximum time that a request may wait for a node to apply an event.
 const awaitWithin = 10 * time.Second
@@ -289,30 +247,6 @@ func (a *API) statusOf(ctx context.Context, m Member) (st NodeStatus) {
 	}
 	st.State = m.State
 	return st
-}
-
-// AddMember is the body of POST /members.
-type AddMember struct {
-	ID      event.NodeID `json:"id"`
-	Addr    string       `json:"addr" doc:"peer address, HOST:PORT"`
-	Standby bool         `json:"standby,omitempty" doc:"add it as a standby, without a vote"`
-}
-
-// MemberChanged is the answer to a change of the membership.
-type MemberChanged struct {
-	Action string       `json:"action" doc:"add, remove, promote, demote or transfer"`
-	Node   event.NodeID `json:"node"`
-	WhatIf bool         `json:"what_if,omitempty" doc:"nothing was changed"`
-	Voters int          `json:"voters,omitempty" doc:"after remove and demote: how many voters run"`
-	// For a node that was in the pool before add.
-	Addr      string `json:"addr,omitempty" doc:"after add for a node that was in the pool already: its address"`
-	Was       string `json:"was,omitempty" doc:"the address that it had before"`
-	Unchanged bool   `json:"unchanged,omitempty" doc:"it already was as the request wants it"`
-}
-
-// Transfer is the body of POST /leader.
-type Transfer struct {
-	To event.NodeID `json:"to,omitempty" doc:"node that gets the leadership; empty: the most current one"`
 }
 
 func (a *API) addMember(w http.ResponseWriter, r *http.Request) error {
@@ -451,11 +385,6 @@ func (a *API) drainMember(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) resumeMember(w http.ResponseWriter, r *http.Request) error {
 	return a.onMember(w, r, "resume", a.Pool.Resume)
-}
-
-// Shed is the body of POST /members/{member}/shed.
-type Shed struct {
-	Clients int `json:"clients" doc:"how many clients it sends away"`
 }
 
 func (a *API) shedClients(w http.ResponseWriter, r *http.Request) error {

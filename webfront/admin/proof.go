@@ -1,8 +1,6 @@
 package admin
 
 import (
-	"context"
-	"encoding/json"
 	"net/http"
 
 	"parley/internal/answer"
@@ -10,62 +8,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
-
-// Prover proves what feeds have delivered (docs/proof.md).
-type Prover interface {
-	// Checkpoint returns the signed size and root of the log. since, unless 0, is the size of an earlier checkpoint;
-	// the answer then has a consistency proof from there.
-	Checkpoint(ctx context.Context, since int64) (LogCheckpoint, error)
-	// Prove returns the proof for the files of a feed with the events from..to; 0: from the first, to the last
-	// delivered. since, unless 0, is the size of an earlier checkpoint for a consistency proof. size, unless 0, is the
-	// size of the checkpoint to use, which the caller has. texts says that the caller will fetch the texts too.
-	Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (FeedProof, error)
-	// Texts calls visit with the pieces of what is needed to compare the files of a proof with the events.
-	Texts(ctx context.Context, feed string, r ProvenRange, visit func(ProofPiece) error) error
-	// Case calls write with the pieces of the files of a case. Before the first it calls begin, once the question is known to
-	// have an answer.
-	Case(ctx context.Context, q CaseQuery, begin func() error, write func(name string, piece []byte) error) (CaseLacks, error)
-	// Records calls visit with the time and the stored bytes, without bodies, of the events from..to.
-	Records(ctx context.Context, from, to event.Offset, visit func(at event.Time, stored []byte) error) error
-}
-
-// FeedProof has the contents of a proof's directory, except for the records and the files.
-type FeedProof struct {
-	Proof      json.RawMessage `json:"proof" doc:"proof.json"`
-	Format     string          `json:"format,omitempty" doc:"put this into the field format of proof.json, so that earlier verifiers say that they do not know it; absent: they can check the proof"`
-	Checkpoint string          `json:"checkpoint" doc:"signed note"`
-	Adapter    string          `json:"adapter" doc:"of the feed"`
-	Keys       json.RawMessage `json:"keys,omitempty" doc:"keys.json; absent: the pool has its first key"`
-	Directory  string          `json:"directory" doc:"directory of the feed's files on the node that answers; empty: there are no files"`
-	Earlier    []string        `json:"earlier_directories,omitempty" doc:"other directories to which the node that answers has delivered files of the feed"`
-	Locked     bool            `json:"locked,omitempty" doc:"files of the proof are in a locked bucket, from which a node reads them back"`
-}
-
-// LogCheckpoint is the answer to GET /checkpoint.
-type LogCheckpoint struct {
-	Checkpoint  string   `json:"checkpoint" doc:"signed note (C2SP tlog-checkpoint)"`
-	Consistency []string `json:"consistency,omitempty" doc:"with since: consistency proof from that size, hashes in base64"`
-}
-
-// LogRecord is one stored event without its body.
-type LogRecord struct {
-	At    event.Time `json:"at" doc:"nanoseconds since 1970"`
-	Event []byte     `json:"event" doc:"stored bytes"`
-}
-
-// ProvenRange has the fields of proof.json with the same names.
-type ProvenRange struct {
-	First, Last, End event.Offset
-	Size             int64 // tree_size
-}
-
-// ProofPiece is a text of the file texts, the next bytes of the file context, or the name of a shared file.
-type ProofPiece struct {
-	Offset  event.Offset `json:"offset,omitempty" doc:"of the event with this text"`
-	Text    []byte       `json:"text,omitempty" doc:"stored label or body of the event"`
-	Context []byte       `json:"context,omitempty" doc:"next bytes of the file context"`
-	File    string       `json:"file,omitempty" doc:"name of a file that users shared, whose content the archive has in its directory files"`
-}
 
 func (a *API) proofRoutes() []route {
 	from := param{Name: "from", Kind: "integer", Doc: "first event offset"}
@@ -167,5 +109,5 @@ func (a *API) logRecords(w http.ResponseWriter, r *http.Request, p Prover) error
 		return err
 	}
 	s := answer.NewStream(w)
-	return s.End(p.Records(r.Context(), from, to, func(at event.Time, stored []byte) error { return s.Add(LogRecord{at, stored}) }))
+	return s.End(p.Records(r.Context(), from, to, func(at event.Time, stored []byte) error { return s.Add(LogRecord{At: at, Event: stored}) }))
 }

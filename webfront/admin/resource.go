@@ -170,13 +170,6 @@ func (rs *resource[V, J, C, P]) getOne(w http.ResponseWriter, r *http.Request) e
 	return rs.reply(w, r, http.StatusOK, s, o)
 }
 
-// Gone is the answer to a change of an object that was removed meanwhile.
-type Gone struct {
-	ID      string       `json:"id"`
-	Removed bool         `json:"removed"`
-	Offset  event.Offset `json:"offset"`
-}
-
 func (rs *resource[V, J, C, P]) answer(w http.ResponseWriter, r *http.Request, status int, id string, at event.Offset) error {
 	s := rs.a.Pool.State()
 	o, err := rs.Find(s, id)
@@ -246,13 +239,6 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 		}
 		return at
 	}, change)
-}
-
-// Removed is the answer to DELETE.
-type Removed struct {
-	Removed string       `json:"removed" doc:"name of the removed object"`
-	Offset  event.Offset `json:"offset"`
-	Note    string       `json:"note,omitempty" doc:"of a room, for people: where copies of its texts stay"`
 }
 
 func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) error {

@@ -21,57 +21,6 @@ import (
 	"parley/webfront/internal/tickets"
 )
 
-// SignIn is a sign-in, a token or a connection of a user.
-type SignIn struct {
-	ID       string         `json:"id"`
-	Door     event.Door     `json:"door" doc:"page: the chat page, with a password; provider: with OpenID Connect; bot: a token for a room; sip; admin: a token for this API; link: a link to set the password"`
-	Scheme   string         `json:"scheme" doc:"of SIP: digest, ntlm, kerberos or none, and the transport, such as digest/tcp. At other doors bind if a directory has checked the password, or kerberos"`
-	Address  string         `json:"address" doc:"of the client when it signed in; empty if the pool did not record it"`
-	Client   string         `json:"client" doc:"the user agent; of a token for this API the description, if the caller may read administrators"`
-	Endpoint event.Endpoint `json:"endpoint" doc:"that its joins, posts and reads have in the log"`
-	Node     event.NodeID   `json:"node" doc:"at which it signed in"`
-	Since    string         `json:"since"`
-	Expires  string         `json:"expires" doc:"empty: never"`
-	Room     string         `json:"room" doc:"name of the room of a bot's token; its GUID if the room was removed"`
-}
-
-// SignedOut is the answer to DELETE /users/{user}/sign-ins.
-type SignedOut struct {
-	User   event.Principal `json:"user"`
-	Ended  string          `json:"ended" doc:"what has ended, in words"`
-	Offset event.Offset    `json:"offset"`
-}
-
-// SignedOutAll is the answer to DELETE /sign-ins.
-type SignedOutAll struct {
-	Users  int          `json:"users" doc:"how many accounts were signed out"`
-	Offset event.Offset `json:"offset"`
-}
-
-// Unbound is the answer to DELETE /users/{user}/binding.
-type Unbound struct {
-	User   event.Principal `json:"user"`
-	Offset event.Offset    `json:"offset"`
-}
-
-// PasswordLink is the answer to POST /users/{user}/password-link.
-type PasswordLink struct {
-	User    event.Principal `json:"user"`
-	Link    string          `json:"link" doc:"shown only here; the pool keeps a hash"`
-	Expires string          `json:"expires"`
-}
-
-// BotToken is a token of a bot, without its secret.
-type BotToken struct {
-	User    event.Principal `json:"user"`
-	ID      string          `json:"id" doc:"among the sign-ins of the user"`
-	Room    string          `json:"room" doc:"name; empty: the room was removed"`
-	RoomID  event.RoomID    `json:"room_id"`
-	Since   string          `json:"since"`
-	Address string          `json:"address" doc:"of the client that asked for it"`
-	Client  string          `json:"client" doc:"its user agent"`
-}
-
 func (a *API) signInRoutes() []route {
 	return []route{
 		{method: "GET", path: "/users/{user}/sign-ins", right: roles.UserRead, summary: "Sign-ins, tokens and connections of a user, oldest first",

@@ -19,20 +19,6 @@ import (
 	"parley/projections/chat/directory/dn"
 )
 
-// DirectoryChange is the body of PUT /directories/{directory}. Missing fields stay as they are.
-type DirectoryChange struct {
-	URL      *string `json:"url,omitempty" doc:"ldaps://HOST, or ldap://HOST for StartTLS; blanks separate servers"`
-	BindDN   *string `json:"bind_dn,omitempty"`
-	Password *string `json:"password,omitempty" doc:"needed again with another url, bind_dn or ca"`
-	Base     *string `json:"base,omitempty"`
-	CA       *string `json:"ca,omitempty" doc:"certificates to trust, in PEM; empty: those of the system"`
-
-	AddressFrom *[]string `json:"address_from,omitempty" doc:"attributes for the SIP address, the best first"`
-
-	Every  *string `json:"every,omitempty" doc:"time between syncs; default 5m; 0: only when asked"`
-	Filter *string `json:"filter,omitempty" doc:"LDAP filter for the people who get accounts; empty: everybody"`
-}
-
 // defaultEvery is the time between syncs in seconds.
 const defaultEvery = 300
 
@@ -47,7 +33,7 @@ func (a *API) setSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	if !exists {
 		old.Info.Every = defaultEvery
 	}
-	info, err := c.apply(old.Info)
+	info, err := applyDirectoryChange(c, old.Info)
 	if err != nil {
 		return err
 	}
@@ -116,8 +102,8 @@ func (a *API) tryServers(ctx context.Context, w http.ResponseWriter, info event.
 	return nil
 }
 
-// apply returns the changed settings, if they are complete and well-formed.
-func (c *DirectoryChange) apply(info event.DirectoryInfo) (event.DirectoryInfo, error) {
+// applyDirectoryChange returns the changed settings, if they are complete and well-formed.
+func applyDirectoryChange(c *DirectoryChange, info event.DirectoryInfo) (event.DirectoryInfo, error) {
 	objects.Set(&info.URL, c.URL)
 	objects.Set(&info.BindDN, c.BindDN)
 	objects.Set(&info.Base, c.Base)

@@ -17,12 +17,6 @@ const maxSizes = 1000
 // reachWithin is how long a node waits for events that a checkpoint says exist.
 const reachWithin = 5 * time.Second
 
-// Tree is the beginning of the log as a checkpoint describes it.
-type Tree struct {
-	Size int64  `json:"size" doc:"number of events"`
-	Root string `json:"root,omitempty" doc:"hash of the Merkle tree over them, in base64; missing: the log has fewer events"`
-}
-
 // Trees returns a tree for each size, computed from the events of a log that ends at head. It is also used for stopped
 // directories.
 func Trees(ctx context.Context, l Log, head event.Offset, sizes []int64) ([]Tree, error) {

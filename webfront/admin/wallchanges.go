@@ -23,8 +23,8 @@ func (c caller) viewer() apart.Viewer { return apart.ViewerOf(c.who, c.roles) }
 
 // compareAccess adds to a preview who loses and who gets rooms by its events, and returns the warnings of information
 // barriers. It takes the rooms that are hidden from the viewer out of the preview.
-func (out *WhatIf) compareAccess(
-	viewer apart.Viewer, before *chat.State, events []event.Draft, now event.Time,
+func compareAccess(
+	out *WhatIf, viewer apart.Viewer, before *chat.State, events []event.Draft, now event.Time,
 ) []string {
 	hidden := func(room event.RoomID) bool { return viewer.Hides(before, room) }
 	out.Events = []dump.RawLine{}

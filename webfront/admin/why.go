@@ -15,15 +15,6 @@ import (
 	"parley/webfront/internal/desk"
 )
 
-// Condition is one of the conditions for entering a room, or the result of all.
-type Condition struct {
-	Check string              `json:"check" doc:"account, policy, allowed, denied, room, member, wall; the last one is result"`
-	OK    bool                `json:"ok"`
-	Text  string              `json:"text"`
-	Rule  string              `json:"rule,omitempty"`
-	Chain []objects.WhoObject `json:"chain,omitempty" doc:"the groups and units that lead from the user to the entry of a list, which is last"`
-}
-
 func (a *API) whyRoutes() []route {
 	return []route{{method: "GET", path: "/rooms/{room}/why", right: roles.EligibleRead, summary: "Why a user can, or cannot, enter a room", out: []Condition{},
 		params: []param{{Name: "user", Doc: "address or display name; required"}}, handle: a.getWhy}}

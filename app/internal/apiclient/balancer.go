@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
-	"parley/webfront/admin"
 )
 
 // A node before version 0.4 redirects some requests to the node that must serve them. A client outside a load balancer
@@ -52,9 +52,9 @@ func (c *Client) Balanced(ctx context.Context) bool {
 	if len(c.urls) != 1 {
 		return false
 	}
-	var first admin.NodeStatus
+	var first adminapi.NodeStatus
 	for range balancerProbes {
-		var answering admin.NodeStatus
+		var answering adminapi.NodeStatus
 		c.http.CloseIdleConnections()
 		switch err := c.Do(ctx, Get(nil, "node"), &answering); {
 		case err != nil: // a balancer may refuse a request just after a node has restarted

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strconv"
 
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/objects"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Failing returns a client whose requests all fail with err.
@@ -57,10 +57,10 @@ func (c *Client) SigningKey(ctx context.Context) (string, error) {
 }
 
 // Verify has a node verify its log.
-func (c *Client) Verify(ctx context.Context, q url.Values, progress func(done, total event.Offset)) (res admin.VerifyResult, err error) {
+func (c *Client) Verify(ctx context.Context, q url.Values, progress func(done, total event.Offset)) (res adminapi.VerifyResult, err error) {
 	type line struct {
-		admin.VerifyResult
-		admin.VerifyProgress
+		adminapi.VerifyResult
+		adminapi.VerifyProgress
 	}
 	err = c.Stream(ctx, Get(q, "log", "verify"), Each(func(l line) error {
 		if res = l.VerifyResult; !res.OK {
@@ -82,7 +82,7 @@ func (c *Client) State(ctx context.Context, at, room string, messages int, progr
 	}
 	return c.Stream(ctx, Get(q, "log", "state"), func(line []byte) error {
 		if bytes.HasPrefix(line, []byte(`{"done":`)) {
-			return Each(func(v admin.VerifyProgress) error { progress(v.Done, v.Total); return nil })(line)
+			return Each(func(v adminapi.VerifyProgress) error { progress(v.Done, v.Total); return nil })(line)
 		}
 		return show(line)
 	})
@@ -90,7 +90,7 @@ func (c *Client) State(ctx context.Context, at, room string, messages int, progr
 
 // Complete adds the data of nodes that the answering node could not ask, because they were added after it was
 // configured. Their addresses are in the pool's directory.
-func (c *Client) Complete(ctx context.Context, nodes []admin.NodeStatus) {
+func (c *Client) Complete(ctx context.Context, nodes []adminapi.NodeStatus) {
 	if c.dir == "" {
 		return
 	}
@@ -99,17 +99,17 @@ func (c *Client) Complete(ctx context.Context, nodes []admin.NodeStatus) {
 		head = max(head, n.Committed)
 	}
 	for i, n := range nodes {
-		if n.Version != "" || n.State == admin.StateDown {
+		if n.Version != "" || n.State == adminapi.StateDown {
 			continue
 		}
 		other, err := New(Options{Dir: c.dir, Server: string(n.Node), Credentials: c.credentials})
 		if err != nil {
 			continue // the directory does not have the node either
 		}
-		var st admin.NodeStatus
+		var st adminapi.NodeStatus
 		if err := other.Do(ctx, Get(nil, "node"), &st); err != nil {
 			if len(n.Problems) == 0 { // otherwise the asked node knows that it runs
-				nodes[i].State = admin.StateDown
+				nodes[i].State = adminapi.StateDown
 			}
 			continue
 		}

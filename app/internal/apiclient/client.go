@@ -18,9 +18,9 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
-	"parley/webfront/admin"
 )
 
 // busyWithin is how long a request is repeated while the nodes are busy.
@@ -86,7 +86,7 @@ type Request struct {
 }
 
 // Do sends the request to the first node that can handle it, and decodes the answer into out. It skips nodes that do
-// not answer or know no leader. The error is an *admin.Problem, or of class ErrUnavailable.
+// not answer or know no leader. The error is an *adminapi.Problem, or of class ErrUnavailable.
 func (c *Client) Do(ctx context.Context, r Request, out any) error {
 	h := c.http
 	if r.Slow {
@@ -105,15 +105,15 @@ func (c *Client) Do(ctx context.Context, r Request, out any) error {
 
 // Status asks for the status of all nodes. A node that is cut off, or does not belong to the pool, knows no leader: then
 // the answer of one that knows it is taken, if there is one.
-func (c *Client) Status(ctx context.Context) (all []admin.NodeStatus, err error) {
+func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err error) {
 	r := Get(nil, "status")
-	led := func(all []admin.NodeStatus) bool {
-		return slices.ContainsFunc(all, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader })
+	led := func(all []adminapi.NodeStatus) bool {
+		return slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
 	}
 	if err := c.Do(ctx, r, &all); err != nil || led(all) || len(c.urls) == 1 {
 		return all, err
 	}
-	answers := make([][]admin.NodeStatus, len(c.urls))
+	answers := make([][]adminapi.NodeStatus, len(c.urls))
 	var wg sync.WaitGroup
 	for i := range c.urls {
 		one := *c
@@ -129,7 +129,7 @@ func (c *Client) Status(ctx context.Context) (all []admin.NodeStatus, err error)
 		return answers[i], nil
 	}
 	// A node with an empty disk knows only the founders, and not the nodes that have the data.
-	return slices.MaxFunc(append([][]admin.NodeStatus{all}, answers...), func(a, b []admin.NodeStatus) int { return cmp.Compare(len(a), len(b)) }), nil
+	return slices.MaxFunc(append([][]adminapi.NodeStatus{all}, answers...), func(a, b []adminapi.NodeStatus) int { return cmp.Compare(len(a), len(b)) }), nil
 }
 
 // Stream sends the request and calls line for each line of the answer, without its line end. It returns a problem in
@@ -141,7 +141,7 @@ func (c *Client) Stream(ctx context.Context, r Request, line func([]byte) error)
 		for s.Scan() {
 			if bytes.HasPrefix(s.Bytes(), []byte(`{"problem":`)) {
 				var v struct {
-					Problem *admin.Problem `json:"problem"`
+					Problem *adminapi.Problem `json:"problem"`
 				}
 				if err := json.Unmarshal(s.Bytes(), &v); err != nil {
 					return fmt.Errorf("read the answer of %s: %w", resp.Request.URL.Host, err)
@@ -161,7 +161,7 @@ func (c *Client) Stream(ctx context.Context, r Request, line func([]byte) error)
 }
 
 func (c *Client) passWarnings(h http.Header) {
-	for _, text := range h.Values(admin.WarningHeader) {
+	for _, text := range h.Values(adminapi.WarningHeader) {
 		if c.warn != nil {
 			c.warn(text)
 		}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -104,13 +105,13 @@ func TestNodesAreTried(t *testing.T) {
 	s := newSite(t)
 	var keys []string
 	busy := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		keys = append(keys, r.Header.Get(admin.KeyHeader))
+		keys = append(keys, r.Header.Get(adminapi.KeyHeader))
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(503)
 		fmt.Fprint(w, `{"status":503,"code":"unavailable","detail":"nobody leads"}`)
 	})
 	live := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		keys = append(keys, r.Header.Get(admin.KeyHeader))
+		keys = append(keys, r.Header.Get(adminapi.KeyHeader))
 		s.api.ServeHTTP(w, r)
 	})
 	dead, busyAddr := closed(t), s.serve(busy)
@@ -128,7 +129,7 @@ func TestNodesAreTried(t *testing.T) {
 	// A refusal is a final answer, so other nodes are not asked.
 	keys = nil
 	err = s.client(s.serve(live), busyAddr).Do(t.Context(), Request{Method: "GET", Path: []string{"rooms", "a/b c"}}, nil)
-	if p := new(admin.Problem); !errors.As(err, &p) || !errors.Is(err, chat.ErrNotFound) || !strings.Contains(p.Detail, `"a/b c"`) || len(keys) != 1 {
+	if p := new(adminapi.Problem); !errors.As(err, &p) || !errors.Is(err, chat.ErrNotFound) || !strings.Contains(p.Detail, `"a/b c"`) || len(keys) != 1 {
 		t.Errorf("refused: %v, %d requests", err, len(keys))
 	}
 }
@@ -213,7 +214,7 @@ func TestUpload(t *testing.T) {
 			t.Error(err)
 		}
 		got += n
-		w.Header().Set(admin.UnconfirmedHeader, "n2 (down)")
+		w.Header().Set(adminapi.UnconfirmedHeader, "n2 (down)")
 		fmt.Fprintln(w, `{"done":true}`)
 	})
 	opened := 0
@@ -339,7 +340,7 @@ func TestSentToTheLeader(t *testing.T) {
 		done = append(done, action+" "+string(id))
 		return nil
 	}
-	err := s.client(other).Do(t.Context(), Request{Method: "POST", Path: []string{"members"}, Body: admin.AddMember{ID: "n7", Addr: "x:1"}}, nil)
+	err := s.client(other).Do(t.Context(), Request{Method: "POST", Path: []string{"members"}, Body: adminapi.AddMember{ID: "n7", Addr: "x:1"}}, nil)
 	if err != nil || strings.Join(done, ",") != "add n7" {
 		t.Errorf("%v, %v", done, err)
 	}
@@ -393,17 +394,17 @@ func TestNotTheAPI(t *testing.T) {
 // All bad rows of a long import reach the caller.
 func TestLongProblem(t *testing.T) {
 	s := newSite(t)
-	rows := make([]admin.ProblemRow, 20_000)
+	rows := make([]adminapi.ProblemRow, 20_000)
 	for i := range rows {
-		rows[i] = admin.ProblemRow{Line: uint32(i + 2), Error: `there is no unit "ou=Sales,dc=contoso,dc=test" (rule D3)`}
+		rows[i] = adminapi.ProblemRow{Line: uint32(i + 2), Error: `there is no unit "ou=Sales,dc=contoso,dc=test" (rule D3)`}
 	}
 	h := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(404)
-		json.NewEncoder(w).Encode(admin.Problem{Status: 404, Code: "not_found", Detail: "20000 rows are bad", Rows: rows}) //nolint:errcheck // the client tells
+		json.NewEncoder(w).Encode(adminapi.Problem{Status: 404, Code: "not_found", Detail: "20000 rows are bad", Rows: rows}) //nolint:errcheck // the client tells
 	})
 	err := s.client(s.serve(h)).Do(t.Context(), getPool, nil)
-	if p := new(admin.Problem); !errors.As(err, &p) || len(p.Rows) != len(rows) {
+	if p := new(adminapi.Problem); !errors.As(err, &p) || len(p.Rows) != len(rows) {
 		t.Errorf("got %d rows, %.100v", len(p.Rows), err)
 	}
 }
@@ -414,7 +415,7 @@ func TestAdminPortIsNew(t *testing.T) {
 	api := s.serve(s.api)
 	moved := s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(404)
-		fmt.Fprintf(w, `{"status":404,"code":"not_found","detail":%q}`, admin.Elsewhere)
+		fmt.Fprintf(w, `{"status":404,"code":"not_found","detail":%q}`, adminapi.Elsewhere)
 	}))
 	file := s.dir.Nodes[0].Config
 	text, err := os.ReadFile(file)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"parley/app/internal/pki"
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // Other nodes are asked if the certificate of one has expired.
@@ -32,7 +32,7 @@ func TestOneExpired(t *testing.T) {
 		}
 	}
 	expired := s.serveWith(dir, s.api)
-	var p admin.PoolInfo
+	var p adminapi.PoolInfo
 	if err := s.client(expired, s.serve(s.api)).Do(t.Context(), getPool, &p); err != nil || p.Domain == "" {
 		t.Errorf("%+v %v", p, err)
 	}

@@ -4,13 +4,13 @@ import (
 	"net/http"
 	"strings"
 
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
-	"parley/webfront/admin"
 )
 
 // explainOlderNode returns an error with advice if a node has refused a request because it does not know its route, one
 // of its parameters or one of its fields. Otherwise it returns nil. These are the texts of the releases.
-func explainOlderNode(host string, p *admin.Problem) error {
+func explainOlderNode(host string, p *adminapi.Problem) error {
 	before, field, unknownField := strings.Cut(p.Detail, "json: unknown field ")
 	_, parameter, unknownParameter := strings.Cut(p.Detail, " has no parameter ")
 	var unknown string

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 func TestExplainOlderNode(t *testing.T) {
@@ -21,7 +21,7 @@ func TestExplainOlderNode(t *testing.T) {
 		{400, `line 3: json: unknown field "colour"`, ""},
 		{400, "the JSON of the request is not valid: unexpected EOF", ""},
 	} {
-		p := &admin.Problem{Status: c.status, Detail: c.detail}
+		p := &adminapi.Problem{Status: c.status, Detail: c.detail}
 		err := explainOlderNode("n1:15012", p)
 		if (err != nil) != (c.want != "") {
 			t.Errorf("%s: %v", c.detail, err)

@@ -14,10 +14,10 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/internal/answer"
 	"parley/internal/base/class"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // sendToNode is send, also to the address that the node had before listen.admin.
@@ -68,7 +68,7 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 	for i, s := range r.Path {
 		segments[i] = answer.EscapeSegment(s)
 	}
-	u := base + admin.Prefix + "/" + strings.Join(segments, "/")
+	u := base + adminapi.Prefix + "/" + strings.Join(segments, "/")
 	if c.purpose != "" && r.Method == http.MethodGet {
 		query := url.Values{"purpose": {c.purpose}}
 		maps.Copy(query, r.Query)
@@ -98,7 +98,7 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 		req.Header.Set("Content-Type", "application/json")
 	}
 	if r.Key != "" {
-		req.Header.Set(admin.KeyHeader, r.Key)
+		req.Header.Set(adminapi.KeyHeader, r.Key)
 	}
 	resp, err := h.Do(req)
 	if err != nil {
@@ -106,13 +106,13 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 	}
 	if resp.StatusCode < 300 {
 		c.passWarnings(resp.Header)
-		if nodes := resp.Header.Get(admin.UnconfirmedHeader); nodes != "" && r.Unconfirmed != nil {
+		if nodes := resp.Header.Get(adminapi.UnconfirmedHeader); nodes != "" && r.Unconfirmed != nil {
 			r.Unconfirmed(nodes)
 		}
 		return resp, nil
 	}
 	defer resp.Body.Close() //nolint:errcheck // the body was read
-	p := &admin.Problem{}
+	p := &adminapi.Problem{}
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxProblem)).Decode(p); err != nil || p.Detail == "" {
 		if resp.StatusCode == http.StatusRequestEntityTooLarge {
 			return nil, fmt.Errorf("%s answered %s: a proxy limits the size of requests; name a node itself with --server, or see docs/moving-in.md", base, resp.Status)
@@ -132,7 +132,7 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 	if err := explainOlderNode(req.URL.Host, p); err != nil {
 		return nil, err
 	}
-	if p.Detail == admin.Elsewhere {
+	if p.Detail == adminapi.Elsewhere {
 		return nil, class.Errorf(ErrElsewhere, "%s: %s, with which the node was started", req.URL.Host, p.Detail)
 	}
 	if p.Status == http.StatusUnauthorized {

@@ -11,25 +11,25 @@ import (
 	"path/filepath"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/internal/destination"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // dirMode is the permissions of a new directory: a backup has all messages.
 const dirMode = 0o700
 
 // lastRun returns the last backup to a destination, or with "" the last one of the pool.
-type lastRun func(ctx context.Context, place string) (admin.BackupRun, error)
+type lastRun func(ctx context.Context, place string) (adminapi.BackupRun, error)
 
 // CreateFromPool is Create for `backup create` with a running pool, whose log records the destination. It sets o.Copy.
 func (s *Set) CreateFromPool(ctx context.Context, c *apiclient.Client, o Creating) (Created, error) {
 	o.Copy = func(after Mark, shared event.Offset, w io.Writer) error {
 		return copyPool(ctx, c, after, shared, s.store.place().String(), w)
 	}
-	return s.createMarked(ctx, o, func(ctx context.Context, place string) (run admin.BackupRun, err error) {
+	return s.createMarked(ctx, o, func(ctx context.Context, place string) (run adminapi.BackupRun, err error) {
 		err = c.Do(ctx, apiclient.Get(url.Values{"to": {place}}, "backup", "last"), &run)
 		if errors.Is(err, chat.ErrNotFound) { // a node before 0.4 knows no destinations
 			err = nil
@@ -41,7 +41,7 @@ func (s *Set) CreateFromPool(ctx context.Context, c *apiclient.Client, o Creatin
 // CreateFromStopped is Create for `backup create` with the log of a stopped node.
 func (s *Set) CreateFromStopped(ctx context.Context, l *log.Log, o Creating) (Created, error) {
 	history := History{Log: l}
-	return s.createMarked(ctx, o, func(ctx context.Context, place string) (admin.BackupRun, error) {
+	return s.createMarked(ctx, o, func(ctx context.Context, place string) (adminapi.BackupRun, error) {
 		run, _ := history.Last(ctx, place) // the copy reports a damaged log, and saves what is before the damage
 		return run, nil
 	})

@@ -8,10 +8,10 @@ import (
 	"net/url"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // SignedWith returns the key that signs checkpoints according to the log of a stopped node, "" if the pool has its first one.
@@ -50,7 +50,7 @@ func copyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event
 	}
 	get := func() error {
 		return c.Stream(ctx, apiclient.Get(q, "backup"), func(line []byte) error {
-			b, err := admin.PieceOf(line)
+			b, err := adminapi.PieceOf(line)
 			if err != nil {
 				return fmt.Errorf("read the answer: %w", err)
 			}

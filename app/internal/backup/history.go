@@ -11,12 +11,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/base/wait"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 // History finds the backups of a pool in its log, which records each one as a read when it begins.
@@ -24,21 +24,21 @@ type History struct {
 	Log   *log.Log
 	Index *auditindex.Index // of Log; it may be nil
 
-	known atomic.Pointer[admin.BackupRun] // last, for those who cannot wait
+	known atomic.Pointer[adminapi.BackupRun] // last, for those who cannot wait
 
 	mu        sync.Mutex
-	read      event.Offset               // the log up to here
-	last      admin.BackupRun            // since the pool was formed or restored
-	byPlace   map[string]admin.BackupRun // also of the pool from whose backup this one was made
-	scheduled map[event.Principal]bool   // nodes that made backups before a node recorded its destination
-	recorded  bool                       // a node has recorded its destination
+	read      event.Offset                  // the log up to here
+	last      adminapi.BackupRun            // since the pool was formed or restored
+	byPlace   map[string]adminapi.BackupRun // also of the pool from whose backup this one was made
+	scheduled map[event.Principal]bool      // nodes that made backups before a node recorded its destination
+	recorded  bool                          // a node has recorded its destination
 }
 
 // requestFor returns how the log records a scheduled backup: like the request of `backup create`.
 func requestFor(place string) string { return "/backup?" + url.Values{"to": {place}}.Encode() }
 
 // Last returns the last backup to a destination, or with "" the last one of this pool. It is zero if there was none.
-func (h *History) Last(ctx context.Context, place string) (admin.BackupRun, error) {
+func (h *History) Last(ctx context.Context, place string) (adminapi.BackupRun, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	err := h.follow(ctx)
@@ -60,7 +60,7 @@ func (h *History) Run(ctx context.Context) {
 }
 
 // Known returns the last backup of this pool without waiting, or nil while the log has not been read.
-func (h *History) Known() *admin.BackupRun { return h.known.Load() }
+func (h *History) Known() *adminapi.BackupRun { return h.known.Load() }
 
 var lastStarted = prometheus.NewDesc("parley_backup_last_started_timestamp_seconds",
 	"When the last backup of this pool began, on a schedule or by hand, as a Unix time; 0: the log records none.",
@@ -94,13 +94,13 @@ func (h *History) expects(ctx context.Context, place string, only event.Principa
 	return "", nil
 }
 
-func usedBy(run admin.BackupRun) string {
+func usedBy(run adminapi.BackupRun) string {
 	return fmt.Sprintf("%s began a backup there at %s", run.By, time.Unix(run.At, 0).UTC().Format(time.RFC3339))
 }
 
 func (h *History) follow(ctx context.Context) error {
 	if h.byPlace == nil {
-		h.byPlace, h.scheduled = map[string]admin.BackupRun{}, map[event.Principal]bool{}
+		h.byPlace, h.scheduled = map[string]adminapi.BackupRun{}, map[event.Principal]bool{}
 	}
 	head := h.Log.Head().Offset
 	events := h.Index.Find(h.read+1, head, auditindex.All{auditindex.Kinds(event.KindAdminRead, event.KindPoolRecovered)})
@@ -118,7 +118,7 @@ func (h *History) follow(ctx context.Context) error {
 
 func (h *History) add(e *event.Envelope) {
 	if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.NewPool() {
-		h.last, h.recorded = admin.BackupRun{}, false
+		h.last, h.recorded = adminapi.BackupRun{}, false
 		clear(h.scheduled)
 	}
 	read, ok := e.Event.(*event.AdminRead)
@@ -127,7 +127,7 @@ func (h *History) add(e *event.Envelope) {
 	}
 	_, query, _ := strings.Cut(read.Filter, "?")
 	params, _ := url.ParseQuery(query) // what cannot be read names no destination
-	h.last = admin.BackupRun{At: e.At.UTC().Unix(), By: e.By, To: params.Get("to")}
+	h.last = adminapi.BackupRun{At: e.At.UTC().Unix(), By: e.By, To: params.Get("to")}
 	if h.last.To != "" {
 		h.byPlace[h.last.To] = h.last
 	}

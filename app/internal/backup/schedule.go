@@ -14,12 +14,12 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/access/gate"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/destination"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 // Schedule makes the backups of a pool while this node leads it. The backup itself says when the last one was made, so
@@ -28,7 +28,7 @@ type Schedule struct {
 	Config  config.Backup
 	Place   Place
 	KeyFile string // with the pool's signing keys; empty: it has none
-	Source  admin.Backups
+	Source  adminapi.Backups
 	Leads   func() bool
 	// Inspection returns the gate through which the node reads as Who.
 	Inspection func() *gate.Inspection

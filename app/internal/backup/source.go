@@ -5,15 +5,15 @@ import (
 	"errors"
 	"io"
 
+	"parley/internal/adminapi"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
 	projected "parley/projections/files"
-	"parley/webfront/admin"
 	"parley/webfront/files"
 )
 
-// Source gives backups of a running node. It implements admin.Backups.
+// Source gives backups of a running node. It implements adminapi.Backups.
 type Source struct {
 	Log     *log.Log
 	Files   *files.Service
@@ -23,8 +23,8 @@ type Source struct {
 	History *History
 }
 
-// Last implements admin.BackupHistory.
-func (s Source) Last(ctx context.Context, place string) (admin.BackupRun, error) {
+// Last implements adminapi.BackupHistory.
+func (s Source) Last(ctx context.Context, place string) (adminapi.BackupRun, error) {
 	return s.History.Last(ctx, place)
 }
 

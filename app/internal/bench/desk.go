@@ -10,11 +10,11 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/bench/company"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/text/sampletext"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 const (
@@ -56,8 +56,8 @@ func (c *child) talk(ctx context.Context, percent int) error {
 // indexed returns when the node's indexes have its log.
 func indexed(ctx context.Context, api *apiclient.Client) error {
 	for {
-		var all []admin.ProjectionStatus
-		if err := api.Do(ctx, apiclient.Get(nil, "projections"), &all); err != nil || !slices.ContainsFunc(all, func(p admin.ProjectionStatus) bool { return p.Lag > 0 }) {
+		var all []adminapi.ProjectionStatus
+		if err := api.Do(ctx, apiclient.Get(nil, "projections"), &all); err != nil || !slices.ContainsFunc(all, func(p adminapi.ProjectionStatus) bool { return p.Lag > 0 }) {
 			return err
 		}
 		if err := wait.Sleep(ctx, time.Second); err != nil {

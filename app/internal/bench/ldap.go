@@ -15,8 +15,8 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/internal/base/ldapconn"
-	"parley/webfront/admin"
 )
 
 // ldapBench lets a node read a company's directory from a server in this process, twice. The baseline is a client that only reads
@@ -48,8 +48,8 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 	if err != nil {
 		return err
 	}
-	set := admin.DirectoryChange{URL: &server.URL, CA: &server.CA, BindDN: new(ldaptest.BindDN), Password: new(ldaptest.Password), Base: new(ldaptest.Base), Every: new("0")}
-	if err := api.Do(ctx, apiclient.Request{Method: http.MethodPut, Path: []string{"directories", "corp"}, Body: set}, new(admin.Directory)); err != nil {
+	set := adminapi.DirectoryChange{URL: &server.URL, CA: &server.CA, BindDN: new(ldaptest.BindDN), Password: new(ldaptest.Password), Base: new(ldaptest.Base), Every: new("0")}
+	if err := api.Do(ctx, apiclient.Request{Method: http.MethodPut, Path: []string{"directories", "corp"}, Body: set}, new(adminapi.Directory)); err != nil {
 		return err
 	}
 	// sync returns the time of a run, and the CPU time and memory that the node has used.
@@ -58,8 +58,8 @@ func ldapBench(ctx context.Context, o *options, r *report) error {
 		if err != nil {
 			return 0, 0, 0, err
 		}
-		var run admin.DirectoryRun
-		began, req := time.Now(), apiclient.Request{Method: http.MethodPost, Path: []string{"directories", "corp", "sync"}, Body: admin.SyncDirectory{}}
+		var run adminapi.DirectoryRun
+		began, req := time.Now(), apiclient.Request{Method: http.MethodPost, Path: []string{"directories", "corp", "sync"}, Body: adminapi.SyncDirectory{}}
 		if err := api.Import(ctx, req, 0, func(string, int64, int64) {}, func(error) {}, &run); err != nil {
 			return 0, 0, 0, err
 		}

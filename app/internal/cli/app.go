@@ -22,12 +22,12 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/node"
 	"parley/app/internal/node/repeats"
+	"parley/internal/adminapi"
 	"parley/internal/base/shortage"
 	"parley/internal/text/plain"
 	"parley/internal/text/userinput"
 	"parley/internal/version"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Exit codes. Scripts depend on them.
@@ -105,7 +105,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 		if errors.Is(err, context.Canceled) {
 			line = strings.ReplaceAll(line, context.Canceled.Error(), "interrupted")
 		}
-		if p, ok := errors.AsType[*admin.Problem](err); ok {
+		if p, ok := errors.AsType[*adminapi.Problem](err); ok {
 			line = asOptions(cmd, line) + about(p)
 			if len(p.Rows) != 1 || !strings.Contains(p.Detail, p.Rows[0].Error) {
 				a.printRows(cmd.Name() == "import", p.Rows)
@@ -167,7 +167,7 @@ func asOptions(cmd *cobra.Command, line string) string {
 }
 
 // withoutFirst removes the first bad row from the text of a refusal, because all of them are printed before it.
-func withoutFirst(line string, rows []admin.ProblemRow) string {
+func withoutFirst(line string, rows []adminapi.ProblemRow) string {
 	if len(rows) == 0 {
 		return line
 	}
@@ -179,7 +179,7 @@ func withoutFirst(line string, rows []admin.ProblemRow) string {
 }
 
 // about returns the broken rule and the object of a refusal, if the text of the refusal does not have them.
-func about(p *admin.Problem) string {
+func about(p *adminapi.Problem) string {
 	out := ""
 	kind, _, _ := strings.Cut(string(p.Principal), ":")
 	// An administrator is usually the user of this command. Groups and units have ids that say nothing to people.
@@ -196,7 +196,7 @@ func about(p *admin.Problem) string {
 }
 
 // printRows prints all bad rows of an import, or all bad entries of a list, one a line.
-func (a *app) printRows(ofFile bool, rows []admin.ProblemRow) {
+func (a *app) printRows(ofFile bool, rows []adminapi.ProblemRow) {
 	for _, r := range rows {
 		at := ""
 		if ofFile {

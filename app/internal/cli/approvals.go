@@ -3,12 +3,12 @@ package cli
 import (
 	"encoding/json"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // explainApprovals prints, below the table of requests, what each would do now or why it has lapsed.
 func (a *app) explainApprovals(raw json.RawMessage) {
-	var requests []admin.Approval
+	var requests []adminapi.Approval
 	a.must(json.Unmarshal(raw, &requests))
 	for _, request := range requests {
 		if request.Lapsed != "" {

@@ -8,9 +8,9 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/ops/canary"
+	"parley/internal/adminapi"
 	"parley/internal/version"
 	"parley/log/event"
-	"parley/webfront/admin"
 	"parley/webfront/past"
 )
 
@@ -48,7 +48,7 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 			return fmt.Errorf("pool canary: %w", err)
 		}
 		t.Backup, t.Key = args[0], key
-		c, n := a.pool(), admin.NodeStatus{}
+		c, n := a.pool(), adminapi.NodeStatus{}
 		if err := c.Do(cmd.Context(), apiclient.Get(nil, "node"), &n); err != nil {
 			return failed("pool canary", err)
 		}

@@ -19,11 +19,11 @@ import (
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/dump"
 	"parley/internal/text/plain"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // client connects to the pool that the global flags name. Without any of them it uses the default sandbox, if there is one.
@@ -137,7 +137,7 @@ func (a *app) emitRaw(raw json.RawMessage) error {
 // showWhatIf prints the events that would be written. It reports false for an answer of another form, such as numbers.
 func (a *app) showWhatIf(raw json.RawMessage) (shown bool, err error) {
 	var w struct {
-		admin.WhatIf
+		adminapi.WhatIf
 		Between json.RawMessage
 	}
 	if err := json.Unmarshal(raw, &w); err != nil {

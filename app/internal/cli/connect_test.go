@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // A problem in the middle of an answer has the same exit code as at the start.
@@ -18,9 +18,9 @@ func TestExplain(t *testing.T) {
 		want int
 	}{
 		{fmt.Errorf("no node: %w", apiclient.ErrUnavailable), 3},
-		{&admin.Problem{Code: string(chat.CodeUnavailable), Detail: "no leader"}, 3},
-		{&admin.Problem{Code: string(chat.CodeConflict), Detail: "there is one"}, 1},
-		{&admin.Problem{Code: admin.CodeCorrupt, Detail: "event 7"}, 4},
+		{&adminapi.Problem{Code: string(chat.CodeUnavailable), Detail: "no leader"}, 3},
+		{&adminapi.Problem{Code: string(chat.CodeConflict), Detail: "there is one"}, 1},
+		{&adminapi.Problem{Code: adminapi.CodeCorrupt, Detail: "event 7"}, 4},
 	} {
 		err := explain(c.err)
 		if got := exitCode(err); got != c.want || err.Error() != c.err.Error() {

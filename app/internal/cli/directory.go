@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/internal/adminapi"
 	"parley/internal/text/userinput"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 // readCA returns the certificates of a file in PEM, without the keys that it may have too. No name is no certificates.
@@ -44,7 +44,7 @@ func readCA(file string) (string, error) {
 
 func (a *app) directorySyncCmd() *cobra.Command {
 	changes := changeFlags{forceHelp: "go on whatever the sync would ask, and even if it skips nearly everybody"}
-	var how admin.SyncDirectory
+	var how adminapi.SyncDirectory
 	cmd := &cobra.Command{
 		Use:   "sync NAME",
 		Short: "Read a directory now, and make the pool agree with it",
@@ -68,13 +68,13 @@ func (a *app) directorySyncCmd() *cobra.Command {
 	return cmd
 }
 
-func (a *app) syncDirectory(ctx context.Context, name string, how admin.SyncDirectory, changes *changeFlags) error {
+func (a *app) syncDirectory(ctx context.Context, name string, how adminapi.SyncDirectory, changes *changeFlags) error {
 	const words = "directory sync"
 	c, err := a.client()
 	if err != nil {
 		return err
 	}
-	var res admin.DirectoryRun
+	var res adminapi.DirectoryRun
 	p := a.progress(words)
 	err = importStream(ctx, c, changes.request(http.MethodPost, how, "directories", name, "sync"), p, 0, &res)
 	p.done()
@@ -99,7 +99,7 @@ func (a *app) syncDirectory(ctx context.Context, name string, how admin.SyncDire
 	return err
 }
 
-func (a *app) showRun(r *admin.DirectoryRun) {
+func (a *app) showRun(r *adminapi.DirectoryRun) {
 	for _, e := range append(r.SetAside, r.Unresolved...) {
 		a.say("%s: %s", e.DN, e.Why)
 	}
@@ -131,7 +131,7 @@ func (a *app) showRun(r *admin.DirectoryRun) {
 	case r.SignedOut > 0:
 		a.say("%d sign-ins ended after a changed password", r.SignedOut)
 	}
-	counts := &admin.DirectoryChanges{Created: r.Created, Renamed: r.Renamed, Disabled: r.Disabled,
+	counts := &adminapi.DirectoryChanges{Created: r.Created, Renamed: r.Renamed, Disabled: r.Disabled,
 		Enabled: r.Enabled, Updated: r.Updated, Joined: r.Joined, Left: r.Left}
 	has := fmt.Sprintf("%d accounts, %d groups and %d units", r.Accounts, r.Groups, r.Units)
 	switch {
@@ -164,7 +164,7 @@ func (a *app) showRun(r *admin.DirectoryRun) {
 }
 
 // showTotals accounts for the entries of a directory, or for the members of its groups.
-func (a *app) showTotals(what string, totals *admin.DirectoryTotals) {
+func (a *app) showTotals(what string, totals *adminapi.DirectoryTotals) {
 	if totals.Total == 0 { // also from a node of release 0.3
 		return
 	}

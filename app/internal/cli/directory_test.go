@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/internal/testutil/freeport"
-	"parley/webfront/admin"
 )
 
 // The verbs of a directory, with two nodes.
@@ -92,7 +92,7 @@ func TestDirectory(t *testing.T) {
 	}
 	run(1, `the code "deadbeef" is wrong`, "directory", "sync", "corp", "--confirm", "deadbeef")
 	run(0, `the code "deadbeef" is wrong`, "directory", "sync", "corp", "--confirm", "deadbeef", "--what-if")
-	var stopped admin.Directory
+	var stopped adminapi.Directory
 	if err := json.Unmarshal([]byte(run(0, `"state":"stopped"`, "directory", "get", "corp", "--json")), &stopped); err != nil {
 		t.Fatal(err)
 	}

@@ -13,8 +13,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/ediscovery"
+	"parley/internal/adminapi"
 	"parley/internal/text/userinput"
-	"parley/webfront/admin"
 )
 
 func (a *app) feedCmd() *cobra.Command {
@@ -24,7 +24,7 @@ func (a *app) feedCmd() *cobra.Command {
 func (a *app) feedListCmd() *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "Show the feeds, how far they have delivered, and their errors", Args: cobra.NoArgs}
 	list.RunE = func(cmd *cobra.Command, _ []string) error {
-		return call(a, cmd.Context(), "feed list", apiclient.Get(nil, "feeds"), func(fs []admin.FeedStatus) {
+		return call(a, cmd.Context(), "feed list", apiclient.Get(nil, "feeds"), func(fs []adminapi.FeedStatus) {
 			a.table("FEED ADAPTER STATE OWNER EPOCH OFFSET BACKLOG OLDEST ERROR", func(row func(...any)) {
 				for _, f := range fs {
 					row(f.Feed, f.Adapter, f.State, f.Owner, f.Epoch, f.Offset, f.Backlog, oldest(f), cmp.Or(f.LastError, f.FilesError, f.Refused))
@@ -36,11 +36,11 @@ func (a *app) feedListCmd() *cobra.Command {
 }
 
 // oldest returns how long the oldest event of a feed has waited.
-func oldest(f admin.FeedStatus) time.Duration {
+func oldest(f adminapi.FeedStatus) time.Duration {
 	return time.Duration(f.OldestAgeSeconds * float64(time.Second)).Round(time.Second)
 }
 
-func (a *app) showFeed(f admin.Feed) { a.must(a.fields(f)) }
+func (a *app) showFeed(f adminapi.Feed) { a.must(a.fields(f)) }
 
 func (a *app) feedStatusCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "status NAME", Short: "Show one feed with its configuration", Args: cobra.ExactArgs(1)}
@@ -57,7 +57,7 @@ func (a *app) feedDeliveriesCmd() *cobra.Command {
 	cmd.Flags().Uint64Var(&skip, "skip", 0, "leave out the newest `NUMBER`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		q := apiclient.Numbers(map[string]uint64{"result_size": size, "skip": skip})
-		return call(a, cmd.Context(), "feed deliveries", apiclient.Get(q, "feeds", args[0], "deliveries"), func(all []admin.FeedDelivery) {
+		return call(a, cmd.Context(), "feed deliveries", apiclient.Get(q, "feeds", args[0], "deliveries"), func(all []adminapi.FeedDelivery) {
 			a.table("FIRST LAST AT FILE BYTES VERSION LOCKED-UNTIL", func(row func(...any)) {
 				for _, d := range all {
 					row(d.First, d.Last, d.At, d.Name, d.Bytes, d.Version, d.LockedUntil)
@@ -96,7 +96,7 @@ func (a *app) feedSetCmd() *cobra.Command {
 	cmd.Flags().StringVar(&from, "from", "", "where a new feed begins: \"first\" for the first event of the log (default), \"now\" for the next event, or an `OFFSET`")
 	cmd.Flags().BoolVar(&create, "create", false, "make a new feed: fail if it exists")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c := admin.FeedChange{Adapter: changed(cmd, "adapter", adapter), Rooms: listed(cmd, "room", rooms), Categories: listed(cmd, "category", categories),
+		c := adminapi.FeedChange{Adapter: changed(cmd, "adapter", adapter), Rooms: listed(cmd, "room", rooms), Categories: listed(cmd, "category", categories),
 			Kinds: listed(cmd, "kind", kinds), Every: changed(cmd, "every", every), MaxEvents: changed(cmd, "max-events", maxEvents), From: changed(cmd, "from", from), Create: create}
 		if c.Template = changed(cmd, "template", ""); templateFile != "" {
 			b, err := os.ReadFile(templateFile)
@@ -157,7 +157,7 @@ To keep that, pause the feed. A new feed with its name continues where it ended,
 		if err := a.confirm(&f, fmt.Sprintf("Remove feed %s: nothing is archived there any more, what it has not delivered may be purged, and its files stay?", args[0])); err != nil {
 			return fmt.Errorf("feed rm: %w", err)
 		}
-		return call(a, cmd.Context(), "feed rm", f.request(http.MethodDelete, nil, "feeds", args[0]), func(r admin.Removed) {
+		return call(a, cmd.Context(), "feed rm", f.request(http.MethodDelete, nil, "feeds", args[0]), func(r adminapi.Removed) {
 			a.say("feed %s is removed (event %d)", r.Removed, r.Offset)
 		})
 	}
@@ -179,7 +179,7 @@ func (a *app) feedPauseCmd() *cobra.Command {
 	f.add(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "`REASON` for the pause, which `parley feed status` shows")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return call(a, cmd.Context(), "feed pause", f.request(http.MethodPost, admin.FeedPause{Reason: reason}, "feeds", args[0], "pause"), a.showFeed)
+		return call(a, cmd.Context(), "feed pause", f.request(http.MethodPost, adminapi.FeedPause{Reason: reason}, "feeds", args[0], "pause"), a.showFeed)
 	}
 	return cmd
 }
@@ -196,7 +196,7 @@ func (a *app) feedResumeCmd() *cobra.Command {
 
 func (a *app) feedReleaseCmd() *cobra.Command {
 	var f changeFlags
-	var c admin.FeedRelease
+	var c adminapi.FeedRelease
 	cmd := &cobra.Command{Use: "release NAME --mails NUMBER --reason WHY", Short: "Say that refused mails are archived in another way, or given up", Args: cobra.ExactArgs(1),
 		Long: `Say that the mails that a server has refused for good are archived in another way, or given up.
 Until then the pool erases nothing that these mails contain, even if their messages are removed or purged.
@@ -235,7 +235,7 @@ If the archive has already stored a part of the large delivery, it gets those ev
 		if maxEvents == 0 {
 			return usagef("feed cut: --max-events NUMBER is required")
 		}
-		return call(a, cmd.Context(), "feed cut", f.request(http.MethodPost, admin.FeedCut{MaxEvents: maxEvents}, "feeds", args[0], "cut"), a.showFeed)
+		return call(a, cmd.Context(), "feed cut", f.request(http.MethodPost, adminapi.FeedCut{MaxEvents: maxEvents}, "feeds", args[0], "cut"), a.showFeed)
 	}
 	return cmd
 }

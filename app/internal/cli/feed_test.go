@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // feeds creates feeds on a real pool. They deliver, every node reports them, and any node can replay what they wrote,
@@ -31,7 +31,7 @@ func feeds(t *testing.T, dir string) {
 	for _, name := range []string{"lines", "mail", "lyncxml", "pages"} {
 		for _, node := range []string{"n1", "n2", "n3"} {
 			until(t, "feed "+name+" has nothing left, says "+node, func() bool {
-				var f admin.Feed
+				var f adminapi.Feed
 				if err := json.Unmarshal([]byte(parley(t, 0, "--dir", dir, "--server", node, "feed", "status", name, "--json")), &f); err != nil {
 					t.Fatal(err)
 				}

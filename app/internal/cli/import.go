@@ -15,9 +15,9 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/importer/dirimport"
+	"parley/internal/adminapi"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 // directoryImport is one run of `user import`, `group import` or `ou import`.
@@ -107,12 +107,12 @@ func (d *directoryImport) run(ctx context.Context, file string) error {
 	if err != nil {
 		return err
 	}
-	req := d.changes.request(http.MethodPost, admin.ImportDirectory{Rows: rows}, "directory", "import")
+	req := d.changes.request(http.MethodPost, adminapi.ImportDirectory{Rows: rows}, "directory", "import")
 	if len(bad) > 0 { // nothing will be changed; the pool checks the other rows, so that all errors are shown together
 		req.Query = map[string][]string{"what_if": {"true"}}
 	}
 	req.Unconfirmed = d.a.unconfirmed(d.words)
-	var res admin.DirectoryImported
+	var res adminapi.DirectoryImported
 	p := d.a.progress(d.words)
 	err = importStream(ctx, c, req, p, int64(len(rows)), &res)
 	p.done()
@@ -153,8 +153,8 @@ func (d *directoryImport) formatIn(file string) dirimport.Format {
 }
 
 // withLenient adds the option --lenient to an error about missing members of groups.
-func (d *directoryImport) withLenient(err error, rows []admin.ImportRow) error {
-	var p *admin.Problem
+func (d *directoryImport) withLenient(err error, rows []adminapi.ImportRow) error {
+	var p *adminapi.Problem
 	if d.options.Lenient || !errors.As(err, &p) {
 		return err
 	}
@@ -162,14 +162,14 @@ func (d *directoryImport) withLenient(err error, rows []admin.ImportRow) error {
 	for _, r := range p.Rows {
 		missing[r.Line] = strings.Contains(r.Error, "(rule D3)") // named principals must exist
 	}
-	if slices.ContainsFunc(rows, func(r admin.ImportRow) bool { return r.Members != nil && len(*r.Members) > 0 && missing[r.Line] }) {
+	if slices.ContainsFunc(rows, func(r adminapi.ImportRow) bool { return r.Members != nil && len(*r.Members) > 0 && missing[r.Line] }) {
 		return fmt.Errorf("%w; --lenient skips group members that match no account or group", err)
 	}
 	return err
 }
 
 // read reads the file. It returns the rows in the form of the API, and the rows that cannot be read.
-func (d *directoryImport) read(ctx context.Context, format dirimport.Format, file string) ([]admin.ImportRow, []admin.ProblemRow, error) {
+func (d *directoryImport) read(ctx context.Context, format dirimport.Format, file string) ([]adminapi.ImportRow, []adminapi.ProblemRow, error) {
 	in := io.NopCloser(d.a.stdin)
 	size := int64(0)
 	if file != "-" {

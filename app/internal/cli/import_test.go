@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"parley/app/internal/apiclient"
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // An import goes on with the next node if one is lost. If that fails too, the error says how far the import came.
@@ -19,7 +19,7 @@ func TestImportGoesOn(t *testing.T) {
 	var keys []string
 	losses := 1
 	srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if keys = append(keys, r.Header.Get(admin.KeyHeader)); len(keys) > losses {
+		if keys = append(keys, r.Header.Get(adminapi.KeyHeader)); len(keys) > losses {
 			fmt.Fprintln(w, `{"rows":5}`)
 			return
 		}
@@ -42,8 +42,8 @@ func TestImportGoesOn(t *testing.T) {
 	var told strings.Builder
 	a := &app{stderr: &told}
 	run := func() (rows int, err error) {
-		var res admin.DirectoryImported
-		err = importStream(t.Context(), c, (&changeFlags{}).request("POST", admin.ImportDirectory{}, "directory", "import"), a.progress("user import"), 5, &res)
+		var res adminapi.DirectoryImported
+		err = importStream(t.Context(), c, (&changeFlags{}).request("POST", adminapi.ImportDirectory{}, "directory", "import"), a.progress("user import"), 5, &res)
 		return res.Rows, err
 	}
 	if rows, err := run(); err != nil || rows != 5 || len(keys) != 2 || keys[0] == "" || keys[0] != keys[1] || !strings.Contains(told.String(), "goes on with the next node") {

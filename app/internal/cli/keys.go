@@ -9,8 +9,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/internal/objects"
-	"parley/webfront/admin"
 )
 
 func (a *app) poolKeyCmd() *cobra.Command {
@@ -77,7 +77,7 @@ func (a *app) poolKeyListCmd() *cobra.Command {
 
 func (a *app) poolKeyRotateCmd() *cobra.Command {
 	var f changeFlags
-	var b admin.RotateKey
+	var b adminapi.RotateKey
 	cmd := &cobra.Command{Use: "rotate KEY", Short: "Sign checkpoints with another key from now on", Args: cobra.ExactArgs(1),
 		Long: `Sign checkpoints with another key from now on. KEY is the public key that ` + "`parley pool key new`" + ` printed, or just its id: the eight
 characters after the first +. The log records the change, signed with both keys, so auditors can go on using the old pool.vkey.

@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"parley/app/internal/pki"
+	"parley/internal/adminapi"
 	"parley/sipfront/siptest"
-	"parley/webfront/admin"
 )
 
 // machines are network namespaces on one switch, each with its own addresses and its own loopback.
@@ -157,14 +157,14 @@ func (m *machines) dial(machine string, o siptest.Options) (c *siptest.Client) {
 }
 
 // status returns a node's view of the pool.
-func (m *machines) status(dir, node string) map[string]admin.NodeStatus {
+func (m *machines) status(dir, node string) map[string]adminapi.NodeStatus {
 	out, err := m.run("desk", "pool", "status", "--dir", dir, "--server", node, "--json")
 	if err != nil {
 		return nil
 	}
-	all := map[string]admin.NodeStatus{}
+	all := map[string]adminapi.NodeStatus{}
 	for line := range strings.Lines(out) {
-		var s admin.NodeStatus
+		var s adminapi.NodeStatus
 		if err := json.Unmarshal([]byte(line), &s); err != nil {
 			m.t.Fatal(err)
 		}
@@ -200,21 +200,21 @@ func TestThreeMachines(t *testing.T) {
 		dirs[i] = copyTo(i)
 		m.serve(fmt.Sprintf("m%d", i), dirs[i])
 	}
-	all := func(states func(map[string]admin.NodeStatus) bool, asked ...string) {
+	all := func(states func(map[string]adminapi.NodeStatus) bool, asked ...string) {
 		t.Helper()
 		for _, n := range asked {
-			var last map[string]admin.NodeStatus
+			var last map[string]adminapi.NodeStatus
 			until(t, fmt.Sprintf("%s shows every node as it is", n), func() bool { last = m.status(desk, n); return states(last) })
 		}
 	}
 	nodes := 3
-	up := func(s map[string]admin.NodeStatus) (led bool) {
+	up := func(s map[string]adminapi.NodeStatus) (led bool) {
 		n := 0
 		for _, st := range s {
-			if st.State == admin.StateLeader {
+			if st.State == adminapi.StateLeader {
 				led = true
 			}
-			if st.State != admin.StateDown && st.Version != "" && st.Lag == 0 {
+			if st.State != adminapi.StateDown && st.Version != "" && st.Lag == 0 {
 				n++
 			}
 		}
@@ -285,7 +285,7 @@ func TestThreeMachines(t *testing.T) {
 	ann.Join(lobby)
 	say(ann, "one machine less", ben)
 	say(ben, "and we talk on", ann)
-	all(func(s map[string]admin.NodeStatus) bool { return s["n1"].State == admin.StateDown }, "n2", "n3")
+	all(func(s map[string]adminapi.NodeStatus) bool { return s["n1"].State == adminapi.StateDown }, "n2", "n3")
 
 	// The machine returns at another address. Only its own configuration has the new address.
 	m.address("del", "m1", "10.77.0.1/24")

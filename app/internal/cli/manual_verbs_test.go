@@ -18,8 +18,8 @@ import (
 
 	"parley/app/internal/cli/manpage"
 	"parley/app/internal/cli/verbs"
+	"parley/internal/adminapi"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 // The roles of a verb are those that may use all routes that it asks. The first route is found by running the verb.
@@ -52,7 +52,7 @@ var laterRoutes = map[string][]string{
 func firstRoute(t *testing.T) func(c *cobra.Command, words string) string {
 	asked, stopped := make(chan string), make(chan struct{})
 	server := httptest.NewTLSServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		asked <- r.Method + " " + strings.TrimPrefix(r.URL.Path, admin.Prefix)
+		asked <- r.Method + " " + strings.TrimPrefix(r.URL.Path, adminapi.Prefix)
 		<-stopped
 	}))
 	t.Cleanup(server.Close)

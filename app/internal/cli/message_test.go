@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/internal/testutil/traits"
-	"parley/webfront/admin"
 )
 
 func TestMessageLine(t *testing.T) {
@@ -29,7 +29,7 @@ func TestMessageLine(t *testing.T) {
 
 func TestTraitsReachTheCommandLine(t *testing.T) {
 	var o map[string]json.RawMessage
-	if b, err := json.Marshal(admin.Message{Body: "the text", Traits: traits.Sample()}); err != nil || json.Unmarshal(b, &o) != nil {
+	if b, err := json.Marshal(adminapi.Message{Body: "the text", Traits: traits.Sample()}); err != nil || json.Unmarshal(b, &o) != nil {
 		t.Fatal("the message is no object of JSON: ", err)
 	}
 	for _, want := range append(traits.Sample().Listed(), "the text") {

@@ -11,9 +11,9 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 const basePortHelp = "the ports of the first node start at `PORT` + 10, those of the second at PORT + 20, and so on"
@@ -213,7 +213,7 @@ func (a *app) poolAddCmd() *cobra.Command {
 				addr = peer
 			}
 		}
-		b := admin.AddMember{ID: event.NodeID(args[0]), Addr: addr, Standby: !voter}
+		b := adminapi.AddMember{ID: event.NodeID(args[0]), Addr: addr, Standby: !voter}
 		r := f.request(http.MethodPost, b, "members")
 		if r.Slow = voter; voter {
 			defer a.waits(catchUp, "pool add", args[0])()
@@ -275,7 +275,7 @@ func (a *app) poolTransferCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "transfer [NODE]", Short: "Make NODE the leader; without NODE, the voter with the longest log", Args: cobra.MaximumNArgs(1)}
 	f.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		var b admin.Transfer
+		var b adminapi.Transfer
 		if len(args) == 1 {
 			b.To = event.NodeID(args[0])
 		}

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"testing"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 func TestWarnings(t *testing.T) {
-	got := warnings([]admin.NodeStatus{{Node: "n1", Problems: []string{"disk: full", "leader: none"}}, {Node: "n2", Problems: []string{"leader: none"}}, {Node: "n3"}})
+	got := warnings([]adminapi.NodeStatus{{Node: "n1", Problems: []string{"disk: full", "leader: none"}}, {Node: "n2", Problems: []string{"leader: none"}}, {Node: "n3"}})
 	if want := []string{"n1: disk: full", "n1, n2: leader: none"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}

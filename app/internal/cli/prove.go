@@ -9,8 +9,8 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/ediscovery"
 	"parley/compliance/proof/witness"
+	"parley/internal/adminapi"
 	"parley/internal/text/plain"
-	"parley/webfront/admin"
 )
 
 func (a *app) logCheckpointCmd() *cobra.Command {
@@ -32,7 +32,7 @@ func (a *app) logCheckpointCmd() *cobra.Command {
 		if since != "" || first {
 			return a.witnessRequest(cmd, since)
 		}
-		return call(a, cmd.Context(), "log checkpoint", apiclient.Get(nil, "checkpoint"), func(c admin.LogCheckpoint) {
+		return call(a, cmd.Context(), "log checkpoint", apiclient.Get(nil, "checkpoint"), func(c adminapi.LogCheckpoint) {
 			fmt.Fprint(a.stdout, c.Checkpoint)
 		})
 	}

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof"
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // mailServer starts a mail server and adds it as "relay" to the configurations of the nodes, which are not running.
@@ -54,7 +54,7 @@ func proveMail(t *testing.T, dir string) {
 	t.Helper()
 	parley(t, 0, "--dir", dir, "feed", "set", "post", "--adapter", "smtp", "--option", "server=relay", "--option", "to=archive@contoso.test", "--every", "1s")
 	until(t, "mail is sent", func() bool {
-		var f admin.Feed
+		var f adminapi.Feed
 		if err := json.Unmarshal([]byte(parley(t, 0, "--dir", dir, "feed", "status", "post", "--json")), &f); err != nil {
 			t.Fatal(err)
 		}

@@ -16,9 +16,9 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof"
+	"parley/internal/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/released"
-	"parley/webfront/admin"
 )
 
 // The data directory of a released version can be opened completely: the log is unchanged, and so is everything derived
@@ -31,7 +31,7 @@ func TestReleasedDirectory(t *testing.T) {
 	base := fmt.Sprint(freeport.Program.Ports(t, 10) - 10)
 	parley(t, 0, "pool", "init", "--dir", dir, "--nodes", "1", "--base-port", base, "--demo")
 	data := released.Unpack(t, dir)
-	var res admin.VerifyResult
+	var res adminapi.VerifyResult
 	if err := json.Unmarshal([]byte(parley(t, 0, "log", "verify", "--json", "--data", data)), &res); err != nil || res.Last != released.Events || res.Chain != released.Chain {
 		t.Errorf("%+v, %v", res, err)
 	}

@@ -23,9 +23,9 @@ import (
 	"parley/app/internal/pki"
 	"parley/compliance/proof"
 	"parley/compliance/proof/witness"
+	"parley/internal/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // box is a sandbox that runs in this process.
@@ -168,7 +168,7 @@ func TestSandbox(t *testing.T) {
 	until(t, "every node knows that the last event is committed", func() bool { // a follower learns it with the next message
 		marks := map[event.Offset]bool{}
 		for l := range strings.Lines(parley(t, 0, "--dir", dir, "pool", "status", "--json")) {
-			var n admin.NodeStatus
+			var n adminapi.NodeStatus
 			if err := json.Unmarshal([]byte(l), &n); err != nil {
 				t.Fatal(err)
 			}

@@ -20,6 +20,7 @@ import (
 	"parley/app/internal/datadir"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/released"
 	"parley/log/event"
@@ -110,8 +111,8 @@ func apiCmd(ts *testscript.TestScript, neg bool, args []string) {
 	} else {
 		fill(t, pool)
 	}
-	pool.FeedList = []admin.FeedStatus{{Feed: "lyncxml", Adapter: "lyncxml", State: "running", Owner: "n1", Epoch: 1, Offset: 9}}
-	pool.ProjectionList = []admin.ProjectionStatus{{Projection: "rooms", Node: "n1", Version: 1, State: "running", Offset: 9}}
+	pool.FeedList = []adminapi.FeedStatus{{Feed: "lyncxml", Adapter: "lyncxml", State: "running", Owner: "n1", Epoch: 1, Offset: 9}}
+	pool.ProjectionList = []adminapi.ProjectionStatus{{Projection: "rooms", Node: "n1", Version: 1, State: "running", Offset: 9}}
 	api, err := admin.New(admin.Options{Pool: pool, Log: pool.Log, Node: "n1", Logger: slog.New(slog.DiscardHandler), Now: pool.Now, NewID: pool.NewID, Timeline: pool.Timeline, History: pool.History, Traces: pool.Traces,
 		Credentials: []admin.Credential{{Name: c.Admin.Credentials[0].Name, SHA256: c.Admin.Credentials[0].SHA256}}})
 	ts.Check(err)

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/doctor"
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
-	"parley/webfront/admin"
 )
 
 func (a *app) poolStatusCmd() *cobra.Command {
@@ -64,7 +64,7 @@ func (a *app) poolStatusCmd() *cobra.Command {
 }
 
 // shownState returns the state of a node for a table, with the reasons why it accepts no clients.
-func shownState(n admin.NodeStatus) string {
+func shownState(n adminapi.NodeStatus) string {
 	if n.Idle {
 		n.State += ",idle"
 	}
@@ -75,7 +75,7 @@ func shownState(n admin.NodeStatus) string {
 }
 
 // warnings returns the problems of all nodes. A problem that several nodes have is there once, with their names.
-func warnings(nodes []admin.NodeStatus) (out []string) {
+func warnings(nodes []adminapi.NodeStatus) (out []string) {
 	var problems []string
 	of := map[string][]string{}
 	for _, n := range nodes {
@@ -105,8 +105,8 @@ func distinct(problems []string) (out []string) {
 }
 
 // readiness returns an error if no node is ready, or, with all, if any node is not.
-func readiness(nodes []admin.NodeStatus, all bool) error {
-	unready := slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool {
+func readiness(nodes []adminapi.NodeStatus, all bool) error {
+	unready := slices.DeleteFunc(slices.Clone(nodes), func(n adminapi.NodeStatus) bool {
 		return n.Ready || n.FirstRelease() && !all // version 0.1 does not tell
 	})
 	if len(unready) == 0 || len(unready) < len(nodes) && !all {
@@ -121,13 +121,13 @@ func readiness(nodes []admin.NodeStatus, all bool) error {
 }
 
 // led returns an error if the pool accepts no commands.
-func led(nodes []admin.NodeStatus) error {
+func led(nodes []adminapi.NodeStatus) error {
 	switch {
-	case slices.ContainsFunc(nodes, admin.NodeStatus.Disputes):
+	case slices.ContainsFunc(nodes, adminapi.NodeStatus.Disputes):
 		return class.Errorf(errUnavailable, "pool status: the pool accepts no commands, because its nodes have committed different events")
-	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader }):
+	case slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader }):
 		return nil
-	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Committed > 0 }):
+	case slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Committed > 0 }):
 		return class.Errorf(errUnavailable, "pool status: the pool has no leader, and accepts no commands until a majority of its voters runs")
 	}
 	return class.Errorf(errUnavailable, "pool status: the pool has not formed yet; the warnings of its nodes say what is missing")

@@ -6,22 +6,22 @@ import (
 	"strings"
 	"testing"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 func TestStatusFailsUnlessNodesAreReady(t *testing.T) {
-	ready := admin.NodeStatus{Node: "n1", Ready: true}
-	full := admin.NodeStatus{Node: "n2", Failing: []string{"disk"}, Problems: []string{"clock: off", "disk: full"}}
+	ready := adminapi.NodeStatus{Node: "n1", Ready: true}
+	full := adminapi.NodeStatus{Node: "n2", Failing: []string{"disk"}, Problems: []string{"clock: off", "disk: full"}}
 	for _, c := range []struct {
-		nodes []admin.NodeStatus
+		nodes []adminapi.NodeStatus
 		all   bool
 		want  string
 	}{
-		{[]admin.NodeStatus{ready, ready}, true, "<nil>"},
-		{[]admin.NodeStatus{ready, full}, false, "<nil>"},
-		{[]admin.NodeStatus{ready, full}, true, "n2 is not ready: disk: full"},
-		{[]admin.NodeStatus{full, full}, false, "no node is ready; n2: disk: full"},
-		{[]admin.NodeStatus{{Version: "0.1.0"}}, false, "<nil>"},
+		{[]adminapi.NodeStatus{ready, ready}, true, "<nil>"},
+		{[]adminapi.NodeStatus{ready, full}, false, "<nil>"},
+		{[]adminapi.NodeStatus{ready, full}, true, "n2 is not ready: disk: full"},
+		{[]adminapi.NodeStatus{full, full}, false, "no node is ready; n2: disk: full"},
+		{[]adminapi.NodeStatus{{Version: "0.1.0"}}, false, "<nil>"},
 	} {
 		err := readiness(c.nodes, c.all)
 		if !strings.Contains(fmt.Sprint(err), c.want) || err != nil && !errors.Is(err, errUnavailable) {

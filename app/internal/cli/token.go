@@ -12,10 +12,10 @@ import (
 
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/pki"
+	"parley/internal/adminapi"
 	"parley/internal/answer"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 // tokenNewCmd creates the token on this machine and sends only its hash. So the pool never has the token, and it is
@@ -40,7 +40,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		const what = "admin token new"
 		token, hash := pki.NewToken()
-		b := admin.TokenChange{Admin: &args[0], SHA256: &hash, Roles: verbs.Split(text["roles"].texts)}
+		b := adminapi.TokenChange{Admin: &args[0], SHA256: &hash, Roles: verbs.Split(text["roles"].texts)}
 		if cmd.Flags().Changed("expires") {
 			t, err := verbs.ParseTime(text["expires"].String())
 			if err != nil {
@@ -70,12 +70,12 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		c, err := a.client()
 		if err == nil {
 			req.Unconfirmed = a.unconfirmed(what)
-			var t admin.Token
+			var t adminapi.Token
 			if err = c.Do(cmd.Context(), req, &t); err == nil {
 				return a.showToken(t, token, file)
 			}
 		}
-		var refused *admin.Problem
+		var refused *adminapi.Problem
 		if errors.As(err, &refused) && refused.Code == answer.CodeWaits { // nobody can show it later
 			return fmt.Errorf("%w. Then this token works: %s", failed(what, err), cmp.Or(file, token))
 		}
@@ -92,9 +92,9 @@ func (a *app) tokenNewCmd() *cobra.Command {
 }
 
 // showToken prints the issued token, without the secret itself if that is in a file.
-func (a *app) showToken(t admin.Token, token, file string) error {
+func (a *app) showToken(t adminapi.Token, token, file string) error {
 	shown := struct {
-		admin.Token
+		adminapi.Token
 		Secret string `json:"secret,omitempty"`
 		File   string `json:"file,omitempty"`
 	}{t, token, file}

@@ -15,19 +15,19 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/show"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/text/plain"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // view is what `pool top` shows of one moment.
 type view struct {
-	Time  time.Time          `json:"time"`
-	Rate  float64            `json:"events_per_second"`
-	Nodes []admin.NodeStatus `json:"nodes"`
-	Feeds []admin.FeedStatus `json:"feeds"`
-	Error string             `json:"error,omitempty"` // why the rest is missing
+	Time  time.Time             `json:"time"`
+	Rate  float64               `json:"events_per_second"`
+	Nodes []adminapi.NodeStatus `json:"nodes"`
+	Feeds []adminapi.FeedStatus `json:"feeds"`
+	Error string                `json:"error,omitempty"` // why the rest is missing
 }
 
 // committed returns the offset up to which the pool has committed events.
@@ -56,7 +56,7 @@ func (v view) text() (string, error) {
 	}
 	leader := event.NodeID("none")
 	for _, n := range v.Nodes {
-		if n.State == admin.StateLeader {
+		if n.State == adminapi.StateLeader {
 			leader = n.Node
 		}
 	}

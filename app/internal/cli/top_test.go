@@ -5,16 +5,16 @@ import (
 	"testing"
 	"time"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 func TestView(t *testing.T) {
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	before := view{Time: at, Nodes: []admin.NodeStatus{{Node: "n1", Committed: 100}}}
-	v := view{Time: at.Add(2 * time.Second), Nodes: []admin.NodeStatus{
-		{Node: "n1", State: admin.StateLeader, Committed: 300, Version: "0.2", Sessions: 7, Clients: 3},
-		{Node: "n2", State: admin.StateVoter, Committed: 290, Lag: 10, Version: "0.2", Drained: true, Problems: []string{"disk: 95 % full\x1b[2J"}}},
-		Feeds: []admin.FeedStatus{{Feed: "archive", State: "failing", Owner: "n1", Backlog: 40, OldestAgeSeconds: 61.2, LastError: "no such\ndirectory"}}}.after(before)
+	before := view{Time: at, Nodes: []adminapi.NodeStatus{{Node: "n1", Committed: 100}}}
+	v := view{Time: at.Add(2 * time.Second), Nodes: []adminapi.NodeStatus{
+		{Node: "n1", State: adminapi.StateLeader, Committed: 300, Version: "0.2", Sessions: 7, Clients: 3},
+		{Node: "n2", State: adminapi.StateVoter, Committed: 290, Lag: 10, Version: "0.2", Drained: true, Problems: []string{"disk: 95 % full\x1b[2J"}}},
+		Feeds: []adminapi.FeedStatus{{Feed: "archive", State: "failing", Owner: "n1", Backlog: 40, OldestAgeSeconds: 61.2, LastError: "no such\ndirectory"}}}.after(before)
 	got, err := v.text()
 	want := `12:00:02   leader n1   100 events/s   300 events
 ! n2: disk: 95 % full [2J

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 func (a *app) poolUpgradeCmd() *cobra.Command {
@@ -29,7 +29,7 @@ func (a *app) poolUpgradeStatusCmd() *cobra.Command {
 			roleNeeded(roles.PoolRead),
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var u admin.Upgrade
+			var u adminapi.Upgrade
 			c := a.pool()
 			if err := c.Do(cmd.Context(), apiclient.Get(nil, "upgrade"), &u); err != nil {
 				return failed("pool upgrade status", err)
@@ -39,7 +39,7 @@ func (a *app) poolUpgradeStatusCmd() *cobra.Command {
 	}
 }
 
-func (a *app) showUpgrade(u admin.Upgrade) error {
+func (a *app) showUpgrade(u adminapi.Upgrade) error {
 	if a.json {
 		return a.emit(u)
 	}
@@ -70,7 +70,7 @@ func (a *app) poolUpgradeFinishCmd() *cobra.Command {
 
 func (a *app) finishUpgrade(ctx context.Context, f *changeFlags) error {
 	c := a.pool()
-	var u admin.Upgrade
+	var u adminapi.Upgrade
 	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err != nil {
 		return nameOlderNodes(ctx, c, err)
 	}
@@ -89,7 +89,7 @@ func (a *app) finishUpgrade(ctx context.Context, f *changeFlags) error {
 		}
 		return a.showUpgrade(u)
 	}
-	var foreseen admin.WhatIf
+	var foreseen adminapi.WhatIf
 	switch err := c.Do(ctx, r, &foreseen); {
 	case err != nil:
 		return nameOlderNodes(ctx, c, err)
@@ -110,7 +110,7 @@ func nameOlderNodes(ctx context.Context, c *apiclient.Client, err error) error {
 		return err
 	}
 	nodes, statusErr := c.Status(ctx)
-	if obstacles := admin.UpgradeObstacles(nodes); statusErr == nil && len(obstacles) > 0 {
+	if obstacles := adminapi.UpgradeObstacles(nodes); statusErr == nil && len(obstacles) > 0 {
 		return chat.RefuseUpgrade(obstacles)
 	}
 	return err
@@ -118,7 +118,7 @@ func nameOlderNodes(ctx context.Context, c *apiclient.Client, err error) error {
 
 // announceAutomaticStep warns before a rolling restart that can take a pool from format 0.2 to 0.3, which needs no
 // command and cannot be undone. all is the status of the nodes, and order has those that will restart.
-func (a *app) announceAutomaticStep(all []admin.NodeStatus, order []event.NodeID) {
+func (a *app) announceAutomaticStep(all []adminapi.NodeStatus, order []event.NodeID) {
 	last := lastNodeBefore03(all, order)
 	if last == "" {
 		return
@@ -128,7 +128,7 @@ func (a *app) announceAutomaticStep(all []admin.NodeStatus, order []event.NodeID
 }
 
 // lastNodeBefore03 returns the node after whose restart no node would run release 0.2, or "" if there is none.
-func lastNodeBefore03(all []admin.NodeStatus, order []event.NodeID) event.NodeID {
+func lastNodeBefore03(all []adminapi.NodeStatus, order []event.NodeID) event.NodeID {
 	last := -1
 	for _, n := range all {
 		if event.Knows(n.Version, event.Format03) {
@@ -148,7 +148,7 @@ func lastNodeBefore03(all []admin.NodeStatus, order []event.NodeID) event.NodeID
 
 // remindOfUpgrade says after a rolling restart that only the last step of an upgrade is left.
 func (a *app) remindOfUpgrade(ctx context.Context, c *apiclient.Client) {
-	var u admin.Upgrade
+	var u adminapi.Upgrade
 	// Nodes of earlier releases do not know the request, and the restart has succeeded whatever the answer is.
 	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err == nil && !u.Finished && len(u.Obstacles) == 0 {
 		a.hint("%s", u.Summary())

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 var upgradeFrom = flag.String("upgrade.from", "", "directory with the program parley of each release; make upgrade builds them")
@@ -94,7 +94,7 @@ func upgrade(t *testing.T, old string) {
 }
 
 func TestLastNodeBefore03(t *testing.T) {
-	all := []admin.NodeStatus{
+	all := []adminapi.NodeStatus{
 		{Node: "a", Version: "0.2.0"}, {Node: "b", Version: "0.2.0"}, {Node: "c", Version: "0.4.0"},
 	}
 	for want, order := range map[event.NodeID][]event.NodeID{"a": {"b", "a", "c"}, "b": {"a", "b"}, "": {"a", "c"}} {

@@ -18,9 +18,9 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/show"
 	"parley/app/internal/cli/verbs"
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // objectCmds returns the commands of the verbs table, and other commands of the same groups.
@@ -421,7 +421,7 @@ func messageLine(o map[string]json.RawMessage) []byte {
 	if room := show.Plain(o["room_name"]); room != "" {
 		line = fmt.Appendf(nil, "%q  %s", room, line)
 	}
-	var links []admin.MessageLink
+	var links []adminapi.MessageLink
 	_ = json.Unmarshal(o["links"], &links) // most messages have none
 	for _, l := range links {
 		if l.Kind == event.LinkFile {

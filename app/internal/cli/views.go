@@ -10,16 +10,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 func (a *app) projectionCmd() *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "Show how far the projections of one node have read the log", Args: cobra.NoArgs}
 	list.RunE = func(cmd *cobra.Command, _ []string) error {
-		return call(a, cmd.Context(), "projection list", apiclient.Get(nil, "projections"), func(ps []admin.ProjectionStatus) {
+		return call(a, cmd.Context(), "projection list", apiclient.Get(nil, "projections"), func(ps []adminapi.ProjectionStatus) {
 			a.table("NODE PROJECTION VERSION STATE OFFSET LAG ERROR", func(row func(...any)) {
 				for _, p := range ps {
 					row(p.Node, p.Projection, p.Version, p.State, p.Offset, p.Lag, p.LastError)
@@ -38,7 +38,7 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 		Example: "  parley projection rebuild history --dir pool --server n2"}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		r := apiclient.Request{Method: http.MethodPost, Path: []string{"projections", args[0], "rebuild"}, Slow: true}
-		return call(a, cmd.Context(), "projection rebuild", r, func(p admin.ProjectionStatus) {
+		return call(a, cmd.Context(), "projection rebuild", r, func(p adminapi.ProjectionStatus) {
 			a.say("%s of node %s was rebuilt, up to event %d", p.Projection, p.Node, p.Offset)
 		})
 	}
@@ -57,7 +57,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 		defer cancel()
 		var timedOut error // with the last answer
 		for goal := event.Offset(offset); ; {
-			var all []admin.ProjectionStatus
+			var all []adminapi.ProjectionStatus
 			if err := c.Do(ctx, apiclient.Get(nil, "projections"), &all); err != nil {
 				if ctx.Err() != nil && timedOut != nil {
 					return timedOut
@@ -70,7 +70,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 				}
 			}
 			offset = uint64(goal) // later events do not count
-			last := slices.MinFunc(all, func(a, b admin.ProjectionStatus) int { return cmp.Compare(a.Offset, b.Offset) })
+			last := slices.MinFunc(all, func(a, b adminapi.ProjectionStatus) int { return cmp.Compare(a.Offset, b.Offset) })
 			if last.Offset >= goal {
 				return nil
 			}

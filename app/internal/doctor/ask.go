@@ -10,11 +10,11 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/backup"
+	"parley/internal/adminapi"
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 // Ask asks the pool about itself.
@@ -52,7 +52,7 @@ func Ask(ctx context.Context, c *apiclient.Client) (f Facts, err error) {
 
 // NewestBackup looks at the last file of a backup, and whether the pool can continue it: it must have the event with which it ends, and
 // not have been restored from it.
-func NewestBackup(ctx context.Context, c *apiclient.Client, dir string, nodes []admin.NodeStatus) (*Backup, error) {
+func NewestBackup(ctx context.Context, c *apiclient.Client, dir string, nodes []adminapi.NodeStatus) (*Backup, error) {
 	set, err := backup.OpenAt(ctx, dir)
 	if err == nil {
 		err = set.Gap()
@@ -75,14 +75,14 @@ func NewestBackup(ctx context.Context, c *apiclient.Client, dir string, nodes []
 	}
 	b.Last = last.To.At.UTC() // a copy of an old file looks new
 	end := last.To.Event
-	b.Current = slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool {
-		return n.State == admin.StateLeader && n.Committed == end
+	b.Current = slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool {
+		return n.State == adminapi.StateLeader && n.Committed == end
 	})
 	if end == 0 {
 		return b, nil
 	}
-	if !slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Committed >= end }) {
-		b.Foreign = slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader })
+	if !slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Committed >= end }) {
+		b.Foreign = slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
 		if !b.Foreign {
 			b.Unmatched = errors.New("the pool has no leader")
 		}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // Backup is the newest file of a backup.
@@ -54,7 +54,7 @@ func backups(f Facts, out *findings) {
 
 // unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.
 func unscheduled(f Facts, out *findings) {
-	var last *admin.BackupRun
+	var last *adminapi.BackupRun
 	for _, m := range f.known() {
 		if m.Backup != nil || m.Alike["backup"] != "" {
 			return

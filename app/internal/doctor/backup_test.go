@@ -10,19 +10,19 @@ import (
 	"time"
 
 	"parley/app/internal/backup"
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 func TestNoSchedule(t *testing.T) {
-	ago := func(d time.Duration) *admin.BackupRun {
-		return &admin.BackupRun{At: now.Add(-d).Unix(), By: "admin:ann", To: "/mnt/b"}
+	ago := func(d time.Duration) *adminapi.BackupRun {
+		return &adminapi.BackupRun{At: now.Add(-d).Unix(), By: "admin:ann", To: "/mnt/b"}
 	}
 	for want, c := range map[string]struct {
-		last    *admin.BackupRun
+		last    *adminapi.BackupRun
 		skipped bool
 	}{
-		"records no backup":        {&admin.BackupRun{}, false},
+		"records no backup":        {&adminapi.BackupRun{}, false},
 		"began at 2031-05-03":      {ago(72 * time.Hour), false},
 		"`--backup /mnt/b`":        {ago(time.Hour), true},
 		"no node says that it has": {nil, true},
@@ -49,7 +49,7 @@ func TestAgeOfBackup(t *testing.T) {
 	}
 	for committed, ok := range map[event.Offset]bool{0: true, 1: false} {
 		f := healthy()
-		nodes := []admin.NodeStatus{{State: admin.StateLeader, Committed: committed}}
+		nodes := []adminapi.NodeStatus{{State: adminapi.StateLeader, Committed: committed}}
 		if f.Backup, err = NewestBackup(t.Context(), nil, dir, nodes); err != nil || !f.Backup.Last.Equal(at) {
 			t.Fatalf("%+v, %v", f.Backup, err)
 		}

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"parley/app/internal/config"
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/internal/walls"
 	"parley/log/event"
 	chatfeeds "parley/projections/chat/feeds"
-	"parley/webfront/admin"
 )
 
 const (
@@ -30,15 +30,15 @@ const (
 type Facts struct {
 	Now      time.Time     // halfway between the question for Machines and the answer, by the clock of this machine
 	Within   time.Duration // by how much Now may be wrong
-	Nodes    []admin.NodeStatus
-	Machines []admin.Machine
-	Feeds    []admin.FeedStatus
+	Nodes    []adminapi.NodeStatus
+	Machines []adminapi.Machine
+	Feeds    []adminapi.FeedStatus
 	Backup   *Backup
 	Walls    []walls.Wall
-	Upgrade  *admin.Upgrade
+	Upgrade  *adminapi.Upgrade
 	Written  []event.NodeID // the nodes in the directory of the pool
 
-	FactorRule *admin.FactorRule
+	FactorRule *adminapi.FactorRule
 	Holds      []objects.Hold // the active ones
 }
 
@@ -142,7 +142,7 @@ func health(f Facts, out *findings) {
 		}
 		switch {
 		case len(n.Problems) > 0 || n.Ready:
-		case n.State == admin.StateDown:
+		case n.State == adminapi.StateDown:
 			out.bad("health", n.Node, "no answer: start the node, or look at its log messages")
 		default:
 			out.bad("health", n.Node, "no service for clients: look at the log messages of the node")
@@ -169,10 +169,10 @@ func skippedChecks(f Facts) string {
 }
 
 // but returns the end of a line that names the nodes whose machines a check has not seen. sees tells that of one that has answered.
-func (f Facts) but(sees func(admin.Machine) bool) string {
+func (f Facts) but(sees func(adminapi.Machine) bool) string {
 	var left []event.NodeID
 	for _, n := range f.Nodes {
-		if !slices.ContainsFunc(f.known(), func(m admin.Machine) bool { return m.Node == n.Node && sees(m) }) {
+		if !slices.ContainsFunc(f.known(), func(m adminapi.Machine) bool { return m.Node == n.Node && sees(m) }) {
 			left = append(left, n.Node)
 		}
 	}
@@ -182,11 +182,11 @@ func (f Facts) but(sees func(admin.Machine) bool) string {
 	return "; not checked: " + event.And(left)
 }
 
-func anyMachine(admin.Machine) bool { return true }
+func anyMachine(adminapi.Machine) bool { return true }
 
 // reported reports whether a health check fails or warns on some node. The line of health has it, and no other line may call it ok.
 func (f Facts) reported(check string) bool {
-	return slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Reports(check) })
+	return slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Reports(check) })
 }
 
 // machines says so if the checks that need the machines have nothing to look at.
@@ -217,7 +217,7 @@ func versions(f Facts, out *findings) {
 }
 
 // known returns the machines that have answered.
-func (f Facts) known() (out []admin.Machine) {
+func (f Facts) known() (out []adminapi.Machine) {
 	for _, m := range f.Machines {
 		if m.Error == "" {
 			out = append(out, m)
@@ -228,11 +228,11 @@ func (f Facts) known() (out []admin.Machine) {
 
 // members finds nodes that the pool does not have, for example after a recovery without them. The DNS records still name them.
 func members(f Facts, out *findings) {
-	if slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Reports("one-pool") || n.Reports("leader") }) {
+	if slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Reports("one-pool") || n.Reports("leader") }) {
 		return // the nodes outside may be the ones that have the data
 	}
 	for _, id := range f.Written {
-		if !slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Node == id }) {
+		if !slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Node == id }) {
 			out.bad("members", id, "the pool does not have it: start it and run `parley pool add %[1]s`, or `parley pool remove %[1]s` if it is gone for good", id)
 		}
 	}
@@ -243,9 +243,9 @@ func clocks(f Facts, out *findings) {
 	if len(known) == 0 {
 		return
 	}
-	off := func(m admin.Machine) time.Duration { return time.Duration(m.ClockMS-m.AskedMS) * time.Millisecond }
+	off := func(m adminapi.Machine) time.Duration { return time.Duration(m.ClockMS-m.AskedMS) * time.Millisecond }
 	sorted := slices.Clone(known)
-	slices.SortFunc(sorted, func(a, b admin.Machine) int { return cmp.Compare(off(a), off(b)) })
+	slices.SortFunc(sorted, func(a, b adminapi.Machine) int { return cmp.Compare(off(a), off(b)) })
 	middle, before := off(sorted[len(sorted)/2]), out.bads()
 	for _, m := range known {
 		if d := off(m) - middle; d.Abs() > clockOff {
@@ -276,12 +276,12 @@ func certificates(f Facts, out *findings) {
 	if len(known) == 0 {
 		return
 	}
-	first := slices.MinFunc(known, func(a, b admin.Machine) int { return cmp.Compare(a.Certificate, b.Certificate) })
+	first := slices.MinFunc(known, func(a, b adminapi.Machine) int { return cmp.Compare(a.Certificate, b.Certificate) })
 	if end := time.Unix(first.Certificate, 0); end.Sub(f.Now) > 60*24*time.Hour && !f.reported("certificate") { // after that the checks of the node warn
 		out.ok("certificates", "the first one expires on %s, that of %s%s", end.UTC().Format(time.DateOnly), first.Node, f.but(anyMachine))
 	}
-	public := slices.DeleteFunc(slices.Clone(known), func(m admin.Machine) bool { return m.PublicCertificate == 0 })
-	warned := slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool {
+	public := slices.DeleteFunc(slices.Clone(known), func(m adminapi.Machine) bool { return m.PublicCertificate == 0 })
+	warned := slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool {
 		return slices.ContainsFunc(n.Problems, func(p string) bool { return strings.HasPrefix(p, "public-certificate:") })
 	})
 	if len(public) == 0 || warned {
@@ -292,13 +292,13 @@ func certificates(f Facts, out *findings) {
 			out.bad("certificates", m.Node, "it has no certificate for browsers and SIP clients, and %s has one: give it the same tls.public_cert or tls.acme", public[0].Node)
 		}
 	}
-	first = slices.MinFunc(public, func(a, b admin.Machine) int { return cmp.Compare(a.PublicCertificate, b.PublicCertificate) })
+	first = slices.MinFunc(public, func(a, b adminapi.Machine) int { return cmp.Compare(a.PublicCertificate, b.PublicCertificate) })
 	out.ok("certificates", "the one for browsers and SIP clients expires on %s, on %s; `parley test message --tls --target NAME:PORT` tries it as a client does",
 		time.Unix(first.PublicCertificate, 0).UTC().Format(time.DateOnly), first.Node)
 }
 
 func disks(f Facts, out *findings) {
-	before, least := out.bads(), admin.Machine{}
+	before, least := out.bads(), adminapi.Machine{}
 	for _, m := range f.known() {
 		if m.DiskSize == 0 {
 			continue
@@ -321,12 +321,12 @@ func disks(f Facts, out *findings) {
 		out.unknown("disks", "", "the systems of the nodes do not tell the free space")
 	default:
 		out.ok("disks", "%s has the least room: %s of %s; log and derived data grow by %s a day%s", least.Node, size(least.DiskFree), size(least.DiskSize), size(least.GrowthPerDay),
-			f.but(func(m admin.Machine) bool { return m.DiskSize > 0 }))
+			f.but(func(m adminapi.Machine) bool { return m.DiskSize > 0 }))
 	}
 }
 
 // daysLeft returns for how many days a disk has room.
-func daysLeft(m admin.Machine) uint64 { return m.DiskFree / max(m.GrowthPerDay, 1) }
+func daysLeft(m adminapi.Machine) uint64 { return m.DiskFree / max(m.GrowthPerDay, 1) }
 
 func size(n uint64) string {
 	for _, u := range []struct {
@@ -408,5 +408,5 @@ func settings(f Facts, out *findings) {
 }
 
 func down(f Facts, id event.NodeID) bool {
-	return slices.ContainsFunc(f.Nodes, func(n admin.NodeStatus) bool { return n.Node == id && n.State == admin.StateDown })
+	return slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Node == id && n.State == adminapi.StateDown })
 }

@@ -7,21 +7,21 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 var now = time.Date(2031, 5, 6, 12, 0, 0, 0, time.UTC)
 
 // healthy returns the facts of a pool of three nodes in which all is well.
 func healthy() Facts {
-	f := Facts{Now: now, Within: 20 * time.Millisecond, Feeds: []admin.FeedStatus{{Feed: "archive", Owner: "n1", State: "waiting"}}, Backup: &Backup{Dir: "b", Last: now.Add(-time.Hour)}}
+	f := Facts{Now: now, Within: 20 * time.Millisecond, Feeds: []adminapi.FeedStatus{{Feed: "archive", Owner: "n1", State: "waiting"}}, Backup: &Backup{Dir: "b", Last: now.Add(-time.Hour)}}
 	for _, id := range []event.NodeID{"n1", "n2", "n3"} {
-		m := admin.Machine{Node: id, AskedMS: now.UnixMilli(), ClockMS: now.UnixMilli() + 3, Certificate: now.AddDate(1, 0, 0).Unix(), DiskFree: 50e9, DiskSize: 100e9, GrowthPerDay: 1e8, SpareVoters: 1}
-		n := admin.NodeStatus{Node: id, State: admin.StateVoter, Version: "1.0", Ready: true}
+		m := adminapi.Machine{Node: id, AskedMS: now.UnixMilli(), ClockMS: now.UnixMilli() + 3, Certificate: now.AddDate(1, 0, 0).Unix(), DiskFree: 50e9, DiskSize: 100e9, GrowthPerDay: 1e8, SpareVoters: 1}
+		n := adminapi.NodeStatus{Node: id, State: adminapi.StateVoter, Version: "1.0", Ready: true}
 		f.Nodes, f.Machines = append(f.Nodes, n), append(f.Machines, m)
 	}
-	f.Nodes[0].State = admin.StateLeader
+	f.Nodes[0].State = adminapi.StateLeader
 	return f
 }
 
@@ -33,22 +33,22 @@ func TestExamine(t *testing.T) {
 		"all is well":                 {func(*Facts) {}, ""},
 		"a node of the first release": {func(f *Facts) { f.Nodes[1].Version, f.Nodes[1].Ready = "0.1.0-dev", false }, "versions/n2/does not report its health"},
 		"four voters": {func(f *Facts) {
-			f.Nodes = append(f.Nodes, admin.NodeStatus{Node: "n4", State: admin.StateVoter, Version: "1.0", Ready: true})
+			f.Nodes = append(f.Nodes, adminapi.NodeStatus{Node: "n4", State: adminapi.StateVoter, Version: "1.0", Ready: true})
 		}, "quorum//choose an odd number"},
 		"the node with the data is outside": {func(f *Facts) {
 			f.Written, f.Nodes[0].Problems = []event.NodeID{"n4"}, []string{"one-pool: n4 has the data"}
 		}, "health/n1/n4 has the data"},
 		"a node is down": {func(f *Facts) {
-			f.Nodes[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown, Problems: []string{"does not answer n1"}}
-			f.Machines[2] = admin.Machine{Node: "n3", Error: "refused"}
+			f.Nodes[2] = adminapi.NodeStatus{Node: "n3", State: adminapi.StateDown, Problems: []string{"does not answer n1"}}
+			f.Machines[2] = adminapi.Machine{Node: "n3", Error: "refused"}
 			f.Machines[0].SpareVoters, f.Machines[1].SpareVoters = 0, 0
 		}, "health/n3/does not answer n1\nquorum//start the nodes that are down"},
 		"a voter was killed, and the others have not missed it yet": {func(f *Facts) {
-			f.Nodes[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown, Vote: admin.VoteYes}
-			f.Machines[2] = admin.Machine{Node: "n3", Error: "refused"}
+			f.Nodes[2] = adminapi.NodeStatus{Node: "n3", State: adminapi.StateDown, Vote: adminapi.VoteYes}
+			f.Machines[2] = adminapi.Machine{Node: "n3", Error: "refused"}
 		}, "health/n3/no answer\nquorum//if one more voter fails"},
 		"a node whose address is unknown": {func(f *Facts) {
-			f.Machines[2] = admin.Machine{Node: "n3", Error: "no address"}
+			f.Machines[2] = adminapi.Machine{Node: "n3", Error: "no address"}
 			f.Machines[0].SpareVoters, f.Machines[1].SpareVoters = 0, 0
 		}, "quorum//start the nodes that are down\nsettings/n3/no address"},
 		"the same on two nodes": {func(f *Facts) {
@@ -68,7 +68,7 @@ func TestExamine(t *testing.T) {
 		}, "quorum//does not take part"},
 		"two histories": {func(f *Facts) { f.Nodes[0].Problems = []string{"one-history: no commands"} }, "health/n1/one-history: no commands"},
 		"few voters": {func(f *Facts) {
-			f.Nodes[2].State = admin.StateStandby
+			f.Nodes[2].State = adminapi.StateStandby
 			for i := range f.Machines {
 				f.Machines[i].SpareVoters = 0
 			}
@@ -121,7 +121,7 @@ func TestExamine(t *testing.T) {
 // No line says ok for what was not looked at.
 func TestOKMeansChecked(t *testing.T) {
 	n3Down := func(f *Facts) {
-		f.Nodes[2], f.Machines[2] = admin.NodeStatus{Node: "n3", State: admin.StateDown}, admin.Machine{Node: "n3", Error: "refused"}
+		f.Nodes[2], f.Machines[2] = adminapi.NodeStatus{Node: "n3", State: adminapi.StateDown}, adminapi.Machine{Node: "n3", Error: "refused"}
 	}
 	for _, c := range []struct {
 		change      func(*Facts)
@@ -133,12 +133,12 @@ func TestOKMeansChecked(t *testing.T) {
 		{n3Down, "disks", `^ok .*; not checked: n3\n$`},
 		{n3Down, "settings", `^ok .*; not checked: n3\n$`},
 		{func(f *Facts) { f.Machines[0].DiskSize = 0 }, "disks", `^ok .*; not checked: n1\n$`},
-		{func(f *Facts) { f.Machines = []admin.Machine{{Node: "n1"}} }, "disks", `^[?] .*not checked`},
+		{func(f *Facts) { f.Machines = []adminapi.Machine{{Node: "n1"}} }, "disks", `^[?] .*not checked`},
 		{func(f *Facts) { f.Nodes[0].Problems = []string{"disk: nearly full"} }, "disks", `^$`},
 		{func(f *Facts) { f.Nodes[0].Problems = []string{"certificate: new files cannot be used"} }, "certificates", `^$`},
 		{func(f *Facts) { f.Nodes[1].Unchecked = []string{"nodes-agree: not yet"} }, "health", `^ok .*; not checked everywhere: nodes-agree `},
 		{func(f *Facts) { f.Feeds[0].Untried = true }, "feeds", `^[?] .*n1: not checked: archive has delivered nothing.*\n$`},
-		{func(f *Facts) { f.Backup, f.Machines[0].Backup = nil, &admin.ScheduledBackup{Last: now.Unix()} }, "backup", `^ok .* as n1 remembers; `},
+		{func(f *Facts) { f.Backup, f.Machines[0].Backup = nil, &adminapi.ScheduledBackup{Last: now.Unix()} }, "backup", `^ok .* as n1 remembers; `},
 		{func(f *Facts) { f.Backup.Unmatched = errors.New("forbidden") }, "backup", `\n[?] .*whether it is of this pool: forbidden\n$`},
 	} {
 		f, got := healthy(), ""

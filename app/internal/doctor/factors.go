@@ -6,13 +6,13 @@ import (
 	"fmt"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // askFactorRule returns nil if the node that answers is of an earlier release, or cannot answer now.
-func askFactorRule(ctx context.Context, c *apiclient.Client) (*admin.FactorRule, error) {
-	rule := new(admin.FactorRule)
+func askFactorRule(ctx context.Context, c *apiclient.Client) (*adminapi.FactorRule, error) {
+	rule := new(adminapi.FactorRule)
 	err := c.Do(ctx, apiclient.Get(nil, "second-factor"), rule)
 	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
 		return nil, nil

@@ -4,21 +4,21 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 func TestSecondFactorIsAdvice(t *testing.T) {
 	one := []event.Principal{"sip:olivia@contoso.test"}
 	for _, c := range []struct {
-		rule *admin.FactorRule
+		rule *adminapi.FactorRule
 		mark string
 	}{
 		{nil, ""},
-		{&admin.FactorRule{}, ""},
-		{&admin.FactorRule{Enrolled: one}, "hint"},
-		{&admin.FactorRule{Required: true, NotEnrolled: one}, "hint"},
-		{&admin.FactorRule{Required: true, Enrolled: one}, "ok"},
+		{&adminapi.FactorRule{}, ""},
+		{&adminapi.FactorRule{Enrolled: one}, "hint"},
+		{&adminapi.FactorRule{Required: true, NotEnrolled: one}, "hint"},
+		{&adminapi.FactorRule{Required: true, Enrolled: one}, "ok"},
 	} {
 		var found findings
 		secondFactor(Facts{FactorRule: c.rule}, &found)

@@ -5,14 +5,14 @@ import (
 	"errors"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // askUpgrade returns how far the pool's upgrade is. It returns nil if the node that answers is of an earlier release,
 // or cannot answer now; other checks report such a node.
-func askUpgrade(ctx context.Context, c *apiclient.Client) (*admin.Upgrade, error) {
-	u := new(admin.Upgrade)
+func askUpgrade(ctx context.Context, c *apiclient.Client) (*adminapi.Upgrade, error) {
+	u := new(adminapi.Upgrade)
 	err := c.Do(ctx, apiclient.Get(nil, "upgrade"), u)
 	if errors.Is(err, chat.ErrNotFound) || errors.Is(err, apiclient.ErrUnavailable) {
 		return nil, nil

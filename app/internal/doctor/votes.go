@@ -6,20 +6,20 @@ import (
 	"maps"
 	"slices"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 func quorum(f Facts, out *findings) {
 	known := f.known()
-	if len(known) == 0 || slices.ContainsFunc(f.Nodes, admin.NodeStatus.Disputes) { // the finding of health says what to do first
+	if len(known) == 0 || slices.ContainsFunc(f.Nodes, adminapi.NodeStatus.Disputes) { // the finding of health says what to do first
 		return
 	}
 	spare := min(spareVoters(f.Nodes, known), spareByStatus(f.Nodes))
 	away, voters := len(known) < len(f.Machines), 0
 	for _, n := range f.Nodes {
-		away = away || n.State == admin.StateDown
-		if n.State == admin.StateLeader || n.State == admin.StateVoter {
+		away = away || n.State == adminapi.StateDown
+		if n.State == adminapi.StateLeader || n.State == adminapi.StateVoter {
 			voters++
 		}
 	}
@@ -48,23 +48,23 @@ func quorum(f Facts, out *findings) {
 }
 
 // spareVoters returns how many more voters the pool can lose, as its leader says: another node may have an old membership.
-func spareVoters(nodes []admin.NodeStatus, known []admin.Machine) int {
-	leader := which(nodes, func(n admin.NodeStatus) bool { return n.State == admin.StateLeader })
+func spareVoters(nodes []adminapi.NodeStatus, known []adminapi.Machine) int {
+	leader := which(nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
 	if len(leader) == 0 {
 		return -1
 	}
-	if i := slices.IndexFunc(known, func(m admin.Machine) bool { return m.Node == leader[0] }); i >= 0 {
+	if i := slices.IndexFunc(known, func(m adminapi.Machine) bool { return m.Node == leader[0] }); i >= 0 {
 		return known[i].SpareVoters
 	}
-	return slices.MinFunc(known, func(a, b admin.Machine) int { return cmp.Compare(a.SpareVoters, b.SpareVoters) }).SpareVoters
+	return slices.MinFunc(known, func(a, b adminapi.Machine) int { return cmp.Compare(a.SpareVoters, b.SpareVoters) }).SpareVoters
 }
 
 // spareByStatus returns how many more voters the pool can lose if those that did not answer are gone. The nodes
 // themselves need some seconds to miss one.
-func spareByStatus(nodes []admin.NodeStatus) int {
+func spareByStatus(nodes []adminapi.NodeStatus) int {
 	voters, running := 0, 0
 	for _, n := range nodes {
-		isDown := n.State == admin.StateDown
+		isDown := n.State == adminapi.StateDown
 		if n.Votes() || isDown && n.Vote == "" { // version 0.2 does not tell the vote of a node that is down
 			voters++
 			if !isDown {
@@ -76,7 +76,7 @@ func spareByStatus(nodes []admin.NodeStatus) int {
 }
 
 // which returns the names of the nodes that pass a test.
-func which(nodes []admin.NodeStatus, test func(admin.NodeStatus) bool) (out []event.NodeID) {
+func which(nodes []adminapi.NodeStatus, test func(adminapi.NodeStatus) bool) (out []event.NodeID) {
 	for _, n := range nodes {
 		if test(n) {
 			out = append(out, n.Node)
@@ -87,12 +87,12 @@ func which(nodes []admin.NodeStatus, test func(admin.NodeStatus) bool) (out []ev
 
 // votes finds votes that are not where they belong.
 func votes(f Facts, out *findings) {
-	active := which(f.Nodes, func(n admin.NodeStatus) bool { return n.Ready && !n.Idle && !n.Votes() })
+	active := which(f.Nodes, func(n adminapi.NodeStatus) bool { return n.Ready && !n.Idle && !n.Votes() })
 	for _, n := range f.Nodes {
 		switch {
-		case n.Vote == admin.VoteLent:
+		case n.Vote == adminapi.VoteLent:
 			out.bad("votes", n.Node, "it has given up its vote until it is back and has caught up; `parley pool demote %s` makes it a standby for good", n.Node)
-		case n.Vote == admin.VoteStandIn:
+		case n.Vote == adminapi.VoteStandIn:
 			out.bad("votes", n.Node, "it votes in place of another node until that is back; `parley pool voters` chooses the voters anew")
 		case n.Votes() && n.Idle && n.Site == "" && len(active) > 0:
 			out.bad("votes", n.Node, "it is idle and votes, unlike %s: if it is at another site, posts depend on that site. Choose the voters with `parley pool voters`, or set site on every node", event.And(active))
@@ -102,8 +102,8 @@ func votes(f Facts, out *findings) {
 
 // Losses says for each site what its loss would mean now. It is empty if no node names a site. That the pool needs the site with
 // most of the votes is OK: the operator has chosen that.
-func Losses(nodes []admin.NodeStatus) (out []Finding) {
-	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool { return n.State == admin.StateOutside })
+func Losses(nodes []adminapi.NodeStatus) (out []Finding) {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateOutside })
 	voters, bySite := 0, map[string]int{}
 	for _, n := range nodes {
 		vote := 0
@@ -115,18 +115,18 @@ func Losses(nodes []admin.NodeStatus) (out []Finding) {
 	}
 	delete(bySite, "")
 	for _, site := range slices.Sorted(maps.Keys(bySite)) {
-		left := slices.DeleteFunc(slices.Clone(nodes), func(n admin.NodeStatus) bool { return n.Site == site || n.State == admin.StateDown })
-		able := len(which(left, func(n admin.NodeStatus) bool { return n.Votes() && !n.Reports("vote") && !n.Reports("leader") }))
+		left := slices.DeleteFunc(slices.Clone(nodes), func(n adminapi.NodeStatus) bool { return n.Site == site || n.State == adminapi.StateDown })
+		able := len(which(left, func(n adminapi.NodeStatus) bool { return n.Votes() && !n.Reports("vote") && !n.Reports("leader") }))
 		ok, then := true, "the pool goes on"
 		switch here := bySite[site]; {
 		case able > voters/2:
-			if !slices.ContainsFunc(left, func(n admin.NodeStatus) bool { return !n.Idle }) {
+			if !slices.ContainsFunc(left, func(n adminapi.NodeStatus) bool { return !n.Idle }) {
 				then += ", but SIP clients cannot sign in until `parley pool servers set --swap`"
 			}
 		case len(left) == 0:
 			ok, then = here == voters && len(bySite) == 1, "nobody can chat: no node runs elsewhere"
 		case here > voters/2:
-			ok = slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Site == site && n.State != admin.StateDown }) // or it is lost
+			ok = slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Site == site && n.State != adminapi.StateDown }) // or it is lost
 			then = "posts wait until it is back or the pool is recovered (docs/runbook.md, Two sites)"
 		case 2*here == voters:
 			ok, then = false, "posts wait: choose an odd number of voters with `parley pool voters`"
@@ -142,7 +142,7 @@ func sites(f Facts, out *findings) {
 	losses := Losses(f.Nodes)
 	*out = append(*out, losses...)
 	for _, n := range f.Nodes {
-		if len(losses) > 0 && n.Site == "" && n.State != admin.StateDown && n.State != admin.StateOutside {
+		if len(losses) > 0 && n.Site == "" && n.State != adminapi.StateDown && n.State != adminapi.StateOutside {
 			out.bad("sites", n.Node, "no site is named, so it counts as a site of its own: set site in its configuration, and restart it")
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // A node is its site ("-": none) and marks: v votes, s stands in, l has lent its vote, i is idle, d is down, c is cut off.
@@ -26,7 +26,7 @@ func TestVotesAndSites(t *testing.T) {
 	} {
 		var f Facts
 		for i, word := range strings.Fields(pool) {
-			n := admin.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), Site: strings.Trim(word[:1], "-"), Vote: admin.VoteNo, Ready: true}
+			n := adminapi.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), Site: strings.Trim(word[:1], "-"), Vote: adminapi.VoteNo, Ready: true}
 			for _, mark := range word[1:] {
 				switch mark {
 				case 'i':
@@ -34,9 +34,9 @@ func TestVotesAndSites(t *testing.T) {
 				case 'c':
 					n.Problems = []string{"leader: none"}
 				case 'd':
-					n.State, n.Ready = admin.StateDown, false
+					n.State, n.Ready = adminapi.StateDown, false
 				default:
-					n.Vote = map[rune]string{'v': admin.VoteYes, 's': admin.VoteStandIn, 'l': admin.VoteLent}[mark]
+					n.Vote = map[rune]string{'v': adminapi.VoteYes, 's': adminapi.VoteStandIn, 'l': adminapi.VoteLent}[mark]
 				}
 			}
 			f.Nodes = append(f.Nodes, n)
@@ -58,9 +58,9 @@ func TestVotesAndSites(t *testing.T) {
 
 // A standby that has just started may know an old membership.
 func TestQuorumIsNotTheMostHopeful(t *testing.T) {
-	for state, want := range map[string]string{admin.StateLeader: "if one more voter fails", admin.StateVoter: "has no majority"} {
+	for state, want := range map[string]string{adminapi.StateLeader: "if one more voter fails", adminapi.StateVoter: "has no majority"} {
 		f := healthy()
-		f.Nodes[0].State, f.Nodes[1].State, f.Machines[0].SpareVoters = state, admin.StateDown, 0
+		f.Nodes[0].State, f.Nodes[1].State, f.Machines[0].SpareVoters = state, adminapi.StateDown, 0
 		var got findings
 		if quorum(f, &got); len(got) != 1 || !strings.Contains(got[0].Text, want) {
 			t.Errorf("n1 is %s: %+v", state, got)

@@ -18,7 +18,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // WriteCase gets a case from a node and writes its directory, or its zip file. q selects the case, with the query parameters of the
@@ -56,8 +56,8 @@ func WriteCase(ctx context.Context, c *apiclient.Client, q url.Values, earlier, 
 		}
 	}()
 	ended := false
-	var last admin.FeedFile
-	err = streamCase(ctx, c, q, apiclient.Each(func(x admin.FeedFile) error {
+	var last adminapi.FeedFile
+	err = streamCase(ctx, c, q, apiclient.Each(func(x adminapi.FeedFile) error {
 		if ended = x.Ended; ended {
 			last = x
 			return nil
@@ -159,10 +159,10 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	if l := p.Case.Later; l != nil {
-		w.Later = &admin.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+		w.Later = &adminapi.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
 	if l := p.Case.Newer; l != nil {
-		w.Newer = &admin.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+		w.Newer = &adminapi.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
 	return w, err
 }
@@ -176,7 +176,7 @@ func streamCase(ctx context.Context, c *apiclient.Client, q url.Values, line fun
 // anything, and are then asked without it.
 func inNewestFormat(q url.Values, ask func(url.Values) error) error {
 	newest := maps.Clone(q)
-	newest.Set("version", strconv.Itoa(admin.CaseVersionCustodians))
+	newest.Set("version", strconv.Itoa(adminapi.CaseVersionCustodians))
 	err := ask(newest)
 	if err != nil && strings.Contains(err.Error(), `has no parameter "version"`) {
 		return ask(q)

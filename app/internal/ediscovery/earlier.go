@@ -14,10 +14,10 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/internal/text/userinput"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Continues returns an error if the log of a checkpoint does not begin with the log of an earlier checkpoint, which is
@@ -126,7 +126,7 @@ func continues(file string, p *proof.Proof, checkpoint []byte) error {
 
 // Checkpoint gets a new checkpoint. If since names the file of an earlier one, it returns the size of that too, and checks that the
 // log continues it.
-func Checkpoint(ctx context.Context, c *apiclient.Client, since string) (out admin.LogCheckpoint, old int64, err error) {
+func Checkpoint(ctx context.Context, c *apiclient.Client, since string) (out adminapi.LogCheckpoint, old int64, err error) {
 	q := url.Values{}
 	if since != "" {
 		if old, err = SizeOf(since); err != nil {

@@ -8,10 +8,10 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/compliance/proof"
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/text/userinput"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Kept is a checkpoint that somebody kept outside of the pool.
@@ -80,9 +80,9 @@ func Sizes(k []Kept) (out []int64) {
 }
 
 // Continued compares the checkpoints with the beginnings of a log. An error is of class event.ErrCorrupt.
-func Continued(k []Kept, trees []admin.Tree) error {
+func Continued(k []Kept, trees []adminapi.Tree) error {
 	for _, c := range k {
-		i := slices.IndexFunc(trees, func(t admin.Tree) bool { return t.Size == c.Size })
+		i := slices.IndexFunc(trees, func(t adminapi.Tree) bool { return t.Size == c.Size })
 		switch {
 		case i < 0:
 			return fmt.Errorf("the log cannot be compared with the checkpoint %s, because the node did not send the hash of the first %d events. Ask another node", c.File, c.Size)

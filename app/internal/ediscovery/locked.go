@@ -15,12 +15,12 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
+	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/base/class"
 	"parley/internal/disclosure"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // Zip writes the proof for the deliveries of a feed with the events first..last as a zip file, without their files. before is the state
@@ -93,9 +93,9 @@ func (p *Prover) locked(ctx context.Context, of *proof.Proof) (is bool, err erro
 
 // ReadBack is what a node has found in the buckets of a feed.
 type ReadBack struct {
-	Deliveries  int                 `json:"deliveries"`
-	LockedUntil string              `json:"locked_until"` // the first end of a lock
-	Faults      []admin.BucketFault `json:"faults"`
+	Deliveries  int                    `json:"deliveries"`
+	LockedUntil string                 `json:"locked_until"` // the first end of a lock
+	Faults      []adminapi.BucketFault `json:"faults"`
 
 	named map[string]bool // the files that the receipts of these deliveries name
 	files int             // that were read, without shared ones
@@ -104,7 +104,7 @@ type ReadBack struct {
 // readBack writes the files of a proof that are in buckets into its directory. With whole, the node also looks for foreign objects elsewhere
 // in the feed's folders.
 func readBack(ctx context.Context, c *apiclient.Client, p *proof.Proof, dir string, whole bool) (_ *ReadBack, err error) {
-	out, q := &ReadBack{Faults: []admin.BucketFault{}, named: map[string]bool{}}, apiclient.Numbers(map[string]uint64{"from": uint64(p.First), "to": uint64(p.Last)})
+	out, q := &ReadBack{Faults: []adminapi.BucketFault{}, named: map[string]bool{}}, apiclient.Numbers(map[string]uint64{"from": uint64(p.First), "to": uint64(p.Last)})
 	if whole {
 		q.Del("from")
 		q.Set("whole", "true")
@@ -118,7 +118,7 @@ func readBack(ctx context.Context, c *apiclient.Client, p *proof.Proof, dir stri
 		return err
 	}
 	defer func() { err = errors.Join(err, finish()) }()
-	err = c.Stream(ctx, apiclient.Get(q, "feeds", p.Feed, "bucket"), apiclient.Each(func(l admin.BucketLine) (err error) {
+	err = c.Stream(ctx, apiclient.Get(q, "feeds", p.Feed, "bucket"), apiclient.Each(func(l adminapi.BucketLine) (err error) {
 		switch {
 		case l.Ended:
 			ended = true

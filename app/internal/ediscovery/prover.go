@@ -15,13 +15,13 @@ import (
 	"parley/app/internal/pki"
 	"parley/compliance"
 	"parley/compliance/proof"
+	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/disclosure"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/receipts"
-	"parley/webfront/admin"
 	"parley/webfront/files"
 )
 
@@ -99,11 +99,11 @@ func tooLong(checkpoint, log int64) error {
 	return chat.Refuse(chat.CodeInvalid, "the checkpoint has %d events, but the log has only %d: the checkpoint is of another pool, or this pool was put back to an older state. Keep the checkpoint: it proves that events are missing", checkpoint, log)
 }
 
-// Checkpoint implements admin.Prover.
-func (p *Prover) Checkpoint(ctx context.Context, since int64) (out admin.LogCheckpoint, err error) {
+// Checkpoint implements adminapi.Prover.
+func (p *Prover) Checkpoint(ctx context.Context, since int64) (out adminapi.LogCheckpoint, err error) {
 	size, signed, _, err := p.sign(ctx)
 	if err != nil || since == 0 {
-		return admin.LogCheckpoint{Checkpoint: string(signed)}, err
+		return adminapi.LogCheckpoint{Checkpoint: string(signed)}, err
 	}
 	if since > size {
 		return out, tooLong(since, size)
@@ -116,15 +116,15 @@ func (p *Prover) Checkpoint(ctx context.Context, since int64) (out admin.LogChec
 	if err != nil {
 		return out, err
 	}
-	out = admin.LogCheckpoint{Checkpoint: string(signed), Consistency: []string{}}
+	out = adminapi.LogCheckpoint{Checkpoint: string(signed), Consistency: []string{}}
 	for _, h := range hashes {
 		out.Consistency = append(out.Consistency, h.String())
 	}
 	return out, nil
 }
 
-// Prove implements admin.Prover.
-func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (out admin.FeedProof, err error) {
+// Prove implements adminapi.Prover.
+func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, since, size int64, texts bool) (out adminapi.FeedProof, err error) {
 	var signed []byte
 	if size == 0 {
 		if size, signed, _, err = p.sign(ctx); err != nil {
@@ -161,7 +161,7 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	if err != nil {
 		return out, err
 	}
-	out = admin.FeedProof{Proof: json.RawMessage(bytes.TrimSpace(b)), Checkpoint: string(signed), Adapter: f.Info.Adapter}
+	out = adminapi.FeedProof{Proof: json.RawMessage(bytes.TrimSpace(b)), Checkpoint: string(signed), Adapter: f.Info.Adapter}
 	if texts && s.Uses(event.Format03) {
 		out.Format = proof.FormatSalted
 	}
@@ -198,15 +198,15 @@ func (p *Prover) static(feed string) config.Feed {
 	return config.Feed{}
 }
 
-// Texts implements admin.Prover.
-func (p *Prover) Texts(ctx context.Context, feed string, r admin.ProvenRange, visit func(admin.ProofPiece) error) error {
+// Texts implements adminapi.Prover.
+func (p *Prover) Texts(ctx context.Context, feed string, r adminapi.ProvenRange, visit func(adminapi.ProofPiece) error) error {
 	if fd, _ := p.Views.State().Feed(feed); !fd.IsArchive() {
 		return chat.NoArchive(feed)
 	}
 	var file bytes.Buffer
 	f := disclosure.Feed{Range: disclosure.Range(r), Name: feed, Adapter: p.static(feed).Adapter, Base: p.Base, Context: &file,
-		Text:   func(o event.Offset, b []byte) error { return visit(admin.ProofPiece{Offset: o, Text: b}) },
-		Shared: func(f *event.FileUploaded) error { return visit(admin.ProofPiece{File: f.File.Name(f.Extension)}) }}
+		Text:   func(o event.Offset, b []byte) error { return visit(adminapi.ProofPiece{Offset: o, Text: b}) },
+		Shared: func(f *event.FileUploaded) error { return visit(adminapi.ProofPiece{File: f.File.Name(f.Extension)}) }}
 	err := f.Write(ctx, p)
 	if errors.Is(err, compliance.ErrErasedLater) { // another node cannot do it either
 		return chat.Refuse(chat.CodeConflict, "read the texts of feed %s: %v", feed, err)
@@ -215,7 +215,7 @@ func (p *Prover) Texts(ctx context.Context, feed string, r admin.ProvenRange, vi
 		return fmt.Errorf("read the texts of feed %s: %w", feed, err)
 	}
 	for file.Len() > 0 {
-		if err := visit(admin.ProofPiece{Context: file.Next(disclosure.Piece)}); err != nil {
+		if err := visit(adminapi.ProofPiece{Context: file.Next(disclosure.Piece)}); err != nil {
 			return err
 		}
 	}
@@ -258,7 +258,7 @@ func (p *Prover) stored(ctx context.Context, o event.Offset) (at event.Time, sto
 	return at, stored, err
 }
 
-// Records is admin.Prover's.
+// Records is adminapi.Prover's.
 func (p *Prover) Records(ctx context.Context, from, to event.Offset, visit func(event.Time, []byte) error) error {
 	for from <= to {
 		if err := ctx.Err(); err != nil {

@@ -13,15 +13,15 @@ import (
 	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
+	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/disclosure"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
-// Case implements admin.Prover.
-func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error, write func(name string, piece []byte) error) (lacks admin.CaseLacks, err error) {
+// Case implements adminapi.Prover.
+func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() error, write func(name string, piece []byte) error) (lacks adminapi.CaseLacks, err error) {
 	if !slices.Contains(proof.CaseAdapters, q.Format) {
 		return lacks, chat.Refuse(chat.CodeInvalid, "format %q is not one of %s", q.Format, strings.Join(proof.CaseAdapters, ", "))
 	}
@@ -76,7 +76,7 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 		Shared: func(f *event.FileUploaded, to io.Writer) (event.Offset, error) {
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
-	if salted && q.Version >= admin.CaseVersionCustodians {
+	if salted && q.Version >= adminapi.CaseVersionCustodians {
 		out.Now = now
 		for _, group := range q.Groups {
 			out.Groups = append(out.Groups, proof.CaseGroup(group))
@@ -98,17 +98,17 @@ func (p *Prover) Case(ctx context.Context, q admin.CaseQuery, begin func() error
 		return lacks, err
 	}
 	if l := c.Later(); l.Messages > 0 {
-		lacks.Later = &admin.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+		lacks.Later = &adminapi.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
 	if l := c.Corrected(); l.Messages > 0 {
-		lacks.Newer = &admin.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
+		lacks.Newer = &adminapi.CorrectedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
 	lacks.Unshown, lacks.Vouched = made.Unshown, made.Vouched
 	return lacks, nil
 }
 
 // find starts a case, or refuses one of a time without events. salted says that it gets the format 0.3.
-func (p *Prover) find(ctx context.Context, q *admin.CaseQuery) (c *compliance.Case, salted bool, err error) {
+func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance.Case, salted bool, err error) {
 	if err := p.Views.Settle(ctx); err != nil {
 		return nil, false, err
 	}
@@ -137,7 +137,7 @@ func (p *Prover) find(ctx context.Context, q *admin.CaseQuery) (c *compliance.Ca
 }
 
 // Count says how much a case has. It reads only the messages of the case, as far as the index has them.
-func (p *Prover) Count(ctx context.Context, q admin.CaseQuery) (n admin.CaseCount, err error) {
+func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.CaseCount, err error) {
 	c, salted, err := p.find(ctx, &q)
 	if err != nil {
 		return n, err

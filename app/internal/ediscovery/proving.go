@@ -25,9 +25,9 @@ import (
 	"parley/app/internal/apiclient"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
+	"parley/internal/adminapi"
 	"parley/internal/text/userinput"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Options say what to prove, and where to write the proof.
@@ -51,11 +51,11 @@ type Written struct {
 	Files int    `json:"files"`
 	Size  int64  `json:"tree_size"`
 	// Only for a case.
-	Rooms   []event.RoomID        `json:"rooms,omitempty"`
-	Later   *admin.ImportedLater  `json:"imported_later,omitempty"`
-	Newer   *admin.CorrectedLater `json:"corrected_later,omitempty"`
-	Unshown contents.Kinds        `json:"not_in_format,omitempty"`
-	Vouched int                   `json:"only_signed,omitempty"`
+	Rooms   []event.RoomID           `json:"rooms,omitempty"`
+	Later   *adminapi.ImportedLater  `json:"imported_later,omitempty"`
+	Newer   *adminapi.CorrectedLater `json:"corrected_later,omitempty"`
+	Unshown contents.Kinds           `json:"not_in_format,omitempty"`
+	Vouched int                      `json:"only_signed,omitempty"`
 	// The direct conversations of its people that a case has, and the earlier owners of their addresses that it lacks.
 	Conversations []event.RoomID       `json:"conversations,omitempty"`
 	EarlierOwners []proof.EarlierOwner `json:"earlier_owners,omitempty"`
@@ -92,7 +92,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		}
 		q.Set("size", strconv.FormatInt(signed.Size, 10))
 	}
-	var answer admin.FeedProof
+	var answer adminapi.FeedProof
 	if err := c.Do(ctx, apiclient.Request{Method: http.MethodGet, Path: []string{"feeds", f.Feed, "proof"}, Query: q, Slow: true}, &answer); err != nil {
 		return out, err
 	}
@@ -281,7 +281,7 @@ func records(ctx context.Context, c *apiclient.Client, p *proof.Proof, name stri
 	defer func() { err = errors.Join(err, file.Close()) }()
 	w := bufio.NewWriterSize(file, 1<<20)
 	q := url.Values{"from": {strconv.FormatUint(uint64(p.First), 10)}, "to": {strconv.FormatUint(uint64(p.End), 10)}}
-	if err := c.Stream(ctx, apiclient.Get(q, "log", "records"), apiclient.Each(func(r admin.LogRecord) error {
+	if err := c.Stream(ctx, apiclient.Get(q, "log", "records"), apiclient.Each(func(r adminapi.LogRecord) error {
 		return proof.WriteRecord(w, r.At, r.Event)
 	})); err != nil {
 		return err
@@ -329,7 +329,7 @@ func texts(ctx context.Context, c *apiclient.Client, p *proof.Proof, dir string)
 	for name, n := range map[string]uint64{"from": uint64(p.First), "to": uint64(p.Last), "end": uint64(p.End), "size": uint64(p.Size)} {
 		q.Set(name, strconv.FormatUint(n, 10))
 	}
-	if err := c.Stream(ctx, apiclient.Get(q, "feeds", p.Feed, "texts"), apiclient.Each(func(x admin.ProofPiece) error {
+	if err := c.Stream(ctx, apiclient.Get(q, "feeds", p.Feed, "texts"), apiclient.Each(func(x adminapi.ProofPiece) error {
 		if x.File != "" {
 			shared = append(shared, x.File)
 			return nil

@@ -13,8 +13,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/compliance"
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
-	"parley/webfront/admin"
 )
 
 // Cut is a delivery that was written again, as `feed replay --json` prints it.
@@ -61,7 +61,7 @@ type receiver struct {
 }
 
 func (rc *receiver) line(b []byte) error {
-	var l admin.FeedFile
+	var l adminapi.FeedFile
 	if err := json.Unmarshal(b, &l); err != nil {
 		return fmt.Errorf("read the answer of the node: %w", err)
 	}

@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"testing"
 
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 // The files of a cut appear only after the cut has ended and matches its receipt, and never outside the directory.
 func TestReceiver(t *testing.T) {
-	line := func(f admin.FeedFile) []byte {
+	line := func(f adminapi.FeedFile) []byte {
 		b, err := json.Marshal(f)
 		if err != nil {
 			t.Fatal(err)
@@ -22,10 +22,10 @@ func TestReceiver(t *testing.T) {
 		return b
 	}
 	piece := func(name, data string) []byte {
-		return line(admin.FeedFile{File: name, Data: base64.StdEncoding.EncodeToString([]byte(data))})
+		return line(adminapi.FeedFile{File: name, Data: base64.StdEncoding.EncodeToString([]byte(data))})
 	}
 	end := func(name, content string) []byte {
-		return line(admin.FeedFile{First: 1, Last: 9, Name: name, Bytes: uint64(len(content)), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(content)))})
+		return line(adminapi.FeedFile{First: 1, Last: 9, Name: name, Bytes: uint64(len(content)), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(content)))})
 	}
 	run := func(lines ...[]byte) (files []string, cuts int, err error) {
 		dir := filepath.Join(t.TempDir(), "out")
@@ -41,7 +41,7 @@ func TestReceiver(t *testing.T) {
 		}
 		return files, cuts, err
 	}
-	if files, cuts, err := run(piece("f.x", "one "), piece("f.x", "two"), piece("g.x", "three"), end("f.x", "one two"), line(admin.FeedFile{First: 10, Last: 11}), line(admin.FeedFile{Ended: true})); err != nil ||
+	if files, cuts, err := run(piece("f.x", "one "), piece("f.x", "two"), piece("g.x", "three"), end("f.x", "one two"), line(adminapi.FeedFile{First: 10, Last: 11}), line(adminapi.FeedFile{Ended: true})); err != nil ||
 		fmt.Sprint(files, cuts) != "[f.x g.x] 2" {
 		t.Errorf("%v, %d, %v", files, cuts, err)
 	}
@@ -51,7 +51,7 @@ func TestReceiver(t *testing.T) {
 		"outside":       {piece("../f.x", "one")},
 		"hidden":        {piece(".f.x", "one")},
 		"no line":       {[]byte("x")},
-		"an empty line": {line(admin.FeedFile{})},
+		"an empty line": {line(adminapi.FeedFile{})},
 	} {
 		if files, cuts, err := run(lines...); err == nil || len(files) > 0 || cuts > 0 {
 			t.Errorf("%s: %v, %d, %v", name, files, cuts, err)

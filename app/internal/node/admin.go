@@ -11,6 +11,7 @@ import (
 	"parley/app/internal/datadir/disk"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
+	"parley/internal/adminapi"
 	"parley/internal/version"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -54,12 +55,12 @@ func (p adminPool) Await(ctx context.Context, at event.Offset) error {
 }
 
 // Node returns this node's own figures.
-func (p adminPool) Node() admin.NodeStatus {
+func (p adminPool) Node() adminapi.NodeStatus {
 	head := p.n.log.Head().Offset
 	applied := p.n.views.Rooms.Offset()
 	st := p.n.views.State()
 	self, _ := st.Node(p.n.id)
-	s := admin.NodeStatus{Node: p.n.id, Applied: applied, Committed: head, Version: version.Number, Incarnation: self.Incarnation, Drained: p.Drained.Load()}
+	s := adminapi.NodeStatus{Node: p.n.id, Applied: applied, Committed: head, Version: version.Number, Incarnation: self.Incarnation, Drained: p.Drained.Load()}
 	if head > applied {
 		s.Lag = head - applied
 	}
@@ -73,12 +74,12 @@ func (p adminPool) Node() admin.NodeStatus {
 }
 
 // Digest returns the hashes by which this node is compared with others.
-func (p adminPool) Digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
+func (p adminPool) Digest(ctx context.Context, at event.Offset) (adminapi.Digest, error) {
 	return p.n.comparer.Digest(ctx, at)
 }
 
 // Projections returns the state of this node's derived data.
-func (p adminPool) Projections() []admin.ProjectionStatus { return p.n.views.Status(p.n.id) }
+func (p adminPool) Projections() []adminapi.ProjectionStatus { return p.n.views.Status(p.n.id) }
 
 // Rebuild makes derived data of this node again.
 func (p adminPool) Rebuild(ctx context.Context, name string) error {
@@ -86,7 +87,7 @@ func (p adminPool) Rebuild(ctx context.Context, name string) error {
 }
 
 // Feeds returns this node's view of the compliance feeds.
-func (p adminPool) Feeds() []admin.FeedStatus { return p.n.archives.Status() }
+func (p adminPool) Feeds() []adminapi.FeedStatus { return p.n.archives.Status() }
 
 func (n *Node) adminOptions() admin.Options {
 	o := admin.Options{Pool: n.admin(), Log: n.log, Node: n.id, Logger: n.logger, Now: n.raft.Now, NewID: uuid.NewString,
@@ -121,14 +122,14 @@ func (n *Node) spool() (dir string, free uint64) {
 }
 
 // machine returns what a node knows about its machine.
-func (n *Node) machine(ctx context.Context, m admin.Member) (admin.Machine, error) {
+func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine, error) {
 	if m.ID != n.id {
 		if m.HTTPS == "" {
-			return admin.Machine{}, fmt.Errorf("%s has not contacted %s yet", m.ID, n.id)
+			return adminapi.Machine{}, fmt.Errorf("%s has not contacted %s yet", m.ID, n.id)
 		}
 		return n.nodes.Machine(ctx, m)
 	}
-	out := admin.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
+	out := adminapi.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
 	out.LastBackup = n.backupHistory.Known()
 	if r, err := disk.Of(n.cfg.Data); err == nil {

@@ -6,7 +6,7 @@ import (
 
 	"parley/app/internal/backup"
 	"parley/internal/access/gate"
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 	"parley/webfront/ops"
 )
 
@@ -57,10 +57,10 @@ func (n *Node) backupProblem() error {
 }
 
 // backupStatus returns nil unless this node makes backups now.
-func (n *Node) backupStatus() *admin.ScheduledBackup {
+func (n *Node) backupStatus() *adminapi.ScheduledBackup {
 	b := n.backups
 	if b == nil || !n.agent.IsLeader() {
 		return nil
 	}
-	return &admin.ScheduledBackup{To: b.Place.String(), Every: int64(b.Config.Every.Seconds()), Last: max(0, b.Last().Unix()), Failing: b.Err() != nil}
+	return &adminapi.ScheduledBackup{To: b.Place.String(), Every: int64(b.Config.Every.Seconds()), Last: max(0, b.Last().Unix()), Failing: b.Err() != nil}
 }

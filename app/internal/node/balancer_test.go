@@ -19,9 +19,9 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -230,7 +230,7 @@ func TestBehindBalancer(t *testing.T) {
 		}
 		b, at := x.balanced(t, "192.0.2.5"), x.nodes[0].Addresses()
 		call := func(addr, method, path string) *http.Response {
-			return b.send(addr, method, admin.Prefix+path, "", "Authorization", "Bearer "+strings.TrimSpace(string(token)))
+			return b.send(addr, method, adminapi.Prefix+path, "", "Authorization", "Bearer "+strings.TrimSpace(string(token)))
 		}
 		if public, own := call(at.HTTPS, "GET", "/node").StatusCode, call(at.Admin, "GET", "/node").StatusCode; public != 404 || own != 200 {
 			t.Errorf("the admin API answers %d beside the page, and %d on its own port", public, own)
@@ -238,7 +238,7 @@ func TestBehindBalancer(t *testing.T) {
 		if got := b.send(at.Admin, "GET", "/", "").StatusCode; got != 404 {
 			t.Errorf("the page answers %d on the port of administrators", got)
 		}
-		if _, err := x.nodes[1].nodes.Status(t.Context(), admin.Member{ID: "n1", HTTPS: at.HTTPS}, 0); err != nil {
+		if _, err := x.nodes[1].nodes.Status(t.Context(), adminapi.Member{ID: "n1", HTTPS: at.HTTPS}, 0); err != nil {
 			t.Errorf("another node: %v", err)
 		}
 		// No node redirects: the client may know only the name of a load balancer.
@@ -254,7 +254,7 @@ func TestBehindBalancer(t *testing.T) {
 				{"POST", "/members/n2/promote", "", 200},
 				{"POST", "/directories/-/sync?in_path=a%2Fb", "{}", 404},
 			} {
-				resp := b.send(n.Addresses().Admin, c.method, admin.Prefix+c.path, c.body,
+				resp := b.send(n.Addresses().Admin, c.method, adminapi.Prefix+c.path, c.body,
 					"Authorization", "Bearer "+strings.TrimSpace(string(token)))
 				if got, err := io.ReadAll(resp.Body); err != nil || resp.StatusCode != c.status {
 					t.Errorf("%s, %+v: %s %s, %v", n.id, c, resp.Status, got, err)

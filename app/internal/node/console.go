@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"parley/app/internal/doctor"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -17,7 +17,7 @@ import (
 func administration(others, api, console http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", others)
-	mux.Handle(admin.Prefix+"/", api)
+	mux.Handle(adminapi.Prefix+"/", api)
 	mux.Handle("/admin", console)
 	mux.Handle("/admin/", console)
 	return mux
@@ -46,14 +46,14 @@ func (n *Node) visitor(r *http.Request) (event.Principal, *chat.State, bool) {
 func (n *Node) pageURL() string { return strings.TrimSuffix(n.roomPages(), "/rooms") }
 
 // examine is admin.Options.Examine.
-func examine(nodes []admin.NodeStatus, machines []admin.Machine, feeds []admin.FeedStatus) (out []admin.Finding) {
+func examine(nodes []adminapi.NodeStatus, machines []adminapi.Machine, feeds []adminapi.FeedStatus) (out []adminapi.Finding) {
 	now := time.Now()
 	facts := doctor.Facts{Now: now, Nodes: nodes, Machines: machines, Feeds: feeds}
 	for _, m := range machines { // a silent node has made the others' answers wait
 		facts.Within = max(facts.Within, now.Sub(time.UnixMilli(m.AskedMS)))
 	}
 	for _, f := range doctor.Examine(facts) {
-		out = append(out, admin.Finding{Check: f.Check, OK: f.OK, Nodes: f.Nodes, Skipped: f.Skipped, Text: f.Text})
+		out = append(out, adminapi.Finding{Check: f.Check, OK: f.OK, Nodes: f.Nodes, Skipped: f.Skipped, Text: f.Text})
 	}
 	return out
 }

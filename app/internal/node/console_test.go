@@ -11,10 +11,10 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -76,7 +76,7 @@ func (s *seat) want(status int, method, path, body string, header ...string) str
 
 // console uses the console of a pool that is behind a load balancer, and has listen.admin.
 func (x *trio) console(t *testing.T) {
-	const api = admin.Prefix
+	const api = adminapi.Prefix
 	t.Run("its own address", func(t *testing.T) {
 		s := x.seat(t, 0, "ada", "administrator")
 		s.want(200, "GET", "/admin", "")
@@ -159,7 +159,7 @@ func (x *trio) console(t *testing.T) {
 		s := x.seat(t, 0, "cleo", "administrator")
 		user := event.UserPrincipal(s.user)
 		var bot browser.Token
-		var link admin.PasswordLink
+		var link adminapi.PasswordLink
 		public := &seat{x.balanced(t, "192.0.2.9"), x.nodes[0].Addresses().HTTPS, s.user}
 		_ = json.Unmarshal([]byte(public.want(201, "POST", browser.BotPrefix+"/rooms/Lobby/token", "", "Authorization", "Basic Y2xlbzpwYXJsZXk=")), &bot)
 		_ = json.Unmarshal([]byte(s.want(200, "POST", api+"/users/cleo/password-link", "{}")), &link)

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -231,7 +231,7 @@ func (s *scene) probe(d disclosing, variant, purpose string) probe {
 	p := probe{request: d.route + "?" + query.Encode(), purpose: purpose, messages: d.messages}
 	p.oneRoom = strings.Contains(path, "{") || query.Get("room") == s.names["{name}"] || query.Has("scope")
 	query.Set("purpose", purpose)
-	address := admin.Prefix + path + "?" + query.Encode()
+	address := adminapi.Prefix + path + "?" + query.Encode()
 	if query.Has("follow") {
 		p.got = s.marksIn(s.followUpTo(address, s.marks[archived]))
 		return p

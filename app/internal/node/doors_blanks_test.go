@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 	"parley/webfront/provider"
 )
@@ -177,7 +177,7 @@ func (v *visitor) adminBlanks(silent func(route, answer string)) (offered []stri
 		case m[1] != "":
 			path = m[1]
 		case m[2] != "":
-			offered = append(offered, strings.ToUpper(m[2])+" "+admin.Prefix+path)
+			offered = append(offered, strings.ToUpper(m[2])+" "+adminapi.Prefix+path)
 		default:
 			foreseen[offered[len(offered)-1]] = true
 		}
@@ -196,7 +196,7 @@ func (v *visitor) adminBlanks(silent func(route, answer string)) (offered []stri
 	for entry := range strings.SplitSeq(adminBlanks, ";") {
 		words := strings.Fields(entry)
 		for _, method := range words[1:] {
-			route := method + " " + admin.Prefix + words[0]
+			route := method + " " + adminapi.Prefix + words[0]
 			v.names["{soon}"] = fmt.Sprint(v.head() + 1)
 			path, body := question(words[0], adminQuestions[method+" "+words[0]])
 			switch {
@@ -205,7 +205,7 @@ func (v *visitor) adminBlanks(silent func(route, answer string)) (offered []stri
 			case method != "GET":
 				path, body = braces.ReplaceAllString(path, "nothing"), cmp.Or(body, "{}")
 			}
-			r := v.request(v.node, nil, v.boss, method, admin.Prefix+path, body)
+			r := v.request(v.node, nil, v.boss, method, adminapi.Prefix+path, body)
 			if silent(route, decoded(r.text)); r.status != 200 && (method == "GET" || strings.Contains(route, "{room}/") && !strings.Contains(route, "/crossings")) {
 				v.t.Errorf("%s: %s", route, r.text)
 			}

@@ -28,11 +28,11 @@ import (
 	"github.com/jcmturner/gokrb5/v8/messages"
 	"github.com/jcmturner/gokrb5/v8/types"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat/passwords"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -104,7 +104,7 @@ func (s *scene) visitor(name string, node int, password string) *visitor {
 	var got struct{ Token string }
 	_ = json.Unmarshal([]byte(s.request(v.node, nil, "", "POST", browser.BotPrefix+"/rooms/{room}/token", "", "Authorization", s.basic(password)).text), &got)
 	v.bot, got.Token = got.Token, ""
-	_ = json.Unmarshal([]byte(s.request(v.node, nil, s.boss, "POST", admin.Prefix+"/admin-tokens",
+	_ = json.Unmarshal([]byte(s.request(v.node, nil, s.boss, "POST", adminapi.Prefix+"/admin-tokens",
 		fmt.Sprintf(`{"admin":%q,"sha256":"%x"}`, s.user.Address(), sha256.Sum256([]byte(v.token)))).text), &got)
 	v.tokenID = got.Token
 	return v
@@ -369,7 +369,7 @@ func (v *visitor) inspect(path string) string {
 		v.replayed <- struct{}{}
 		defer func() { <-v.replayed }()
 	}
-	return decoded(v.request(v.node, nil, v.token, "GET", admin.Prefix+path, "").text)
+	return decoded(v.request(v.node, nil, v.token, "GET", adminapi.Prefix+path, "").text)
 }
 
 func decoded(text string) string {
@@ -382,7 +382,7 @@ func decoded(text string) string {
 		return string(out)
 	}
 	for line := range strings.Lines(text) {
-		if piece, err := admin.PieceOf([]byte(strings.TrimSpace(line))); err == nil && len(piece) > 0 { // large, and too slow for a regular expression
+		if piece, err := adminapi.PieceOf([]byte(strings.TrimSpace(line))); err == nil && len(piece) > 0 { // large, and too slow for a regular expression
 			out = append(out, piece...)
 			continue
 		}

@@ -25,11 +25,11 @@ import (
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
 	"parley/app/internal/config"
+	"parley/internal/adminapi"
 	"parley/internal/s3/s3test"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -244,7 +244,7 @@ func (s *scene) try(request string) reply {
 	if strings.HasSuffix(path, "/approve") {
 		token = s.deputy
 	}
-	return s.request(s.nodes[0], nil, token, method, admin.Prefix+path, body)
+	return s.request(s.nodes[0], nil, token, method, adminapi.Prefix+path, body)
 }
 
 // must gives requests to the admin API, and returns the last answer.

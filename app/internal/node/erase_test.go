@@ -26,11 +26,11 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -97,7 +97,7 @@ func (c *canaries) send(b *both, method, url, body string, into any) {
 		c.t.Fatal(err)
 	}
 	r.Header.Set("Content-Type", "application/json")
-	if strings.Contains(url, admin.Prefix) {
+	if strings.Contains(url, adminapi.Prefix) {
 		r.Header.Set("Authorization", "Bearer "+c.token)
 	}
 	resp, err := b.web.Do(r)
@@ -225,7 +225,7 @@ func TestCanariesAreErased(t *testing.T) {
 	alice := c.both("alice", 0, 0, rooms)
 	api := func(method, path, body string, into any) {
 		t.Helper()
-		c.send(alice, method, "https://"+c.n.Addresses().HTTPS+admin.Prefix+path, body, into)
+		c.send(alice, method, "https://"+c.n.Addresses().HTTPS+adminapi.Prefix+path, body, into)
 	}
 	node, _ := c.n.views.State().Node(c.n.id)
 	bob := chat.Origin{By: "sip:bob@contoso.test", Endpoint: "e", Node: c.n.id, Incarnation: node.Incarnation}
@@ -296,7 +296,7 @@ func TestCanariesAreErased(t *testing.T) {
 	c.left("the end")
 
 	// A case of the room can still be made: each missing text has its reason.
-	if _, err := c.n.prover.Case(t.Context(), admin.CaseQuery{Rooms: []string{"Kept"}, Format: "jsonl", Version: 2}, func() error { return nil },
+	if _, err := c.n.prover.Case(t.Context(), adminapi.CaseQuery{Rooms: []string{"Kept"}, Format: "jsonl", Version: 2}, func() error { return nil },
 		func(string, []byte) error { return nil }); err != nil {
 		t.Errorf("a case: %v", err)
 	}

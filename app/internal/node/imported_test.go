@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/xccos"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 	"parley/webfront/transfer"
 )
@@ -25,7 +25,7 @@ func TestImportedHistoryAtAllDoors(t *testing.T) {
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	alice := c.both("alice", 0, 0, rooms)
-	api := "https://" + c.n.Addresses().HTTPS + admin.Prefix
+	api := "https://" + c.n.Addresses().HTTPS + adminapi.Prefix
 	var desk struct{ ID event.RoomID }
 	c.send(alice, "POST", api+"/categories", `{"name":"All","allowed_members":{"set":["*"]},"chat_history":true}`, nil)
 	c.send(alice, "POST", api+"/rooms", `{"name":"Desk","category":"All","privacy":"open"}`, &desk)

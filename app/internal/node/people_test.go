@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	mentioned "parley/projections/mentions"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -41,7 +41,7 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	}
 	api := func(method, path, body string, into any) {
 		t.Helper()
-		c.send(bob, method, host+admin.Prefix+path, body, into)
+		c.send(bob, method, host+adminapi.Prefix+path, body, into)
 	}
 	lobby, _ := c.n.views.State().RoomByName("Lobby")
 	room, uri := "/rooms/"+string(lobby.ID), chat.RoomURI("contoso.test", lobby.ID)
@@ -109,8 +109,8 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 	for name, want := range map[string]string{"alicia": "13", "alice": "4"} {
 		var found browser.Found
 		c.send(bob, "GET", bob.url+"/messages?text="+url.QueryEscape("from:"+name), "", &found)
-		_, search := ask("GET", admin.Prefix+"/messages?filter=plan&user_uri="+name, "Bearer "+c.token, "")
-		_, dump := ask("GET", admin.Prefix+"/log/events?user="+name, "Bearer "+c.token, "")
+		_, search := ask("GET", adminapi.Prefix+"/messages?filter=plan&user_uri="+name, "Bearer "+c.token, "")
+		_, dump := ask("GET", adminapi.Prefix+"/log/events?user="+name, "Bearer "+c.token, "")
 		for door, answer := range map[string]string{"from:": fmt.Sprint(found.Hits), "message search": search, "log dump": dump} {
 			if got := plans(answer); got != want {
 				t.Errorf("%s %s finds %q, want %q", door, name, got, want)
@@ -127,7 +127,7 @@ func TestAPersonIsNotAnAddress(t *testing.T) {
 		}
 	}
 	for id, want := range map[int]int{1: http.StatusConflict, 3: http.StatusConflict, 4: http.StatusOK} {
-		if status, answer := ask("POST", admin.Prefix+room+"/messages/remove", "Bearer "+c.token, fmt.Sprintf(`{"id":%d}`, id)); status != want {
+		if status, answer := ask("POST", adminapi.Prefix+room+"/messages/remove", "Bearer "+c.token, fmt.Sprintf(`{"id":%d}`, id)); status != want {
 			t.Errorf("the removal of message %d: %d %s", id, status, answer)
 		}
 	}

@@ -12,9 +12,9 @@ import (
 
 	"parley/app/internal/config"
 	"parley/compliance/adaptertest"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -38,7 +38,7 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 	alice := c.both("alice", 0, 0, rooms)
 	api := func(method, path, body string, into any) {
 		t.Helper()
-		c.send(alice, method, "https://"+c.n.Addresses().HTTPS+admin.Prefix+path, body, into)
+		c.send(alice, method, "https://"+c.n.Addresses().HTTPS+adminapi.Prefix+path, body, into)
 	}
 	post := func(room, field string) {
 		t.Helper()
@@ -94,7 +94,7 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 	replay := func() (mails []string) {
 		t.Helper()
 		head := c.n.log.Head().Offset
-		err := c.n.archives.ReplayRefused(t.Context(), "mail", 1, head, func(cut admin.ReplayedCut) error {
+		err := c.n.archives.ReplayRefused(t.Context(), "mail", 1, head, func(cut adminapi.ReplayedCut) error {
 			for _, mail := range cut.Files {
 				mails = append(mails, string(mail))
 			}
@@ -105,7 +105,7 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 		}
 		return mails
 	}
-	var line admin.FeedFile
+	var line adminapi.FeedFile
 	c.firstLine(alice, "/feeds/mail/replay?refused=true", &line)
 	if !strings.Contains(line.File, string(rooms["Refused"])) {
 		t.Errorf("the admin API replays %q first", line.File)
@@ -137,7 +137,7 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 // firstLine decodes the first object of an answer of the admin API.
 func (c *canaries) firstLine(b *both, path string, into any) {
 	c.t.Helper()
-	url := "https://" + c.n.Addresses().HTTPS + admin.Prefix + path
+	url := "https://" + c.n.Addresses().HTTPS + adminapi.Prefix + path
 	request, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet, url, nil)
 	if err != nil {
 		c.t.Fatal(err)

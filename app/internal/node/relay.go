@@ -7,12 +7,12 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/raftnode"
-	"parley/webfront/admin"
 )
 
 // relayPatience is for how many seconds in a row a node may count as silent while it has a request that was passed
@@ -22,7 +22,7 @@ const relayPatience = 3
 var errSilent = errors.New("it has gone silent")
 
 // relay is admin.Options.Relay.
-func (n *Node) relay(w http.ResponseWriter, r *http.Request, to admin.Member) {
+func (n *Node) relay(w http.ResponseWriter, r *http.Request, to adminapi.Member) {
 	if c, err := r.Cookie("parley"); err == nil && r.TLS == nil { // the sandbox has another name for it than TLS
 		r.Header.Set("Cookie", "__Host-"+c.String())
 	}

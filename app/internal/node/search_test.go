@@ -12,11 +12,11 @@ import (
 	"testing"
 
 	"parley/app/internal/node/views"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
 	"parley/sipfront/xccos"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 	"parley/webfront/ops"
 )
@@ -29,7 +29,7 @@ func TestSearchAtBothDoors(t *testing.T) {
 	alice := c.both("alice", 0, 0, rooms)
 	api := func(method, path, body string, into any) {
 		t.Helper()
-		c.send(alice, method, "https://"+c.n.Addresses().HTTPS+admin.Prefix+path, body, into)
+		c.send(alice, method, "https://"+c.n.Addresses().HTTPS+adminapi.Prefix+path, body, into)
 	}
 	node, _ := c.n.views.State().Node(c.n.id)
 	bob := chat.Origin{By: "sip:bob@contoso.test", Endpoint: "e", Node: c.n.id, Incarnation: node.Incarnation}
@@ -149,9 +149,9 @@ func TestIndexIsCopiedBetweenNodes(t *testing.T) {
 	}
 	defer behind.Close() //nolint:errcheck // nothing is read afterwards
 	copier := views.Copier{Search: behind, Log: n.log, State: n.views.State, Client: n.nodes.Client, Logger: x.log}
-	gone := admin.Member{ID: "n2", HTTPS: n.Addresses().HTTPS} // it has the certificate of n1
+	gone := adminapi.Member{ID: "n2", HTTPS: n.Addresses().HTTPS} // it has the certificate of n1
 	until(t, "the copy", func() bool {
-		copier.Run(t.Context(), append([]admin.Member{gone}, n.members.Others()...))
+		copier.Run(t.Context(), append([]adminapi.Member{gone}, n.members.Others()...))
 		return behind.Wanted().After > 0
 	})
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -19,7 +19,7 @@ func TestCanariesAreKept(t *testing.T) {
 	c := newCanaries(t)
 	rooms := map[string]event.RoomID{}
 	alice := c.both("alice", 0, 0, rooms)
-	url := "https://" + c.n.Addresses().HTTPS + admin.Prefix
+	url := "https://" + c.n.Addresses().HTTPS + adminapi.Prefix
 	api := func(method, path, body string, into any) {
 		t.Helper()
 		c.send(alice, method, url+path, body, into)

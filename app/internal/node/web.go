@@ -15,6 +15,7 @@ import (
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
 	"parley/app/internal/node/views"
+	"parley/internal/adminapi"
 	"parley/internal/answer"
 	"parley/internal/base/shortage"
 	"parley/internal/httpd"
@@ -126,7 +127,7 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 func forNodes(api http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if len(r.TLS.VerifiedChains) == 0 {
-			answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, admin.Elsewhere))
+			answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, adminapi.Elsewhere))
 			return
 		}
 		api.ServeHTTP(w, r)

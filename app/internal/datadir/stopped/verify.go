@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"parley/internal/adminapi"
 	"parley/log"
 	"parley/log/event"
 	"parley/webfront/admin"
@@ -11,7 +12,7 @@ import (
 
 // Result is the result of a successful verification.
 type Result struct {
-	admin.VerifyResult
+	adminapi.VerifyResult
 	Proven event.Offset `json:"proven,omitempty"` // set if less than last: later events may have been acknowledged
 	Above  uint64       `json:"above,omitempty"`  // events after last of which one directory cannot prove that they were acknowledged
 }

@@ -9,10 +9,10 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
-	"parley/webfront/admin"
 )
 
 // MaxRows limits the rows that ReadAPI keeps in memory.
@@ -20,11 +20,11 @@ const MaxRows = 1_000_000
 
 // ReadAPI reads a file and returns its rows in the form of the admin API, and the rows that cannot be read. Passwords
 // stay as they are, because the pool creates the secrets; Options.Secret is not used.
-func ReadAPI(ctx context.Context, f Format, r io.Reader, o Options) (rows []admin.ImportRow, bad []admin.ProblemRow, err error) {
+func ReadAPI(ctx context.Context, f Format, r io.Reader, o Options) (rows []adminapi.ImportRow, bad []adminapi.ProblemRow, err error) {
 	return readAPI(ctx, f, r, o, MaxRows)
 }
 
-func readAPI(ctx context.Context, f Format, r io.Reader, o Options, limit int) (rows []admin.ImportRow, bad []admin.ProblemRow, err error) {
+func readAPI(ctx context.Context, f Format, r io.Reader, o Options, limit int) (rows []adminapi.ImportRow, bad []adminapi.ProblemRow, err error) {
 	// The parser calls Secret immediately before it returns the row.
 	password := ""
 	o.Secret = func(_ event.Principal, p string) event.Secret {
@@ -39,7 +39,7 @@ func readAPI(ctx context.Context, f Format, r io.Reader, o Options, limit int) (
 		var re *RowError
 		switch {
 		case errors.As(err, &re):
-			bad = append(bad, admin.ProblemRow{Line: re.Line, Error: re.Err.Error()})
+			bad = append(bad, adminapi.ProblemRow{Line: re.Line, Error: re.Err.Error()})
 		case err != nil:
 			return nil, nil, err
 		default:
@@ -59,8 +59,8 @@ func readAPI(ctx context.Context, f Format, r io.Reader, o Options, limit int) (
 }
 
 // apiRow converts a row into the form of the API.
-func apiRow(r chat.ImportRow) admin.ImportRow {
-	out := admin.ImportRow{Line: r.Line, Kind: string(r.Kind), Remove: r.Remove, Address: r.Address, ID: r.ID, MemberOf: r.MemberOf, Lenient: r.Lenient}
+func apiRow(r chat.ImportRow) adminapi.ImportRow {
+	out := adminapi.ImportRow{Line: r.Line, Kind: string(r.Kind), Remove: r.Remove, Address: r.Address, ID: r.ID, MemberOf: r.MemberOf, Lenient: r.Lenient}
 	for _, f := range []struct {
 		has  chat.ImportFields
 		from string
@@ -83,12 +83,12 @@ func apiRow(r chat.ImportRow) admin.ImportRow {
 }
 
 // BadRows returns the error for a file with rows that cannot be read. err may have more such rows, from the pool.
-func BadRows(bad []admin.ProblemRow, rows int, err error) error {
-	var p *admin.Problem
+func BadRows(bad []adminapi.ProblemRow, rows int, err error) error {
+	var p *adminapi.Problem
 	if errors.As(err, &p) {
 		bad = append(bad, p.Rows...)
 	}
-	slices.SortStableFunc(bad, func(x, y admin.ProblemRow) int { return cmp.Compare(x.Line, y.Line) })
-	return &admin.Problem{Status: http.StatusBadRequest, Code: string(chat.CodeInvalid), Rows: bad,
+	slices.SortStableFunc(bad, func(x, y adminapi.ProblemRow) int { return cmp.Compare(x.Line, y.Line) })
+	return &adminapi.Problem{Status: http.StatusBadRequest, Code: string(chat.CodeInvalid), Rows: bad,
 		Detail: fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s", len(bad), rows, bad[0].Line, bad[0].Error)}
 }

@@ -14,18 +14,18 @@ import (
 
 	"parley/app/internal/importer/dirimport"
 	"parley/internal/access/apart"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
-	"parley/webfront/admin"
 )
 
 // Plan is what a sync would do.
 type Plan struct {
 	// Steps are submitted in order. After each of them everybody has the rights from before the run, or those from after it.
 	Steps  []*chat.SyncDirectory
-	Report admin.DirectoryRun
+	Report adminapi.DirectoryRun
 	// Takes is a hash of the changes that take something away, "" if there are none.
 	Takes string
 	// Failure says why the read is of no use, because nearly everybody in it is skipped; "" if it is usable.
@@ -66,7 +66,7 @@ func Compare(scratch *chat.State, list *dirimport.Listing, o Options) (*Plan, er
 	c.doubtful = map[*dirimport.Object]string{}
 	c.noAddress = dirimport.NoAddressIn(o.Source.Info.AddressFrom)
 	c.limits = cmp.Or(o.limits, usual)
-	c.Report = admin.DirectoryRun{Directory: o.Source.Name, SetAside: []admin.OddEntry{}, Questions: []string{}}
+	c.Report = adminapi.DirectoryRun{Directory: o.Source.Name, SetAside: []adminapi.OddEntry{}, Questions: []string{}}
 	c.loadPool()
 	c.matchUnits()
 	c.matchGroups()
@@ -219,8 +219,8 @@ func (c *comparison) setAside(o *dirimport.Object, format string, args ...any) {
 	}
 }
 
-func odd(o *dirimport.Object, why string) admin.OddEntry {
-	return admin.OddEntry{DN: fmt.Sprintf("%.400s", o.DN), Why: fmt.Sprintf("%.400s", why)}
+func odd(o *dirimport.Object, why string) adminapi.OddEntry {
+	return adminapi.OddEntry{DN: fmt.Sprintf("%.400s", o.DN), Why: fmt.Sprintf("%.400s", why)}
 }
 
 // tell counts the objects and the changes, and lists the first changes.

@@ -4,9 +4,9 @@ import (
 	"math"
 	"slices"
 
+	"parley/internal/adminapi"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
-	"parley/webfront/admin"
 )
 
 // HoldBack plans the part of a sync that needs no confirmation. Call it at most once, for a plan with questions or a
@@ -92,7 +92,7 @@ func (h *holdback) plan() (*Plan, error) {
 	part.Report.Walls = h.wallsReport()
 	part.Report.Coverage = coverageWarnings(h.before, h.after)
 	if len(part.Steps) > 0 {
-		part.Report.Meanwhile = &admin.DirectoryChanges{Changed: done.Changed, Created: done.Created,
+		part.Report.Meanwhile = &adminapi.DirectoryChanges{Changed: done.Changed, Created: done.Created,
 			Renamed: done.Renamed, Disabled: done.Disabled, Enabled: done.Enabled, Updated: done.Updated,
 			Joined: done.Joined, Left: done.Left, Changes: done.Changes}
 	}

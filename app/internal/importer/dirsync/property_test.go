@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"parley/app/internal/importer/dirimport"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/transfer"
 )
 
@@ -52,7 +52,7 @@ var oddEntries = map[string][]string{
 }
 
 // read returns the listing, and the totals that its report must have.
-func (s *source) read(t testing.TB, now time.Time) (l *dirimport.Listing, entries, members admin.DirectoryTotals) {
+func (s *source) read(t testing.TB, now time.Time) (l *dirimport.Listing, entries, members adminapi.DirectoryTotals) {
 	l = dirimport.NewListing(dirimport.Options{Base: "DC=test"})
 	send := func(dn string, values []string) {
 		for i := 0; i < len(values); i += 2 {
@@ -203,7 +203,7 @@ func (x *trial) compare() *Plan {
 	if err != nil {
 		x.Fatal(err)
 	}
-	for _, totals := range [][2]admin.DirectoryTotals{{p.Report.Entries, entries}, {p.Report.Members, members}} {
+	for _, totals := range [][2]adminapi.DirectoryTotals{{p.Report.Entries, entries}, {p.Report.Members, members}} {
 		got, want, explained := totals[0], totals[1], 0
 		for _, reason := range got.Reasons {
 			explained += reason.Count

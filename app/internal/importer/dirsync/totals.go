@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/dirimport"
+	"parley/internal/adminapi"
 	"parley/projections/chat/directory/bulk"
-	"parley/webfront/admin"
 )
 
 // Reasons for skipping an entry or a member that depend on the pool. Package dirimport has the others.
@@ -51,7 +51,7 @@ func (c *comparison) countEntries() {
 }
 
 // unknownStates counts the accounts whose state is hidden, and says what the plan does with them.
-func (c *comparison) unknownStates() []admin.SkipReason {
+func (c *comparison) unknownStates() []adminapi.SkipReason {
 	var hidden dirimport.Tallies
 	for _, it := range c.accounts {
 		if it.entry == nil || it.entry.StateHidden == "" {
@@ -137,16 +137,16 @@ func (c *comparison) whyNotIn(g *item, member *dirimport.Object) dirimport.Reaso
 	return ""
 }
 
-func totals(total, imported int, skipped dirimport.Tallies) admin.DirectoryTotals {
-	return admin.DirectoryTotals{Total: total, Imported: imported, Skipped: skipped.Total(), Reasons: reasons(skipped)}
+func totals(total, imported int, skipped dirimport.Tallies) adminapi.DirectoryTotals {
+	return adminapi.DirectoryTotals{Total: total, Imported: imported, Skipped: skipped.Total(), Reasons: reasons(skipped)}
 }
 
 // reasons returns the tallies for a report, the largest first.
-func reasons(tallies dirimport.Tallies) (out []admin.SkipReason) {
+func reasons(tallies dirimport.Tallies) (out []adminapi.SkipReason) {
 	for _, t := range tallies {
 		example := fmt.Sprintf("%.400s", t.Example)
-		out = append(out, admin.SkipReason{Reason: string(t.Reason), Count: t.Count, Example: example})
+		out = append(out, adminapi.SkipReason{Reason: string(t.Reason), Count: t.Count, Example: example})
 	}
-	slices.SortStableFunc(out, func(a, b admin.SkipReason) int { return cmp.Compare(b.Count, a.Count) })
+	slices.SortStableFunc(out, func(a, b adminapi.SkipReason) int { return cmp.Compare(b.Count, a.Count) })
 	return out
 }

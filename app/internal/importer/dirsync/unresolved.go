@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/dirimport"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
-	"parley/webfront/admin"
 )
 
 // IncompleteGroup is a group with members that the pool cannot know. That matters only while the group keeps people
@@ -90,7 +90,7 @@ func (c *comparison) whyNoMember(o *dirimport.Object) dirimport.Reason {
 
 // Unresolved names the unknown members of the groups that a category denies or a barrier has as a side, and of the
 // groups that are nested in those.
-func Unresolved(s *chat.State, groups []IncompleteGroup) (out []admin.OddEntry) {
+func Unresolved(s *chat.State, groups []IncompleteGroup) (out []adminapi.OddEntry) {
 	if len(groups) == 0 {
 		return nil
 	}
@@ -127,10 +127,10 @@ func Unresolved(s *chat.State, groups []IncompleteGroup) (out []admin.OddEntry) 
 				why = fmt.Sprintf("%s, and its memberUid %.300s differs from a uid in case. A sync counts that person "+
 					"as a member, also in rooms that admit the group. Correct the memberUid", uses[above[at]], m.Value)
 			}
-			out = append(out, admin.OddEntry{DN: dn, Why: why})
+			out = append(out, adminapi.OddEntry{DN: dn, Why: why})
 		}
 		if incomplete.more > 0 {
-			out = append(out, admin.OddEntry{DN: dn, Why: fmt.Sprintf("it has %d more such members", incomplete.more)})
+			out = append(out, adminapi.OddEntry{DN: dn, Why: fmt.Sprintf("it has %d more such members", incomplete.more)})
 		}
 		if len(out) >= maxOdd {
 			return out[:maxOdd]

@@ -21,12 +21,12 @@ import (
 	"parley/app/internal/node/views"
 	"parley/compliance"
 	"parley/compliance/eml"
+	"parley/internal/adminapi"
 	"parley/internal/destination"
 	"parley/internal/locked"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 	"parley/webfront/files"
 	"parley/webfront/ops"
 )
@@ -128,7 +128,7 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 }
 
 // Replay writes again, in memory, what a feed has delivered.
-func (a *Archives) Replay(ctx context.Context, feed string, from, to event.Offset, each func(admin.ReplayedCut) error) error {
+func (a *Archives) Replay(ctx context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error {
 	if fd, _ := a.Pool.State().Feed(feed); !fd.IsArchive() {
 		return chat.NoArchive(feed)
 	}
@@ -143,7 +143,7 @@ func (a *Archives) Replay(ctx context.Context, feed string, from, to event.Offse
 		}
 		return a.Adapter(&info, fs, "replay")
 	}, func(r compliance.Replayed) error {
-		return each(admin.ReplayedCut{First: r.First, Last: r.Last, Name: r.Receipt.Name, Bytes: r.Receipt.Bytes, SHA256: r.Receipt.SHA256[:], Files: r.Files})
+		return each(adminapi.ReplayedCut{First: r.First, Last: r.Last, Name: r.Receipt.Name, Bytes: r.Receipt.Bytes, SHA256: r.Receipt.SHA256[:], Files: r.Files})
 	}))
 }
 
@@ -156,10 +156,10 @@ func replayRefusal(err error) error {
 }
 
 // Status returns this node's view of the compliance feeds.
-func (a *Archives) Status() []admin.FeedStatus {
-	var out []admin.FeedStatus
+func (a *Archives) Status() []adminapi.FeedStatus {
+	var out []adminapi.FeedStatus
 	for _, s := range a.Feeds.List() {
-		fs := admin.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
+		fs := adminapi.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
 			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason, FilesError: a.wrongIn(s.Feed), Refused: s.Refused,
 			Untried: a.untried(s.Feed)}
 		if s.Oldest != 0 {

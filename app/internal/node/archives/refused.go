@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"parley/compliance"
+	"parley/internal/adminapi"
 	"parley/log"
 	"parley/log/eraser"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // ErasableLog returns the log for the eraser. It erases nothing that a refused mail contains.
@@ -34,14 +34,14 @@ func (a *Archives) WithheldFiles(ctx context.Context) ([]event.FileID, error) {
 
 // ReplayRefused writes again, in memory, the refused mails of a feed that are not released.
 func (a *Archives) ReplayRefused(
-	ctx context.Context, name string, from, to event.Offset, each func(admin.ReplayedCut) error,
+	ctx context.Context, name string, from, to event.Offset, each func(adminapi.ReplayedCut) error,
 ) error {
 	feed, _ := a.Views.State().Feed(name)
 	adapter := func(fs compliance.FS, cut *event.FeedInfo) (compliance.Adapter, error) {
 		return a.Adapter(cut, fs, "replay")
 	}
 	err := compliance.ReplayRefused(ctx, a.Log, &feed, from, to, adapter, func(r compliance.Replayed) error {
-		return each(admin.ReplayedCut{First: r.First, Last: r.Last, Files: r.Files})
+		return each(adminapi.ReplayedCut{First: r.First, Last: r.Last, Files: r.Files})
 	})
 	return replayRefusal(err)
 }

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"parley/compliance"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/destination"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 const (
@@ -179,7 +179,7 @@ func (a *Archives) describe(ctx context.Context, feed string, faults []complianc
 		}
 		how, known := mends[f]
 		if !known {
-			err := a.Replay(ctx, feed, f.First, f.Last, func(admin.ReplayedCut) error { return nil })
+			err := a.Replay(ctx, feed, f.First, f.Last, func(adminapi.ReplayedCut) error { return nil })
 			if how = fmt.Sprintf("`parley feed replay %s --from %d --to %d --out DIR` writes it again", feed, f.First, f.Last); err != nil {
 				how = fmt.Sprintf("take it from a backup, because `parley feed replay` cannot write it again (%v)", err)
 			}

@@ -15,13 +15,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/node/views"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/version"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/state"
-	"parley/webfront/admin"
 )
 
 // Comparer compares one node with the others.
@@ -30,8 +30,8 @@ type Comparer struct {
 	Data   string // the data directory
 	Log    *log.Log
 	Views  *views.Views
-	Others func() []admin.Member
-	Ask    func(context.Context, admin.Member, event.Offset) (admin.Digest, error)
+	Others func() []adminapi.Member
+	Ask    func(context.Context, adminapi.Member, event.Offset) (adminapi.Digest, error)
 	Logger *slog.Logger
 
 	// For tests. If the pool becomes quiet, the offset may never be reached, and the next comparison uses another one.
@@ -123,7 +123,7 @@ func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err erro
 		at = c.rounds.begin(at)
 	}
 	others := c.Others()
-	answers := make([]admin.Digest, len(others)) // empty for a node that is down or too slow
+	answers := make([]adminapi.Digest, len(others)) // empty for a node that is down or too slow
 	var asked sync.WaitGroup
 	for i, m := range others {
 		asked.Go(func() {
@@ -137,7 +137,7 @@ func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err erro
 		return Verdict{}, fmt.Errorf("state of this node at event %d: %w", at, err)
 	}
 	asked.Wait()
-	var aligned []admin.Digest
+	var aligned []adminapi.Digest
 	for _, d := range answers {
 		if d, ok := align(mine, d, c.Views.ChainAt); ok && d.Offset > 0 {
 			aligned = append(aligned, d)
@@ -152,12 +152,12 @@ func (c *Comparer) at(ctx context.Context, at event.Offset) (_ Verdict, err erro
 // hashing. If the state has already passed the offset, the digest has only the chain value. If the node does not
 // reach the offset in time, the digest is that of the end of its log. That reveals a node whose log differs: no new
 // batch continues its log, so it never reaches the offset.
-func (c *Comparer) Digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
-	return c.rounds.once(at, c.Views.State().Offset(), func() (admin.Digest, error) { return c.digest(ctx, at) })
+func (c *Comparer) Digest(ctx context.Context, at event.Offset) (adminapi.Digest, error) {
+	return c.rounds.once(at, c.Views.State().Offset(), func() (adminapi.Digest, error) { return c.digest(ctx, at) })
 }
 
-func (c *Comparer) digest(ctx context.Context, at event.Offset) (admin.Digest, error) {
-	d := admin.Digest{Node: c.Node, Offset: at, Version: version.Number}
+func (c *Comparer) digest(ctx context.Context, at event.Offset) (adminapi.Digest, error) {
+	d := adminapi.Digest{Node: c.Node, Offset: at, Version: version.Number}
 	s, err := c.Views.Rooms.Rows.Exactly(ctx, at)
 	switch {
 	case err == nil:
@@ -171,7 +171,7 @@ func (c *Comparer) digest(ctx context.Context, at event.Offset) (admin.Digest, e
 	case ctx.Err() != nil:
 		d.Offset = min(at, c.Views.State().Offset())
 	default:
-		return admin.Digest{}, err
+		return adminapi.Digest{}, err
 	}
 	chain, err := c.Views.ChainAt(d.Offset)
 	d.Chain = chain.String()

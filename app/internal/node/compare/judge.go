@@ -4,23 +4,23 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Verdict is the result of a comparison.
 type Verdict struct {
-	Answers  []admin.Digest // of the other nodes
-	Err      error          // nil: all agree
-	differ   []event.NodeID // nodes with another digest than this one
-	outvoted bool           // more nodes agree on another digest than on this node's
+	Answers  []adminapi.Digest // of the other nodes
+	Err      error             // nil: all agree
+	differ   []event.NodeID    // nodes with another digest than this one
+	outvoted bool              // more nodes agree on another digest than on this node's
 }
 
 // align makes the digest of another node comparable with mine if they are of different offsets, because one of the two has not
 // reached the agreed one. Then only the logs are compared, at the offset of the other node. It reports false if this node does not
 // have that event: a node that is behind does not differ.
-func align(mine, other admin.Digest, chainAt func(event.Offset) (event.Chain, error)) (admin.Digest, bool) {
+func align(mine, other adminapi.Digest, chainAt func(event.Offset) (event.Chain, error)) (adminapi.Digest, bool) {
 	if other.Offset == mine.Offset {
 		return other, true
 	}
@@ -36,17 +36,17 @@ func align(mine, other admin.Digest, chainAt func(event.Offset) (event.Chain, er
 // judge compares digests at one offset. It compares the logs of all nodes, but the states only of nodes with the same
 // version: another version may have more in its state, and so another hash. If the two sides are equally large, it
 // does not decide, and the operators must.
-func judge(mine admin.Digest, others []admin.Digest) Verdict {
-	v := count("log", mine, others, func(d admin.Digest) string { return d.Chain })
+func judge(mine adminapi.Digest, others []adminapi.Digest) Verdict {
+	v := count("log", mine, others, func(d adminapi.Digest) string { return d.Chain })
 	if v.Err != nil {
 		return v
 	}
-	others = slices.DeleteFunc(slices.Clone(others), func(d admin.Digest) bool { return d.Version != mine.Version || d.State == "" })
-	return count("room state", mine, others, func(d admin.Digest) string { return d.State })
+	others = slices.DeleteFunc(slices.Clone(others), func(d adminapi.Digest) bool { return d.Version != mine.Version || d.State == "" })
+	return count("room state", mine, others, func(d adminapi.Digest) string { return d.State })
 }
 
 // count compares one value of the digests.
-func count(what string, mine admin.Digest, others []admin.Digest, of func(admin.Digest) string) (v Verdict) {
+func count(what string, mine adminapi.Digest, others []adminapi.Digest, of func(adminapi.Digest) string) (v Verdict) {
 	votes := map[string]int{of(mine): 1}
 	for _, d := range others {
 		if votes[of(d)]++; of(d) != of(mine) {
@@ -65,10 +65,10 @@ func count(what string, mine admin.Digest, others []admin.Digest, of func(admin.
 
 // remember returns the nodes that differ now, and those that differed before and have not agreed since. A node that
 // differed ends, and must not be forgotten because it does not answer any more.
-func remember(before, now []event.NodeID, answers []admin.Digest) []event.NodeID {
+func remember(before, now []event.NodeID, answers []adminapi.Digest) []event.NodeID {
 	out := slices.Clone(now)
 	for _, id := range before {
-		agrees := slices.ContainsFunc(answers, func(d admin.Digest) bool { return d.Node == id && d.State != "" })
+		agrees := slices.ContainsFunc(answers, func(d adminapi.Digest) bool { return d.Node == id && d.State != "" })
 		if !agrees && !slices.Contains(out, id) {
 			out = append(out, id)
 		}

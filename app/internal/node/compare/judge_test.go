@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Each letter is the digest of a node; the first one is that of this node.
@@ -16,10 +16,10 @@ func TestJudge(t *testing.T) {
 		"ab": "differs", "aab": "differs", "aabb": "differs", "abc": "differs", // there is no majority
 		"abb": "outvoted", "abbb": "outvoted", "abcc": "outvoted", "aaab": "differs",
 	} {
-		digest := func(i int) admin.Digest {
-			return admin.Digest{Node: event.NodeID(fmt.Sprint("n", i)), Offset: 7, Chain: "same", State: nodes[i : i+1]}
+		digest := func(i int) adminapi.Digest {
+			return adminapi.Digest{Node: event.NodeID(fmt.Sprint("n", i)), Offset: 7, Chain: "same", State: nodes[i : i+1]}
 		}
-		var others []admin.Digest
+		var others []adminapi.Digest
 		for i := 1; i < len(nodes); i++ {
 			others = append(others, digest(i))
 		}
@@ -39,35 +39,35 @@ func TestJudge(t *testing.T) {
 
 // During an upgrade another state hash does not lead to quarantine, but another log does in every version.
 func TestJudgeVersions(t *testing.T) {
-	digest := func(version, chain, state string) admin.Digest {
-		return admin.Digest{Node: "n", Offset: 7, Version: version, Chain: chain, State: state}
+	digest := func(version, chain, state string) adminapi.Digest {
+		return adminapi.Digest{Node: "n", Offset: 7, Version: version, Chain: chain, State: state}
 	}
 	mine := digest("2", "c", "new")
-	if v := judge(mine, []admin.Digest{digest("1", "c", "old"), digest("1", "c", "old")}); v.Err != nil {
+	if v := judge(mine, []adminapi.Digest{digest("1", "c", "old"), digest("1", "c", "old")}); v.Err != nil {
 		t.Error(v.Err)
 	}
-	if v := judge(mine, []admin.Digest{digest("1", "c", "old"), digest("2", "c", "other"), digest("2", "c", "other")}); !v.outvoted {
+	if v := judge(mine, []adminapi.Digest{digest("1", "c", "old"), digest("2", "c", "other"), digest("2", "c", "other")}); !v.outvoted {
 		t.Errorf("%+v", v)
 	}
-	if v := judge(mine, []admin.Digest{digest("1", "x", "old"), digest("1", "x", "old")}); !v.outvoted {
+	if v := judge(mine, []adminapi.Digest{digest("1", "x", "old"), digest("1", "x", "old")}); !v.outvoted {
 		t.Errorf("%+v", v)
 	}
 }
 
 // A node that differed is reported until it agrees again.
 func TestRemember(t *testing.T) {
-	agrees := func(id event.NodeID, state string) admin.Digest { return admin.Digest{Node: id, State: state} }
+	agrees := func(id event.NodeID, state string) adminapi.Digest { return adminapi.Digest{Node: id, State: state} }
 	for _, c := range []struct {
 		before, now []event.NodeID
-		answers     []admin.Digest
+		answers     []adminapi.Digest
 		want        string
 	}{
 		{nil, nil, nil, "[]"},
-		{nil, []event.NodeID{"n2"}, []admin.Digest{agrees("n2", "x")}, "[n2]"},
-		{[]event.NodeID{"n2"}, nil, nil, "[n2]"},                              // the node has ended
-		{[]event.NodeID{"n2"}, nil, []admin.Digest{agrees("n2", "")}, "[n2]"}, // its log is equal, but its state is not known
-		{[]event.NodeID{"n2"}, nil, []admin.Digest{agrees("n2", "x")}, "[]"},  // its state is equal again
-		{[]event.NodeID{"n2"}, []event.NodeID{"n2", "n1"}, []admin.Digest{agrees("n2", "x"), agrees("n1", "y")}, "[n1 n2]"},
+		{nil, []event.NodeID{"n2"}, []adminapi.Digest{agrees("n2", "x")}, "[n2]"},
+		{[]event.NodeID{"n2"}, nil, nil, "[n2]"},                                 // the node has ended
+		{[]event.NodeID{"n2"}, nil, []adminapi.Digest{agrees("n2", "")}, "[n2]"}, // its log is equal, but its state is not known
+		{[]event.NodeID{"n2"}, nil, []adminapi.Digest{agrees("n2", "x")}, "[]"},  // its state is equal again
+		{[]event.NodeID{"n2"}, []event.NodeID{"n2", "n1"}, []adminapi.Digest{agrees("n2", "x"), agrees("n1", "y")}, "[n1 n2]"},
 	} {
 		if got := fmt.Sprint(remember(c.before, c.now, c.answers)); got != c.want {
 			t.Errorf("%+v: %s", c, got)
@@ -84,12 +84,12 @@ func TestANodeThatIsBehindDoesNotDiffer(t *testing.T) {
 		}
 		return event.Chain{byte(o)}, nil
 	}
-	digest := func(o event.Offset, chain byte) admin.Digest {
-		return admin.Digest{Node: "n", Offset: o, Chain: event.Chain{chain}.String()}
+	digest := func(o event.Offset, chain byte) adminapi.Digest {
+		return adminapi.Digest{Node: "n", Offset: o, Chain: event.Chain{chain}.String()}
 	}
 	mine := digest(7, 7)
 	for _, c := range []struct {
-		other             admin.Digest
+		other             adminapi.Digest
 		compared, differs bool
 	}{
 		{digest(9, 9), false, false},
@@ -101,7 +101,7 @@ func TestANodeThatIsBehindDoesNotDiffer(t *testing.T) {
 		{digest(5, 99), true, true},
 	} {
 		d, ok := align(mine, c.other, chainAt)
-		if differs := ok && judge(mine, []admin.Digest{d, d}).outvoted; ok != c.compared || differs != c.differs {
+		if differs := ok && judge(mine, []adminapi.Digest{d, d}).outvoted; ok != c.compared || differs != c.differs {
 			t.Errorf("%+v: compared %v, differs %v", c.other, ok, differs)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // rounds makes the nodes compare at one offset, so that each hashes its state once in a period, and not once for each node.
@@ -20,8 +20,8 @@ type rounds struct {
 	done    <-chan struct{}   // closed when there are no more
 	began   time.Time
 	at      event.Offset
-	awaited event.Offset                 // the greatest offset of a round so far
-	digest  func() (admin.Digest, error) // at that offset; nil before the first question
+	awaited event.Offset                    // the greatest offset of a round so far
+	digest  func() (adminapi.Digest, error) // at that offset; nil before the first question
 }
 
 // all yields the offset of each round until ctx ends, or 0 if this node is to choose it.
@@ -74,7 +74,7 @@ func (r *rounds) start(at event.Offset) {
 // A question begins a round only if it is about the offset that this node has reached, or about a later one that it
 // has not waited for yet. Otherwise slow nodes would invite each other for ever to an offset that they have passed or
 // that a quiet pool never reaches, and would never compare their states.
-func (r *rounds) once(at, reached event.Offset, hash func() (admin.Digest, error)) (admin.Digest, error) {
+func (r *rounds) once(at, reached event.Offset, hash func() (adminapi.Digest, error)) (adminapi.Digest, error) {
 	r.mu.Lock()
 	promising := at == reached || at > max(reached, r.awaited)
 	if promising && r.lasts > 0 && time.Since(r.began) > r.lasts {

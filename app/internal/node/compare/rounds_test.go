@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 func TestOneHashForEachNodeAndRound(t *testing.T) {
@@ -28,9 +28,9 @@ func TestOneHashForEachNodeAndRound(t *testing.T) {
 						at = nodes[i].begin(event.Offset(head.Add(1)))
 					}
 					for j := range nodes {
-						d, _ := nodes[j].once(at, at-1, func() (admin.Digest, error) {
+						d, _ := nodes[j].once(at, at-1, func() (adminapi.Digest, error) {
 							hashes[j].Add(1)
-							return admin.Digest{Offset: at}, nil
+							return adminapi.Digest{Offset: at}, nil
 						})
 						if d.Offset != at {
 							t.Errorf("the digest of event %d, asked for %d", d.Offset, at)
@@ -68,7 +68,7 @@ func TestWhichQuestionsBeginARound(t *testing.T) {
 			{"a still later offset", 20, 14, true},
 		} {
 			time.Sleep(time.Minute)
-			noHash := func() (admin.Digest, error) { return admin.Digest{}, nil }
+			noHash := func() (adminapi.Digest, error) { return adminapi.Digest{}, nil }
 			if _, err := node.once(question.at, question.reached, noHash); err != nil {
 				t.Fatal(err)
 			}

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // importAccount makes an account as an import from Slack does.
@@ -119,7 +119,7 @@ func TestNewcomersWaitForAMissingNestedGroup(t *testing.T) {
 // mustConfirm makes one sync with the code of a question.
 func (f *firm) mustConfirm(code string) {
 	f.t.Helper()
-	if run, err := f.try(admin.SyncDirectory{Confirm: code}, false); err != nil || run.Stopped {
+	if run, err := f.try(adminapi.SyncDirectory{Confirm: code}, false); err != nil || run.Stopped {
 		f.t.Fatalf("%v: %+v", err, run)
 	}
 }
@@ -233,7 +233,7 @@ func TestNewcomersWaitForAMissingDeniedGroup(t *testing.T) {
 		c.Entry("Outside").Join(c.User("newcomer", staff))
 		c.Entry("Outside").DN = "CN=Outside,DC=elsewhere"
 	})
-	var run admin.DirectoryRun
+	var run adminapi.DirectoryRun
 	for range 2 {
 		if run = b.stopped("no longer be in it"); b.joins(b.open, "newcomer") {
 			t.Fatal("the newcomer is admitted")

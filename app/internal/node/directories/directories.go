@@ -17,12 +17,12 @@ import (
 	"parley/app/internal/importer/dirsync"
 	"parley/app/internal/importer/ldapread"
 	"parley/internal/access/apart"
+	"parley/internal/adminapi"
 	"parley/internal/admission"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/admin"
 )
 
 // Pool is what runs need of a node.
@@ -32,19 +32,19 @@ type Pool interface {
 	Scratch() *chat.State
 }
 
-// Runner makes runs, and remembers the last ones. It implements admin.Directories.
+// Runner makes runs, and remembers the last ones. It implements adminapi.Directories.
 type Runner struct {
 	Pool      Pool
 	Self      chat.Origin // of scheduled runs
 	Leads     func() bool
 	Vault     *passwords.Vault
 	Admission *admission.Queue // lets chat go first
-	Others    func() []admin.Member
-	Ask       func(context.Context, admin.Member) ([]admin.Directory, error)
+	Others    func() []adminapi.Member
+	Ask       func(context.Context, adminapi.Member) ([]adminapi.Directory, error)
 	Logger    *slog.Logger
 
 	mu         sync.Mutex
-	last       map[string]admin.LastRuns
+	last       map[string]adminapi.LastRuns
 	pending    map[string]dirsync.Pending
 	incomplete map[string]incompleteGroups
 	running    map[string]chan struct{} // closed when the run ends
@@ -66,7 +66,7 @@ func (r *Runner) Run(ctx context.Context) {
 			if end, _ := r.begin(name); end != nil {
 				runs.Go(func() {
 					defer end()
-					_, _ = r.run(ctx, name, r.Self, admin.SyncDirectory{}, false, func(string, int) {}) // it is remembered and logged
+					_, _ = r.run(ctx, name, r.Self, adminapi.SyncDirectory{}, false, func(string, int) {}) // it is remembered and logged
 				})
 			}
 		}
@@ -113,13 +113,13 @@ func (r *Runner) begin(name string) (end func(), busy <-chan struct{}) {
 	}, nil
 }
 
-// Try implements admin.Directories.
+// Try implements adminapi.Directories.
 func (*Runner) Try(ctx context.Context, info *event.DirectoryInfo, password string) error {
 	return ldapread.Try(ctx, info, password)
 }
 
-// Sync implements admin.Directories. It does not join a run that has begun, which may have read too early.
-func (r *Runner) Sync(ctx context.Context, name string, by chat.Origin, how admin.SyncDirectory, whatIf bool, progress func(string, int)) (admin.DirectoryRun, error) {
+// Sync implements adminapi.Directories. It does not join a run that has begun, which may have read too early.
+func (r *Runner) Sync(ctx context.Context, name string, by chat.Origin, how adminapi.SyncDirectory, whatIf bool, progress func(string, int)) (adminapi.DirectoryRun, error) {
 	for {
 		end, busy := r.begin(name)
 		if end != nil {
@@ -131,7 +131,7 @@ func (r *Runner) Sync(ctx context.Context, name string, by chat.Origin, how admi
 		case <-time.After(time.Second):
 			progress("wait", 0)
 		case <-ctx.Done():
-			return admin.DirectoryRun{}, ctx.Err()
+			return adminapi.DirectoryRun{}, ctx.Err()
 		}
 	}
 }
@@ -140,8 +140,8 @@ func (r *Runner) Sync(ctx context.Context, name string, by chat.Origin, how admi
 const tries = 4
 
 // run makes a sync, and remembers how it has ended.
-func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how admin.SyncDirectory, whatIf bool,
-	progress func(string, int)) (out admin.DirectoryRun, err error) {
+func (r *Runner) run(ctx context.Context, name string, by chat.Origin, how adminapi.SyncDirectory, whatIf bool,
+	progress func(string, int)) (out adminapi.DirectoryRun, err error) {
 	var p *planned
 	for try := 1; ; try++ {
 		if p, err = r.plan(ctx, name, by, how, whatIf, progress); err == nil && !whatIf {
@@ -181,7 +181,7 @@ type planned struct {
 
 // plan reads and compares. A paged read is no snapshot: whoever moves meanwhile can be missing from it, or from
 // groups. So a plan that takes something away counts only if the next read takes the same.
-func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how admin.SyncDirectory, whatIf bool,
+func (r *Runner) plan(ctx context.Context, name string, by chat.Origin, how adminapi.SyncDirectory, whatIf bool,
 	progress func(string, int)) (*planned, error) {
 	src, ok := r.Pool.State().Source(name)
 	if !ok {
@@ -240,7 +240,7 @@ func (r *Runner) keepPending(name string, pending dirsync.Pending) {
 }
 
 // permitted returns a complete plan if it may be applied, and otherwise its part that needs no confirmation.
-func permitted(complete *dirsync.Plan, how admin.SyncDirectory) (*dirsync.Plan, error) {
+func permitted(complete *dirsync.Plan, how adminapi.SyncDirectory) (*dirsync.Plan, error) {
 	if how.Force {
 		complete.Failure = ""
 		return complete, nil

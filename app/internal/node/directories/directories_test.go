@@ -12,10 +12,10 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
-	"parley/webfront/admin"
 	"parley/webfront/admin/admintest"
 )
 
@@ -79,20 +79,20 @@ func (f *firm) must(c chat.Command) chat.Result {
 }
 func (f *firm) change(do func(*content)) { f.server.Change(do) }
 
-func (f *firm) try(how admin.SyncDirectory, whatIf bool) (admin.DirectoryRun, error) {
+func (f *firm) try(how adminapi.SyncDirectory, whatIf bool) (adminapi.DirectoryRun, error) {
 	return f.Sync(f.t.Context(), f.name, root, how, whatIf, func(string, int) {})
 }
 
 // sync makes a run that must get through, and another one that must find nothing to do.
-func (f *firm) sync(confirm ...string) admin.DirectoryRun {
+func (f *firm) sync(confirm ...string) adminapi.DirectoryRun {
 	f.t.Helper()
 	before := f.pool.State().Offset()
-	run, err := f.try(admin.SyncDirectory{Confirm: strings.Join(confirm, "")}, false)
+	run, err := f.try(adminapi.SyncDirectory{Confirm: strings.Join(confirm, "")}, false)
 	if err != nil || run.Stopped {
 		f.t.Fatalf("%v: %+v", err, run)
 	}
 	at := f.pool.State().Offset()
-	if again, err := f.try(admin.SyncDirectory{}, false); err != nil || again.Stopped || f.pool.State().Offset() != at || run.Changed != int(at-before) {
+	if again, err := f.try(adminapi.SyncDirectory{}, false); err != nil || again.Stopped || f.pool.State().Offset() != at || run.Changed != int(at-before) {
 		f.t.Fatalf("%d events were told and %d written; the next run: %v, %+v", run.Changed, at-before, err, again)
 	}
 	return run
@@ -102,7 +102,7 @@ func (f *firm) sync(confirm ...string) admin.DirectoryRun {
 func (f *firm) refused(words string) string {
 	f.t.Helper()
 	at := f.pool.State().Offset()
-	run, err := f.try(admin.SyncDirectory{Confirm: "00000000"}, false)
+	run, err := f.try(adminapi.SyncDirectory{Confirm: "00000000"}, false)
 	said := fmt.Sprint(err)
 	if run.Stopped {
 		said = run.Question()
@@ -149,7 +149,7 @@ func (f *firm) admits(room event.RoomID, want string) {
 func TestChanges(t *testing.T) {
 	f := newFirm(t)
 	at := f.pool.State().Offset()
-	if run, err := f.try(admin.SyncDirectory{}, true); err != nil || run.Created != 6 || run.Joined != 3 || f.pool.State().Offset() != at || len(f.Runs()) > 0 ||
+	if run, err := f.try(adminapi.SyncDirectory{}, true); err != nil || run.Created != 6 || run.Joined != 3 || f.pool.State().Offset() != at || len(f.Runs()) > 0 ||
 		!slices.Contains(run.Changes, `sip:ben@contoso.test joins group "Traders"`) {
 		t.Fatalf("what if: %v, %+v", err, run)
 	}
@@ -319,7 +319,7 @@ func TestStopsAndAsks(t *testing.T) {
 	disable(4, 9)
 	old := f.refused("5 accounts would be disabled: sip:u4@contoso.test, sip:u5@contoso.test, sip:u6@contoso.test and 2 more")
 	disable(9, 14)
-	if run, _ := f.try(admin.SyncDirectory{Confirm: old}, false); !run.Stopped {
+	if run, _ := f.try(adminapi.SyncDirectory{Confirm: old}, false); !run.Stopped {
 		t.Fatal("a confirmation has counted for more people")
 	}
 	code := f.refused("10 accounts")
@@ -486,12 +486,12 @@ func TestOvertaken(t *testing.T) {
 	f.pool.BeforeSubmit = func(chat.Request) error {
 		f.pool.BeforeSubmit = nil
 		f.change(func(c *content) { c.Entry("ann").Set("userAccountControl", "514") })
-		if _, err := next.Sync(t.Context(), "corp", root, admin.SyncDirectory{}, false, func(string, int) {}); err != nil {
+		if _, err := next.Sync(t.Context(), "corp", root, adminapi.SyncDirectory{}, false, func(string, int) {}); err != nil {
 			t.Error(err)
 		}
 		return chat.Refuse(chat.CodeUnavailable, "no leader")
 	}
-	if run, err := f.try(admin.SyncDirectory{}, false); err != nil || run.Changed != 0 || f.pool.State().Enabled(user("ann")) || !f.pool.State().Enabled(user("ben")) {
+	if run, err := f.try(adminapi.SyncDirectory{}, false); err != nil || run.Changed != 0 || f.pool.State().Enabled(user("ann")) || !f.pool.State().Enabled(user("ben")) {
 		t.Errorf("the older read has counted: %v, %+v", err, run)
 	}
 }
@@ -506,9 +506,9 @@ func TestSchedule(t *testing.T) {
 	}
 	// A new leader goes on where the old one was.
 	ran := time.Now()
-	f.Others = func() []admin.Member { return []admin.Member{{ID: "n2"}} }
-	f.Ask = func(context.Context, admin.Member) ([]admin.Directory, error) {
-		return []admin.Directory{{Directory: "corp", LastRuns: admin.LastRuns{LastRun: ran, LastGoodRun: ran}}}, nil
+	f.Others = func() []adminapi.Member { return []adminapi.Member{{ID: "n2"}} }
+	f.Ask = func(context.Context, adminapi.Member) ([]adminapi.Directory, error) {
+		return []adminapi.Directory{{Directory: "corp", LastRuns: adminapi.LastRuns{LastRun: ran, LastGoodRun: ran}}}, nil
 	}
 	if f.Hear(t.Context()); len(f.due(ran.Add(299*time.Second))) != 0 || len(f.due(ran.Add(300*time.Second))) != 1 || f.Problem() != nil {
 		t.Errorf("%+v, %v", f.Runs(), f.Problem())

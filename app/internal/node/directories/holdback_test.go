@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 const (
@@ -63,9 +63,9 @@ func (b bank) joins(room event.RoomID, name string) bool {
 }
 
 // stopped makes a sync that must stop with a question.
-func (f *firm) stopped(question string) admin.DirectoryRun {
+func (f *firm) stopped(question string) adminapi.DirectoryRun {
 	f.t.Helper()
-	run, err := f.try(admin.SyncDirectory{}, false)
+	run, err := f.try(adminapi.SyncDirectory{}, false)
 	if err != nil || !run.Stopped || !strings.Contains(fmt.Sprint(f.Problem()), question) {
 		f.t.Fatalf("want the question %q: %v, %v, %+v", question, err, f.Problem(), run)
 	}
@@ -149,7 +149,7 @@ func TestRemovingAccessNeverWaits(t *testing.T) {
 				c.User("newcomer", staff)
 			})
 			at := b.pool.State().Offset()
-			foreseen, err := b.try(admin.SyncDirectory{}, true)
+			foreseen, err := b.try(adminapi.SyncDirectory{}, true)
 			if err != nil || foreseen.Confirm != code || b.pool.State().Offset() != at {
 				t.Fatalf("what if: %v, %+v", err, foreseen)
 			}

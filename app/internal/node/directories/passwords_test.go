@@ -8,10 +8,10 @@ import (
 
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
-	"parley/webfront/admin"
 )
 
 func TestOutdatedSignIns(t *testing.T) {
@@ -90,7 +90,7 @@ func TestSeveralServersHaveAGracePeriod(t *testing.T) {
 	both := f.server.URL + " " + f.another("replica", base).server.URL
 	for urls, want := range map[string]bool{f.server.URL: false, both: true} {
 		f.set(func(i *event.DirectoryInfo) { i.URL = urls }, ldaptest.Password)
-		p, err := f.plan(t.Context(), f.name, chat.Origin{}, admin.SyncDirectory{}, true, func(string, int) {})
+		p, err := f.plan(t.Context(), f.name, chat.Origin{}, adminapi.SyncDirectory{}, true, func(string, int) {})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,8 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/importer/dirsync"
+	"parley/internal/adminapi"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // note remembers and logs the end of a sync. p is nil if it has not got as far as a plan.
@@ -24,7 +24,7 @@ func (r *Runner) note(name string, p *planned, err error) {
 	now := before
 	now.LastRun, now.LastError, now.Confirm = time.Now().UTC(), "", ""
 	now.UnavailableServers = nil
-	var out admin.DirectoryRun
+	var out adminapi.DirectoryRun
 	if p != nil {
 		out = p.Report
 		r.keepPending(name, p.Pending)
@@ -89,7 +89,7 @@ func (r *Runner) keepIncomplete(name string, p *planned, before, now time.Time) 
 }
 
 // learn keeps the newer of two reports, with the newest good sync of both.
-func (r *Runner) learn(name string, heard admin.LastRuns) {
+func (r *Runner) learn(name string, heard adminapi.LastRuns) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	has := r.last[name]
@@ -100,14 +100,14 @@ func (r *Runner) learn(name string, heard admin.LastRuns) {
 		has.LastGoodRun = heard.LastGoodRun
 	}
 	if r.last == nil {
-		r.last = map[string]admin.LastRuns{}
+		r.last = map[string]adminapi.LastRuns{}
 	}
 	r.last[name] = has
 }
 
-// Runs implements admin.Directories. The unresolved members are those that matter now: a category or a barrier may
+// Runs implements adminapi.Directories. The unresolved members are those that matter now: a category or a barrier may
 // have begun or ceased to name a group since the last sync.
-func (r *Runner) Runs() map[string]admin.LastRuns {
+func (r *Runner) Runs() map[string]adminapi.LastRuns {
 	s := r.Pool.State()
 	r.mu.Lock()
 	for name, known := range r.incomplete {
@@ -126,25 +126,25 @@ func (r *Runner) Runs() map[string]admin.LastRuns {
 }
 
 // remembered returns the last syncs of the directories that the pool still has.
-func (r *Runner) remembered() map[string]admin.LastRuns {
+func (r *Runner) remembered() map[string]adminapi.LastRuns {
 	s := r.Pool.State()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	maps.DeleteFunc(r.last, func(name string, _ admin.LastRuns) bool { _, ok := s.Source(name); return !ok })
+	maps.DeleteFunc(r.last, func(name string, _ adminapi.LastRuns) bool { _, ok := s.Source(name); return !ok })
 	return maps.Clone(r.last)
 }
 
 // hearWithin is how long another node may take to answer.
 const hearWithin = 2 * time.Second
 
-// Hear implements admin.Directories.
+// Hear implements adminapi.Directories.
 func (r *Runner) Hear(ctx context.Context) {
 	for range r.Pool.State().Sources() { // without directories nobody is asked
 		ctx, cancel := context.WithTimeout(ctx, hearWithin)
 		defer cancel()
 		var asked sync.WaitGroup
 		for _, m := range r.Others() {
-			if m.State == admin.StateDown {
+			if m.State == adminapi.StateDown {
 				continue
 			}
 			asked.Go(func() {
@@ -160,7 +160,7 @@ func (r *Runner) Hear(ctx context.Context) {
 }
 
 // age says when the last good sync was.
-func age(name string, last admin.LastRuns) string {
+func age(name string, last adminapi.LastRuns) string {
 	if last.LastGoodRun.IsZero() {
 		return fmt.Sprintf("no good sync of directory %s is known", name)
 	}
@@ -179,7 +179,7 @@ func (r *Runner) Ages() string {
 }
 
 // overdue reports whether a scheduled run should have ended long ago.
-func overdue(x *chat.Source, last admin.LastRuns, now time.Time) bool {
+func overdue(x *chat.Source, last adminapi.LastRuns, now time.Time) bool {
 	const longRun = 10 * time.Minute
 	return x.Info.Every > 0 && now.Sub(later(last.LastGoodRun, x.SetAt)) > 2*every(x)+longRun
 }

@@ -8,9 +8,9 @@ import (
 
 	"parley/app/internal/importer/dirimport"
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 func TestTotalsAddUp(t *testing.T) {
@@ -28,7 +28,7 @@ func TestTotalsAddUp(t *testing.T) {
 		sent = len(c.Entries)
 	})
 	run := f.sync()
-	check := func(got admin.DirectoryTotals, total, imported int, reasons map[string]string) {
+	check := func(got adminapi.DirectoryTotals, total, imported int, reasons map[string]string) {
 		t.Helper()
 		counted := 0
 		for _, r := range got.Reasons {
@@ -69,7 +69,7 @@ func TestSkippingNearlyEverybodyFails(t *testing.T) {
 	})
 	addressFrom(f, "mial")
 	f.refused("23 of 23 people are skipped")
-	if _, err := f.try(admin.SyncDirectory{}, true); err == nil || f.Runs()["corp"].Confirm != "" {
+	if _, err := f.try(adminapi.SyncDirectory{}, true); err == nil || f.Runs()["corp"].Confirm != "" {
 		t.Error("--what-if does not fail, or the failure can be confirmed")
 	}
 	f.change(func(c *content) { c.Entry("ann").Set("mial", "ann@contoso.test") })
@@ -80,7 +80,7 @@ func TestSkippingNearlyEverybodyFails(t *testing.T) {
 	addressFrom(f, "mial")
 	f.refused("in mial, such as CN=")
 	f.change(func(c *content) { disable(c.Entry("ben")) })
-	if _, err := f.try(admin.SyncDirectory{}, false); err == nil || f.pool.State().Enabled(user("ben")) {
+	if _, err := f.try(adminapi.SyncDirectory{}, false); err == nil || f.pool.State().Enabled(user("ben")) {
 		t.Errorf("the sync is good, or the leaver is still in: %v", err)
 	}
 
@@ -117,7 +117,7 @@ func TestFewPeopleAmongManyEntries(t *testing.T) {
 	f = newFirm(t) // people without an address, on purpose
 	add("worker", func(e *ldaptest.Entry) { e.Set("sn", "Smith") })
 	f.refused("--force")
-	if _, err := f.try(admin.SyncDirectory{Force: true}, false); err != nil || f.sync().Accounts != 3 {
+	if _, err := f.try(adminapi.SyncDirectory{Force: true}, false); err != nil || f.sync().Accounts != 3 {
 		t.Error(err)
 	}
 }
@@ -143,9 +143,9 @@ func TestUnresolvedMembers(t *testing.T) {
 		},
 	} {
 		f := newFirm(t)
-		other := &Runner{Pool: f.pool, Others: func() []admin.Member { return []admin.Member{{ID: "n1"}} }}
-		other.Ask = func(context.Context, admin.Member) ([]admin.Directory, error) {
-			return []admin.Directory{{Directory: "corp", LastRuns: f.Runs()["corp"]}}, nil
+		other := &Runner{Pool: f.pool, Others: func() []adminapi.Member { return []adminapi.Member{{ID: "n1"}} }}
+		other.Ask = func(context.Context, adminapi.Member) ([]adminapi.Directory, error) {
+			return []adminapi.Directory{{Directory: "corp", LastRuns: f.Runs()["corp"]}}, nil
 		}
 		check := func(want string) {
 			t.Helper()
@@ -260,7 +260,7 @@ func TestOnlyBuiltInAccountsAreLeft(t *testing.T) {
 		}
 	})
 	code := f.refused("no accounts any more")
-	if run, err := f.try(admin.SyncDirectory{Confirm: code}, false); err != nil || run.Stopped || run.Disabled != 3 {
+	if run, err := f.try(adminapi.SyncDirectory{Confirm: code}, false); err != nil || run.Stopped || run.Disabled != 3 {
 		t.Errorf("%v, %+v", err, run)
 	}
 }

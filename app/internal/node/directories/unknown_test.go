@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/ldapread/ldaptest"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 func (f *firm) warns(words string) {
@@ -177,7 +177,7 @@ func TestLeaversGoWhenAddressesAreMissing(t *testing.T) {
 	b = newBank(t)
 	b.set(func(i *event.DirectoryInfo) { i.AddressFrom = []string{"mial"} }, ldaptest.Password)
 	b.change(func(c *content) { c.Delete(c.Entry("deleted")) })
-	run, err := b.try(admin.SyncDirectory{}, false)
+	run, err := b.try(adminapi.SyncDirectory{}, false)
 	if err == nil || run.Failure == "" || run.Meanwhile == nil || b.joins(b.open, "deleted") {
 		t.Errorf("the sync is good, or the leaver is still in: %v, %+v", err, run)
 	}

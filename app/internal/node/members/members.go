@@ -12,6 +12,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/access/lockout"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -40,10 +41,10 @@ func New(cfg *config.Config, raft *raftnode.Node, state func() *chat.State) *Poo
 }
 
 // Members returns the members of the pool, with the addresses that the nodes have sent.
-func (p *Pool) Members() (out []admin.Member) {
+func (p *Pool) Members() (out []adminapi.Member) {
 	chosen := p.state().ChosenVoters()
 	for _, m := range p.raft.Status() {
-		out = append(out, admin.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State),
+		out = append(out, adminapi.Member{ID: m.ID, Addr: m.Addr, HTTPS: p.httpsOf(m.ID, m.Addr), Admin: onHostOf(m.Addr, p.noticeOf(m.ID).Admin), State: string(m.State),
 			Site: m.Site, Vote: voteOf(m, chosen),
 			OutOfDescriptors: p.noticeOf(m.ID).OutOfDescriptors && p.raft.Calls(m.ID)})
 	}
@@ -57,26 +58,26 @@ func (p *Pool) Members() (out []admin.Member) {
 func voteOf(m raftnode.Member, chosen []event.NodeID) string {
 	switch own := slices.Contains(chosen, m.ID); {
 	case m.Voter && (own || len(chosen) == 0):
-		return admin.VoteYes
+		return adminapi.VoteYes
 	case m.Voter:
-		return admin.VoteStandIn
+		return adminapi.VoteStandIn
 	case own:
-		return admin.VoteLent
+		return adminapi.VoteLent
 	}
-	return admin.VoteNo
+	return adminapi.VoteNo
 }
 
 // founders are the members of a pool that has not formed yet.
-func (p *Pool) founders() (out []admin.Member) {
+func (p *Pool) founders() (out []adminapi.Member) {
 	missing := p.raft.Forming()
 	for _, peer := range p.cfg.Peers {
 		id := event.NodeID(peer.ID)
-		m := admin.Member{ID: id, Addr: peer.Addr, HTTPS: p.httpsOf(id, peer.Addr), State: admin.StateVoter}
+		m := adminapi.Member{ID: id, Addr: peer.Addr, HTTPS: p.httpsOf(id, peer.Addr), State: adminapi.StateVoter}
 		switch {
 		case slices.Contains(missing, id):
-			m.State = admin.StateDown
+			m.State = adminapi.StateDown
 		case peer.Standby:
-			m.State = admin.StateStandby
+			m.State = adminapi.StateStandby
 		}
 		out = append(out, m)
 	}
@@ -84,8 +85,8 @@ func (p *Pool) founders() (out []admin.Member) {
 }
 
 // Others returns the other members whose API can be called.
-func (p *Pool) Others() []admin.Member {
-	return slices.DeleteFunc(p.Members(), func(m admin.Member) bool { return m.ID == p.id || m.HTTPS == "" })
+func (p *Pool) Others() []adminapi.Member {
+	return slices.DeleteFunc(p.Members(), func(m adminapi.Member) bool { return m.ID == p.id || m.HTTPS == "" })
 }
 
 // ForFiles returns this node and the others, as the file service sees them.
@@ -120,14 +121,14 @@ func (p *Pool) Silent(id event.NodeID) bool {
 }
 
 // Substitute returns a node that serves browsers.
-func (p *Pool) Substitute() (admin.Member, bool) {
+func (p *Pool) Substitute() (adminapi.Member, bool) {
 	open := p.Accepting()
 	for _, m := range p.Members() {
 		if m.HTTPS != "" && slices.Contains(open, m.ID) {
 			return m, true
 		}
 	}
-	return admin.Member{}, false
+	return adminapi.Member{}, false
 }
 
 // Idle reports whether administrators have left this node out of the active servers.
@@ -142,7 +143,7 @@ func (p *Pool) Attempts(nodes *admin.Nodes) func(context.Context, event.UserID) 
 	return func(ctx context.Context, user event.UserID) []lockout.History {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		running := slices.DeleteFunc(p.Others(), func(m admin.Member) bool { return m.State == admin.StateDown })
+		running := slices.DeleteFunc(p.Others(), func(m adminapi.Member) bool { return m.State == adminapi.StateDown })
 		histories := make([]lockout.History, len(running))
 		failures := make([]error, len(running))
 		var asked sync.WaitGroup

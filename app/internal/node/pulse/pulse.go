@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 const (
@@ -22,16 +22,16 @@ const (
 type Hour struct {
 	mu    sync.Mutex
 	since time.Time // posts from before it are those that a node catches up with
-	ring  [minutes]admin.Minute
+	ring  [minutes]adminapi.Minute
 	state func() *chat.State
 }
 
 // minute returns the entry for a time. The caller has locked mu.
-func (h *Hour) minute(t time.Time) *admin.Minute {
+func (h *Hour) minute(t time.Time) *adminapi.Minute {
 	t = t.Truncate(time.Minute).UTC()
 	m := &h.ring[t.Unix()/60%minutes]
 	if !m.At.Equal(t) {
-		*m = admin.Minute{At: t}
+		*m = adminapi.Minute{At: t}
 	}
 	return m
 }
@@ -75,13 +75,13 @@ func (h *Hour) count(now time.Time) {
 }
 
 // Minutes returns the minutes of the last hour that are known, oldest first. The last one has not ended.
-func (h *Hour) Minutes() []admin.Minute { return h.upTo(time.Now()) }
+func (h *Hour) Minutes() []adminapi.Minute { return h.upTo(time.Now()) }
 
-func (h *Hour) upTo(now time.Time) []admin.Minute {
+func (h *Hour) upTo(now time.Time) []adminapi.Minute {
 	h.count(now)
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	out := []admin.Minute{}
+	out := []adminapi.Minute{}
 	for back := minutes - 1; back >= 0; back-- {
 		if t := now.Add(-time.Duration(back) * time.Minute); !h.since.IsZero() && !t.Before(h.since.Truncate(time.Minute)) {
 			out = append(out, *h.minute(t))

@@ -11,11 +11,11 @@ import (
 	"strconv"
 	"time"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
 	"parley/search"
-	"parley/webfront/admin"
 )
 
 // IndexPath is where a node gives its index of messages to others.
@@ -66,7 +66,7 @@ type Copier struct {
 }
 
 // Run copies from the first of some nodes that can give it. If none can, the index is as it was.
-func (c *Copier) Run(ctx context.Context, others []admin.Member) {
+func (c *Copier) Run(ctx context.Context, others []adminapi.Member) {
 	for _, m := range others {
 		want, began := c.Search.Wanted(), time.Now()
 		if want.After += c.Ahead; want.After >= c.Log.Head().Offset || !c.State().Uses(event.Format03) {
@@ -84,7 +84,7 @@ func (c *Copier) Run(ctx context.Context, others []admin.Member) {
 	}
 }
 
-func (c *Copier) from(ctx context.Context, m admin.Member, want search.Wanted) error {
+func (c *Copier) from(ctx context.Context, m adminapi.Member, want search.Wanted) error {
 	transfer, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	silence := time.AfterFunc(copySilence, func() { cancel(fmt.Errorf("it has sent nothing for %v", copySilence)) })

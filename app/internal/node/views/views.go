@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/app/internal/datadir"
+	"parley/internal/adminapi"
 	"parley/internal/erasure/traces"
 	"parley/log"
 	"parley/log/event"
@@ -22,7 +23,6 @@ import (
 	"parley/projections/chat"
 	"parley/projections/snapshots"
 	"parley/search"
-	"parley/webfront/admin"
 )
 
 // Views is the derived data of a node.
@@ -165,13 +165,13 @@ func (v *Views) Collectors() []prometheus.Collector {
 }
 
 // Status returns the state of each projection and index, for the node with the given name.
-func (v *Views) Status(node event.NodeID) (out []admin.ProjectionStatus) {
+func (v *Views) Status(node event.NodeID) (out []adminapi.ProjectionStatus) {
 	versions := v.Search.Versions()
 	for _, r := range v.rows {
 		versions[r.projection.Name()] = r.projection.Version()
 	}
 	for _, r := range v.Runners() {
-		s := admin.ProjectionStatus{Projection: r.Name(), Node: node, Version: versions[r.Name()], State: "running",
+		s := adminapi.ProjectionStatus{Projection: r.Name(), Node: node, Version: versions[r.Name()], State: "running",
 			Offset: r.Offset(), Lag: event.Offset(r.Lag())}
 		if err := r.Err(); err != nil {
 			s.State, s.LastError = "stopped", err.Error()

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // archive is the directory of a compliance feed that a drill has set.
@@ -59,7 +59,7 @@ func (r *run) withArchive(do func(archive) error) (err error) {
 
 // owner returns the node that delivers to an archive.
 func (r *run) owner(a archive) (event.NodeID, error) {
-	var f admin.FeedStatus
+	var f adminapi.FeedStatus
 	err := r.pool.api.Do(r.ctx, apiclient.Get(nil, "feeds", a.feed), &f)
 	return f.Owner, err
 }

@@ -13,8 +13,8 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/pki"
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // expiredCertificate gives the leader a certificate that has expired. The running node keeps its old one, so it is restarted too: then it
@@ -109,7 +109,7 @@ func (r *run) signsWith(public string) error {
 	if err != nil {
 		return err
 	}
-	var c admin.LogCheckpoint
+	var c adminapi.LogCheckpoint
 	if err := r.pool.api.Do(r.ctx, apiclient.Get(nil, "checkpoint"), &c); err != nil {
 		return err
 	}

@@ -13,9 +13,9 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/datadir/disk"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 const (
@@ -44,7 +44,7 @@ func (r *run) smallDisk() error {
 	if err := r.pool.whole(r.ctx); err != nil {
 		return err
 	}
-	return r.pool.api.Do(r.ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"leader"}, Body: admin.Transfer{To: box.small}, Slow: true}, nil)
+	return r.pool.api.Do(r.ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"leader"}, Body: adminapi.Transfer{To: box.small}, Slow: true}, nil)
 }
 
 // move moves the data of a node to a new disk, as the runbook says.

@@ -13,7 +13,7 @@ import (
 	"parley/app/internal/doctor"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
-	"parley/webfront/admin"
+	"parley/internal/adminapi"
 )
 
 func TestFind(t *testing.T) {
@@ -165,7 +165,7 @@ func TestRunWithoutAPool(t *testing.T) {
 }
 
 func TestCopyHasNoPasswords(t *testing.T) {
-	found := doctor.Examine(doctor.Facts{Nodes: []admin.NodeStatus{{Node: "n1", Version: "0.3.0", Problems: []string{"passwords: no key", "disk: full"}}}})
+	found := doctor.Examine(doctor.Facts{Nodes: []adminapi.NodeStatus{{Node: "n1", Version: "0.3.0", Problems: []string{"passwords: no key", "disk: full"}}}})
 	if excusePasswords(found); found[0].ToDo() || !found[1].ToDo() {
 		t.Error(found)
 	}

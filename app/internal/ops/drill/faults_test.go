@@ -24,8 +24,8 @@ import (
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 var (
@@ -401,7 +401,7 @@ func (s *scene) archive() {
 
 // owner returns the node that delivers the feed.
 func owner(s *scene) event.NodeID {
-	var f admin.FeedStatus
+	var f adminapi.FeedStatus
 	s.must(s.pool.api.Do(s.t.Context(), apiclient.Request{Method: http.MethodGet, Path: []string{"feeds", "archive"}}, &f))
 	return f.Owner
 }
@@ -415,7 +415,7 @@ func (s *scene) config(id event.NodeID) config.Config {
 }
 
 // status asks a node for the status of all.
-func (s *scene) status(id event.NodeID) ([]admin.NodeStatus, error) {
+func (s *scene) status(id event.NodeID) ([]adminapi.NodeStatus, error) {
 	cfg := s.config(id)
 	c, err := apiclient.New(apiclient.Options{Dir: s.box.Pool.Dir, Server: apiclient.Reachable(cfg.Reached(cfg.Listen.HTTPS))})
 	s.must(err)

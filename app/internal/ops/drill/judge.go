@@ -14,9 +14,9 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/doctor"
+	"parley/internal/adminapi"
 	"parley/internal/version"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Run runs each drill several times. If a drill cannot begin, Run stops: the report then has that run as failed, after the earlier
@@ -88,7 +88,7 @@ func (p *Pool) operator(ctx context.Context) Operator {
 	}
 	who.Name = cmp.Or(p.o.Operator, who.Account)
 	who.Host, _ = os.Hostname() // the report does without
-	var self admin.Self
+	var self adminapi.Self
 	if p.api.Do(ctx, apiclient.Get(nil, "self"), &self) == nil {
 		who.Admin = self.Admin
 	}

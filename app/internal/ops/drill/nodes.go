@@ -11,9 +11,9 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/ops/rolling"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 func (r *run) handOver(leader event.NodeID) error {
@@ -49,7 +49,7 @@ func (r *run) drainNode(id event.NodeID) error {
 	if err := r.pool.post(ctx, "members", string(id), "drain"); err != nil {
 		return err
 	}
-	var n admin.NodeStatus
+	var n adminapi.NodeStatus
 	if err := r.pool.until(r.ctx, string(id)+" says that it is drained", func() bool {
 		all, _ := rolling.Status(r.ctx, r.pool.api) // it is empty after an error
 		n = statusOf(all, id)

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/internal/objects"
-	"parley/webfront/admin"
 )
 
 // accounts returns how many accounts the clients of the crowd share. Two clients post less than the default rate of one user allows.
@@ -75,12 +75,12 @@ func (p *Pool) importAccounts(ctx context.Context, users []string) error {
 	}
 	ctx, cancel := uninterrupted(ctx)
 	defer cancel()
-	var in admin.ImportDirectory
+	var in adminapi.ImportDirectory
 	for i, user := range users {
-		in.Rows = append(in.Rows, admin.ImportRow{Line: uint32(i + 1), Kind: "user", Address: user, Password: &p.password})
+		in.Rows = append(in.Rows, adminapi.ImportRow{Line: uint32(i + 1), Kind: "user", Address: user, Password: &p.password})
 	}
 	r := apiclient.Request{Method: http.MethodPost, Path: []string{"directory", "import"}, Body: in, Key: rand.Text(), Patience: apiclient.ElectWithin}
-	if err := p.api.Import(ctx, r, int64(len(users)), func(string, int64, int64) {}, func(error) {}, new(admin.DirectoryImported)); err != nil {
+	if err := p.api.Import(ctx, r, int64(len(users)), func(string, int64, int64) {}, func(error) {}, new(adminapi.DirectoryImported)); err != nil {
 		return err
 	}
 	p.mu.Lock()
@@ -102,7 +102,7 @@ func (p *Pool) needAccounts(ctx context.Context, n int) error {
 			return err
 		}
 		if err := p.api.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"policies", "grant"},
-			Body: admin.GrantPolicy{Users: users, Policy: new(p.policy())}, Patience: apiclient.ElectWithin}, nil); err != nil {
+			Body: adminapi.GrantPolicy{Users: users, Policy: new(p.policy())}, Patience: apiclient.ElectWithin}, nil); err != nil {
 			return err
 		}
 		p.users = append(p.users, users...)

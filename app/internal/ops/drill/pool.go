@@ -18,11 +18,11 @@ import (
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin"
 )
 
 // Options of a run.
@@ -83,7 +83,7 @@ func Open(ctx context.Context, o Options) (*Pool, error) {
 	if err := p.survives(ctx); err != nil {
 		return nil, err
 	}
-	var info admin.PoolInfo
+	var info adminapi.PoolInfo
 	if err := p.api.Do(ctx, apiclient.Get(nil, "pool"), &info); err != nil {
 		return nil, err
 	}
@@ -117,7 +117,7 @@ func (p *Pool) survives(ctx context.Context) error {
 func (p *Pool) activate(ctx context.Context, nodes []event.NodeID) error {
 	list := names(nodes)
 	return p.api.Do(ctx, apiclient.Request{Method: http.MethodPatch, Path: []string{"active-servers"},
-		Body: admin.ActiveServersChange{ActiveServers: &objects.ListChange{Set: &list}}, Patience: apiclient.ElectWithin}, nil)
+		Body: adminapi.ActiveServersChange{ActiveServers: &objects.ListChange{Set: &list}}, Patience: apiclient.ElectWithin}, nil)
 }
 
 func names(nodes []event.NodeID) (out []string) {
@@ -154,7 +154,7 @@ func (p *Pool) crowd(name string) (*crowd, error) {
 func (p *Pool) post(ctx context.Context, path ...string) error {
 	r := apiclient.Request{Method: http.MethodPost, Path: path, Slow: true}
 	if path[0] == "leader" {
-		r.Body = admin.Transfer{}
+		r.Body = adminapi.Transfer{}
 	}
 	return p.api.Do(ctx, r, nil)
 }
@@ -162,7 +162,7 @@ func (p *Pool) post(ctx context.Context, path ...string) error {
 // leader waits for a leader and returns it.
 func (p *Pool) leader(ctx context.Context) (id event.NodeID, err error) {
 	err = p.until(ctx, "somebody leads the pool", func() bool {
-		var info admin.PoolInfo
+		var info adminapi.PoolInfo
 		return p.api.Do(ctx, apiclient.Get(nil, "pool"), &info) == nil && func() bool { id = info.Leader; return id != "" }()
 	})
 	return id, err
@@ -172,7 +172,7 @@ func (p *Pool) leader(ctx context.Context) (id event.NodeID, err error) {
 func (p *Pool) whole(ctx context.Context) error {
 	return p.until(ctx, "all nodes are ready", func() bool {
 		all, err := rolling.Status(ctx, p.api)
-		return err == nil && len(all) == len(p.nodes) && !slices.ContainsFunc(all, func(n admin.NodeStatus) bool { return n.State == admin.StateDown || !n.Ready })
+		return err == nil && len(all) == len(p.nodes) && !slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateDown || !n.Ready })
 	})
 }
 
@@ -210,24 +210,24 @@ func (p *Pool) mark(ctx context.Context) (m Mark, err error) {
 }
 
 // differError says that two nodes have different logs or states.
-type differError struct{ a, b admin.Digest }
+type differError struct{ a, b adminapi.Digest }
 
 func (e *differError) Error() string {
 	return fmt.Sprintf("%s and %s differ at event %d: chain %.12s and %.12s, state %.12s and %.12s", e.a.Node, e.b.Node, e.a.Offset, e.a.Chain, e.b.Chain, e.a.State, e.b.State)
 }
 
 func (p *Pool) tryMark(ctx context.Context) (Mark, error) {
-	var info admin.PoolInfo
+	var info adminapi.PoolInfo
 	if err := p.api.Do(ctx, apiclient.Get(nil, "pool"), &info); err != nil {
 		return Mark{}, err
 	}
-	var first admin.Digest
+	var first adminapi.Digest
 	for i, id := range p.nodes {
 		c, err := p.node(id)
 		if err != nil {
 			return Mark{}, err
 		}
-		var d admin.Digest
+		var d adminapi.Digest
 		if err := c.Do(ctx, apiclient.Request{Method: http.MethodGet, Path: []string{"node", "digest"},
 			Query: url.Values{"at": {strconv.FormatUint(uint64(info.Offset), 10)}}}, &d); err != nil {
 			return Mark{}, err
@@ -265,7 +265,7 @@ func (p *Pool) verify(ctx context.Context, id event.NodeID, from, to event.Offse
 	if err != nil {
 		return err
 	}
-	var last admin.VerifyResult
+	var last adminapi.VerifyResult
 	err = c.Stream(ctx, apiclient.Request{Method: http.MethodGet, Path: []string{"log", "verify"},
 		Query: url.Values{"from": {strconv.FormatUint(uint64(from), 10)}, "to": {strconv.FormatUint(uint64(to), 10)}}}, func(line []byte) error {
 		return json.Unmarshal(line, &last)

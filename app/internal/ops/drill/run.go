@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"parley/app/internal/ops/rolling"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/sipfront/siptest"
-	"parley/webfront/admin"
 )
 
 // settled is how long people go on chatting before and after the event.
@@ -82,7 +82,7 @@ func (r *run) told(by, about event.NodeID, words string) error {
 func (r *run) back(id event.NodeID) error {
 	if err := r.pool.until(r.ctx, string(id)+" is ready again", func() bool {
 		all, err := rolling.Status(r.ctx, r.pool.api)
-		return err == nil && slices.ContainsFunc(all, func(n admin.NodeStatus) bool { return n.Node == id && n.State != admin.StateDown && n.Ready })
+		return err == nil && slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.Node == id && n.State != adminapi.StateDown && n.Ready })
 	}); err != nil {
 		return err
 	}

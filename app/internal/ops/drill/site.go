@@ -8,9 +8,9 @@ import (
 
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/sipfront/siptest"
-	"parley/webfront/admin"
 )
 
 // siteNodes is the smallest pool that can lose several voters at once.
@@ -54,7 +54,7 @@ func (r *run) lostSite() error {
 // voters returns the voters, the leader first.
 func (r *run) voters() (out []event.NodeID, err error) {
 	all, err := rolling.Status(r.ctx, r.pool.api)
-	for _, state := range []string{admin.StateLeader, admin.StateVoter} {
+	for _, state := range []string{adminapi.StateLeader, adminapi.StateVoter} {
 		for _, n := range all {
 			if n.State == state {
 				out = append(out, n.Node)

@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // surface is one of the places where a fault shows.
@@ -158,18 +158,18 @@ func jsonLines[T any](s *scene, asked event.NodeID, args ...string) (rows []T, e
 	return rows, cmd.ProcessState.ExitCode()
 }
 
-func isReady(n admin.NodeStatus) bool { return n.Ready }
+func isReady(n adminapi.NodeStatus) bool { return n.Ready }
 
 // serves reports whether the pool has a leader and a node that is ready.
-func serves(nodes []admin.NodeStatus) bool {
-	isLeader := func(n admin.NodeStatus) bool { return n.State == admin.StateLeader }
+func serves(nodes []adminapi.NodeStatus) bool {
+	isLeader := func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader }
 	return slices.ContainsFunc(nodes, isLeader) && slices.ContainsFunc(nodes, isReady)
 }
 
 // statusShows returns a problem that `pool status` reports. READY of a node must agree with its /readyz, and the exit
 // code with READY.
 func (s *scene) statusShows(asked, at event.NodeID, says string) (string, error) {
-	nodes, exit := jsonLines[admin.NodeStatus](s, asked, "pool", "status")
+	nodes, exit := jsonLines[adminapi.NodeStatus](s, asked, "pool", "status")
 	const unavailable = 3
 	if serves(nodes) && exit != 0 || !serves(nodes) && exit != unavailable {
 		return "", fmt.Errorf("exit code %d for %+v", exit, nodes)
@@ -190,7 +190,7 @@ func (s *scene) statusShows(asked, at event.NodeID, says string) (string, error)
 
 // toDo returns the findings that need action, a line for each. It leaves out the forecast for the small disks of this
 // test, which depends on how much was posted.
-func toDo(findings []admin.Finding) string {
+func toDo(findings []adminapi.Finding) string {
 	var lines strings.Builder
 	for _, x := range findings {
 		if !x.OK && !x.Skipped && !strings.Contains(x.Text, "enlarge the disk within") {
@@ -201,7 +201,7 @@ func toDo(findings []admin.Finding) string {
 }
 
 func (s *scene) doctorShows(asked event.NodeID, says string) (string, error) {
-	findings, exit := jsonLines[admin.Finding](s, asked, "doctor")
+	findings, exit := jsonLines[adminapi.Finding](s, asked, "doctor")
 	if exit != 1 {
 		return "", fmt.Errorf("exit code %d for %+v", exit, findings)
 	}
@@ -212,7 +212,7 @@ func (s *scene) doctorShows(asked event.NodeID, says string) (string, error) {
 func (s *scene) findings(asked event.NodeID) string {
 	c, err := apiclient.New(apiclient.Options{Dir: s.box.Pool.Dir, Server: s.server(asked)})
 	s.must(err)
-	var findings []admin.Finding
+	var findings []adminapi.Finding
 	if err := c.Do(s.t.Context(), apiclient.Get(nil, "findings"), &findings); err != nil {
 		return err.Error()
 	}
@@ -231,9 +231,9 @@ func (s *scene) consoleShows(asked event.NodeID, says string) (string, error) {
 	}
 	want := "good"
 	switch {
-	case !serves(nodes) || slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return n.Reports("archive") }):
+	case !serves(nodes) || slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Reports("archive") }):
 		want = "warn"
-	case slices.ContainsFunc(nodes, func(n admin.NodeStatus) bool { return !n.Ready }):
+	case slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return !n.Ready }):
 		want = "note"
 	}
 	verdict := s.verdict(nodes)
@@ -244,7 +244,7 @@ func (s *scene) consoleShows(asked event.NodeID, says string) (string, error) {
 }
 
 // verdict runs the console's own code, and returns the tone and the words of the banner of its overview.
-func (s *scene) verdict(nodes []admin.NodeStatus) string {
+func (s *scene) verdict(nodes []adminapi.NodeStatus) string {
 	const script = `await import("./test/browser.mjs");
 		const { verdict } = await import("./console/overview.js");
 		const { tone, title, text } = verdict(JSON.parse(process.argv[1]));
@@ -269,7 +269,7 @@ func (s *scene) wrong() string {
 			return n.ID + ": " + err.Error()
 		}
 		all, err := s.status(id)
-		unwell := func(m admin.NodeStatus) bool { return !m.Ready || len(m.Problems) > 0 }
+		unwell := func(m adminapi.NodeStatus) bool { return !m.Ready || len(m.Problems) > 0 }
 		if err != nil || len(all) != len(s.box.Pool.Nodes) || !serves(all) || slices.ContainsFunc(all, unwell) {
 			return fmt.Sprintf("%s says: %+v, %v", n.ID, all, err)
 		}
@@ -277,10 +277,10 @@ func (s *scene) wrong() string {
 	if list := s.findings(id); list != "" {
 		return "the console says: " + list
 	}
-	if findings, _ := jsonLines[admin.Finding](s, id, "doctor"); len(findings) == 0 || toDo(findings) != "" {
+	if findings, _ := jsonLines[adminapi.Finding](s, id, "doctor"); len(findings) == 0 || toDo(findings) != "" {
 		return "doctor says: " + toDo(findings)
 	}
-	if nodes, exit := jsonLines[admin.NodeStatus](s, id, "pool", "status", "--all-ready"); exit != 0 {
+	if nodes, exit := jsonLines[adminapi.NodeStatus](s, id, "pool", "status", "--all-ready"); exit != 0 {
 		return fmt.Sprintf("pool status ends with %d: %+v", exit, nodes)
 	}
 	if firing := s.alerts(); len(firing) > 0 {

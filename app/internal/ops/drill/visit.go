@@ -11,9 +11,9 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/ops/rolling"
+	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/sipfront/siptest"
-	"parley/webfront/admin"
 	"parley/webfront/browser"
 )
 
@@ -44,11 +44,11 @@ func (p *Pool) findHosts(ctx context.Context) (hosts []Host, err error) {
 }
 
 // statusOf returns the status of a node, an empty one if the pool does not have it.
-func statusOf(all []admin.NodeStatus, id event.NodeID) admin.NodeStatus {
-	if i := slices.IndexFunc(all, func(n admin.NodeStatus) bool { return n.Node == id }); i >= 0 {
+func statusOf(all []adminapi.NodeStatus, id event.NodeID) adminapi.NodeStatus {
+	if i := slices.IndexFunc(all, func(n adminapi.NodeStatus) bool { return n.Node == id }); i >= 0 {
 		return all[i]
 	}
-	return admin.NodeStatus{}
+	return adminapi.NodeStatus{}
 }
 
 // Visit is the attempt of a new client to sign in on one node, post there, and get the message back.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/internal/base/wait"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // ErrFewVoters says that the pool needs all its voters.
@@ -29,7 +29,7 @@ type Restart struct {
 }
 
 // reason says why a node is not ready, in the words of its first failed check.
-func reason(n admin.NodeStatus) string {
+func reason(n adminapi.NodeStatus) string {
 	const more = "see `parley pool status`"
 	if why := n.WhyNotReady(); why != "" {
 		return why + "; " + more
@@ -38,7 +38,7 @@ func reason(n admin.NodeStatus) string {
 }
 
 // failsOnly reports whether a node is not ready, and the name of each failed check begins with one of the prefixes.
-func failsOnly(n admin.NodeStatus, prefixes ...string) bool {
+func failsOnly(n adminapi.NodeStatus, prefixes ...string) bool {
 	other := func(check string) bool {
 		return !slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(check, prefix) })
 	}
@@ -46,15 +46,15 @@ func failsOnly(n admin.NodeStatus, prefixes ...string) bool {
 }
 
 // hasFullDisk reports whether a node says that its disk is full. Before version 0.4 it calls itself ready nevertheless.
-func hasFullDisk(n admin.NodeStatus) bool {
+func hasFullDisk(n adminapi.NodeStatus) bool {
 	return slices.ContainsFunc(n.Problems, func(p string) bool {
 		return strings.HasPrefix(p, "disk: the data disk is full") // as the earlier releases word it
 	})
 }
 
 // refuseFirstRelease refuses a pool with a node that is too old for this package.
-func refuseFirstRelease(all []admin.NodeStatus) error {
-	if i := slices.IndexFunc(all, admin.NodeStatus.FirstRelease); i >= 0 {
+func refuseFirstRelease(all []adminapi.NodeStatus) error {
+	if i := slices.IndexFunc(all, adminapi.NodeStatus.FirstRelease); i >= 0 {
 		return fmt.Errorf("%s runs version %s, which cannot do this: restart the nodes with the new program by hand (CHANGELOG.md, Upgrade from 0.1)", all[i].Node, all[i].Version)
 	}
 	return nil
@@ -62,9 +62,9 @@ func refuseFirstRelease(all []admin.NodeStatus) error {
 
 // Order returns the nodes to restart, the leader last: the named ones, or all. It refuses a pool that cannot do without one of
 // its nodes.
-func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err error) {
+func Order(all []adminapi.NodeStatus, named []string) (order []event.NodeID, err error) {
 	for _, name := range named {
-		if !slices.ContainsFunc(all, func(n admin.NodeStatus) bool { return string(n.Node) == name }) {
+		if !slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return string(n.Node) == name }) {
 			return nil, fmt.Errorf("the pool has no node %s", name)
 		}
 	}
@@ -76,15 +76,15 @@ func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err er
 	for _, n := range all {
 		// A restart repairs a stopped projection, and applies a higher limit, so the operator may name such a node.
 		repairs := slices.Contains(named, string(n.Node)) && failsOnly(n, "projection-", "connections")
-		if n.State == admin.StateDown || !n.Ready && !repairs || hasFullDisk(n) {
+		if n.State == adminapi.StateDown || !n.Ready && !repairs || hasFullDisk(n) {
 			return nil, fmt.Errorf("%s is not ready: %s", n.Node, reason(n))
 		}
-		if n.State != admin.StateStandby {
+		if n.State != adminapi.StateStandby {
 			voters++
 		}
 		switch {
 		case len(named) > 0 && !slices.Contains(named, string(n.Node)):
-		case n.State == admin.StateLeader:
+		case n.State == adminapi.StateLeader:
 			leader = append(leader, n.Node)
 		default:
 			order = append(order, n.Node)
@@ -97,12 +97,12 @@ func Order(all []admin.NodeStatus, named []string) (order []event.NodeID, err er
 }
 
 // Status asks for the status of all nodes.
-func Status(ctx context.Context, c *apiclient.Client) (all []admin.NodeStatus, err error) {
+func Status(ctx context.Context, c *apiclient.Client) (all []adminapi.NodeStatus, err error) {
 	return c.Status(ctx)
 }
 
 // Check asks nodes whether they would start again, so that a rolling restart does not end halfway. all is their status.
-func (r *Restart) Check(ctx context.Context, all []admin.NodeStatus, nodes []event.NodeID) error {
+func (r *Restart) Check(ctx context.Context, all []adminapi.NodeStatus, nodes []event.NodeID) error {
 	for _, n := range all {
 		switch {
 		case !slices.Contains(nodes, n.Node):
@@ -180,7 +180,7 @@ func (r *Restart) reachableWhenDrained(ctx context.Context, id event.NodeID) (bo
 	if err != nil {
 		return false, err
 	}
-	passesOn := func(n admin.NodeStatus) bool { return n.Node != id && n.Ready && event.Knows(n.Version, "v0.4") }
+	passesOn := func(n adminapi.NodeStatus) bool { return n.Node != id && n.Ready && event.Knows(n.Version, "v0.4") }
 	return slices.ContainsFunc(all, passesOn) || !r.Client.Balanced(ctx), nil
 }
 
@@ -188,24 +188,24 @@ func (r *Restart) ask(ctx context.Context, id event.NodeID, what string) error {
 	return r.Client.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"members", string(id), what}, Slow: true}, nil)
 }
 
-func (r *Restart) find(ctx context.Context, id event.NodeID) (admin.NodeStatus, error) {
+func (r *Restart) find(ctx context.Context, id event.NodeID) (adminapi.NodeStatus, error) {
 	all, err := Status(ctx, r.Client)
 	if err != nil {
-		return admin.NodeStatus{}, err
+		return adminapi.NodeStatus{}, err
 	}
-	i := slices.IndexFunc(all, func(n admin.NodeStatus) bool { return n.Node == id })
+	i := slices.IndexFunc(all, func(n adminapi.NodeStatus) bool { return n.Node == id })
 	if i < 0 {
-		return admin.NodeStatus{}, fmt.Errorf("the pool has no node %s", id)
+		return adminapi.NodeStatus{}, fmt.Errorf("the pool has no node %s", id)
 	}
 	return all[i], nil
 }
 
 // Shares returns how many clients each node has to send away, so that all have about the same number. Differences of up to a tenth
 // are left. Idle nodes keep their clients, and get none.
-func Shares(all []admin.NodeStatus) map[event.NodeID]int {
-	serving := slices.DeleteFunc(slices.Clone(all), func(n admin.NodeStatus) bool {
+func Shares(all []adminapi.NodeStatus) map[event.NodeID]int {
+	serving := slices.DeleteFunc(slices.Clone(all), func(n adminapi.NodeStatus) bool {
 		overfull := failsOnly(n, "connections") // spreading its clients is the repair
-		return !n.Ready && !overfull || n.Idle || n.State == admin.StateDown
+		return !n.Ready && !overfull || n.Idle || n.State == adminapi.StateDown
 	})
 	total := 0
 	for _, n := range serving {
@@ -233,7 +233,7 @@ func Balance(ctx context.Context, c *apiclient.Client, say func(node event.NodeI
 	for _, n := range all {
 		if k := away[n.Node]; k > 0 {
 			say(n.Node, fmt.Sprintf("sends %d of its %d clients to other nodes", k, n.Clients))
-			r := apiclient.Request{Method: http.MethodPost, Path: []string{"members", string(n.Node), "shed"}, Body: admin.Shed{Clients: k}}
+			r := apiclient.Request{Method: http.MethodPost, Path: []string{"members", string(n.Node), "shed"}, Body: adminapi.Shed{Clients: k}}
 			if err := c.Do(ctx, r, nil); err != nil {
 				return err
 			}

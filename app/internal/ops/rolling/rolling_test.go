@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // The leader comes last, and a pool that cannot do without one of its nodes is refused.
@@ -23,11 +23,11 @@ func TestOrder(t *testing.T) {
 		{[]string{"leader", "voter", "down"}, nil, "[] n3 is not ready: see `parley pool status`"},
 		{[]string{"leader", "voter", "standby"}, nil, "[] with fewer than three voters the pool stops while one of them is down: restart each node on its host, for example with `systemctl restart parley`"},
 	} {
-		var all []admin.NodeStatus
+		var all []adminapi.NodeStatus
 		for i, s := range c.states {
-			n := admin.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: s, Ready: s != "" && s != admin.StateDown}
+			n := adminapi.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: s, Ready: s != "" && s != adminapi.StateDown}
 			if s == "" {
-				n.State, n.Problems = admin.StateVoter, []string{"vote: it catches up"}
+				n.State, n.Problems = adminapi.StateVoter, []string{"vote: it catches up"}
 			}
 			all = append(all, n)
 		}
@@ -51,9 +51,9 @@ func TestShares(t *testing.T) {
 		{[]int{150, 150, -2, -2}, "map[]"},
 		{[]int{4, 0, 0}, "map[n1:2]"},
 	} {
-		var all []admin.NodeStatus
+		var all []adminapi.NodeStatus
 		for i, n := range c.clients {
-			all = append(all, admin.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: admin.StateVoter, Ready: n != -1, Idle: n == -2, Clients: max(n, 0)})
+			all = append(all, adminapi.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: adminapi.StateVoter, Ready: n != -1, Idle: n == -2, Clients: max(n, 0)})
 		}
 		if got := fmt.Sprint(Shares(all)); got != c.want {
 			t.Errorf("%v: %s, want %s", c.clients, got, c.want)
@@ -63,7 +63,7 @@ func TestShares(t *testing.T) {
 
 // Nodes of version 0.1 do not report that they are ready. That is not the reason to give.
 func TestFirstRelease(t *testing.T) {
-	all := []admin.NodeStatus{{Node: "n1", State: admin.StateLeader, Version: "0.2.0"}, {Node: "n2", State: admin.StateVoter, Version: "0.1.0-dev"}}
+	all := []adminapi.NodeStatus{{Node: "n1", State: adminapi.StateLeader, Version: "0.2.0"}, {Node: "n2", State: adminapi.StateVoter, Version: "0.1.0-dev"}}
 	_, restart := Order(all, nil)
 	_, voters := Named(all, []string{"n1"})
 	for _, err := range []error{restart, voters} {
@@ -76,23 +76,23 @@ func TestFirstRelease(t *testing.T) {
 // A node whose /readyz fails stops a restart, unless the restart is the repair. The reason is never a mere warning.
 func TestOrderOfUnreadyNodes(t *testing.T) {
 	const fullDisk = "disk: the data disk is full"
-	stopped := admin.NodeStatus{Failing: []string{"projection-history"}, Problems: []string{"projection-history: x"}}
+	stopped := adminapi.NodeStatus{Failing: []string{"projection-history"}, Problems: []string{"projection-history: x"}}
 	for _, c := range []struct {
-		third admin.NodeStatus
+		third adminapi.NodeStatus
 		named []string
 		want  string
 	}{
-		{admin.NodeStatus{Failing: []string{"disk"}, Problems: []string{"clock: off", fullDisk}}, []string{"n3"},
+		{adminapi.NodeStatus{Failing: []string{"disk"}, Problems: []string{"clock: off", fullDisk}}, []string{"n3"},
 			"n3 is not ready: " + fullDisk},
-		{admin.NodeStatus{Version: "0.3.0", Ready: true, Problems: []string{fullDisk}}, nil, fullDisk},
+		{adminapi.NodeStatus{Version: "0.3.0", Ready: true, Problems: []string{fullDisk}}, nil, fullDisk},
 		{stopped, []string{"n3"}, "[n3] <nil>"},
 		{stopped, []string{"n2"}, "n3 is not ready"},
 		{stopped, nil, "n3 is not ready"},
 	} {
-		c.third.Node, c.third.State = "n3", admin.StateVoter
-		order, err := Order([]admin.NodeStatus{
-			{Node: "n1", State: admin.StateLeader, Ready: true},
-			{Node: "n2", State: admin.StateVoter, Ready: true},
+		c.third.Node, c.third.State = "n3", adminapi.StateVoter
+		order, err := Order([]adminapi.NodeStatus{
+			{Node: "n1", State: adminapi.StateLeader, Ready: true},
+			{Node: "n2", State: adminapi.StateVoter, Ready: true},
 			c.third,
 		}, c.named)
 		if got := fmt.Sprint(order, " ", err); !strings.Contains(got, c.want) {
@@ -103,7 +103,7 @@ func TestOrderOfUnreadyNodes(t *testing.T) {
 
 // A node at its limit of connections is not ready, and is the one that must send clients away.
 func TestSharesOfFullNode(t *testing.T) {
-	got := Shares([]admin.NodeStatus{
+	got := Shares([]adminapi.NodeStatus{
 		{Node: "n1", Clients: 100, Failing: []string{"connections"}},
 		{Node: "n2", Ready: true},
 	})

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 // Votes are the steps that make certain nodes the only voters. The pool works after each step. If a step fails, all
@@ -21,7 +21,7 @@ type Votes struct {
 }
 
 // Named returns the steps for the named nodes.
-func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
+func Named(all []adminapi.NodeStatus, names []string) (v Votes, err error) {
 	if len(names)%2 == 0 {
 		return v, errors.New("give an odd number of nodes: a pool with four voters, for example, can lose no more of them than one with three")
 	}
@@ -30,21 +30,21 @@ func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
 	}
 	var led bool
 	for i, name := range names {
-		at := slices.IndexFunc(all, func(n admin.NodeStatus) bool { return string(n.Node) == name })
+		at := slices.IndexFunc(all, func(n adminapi.NodeStatus) bool { return string(n.Node) == name })
 		switch {
 		case slices.Contains(names[:i], name):
 			return v, fmt.Errorf("%s is named twice", name)
 		case at < 0:
 			return v, fmt.Errorf("the pool has no node %s", name)
-		case all[at].State == admin.StateDown || !canVote(all[at]):
+		case all[at].State == adminapi.StateDown || !canVote(all[at]):
 			return v, fmt.Errorf("%s is not ready: %s", name, reason(all[at]))
-		case all[at].State == admin.StateStandby || all[at].Vote == admin.VoteStandIn:
+		case all[at].State == adminapi.StateStandby || all[at].Vote == adminapi.VoteStandIn:
 			v.Promote = append(v.Promote, all[at].Node)
 		}
-		led = led || all[at].State == admin.StateLeader
+		led = led || all[at].State == adminapi.StateLeader
 	}
 	for _, n := range all {
-		if (n.State != admin.StateStandby || n.Vote == admin.VoteLent) && n.State != admin.StateOutside && !slices.Contains(names, string(n.Node)) {
+		if (n.State != adminapi.StateStandby || n.Vote == adminapi.VoteLent) && n.State != adminapi.StateOutside && !slices.Contains(names, string(n.Node)) {
 			v.Demote = append(v.Demote, n.Node)
 		}
 	}
@@ -55,7 +55,7 @@ func Named(all []admin.NodeStatus, names []string) (v Votes, err error) {
 }
 
 // canVote reports whether a node is ready, or only accepts no new SIP clients, as after the loss of the active site.
-func canVote(n admin.NodeStatus) bool {
+func canVote(n adminapi.NodeStatus) bool {
 	return n.Ready || failsOnly(n, "active-servers", "connections")
 }
 
@@ -75,7 +75,7 @@ func (v Votes) Do(ctx context.Context, c *apiclient.Client, say func(node event.
 	}
 	if v.Lead != "" {
 		say(v.Lead, "gets the leadership")
-		if err := c.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"leader"}, Body: admin.Transfer{To: v.Lead}, Patience: apiclient.ElectWithin}, nil); err != nil {
+		if err := c.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"leader"}, Body: adminapi.Transfer{To: v.Lead}, Patience: apiclient.ElectWithin}, nil); err != nil {
 			return fmt.Errorf("transfer the leadership to %s: %w", v.Lead, err)
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/webfront/admin"
 )
 
 func TestNamed(t *testing.T) {
@@ -20,9 +20,9 @@ func TestNamed(t *testing.T) {
 		{"leader voter voter", "n1 n2 n9", "no node n9"},
 		{"leader voter voter", "n1 n2 n1", "n1 is named twice"},
 	} {
-		var all []admin.NodeStatus
+		var all []adminapi.NodeStatus
 		for i, s := range strings.Fields(c.states) {
-			all = append(all, admin.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: s, Ready: s != admin.StateDown})
+			all = append(all, adminapi.NodeStatus{Node: event.NodeID(fmt.Sprint("n", i+1)), State: s, Ready: s != adminapi.StateDown})
 		}
 		v, err := Named(all, strings.Fields(c.names))
 		if got := fmt.Sprint(v, " ", err); !strings.Contains(got, c.want) {
@@ -33,12 +33,12 @@ func TestNamed(t *testing.T) {
 
 // After the loss of the active site, the idle nodes get the votes although SIP clients cannot sign in yet.
 func TestIdleNodesCanBeNamed(t *testing.T) {
-	idle := admin.NodeStatus{Node: "n5", State: admin.StateLeader, Failing: []string{"active-servers"}}
-	if _, err := Named([]admin.NodeStatus{idle}, []string{"n5"}); err != nil {
+	idle := adminapi.NodeStatus{Node: "n5", State: adminapi.StateLeader, Failing: []string{"active-servers"}}
+	if _, err := Named([]adminapi.NodeStatus{idle}, []string{"n5"}); err != nil {
 		t.Error(err)
 	}
 	idle.Failing = append(idle.Failing, "disk")
-	if _, err := Named([]admin.NodeStatus{idle}, []string{"n5"}); err == nil {
+	if _, err := Named([]adminapi.NodeStatus{idle}, []string{"n5"}); err == nil {
 		t.Error("a node with a full disk gets a vote")
 	}
 }

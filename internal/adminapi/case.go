@@ -1,0 +1,83 @@
+package adminapi
+
+import (
+	"parley/log/event"
+)
+
+// CaseQuery selects what some people did in some rooms, for an auditor.
+type CaseQuery struct {
+	Rooms, People []string // empty: all
+	Since, Until  event.Time
+	Format        string // an adapter
+	Options       map[string]string
+	Earlier       int64 // size of an earlier checkpoint, to prove that the log continues it; 0: none
+	SelectedOnly  bool  // tell nothing of other events
+	Version       int64 // the highest N of the format parley-case/N that the caller reads; 0 means 1
+	Page          bool  // with a page, as the zip file has it. The pieces of each file then follow each other
+
+	WithConversations bool        // also what others wrote in the direct conversations of People
+	Groups            []CaseGroup // whose members are among People
+	EarlierOwners     []CaseEarlierOwner
+
+	// The server sets these.
+	Notes  []string          // for the caller: who is left out
+	Limits *event.Disclosure // see SetLimits
+}
+
+// SetLimits tells the API to which rooms, people and times a Prover has resolved the query. A Prover calls it before
+// it begins, and again before the first piece if they have grown. Otherwise the read is recorded as one of everything.
+func (q *CaseQuery) SetLimits(limits event.Disclosure) {
+	if q.Limits != nil {
+		*q.Limits = limits
+	}
+}
+
+// CaseCount says how much a case has.
+type CaseCount struct {
+	Messages  int    `json:"messages" doc:"each correction and withdrawal counts"`
+	Rooms     int    `json:"rooms" doc:"with these messages"`
+	People    int    `json:"people" doc:"who wrote them"`
+	Files     int    `json:"files" doc:"that were shared, and that the pool still has"`
+	FileBytes uint64 `json:"file_bytes"`
+	Notes     string `json:"notes,omitempty" doc:"who is left out, such as earlier owners; one note a line"`
+}
+
+// ImportedLater counts messages of a case that were posted in its time, and imported after it.
+type ImportedLater struct {
+	Messages int    `json:"messages"`
+	First    string `json:"first" doc:"when the first was imported"`
+	Last     string `json:"last"`
+}
+
+// CorrectedLater counts messages of a case that their authors corrected or withdrew after its time.
+type CorrectedLater struct {
+	Messages int    `json:"messages"`
+	First    string `json:"first" doc:"when the first was corrected or withdrawn"`
+	Last     string `json:"last"`
+}
+
+// CaseLacks says what a case does not have, although one may expect it there.
+type CaseLacks struct {
+	Later   *ImportedLater
+	Newer   *CorrectedLater
+	Unshown map[string]int // events by kind that the format cannot have
+	Vouched int            // with SelectedOnly: events that only the signature of the case vouches for
+}
+
+// CaseVersionCustodians is the CaseQuery.Version of callers who can read cases with direct conversations, groups,
+// earlier owners and renamed authors.
+const CaseVersionCustodians = 3
+
+// CaseGroup is a group whose present members are among the people of a case.
+type CaseGroup struct {
+	Name    string
+	Members int
+}
+
+// CaseEarlierOwner is somebody who had the address or the name of one of the people of a case, and is left out.
+type CaseEarlierOwner struct {
+	Had     string     // the address, or the display name
+	Until   event.Time // 0: it is not known
+	Name    string
+	Address event.Principal // that selects this person
+}

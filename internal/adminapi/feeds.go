@@ -1,0 +1,151 @@
+package adminapi
+
+import (
+	"parley/log/event"
+)
+
+// ReplayedCut is one cut of a replay.
+type ReplayedCut struct {
+	First, Last event.Offset
+	Name        string
+	Bytes       uint64
+	SHA256      []byte
+	Files       map[string][]byte
+}
+
+// Feed is a feed with its configuration.
+type Feed struct {
+	FeedStatus
+	Options    map[string]string  `json:"options" doc:"options of the adapter"`
+	Rooms      []event.RoomID     `json:"rooms" doc:"only events in these rooms or categories; both empty: all"`
+	Categories []event.CategoryID `json:"categories"`
+	Kinds      []string           `json:"kinds" doc:"only these kinds of events; empty: all"`
+	Every      string             `json:"every" doc:"time between two deliveries; 0s: deliver as events come"`
+	MaxEvents  uint64             `json:"max_events" doc:"maximum number of events in a cut; 0: the default"`
+	Template   string             `json:"template" doc:"template for the adapter's output; empty: the default format"`
+	CutFirst   event.Offset       `json:"cut_first" doc:"first event of the cut that is being delivered; 0: none"`
+	CutLast    event.Offset       `json:"cut_last"`
+	LastFile   string             `json:"last_file" doc:"file name of the last receipt; empty: there was nothing to write"`
+	LastAt     string             `json:"last_at" doc:"time of the last receipt; empty: none yet"`
+	Configured string             `json:"configured" doc:"where the feed is configured: log, or file (the nodes' configuration files)"`
+	Revision   event.Offset       `json:"revision"`
+	// Only if the last delivery is in a locked bucket.
+	Folder      string `json:"folder,omitempty" doc:"of the last delivery in a locked bucket, as s3://BUCKET/FOLDER"`
+	LastVersion string `json:"last_version,omitempty" doc:"of last_file there"`
+	LockedUntil string `json:"locked_until,omitempty" doc:"nobody can delete the last delivery before then"`
+}
+
+// FeedChange is the body of PUT /feeds/{feed}. Missing fields stay as they are.
+type FeedChange struct {
+	Adapter    *string            `json:"adapter,omitempty" doc:"adapter of a new feed; it cannot be changed later"`
+	Options    *map[string]string `json:"options,omitempty" doc:"options to change; an empty value removes an option"`
+	Rooms      *[]string          `json:"rooms,omitempty" doc:"names, addresses or GUIDs; empty: all"`
+	Categories *[]string          `json:"categories,omitempty" doc:"names or GUIDs; empty: all"`
+	Kinds      *[]string          `json:"kinds,omitempty" doc:"names of kinds; empty: all"`
+	Every      *string            `json:"every,omitempty" doc:"15m, 24h or 00:15:00, from 1 minute (in a demo pool 1 s) to 30 days; 0s: deliver as events come"`
+	MaxEvents  *uint64            `json:"max_events,omitempty"`
+	Template   *string            `json:"template,omitempty" doc:"at most 64 KiB; empty: none"`
+	From       *string            `json:"from,omitempty" doc:"first event of a new feed: first (default), now, or an offset"`
+	Create     bool               `json:"create,omitempty" doc:"make a new feed: fail if it exists"`
+	Revision   *event.Offset      `json:"revision,omitempty" doc:"fail if the feed has changed since this revision"`
+}
+
+// FeedPause is the body of POST /feeds/{feed}/pause.
+type FeedPause struct {
+	Reason string `json:"reason,omitempty"`
+}
+
+// FeedRelease is the body of POST /feeds/{feed}/release.
+type FeedRelease struct {
+	Mails  uint64 `json:"mails" doc:"how many the server has refused, as the status of the feed says"`
+	Reason string `json:"reason" doc:"where they are archived, or why they are given up"`
+}
+
+// FeedCut is the body of POST /feeds/{feed}/cut.
+type FeedCut struct {
+	MaxEvents uint64 `json:"max_events" doc:"events in the open delivery then, fewer than it has"`
+}
+
+// FeedFile is a line of a replay: a part of a file, or the end of a cut.
+type FeedFile struct {
+	File   string       `json:"file,omitempty" doc:"name of the file; its parts come in order"`
+	Data   string       `json:"data,omitempty" doc:"part of the file in base64"`
+	First  event.Offset `json:"first,omitempty" doc:"of the cut that has ended"`
+	Last   event.Offset `json:"last,omitempty"`
+	Name   string       `json:"name,omitempty" doc:"name in the receipt; empty: the range had nothing to write"`
+	Bytes  uint64       `json:"bytes,omitempty"`
+	SHA256 string       `json:"sha256,omitempty"`
+	Ended  bool         `json:"ended,omitempty" doc:"true in the last line: the answer is complete"`
+	// Only in the last line of a case.
+	Later   *ImportedLater  `json:"imported_later,omitempty" doc:"messages that were posted in the time of the case, and are not in it because they were imported later"`
+	Newer   *CorrectedLater `json:"corrected_later,omitempty" doc:"messages of the case that their authors corrected or withdrew after its time"`
+	Unshown map[string]int  `json:"not_in_format,omitempty" doc:"events of the case that its format cannot have, by kind; csv and jsonl have them"`
+	Vouched int             `json:"only_signed,omitempty" doc:"with selected_only: events for which the case has no path in the signed tree, so that only its signature vouches for them"`
+}
+
+// FeedStatus is the status of a compliance feed, a line of `feed list --json`.
+type FeedStatus struct {
+	Feed             string       `json:"feed"`
+	Adapter          string       `json:"adapter"`
+	State            string       `json:"state" doc:"standby (the owner did not answer), starting, catching_up, waiting, delivering, failing, paused"`
+	Owner            event.NodeID `json:"owner"`
+	Epoch            uint64       `json:"epoch"`
+	Offset           event.Offset `json:"offset" doc:"of the last receipt"`
+	Backlog          uint64       `json:"backlog" doc:"events after the last receipt"`
+	OldestAgeSeconds float64      `json:"oldest_age_seconds"`
+	LastError        string       `json:"last_error" doc:"error of the last attempt; empty after a success"`
+	FilesError       string       `json:"files_error,omitempty" doc:"files in its directory or bucket that are missing, altered or foreign, and how to mend them; a directory is checked every 5 seconds"`
+	Refused          string       `json:"refused,omitempty" doc:"what the target has refused for good and nobody has released, and what to do"`
+	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
+	Reason           string       `json:"reason" doc:"reason of a pause"`
+	Untried          bool         `json:"untried,omitempty" doc:"it has delivered nothing since it was last set or resumed, so its target may not work"`
+}
+
+// FeedDelivery is a receipt of a feed.
+type FeedDelivery struct {
+	First       event.Offset `json:"first"`
+	Last        event.Offset `json:"last"`
+	At          string       `json:"at" doc:"time of the receipt"`
+	Name        string       `json:"name" doc:"of the file, or of the list of several; empty: there was nothing to write"`
+	Bytes       uint64       `json:"bytes"`
+	SHA256      string       `json:"sha256"`
+	Folder      string       `json:"folder,omitempty" doc:"in a locked bucket, as s3://BUCKET/FOLDER; absent: the feed had another target"`
+	Version     string       `json:"version,omitempty" doc:"of the object with that name"`
+	LockMode    string       `json:"lock_mode,omitempty" doc:"compliance or governance"`
+	LockedUntil string       `json:"locked_until,omitempty" doc:"each object of the delivery is locked at least until then"`
+}
+
+// BucketFault is an object in a locked bucket that is not as the receipts say.
+type BucketFault struct {
+	Name string `json:"name" doc:"its address"`
+	What string `json:"what" doc:"missing, altered, marker (deleted), version, lock (too weak), archived or foreign"`
+	Text string `json:"text" doc:"what follows the name in a sentence"`
+}
+
+// BucketLine is a line of what is read back from the locked buckets of a feed.
+type BucketLine struct {
+	File     string        `json:"file,omitempty" doc:"name of a file; its parts come in order"`
+	Data     []byte        `json:"data,omitempty" doc:"part of the file"`
+	Fault    *BucketFault  `json:"fault,omitempty"`
+	Delivery *FeedDelivery `json:"delivery,omitempty" doc:"follows its files and faults"`
+	Ended    bool          `json:"ended,omitempty" doc:"true in the last line: the answer is complete"`
+}
+
+// ComplianceOverview says which controls are in force, and what waits for a decision.
+type ComplianceOverview struct {
+	ApprovalsOn      bool          `json:"approvals_on" doc:"risky changes need a second administrator"`
+	OpenRequests     int           `json:"open_requests" doc:"requests that the caller can see, without lapsed ones"`
+	WaitingCrossings int           `json:"waiting_crossings" doc:"wall crossings that wait for an approval"`
+	Holds            int           `json:"holds" doc:"legal holds in force"`
+	Barriers         int           `json:"barriers" doc:"information barriers"`
+	Categories       int           `json:"categories" doc:"all categories"`
+	Gaps             []CategoryGap `json:"gaps" doc:"categories without an archive or a minimum retention, by name"`
+}
+
+// CategoryGap is a category that lacks an archive, a minimum retention, or both.
+type CategoryGap struct {
+	Category        string           `json:"category"`
+	ID              event.CategoryID `json:"id"`
+	Archive         string           `json:"archive" doc:"all_rooms; paused: only by paused feeds; some_rooms; none"`
+	KeepAtLeastDays uint64           `json:"keep_at_least_days" doc:"the minimum retention; 0: none"`
+}
