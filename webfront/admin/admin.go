@@ -8,224 +8,47 @@
 // When an administrator reads other people's data (messages, events, an export), the log first records the read. The
 // API responds to a change once all running nodes have applied it, or after a timeout. After a timeout, the response
 // names the nodes that have not applied the change.
+//
+// This package has the routes for the pool, the directory, rooms and messages. Those for compliance officers are in
+// internal/officer, and what all routes share is in internal/core.
 package admin
 
 import (
-	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"slices"
 	"time"
 
-	"parley/internal/access/lockout"
-	"parley/internal/access/signins"
-	"parley/internal/admission"
 	"parley/internal/answer"
-	"parley/internal/auditindex"
-	"parley/internal/dump"
-	"parley/internal/erasure/traces"
 	"parley/internal/objects"
-	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/passwords"
-	"parley/projections/history"
-	"parley/search"
-	"parley/webfront/files"
+	"parley/webfront/admin/internal/core"
+	"parley/webfront/admin/internal/officer"
 )
-
-// maxBody is the default limit for the body of a request in bytes. A list of 10,000 principals fits.
-const maxBody = 1 << 20
-
-// Attribute keys of log lines.
-const (
-	keyAdmin  = "admin"
-	keyAction = "action"
-	keyNode   = "member"
-	keyErr    = "error"
-)
-
-// Pool is the node that the API runs in.
-type Pool interface {
-	// Submit returns when the command is committed and State includes it, or with a *chat.Refusal. A node that does not
-	// lead forwards the command to the leader.
-	Submit(ctx context.Context, r chat.Request) (chat.Outcome, error)
-	// State returns the newest snapshot of this node.
-	State() *chat.State
-	// Scratch returns a copy of it that the caller may change.
-	Scratch() *chat.State
-	// Node returns the status of this node.
-	Node() NodeStatus
-	// Digest returns the digest of this node at an offset, once the state reaches it. It fails if the state is already
-	// beyond it.
-	Digest(ctx context.Context, at event.Offset) (Digest, error)
-	// Await returns when this node has applied the event at an offset, or when ctx ends.
-	Await(ctx context.Context, at event.Offset) error
-	// Members returns the nodes of the pool, as this node knows them.
-	Members() []Member
-	// Add, Remove, Promote, Demote and Transfer change the membership. On a node that does not lead they return
-	// ErrNotLeader. Transfer to "" lets Raft choose.
-	Add(ctx context.Context, id event.NodeID, addr string, standby bool) error
-	Remove(ctx context.Context, id event.NodeID) error
-	// MayRemove returns an error if the pool would have no majority without a node.
-	MayRemove(id event.NodeID) error
-	Promote(ctx context.Context, id event.NodeID) error
-	Demote(ctx context.Context, id event.NodeID) error
-	Transfer(ctx context.Context, to event.NodeID) error
-	// Drain makes this node hand its clients and the leadership over to the others; Resume takes that back.
-	Drain(ctx context.Context) error
-	Resume(ctx context.Context) error
-	// Shed makes this node send some of its clients to the others.
-	Shed(ctx context.Context, clients int) error
-	// Restart returns the function that restarts this node, or an error if the pool needs it.
-	Restart() (begin func(), err error)
-	// Feeds and Projections return the status on this node.
-	Feeds() []FeedStatus
-	Projections() []ProjectionStatus
-	// Rebuild reads the log again for a projection of this node, and replaces its data at the end.
-	Rebuild(ctx context.Context, projection string) error
-}
-
-// Log is the node's log.
-type Log interface {
-	dump.Source
-	// At returns the last offset whose time is not later than t, 0 if there is none.
-	At(t event.Time) (event.Offset, error)
-	// Verify verifies events on disk. Damage is of class event.ErrCorrupt.
-	Verify(ctx context.Context, first, last event.Offset, progress func(done, total event.Offset)) error
-}
 
 // ErrNotLeader says that only the leader can do this.
 var ErrNotLeader = fmt.Errorf("this node does not lead: %w", chat.ErrUnavailable)
 
-// Credential is an administrator who is defined in the node's configuration. Without roles in the pool such an
-// administrator may do everything.
-type Credential struct {
-	Name   string
-	SHA256 string // of the token, in hex
-}
-
-// Options of the API. All fields are required unless their comment says otherwise.
-type Options struct {
-	Pool        Pool
-	Log         Log
-	Node        event.NodeID // this node
-	Credentials []Credential
-	Logger      *slog.Logger
-	Now         func() event.Time
-	NewID       func() string // returns a new GUID in lower case
-	// History returns the messages of a room with first <= id <= last, including those of all events in State.
-	History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
-	// Timeline returns the order of posting of those messages; nil: rooms are in the order of ids, and take no older messages.
-	Timeline func(ctx context.Context) (history.Timeline, error)
-	// Traces finds messages that are in no history, and other texts that a removal takes; nil: only the history counts.
-	Traces *traces.Finder
-	// Index finds events of Log for the questions of auditors; nil: they read all of it.
-	Index *auditindex.Index
-	// Search finds messages of Log by their words; nil: all are read.
-	Search *search.Search
-	// Remote asks another node for its status, once it has applied the event at an offset (0: at once); see Nodes. nil:
-	// the status of other nodes is unknown, and they confirm nothing.
-	Remote func(ctx context.Context, m Member, at event.Offset) (NodeStatus, error)
-	// Runs reports whether another node answers on its port for nodes; nil: one whose API does not answer is down.
-	Runs func(event.NodeID) bool
-	// Silent reports whether another node is known not to answer on its port for nodes; nil: none is.
-	Silent func(event.NodeID) bool
-	// Look brings the problems of this node up to date before its status is told; nil: they are.
-	Look func(ctx context.Context)
-	// MayStart returns why this node would not start again, or nil. It is asked before a restart; nil: nothing is checked.
-	MayStart func(ctx context.Context) error
-	// Machine returns what a node, this one or another, knows about its machine; nil: not available.
-	Machine func(ctx context.Context, m Member) (Machine, error)
-	// Prover proves what feeds have delivered; nil: this node has no key to sign with.
-	Prover Prover
-	// Current reports whether State has everything that was committed when this node started. Before that the API only
-	// returns the node's own status, and only to credentials of the configuration and to nodes. nil: always.
-	Current func() bool
-	// Keys has the keys that sign checkpoints; nil: this node has none.
-	Keys KeyRing
-	// RemoteKeys asks another node for its keys; see Nodes. nil: other nodes are not asked.
-	RemoteKeys func(ctx context.Context, m Member) (objects.NodeKeys, error)
-	// FeedOps has the operations on feeds. Fields that are nil are not available.
-	FeedOps FeedOps
-	// Backups copies the log; nil: this node makes no backups.
-	Backups Backups
-	// Directories reads LDAP directories; nil: this node reads none.
-	Directories Directories
-	// Files has the files that users share; nil: they are neither exported nor imported.
-	Files *files.Service
-	// Spool returns the directory for a file while it is imported, and its free bytes; nil: the one for temporary files.
-	Spool func() (dir string, free uint64)
-	// Receipts returns the offset up to which all compliance feeds have receipts; nil: no limit.
-	Receipts func() event.Offset
-	// DigestMD5 also stores the MD5 hash of passwords.
-	DigestMD5 bool
-	// Vault seals passwords; nil: the pool has no key for that.
-	Vault *passwords.Vault
-	// Guard slows down password guessing; nil: the API has its own.
-	Guard *passwords.Guard
-	// Attempts has the passwords that this node has sent to Active Directory; nil: none.
-	Attempts *lockout.Ledger
-	// SignIns records refused tokens; nil: nothing does.
-	SignIns *signins.Recorder
-	// Admission lets posts go before imports and reads; nil: nothing waits.
-	Admission *admission.Queue
-	// Visitor returns who has signed in on the chat page with the browser of a request, in the state that it returns too; nil: the
-	// API takes only tokens.
-	Visitor func(r *http.Request) (event.Principal, *chat.State, bool)
-	// SignInOf returns the sign-in of that visitor; nil: its age is not limited, and it has no second factor.
-	SignInOf func(r *http.Request, s *chat.State) (chat.SignedIn, bool)
-	// Relay lets another node answer a request that only that node can serve; nil: callers with a token are redirected.
-	Relay func(w http.ResponseWriter, r *http.Request, to Member)
-	// PageURL returns the address of the chat page, without the last slash; nil: links to it cannot be made.
-	PageURL func() string
-	// Examine returns the findings of `parley doctor`; nil: there are none.
-	Examine func([]NodeStatus, []Machine, []FeedStatus) []Finding
-	// Minutes returns what this node has seen in the last hour; nil: nothing.
-	Minutes func() []Minute
-}
-
 // API is the handler.
 type API struct {
 	Options
+	core         *core.Server
 	mux          *http.ServeMux
-	table        []route
-	env          objects.Env
-	credentials  map[[sha256.Size]byte]string // name by hash of the token
-	confirm      time.Duration                // how long to wait until other nodes have applied a change
-	rebuilds     chan struct{}                // has an element for each past state that is being built
-	effectBudget int                          // messages that the preview of one change may read
-	listCounting time.Duration                // how long the list of requests counts their effects
+	table        []core.Route
+	listCounting time.Duration // how long the list of requests counts their effects
 	upkeep       upkeep
 }
 
-// maxRebuilds is the maximum number of past states that are built at the same time. Each needs memory for a whole state, half a
-// gigabyte in the largest pool.
-const maxRebuilds = 2
-
-// confirmWithin is how long a change waits for the other nodes. They normally need milliseconds.
-const confirmWithin = 5 * time.Second
-
 // New returns the API. It serves the paths that begin with Prefix.
 func New(o Options) (*API, error) {
-	a := &API{Options: o, mux: http.NewServeMux(), credentials: map[[sha256.Size]byte]string{}, confirm: confirmWithin,
-		rebuilds: make(chan struct{}, maxRebuilds), effectBudget: maxEffectReading, listCounting: maxListCounting}
-	if a.Guard == nil {
-		a.Guard = new(passwords.Guard)
+	a := &API{Options: o, mux: http.NewServeMux(), listCounting: maxListCounting}
+	var err error
+	if a.core, err = core.New(&a.Options); err != nil {
+		return nil, err
 	}
-	for _, c := range o.Credentials {
-		b, err := hex.DecodeString(c.SHA256)
-		if err != nil || len(b) != sha256.Size {
-			return nil, fmt.Errorf("the credential of %s is not a SHA-256 in hex (64 digits)", c.Name)
-		}
-		a.credentials[[sha256.Size]byte(b)] = c.Name
-	}
-	a.env = objects.Env{History: o.History, DigestMD5: o.DigestMD5, Vault: o.Vault, Traces: o.Traces}
-	a.table = explained(a.routes())
+	a.table = core.Explained(a.routes())
 	for _, r := range a.table {
-		a.mux.Handle(r.method+" "+Prefix+r.path, a.guard(r))
+		a.mux.Handle(r.Method+" "+Prefix+r.Path, a.core.Handler(r))
 	}
 	a.mux.HandleFunc(Prefix+"/", func(w http.ResponseWriter, r *http.Request) {
 		answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, "no such resource: %s %s", r.Method, r.URL.Path))
@@ -234,14 +57,16 @@ func New(o Options) (*API, error) {
 }
 
 // routes is the table of all routes.
-func (a *API) routes() []route {
-	return slices.Concat(a.poolRoutes(), a.feedRoutes(), serve(a, objects.Rooms(&a.env)), a.messageRoutes(),
-		a.searchRoutes(), a.deskRoutes(), a.feedZipRoutes(), a.bucketRoutes(), a.holdRoutes(), a.wallRoutes(),
-		serve(a, objects.Categories()), serve(a, objects.AddIns()),
-		a.eligibleRoutes(), serve(a, objects.Users(&a.env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()), a.directoryRoutes(), a.sourceRoutes(),
-		serve(a, objects.Policies()), a.grantRoutes(), serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),
-		a.adminRoutes(), serve(a, a.tokens()), a.logRoutes(), a.proofRoutes(), a.caseRoutes(), a.wallProofRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),
-		a.approvalRoutes(), a.consoleRoutes(), a.factorRoutes(), a.overviewRoutes(), a.whyRoutes(), a.upgradeRoutes())
+func (a *API) routes() []core.Route {
+	return slices.Concat(
+		a.poolRoutes(), serve(a, objects.Rooms(&a.core.Env)), a.messageRoutes(), officer.Routes(a.core),
+		serve(a, objects.Categories()), serve(a, objects.AddIns()), a.eligibleRoutes(),
+		serve(a, objects.Users(&a.core.Env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()),
+		a.directoryRoutes(), a.sourceRoutes(), serve(a, objects.Policies()), a.grantRoutes(),
+		serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),
+		a.adminRoutes(), serve(a, a.tokens()), a.logRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),
+		a.approvalRoutes(), a.consoleRoutes(), a.factorRoutes(), a.overviewRoutes(), a.whyRoutes(), a.upgradeRoutes(),
+	)
 }
 
 // ServeHTTP serves a request.

@@ -15,22 +15,23 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/registry"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) adminRoutes() []route {
-	return []route{
-		{method: "GET", path: "/admins", right: roles.AdminRead, summary: "Administrators with their roles", out: []Admin{}, handle: a.listAdmins},
-		{method: "GET", path: "/admins/{admin}", right: roles.AdminRead, summary: "One administrator", out: Admin{}, handle: a.getAdmin},
-		{method: "PATCH", path: "/admins/{admin}", right: roles.AdminChange, in: AdminChange{}, out: Admin{}, params: []param{whatIf}, handle: withBody(a, a.setAdmin),
-			summary: "Change the roles of an administrator; without roles and without a credential in the configuration an administrator may do nothing"},
+func (a *API) adminRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/admins", Right: roles.AdminRead, Summary: "Administrators with their roles", Out: []Admin{}, Handle: a.listAdmins},
+		{Method: "GET", Path: "/admins/{admin}", Right: roles.AdminRead, Summary: "One administrator", Out: Admin{}, Handle: a.getAdmin},
+		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: AdminChange{}, Out: Admin{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setAdmin),
+			Summary: "Change the roles of an administrator; without roles and without a credential in the configuration an administrator may do nothing"},
 	}
 }
 
 func (a *API) getSelf(w http.ResponseWriter, r *http.Request) error {
-	c := callerOf(r)
-	out := Self{Admin: c.who, Roles: names(c.roles), May: []roles.Action{}}
+	c := core.CallerOf(r)
+	out := Self{Admin: c.Who, Roles: names(c.Roles), May: []roles.Action{}}
 	for _, x := range roles.Actions() {
-		if c.roles.May(x) {
+		if c.Roles.May(x) {
 			out.May = append(out.May, x)
 		}
 	}
@@ -56,11 +57,11 @@ func (a *API) adminName(s *chat.State, name string) (event.Principal, error) {
 
 func (a *API) showAdmin(s *chat.State, p event.Principal) Admin {
 	out := Admin{Admin: p, Roles: names(s.AdminRoles(p))}
-	for _, n := range a.credentials {
+	for _, n := range a.core.NamesByHash {
 		if p == event.Principal("admin:"+n) {
 			out.Configured = true
 			if len(out.Roles) == 0 {
-				out.Roles = names(administrator)
+				out.Roles = names(core.Administrator)
 			}
 		}
 	}
@@ -82,7 +83,7 @@ func (a *API) admins(s *chat.State) map[event.Principal]bool {
 	for t := range s.AdminTokens() {
 		all[t.Admin] = true
 	}
-	for _, n := range a.credentials {
+	for _, n := range a.core.NamesByHash {
 		all[event.Principal("admin:"+n)] = true
 	}
 	return all
@@ -118,7 +119,7 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 		return err
 	}
 	shown := a.showAdmin(s, p)
-	cmd, err := changeRoles(callerOf(r), p, shown.Roles, c.Roles)
+	cmd, err := changeRoles(core.CallerOf(r), p, shown.Roles, c.Roles)
 	if err != nil {
 		return err
 	}
@@ -131,14 +132,14 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 	if err := s.CheckFormat(&event.AdminChanged{Roles: cmd.Roles.Names()}); err != nil {
 		return err
 	}
-	return a.submit(w, r, o, cmd, func(chat.Outcome) error {
+	return a.core.Submit(w, r, o, cmd, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.showAdmin(a.Pool.State(), p))
 	})
 }
 
 // changeRoles returns the command that changes the roles of p. Nobody can remove their own role of administrator,
 // because the last one would lock everybody out.
-func changeRoles(c caller, p event.Principal, old []string, change *objects.ListChange) (*chat.ChangeAdmin, error) {
+func changeRoles(c core.Caller, p event.Principal, old []string, change *objects.ListChange) (*chat.ChangeAdmin, error) {
 	now, err := objects.ApplyTo(change, old, func(name string) (string, error) {
 		name = objects.Lower(name)
 		if _, err := roles.Of(name); err != nil {
@@ -153,7 +154,7 @@ func changeRoles(c caller, p event.Principal, old []string, change *objects.List
 	if err != nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
-	if p == c.who && !set.Has(roles.Administrator) {
+	if p == c.Who && !set.Has(roles.Administrator) {
 		return nil, chat.Refuse(chat.CodeConflict, "%s cannot remove their own role %s; another administrator can", p, roles.Administrator).About(p)
 	}
 	return &chat.ChangeAdmin{Admin: p, Roles: set}, nil
@@ -164,7 +165,7 @@ func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *To
 		Path: "/admin-tokens", Key: "token", Noun: "token", Identity: "GUID",
 		Read: roles.AdminRead, Create: roles.AdminChange, Remove: roles.AdminChange,
 		Lists: "Tokens of administrators", Makes: "Issue a token", Drops: "Revoke a token; after the answer no node accepts it",
-		ListParams: []param{{Name: "admin", Doc: "only tokens of this administrator"}},
+		ListParams: []core.Param{{Name: "admin", Doc: "only tokens of this administrator"}},
 		Find: func(s *chat.State, identity string) (registry.Token, error) {
 			t, ok := s.AdminToken(event.TokenID(objects.Lower(identity)))
 			if !ok {
@@ -230,14 +231,14 @@ func (a *API) issue(s *chat.State, c *TokenChange) (chat.Command, error) {
 	if err := s.CheckFormat(&event.AdminChanged{Roles: cmd.Roles.Names()}); err != nil {
 		return nil, err
 	}
-	if slices.Contains(a.configured(), p) && s.AdminRoles(p) == 0 {
+	if slices.Contains(a.core.Configured(), p) && s.AdminRoles(p) == 0 {
 		// The role of a configured credential is not in the pool. Any role in the pool would replace it.
 		if cmd.Roles != 0 && !cmd.Roles.Has(roles.Administrator) {
 			const text = "%s is an administrator by its credential in the configuration, so its token would allow " +
 				"everything; for a token with fewer rights, use another name"
 			return nil, chat.Refuse(chat.CodeConflict, text, p).About(p)
 		}
-		cmd.Roles |= administrator
+		cmd.Roles |= core.Administrator
 	}
 	return cmd, nil
 }

@@ -1,9 +1,12 @@
 package admin
 
+import (
+	"parley/internal/adminapi"
+	"parley/webfront/admin/internal/core"
+)
+
 // The bodies of requests and responses are defined in internal/adminapi. These names are for programs outside this
 // module; a new type needs none.
-
-import "parley/internal/adminapi"
 
 // Self describes the caller.
 type Self = adminapi.Self
@@ -365,3 +368,22 @@ type Upgrade = adminapi.Upgrade
 func UpgradeObstacles(nodes []NodeStatus) []string {
 	return adminapi.UpgradeObstacles(nodes)
 }
+
+// Pool is the node that the API runs in.
+type Pool = core.Pool
+
+// Log is the node's log.
+type Log = core.Log
+
+// Credential is an administrator who is defined in the node's configuration. Without roles in the pool such an
+// administrator may do everything.
+type Credential = core.Credential
+
+// Options of the API. All fields are required unless their comment says otherwise.
+type Options = core.Options
+
+// FeedOps has the operations on feeds that need the node.
+type FeedOps = core.FeedOps
+
+// KeyRing has the keys of a node that can sign checkpoints.
+type KeyRing = core.KeyRing

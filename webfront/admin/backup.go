@@ -7,18 +7,19 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) backupRoutes() []route {
-	return []route{{method: "GET", path: "/backup", right: roles.BackupRun, recorded: true, lines: true, out: BackupPiece{}, handle: a.backup,
-		summary: "The committed log for a backup, in pieces (docs/backup.md)",
-		params: []param{{Name: "after", Doc: "where the last backup ended; default: the whole log"},
+func (a *API) backupRoutes() []core.Route {
+	return []core.Route{{Method: "GET", Path: "/backup", Right: roles.BackupRun, Recorded: true, Lines: true, Out: BackupPiece{}, Handle: a.backup,
+		Summary: "The committed log for a backup, in pieces (docs/backup.md)",
+		Params: []core.Param{{Name: "after", Doc: "where the last backup ended; default: the whole log"},
 			{Name: "files", Kind: "integer",
 				Doc: "also the contents of the files that users have shared after this event; default: none"},
 			{Name: "to", Doc: "where the backup is stored, for the record in the log"}}},
-		{method: "GET", path: "/backup/last", right: roles.BackupRun, out: BackupRun{}, handle: a.lastBackup,
-			summary: "The last backup that the log records",
-			params:  []param{{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"}}}}
+		{Method: "GET", Path: "/backup/last", Right: roles.BackupRun, Out: BackupRun{}, Handle: a.lastBackup,
+			Summary: "The last backup that the log records",
+			Params:  []core.Param{{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"}}}}
 }
 
 func (a *API) lastBackup(w http.ResponseWriter, r *http.Request) error {
@@ -36,22 +37,22 @@ func (a *API) backup(w http.ResponseWriter, r *http.Request) error {
 	if a.Backups == nil {
 		return chat.Refuse(chat.CodeUnavailable, "this node cannot make backups; ask another one")
 	}
-	v := queryOf(r)
+	v := core.QueryOf(r)
 	after := v.Get("after")
 	var files *event.Offset
 	if v.Get("files") != "" {
-		o := v.offset("files")
+		o := v.Offset("files")
 		files = &o
 	}
-	if v.err != nil {
-		return v.err
+	if v.Err != nil {
+		return v.Err
 	}
 	if err := a.Backups.Continues(after); err != nil {
 		return err
 	}
 	scope := event.Everything()
 	scope.Files = files != nil
-	if err := a.recordRead(r, scope); err != nil {
+	if err := a.core.RecordRead(r, scope); err != nil {
 		return err
 	}
 	out := answer.NewStream(w)
@@ -75,7 +76,7 @@ type pieces struct {
 
 // UpTo is told how far the copy will go, before it goes there.
 func (p *pieces) UpTo(last event.Offset) error {
-	return inspectionOf(p.r).ShowUpTo(p.r.Context(), last)
+	return core.InspectionOf(p.r).ShowUpTo(p.r.Context(), last)
 }
 
 func (p *pieces) Write(b []byte) (int, error) {

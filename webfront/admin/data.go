@@ -15,15 +15,14 @@ import (
 	"time"
 
 	"parley/internal/access/apart"
-	"parley/internal/admission"
 	"parley/internal/answer"
 	"parley/internal/auditindex"
-	"parley/internal/base/wait"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 	"parley/webfront/transfer"
 )
 
@@ -46,17 +45,17 @@ type failedProof struct {
 	Result *transfer.Result `json:"result"`
 }
 
-func (a *API) dataRoutes() []route {
-	return []route{
-		{method: "GET", path: "/data/export", right: roles.DataExport, recorded: true, lines: true, handle: a.exportData,
-			summary: "Export users, categories, rooms and messages to a file (docs/export-format.md)",
-			params: []param{{Name: "level", Values: transfer.Levels(), Doc: "what to export; default all"},
+func (a *API) dataRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/data/export", Right: roles.DataExport, Recorded: true, Lines: true, Handle: a.exportData,
+			Summary: "Export users, categories, rooms and messages to a file (docs/export-format.md)",
+			Params: []core.Param{{Name: "level", Values: transfer.Levels(), Doc: "what to export; default all"},
 				{Name: "scope", Many: true, Doc: "only these categories, their rooms and messages"},
 				{Name: "start_date", Kind: "date-time", Doc: "only messages posted at or after this time"},
 				{Name: "files", Kind: "boolean", Doc: "also export the files that these messages link to"}}},
-		{method: "POST", path: "/data/import", right: roles.DataImport, imports: true, lines: true, out: transfer.Result{}, maxBody: maxArchive, handle: a.importData,
-			params:  []param{whatIf, {Name: "overwrite", Kind: "boolean", Doc: "add-ins, categories and rooms of a converted file replace those with their id or name"}},
-			summary: "Import an export file as a whole or not at all; answers with lines of progress, then the result or a problem with all bad rows. It can be repeated"},
+		{Method: "POST", Path: "/data/import", Right: roles.DataImport, Imports: true, Lines: true, Out: transfer.Result{}, MaxBody: maxArchive, Handle: a.importData,
+			Params:  []core.Param{core.WhatIf, {Name: "overwrite", Kind: "boolean", Doc: "add-ins, categories and rooms of a converted file replace those with their id or name"}},
+			Summary: "Import an export file as a whole or not at all; answers with lines of progress, then the result or a problem with all bad rows. It can be repeated"},
 	}
 }
 
@@ -82,7 +81,7 @@ func (a *API) exportData(w http.ResponseWriter, r *http.Request) error {
 			return chat.Refuse(chat.CodeUnavailable, "this node does not have the files that users share; ask another one")
 		}
 	}
-	if err := a.recordRead(r, dataExportScope(s, &sel)); err != nil {
+	if err := a.core.RecordRead(r, dataExportScope(s, &sel)); err != nil {
 		return err
 	}
 	sel.Candidates = func(rooms []event.RoomID) (auditindex.IDs, error) {
@@ -99,7 +98,7 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer file.Close() // the file is deleted already
-	o, err := a.origin(r, sum)
+	o, err := a.core.Origin(r, sum)
 	if err != nil {
 		return err
 	}
@@ -108,9 +107,9 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 		Overwrite: r.URL.Query().Get("overwrite") == "true",
 		Hidden:    a.hidden(a.Pool.State()),
 		Submit: func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error) {
-			return a.persist(ctx, chat.Request{Origin: part(o, step), Command: c})
+			return a.core.Persist(ctx, chat.Request{Origin: core.PartOrigin(o, step), Command: c})
 		}}
-	res, err := transfer.Import(r.Context(), file, target, asksWhatIf(r), progress(out))
+	res, err := transfer.Import(r.Context(), file, target, core.AsksWhatIf(r), progress(out))
 	a.recordRefusedInStream(r, err)
 	compared := len(res.Rooms) > 0
 	for ; len(res.Rooms) > roomsInResult || len(res.Rooms) > 0 && err != nil; res.Rooms = res.Rooms[1:] {
@@ -127,7 +126,7 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 		return out.End(err)
 	}
 	if !res.DryRun {
-		res.Unconfirmed = a.confirmed(r.Context(), w, res.Offset)
+		res.Unconfirmed = a.core.Confirmed(r.Context(), w, res.Offset)
 	}
 	return out.Object(res)
 }
@@ -135,31 +134,8 @@ func (a *API) importData(w http.ResponseWriter, r *http.Request) error {
 // recordRefusedInStream records err if it is a refusal, which does not reach serve once a stream has begun. Call it
 // before the next line is written: the client may have gone.
 func (a *API) recordRefusedInStream(r *http.Request, err error) {
-	if ask, ok := r.Context().Value(askedKey{}).(asked); ok {
-		a.recordRefused(*ask.route, r, ask.caller, err)
-	}
-}
-
-// How long work of several commands waits for a leader, and how often it asks.
-const (
-	leaderWithin = time.Minute
-	leaderEvery  = 200 * time.Millisecond
-)
-
-// persist submits one of several commands of a request in its turn, and submits it again while there is no leader. Its identity
-// stays the same, so it takes effect once.
-func (a *API) persist(ctx context.Context, r chat.Request) (chat.Outcome, error) {
-	if err := a.Admission.Wait(ctx, admission.Import, 1, admission.Forever); err != nil {
-		return chat.Outcome{}, err
-	}
-	for end := time.Now().Add(leaderWithin); ; {
-		out, err := a.Pool.Submit(ctx, r)
-		if !errors.Is(err, chat.ErrUnavailable) || time.Now().After(end) {
-			return out, err
-		}
-		if wait.Sleep(ctx, leaderEvery) != nil {
-			return out, err
-		}
+	if ask, ok := r.Context().Value(core.AskedKey{}).(core.Asked); ok {
+		a.core.RecordRefused(*ask.Route, r, ask.Caller, err)
 	}
 }
 
@@ -207,9 +183,9 @@ func (a *API) spool(body io.Reader) (*os.File, []byte, error) {
 // maxImport is the maximum size of an import of the directory in bytes. 200,000 accounts fit.
 const maxImport = 256 << 20
 
-func (a *API) directoryRoutes() []route {
-	return []route{{method: "POST", path: "/directory/import", right: roles.UserChange, imports: true, in: ImportDirectory{}, out: DirectoryImported{}, lines: true, params: []param{whatIf}, maxBody: maxImport,
-		summary: "Create, change and remove accounts, groups and units, all of them or none; answers with lines of progress, then the result or a problem with all bad rows", handle: a.importDirectory}}
+func (a *API) directoryRoutes() []core.Route {
+	return []core.Route{{Method: "POST", Path: "/directory/import", Right: roles.UserChange, Imports: true, In: ImportDirectory{}, Out: DirectoryImported{}, Lines: true, Params: []core.Param{core.WhatIf}, MaxBody: maxImport,
+		Summary: "Create, change and remove accounts, groups and units, all of them or none; answers with lines of progress, then the result or a problem with all bad rows", Handle: a.importDirectory}}
 }
 
 // row converts the row for the rules.
@@ -242,7 +218,7 @@ func (a *API) row(s *chat.State, r *ImportRow) (chat.ImportRow, error) {
 	}
 	if r.Password != nil {
 		var err error
-		if out.Secret, err = a.env.Secret(s, u, *r.Password); err != nil {
+		if out.Secret, err = a.core.Env.Secret(s, u, *r.Password); err != nil {
 			return out, err
 		}
 	}
@@ -259,7 +235,7 @@ func (a *API) importDirectory(w http.ResponseWriter, r *http.Request) error {
 	if err := answer.Read(r, c); err != nil {
 		return err
 	}
-	o, err := a.origin(r, sum.Sum(nil))
+	o, err := a.core.Origin(r, sum.Sum(nil))
 	if err != nil {
 		return err
 	}
@@ -267,15 +243,15 @@ func (a *API) importDirectory(w http.ResponseWriter, r *http.Request) error {
 	res, err := a.importRows(r, o, c.Rows, progress(out))
 	if err != nil {
 		a.recordRefusedInStream(r, err)
-		return out.End(a.readable(err))
+		return out.End(a.core.Readable(err))
 	}
-	res.Unconfirmed = a.confirmed(r.Context(), w, res.Offset)
+	res.Unconfirmed = a.core.Confirmed(r.Context(), w, res.Offset)
 	return out.Object(res)
 }
 
 // importRows checks all rows on a copy of the state, then commits them.
 func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progress func(pass string, rows int)) (DirectoryImported, error) {
-	out := DirectoryImported{Rows: len(in), WhatIf: asksWhatIf(r)}
+	out := DirectoryImported{Rows: len(in), WhatIf: core.AsksWhatIf(r)}
 	s := a.Pool.State()
 	rows := make([]chat.ImportRow, 0, len(in))
 	var bad []chat.RowFault
@@ -314,7 +290,7 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 		progress("check", done)
 	}
 	lines := apart.Report(scratch, apart.Moves(s, scratch))
-	lines = append(lines, apart.ReportOpenings(s, scratch, viewerOf(r))...)
+	lines = append(lines, apart.ReportOpenings(s, scratch, core.ViewerOf(r))...)
 	if len(lines) > 0 {
 		out.Walls = &lines
 	}
@@ -327,7 +303,7 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 	}
 	done = 0
 	for i, step := range steps {
-		res, err := a.persist(r.Context(), chat.Request{Origin: part(o, strconv.Itoa(i)), Command: step})
+		res, err := a.core.Persist(r.Context(), chat.Request{Origin: core.PartOrigin(o, strconv.Itoa(i)), Command: step})
 		if err != nil {
 			if i > 0 {
 				err = transfer.Stopped("import", complete(rows, steps[i:]), len(rows), "rows", err)
@@ -355,4 +331,21 @@ func complete(rows []chat.ImportRow, left []*chat.ImportDirectory) (n int) {
 		}
 	}
 	return n
+}
+
+// dataExportScope is the scope of GET /data/export.
+func dataExportScope(s *chat.State, sel *transfer.Selection) event.Disclosure {
+	scope := event.Disclosure{Since: sel.Since}
+	for room := range s.Rooms() {
+		if slices.Contains(sel.Scope, room.Info.Category) {
+			scope.Rooms = append(scope.Rooms, room.ID)
+		}
+	}
+	if len(sel.Scope) > 0 && len(scope.Rooms) == 0 {
+		return scope
+	}
+	scope.Messages = sel.Level == transfer.All || sel.Level == transfer.Content
+	scope.Details = sel.Level == transfer.All || sel.Level == transfer.RoomDirectory
+	scope.Files = scope.Messages && sel.Files != nil
+	return scope
 }

@@ -12,15 +12,16 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) eligibleRoutes() []route {
-	return []route{{method: "GET", path: "/eligible", right: roles.EligibleRead, out: []objects.WhoObject{},
-		summary: "Principals who can be added to a category or room: allowed and not denied",
-		params: []param{{Name: "category", Doc: "either this"}, {Name: "room", Doc: "or this"},
+func (a *API) eligibleRoutes() []core.Route {
+	return []core.Route{{Method: "GET", Path: "/eligible", Right: roles.EligibleRead, Out: []objects.WhoObject{},
+		Summary: "Principals who can be added to a category or room: allowed and not denied",
+		Params: []core.Param{{Name: "category", Doc: "either this"}, {Name: "room", Doc: "or this"},
 			{Name: "presenters", Kind: "boolean", Doc: "members of the room, which must be an auditorium, who can become presenters"},
-			{Name: "filter", Doc: "only addresses or names that match, with * and ?"}, resultSize, poolParam},
-		handle: a.getEligible}}
+			{Name: "filter", Doc: "only addresses or names that match, with * and ?"}, core.ResultSize, core.PoolParam},
+		Handle: a.getEligible}}
 }
 
 // principals is a list of principals, prepared to check whether it contains another.
@@ -76,7 +77,7 @@ func walledOut(s *chat.State, room event.RoomID, admitted func(event.Principal) 
 // getEligible implements Microsoft's Get-CsPersistentChatEligiblePrincipal.
 func (a *API) getEligible(w http.ResponseWriter, r *http.Request) error {
 	s, q := a.Pool.State(), r.URL.Query()
-	limit, err := limitOf(q)
+	limit, err := core.LimitOf(q)
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func (a *API) getEligible(w http.ResponseWriter, r *http.Request) error {
 	var id event.RoomID
 	category := q.Get("category")
 	if v := q.Get("room"); v != "" {
-		room, err := objects.FindRoomAs(s, viewerOf(r), v)
+		room, err := objects.FindRoomAs(s, core.ViewerOf(r), v)
 		if err != nil {
 			return err
 		}

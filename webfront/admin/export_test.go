@@ -23,8 +23,8 @@ type Route struct {
 // Routes returns the table of routes, with paths without Prefix.
 func Routes(a *API) (out []Route) {
 	for _, r := range a.table {
-		x := Route{Method: r.method, Path: r.path, Summary: r.summary, Right: r.right, Nodes: r.nodes, Recorded: r.recorded, Only: r.only,
-			Lines: r.lines, Zip: r.zip, File: r.file, In: r.in, Out: r.out, Foreseen: r.foreseen, Status: r.status, Params: r.params}
+		x := Route{Method: r.Method, Path: r.Path, Summary: r.Summary, Right: r.Right, Nodes: r.Nodes, Recorded: r.Recorded, Only: r.Only,
+			Lines: r.Lines, Zip: r.Zip, File: r.File, In: r.In, Out: r.Out, Foreseen: r.Foreseen, Status: r.Status, Params: r.Params}
 		if x.Status == 0 {
 			x.Status = http.StatusOK
 		}
@@ -34,13 +34,13 @@ func Routes(a *API) (out []Route) {
 }
 
 // SetConfirm sets how long a change waits for other nodes.
-func SetConfirm(a *API, d time.Duration) { a.confirm = d }
+func SetConfirm(a *API, d time.Duration) { a.core.ConfirmWithin = d }
 
 // SetEffectBudget sets how many messages the preview of one change may read.
-func SetEffectBudget(a *API, messages int) { a.effectBudget = messages }
+func SetEffectBudget(a *API, messages int) { a.core.EffectBudget = messages }
 
 // Rebuild takes one of the places for long reads.
-func Rebuild(a *API) (done func(), err error) { return a.rebuild() }
+func Rebuild(a *API) (done func(), err error) { return a.core.AcquireReplaySlot() }
 
 // LeaveNoTimeForEffects lets the list of requests run out of time at once.
 func LeaveNoTimeForEffects(a *API) { a.listCounting = 0 }

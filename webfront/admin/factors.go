@@ -7,19 +7,20 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) factorRoutes() []route {
-	return []route{
-		{method: "GET", path: "/second-factor", right: roles.AdminRead, out: FactorRule{}, handle: show(a.factorRule),
-			summary: "Whether roles need a second factor, and which accounts with a role have one"},
-		{method: "POST", path: "/second-factor", right: roles.AdminChange, out: FactorRule{}, params: []param{whatIf},
-			summary: "Require a second factor for all roles in the console", handle: a.setFactorRule},
-		{method: "DELETE", path: "/second-factor", right: roles.AdminChange, out: FactorRule{}, params: []param{whatIf},
-			summary: "Stop requiring a second factor; whoever has one must still use it", handle: a.setFactorRule},
-		{method: "DELETE", path: "/users/{user}/second-factors", right: roles.UserChange, out: FactorsReset{},
-			params: []param{whatIf}, handle: a.resetFactors,
-			summary: "Remove all second factors and recovery codes of a user, and sign the user's browsers out"},
+func (a *API) factorRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/second-factor", Right: roles.AdminRead, Out: FactorRule{}, Handle: core.Show(a.factorRule),
+			Summary: "Whether roles need a second factor, and which accounts with a role have one"},
+		{Method: "POST", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{}, Params: []core.Param{core.WhatIf},
+			Summary: "Require a second factor for all roles in the console", Handle: a.setFactorRule},
+		{Method: "DELETE", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{}, Params: []core.Param{core.WhatIf},
+			Summary: "Stop requiring a second factor; whoever has one must still use it", Handle: a.setFactorRule},
+		{Method: "DELETE", Path: "/users/{user}/second-factors", Right: roles.UserChange, Out: FactorsReset{},
+			Params: []core.Param{core.WhatIf}, Handle: a.resetFactors,
+			Summary: "Remove all second factors and recovery codes of a user, and sign the user's browsers out"},
 	}
 }
 
@@ -45,11 +46,11 @@ func (a *API) setFactorRule(w http.ResponseWriter, r *http.Request) error {
 		return chat.Refuse(chat.CodeConflict,
 			"cannot require a second factor: nobody could enrol one, because this node has no signing_key")
 	}
-	o, err := a.origin(r, nil)
+	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
-	return a.submit(w, r, o, &chat.SetFactorRule{Required: required}, func(chat.Outcome) error {
+	return a.core.Submit(w, r, o, &chat.SetFactorRule{Required: required}, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.factorRule())
 	})
 }
@@ -59,11 +60,11 @@ func (a *API) resetFactors(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	o, err := a.origin(r, nil)
+	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
-	return a.submit(w, r, o, &chat.ResetFactors{User: user}, func(out chat.Outcome) error {
+	return a.core.Submit(w, r, o, &chat.ResetFactors{User: user}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, FactorsReset{User: user, Offset: out.Offset})
 	})
 }

@@ -3,13 +3,10 @@ package admin
 import (
 	"context"
 	"net/http"
-	"time"
 
 	"parley/log/event"
+	"parley/webfront/admin/internal/core"
 )
-
-// askAgain is how often the rights of a client that follows the log are checked while there are no events.
-const askAgain = time.Second
 
 // followed is the log for a client that follows it. It ends when the client's token expires or is revoked, or when its
 // role is removed; the client gets no event after that.
@@ -26,7 +23,7 @@ func (f followed) Read(from event.Offset, most int) ([]event.Envelope, error) {
 		err = f.api.Pool.Await(f.r.Context(), run[len(run)-1].Offset)
 	}
 	if err == nil {
-		err = inspectionOf(f.r).May()
+		err = core.InspectionOf(f.r).May()
 	}
 	if err != nil {
 		return nil, err
@@ -37,14 +34,14 @@ func (f followed) Read(from event.Offset, most int) ([]event.Envelope, error) {
 // WaitFor waits for an event while the client has the right to see it.
 func (f followed) WaitFor(ctx context.Context, at event.Offset) error {
 	for {
-		short, cancel := context.WithTimeout(ctx, askAgain)
+		short, cancel := context.WithTimeout(ctx, core.AskAgain)
 		err := f.Log.WaitFor(short, at)
 		over := short.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err == nil || !over {
 			return err
 		}
-		if err := inspectionOf(f.r).May(); err != nil {
+		if err := core.InspectionOf(f.r).May(); err != nil {
 			return err
 		}
 	}

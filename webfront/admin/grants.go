@@ -7,11 +7,12 @@ import (
 	"parley/internal/objects"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) grantRoutes() []route {
-	return []route{{method: "POST", path: "/policies/grant", right: roles.PolicyGrant, summary: "Grant a policy to users, to all of them or none",
-		in: GrantPolicy{}, out: Granted{}, params: []param{whatIf}, handle: withBody(a, a.grant)}}
+func (a *API) grantRoutes() []core.Route {
+	return []core.Route{{Method: "POST", Path: "/policies/grant", Right: roles.PolicyGrant, Summary: "Grant a policy to users, to all of them or none",
+		In: GrantPolicy{}, Out: Granted{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.grant)}}
 }
 
 func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *GrantPolicy) error {
@@ -33,7 +34,7 @@ func (a *API) grant(w http.ResponseWriter, r *http.Request, o chat.Origin, g *Gr
 		}
 		cmd.Users = append(cmd.Users, u)
 	}
-	return a.submit(w, r, o, cmd, func(out chat.Outcome) error {
+	return a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, Granted{Users: cmd.Users, Policy: cmd.Scope, Offset: out.Offset})
 	})
 }

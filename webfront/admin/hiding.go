@@ -10,6 +10,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/admin/internal/core"
 )
 
 // hiddenStay is part of the answer when messages are hidden.
@@ -19,7 +20,7 @@ const hiddenStay = "Nothing is erased: auditors, cases, exports and feeds still 
 // and replacement texts, which only the history has in the place of their messages.
 func (x *removal) hides(ctx context.Context, s *chat.State, from, to uint64) (reqs []chat.Request, err error) {
 	var all []event.Posting
-	for m, err := range x.a.messages(ctx, s, x.room.ID, from, to) {
+	for m, err := range x.a.core.Messages(ctx, s, x.room.ID, from, to) {
 		switch {
 		case err != nil:
 			return nil, err
@@ -32,14 +33,14 @@ func (x *removal) hides(ctx context.Context, s *chat.State, from, to uint64) (re
 	}
 	x.messages += len(all)
 	for list := range slices.Chunk(all, chat.MaxRemoved) {
-		o := part(x.o, fmt.Sprintf("hide %d to %d", list[0].Offset, list[len(list)-1].Offset))
+		o := core.PartOrigin(x.o, fmt.Sprintf("hide %d to %d", list[0].Offset, list[len(list)-1].Offset))
 		reqs = append(reqs, chat.Request{Origin: o, Command: &chat.HideMessages{Room: x.room.ID, Messages: list, Seen: s.Offset()}})
 	}
 	return reqs, nil
 }
 
 // hideMessages takes what a selection means away from users.
-func (a *API) hideMessages(w http.ResponseWriter, r *http.Request, x *removal, sel selection) error {
+func (a *API) hideMessages(w http.ResponseWriter, r *http.Request, x *removal, sel core.Selection) error {
 	x.hide, x.quotes = true, nil
 	return x.run(w, r, sel, func() error {
 		return answer.JSON(w, http.StatusOK, MessagesRemoved{Room: x.room.Info.Name, Messages: x.messages, Offset: x.offset, Note: hiddenStay})

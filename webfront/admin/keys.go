@@ -13,25 +13,17 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-// KeyRing has the keys of a node that can sign checkpoints.
-type KeyRing interface {
-	// Held returns the public keys of this node in the order of its file. Before the pool's first rotation the first
-	// one signs.
-	Held() ([]string, error)
-	// Vouch signs a rotation with both keys. It fails if this node does not have one of them.
-	Vouch(e event.SigningKeyRotated) (event.SigningKeyRotated, error)
-}
-
-func (a *API) keyRoutes() []route {
-	return []route{
-		{method: "GET", path: "/node/keys", right: roles.PoolRead, nodes: true, out: objects.NodeKeys{}, handle: a.nodeKeys,
-			summary: "Public keys with which the node that answers can sign checkpoints"},
-		{method: "GET", path: "/keys", right: roles.PoolRead, out: []objects.Key{}, handle: a.listKeys,
-			summary: "Present, replaced and available keys for signing checkpoints, and the nodes that have them"},
-		{method: "POST", path: "/keys", right: roles.KeyRotate, in: RotateKey{}, out: []objects.Key{}, params: []param{whatIf}, handle: withBody(a, a.rotateKey),
-			summary: "Replace the key that signs checkpoints; the node that answers must have both keys, the others the new one"},
+func (a *API) keyRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/node/keys", Right: roles.PoolRead, Nodes: true, Out: objects.NodeKeys{}, Handle: a.nodeKeys,
+			Summary: "Public keys with which the node that answers can sign checkpoints"},
+		{Method: "GET", Path: "/keys", Right: roles.PoolRead, Out: []objects.Key{}, Handle: a.listKeys,
+			Summary: "Present, replaced and available keys for signing checkpoints, and the nodes that have them"},
+		{Method: "POST", Path: "/keys", Right: roles.KeyRotate, In: RotateKey{}, Out: []objects.Key{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.rotateKey),
+			Summary: "Replace the key that signs checkpoints; the node that answers must have both keys, the others the new one"},
 	}
 }
 
@@ -52,7 +44,7 @@ func (a *API) nodeKeys(w http.ResponseWriter, _ *http.Request) error {
 
 // holders asks all nodes for their keys. silent are those that did not answer.
 func (a *API) holders(ctx context.Context) (all []objects.NodeKeys, silent []event.NodeID, err error) {
-	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
+	ctx, cancel := context.WithTimeout(ctx, core.RemoteTimeout)
 	defer cancel()
 	mine, err := a.held()
 	if err != nil {
@@ -97,7 +89,7 @@ func (a *API) listKeys(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) rotateKey(w http.ResponseWriter, r *http.Request, o chat.Origin, c *RotateKey) error {
 	if a.Keys == nil {
-		return a.noKey()
+		return a.core.NoKey()
 	}
 	if c.RevokedFrom != 0 && !c.Revoke {
 		return chat.Refuse(chat.CodeInvalid, "revoked_from can only be used together with revoke")
@@ -139,12 +131,7 @@ func (a *API) rotateKey(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	if e, err = a.Keys.Vouch(e); err != nil {
 		return chat.Refuse(chat.CodeConflict, "the signing key was not changed: %v", err)
 	}
-	return a.submit(w, r, o, &chat.RotateSigningKey{Rotation: e}, func(chat.Outcome) error { return a.listKeys(w, r) })
-}
-
-// noKey returns the error of a node that has no keys.
-func (a *API) noKey() error {
-	return chat.Refuse(chat.CodeNotFound, "node %s has no signing key: set signing_key in the configuration of every node, and give all nodes the same file", a.Options.Node)
+	return a.core.Submit(w, r, o, &chat.RotateSigningKey{Rotation: e}, func(chat.Outcome) error { return a.listKeys(w, r) })
 }
 
 // Keys asks another node for its keys.

@@ -15,40 +15,41 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 	"parley/webfront/past"
 )
 
 // progressEvery is the interval of progress lines in a long answer.
 const progressEvery = time.Second
 
-func (a *API) logRoutes() []route {
-	from := param{Name: "from", Kind: "integer", Doc: "first event offset"}
-	to := param{Name: "to", Kind: "integer", Doc: "last event offset"}
-	return []route{
-		{method: "GET", path: "/log/events", right: roles.LogRead, recorded: true, lines: true, handle: a.logEvents,
-			summary: "Events, one JSON object per line; if the rest cannot be read the last line is {problem}",
-			params: []param{from, to, {Name: "room", Many: true, Doc: "ma-chan URI, GUID, or a present or earlier name"}, {Name: "user", Many: true, Doc: "who acted, or wrote an imported message: an address, admin:NAME, node:NAME, or a name alone"},
+func (a *API) logRoutes() []core.Route {
+	from := core.Param{Name: "from", Kind: "integer", Doc: "first event offset"}
+	to := core.Param{Name: "to", Kind: "integer", Doc: "last event offset"}
+	return []core.Route{
+		{Method: "GET", Path: "/log/events", Right: roles.LogRead, Recorded: true, Lines: true, Handle: a.logEvents,
+			Summary: "Events, one JSON object per line; if the rest cannot be read the last line is {problem}",
+			Params: []core.Param{from, to, {Name: "room", Many: true, Doc: "ma-chan URI, GUID, or a present or earlier name"}, {Name: "user", Many: true, Doc: "who acted, or wrote an imported message: an address, admin:NAME, node:NAME, or a name alone"},
 				{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339; for an imported message also the time when it was posted"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339; as since"},
 				{Name: "reads", Kind: "boolean", Doc: "only events by which somebody saw messages or files or could see them, of the rooms if any are given: joined, parted, history_read, message_searched, file_downloaded, admin_read, feed_set. With from or since it begins with the joined of those who were in a room then, and the feed_set of the feeds. A parted with the reason node_lost stands for the node_lost or node_started that ended the session"},
 				{Name: "kind", Many: true, Doc: "only these kinds"}, {Name: "follow", Kind: "boolean", Doc: "continue with new events until the client disconnects or loses the right; without from only new events"}}},
-		{method: "GET", path: "/log/state", right: roles.LogRead, recorded: true, lines: true, handle: a.logState,
-			summary: "The pool at a time in the past: lines of progress {done, total}, then the pool, then a line for each room; with room only that room, with the users who could see it and its last messages",
-			params: []param{{Name: "at", Doc: "offset, or time in RFC 3339"}, {Name: "room", Doc: "ma-chan URI, GUID, or the name at that time"},
+		{Method: "GET", Path: "/log/state", Right: roles.LogRead, Recorded: true, Lines: true, Handle: a.logState,
+			Summary: "The pool at a time in the past: lines of progress {done, total}, then the pool, then a line for each room; with room only that room, with the users who could see it and its last messages",
+			Params: []core.Param{{Name: "at", Doc: "offset, or time in RFC 3339"}, {Name: "room", Doc: "ma-chan URI, GUID, or the name at that time"},
 				{Name: "messages", Kind: "integer", Doc: "number of last messages, 0 to 10000; default 25"}}},
-		{method: "GET", path: "/log/verify", right: roles.LogVerify, lines: true, out: VerifyResult{}, handle: a.logVerify,
-			params:  []param{from, to, {Name: "size", Kind: "integer", Many: true, Doc: "size of a checkpoint; the result then has the root of that many events"}},
-			summary: "Verify the log of the node that answers; answers with lines of progress, then the result or a problem"},
+		{Method: "GET", Path: "/log/verify", Right: roles.LogVerify, Lines: true, Out: VerifyResult{}, Handle: a.logVerify,
+			Params:  []core.Param{from, to, {Name: "size", Kind: "integer", Many: true, Doc: "size of a checkpoint; the result then has the root of that many events"}},
+			Summary: "Verify the log of the node that answers; answers with lines of progress, then the result or a problem"},
 	}
 }
 
 // logEvents streams events. With ?follow=true it continues until the client disconnects, loses the right (see
 // followed), or the node stops.
 func (a *API) logEvents(w http.ResponseWriter, r *http.Request) error {
-	v := queryOf(r)
+	v := core.QueryOf(r)
 	q := dump.Query{Rooms: v.Values["room"], Users: v.Values["user"], Kinds: v.Values["kind"], Follow: v.Get("follow") == "true", Reads: v.Get("reads") == "true",
-		Since: v.time("since"), Until: v.time("until"), From: v.offset("from"), To: v.offset("to"), Index: a.Index}
-	if v.err != nil {
-		return v.err
+		Since: v.Time("since"), Until: v.Time("until"), From: v.Offset("from"), To: v.Offset("to"), Index: a.Index}
+	if v.Err != nil {
+		return v.Err
 	}
 	if q.Follow && q.From == 0 {
 		q.From = a.Pool.Node().Committed + 1
@@ -57,19 +58,19 @@ func (a *API) logEvents(w http.ResponseWriter, r *http.Request) error {
 	if q.Follow {
 		src = followed{a.Log, a, r}
 	}
-	x := inspectionOf(r)
+	x := core.InspectionOf(r)
 	q.Before = func(e *event.Envelope) error { return x.Show(r.Context(), e) }
 	var asked *dump.Prepared
-	q.Widened = func() error { return a.recordPolled(r, asked.Disclosure()) }
+	q.Widened = func() error { return a.core.RecordPolled(r, asked.Disclosure()) }
 	asked, err := dump.Prepare(r.Context(), src, a.Pool.Node().Committed, q)
 	if err != nil {
 		return err
 	}
 	scope := asked.Disclosure()
-	if err := a.recordPolled(r, scope); err != nil {
+	if err := a.core.RecordPolled(r, scope); err != nil {
 		return err
 	}
-	warnOfEarlierOwners(w, a.Pool.State(), q.Users)
+	core.WarnOfEarlierOwners(w, a.Pool.State(), q.Users)
 	head := x.Offset()     // the answer ends with the record of this request, so all nodes give the same one
 	if !scope.HasTexts() { // the record may be an earlier one
 		head = a.Pool.Node().Committed
@@ -92,7 +93,7 @@ func (a *API) logEvents(w http.ResponseWriter, r *http.Request) error {
 	return s.End(err)
 }
 
-// logState applies the log up to a time, for at most maxRebuilds requests at once. It takes about a second for a million
+// logState applies the log up to a time, for at most MaxRebuilds requests at once. It takes about a second for a million
 // events.
 func (a *API) logState(w http.ResponseWriter, r *http.Request) error {
 	v := r.URL.Query()
@@ -109,7 +110,7 @@ func (a *API) logState(w http.ResponseWriter, r *http.Request) error {
 			return chat.Refuse(chat.CodeInvalid, "messages=%q is not a number from 0 to %d", t, past.MaxScreen)
 		}
 	}
-	done, err := a.rebuild()
+	done, err := a.core.AcquireReplaySlot()
 	if err != nil {
 		return err
 	}
@@ -119,20 +120,20 @@ func (a *API) logState(w http.ResponseWriter, r *http.Request) error {
 		scope.Messages = screen > 0
 		scope.Rooms = a.roomsCalled(r.Context(), room, at)
 	}
-	if err := a.recordRead(r, scope); err != nil {
+	if err := a.core.RecordRead(r, scope); err != nil {
 		return err
 	}
 	s := answer.NewStream(w)
 	state, err := past.State(r.Context(), a.Log, at, progressIn(s))
 	if err != nil {
-		return s.End(a.here(err))
+		return s.End(a.core.NameNodeIn(err))
 	}
 	if room == "" {
 		return s.End(past.Lines(state, s.Add))
 	}
 	if found, err := objects.FindRoom(state, room); err == nil && !scope.Covers(found.ID) {
 		scope.Rooms = []event.RoomID{found.ID}
-		if err := a.recordRead(r, scope); err != nil {
+		if err := a.core.RecordRead(r, scope); err != nil {
 			return s.End(err)
 		}
 	}
@@ -153,30 +154,6 @@ func (a *API) roomsCalled(ctx context.Context, name string, upTo event.Offset) [
 	return rooms
 }
 
-// rebuild takes one of the places for a past state, until done is called.
-func (a *API) rebuild() (done func(), err error) {
-	select {
-	case a.rebuilds <- struct{}{}:
-		return func() { <-a.rebuilds }, nil
-	default:
-		return nil, chat.Refuse(chat.CodeUnavailable, "this node is already building %d past states, which is the maximum: try again, or use another node", maxRebuilds)
-	}
-}
-
-// checkRange refuses the events from..to of a log that ends at head, if it does not have them all. to 0 means its end.
-func checkRange(from, to, head event.Offset) error {
-	switch {
-	case to != 0 && from > to:
-		return chat.Refuse(chat.CodeInvalid, "the range begins with event %d, which is after its end, event %d", from, to)
-	case from > head:
-		to = from
-	}
-	if to > head {
-		return chat.Refuse(chat.CodeInvalid, "event %d does not exist yet: the log ends at event %d", to, head)
-	}
-	return nil
-}
-
 // progressIn returns a function that writes a line of progress now and then.
 func progressIn(s *answer.Stream) func(done, total event.Offset) {
 	next := time.Now().Add(progressEvery)
@@ -189,11 +166,11 @@ func progressIn(s *answer.Stream) func(done, total event.Offset) {
 }
 
 func (a *API) logVerify(w http.ResponseWriter, r *http.Request) error {
-	v := queryOf(r)
-	from, to := v.events()
-	sizes := v.sizes("size")
-	if v.err != nil {
-		return v.err
+	v := core.QueryOf(r)
+	from, to := v.Events()
+	sizes := v.Sizes("size")
+	if v.Err != nil {
+		return v.Err
 	}
 	if len(sizes) > 0 {
 		if err := a.reach(r.Context(), event.Offset(slices.Max(sizes))); err != nil {
@@ -208,22 +185,13 @@ func (a *API) logVerify(w http.ResponseWriter, r *http.Request) error {
 	if err == nil {
 		return s.Object(res)
 	}
-	return s.End(a.here(err))
-}
-
-// here names this node in an error of its log: the user may have asked any node of the pool.
-func (a *API) here(err error) error {
-	node := a.Pool.Node().Node
-	if errors.Is(err, event.ErrCorrupt) {
-		return fmt.Errorf("the log of node %s is damaged (docs/runbook.md, A damaged data directory): %w", node, err)
-	}
-	return fmt.Errorf("%s: %w", node, err)
+	return s.End(a.core.NameNodeIn(err))
 }
 
 // Verify verifies the events from..to of a log whose committed head is head. With from 0 and to 0 it verifies
 // everything, including uncommitted entries. It is also used for stopped directories.
 func Verify(ctx context.Context, l Log, head, from, to event.Offset, progress func(done, total event.Offset)) (VerifyResult, error) {
-	if err := checkRange(from, to, head); err != nil {
+	if err := core.CheckRange(from, to, head); err != nil {
 		return VerifyResult{}, err
 	}
 	if err := l.Verify(ctx, from, to, progress); err != nil {

@@ -9,6 +9,7 @@ import (
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/desk"
 )
 
@@ -18,9 +19,9 @@ type listing struct {
 	only   chat.Room // the room that the request names, if it names one
 	search bool      // the words are those of a search, and not a filter
 
-	own           selection      // what the people whom the request names have written
+	own           core.Selection // what the people whom the request names have written
 	conversations []event.RoomID // their direct conversations, ascending, if the request asks for them
-	anybody       selection      // what is selected in these
+	anybody       core.Selection // what is selected in these
 }
 
 func (l *listing) rooms() iter.Seq[chat.Room] {
@@ -38,7 +39,7 @@ func (l *listing) roomIDs() []event.RoomID {
 	return []event.RoomID{l.only.ID}
 }
 
-func (l *listing) selectionIn(room event.RoomID) *selection {
+func (l *listing) selectionIn(room event.RoomID) *core.Selection {
 	if _, direct := slices.BinarySearch(l.conversations, room); direct {
 		return &l.anybody
 	}
@@ -51,27 +52,27 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	if err != nil {
 		return err
 	}
-	people, err := a.selectPeople(w, r, l.state, q.UserURI)
+	people, err := a.core.SelectPeople(w, r, l.state, q.UserURI)
 	if err != nil {
 		return err
 	}
-	warnOfStrangers(w, l.state, people.People)
+	core.WarnOfStrangers(w, l.state, people.People)
 	q.UserURI = nil
 	if l.anybody, err = selectionOf(&q, w, l.state, l.only); err != nil {
 		return err
 	}
-	l.own, l.conversations = l.anybody, among(people.Conversations, l.roomIDs())
-	l.own.query.Authors = people.People
+	l.own, l.conversations = l.anybody, core.Among(people.Conversations, l.roomIDs())
+	l.own.Query.Authors = people.People
 
-	scope := filterScope(l.state, l.own.query, l.only.ID)
-	scope.MessageID, scope.Conversations = l.own.id, l.conversations
+	scope := core.FilterScope(l.state, l.own.Query, l.only.ID)
+	scope.MessageID, scope.Conversations = l.own.Id, l.conversations
 	scope.Details = l.search // it shows, or at least counts, the names and topics that match
-	if err := a.recordRead(r, scope); err != nil {
+	if err := a.core.RecordRead(r, scope); err != nil {
 		return err
 	}
 	if l.search {
-		l.own.asUsers()
-		l.anybody.asUsers()
+		l.own.AsUsers()
+		l.anybody.AsUsers()
 	}
 	if len(l.conversations) > 0 {
 		if err := a.narrow(r.Context(), l.state, &l.anybody, q.Filter, l.conversations); err != nil {
@@ -83,22 +84,22 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 
 // matchingTexts returns the texts beside messages that a search selects, oldest first.
 func (a *API) matchingTexts(ctx context.Context, l *listing) ([]desk.OtherText, error) {
-	d := a.desk()
+	d := a.core.Desk()
 	d.State = l.state
-	texts, err := a.otherTexts(ctx, d, l.roomIDs())
-	own, anybody := l.own.filter(l.state), l.anybody.filter(l.state)
+	texts, err := a.core.OtherTexts(ctx, d, l.roomIDs())
+	own, anybody := l.own.Filter(l.state), l.anybody.Filter(l.state)
 	return slices.DeleteFunc(texts, func(t desk.OtherText) bool {
 		filter := own
 		if l.selectionIn(t.Room) == &l.anybody {
 			filter = anybody
 		}
-		return !filter.Means(t.Author, t.Written, t.Texts...) || !l.own.has(t.Texts)
+		return !filter.Means(t.Author, t.Written, t.Texts...) || !l.own.Has(t.Texts)
 	}), err
 }
 
 // showMessages answers with a line for each message that a request selects. A search can add other texts.
 func (a *API) showMessages(w http.ResponseWriter, r *http.Request, l *listing) error {
-	limit, err := limitOf(r.URL.Query())
+	limit, err := core.LimitOf(r.URL.Query())
 	if err != nil {
 		return err
 	}
@@ -111,8 +112,8 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, l *listing) e
 			return err
 		}
 	}
-	if r.URL.Query().Get(allTexts.Name) != "true" {
-		warnOfOtherTexts(w, len(others))
+	if r.URL.Query().Get(core.AllTexts.Name) != "true" {
+		core.WarnOfOtherTexts(w, len(others))
 		others = nil
 	}
 	out, sent := answer.NewStream(w), 0
@@ -137,7 +138,7 @@ func (a *API) linesOf(ctx context.Context, l *listing, others []desk.OtherText) 
 	}
 	return func(yield func(any, error) bool) {
 		// flush yields the other texts of a room that are older than a message; nil: all.
-		flush := func(room event.RoomID, m *found) bool {
+		flush := func(room event.RoomID, m *core.StoredMessage) bool {
 			for len(pending[room]) > 0 && (m == nil || pending[room][0].Written <= m.At) {
 				if !yield(showOtherText(l.state, &pending[room][0]), nil) {
 					return false
@@ -169,15 +170,15 @@ func (a *API) linesOf(ctx context.Context, l *listing, others []desk.OtherText) 
 }
 
 // selectedIn returns the selected messages of a room, in the order of posting.
-func (a *API) selectedIn(ctx context.Context, l *listing, room chat.Room) iter.Seq2[found, error] {
+func (a *API) selectedIn(ctx context.Context, l *listing, room chat.Room) iter.Seq2[core.StoredMessage, error] {
 	sel := l.selectionIn(room.ID)
-	if sel.among != nil && sel.among[room.ID] == nil {
-		return func(func(found, error) bool) {}
+	if sel.Among != nil && sel.Among[room.ID] == nil {
+		return func(func(core.StoredMessage, error) bool) {}
 	}
-	return sel.of(l.state, a.byTime(ctx, l.state, room, *sel))
+	return sel.Of(l.state, a.core.ByTime(ctx, l.state, room, *sel))
 }
 
-func (a *API) messageLine(ctx context.Context, l *listing, room *chat.Room, m *found) (any, error) {
+func (a *API) messageLine(ctx context.Context, l *listing, room *chat.Room, m *core.StoredMessage) (any, error) {
 	shown := showMessage(chat.RoomURI(l.state.Domain(), room.ID), m)
 	err := a.annotate(ctx, l.state, room.ID, &shown)
 	if !l.search {

@@ -18,16 +18,17 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
+	"parley/webfront/admin/internal/core"
 )
 
 // digestWithin is how long a node waits to reach an offset.
 const digestWithin = 5 * time.Second
 
 func (a *API) getDigest(w http.ResponseWriter, r *http.Request) error {
-	v := queryOf(r)
-	at := v.offset("at")
-	if v.err != nil {
-		return v.err
+	v := core.QueryOf(r)
+	at := v.Offset("at")
+	if v.Err != nil {
+		return v.Err
 	}
 	if at == 0 {
 		return chat.Refuse(chat.CodeInvalid, "parameter at: the offset of an event is required")
@@ -148,3 +149,11 @@ type statusError struct {
 }
 
 func (e *statusError) Error() string { return fmt.Sprintf("node %s answers %s", e.node, e.status) }
+
+// PeerFeeds returns a function for FeedOps.Remote. client is as for Peers.
+func PeerFeeds(client func(node string) *tls.Config) func(context.Context, Member) ([]FeedStatus, error) {
+	nodes := NewNodes(client)
+	return func(ctx context.Context, m Member) (out []FeedStatus, err error) {
+		return out, nodes.askUpTo(ctx, m, "/node/feeds", nil, 1<<20, &out)
+	}
+}

@@ -12,17 +12,15 @@ import (
 	"parley/internal/walls"
 	"parley/log/event"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) overviewRoutes() []route {
-	return []route{
-		{method: "GET", path: "/findings", right: roles.PoolRead, summary: "What parley doctor finds, with what to do", out: []Finding{}, handle: a.getFindings},
-		{method: "GET", path: "/pulse", right: roles.PoolRead, out: []Minute{}, handle: show(a.minutes),
-			summary: "Posts, waits and people of the last hour, by minute, since the node that answers has started"},
-		{method: "GET", path: "/upkeep", right: roles.PoolRead, summary: "The last backup and drill", out: Upkeep{}, handle: a.getUpkeep},
-		{method: "GET", path: "/compliance-overview", right: roles.HoldRead, out: ComplianceOverview{},
-			handle:  a.getComplianceOverview,
-			summary: "Approvals, open requests, legal holds, and categories without archive or minimum retention"},
+func (a *API) overviewRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/findings", Right: roles.PoolRead, Summary: "What parley doctor finds, with what to do", Out: []Finding{}, Handle: a.getFindings},
+		{Method: "GET", Path: "/pulse", Right: roles.PoolRead, Out: []Minute{}, Handle: core.Show(a.minutes),
+			Summary: "Posts, waits and people of the last hour, by minute, since the node that answers has started"},
+		{Method: "GET", Path: "/upkeep", Right: roles.PoolRead, Summary: "The last backup and drill", Out: Upkeep{}, Handle: a.getUpkeep},
 	}
 }
 
@@ -34,12 +32,12 @@ func (a *API) getFindings(w http.ResponseWriter, r *http.Request) error {
 	var feeds []FeedStatus
 	var wg sync.WaitGroup
 	wg.Go(func() { nodes = a.statuses(r.Context()) })
-	wg.Go(func() { feeds = append([]FeedStatus{}, a.feedList(r.Context())...) })
+	wg.Go(func() { feeds = append([]FeedStatus{}, a.core.FeedList(r.Context())...) })
 	machines := a.machines(r.Context())
 	wg.Wait()
 	found := a.Examine(nodes, machines, feeds)
 	found = append(found, a.upgradeFindings(r, nodes)...)
-	if callerOf(r).may(roles.WallRead) == nil {
+	if core.CallerOf(r).May(roles.WallRead) == nil {
 		for _, x := range walls.Findings(walls.List(a.Pool.State(), walls.Few)) {
 			found = append(found, Finding{Check: "walls", OK: x.OK, Text: x.Text})
 		}

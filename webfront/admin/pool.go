@@ -21,55 +21,56 @@ import (
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 	"parley/projections/history"
+	"parley/webfront/admin/internal/core"
 )
 
 //go:embed openapi.yaml
 var openAPI []byte
 
-func (a *API) poolRoutes() []route {
-	return []route{
-		{method: "GET", path: "/openapi.yaml", right: anyAdmin, early: true, summary: "This description", handle: a.getOpenAPI},
-		{method: "GET", path: "/self", right: anyAdmin, summary: "The caller and the allowed actions", out: Self{}, handle: a.getSelf},
-		{method: "GET", path: "/node", right: roles.PoolRead, early: true, nodes: true, out: NodeStatus{}, handle: a.getNode,
-			summary: "Status of the node that answers; other nodes may use it with their certificate",
-			params:  []param{{Name: "applied", Kind: "integer", Doc: "answer when the node has applied the event at this offset, or after 10 s"}}},
-		{method: "GET", path: "/node/digest", right: roles.PoolRead, early: true, nodes: true, out: Digest{}, handle: a.getDigest,
-			summary: "Chain value and hash of the state at an offset, on the node that answers; they are equal on all nodes",
-			params:  []param{{Name: "at", Kind: "integer", Doc: "offset; the answer waits up to 5 s for it. If the state is already beyond it, or does not reach it, the answer has no state; in the second case it has an earlier offset"}}},
-		{method: "GET", path: "/node/guesses", right: roles.PoolRead, early: true, nodes: true, out: []passwords.Guess{}, handle: a.getGuesses,
-			summary: "Wrong passwords that the node which answers has counted in the last minutes, so that all nodes slow down guessing"},
-		{method: "GET", path: "/node/attempts", right: roles.PoolRead, nodes: true,
-			out: lockout.History{}, handle: a.getAttempts,
-			summary: "Wrong passwords of an account that this node has sent to Active Directory, to avoid a lockout",
-			params:  []param{{Name: "id", Kind: "string", Doc: "id of the account"}}},
-		{method: "GET", path: "/node/machine", right: roles.PoolRead, nodes: true, out: Machine{}, handle: a.getMachine,
-			summary: "Clock, disk, certificate and unusual settings of the node that answers"},
-		{method: "GET", path: "/machines", right: roles.PoolRead, out: []Machine{}, handle: a.listMachines, summary: "The same of all nodes; one that does not answer within 5 s has an error"},
-		{method: "GET", path: "/pool", right: roles.PoolRead, summary: "Domain, address, site and leader of the pool", out: PoolInfo{}, params: []param{poolParam}, handle: show(a.poolInfo)},
-		{method: "PATCH", path: "/pool", right: roles.PoolChange, summary: "Set the site of the pool", in: PoolChange{}, out: PoolInfo{}, params: []param{whatIf}, handle: withBody(a, a.setPool)},
-		{method: "GET", path: "/status", right: roles.PoolRead, early: true, summary: "Status of all nodes; one that does not answer within 2 s is down", out: []NodeStatus{}, handle: a.getStatus},
-		{method: "GET", path: "/active-servers", right: roles.PoolRead, summary: "Nodes that accept new connections", out: ActiveServers{}, params: []param{poolParam}, handle: show(a.activeServers)},
-		{method: "PATCH", path: "/active-servers", right: roles.PoolChange, in: ActiveServersChange{}, out: ActiveServers{}, params: []param{whatIf}, handle: withBody(a, a.setActive),
-			summary: "Set the nodes that accept new connections; the others keep those they have"},
-		{method: "POST", path: "/members", right: roles.PoolChange, only: theLeader, in: AddMember{}, out: MemberChanged{}, params: []param{whatIf}, handle: a.addMember,
-			summary: "Add a node as a standby or as a voter; a voter gets its vote after it has caught up"},
-		{method: "DELETE", path: "/members/{member}", right: roles.PoolChange, only: theLeader, out: MemberChanged{}, params: []param{whatIf}, handle: a.removeMember, summary: "Remove a node"},
-		{method: "POST", path: "/members/{member}/promote", right: roles.PoolChange, only: theLeader, out: MemberChanged{}, params: []param{whatIf}, handle: a.toMember("promote", Pool.Promote),
-			summary: "Make a standby a voter; waits until it has caught up"},
-		{method: "POST", path: "/members/{member}/demote", right: roles.PoolChange, only: theLeader, out: MemberChanged{}, params: []param{whatIf}, handle: a.toMember("demote", Pool.Demote),
-			summary: "Make a voter a standby; refused if the other voters need it"},
-		{method: "POST", path: "/members/{member}/drain", right: roles.PoolChange, only: thatNode, out: MemberChanged{}, params: []param{whatIf}, handle: a.drainMember,
-			summary: "Make a node hand its clients and the leadership over to the others; the answer comes when it has none left"},
-		{method: "DELETE", path: "/members/{member}/drain", right: roles.PoolChange, only: thatNode, out: MemberChanged{}, params: []param{whatIf}, handle: a.resumeMember,
-			summary: "Make a drained node accept clients again"},
-		{method: "POST", path: "/members/{member}/shed", right: roles.PoolChange, only: thatNode, in: Shed{}, out: MemberChanged{}, params: []param{whatIf}, handle: a.shedClients,
-			summary: "Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do"},
-		{method: "POST", path: "/members/{member}/restart", right: roles.PoolChange, only: thatNode, out: MemberChanged{}, params: []param{whatIf}, handle: a.restartMember,
-			summary: "Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too"},
-		{method: "POST", path: "/leader", right: roles.PoolChange, only: theLeader, in: Transfer{}, out: MemberChanged{}, params: []param{whatIf}, handle: a.transfer, summary: "Transfer the leadership"},
-		{method: "GET", path: "/projections", right: roles.ProjectionRead, early: true, summary: "Projections on the node that answers", out: []ProjectionStatus{}, handle: show(a.projections)},
-		{method: "POST", path: "/projections/{projection}/rebuild", right: roles.ProjectionRebuild, out: ProjectionStatus{}, handle: a.rebuildProjection,
-			summary: "Make a projection of the node that answers again from the log; the present data is used until the new data is complete"},
+func (a *API) poolRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/openapi.yaml", Right: core.AnyAdmin, Early: true, Summary: "This description", Handle: a.getOpenAPI},
+		{Method: "GET", Path: "/self", Right: core.AnyAdmin, Summary: "The caller and the allowed actions", Out: Self{}, Handle: a.getSelf},
+		{Method: "GET", Path: "/node", Right: roles.PoolRead, Early: true, Nodes: true, Out: NodeStatus{}, Handle: a.getNode,
+			Summary: "Status of the node that answers; other nodes may use it with their certificate",
+			Params:  []core.Param{{Name: "applied", Kind: "integer", Doc: "answer when the node has applied the event at this offset, or after 10 s"}}},
+		{Method: "GET", Path: "/node/digest", Right: roles.PoolRead, Early: true, Nodes: true, Out: Digest{}, Handle: a.getDigest,
+			Summary: "Chain value and hash of the state at an offset, on the node that answers; they are equal on all nodes",
+			Params:  []core.Param{{Name: "at", Kind: "integer", Doc: "offset; the answer waits up to 5 s for it. If the state is already beyond it, or does not reach it, the answer has no state; in the second case it has an earlier offset"}}},
+		{Method: "GET", Path: "/node/guesses", Right: roles.PoolRead, Early: true, Nodes: true, Out: []passwords.Guess{}, Handle: a.getGuesses,
+			Summary: "Wrong passwords that the node which answers has counted in the last minutes, so that all nodes slow down guessing"},
+		{Method: "GET", Path: "/node/attempts", Right: roles.PoolRead, Nodes: true,
+			Out: lockout.History{}, Handle: a.getAttempts,
+			Summary: "Wrong passwords of an account that this node has sent to Active Directory, to avoid a lockout",
+			Params:  []core.Param{{Name: "id", Kind: "string", Doc: "id of the account"}}},
+		{Method: "GET", Path: "/node/machine", Right: roles.PoolRead, Nodes: true, Out: Machine{}, Handle: a.getMachine,
+			Summary: "Clock, disk, certificate and unusual settings of the node that answers"},
+		{Method: "GET", Path: "/machines", Right: roles.PoolRead, Out: []Machine{}, Handle: a.listMachines, Summary: "The same of all nodes; one that does not answer within 5 s has an error"},
+		{Method: "GET", Path: "/pool", Right: roles.PoolRead, Summary: "Domain, address, site and leader of the pool", Out: PoolInfo{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.poolInfo)},
+		{Method: "PATCH", Path: "/pool", Right: roles.PoolChange, Summary: "Set the site of the pool", In: PoolChange{}, Out: PoolInfo{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setPool)},
+		{Method: "GET", Path: "/status", Right: roles.PoolRead, Early: true, Summary: "Status of all nodes; one that does not answer within 2 s is down", Out: []NodeStatus{}, Handle: a.getStatus},
+		{Method: "GET", Path: "/active-servers", Right: roles.PoolRead, Summary: "Nodes that accept new connections", Out: ActiveServers{}, Params: []core.Param{core.PoolParam}, Handle: core.Show(a.activeServers)},
+		{Method: "PATCH", Path: "/active-servers", Right: roles.PoolChange, In: ActiveServersChange{}, Out: ActiveServers{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setActive),
+			Summary: "Set the nodes that accept new connections; the others keep those they have"},
+		{Method: "POST", Path: "/members", Right: roles.PoolChange, Only: core.TheLeader, In: AddMember{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.addMember,
+			Summary: "Add a node as a standby or as a voter; a voter gets its vote after it has caught up"},
+		{Method: "DELETE", Path: "/members/{member}", Right: roles.PoolChange, Only: core.TheLeader, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.removeMember, Summary: "Remove a node"},
+		{Method: "POST", Path: "/members/{member}/promote", Right: roles.PoolChange, Only: core.TheLeader, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("promote", Pool.Promote),
+			Summary: "Make a standby a voter; waits until it has caught up"},
+		{Method: "POST", Path: "/members/{member}/demote", Right: roles.PoolChange, Only: core.TheLeader, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.toMember("demote", Pool.Demote),
+			Summary: "Make a voter a standby; refused if the other voters need it"},
+		{Method: "POST", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.drainMember,
+			Summary: "Make a node hand its clients and the leadership over to the others; the answer comes when it has none left"},
+		{Method: "DELETE", Path: "/members/{member}/drain", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.resumeMember,
+			Summary: "Make a drained node accept clients again"},
+		{Method: "POST", Path: "/members/{member}/shed", Right: roles.PoolChange, Only: core.ThatNode, In: Shed{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.shedClients,
+			Summary: "Make a node send some of its SIP clients to the others; it accepts no new ones for 10 s while the others do"},
+		{Method: "POST", Path: "/members/{member}/restart", Right: roles.PoolChange, Only: core.ThatNode, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.restartMember,
+			Summary: "Restart a node; refused if the pool needs it, or if it would not start again, which what_if checks too"},
+		{Method: "POST", Path: "/leader", Right: roles.PoolChange, Only: core.TheLeader, In: Transfer{}, Out: MemberChanged{}, Params: []core.Param{core.WhatIf}, Handle: a.transfer, Summary: "Transfer the leadership"},
+		{Method: "GET", Path: "/projections", Right: roles.ProjectionRead, Early: true, Summary: "Projections on the node that answers", Out: []ProjectionStatus{}, Handle: core.Show(a.projections)},
+		{Method: "POST", Path: "/projections/{projection}/rebuild", Right: roles.ProjectionRebuild, Out: ProjectionStatus{}, Handle: a.rebuildProjection,
+			Summary: "Make a projection of the node that answers again from the log; the present data is used until the new data is complete"},
 	}
 }
 
@@ -89,7 +90,7 @@ func (a *API) setPool(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	if c.Site == nil {
 		return chat.Refuse(chat.CodeInvalid, "nothing to change; give site")
 	}
-	return a.submit(w, r, o, &chat.PlacePool{Site: objects.Lower(*c.Site)}, func(chat.Outcome) error {
+	return a.core.Submit(w, r, o, &chat.PlacePool{Site: objects.Lower(*c.Site)}, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.poolInfo())
 	})
 }
@@ -132,7 +133,7 @@ func (a *API) setActive(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	if len(nodes) == len(a.Pool.Members()) {
 		nodes = nil // all, including nodes that are added later
 	}
-	return a.submit(w, r, o, &chat.SetActiveServers{Nodes: nodes}, func(chat.Outcome) error {
+	return a.core.Submit(w, r, o, &chat.SetActiveServers{Nodes: nodes}, func(chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, a.activeServers())
 	})
 }
@@ -150,10 +151,10 @@ func leaderOf(ms []Member) Member {
 const awaitWithin = 10 * time.Second
 
 func (a *API) getNode(w http.ResponseWriter, r *http.Request) error {
-	v := queryOf(r)
-	at := v.offset("applied")
-	if v.err != nil {
-		return v.err
+	v := core.QueryOf(r)
+	at := v.Offset("applied")
+	if v.Err != nil {
+		return v.Err
 	}
 	if at > 0 {
 		ctx, cancel := context.WithTimeout(r.Context(), awaitWithin)
@@ -174,9 +175,6 @@ func (a *API) node(ctx context.Context) NodeStatus {
 	return a.Pool.Node()
 }
 
-// remoteTimeout is how long to wait for the status of another node.
-const remoteTimeout = 2 * time.Second
-
 func (a *API) getStatus(w http.ResponseWriter, r *http.Request) error {
 	all := a.statuses(r.Context())
 	if !slices.ContainsFunc(all, func(n NodeStatus) bool { return n.Node == a.Options.Node }) {
@@ -189,7 +187,7 @@ func (a *API) getStatus(w http.ResponseWriter, r *http.Request) error {
 
 // statuses asks all nodes for their status, because only a node knows how far it is.
 func (a *API) statuses(ctx context.Context) []NodeStatus {
-	ctx, cancel := context.WithTimeout(ctx, remoteTimeout)
+	ctx, cancel := context.WithTimeout(ctx, core.RemoteTimeout)
 	defer cancel()
 	members := a.Pool.Members()
 	out := make([]NodeStatus, len(members))
@@ -285,7 +283,7 @@ func (a *API) removeMember(w http.ResponseWriter, r *http.Request) error {
 }
 
 // toMember returns the handler that lets the leader do something to the node in the path.
-func (a *API) toMember(action string, do func(Pool, context.Context, event.NodeID) error) handler {
+func (a *API) toMember(action string, do func(Pool, context.Context, event.NodeID) error) core.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		id, err := a.member(r)
 		if err != nil {
@@ -332,7 +330,7 @@ func (a *API) change(w http.ResponseWriter, r *http.Request, action string, id e
 // changeMember is change with the beginning of the answer.
 func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberChanged, do func(context.Context) error) error {
 	action, id := out.Action, out.Node
-	if asksWhatIf(r) {
+	if core.AsksWhatIf(r) {
 		out.WhatIf = true
 		return answer.JSON(w, http.StatusOK, out)
 	}
@@ -340,14 +338,14 @@ func (a *API) changeMember(w http.ResponseWriter, r *http.Request, out MemberCha
 	if errors.Is(err, ErrNotLeader) {
 		l := leaderOf(a.Pool.Members())
 		if l.ID != "" && l.ID != a.Options.Node && l.HTTPS != "" {
-			a.passOn(w, r, l)
+			a.core.PassOn(w, r, l)
 			return nil
 		}
 	}
 	if err != nil {
 		return err
 	}
-	a.Logger.Info("membership changed", keyAction, action, keyNode, id, keyAdmin, callerOf(r).who)
+	a.Logger.Info("membership changed", core.KeyAction, action, core.KeyNode, id, core.KeyAdmin, core.CallerOf(r).Who)
 	for _, m := range a.Pool.Members() {
 		if (action == "remove" || action == "demote") && m.ID != id && (m.State == StateLeader || m.State == StateVoter) {
 			out.Voters++
@@ -373,7 +371,7 @@ func (a *API) onMember(w http.ResponseWriter, r *http.Request, action string, do
 		case m.HTTPS == "":
 			return chat.Refuse(chat.CodeUnavailable, "%s has not contacted %s yet; send the request to %[1]s itself", id, a.Options.Node)
 		default:
-			a.passOn(w, r, m)
+			a.core.PassOn(w, r, m)
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
+	"parley/webfront/admin/internal/core"
 	"parley/webfront/transfer"
 )
 
@@ -69,14 +71,14 @@ func (x *removal) hits(ctx context.Context, query event.Query, before event.Offs
 	if len(x.keeping) == 0 {
 		return nil, nil
 	}
-	sel := selection{query: query}
-	sel.asUsers()
+	sel := core.Selection{Query: query}
+	sel.AsUsers()
 	if err := x.a.narrow(ctx, x.s, &sel, query.Text, nil); err != nil {
 		return nil, err
 	}
 	for _, id := range x.keeping {
 		room, _ := x.s.Room(id)
-		for m, err := range x.a.find(ctx, x.s, room, sel) {
+		for m, err := range x.a.core.Find(ctx, x.s, room, sel) {
 			if err != nil {
 				return nil, err
 			}
@@ -89,7 +91,7 @@ func (x *removal) hits(ctx context.Context, query event.Query, before event.Offs
 	return out, nil
 }
 
-func firstVersion(m *found) uint64 {
+func firstVersion(m *core.StoredMessage) uint64 {
 	if m.Replaces.Any() {
 		return m.Replaces.Original()
 	}
@@ -97,22 +99,22 @@ func firstVersion(m *found) uint64 {
 }
 
 // choose reads the selected messages.
-func (x *removal) choose(ctx context.Context, sel selection) error {
+func (x *removal) choose(ctx context.Context, sel core.Selection) error {
 	keeps, correctable := x.s.Keeps(x.room.ID), x.a.Now()-event.Time(chat.CorrectWithin)
-	filter := sel.filter(x.s)
-	for m, err := range x.a.find(ctx, x.s, x.room, sel) {
+	filter := sel.Filter(x.s)
+	for m, err := range x.a.core.Find(ctx, x.s, x.room, sel) {
 		if err != nil {
 			return err
 		}
 		if _, asked := slices.BinarySearchFunc(x.only, m.ID, func(r event.MessageRef, id uint64) int { return cmp.Compare(r.MessageID, id) }); x.only != nil && !asked {
 			continue
 		}
-		if sel.query.Text != "" && !filter.HasSigns(match.Texts(m.Title, m.Text, m.RTF, m.Links)...) {
+		if sel.Query.Text != "" && !filter.HasSigns(match.Texts(m.Title, m.Text, m.RTF, m.Links)...) {
 			x.spared++
 			continue
 		}
 		if x.whole != nil {
-			if m.unlogged && slices.ContainsFunc(keeps, func(k event.Keep) bool { return k.Covers(m.Offset, m.By, m.At) }) {
+			if m.Unlogged && slices.ContainsFunc(keeps, func(k event.Keep) bool { return k.Covers(m.Offset, m.By, m.At) }) {
 				x.left++
 				continue
 			}
@@ -135,7 +137,7 @@ func (x *removal) choose(ctx context.Context, sel selection) error {
 	return nil
 }
 
-func (x *removal) take(ctx context.Context, m *found) error {
+func (x *removal) take(ctx context.Context, m *core.StoredMessage) error {
 	if x.messages++; x.quotes == nil {
 		return nil
 	}
@@ -152,7 +154,7 @@ func (x *removal) lists(ctx context.Context, s *chat.State, from, to uint64) (re
 	var held chat.Held
 	var early chat.Early
 	keeps, periods, now, n := s.Keeps(x.room.ID), s.Shortest(x.room.ID), x.a.Now(), 0
-	for m, err := range x.a.messages(ctx, s, x.room.ID, from, to) {
+	for m, err := range x.a.core.Messages(ctx, s, x.room.ID, from, to) {
 		if err != nil {
 			return nil, err
 		}
@@ -173,7 +175,7 @@ func (x *removal) lists(ctx context.Context, s *chat.State, from, to uint64) (re
 		early.Look(periods, ref, m.At, now)
 	}
 	for _, c := range parts {
-		reqs = append(reqs, chat.Request{Origin: part(x.o, fmt.Sprintf("%d to %d", c.Messages[0].Offset, c.Messages[len(c.Messages)-1].Offset)), Command: c})
+		reqs = append(reqs, chat.Request{Origin: core.PartOrigin(x.o, fmt.Sprintf("%d to %d", c.Messages[0].Offset, c.Messages[len(c.Messages)-1].Offset)), Command: c})
 	}
 	return reqs, cmp.Or(early.Refusal("remove messages of room", x.room.ID), held.Refusal("remove messages of room", x.room.ID))
 }
@@ -182,7 +184,7 @@ func (x *removal) erasing(commands []*chat.EraseTexts) (reqs []chat.Request) {
 	o := x.o
 	o.Reason = "" // it stands with the removal of the messages
 	for _, c := range commands {
-		reqs = append(reqs, chat.Request{Origin: part(o, fmt.Sprint("texts ", c.Events)), Command: c})
+		reqs = append(reqs, chat.Request{Origin: core.PartOrigin(o, fmt.Sprint("texts ", c.Events)), Command: c})
 	}
 	return reqs
 }
@@ -191,7 +193,7 @@ func (x *removal) erasing(commands []*chat.EraseTexts) (reqs []chat.Request) {
 //
 // The words of other events go first, because only the messages tell which they are: a removal that is cut short can be
 // repeated.
-func (x *removal) run(w http.ResponseWriter, r *http.Request, sel selection, done func() error) error {
+func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection, done func() error) error {
 	ctx := r.Context()
 	if err := x.choose(ctx, sel); err != nil {
 		return err
@@ -233,14 +235,14 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel selection, don
 	if x.approval != nil {
 		reqs, words, second = []chat.Request{x.approval(append(words, reqs...))}, nil, false
 	}
-	if asksWhatIf(r) {
-		return x.a.foresee(ctx, w, append(reqs, words...)...)
+	if core.AsksWhatIf(r) {
+		return x.a.core.Foresee(ctx, w, append(reqs, words...)...)
 	}
 	if second {
-		return x.a.ask(ctx, w, x.o, commandsOf(reqs)...)
+		return x.a.core.Ask(ctx, w, x.o, commandsOf(reqs)...)
 	}
 	for _, req := range words {
-		if _, err := x.a.persist(ctx, req); err != nil {
+		if _, err := x.a.core.Persist(ctx, req); err != nil {
 			return err
 		}
 	}
@@ -258,14 +260,14 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel selection, don
 		read = now.LastMessage
 	}
 	x.leftovers(ctx)
-	x.a.confirmed(ctx, w, x.offset)
+	x.a.core.Confirmed(ctx, w, x.offset)
 	return done()
 }
 
 func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 	removed := 0
 	for _, req := range reqs {
-		res, err := x.a.persist(ctx, req)
+		res, err := x.a.core.Persist(ctx, req)
 		if err != nil && removed > 0 {
 			return transfer.Stopped("removal", removed, x.messages, "messages", err)
 		}
@@ -284,7 +286,7 @@ func (x *removal) submit(ctx context.Context, reqs []chat.Request) error {
 }
 
 // warn tells what stays, though the administrator may expect it to go.
-func (x *removal) warn(w http.ResponseWriter, sel selection, kept traces.Kept) {
+func (x *removal) warn(w http.ResponseWriter, sel core.Selection, kept traces.Kept) {
 	if x.s.Began(&x.o) {
 		w.Header().Add(WarningHeader, "this request was carried out before, and the answer counts only what was left; the events messages_removed in the log list all that it removed")
 	}
@@ -304,7 +306,7 @@ func (x *removal) warn(w http.ResponseWriter, sel selection, kept traces.Kept) {
 	if kept.Young > 0 {
 		w.Header().Add(WarningHeader, fmt.Sprintf(keepWords, "a shortest retention", kept.Young))
 	}
-	if !x.s.Uses(event.Format03) && x.messages > 0 && sel.query.Text != "" {
+	if !x.s.Uses(event.Format03) && x.messages > 0 && sel.Query.Text != "" {
 		w.Header().Add(WarningHeader, "records of searches and reads keep their words, because not all nodes run version 0.3 yet")
 	}
 }
@@ -323,7 +325,7 @@ func (x *removal) leftovers(ctx context.Context) {
 		}
 	}
 	if err != nil {
-		x.a.Logger.Warn("topics or replacement texts could not be erased with a removal; the leader does it later", keyErr, err)
+		x.a.Logger.Warn("topics or replacement texts could not be erased with a removal; the leader does it later", core.KeyErr, err)
 	}
 }
 
@@ -337,7 +339,18 @@ func (a *API) removeRoom(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 	room, _ := s.Room(c.ID)
 	x := a.newRemoval(s, room, o)
 	x.whole, x.until = c, math.MaxInt64
-	return x.run(w, r, selection{}, func() error {
+	return x.run(w, r, core.Selection{}, func() error {
 		return answer.JSON(w, http.StatusOK, Removed{Removed: name, Offset: x.offset, Note: copiesStay})
 	})
 }
+
+// heldRefusal prefers the refusal that lists the messages over that of the rules, which only names the holds.
+func heldRefusal(looked, err error) error {
+	if f := (*chat.Refusal)(nil); looked != nil && errors.As(err, &f) && keeping(f) {
+		return looked
+	}
+	return err
+}
+
+// keeping reports whether a legal hold or a shortest retention is the cause of a refusal.
+func keeping(f *chat.Refusal) bool { return f.Rule == chat.RuleHold || f.Rule == chat.RuleShortest }

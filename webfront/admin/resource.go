@@ -2,11 +2,9 @@ package admin
 
 import (
 	"cmp"
-	"math"
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,6 +12,7 @@ import (
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/internal/core"
 )
 
 // resource serves one type of object.
@@ -23,41 +22,41 @@ type resource[V, J, C any, P objects.Changer[C]] struct {
 }
 
 // serve returns the routes of a type of object.
-func serve[V, J, C any, P objects.Changer[C]](a *API, o *objects.Resource[V, J, C, P]) []route {
+func serve[V, J, C any, P objects.Changer[C]](a *API, o *objects.Resource[V, J, C, P]) []core.Route {
 	rs := &resource[V, J, C, P]{o, a}
 	one := rs.Path + "/{" + rs.Key + "}"
-	shown := []param{}
+	shown := []core.Param{}
 	if rs.AsObjects {
-		shown = append(shown, asObject)
+		shown = append(shown, core.AsObject)
 	}
-	written := append(slices.Clone(shown), whatIf)
+	written := append(slices.Clone(shown), core.WhatIf)
 	if rs.AsObjects {
-		shown = append(shown, listSize)
+		shown = append(shown, core.ListSize)
 	}
-	out := []route{
-		{method: "GET", path: rs.Path, right: rs.Read, summary: rs.Lists, out: []J{},
-			params: slices.Concat(rs.ListParams, shown, []param{resultSize, skip, poolParam}), handle: rs.getAll},
-		{method: "GET", path: one, right: rs.Read, summary: "One " + rs.Noun, out: *new(J), params: append(slices.Clone(shown), poolParam), handle: rs.getOne},
+	out := []core.Route{
+		{Method: "GET", Path: rs.Path, Right: rs.Read, Summary: rs.Lists, Out: []J{},
+			Params: slices.Concat(rs.ListParams, shown, []core.Param{core.ResultSize, core.Skip, core.PoolParam}), Handle: rs.getAll},
+		{Method: "GET", Path: one, Right: rs.Read, Summary: "One " + rs.Noun, Out: *new(J), Params: append(slices.Clone(shown), core.PoolParam), Handle: rs.getOne},
 	}
 	if rs.Make != nil {
-		out = append(out, route{method: "POST", path: rs.Path, right: rs.Create, summary: rs.Makes, in: *new(C), out: *new(J), status: http.StatusCreated,
-			params: append(slices.Clone(written), poolParam), handle: withBody(a, rs.post)})
+		out = append(out, core.Route{Method: "POST", Path: rs.Path, Right: rs.Create, Summary: rs.Makes, In: *new(C), Out: *new(J), Status: http.StatusCreated,
+			Params: append(slices.Clone(written), core.PoolParam), Handle: core.WithBody(a.core, rs.post)})
 	}
 	if rs.Alter != nil {
-		out = append(out, route{method: "PATCH", path: one, right: rs.Change, summary: rs.Alters, in: *new(C), out: *new(J), params: written, handle: withBody(a, rs.patch)})
+		out = append(out, core.Route{Method: "PATCH", Path: one, Right: rs.Change, Summary: rs.Alters, In: *new(C), Out: *new(J), Params: written, Handle: core.WithBody(a.core, rs.patch)})
 	}
 	if rs.Drop != nil {
-		out = append(out, route{method: "DELETE", path: one, right: rs.Remove, summary: rs.Drops, out: Removed{},
-			params: append(slices.Clone(rs.RmParams), whatIf), handle: rs.delete})
+		out = append(out, core.Route{Method: "DELETE", Path: one, Right: rs.Remove, Summary: rs.Drops, Out: Removed{},
+			Params: append(slices.Clone(rs.RmParams), core.WhatIf), Handle: rs.delete})
 	}
 	return out
 }
 
 func (rs *resource[V, J, C, P]) view(s *chat.State, r *http.Request) (objects.View, error) {
 	q := r.URL.Query()
-	most, err := number(q, listSize, 0)
-	return objects.View{State: s, Objects: q.Get(asObject.Name) == "true", Now: event.Time(time.Now().UnixNano()),
-		ListSize: most, Viewer: viewerOf(r)}, err
+	most, err := core.Number(q, core.ListSize, 0)
+	return objects.View{State: s, Objects: q.Get(core.AsObject.Name) == "true", Now: event.Time(time.Now().UnixNano()),
+		ListSize: most, Viewer: core.ViewerOf(r)}, err
 }
 
 // getAll orders the objects first, so that it has to show only those of one page.
@@ -71,7 +70,7 @@ func (rs *resource[V, J, C, P]) getAll(w http.ResponseWriter, r *http.Request) e
 	if err != nil {
 		return err
 	}
-	from, to, err := pageOf(w, r, len(all))
+	from, to, err := core.PageOf(w, r, len(all))
 	if err != nil {
 		return err
 	}
@@ -110,7 +109,7 @@ func (rs *resource[V, J, C, P]) matching(r *http.Request, s *chat.State) ([]*V, 
 // list returns the objects that match a request, and that its caller may see.
 func (rs *resource[V, J, C, P]) list(r *http.Request, s *chat.State) ([]V, error) {
 	if rs.ListAs != nil {
-		return rs.ListAs(r.Context(), s, viewerOf(r), r.URL.Query())
+		return rs.ListAs(r.Context(), s, core.ViewerOf(r), r.URL.Query())
 	}
 	return rs.List(r.Context(), s, r.URL.Query())
 }
@@ -118,38 +117,9 @@ func (rs *resource[V, J, C, P]) list(r *http.Request, s *chat.State) ([]V, error
 // find returns the object in the path of a request, if the caller may see it.
 func (rs *resource[V, J, C, P]) find(r *http.Request, s *chat.State) (V, error) {
 	if rs.FindAs != nil {
-		return rs.FindAs(s, viewerOf(r), r.PathValue(rs.Key))
+		return rs.FindAs(s, core.ViewerOf(r), r.PathValue(rs.Key))
 	}
 	return rs.Find(s, r.PathValue(rs.Key))
-}
-
-// pageOf returns the part of a list that a request asks for with skip and result_size, and tells the length of the whole.
-func pageOf(w http.ResponseWriter, r *http.Request, total int) (from, to int, err error) {
-	q := r.URL.Query()
-	limit, err := limitOf(q)
-	if err != nil {
-		return 0, 0, err
-	}
-	from, err = number(q, skip, 0)
-	from = min(from, total)
-	w.Header().Set(totalHeader, strconv.Itoa(total))
-	return from, from + min(limit, total-from), err
-}
-
-// limitOf reads the maximum length of a list. Missing means no limit.
-func limitOf(q url.Values) (int, error) { return number(q, resultSize, math.MaxInt) }
-
-// number reads a parameter that counts something.
-func number(q url.Values, p param, missing int) (int, error) {
-	v := q.Get(p.Name)
-	if v == "" {
-		return missing, nil
-	}
-	n, err := strconv.ParseUint(v, 10, 31)
-	if err != nil {
-		return 0, chat.Refuse(chat.CodeInvalid, "%s=%q is not a number from 0 to 2147483647", p.Name, v)
-	}
-	return int(n), nil
 }
 
 // reply answers with one object.
@@ -187,7 +157,7 @@ func (rs *resource[V, J, C, P]) post(w http.ResponseWriter, r *http.Request, o c
 	if err != nil {
 		return err
 	}
-	return rs.a.submit(w, r, o, cmd, func(out chat.Outcome) error {
+	return rs.a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		id := rs.Made(rs.a.Pool.State(), c, out.Result)
 		w.Header().Set("Location", Prefix+rs.Path+"/"+url.PathEscape(id))
 		return rs.answer(w, r, http.StatusCreated, id, out.Offset)
@@ -197,7 +167,7 @@ func (rs *resource[V, J, C, P]) post(w http.ResponseWriter, r *http.Request, o c
 func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o chat.Origin, c *C) error {
 	first, err := rs.Find(rs.a.Pool.State(), r.PathValue(rs.Key))
 	if err != nil {
-		e, err := rs.a.repeated(r, o, err)
+		e, err := rs.a.core.Repeated(r, o, err)
 		if err != nil {
 			return err
 		}
@@ -205,7 +175,7 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 		if id == "" {
 			return chat.Refuse(chat.CodeConflict, "the %s was used for another request; use a new one", KeyHeader)
 		}
-		rs.a.confirmed(r.Context(), w, e.Offset)
+		rs.a.core.Confirmed(r.Context(), w, e.Offset)
 		return rs.answer(w, r, http.StatusOK, id, e.Offset)
 	}
 	id := rs.ID(first)
@@ -223,7 +193,7 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 		if err != nil {
 			return err
 		}
-		return rs.a.submit(w, r, o, cmd, func(out chat.Outcome) error {
+		return rs.a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 			if rs.Altered != nil {
 				return rs.answer(w, r, http.StatusOK, rs.Altered(cmd), out.Offset)
 			}
@@ -233,7 +203,7 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 	if P(c).Saw() != nil {
 		return change()
 	}
-	return retryConflict(r.Context(), func() (at event.Offset) {
+	return core.RetryConflict(r.Context(), func() (at event.Offset) {
 		if now, err := rs.Find(rs.a.Pool.State(), id); err == nil {
 			at = rs.Revision(now)
 		}
@@ -242,17 +212,17 @@ func (rs *resource[V, J, C, P]) patch(w http.ResponseWriter, r *http.Request, o 
 }
 
 func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) error {
-	o, err := rs.a.origin(r, nil)
+	o, err := rs.a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
 	found, err := rs.Find(rs.a.Pool.State(), r.PathValue(rs.Key))
 	if err != nil {
-		e, err := rs.a.repeated(r, o, err)
+		e, err := rs.a.core.Repeated(r, o, err)
 		if err != nil {
 			return err
 		}
-		rs.a.confirmed(r.Context(), w, e.Offset)
+		rs.a.core.Confirmed(r.Context(), w, e.Offset)
 		again := Removed{Removed: nameOfRemoved(e, r.PathValue(rs.Key)), Offset: e.Offset}
 		if e.Kind() == event.KindRoomRemoved {
 			again.Note = copiesStay
@@ -266,7 +236,7 @@ func (rs *resource[V, J, C, P]) delete(w http.ResponseWriter, r *http.Request) e
 	if room, ok := cmd.(*chat.RemoveRoom); ok {
 		return rs.a.removeRoom(w, r, o, room, rs.Name(found))
 	}
-	return rs.a.submit(w, r, o, cmd, func(out chat.Outcome) error {
+	return rs.a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, Removed{Removed: rs.Name(found), Offset: out.Offset})
 	})
 }
@@ -305,10 +275,4 @@ func nameOfRemoved(e event.Envelope, otherwise string) string {
 		return v.Name
 	}
 	return otherwise
-}
-
-// isPool reports whether a name is one of this pool: its domain, or the host of its address.
-func isPool(s *chat.State, name string) bool {
-	_, host, _ := strings.Cut(strings.TrimPrefix(s.PoolURI(), "sip:"), "@")
-	return strings.EqualFold(name, s.Domain()) || strings.EqualFold(name, host)
 }

@@ -18,23 +18,24 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/tickets"
 )
 
-func (a *API) signInRoutes() []route {
-	return []route{
-		{method: "GET", path: "/users/{user}/sign-ins", right: roles.UserRead, summary: "Sign-ins, tokens and connections of a user, oldest first",
-			out: []SignIn{}, params: []param{poolParam}, handle: a.signIns},
-		{method: "DELETE", path: "/users/{user}/sign-ins", right: roles.UserChange, summary: "End all sign-ins, tokens and connections of a user, or one; after the answer no node accepts them",
-			out: SignedOut{}, params: []param{{Name: "id", Doc: "only this one"}, whatIf}, handle: a.signOut},
-		{method: "DELETE", path: "/sign-ins", right: roles.AdminChange, out: SignedOutAll{}, params: []param{whatIf},
-			summary: "End the sign-ins, tokens and connections of all users", handle: a.signOutAll},
-		{method: "DELETE", path: "/users/{user}/binding", right: roles.UserChange, summary: "Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it",
-			out: Unbound{}, params: []param{whatIf}, handle: a.unbind},
-		{method: "POST", path: "/users/{user}/password-link", right: roles.UserChange, in: struct{}{}, out: PasswordLink{}, params: []param{whatIf}, handle: a.passwordLink,
-			summary: "Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last"},
-		{method: "GET", path: "/bot-tokens", right: roles.UserRead, summary: "Tokens with which programs use a room in the name of a user, by user",
-			out: []BotToken{}, params: []param{{Name: "filter", Doc: "words in the address of the user or the name of the room"}, resultSize, skip}, handle: a.botTokens},
+func (a *API) signInRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/users/{user}/sign-ins", Right: roles.UserRead, Summary: "Sign-ins, tokens and connections of a user, oldest first",
+			Out: []SignIn{}, Params: []core.Param{core.PoolParam}, Handle: a.signIns},
+		{Method: "DELETE", Path: "/users/{user}/sign-ins", Right: roles.UserChange, Summary: "End all sign-ins, tokens and connections of a user, or one; after the answer no node accepts them",
+			Out: SignedOut{}, Params: []core.Param{{Name: "id", Doc: "only this one"}, core.WhatIf}, Handle: a.signOut},
+		{Method: "DELETE", Path: "/sign-ins", Right: roles.AdminChange, Out: SignedOutAll{}, Params: []core.Param{core.WhatIf},
+			Summary: "End the sign-ins, tokens and connections of all users", Handle: a.signOutAll},
+		{Method: "DELETE", Path: "/users/{user}/binding", Right: roles.UserChange, Summary: "Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it",
+			Out: Unbound{}, Params: []core.Param{core.WhatIf}, Handle: a.unbind},
+		{Method: "POST", Path: "/users/{user}/password-link", Right: roles.UserChange, In: struct{}{}, Out: PasswordLink{}, Params: []core.Param{core.WhatIf}, Handle: a.passwordLink,
+			Summary: "Make a link with which a user sets a password, once and within 7 days; each request makes a new one, which replaces the last"},
+		{Method: "GET", Path: "/bot-tokens", Right: roles.UserRead, Summary: "Tokens with which programs use a room in the name of a user, by user",
+			Out: []BotToken{}, Params: []core.Param{{Name: "filter", Doc: "words in the address of the user or the name of the room"}, core.ResultSize, core.Skip}, Handle: a.botTokens},
 	}
 }
 
@@ -63,12 +64,12 @@ func (a *API) signIns(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	for x := range s.SignIns(user) {
-		room, roomID := viewerOf(r).Reference(s, x.ForRoom)
+		room, roomID := core.ViewerOf(r).Reference(s, x.ForRoom)
 		add(SignIn{ID: string(x.SignIn), Door: x.Door, Scheme: x.Scheme, Address: x.Address, Client: x.Client, Endpoint: x.Endpoint, Node: x.Node,
 			Since: x.Since.String(), Room: cmp.Or(room, string(roomID))}, x.Expires)
 	}
 	for t := range s.AdminTokens() {
-		if !callerOf(r).roles.May(roles.AdminRead) {
+		if !core.CallerOf(r).Roles.May(roles.AdminRead) {
 			t.Description = ""
 		}
 		if t.Admin == user {
@@ -89,7 +90,7 @@ func (a *API) signOut(w http.ResponseWriter, r *http.Request) error {
 	if q.Has("id") && id == "" { // such as an empty variable of a script
 		return chat.Refuse(chat.CodeInvalid, "the id is empty; leave it out to end all sign-ins")
 	}
-	o, err := a.origin(r, []byte(id))
+	o, err := a.core.Origin(r, []byte(id))
 	if err != nil {
 		return err
 	}
@@ -100,7 +101,7 @@ func (a *API) signOut(w http.ResponseWriter, r *http.Request) error {
 	case !s.Uses(event.Format03):
 		ended = "all sign-ins and tokens, but no SIP connections (for these, upgrade all nodes or disable the account)"
 	}
-	return a.submit(w, r, o, &chat.SignOut{User: user, ID: id}, func(out chat.Outcome) error {
+	return a.core.Submit(w, r, o, &chat.SignOut{User: user, ID: id}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, SignedOut{User: user, Ended: ended, Offset: out.Offset})
 	})
 }
@@ -110,21 +111,21 @@ const signOutsAtOnce = 64
 
 // signOutAll signs out every account, even one without a listed sign-in: cookies of release 0.2 are not listed.
 func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
-	origin, err := a.origin(r, nil)
+	origin, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
 	var others, own []chat.Request
 	for user := range a.Pool.State().Users() {
-		request := chat.Request{Origin: part(origin, string(user.URI)), Command: &chat.SignOut{User: user.URI}}
+		request := chat.Request{Origin: core.PartOrigin(origin, string(user.URI)), Command: &chat.SignOut{User: user.URI}}
 		if user.URI == origin.By {
 			own = append(own, request)
 		} else {
 			others = append(others, request)
 		}
 	}
-	if asksWhatIf(r) {
-		return a.foresee(r.Context(), w, append(others, own...)...)
+	if core.AsksWhatIf(r) {
+		return a.core.Foresee(r.Context(), w, append(others, own...)...)
 	}
 	var done SignedOutAll
 	for _, requests := range [][]chat.Request{others, own} { // the caller's own sign-in must last until the end
@@ -132,7 +133,7 @@ func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
 			return fmt.Errorf("only %d accounts were signed out; run the command again: %w", done.Users, err)
 		}
 	}
-	a.confirmed(r.Context(), w, done.Offset)
+	a.core.Confirmed(r.Context(), w, done.Offset)
 	return answer.JSON(w, http.StatusOK, done)
 }
 
@@ -146,7 +147,7 @@ func (a *API) signOutEach(ctx context.Context, requests []chat.Request, done *Si
 			return cmp.Or(group.Wait(), ctx.Err())
 		}
 		group.Go(func() error {
-			outcome, err := a.persist(ctx, request)
+			outcome, err := a.core.Persist(ctx, request)
 			if errors.Is(err, chat.ErrNotFound) { // the account was removed meanwhile, with its sign-ins
 				return nil
 			}
@@ -168,11 +169,11 @@ func (a *API) unbind(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	o, err := a.origin(r, nil)
+	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
-	return a.submit(w, r, o, &chat.UnbindAccount{User: user}, func(out chat.Outcome) error {
+	return a.core.Submit(w, r, o, &chat.UnbindAccount{User: user}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, Unbound{User: user, Offset: out.Offset})
 	})
 }
@@ -192,9 +193,9 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 	t := tickets.New(user)
 	cmd := &chat.IssuePasswordLink{User: user, SignIn: t.ID(), SHA256: t.Sum(), Expires: a.Now() + event.Time(linkLife)}
 	link := func() string { return a.PageURL() + "/#password=" + t.String() }
-	o := a.originOf(callerOf(r), a.NewID())
-	o.Reason = strings.TrimSpace(r.URL.Query().Get(reason.Name))
-	err = a.submit(w, r, o, cmd, func(out chat.Outcome) error {
+	o := a.core.OriginOf(core.CallerOf(r), a.NewID())
+	o.Reason = strings.TrimSpace(r.URL.Query().Get(core.Reason.Name))
+	err = a.core.Submit(w, r, o, cmd, func(out chat.Outcome) error {
 		t.At = out.Offset
 		return answer.JSON(w, http.StatusOK, PasswordLink{User: user, Link: link(), Expires: cmd.Expires.String()})
 	})
@@ -209,13 +210,13 @@ func (a *API) botTokens(w http.ResponseWriter, r *http.Request) error {
 	s, now, filter := a.Pool.State(), a.Now(), r.URL.Query().Get("filter")
 	out := []BotToken{}
 	for x := range s.BotTokens() {
-		room, roomID := viewerOf(r).Reference(s, x.ForRoom)
+		room, roomID := core.ViewerOf(r).Reference(s, x.ForRoom)
 		if !x.Expired(now) && objects.HasWords(filter, string(x.User)+"\n"+room) {
 			out = append(out, BotToken{User: x.User, ID: string(x.SignIn), Room: room, RoomID: roomID,
 				Since: x.Since.String(), Address: x.Address, Client: x.Client})
 		}
 	}
-	from, to, err := pageOf(w, r, len(out))
+	from, to, err := core.PageOf(w, r, len(out))
 	if err != nil {
 		return err
 	}

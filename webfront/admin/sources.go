@@ -9,21 +9,22 @@ import (
 	"parley/internal/objects"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) sourceRoutes() []route {
+func (a *API) sourceRoutes() []core.Route {
 	const one = "/directories/{directory}"
-	return []route{
-		{method: "GET", path: "/directories", right: roles.UserRead, summary: "LDAP directories with their last runs, by name", out: []Directory{}, handle: a.listSources},
-		{method: "GET", path: one, right: roles.UserRead, summary: "One LDAP directory", out: Directory{}, handle: a.getSource},
-		{method: "PUT", path: one, right: roles.DirectoryChange, in: DirectoryChange{}, out: Directory{}, params: []param{whatIf}, handle: withBody(a, a.setSource),
-			summary: "Add or change an LDAP directory; nothing is stored unless the bind works and the base exists"},
-		{method: "DELETE", path: one, right: roles.DirectoryChange, out: Removed{}, params: []param{whatIf}, handle: a.removeSource,
-			summary: "Remove an LDAP directory; its accounts, groups and units stay"},
-		{method: "POST", path: one + "/sync", right: roles.UserChange, imports: true, only: theLeader, in: SyncDirectory{}, out: DirectoryRun{}, lines: true, params: []param{whatIf},
-			handle: withBody(a, a.syncSource), summary: "Read an LDAP directory now, and make the pool agree; answers with lines of progress, then the result"},
-		{method: "GET", path: "/node/directories", right: roles.UserRead, nodes: true, out: []Directory{}, summary: "What this node knows of the runs of LDAP directories",
-			handle: show(a.sources)},
+	return []core.Route{
+		{Method: "GET", Path: "/directories", Right: roles.UserRead, Summary: "LDAP directories with their last runs, by name", Out: []Directory{}, Handle: a.listSources},
+		{Method: "GET", Path: one, Right: roles.UserRead, Summary: "One LDAP directory", Out: Directory{}, Handle: a.getSource},
+		{Method: "PUT", Path: one, Right: roles.DirectoryChange, In: DirectoryChange{}, Out: Directory{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setSource),
+			Summary: "Add or change an LDAP directory; nothing is stored unless the bind works and the base exists"},
+		{Method: "DELETE", Path: one, Right: roles.DirectoryChange, Out: Removed{}, Params: []core.Param{core.WhatIf}, Handle: a.removeSource,
+			Summary: "Remove an LDAP directory; its accounts, groups and units stay"},
+		{Method: "POST", Path: one + "/sync", Right: roles.UserChange, Imports: true, Only: core.TheLeader, In: SyncDirectory{}, Out: DirectoryRun{}, Lines: true, Params: []core.Param{core.WhatIf},
+			Handle: core.WithBody(a.core, a.syncSource), Summary: "Read an LDAP directory now, and make the pool agree; answers with lines of progress, then the result"},
+		{Method: "GET", Path: "/node/directories", Right: roles.UserRead, Nodes: true, Out: []Directory{}, Summary: "What this node knows of the runs of LDAP directories",
+			Handle: core.Show(a.sources)},
 	}
 }
 
@@ -91,12 +92,12 @@ func (a *API) getSource(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) removeSource(w http.ResponseWriter, r *http.Request) error {
-	o, err := a.origin(r, nil)
+	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
 	name := a.sourceName(r)
-	return a.submit(w, r, o, &chat.RemoveDirectory{Directory: name}, func(out chat.Outcome) error {
+	return a.core.Submit(w, r, o, &chat.RemoveDirectory{Directory: name}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, Removed{Removed: name, Offset: out.Offset})
 	})
 }
@@ -104,7 +105,7 @@ func (a *API) removeSource(w http.ResponseWriter, r *http.Request) error {
 // syncSource runs on the leader, where it waits for a scheduled run instead of competing with it.
 func (a *API) syncSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c *SyncDirectory) error {
 	if l := leaderOf(a.Pool.Members()); l.ID != "" && l.ID != a.Options.Node && l.HTTPS != "" {
-		a.passOn(w, r, l)
+		a.core.PassOn(w, r, l)
 		return nil
 	}
 	name := a.sourceName(r)
@@ -112,7 +113,7 @@ func (a *API) syncSource(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 		return chat.NoSource(name)
 	}
 	out := answer.NewStream(w)
-	res, err := a.Directories.Sync(r.Context(), name, o, *c, asksWhatIf(r), progress(out))
+	res, err := a.Directories.Sync(r.Context(), name, o, *c, core.AsksWhatIf(r), progress(out))
 	a.recordRefusedInStream(r, err)
 	if res.Failure != "" {
 		_ = out.Object(failedSync{ImportProgress{Pass: "report"}, &res}) // an error means that the client has gone
@@ -120,6 +121,6 @@ func (a *API) syncSource(w http.ResponseWriter, r *http.Request, o chat.Origin, 
 	if err != nil {
 		return out.End(err)
 	}
-	res.Unconfirmed = a.confirmed(r.Context(), w, res.Offset)
+	res.Unconfirmed = a.core.Confirmed(r.Context(), w, res.Offset)
 	return out.Object(res)
 }

@@ -56,7 +56,7 @@ func (a *API) setSource(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 	}
 	secret := a.Vault.Conceal(info.Account(), password)
 	set := &chat.SetDirectory{Directory: name, Info: info, Secret: secret, Revision: old.Revision}
-	return a.submit(w, r, o, set, func(chat.Outcome) error { return a.getSource(w, r) })
+	return a.core.Submit(w, r, o, set, func(chat.Outcome) error { return a.getSource(w, r) })
 }
 
 // bindPassword returns the password in the request, or else the stored one. A stored password goes to no new server.

@@ -11,9 +11,6 @@ import (
 	"parley/projections/chat"
 )
 
-// maxSizes is the maximum number of checkpoints in a request.
-const maxSizes = 1000
-
 // reachWithin is how long a node waits for events that a checkpoint says exist.
 const reachWithin = 5 * time.Second
 

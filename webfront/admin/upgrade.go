@@ -8,15 +8,16 @@ import (
 	"parley/internal/upgrade"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 )
 
-func (a *API) upgradeRoutes() []route {
-	return []route{
-		{method: "GET", path: "/upgrade", right: roles.PoolRead, out: Upgrade{}, handle: a.getUpgrade,
-			summary: "Whether the upgrade is finished, what prevents that, and whose access it has widened"},
-		{method: "POST", path: "/upgrade/finish", right: roles.PoolChange, out: Upgrade{}, params: []param{whatIf},
-			handle:  a.finishUpgrade,
-			summary: "Make the pool write the newest format; afterwards no node can go back to an earlier release"},
+func (a *API) upgradeRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/upgrade", Right: roles.PoolRead, Out: Upgrade{}, Handle: a.getUpgrade,
+			Summary: "Whether the upgrade is finished, what prevents that, and whose access it has widened"},
+		{Method: "POST", Path: "/upgrade/finish", Right: roles.PoolChange, Out: Upgrade{}, Params: []core.Param{core.WhatIf},
+			Handle:  a.finishUpgrade,
+			Summary: "Make the pool write the newest format; afterwards no node can go back to an earlier release"},
 	}
 }
 
@@ -25,7 +26,7 @@ func (a *API) getUpgrade(w http.ResponseWriter, r *http.Request) error {
 	if !usesNewestFormat(a.Pool.State()) {
 		nodes = a.statuses(r.Context())
 	}
-	u, err := a.upgradeStatus(r.Context(), callerOf(r), nodes)
+	u, err := a.upgradeStatus(r.Context(), core.CallerOf(r), nodes)
 	if err != nil {
 		return err
 	}
@@ -33,7 +34,7 @@ func (a *API) getUpgrade(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) finishUpgrade(w http.ResponseWriter, r *http.Request) error {
-	o, err := a.origin(r, nil)
+	o, err := a.core.Origin(r, nil)
 	if err != nil {
 		return err
 	}
@@ -47,13 +48,13 @@ func (a *API) finishUpgrade(w http.ResponseWriter, r *http.Request) error {
 	for _, m := range a.Pool.Members() {
 		c.Members = append(c.Members, m.ID)
 	}
-	return a.submit(w, r, o, c, func(chat.Outcome) error { return a.getUpgrade(w, r) })
+	return a.core.Submit(w, r, o, c, func(chat.Outcome) error { return a.getUpgrade(w, r) })
 }
 
 func usesNewestFormat(s *chat.State) bool { return s.Format() == chat.NewestFormat() }
 
 // upgradeStatus needs nodes, the status of all members, only while the upgrade is not finished.
-func (a *API) upgradeStatus(ctx context.Context, c caller, nodes []NodeStatus) (Upgrade, error) {
+func (a *API) upgradeStatus(ctx context.Context, c core.Caller, nodes []NodeStatus) (Upgrade, error) {
 	s := a.Pool.State()
 	u := Upgrade{Format: s.Format(), NewestFormat: chat.NewestFormat(), Finished: usesNewestFormat(s),
 		OldestRelease: chat.NewestFormat(), Obstacles: []string{}, Widened: []upgrade.Account{}}
@@ -68,7 +69,7 @@ func (a *API) upgradeStatus(ctx context.Context, c caller, nodes []NodeStatus) (
 	}
 	widened, err := upgrade.Widened(ctx, s, a.Log, a.Index, a.Now())
 	u.WidenedCount = len(widened)
-	if c.may(roles.AdminRead) == nil {
+	if c.May(roles.AdminRead) == nil {
 		u.Widened = append(u.Widened, widened...)
 	}
 	return u, err
@@ -76,7 +77,7 @@ func (a *API) upgradeStatus(ctx context.Context, c caller, nodes []NodeStatus) (
 
 // upgradeFindings returns the console's findings about the upgrade.
 func (a *API) upgradeFindings(r *http.Request, nodes []NodeStatus) []Finding {
-	u, err := a.upgradeStatus(r.Context(), callerOf(r), nodes)
+	u, err := a.upgradeStatus(r.Context(), core.CallerOf(r), nodes)
 	if err != nil {
 		return []Finding{{Check: "upgrade", Text: err.Error()}}
 	}

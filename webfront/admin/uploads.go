@@ -2,21 +2,10 @@ package admin
 
 import (
 	"context"
-	"slices"
 
 	"parley/log/event"
 	"parley/projections/chat"
-	uploaded "parley/projections/files"
 )
-
-// unposted returns the files of a state that still exist and were never posted.
-func (a *API) unposted(ctx context.Context, s *chat.State) ([]uploaded.File, error) {
-	if a.Files == nil {
-		return nil, nil
-	}
-	all, err := a.Files.Unposted(ctx)
-	return slices.DeleteFunc(all, func(file uploaded.File) bool { return file.Offset > s.Offset() }), err
-}
 
 // look is objects.Env.Look, which also refuses to remove a room whose unposted uploads a legal hold keeps.
 func (a *API) look(ctx context.Context, s *chat.State, c chat.Command) error {
@@ -25,7 +14,7 @@ func (a *API) look(ctx context.Context, s *chat.State, c chat.Command) error {
 			return err
 		}
 	}
-	return a.env.Look(ctx, s, c, a.Now())
+	return a.core.Env.Look(ctx, s, c, a.Now())
 }
 
 func (a *API) checkUploadsNotHeld(ctx context.Context, s *chat.State, room event.RoomID) error {
@@ -33,7 +22,7 @@ func (a *API) checkUploadsNotHeld(ctx context.Context, s *chat.State, room event
 	if len(keeps) == 0 {
 		return nil
 	}
-	uploads, err := a.unposted(ctx, s)
+	uploads, err := a.core.Unposted(ctx, s)
 	if err != nil {
 		return err
 	}

@@ -12,17 +12,18 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/desk"
 )
 
-func (a *API) whyRoutes() []route {
-	return []route{{method: "GET", path: "/rooms/{room}/why", right: roles.EligibleRead, summary: "Why a user can, or cannot, enter a room", out: []Condition{},
-		params: []param{{Name: "user", Doc: "address or display name; required"}}, handle: a.getWhy}}
+func (a *API) whyRoutes() []core.Route {
+	return []core.Route{{Method: "GET", Path: "/rooms/{room}/why", Right: roles.EligibleRead, Summary: "Why a user can, or cannot, enter a room", Out: []Condition{},
+		Params: []core.Param{{Name: "user", Doc: "address or display name; required"}}, Handle: a.getWhy}}
 }
 
 func (a *API) getWhy(w http.ResponseWriter, r *http.Request) error {
 	s := a.Pool.State()
-	room, err := objects.FindRoomAs(s, viewerOf(r), r.PathValue("room"))
+	room, err := objects.FindRoomAs(s, core.ViewerOf(r), r.PathValue("room"))
 	if err != nil {
 		return err
 	}

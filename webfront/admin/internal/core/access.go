@@ -1,0 +1,123 @@
+package core
+
+import (
+	"crypto/sha256"
+	"crypto/subtle"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"parley/internal/answer"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/passwords"
+	"parley/projections/chat/roles"
+)
+
+// Caller is the administrator who sent a request.
+type Caller struct {
+	Who    event.Principal
+	Roles  roles.Set
+	proven event.Offset // of the state that had the token; 0: it is in the configuration
+	// browser says that the credential is a sign-in of the chat page.
+	browser bool
+	// stale says that this sign-in is too old for erasing.
+	stale bool
+	// barred says why the console does not accept this sign-in, although the chat does.
+	barred error
+}
+
+// May refuses a request if the caller has no role for it.
+func (c Caller) May(right roles.Action) error {
+	if c.barred != nil {
+		return c.barred
+	}
+	if right == AnyAdmin || c.Roles.May(right) {
+		return nil
+	}
+	has := "no role"
+	if names := c.Roles.Names(); len(names) > 0 {
+		has = "only " + strings.Join(names, " and ")
+	}
+	f := chat.Refuse(chat.CodeForbidden, "%s, and %s has %s", roles.Denial(string(c.Who), right), c.Who, has)
+	f.Rule, f.Principal = chat.RuleRole, c.Who
+	return f
+}
+
+// slow refuses requests for a while after too many wrong tokens from a host. Administrators who have used the API from there
+// before are not affected.
+func (a *Server) slow(w http.ResponseWriter, r *http.Request, c Caller, known bool) error {
+	host, _, err := net.SplitHostPort(r.RemoteAddr)
+	if err != nil || tokenOf(r) == "" {
+		return nil
+	}
+	if !known {
+		c.Who = "admin:" // a wrong token belongs to nobody
+	}
+	ip, now := net.ParseIP(host), time.Now()
+	source := passwords.Source(host, ip.IsLoopback(), c.Who)
+	if pause := a.Guard.Pause(c.Who, source, now); pause > 0 {
+		seconds := strconv.Itoa(int((pause + time.Second - 1) / time.Second))
+		w.Header().Set("Retry-After", seconds)
+		a.SignIns.Refused(event.DoorAdmin, event.CausePaused, c.Who, host)
+		return chat.Refuse(answer.CodeTooMany, "too many wrong tokens or passwords came from %s: try again in %s s", host, seconds)
+	}
+	if known {
+		a.Guard.Right(c.Who, source, now)
+	} else {
+		a.Guard.Wrong(c.Who, source, now)
+		a.SignIns.Refused(event.DoorAdmin, event.CauseWrong, "", host)
+	}
+	return nil
+}
+
+// Administrator is the set with only that role.
+var Administrator = func() roles.Set {
+	s, err := roles.Of(string(roles.Administrator))
+	if err != nil {
+		panic(err) // the name is a constant
+	}
+	return s
+}()
+
+// tokenOf returns the token in a request, or an empty text.
+func tokenOf(r *http.Request) string {
+	scheme, token, ok := strings.Cut(r.Header.Get("Authorization"), " ")
+	if !ok || !strings.EqualFold(scheme, "Bearer") {
+		return ""
+	}
+	return strings.TrimSpace(token)
+}
+
+// authenticate finds the administrator by the token of a request, among the credentials of the configuration and the
+// tokens that the pool has issued. A node that is not current accepts none of the latter, because some may be revoked.
+// Hashes are compared in constant time. A request without a token may come from the console.
+func (a *Server) authenticate(r *http.Request, current bool) (c Caller, known bool) {
+	token := tokenOf(r)
+	if token == "" {
+		return a.visitor(r, current)
+	}
+	sum := sha256.Sum256([]byte(token))
+	s := a.Pool.State()
+	for hash, name := range a.NamesByHash {
+		if subtle.ConstantTimeCompare(hash[:], sum[:]) == 1 {
+			c.Who, known = event.Principal("admin:"+name), true
+			if c.Roles = s.AdminRoles(c.Who); c.Roles == 0 {
+				c.Roles = Administrator
+			}
+		}
+	}
+	if !current {
+		return c, known
+	}
+	now := a.Now()
+	for t := range s.AdminTokens() {
+		if subtle.ConstantTimeCompare(t.SHA256, sum[:]) == 1 && (t.Expires == 0 || now < t.Expires) {
+			c.Who, c.proven, known = t.Admin, s.Offset(), true
+			c.Roles = s.AdminRoles(c.Who)
+		}
+	}
+	return c, known
+}

@@ -1,0 +1,38 @@
+package core
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"parley/internal/adminapi"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+)
+
+// warnOfCoverage says how a change lowers coverage. Headers have only ASCII.
+func warnOfCoverage(w http.ResponseWriter, losses []string) {
+	for _, text := range chat.CoverageWarnings(losses) {
+		var ascii strings.Builder
+		for _, r := range text {
+			if r <= unicode.MaxASCII {
+				ascii.WriteRune(r)
+			} else {
+				ascii.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+			}
+		}
+		w.Header().Add(adminapi.WarningHeader, ascii.String())
+	}
+}
+
+// addEffect completes the answer to what_if with what an approver is to see. The caller must own before.
+func (a *Server) addEffect(ctx context.Context, out *adminapi.WhatIf, before *chat.State, req chat.Request, would *chat.Decision,
+) (err error) {
+	_, approves := req.Command.(*chat.Approve)
+	if (approves || len(out.NeedsApproval) > 0) && req.Roles.May(roles.MessageRead) {
+		out.Effect, err = a.newEffectCounter(before).effectOf(ctx, would.Events, would.Losses)
+	}
+	return err
+}

@@ -1,0 +1,73 @@
+package core
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// FeedList returns all feeds with the status of their owners. If an owner does not answer in time, it returns what this
+// node knows.
+func (a *Server) FeedList(ctx context.Context) []adminapi.FeedStatus {
+	out := slices.Clone(a.Pool.Feeds())
+	for fd := range a.Pool.State().Feeds() { // those that were set a moment ago do not run yet
+		if i, runs := slices.BinarySearchFunc(out, fd.Name, func(f adminapi.FeedStatus, name string) int { return strings.Compare(f.Feed, name) }); fd.Configured() && !runs {
+			out = slices.Insert(out, i, adminapi.FeedStatus{Feed: fd.Name, Adapter: fd.Info.Adapter, State: "starting", Owner: fd.Owner, Epoch: fd.Epoch, Offset: fd.Receipt, Untried: true})
+		}
+	}
+	if a.FeedOps.Remote == nil {
+		return out
+	}
+	ctx, cancel := context.WithTimeout(ctx, RemoteTimeout)
+	defer cancel()
+	owners := map[event.NodeID][]adminapi.FeedStatus{}
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for _, m := range a.Pool.Members() {
+		owns := slices.ContainsFunc(out, func(f adminapi.FeedStatus) bool { return f.Owner == m.ID })
+		if m.ID == a.Options.Node || m.HTTPS == "" || !owns {
+			continue
+		}
+		wg.Go(func() {
+			list, err := a.FeedOps.Remote(ctx, m)
+			if err != nil {
+				return
+			}
+			mu.Lock()
+			owners[m.ID] = list
+			mu.Unlock()
+		})
+	}
+	wg.Wait()
+	for i, f := range out {
+		for _, seen := range owners[f.Owner] {
+			// A node that is not the owner has no status of the feed.
+			if seen.Feed == f.Feed && seen.Owner == f.Owner && seen.Epoch == f.Epoch && f.Owner != a.Options.Node {
+				out[i] = seen
+			}
+		}
+	}
+	return out
+}
+
+// checkArchiving refuses a compliance configuration for this pool whose feed would not work.
+func (a *Server) checkArchiving(c *chat.SetCompliance, whatIf bool) error {
+	now := a.Pool.State().Policies().After(&event.ComplianceSet{Scope: c.Scope, Info: c.Info}).Archiving()
+	info, archives := chat.ArchivingOf(&now)
+	if !archives || now != c.Info || a.FeedOps.Check == nil {
+		return nil
+	}
+	if err := a.FeedOps.Check(chat.ArchivingFeed, &info, whatIf); err != nil {
+		return chat.Refuse(chat.CodeInvalid, "cannot set the compliance configuration %s: %v", c.Scope, err)
+	}
+	return nil
+}
+
+// RemoteTimeout is how long to wait for the status of another node.
+const RemoteTimeout = 2 * time.Second

@@ -1,0 +1,199 @@
+package core
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"slices"
+	"strings"
+
+	"parley/internal/auditindex"
+	"parley/internal/text/words"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/match"
+	"parley/projections/history"
+)
+
+// Selection says which messages of a room are meant.
+type Selection struct {
+	Query event.Query
+	Id    uint64         // 0: any
+	Among auditindex.IDs // nil: all messages are read
+
+	Typed []words.Pattern // in place of the text of query
+}
+
+// AsUsers makes the words mean what they mean in the search of users: "C++" is not any c, as it is to a filter. Words that are
+// wanted as they are written, or that have only punctuation, stay a filter.
+func (sel *Selection) AsUsers() {
+	switch q := &sel.Query; {
+	case q.CaseSensitive:
+	case q.Match == event.MatchExact:
+		sel.Typed = words.Phrase(q.Text)
+	default:
+		sel.Typed = words.Patterns(q.Text, words.Inside)
+	}
+	if len(sel.Typed) > 0 {
+		sel.Query.Text = ""
+	}
+}
+
+// Has reports whether the texts of a message have the typed words.
+func (sel *Selection) Has(texts []string) bool {
+	return len(sel.Typed) == 0 || words.Finds(sel.Typed, sel.Query.Match == event.MatchOr, []byte(words.Fold(strings.Join(texts, "\n"))))
+}
+
+// StoredMessage is a message of the history, or one that only the log has.
+type StoredMessage struct {
+	history.Message
+	Unlogged bool
+}
+
+// pageIDs is the number of ids in one read of a room.
+const pageIDs = 512
+
+// Messages returns the messages of a room with first <= id <= last, oldest first.
+func (a *Server) Messages(ctx context.Context, s *chat.State, room event.RoomID, first, last uint64) iter.Seq2[StoredMessage, error] {
+	return func(yield func(StoredMessage, error) bool) {
+		r, _ := s.Room(room)
+		for from, to := range r.IDPages(first, min(last, r.LastMessage), pageIDs) {
+			kept, err := a.History(ctx, room, from, to)
+			var unlogged []history.Message
+			if err == nil && a.Traces != nil {
+				unlogged, err = a.Traces.Unlogged(ctx, s, room, from, to)
+			}
+			if err = cmp.Or(err, ctx.Err()); err != nil {
+				yield(StoredMessage{}, err)
+				return
+			}
+			for len(kept)+len(unlogged) > 0 {
+				var m StoredMessage
+				if len(kept) == 0 || len(unlogged) > 0 && unlogged[0].ID < kept[0].ID {
+					m, unlogged = StoredMessage{unlogged[0], true}, unlogged[1:]
+				} else {
+					m, kept = StoredMessage{kept[0], false}, kept[1:]
+				}
+				if !yield(m, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Filter returns the selection's query for the texts of messages. All nodes of a pool select the same.
+func (sel *Selection) Filter(s *chat.State) *match.Query {
+	m := match.New(sel.Query).By(s.People().Find(sel.Query.Authors...))
+	if s.Uses(event.Format03) {
+		return m.AsSearch()
+	}
+	return m
+}
+
+// byID returns the candidates of a selection in the order of their ids.
+func (a *Server) byID(ctx context.Context, s *chat.State, room chat.Room, sel Selection) iter.Seq2[StoredMessage, error] {
+	return func(yield func(StoredMessage, error) bool) {
+		for first, last := range sel.Among.Ranges(&room) {
+			for m, err := range a.Messages(ctx, s, room.ID, cmp.Or(sel.Id, first), cmp.Or(sel.Id, last)) {
+				if !yield(m, err) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// ByTime returns them in the order of posting.
+func (a *Server) ByTime(ctx context.Context, s *chat.State, room chat.Room, sel Selection) iter.Seq2[StoredMessage, error] {
+	if room.LastImported == 0 || a.Timeline == nil || sel.Id != 0 || sel.Among != nil && sel.Among[room.ID] == nil {
+		return a.byID(ctx, s, room, sel)
+	}
+	if ids := sel.Among[room.ID]; ids != nil && ids.GetCardinality() <= sortedAtMost {
+		return sorted(a.byID(ctx, s, room, sel), ids.Contains)
+	}
+	return func(yield func(StoredMessage, error) bool) {
+		t, err := a.Timeline(ctx)
+		if err != nil {
+			yield(StoredMessage{}, err)
+			return
+		}
+		var unlogged []history.Message // they ascend, but for imported ones that are hidden
+		trail := s.Holds().Trail(room.ID)
+		nextPage, stop := iter.Pull2(room.IDPages(max(trail.First.MessageID, 1), trail.Last.MessageID, pageIDs))
+		defer stop()
+		before := func(p history.Place) bool {
+			for {
+				for len(unlogged) == 0 && a.Traces != nil {
+					first, last, more := nextPage()
+					if !more {
+						break
+					}
+					if unlogged, err = a.Traces.Unlogged(ctx, s, room.ID, first, last); err != nil {
+						yield(StoredMessage{}, err)
+						return false
+					}
+				}
+				if len(unlogged) == 0 || unlogged[0].Place().Compare(p) > 0 {
+					return true
+				}
+				if !yield(StoredMessage{unlogged[0], true}, nil) {
+					return false
+				}
+				unlogged = unlogged[1:]
+			}
+		}
+		for m, err := range t.Read(ctx, a.History, room.ID, sel.Query.From, sel.Query.To) {
+			if m.ID <= room.LastMessage && !(before(m.Place()) && yield(StoredMessage{m, false}, err)) { // later ones are after the record
+				return
+			}
+		}
+		before(history.During(0, 0).Last)
+	}
+}
+
+// sortedAtMost is how many candidates are sorted in memory. For more, the room's period is read in the order of posting.
+const sortedAtMost = 4096
+
+// sorted returns those of some messages whose ids are wanted, in the order of posting.
+func sorted(all iter.Seq2[StoredMessage, error], wanted func(id uint64) bool) iter.Seq2[StoredMessage, error] {
+	return func(yield func(StoredMessage, error) bool) {
+		var list []StoredMessage
+		for m, err := range all {
+			if err != nil {
+				yield(m, err)
+				return
+			}
+			if wanted(m.ID) {
+				list = append(list, m)
+			}
+		}
+		slices.SortFunc(list, func(a, b StoredMessage) int { return a.Place().Compare(b.Place()) })
+		for _, m := range list {
+			if !yield(m, nil) {
+				return
+			}
+		}
+	}
+}
+
+// Find returns the messages of a room that are selected, in the order of their ids.
+func (a *Server) Find(ctx context.Context, s *chat.State, room chat.Room, sel Selection) iter.Seq2[StoredMessage, error] {
+	return sel.Of(s, a.byID(ctx, s, room, sel))
+}
+
+// Of returns the candidates that are selected.
+func (sel *Selection) Of(s *chat.State, candidates iter.Seq2[StoredMessage, error]) iter.Seq2[StoredMessage, error] {
+	means := sel.Filter(s)
+	return func(yield func(StoredMessage, error) bool) {
+		for m, err := range candidates {
+			var texts []string
+			if sel.Query.Text != "" || len(sel.Typed) > 0 {
+				texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
+			}
+			if (err != nil || means.Means(m.By, m.At, texts...) && sel.Has(texts)) && !yield(m, err) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,203 @@
+package core
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"parley/internal/access/gate"
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+)
+
+// inspection returns the gate for a request.
+func (a *Server) inspection(r *http.Request, right roles.Action) *gate.Inspection {
+	var allowed *chat.State // a long answer asks for each line
+	var until event.Time    // tokens expire without an event
+	return &gate.Inspection{Submit: a.Pool.Submit, Events: a.Log.Read, May: func() error {
+		s, now := a.Pool.State(), a.Now()
+		if s == allowed && now < until {
+			return nil
+		}
+		c, known := a.authenticate(r, true) // the node was current when the request began
+		if !known {
+			return chat.Refuse(adminapi.CodeUnauthenticated, "the credential has expired or was revoked since the request began")
+		}
+		if err := c.May(right); err != nil {
+			return err
+		}
+		allowed, until = s, now+event.Time(AskAgain)
+		return nil
+	}}
+}
+
+// InspectionOf returns the gate through which a request reads.
+func InspectionOf(r *http.Request) *gate.Inspection {
+	a, _ := r.Context().Value(AskedKey{}).(Asked)
+	return a.inspection
+}
+
+// inspected is the answer of a recorded route. It has no content before the record, and a stream ends when the right does.
+type inspected struct {
+	http.ResponseWriter
+	*gate.Inspection
+}
+
+// Unwrap is for http.ResponseController.
+func (w inspected) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// Write implements http.ResponseWriter.
+func (w inspected) Write(b []byte) (int, error) {
+	if w.Offset() == 0 {
+		panic("admin: a recorded route answers before it has called record") // a test visits all routes
+	}
+	return w.ResponseWriter.Write(b)
+}
+
+// RecordRead records that the caller reads data of others, and what the answer can contain. If that fails, for example
+// without a leader, nothing is read. The log of a stopped node can be read on its machine. A handler that cannot tell
+// what its answer has passes event.Everything.
+//
+// The answer must not have messages that are later than the record, unless the gate is asked (Show, ShowUpTo).
+func (a *Server) RecordRead(r *http.Request, scope event.Disclosure) error {
+	return a.SubmitRead(r, PendingRead{Scope: scope})
+}
+
+// RecordListed is RecordRead for an answer that is ready, and has no messages but those in shown.
+func (a *Server) RecordListed(r *http.Request, scope event.Disclosure, shown []event.Hit) error {
+	scope.Messages = len(shown) > 0
+	return a.SubmitRead(r, PendingRead{Scope: scope, Shown: &shown})
+}
+
+// RecordPolled is RecordRead for requests that monitoring repeats. If the answer has no texts, the same request about
+// the same rooms and people is recorded once an hour.
+func (a *Server) RecordPolled(r *http.Request, scope event.Disclosure) error {
+	return a.SubmitRead(r, PendingRead{Scope: scope, hourly: !scope.HasTexts()})
+}
+
+// PendingRead is a privileged read that is about to be recorded.
+type PendingRead struct {
+	Scope    event.Disclosure
+	Question string       // the request, for people who read the audit log; empty: its path and query
+	Shown    *[]event.Hit // all messages of the answer; nil: there is no list
+	hourly   bool         // it shares the record of the same request in this hour
+}
+
+// SubmitRead writes the record of a read. Most handlers call RecordRead.
+func (a *Server) SubmitRead(r *http.Request, x PendingRead) error {
+	ask, ok := r.Context().Value(AskedKey{}).(Asked)
+	if !ok {
+		panic("admin: a read is recorded outside a route")
+	}
+	question := cmp.Or(x.Question, questionOf(r))
+	why := strings.TrimSpace(r.URL.Query().Get(Purpose.Name))
+	x.Scope.Words = cmp.Or(x.Scope.Words, r.URL.Query().Get("filter")) // so that a removal finds them
+	scope := storable(x.Scope)
+	scope.Route = ask.Route.Path
+	origin := a.OriginOf(ask.Caller, "read", question, why, fmt.Sprint(scope.Rooms, scope.People), a.hour())
+	if !x.hourly {
+		origin.ID = event.CommandID{}
+	}
+	cmd := &chat.RecordRead{What: string(ask.Route.Right), Filter: question}
+	state := a.Pool.State()
+	if state.Uses(event.Format03) {
+		cmd.Purpose, cmd.Shown = why, x.Shown
+		if len(scope.Rooms) == 1 {
+			cmd.OnlyRoom = scope.Rooms[0]
+		}
+	} else if why != "" { // the older event has no field for it
+		cmd.Filter = withParameter(question, Purpose.Name, why)
+	}
+	if state.Uses(event.Format04) {
+		cmd.Disclosed = &scope
+	} else if state.Uses(event.Format03) && cmd.Shown == nil && !scope.Messages && !scope.Files {
+		cmd.Shown = new([]event.Hit) // the only way in which that format says "no messages"
+	}
+	return ask.inspection.Record(r.Context(), origin, cmd)
+}
+
+// maxScopeList is the maximum length of a list in a recorded scope.
+const maxScopeList = 5000
+
+// storable returns a scope that the log can store, and that covers the given one: a list that is too long is left out.
+func storable(scope event.Disclosure) event.Disclosure {
+	scope.Rooms = slices.Compact(slices.Sorted(slices.Values(scope.Rooms)))
+	if len(scope.Rooms) > maxScopeList {
+		scope.Rooms = nil
+	}
+	if len(scope.People) > maxScopeList || len(scope.Conversations) > maxScopeList {
+		scope.People, scope.Conversations = nil, nil
+	}
+	scope.Words = strings.ToValidUTF8(scope.Words, " ")
+	scope.Name = oneLine(scope.Name)
+	return scope
+}
+
+func withParameter(question, name, value string) string {
+	separator := "?"
+	if strings.Contains(question, "?") {
+		separator = "&"
+	}
+	return question + separator + url.Values{name: {value}}.Encode()
+}
+
+// questionOf returns path and query of a request, as one line. The path is escaped if a name in it could be taken for
+// something else.
+func questionOf(r *http.Request) string {
+	path, escaped := r.URL.Path, r.URL.EscapedPath()
+	ambiguous := strings.Contains(path, "?") || strings.Count(path, "/") != strings.Count(escaped, "/")
+	if ambiguous || !utf8.ValidString(path) || strings.ContainsFunc(path, unicode.IsControl) {
+		path = escaped
+	}
+	path = strings.TrimPrefix(path, adminapi.Prefix)
+	query := r.URL.Query()
+	query.Del(Purpose.Name)
+	if len(query) == 0 {
+		return path
+	}
+	return path + "?" + query.Encode()
+}
+
+// QuestionWith returns the question of a request that has a query, and a body of texts, switches, numbers and lists of these.
+func QuestionWith(r *http.Request, body any) string {
+	q := url.Values{}
+	for v, i := reflect.ValueOf(body), 0; i < v.NumField(); i++ {
+		name, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
+		switch f := v.Field(i); {
+		case f.Kind() == reflect.Slice:
+			for _, one := range f.Seq2() {
+				q.Add(name, fmt.Sprint(one))
+			}
+		case !f.IsZero():
+			q.Add(name, fmt.Sprint(reflect.Indirect(f)))
+		}
+	}
+	return strings.TrimSuffix(questionOf(r)+"&"+q.Encode(), "&")
+}
+
+// AskAgain is how often the rights of a client that follows the log are checked while there are no events.
+const AskAgain = time.Second
+
+// RoomScope is the scope of an answer with the settings and people of one room, and no messages.
+func RoomScope(room event.RoomID) event.Disclosure {
+	return event.Disclosure{Details: true, Rooms: []event.RoomID{room}}
+}
+
+// FilterScope is the scope of the messages that a query selects in a room, or in all rooms if room is empty.
+func FilterScope(s *chat.State, q event.Query, room event.RoomID) event.Disclosure {
+	scope := event.Disclosure{Messages: true, Since: q.From, Until: q.To, People: s.People().Find(q.Authors...),
+		Words: q.Text, Match: cmp.Or(q.Match, event.MatchAll), CaseSensitive: q.CaseSensitive}
+	if room != "" {
+		scope.Rooms = []event.RoomID{room}
+	}
+	return scope
+}

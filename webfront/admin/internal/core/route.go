@@ -1,0 +1,241 @@
+package core
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+
+	"parley/internal/access/gate"
+	"parley/internal/adminapi"
+	"parley/internal/admission"
+	"parley/internal/answer"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+)
+
+// Route is one row of the table of routes. Requests are checked against it, and the API description is generated from
+// it.
+type Route struct {
+	Method, Path string
+	Right        roles.Action // that the caller needs; AnyAdmin: any administrator
+	Nodes        bool         // other nodes may use it too, with their certificate
+	Early        bool         // served before this node has caught up, because it is only about the node
+	Recorded     bool         // it reads data of others; Handle must call RecordRead before it returns anything
+	Imports      bool         // like the recorded routes, it lets posts go first
+	Summary      string
+	Params       []Param // of the query; others are refused
+	In, Out      any     // zero values of the types of body and answer; nil: none, or not JSON
+	Foreseen     any     // the same of the answer to what_if, if it is not the usual one
+	Lines        bool    // the answer has one JSON object per line; any type if Out is nil
+	Zip          bool    // the answer is a zip file
+	File         bool    // the answer is a file that a user has shared
+	Status       int     // of success; 0: 200
+	MaxBody      int64   // 0: maxBody
+	Only         string  // who can serve it: TheLeader or ThatNode. Other nodes pass it on. "": any node
+	Handle       Handler
+}
+
+// Handler answers a request. Server.Handler turns its error into a problem.
+type Handler = func(w http.ResponseWriter, r *http.Request) error
+
+// Show returns the handler that answers with what value returns.
+func Show[T any](value func() T) Handler {
+	return func(w http.ResponseWriter, _ *http.Request) error { return answer.JSON(w, http.StatusOK, value()) }
+}
+
+// Nodes that alone can serve a route, for the description.
+const (
+	TheLeader = "the leader"
+	ThatNode  = "that node"
+)
+
+// AnyAdmin is the right of all administrators.
+const AnyAdmin roles.Action = ""
+
+// Param is a query parameter.
+type Param = objects.Param
+
+// Parameters of several routes.
+var (
+	WhatIf     = Param{Name: "what_if", Kind: "boolean", Doc: "return what the change would write, without writing it"}
+	ResultSize = Param{Name: "result_size", Kind: "integer", Doc: "maximum number of results, 0 to 2147483647; default: all"}
+	Skip       = Param{Name: "skip", Kind: "integer", Doc: "leave out so many results at the start; the header Parley-Total has the number of all"}
+	ListSize   = Param{Name: "list_size", Kind: "integer", Doc: "maximum number of principals in each list of an object; default or 0: all"}
+	PoolParam  = Param{Name: "pool", Doc: "fail unless this is the domain of the pool"}
+	AsObject   = Param{Name: "as_object", Kind: "boolean", Doc: "return principals as objects with details, not as strings"}
+	Purpose    = Param{Name: "purpose", Doc: "why you read this, one line of at most 1024 bytes; the log records it with the read"}
+	Reason     = Param{Name: "reason", Doc: "why you do this, one line of at most 1024 bytes; the log records it with the change"}
+)
+
+// Explained adds the parameters with which administrators say why: a purpose to each recorded route, and a reason to the changes that can
+// erase messages or need an approval.
+func Explained(table []Route) []Route {
+	for i := range table {
+		switch rt := &table[i]; {
+		case rt.Recorded:
+			rt.Params = append(slices.Clip(rt.Params), Purpose)
+		case rt.takesReason() && !slices.ContainsFunc(rt.Params, func(p Param) bool { return p.Name == Reason.Name }):
+			rt.Params = append(slices.Clip(rt.Params), Reason)
+		}
+	}
+	return table
+}
+
+// takesReason reports whether a route has the reason in its query, and not in its body.
+func (rt *Route) takesReason() bool {
+	if rt == nil || rt.Imports || !roles.Explained(rt.Right) {
+		return false
+	}
+	body := reflect.ValueOf(rt.In)
+	return body.Kind() != reflect.Struct || !body.FieldByName("Reason").IsValid()
+}
+
+// AskedKey is the context key for the caller and the query.
+type AskedKey struct{}
+
+// Asked is what the context of a request has under AskedKey.
+type Asked struct {
+	Caller
+	Route      *Route
+	inspection *gate.Inspection
+	before     *chat.State // see beforePeopleMove
+}
+
+// CallerOf returns the administrator who sent a request.
+func CallerOf(r *http.Request) Caller {
+	a, _ := r.Context().Value(AskedKey{}).(Asked)
+	return a.Caller
+}
+
+// Handler serves a route. It checks the credential and the query, and turns errors into problems.
+func (a *Server) Handler(rt Route) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store")
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
+		if err := a.serve(rt, w, r); err != nil {
+			answer.Fail(w, r, a.Logger, a.Readable(err))
+		}
+	})
+}
+
+func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
+	if err := answer.FillPath(r); err != nil {
+		return err
+	}
+	// Only nodes have certificates of the pool's own authority.
+	node := rt.Nodes && r.TLS != nil && len(r.TLS.VerifiedChains) > 0
+	current := a.Current == nil || a.Current()
+	if !current && !node && !rt.Early {
+		return chat.Refuse(chat.CodeUnavailable, "this node has just started and has not caught up yet: try again, or use another node")
+	}
+	c, known := a.authenticate(r, current)
+	if !node {
+		if err := a.slow(w, r, c, known); err != nil {
+			return err
+		}
+	}
+	if !known && !node {
+		w.Header().Set("WWW-Authenticate", `Bearer realm="parley"`)
+		return chat.Refuse(adminapi.CodeUnauthenticated, "the credential is missing, unknown, expired or revoked; send Authorization: Bearer TOKEN")
+	}
+	if c.browser {
+		if err := a.admitBrowser(rt, r, c); err != nil {
+			return err
+		}
+	}
+	if !node {
+		if err := c.May(rt.Right); err != nil {
+			a.RecordRefused(rt, r, c, err)
+			return err
+		}
+	}
+	q, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return chat.Refuse(chat.CodeInvalid, "the query of the address is not valid: %v", err)
+	}
+	if err := rt.check(q); err != nil {
+		return err
+	}
+	if p := q.Get(PoolParam.Name); p != "" {
+		if s := a.Pool.State(); !isPool(s, p) {
+			return chat.Refuse(chat.CodeNotFound, "wrong pool: this is the pool %s, not %s", s.Domain(), p)
+		}
+	}
+	if err := a.wait(&rt, r); err != nil {
+		return err
+	}
+	limit := rt.MaxBody
+	if limit == 0 {
+		limit = maxBody
+	}
+	r.Body = http.MaxBytesReader(w, r.Body, limit)
+	if rt.Only != "" {
+		if err := keepBody(r); err != nil {
+			return err
+		}
+	}
+	x := a.inspection(r, rt.Right)
+	if rt.Recorded {
+		w = inspected{w, x}
+	}
+	err = rt.Handle(w, r.WithContext(context.WithValue(r.Context(), AskedKey{}, Asked{c, &rt, x, a.beforePeopleMove(&rt)})))
+	if err != nil && known {
+		a.RecordRefused(rt, r, c, err)
+	}
+	return err
+}
+
+// wait returns when the turn of a request has come, or refuses it. Changes do not wait: they may be what ends an overload.
+func (a *Server) wait(rt *Route, r *http.Request) error {
+	switch {
+	case rt.Imports:
+		return a.Admission.Wait(r.Context(), admission.Import, 1, admission.Briefly)
+	case rt.Recorded:
+		return a.Admission.Wait(r.Context(), admission.Search, 1, admission.Briefly)
+	}
+	return nil
+}
+
+// check refuses unknown parameters and invalid values, so that a misspelt parameter is not ignored.
+func (rt *Route) check(q url.Values) error {
+	for name, values := range q {
+		i := slices.IndexFunc(rt.Params, func(p Param) bool { return p.Name == name })
+		if i < 0 && name == Purpose.Name && rt.Method == http.MethodGet { // a command sends it with all its requests
+			continue
+		}
+		if i < 0 {
+			return chat.Refuse(chat.CodeInvalid, "%s %s has no parameter %q", rt.Method, rt.Path, name)
+		}
+		p := rt.Params[i]
+		if len(values) > 1 && !p.Many {
+			return chat.Refuse(chat.CodeInvalid, "parameter %s is given %d times", name, len(values))
+		}
+		for _, v := range values {
+			if p.Kind == "boolean" && v != "true" && v != "false" {
+				return chat.Refuse(chat.CodeInvalid, "%s=%q is neither true nor false", name, v)
+			}
+			if p.Values != nil && v != "" && !slices.Contains(p.Values, objects.Lower(v)) {
+				return chat.Refuse(chat.CodeInvalid, "%s=%q is not one of %v", name, v, p.Values)
+			}
+		}
+	}
+	return nil
+}
+
+// hour is a part of the identity of records that are written once an hour.
+func (a *Server) hour() string { return (a.Now() / event.Time(3600e9)).String() }
+
+// maxFilter is the maximum length of a refused request in its record, in bytes.
+const maxFilter = 1024
+
+// isPool reports whether a name is one of this pool: its domain, or the host of its address.
+func isPool(s *chat.State, name string) bool {
+	_, host, _ := strings.Cut(strings.TrimPrefix(s.PoolURI(), "sip:"), "@")
+	return strings.EqualFold(name, s.Domain()) || strings.EqualFold(name, host)
+}

@@ -1,0 +1,65 @@
+package core
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+	uploaded "parley/projections/files"
+	"parley/webfront/internal/desk"
+)
+
+// AllTexts is a parameter, because programs that were written for earlier releases take each entry for a message.
+var AllTexts = Param{Name: "all_texts", Kind: "boolean",
+	Doc: "also entries that are no messages: names, topics and descriptions of rooms, and uploads never posted"}
+
+// Among returns those of some conversations that are among the rooms of a query. No rooms means all.
+func Among(conversations, rooms []event.RoomID) []event.RoomID {
+	return slices.DeleteFunc(slices.Clone(conversations), func(room event.RoomID) bool {
+		return len(rooms) > 0 && !slices.Contains(rooms, room)
+	})
+}
+
+// OtherTexts returns what people wrote beside messages in some rooms, or in all, oldest first.
+func (a *Server) OtherTexts(ctx context.Context, d *desk.Desk, rooms []event.RoomID) ([]desk.OtherText, error) {
+	texts, err := d.RoomTexts(ctx, rooms)
+	if err != nil {
+		return nil, err
+	}
+	uploads, err := a.Unposted(ctx, d.State)
+	for _, f := range uploads {
+		if len(rooms) == 0 || slices.Contains(rooms, f.Room) {
+			file := desk.SharedFile{ID: f.ID, Name: f.ID.Name(f.Extension), Size: f.Size}
+			texts = append(texts, d.Upload(f.Room, f.By, f.At, f.Offset, file))
+		}
+	}
+	slices.SortFunc(texts, func(x, y desk.OtherText) int { return cmp.Compare(x.Offset, y.Offset) })
+	return texts, err
+}
+
+// WarnOfOtherTexts tells how many matches were left out because they are not messages.
+func WarnOfOtherTexts(w http.ResponseWriter, matching int) {
+	if matching > 0 {
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("left out: matches that are no messages, such as topics and names "+
+			"of rooms (%d). To include them, add --all-texts, or all_texts=true in the API", matching))
+	}
+}
+
+// Desk returns the desk for one request, whose state is from before the request's record.
+func (a *Server) Desk() *desk.Desk {
+	return &desk.Desk{State: a.Pool.State(), Log: a.Log, History: a.History, Timeline: a.Timeline, Traces: a.Traces, Index: a.Index, Search: a.Search}
+}
+
+// Unposted returns the files of a state that still exist and were never posted.
+func (a *Server) Unposted(ctx context.Context, s *chat.State) ([]uploaded.File, error) {
+	if a.Files == nil {
+		return nil, nil
+	}
+	all, err := a.Files.Unposted(ctx)
+	return slices.DeleteFunc(all, func(file uploaded.File) bool { return file.Offset > s.Offset() }), err
+}

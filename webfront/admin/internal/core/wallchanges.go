@@ -1,0 +1,71 @@
+package core
+
+// This file has what any change means for information barriers: the same words in a preview and after the change.
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"parley/internal/access/apart"
+	"parley/internal/adminapi"
+	"parley/internal/auditindex"
+	"parley/internal/dump"
+	"parley/internal/walls"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+)
+
+// ViewerOf returns the caller of a request as somebody from whom an information barrier may hide rooms.
+func ViewerOf(r *http.Request) apart.Viewer { return CallerOf(r).viewer() }
+
+func (c Caller) viewer() apart.Viewer { return apart.ViewerOf(c.Who, c.Roles) }
+
+// compareAccess adds to a preview who loses and who gets rooms by its events, and returns the warnings of information
+// barriers. It takes the rooms that are hidden from the viewer out of the preview.
+func compareAccess(
+	out *adminapi.WhatIf, viewer apart.Viewer, before *chat.State, events []event.Draft, now event.Time,
+) []string {
+	hidden := func(room event.RoomID) bool { return viewer.Hides(before, room) }
+	out.Events = []dump.RawLine{}
+	for i := range events {
+		if !hidden(events[i].Room) && !slices.ContainsFunc(auditindex.WalledRooms(events[i].Event), hidden) {
+			out.Events = append(out.Events, dump.DraftLine(&events[i], before.Domain()))
+		}
+	}
+	after := before.Clone()
+	if after.FoldDrafts(events, now) != nil {
+		return nil // commands that were decided one by one need not fit together
+	}
+	out.Losing = losing(before, after, events, viewer)
+	out.Opening = apart.OpeningOf(before, after, viewer)
+	return append(walls.Warnings(before, after), out.Opening.Warnings()...)
+}
+
+// beforePeopleMove returns the state before a request that can change the sides of people or rooms, and nil for other
+// requests. Imports of people and directory syncs, which answer in lines, have a report of their own.
+func (a *Server) beforePeopleMove(rt *Route) *chat.State {
+	moving := []roles.Action{roles.UserChange, roles.WallChange, roles.ApprovalDecide}
+	if slices.Contains(moving, rt.Right) && !rt.Lines || rt.Right == roles.DataImport {
+		return a.Pool.State()
+	}
+	return nil
+}
+
+// warnOfBarriers names the people whom a request has put on both sides of an information barrier, or taken off a side,
+// and the rooms that it has opened to them. Barriers refuse no change of the directory.
+func warnOfBarriers(ctx context.Context, w http.ResponseWriter, after *chat.State) {
+	ask, _ := ctx.Value(AskedKey{}).(Asked)
+	if ask.before == nil {
+		return
+	}
+	name := adminapi.WarningHeader
+	if w.Header().Get("Content-Type") != "" { // a long import has begun its answer
+		name = http.TrailerPrefix + name
+	}
+	opening := apart.OpeningOf(ask.before, after, ask.viewer())
+	for _, text := range append(walls.Warnings(ask.before, after), opening.Warnings()...) {
+		w.Header().Add(name, text)
+	}
+}

@@ -1,0 +1,182 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"parley/internal/adminapi"
+	"parley/internal/answer"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
+	"parley/webfront/internal/download"
+)
+
+// caseCounter is a Prover that can count a case without making it.
+type caseCounter interface {
+	Count(context.Context, adminapi.CaseQuery) (adminapi.CaseCount, error)
+}
+
+func (a *API) caseRoutes() []core.Route {
+	choice := []core.Param{{Name: "room", Many: true, Doc: "ma-chan URI, GUID, or a present or earlier name; default: all rooms"},
+		{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, " +
+			"group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, " +
+			"which matches the user and the administrator of that name; default: everybody"},
+		core.WithConversations,
+		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
+	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml or actiance"}, {Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
+		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
+	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other events; such a case does not prove that nothing is missing"}}
+	version := []core.Param{{Name: "version", Kind: "integer", Doc: "the highest N of the formats parley-case/N that " +
+		"the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify " +
+		"0.4 if it has any. with_conversations and groups imply 3; default: 1, and 2 for a zip file"}}
+	return []core.Route{
+		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),
+			Summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
+			Params:  slices.Concat(choice, form, only, version)},
+		{Method: "GET", Path: "/case/zip", Right: roles.LogRead, Recorded: true, Zip: true, Handle: a.ofCase(a.zipCase),
+			Params:  slices.Concat(choice, form, only, version),
+			Summary: "A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted"},
+		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{}, Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only),
+			Summary: "How many messages, rooms, authors and files the zip file of a case would have"},
+	}
+}
+
+// ofCase returns a handler that reads the question for a case. The answer reads the log, for at most MaxRebuilds requests at once.
+func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Prover, adminapi.CaseQuery) error) core.Handler {
+	return a.proving(func(w http.ResponseWriter, r *http.Request, p adminapi.Prover) error {
+		q, err := caseQueryOf(r)
+		if err != nil {
+			return err
+		}
+		if err := a.resolveCasePeople(r.Context(), &q); err != nil {
+			return err
+		}
+		core.AddWarnings(w, q.Notes)
+		q.Limits = new(event.Disclosure)
+		select {
+		case a.Rebuilds <- struct{}{}:
+			defer func() { <-a.Rebuilds }()
+		default:
+			return chat.Refuse(chat.CodeUnavailable, "this node is already answering %d requests that read the whole log, which is the maximum: try again, or use another node", core.MaxRebuilds)
+		}
+		return answer(w, r, p, q)
+	})
+}
+
+func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
+	v := core.QueryOf(r)
+	q = adminapi.CaseQuery{Rooms: v.Values["room"], People: v.Values["user"], Format: objects.Lower(v.Get("format")),
+		Since: v.Time("since"), Until: v.Time("until"), Earlier: v.Size("earlier"), Options: map[string]string{}}
+	q.WithConversations = v.Get(core.WithConversations.Name) == "true"
+	if v.Err != nil {
+		return q, v.Err
+	}
+	if q.Version, err = strconv.ParseInt(cmp.Or(v.Get("version"), "1"), 10, 64); err != nil || q.Version < 1 {
+		return q, chat.Refuse(chat.CodeInvalid, "version=%q is not the number of a format, such as 2", v.Get("version"))
+	}
+	if q.SelectedOnly = v.Get("selected_only") == "true"; q.SelectedOnly && q.Earlier != 0 {
+		return q, chat.Refuse(chat.CodeInvalid, "selected_only and earlier cannot be used together: a consistency proof has hashes of other events")
+	}
+	for _, o := range v.Values["option"] {
+		name, value, ok := strings.Cut(o, "=")
+		if !ok || name == "" {
+			return q, chat.Refuse(chat.CodeInvalid, "option %q is not NAME=VALUE", o)
+		}
+		q.Options[name] = value
+	}
+	return q, nil
+}
+
+// zipVersion is the lowest CaseQuery.Version of zip files. Only verifiers that know it can read them.
+const zipVersion = 2
+
+func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
+	counter, ok := p.(caseCounter)
+	if !ok {
+		return chat.Refuse(chat.CodeUnavailable, "this node cannot count cases; ask another one")
+	}
+	q.Version = max(q.Version, zipVersion)
+	n, err := counter.Count(r.Context(), q)
+	if err == nil {
+		err = a.RecordPolled(r, *q.Limits)
+	}
+	if err != nil {
+		return err
+	}
+	n.Notes = strings.Join(q.Notes, "\n")
+	return answer.JSON(w, http.StatusOK, n)
+}
+
+func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
+	q.Page, q.Version = true, max(q.Version, zipVersion)
+	q.Format, q.Options["files"] = cmp.Or(q.Format, "csv"), cmp.Or(q.Options["files"], "true")
+	z := download.NewZip(w, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
+	export := &caseExport{api: a, request: r, query: &q}
+	_, err := p.Case(r.Context(), q, export.record, export.showing(z.Piece))
+	return a.endZip(r, z, err)
+}
+
+// caseExport records the export of a case.
+type caseExport struct {
+	api           *API
+	request       *http.Request
+	query         *adminapi.CaseQuery
+	conversations int // in the last record
+}
+
+func (x *caseExport) record() error {
+	scope := *x.query.Limits
+	scope.Messages, scope.Details, scope.SearchWords = true, true, true
+	scope.Files = x.query.Options["files"] != "" && x.query.Options["files"] != "false"
+	x.conversations = len(scope.Conversations)
+	return x.api.RecordRead(x.request, scope)
+}
+
+// showing returns write for the pieces of a case. At the first piece the end of the case is fixed, and the record must
+// cover that end.
+func (x *caseExport) showing(write func(name string, piece []byte) error) func(string, []byte) error {
+	cover := sync.OnceValue(func() error {
+		if len(x.query.Limits.Conversations) > x.conversations { // somebody has just begun one
+			if err := x.record(); err != nil {
+				return err
+			}
+		}
+		return core.InspectionOf(x.request).ShowUpTo(x.request.Context(), x.api.Pool.Node().Committed)
+	})
+	return func(name string, piece []byte) error {
+		if err := cover(); err != nil {
+			return err
+		}
+		return write(name, piece)
+	}
+}
+
+func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover, q adminapi.CaseQuery) error {
+	var s *answer.Stream
+	export := &caseExport{api: a, request: r, query: &q}
+	lacks, err := p.Case(r.Context(), q, func() error {
+		if err := export.record(); err != nil {
+			return err
+		}
+		s = answer.NewStream(w)
+		return nil
+	}, export.showing(func(name string, piece []byte) error {
+		return s.Add(adminapi.FeedFile{File: name, Data: base64.StdEncoding.EncodeToString(piece)})
+	}))
+	if s == nil {
+		return err
+	}
+	if err == nil {
+		err = s.Add(adminapi.FeedFile{Ended: true, Later: lacks.Later, Newer: lacks.Newer, Unshown: lacks.Unshown, Vouched: lacks.Vouched})
+	}
+	return s.End(err)
+}

@@ -1,0 +1,67 @@
+package officer
+
+import (
+	"context"
+	"slices"
+
+	"parley/internal/adminapi"
+	"parley/internal/objects"
+	"parley/projections/chat"
+	"parley/webfront/internal/custodians"
+)
+
+// resolveCasePeople replaces the groups and holds in a query by their people, and finds the earlier owners that the
+// query leaves out. The prover looks the other names up in the log, which also knows removed people.
+func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) error {
+	if q.WithConversations && len(q.People) == 0 {
+		return chat.Refuse(chat.CodeInvalid,
+			"with_conversations needs the people or groups whose direct conversations are wanted")
+	}
+	state := a.Pool.State()
+	held, typed, err := custodians.SplitHolds(state, q.People)
+	if err != nil {
+		return err
+	}
+	q.People = slices.DeleteFunc(slices.Clone(typed), objects.NamesGroup)
+	for _, custodian := range held {
+		q.People = append(q.People, custodian.Address())
+	}
+	for _, name := range typed {
+		if !objects.NamesGroup(name) {
+			continue
+		}
+		if err := a.addCaseGroup(ctx, state, q, name); err != nil {
+			return err
+		}
+	}
+	if q.WithConversations || len(q.Groups) > 0 {
+		q.Version = max(q.Version, adminapi.CaseVersionCustodians)
+	}
+	owners := slices.DeleteFunc(custodians.LeftOutOf(state, q.People), func(owner custodians.EarlierOwner) bool {
+		return owner.Until != 0 && owner.Until < q.Since
+	})
+	for _, owner := range owners {
+		q.EarlierOwners = append(q.EarlierOwners, adminapi.CaseEarlierOwner{Had: owner.Had, Until: owner.Until, Name: owner.Name, Address: owner.AskAs})
+	}
+	q.Notes = append(q.Notes, custodians.Notes(owners)...)
+	return nil
+}
+
+// addCaseGroup adds the members of the group that a name means to the people of a query.
+func (a *API) addCaseGroup(ctx context.Context, state *chat.State, q *adminapi.CaseQuery, name string) error {
+	members, err := a.Resolver(state).Resolve(ctx, []string{name}, false)
+	if err != nil {
+		return err
+	}
+	named, err := objects.AuthorsAndGroups(state, []string{name})
+	if err != nil {
+		return err
+	}
+	id, _ := named[0].Group()
+	q.Groups = append(q.Groups, adminapi.CaseGroup{Name: state.Directory().Group(id).Info.Name, Members: len(members.People)})
+	q.Notes = append(q.Notes, members.Notes[0]) // the others name earlier owners, which the caller finds for all people
+	for _, member := range members.People {
+		q.People = append(q.People, member.Address())
+	}
+	return nil
+}

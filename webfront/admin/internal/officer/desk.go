@@ -1,0 +1,236 @@
+package officer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"parley/internal/adminapi"
+	"parley/internal/answer"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	uploaded "parley/projections/files"
+	"parley/webfront/admin/internal/core"
+	"parley/webfront/files"
+	"parley/webfront/internal/desk"
+	"parley/webfront/internal/download"
+)
+
+func (a *API) deskRoutes() []core.Route {
+	size := core.Param{Name: core.ResultSize.Name, Kind: "integer", Doc: "0 to 500; default 25"}
+	since, until := core.Param{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, core.Param{Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}
+	asCSV := core.Param{Name: "csv", Kind: "boolean", Doc: "answer with all rows as a CSV file, whose cells no spreadsheet takes for formulas"}
+	id := func(name, doc string) core.Param { return core.Param{Name: name, Kind: "integer", Doc: doc} }
+	return []core.Route{
+		{Method: "GET", Path: "/rooms/{room}/file", Right: roles.MessageRead, Recorded: true, File: true, Handle: a.getFile,
+			Summary: "The content of a file that was shared in a room", Params: []core.Param{{Name: "file", Doc: "its id; required"}, {Name: "name", Doc: "under which a browser saves it"}}},
+		{Method: "GET", Path: "/rooms/{room}/past", Right: roles.LogRead, Recorded: true, Out: desk.RoomMoment{}, Handle: a.roomMoment,
+			Summary: "The settings and lists that a room had at a time, and who was in it", Params: []core.Param{{Name: "at", Kind: "date-time", Doc: "default: now"}}},
+		{Method: "GET", Path: "/rooms/{room}/readers", Right: roles.LogRead, Recorded: true, Out: []desk.Reader{}, Handle: a.readers,
+			Summary: "Who got a message, a file, or anything of a room, when and how",
+			Params:  []core.Param{id("id", "the message with this message_id, with all versions and files"), {Name: "file", Doc: "the file with this id"}, since, until, core.Skip, core.ResultSize, asCSV}},
+		{Method: "GET", Path: "/rooms/{room}/insiders", Right: roles.LogRead, Recorded: true, Out: []desk.Insider{}, Handle: a.insiders,
+			Summary: "Who could read a room, from when to when and why, and who did; the room may have been removed", Params: []core.Param{since, until, core.Skip, core.ResultSize, asCSV}},
+		{Method: "GET", Path: "/activity", Right: roles.LogRead, Recorded: true, Out: []desk.Deed{}, Handle: a.activity,
+			Summary: "What administrators did, or what people read, newest first and in plain words; if there may be more, Parley-Total is above the length of the answer",
+			Params: []core.Param{{Name: "user", Many: true, Doc: "who did it: an address, or admin:NAME"},
+				{Name: "room", Doc: "only what names this room, and privileged reads that may have its messages"},
+				{Name: "about", Values: desk.TopicNames(), Doc: "reads: of users too; default: all that administrators did, but for imported messages"},
+				since, until, id("before", "offset of the last row of the page before"), size, asCSV}},
+	}
+}
+
+// deskFor also returns the room in the path.
+func (a *API) deskFor(r *http.Request) (*desk.Desk, chat.Room, error) {
+	d := a.Desk()
+	room, err := objects.FindRoom(d.State, r.PathValue("room"))
+	if err == nil && a.Timeline == nil {
+		err = chat.Refuse(chat.CodeUnsupported, "this node does not know the order of messages")
+	}
+	return d, room, err
+}
+
+// answerPage records a request whose answer is ready and has no messages, and sends that answer.
+func (a *API) answerPage(w http.ResponseWriter, r *http.Request, scope event.Disclosure, page any) error {
+	if err := a.RecordListed(r, scope, nil); err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, page)
+}
+
+func (a *API) roomMoment(w http.ResponseWriter, r *http.Request) error {
+	d, room, err := a.deskFor(r)
+	v := core.QueryOf(r)
+	at := v.Time("at")
+	if err := cmp.Or(err, v.Err); err != nil {
+		return err
+	}
+	then, err := d.Moment(r.Context(), room.ID, at)
+	if err != nil {
+		return err
+	}
+	return a.answerPage(w, r, core.RoomScope(room.ID), then)
+}
+
+// fileIn returns the file of a request, which was uploaded to a room, and whether it still exists.
+func (a *API) fileIn(r *http.Request, room *chat.Room) (f uploaded.File, exists bool, err error) {
+	id := event.FileID(objects.Lower(r.URL.Query().Get("file")))
+	if a.Files != nil {
+		if _, _, err = a.Files.Known(r.Context(), id); err == nil { // it waits for the list of files
+			f, exists, err = a.Files.Get(id)
+		}
+	}
+	switch {
+	case err != nil || f.Room == room.ID:
+	case exists && f.Removed == 0:
+		err = chat.Refuse(chat.CodeNotFound, "room %q has no file with the id %q: it was uploaded in the room %s. A case of that room with the option files=true has it, also if the room was removed",
+			room.Info.Name, id, f.Room)
+	default:
+		err = chat.Refuse(chat.CodeNotFound, "room %q has no file with the id %q", room.Info.Name, id)
+	}
+	return f, exists, err
+}
+
+func (a *API) getFile(w http.ResponseWriter, r *http.Request) error {
+	_, room, err := a.deskFor(r)
+	if err != nil {
+		return err
+	}
+	f, exists, err := a.fileIn(r, &room)
+	if err == nil && (!exists || f.Dropped) {
+		err = chat.Refuse(chat.CodeNotFound, "the file was removed with its message")
+	}
+	if err != nil {
+		return err
+	}
+	content, err := a.Files.Open(r.Context(), &f)
+	if err != nil {
+		return err
+	}
+	defer content.Close() //nolint:errcheck // read only
+	// The name is a text of the message, which must not outlive that in a record.
+	question := "/rooms/" + string(room.ID) + "/file?" + url.Values{"file": {string(f.ID)}}.Encode()
+	scope := event.Disclosure{Files: true, Rooms: []event.RoomID{room.ID}, File: f.ID}
+	if err := a.SubmitRead(r, core.PendingRead{Scope: scope, Question: question, Shown: new([]event.Hit)}); err != nil {
+		return err
+	}
+	return download.File(w, files.Fit(cmp.Or(r.URL.Query().Get("name"), string(f.ID)), f.Extension), f.Size, content)
+}
+
+func (a *API) readers(w http.ResponseWriter, r *http.Request) error {
+	d, room, err := a.deskFor(r)
+	v := core.QueryOf(r)
+	of := desk.Subject{Message: v.Message("id"), During: v.Period("since", "until")}
+	v.OneOf("id", "file")
+	if err := cmp.Or(err, v.Err); err != nil {
+		return err
+	}
+	if v.Has("file") {
+		f, _, err := a.fileIn(r, &room)
+		if of.File = f.ID; err != nil {
+			return err
+		}
+	}
+	all, err := d.Readers(r.Context(), room, of)
+	if err != nil {
+		return err
+	}
+	from, to, err := core.PageOf(w, r, len(all))
+	if err != nil {
+		return err
+	}
+	if v.Get("csv") != "true" {
+		return a.answerPage(w, r, core.RoomScope(room.ID), all[from:to])
+	}
+	return a.answerTable(w, r, core.RoomScope(room.ID), "who-saw-this.csv", desk.ReaderRows(all))
+}
+
+func (a *API) insiders(w http.ResponseWriter, r *http.Request) error {
+	d, room, err := a.deskFor(r)
+	if errors.Is(err, chat.ErrNotFound) && a.Timeline != nil {
+		room, err = d.FindEver(r.Context(), r.PathValue("room"))
+	}
+	v := core.QueryOf(r)
+	during := v.Period("since", "until")
+	if err := cmp.Or(err, v.Err); err != nil {
+		return err
+	}
+	done, err := a.AcquireReplaySlot()
+	if err != nil {
+		return err
+	}
+	defer done()
+	all, err := d.Insiders(r.Context(), room, during)
+	if err != nil {
+		return err
+	}
+	others, err := d.Namesakes(r.Context(), r.PathValue("room"), room.ID)
+	if err != nil {
+		return err
+	}
+	if len(others) > 0 {
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("this list is only of the room that has the name now; other rooms that had it: %d. Ask for their lists by id: %q", len(others), others[:min(len(others), 10)]))
+	}
+	if v.Get("csv") == "true" {
+		return a.answerTable(w, r, core.RoomScope(room.ID), "insiders.csv", desk.InsiderRows(all))
+	}
+	from, to, err := core.PageOf(w, r, len(all))
+	if err != nil {
+		return err
+	}
+	return a.answerPage(w, r, core.RoomScope(room.ID), all[from:to])
+}
+
+func (a *API) activity(w http.ResponseWriter, r *http.Request) error {
+	d, v := a.Desk(), core.QueryOf(r)
+	q := desk.Inquiry{People: v.People(d.State, "user"), Topic: objects.Lower(v.Get("about")), During: v.Period("since", "until"), Before: v.Offset("before")}
+	n, table := v.PageSize(), v.Get("csv") == "true"
+	if v.Has("room") {
+		room, err := objects.FindRoom(d.State, v.Get("room"))
+		q.Room = room.ID
+		v.Fail(err)
+	}
+	if v.Err != nil {
+		return v.Err
+	}
+	if table {
+		n = maxTableRows
+	}
+	page, err := d.Activity(r.Context(), q, n)
+	if err != nil {
+		return err
+	}
+	core.WarnOfEarlierOwners(w, d.State, v.Values["user"])
+	scope := page.Disclosure()
+	scope.People = d.State.People().Find(q.People...)
+	switch {
+	case table && page.More:
+		return chat.Refuse(chat.CodeTooLarge, "the file would have more than %d rows: choose a shorter period", maxTableRows)
+	case table:
+		return a.answerTable(w, r, scope, "activity.csv", desk.DeedRows(page.Deeds))
+	case page.More:
+		w.Header().Set(core.TotalHeader, strconv.Itoa(math.MaxInt32))
+	default:
+		w.Header().Set(core.TotalHeader, strconv.Itoa(len(page.Deeds)))
+	}
+	return a.answerPage(w, r, scope, page.Deeds)
+}
+
+// maxTableRows is the maximum number of deeds in a file.
+const maxTableRows = 100_000
+
+// answerTable is answerPage for a CSV file.
+func (a *API) answerTable(
+	w http.ResponseWriter, r *http.Request, scope event.Disclosure, name string, rows [][]string,
+) error {
+	if err := a.RecordListed(r, scope, nil); err != nil {
+		return err
+	}
+	return download.Table(w, name, rows)
+}

@@ -1,0 +1,303 @@
+package officer
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"parley/internal/adminapi"
+	"parley/internal/answer"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/feeds"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
+)
+
+func (a *API) feedRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/feeds", Right: roles.FeedRead, Summary: "Compliance feeds with the status on their owners", Out: []adminapi.FeedStatus{}, Handle: a.listFeeds},
+		{Method: "GET", Path: "/node/feeds", Right: roles.FeedRead, Nodes: true, Out: []adminapi.FeedStatus{}, Handle: a.listNodeFeeds,
+			Summary: "Compliance feeds with the status on the node that answers; other nodes may use it with their certificate"},
+		{Method: "GET", Path: "/feeds/{feed}", Right: roles.FeedRead, Summary: "One feed with its configuration", Out: adminapi.Feed{}, Handle: a.getFeed},
+		{Method: "PUT", Path: "/feeds/{feed}", Right: roles.FeedChange, In: adminapi.FeedChange{}, Out: adminapi.Feed{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.setFeed),
+			Summary: "Create a feed or change its configuration; one that would not work is refused"},
+		{Method: "DELETE", Path: "/feeds/{feed}", Right: roles.FeedChange, Out: adminapi.Removed{}, Params: []core.Param{core.WhatIf}, Handle: a.removeFeed,
+			Summary: "Remove a feed; a new feed with its name continues where it ended"},
+		{Method: "POST", Path: "/feeds/{feed}/pause", Right: roles.FeedPause, In: adminapi.FeedPause{}, Out: adminapi.Feed{}, Params: []core.Param{core.WhatIf}, Handle: onFeed(a, pauseFeed),
+			Summary: "Pause a feed; once it is resumed, it delivers what it has missed"},
+		{Method: "POST", Path: "/feeds/{feed}/resume", Right: roles.FeedPause, In: struct{}{}, Out: adminapi.Feed{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.resumeFeed), Summary: "Resume a feed"},
+		{Method: "POST", Path: "/feeds/{feed}/release", Right: roles.FeedChange, In: adminapi.FeedRelease{}, Out: adminapi.Feed{}, Params: []core.Param{core.WhatIf}, Handle: onFeed(a, releaseFeed),
+			Summary: "Say that the mails that a server has refused for good are archived in another way, or " +
+				"given up; then their messages can be erased"},
+		{Method: "POST", Path: "/feeds/{feed}/cut", Right: roles.FeedChange, In: adminapi.FeedCut{}, Out: adminapi.Feed{}, Params: []core.Param{core.WhatIf}, Handle: onFeed(a, cutFeed),
+			Summary: "Split a delivery that keeps failing because it is too large for the archive; the target may then have some events twice"},
+		{Method: "GET", Path: "/feeds/{feed}/replay", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.replayFeed,
+			Params: []core.Param{
+				{Name: "from", Kind: "integer", Doc: "first event; default: the first"},
+				{Name: "to", Kind: "integer", Doc: "last event; default: the last that was delivered"},
+				{Name: "refused", Kind: "boolean", Doc: "only the refused mails that are not released"},
+			},
+			Summary: "Write again what the feed has delivered of a range, byte for byte, in whole cuts; answers with lines that have parts of the files"},
+	}
+}
+
+func (a *API) listFeeds(w http.ResponseWriter, r *http.Request) error {
+	return answer.JSON(w, http.StatusOK, append([]adminapi.FeedStatus{}, a.FeedList(r.Context())...))
+}
+
+func (a *API) listNodeFeeds(w http.ResponseWriter, _ *http.Request) error {
+	return answer.JSON(w, http.StatusOK, append([]adminapi.FeedStatus{}, a.Pool.Feeds()...))
+}
+
+func (a *API) showFeed(ctx context.Context, name string) (adminapi.Feed, error) {
+	fd, _ := a.Pool.State().Feed(name)
+	list := a.FeedList(ctx)
+	i := slices.IndexFunc(list, func(f adminapi.FeedStatus) bool { return f.Feed == name })
+	if i < 0 {
+		if fd.Active() {
+			return adminapi.Feed{}, chat.Refuse(chat.CodeNotFound, "no node has the settings of feed %q: it was set in the nodes' configuration files. Write it there again under feeds, and restart the nodes", name)
+		}
+		return adminapi.Feed{}, chat.Refuse(chat.CodeNotFound, "there is no feed %q", name)
+	}
+	out := adminapi.Feed{Options: map[string]string{}, Rooms: append([]event.RoomID{}, fd.Info.Rooms...), Categories: append([]event.CategoryID{}, fd.Info.Categories...),
+		Kinds: append([]string{}, fd.Info.Kinds...), Every: time.Duration(fd.Info.Every).String(), MaxEvents: fd.Info.MaxEvents, Template: fd.Info.Template,
+		CutFirst: fd.CutFirst, CutLast: fd.CutLast, LastFile: fd.Last.Name, Configured: "log", Revision: fd.Revision}
+	out.FeedStatus = list[i]
+	for _, o := range fd.Info.Options {
+		out.Options[o.Name] = o.Value
+	}
+	if fd.At != 0 {
+		d := showDelivery(&fd.Last, fd.At)
+		out.LastAt, out.Folder, out.LastVersion, out.LockedUntil = d.At, d.Folder, d.Version, d.LockedUntil
+	}
+	if !fd.Configured() {
+		out.Configured, out.Every = "file", ""
+	}
+	return out, nil
+}
+
+func (a *API) answerFeed(w http.ResponseWriter, r *http.Request, name string) error {
+	f, err := a.showFeed(r.Context(), name)
+	if err != nil {
+		return err
+	}
+	return answer.JSON(w, http.StatusOK, f)
+}
+
+// feedName returns the feed that a request names.
+func (a *API) feedName(r *http.Request) string {
+	return objects.Known(r.PathValue("feed"), func(yield func(string) bool) {
+		for f := range a.Pool.State().Feeds() {
+			if !yield(f.Name) {
+				return
+			}
+		}
+	})
+}
+
+func (a *API) getFeed(w http.ResponseWriter, r *http.Request) error {
+	return a.answerFeed(w, r, a.feedName(r))
+}
+
+func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *adminapi.FeedChange) error {
+	name := r.PathValue("feed")
+	change := func() error {
+		cmd, err := a.feedCommand(name, c, core.AsksWhatIf(r))
+		if err != nil {
+			return err
+		}
+		return a.Submit(w, r, o, cmd, func(chat.Outcome) error { return a.answerFeed(w, r, name) })
+	}
+	if c.Revision != nil {
+		return change()
+	}
+	return core.RetryConflict(r.Context(), func() event.Offset {
+		fd, _ := a.Pool.State().Feed(name)
+		return fd.Revision
+	}, change)
+}
+
+// feedCommand returns the command for a change.
+func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*chat.SetFeed, error) {
+	s := a.Pool.State()
+	fd, exists := s.Feed(name)
+	cmd := &chat.SetFeed{Feed: name, Create: c.Create, Revision: fd.Revision}
+	if fd.Configured() {
+		cmd.Info = fd.Info
+	}
+	if fd.Removed {
+		cmd.Revision = 0
+		if c.Adapter == nil {
+			c.Adapter = &fd.Info.Adapter
+		}
+	}
+	if c.Revision != nil {
+		cmd.Revision = *c.Revision
+	}
+	i := &cmd.Info
+	objects.SetLower(&i.Adapter, c.Adapter)
+	objects.Set(&i.MaxEvents, c.MaxEvents)
+	objects.Set(&i.Template, c.Template)
+	if c.Options != nil {
+		all := map[string]string{}
+		for _, o := range i.Options {
+			all[o.Name] = o.Value
+		}
+		if i.Adapter == "csv" && !exists && s.Uses(event.Format03) { // programs may rely on the cells of earlier feeds
+			all["guard"] = "true"
+		}
+		maps.Copy(all, *c.Options)
+		i.Options = nil
+		for _, n := range slices.Sorted(maps.Keys(all)) {
+			if all[n] != "" {
+				i.Options = append(i.Options, event.FeedOption{Name: n, Value: all[n]})
+			}
+		}
+	}
+	if err := objects.SetPlaces(s, &i.Rooms, c.Rooms, &i.Categories, c.Categories); err != nil {
+		return nil, err
+	}
+	if c.Kinds != nil {
+		i.Kinds = nil
+		for _, k := range *c.Kinds {
+			i.Kinds = append(i.Kinds, objects.Lower(k))
+		}
+	}
+	switch {
+	case c.Every != nil:
+		d, err := objects.ParseSpan("every", *c.Every)
+		if err != nil {
+			return nil, err
+		}
+		i.Every = int64(d)
+	case !fd.Configured() && i.Adapter != feeds.SyslogAdapter: // a SIEM gets events as they come
+		i.Every = int64(15 * time.Minute) // Microsoft's default
+	}
+	if c.From != nil {
+		switch v := objects.Lower(*c.From); v {
+		case "", "first":
+			cmd.From = 1
+		case "now":
+			cmd.From = s.Offset() + 1
+		default:
+			n, err := strconv.ParseUint(v, 10, 63)
+			if err != nil || n == 0 {
+				return nil, chat.Refuse(chat.CodeInvalid, "a feed cannot begin at %q; use first, now or an offset", *c.From)
+			}
+			cmd.From = event.Offset(n)
+		}
+	}
+	if a.FeedOps.Check != nil {
+		if err := a.FeedOps.Check(name, i, whatIf); err != nil {
+			return nil, chat.Refuse(chat.CodeInvalid, "cannot set feed %s: %v", name, err)
+		}
+	}
+	return cmd, nil
+}
+
+func (a *API) removeFeed(w http.ResponseWriter, r *http.Request) error {
+	o, err := a.Origin(r, nil)
+	if err != nil {
+		return err
+	}
+	name := a.feedName(r)
+	return a.Submit(w, r, o, &chat.RemoveFeed{Feed: name}, func(out chat.Outcome) error {
+		return answer.JSON(w, http.StatusOK, adminapi.Removed{Removed: name, Offset: out.Offset})
+	})
+}
+
+// onFeed returns the handler for a command about the feed in the path. It answers with the feed.
+func onFeed[T any](a *API, command func(feed string, c *T) chat.Command) core.Handler {
+	return core.WithBody(a.Server, func(w http.ResponseWriter, r *http.Request, o chat.Origin, c *T) error {
+		name := a.feedName(r)
+		return a.Submit(w, r, o, command(name, c), func(chat.Outcome) error { return a.answerFeed(w, r, name) })
+	})
+}
+
+func pauseFeed(feed string, c *adminapi.FeedPause) chat.Command {
+	return &chat.PauseFeed{Feed: feed, Reason: c.Reason}
+}
+
+func (a *API) resumeFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, _ *struct{}) error {
+	name := a.feedName(r)
+	if fd, _ := a.Pool.State().Feed(name); fd.Paused && a.FeedOps.Locked != nil {
+		if err := a.FeedOps.Locked.Resumable(r.Context(), &fd); err != nil {
+			return chat.Refuse(chat.CodeConflict, "cannot resume feed %s: %v", name, err)
+		}
+	}
+	return a.Submit(w, r, o, &chat.ResumeFeed{Feed: name}, func(chat.Outcome) error { return a.answerFeed(w, r, name) })
+}
+
+func releaseFeed(feed string, c *adminapi.FeedRelease) chat.Command {
+	return &chat.ReleaseFeed{Feed: feed, Mails: c.Mails, Reason: c.Reason}
+}
+
+func cutFeed(feed string, c *adminapi.FeedCut) chat.Command {
+	return &chat.ShrinkCut{Feed: feed, MaxEvents: c.MaxEvents}
+}
+
+// piece is the number of bytes of a file in one line.
+const piece = 256 << 10
+
+func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
+	v, name := core.QueryOf(r), a.feedName(r)
+	from, to := v.Offset("from"), v.Offset("to")
+	replay := a.FeedOps.Replay
+	if v.Get("refused") == "true" {
+		replay = a.FeedOps.ReplayRefused
+	}
+	if v.Err != nil {
+		return v.Err
+	}
+	s := a.Pool.State()
+	fd, ok := s.Feed(name)
+	if !ok || replay == nil {
+		return chat.Refuse(chat.CodeNotFound, "there is nothing to replay: the log has no delivery of a feed %q", name)
+	}
+	if !fd.IsArchive() {
+		return chat.NoArchive(name)
+	}
+	if from = max(from, 1); to == 0 || to > fd.Receipt {
+		to = fd.Receipt
+	}
+	if err := a.recordDeliveries(r, name, from, to); err != nil {
+		return err
+	}
+	out := answer.NewStream(w)
+	if from > to {
+		return out.Object(adminapi.FeedFile{Ended: true})
+	}
+	err := replay(r.Context(), name, from, to, func(c adminapi.ReplayedCut) error {
+		for _, n := range slices.Sorted(maps.Keys(c.Files)) {
+			data := c.Files[n]
+			for {
+				p := data[:min(piece, len(data))]
+				if err := out.Add(adminapi.FeedFile{File: n, Data: base64.StdEncoding.EncodeToString(p)}); err != nil {
+					return err
+				}
+				if data = data[len(p):]; len(data) == 0 {
+					break
+				}
+			}
+		}
+		end := adminapi.FeedFile{First: c.First, Last: c.Last, Name: c.Name, Bytes: c.Bytes}
+		if c.Name != "" {
+			end.SHA256 = fmt.Sprintf("%x", c.SHA256)
+		}
+		if err := out.Add(end); err != nil {
+			return err
+		}
+		return out.Flush()
+	})
+	if err == nil {
+		err = out.Add(adminapi.FeedFile{Ended: true})
+	}
+	return out.End(err)
+}

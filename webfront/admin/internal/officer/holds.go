@@ -1,0 +1,185 @@
+package officer
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"parley/internal/adminapi"
+	"parley/internal/answer"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/holds"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
+	"parley/webfront/internal/custodians"
+	"parley/webfront/transfer"
+)
+
+func (a *API) holdRoutes() []core.Route {
+	return []core.Route{
+		{Method: "GET", Path: "/holds", Right: roles.HoldRead, Summary: "Legal holds, by name", Out: []objects.Hold{}, Handle: a.listHolds,
+			Params: []core.Param{{Name: "released", Kind: "boolean", Doc: "include released holds"}, core.ResultSize,
+				{Name: "user", Doc: "only the active holds that name this person, also through a group"}}},
+		{Method: "GET", Path: "/holds/{hold}", Right: roles.HoldRead, Summary: "One legal hold, even if it is released", Out: objects.Hold{}, Handle: a.getHold},
+		{Method: "PUT", Path: "/holds/{hold}", Right: roles.HoldChange, In: objects.HoldChange{}, Out: objects.Hold{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.setHold),
+			Summary: "Set or change a legal hold; messages under a hold cannot be removed, replaced or purged"},
+		{Method: "DELETE", Path: "/holds/{hold}", Right: roles.HoldChange, Out: adminapi.Removed{}, Handle: a.releaseHold,
+			Params: []core.Param{{Name: "reason", Doc: "for people"}, core.WhatIf}, Summary: "Release a legal hold"},
+		{Method: "POST", Path: "/categories/{category}/purge", Right: roles.MessageRemove, In: objects.PurgeCategory{}, Out: objects.Purged{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.purgeCategory),
+			Summary: "Purge expired messages of a category now, and not with the daily purge"},
+	}
+}
+
+func (a *API) listHolds(w http.ResponseWriter, r *http.Request) error {
+	limit, err := core.LimitOf(r.URL.Query())
+	if err != nil {
+		return err
+	}
+	out := []objects.Hold{}
+	s := a.Pool.State()
+	all := s.Holds().All()
+	if names := r.URL.Query()["user"]; len(names) > 0 {
+		who, err := objects.Author(s, names[0])
+		if err != nil {
+			return err
+		}
+		all = slices.Values(s.HoldsOf(who))
+		core.WarnOfEarlierOwners(w, s, names)
+	}
+	for h := range all {
+		if !h.Released || r.URL.Query().Get("released") == "true" {
+			out = append(out, objects.ShowHoldIn(s, h))
+		}
+	}
+	warnOfGaps(w, out)
+	return answer.JSON(w, http.StatusOK, out[:min(limit, len(out))])
+}
+
+// warnOfGaps points to the notes of holds, which a table of holds does not show.
+func warnOfGaps(w http.ResponseWriter, list []objects.Hold) {
+	var names []string
+	for _, hold := range list {
+		if len(hold.Notes) > 0 {
+			names = append(names, hold.Hold)
+		}
+	}
+	if len(names) > 0 {
+		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("legal holds that may miss a custodian: %d, such as %+q; "+
+			"`parley hold get NAME` says why", len(names), names[0]))
+	}
+}
+
+// holdName returns the hold that a request names.
+func (a *API) holdName(r *http.Request) string {
+	return objects.Known(r.PathValue("hold"), func(yield func(string) bool) {
+		for h := range a.Pool.State().Holds().All() {
+			if !yield(h.Name) {
+				return
+			}
+		}
+	})
+}
+
+func (a *API) getHold(w http.ResponseWriter, r *http.Request) error {
+	return a.answerHold(w, a.holdName(r))
+}
+
+func (a *API) answerHold(w http.ResponseWriter, name string) error {
+	s := a.Pool.State()
+	h, ok := s.Holds().Hold(name)
+	if !ok {
+		return chat.Refuse(chat.CodeNotFound, "there is no hold %q", name)
+	}
+	return answer.JSON(w, http.StatusOK, objects.ShowHoldIn(s, h))
+}
+
+func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.HoldChange) error {
+	name := r.PathValue("hold")
+	o.Reason = strings.TrimSpace(c.Remark)
+	revision := func() event.Offset {
+		h, _ := a.Pool.State().Holds().Hold(name)
+		return h.Revision
+	}
+	change := func() error {
+		s := a.Pool.State()
+		cmd, err := objects.HoldCommand(s, name, c)
+		if err != nil {
+			return err
+		}
+		next := s.HoldAfter(name, cmd.Info)
+		if cmd.Info.Conversations, err = a.unrecordedConversations(r.Context(), s, &next); err != nil {
+			return err
+		}
+		w.Header().Del(adminapi.WarningHeader) // of an attempt that met a conflict
+		if c.UserURI != nil {
+			core.AddWarnings(w, leftOutOfHold(s, &next, *c.UserURI))
+		}
+		return a.Submit(w, r, o, cmd, func(chat.Outcome) error {
+			core.WarnOfStrangers(w, s, next.Authors(s.People()))
+			return a.answerHold(w, name)
+		})
+	}
+	if c.Revision != nil || c.Create {
+		return change()
+	}
+	return core.RetryConflict(r.Context(), revision, change)
+}
+
+// unrecordedConversations returns event.HoldInfo.Conversations for a hold: the direct conversations of its custodians
+// that only the log knows of.
+func (a *API) unrecordedConversations(ctx context.Context, s *chat.State, h *holds.Hold) ([]event.RoomID, error) {
+	if !h.Info.WithConversations {
+		return nil, nil
+	}
+	people := h.People(s.People())
+	rooms, err := a.Resolver(s).Conversations(ctx, people)
+	return slices.DeleteFunc(rooms, func(room event.RoomID) bool { return s.Holds().KnowsParty(room, people) }), err
+}
+
+// leftOutOfHold describes the earlier owners of the custodians' addresses whom a hold does not cover.
+func leftOutOfHold(s *chat.State, h *holds.Hold, typed []string) []string {
+	held := h.Authors(s.People())
+	for _, id := range h.MemberIDs() {
+		held = append(held, s.People().Name(id))
+	}
+	return custodians.Notes(custodians.LeftOut(s, held, typed))
+}
+
+func (a *API) releaseHold(w http.ResponseWriter, r *http.Request) error {
+	o, err := a.Origin(r, nil)
+	if err != nil {
+		return err
+	}
+	name := a.holdName(r)
+	return a.Submit(w, r, o, &chat.ReleaseHold{Hold: name, Reason: r.URL.Query().Get("reason")}, func(out chat.Outcome) error {
+		return answer.JSON(w, http.StatusOK, adminapi.Removed{Removed: name, Offset: out.Offset})
+	})
+}
+
+func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.PurgeCategory) error {
+	s := a.Pool.State()
+	receipts := s.Offset()
+	if a.Receipts != nil {
+		receipts = min(receipts, a.Receipts())
+	}
+	out, cmds, err := a.Env.PlanPurge(r.Context(), s, r.PathValue("category"), c, a.Now(), receipts, core.AsksWhatIf(r))
+	if err != nil {
+		return err
+	}
+	for i, cmd := range cmds {
+		res, err := a.Persist(r.Context(), chat.Request{Origin: core.PartOrigin(o, fmt.Sprintf("%s %d to %d", cmd.Room, cmd.First.Offset, cmd.Last.Offset)), Command: cmd})
+		if err != nil && i > 0 {
+			return transfer.Stopped("purge", i, len(cmds), "parts", err)
+		}
+		if err != nil {
+			return err
+		}
+		out.Offset = max(out.Offset, res.Offset)
+	}
+	a.Confirmed(r.Context(), w, out.Offset)
+	return answer.JSON(w, http.StatusOK, out)
+}

@@ -1,0 +1,23 @@
+// Package officer has the routes of the admin API for compliance officers and auditors: archive feeds, legal holds,
+// information barriers, eDiscovery exports, proofs, and the searches and reports of the compliance console.
+package officer
+
+import (
+	"slices"
+
+	"parley/webfront/admin/internal/core"
+)
+
+// API has the handlers of this package.
+type API struct {
+	*core.Server
+}
+
+// Routes returns the routes of this package.
+func Routes(server *core.Server) []core.Route {
+	a := &API{Server: server}
+	return slices.Concat(
+		a.feedRoutes(), a.searchRoutes(), a.deskRoutes(), a.feedZipRoutes(), a.bucketRoutes(), a.holdRoutes(),
+		a.wallRoutes(), a.proofRoutes(), a.caseRoutes(), a.wallProofRoutes(), a.overviewRoutes(),
+	)
+}

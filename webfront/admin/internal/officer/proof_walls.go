@@ -1,0 +1,54 @@
+package officer
+
+import (
+	"context"
+	"net/http"
+
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
+	"parley/webfront/internal/download"
+)
+
+// wallProver is a Prover that can prove walls.
+type wallProver interface {
+	// ProveWall is like Prover.Case. The pieces of each file follow each other.
+	ProveWall(ctx context.Context, wall string, period event.Period, earlier int64, version int,
+		begin func() error, write func(name string, piece []byte) error) error
+}
+
+func (a *API) wallProofRoutes() []core.Route {
+	return []core.Route{{Method: "GET", Path: "/walls/{wall}/proof", Right: roles.WallRead, Recorded: true, Zip: true, Handle: a.proving(a.proveWall),
+		Params: []core.Param{{Name: "since", Kind: "date-time", Doc: "start of the period; default: since the wall was set"},
+			{Name: "until", Kind: "date-time", Doc: "its end; default: now, or the removal of the wall"},
+			{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"},
+			{Name: "version", Values: []string{"1", "2"},
+				Doc: "of the report; use 2. The default, 1, lacks the lists for examiners, and is for release 0.3"}},
+		Summary: "A signed report on whether a wall held, also a removed one, as one zip file for parley-verify. It has no messages. If the rest cannot be written, the connection is aborted"}}
+}
+
+func (a *API) proveWall(w http.ResponseWriter, r *http.Request, p adminapi.Prover) error {
+	v := core.QueryOf(r)
+	period, earlier := v.Period("since", "until"), v.Size("earlier")
+	prover, ok := p.(wallProver)
+	if !ok {
+		v.Fail(chat.Refuse(chat.CodeUnavailable, "this node cannot prove walls; ask another one"))
+	}
+	if v.Err != nil {
+		return v.Err
+	}
+	done, err := a.AcquireReplaySlot()
+	if err != nil {
+		return err
+	}
+	defer done()
+	z := download.NewZip(w, a.Now().UTC().Format("wall-2006-01-02-150405.zip"))
+	name, version := r.PathValue("wall"), 1
+	if v.Get("version") == "2" {
+		version = 2
+	}
+	begin := func() error { return a.RecordRead(r, event.Disclosure{Details: true, Name: name}) }
+	return a.endZip(r, z, prover.ProveWall(r.Context(), name, period, earlier, version, begin, z.Piece))
+}

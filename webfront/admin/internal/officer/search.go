@@ -1,0 +1,148 @@
+package officer
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"parley/internal/answer"
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat/roles"
+	"parley/webfront/admin/internal/core"
+	"parley/webfront/internal/desk"
+)
+
+func (a *API) searchRoutes() []core.Route {
+	size := core.Param{Name: core.ResultSize.Name, Kind: "integer", Doc: "0 to 500; default 25"}
+	id := func(name, doc string) core.Param { return core.Param{Name: name, Kind: "integer", Doc: doc} }
+	return []core.Route{{
+		Method: "GET", Path: "/messages/page", Right: roles.MessageRead, Recorded: true,
+		Out: []desk.SearchHit{}, Handle: a.findMessages,
+		Summary: "A page of the messages of all rooms that match, by the time of posting, with earlier versions; " +
+			"Parley-Total counts them from here on, up to 10001",
+		Params: []core.Param{
+			{Name: "filter", Doc: "words, and phrases in quotes; default: any message"},
+			{Name: "match_clause", Values: []string{"all", "or", "exact"}},
+			core.PostedBy, core.WithConversations,
+			{Name: "room", Many: true, Doc: "in one of these rooms or categories; default: all"},
+			{Name: "category", Many: true},
+			{Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
+			{Name: "oldest_first", Kind: "boolean"},
+			id("after", "offset of the last hit of the page before"), size, core.AllTexts,
+		},
+	}, {
+		Method: "GET", Path: "/rooms/{room}/conversation", Right: roles.MessageRead, Recorded: true,
+		Out: []desk.Said{}, Handle: a.conversation,
+		Summary: "A part of a room in the order of posting, by default its end: each message with all versions, " +
+			"and who removed it",
+		Params: []core.Param{
+			id("id", "around the message with this message_id: up to result_size before it, and as many from it on; "+
+				"with 0 it alone"),
+			id("before", "before the message with this message_id"), id("after", "after that one"),
+			{Name: "file", Doc: "in the place of id: the first message with this file"},
+			{Name: "at", Kind: "date-time", Doc: "leave out what was posted or edited later"}, size,
+			{Name: core.AllTexts.Name, Kind: "boolean",
+				Doc: "changes of the room's name, topic and description are entries, and not fields of the messages"},
+		},
+	}}
+}
+
+func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
+	d, v := a.Desk(), core.QueryOf(r)
+	when, n := v.Period("start_date", "end_date"), v.PageSize()
+	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
+	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause"))),
+		From: when.Since, To: when.Until}
+	v.People(d.State, core.PostedBy.Name) // it refuses names that nobody has had
+	var categories []event.CategoryID
+	v.Fail(objects.SetPlaces(d.State, &q.Rooms, new(v.Values["room"]), &categories, new(v.Values["category"])))
+	v.Fail(core.CheckRange(0, q.After, d.State.Offset()))
+	if v.Err != nil {
+		return v.Err
+	}
+	people, err := a.SelectPeople(w, r, d.State, v.Values[core.PostedBy.Name])
+	if err != nil {
+		return err
+	}
+	q.Authors = people.People
+	for room := range d.State.Rooms() {
+		if slices.Contains(categories, room.Info.Category) {
+			q.Rooms = append(q.Rooms, room.ID)
+		}
+	}
+	scope := core.FilterScope(d.State, q.Query, "")
+	scope.Rooms = slices.Clone(q.Rooms)
+	if len(categories) > 0 {
+		q.Rooms = append(q.Rooms, "") // so that an empty category is not all rooms
+	}
+	scope.Conversations = core.Among(people.Conversations, q.Rooms)
+	hits, err := d.FindMessages(r.Context(), q, scope.Conversations, n)
+	if err != nil {
+		return err
+	}
+	withOthers := v.Get(core.AllTexts.Name) == "true"
+	var others []desk.SearchHit
+	if withOthers || q.Text != "" && q.After == 0 {
+		texts, err := a.OtherTexts(r.Context(), d, q.Rooms)
+		if err != nil {
+			return err
+		}
+		if others, err = d.Matching(q, scope.Conversations, texts); err != nil {
+			return err
+		}
+	}
+	scope.Details = withOthers || len(others) > 0 // their number confirms that a name or topic has the words
+	if withOthers {
+		hits = hits.With(q, others, n)
+	}
+	var shown []event.Hit
+	for _, hit := range hits.Page {
+		if hit.Kind == "" {
+			shown = append(shown, event.Hit{Room: hit.Room, MessageID: hit.ID})
+		}
+	}
+	if err := a.RecordListed(r, scope, shown); err != nil {
+		return err
+	}
+	if !withOthers { // counts reveal something too, so they follow the record
+		core.WarnOfOtherTexts(w, len(others))
+	}
+	w.Header().Set(core.TotalHeader, strconv.Itoa(hits.Total))
+	return answer.JSON(w, http.StatusOK, hits.Page)
+}
+
+func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
+	d, room, err := a.deskFor(r)
+	v := core.QueryOf(r)
+	window := desk.Window{Around: v.Message("id"), Before: v.Message("before"), After: v.Message("after"),
+		At: v.Time("at"), Size: v.PageSize()}
+	v.OneOf("id", "file", "before", "after")
+	if err := cmp.Or(err, v.Err); err != nil {
+		return err
+	}
+	if v.Has("file") {
+		f, _, err := a.fileIn(r, &room)
+		if err == nil {
+			window.Around, err = d.Sharing(r.Context(), room.ID, f.ID, f.Offset)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	part, err := d.Conversation(r.Context(), room, window)
+	if err != nil {
+		return err
+	}
+	if err := a.RecordListed(r, core.RoomScope(room.ID), desk.Shown(room.ID, part.Messages)); err != nil {
+		return err
+	}
+	if v.Get(core.AllTexts.Name) == "true" {
+		return answer.JSON(w, http.StatusOK, part.Entries())
+	}
+	if len(part.Messages) == 0 {
+		core.WarnOfOtherTexts(w, len(part.Entries()))
+	}
+	return answer.JSON(w, http.StatusOK, part.Messages)
+}
