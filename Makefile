@@ -50,7 +50,7 @@ man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
 
 # Packages whose goroutines share memory. Only their tests run with the race detector, which makes everything several times slower.
-RACED := ./app/internal/heap ./internal/destination ./internal/locked ./raftnode ./app/internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
+RACED := ./app/internal/heap ./internal/destination ./internal/locked ./raftnode ./raftnode/internal/store ./app/internal/node ./compliance ./log ./projections ./raftnode/router ./raftnode/sequencer ./sipfront ./sipfront/flow \
          ./internal/admission ./internal/delivery ./internal/httpd ./internal/httpd/proxies ./internal/walls ./webfront/admin ./webfront/browser ./webfront/files ./webfront/internal/hub ./webfront/internal/notify ./webfront/ops ./webfront/transfer
 # Their tests that try many cases or much data. These run without the detector, and with it in `make soak`.
 MANY  := ^Test(Alterations|Tamper|Cost|SharedState|ErasePurgeModel|RightDisksComeBackTogether|OneOfTwoRecoveredNodesLeads|AllNodesNameTheOneThatIsAstray|OnlyAStandbyHasTheData|RepeatedAfterBreak|LargeFiles|EveryDoor)$$|^TestConformance$$/Faults|^TestConformance$$/Flips

@@ -20,6 +20,8 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/raftlogger"
+	"parley/raftnode/internal/store/storetest"
 )
 
 // bubble is a pool in virtual time (testing/synctest). Its network and disks are in memory and can be slow, hang or
@@ -42,7 +44,7 @@ type bubbleNode struct {
 	*Node
 	log   *log.Log
 	disk  *bubbleDisk
-	rows  *memStable // raft.db
+	rows  *storetest.MemStable // raft.db
 	port  *bubblePort
 	lines *bubbleLines
 	skew  atomic.Int64 // how far its clock is ahead, in nanoseconds
@@ -86,7 +88,7 @@ func (b *bubble) found(founders []event.NodeID) {
 
 func (b *bubble) start(id event.NodeID, founders []Server) *bubbleNode {
 	b.t.Helper()
-	n, err := b.open(id, founders, newBubbleDisk(), newMemStable(), b.plug(id))
+	n, err := b.open(id, founders, newBubbleDisk(), storetest.NewMemStable(), b.plug(id))
 	must(b.t, err)
 	b.nodes[id] = n
 	return n
@@ -110,7 +112,7 @@ func (b *bubble) again(id event.NodeID, founders []Server, was *bubbleNode) *bub
 	return n
 }
 
-func (b *bubble) open(id event.NodeID, founders []Server, disk *bubbleDisk, rows *memStable, port *bubblePort) (*bubbleNode, error) {
+func (b *bubble) open(id event.NodeID, founders []Server, disk *bubbleDisk, rows *storetest.MemStable, port *bubblePort) (*bubbleNode, error) {
 	n := &bubbleNode{disk: disk, rows: rows, port: port, lines: &bubbleLines{Handler: slog.DiscardHandler}}
 	var err error
 	n.log, err = log.Open("log", log.Options{FS: n.disk, CacheBytes: 1 << 20})
@@ -485,7 +487,7 @@ func (h *bubbleLines) Handle(ctx context.Context, r slog.Record) error {
 // stranger lets a test send raft's own messages to a node, as another member would.
 func (b *bubble) stranger(as event.NodeID) *raft.NetworkTransport {
 	t := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: strangerStream{b.plug(as)}, MaxPool: 1, Timeout: time.Minute,
-		Logger: newHCLog(slog.New(slog.DiscardHandler), "stranger")})
+		Logger: raftlogger.New(slog.New(slog.DiscardHandler), "stranger")})
 	b.t.Cleanup(func() { t.Close() })
 	return t
 }
@@ -510,4 +512,11 @@ func names(count int) (out []event.NodeID) {
 		out = append(out, event.NodeID(fmt.Sprint("n", i+1)))
 	}
 	return out
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

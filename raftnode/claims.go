@@ -8,6 +8,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 	"parley/raftnode/suffrage"
 )
 
@@ -17,10 +18,10 @@ func (v *vouching) claim() suffrage.Claim {
 	c := suffrage.Claim{Node: n.cfg.ID, Addr: n.cfg.Advertise, Site: n.cfg.Site, Process: v.process, Disk: v.row.Disk, Earned: v.row.Earned, Lost: v.row.Lost,
 		Out: v.row.Out, Cut: v.row.Cut, Formation: v.row.Formation, Dispute: v.row.Dispute, Contradicts: v.row.Contradicts, Doubted: v.doubted, Leads: n.leading(), Rally: v.rally,
 		Votes: v.confirmed, Recovers: v.plan != nil, Recovered: v.row.Recovered, Joined: v.row.Joined}
-	c.Term, _ = n.stable.GetUint64([]byte(raftTermKey)) // 0 if there is none; damage ends the node elsewhere
+	c.Term, _ = n.stable.GetUint64([]byte(store.TermKey)) // 0 if there is none; damage ends the node elsewhere
 	if v.row.Idle {
-		vote, err := n.stable.Get([]byte(raftVoteKey))
-		c.Idle = (err == nil || isNotFound(err)) && len(vote) == 0
+		vote, err := n.stable.Get([]byte(store.VoteKey))
+		c.Idle = (err == nil || store.IsNotFound(err)) && len(vote) == 0
 	}
 	if !n.cfg.Exists {
 		for _, s := range n.cfg.Bootstrap {

@@ -11,7 +11,10 @@ import (
 
 // The clock of the leader leaps. What it writes keeps the time of the others from the next moment on, and the leader says so, until its clock is right again.
 func TestWrongClockDatesNothing(t *testing.T) {
-	for _, leap := range []time.Duration{10 * time.Minute, -10 * time.Minute} {
+	for leap, apart := range map[time.Duration]string{
+		10 * time.Minute:  "10m0s ahead of",
+		-10 * time.Minute: "10m0s behind",
+	} {
 		inBubble(t, names(3), func(t *testing.T, b *bubble) {
 			l := b.leader()
 			must(t, b.post(l, "one"))
@@ -24,7 +27,8 @@ func TestWrongClockDatesNothing(t *testing.T) {
 				t.Errorf("after a leap by %v the time of the log is off by %v", leap, off())
 			}
 			time.Sleep(10 * time.Second)
-			if said := l.ClockProblem(); off() != 0 || !strings.HasPrefix(said, "the clock of this node is "+apart(leap)+" most others") {
+			want := "the clock of this node is " + apart + " most others"
+			if said := l.ClockProblem(); off() != 0 || !strings.HasPrefix(said, want) {
 				t.Errorf("off by %v: %q", off(), said)
 			}
 			for _, other := range b.others(l) {
@@ -56,23 +60,4 @@ func TestClocksOfTwo(t *testing.T) {
 			t.Errorf("it uses another time: %v, not %v", l.Now(), own)
 		}
 	})
-}
-
-func TestMiddle(t *testing.T) {
-	for _, c := range []struct {
-		others string
-		want   time.Duration
-	}{{"", 0}, {"0", 0}, {"5", 0}, {"-5", 0}, {"5 5", 5}, {"-5 -5", -5}, {"-5 5", 0}, {"0 5", 0}, {"0 5 5", 0}, {"4 5 6", 4}, {"-6 -5 -4", -4}, {"0 0 5 5", 0}, {"0 5 5 5", 5}} {
-		var others []ahead
-		for _, f := range strings.Fields(c.others) {
-			var by time.Duration
-			if _, err := fmt.Sscan(f, (*int64)(&by)); err != nil {
-				t.Fatal(err)
-			}
-			others = append(others, ahead{by: by})
-		}
-		if got := middle(others); got != c.want {
-			t.Errorf("%q: %d, want %d", c.others, got, c.want)
-		}
-	}
 }

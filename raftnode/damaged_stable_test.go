@@ -16,6 +16,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 )
 
 // Damage in raft.db is an error that names the file, and never ends the process.
@@ -23,18 +24,18 @@ func TestDamagedStable(t *testing.T) {
 	up := t.TempDir()
 	path := filepath.Join(up, "raft.db")
 	fill := func() error {
-		b, err := openBolt(path)
+		b, err := store.OpenBolt(path)
 		if err != nil {
 			return err
 		}
-		s := newStableStore(b, time.Minute, func(error) {})
+		s := store.NewStableStore(b, time.Minute, func(error) {})
 		defer s.Close()
 		for i := range 8 { // as many as a node has
 			if err := s.Set(fmt.Appendf(nil, "row %d", i), bytes.Repeat([]byte{byte(i)}, 50*i)); err != nil {
 				return err
 			}
 		}
-		return s.SetUint64([]byte(raftTermKey), 7)
+		return s.SetUint64([]byte(store.TermKey), 7)
 	}
 	must(t, fill())
 	good, err := os.ReadFile(path)

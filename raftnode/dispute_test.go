@@ -10,6 +10,8 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
+	"parley/raftnode/internal/store/storetest"
 	"parley/raftnode/suffrage"
 )
 
@@ -19,10 +21,10 @@ func (b *bubble) commitAlone(n *bubbleNode, events, term uint64) {
 	l, err := log.Open("log", log.Options{FS: n.disk, CacheBytes: 1 << 20})
 	must(b.t, err)
 	head, last := l.Head(), uint64(l.LastIndex())
-	s := &logStore{log: l, stable: newStableStore(n.rows, time.Minute, func(error) {}), deadline: time.Minute, fatal: func(error) {}}
-	must(b.t, errors.Join(s.stable.SetUint64([]byte(raftTermKey), term), s.StoreLogs(chained(b.t, &head, last+1, last+events, term))))
+	s := &store.LogStore{Log: l, Stable: store.NewStableStore(n.rows, time.Minute, func(error) {}), Deadline: time.Minute, Fatal: func(error) {}}
+	must(b.t, errors.Join(s.Stable.SetUint64([]byte(store.TermKey), term), s.StoreLogs(storetest.Chained(b.t, &head, last+1, last+events, term))))
 	_, err = l.Commit(l.LastIndex())
-	must(b.t, errors.Join(err, s.renewPromise(), l.Close()))
+	must(b.t, errors.Join(err, s.RenewPromise(), l.Close()))
 }
 
 // People have posted while n3 ran with wrong disks of the others, and the right ones are back. Every node names n3, and once that has a
@@ -98,7 +100,7 @@ func TestDisputeEndsWithItsCause(t *testing.T) {
 		disks, copies := map[event.NodeID]*bubbleNode{}, map[event.NodeID]*bubbleNode{}
 		for _, id := range names(3) {
 			n := b.halt(id)
-			disks[id], copies[id] = n, &bubbleNode{disk: newBubbleDisk(), rows: n.rows.clone()}
+			disks[id], copies[id] = n, &bubbleNode{disk: newBubbleDisk(), rows: n.rows.Clone()}
 			_, err := vfs.Clone(n.disk.FS, copies[id].disk.FS, "log", "log")
 			must(t, err)
 		}

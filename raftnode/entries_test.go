@@ -3,8 +3,6 @@ package raftnode
 import (
 	"math/rand/v2"
 	"testing"
-
-	"github.com/hashicorp/raft"
 )
 
 // noise returns text that cannot be compressed.
@@ -32,41 +30,4 @@ func TestStandbyOnASlowLineCatchesUp(t *testing.T) {
 		b.until("the standby has the log", func() bool { return n2.log.Head().Offset == l.log.Head().Offset })
 		b.same(l)
 	})
-}
-
-// A call has few large entries or many small ones, at least one, with the data from the store.
-func TestCallsAreBoundedByBytes(t *testing.T) {
-	store := raft.NewInmemStore()
-	const count = 10
-	for i := uint64(1); i <= count; i++ {
-		must(t, store.StoreLog(&raft.Log{Index: i, Term: 1, Type: raft.LogCommand, Data: make([]byte, callBytes*3/8)}))
-	}
-	must(t, store.StoreLog(&raft.Log{Index: count + 1, Term: 1, Type: raft.LogCommand, Data: make([]byte, 2*callBytes)}))
-	must(t, store.StoreLog(&raft.Log{Index: count + 2, Term: 1, Type: raft.LogNoop}))
-	call := func(first, last, term uint64) (*raft.AppendEntriesRequest, error) {
-		a := &raft.AppendEntriesRequest{}
-		for i := first; i <= last; i++ {
-			e := &raft.Log{Index: i, Term: term}
-			if i == count+2 {
-				e.Type = raft.LogNoop
-			}
-			a.Entries = append(a.Entries, e)
-		}
-		return a, loadEntries(a, store)
-	}
-	for _, c := range []struct{ first, last, want uint64 }{{1, count, 2}, {9, count + 2, 2}, {count + 1, count + 2, 1}, {count + 2, count + 2, 1}} {
-		a, err := call(c.first, c.last, 1)
-		must(t, err)
-		if uint64(len(a.Entries)) != c.want {
-			t.Errorf("entries %d to %d: %d are sent, want %d", c.first, c.last, len(a.Entries), c.want)
-		}
-		for _, e := range a.Entries {
-			if e.Type == raft.LogCommand && len(e.Data) == 0 {
-				t.Errorf("entry %d is sent without its data", e.Index)
-			}
-		}
-	}
-	if _, err := call(1, 1, 2); err == nil {
-		t.Error("an entry of another term was sent")
-	}
 }

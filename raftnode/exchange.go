@@ -59,7 +59,7 @@ func (v *vouching) run() {
 			}
 		}
 		if v.pastNews {
-			if err := v.node.stable.writeRow(pastKey, v.past); err == nil {
+			if err := v.node.stable.WriteRow(pastKey, v.past); err == nil {
 				v.pastNews = false
 			}
 		}
@@ -170,7 +170,7 @@ func (v *vouching) accept(conn net.Conn, from event.NodeID) {
 				v.learn(from, x)
 				v.heed(x.Claim)
 			}
-			answer.Clock, answer.Members = v.node.clocks.own(), v.list()
+			answer.Clock, answer.Members = v.node.clocks.Own(), v.list()
 			if writeExchange(conn, answer) != nil {
 				return
 			}
@@ -227,7 +227,7 @@ func (v *vouching) talk(ctx context.Context, to event.NodeID) {
 		v.mu.Lock()
 		v.lists[to], v.untrusted[to] = x.Members, ""
 		v.mu.Unlock()
-		v.node.clocks.learn(to, x.Clock, asked)
+		v.node.clocks.Learn(to, x.Clock, asked)
 		v.learn(to, x)
 		v.heed(x.Claim)
 		v.hear(to, suffrage.Heard{Claim: x.Claim, Verdict: *x.Verdict})

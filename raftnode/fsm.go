@@ -11,6 +11,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 )
 
 // fsm is the state machine of raft. When entries are committed it only moves the committed mark of the log.
@@ -18,10 +19,10 @@ import (
 // handling.
 type fsm struct {
 	log       *log.Log
-	reach     *reach
+	reach     *store.Reach
 	fatal     func(error)
 	deadline  time.Duration
-	disk      *inUse
+	disk      *store.DiskWatch
 	committed func() // called after the mark has moved
 	applied   atomic.Uint64
 	members   atomic.Pointer[membership]        // the newest that is committed
@@ -70,13 +71,13 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	out := make([]any, len(logs))
 	last := logs[len(logs)-1].Index
 	var committed []log.Committed
-	defer f.disk.begin()()
+	defer f.disk.Begin()()
 	// If Commit fails, the node ends: it must not serve data that it cannot read. Other nodes may still have it.
-	err := f.disk.watch(fmt.Sprintf("commit up to entry %d", last), f.deadline, f.fatal, func() (err error) {
+	err := f.disk.Watch(fmt.Sprintf("commit up to entry %d", last), f.deadline, f.fatal, func() (err error) {
 		if committed, err = f.log.Commit(event.Index(last)); err != nil {
 			return err
 		}
-		return f.reach.committed(f.log.Head()) // before anybody learns of the commit
+		return f.reach.Committed(f.log.Head()) // before anybody learns of the commit
 	})
 	if err != nil {
 		for i := range out {
@@ -110,17 +111,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 }
 
 // Snapshot implements raft.FSM.
-func (f *fsm) Snapshot() (raft.FSMSnapshot, error) { return pointerSnapshot{}, nil }
+func (f *fsm) Snapshot() (raft.FSMSnapshot, error) { return store.PointerSnapshot{}, nil }
 
 // Restore implements raft.FSM. It is never called at start (NoSnapshotRestoreOnStart). A leader that sends a snapshot
 // lacks entries that this node needs. The node must stop then, and not serve a history with a gap.
-func (f *fsm) Restore(io.ReadCloser) error { return errNoRestore }
-
-// pointerSnapshot is empty: the snapshot store itself records index, term and membership.
-type pointerSnapshot struct{}
-
-// Persist implements raft.FSMSnapshot.
-func (pointerSnapshot) Persist(raft.SnapshotSink) error { return nil }
-
-// Release implements raft.FSMSnapshot.
-func (pointerSnapshot) Release() {}
+func (f *fsm) Restore(io.ReadCloser) error { return store.ErrNoRestore }

@@ -9,6 +9,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store/storetest"
 )
 
 // A leader is replaced while its main loop is blocked by a write. The heartbeats of its successor must not change its
@@ -88,7 +89,7 @@ func TestCommitEndsWhereTheComparisonEnds(t *testing.T) {
 		}
 		var head log.Head
 		entries := append([]*raft.Log{{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(n1.founders())}},
-			chained(t, &head, 2, 5, 5)...)
+			storetest.Chained(t, &head, 2, 5, 5)...)
 		call("n2", raft.AppendEntriesRequest{Term: 5, Entries: entries, LeaderCommitIndex: 1})
 		// n3 also has entry 2, but has committed other entries after it than n1 has.
 		call("n3", raft.AppendEntriesRequest{Term: 6, PrevLogEntry: 2, PrevLogTerm: 5, LeaderCommitIndex: 4})
@@ -97,7 +98,7 @@ func TestCommitEndsWhereTheComparisonEnds(t *testing.T) {
 			t.Errorf("committed up to entry %d, want 2: later entries were not compared", got)
 		}
 		head = n1.log.Head()
-		call("n3", raft.AppendEntriesRequest{Term: 6, PrevLogEntry: 2, PrevLogTerm: 5, Entries: chained(t, &head, 3, 4, 6), LeaderCommitIndex: 4})
+		call("n3", raft.AppendEntriesRequest{Term: 6, PrevLogEntry: 2, PrevLogTerm: 5, Entries: storetest.Chained(t, &head, 3, 4, 6), LeaderCommitIndex: 4})
 		synctest.Wait()
 		if got := n1.log.Head(); got != head {
 			t.Errorf("committed up to %+v, want %+v", got, head)

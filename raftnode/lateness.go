@@ -33,9 +33,6 @@ func (l *lateness) grace() time.Duration {
 	return l.note(time.Now())
 }
 
-// lateFactor is how many times as long a severely late node waits before it takes itself or its disk for hung.
-const lateFactor = 10
-
 // severe reports whether the process has lately waited so long for a processor that any of its work may take seconds.
 func (l *lateness) severe() bool { return l.grace() >= l.longest/6 }
 

@@ -24,6 +24,18 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/clocks"
+	"parley/raftnode/internal/store"
+)
+
+// Attribute keys.
+const (
+	keyError = "error"
+	keyNode  = "member" // "node" is the node that writes the line, which Config.Logger adds
+	keyPeer  = "peer"
+	keyStep  = "step"
+	keyTerm  = "term"
+	keyWhy   = "why"
 )
 
 var (
@@ -42,9 +54,9 @@ var (
 	// ErrNeeded says that a node cannot be removed, because the remaining nodes would have no majority.
 	ErrNeeded = errors.New("the pool needs this node")
 	// ErrShortLog says that the log lacks entries that this node had stored. It is of class event.ErrCorrupt.
-	ErrShortLog = fmt.Errorf("the log lacks entries that this node had stored: %w", event.ErrCorrupt)
+	ErrShortLog = store.ErrShortLog
 	// ErrOtherLog says that the log has other entries than this node had stored. It is of class event.ErrCorrupt.
-	ErrOtherLog = fmt.Errorf("the log has other entries than this node had stored: %w", event.ErrCorrupt)
+	ErrOtherLog = store.ErrOtherLog
 )
 
 // Server is a node in the membership.
@@ -127,8 +139,8 @@ type Node struct {
 	logger   *slog.Logger
 	raft     *raft.Raft
 	ready    atomic.Pointer[raft.Raft] // the same as raft; raft calls some of our methods before NewRaft has returned
-	store    *logStore
-	stable   *stableStore
+	store    *store.LogStore
+	stable   *store.StableStore
 	fsm      *fsm
 	streams  *streamLayer
 	contacts *contacts
@@ -137,14 +149,14 @@ type Node struct {
 	inbound  *inbound
 	vouch    *vouching
 	places   *places
-	clocks   *clocks
+	clocks   *clocks.Clocks
 	lateness *lateness
 	refusal  atomic.Pointer[error] // why this node must not run
 	metrics  *metrics
 	door     door
 	yielded  sync.Map      // event.NodeID to time.Time: when this node, which was to be avoided, gave it the leadership
 	choosing chan struct{} // has an element during withChoice
-	disk     inUse
+	disk     store.DiskWatch
 
 	ctx       context.Context // ends when Shutdown begins
 	cancel    context.CancelFunc
@@ -179,17 +191,17 @@ func (n *Node) reachDir() string {
 
 // checkPromises refuses a log that breaks a promise of this node, and moves the committed mark to what is known to be
 // committed.
-func (n *Node) checkPromises(snapshots *snapshotStore) error {
-	if err := n.store.checkPromises(n.reachDir()); err != nil {
+func (n *Node) checkPromises(snapshots *store.SnapshotStore) error {
+	if err := n.store.CheckPromises(n.reachDir()); err != nil {
 		return err
 	}
-	meta, ok, err := snapshots.pointer()
+	meta, ok, err := snapshots.Pointer()
 	if err != nil || !ok {
 		return err
 	}
 	index := event.Index(meta.Index)
 	if last := n.cfg.Log.LastIndex(); last < index {
-		return brokenPromise(ErrShortLog, "the log ends at entry %d, but this node had stored the snapshot at entry %d", last, index)
+		return store.BrokenPromise(ErrShortLog, "the log ends at entry %d, but this node had stored the snapshot at entry %d", last, index)
 	}
 	if index > n.cfg.Log.Head().Index { // the mark is durable only after the next append
 		if _, err := n.cfg.Log.Commit(index); err != nil {
@@ -206,7 +218,7 @@ func (n *Node) keepHouse() {
 	for {
 		select {
 		case <-tick.C:
-			if err := n.store.renewPromise(); err != nil {
+			if err := n.store.RenewPromise(); err != nil {
 				n.fatal(err)
 				return
 			}
@@ -252,3 +264,9 @@ func (n *Node) IsLeader() bool { return n.raft.State() == raft.Leader }
 
 // Term returns the current term.
 func (n *Node) Term() uint64 { return n.raft.CurrentTerm() }
+
+// Now returns the time for the log: that of this node's clock, unless most other nodes agree that this clock is wrong.
+func (n *Node) Now() event.Time { return n.clocks.Now() }
+
+// ClockProblem says how the clock of this node differs from the others, or nothing.
+func (n *Node) ClockProblem() string { return n.clocks.Problem() }

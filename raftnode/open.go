@@ -11,6 +11,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"parley/log/event"
+	"parley/raftnode/internal/clocks"
+	"parley/raftnode/internal/raftlogger"
+	"parley/raftnode/internal/store"
 )
 
 // Open starts the node. A first start with Bootstrap creates the pool's membership. A node with neither state nor
@@ -43,22 +46,22 @@ func Open(cfg Config) (*Node, error) {
 
 func (n *Node) open() error {
 	n.streams = newStreamLayer(n)
-	n.places, n.clocks = newPlaces(n), newClocks(n.cfg.Now)
+	n.places, n.clocks = newPlaces(n), clocks.New(n.cfg.Now, vouchFresh)
 	n.lateness = &lateness{beat: n.cfg.Timers.beat(), longest: n.cfg.Timers.longestGrace()}
-	n.disk.lateness = n.lateness
+	n.disk.Overloaded = n.lateness.severe
 	inner := n.cfg.Stable
 	if inner == nil {
-		b, err := openBolt(filepath.Join(n.cfg.Dir, "raft.db"))
+		b, err := store.OpenBolt(filepath.Join(n.cfg.Dir, "raft.db"))
 		if err != nil {
 			return err
 		}
 		inner = b
 	}
-	n.stable = newStableStore(inner, n.cfg.StoreDeadline, n.fatal)
-	n.stable.disk, n.stable.kept = &n.disk, n.cfg.Kept
-	n.stable.running = func() bool { return n.ready.Load() != nil }
-	n.store = &logStore{log: n.cfg.Log, stable: n.stable, deadline: n.cfg.StoreDeadline, fatal: n.fatal, storing: n.cfg.Storing, disk: &n.disk}
-	snapshots := &snapshotStore{stable: n.stable, log: n.cfg.Log}
+	n.stable = store.NewStableStore(inner, n.cfg.StoreDeadline, n.fatal)
+	n.stable.Disk, n.stable.Kept = &n.disk, n.cfg.Kept
+	n.stable.Running = func() bool { return n.ready.Load() != nil }
+	n.store = &store.LogStore{Log: n.cfg.Log, Stable: n.stable, Deadline: n.cfg.StoreDeadline, Fatal: n.fatal, Storing: n.cfg.Storing, Disk: &n.disk}
+	snapshots := &store.SnapshotStore{Stable: n.stable, Log: n.cfg.Log}
 	n.contacts = newContacts()
 	n.fsm = &fsm{log: n.cfg.Log, fatal: n.fatal, deadline: n.cfg.StoreDeadline, disk: &n.disk, committed: n.contacts.committed,
 		changed: make(chan struct{}, 1)}
@@ -69,7 +72,7 @@ func (n *Node) open() error {
 	n.metrics = newMetrics(n)
 	n.forward = newForwarder(n)
 	n.inbound = newInbound(n)
-	logger := newHCLog(n.logger, "raft")
+	logger := raftlogger.New(n.logger, "raft")
 	n.trans = newTransport(n, logger)
 	n.streams.start()
 	n.work.Go(n.vouch.run)
@@ -83,7 +86,7 @@ func (n *Node) open() error {
 		return err
 	}
 
-	cache, err := newLogCache(n.store)
+	cache, err := store.NewLogCache(n.store)
 	if err != nil {
 		return err
 	}
@@ -120,7 +123,7 @@ func (n *Node) open() error {
 	return nil
 }
 
-func (n *Node) raftConfig(logger *hcLogger, notify chan bool) *raft.Config {
+func (n *Node) raftConfig(logger *raftlogger.Logger, notify chan bool) *raft.Config {
 	t := n.cfg.Timers
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(n.cfg.ID)
@@ -146,18 +149,18 @@ func (n *Node) bootstrap() error {
 	if len(n.vouch.row.Formation) == 0 || n.cfg.Log.LastIndex() > 0 {
 		return nil
 	}
-	term, err := n.stable.GetUint64([]byte(raftTermKey))
-	if err != nil && !isNotFound(err) {
+	term, err := n.stable.GetUint64([]byte(store.TermKey))
+	if err != nil && !store.IsNotFound(err) {
 		return fmt.Errorf("read the term from raft.db: %w", err)
 	}
-	voted, err := n.stable.Get([]byte(raftVoteKey))
-	if err != nil && !isNotFound(err) {
+	voted, err := n.stable.Get([]byte(store.VoteKey))
+	if err != nil && !store.IsNotFound(err) {
 		return fmt.Errorf("read the vote from raft.db: %w", err)
 	}
 	if term > 1 || len(voted) > 0 {
 		return nil
 	}
-	if err := n.stable.SetUint64([]byte(raftTermKey), 1); err != nil {
+	if err := n.stable.SetUint64([]byte(store.TermKey), 1); err != nil {
 		return fmt.Errorf("write the first term: %w", err)
 	}
 	first := &raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(n.founders())}
@@ -166,13 +169,6 @@ func (n *Node) bootstrap() error {
 	}
 	return nil
 }
-
-// Keys that hashicorp/raft uses in the stable store.
-const (
-	raftTermKey     = "CurrentTerm"
-	raftVoteTermKey = "LastVoteTerm"
-	raftVoteKey     = "LastVoteCand"
-)
 
 func checkBootstrap(servers []Server) error {
 	ids, addrs, voters := map[event.NodeID]bool{}, map[string]bool{}, 0
@@ -193,7 +189,7 @@ func checkBootstrap(servers []Server) error {
 
 // openStanding checks the log and finds out whether this node may vote. If the log has lost its end, the other nodes
 // send the missing entries, if there are other nodes.
-func (n *Node) openStanding(snapshots *snapshotStore) error {
+func (n *Node) openStanding(snapshots *store.SnapshotStore) error {
 	if len(n.cfg.Bootstrap) > 0 {
 		if err := checkBootstrap(n.cfg.Bootstrap); err != nil {
 			return err
@@ -212,17 +208,17 @@ func (n *Node) openStanding(snapshots *snapshotStore) error {
 		return err
 	}
 	if kept != nil {
-		if err := n.store.promiseLess(); err != nil {
+		if err := n.store.PromiseLess(); err != nil {
 			return err
 		}
 	}
 	if dir := n.reachDir(); dir != "" {
-		if err := n.store.keepReach(dir); err != nil {
+		if err := n.store.KeepReach(dir); err != nil {
 			return err
 		}
-		n.fsm.reach = n.stable.reach
+		n.fsm.reach = n.stable.Reach
 	}
-	if meta, ok, err := snapshots.pointer(); err != nil {
+	if meta, ok, err := snapshots.Pointer(); err != nil {
 		return err
 	} else if ok {
 		n.fsm.members.Store(&membership{event.Index(meta.ConfigurationIndex), meta.Configuration})
@@ -233,8 +229,8 @@ func (n *Node) openStanding(snapshots *snapshotStore) error {
 			return err
 		}
 	}
-	n.stable.mayVote = n.vouch.mayVote
-	n.store.cut = func(last event.Index) error { return n.vouch.cut(n.position(last)) }
+	n.stable.MayVote = n.vouch.mayVote
+	n.store.Cut = func(last event.Index) error { return n.vouch.cut(n.position(last)) }
 	n.vouch.weigh() // a pool of one node forms at once
 	return n.bootstrap()
 }

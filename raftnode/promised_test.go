@@ -10,6 +10,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 )
 
 func TestPromisedIsReadWithoutWriting(t *testing.T) {
@@ -18,13 +19,13 @@ func TestPromisedIsReadWithoutWriting(t *testing.T) {
 		t.Errorf("no file: %v", err)
 	}
 	file := filepath.Join(dir, "raft.db")
-	b, err := openBolt(file)
+	b, err := store.OpenBolt(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := newStableStore(b, time.Minute, func(err error) { t.Error(err) })
+	s := store.NewStableStore(b, time.Minute, func(err error) { t.Error(err) })
 	want := Promise{Last: 42, Term: 7, Mark: log.Head{Index: 40, Offset: 99, Chain: event.Chain{3, 31: 4}, At: -5}}
-	if err := s.setPromise(want); err != nil {
+	if err := s.SetPromise(want); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Promised(dir); err == nil || errors.Is(err, event.ErrCorrupt) {

@@ -10,6 +10,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 	"parley/raftnode/suffrage"
 )
 
@@ -39,7 +40,7 @@ type recoveryPlan struct {
 // The node does it when it starts, unless another node shows that the pool goes on: see recoverPool. Until then nothing is
 // changed but a row that says so. The pool records r as soon as it has a leader.
 func Recover(dir string, l *log.Log, members []Server, r event.PoolRecovered) (err error) {
-	inner, err := openBolt(filepath.Join(dir, "raft.db"))
+	inner, err := store.OpenBolt(filepath.Join(dir, "raft.db"))
 	if err != nil {
 		return err
 	}
@@ -55,15 +56,15 @@ func RecoverStable(l *log.Log, inner raft.StableStore, members []Server, r event
 	}
 	var failure error
 	fatal := func(err error) { failure = errors.Join(failure, err) }
-	s := &logStore{log: l, stable: newStableStore(inner, recoverWithin, fatal), deadline: recoverWithin, fatal: fatal}
-	promised, err := s.stable.promise()
+	s := &store.LogStore{Log: l, Stable: store.NewStableStore(inner, recoverWithin, fatal), Deadline: recoverWithin, Fatal: fatal}
+	promised, err := s.Stable.Promise()
 	if err == nil {
-		err = s.checkPromise(promised)
+		err = s.CheckPromise(promised)
 	}
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.stable.writeRow(planKey, p), failure)
+	return errors.Join(s.Stable.WriteRow(planKey, p), failure)
 }
 
 // kept returns the members of the recovered pool. All of them vote.
@@ -100,13 +101,13 @@ func (n *Node) recoverPool() error {
 			v.plan = nil
 			v.mu.Unlock()
 			n.logger.Warn("this node does not continue the pool alone, and nothing was changed: " + why)
-			return n.stable.writeRow(planKey, recoveryPlan{})
+			return n.stable.WriteRow(planKey, recoveryPlan{})
 		case !wait && time.Since(v.started) >= callPatience:
 			at, err := n.recoveryEntry()
 			v.plan, v.row.Recovered = nil, at // claims say so from now on
 			v.mu.Unlock()
 			p.Decided = true
-			if err = errors.Join(err, n.stable.writeRow(planKey, p)); err != nil {
+			if err = errors.Join(err, n.stable.WriteRow(planKey, p)); err != nil {
 				return err
 			}
 			return n.carryOut(*p)
@@ -140,8 +141,8 @@ func (n *Node) has(p suffrage.Position, when event.Time) bool {
 
 // recoveryEntry returns the position of the entry that a recovery adds to the log.
 func (n *Node) recoveryEntry() (suffrage.Position, error) {
-	term, err := n.stable.GetUint64([]byte(raftTermKey))
-	if isNotFound(err) {
+	term, err := n.stable.GetUint64([]byte(store.TermKey))
+	if store.IsNotFound(err) {
 		err = nil
 	}
 	return suffrage.Position{Term: term + recoveryTerms, Index: n.cfg.Log.LastIndex() + 1}, err
@@ -155,22 +156,22 @@ func (n *Node) carryOut(p recoveryPlan) error {
 	}
 	conf := (&Node{cfg: Config{Bootstrap: p.kept()}}).founders()
 	entry := &raft.Log{Index: uint64(at.Index), Term: at.Term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(conf)}
-	if err := errors.Join(n.stable.writeRow(recoveryKey, p.Event), n.stable.SetUint64([]byte(raftTermKey), at.Term), n.store.StoreLogs([]*raft.Log{entry})); err != nil {
+	if err := errors.Join(n.stable.WriteRow(recoveryKey, p.Event), n.stable.SetUint64([]byte(store.TermKey), at.Term), n.store.StoreLogs([]*raft.Log{entry})); err != nil {
 		return err
 	}
 	v := n.vouch
 	v.mu.Lock()
 	row := &v.row // the directory may be a copy; the operator is responsible for choosing it
 	row.Dispute, row.Contradicts, row.Earned, row.Lost, row.Removed, row.Copied, row.Recovered, row.Joined = nil, nil, true, false, false, false, at, false
-	err = n.stable.writeRow(standingKey, row)
+	err = n.stable.WriteRow(standingKey, row)
 	v.mu.Unlock()
-	return errors.Join(err, n.stable.writeRow(planKey, recoveryPlan{}))
+	return errors.Join(err, n.stable.WriteRow(planKey, recoveryPlan{}))
 }
 
 // Recovery returns the recovery that the pool has not recorded yet, or nil.
 func (n *Node) Recovery() (*event.PoolRecovered, error) {
 	var r event.PoolRecovered
-	ok, err := n.stable.readRow(recoveryKey, &r)
+	ok, err := n.stable.ReadRow(recoveryKey, &r)
 	if err != nil || !ok || len(r.Kept) == 0 {
 		return nil, err
 	}
@@ -178,7 +179,7 @@ func (n *Node) Recovery() (*event.PoolRecovered, error) {
 }
 
 // Recovered says that the pool has recorded the recovery.
-func (n *Node) Recovered() error { return n.stable.writeRow(recoveryKey, event.PoolRecovered{}) }
+func (n *Node) Recovered() error { return n.stable.WriteRow(recoveryKey, event.PoolRecovered{}) }
 
 // noteRally stores that nodes without their disks have helped to elect this node.
 func (n *Node) noteRally(r *suffrage.Rally) error {
@@ -188,5 +189,5 @@ func (n *Node) noteRally(r *suffrage.Rally) error {
 			e.Kept = append(e.Kept, id)
 		}
 	}
-	return n.stable.writeRow(recoveryKey, e)
+	return n.stable.WriteRow(recoveryKey, e)
 }

@@ -10,6 +10,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 )
 
 // Restore makes the directory of a node of a new pool that begins with the history in l, which is open for writing. The
@@ -23,21 +24,21 @@ func Restore(dir string, l *log.Log, members []Server, last []byte) (err error) 
 	if err != nil {
 		return fmt.Errorf("read the last entry of the restored log: %w", err)
 	}
-	inner, err := openBolt(filepath.Join(dir, "raft.db"))
+	inner, err := store.OpenBolt(filepath.Join(dir, "raft.db"))
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, inner.Close()) }()
 	var failure error
 	fatal := func(err error) { failure = errors.Join(failure, err) }
-	s := &logStore{log: l, stable: newStableStore(inner, recoverWithin, fatal), deadline: recoverWithin, fatal: fatal}
-	if _, err := s.stable.GetUint64([]byte(raftTermKey)); !isNotFound(err) {
+	s := &store.LogStore{Log: l, Stable: store.NewStableStore(inner, recoverWithin, fatal), Deadline: recoverWithin, Fatal: fatal}
+	if _, err := s.Stable.GetUint64([]byte(store.TermKey)); !store.IsNotFound(err) {
 		return errors.Join(fmt.Errorf("%s already has the data of a node; use an empty directory", dir), err)
 	}
 	term := end.Term + recoveryTerms
 	conf := raft.EncodeConfiguration((&Node{cfg: Config{Bootstrap: members}}).founders())
 	first := uint64(end.Index) + 1
-	if err := errors.Join(s.stable.SetUint64([]byte(raftTermKey), term), s.StoreLogs([]*raft.Log{
+	if err := errors.Join(s.Stable.SetUint64([]byte(store.TermKey), term), s.StoreLogs([]*raft.Log{
 		{Index: first, Term: term, Type: raft.LogCommand, Data: last},
 		{Index: first + 1, Term: term, Type: raft.LogConfiguration, Data: conf},
 	}), failure); err != nil {
@@ -48,9 +49,9 @@ func Restore(dir string, l *log.Log, members []Server, last []byte) (err error) 
 	if _, err := l.Commit(event.Index(first + 1)); err != nil {
 		return err
 	}
-	b, err := json.Marshal(snapshotPointer{Index: first + 1, Term: term, Configuration: conf, ConfigurationIndex: first + 1})
+	b, err := json.Marshal(store.SnapshotPointer{Index: first + 1, Term: term, Configuration: conf, ConfigurationIndex: first + 1})
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.stable.Set(snapshotKey, b), s.renewPromise(), failure)
+	return errors.Join(s.Stable.Set(store.SnapshotKey, b), s.RenewPromise(), failure)
 }

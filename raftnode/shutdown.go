@@ -40,7 +40,7 @@ func (n *Node) shutdown(ctx context.Context) error {
 	n.inbound.close()
 	n.vouch.close()
 	n.work.Wait()
-	return errors.Join(n.store.renewPromise(), n.vouch.end(), n.closeParts())
+	return errors.Join(n.store.RenewPromise(), n.vouch.end(), n.closeParts())
 }
 
 // awaitProposals returns when answered is closed or ctx ends. A leader without a majority gives up meanwhile, which

@@ -2,8 +2,6 @@ package raftnode
 
 import (
 	"crypto/rand"
-	"encoding/json"
-	"fmt"
 
 	"parley/log/event"
 	"parley/raftnode/suffrage"
@@ -47,29 +45,6 @@ var (
 	standingKey = []byte("parley.standing")
 	pastKey     = []byte("parley.witness")
 )
-
-// readRow reads a row with JSON; ok is false if the row does not exist.
-func (s *stableStore) readRow(key []byte, into any) (ok bool, err error) {
-	b, err := s.Get(key)
-	if isNotFound(err) {
-		return false, nil
-	}
-	if err == nil {
-		err = json.Unmarshal(b, into)
-	}
-	if err != nil {
-		return false, fmt.Errorf("read %s: %w: %w", key, err, event.ErrCorrupt)
-	}
-	return true, nil
-}
-
-func (s *stableStore) writeRow(key []byte, row any) error {
-	b, err := json.Marshal(row)
-	if err != nil {
-		return err
-	}
-	return s.Set(key, b)
-}
 
 func newName() string { return rand.Text() }
 

@@ -5,13 +5,15 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"parley/raftnode/internal/store"
 )
 
 // watchLoop ends the node when raft's main loop hangs, whatever the reason: a read that hangs, or a fault of the
 // library. Heartbeats do not need the loop, so the others would for ever follow a leader that accepts no entries.
 //
 // While the node waits for its disk, the loop may only be slow: a write that hangs ends the node after StoreDeadline
-// (see watch), and a read after twice that time (here). Without disk access some seconds are enough. The loop counts
+// (store.DiskWatch), and a read after twice that time (here). Without disk access some seconds are enough. It counts
 // ticks instead of measuring time, so that a pause of the whole process does not look like a hang. Ticks count less
 // while the process is overloaded, because its end would only add a crowd of returning clients to the load.
 func (n *Node) watchLoop() {
@@ -42,10 +44,10 @@ func (n *Node) watchLoop() {
 		}
 		counted := loopEvery
 		if n.lateness.severe() {
-			counted /= lateFactor
+			counted /= store.LateFactor
 		}
 		waited += counted
-		if idle += counted; n.disk.calls.Load() > 0 {
+		if idle += counted; n.disk.Calls.Load() > 0 {
 			idle = 0
 		}
 		if idle >= loopPatience || waited >= 2*n.cfg.StoreDeadline {

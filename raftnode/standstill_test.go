@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 )
 
 // A leader whose main loop hangs still sends heartbeats, so no other node can lead. It must end itself. Here the loop
@@ -51,7 +52,8 @@ func TestWriteThatEndsSoonAfterItsDeadline(t *testing.T) {
 	for took, hangs := range map[time.Duration]bool{10*time.Second + time.Millisecond: false, 12 * time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
 			var failed error
-			must(t, new(inUse).watch("write", 10*time.Second, func(err error) { failed = err }, sleeping(took)))
+			var disk store.DiskWatch
+			must(t, disk.Watch("write", 10*time.Second, func(err error) { failed = err }, sleeping(took)))
 			synctest.Wait()
 			if (failed != nil) != hangs {
 				t.Errorf("a write that took %v: %v", took, failed)
@@ -109,10 +111,11 @@ func TestOverloadedNodeEndsItselfLater(t *testing.T) {
 func TestWriteOfOverloadedNodeMayTakeLonger(t *testing.T) {
 	for took, hangs := range map[time.Duration]bool{90 * time.Second: false, 110 * time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
-			disk := &inUse{lateness: &lateness{beat: time.Second, longest: 6 * time.Second}}
-			go overload(disk.lateness, took-time.Second)
+			late := &lateness{beat: time.Second, longest: 6 * time.Second}
+			disk := &store.DiskWatch{Overloaded: late.severe}
+			go overload(late, took-time.Second)
 			failed := make(chan error, 1)
-			must(t, disk.watch("write", 10*time.Second, func(err error) { failed <- err }, sleeping(took)))
+			must(t, disk.Watch("write", 10*time.Second, func(err error) { failed <- err }, sleeping(took)))
 			synctest.Wait()
 			if (len(failed) > 0) != hangs {
 				t.Errorf("a write that took %v: taken for hung is %v", took, !hangs)

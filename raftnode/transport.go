@@ -10,6 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"parley/log/event"
+	"parley/raftnode/internal/raftlogger"
+	"parley/raftnode/internal/store"
 )
 
 // streamLayer accepts the streams of the peer port. It passes some to raft and the others to their own handlers.
@@ -226,7 +228,7 @@ type transport struct {
 	mayLead  func(event.NodeID) bool // whether another node may lead
 }
 
-func newTransport(n *Node, logger *hcLogger) *transport {
+func newTransport(n *Node, logger *raftlogger.Logger) *transport {
 	t := &transport{contacts: n.contacts, inbox: newInbox(n), entries: n.store, mayStand: n.mayStand, mayLead: n.vouch.mayLead,
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream:                  n.streams,
@@ -259,7 +261,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 	if err := t.inbox.node.withhold(id, args); err != nil {
 		return err
 	}
-	if err := loadEntries(args, t.entries); err != nil {
+	if err := store.LoadEntries(args, t.entries); err != nil {
 		return err
 	}
 	defer t.contacts.calling(id, args)()

@@ -11,35 +11,6 @@ import (
 
 var errNoVote = errors.New("this node may not vote yet: other nodes must first confirm that its log is complete")
 
-// Raft stores each vote before it gives it, also its vote for itself. It writes two rows: first the term, then the
-// candidate. setVote writes both when the second arrives, and only if the vote is earned. It writes the candidate
-// first: a crash between a new term and an old candidate would leave a vote that was never given.
-func (s *stableStore) setVote(candidate []byte) error {
-	term, err := s.votedTerm()
-	if err != nil {
-		return err
-	}
-	if s.mayVote != nil {
-		if err := s.mayVote(term, string(candidate)); err != nil {
-			return err
-		}
-	}
-	if err := s.write([]byte(raftVoteKey), candidate); err != nil {
-		return err
-	}
-	if err := s.write([]byte(raftVoteTermKey), s.voteTerm); err != nil {
-		return err
-	}
-	return s.there()
-}
-
-func (s *stableStore) votedTerm() (uint64, error) {
-	if len(s.voteTerm) != 8 {
-		return 0, errors.New("store a vote: Raft must store the term of the vote first")
-	}
-	return be.Uint64(s.voteTerm), nil
-}
-
 // mayStand reports whether this node may ask for votes. One that has failed still answers while its users are parted. If it won an
 // election, nobody could post until it has ended.
 func (n *Node) mayStand() bool { return !n.failed.Load() && n.vouch.mayStand() }

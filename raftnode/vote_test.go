@@ -11,6 +11,8 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
+	"parley/raftnode/internal/store/storetest"
 )
 
 func founders(n int) (out []Server) {
@@ -168,7 +170,7 @@ func TestWrongDisksAreForgotten(t *testing.T) {
 		b.same(b.leader())
 		for _, id := range all {
 			n := b.halt(id)
-			disks[id], copies[id] = n, &bubbleNode{disk: newBubbleDisk(), rows: n.rows.clone()}
+			disks[id], copies[id] = n, &bubbleNode{disk: newBubbleDisk(), rows: n.rows.Clone()}
 			_, err := vfs.Clone(n.disk.FS, copies[id].disk.FS, "log", "log")
 			must(t, err)
 		}
@@ -246,7 +248,7 @@ func TestTwin(t *testing.T) {
 		copied := b.others(l)[0]
 		// No node reaches the second process: the address leads to the first.
 		port := &bubblePort{b: b, id: copied.ID(), calls: make(chan accepted), done: make(chan struct{})}
-		twin, err := b.open(copied.ID(), founders(3), newBubbleDisk(), newMemStable(), port)
+		twin, err := b.open(copied.ID(), founders(3), newBubbleDisk(), storetest.NewMemStable(), port)
 		must(t, err)
 		b.until("the second one ends", func() bool { return errors.Is(twin.failed(), ErrTwin) })
 		must(t, errors.Join(twin.Shutdown(t.Context()), twin.log.Close()))
@@ -286,13 +288,13 @@ func TestSecondHistory(t *testing.T) {
 		must(t, err)
 		head := l.Head()
 		term := l.LastIndex()
-		s := &logStore{log: l, stable: newStableStore(one.rows, time.Minute, func(error) {}), deadline: time.Minute, fatal: func(error) {}}
+		s := &store.LogStore{Log: l, Stable: store.NewStableStore(one.rows, time.Minute, func(error) {}), Deadline: time.Minute, Fatal: func(error) {}}
 		r, err := l.Record(term)
 		must(t, err)
-		must(t, s.StoreLogs(chained(t, &head, uint64(term)+1, uint64(term)+3, r.Term)))
+		must(t, s.StoreLogs(storetest.Chained(t, &head, uint64(term)+1, uint64(term)+3, r.Term)))
 		_, err = l.Commit(l.LastIndex())
 		must(t, err)
-		must(t, errors.Join(s.renewPromise(), l.Close()))
+		must(t, errors.Join(s.RenewPromise(), l.Close()))
 
 		l, err = log.Open("log", log.Options{FS: three.disk, CacheBytes: 1 << 20})
 		must(t, err)

@@ -12,6 +12,7 @@ import (
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store"
 	"parley/raftnode/suffrage"
 )
 
@@ -22,7 +23,7 @@ var (
 	// ErrForeign says that the data directory belongs to another node or another pool.
 	ErrForeign = errors.New("the data directory belongs to another node or pool")
 	// ErrDisputed says that this node and its pool have committed different events.
-	ErrDisputed = errors.New("this node has committed other events than its pool")
+	ErrDisputed = store.ErrDisputed
 )
 
 const (
@@ -98,11 +99,11 @@ func newVouching(n *Node) *vouching {
 // everything that was promised.
 func (v *vouching) load(place string, kept error) error {
 	n := v.node
-	known, err := n.stable.readRow(standingKey, &v.row)
+	known, err := n.stable.ReadRow(standingKey, &v.row)
 	if err != nil {
 		return err
 	}
-	if _, err := n.stable.readRow(pastKey, &v.past); err != nil {
+	if _, err := n.stable.ReadRow(pastKey, &v.past); err != nil {
 		return err
 	}
 	if known && v.row.Version > standingVersion {
@@ -122,7 +123,7 @@ func (v *vouching) load(place string, kept error) error {
 	v.row.Version = standingVersion
 	v.row.Disk.Starts++
 	p := recoveryPlan{heard: map[event.NodeID]heard{}}
-	if _, err := n.stable.readRow(planKey, &p); err != nil {
+	if _, err := n.stable.ReadRow(planKey, &p); err != nil {
 		return err
 	}
 	if len(p.Members) > 0 {
@@ -141,7 +142,7 @@ func (v *vouching) load(place string, kept error) error {
 		v.row.Copied = true
 	}
 	v.row.Place, v.row.Ended = place, false
-	return n.stable.writeRow(standingKey, v.row)
+	return n.stable.WriteRow(standingKey, v.row)
 }
 
 // used reports whether the directory has been part of a pool.
@@ -149,8 +150,8 @@ func (n *Node) used() (bool, error) {
 	if n.cfg.Log.LastIndex() > 0 {
 		return true, nil
 	}
-	_, err := n.stable.Get([]byte(raftVoteKey))
-	if isNotFound(err) {
+	_, err := n.stable.Get([]byte(store.VoteKey))
+	if store.IsNotFound(err) {
 		return false, nil
 	}
 	return err == nil, err
@@ -161,12 +162,13 @@ func (v *vouching) lose(why string) {
 	had := v.row.Earned
 	v.row.lose()
 	v.row.Idle = !v.confirmed
-	if err := v.node.stable.write([]byte(raftVoteKey), nil); err != nil { // an old vote must not be used again
+	// An old vote must not be used again.
+	if err := v.node.stable.WriteDirectly([]byte(store.VoteKey), nil); err != nil {
 		return // the failed write ends the node
 	}
 	v.confirmed = false
 	if had {
-		why, _, _ = strings.Cut(why, keepData) // the node mends itself
+		why, _, _ = strings.Cut(why, store.KeepDataAdvice) // the node mends itself
 		v.node.logger.Warn("this node does not vote until it has caught up with the others: "+why, keyNode, v.node.cfg.ID)
 	}
 }
@@ -198,7 +200,7 @@ func (v *vouching) end() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.row.Ended = true
-	return errors.Join(v.node.stable.writeRow(standingKey, v.row), v.node.stable.writeRow(pastKey, v.past))
+	return errors.Join(v.node.stable.WriteRow(standingKey, v.row), v.node.stable.WriteRow(pastKey, v.past))
 }
 
 // cut records that a leader replaces the end of the log. at is the position of the last entry.
@@ -209,7 +211,7 @@ func (v *vouching) cut(at suffrage.Position) error {
 		return nil
 	}
 	v.row.Cut = at
-	return v.node.stable.writeRow(standingKey, v.row)
+	return v.node.stable.WriteRow(standingKey, v.row)
 }
 
 // outside reports whether a node is known not to be a member.
@@ -218,7 +220,7 @@ func (v *vouching) outside(id event.NodeID) bool {
 }
 
 func (v *vouching) save() {
-	if err := v.node.stable.writeRow(standingKey, v.row); err != nil && v.node.ctx.Err() == nil {
+	if err := v.node.stable.WriteRow(standingKey, v.row); err != nil && v.node.ctx.Err() == nil {
 		v.node.logger.Error("could not store whether this node may vote", keyError, err)
 	}
 }

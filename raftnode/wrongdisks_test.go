@@ -16,7 +16,7 @@ import (
 // snapshot copies the disk of a stopped node, as a snapshot of a whole file system does: nothing tells that it is a copy.
 func (b *bubble) snapshot(n *bubbleNode) *bubbleNode {
 	b.t.Helper()
-	c := &bubbleNode{disk: newBubbleDisk(), rows: n.rows.clone()}
+	c := &bubbleNode{disk: newBubbleDisk(), rows: n.rows.Clone()}
 	_, err := vfs.Clone(n.disk.FS, c.disk.FS, "log", "log")
 	must(b.t, err)
 	return c

@@ -1,4 +1,4 @@
-package raftnode
+package store
 
 import (
 	"bytes"
@@ -20,14 +20,14 @@ import (
 	"parley/log/event"
 )
 
-// openBolt opens or creates raft.db. It returns an error where bbolt panics on a damaged file.
-func openBolt(path string) (s *raftboltdb.BoltStore, err error) {
-	defer boltPanics(path, &err)()
+// OpenBolt opens or creates raft.db. It returns an error where bbolt panics on a damaged file.
+func OpenBolt(path string) (s *raftboltdb.BoltStore, err error) {
+	defer BoltPanics(path, &err)()
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
 	if info, err := os.Stat(path); err == nil && info.Size() > 0 {
-		if err := readBolt(path); err != nil {
+		if err := ReadBolt(path); err != nil {
 			return nil, err
 		}
 	}
@@ -42,9 +42,9 @@ func openBolt(path string) (s *raftboltdb.BoltStore, err error) {
 	return s, nil
 }
 
-// boltPanics returns a function to defer, which turns a panic of bbolt on a damaged file into an error. That includes
+// BoltPanics returns a function to defer, which turns a panic of bbolt on a damaged file into an error. That includes
 // reading behind the end of the file, which otherwise ends the process.
-func boltPanics(path string, err *error) func() {
+func BoltPanics(path string, err *error) func() {
 	before := debug.SetPanicOnFault(true)
 	return func() {
 		debug.SetPanicOnFault(before)
@@ -54,13 +54,13 @@ func boltPanics(path string, err *error) func() {
 	}
 }
 
-// readBolt reads all rows of raft.db. When bbolt opens a file for writing, it reads them on a goroutine of its own, and
+// ReadBolt reads all rows of raft.db. When bbolt opens a file for writing, it reads them on a goroutine of its own, and
 // a damaged page would end the process there.
-func readBolt(path string) (err error) {
-	defer boltPanics(path, &err)()
+func ReadBolt(path string) (err error) {
+	defer BoltPanics(path, &err)()
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
-		return boltError(path, err)
+		return BoltError(path, err)
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	return db.View(func(tx *bbolt.Tx) error {
@@ -105,8 +105,8 @@ func soundBucket(path string, b *bbolt.Bucket, used map[uint64]bool) error {
 	})
 }
 
-// boltError adds the class to an error of opening raft.db.
-func boltError(path string, err error) error {
+// BoltError adds the class to an error of opening raft.db.
+func BoltError(path string, err error) error {
 	switch {
 	case err == nil:
 		return nil

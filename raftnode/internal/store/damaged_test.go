@@ -1,4 +1,4 @@
-package raftnode
+package store
 
 import (
 	"testing"
@@ -10,12 +10,12 @@ import (
 // Raft's library panics if it cannot store a term or read an entry. Its goroutine ends instead, and the process in order.
 func TestDamageEndsRaft(t *testing.T) {
 	r := newRig(t, vfs.NewMem(), time.Minute)
-	r.stable.running = func() bool { return true }
-	must(t, r.stable.Close())
+	r.Stable.Running = func() bool { return true }
+	must(t, r.Stable.Close())
 	ended, returned := make(chan struct{}), false
 	go func() {
 		defer close(ended)
-		_ = r.stable.SetUint64([]byte(raftTermKey), 2)
+		_ = r.Stable.SetUint64([]byte(TermKey), 2)
 		returned = true
 	}()
 	if <-ended; returned || r.fatals.first() == nil {

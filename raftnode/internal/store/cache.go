@@ -1,4 +1,4 @@
-package raftnode
+package store
 
 import (
 	"errors"
@@ -16,15 +16,15 @@ const (
 	logCacheBytes   = 256 << 10 // of an entry
 )
 
-// logCache is raft's cache of new entries, but without large ones: the entries of an import would use too much memory.
-type logCache struct {
+// Cache is raft's cache of new entries, but without large ones: the entries of an import would use too much memory.
+type Cache struct {
 	*raft.LogCache
 	store raft.LogStore
 }
 
 // StoreLogs implements raft.LogStore. Entries that are not cached are read from the log. The cache cannot return a
 // wrong entry for them, because a slot is checked for its index, and a truncation empties the cache.
-func (c *logCache) StoreLogs(logs []*raft.Log) error {
+func (c *Cache) StoreLogs(logs []*raft.Log) error {
 	if slices.ContainsFunc(logs, func(l *raft.Log) bool { return len(l.Data) > logCacheBytes }) {
 		return c.store.StoreLogs(logs)
 	}
@@ -32,25 +32,26 @@ func (c *logCache) StoreLogs(logs []*raft.Log) error {
 }
 
 // StoreLog implements raft.LogStore.
-func (c *logCache) StoreLog(l *raft.Log) error { return c.StoreLogs([]*raft.Log{l}) }
+func (c *Cache) StoreLog(l *raft.Log) error { return c.StoreLogs([]*raft.Log{l}) }
 
-func newLogCache(store *logStore) (*logCache, error) {
+// NewLogCache returns the store that raft gets: it caches new entries, and reads older ones without their data.
+func NewLogCache(store *LogStore) (*Cache, error) {
 	cached, err := raft.NewLogCache(logCacheEntries, outlines{store})
 	if err != nil {
 		return nil, err
 	}
-	return &logCache{LogCache: cached, store: store}, nil
+	return &Cache{LogCache: cached, store: store}, nil
 }
 
 // outlines is the log store without the data of commands, which raft itself never uses. Raft reads up to 64 entries
-// for one call to a follower, and each may have 16 MiB. loadEntries later reads only the data that is sent.
-type outlines struct{ *logStore }
+// for one call to a follower, and each may have 16 MiB. LoadEntries later reads only the data that is sent.
+type outlines struct{ *LogStore }
 
 // GetLog implements raft.LogStore.
 func (o outlines) GetLog(index uint64, out *raft.Log) error {
-	err := o.get(index, out, o.log.Outline)
+	err := o.get(index, out, o.Log.Outline)
 	if errors.Is(err, event.ErrCorrupt) {
-		o.stable.endRaft(err)
+		o.Stable.endRaft(err)
 	}
 	return err
 }
@@ -60,9 +61,9 @@ func (o outlines) GetLog(index uint64, out *raft.Log) error {
 // large.
 const callBytes = 4 << 20
 
-// loadEntries adds the data that outlines has left out, and removes the entries that exceed callBytes. Raft continues
+// LoadEntries adds the data that outlines has left out, and removes the entries that exceed callBytes. Raft continues
 // after the last entry that remains in args.
-func loadEntries(args *raft.AppendEntriesRequest, from raft.LogStore) error {
+func LoadEntries(args *raft.AppendEntriesRequest, from raft.LogStore) error {
 	size := 0
 	for i, e := range args.Entries {
 		if e.Type == raft.LogCommand && len(e.Data) == 0 {

@@ -1,4 +1,4 @@
-package raftnode
+package store
 
 import (
 	"encoding/binary"
@@ -18,10 +18,10 @@ import (
 // reachFile is a file next to raft.db.
 const reachFile = "reach"
 
-// reach is a second copy of the promise, in a file that is written at every append and commit but not synced. After a
+// Reach is a second copy of the promise, in a file that is written at every append and commit but not synced. After a
 // kill of the process it is as new as the last acknowledged command, while the promise in raft.db may be a second
 // old. After a power loss the file may be older or unreadable, and then proves less. What it says is always true.
-type reach struct {
+type Reach struct {
 	mu   sync.Mutex
 	file *os.File
 	term uint64 // the node's current term
@@ -34,7 +34,7 @@ const (
 	reachLen     = 1 + 8 + promiseLen + 4
 )
 
-func (r *reach) row() []byte {
+func (r *Reach) row() []byte {
 	b := make([]byte, 0, reachLen)
 	b = append(b, reachVersion)
 	b = binary.BigEndian.AppendUint64(b, r.term)
@@ -42,9 +42,9 @@ func (r *reach) row() []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
-// readReach returns the promise in the file, if the file is readable and of the current term. If its term is older, a
+// ReadReach returns the promise in the file, if the file is readable and of the current term. If its term is older, a
 // version that does not know the file has run since and may have replaced entries.
-func readReach(dir string, term uint64) (Promise, error) {
+func ReadReach(dir string, term uint64) (Promise, error) {
 	f, err := os.Open(filepath.Join(dir, reachFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Promise{}, nil
@@ -67,16 +67,16 @@ func readReach(dir string, term uint64) (Promise, error) {
 }
 
 // openReach starts the file again, with what the log has at this start.
-func openReach(dir string, term uint64, p Promise) (*reach, error) {
+func openReach(dir string, term uint64, p Promise) (*Reach, error) {
 	f, err := os.OpenFile(filepath.Join(dir, reachFile), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	r := &reach{file: f, term: term, p: p}
+	r := &Reach{file: f, term: term, p: p}
 	return r, r.write(true)
 }
 
-func (r *reach) write(sync bool) error {
+func (r *Reach) write(sync bool) error {
 	_, err := r.file.WriteAt(r.row(), 0)
 	if err == nil && sync {
 		err = r.file.Sync()
@@ -88,7 +88,7 @@ func (r *reach) write(sync bool) error {
 }
 
 // change updates the promise and writes it. On a nil reach it does nothing.
-func (r *reach) change(sync bool, alter func(*reach)) error {
+func (r *Reach) change(sync bool, alter func(*Reach)) error {
 	if r == nil {
 		return nil
 	}
@@ -98,14 +98,14 @@ func (r *reach) change(sync bool, alter func(*reach)) error {
 	return r.write(sync)
 }
 
-// appended stores the last entry that is synced in the log.
-func (r *reach) appended(last event.Index, term uint64) error {
-	return r.change(false, func(r *reach) { r.p.Last, r.p.Term = last, term })
+// Appended stores the last entry that is synced in the log.
+func (r *Reach) Appended(last event.Index, term uint64) error {
+	return r.change(false, func(r *Reach) { r.p.Last, r.p.Term = last, term })
 }
 
-// committed stores the committed mark.
-func (r *reach) committed(mark log.Head) error {
-	return r.change(false, func(r *reach) {
+// Committed stores the committed mark.
+func (r *Reach) Committed(mark log.Head) error {
+	return r.change(false, func(r *Reach) {
 		if mark.Index > r.p.Mark.Index && mark.Index <= r.p.Last {
 			r.p.Mark = mark
 		}
@@ -113,20 +113,20 @@ func (r *reach) committed(mark log.Head) error {
 }
 
 // voted stores the current term.
-func (r *reach) voted(term uint64) error {
-	return r.change(false, func(r *reach) { r.term = term })
+func (r *Reach) voted(term uint64) error {
+	return r.change(false, func(r *Reach) { r.term = term })
 }
 
 // lower is called before a truncation. It syncs, because an older promise that came back after a crash would include
 // removed entries.
-func (r *reach) lower(last event.Index, term uint64) error {
+func (r *Reach) lower(last event.Index, term uint64) error {
 	if r == nil || last >= r.p.Last { // safe without the lock: raft appends and truncates on one goroutine
 		return nil
 	}
-	return r.change(true, func(r *reach) { r.p.Last, r.p.Term = last, term })
+	return r.change(true, func(r *Reach) { r.p.Last, r.p.Term = last, term })
 }
 
-func (r *reach) close() error {
+func (r *Reach) close() error {
 	if r == nil {
 		return nil
 	}

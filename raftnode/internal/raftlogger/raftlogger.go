@@ -1,4 +1,5 @@
-package raftnode
+// Package raftlogger writes the log messages of hashicorp/raft to the server log.
+package raftlogger
 
 import (
 	"context"
@@ -11,19 +12,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Attribute keys.
-const (
-	keyError = "error"
-	keyNode  = "member" // "node" is the node that writes the line, which Config.Logger adds
-	keyPeer  = "peer"
-	keyStep  = "step"
-	keyTerm  = "term"
-	keyWhy   = "why"
-)
-
-// hcLogger writes raft's log messages to a slog.Logger. Errors become warnings, because those that end the node go to
+// Logger writes raft's log messages to a slog.Logger. Errors become warnings, because those that end the node go to
 // Config.Fatal. Routine messages are written only at the level debug.
-type hcLogger struct {
+type Logger struct {
 	hclog.Logger // discards; implements the methods that raft does not use
 	to           *slog.Logger
 	name         string
@@ -65,12 +56,13 @@ func readable(value any) any {
 	return value
 }
 
-func newHCLog(to *slog.Logger, name string) *hcLogger {
-	return &hcLogger{Logger: hclog.NewNullLogger(), to: to, name: name}
+// New returns a logger whose lines have the attribute part=name.
+func New(to *slog.Logger, name string) *Logger {
+	return &Logger{Logger: hclog.NewNullLogger(), to: to, name: name}
 }
 
 // Log implements hclog.Logger.
-func (l *hcLogger) Log(level hclog.Level, msg string, args ...any) {
+func (l *Logger) Log(level hclog.Level, msg string, args ...any) {
 	to := slog.LevelDebug
 	switch level {
 	case hclog.Info:
@@ -96,27 +88,27 @@ func (l *hcLogger) Log(level hclog.Level, msg string, args ...any) {
 }
 
 // The methods of hclog.Logger that raft calls.
-func (l *hcLogger) Trace(msg string, args ...any) { l.Log(hclog.Trace, msg, args...) }
-func (l *hcLogger) Debug(msg string, args ...any) { l.Log(hclog.Debug, msg, args...) }
-func (l *hcLogger) Info(msg string, args ...any)  { l.Log(hclog.Info, msg, args...) }
-func (l *hcLogger) Warn(msg string, args ...any)  { l.Log(hclog.Warn, msg, args...) }
-func (l *hcLogger) Error(msg string, args ...any) { l.Log(hclog.Error, msg, args...) }
-func (l *hcLogger) IsTrace() bool                 { return false }
-func (l *hcLogger) IsDebug() bool                 { return l.to.Enabled(context.Background(), slog.LevelDebug) }
-func (l *hcLogger) IsInfo() bool                  { return l.to.Enabled(context.Background(), slog.LevelInfo) }
-func (l *hcLogger) IsWarn() bool                  { return l.to.Enabled(context.Background(), slog.LevelWarn) }
-func (l *hcLogger) IsError() bool                 { return l.IsWarn() }
-func (l *hcLogger) ImpliedArgs() []any            { return l.implied }
-func (l *hcLogger) Name() string                  { return l.name }
-func (l *hcLogger) SetLevel(hclog.Level)          {}
-func (l *hcLogger) GetLevel() hclog.Level         { return hclog.Debug }
-func (l *hcLogger) With(args ...any) hclog.Logger {
+func (l *Logger) Trace(msg string, args ...any) { l.Log(hclog.Trace, msg, args...) }
+func (l *Logger) Debug(msg string, args ...any) { l.Log(hclog.Debug, msg, args...) }
+func (l *Logger) Info(msg string, args ...any)  { l.Log(hclog.Info, msg, args...) }
+func (l *Logger) Warn(msg string, args ...any)  { l.Log(hclog.Warn, msg, args...) }
+func (l *Logger) Error(msg string, args ...any) { l.Log(hclog.Error, msg, args...) }
+func (l *Logger) IsTrace() bool                 { return false }
+func (l *Logger) IsDebug() bool                 { return l.to.Enabled(context.Background(), slog.LevelDebug) }
+func (l *Logger) IsInfo() bool                  { return l.to.Enabled(context.Background(), slog.LevelInfo) }
+func (l *Logger) IsWarn() bool                  { return l.to.Enabled(context.Background(), slog.LevelWarn) }
+func (l *Logger) IsError() bool                 { return l.IsWarn() }
+func (l *Logger) ImpliedArgs() []any            { return l.implied }
+func (l *Logger) Name() string                  { return l.name }
+func (l *Logger) SetLevel(hclog.Level)          {}
+func (l *Logger) GetLevel() hclog.Level         { return hclog.Debug }
+func (l *Logger) With(args ...any) hclog.Logger {
 	c := *l
 	c.implied = append(l.implied[:len(l.implied):len(l.implied)], args...)
 	return &c
 }
-func (l *hcLogger) Named(name string) hclog.Logger { return l.ResetNamed(l.name + "." + name) }
-func (l *hcLogger) ResetNamed(name string) hclog.Logger {
+func (l *Logger) Named(name string) hclog.Logger { return l.ResetNamed(l.name + "." + name) }
+func (l *Logger) ResetNamed(name string) hclog.Logger {
 	c := *l
 	c.name = name
 	return &c

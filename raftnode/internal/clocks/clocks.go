@@ -1,4 +1,5 @@
-package raftnode
+// Package clocks compares the clock of a node with those of the other nodes, so that one wrong clock dates no event.
+package clocks
 
 import (
 	"cmp"
@@ -13,10 +14,11 @@ import (
 // clockOff is how far two clocks may differ. NTP keeps them far closer.
 const clockOff = time.Second
 
-// clocks compares the clock of this node with those of the others, which they send with their claims. The time of messages comes from the
+// Clocks compares the clock of this node with those of the others, which they send with their claims. The time of messages comes from the
 // leader's clock, and the time of the log never goes back: a single message from a clock that is ahead would date all that follow.
-type clocks struct {
-	own func() event.Time
+type Clocks struct {
+	Own    func() event.Time
+	maxAge time.Duration // of a reading
 
 	mu   sync.Mutex
 	read map[event.NodeID]reading
@@ -29,15 +31,16 @@ type reading struct {
 	slack time.Duration // it may have been that much earlier or later
 }
 
-func newClocks(own func() event.Time) *clocks {
+// New returns Clocks that forget a reading after maxAge. If own is nil, it is the system's clock.
+func New(own func() event.Time, maxAge time.Duration) *Clocks {
 	if own == nil {
 		own = func() event.Time { return event.Time(time.Now().UnixNano()) }
 	}
-	return &clocks{own: own, read: map[event.NodeID]reading{}}
+	return &Clocks{Own: own, maxAge: maxAge, read: map[event.NodeID]reading{}}
 }
 
-// learn notes the clock of a node that has answered a question. Nodes of older versions do not send theirs.
-func (c *clocks) learn(of event.NodeID, clock event.Time, asked time.Time) {
+// Learn notes the clock of a node that has answered a question. Nodes of older versions do not send theirs.
+func (c *Clocks) Learn(of event.NodeID, clock event.Time, asked time.Time) {
 	if clock == 0 {
 		return
 	}
@@ -54,13 +57,13 @@ type ahead struct {
 }
 
 // compare returns the clock of this node, and how far those of the nodes that answer are ahead, in order.
-func (c *clocks) compare() (own event.Time, others []ahead) {
+func (c *Clocks) compare() (own event.Time, others []ahead) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	own, now := c.own(), time.Now()
+	own, now := c.Own(), time.Now()
 	for id, r := range c.read {
 		age := now.Sub(r.at)
-		if age > vouchFresh {
+		if age > c.maxAge {
 			delete(c.read, id)
 			continue
 		}
@@ -85,14 +88,14 @@ func middle(others []ahead) time.Duration {
 }
 
 // Now returns the time for the log: that of this node's clock, unless most other nodes agree that this clock is wrong.
-func (n *Node) Now() event.Time {
-	own, others := n.clocks.compare()
+func (c *Clocks) Now() event.Time {
+	own, others := c.compare()
 	return own + event.Time(middle(others))
 }
 
-// ClockProblem says how the clock of this node differs from the others, or nothing.
-func (n *Node) ClockProblem() string {
-	_, others := n.clocks.compare()
+// Problem says how the clock of this node differs from the others, or nothing.
+func (c *Clocks) Problem() string {
+	_, others := c.compare()
 	const advice = "check its time synchronisation, for example with `timedatectl`"
 	if by := middle(others); by != 0 {
 		return fmt.Sprintf("the clock of this node is %s most others, so messages get the time of the others: %s", apart(-by), advice)

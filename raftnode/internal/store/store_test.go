@@ -1,9 +1,8 @@
-package raftnode
+package store
 
 import (
 	"bytes"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,17 +13,17 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
-	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"parley/log"
 	"parley/log/event"
+	"parley/raftnode/internal/store/storetest"
 )
 
 // rig has the stores of a node, without the node.
 type rig struct {
-	*logStore
-	snaps  *snapshotStore
+	*LogStore
+	snaps  *SnapshotStore
 	fatals *fatals
 }
 
@@ -50,54 +49,36 @@ func newRig(t *testing.T, fs vfs.FS, deadline time.Duration) *rig {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	bolt, err := openBolt(filepath.Join(t.TempDir(), "raft.db"))
+	bolt, err := OpenBolt(filepath.Join(t.TempDir(), "raft.db"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	f := &fatals{}
-	stable := newStableStore(bolt, deadline, f.call)
+	stable := NewStableStore(bolt, deadline, f.call)
 	t.Cleanup(func() { stable.Close() })
-	return &rig{logStore: &logStore{log: l, stable: stable, deadline: deadline, fatal: f.call}, snaps: &snapshotStore{stable: stable, log: l}, fatals: f}
-}
-
-// entry returns a command with one event that continues the log after prev.
-func entry(t *testing.T, index, term uint64, prev log.Head) *raft.Log {
-	t.Helper()
-	b := event.Batch{Base: prev.Offset + 1, At: prev.At + 1, Prev: prev.Chain, Events: []event.Draft{{Event: &event.Posted{MessageID: index}}}}
-	data, _, err := b.Seal()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}
-}
-
-func noops(from, to, term uint64) (out []*raft.Log) {
-	for i := from; i <= to; i++ {
-		out = append(out, &raft.Log{Index: i, Term: term, Type: raft.LogNoop, AppendedAt: time.Unix(int64(i), 0)})
-	}
-	return out
+	return &rig{LogStore: &LogStore{Log: l, Stable: stable, Deadline: deadline, Fatal: f.call}, snaps: &SnapshotStore{Stable: stable, Log: l}, fatals: f}
 }
 
 func (r *rig) last(t *testing.T, want event.Index) {
 	t.Helper()
-	if got := r.log.LastIndex(); got != want {
+	if got := r.Log.LastIndex(); got != want {
 		t.Errorf("log ends at %d, want %d", got, want)
 	}
 }
 
 func (r *rig) promised(t *testing.T, last event.Index, term uint64) {
 	t.Helper()
-	if got, err := newStableStore(r.stable.inner, time.Minute, r.fatals.call).promise(); err != nil || got.Last != last || got.Term != term {
+	if got, err := NewStableStore(r.Stable.inner, time.Minute, r.fatals.call).Promise(); err != nil || got.Last != last || got.Term != term {
 		t.Errorf("promise is %+v, %v, want entry %d of term %d", got, err, last, term)
 	}
 }
 
 func TestDeleteRange(t *testing.T) {
 	r := newRig(t, vfs.NewMem(), time.Minute)
-	if err := r.StoreLogs(noops(1, 10, 1)); err != nil {
+	if err := r.StoreLogs(storetest.Noops(1, 10, 1)); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.renewPromise(); err != nil {
+	if err := r.RenewPromise(); err != nil {
 		t.Fatal(err)
 	}
 	r.promised(t, 10, 1)
@@ -118,14 +99,14 @@ func TestDeleteRange(t *testing.T) {
 	if err := r.GetLog(7, &l); !errors.Is(err, raft.ErrLogNotFound) {
 		t.Errorf("removed entry: %v", err)
 	}
-	if err := r.StoreLogs(noops(7, 7, 2)); err != nil {
+	if err := r.StoreLogs(storetest.Noops(7, 7, 2)); err != nil {
 		t.Fatal(err)
 	}
 	r.promised(t, 7, 2) // at once, so that the node would notice if the old entry 7 came back
 	if err := errors.Join(r.GetLog(7, &l), r.fatals.first()); err != nil || l.Term != 2 {
 		t.Errorf("replaced entry: %+v, %v", l, err)
 	}
-	if _, monotonic := any(r.logStore).(raft.MonotonicLogStore); monotonic {
+	if _, monotonic := any(r.LogStore).(raft.MonotonicLogStore); monotonic {
 		t.Error("raft would delete the log of a monotonic store after a snapshot")
 	}
 }
@@ -133,13 +114,13 @@ func TestDeleteRange(t *testing.T) {
 // Committed entries are never removed: if raft tries it, the node ends.
 func TestDeleteCommitted(t *testing.T) {
 	r := newRig(t, vfs.NewMem(), time.Minute)
-	if err := r.StoreLogs(noops(1, 5, 1)); err != nil {
+	if err := r.StoreLogs(storetest.Noops(1, 5, 1)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := r.log.Commit(4); err != nil {
+	if _, err := r.Log.Commit(4); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.renewPromise(); err != nil {
+	if err := r.RenewPromise(); err != nil {
 		t.Fatal(err)
 	}
 	if err := r.DeleteRange(3, 5); !errors.Is(err, log.ErrCommitted) || r.fatals.first() == nil {
@@ -149,45 +130,18 @@ func TestDeleteCommitted(t *testing.T) {
 	r.promised(t, 5, 1)
 }
 
-func TestFSM(t *testing.T) {
-	r := newRig(t, vfs.NewMem(), time.Minute)
-	f := &fsm{log: r.log, fatal: r.fatals.call, deadline: time.Minute, committed: func() {}, added: func(event.Index, []event.NodeID) {}}
-	e2 := entry(t, 2, 1, log.Head{})
-	stray := entry(t, 3, 1, log.Head{}) // does not continue the log after e2
-	conf := &raft.Log{Index: 4, Term: 1, Type: raft.LogConfiguration,
-		Data: raft.EncodeConfiguration(raft.Configuration{Servers: []raft.Server{{ID: "n1", Address: "a:1"}}})}
-	if err := r.StoreLogs([]*raft.Log{noops(1, 1, 1)[0], e2, stray, conf}); err != nil {
-		t.Fatal(err)
-	}
-	got := f.ApplyBatch([]*raft.Log{e2, stray, conf})
-	for i, want := range []log.Committed{{Index: 2, First: 1, Last: 1}, {Index: 3, Void: true}, {Index: 4}} {
-		if got[i] != want {
-			t.Errorf("entry %d: %+v, want %+v", i+2, got[i], want)
-		}
-	}
-	if m := f.membership(); m.index != 4 || !m.votes("n1") || m.votes("n2") {
-		t.Errorf("membership is %+v", m)
-	}
-	if again := f.ApplyBatch([]*raft.Log{e2}); again[0] != nil { // raft applies it again after a restart
-		t.Errorf("the same entry again: %+v", again[0])
-	}
-	if got := f.ApplyBatch([]*raft.Log{{Index: 9}}); got[0] == nil || r.fatals.first() == nil {
-		t.Errorf("commit of a missing entry: %v, fatal %v", got[0], r.fatals.first())
-	}
-}
-
 func TestSnapshotPointer(t *testing.T) {
 	r := newRig(t, vfs.NewMem(), time.Minute)
 	if list, err := r.snaps.List(); err != nil || len(list) != 0 {
 		t.Errorf("fresh: %v, %v", list, err)
 	}
-	if err := r.StoreLogs(noops(1, 10, 3)); err != nil {
+	if err := r.StoreLogs(storetest.Noops(1, 10, 3)); err != nil {
 		t.Fatal(err)
 	}
 	conf := raft.Configuration{Servers: []raft.Server{{ID: "n1", Address: "a:1"}}}
 	// A snapshot of a leader is refused before raft stores anything, if the log lacks the entry or has another one there.
 	for _, c := range []struct{ index, term uint64 }{{11, 3}, {5, 4}} {
-		if _, err := r.snaps.Create(1, c.index, c.term, conf, 1, nil); !errors.Is(err, errNoRestore) {
+		if _, err := r.snaps.Create(1, c.index, c.term, conf, 1, nil); !errors.Is(err, ErrNoRestore) {
 			t.Errorf("pointer to entry %d of term %d: %v", c.index, c.term, err)
 		}
 	}
@@ -197,7 +151,7 @@ func TestSnapshotPointer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := (pointerSnapshot{}).Persist(sink); err != nil {
+		if err := (PointerSnapshot{}).Persist(sink); err != nil {
 			t.Fatal(err)
 		}
 		if err := end(sink); err != nil {
@@ -215,54 +169,51 @@ func TestSnapshotPointer(t *testing.T) {
 	} else if n, err := body.Read(make([]byte, 1)); n != 0 || err == nil {
 		t.Errorf("a pointer has %d bytes", n)
 	}
-	if err := (&fsm{}).Restore(nil); err == nil {
-		t.Error("a snapshot was restored")
-	}
 }
 
 // A vote with a flipped bit is an error.
 func TestStableChecksum(t *testing.T) {
 	r := newRig(t, vfs.NewMem(), time.Minute)
-	key := []byte(raftTermKey)
-	if _, err := r.stable.GetUint64(key); err == nil || err.Error() != "not found" { // raft compares the text
+	key := []byte(TermKey)
+	if _, err := r.Stable.GetUint64(key); err == nil || err.Error() != "not found" { // raft compares the text
 		t.Errorf("nothing there: %v", err)
 	}
-	if err := r.stable.SetUint64(key, 7); err != nil {
+	if err := r.Stable.SetUint64(key, 7); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := r.stable.GetUint64(key); got != 7 || err != nil {
+	if got, err := r.Stable.GetUint64(key); got != 7 || err != nil {
 		t.Errorf("term %d, %v", got, err)
 	}
-	stored, err := r.stable.inner.Get(key)
+	stored, err := r.Stable.inner.Get(key)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for bit := range len(stored) * 8 {
 		bad := bytes.Clone(stored)
 		bad[bit/8] ^= 1 << (bit % 8)
-		if err := r.stable.inner.Set(key, bad); err != nil {
+		if err := r.Stable.inner.Set(key, bad); err != nil {
 			t.Fatal(err)
 		}
-		if v, err := r.stable.GetUint64(key); !errors.Is(err, event.ErrCorrupt) {
+		if v, err := r.Stable.GetUint64(key); !errors.Is(err, event.ErrCorrupt) {
 			t.Errorf("bit %d flipped: %d, %v", bit, v, err)
 		}
 	}
 	// A row that was stored under another key is refused too.
-	if err := r.stable.inner.Set([]byte(raftVoteKey), stored); err != nil {
+	if err := r.Stable.inner.Set([]byte(VoteKey), stored); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := r.stable.Get([]byte(raftVoteKey)); !errors.Is(err, event.ErrCorrupt) {
+	if v, err := r.Stable.Get([]byte(VoteKey)); !errors.Is(err, event.ErrCorrupt) {
 		t.Errorf("swapped rows: %q, %v", v, err)
 	}
 }
 
 func TestDamagedBolt(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "raft.db")
-	b, err := openBolt(path)
+	b, err := OpenBolt(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := openBolt(path); err == nil || errors.Is(err, event.ErrCorrupt) || !strings.Contains(err.Error(), "another process") {
+	if _, err := OpenBolt(path); err == nil || errors.Is(err, event.ErrCorrupt) || !strings.Contains(err.Error(), "another process") {
 		t.Errorf("second opening: %v", err)
 	}
 	if err := b.Close(); err != nil {
@@ -276,7 +227,7 @@ func TestDamagedBolt(t *testing.T) {
 	if err := os.WriteFile(path, raw, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := openBolt(path); !errors.Is(err, event.ErrCorrupt) {
+	if _, err := OpenBolt(path); !errors.Is(err, event.ErrCorrupt) {
 		t.Errorf("without meta pages: %v", err)
 	}
 }
@@ -304,7 +255,7 @@ func TestDisk(t *testing.T) {
 			r := newRig(t, fs, c.wait)
 			bad.Store(true)
 			done := make(chan error, 1)
-			go func() { done <- r.StoreLogs(noops(1, 1, 1)) }()
+			go func() { done <- r.StoreLogs(storetest.Noops(1, 1, 1)) }()
 			deadline := time.After(time.Minute)
 			for r.fatals.first() == nil {
 				select {
@@ -323,51 +274,33 @@ func TestDisk(t *testing.T) {
 	}
 }
 
-// Errors of raft are warnings, with their attributes.
-func TestHCLog(t *testing.T) {
-	var out bytes.Buffer
-	l := newHCLog(slog.New(slog.NewTextHandler(&out, nil)), "raft")
-	l.Error("failed to get log", "peer", raft.Server{ID: "n2"},
-		"servers", hclog.Fmt("%+v", []int{1}), "time", time.Second)
-	l.Error("failed to heartbeat to", "peer", "noise") // as at each restart of that peer
-	l.Debug("noise")
-	l.With("a", 1).Named("net").Info("hello")
-	got := out.String()
-	if !strings.Contains(got, `level=WARN msg="raft: failed to get log" part=raft peer=n2 servers=[1] raft-time=1s`) {
-		t.Errorf("log:\n%s", got)
-	}
-	if strings.Contains(got, "noise") || !strings.Contains(got, "part=raft.net") || !strings.Contains(got, "a=1") {
-		t.Errorf("log:\n%s", got)
-	}
-}
-
 // An erased entry is sent to other nodes without its body, and stored in this form.
 func TestReplicateErased(t *testing.T) {
 	a, b := newRig(t, vfs.NewMem(), time.Minute), newRig(t, vfs.NewMem(), time.Minute)
 	head := log.Head{}
-	must(t, a.StoreLogs(chained(t, &head, 1, 2, 1)))
+	must(t, a.StoreLogs(storetest.Chained(t, &head, 1, 2, 1)))
 	removal := event.Batch{Base: head.Offset + 1, At: head.At + 1, Prev: head.Chain,
 		Events: []event.Draft{{Event: &event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 2, Offset: 2}}}}}}
 	data, _, err := removal.Seal()
 	must(t, err)
 	must(t, a.StoreLogs([]*raft.Log{{Index: 3, Term: 1, Type: raft.LogCommand, Data: data}}))
-	_, err = a.log.Commit(3)
+	_, err = a.Log.Commit(3)
 	must(t, err)
-	if n, err := a.log.Erase(t.Context(), 3); err != nil || n != 1 {
+	if n, err := a.Log.Erase(t.Context(), 3); err != nil || n != 1 {
 		t.Fatalf("%d bodies erased, %v", n, err)
 	}
 	for i := uint64(1); i <= 3; i++ {
 		var l raft.Log
 		must(t, errors.Join(a.GetLog(i, &l), b.StoreLogs([]*raft.Log{&l})))
 	}
-	_, err = b.log.Commit(3)
+	_, err = b.Log.Commit(3)
 	must(t, err)
-	run, err := b.log.Read(1, 10)
+	run, err := b.Log.Read(1, 10)
 	must(t, err)
-	if len(run) != 3 || run[0].Erased || !run[1].Erased || b.log.Head() != a.log.Head() {
+	if len(run) != 3 || run[0].Erased || !run[1].Erased || b.Log.Head() != a.Log.Head() {
 		t.Errorf("the other node has %+v", run)
 	}
-	if got, err := b.log.Inspect(t.Context(), 0, 0, nil); err != nil || got != (log.Verified{Erased: 1}) {
+	if got, err := b.Log.Inspect(t.Context(), 0, 0, nil); err != nil || got != (log.Verified{Erased: 1}) {
 		t.Errorf("verify: %+v, %v", got, err)
 	}
 }
@@ -390,7 +323,7 @@ func TestLargeEntriesAreNotCached(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &logCache{LogCache: lib, store: store}
+	c := &Cache{LogCache: lib, store: store}
 	for i, size := range []int{1, logCacheBytes, logCacheBytes + 1, 1} {
 		if err := c.StoreLog(&raft.Log{Index: uint64(i + 1), Data: make([]byte, size)}); err != nil {
 			t.Fatal(err)
@@ -401,5 +334,12 @@ func TestLargeEntriesAreNotCached(t *testing.T) {
 		if err := c.GetLog(uint64(i+1), &l); err != nil || l.Index != uint64(i+1) || store.reads != want {
 			t.Errorf("entry %d: index %d, %d reads, want %d, %v", i+1, l.Index, store.reads, want, err)
 		}
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
 }
