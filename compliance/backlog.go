@@ -56,7 +56,7 @@ func (f *Feed) rebase(ctx context.Context, at event.Offset) error {
 		}
 	}
 	base.Forget() // a feed never decides
-	if err := fold(ctx, f.src, base, at); err != nil {
+	if err := FoldTo(ctx, f.src, base, at); err != nil {
 		return fmt.Errorf("cannot apply the log up to the last receipt of feed %s: %w", f.cfg.Name, err)
 	}
 	f.base = base
@@ -113,7 +113,7 @@ func (f *Feed) bookkeeping(ctx context.Context, e event.Envelope) (bool, error) 
 		if p.state == nil {
 			p.state = f.base.Clone()
 		}
-		if err := fold(ctx, f.src, p.state, e.Offset-1); err != nil {
+		if err := FoldTo(ctx, f.src, p.state, e.Offset-1); err != nil {
 			return false, fmt.Errorf("cannot check event %d: %w", e.Offset, err)
 		}
 		return len(impliedParts(p.state, e, nil)) == 0, nil

@@ -210,7 +210,7 @@ func (c *Case) sum(all map[batch]Later) (out Later) {
 
 // follow reads the log from where it was read to an offset, and collects what was removed.
 func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
-	if err := fold(ctx, src, c.before, min(to, max(c.asked.First, 1)-1)); err != nil {
+	if err := FoldTo(ctx, src, c.before, min(to, max(c.asked.First, 1)-1)); err != nil {
 		return err
 	}
 	if err := c.findConversations(ctx, src, c.read+1, to); err != nil {

@@ -28,6 +28,7 @@ import (
 	"sort"
 	"strings"
 
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -248,7 +249,7 @@ func (c Cut) PlaceWith(id event.RoomID, info *event.RoomInfo) Place {
 }
 
 // PartNodeLost is the reason of a part that the loss or restart of a node implies. It is never in the log.
-const PartNodeLost event.PartReason = "node_lost"
+const PartNodeLost = logreplay.PartNodeLost
 
 // Parts returns the sessions that an event ends without saying so, one Parted for each, by room, user and endpoint.
 // NodeLost ends the sessions of a node up to an incarnation, NodeStarted those of all earlier ones. The results have
@@ -270,24 +271,11 @@ func (c Cut) Present(room event.RoomID) iter.Seq[chat.Session] {
 }
 
 func impliedParts(before *chat.State, e event.Envelope, f *Filter) []event.Envelope {
-	var ends func(event.Incarnation) bool
-	switch v := e.Event.(type) {
-	case *event.NodeLost:
-		ends = func(i event.Incarnation) bool { return i <= v.Incarnation } // as in the state
-	case *event.NodeStarted:
-		ends = func(i event.Incarnation) bool { return i < v.Incarnation }
-	default:
-		return nil
-	}
 	var out []event.Envelope
-	for s := range before.SessionsOn(e.Node) {
-		if !ends(s.Incarnation) || !f.knows(s) {
-			continue
+	for s := range logreplay.EndedWithNode(before, &e) {
+		if f.knows(s) {
+			out = append(out, logreplay.ImpliedPart(&e, s))
 		}
-		part := e
-		part.Meta = event.Meta{By: s.User, Room: s.Room, Node: s.Node}
-		part.Event = &event.Parted{Endpoint: s.Endpoint, Incarnation: s.Incarnation, Reason: PartNodeLost}
-		out = append(out, part)
 	}
 	// The order must not depend on how the state stores its sessions.
 	sort.Slice(out, func(i, j int) bool {
@@ -314,48 +302,6 @@ type Source interface {
 // readEvents is the number of events in one read.
 const readEvents = 512
 
-// read yields the events first..last of a log, or an error as its last value: that of ctx, or one that says which event cannot
-// be read.
-func read(ctx context.Context, src Source, first, last event.Offset) iter.Seq2[event.Envelope, error] {
-	return func(yield func(event.Envelope, error) bool) {
-		for next := first; next <= last; {
-			run, err := src.Read(next, int(min(readEvents, last-next+1)))
-			switch {
-			case err != nil:
-				err = fmt.Errorf("cannot read the log from event %d on: %w", next, err)
-			case len(run) == 0:
-				err = fmt.Errorf("this node does not have event %d yet", next)
-			default:
-				err = ctx.Err()
-			}
-			for i := 0; err == nil && i < len(run) && next <= last; i, next = i+1, next+1 {
-				if run[i].Offset != next {
-					err = fmt.Errorf("the log has event %d where event %d must be: %w", run[i].Offset, next, event.ErrCorrupt)
-				} else if !yield(run[i], nil) {
-					return
-				}
-			}
-			if err != nil {
-				yield(event.Envelope{}, err)
-				return
-			}
-		}
-	}
-}
-
-// fold applies the log to a state up to an offset. The caller owns the state.
-func fold(ctx context.Context, src Source, s *chat.State, to event.Offset) error {
-	for e, err := range read(ctx, src, s.Offset()+1, to) {
-		if err != nil {
-			return err
-		}
-		if err := s.Fold(e, nil); err != nil {
-			return fmt.Errorf("cannot apply event %d (%s): %w", e.Offset, e.Kind(), err)
-		}
-	}
-	return nil
-}
-
 // NewCut returns a cut and its run, without what the filter leaves out (nil: nothing). base is the state just before
 // first; the run changes only clones of it. Feeds, replays and tests of adapters use it.
 func NewCut(feed string, first, last event.Offset, base *chat.State, src Source, filter *Filter) (Cut, iter.Seq2[event.Envelope, error], error) {
@@ -367,7 +313,7 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 	run := func(yield func(event.Envelope, error) bool) {
 		s := base.Clone()
 		cut.dir.state, cut.dir.ended = s, false
-		for e, err := range read(context.Background(), src, first, last) {
+		for e, err := range logreplay.Events(context.Background(), src, first, last) {
 			if err != nil {
 				yield(event.Envelope{}, err)
 				return
@@ -375,8 +321,8 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 			if filter.wants(s, e) && !yield(filter.shown(e), nil) {
 				return
 			}
-			if err := s.Fold(e, nil); err != nil {
-				yield(event.Envelope{}, fmt.Errorf("cannot apply event %d (%s): %w", e.Offset, e.Kind(), err))
+			if err := logreplay.Apply(s, &e); err != nil {
+				yield(event.Envelope{}, err)
 				return
 			}
 		}
@@ -388,7 +334,7 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 // StateAt applies the log from its first event to an offset. It takes about a second for a million events.
 func StateAt(ctx context.Context, src Source, at event.Offset) (*chat.State, error) {
 	s := chat.NewStateToRead()
-	if err := fold(ctx, src, s, at); err != nil {
+	if err := FoldTo(ctx, src, s, at); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -396,5 +342,5 @@ func StateAt(ctx context.Context, src Source, at event.Offset) (*chat.State, err
 
 // FoldTo applies the log to a state up to an offset that the state has not passed.
 func FoldTo(ctx context.Context, src Source, s *chat.State, at event.Offset) error {
-	return fold(ctx, src, s, at)
+	return logreplay.Advance(ctx, src, s, at, nil)
 }

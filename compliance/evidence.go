@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -30,7 +31,7 @@ type delivered struct {
 func deliveries(ctx context.Context, src Source, at *chat.State, feed string, first, last, end event.Offset) (out []delivered, err error) {
 	fd, _ := at.Feed(feed)
 	var set, cutSet event.Offset
-	for e, err := range read(ctx, src, first, end) {
+	for e, err := range logreplay.Events(ctx, src, first, end) {
 		if err != nil {
 			return nil, err
 		}
@@ -175,7 +176,7 @@ func stateBefore(ctx context.Context, src Source, first event.Offset, base func(
 	if err != nil {
 		return nil, err
 	}
-	return at, fold(ctx, src, at, first-1)
+	return at, FoldTo(ctx, src, at, first-1)
 }
 
 // newestBefore returns the newest state that base has before an event, or that of an empty log.
@@ -197,7 +198,7 @@ func setAt(ctx context.Context, src Source, feed string, o event.Offset) (event.
 	for o > 0 {
 		from := o - min(o, readEvents) + 1
 		at := event.Offset(0)
-		for e, err := range read(ctx, src, from, o) {
+		for e, err := range logreplay.Events(ctx, src, from, o) {
 			if err != nil {
 				return 0, err
 			}
@@ -322,7 +323,7 @@ func (n *needs) everyRoom(ctx context.Context, src Source, first, last event.Off
 	if !slices.ContainsFunc(list, func(d delivered) bool { return len(d.info.Categories) > 0 }) {
 		return nil
 	}
-	for e, err := range read(ctx, src, first, last) {
+	for e, err := range logreplay.Events(ctx, src, first, last) {
 		if err != nil {
 			return err
 		}

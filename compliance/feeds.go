@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/wait"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -208,7 +209,7 @@ func deliveredUpTo(src Source, fd *chat.Feed) event.Offset {
 	if fd.Refused == 0 {
 		return fd.Receipt
 	}
-	for e, err := range read(context.Background(), src, fd.RefusedAt, fd.RefusedAt) {
+	for e, err := range logreplay.Events(context.Background(), src, fd.RefusedAt, fd.RefusedAt) {
 		if r, ok := e.Event.(*event.FeedReceipt); ok && err == nil {
 			return r.First - 1
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -40,7 +41,7 @@ func goneBefore(ctx context.Context, src Source, from, since event.Offset) (*gon
 	if since <= from {
 		return g, nil
 	}
-	for e, err := range read(ctx, src, from, since) {
+	for e, err := range logreplay.Events(ctx, src, from, since) {
 		if err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -81,8 +82,8 @@ func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) 
 				return err
 			}
 			fd, _ := at.Feed(feed)
-			if err := at.Fold(e, nil); err != nil {
-				return fmt.Errorf("cannot apply event %d (%s): %w", e.Offset, e.Kind(), err)
+			if err := logreplay.Apply(at, &e); err != nil {
+				return err
 			}
 			r, ok := e.Event.(*event.FeedReceipt)
 			if !ok || r.Feed != feed || r.Last < from {
@@ -97,7 +98,7 @@ func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) 
 			if state.Offset() >= r.First { // the base was too new
 				state = chat.NewStateToRead()
 			}
-			if err := fold(ctx, src, state, r.First-1); err != nil {
+			if err := FoldTo(ctx, src, state, r.First-1); err != nil {
 				return err
 			}
 			asDelivered, err := redacted(ctx, src, &fd, r.First, &known)

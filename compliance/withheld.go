@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -80,7 +81,7 @@ func (k *feedRefusals) catchUp(ctx context.Context, src Source, feed *chat.Feed,
 	if k.mails >= feed.Refused {
 		return nil
 	}
-	for e, err := range read(ctx, src, k.next, head) {
+	for e, err := range logreplay.Events(ctx, src, k.next, head) {
 		if err != nil {
 			return err
 		}
@@ -103,7 +104,7 @@ func (k *feedRefusals) catchUp(ctx context.Context, src Source, feed *chat.Feed,
 // add adds what the refused mails of a delivery contain.
 func (w *Withheld) add(ctx context.Context, src Source, receipt *event.FeedReceipt) error {
 	contains := inRefusedMail(receipt)
-	for e, err := range read(ctx, src, receipt.First, receipt.Last) {
+	for e, err := range logreplay.Events(ctx, src, receipt.First, receipt.Last) {
 		if err != nil {
 			return err
 		}

@@ -1,11 +1,11 @@
 package dump
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 )
@@ -13,20 +13,12 @@ import (
 // readers finds the events by which somebody got the messages of certain rooms, or could get them.
 type readers struct {
 	created  map[event.RoomID]bool
-	sessions map[session]event.Envelope // joined, of each open session
-	feeds    map[string]event.Envelope  // the last feed_set of each feed
-}
-
-type session struct {
-	node     event.NodeID
-	room     event.RoomID
-	user     event.Principal
-	endpoint event.Endpoint
+	sessions logreplay.Sessions
+	feeds    map[string]event.Envelope // the last feed_set of each feed
 }
 
 func newReaders() *readers {
-	return &readers{created: map[event.RoomID]bool{}, sessions: map[session]event.Envelope{},
-		feeds: map[string]event.Envelope{}}
+	return &readers{created: map[event.RoomID]bool{}, feeds: map[string]event.Envelope{}}
 }
 
 // readersNeed returns the events that learn needs for some people and rooms, and these with the ones that read can select.
@@ -43,48 +35,28 @@ func readersNeed(people, rooms auditindex.Any, follow bool) (learn, read []audit
 		auditindex.All{people, rooms, auditindex.Kinds(event.KindHistoryRead, event.KindFileDownloaded, event.KindMessageSearched, event.KindMessagesShown)})
 }
 
-// partNodeLost is the reason of the parts that a lost node implies, as in the files of feeds. It is never in the log.
-const partNodeLost event.PartReason = "node_lost"
-
 // learn follows rooms, sessions and feeds. If the event ends the sessions of a node, it returns a parted for each.
 func (r *readers) learn(e *event.Envelope) (parts []event.Envelope) {
 	switch v := e.Event.(type) {
 	case *event.RoomCreated:
 		r.created[e.Room] = true
-	case *event.Joined:
-		r.sessions[session{e.Node, e.Room, e.By, v.Endpoint}] = *e
-	case *event.Parted:
-		delete(r.sessions, session{e.Node, e.Room, e.By, v.Endpoint})
 	case *event.FeedSet:
 		r.feeds[v.Feed] = *e
 	case *event.FeedRemoved:
 		delete(r.feeds, v.Feed)
-	case *event.NodeLost, *event.NodeStarted:
-		var ended []event.Envelope
-		for s, joined := range r.sessions {
-			if s.node == e.Node {
-				ended = append(ended, joined)
-				delete(r.sessions, s)
-			}
-		}
-		for _, joined := range inOrder(ended) {
-			j, part := joined.Event.(*event.Joined), *e
-			part.Meta = event.Meta{By: joined.By, Room: joined.Room, Node: joined.Node}
-			part.Event = &event.Parted{Endpoint: j.Endpoint, Incarnation: j.Incarnation, Reason: partNodeLost}
-			parts = append(parts, part)
-		}
-		return parts
 	}
-	return nil
+	r.sessions.Follow(e, func(joined *event.Envelope) {
+		if e.Kind() != event.KindParted {
+			parts = append(parts, logreplay.ImpliedPart(e, logreplay.SessionOf(joined)))
+		}
+	})
+	return parts
 }
 
 // open returns the joined of each open session, and the last feed_set of each feed, in the order of the log.
 func (r *readers) open() []event.Envelope {
-	return inOrder(slices.AppendSeq(slices.Collect(maps.Values(r.sessions)), maps.Values(r.feeds)))
-}
-
-func inOrder(events []event.Envelope) []event.Envelope {
-	slices.SortFunc(events, func(a, b event.Envelope) int { return cmp.Compare(a.Offset, b.Offset) })
+	events := slices.AppendSeq(r.sessions.Open(), maps.Values(r.feeds))
+	slices.SortFunc(events, logreplay.ByOffset)
 	return events
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -64,6 +65,8 @@ type replay struct {
 	last    event.Envelope // the last event that was read
 	begun   bool
 
+	addresses logreplay.Addresses
+
 	members map[event.Principal]*member // by their address then
 	turns   []turn                      // that are still to come, by offset
 	moved   []*member                   // whose side may have changed by the pending events
@@ -107,13 +110,13 @@ func (p Pool) Replay(ctx context.Context, info *event.WallInfo, since event.Time
 	}
 	people := r.cast()
 	visit := func(e *event.Envelope) error { return r.visit(e, people) }
-	if err := ReadAhead(ctx, p.Index.Find(1, start, auditindex.All{auditindex.Kinds(Rights...)}), p.Log, visit); err != nil {
+	if err := logreplay.EachRightsEvent(ctx, p.Index, p.Log, start, visit); err != nil {
 		return nil, err
 	}
 	if err := r.begin(ctx, start); err != nil {
 		return nil, err
 	}
-	if err := ReadAhead(ctx, auditindex.Range(start+1, p.State.Offset()), p.Log, visit); err != nil {
+	if err := logreplay.ReadAhead(ctx, auditindex.Range(start+1, p.State.Offset()), p.Log, visit); err != nil {
 		return nil, err
 	}
 	if err := r.flush(); err != nil {
@@ -160,11 +163,12 @@ func (r *replay) begin(ctx context.Context, start event.Offset) error {
 
 func (r *replay) visit(e *event.Envelope, people map[event.Principal]*member) error {
 	ofDirectory := directory.Folds(e.Event)
-	if !ofDirectory || e.Command != r.last.Command || e.Index != r.last.Index {
+	if !ofDirectory || !logreplay.SameCommand(e, &r.last) {
 		if err := r.flush(); err != nil {
 			return err
 		}
 	}
+	r.addresses.Follow(e)
 	switch v := e.Event.(type) {
 	case *event.Posted, *event.MessageImported, *event.Joined, *event.Parted, *event.HistoryRead:
 		if r.begun {
@@ -172,7 +176,8 @@ func (r *replay) visit(e *event.Envelope, people map[event.Principal]*member) er
 		}
 		return nil
 	case *event.UserCreated:
-		if who, _ := r.State.Author(v.User, e.At+1); people[who] != nil { // at the moment itself the address may be its last owner's
+		who, _ := r.State.Author(v.User, r.addresses.OwnerTime(v.User, e.Offset, e.At))
+		if people[who] != nil {
 			m := people[who]
 			m.address, m.side, r.members[v.User], r.moved = v.User, 0, m, append(r.moved, m)
 		}
@@ -186,7 +191,7 @@ func (r *replay) visit(e *event.Envelope, people map[event.Principal]*member) er
 	case *event.RoomChanged:
 		r.names[e.Room] = v.Info.Name
 	}
-	if !slices.Contains(Rights, e.Kind()) {
+	if !logreplay.ChangesRights(e) {
 		return nil
 	}
 	if r.pending, r.last = append(r.pending, event.Draft{Meta: e.Meta, Event: e.Event}), *e; ofDirectory {

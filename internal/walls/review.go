@@ -8,6 +8,7 @@ import (
 
 	"parley/compliance/proof"
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -64,8 +65,8 @@ type AdminAct struct {
 	Times    int       `json:"times"`
 }
 
-// reviewedKinds are the kinds of events that a review needs from the time of the barrier on, besides Rights and the
-// acts of people who have left a side.
+// reviewedKinds are the kinds of events that a review needs from the time of the barrier on, besides those that
+// change rights and the acts of people who have left a side.
 var reviewedKinds = []event.Kind{
 	event.KindAdminRead, event.KindMessagesShown, event.KindMessagesRemoved, event.KindMessagesHidden,
 	event.KindMessageImported, event.KindFileUploaded, event.KindNodeStarted, event.KindNodeLost,
@@ -98,20 +99,20 @@ func (p Pool) examine(ctx context.Context, w *chat.Wall, people map[event.Princi
 	}
 	examiner := proof.NewWallExaminer(w.ID)
 	visit := func(e *event.Envelope) error {
-		if people[e.By] || slices.Contains(Rights, e.Kind()) || slices.Contains(reviewedKinds, e.Kind()) {
+		if people[e.By] || logreplay.ChangesRights(e) || slices.Contains(reviewedKinds, e.Kind()) {
 			return examiner.Add(e)
 		}
 		return nil
 	}
-	rights := auditindex.All{auditindex.Kinds(Rights...)}
-	if err := ReadAhead(ctx, p.Index.Find(1, before, rights), p.Log, visit); err != nil {
+	rights := auditindex.All{auditindex.Kinds(logreplay.RightsKinds...)}
+	if err := logreplay.ReadAhead(ctx, p.Index.Find(1, before, rights), p.Log, visit); err != nil {
 		return findings, err
 	}
 	queries := []auditindex.All{rights, {auditindex.Kinds(reviewedKinds...)}}
 	if len(people) > 0 {
 		queries = append(queries, auditindex.All{auditindex.People(slices.Collect(maps.Keys(people))...)})
 	}
-	if err := ReadAhead(ctx, p.Index.Find(before+1, p.State.Offset(), queries...), p.Log, visit); err != nil {
+	if err := logreplay.ReadAhead(ctx, p.Index.Find(before+1, p.State.Offset(), queries...), p.Log, visit); err != nil {
 		return findings, err
 	}
 	return examiner.Findings()

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -77,13 +78,8 @@ type tree struct {
 	placed map[event.Principal][2]*link    // the present links of an account to its unit and its domain, and of a unit to its parent
 	groups map[event.Principal][]*sighting // what has happened to groups whose links are not made yet
 	gone   map[event.Principal][]event.Offset
-	left   map[moment]event.Offset // where an account gave an address up
-}
 
-// moment is an address at a time.
-type moment struct {
-	address event.Principal
-	time    event.Time
+	addresses logreplay.Addresses
 }
 
 // sighting is a change of a group's members.
@@ -96,8 +92,8 @@ type sighting struct {
 // careers reads who was on which side of two, and when.
 func (p Pool) careers(ctx context.Context, sides [2]event.Principal) (careers, error) {
 	t := &tree{s: p.State, links: map[event.Principal][]*link{}, placed: map[event.Principal][2]*link{}, groups: map[event.Principal][]*sighting{},
-		gone: map[event.Principal][]event.Offset{}, left: map[moment]event.Offset{}}
-	kinds := []event.Kind{event.KindUserRenamed, event.KindUserRemoved}
+		gone: map[event.Principal][]event.Offset{}}
+	kinds := slices.Clone(logreplay.AddressKinds)
 	for _, side := range sides {
 		if directory.IsGroup(side) {
 			kinds = append(kinds, event.KindGroupCreated, event.KindGroupChanged, event.KindGroupRemoved)
@@ -131,14 +127,12 @@ func (t *tree) person(p event.Principal, o event.Offset, at event.Time) event.Pr
 	if directory.IsCollective(p) {
 		return p
 	}
-	if left, ok := t.left[moment{p, at}]; ok && left < o { // the events of one entry have one time, which is the last owner's
-		at++
-	}
-	now, _ := t.s.Author(p, at)
+	now, _ := t.s.Author(p, t.addresses.OwnerTime(p, o, at))
 	return now
 }
 
 func (t *tree) note(e *event.Envelope) {
+	t.addresses.Follow(e)
 	account := func(address event.Principal, info *event.UserInfo) {
 		t.place(t.person(address, e.Offset, e.At), e.Offset, event.UnitPrincipal(info.Unit), event.DomainPrincipal(directory.Domain(address)))
 	}
@@ -152,12 +146,10 @@ func (t *tree) note(e *event.Envelope) {
 	case *event.UserChanged:
 		account(v.User, &v.Info)
 	case *event.UserRenamed:
-		t.left[moment{v.User, e.At}] = e.Offset
 		account(v.To, &v.Info)
 	case *event.UserRemoved:
 		who := t.person(v.User, e.Offset, e.At)
 		t.place(who, e.Offset)
-		t.left[moment{v.User, e.At}] = e.Offset
 		t.gone[who] = append(t.gone[who], e.Offset)
 	case *event.UnitCreated:
 		t.place(event.UnitPrincipal(v.Unit), e.Offset, event.UnitPrincipal(v.Info.Parent))

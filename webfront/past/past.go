@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -133,22 +134,10 @@ const DefaultScreen = 25
 // MaxScreen is the maximum number of messages in an answer.
 const MaxScreen = 10000
 
-// progressEvery is the number of events between two reports of progress.
-const progressEvery = 512
-
 // State applies the log up to an offset. progress may be nil; it is called often and must not block.
 func State(ctx context.Context, l Log, at event.Offset, progress func(done, total event.Offset)) (*chat.State, error) {
 	s := chat.NewState()
-	err := auditindex.Range(1, at).Each(ctx, l, func(e *event.Envelope) error {
-		if err := s.Fold(*e, nil); err != nil {
-			return fmt.Errorf("apply event %d (%s): %w", e.Offset, e.Kind(), err)
-		}
-		if progress != nil && e.Offset%progressEvery == 0 {
-			progress(e.Offset, at)
-		}
-		return nil
-	})
-	return s, err
+	return s, logreplay.Advance(ctx, l, s, at, progress)
 }
 
 // Lines passes the pool and its rooms, by name, to emit.

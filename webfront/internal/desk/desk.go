@@ -11,6 +11,7 @@ import (
 	"parley/internal/auditindex"
 	"parley/internal/dump"
 	"parley/internal/erasure/traces"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -66,7 +67,7 @@ func (d *Desk) reasonOf(e *event.Envelope) (string, error) {
 			return "", err
 		}
 		for _, next := range run {
-			if next.Command != e.Command || next.Index != e.Index {
+			if !logreplay.SameCommand(&next, e) {
 				return "", nil
 			}
 			if v, ok := next.Event.(*event.ReasonGiven); ok {

@@ -8,8 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"parley/internal/auditindex"
-	"parley/internal/walls"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -85,6 +84,8 @@ type admission struct {
 	then   *chat.State
 	rows   []Insider
 
+	addresses logreplay.Addresses
+
 	gate     event.RoomInfo              // what its settings were when the people were last looked at
 	in       map[event.Principal]*access // by their address then
 	changed  map[event.Principal]bool    // principals whose people have to be looked at again
@@ -109,24 +110,23 @@ type ground struct {
 func (d *Desk) admitted(ctx context.Context, room event.RoomID, during event.Period) ([]Insider, error) {
 	a := &admission{Desk: d, room: room, during: during, then: chat.NewStateToRead(), rows: []Insider{}, in: map[event.Principal]*access{}, changed: map[event.Principal]bool{}}
 	var last event.Envelope
-	err := walls.ReadAhead(ctx, d.Index.Find(1, d.State.Offset(), auditindex.All{auditindex.Kinds(walls.Rights...)}), d.Log, func(e *event.Envelope) error {
-		if !slices.Contains(walls.Rights, e.Kind()) {
-			return nil
+	err := logreplay.EachRightsEvent(ctx, d.Index, d.Log, d.State.Offset(), func(e *event.Envelope) error {
+		if !logreplay.SameCommand(e, &last) {
+			a.look(&last)
 		}
-		if e.Command != last.Command || e.Index != last.Index {
-			a.look(last.At)
-		}
+		a.addresses.Follow(e)
 		a.note(e)
 		last = *e
-		if last.Offset = a.then.Offset() + 1; e.Room != room {
-			last.Event = withoutRoles(e.Event)
+		draft := event.Draft{Meta: e.Meta, Event: e.Event}
+		if e.Room != room {
+			draft.Event = withoutRoles(e.Event)
 		}
-		if err := a.then.Fold(last, nil); err != nil {
+		if err := a.then.FoldDrafts([]event.Draft{draft}, e.At); err != nil {
 			return fmt.Errorf("replay event %d: %w", e.Offset, err)
 		}
 		return nil
 	})
-	a.look(last.At)
+	a.look(&last)
 	for p := range a.in {
 		a.end(p, 0)
 	}
@@ -200,11 +200,12 @@ func (a *admission) note(e *event.Envelope) {
 	}
 }
 
-// look begins and ends the periods of the people who were noted.
-func (a *admission) look(at event.Time) {
+// look begins and ends the periods of the people who were noted. last is the last event of a command.
+func (a *admission) look(last *event.Envelope) {
 	if len(a.changed) == 0 && !a.everyone {
 		return
 	}
+	at := last.At
 	room, _ := a.then.Room(a.room)
 	a.gate = room.Info
 	if a.everyone {
@@ -231,7 +232,8 @@ func (a *admission) look(at event.Time) {
 				a.end(u.URI, at)
 			} else if g := a.groundOf(u.URI, &groups); a.in[u.URI] == nil || a.in[u.URI].ground != g {
 				a.end(u.URI, at)
-				a.in[u.URI] = &access{g, a.actor(u.URI, at+1), at} // at the moment itself the address may be its last owner's
+				who := a.actor(u.URI, a.addresses.OwnerTime(u.URI, last.Offset+1, at))
+				a.in[u.URI] = &access{g, who, at}
 			}
 		}
 	}

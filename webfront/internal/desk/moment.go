@@ -8,6 +8,7 @@ import (
 
 	"parley/internal/auditindex"
 	"parley/internal/dump"
+	"parley/internal/logreplay"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -45,13 +46,19 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 		return out, err
 	}
 	var info *event.RoomInfo
-	categories, roles, in := map[event.CategoryID]event.CategoryInfo{}, map[event.Principal]event.Role{}, sessions{}
-	grant := func(e *event.Envelope, to event.RoomInfo, access []event.Access) {
+	var in logreplay.Sessions
+	categories, roles := map[event.CategoryID]event.CategoryInfo{}, map[event.Principal]event.Role{}
+	grant := func(e *event.Envelope, to event.RoomInfo, access []event.Access) error {
 		info = &to
+		addresses, err := d.addressesBefore(ctx, e, access)
+		if err != nil {
+			return err
+		}
 		for _, a := range access {
-			who, _ := d.State.Author(a.Principal, e.At)
+			who, _ := d.State.Author(a.Principal, addresses.OwnerTime(a.Principal, e.Offset, e.At))
 			roles[who] = a.Role
 		}
+		return nil
 	}
 	err = d.each(ctx, 1, last, func(e *event.Envelope) error {
 		if e.Room != id && e.Room != "" {
@@ -59,9 +66,9 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 		}
 		switch v := e.Event.(type) {
 		case *event.RoomCreated:
-			grant(e, v.Info, v.Access)
+			return grant(e, v.Info, v.Access)
 		case *event.RoomChanged:
-			grant(e, v.Info, v.Access)
+			return grant(e, v.Info, v.Access)
 		case *event.RoomRemoved:
 			info = nil
 			clear(roles)
@@ -77,7 +84,7 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 		auditindex.All{auditindex.Kinds(event.KindCategoryCreated, event.KindCategoryChanged, event.KindGroupRemoved)})
 	if err == nil {
 		err = d.Index.Visits(ctx, d.Log, id, last, func(e *event.Envelope) error {
-			in.follow(e, func(*event.Envelope) {})
+			in.Follow(e, func(*event.Envelope) {})
 			return nil
 		})
 	}
@@ -96,11 +103,35 @@ func (d *Desk) Moment(ctx context.Context, id event.RoomID, at event.Time) (Room
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Principal, b.Principal))
 	})
 	present := map[Actor]bool{}
-	for _, joined := range in {
+	for _, joined := range in.Open() {
 		present[d.actor(joined.By, joined.At)] = true
 	}
 	out.Present = append(out.Present, slices.SortedFunc(maps.Keys(present), byName)...)
 	return out, nil
+}
+
+// addressesBefore returns what tells whom the addresses in a change of roles mean. It reads the log only in the rare
+// case that one of them was given up at the very time of the change.
+func (d *Desk) addressesBefore(
+	ctx context.Context, e *event.Envelope, access []event.Access,
+) (addresses logreplay.Addresses, err error) {
+	changesOwner := func(a event.Access) bool {
+		then, _ := d.State.Author(a.Principal, e.At)
+		after, _ := d.State.Author(a.Principal, e.At+1)
+		return then != after
+	}
+	if !slices.ContainsFunc(access, changesOwner) {
+		return addresses, nil
+	}
+	first, _, err := d.period(event.Period{Since: e.At})
+	if err != nil {
+		return addresses, err
+	}
+	err = d.each(ctx, first, e.Offset, func(earlier *event.Envelope) error {
+		addresses.Follow(earlier)
+		return nil
+	}, auditindex.All{auditindex.Kinds(logreplay.AddressKinds...)})
+	return addresses, err
 }
 
 func byName(a, b Actor) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.By, b.By)) }
@@ -109,35 +140,4 @@ func byName(a, b Actor) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Com
 func left(s *chat.State, who event.Principal, at event.Time) bool {
 	had := s.People().Find(who)
 	return len(had) > 0 && !slices.ContainsFunc(had, func(t event.Tenure) bool { return t.To == 0 || t.To > at })
-}
-
-// sessions has the joined of each open session of one room.
-type sessions map[session]event.Envelope
-
-type session struct {
-	node     event.NodeID
-	user     event.Principal
-	endpoint event.Endpoint
-}
-
-// follow takes the next event, and passes the joined of each session that it ends to ended.
-func (s sessions) follow(e *event.Envelope, ended func(joined *event.Envelope)) {
-	end := func(k session) {
-		if joined, ok := s[k]; ok {
-			delete(s, k)
-			ended(&joined)
-		}
-	}
-	switch v := e.Event.(type) {
-	case *event.Joined:
-		s[session{e.Node, e.By, v.Endpoint}] = *e
-	case *event.Parted:
-		end(session{e.Node, e.By, v.Endpoint})
-	case *event.NodeLost, *event.NodeStarted:
-		for k := range s {
-			if k.node == e.Node {
-				end(k)
-			}
-		}
-	}
 }

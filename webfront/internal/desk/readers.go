@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"parley/internal/auditindex"
+	"parley/internal/logreplay"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -70,7 +71,7 @@ type tally struct {
 	Subject
 	versions []version // of the message
 	files    map[event.FileID]bool
-	in       sessions
+	in       logreplay.Sessions
 	uploaded event.Offset // of the file, once it is read
 	rows     map[rowKey]*row
 }
@@ -86,7 +87,7 @@ func (d *Desk) Readers(ctx context.Context, of chat.Room, s Subject) ([]Reader, 
 	if err != nil {
 		return nil, err
 	}
-	t := &tally{room: r, Subject: s, files: map[event.FileID]bool{}, in: sessions{}, rows: map[rowKey]*row{}}
+	t := &tally{room: r, Subject: s, files: map[event.FileID]bool{}, rows: map[rowKey]*row{}}
 	first := event.Offset(1) // of the reads that count
 	if s.File != "" {
 		t.files[s.File] = true
@@ -233,10 +234,10 @@ func (t *tally) visits(ctx context.Context) error {
 		if v, ok := e.Event.(*event.HistoryRead); ok {
 			t.got(e, how{way: History}, v.Last != 0, func(m *version) bool { return v.First <= m.ID && m.ID <= v.Last })
 		}
-		t.in.follow(e, func(joined *event.Envelope) { during(joined, e) })
+		t.in.Follow(e, func(joined *event.Envelope) { during(joined, e) })
 		return nil
 	})
-	for _, joined := range t.in {
+	for _, joined := range t.in.Open() {
 		during(&joined, nil)
 	}
 	return cmp.Or(err, failed)

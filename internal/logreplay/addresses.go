@@ -1,0 +1,43 @@
+package logreplay
+
+import "parley/log/event"
+
+// AddressKinds are the kinds of events by which an account gives up an address.
+var AddressKinds = []event.Kind{event.KindUserRenamed, event.KindUserRemoved}
+
+// Addresses tells whom an address in an old event means. chat.State.Author goes by time, but all events of one log
+// entry have the same time, and an address can change its owner between two of them. The zero value is ready to use.
+type Addresses struct {
+	givenUp map[addressAt]event.Offset
+}
+
+type addressAt struct {
+	address event.Principal
+	time    event.Time
+}
+
+// Follow takes the next event. It ignores all but those of AddressKinds.
+func (a *Addresses) Follow(e *event.Envelope) {
+	var address event.Principal
+	switch v := e.Event.(type) {
+	case *event.UserRenamed:
+		address = v.User
+	case *event.UserRemoved:
+		address = v.User
+	default:
+		return
+	}
+	if a.givenUp == nil {
+		a.givenUp = map[addressAt]event.Offset{}
+	}
+	a.givenUp[addressAt{address, e.At}] = e.Offset
+}
+
+// OwnerTime returns the time to pass to chat.State.Author for an address in the event with an offset and a time. The
+// earlier events of that time must have been followed.
+func (a *Addresses) OwnerTime(address event.Principal, offset event.Offset, at event.Time) event.Time {
+	if givenUp, ok := a.givenUp[addressAt{address, at}]; ok && givenUp < offset {
+		return at + 1 // the time itself still belongs to the former owner
+	}
+	return at
+}
