@@ -225,10 +225,7 @@ func quoteText(s string) string {
 		}
 		return r
 	}, s)
-	if len(s) > 256 {
-		s = strings.ToValidUTF8(s[:256], "")
-	}
-	return s
+	return plain.Truncate(s, 256)
 }
 
 // newTag returns a tag: 64 random bits.

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"parley/internal/text/plain"
 )
 
 // afterData is an error that came when the server had the whole message.
@@ -72,5 +74,5 @@ func reasonOf(err error) string {
 		return ""
 	}
 	why := oneLine(strings.ToValidUTF8(fmt.Sprint(answer.Code, " ", answer.Msg), "?"))
-	return strings.ToValidUTF8(why[:min(len(why), maxReason)], "")
+	return plain.Truncate(why, maxReason)
 }

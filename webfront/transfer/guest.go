@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -83,7 +84,7 @@ func (p *pass) freeName(kind, name string, taken func(name string) bool) string 
 		if n > 1 {
 			suffix = fmt.Sprintf(" (%s %d)", p.guest, n)
 		}
-		if free := shortened(name, chat.MaxNameBytes-len(suffix)) + suffix; !taken(free) {
+		if free := plain.Truncate(name, chat.MaxNameBytes-len(suffix)) + suffix; !taken(free) {
 			return free
 		}
 	}

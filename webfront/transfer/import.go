@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"parley/internal/text/plain"
 	"parley/internal/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -194,7 +195,7 @@ func (p *pass) now() *chat.State {
 
 // run reads the whole file.
 func (p *pass) run(ctx context.Context, a *Reader) error {
-	p.guest, p.renumber, p.noRights = shortened(a.Header.ConvertedFrom, 40), a.Header.Renumber, a.Header.NoRights
+	p.guest, p.renumber, p.noRights = plain.Truncate(a.Header.ConvertedFrom, 40), a.Header.Renumber, a.Header.NoRights
 	p.people.exported = a.Header.At
 	p.content = newContentCheck()
 	p.sources = sources{rows: map[event.RoomID]int{}, leftOut: map[event.RoomID]int{}, skipped: map[string]int{}}

@@ -2,8 +2,8 @@ package transfer
 
 import (
 	"slices"
-	"strings"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -56,13 +56,10 @@ func added(list []Note, x Note, most int) []Note {
 	sum := &list[i]
 	sum.Count += x.Count
 	for _, e := range x.Examples[:min(len(x.Examples), max(most-len(sum.Examples), 0))] {
-		sum.Examples = append(sum.Examples, shortened(e, maxNoteBytes))
+		sum.Examples = append(sum.Examples, plain.Truncate(e, maxNoteBytes))
 	}
 	return list
 }
-
-// shortened returns at most n bytes of a text, in whole characters.
-func shortened(text string, n int) string { return strings.ToValidUTF8(text[:min(len(text), n)], "") }
 
 // note takes a converter's note.
 func (p *pass) note(line uint32, v *Note) error {
@@ -72,7 +69,8 @@ func (p *pass) note(line uint32, v *Note) error {
 	case len(p.notes.all) >= maxReasons && p.dry:
 		return p.fault(line, chat.Refuse(chat.CodeTooLarge, "the notes have more than %d different reasons; put what differs into their examples", maxReasons))
 	}
-	v.Room, v.What, v.Reason = mapped(p.ids.rooms, v.Room), shortened(v.What, maxNoteBytes), shortened(v.Reason, maxNoteBytes)
+	v.Room = mapped(p.ids.rooms, v.Room)
+	v.What, v.Reason = plain.Truncate(v.What, maxNoteBytes), plain.Truncate(v.Reason, maxNoteBytes)
 	v.Missing = false
 	p.notes.add(*v)
 	if v.LeftOut {

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"unicode"
 
+	"parley/internal/text/plain"
 	"parley/internal/text/userinput"
 	"parley/projections/chat"
 )
@@ -207,7 +208,7 @@ func (a *Reader) other(b []byte) Row {
 	default:
 		a.last = head.Row
 		if row.Value, err = decode(b, head.Row); err != nil {
-			row.Bad = shortened(strings.TrimPrefix(err.Error(), "json: "), maxNoteBytes)
+			row.Bad = plain.Truncate(strings.TrimPrefix(err.Error(), "json: "), maxNoteBytes)
 		}
 	}
 	return row

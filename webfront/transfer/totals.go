@@ -3,6 +3,7 @@ package transfer
 import (
 	"slices"
 
+	"parley/internal/text/plain"
 	"parley/projections/chat"
 )
 
@@ -42,7 +43,7 @@ func (p *pass) takeTotals(line uint32, totals []Total) error {
 				"the source has %d of the kind %.40q, but the file has %d, and notes of %d that were left out; "+
 					"convert it again", t.Source, t.What, t.Imported, noted))
 		}
-		t.What = shortened(t.What, maxNoteBytes)
+		t.What = plain.Truncate(t.What, maxNoteBytes)
 		p.sources.totals = append(p.sources.totals, t)
 	}
 	return nil

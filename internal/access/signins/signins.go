@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/internal/base/wait"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -93,7 +94,7 @@ func Address(remote string) string {
 
 // Client returns a user agent in the form that chat.SignIn accepts.
 func Client(agent string) string {
-	agent = strings.ToValidUTF8(agent[:min(len(agent), chat.MaxClientBytes)], "")
+	agent = plain.Truncate(agent, chat.MaxClientBytes)
 	return strings.Clone(strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '

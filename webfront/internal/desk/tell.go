@@ -11,6 +11,7 @@ import (
 	"parley/internal/auditindex"
 	"parley/internal/dump"
 	"parley/internal/objects"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -104,13 +105,6 @@ func (t *teller) room(ctx context.Context, id event.RoomID) (_ event.RoomID, nam
 	return "", t.removed[id], err
 }
 
-func counted[T int | uint64](n T, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
-
 func quoted[T ~string](text T) string { return "“" + string(text) + "”" }
 
 func minute(t event.Time) string { return t.UTC().Format("2 Jan 2006, 15:04 UTC") }
@@ -143,9 +137,9 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 		if v.Last == v.First {
 			return "Read the history: 1 message", ""
 		}
-		return "Read the history: up to " + counted(mostRead(v), "message"), ""
+		return "Read the history: up to " + plain.Count(mostRead(v), "message"), ""
 	case *event.MessageSearched:
-		return fmt.Sprintf("Searched%s, and got %s", sought(v.Query.Text, e.Erased), counted(v.Found, "message")), ""
+		return "Searched" + sought(v.Query.Text, e.Erased) + ", and got " + plain.Count(v.Found, "message"), ""
 	case *event.FileDownloaded:
 		return "Downloaded a file" + map[bool]string{true: " of the type " + v.Extension}[v.Extension != ""], ""
 	case *event.MessageImported:
@@ -156,9 +150,12 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 		if v.Until != 0 {
 			return "Removed all messages up to " + minute(min(v.Until, e.At)), ""
 		}
-		return map[bool]string{false: "Removed ", true: "Replaced the text of "}[v.Replaced] + counted(len(v.Messages), "message"), ""
+		if v.Replaced {
+			return "Replaced the text of " + plain.Count(len(v.Messages), "message"), ""
+		}
+		return "Removed " + plain.Count(len(v.Messages), "message"), ""
 	case *event.MessagesHidden:
-		return "Hid " + counted(len(v.Messages), "message") + " from users", ""
+		return "Hid " + plain.Count(len(v.Messages), "message") + " from users", ""
 	case *event.MessagesPurged:
 		return "Erased messages up to " + minute(min(v.Until, e.At)), ""
 	case *event.HoldSet:
@@ -252,7 +249,7 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 	case *event.FeedResumed:
 		return "Resumed the feed " + quoted(v.Feed), ""
 	case *event.FeedReleased:
-		return "Released " + counted(v.Mails, "refused mail") + " of the feed " + quoted(v.Feed), v.Reason
+		return "Released " + plain.Count(v.Mails, "refused mail") + " of the feed " + quoted(v.Feed), v.Reason
 	case *event.ApprovalsSet:
 		return "Turned approvals by a second administrator " + map[bool]string{false: "off", true: "on"}[v.On], ""
 	case *event.ApprovalAsked:
@@ -292,10 +289,10 @@ func (t *teller) access(list []event.Access, at event.Time) (out string) {
 func within(h *event.HoldInfo) (out string) {
 	var places []string
 	if len(h.Rooms) > 0 {
-		places = append(places, counted(len(h.Rooms), "room"))
+		places = append(places, plain.Count(len(h.Rooms), "room"))
 	}
 	if len(h.Categories) > 0 {
-		places = append(places, strings.Replace(counted(len(h.Categories), "category"), "ys", "ies", 1))
+		places = append(places, strings.Replace(plain.Count(len(h.Categories), "category"), "ys", "ies", 1))
 	}
 	if len(places) > 0 {
 		out = " in " + strings.Join(places, " and ")
@@ -322,10 +319,10 @@ func clause(verb, whom string) string {
 func keeps(i *event.CategoryInfo) string {
 	out := ", which keeps messages for ever"
 	if i.RetentionDays != 0 {
-		out = ", which keeps messages for " + counted(i.RetentionDays, "day")
+		out = ", which keeps messages for " + plain.Count(i.RetentionDays, "day")
 	}
 	if i.KeepDays != 0 {
-		out += ", and lets nobody erase them for " + counted(i.KeepDays, "day")
+		out += ", and lets nobody erase them for " + plain.Count(i.KeepDays, "day")
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 )
@@ -73,7 +74,7 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 		what += ", about " + t.people(scope.People, e.At)
 	}
 	if len(scope.Conversations) > 0 {
-		what += ", with " + counted(len(scope.Conversations), "direct conversation")
+		what += ", with " + plain.Count(len(scope.Conversations), "direct conversation")
 	}
 	isExport := (scope.Messages || scope.Files) && read.What != string(roles.MessageRead)
 	switch {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/internal/auditindex"
+	"parley/internal/text/plain"
 	"parley/log/event"
 )
 
@@ -34,7 +35,7 @@ func (t *teller) ofWalls(e *event.Envelope) (what, why string) {
 	name := func(p event.Principal) string { return t.names([]event.Principal{p}, e.At) }
 	switch v := e.Event.(type) {
 	case *event.WallSet:
-		exempt := ", with " + counted(len(v.Info.Exempt), "exempt room")
+		exempt := ", with " + plain.Count(len(v.Info.Exempt), "exempt room")
 		if t.walls[v.Wall].at != e.Offset {
 			return "Changed the wall " + quoted(v.Info.Name) + exempt, ""
 		}
@@ -45,9 +46,10 @@ func (t *teller) ofWalls(e *event.Envelope) (what, why string) {
 		var parts []string
 		for _, c := range v.Claims {
 			w := t.walls[c.Wall]
-			part := "froze " + counted(len(c.Rooms), "room")
+			part := "froze " + plain.Count(len(c.Rooms), "room")
 			if c.Side != event.SideBoth {
-				part = "gave " + counted(len(c.Rooms), "room") + " to " + name(map[event.Side]event.Principal{event.SideA: w.A, event.SideB: w.B}[c.Side])
+				side := map[event.Side]event.Principal{event.SideA: w.A, event.SideB: w.B}[c.Side]
+				part = "gave " + plain.Count(len(c.Rooms), "room") + " to " + name(side)
 			}
 			parts = append(parts, "the wall "+quoted(w.Name)+" "+part)
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/dirimport"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/directory/bulk"
@@ -403,5 +404,5 @@ func (it *item) alias(name string) string {
 	sum := sha256.Sum256([]byte(it.id))
 	suffix := fmt.Sprintf(" (%x)", sum[:4])
 	name = strings.TrimSuffix(name, suffix)
-	return strings.ToValidUTF8(name[:min(len(name), plan.MaxNameBytes-len(suffix))], "") + suffix
+	return plain.Truncate(name, plan.MaxNameBytes-len(suffix)) + suffix
 }

@@ -7,12 +7,12 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"parley/compliance/retention"
 	"parley/internal/adminapi"
 	"parley/internal/auditindex"
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -258,20 +258,20 @@ func summarizeEffect(e *adminapi.Effect, reachesRooms bool) {
 	say := func(format string, args ...any) { e.Summary = append(e.Summary, fmt.Sprintf(format, args...)) }
 	switch {
 	case e.UncountedRooms > 0 && e.RoomCount == 0:
-		say("not counted: %s had too many messages", counted(e.UncountedRooms, "room"))
+		say("not counted: %s had too many messages", plain.Count(e.UncountedRooms, "room"))
 	case e.UncountedRooms > 0:
-		say("in at least %s: at least %s", counted(e.RoomCount, "room"), describeCounts(e.Erased, e.Released))
-		say("there may be many more: %s had too many messages to count", counted(e.UncountedRooms, "room"))
+		say("in at least %s: at least %s", plain.Count(e.RoomCount, "room"), describeCounts(e.Erased, e.Released))
+		say("there may be many more: %s had too many messages to count", plain.Count(e.UncountedRooms, "room"))
 	case reachesRooms && e.RoomCount == 0:
 		say("no existing message is erased or released")
 	case reachesRooms:
-		say("in %s: %s", counted(e.RoomCount, "room"), describeCounts(e.Erased, e.Released))
+		say("in %s: %s", plain.Count(e.RoomCount, "room"), describeCounts(e.Erased, e.Released))
 	}
 	for _, r := range e.Rooms[:min(len(e.Rooms), maxEffectLines)] {
 		say("room %q: %s", r.Room, describeCounts(r.Erased, r.Released))
 	}
 	if e.RoomCount > maxEffectLines {
-		say("and %s", counted(e.RoomCount-maxEffectLines, "more room"))
+		say("and %s", plain.Count(e.RoomCount-maxEffectLines, "more room"))
 	}
 	for _, p := range e.People[:min(len(e.People), maxEffectLines)] {
 		who := strings.TrimSpace(p.Name + " " + p.User.Address())
@@ -292,16 +292,9 @@ func summarizeEffect(e *adminapi.Effect, reachesRooms bool) {
 func describeCounts(erased, released int) string {
 	switch {
 	case released == 0:
-		return counted(erased, "message") + " erased"
+		return plain.Count(erased, "message") + " erased"
 	case erased == 0:
-		return counted(released, "message") + " released from a legal hold"
+		return plain.Count(released, "message") + " released from a legal hold"
 	}
 	return describeCounts(0, released) + ", " + describeCounts(erased, 0)
-}
-
-func counted(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return strconv.Itoa(n) + " " + thing + "s"
 }
