@@ -10,6 +10,7 @@ import (
 	"mime"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"parley/internal/dump"
 	"parley/log/event"
@@ -30,12 +31,16 @@ type Problem struct {
 	Rows      []ProblemRow    `json:"rows,omitempty" doc:"all bad rows of an import, or the first hundred messages under legal holds"`
 	// Other than after the 503 of a pool without a leader, the outcome is known.
 	RetryAfter uint32 `json:"retry_after,omitempty" doc:"nothing was done; repeat the request after so many seconds"`
+
+	Cause   chat.Cause `json:"cause,omitempty" doc:"narrows the code, such as unknown_parameter or key_reused"`
+	Subject string     `json:"subject,omitempty" doc:"depends on the cause, such as the name of the parameter"`
 }
 
 // ProblemRow says what is wrong with a row of an import.
 type ProblemRow struct {
 	Line  uint32 `json:"line" doc:"line of the row, from 1"`
 	Error string `json:"error"`
+	Rule  string `json:"rule,omitempty" doc:"the rule that the row breaks"`
 }
 
 // Error returns the detail.
@@ -107,9 +112,10 @@ func Of(err error) *Problem {
 		status = http.StatusInternalServerError
 	}
 	p := &Problem{Type: "about:blank", Title: http.StatusText(status), Status: status, Detail: ref.Text, Code: string(ref.Code),
-		Rule: ref.Rule, Principal: ref.Principal, Room: ref.Room, RetryAfter: ref.RetryAfter}
+		Rule: ref.Rule, Principal: ref.Principal, Room: ref.Room, RetryAfter: ref.RetryAfter,
+		Cause: ref.Cause, Subject: ref.Subject}
 	for _, row := range ref.Rows {
-		p.Rows = append(p.Rows, ProblemRow{row.Line, row.Text})
+		p.Rows = append(p.Rows, ProblemRow{Line: row.Line, Error: row.Text, Rule: row.Rule})
 	}
 	return p
 }
@@ -170,10 +176,21 @@ func Read(r *http.Request, v any) error {
 		if errors.As(err, &tooLarge) || errors.As(err, new(*chat.Refusal)) {
 			return err
 		}
-		return chat.Refuse(chat.CodeInvalid, "the JSON of the request is not valid: %v", err)
+		refusal := chat.Refuse(chat.CodeInvalid, "the JSON of the request is not valid: %v", err)
+		if name, ok := unknownField(err); ok {
+			return refusal.Because(chat.CauseUnknownField, name)
+		}
+		return refusal
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return chat.Refuse(chat.CodeInvalid, "the request has data after its JSON object")
 	}
 	return nil
+}
+
+// unknownField returns the field that a decoder has refused. Package json has no type for this error.
+func unknownField(err error) (name string, ok bool) {
+	quoted, ok := strings.CutPrefix(err.Error(), "json: unknown field ")
+	name, unquoteErr := strconv.Unquote(quoted)
+	return name, ok && unquoteErr == nil
 }

@@ -136,7 +136,8 @@ func (d *decider) askApproval(c *AskApproval) (Decision, error) {
 			option = "--remark"
 		}
 		const text = "this needs a reason and a second administrator: %.350s. Repeat it with a reason (%s)"
-		err = Refuse(CodeInvalid, text, would.Needs[0], option).Breaks(RuleSecond, d.By)
+		err = Refuse(CodeInvalid, text, would.Needs[0], option).Breaks(RuleSecond, d.By).
+			Because(CauseNeedsReason, would.Needs[0])
 	default:
 		err = checkLine("the reason", c.Reason, MaxDescriptionBytes)
 	}

@@ -39,7 +39,8 @@ func HashID(parts ...string) event.CommandID {
 
 // KeyReused returns the refusal of a request whose key was used for another one.
 func KeyReused() *Refusal {
-	return Refuse(CodeConflict, "the key of this request was used for another request in the last 24 hours, so nothing was done; use a new key")
+	return Refuse(CodeConflict, "the key of this request was used for another request in the last 24 hours, "+
+		"so nothing was done; use a new key").Because(CauseKeyReused, "")
 }
 
 func (s *State) keyed(o *Origin) bool {

@@ -498,6 +498,8 @@ func (m *Refusal) code(c *wire.Coder) {
 	wire.Str(c, 5, &m.Principal)
 	wire.Subs(c, 6, &m.Rows, (*RowFault).code)
 	wire.Uint(c, 7, &m.RetryAfter)
+	wire.Str(c, 8, &m.Cause)
+	wire.Str(c, 9, &m.Subject)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -652,6 +654,7 @@ func (m *RevokeToken) Code(c *wire.Coder) {
 func (m *RowFault) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Line)
 	wire.Str(c, 2, &m.Text)
+	wire.Str(c, 3, &m.Rule)
 }
 
 // Code reads or writes the fields in the wire format.

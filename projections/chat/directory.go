@@ -392,7 +392,7 @@ func badRows(rows int, bad []bulk.BadRow) error {
 	text := fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s", len(bad), rows, bad[0].Line, bad[0].Fault)
 	r.Text = Refuse(r.Code, "%s", text).Text
 	for _, b := range bad {
-		r.Rows = append(r.Rows, RowFault{Line: b.Line, Text: b.Fault.Error()})
+		r.Rows = append(r.Rows, RowFault{Line: b.Line, Text: b.Fault.Error(), Rule: b.Fault.Rule})
 	}
 	return r
 }

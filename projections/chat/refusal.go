@@ -30,6 +30,22 @@ const (
 	CodeInternal    Code = "internal"     // a bug of the server; trying again does not help
 )
 
+// Cause tells refusals with the same Code apart, where a program has to. Texts are for people, and may change.
+type Cause string
+
+// The causes. Nodes before version 0.4 send none.
+const (
+	CauseUnknownRoute     Cause = "unknown_route"
+	CauseUnknownParameter Cause = "unknown_parameter" // the subject is its name
+	CauseUnknownField     Cause = "unknown_field"     // the subject is its name
+	CauseOtherAddress     Cause = "other_address"     // the admin API is at listen.admin
+	CauseKeyReused        Cause = "key_reused"        // the key of the request was used for another one
+	CauseEmptyGroup       Cause = "empty_group"       // a group selects nobody
+	CauseSearchOperator   Cause = "search_operator"   // the subject is the operator whose value is wrong
+	CauseNeedsReason      Cause = "needs_reason"      // the subject says what needs an approval
+	CausePasswordLink     Cause = "password_link"     // the subject is a link that works after the approval
+)
+
 // The error classes, for errors.Is.
 var (
 	ErrInvalid     = errors.New("invalid argument")
@@ -67,6 +83,9 @@ type Refusal struct {
 	Rows      []RowFault      `wire:"6"` // all invalid rows of an import, a change of roles or a grant
 
 	RetryAfter uint32 `wire:"7"` // seconds; with CodeTooFast, and with CodeUnavailable if a busy node has done nothing
+
+	Cause   Cause  `wire:"8"` // empty for most refusals
+	Subject string `wire:"9"` // depends on the cause
 }
 
 // RowFault says what is wrong with a row.
@@ -75,6 +94,7 @@ type Refusal struct {
 type RowFault struct {
 	Line uint32 `wire:"1"` // line of the file, or place in the list; from 1
 	Text string `wire:"2"`
+	Rule string `wire:"3"` // the rule that is broken, if there is one
 }
 
 // Error returns the text.
@@ -123,6 +143,13 @@ func (r *Refusal) About(p event.Principal) *Refusal {
 	return r
 }
 
+// Because adds the cause and its subject, which may be empty.
+func (r *Refusal) Because(cause Cause, subject string) *Refusal {
+	r.Cause = cause
+	r.Subject = strings.ToValidUTF8(subject[:min(len(subject), maxRefusalBytes)], "")
+	return r
+}
+
 // generalRules are the rules for refusals that name none (docs/rules.md).
 var generalRules = map[Code]string{
 	CodeInvalid: "V1", CodeTooLarge: "V2", CodeNotFound: "V3", CodeConflict: "V4", CodeStaleEpoch: "V4",
@@ -164,7 +191,7 @@ func (f *faults) add(row int, r *Refusal) {
 	if f.first == nil {
 		f.first = r
 	}
-	f.rows = append(f.rows, RowFault{Line: uint32(row + 1), Text: r.Text})
+	f.rows = append(f.rows, RowFault{Line: uint32(row + 1), Text: r.Text, Rule: r.Rule})
 }
 
 // refusal returns the first refusal with all rows, nil if there was none.

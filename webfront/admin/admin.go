@@ -51,7 +51,8 @@ func New(o Options) (*API, error) {
 		a.mux.Handle(r.Method+" "+Prefix+r.Path, a.core.Handler(r))
 	}
 	a.mux.HandleFunc(Prefix+"/", func(w http.ResponseWriter, r *http.Request) {
-		answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, "no such resource: %s %s", r.Method, r.URL.Path))
+		refusal := chat.Refuse(chat.CodeNotFound, "no such resource: %s %s", r.Method, r.URL.Path)
+		answer.WriteProblem(w, refusal.Because(chat.CauseUnknownRoute, ""))
 	})
 	return a, nil
 }

@@ -2501,6 +2501,9 @@ components:
       type: object
     Problem:
       properties:
+        cause:
+          description: narrows the code, such as unknown_parameter or key_reused
+          type: string
         code:
           description: class of the error, such as not_found
           type: string
@@ -2525,6 +2528,9 @@ components:
           type: string
         status:
           type: integer
+        subject:
+          description: depends on the cause, such as the name of the parameter
+          type: string
         title:
           type: string
         type:
@@ -2537,6 +2543,9 @@ components:
         line:
           description: line of the row, from 1
           type: integer
+        rule:
+          description: the rule that the row breaks
+          type: string
       type: object
     ProjectionStatus:
       properties:

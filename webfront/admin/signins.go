@@ -202,6 +202,7 @@ func (a *API) passwordLink(w http.ResponseWriter, r *http.Request) error {
 	if f, ok := errors.AsType[*chat.Refusal](err); ok && f.Code == answer.CodeWaits { // nobody can show it later
 		t.At = a.Pool.State().Offset()
 		f.Text += ". Keep the link " + link() + " until then"
+		return f.Because(chat.CausePasswordLink, link())
 	}
 	return err
 }

@@ -325,7 +325,7 @@ func (p *pass) fault(line uint32, err error) error {
 	if len(f.Rows) > 0 {
 		p.bad = append(p.bad, f.Rows...)
 	} else {
-		p.bad = append(p.bad, chat.RowFault{Line: line, Text: f.Text})
+		p.bad = append(p.bad, chat.RowFault{Line: line, Text: f.Text, Rule: f.Rule})
 	}
 	return nil
 }

@@ -141,12 +141,13 @@ func (c *Client) Stream(ctx context.Context, r Request, line func([]byte) error)
 		for s.Scan() {
 			if bytes.HasPrefix(s.Bytes(), []byte(`{"problem":`)) {
 				var v struct {
-					Problem *adminapi.Problem `json:"problem"`
+					Problem adminapi.Problem `json:"problem"`
 				}
 				if err := json.Unmarshal(s.Bytes(), &v); err != nil {
 					return fmt.Errorf("read the answer of %s: %w", resp.Request.URL.Host, err)
 				}
-				return v.Problem
+				completeOlderProblem(&v.Problem)
+				return &v.Problem
 			}
 			if err := line(s.Bytes()); err != nil {
 				return err
@@ -243,7 +244,7 @@ func (c *Client) tryOnce(ctx context.Context, h *http.Client, r Request, use fun
 	if len(c.urls) == 1 && failed[0].why == notHTTPS {
 		return class.Errorf(ErrUnavailable, "%s: %s", failed[0].host, notHTTPS)
 	}
-	if len(c.urls) == 1 && otherProtocol.MatchString(failed[0].why) {
+	if len(c.urls) == 1 && isOtherProtocol(failed[0]) {
 		return class.Errorf(ErrUnavailable, "%s does not answer as the admin API does: %s; check that this is the "+
 			"port of listen.https or listen.admin, and try again", failed[0].host, failed[0].why)
 	}

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"os"
-	"regexp"
 	"strings"
 	"time"
 )
@@ -44,8 +44,11 @@ func (c *Client) otherNode() string {
 	return "start the node and try again, or name another one with --server: " + strings.Join(c.names, ", ")
 }
 
-// otherProtocol matches the errors of a request to a node's port for SIP or for other nodes.
-var otherProtocol = regexp.MustCompile(`malformed HTTP|remote error: tls: `)
+// isOtherProtocol recognises the errors of a request to a node's port for SIP or for other nodes. Packages http and tls
+// do not export their types.
+func isOtherProtocol(err error) bool {
+	return strings.Contains(err.Error(), "malformed HTTP") || strings.Contains(err.Error(), "remote error: tls: ")
+}
 
 const notHTTPS = "this port is not for HTTPS; use the one of listen.https in the configuration of the node"
 
@@ -123,7 +126,7 @@ func (c *Client) classify(base string, err error) error {
 		err = sys.Err
 	}
 	why := err.Error()
-	if errors.As(err, new(tls.RecordHeaderError)) || strings.Contains(why, "HTTP response to HTTPS client") {
+	if errors.As(err, new(tls.RecordHeaderError)) || errors.Is(err, http.ErrSchemeMismatch) {
 		why = notHTTPS
 	}
 	if failed != asked {

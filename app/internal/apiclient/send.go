@@ -35,13 +35,10 @@ func (c *Client) sendToNode(ctx context.Context, h *http.Client, base string, r 
 	return resp, err
 }
 
-// errNoInPath says that a node is older than version 0.4, and takes names only in the path.
-var errNoInPath = errors.New("the node does not know the parameter " + answer.InPath)
-
 // send sends the request to one address. It returns only successful answers; the caller must close the body.
 func (c *Client) send(ctx context.Context, h *http.Client, base string, r Request, body []byte) (*http.Response, error) {
 	resp, err := c.roundTrip(ctx, h, base, namesInQuery(r), body)
-	if errors.Is(err, errNoInPath) {
+	if IsUnknownParameter(err, answer.InPath) { // a node before version 0.4 takes names only in the path
 		return c.roundTrip(ctx, h, base, r, body)
 	}
 	return resp, err
@@ -126,13 +123,11 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 	if errors.Is(p, chat.ErrUnavailable) {
 		return nil, &unavailable{req.URL.Host, p.Detail, true, time.Duration(p.RetryAfter) * time.Second}
 	}
-	if strings.HasSuffix(p.Detail, ` has no parameter "`+answer.InPath+`"`) { // the text of all versions
-		return nil, errNoInPath
-	}
+	completeOlderProblem(p)
 	if err := explainOlderNode(req.URL.Host, p); err != nil {
 		return nil, err
 	}
-	if p.Detail == adminapi.Elsewhere {
+	if p.Cause == chat.CauseOtherAddress {
 		return nil, class.Errorf(ErrElsewhere, "%s: %s, with which the node was started", req.URL.Host, p.Detail)
 	}
 	if p.Status == http.StatusUnauthorized {

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/url"
 	"slices"
-	"strings"
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/verbs"
@@ -23,7 +22,7 @@ func (r *verbRun) sendForPeople(ctx context.Context, req apiclient.Request) erro
 	wider.Query = url.Values{key: {"true"}}
 	maps.Copy(wider.Query, req.Query)
 	err := r.send(ctx, wider)
-	if err != nil && strings.Contains(err.Error(), `has no parameter "`+key+`"`) { // a node of release 0.3 or earlier
+	if apiclient.IsUnknownParameter(err, key) { // a node of release 0.3 or earlier
 		return r.send(ctx, req)
 	}
 	return err

@@ -160,7 +160,7 @@ func (d *directoryImport) withLenient(err error, rows []adminapi.ImportRow) erro
 	}
 	missing := map[uint32]bool{}
 	for _, r := range p.Rows {
-		missing[r.Line] = strings.Contains(r.Error, "(rule D3)") // named principals must exist
+		missing[r.Line] = r.Rule == "D3" // named principals must exist
 	}
 	if slices.ContainsFunc(rows, func(r adminapi.ImportRow) bool { return r.Members != nil && len(*r.Members) > 0 && missing[r.Line] }) {
 		return fmt.Errorf("%w; --lenient skips group members that match no account or group", err)

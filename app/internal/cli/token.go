@@ -82,7 +82,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		if out != nil && errors.As(err, &refused) { // otherwise the token may have been issued, so keep the file
 			_ = os.Remove(file)
 		}
-		if errors.As(err, &refused) && refused.Detail == chat.KeyReused().Text { // each run makes another secret
+		if errors.As(err, &refused) && refused.Cause == chat.CauseKeyReused { // each run makes another secret
 			return fmt.Errorf("%s: this --request-id was used before, so no token was issued now, and one from then cannot be shown again; "+
 				"look for it with `parley admin token get --admin %s`, and revoke it if it is lost", what, args[0])
 		}

@@ -178,7 +178,7 @@ func inNewestFormat(q url.Values, ask func(url.Values) error) error {
 	newest := maps.Clone(q)
 	newest.Set("version", strconv.Itoa(adminapi.CaseVersionCustodians))
 	err := ask(newest)
-	if err != nil && strings.Contains(err.Error(), `has no parameter "version"`) {
+	if apiclient.IsUnknownParameter(err, "version") {
 		return ask(q)
 	}
 	return err

@@ -133,7 +133,7 @@ func WriteWall(ctx context.Context, c *apiclient.Client, wall string, q url.Valu
 	}
 	q.Set("version", strconv.Itoa(proof.WallVersion))
 	err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
-	if err != nil && strings.Contains(err.Error(), `has no parameter "version"`) { // a node of release 0.3
+	if apiclient.IsUnknownParameter(err, "version") { // a node of release 0.3
 		q.Del("version")
 		err = download(ctx, c, apiclient.Get(q, "walls", wall, "proof"), out, read)
 	}

@@ -127,7 +127,8 @@ func (n *Node) openHTTPS(api http.Handler) (err error) {
 func forNodes(api http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if len(r.TLS.VerifiedChains) == 0 {
-			answer.WriteProblem(w, chat.Refuse(chat.CodeNotFound, adminapi.Elsewhere))
+			refusal := chat.Refuse(chat.CodeNotFound, adminapi.Elsewhere)
+			answer.WriteProblem(w, refusal.Because(chat.CauseOtherAddress, ""))
 			return
 		}
 		api.ServeHTTP(w, r)

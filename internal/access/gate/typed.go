@@ -57,7 +57,8 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 			refusal = a.limit(operator, value, zone)
 		case "has":
 			if a.HasFile = true; !strings.EqualFold(value, "file") {
-				refusal = chat.Refuse(chat.CodeInvalid, "has:%s is not known; write has:file, or put it in quotes to find these words", value)
+				const text = "has:%s is not known; write has:file, or put it in quotes to find these words"
+				refusal = chat.Refuse(chat.CodeInvalid, text, value).Because(chat.CauseSearchOperator, operator)
 			}
 		default:
 			text = append(text, m[0])
@@ -227,7 +228,9 @@ func (a *Asked) limit(operator, value string, zone *time.Location) *chat.Refusal
 		end = start.Add(1)
 	}
 	if err != nil || start.Year() < firstYear || start.Year() > lastYear {
-		return chat.Refuse(chat.CodeInvalid, "%s:%s is not a day from %d to %d; write it like %[1]s:2024-12-31", operator, value, firstYear, lastYear)
+		const text = "%s:%s is not a day from %d to %d; write it like %[1]s:2024-12-31"
+		return chat.Refuse(chat.CodeInvalid, text, operator, value, firstYear, lastYear).
+			Because(chat.CauseSearchOperator, operator)
 	}
 	if operator == "on" { // not before its start, and before its end
 		start, end = end, start

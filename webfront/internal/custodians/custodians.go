@@ -99,7 +99,7 @@ func (sel *Selection) add(s *chat.State, who event.Principal) error {
 	}
 	if len(sel.People) == before {
 		return chat.Refuse(chat.CodeInvalid, "group %q has no members; name former members by their addresses",
-			group.Info.Name)
+			group.Info.Name).Because(chat.CauseEmptyGroup, "")
 	}
 	sel.Notes = append(sel.Notes, fmt.Sprintf(
 		"group %+q means its present members (%d); to include former members, add their addresses",

@@ -35,7 +35,8 @@ func SplitHolds(s *chat.State, names []string) (held []event.Principal, others [
 		held = append(held, people...)
 	}
 	if len(names) > 0 && len(held)+len(others) == 0 {
-		return nil, nil, chat.Refuse(chat.CodeInvalid, "%q selects nobody: each of its groups has no members", names[0])
+		refusal := chat.Refuse(chat.CodeInvalid, "%q selects nobody: each of its groups has no members", names[0])
+		return nil, nil, refusal.Because(chat.CauseEmptyGroup, "")
 	}
 	slices.Sort(held)
 	return slices.Compact(held), others, nil

@@ -47,9 +47,10 @@ export class Refusal extends Error {
    * @param {string} detail
    * @param {string} [rule] that is broken (docs/rules.md)
    * @param {string} [principal] the user or group that the refusal is about
+   * @param {string} [cause] that narrows the code, such as "search_operator"
    */
-  constructor(status, code, detail, rule = "", principal = "") {
-    super(detail);
+  constructor(status, code, detail, rule = "", principal = "", cause = "") {
+    super(detail, { cause });
     this.rule = rule;
     this.principal = principal;
     this.status = status;
@@ -113,7 +114,8 @@ export async function ask(method, path, body, options = {}, waited = 0) {
       return ask(method, path, body, options, waited + problem.retry_after);
     }
   }
-  throw new Refusal(r.status, problem.code ?? "", reason({ detail: r.statusText, ...problem }), problem.rule, problem.principal);
+  const detail = reason({ detail: r.statusText, ...problem });
+  throw new Refusal(r.status, problem.code ?? "", detail, problem.rule, problem.principal, problem.cause);
 }
 
 /** newKey returns a key by which the server knows a request that is repeated. */

@@ -144,7 +144,7 @@ export class Search {
  * @param {Error} error
  */
 export function refused(error) {
-  if (error instanceof Refusal && error.code === "invalid" && !/^(before|after|on|has):/u.test(error.message)) {
+  if (error instanceof Refusal && error.code === "invalid" && error.cause !== "search_operator") {
     const more = say("You can add {0}.", "from:bob, in:Lobby, before:2024-12-31, after:2024-12-31, has:file");
     return `${say("Search for one or a few words.")} ${more} (${error.message})`;
   }

@@ -23,11 +23,11 @@ second.reason = (problem) =>
       submit: "Ask for approval",
       run: (v) => v.reason,
     },
-    el("p", {}, sentence(problem.message.replace(/^.*?administrator: |Repeat it with .*/gu, ""))),
+    el("p", {}, problem.cause === "needs_reason" ? sentence(problem.subject + ".") : problem.message),
   );
 
 second.waits = async (problem) => {
-  const secret = /Keep the link (\S+)/u.exec(problem.message)?.[1];
+  const secret = problem.cause === "password_link" ? problem.subject : undefined;
   await inform(
     "Your request waits",
     el("p", {}, problem.message.replace(/takes effect with `.*?`, or/u, "can be approved").replace(/Keep the link .*/u, "")),

@@ -175,7 +175,7 @@ async function counted(h, purpose) {
     return { amount: messages(total), warning };
   } catch (e) {
     // A hold can name what a search cannot: an empty group, or a room or category that has been removed.
-    if (e instanceof Problem && ((e.code === "not_found" && !e.principal) || e.message.includes("has no members"))) {
+    if (e instanceof Problem && ((e.code === "not_found" && !e.principal) || e.cause === "empty_group")) {
       return { amount: "an unknown number of messages", warning: null };
     }
     throw e;

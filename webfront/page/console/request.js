@@ -5,10 +5,40 @@ import { manageFactors } from "../client/factors.js";
 
 /** @typedef {Record<string, string | number | boolean | string[] | null | undefined> | URLSearchParams} Query */
 
+/**
+ * @typedef {{
+ *   status?: number, code?: string, detail?: string, rule?: string, principal?: string,
+ *   cause?: string, subject?: string, rows?: {line: number, error: string}[],
+ * }} Refusal
+ */
+
+/** Refusals of release 0.3, by their cause. The group is the subject. */
+const olderTexts = {
+  unknown_parameter: / has no parameter "(\w+)"$/u,
+  needs_reason: /^this needs a reason and a second administrator: (.*)\. Repeat it with /u,
+  password_link: /\. Keep the link (\S+) until then$/u,
+};
+
+/**
+ * olderCause returns the fields that nodes before version 0.4 do not send. It has to read their texts.
+ * @param {string} detail
+ * @returns {{cause?: string, subject?: string}}
+ */
+function olderCause(detail) {
+  for (const [cause, text] of Object.entries(olderTexts)) {
+    const found = text.exec(detail);
+    if (found) {
+      return { cause, subject: found[1] };
+    }
+  }
+  return {};
+}
+
 /** Problem is an answer that says why something was not done. */
 export class Problem extends Error {
-  /** @param {{status?: number, code?: string, detail?: string, rule?: string, principal?: string, rows?: {line: number, error: string}[]}} p */
-  constructor({ status = 0, code = "", detail = "", rule = "", principal = "", rows = [] }) {
+  /** @param {Refusal} p */
+  constructor(p) {
+    const { status = 0, code = "", detail = "", rule = "", principal = "", rows = [] } = p;
     const text = detail
       .replace(/ \((?:rule \w+|--reason)\)|; an administrator can change that with `.*/gu, "")
       .replace(/\bsip:(?=[^\s@]+@)(?!NAME@)/gu, "");
@@ -18,6 +48,11 @@ export class Problem extends Error {
     this.rule = rule;
     this.principal = principal;
     this.rows = rows;
+    const { cause = "", subject = "" } = p.cause ? p : olderCause(detail);
+    /** What narrows the code, such as "unknown_parameter". */
+    this.cause = cause;
+    /** It depends on the cause, such as the name of the parameter. */
+    this.subject = subject;
     /** The name of the field that is wrong, if the caller knows it. */
     this.field = "";
   }
@@ -63,6 +98,9 @@ export function address(path, query) {
 
 const unreachable = () => new Problem({ code: "unreachable", detail: "the server cannot be reached" });
 
+/** @param {Response} r a refusal; that of a proxy is not JSON */
+const problemOf = (r) => r.json().then((p) => new Problem(p), unreachable);
+
 /** @type {Promise<boolean> | null} */
 let enrolling = null;
 
@@ -85,8 +123,11 @@ const optional = ["all_texts", "brief"];
  */
 async function requestAnyVersion(request, path, query) {
   const r = await request(address(path, query));
-  const refusal = r.status === 400 ? await r.clone().text() : "";
-  if (!["in_path", ...optional].some((name) => refusal.includes(`has no parameter \\"${name}\\"`))) {
+  if (r.status !== 400) {
+    return r;
+  }
+  const { cause, subject } = await problemOf(r.clone());
+  if (cause !== "unknown_parameter" || !["in_path", ...optional].includes(subject)) {
     return r;
   }
   const older = new URLSearchParams(queryText(query));
@@ -121,7 +162,7 @@ async function ask(method, path, options) {
       await new Promise((again) => setTimeout(again, 1000)); // the leader may be changing; the key makes it take effect once
       continue;
     }
-    const problem = await r.json().then((p) => new Problem(p), unreachable); // a proxy does not answer in JSON
+    const problem = await problemOf(r);
     if (await remedies[problem.rule]?.()) {
       continue;
     }

@@ -142,3 +142,16 @@ test("an older node gets such names in the path", async (t) => {
   );
   assert.equal(await get(at`/holds/${"2026/14"}`), "/api/v1/holds/2026%2F14");
 });
+
+test("a problem has its cause, also from an older node", () => {
+  const link = "https://chat.contoso.test/#password=abc";
+  for (const [refusal, cause, subject] of [
+    [{ detail: "any words", cause: "password_link", subject: link }, "password_link", link],
+    [{ detail: `request 7 waits. Keep the link ${link} until then` }, "password_link", link],
+    [{ detail: "this needs a reason and a second administrator: remove it. Repeat it with a reason (--reason)" }, "needs_reason", "remove it"],
+    [{ detail: 'there is no room "Lobby"' }, "", ""],
+  ]) {
+    const problem = new Problem(refusal);
+    assert.deepEqual([problem.cause, problem.subject], [cause, subject]);
+  }
+});

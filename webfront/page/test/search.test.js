@@ -27,7 +27,8 @@ test("the words of a hit are marked in all their usual forms", () => {
 });
 
 test("a refused search shows the reason", () => {
-  assert.equal(refused(new Refusal(400, "invalid", "before:gestern is not a day")), "before:gestern is not a day");
+  const noDay = new Refusal(400, "invalid", "before:gestern is not a day", "", "", "search_operator");
+  assert.equal(refused(noDay), "before:gestern is not a day");
   assert.match(refused(new Refusal(400, "invalid", "no words")), /^Search for one .*no words/u);
 });
 

@@ -107,6 +107,7 @@ func (a *Server) Readable(err error) error {
 	}
 	named := *f // the refusal may be remembered for a retry
 	named.Text = objectID.ReplaceAllStringFunc(f.Text, name)
+	named.Subject = objectID.ReplaceAllStringFunc(f.Subject, name)
 	named.Rows = slices.Clone(f.Rows)
 	for i := range named.Rows {
 		named.Rows[i].Text = objectID.ReplaceAllStringFunc(named.Rows[i].Text, name)

@@ -210,7 +210,8 @@ func (rt *Route) check(q url.Values) error {
 			continue
 		}
 		if i < 0 {
-			return chat.Refuse(chat.CodeInvalid, "%s %s has no parameter %q", rt.Method, rt.Path, name)
+			return chat.Refuse(chat.CodeInvalid, "%s %s has no parameter %q", rt.Method, rt.Path, name).
+				Because(chat.CauseUnknownParameter, name)
 		}
 		p := rt.Params[i]
 		if len(values) > 1 && !p.Many {
