@@ -1,0 +1,94 @@
+package main
+
+import (
+	"fmt"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/exp/apidiff"
+)
+
+// incompatibleChanges returns what a program for the released module would miss in the current one.
+func incompatibleChanges(released, current *apidiff.Module) []string {
+	released = withoutInternal(released)
+	current = withoutInternal(current)
+
+	var changes []string
+	formerNames := map[*types.TypeName]*types.TypeName{}
+	for _, t := range keptTypes(released, current) {
+		if other := formerNames[t.declared]; other != nil { // a type switch with both would not compile
+			changes = append(changes, fmt.Sprintf("%s and %s have become one type", other.Type(), t.released.Type()))
+			continue
+		}
+		formerNames[t.declared] = t.released
+		if t.declared.Pkg() != t.home {
+			defer redeclare(t.declared, t.home, t.released.Name())()
+		}
+	}
+	for _, change := range apidiff.ModuleChanges(released, current).Changes {
+		if !change.Compatible {
+			changes = append(changes, change.Message)
+		}
+	}
+	return changes
+}
+
+// keptType is a type that a release declared, and whose name is still that of a type.
+type keptType struct {
+	released *types.TypeName
+	home     *types.Package  // the current package with that name
+	declared *types.TypeName // the current declaration, in another package if the name is an alias
+}
+
+func keptTypes(released, current *apidiff.Module) []keptType {
+	homes := map[string]*types.Package{}
+	for _, p := range current.Packages {
+		homes[p.Path()] = p
+	}
+	var kept []keptType
+	for _, p := range released.Packages {
+		home := homes[p.Path()]
+		if home == nil {
+			continue
+		}
+		for _, name := range p.Scope().Names() {
+			old, isType := p.Scope().Lookup(name).(*types.TypeName)
+			if !isType || !old.Exported() || old.IsAlias() {
+				continue
+			}
+			if declared := declarationOf(home.Scope().Lookup(name)); declared != nil {
+				kept = append(kept, keptType{released: old, home: home, declared: declared})
+			}
+		}
+	}
+	return kept
+}
+
+// declarationOf follows aliases to the declaration of a type. It returns nil unless our module declares the type:
+// programs can name any other type themselves, so it must stay distinct from ours.
+func declarationOf(object types.Object) *types.TypeName {
+	name, isType := object.(*types.TypeName)
+	if !isType {
+		return nil
+	}
+	named, isNamed := types.Unalias(name.Type()).(*types.Named)
+	if !isNamed || named.Obj().Pkg() == nil || !strings.HasPrefix(named.Obj().Pkg().Path(), modulePath+"/") {
+		return nil
+	}
+	return named.Obj()
+}
+
+// redeclare makes a type look as if the package home declared it under a name, until undo is called.
+func redeclare(declared *types.TypeName, home *types.Package, name string) (undo func()) {
+	original := *declared
+	*declared = *types.NewTypeName(declared.Pos(), home, name, declared.Type())
+	return func() { *declared = original }
+}
+
+func withoutInternal(module *apidiff.Module) *apidiff.Module {
+	public := slices.DeleteFunc(slices.Clone(module.Packages), func(p *types.Package) bool {
+		return slices.Contains(strings.Split(p.Path(), "/"), "internal")
+	})
+	return &apidiff.Module{Path: module.Path, Packages: public}
+}
