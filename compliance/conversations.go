@@ -10,8 +10,7 @@ import (
 )
 
 // writtenKinds are what others write to a person in a direct conversation.
-var writtenKinds = []event.Kind{event.KindPosted, event.KindMessageImported, event.KindFileUploaded,
-	event.KindReacted, event.KindPinned}
+var writtenKinds = event.KindsWith(func(t event.KindTraits) bool { return t.Writes == event.Yes })
 
 // conversations has the direct conversations of the people of a case. They are found in the log and not in the state,
 // because a case includes removed rooms, and because its reader needs the events that created the rooms.

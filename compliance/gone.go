@@ -56,7 +56,8 @@ func newGone(since event.Offset) *gone {
 }
 
 // removing holds for the events that add needs.
-var removing = auditindex.All{auditindex.Kinds(event.KindTextsErased, event.KindFilesRemoved, event.KindMessagesPurged, event.KindMessagesRemoved)}
+var removing = auditindex.All{auditindex.Kinds(append(
+	event.KindsWith(func(t event.KindTraits) bool { return t.Erases == event.Yes }), event.KindFilesRemoved)...)}
 
 func (g *gone) add(e *event.Envelope) {
 	switch v := e.Event.(type) {

@@ -133,7 +133,7 @@ func (s *audited) of(a *event.Auditor, i event.Index, entryBytes, bodyBytes []by
 	e.index = i
 	e.envelopes = append(e.envelopes[:0], event.Envelope{})
 	var b event.Audited
-	if b, e.envelopes, err = a.Audit(row.head, bodies, i, isReason, e.envelopes); err != nil {
+	if b, e.envelopes, err = a.Audit(row.head, bodies, i, erases, e.envelopes); err != nil {
 		return err
 	}
 	e.prev = b.Prev

@@ -32,13 +32,15 @@ func (e *entry) hasErased() bool {
 // hasRemoval reports whether an event of the entry may name texts to erase.
 func (e *entry) hasRemoval() bool {
 	for i := range e.envelopes {
-		switch e.envelopes[i].Event.(type) {
-		case *event.MessagesRemoved, *event.MessagesPurged, *event.TextsErased:
+		if erases(e.envelopes[i].Kind()) {
 			return true
 		}
 	}
 	return false
 }
+
+// erases reports whether events of a kind may name texts to erase.
+func erases(k event.Kind) bool { return k.Traits().Erases == event.Yes }
 
 // envelopeSize is the memory for an envelope and its event without the text, which is stored in about a third of its
 // size.

@@ -329,11 +329,6 @@ type reasons struct {
 	authors map[event.Principal]event.Principal
 }
 
-// isReason reports whether explain needs events of a kind.
-func isReason(k event.Kind) bool {
-	return k == event.KindMessagesRemoved || k == event.KindMessagesPurged || k == event.KindTextsErased
-}
-
 type erasedPost struct {
 	offset    event.Offset
 	at        event.Time

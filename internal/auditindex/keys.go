@@ -51,6 +51,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	}
 	visit(tagKind | key(e.Kind()))
 	person(e.By)
+	for _, p := range event.PeopleIn(e.Event) {
+		person(p)
+	}
 	room(e.Room)
 	if strings.HasPrefix(string(e.By), "admin:") {
 		visit(tagAdmins)
@@ -61,7 +64,6 @@ func keysOf(e *event.Envelope, visit func(key)) {
 			visit(day(v.Replaces.At))
 		}
 	case *event.MessageImported:
-		person(v.Author)
 		if visit(day(v.PostedAt)); v.Replaces.Any() {
 			visit(day(v.Replaces.At))
 		}
@@ -73,29 +75,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 		for _, h := range v.Shown {
 			room(h.Room)
 		}
-	case *event.SignedOut:
-		person(v.User)
-	case *event.UserRenamed:
-		person(v.User)
-	case *event.PasswordLinkIssued:
-		person(v.User)
-	case *event.FactorsReset:
-		person(v.User)
-	case *event.AccountUnbound:
-		person(v.User)
 	case *event.WallSet, *event.RoomsSided:
 		for _, id := range WalledRooms(v) {
 			room(id)
-		}
-	case *event.CrossingAsked:
-		person(v.User)
-	case *event.CrossingApproved:
-		person(v.User)
-	case *event.CrossingEnded:
-		person(v.User)
-	case *event.SignInsRefused:
-		for _, a := range v.Attempts {
-			person(a.User)
 		}
 	}
 }
@@ -129,8 +111,7 @@ func anyOf[T any](list []T, keyOf func(T) key) (out Any) {
 	return out
 }
 
-// People holds for what people did, for their imported messages, and where they were renamed, signed out, unbound or refused, and for
-// their crossings.
+// People holds for what people did, and for the other events that concern them (event.PeopleIn).
 func People(list ...event.Principal) Any {
 	return anyOf(list, func(p event.Principal) key { return hashed(tagPerson, p) })
 }

@@ -9,21 +9,22 @@ import (
 
 // Disclosure says what the lines of a query can contain. See also Query.Widened.
 func (p *Prepared) Disclosure() event.Disclosure {
-	selects := func(kinds ...event.Kind) bool {
-		return p.m.kinds == nil || slices.ContainsFunc(kinds, func(k event.Kind) bool { return p.m.kinds[k] })
+	var content event.Content
+	for _, k := range event.Kinds() {
+		if p.m.kinds == nil || p.m.kinds[k] {
+			content |= k.Traits().Content
+		}
 	}
 	return event.Disclosure{
-		// A removal can have a text that takes the place of the messages.
-		Messages: !p.q.Reads && selects(event.KindPosted, event.KindMessageImported, event.KindMessagesRemoved),
-		Details:  !p.q.Reads && selects(event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved),
-		SearchWords: selects(event.KindMessageSearched, event.KindMessagesRemoved, event.KindAdminRead,
-			event.KindAdminRefused),
-		Rooms:  slices.Sorted(maps.Keys(p.m.rooms)),
-		People: slices.Clone(p.m.users),
-		First:  p.q.From,
-		Last:   p.q.To,
-		Since:  p.q.Since,
-		Until:  p.q.Until,
+		Messages:    !p.q.Reads && content.Has(event.ContentMessage),
+		Details:     !p.q.Reads && content.Has(event.ContentRoom|event.ContentRoomText),
+		SearchWords: content.Has(event.ContentSearch),
+		Rooms:       slices.Sorted(maps.Keys(p.m.rooms)),
+		People:      slices.Clone(p.m.users),
+		First:       p.q.From,
+		Last:        p.q.To,
+		Since:       p.q.Since,
+		Until:       p.q.Until,
 	}
 }
 

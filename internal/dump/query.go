@@ -307,33 +307,15 @@ func (m *matcher) pass(e *event.Envelope, emit func([]byte) error) error {
 	return emit(Line(e, m.domain))
 }
 
-// by reports whether one of the users acted, wrote the message that an administrator imported, was renamed or signed out, crosses a wall,
-// or was refused a sign-in. postings.People must hold for these events.
+// by reports whether one of the users acted, or is one of those whom the event concerns. auditindex.People holds for
+// these events.
 func (m *matcher) by(e *event.Envelope) bool {
-	other, at := event.Principal(""), e.At
-	switch v := e.Event.(type) {
-	case *event.MessageImported:
-		other, at = v.Author, v.PostedAt
-	case *event.UserRenamed:
-		other = v.User
-	case *event.SignedOut:
-		other = v.User
-	case *event.PasswordLinkIssued:
-		other = v.User
-	case *event.AccountUnbound:
-		other = v.User
-	case *event.FactorsReset:
-		other = v.User
-	case *event.CrossingAsked:
-		other = v.User
-	case *event.CrossingApproved:
-		other = v.User
-	case *event.CrossingEnded:
-		other = v.User
-	case *event.SignInsRefused:
-		return m.users.Has(e.By, at) || slices.ContainsFunc(v.Attempts, func(a event.Attempts) bool { return m.users.Has(a.User, at) })
+	at := e.At
+	if imported, ok := e.Event.(*event.MessageImported); ok {
+		at = imported.PostedAt
 	}
-	return m.users.Has(e.By, e.At) || m.users.Has(other, at)
+	selected := func(p event.Principal) bool { return m.users.Has(p, at) }
+	return m.users.Has(e.By, e.At) || slices.ContainsFunc(event.PeopleIn(e.Event), selected)
 }
 
 // IsGUID reports whether s is a GUID in lower case.

@@ -31,8 +31,9 @@ func readersNeed(people, rooms auditindex.Any, follow bool) (learn, read []audit
 	if len(rooms) > 0 {
 		learn = append(learn, auditindex.All{sessions[1], auditindex.Kinds(event.KindRoomCreated)})
 	}
+	reads := event.KindsWith(func(t event.KindTraits) bool { return t.Reads == event.Yes })
 	return learn, append(slices.Clip(learn), auditindex.All{auditindex.Kinds(event.KindAdminRead), people},
-		auditindex.All{people, rooms, auditindex.Kinds(event.KindHistoryRead, event.KindFileDownloaded, event.KindMessageSearched, event.KindMessagesShown)})
+		auditindex.All{people, rooms, auditindex.Kinds(reads...)})
 }
 
 // learn follows rooms, sessions and feeds. If the event ends the sessions of a node, it returns a parted for each.
@@ -65,8 +66,6 @@ func (r *readers) open() []event.Envelope {
 func (r *readers) read(e *event.Envelope, rooms map[event.RoomID]bool) bool {
 	has := func(id event.RoomID) bool { return rooms == nil || rooms[id] }
 	switch v := e.Event.(type) {
-	case *event.Joined, *event.Parted, *event.HistoryRead, *event.FileDownloaded:
-		return has(e.Room)
 	case *event.MessageSearched:
 		return rooms == nil || slices.ContainsFunc(v.Rooms, has)
 	case *event.MessagesShown:
@@ -77,7 +76,7 @@ func (r *readers) read(e *event.Envelope, rooms map[event.RoomID]bool) bool {
 	case *event.AdminRead:
 		return r.disclosed(v, rooms)
 	}
-	return false
+	return e.Kind().Traits().Reads == event.Yes && has(e.Room)
 }
 
 // disclosed reports whether a privileged read may have had messages or files of one of the rooms; nil is all rooms.
@@ -98,5 +97,5 @@ func (r *readers) disclosed(read *event.AdminRead, rooms map[event.RoomID]bool) 
 // hasTexts reports whether events of a kind have the text of messages.
 func hasTexts(kind string) bool {
 	k, ok := event.ParseKind(kind)
-	return !ok || k == event.KindPosted || k == event.KindMessageImported
+	return !ok || k.Traits().Content.Has(event.ContentMessage)
 }

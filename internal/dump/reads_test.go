@@ -126,3 +126,17 @@ func TestAuditorsQuestions(t *testing.T) {
 		}
 	}
 }
+
+// The text that replaces a message is a message, for a feed as for a dump of the same kinds.
+func TestFeedOfReplacementsIsAReader(t *testing.T) {
+	for kind, want := range map[string]bool{"posted": true, "messages_removed": true, "joined": false} {
+		set := &event.Envelope{Event: &event.FeedSet{Info: event.FeedInfo{Kinds: []string{kind}}}}
+		dump, err := Prepare(t.Context(), list{}, 0, Query{Kinds: []string{kind}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if ofFeed, ofDump := newReaders().read(set, nil), dump.Disclosure().Messages; ofFeed != want || ofDump != want {
+			t.Errorf("%s has messages in a feed: %v; in a dump: %v", kind, ofFeed, ofDump)
+		}
+	}
+}

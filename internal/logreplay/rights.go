@@ -3,7 +3,6 @@ package logreplay
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"parley/internal/auditindex"
 	"parley/log/event"
@@ -11,20 +10,10 @@ import (
 
 // RightsKinds are the kinds of events from which the rights in rooms follow. A state can fold them without the others,
 // under offsets of its own (chat.State.FoldDrafts).
-var RightsKinds = []event.Kind{
-	event.KindPoolFormed, event.KindFormatRaised, event.KindPoolPlaced,
-	event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindUserRemoved,
-	event.KindGroupCreated, event.KindGroupChanged, event.KindGroupRemoved,
-	event.KindUnitCreated, event.KindUnitChanged, event.KindUnitRemoved,
-	event.KindPolicySet, event.KindPolicyRemoved, event.KindPolicyGranted,
-	event.KindCategoryCreated, event.KindCategoryChanged, event.KindCategoryRemoved,
-	event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved,
-	event.KindWallSet, event.KindWallRemoved, event.KindRoomsSided,
-	event.KindCrossingAsked, event.KindCrossingApproved, event.KindCrossingEnded,
-}
+var RightsKinds = event.KindsWith(func(t event.KindTraits) bool { return t.ChangesAccess == event.Yes })
 
 // ChangesRights reports whether an event is of one of RightsKinds.
-func ChangesRights(e *event.Envelope) bool { return slices.Contains(RightsKinds, e.Kind()) }
+func ChangesRights(e *event.Envelope) bool { return e.Kind().Traits().ChangesAccess == event.Yes }
 
 // EachRightsEvent visits the events of RightsKinds up to last, in order, until visit returns an error. index may be
 // nil; the visits do not depend on it.

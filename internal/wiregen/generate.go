@@ -25,7 +25,7 @@ var (
 // output is a generated file in the making.
 type output struct {
 	*module
-	methods bytes.Buffer
+	code    bytes.Buffer
 	imports map[string]bool // as they are written
 }
 
@@ -36,6 +36,9 @@ func (m *module) generate(dir string) ([]byte, error) {
 		return nil, err
 	}
 	out := output{module: m, imports: map[string]bool{`"parley/log/wire"`: true}}
+	if err := out.addKinds(declared); err != nil {
+		return nil, err
+	}
 	var packageName string
 	for _, name := range slices.Sorted(maps.Keys(declared)) {
 		d := declared[name]
@@ -57,7 +60,7 @@ func (m *module) generate(dir string) ([]byte, error) {
 	for _, spec := range slices.Sorted(maps.Keys(out.imports)) {
 		file = fmt.Appendln(file, spec)
 	}
-	return format.Source(fmt.Appendf(file, ")\n%s", &out.methods))
+	return format.Source(fmt.Appendf(file, ")\n%s", &out.code))
 }
 
 // addMethod writes the method for the fields with the tag key. A type without a body gets no method for it.
@@ -67,17 +70,17 @@ func (o *output) addMethod(d *declaration, name, key string) error {
 		return err
 	}
 	if ast.IsExported(name) {
-		fmt.Fprintf(&o.methods, "\n// %s reads or writes the fields in the wire format.", name)
+		fmt.Fprintf(&o.code, "\n// %s reads or writes the fields in the wire format.", name)
 	}
-	fmt.Fprintf(&o.methods, "\nfunc (m *%s) %s(c *wire.Coder) {\n", d.spec.Name, name)
+	fmt.Fprintf(&o.code, "\nfunc (m *%s) %s(c *wire.Coder) {\n", d.spec.Name, name)
 	for _, f := range fields {
 		statement, err := o.statement(f, d.place)
 		if err != nil {
 			return fmt.Errorf("%s.%s: %w", d.spec.Name, f.name, err)
 		}
-		fmt.Fprintln(&o.methods, statement)
+		fmt.Fprintln(&o.code, statement)
 	}
-	fmt.Fprintln(&o.methods, "}")
+	fmt.Fprintln(&o.code, "}")
 	return nil
 }
 

@@ -13,8 +13,12 @@
 //	wirebody:"1"   like wire, for the method codeBody of an event
 //
 // Fields are written in the order of their numbers. The method is Code for an exported type, and code for an
-// unexported type and for an event, which is a type with a method Kind. The line "//wiregen:method NAME" in the
-// comment of a type chooses another name. A struct that the tags cannot describe has none, and a handwritten method.
+// unexported type and for an event. A struct that the tags cannot describe has none, and a handwritten method.
+//
+// The comment of a type can have these lines:
+//
+//	//wiregen:method NAME  gives the method another name
+//	//wiregen:kind 29      makes the type an event of parley/log/event, which gets its constant and its method Kind
 package main
 
 //go:generate go run . ../..

@@ -29,8 +29,8 @@ type place struct {
 type declaration struct {
 	place
 	spec        *ast.TypeSpec
-	directive   string          // the name in its line //wiregen:method
-	handwritten map[string]bool // its methods with a pointer receiver
+	directives  map[string]string // the lines "//wiregen:KEY VALUE" of its comment
+	handwritten map[string]bool   // its methods with a pointer receiver
 }
 
 // declarations returns the types of the package in a directory, without tests and generated methods.
@@ -84,7 +84,7 @@ func addTypes(declared map[string]*declaration, decl *ast.GenDecl, at place) {
 		if !ok {
 			continue
 		}
-		d := &declaration{place: at, spec: spec, handwritten: map[string]bool{}}
+		d := &declaration{place: at, spec: spec, directives: map[string]string{}, handwritten: map[string]bool{}}
 		declared[spec.Name.Name] = d
 		doc := spec.Doc
 		if !decl.Lparen.IsValid() {
@@ -94,8 +94,9 @@ func addTypes(declared map[string]*declaration, decl *ast.GenDecl, at place) {
 			continue
 		}
 		for _, line := range doc.List {
-			if name, ok := strings.CutPrefix(line.Text, "//wiregen:method "); ok {
-				d.directive = name
+			if directive, ok := strings.CutPrefix(line.Text, "//wiregen:"); ok {
+				key, value, _ := strings.Cut(directive, " ")
+				d.directives[key] = value
 			}
 		}
 	}

@@ -34,7 +34,10 @@ func tagOf(f *ast.Field, key string) string {
 	return reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get(key)
 }
 
-func (d *declaration) isEvent() bool { return d.handwritten["Kind"] && d.file.Name.Name == "event" }
+func (d *declaration) isEvent() bool {
+	_, declaresKind := d.directives["kind"]
+	return declaresKind
+}
 
 // generated reports whether the type gets its methods from here.
 func (d *declaration) generated() bool {
@@ -49,8 +52,8 @@ func (d *declaration) generated() bool {
 // method returns the name of the method that stores the type, or "" if it has none.
 func (d *declaration) method() string {
 	switch generated := d.generated(); {
-	case generated && d.directive != "":
-		return d.directive
+	case generated && d.directives["method"] != "":
+		return d.directives["method"]
 	case generated && d.spec.Name.IsExported() && !d.isEvent(), d.handwritten["Code"]:
 		return "Code"
 	case generated, d.handwritten["code"]:

@@ -31,6 +31,7 @@ func moduleWith(declarations string) fstest.MapFS {
 func TestMethods(t *testing.T) {
 	files, err := outdated(moduleWith(`
 		type Ref = ids.Ref
+		//wiregen:kind 29
 		type Knocked struct {
 			Others []ids.Ref 'wire:"4"'
 			Who    ids.Name  'wire:"3"'
@@ -38,7 +39,7 @@ func TestMethods(t *testing.T) {
 			Text   string    'wirebody:"1"'
 			cache  func()    'wire:"-"'
 		}
-		func (*Knocked) Kind() Kind { return doesNotCompile }`))
+		func (*Knocked) traits() KindTraits { return doesNotCompile }`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,6 +51,18 @@ import (
 	"parley/ids"
 	"parley/log/wire"
 )
+
+// The kinds.
+const (
+	KindKnocked Kind = 29
+)
+
+var declaredKinds = []row{
+	rowOf[Knocked](),
+}
+
+// Kind implements Event.
+func (*Knocked) Kind() Kind { return KindKnocked }
 
 func (m *Knocked) code(c *wire.Coder) {
 	m.Ref.Code(c)
@@ -92,6 +105,22 @@ func TestBadTags(t *testing.T) {
 		_, err := outdated(moduleWith("type T struct {" + fields + "}"))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", fields, err, want)
+		}
+	}
+}
+
+func TestBadKinds(t *testing.T) {
+	const first = "//wiregen:kind 7\ntype A struct{}\nfunc (*A) traits() {}\n"
+	for second, want := range map[string]string{
+		"kind 7\ntype B struct{}\nfunc (*B) traits() {}":        "A and B are both the kind 7",
+		"kind 70000\ntype B struct{}\nfunc (*B) traits() {}":    `B: "70000" is not the number of a kind`,
+		"kind\ntype B struct{}\nfunc (*B) traits() {}":          `B: "" is not the number of a kind`,
+		"kind 8\ntype B struct{}":                               "B has no method traits",
+		"kind 8\ntype B struct{ X int }\nfunc (*B) traits() {}": "B.X has no field number",
+	} {
+		_, err := outdated(moduleWith(first + "//wiregen:" + second))
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", second, err, want)
 		}
 	}
 }

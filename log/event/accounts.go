@@ -4,10 +4,10 @@ package event
 type UserInfo struct {
 	DisplayName string `wire:"1" hidden:"label"`
 	Email       string `wire:"2" hidden:"label"`
-	Enabled     bool   `wire:"3"` // policy EnablePersistentChat
+	Enabled     bool   `wire:"3" siem:"send"` // policy EnablePersistentChat
 
 	// Later fields are omitted from JSON when empty, so that older goldens stay valid.
-	Unit UnitID `wire:"4" json:",omitempty"` // the unit that the account is in; empty: the top
+	Unit UnitID `wire:"4" json:",omitempty" siem:"send"` // the unit that the account is in; empty: the top
 	// relative name (cn), unique in its unit, for distinguished names; may be empty
 	Name      string `wire:"5" json:",omitempty" hidden:"label"`
 	GivenName string `wire:"6" json:",omitempty" hidden:"label"`
@@ -35,24 +35,52 @@ type Secret struct {
 }
 
 // UserCreated creates an account.
+//
+//wiregen:kind 30
 type UserCreated struct {
-	User   Principal `wire:"1"`
-	Info   UserInfo  `wire:"2"`
+	User   Principal `wire:"1" siem:"send"`
+	Info   UserInfo  `wire:"2" siem:"send"`
 	Secret Secret    `wirebody:"inline"` // body
+}
+
+func (*UserCreated) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: KeptSecret,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Created the account {{.User.Address}}",
+	}
 }
 
 // UserChanged replaces the fields of an account. An empty Secret keeps the old one.
+//
+//wiregen:kind 31
 type UserChanged struct {
-	User   Principal `wire:"1"`
-	Info   UserInfo  `wire:"2"`
+	User   Principal `wire:"1" siem:"send"`
+	Info   UserInfo  `wire:"2" siem:"send"`
 	Secret Secret    `wirebody:"inline"` // body
 }
 
-// UserRemoved removes an account.
-type UserRemoved struct {
-	User Principal `wire:"1"`
+func (*UserChanged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: KeptSecret,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes,
+		Sentence: "Changed the account {{.User.Address}}{{if .Secret.Realm}}, with a new password{{end}}" +
+			"{{if not .Info.Enabled}}, which is disabled{{end}}",
+	}
 }
 
-func (*UserCreated) Kind() Kind { return KindUserCreated }
-func (*UserChanged) Kind() Kind { return KindUserChanged }
-func (*UserRemoved) Kind() Kind { return KindUserRemoved }
+// UserRemoved removes an account.
+//
+//wiregen:kind 32
+type UserRemoved struct {
+	User Principal `wire:"1" siem:"send"`
+}
+
+func (*UserRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Removed the account {{.User.Address}}",
+	}
+}

@@ -8,58 +8,116 @@ type TokenID string
 // AdminRead says that administrator Meta.By read data of others: events, messages, an export. It covers all that is
 // within its Scope of the events before it. A request that goes on to later messages is recorded again before it gets
 // them.
+//
+//wiregen:kind 42
 type AdminRead struct {
-	What   string // the action, as in package projections/chat/roles: "log.read"
+	What   string `siem:"send"` // the action, as in package projections/chat/roles: "log.read"
 	Filter string // body: the query, such as "kind=posted&room=Lobby"; it may contain message text
 
-	OnlyRoom RoomID `json:",omitempty" since:"v0.3"` // the query is about the messages of this room, whatever it calls the room
+	// the query is about the messages of this room, whatever it calls the room
+	OnlyRoom RoomID `json:",omitempty" since:"v0.3" siem:"send"`
 
 	Purpose string `json:",omitempty" since:"v0.3"` // body: why, in the administrator's words
-	Listed  bool   `json:",omitempty" since:"v0.3"` // the answer had no messages but those in the MessagesShown that follows, if one does
+	// the answer had no messages but those in the MessagesShown that follows, if one does
+	Listed bool `json:",omitempty" since:"v0.3" siem:"send"`
 
 	// Disclosed is nil before format 0.4; see Scope. It is a pointer so that events can be compared.
-	Disclosed *Disclosure `json:",omitempty" since:"v0.4"`
+	Disclosed *Disclosure `json:",omitempty" since:"v0.4" siem:"send"`
+}
+
+func (*AdminRead) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicLooks | TopicReads, Content: ContentSearch,
+		Body:  ErasableBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // MessagesShown lists the messages whose texts administrator Meta.By got by the AdminRead just before it.
+//
+//wiregen:kind 159
 type MessagesShown struct {
-	Shown []Hit `wire:"1"`
+	Shown []Hit `wire:"1" siem:"send"`
+}
+
+func (*MessagesShown) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // ReasonGiven says why administrator Meta.By made a change. It is the last event of that command.
+//
+//wiregen:kind 158
 type ReasonGiven struct {
 	Reason string `wire:"1" hidden:"body"`
 }
 
+func (*ReasonGiven) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
+
 // AdminRefused says that administrator Meta.By tried what a rule forbids: a role is missing, or a legal hold keeps the
 // messages. Nothing else was changed. The same attempt is recorded once an hour.
+//
+//wiregen:kind 46
 type AdminRefused struct {
-	What    string `wire:"1"`               // the action, as in package projections/chat/roles: "message.remove"
-	Rule    string `wire:"2"`               // the rule (docs/rules.md): "H1"
+	What    string `wire:"1" siem:"send"`   // the action, as in package projections/chat/roles: "message.remove"
+	Rule    string `wire:"2" siem:"send"`   // the rule (docs/rules.md): "H1"
 	Reason  string `wire:"3" hidden:"body"` // as the administrator was told; it has no message text
 	Request string `wirebody:"1"`           // body: method, path and query; it may contain message text
 }
 
+func (*AdminRefused) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.2", CausedBy: ByAdmin, About: nobody, Topics: TopicRefusals, Content: ContentSearch,
+		Body:  ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Was refused: {{or .Reason .What}}",
+	}
+}
+
 // TokenIssued gives an administrator a token for the admin API.
+//
+//wiregen:kind 43
 type TokenIssued struct {
-	Token       TokenID   `wire:"1"`
-	Admin       Principal `wire:"2"`
-	SHA256      []byte    `wire:"3"` // of the token, which has 256 random bits and is stored nowhere
-	Expires     Time      `wire:"4"` // 0: never
+	Token       TokenID   `wire:"1" siem:"send"`
+	Admin       Principal `wire:"2" siem:"send"`
+	SHA256      []byte    `wire:"3"`             // of the token, which has 256 random bits and is stored nowhere
+	Expires     Time      `wire:"4" siem:"send"` // 0: never
 	Description string    `wire:"5" hidden:"body"`
 }
 
-// TokenRevoked ends a token.
-type TokenRevoked struct {
-	Token TokenID `wire:"1"`
+func (*TokenIssued) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Issued a token for {{name .Admin}}",
+		Reason: "{{.Description}}",
+	}
 }
 
-func (*AdminRead) Kind() Kind     { return KindAdminRead }
-func (*AdminRefused) Kind() Kind  { return KindAdminRefused }
-func (*MessagesShown) Kind() Kind { return KindMessagesShown }
-func (*ReasonGiven) Kind() Kind   { return KindReasonGiven }
-func (*TokenIssued) Kind() Kind   { return KindTokenIssued }
-func (*TokenRevoked) Kind() Kind  { return KindTokenRevoked }
+// TokenRevoked ends a token.
+//
+//wiregen:kind 44
+type TokenRevoked struct {
+	Token TokenID `wire:"1" siem:"send"`
+}
+
+func (*TokenRevoked) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Revoked the token {{.Token}}",
+	}
+}
 
 func (e *AdminRead) code(c *wire.Coder) {
 	wire.Str(c, 1, &e.What)

@@ -6,6 +6,528 @@ import (
 	"parley/log/wire"
 )
 
+// The kinds.
+const (
+	KindPoolFormed            Kind = 1
+	KindNodeStarted           Kind = 2
+	KindNodeLost              Kind = 3
+	KindJoined                Kind = 10
+	KindParted                Kind = 11
+	KindPosted                Kind = 12
+	KindHistoryRead           Kind = 13
+	KindMessageSearched       Kind = 14
+	KindMessagesRemoved       Kind = 15
+	KindFileUploaded          Kind = 16
+	KindFileDownloaded        Kind = 17
+	KindInvited               Kind = 18
+	KindInvitationsRead       Kind = 19
+	KindCategoryCreated       Kind = 20
+	KindCategoryChanged       Kind = 21
+	KindCategoryRemoved       Kind = 22
+	KindRoomCreated           Kind = 23
+	KindRoomChanged           Kind = 24
+	KindRoomRemoved           Kind = 25
+	KindAddInCreated          Kind = 26
+	KindAddInChanged          Kind = 27
+	KindAddInRemoved          Kind = 28
+	KindUserCreated           Kind = 30
+	KindUserChanged           Kind = 31
+	KindUserRemoved           Kind = 32
+	KindGroupCreated          Kind = 33
+	KindGroupChanged          Kind = 34
+	KindGroupRemoved          Kind = 35
+	KindUnitCreated           Kind = 36
+	KindUnitChanged           Kind = 37
+	KindUnitRemoved           Kind = 38
+	KindUserRenamed           Kind = 39
+	KindSettingPublished      Kind = 40
+	KindSettingRemoved        Kind = 41
+	KindAdminRead             Kind = 42
+	KindTokenIssued           Kind = 43
+	KindTokenRevoked          Kind = 44
+	KindMessageImported       Kind = 45
+	KindAdminRefused          Kind = 46
+	KindFilesRemoved          Kind = 47
+	KindFormerAddressImported Kind = 48
+	KindFeedClaimed           Kind = 50
+	KindFeedCut               Kind = 51
+	KindFeedReceipt           Kind = 52
+	KindFeedSet               Kind = 53
+	KindFeedRemoved           Kind = 54
+	KindFeedPaused            Kind = 55
+	KindFeedResumed           Kind = 56
+	KindPolicySet             Kind = 60
+	KindPolicyRemoved         Kind = 61
+	KindPolicyGranted         Kind = 62
+	KindConfigurationSet      Kind = 63
+	KindConfigurationRemoved  Kind = 64
+	KindComplianceSet         Kind = 65
+	KindComplianceRemoved     Kind = 66
+	KindAdminChanged          Kind = 67
+	KindEndpointSet           Kind = 68
+	KindEndpointRemoved       Kind = 69
+	KindActiveServersSet      Kind = 70
+	KindPoolPlaced            Kind = 71
+	KindHoldSet               Kind = 72
+	KindHoldReleased          Kind = 73
+	KindMessagesPurged        Kind = 74
+	KindTextsErased           Kind = 75
+	KindSigningKeyRotated     Kind = 84
+	KindPoolRecovered         Kind = 85
+	KindFormatRaised          Kind = 86
+	KindCommandKeySet         Kind = 87
+	KindVotersChosen          Kind = 88
+	KindSignedIn              Kind = 100
+	KindSignedOut             Kind = 101
+	KindSignInsRefused        Kind = 102
+	KindAccountBound          Kind = 103
+	KindAccountUnbound        Kind = 104
+	KindFeedReleased          Kind = 120
+	KindMarked                Kind = 130
+	KindDirectorySet          Kind = 140
+	KindDirectoryRemoved      Kind = 141
+	KindDirectorySynced       Kind = 142
+	KindReacted               Kind = 143
+	KindPinned                Kind = 144
+	KindPreferencesSet        Kind = 148
+	KindPasswordLinkIssued    Kind = 153
+	KindReasonGiven           Kind = 158
+	KindMessagesShown         Kind = 159
+	KindWallSet               Kind = 160
+	KindWallRemoved           Kind = 161
+	KindRoomsSided            Kind = 162
+	KindCrossingAsked         Kind = 163
+	KindCrossingApproved      Kind = 164
+	KindCrossingEnded         Kind = 165
+	KindMessagesHidden        Kind = 170
+	KindApprovalsSet          Kind = 175
+	KindApprovalAsked         Kind = 176
+	KindApprovalGiven         Kind = 177
+	KindApprovalDropped       Kind = 178
+	KindFactorAdded           Kind = 205
+	KindFactorRemoved         Kind = 206
+	KindFactorUsed            Kind = 207
+	KindFactorRefused         Kind = 208
+	KindFactorsReset          Kind = 209
+	KindFactorRuleSet         Kind = 210
+	KindPushSubscribed        Kind = 211
+)
+
+var declaredKinds = []row{
+	rowOf[PoolFormed](),
+	rowOf[NodeStarted](),
+	rowOf[NodeLost](),
+	rowOf[Joined](),
+	rowOf[Parted](),
+	rowOf[Posted](),
+	rowOf[HistoryRead](),
+	rowOf[MessageSearched](),
+	rowOf[MessagesRemoved](),
+	rowOf[FileUploaded](),
+	rowOf[FileDownloaded](),
+	rowOf[Invited](),
+	rowOf[InvitationsRead](),
+	rowOf[CategoryCreated](),
+	rowOf[CategoryChanged](),
+	rowOf[CategoryRemoved](),
+	rowOf[RoomCreated](),
+	rowOf[RoomChanged](),
+	rowOf[RoomRemoved](),
+	rowOf[AddInCreated](),
+	rowOf[AddInChanged](),
+	rowOf[AddInRemoved](),
+	rowOf[UserCreated](),
+	rowOf[UserChanged](),
+	rowOf[UserRemoved](),
+	rowOf[GroupCreated](),
+	rowOf[GroupChanged](),
+	rowOf[GroupRemoved](),
+	rowOf[UnitCreated](),
+	rowOf[UnitChanged](),
+	rowOf[UnitRemoved](),
+	rowOf[UserRenamed](),
+	rowOf[SettingPublished](),
+	rowOf[SettingRemoved](),
+	rowOf[AdminRead](),
+	rowOf[TokenIssued](),
+	rowOf[TokenRevoked](),
+	rowOf[MessageImported](),
+	rowOf[AdminRefused](),
+	rowOf[FilesRemoved](),
+	rowOf[FormerAddressImported](),
+	rowOf[FeedClaimed](),
+	rowOf[FeedCut](),
+	rowOf[FeedReceipt](),
+	rowOf[FeedSet](),
+	rowOf[FeedRemoved](),
+	rowOf[FeedPaused](),
+	rowOf[FeedResumed](),
+	rowOf[PolicySet](),
+	rowOf[PolicyRemoved](),
+	rowOf[PolicyGranted](),
+	rowOf[ConfigurationSet](),
+	rowOf[ConfigurationRemoved](),
+	rowOf[ComplianceSet](),
+	rowOf[ComplianceRemoved](),
+	rowOf[AdminChanged](),
+	rowOf[EndpointSet](),
+	rowOf[EndpointRemoved](),
+	rowOf[ActiveServersSet](),
+	rowOf[PoolPlaced](),
+	rowOf[HoldSet](),
+	rowOf[HoldReleased](),
+	rowOf[MessagesPurged](),
+	rowOf[TextsErased](),
+	rowOf[SigningKeyRotated](),
+	rowOf[PoolRecovered](),
+	rowOf[FormatRaised](),
+	rowOf[CommandKeySet](),
+	rowOf[VotersChosen](),
+	rowOf[SignedIn](),
+	rowOf[SignedOut](),
+	rowOf[SignInsRefused](),
+	rowOf[AccountBound](),
+	rowOf[AccountUnbound](),
+	rowOf[FeedReleased](),
+	rowOf[Marked](),
+	rowOf[DirectorySet](),
+	rowOf[DirectoryRemoved](),
+	rowOf[DirectorySynced](),
+	rowOf[Reacted](),
+	rowOf[Pinned](),
+	rowOf[PreferencesSet](),
+	rowOf[PasswordLinkIssued](),
+	rowOf[ReasonGiven](),
+	rowOf[MessagesShown](),
+	rowOf[WallSet](),
+	rowOf[WallRemoved](),
+	rowOf[RoomsSided](),
+	rowOf[CrossingAsked](),
+	rowOf[CrossingApproved](),
+	rowOf[CrossingEnded](),
+	rowOf[MessagesHidden](),
+	rowOf[ApprovalsSet](),
+	rowOf[ApprovalAsked](),
+	rowOf[ApprovalGiven](),
+	rowOf[ApprovalDropped](),
+	rowOf[FactorAdded](),
+	rowOf[FactorRemoved](),
+	rowOf[FactorUsed](),
+	rowOf[FactorRefused](),
+	rowOf[FactorsReset](),
+	rowOf[FactorRuleSet](),
+	rowOf[PushSubscribed](),
+}
+
+// Kind implements Event.
+func (*PoolFormed) Kind() Kind { return KindPoolFormed }
+
+// Kind implements Event.
+func (*NodeStarted) Kind() Kind { return KindNodeStarted }
+
+// Kind implements Event.
+func (*NodeLost) Kind() Kind { return KindNodeLost }
+
+// Kind implements Event.
+func (*Joined) Kind() Kind { return KindJoined }
+
+// Kind implements Event.
+func (*Parted) Kind() Kind { return KindParted }
+
+// Kind implements Event.
+func (*Posted) Kind() Kind { return KindPosted }
+
+// Kind implements Event.
+func (*HistoryRead) Kind() Kind { return KindHistoryRead }
+
+// Kind implements Event.
+func (*MessageSearched) Kind() Kind { return KindMessageSearched }
+
+// Kind implements Event.
+func (*MessagesRemoved) Kind() Kind { return KindMessagesRemoved }
+
+// Kind implements Event.
+func (*FileUploaded) Kind() Kind { return KindFileUploaded }
+
+// Kind implements Event.
+func (*FileDownloaded) Kind() Kind { return KindFileDownloaded }
+
+// Kind implements Event.
+func (*Invited) Kind() Kind { return KindInvited }
+
+// Kind implements Event.
+func (*InvitationsRead) Kind() Kind { return KindInvitationsRead }
+
+// Kind implements Event.
+func (*CategoryCreated) Kind() Kind { return KindCategoryCreated }
+
+// Kind implements Event.
+func (*CategoryChanged) Kind() Kind { return KindCategoryChanged }
+
+// Kind implements Event.
+func (*CategoryRemoved) Kind() Kind { return KindCategoryRemoved }
+
+// Kind implements Event.
+func (*RoomCreated) Kind() Kind { return KindRoomCreated }
+
+// Kind implements Event.
+func (*RoomChanged) Kind() Kind { return KindRoomChanged }
+
+// Kind implements Event.
+func (*RoomRemoved) Kind() Kind { return KindRoomRemoved }
+
+// Kind implements Event.
+func (*AddInCreated) Kind() Kind { return KindAddInCreated }
+
+// Kind implements Event.
+func (*AddInChanged) Kind() Kind { return KindAddInChanged }
+
+// Kind implements Event.
+func (*AddInRemoved) Kind() Kind { return KindAddInRemoved }
+
+// Kind implements Event.
+func (*UserCreated) Kind() Kind { return KindUserCreated }
+
+// Kind implements Event.
+func (*UserChanged) Kind() Kind { return KindUserChanged }
+
+// Kind implements Event.
+func (*UserRemoved) Kind() Kind { return KindUserRemoved }
+
+// Kind implements Event.
+func (*GroupCreated) Kind() Kind { return KindGroupCreated }
+
+// Kind implements Event.
+func (*GroupChanged) Kind() Kind { return KindGroupChanged }
+
+// Kind implements Event.
+func (*GroupRemoved) Kind() Kind { return KindGroupRemoved }
+
+// Kind implements Event.
+func (*UnitCreated) Kind() Kind { return KindUnitCreated }
+
+// Kind implements Event.
+func (*UnitChanged) Kind() Kind { return KindUnitChanged }
+
+// Kind implements Event.
+func (*UnitRemoved) Kind() Kind { return KindUnitRemoved }
+
+// Kind implements Event.
+func (*UserRenamed) Kind() Kind { return KindUserRenamed }
+
+// Kind implements Event.
+func (*SettingPublished) Kind() Kind { return KindSettingPublished }
+
+// Kind implements Event.
+func (*SettingRemoved) Kind() Kind { return KindSettingRemoved }
+
+// Kind implements Event.
+func (*AdminRead) Kind() Kind { return KindAdminRead }
+
+// Kind implements Event.
+func (*TokenIssued) Kind() Kind { return KindTokenIssued }
+
+// Kind implements Event.
+func (*TokenRevoked) Kind() Kind { return KindTokenRevoked }
+
+// Kind implements Event.
+func (*MessageImported) Kind() Kind { return KindMessageImported }
+
+// Kind implements Event.
+func (*AdminRefused) Kind() Kind { return KindAdminRefused }
+
+// Kind implements Event.
+func (*FilesRemoved) Kind() Kind { return KindFilesRemoved }
+
+// Kind implements Event.
+func (*FormerAddressImported) Kind() Kind { return KindFormerAddressImported }
+
+// Kind implements Event.
+func (*FeedClaimed) Kind() Kind { return KindFeedClaimed }
+
+// Kind implements Event.
+func (*FeedCut) Kind() Kind { return KindFeedCut }
+
+// Kind implements Event.
+func (*FeedReceipt) Kind() Kind { return KindFeedReceipt }
+
+// Kind implements Event.
+func (*FeedSet) Kind() Kind { return KindFeedSet }
+
+// Kind implements Event.
+func (*FeedRemoved) Kind() Kind { return KindFeedRemoved }
+
+// Kind implements Event.
+func (*FeedPaused) Kind() Kind { return KindFeedPaused }
+
+// Kind implements Event.
+func (*FeedResumed) Kind() Kind { return KindFeedResumed }
+
+// Kind implements Event.
+func (*PolicySet) Kind() Kind { return KindPolicySet }
+
+// Kind implements Event.
+func (*PolicyRemoved) Kind() Kind { return KindPolicyRemoved }
+
+// Kind implements Event.
+func (*PolicyGranted) Kind() Kind { return KindPolicyGranted }
+
+// Kind implements Event.
+func (*ConfigurationSet) Kind() Kind { return KindConfigurationSet }
+
+// Kind implements Event.
+func (*ConfigurationRemoved) Kind() Kind { return KindConfigurationRemoved }
+
+// Kind implements Event.
+func (*ComplianceSet) Kind() Kind { return KindComplianceSet }
+
+// Kind implements Event.
+func (*ComplianceRemoved) Kind() Kind { return KindComplianceRemoved }
+
+// Kind implements Event.
+func (*AdminChanged) Kind() Kind { return KindAdminChanged }
+
+// Kind implements Event.
+func (*EndpointSet) Kind() Kind { return KindEndpointSet }
+
+// Kind implements Event.
+func (*EndpointRemoved) Kind() Kind { return KindEndpointRemoved }
+
+// Kind implements Event.
+func (*ActiveServersSet) Kind() Kind { return KindActiveServersSet }
+
+// Kind implements Event.
+func (*PoolPlaced) Kind() Kind { return KindPoolPlaced }
+
+// Kind implements Event.
+func (*HoldSet) Kind() Kind { return KindHoldSet }
+
+// Kind implements Event.
+func (*HoldReleased) Kind() Kind { return KindHoldReleased }
+
+// Kind implements Event.
+func (*MessagesPurged) Kind() Kind { return KindMessagesPurged }
+
+// Kind implements Event.
+func (*TextsErased) Kind() Kind { return KindTextsErased }
+
+// Kind implements Event.
+func (*SigningKeyRotated) Kind() Kind { return KindSigningKeyRotated }
+
+// Kind implements Event.
+func (*PoolRecovered) Kind() Kind { return KindPoolRecovered }
+
+// Kind implements Event.
+func (*FormatRaised) Kind() Kind { return KindFormatRaised }
+
+// Kind implements Event.
+func (*CommandKeySet) Kind() Kind { return KindCommandKeySet }
+
+// Kind implements Event.
+func (*VotersChosen) Kind() Kind { return KindVotersChosen }
+
+// Kind implements Event.
+func (*SignedIn) Kind() Kind { return KindSignedIn }
+
+// Kind implements Event.
+func (*SignedOut) Kind() Kind { return KindSignedOut }
+
+// Kind implements Event.
+func (*SignInsRefused) Kind() Kind { return KindSignInsRefused }
+
+// Kind implements Event.
+func (*AccountBound) Kind() Kind { return KindAccountBound }
+
+// Kind implements Event.
+func (*AccountUnbound) Kind() Kind { return KindAccountUnbound }
+
+// Kind implements Event.
+func (*FeedReleased) Kind() Kind { return KindFeedReleased }
+
+// Kind implements Event.
+func (*Marked) Kind() Kind { return KindMarked }
+
+// Kind implements Event.
+func (*DirectorySet) Kind() Kind { return KindDirectorySet }
+
+// Kind implements Event.
+func (*DirectoryRemoved) Kind() Kind { return KindDirectoryRemoved }
+
+// Kind implements Event.
+func (*DirectorySynced) Kind() Kind { return KindDirectorySynced }
+
+// Kind implements Event.
+func (*Reacted) Kind() Kind { return KindReacted }
+
+// Kind implements Event.
+func (*Pinned) Kind() Kind { return KindPinned }
+
+// Kind implements Event.
+func (*PreferencesSet) Kind() Kind { return KindPreferencesSet }
+
+// Kind implements Event.
+func (*PasswordLinkIssued) Kind() Kind { return KindPasswordLinkIssued }
+
+// Kind implements Event.
+func (*ReasonGiven) Kind() Kind { return KindReasonGiven }
+
+// Kind implements Event.
+func (*MessagesShown) Kind() Kind { return KindMessagesShown }
+
+// Kind implements Event.
+func (*WallSet) Kind() Kind { return KindWallSet }
+
+// Kind implements Event.
+func (*WallRemoved) Kind() Kind { return KindWallRemoved }
+
+// Kind implements Event.
+func (*RoomsSided) Kind() Kind { return KindRoomsSided }
+
+// Kind implements Event.
+func (*CrossingAsked) Kind() Kind { return KindCrossingAsked }
+
+// Kind implements Event.
+func (*CrossingApproved) Kind() Kind { return KindCrossingApproved }
+
+// Kind implements Event.
+func (*CrossingEnded) Kind() Kind { return KindCrossingEnded }
+
+// Kind implements Event.
+func (*MessagesHidden) Kind() Kind { return KindMessagesHidden }
+
+// Kind implements Event.
+func (*ApprovalsSet) Kind() Kind { return KindApprovalsSet }
+
+// Kind implements Event.
+func (*ApprovalAsked) Kind() Kind { return KindApprovalAsked }
+
+// Kind implements Event.
+func (*ApprovalGiven) Kind() Kind { return KindApprovalGiven }
+
+// Kind implements Event.
+func (*ApprovalDropped) Kind() Kind { return KindApprovalDropped }
+
+// Kind implements Event.
+func (*FactorAdded) Kind() Kind { return KindFactorAdded }
+
+// Kind implements Event.
+func (*FactorRemoved) Kind() Kind { return KindFactorRemoved }
+
+// Kind implements Event.
+func (*FactorUsed) Kind() Kind { return KindFactorUsed }
+
+// Kind implements Event.
+func (*FactorRefused) Kind() Kind { return KindFactorRefused }
+
+// Kind implements Event.
+func (*FactorsReset) Kind() Kind { return KindFactorsReset }
+
+// Kind implements Event.
+func (*FactorRuleSet) Kind() Kind { return KindFactorRuleSet }
+
+// Kind implements Event.
+func (*PushSubscribed) Kind() Kind { return KindPushSubscribed }
+
 // Code reads or writes the fields in the wire format.
 func (m *Access) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Principal)

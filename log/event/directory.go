@@ -46,65 +46,119 @@ func (p Principal) Unit() (id UnitID, ok bool) {
 
 // GroupInfo has the settable fields of a group, without its members.
 type GroupInfo struct {
-	Name        string `wire:"1" hidden:"label"` // unique in the pool, ignoring case
+	Name        string `wire:"1" hidden:"label" siem:"send"` // unique in the pool, ignoring case
 	Description string `wire:"2" hidden:"body"`
 	Email       string `wire:"3" hidden:"label"`
-	Unit        UnitID `wire:"4"` // the unit that the group is in; empty: the top
+	Unit        UnitID `wire:"4" siem:"send"` // the unit that the group is in; empty: the top
 
 	Origin Origin `wire:"5" json:",omitzero" since:"v0.3" hidden:"label"`
 }
 
 // GroupCreated creates a group. Members are users and groups.
+//
+//wiregen:kind 33
 type GroupCreated struct {
-	Group   GroupID     `wire:"1"`
-	Info    GroupInfo   `wire:"2"`
-	Members []Principal `wire:"3"`
+	Group   GroupID     `wire:"1" siem:"send"`
+	Info    GroupInfo   `wire:"2" siem:"send"`
+	Members []Principal `wire:"3" siem:"send"`
+}
+
+func (*GroupCreated) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Created the group “{{.Info.Name}}”",
+	}
 }
 
 // GroupChanged replaces the fields of a group and changes its members.
+//
+//wiregen:kind 34
 type GroupChanged struct {
-	Group   GroupID     `wire:"1"`
-	Info    GroupInfo   `wire:"2"`
-	Added   []Principal `wire:"3"`
-	Removed []Principal `wire:"4"`
+	Group   GroupID     `wire:"1" siem:"send"`
+	Info    GroupInfo   `wire:"2" siem:"send"`
+	Added   []Principal `wire:"3" siem:"send"`
+	Removed []Principal `wire:"4" siem:"send"`
+}
+
+func (*GroupChanged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // GroupRemoved removes a group, its memberships and its roles in rooms.
+//
+//wiregen:kind 35
 type GroupRemoved struct {
-	Group GroupID `wire:"1"`
-	Name  string  `wire:"2" hidden:"label"`
+	Group GroupID `wire:"1" siem:"send"`
+	Name  string  `wire:"2" hidden:"label" siem:"send"`
+}
+
+func (*GroupRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Removed the group “{{.Name}}”",
+	}
 }
 
 // UnitInfo has the settable fields of an organisational unit.
 type UnitInfo struct {
-	Name        string `wire:"1" hidden:"label"` // unique among the units with the same parent, ignoring case
+	// unique among the units with the same parent, ignoring case
+	Name        string `wire:"1" hidden:"label" siem:"send"`
 	Description string `wire:"2" hidden:"body"`
-	Parent      UnitID `wire:"3"` // empty: the top
+	Parent      UnitID `wire:"3" siem:"send"` // empty: the top
 
 	Origin Origin `wire:"4" json:",omitzero" since:"v0.3" hidden:"label"`
 }
 
 // UnitCreated creates an organisational unit.
+//
+//wiregen:kind 36
 type UnitCreated struct {
-	Unit UnitID   `wire:"1"`
-	Info UnitInfo `wire:"2"`
+	Unit UnitID   `wire:"1" siem:"send"`
+	Info UnitInfo `wire:"2" siem:"send"`
+}
+
+func (*UnitCreated) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Created the unit “{{.Info.Name}}”",
+	}
 }
 
 // UnitChanged replaces the fields of an organisational unit. Another parent moves it with everything in it.
+//
+//wiregen:kind 37
 type UnitChanged struct {
-	Unit UnitID   `wire:"1"`
-	Info UnitInfo `wire:"2"`
+	Unit UnitID   `wire:"1" siem:"send"`
+	Info UnitInfo `wire:"2" siem:"send"`
+}
+
+func (*UnitChanged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Changed the unit “{{.Info.Name}}”",
+	}
 }
 
 // UnitRemoved removes an empty organisational unit.
+//
+//wiregen:kind 38
 type UnitRemoved struct {
-	Unit UnitID `wire:"1"`
-	Name string `wire:"2" hidden:"label"`
+	Unit UnitID `wire:"1" siem:"send"`
+	Name string `wire:"2" hidden:"label" siem:"send"`
 }
 
-func (*GroupCreated) Kind() Kind { return KindGroupCreated }
-func (*GroupChanged) Kind() Kind { return KindGroupChanged }
-func (*GroupRemoved) Kind() Kind { return KindGroupRemoved }
-func (*UnitCreated) Kind() Kind  { return KindUnitCreated }
-func (*UnitChanged) Kind() Kind  { return KindUnitChanged }
-func (*UnitRemoved) Kind() Kind  { return KindUnitRemoved }
+func (*UnitRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Removed the unit “{{.Name}}”",
+	}
+}

@@ -10,28 +10,29 @@ import (
 // upper bound: the answer may have had less, but never more.
 type Disclosure struct {
 	// Route is the path of the route in the admin API, with its placeholders, such as "/rooms/{room}/messages".
-	Route string
+	Route string `siem:"send"`
 
 	// The kinds of content. If none is set, the answer had no texts.
-	Messages    bool `json:",omitempty"` // texts of messages
-	Files       bool `json:",omitempty"` // contents of shared files
-	Details     bool `json:",omitempty"` // of rooms: names, topics, descriptions, and who belongs to them
-	SearchWords bool `json:",omitempty"` // what others have searched for
+	Messages    bool `json:",omitempty" siem:"send"` // texts of messages
+	Files       bool `json:",omitempty" siem:"send"` // contents of shared files
+	Details     bool `json:",omitempty" siem:"send"` // of rooms: names, topics, descriptions, and who belongs to them
+	SearchWords bool `json:",omitempty" siem:"send"` // what others have searched for
 
 	// The limits. An empty one limits nothing.
-	Rooms     []RoomID `json:",omitempty"`
-	First     Offset   `json:",omitempty"` // the first event that the answer could have
-	Last      Offset   `json:",omitempty"`
-	Since     Time     `json:",omitempty"` // posted or imported at or after
-	Until     Time     `json:",omitempty"` // posted or imported at or before
-	MessageID uint64   `json:",omitempty"` // the only message
-	File      FileID   `json:",omitempty"` // the only file
+	Rooms     []RoomID `json:",omitempty" siem:"send"`
+	First     Offset   `json:",omitempty" siem:"send"` // the first event that the answer could have
+	Last      Offset   `json:",omitempty" siem:"send"`
+	Since     Time     `json:",omitempty" siem:"send"` // posted or imported at or after
+	Until     Time     `json:",omitempty" siem:"send"` // posted or imported at or before
+	MessageID uint64   `json:",omitempty" siem:"send"` // the only message
+	File      FileID   `json:",omitempty" siem:"send"` // the only file
 
 	// The following fields are in the body, so proofs do not show them, and a removal can erase them.
 
-	People Tenures `json:",omitempty"` // who wrote or imported the messages, or whom the request asked about
+	// who wrote or imported the messages, or whom the request asked about
+	People Tenures `json:",omitempty" siem:"send"`
 	// Conversations are the rooms in which People limits nothing, such as their direct conversations.
-	Conversations []RoomID `json:",omitempty"`
+	Conversations []RoomID `json:",omitempty" siem:"send"`
 	Words         string   `json:",omitempty"` // that the administrator searched for
 	Match         Match    `json:",omitempty"` // how Words selected the messages; empty: they limit nothing
 	CaseSensitive bool     `json:",omitempty"`

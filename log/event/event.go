@@ -117,7 +117,7 @@ type Meta struct {
 	Salted bool `wire:"5" json:",omitempty"`
 }
 
-// Event is a fact of some kind. kinds.go lists the kinds.
+// Event is a fact of some kind. codec_gen.go lists the kinds.
 type Event interface {
 	Kind() Kind
 	code(*wire.Coder)

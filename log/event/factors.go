@@ -26,60 +26,105 @@ const (
 const SignOutFactors SignOutReason = "factors"
 
 // FactorAdded says that Meta.By has enrolled a second factor. New recovery codes replace the earlier ones.
+//
+//wiregen:kind 205
 type FactorAdded struct {
-	Factor FactorID   `wire:"1"`
-	Type   FactorType `wire:"2"`
+	Factor FactorID   `wire:"1" siem:"send"`
+	Type   FactorType `wire:"2" siem:"send"`
 	Name   string     `wire:"3" hidden:"label"`
 	// body: the sealed key of one-time codes, public key of a passkey, or hashes of recovery codes
 	Secret Secret `wirebody:"inline"`
 }
 
+func (*FactorAdded) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptSecret,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
+
 // FactorRemoved says that Meta.By has removed one of their own second factors.
+//
+//wiregen:kind 206
 type FactorRemoved struct {
-	Factor FactorID   `wire:"1"`
-	Type   FactorType `wire:"2"`
+	Factor FactorID   `wire:"1" siem:"send"`
+	Type   FactorType `wire:"2" siem:"send"`
+}
+
+func (*FactorRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // FactorUsed says that Meta.By has shown a second factor for a sign-in.
+//
+//wiregen:kind 207
 type FactorUsed struct {
-	SignIn SignInID   `wire:"1"`
-	Factor FactorID   `wire:"2"` // empty with FactorProvider
-	Type   FactorType `wire:"3"`
+	SignIn SignInID   `wire:"1" siem:"send"`
+	Factor FactorID   `wire:"2" siem:"send"` // empty with FactorProvider
+	Type   FactorType `wire:"3" siem:"send"`
 	// the time step of a one-time code, the number of a recovery code, or the counter of a passkey
 	Counter uint64 `wire:"4"`
 }
 
+func (*FactorUsed) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
+
 // FactorRefused says that somebody passed the first step of a sign-in as Meta.By, and failed the second.
+//
+//wiregen:kind 208
 type FactorRefused struct {
-	Door    Door   `wire:"1"`
-	Cause   Cause  `wire:"2"`
-	Address string `wire:"3" hidden:"body"` // of the client
+	Door    Door   `wire:"1" siem:"send"`
+	Cause   Cause  `wire:"2" siem:"send"`
+	Address string `wire:"3" hidden:"body" siem:"send"` // of the client
+}
+
+func (*FactorRefused) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.4", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // FactorsReset says that an administrator has removed all second factors of User.
+//
+//wiregen:kind 209
 type FactorsReset struct {
-	User Principal `wire:"1"`
+	User Principal `wire:"1" siem:"send"`
+}
+
+func (*FactorsReset) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.4", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Reset the second factors of {{.User.Address}}",
+		About: about(func(e *FactorsReset) Principal { return e.User }),
+	}
 }
 
 // FactorRuleSet says whether accounts with a role need a second factor to use the console.
+//
+//wiregen:kind 210
 type FactorRuleSet struct {
-	Required bool `wire:"1"`
+	Required bool `wire:"1" siem:"send"`
 }
 
-// Kind implements Event.
-func (*FactorAdded) Kind() Kind { return KindFactorAdded }
-
-// Kind implements Event.
-func (*FactorRemoved) Kind() Kind { return KindFactorRemoved }
-
-// Kind implements Event.
-func (*FactorUsed) Kind() Kind { return KindFactorUsed }
-
-// Kind implements Event.
-func (*FactorRefused) Kind() Kind { return KindFactorRefused }
-
-// Kind implements Event.
-func (*FactorsReset) Kind() Kind { return KindFactorsReset }
-
-// Kind implements Event.
-func (*FactorRuleSet) Kind() Kind { return KindFactorRuleSet }
+func (*FactorRuleSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.4", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes,
+		Sentence: "{{if .Required}}Required a second factor for all roles" +
+			"{{else}}Stopped requiring a second factor for roles{{end}}",
+	}
+}

@@ -4,17 +4,18 @@ import "parley/log/wire"
 
 // FeedOption is one setting of a feed's adapter, which defines its name and meaning.
 type FeedOption struct {
-	Name, Value string `wire:"1,2"`
+	Name  string `wire:"1" siem:"send"`
+	Value string `wire:"2"` // it can be a secret
 }
 
 // FeedInfo is the configuration of a compliance feed. The output of a feed depends only on it and on the log. An empty
 // list selects everything.
 type FeedInfo struct {
-	Adapter    string       `wire:"1"`
-	Options    []FeedOption `wire:"2" hidden:"label"` // ascending by name, without duplicates
-	Rooms      []RoomID     `wire:"3"`
-	Categories []CategoryID `wire:"4"`
-	Kinds      []string     `wire:"5"` // names of kinds, as Kind.String returns them
+	Adapter    string       `wire:"1" siem:"send"`
+	Options    []FeedOption `wire:"2" hidden:"label" siem:"send"` // ascending by name, without duplicates
+	Rooms      []RoomID     `wire:"3" siem:"send"`
+	Categories []CategoryID `wire:"4" siem:"send"`
+	Kinds      []string     `wire:"5" siem:"send"` // names of kinds, as Kind.String returns them
 	// nanoseconds between two cuts; 0: deliver as events come
 	Every     int64  `wire:"6"`
 	MaxEvents uint64 `wire:"7"` // in one cut; 0: the default
@@ -24,51 +25,109 @@ type FeedInfo struct {
 
 // FeedSet creates a feed or replaces its configuration. An open cut keeps the configuration that it was made under, but
 // is written to the new target.
+//
+//wiregen:kind 53
 type FeedSet struct {
-	Feed string   `wire:"1"`
-	Info FeedInfo `wire:"2"`
-	From Offset   `wire:"3"` // the first event that a new feed delivers; 0: the feed continues where it was
+	Feed string   `wire:"1" siem:"send"`
+	Info FeedInfo `wire:"2" siem:"send"`
+	From Offset   `wire:"3" siem:"send"` // the first event that a new feed delivers; 0: the feed continues where it was
+}
+
+func (*FeedSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Set up or changed the feed “{{.Feed}}”",
+	}
 }
 
 // FeedRemoved ends a feed. If it is set again it continues where it ended.
+//
+//wiregen:kind 54
 type FeedRemoved struct {
-	Feed string `wire:"1"`
+	Feed string `wire:"1" siem:"send"`
+}
+
+func (*FeedRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Removed the feed “{{.Feed}}”",
+	}
 }
 
 // FeedPaused stops a feed until it is resumed. It skips nothing, and still delays purges.
+//
+//wiregen:kind 55
 type FeedPaused struct {
-	Feed   string `wire:"1"`
+	Feed   string `wire:"1" siem:"send"`
 	Reason string `wire:"2" hidden:"body"`
 }
 
+func (*FeedPaused) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Paused the feed “{{.Feed}}”",
+		Reason: "{{.Reason}}",
+	}
+}
+
 // FeedResumed ends a pause. Before format 0.3 it also does what FeedReleased does.
+//
+//wiregen:kind 56
 type FeedResumed struct {
-	Feed string `wire:"1"`
+	Feed string `wire:"1" siem:"send"`
 	// what the target has refused still waits for a FeedReleased
 	StillRefused bool `wire:"2" json:",omitempty" since:"v0.3"`
 }
 
+func (*FeedResumed) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Resumed the feed “{{.Feed}}”",
+	}
+}
+
 // FeedReleased says that the pool need not keep any longer what the target of a feed has refused for good: an administrator has
 // archived it in another way, or gives it up.
+//
+//wiregen:kind 120
 type FeedReleased struct {
-	Feed   string `wire:"1"`
-	Mails  uint64 `wire:"2"`
+	Feed   string `wire:"1" siem:"send"`
+	Mails  uint64 `wire:"2" siem:"send"`
 	Reason string `wirebody:"1"`
 }
 
-func (*FeedSet) Kind() Kind      { return KindFeedSet }
-func (*FeedRemoved) Kind() Kind  { return KindFeedRemoved }
-func (*FeedPaused) Kind() Kind   { return KindFeedPaused }
-func (*FeedResumed) Kind() Kind  { return KindFeedResumed }
-func (*FeedReleased) Kind() Kind { return KindFeedReleased }
+func (*FeedReleased) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Released {{counted .Mails `refused mail`}} of the feed “{{.Feed}}”",
+		Reason: "{{.Reason}}",
+	}
+}
 
 // FeedClaimed makes Meta.Node the owner of a compliance feed under a new fencing epoch.
+//
+//wiregen:kind 50
 type FeedClaimed struct {
 	Feed  string `wire:"1"`
 	Epoch uint64 `wire:"2"`
 }
 
+func (*FeedClaimed) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
+
 // FeedCut fixes the next range of a feed, or makes the range smaller that is not delivered yet.
+//
+//wiregen:kind 51
 type FeedCut struct {
 	Feed    string `wire:"1"`
 	Epoch   uint64 `wire:"2"`
@@ -79,9 +138,18 @@ type FeedCut struct {
 	Format string `wire:"6" json:",omitempty" since:"v0.3"`
 }
 
+func (*FeedCut) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
+
 // FeedReceipt records that a feed has delivered the range up to Last.
 //
 //wiregen:method Code
+//wiregen:kind 52
 type FeedReceipt struct {
 	Feed   string `wire:"1"`
 	Epoch  uint64 `wire:"2"`
@@ -100,6 +168,14 @@ type FeedReceipt struct {
 	Lock FeedLock `wire:"10" json:",omitzero" since:"v0.3" hidden:"label"` // only if the target is a locked bucket
 }
 
+func (*FeedReceipt) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
+
 // FeedLock says where in a bucket with Object Lock a delivery is, and for how long nobody can delete it.
 type FeedLock struct {
 	Bucket  string `wire:"1"`
@@ -115,9 +191,5 @@ type FeedLock struct {
 type RefusedFile struct {
 	Name, Reason string `wire:"1,2"`
 }
-
-func (*FeedClaimed) Kind() Kind { return KindFeedClaimed }
-func (*FeedCut) Kind() Kind     { return KindFeedCut }
-func (*FeedReceipt) Kind() Kind { return KindFeedReceipt }
 
 func (e *FeedReceipt) code(c *wire.Coder) { e.Code(c) }

@@ -5,6 +5,8 @@ type FileID string
 
 // FileUploaded says that Meta.By uploaded a file to the room Meta.Room, and that a majority of the nodes has its content.
 // The name of the file is in the messages that link to it, because it is a text that may have to be erased.
+//
+//wiregen:kind 16
 type FileUploaded struct {
 	Endpoint  Endpoint `wire:"1"`
 	File      FileID   `wire:"2"`
@@ -17,11 +19,29 @@ type FileUploaded struct {
 	Scanner   string   `wire:"9"` // that found no virus; empty: the file was not scanned
 }
 
+func (*FileUploaded) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.2", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentAttachment, Body: NoBody,
+		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
+
 // FileDownloaded says that Meta.By got a file of the room Meta.Room.
+//
+//wiregen:kind 17
 type FileDownloaded struct {
 	Endpoint  Endpoint `wire:"1"`
 	File      FileID   `wire:"2"`
 	Extension string   `wire:"3" json:",omitempty" hidden:"label"` // as in FileUploaded
+}
+
+func (*FileDownloaded) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.2", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: "Downloaded a file{{with .Extension}} of the type {{.}}{{end}}",
+	}
 }
 
 // Name returns the name of a file in the pool's store. It does not tell the name that the user gave it.
@@ -34,17 +54,23 @@ func (f FileID) Name(extension string) string {
 
 // FileRef names a file by both its id and the offset of its FileUploaded.
 type FileRef struct {
-	File   FileID `wire:"1"`
+	File   FileID `wire:"1" siem:"send"`
 	Offset Offset `wire:"2"`
 	Size   uint64 `wire:"3"`
 }
 
 // FilesRemoved says that no message of the room Meta.Room links to these files any more. Each node deletes their contents
 // after all feeds have delivered them.
+//
+//wiregen:kind 47
 type FilesRemoved struct {
-	Files []FileRef `wire:"1"`
+	Files []FileRef `wire:"1" siem:"send"`
 }
 
-func (*FileUploaded) Kind() Kind   { return KindFileUploaded }
-func (*FileDownloaded) Kind() Kind { return KindFileDownloaded }
-func (*FilesRemoved) Kind() Kind   { return KindFilesRemoved }
+func (*FilesRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.2", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}

@@ -35,20 +35,34 @@ func OldestRelease(e Event) string {
 
 // FormatRaised says that all members of the pool know a format, and that the following events have it. Nodes of earlier
 // versions cannot take part any more.
+//
+//wiregen:kind 86
 type FormatRaised struct {
-	Format string `wire:"1"`
+	Format string `wire:"1" siem:"send"`
 	// Oldest is the oldest release that may open the data. It is set if the pool has skipped the release of Format.
 	Oldest string `wire:"2" json:",omitempty" since:"v0.4"`
 }
 
-// Kind implements Event.
-func (*FormatRaised) Kind() Kind { return KindFormatRaised }
+func (*FormatRaised) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
 
 // CommandKeySet sets the key with which the ids of the following commands are encrypted in Meta.Command. An id is a hash of
 // what the client sent, so without a key it would confirm a guessed text.
+//
+//wiregen:kind 87
 type CommandKeySet struct {
 	Key []byte `wirebody:"1"` // body: for AES-128. It is erased when no command with it is remembered any more
 }
 
-// Kind implements Event.
-func (*CommandKeySet) Kind() Kind { return KindCommandKeySet }
+func (*CommandKeySet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableSecret,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}

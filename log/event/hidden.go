@@ -68,8 +68,8 @@ func WithoutBody(e Event, salted bool) Event {
 
 // SecretBody reports whether the bodies of a kind have secrets of the pool or of an account. No proof, feed or dump shows them.
 func (k Kind) SecretBody() bool {
-	return k == KindUserCreated || k == KindUserChanged || k == KindCommandKeySet || k == KindDirectorySet ||
-		k == KindApprovalAsked || k == KindFactorAdded || k == KindPushSubscribed
+	body := k.Traits().Body
+	return body == ErasableSecret || body == KeptSecret
 }
 
 // split returns copies of an event: one without the hidden fields, and one with only those of each part, nil if there are none.

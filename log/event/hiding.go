@@ -7,19 +7,26 @@ import (
 
 // Posting is a message with its author and time, which decide what keeps it and when it expires.
 type Posting struct {
-	MessageRef `wire:"inline"`
+	MessageRef `wire:"inline" siem:"send"`
 	By         Principal `wire:"3"`
 	At         Time      `wire:"4"`
 }
 
 // MessagesHidden says that administrator Meta.By took messages of the room Meta.Room away from its users, with their files. Nothing is
 // erased: from here on they are like messages that were posted while the history was off.
+//
+//wiregen:kind 170
 type MessagesHidden struct {
-	Messages []Posting `wire:"1"` // in ascending order
+	Messages []Posting `wire:"1" siem:"send"` // in ascending order
 }
 
-// Kind implements Event.
-func (*MessagesHidden) Kind() Kind { return KindMessagesHidden }
+func (*MessagesHidden) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Hid {{counted (len .Messages) `message`}} from users",
+	}
+}
 
 // Text says for people what was done.
 func (e *MessagesHidden) Text() string {

@@ -8,34 +8,55 @@ import (
 // HoldInfo says which messages a legal hold keeps. Empty fields do not restrict it. Since format 0.4, Authors can also
 // have groups.
 type HoldInfo struct {
-	Reason string   `wire:"1" hidden:"body"`  // for people: the matter
-	Rooms  []RoomID `wire:"2" hidden:"label"` // messages in these rooms, or in rooms of these Categories
+	Reason string   `wire:"1" hidden:"body"`              // for people: the matter
+	Rooms  []RoomID `wire:"2" hidden:"label" siem:"send"` // messages in these rooms, or in rooms of these Categories
 	// the category of the room when the message was posted, or its present one
-	Categories []CategoryID `wire:"3" hidden:"label"`
-	Authors    []Principal  `wire:"4" hidden:"label"`
-	From       Time         `wire:"5" hidden:"label"` // posted at or after
-	To         Time         `wire:"6" hidden:"label"` // posted at or before
+	Categories []CategoryID `wire:"3" hidden:"label" siem:"send"`
+	Authors    []Principal  `wire:"4" hidden:"label" siem:"send"`
+	From       Time         `wire:"5" hidden:"label" siem:"send"` // posted at or after
+	To         Time         `wire:"6" hidden:"label" siem:"send"` // posted at or before
 	// recorded by this event or a later one
 	FromOffset Offset `wire:"7" hidden:"label"`
 	// Authors are the people whom the addresses meant at this time; 0: all who had them when the hold was set
 	AsOf Time `wire:"8" json:",omitempty" hidden:"label" since:"v0.3"`
 
 	// WithConversations adds what others wrote in the direct conversations of the Authors.
-	WithConversations bool `wire:"9" json:",omitempty" hidden:"label" since:"v0.4"`
+	WithConversations bool `wire:"9" json:",omitempty" hidden:"label" since:"v0.4" siem:"send"`
 	// Conversations are those of them whose parties the state does not know, because they left before format 0.4.
-	Conversations []RoomID `wire:"10" json:",omitempty" hidden:"label" since:"v0.4"`
+	Conversations []RoomID `wire:"10" json:",omitempty" hidden:"label" since:"v0.4" siem:"send"`
 }
 
 // HoldSet sets a legal hold or replaces its definition. It keeps existing and future messages.
+//
+//wiregen:kind 72
 type HoldSet struct {
-	Hold string   `wire:"1" hidden:"label"`
-	Info HoldInfo `wire:"2"`
+	Hold string   `wire:"1" hidden:"label" siem:"send"`
+	Info HoldInfo `wire:"2" siem:"send"`
+}
+
+func (*HoldSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicHolds, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // HoldReleased ends a legal hold.
+//
+//wiregen:kind 73
 type HoldReleased struct {
-	Hold   string `wire:"1" hidden:"label"`
+	Hold   string `wire:"1" hidden:"label" siem:"send"`
 	Reason string `wire:"2" hidden:"body"`
+}
+
+func (*HoldReleased) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicHolds, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Released the hold “{{.Hold}}”",
+		Reason: "{{.Reason}}",
+	}
 }
 
 // Keep is the effect of a legal hold, or of a shortest retention, in one room. Purges contain it, so carrying one out needs no other data.
@@ -60,12 +81,22 @@ func (k *Keep) Covers(o Offset, by Principal, at Time) bool {
 
 // MessagesPurged removes messages of the room Meta.Room: those in a range, ends included, up to a time, except for what
 // Keeps covers. One event removes any number of messages.
+//
+//wiregen:kind 74
 type MessagesPurged struct {
 	// the id and the offset of a message must both be between them; the ends need not be messages
-	First, Last MessageRef `wire:"1,2"`
-	Until       Time       `wire:"3"`
+	First, Last MessageRef `wire:"1,2" siem:"send"`
+	Until       Time       `wire:"3" siem:"send"`
 	Keeps       []Keep     `wire:"4" hidden:"label"`
-	Days        uint64     `wire:"5"` // of the retention that ended; 0: an administrator cleared the room
+	Days        uint64     `wire:"5" siem:"send"` // of the retention that ended; 0: an administrator cleared the room
+}
+
+func (*MessagesPurged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: Yes, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // Names reports whether it removes a message of the room.
@@ -93,7 +124,3 @@ func (e *MessagesPurged) Text() string {
 	}
 	return out
 }
-
-func (*HoldSet) Kind() Kind        { return KindHoldSet }
-func (*HoldReleased) Kind() Kind   { return KindHoldReleased }
-func (*MessagesPurged) Kind() Kind { return KindMessagesPurged }

@@ -4,6 +4,8 @@ import "parley/log/wire"
 
 // Marked replaces what Meta.By has of a room: whether it is in the user's list, and how far the user has read. That is the user's
 // own business and no event of the room, so Meta.Room is empty and proofs do not show the fields.
+//
+//wiregen:kind 130
 type Marked struct {
 	ForRoom  RoomID `wire:"1" hidden:"label"`
 	Followed bool   `wire:"2" hidden:"label"`
@@ -18,6 +20,14 @@ type Marked struct {
 
 	// Seen are messages after Read that were in view, as in a thread, in order.
 	Seen []uint64 `wire:"9" json:",omitempty" hidden:"label" since:"v0.4"`
+}
+
+func (*Marked) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
 }
 
 // Standing says why a user who has a read mark does not have the room in the list. Empty: the user has joined it.
@@ -38,9 +48,6 @@ const (
 	NotifyMentions Notify = "mentions"
 	NotifyNone     Notify = "none" // the room is muted
 )
-
-// Kind implements Event.
-func (*Marked) Kind() Kind { return KindMarked }
 
 // Preferences are what a user has chosen for all devices. An empty field leaves the choice to the device.
 type Preferences struct {
@@ -68,9 +75,16 @@ type SavedMessage struct {
 }
 
 // PreferencesSet replaces the preferences of Meta.By.
+//
+//wiregen:kind 148
 type PreferencesSet Preferences
 
-// Kind implements Event.
-func (*PreferencesSet) Kind() Kind { return KindPreferencesSet }
+func (*PreferencesSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
 
 func (e *PreferencesSet) code(c *wire.Coder) { (*Preferences)(e).Code(c) }

@@ -60,6 +60,8 @@ func (q *Query) code(c *wire.Coder) {
 }
 
 // MessageSearched says that Meta.By searched messages.
+//
+//wiregen:kind 14
 type MessageSearched struct {
 	Endpoint Endpoint
 	Rooms    []RoomID // rooms that were searched
@@ -73,15 +75,23 @@ type MessageSearched struct {
 	Everywhere bool `json:",omitempty" since:"v0.3"`
 }
 
+func (*MessageSearched) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: ContentSearch, Body: ErasableBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: No, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceInCode,
+	}
+}
+
 // Hit names a message that a search has shown.
 type Hit struct {
-	Room      RoomID `wire:"1"`
-	MessageID uint64 `wire:"2"`
+	Room      RoomID `wire:"1" siem:"send"`
+	MessageID uint64 `wire:"2" siem:"send"`
 }
 
 // MessageRef names a message by both its id in the room and the offset of its Posted.
 type MessageRef struct {
-	MessageID uint64 `wire:"1"`
+	MessageID uint64 `wire:"1" siem:"send"`
 	Offset    Offset `wire:"2"`
 }
 
@@ -91,14 +101,25 @@ type MessageRef struct {
 // The list was made by a reader of the history. Each reader that carries it out (history, search, erasure) checks that the event
 // at each offset is the Posted of this room with this id; anything else is an error. Until needs no list, because times
 // never decrease: it means the messages before this event with a time not after Until.
+//
+//wiregen:kind 15
 type MessagesRemoved struct {
-	Messages []MessageRef // in ascending order; empty with Until
-	Until    Time         // 0: only the listed ones
-	Replaced bool         // Text replaces each message
+	Messages []MessageRef `siem:"send"` // in ascending order; empty with Until
+	Until    Time         `siem:"send"` // 0: only the listed ones
+	Replaced bool         `siem:"send"` // Text replaces each message
 	Text     string       `hidden:"body"`
 	Query    Query        // how the listed messages were found; its text is the body
 
 	UpTo uint64 `json:",omitempty" since:"v0.3"` // with Until: id of the last message that goes and was not imported; 0: unknown
+}
+
+func (*MessagesRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals, Content: ContentMessage | ContentSearch,
+		Body:  ErasableBody,
+		Reads: No, Writes: No, Erases: Yes, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // Invitation tells a user about the membership in a room. IDs count up for each user, from 1.
@@ -108,19 +129,34 @@ type Invitation struct {
 }
 
 // Invited gives users an invitation to the room Meta.Room. It replaces an earlier one to the same room.
+//
+//wiregen:kind 18
 type Invited struct {
 	Invitations []Invitation `wire:"1"`
 }
 
+func (*Invited) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
+
 // InvitationsRead says that Meta.By has seen the invitations up to an id.
+//
+//wiregen:kind 19
 type InvitationsRead struct {
 	UpTo uint64 `wire:"1"`
 }
 
-func (*MessageSearched) Kind() Kind { return KindMessageSearched }
-func (*MessagesRemoved) Kind() Kind { return KindMessagesRemoved }
-func (*Invited) Kind() Kind         { return KindInvited }
-func (*InvitationsRead) Kind() Kind { return KindInvitationsRead }
+func (*InvitationsRead) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
 
 func (e *MessageSearched) code(c *wire.Coder) {
 	wire.Str(c, 1, &e.Endpoint)
@@ -143,6 +179,8 @@ func (e *MessagesRemoved) code(c *wire.Coder) {
 func (e *MessagesRemoved) codeBody(c *wire.Coder) { wire.Str(c, 1, &e.Query.Text) }
 
 // HistoryRead says that a user read the messages First..Last of a room (message ids; both 0: none).
+//
+//wiregen:kind 13
 type HistoryRead struct {
 	Endpoint Endpoint `wire:"1"`
 	Asked    uint64   `wire:"2"` // how many the client asked for
@@ -150,4 +188,10 @@ type HistoryRead struct {
 	Last     uint64   `wire:"4"`
 }
 
-func (*HistoryRead) Kind() Kind { return KindHistoryRead }
+func (*HistoryRead) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceInCode,
+	}
+}

@@ -87,9 +87,9 @@ func (p Principal) ParkedID() UserID {
 
 // Tenure is the period in which somebody had an address.
 type Tenure struct {
-	Address Principal `json:"address"`
-	From    Time      `json:"from,omitempty"` // included; 0: open
-	To      Time      `json:"to,omitempty"`   // included; 0: open
+	Address Principal `json:"address" siem:"send"`
+	From    Time      `json:"from,omitempty" siem:"send"` // included; 0: open
+	To      Time      `json:"to,omitempty" siem:"send"`   // included; 0: open
 }
 
 // Always reports whether both ends are open.
@@ -127,23 +127,40 @@ func (l Tenures) Split() (addresses []Principal, during Tenures) {
 
 // UserRenamed gives an account another address, and replaces its fields. Everything that was given to the account stays
 // with it. Its sign-ins end, but for tokens.
+//
+//wiregen:kind 39
 type UserRenamed struct {
-	User Principal `wire:"1"`
-	To   Principal `wire:"2"`
+	User Principal `wire:"1" siem:"send"`
+	To   Principal `wire:"2" siem:"send"`
 	Info UserInfo  `wire:"3"`
+}
+
+func (*UserRenamed) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Changed the address {{.User.Address}} to {{.To.Address}}",
+		About: about(func(e *UserRenamed) Principal { return e.User }),
+	}
 }
 
 // FormerAddressImported says who wrote the imported messages of an address up to a time, or of a parked one at any time.
 //
 //wiregen:method Code
+//wiregen:kind 48
 type FormerAddressImported struct {
-	User        Principal `wire:"1"`
-	Until       Time      `wire:"2"`
+	User        Principal `wire:"1" siem:"send"`
+	Until       Time      `wire:"2" siem:"send"`
 	ID          UserID    `wire:"3"`
 	DisplayName string    `wire:"4" hidden:"label"`
 }
 
-func (*UserRenamed) Kind() Kind           { return KindUserRenamed }
-func (*FormerAddressImported) Kind() Kind { return KindFormerAddressImported }
+func (*FormerAddressImported) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
 
 func (e *FormerAddressImported) code(c *wire.Coder) { e.Code(c) }

@@ -10,21 +10,51 @@ type AddInInfo struct {
 }
 
 // AddInCreated registers an add-in.
+//
+//wiregen:kind 26
 type AddInCreated struct {
-	AddIn AddInID   `wire:"1"`
+	AddIn AddInID   `wire:"1" siem:"send"`
 	Info  AddInInfo `wire:"2"`
+}
+
+func (*AddInCreated) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Created the add-in “{{.Info.Name}}” for {{.Info.URL}}",
+	}
 }
 
 // AddInChanged replaces the fields of an add-in.
+//
+//wiregen:kind 27
 type AddInChanged struct {
-	AddIn AddInID   `wire:"1"`
+	AddIn AddInID   `wire:"1" siem:"send"`
 	Info  AddInInfo `wire:"2"`
 }
 
+func (*AddInChanged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Changed the add-in “{{.Info.Name}}” for {{.Info.URL}}",
+	}
+}
+
 // AddInRemoved removes an add-in that no room uses.
+//
+//wiregen:kind 28
 type AddInRemoved struct {
-	AddIn AddInID `wire:"1"`
+	AddIn AddInID `wire:"1" siem:"send"`
 	Name  string  `wire:"2" hidden:"label"`
+}
+
+func (*AddInRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Removed the add-in “{{.Name}}”",
+	}
 }
 
 // Scope says where a policy or a configuration applies: "global", "site:NAME", "pool:DOMAIN", and for a policy also
@@ -33,25 +63,58 @@ type Scope string
 
 // PolicyInfo has the settable fields of a policy.
 type PolicyInfo struct {
-	Enabled     bool   `wire:"1"` // EnablePersistentChat
+	Enabled     bool   `wire:"1" siem:"send"` // EnablePersistentChat
 	Description string `wire:"2" hidden:"body"`
 }
 
 // PolicySet creates or replaces the policy of a scope.
+//
+//wiregen:kind 60
 type PolicySet struct {
-	Scope Scope      `wire:"1" hidden:"label"`
-	Info  PolicyInfo `wire:"2"`
+	Scope Scope      `wire:"1" hidden:"label" siem:"send"`
+	Info  PolicyInfo `wire:"2" siem:"send"`
+}
+
+func (*PolicySet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes,
+		Sentence:      "Set the policy “{{.Scope}}”, which {{if .Info.Enabled}}allows{{else}}forbids{{end}} chat",
+	}
 }
 
 // PolicyRemoved removes the policy of a scope and its grants.
+//
+//wiregen:kind 61
 type PolicyRemoved struct {
-	Scope Scope `wire:"1" hidden:"label"`
+	Scope Scope `wire:"1" hidden:"label" siem:"send"`
+}
+
+func (*PolicyRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Removed the policy “{{.Scope}}”",
+	}
 }
 
 // PolicyGranted grants a policy to users. An empty scope revokes their grants.
+//
+//wiregen:kind 62
 type PolicyGranted struct {
-	Users []Principal `wire:"1"`
-	Scope Scope       `wire:"2" hidden:"label"`
+	Users []Principal `wire:"1" siem:"send"`
+	Scope Scope       `wire:"2" hidden:"label" siem:"send"`
+}
+
+func (*PolicyGranted) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes,
+		Sentence: "{{if .Scope}}Granted the policy “{{.Scope}}” to{{else}}Took their own policy from{{end}} " +
+			"{{name .Users}}",
+	}
 }
 
 // ConfigurationInfo has the settings of a pool. It is always complete: no field is inherited from another scope.
@@ -68,14 +131,34 @@ type ConfigurationInfo struct {
 }
 
 // ConfigurationSet creates or replaces the configuration of a scope.
+//
+//wiregen:kind 63
 type ConfigurationSet struct {
-	Scope Scope             `wire:"1" hidden:"label"`
+	Scope Scope             `wire:"1" hidden:"label" siem:"send"`
 	Info  ConfigurationInfo `wire:"2"`
 }
 
+func (*ConfigurationSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Set the limits for “{{.Scope}}”",
+	}
+}
+
 // ConfigurationRemoved removes the configuration of a scope. The global one then has its defaults.
+//
+//wiregen:kind 64
 type ConfigurationRemoved struct {
-	Scope Scope `wire:"1" hidden:"label"`
+	Scope Scope `wire:"1" hidden:"label" siem:"send"`
+}
+
+func (*ConfigurationRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Removed the limits for “{{.Scope}}”",
+	}
 }
 
 // ComplianceInfo has the settings for compliance.
@@ -92,56 +175,112 @@ type ComplianceInfo struct {
 }
 
 // ComplianceSet creates or replaces the compliance configuration of a scope.
+//
+//wiregen:kind 65
 type ComplianceSet struct {
-	Scope Scope          `wire:"1" hidden:"label"`
+	Scope Scope          `wire:"1" hidden:"label" siem:"send"`
 	Info  ComplianceInfo `wire:"2"`
 }
 
+func (*ComplianceSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
+
 // ComplianceRemoved removes the compliance configuration of a scope.
+//
+//wiregen:kind 66
 type ComplianceRemoved struct {
-	Scope Scope `wire:"1" hidden:"label"`
+	Scope Scope `wire:"1" hidden:"label" siem:"send"`
+}
+
+func (*ComplianceRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicArchiving, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // AdminChanged sets the roles of an administrator. An empty list removes all.
+//
+//wiregen:kind 67
 type AdminChanged struct {
-	Admin Principal `wire:"1"` // "admin:NAME", or the account of a user
-	Roles []string  `wire:"2"` // names of package projections/chat/roles
+	Admin Principal `wire:"1" siem:"send"` // "admin:NAME", or the account of a user
+	Roles []string  `wire:"2" siem:"send"` // names of package projections/chat/roles
+}
+
+func (*AdminChanged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRoles, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes,
+		Sentence: "{{if .Roles}}Gave {{name .Admin}} the role {{join .Roles ` and `}}" +
+			"{{else}}Took all roles from {{name .Admin}}{{end}}",
+	}
 }
 
 // EndpointSet adds another SIP address of the pool, for older clients.
+//
+//wiregen:kind 68
 type EndpointSet struct {
-	Address     Principal `wire:"1"` // "sip:name@domain"
+	Address     Principal `wire:"1" siem:"send"` // "sip:name@domain"
 	DisplayName string    `wire:"2" hidden:"label"`
 }
 
+func (*EndpointSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
+
 // EndpointRemoved removes an additional SIP address of the pool.
+//
+//wiregen:kind 69
 type EndpointRemoved struct {
-	Address Principal `wire:"1"`
+	Address Principal `wire:"1" siem:"send"`
+}
+
+func (*EndpointRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // ActiveServersSet sets the nodes that accept new connections; an empty list means all. The others keep the connections
 // that they have.
+//
+//wiregen:kind 70
 type ActiveServersSet struct {
-	Nodes []NodeID `wire:"1"`
+	Nodes []NodeID `wire:"1" siem:"send"`
+}
+
+func (*ActiveServersSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // PoolPlaced sets the site of the pool.
+//
+//wiregen:kind 71
 type PoolPlaced struct {
 	Site string `wire:"1" hidden:"label"`
 }
 
-func (*AddInCreated) Kind() Kind         { return KindAddInCreated }
-func (*AddInChanged) Kind() Kind         { return KindAddInChanged }
-func (*AddInRemoved) Kind() Kind         { return KindAddInRemoved }
-func (*PolicySet) Kind() Kind            { return KindPolicySet }
-func (*PolicyRemoved) Kind() Kind        { return KindPolicyRemoved }
-func (*PolicyGranted) Kind() Kind        { return KindPolicyGranted }
-func (*ConfigurationSet) Kind() Kind     { return KindConfigurationSet }
-func (*ConfigurationRemoved) Kind() Kind { return KindConfigurationRemoved }
-func (*ComplianceSet) Kind() Kind        { return KindComplianceSet }
-func (*ComplianceRemoved) Kind() Kind    { return KindComplianceRemoved }
-func (*AdminChanged) Kind() Kind         { return KindAdminChanged }
-func (*EndpointSet) Kind() Kind          { return KindEndpointSet }
-func (*EndpointRemoved) Kind() Kind      { return KindEndpointRemoved }
-func (*ActiveServersSet) Kind() Kind     { return KindActiveServersSet }
-func (*PoolPlaced) Kind() Kind           { return KindPoolPlaced }
+func (*PoolPlaced) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}

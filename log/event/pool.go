@@ -1,6 +1,8 @@
 package event
 
 // PoolFormed is the first event of a pool.
+//
+//wiregen:kind 1
 type PoolFormed struct {
 	Domain  string `wire:"1"` // SIP domain, the authority of room URIs
 	PoolURI string `wire:"2"` // SIP URI of the pool, with "sip:"
@@ -8,27 +10,58 @@ type PoolFormed struct {
 	Format string `wire:"3" json:",omitempty" since:"v0.3"`
 }
 
+func (*PoolFormed) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
+
 // NodeStarted opens an incarnation of a node. Sessions of earlier incarnations have ended.
+//
+//wiregen:kind 2
 type NodeStarted struct {
 	Incarnation Incarnation `wire:"1"`
-	Version     string      `wire:"2"`
+	Version     string      `wire:"2" siem:"send"`
+}
+
+func (*NodeStarted) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // NodeLost ends all sessions of an incarnation of the node Meta.Node.
+//
+//wiregen:kind 3
 type NodeLost struct {
 	Incarnation Incarnation `wire:"1"`
 	Reason      string      `wire:"2"`
 }
 
-func (*PoolFormed) Kind() Kind  { return KindPoolFormed }
-func (*NodeStarted) Kind() Kind { return KindNodeStarted }
-func (*NodeLost) Kind() Kind    { return KindNodeLost }
+func (*NodeLost) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
 
 // VotersChosen names the voters that operators chose, before the pool moves the vote of a silent one. An empty list says that all
 // votes are back.
+//
+//wiregen:kind 88
 type VotersChosen struct {
-	Nodes []NodeID `wire:"1"`
+	Nodes []NodeID `wire:"1" siem:"send"`
 }
 
-// Kind implements Event.
-func (*VotersChosen) Kind() Kind { return KindVotersChosen }
+func (*VotersChosen) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}

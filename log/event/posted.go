@@ -3,6 +3,8 @@ package event
 import "parley/log/wire"
 
 // Posted is a message in a room. Its text is the body.
+//
+//wiregen:kind 12
 type Posted struct {
 	Endpoint  Endpoint
 	MessageID uint64 // per room, from 1; rises by one, but jumps after PoolRecovered
@@ -17,6 +19,14 @@ type Posted struct {
 	Links []Link `json:",omitempty"` // body
 
 	Replaces Replaced `json:",omitzero" since:"v0.2"` // in a correction or a withdrawal
+}
+
+func (*Posted) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentMessage, Body: KeptBody,
+		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
 }
 
 // Replaced names the message that a correction replaces, or that its author has withdrawn. The message stays in the log. Users see
@@ -40,8 +50,6 @@ func (r *Replaced) Original() uint64 {
 	return r.MessageID
 }
 
-func (*Posted) Kind() Kind { return KindPosted }
-
 func (e *Posted) code(c *wire.Coder) {
 	wire.Str(c, 1, &e.Endpoint)
 	wire.Uint(c, 2, &e.MessageID)
@@ -63,6 +71,8 @@ func (e *Posted) codeBody(c *wire.Coder) {
 
 // MessageImported adds a message of an export file to the room Meta.Room. Author and PostedAt come from the file.
 // Meta.By imported it, and the envelope has the time of the import.
+//
+//wiregen:kind 45
 type MessageImported struct {
 	MessageID uint64 // greater than the ids before it in this room, perhaps with a gap
 	Author    Principal
@@ -86,7 +96,14 @@ type MessageImported struct {
 	Reactions []Reaction `json:",omitempty" since:"v0.3"` // body: those that it had there
 }
 
-func (*MessageImported) Kind() Kind { return KindMessageImported }
+func (*MessageImported) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByImport, Topics: TopicImports, Content: ContentMessage, Body: KeptBody,
+		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: "Imported a message",
+		About: about(func(e *MessageImported) Principal { return e.Author }),
+	}
+}
 
 func (e *MessageImported) code(c *wire.Coder) {
 	wire.Uint(c, 1, &e.MessageID)

@@ -16,15 +16,32 @@ type Setting struct {
 const PushSetting = "webPush"
 
 // SettingPublished stores or replaces a setting of Meta.By.
+//
+//wiregen:kind 40
 type SettingPublished struct {
 	Setting Setting `wire:"1"`
 }
 
+func (*SettingPublished) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
+
 // SettingRemoved removes a setting of Meta.By.
+//
+//wiregen:kind 41
 type SettingRemoved struct {
 	Category string `wire:"1" hidden:"label"`
 	Instance uint64 `wire:"2"`
 }
 
-func (*SettingPublished) Kind() Kind { return KindSettingPublished }
-func (*SettingRemoved) Kind() Kind   { return KindSettingRemoved }
+func (*SettingRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}

@@ -14,6 +14,8 @@ func (s *Subject) RemovedBy(removal func(MessageRef, Principal, Time) bool) bool
 }
 
 // Reacted says that Meta.By has put an emoji below a message of the room Meta.Room, or has taken it back.
+//
+//wiregen:kind 143
 type Reacted struct {
 	Subject  `wire:"inline"`
 	Endpoint Endpoint `wire:"4"`
@@ -23,15 +25,30 @@ type Reacted struct {
 	Under Principal `wire:"7" json:",omitempty"`
 }
 
+func (*Reacted) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: ContentAttachment, Body: ErasableBody,
+		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
+
 // Pinned says that Meta.By has pinned a message of the room Meta.Room, or has unpinned it.
+//
+//wiregen:kind 144
 type Pinned struct {
 	Subject  `wire:"inline"`
 	Endpoint Endpoint `wire:"4"`
 	Undone   bool     `wire:"5" json:",omitempty"`
 }
 
-func (*Reacted) Kind() Kind { return KindReacted }
-func (*Pinned) Kind() Kind  { return KindPinned }
+func (*Pinned) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: Yes, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceFromName,
+	}
+}
 
 // Reaction is an emoji below a message, with who has put it there.
 type Reaction struct {

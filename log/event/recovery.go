@@ -4,15 +4,26 @@ import "strings"
 
 // PoolRecovered says that the pool continued after a majority of its voters had lost their disks. The log up to here is
 // that of the kept nodes. What only the lost nodes had is missing.
+//
+//wiregen:kind 85
 type PoolRecovered struct {
-	Kept, Lost []NodeID `wire:"1,2"` // voters with and without their disks
-	Missing    uint64   `wire:"3"`   // entries that the lost nodes are known to have had and the kept nodes do not have
+	Kept, Lost []NodeID `wire:"1,2" siem:"send"` // voters with and without their disks
+	// entries that the lost nodes are known to have had and the kept nodes do not have
+	Missing uint64 `wire:"3" siem:"send"`
 	// the time of the last event that was kept; later acknowledged commands may be missing too
 	After  Time   `wire:"4"`
 	Reason string `wire:"5" hidden:"body"`
 
 	// IDFloor is above every message id of the missing events. Later messages get higher ids, in all rooms.
 	IDFloor uint64 `wire:"6" json:",omitempty" since:"v0.4"`
+}
+
+func (*PoolRecovered) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.2", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // nanosecondsPerID is the pace of IDFloorAt: 100,000 ids a second.
@@ -32,6 +43,3 @@ const RestoredUpTo = "restored from a backup up to event "
 func (e *PoolRecovered) NewPool() bool {
 	return len(e.Lost) == 0 && strings.HasPrefix(e.Reason, RestoredUpTo)
 }
-
-// Kind implements Event.
-func (*PoolRecovered) Kind() Kind { return KindPoolRecovered }

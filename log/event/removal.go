@@ -4,12 +4,19 @@ import "slices"
 
 // TextsErased erases the bodies of earlier events that are not messages: the words of a search, the topic of a room. The
 // events stay.
+//
+//wiregen:kind 75
 type TextsErased struct {
-	Events []Offset `wire:"1"` // ascending. Those that are not Erasable, or have no body, stay as they are
+	Events []Offset `wire:"1" siem:"send"` // ascending. Those that are not Erasable, or have no body, stay as they are
 }
 
-// Kind implements Event.
-func (*TextsErased) Kind() Kind { return KindTextsErased }
+func (*TextsErased) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByOtherEvent, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: Yes, ChangesState: No, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
 
 // Names reports whether it erases the body of an earlier event, if that has one.
 func (e *TextsErased) Names(o Offset, k Kind) bool {
@@ -20,8 +27,8 @@ func (e *TextsErased) Names(o Offset, k Kind) bool {
 // Erasable reports whether a TextsErased can erase the bodies of a kind. Messages go only by removals, which holds can
 // refuse, and the secrets of accounts stay, as does what the room state has of sign-ins and settings.
 func (k Kind) Erasable() bool {
-	return k != KindPosted && k != KindMessageImported && k != KindUserCreated && k != KindUserChanged && k != KindSignedIn && k != KindAccountBound &&
-		k != KindSettingPublished && k != KindFactorAdded && k != KindPushSubscribed
+	body := k.Traits().Body
+	return body != KeptBody && body != KeptSecret
 }
 
 // RemovalOf returns a function that reports whether an event removes a message of its room, by the message's reference,

@@ -2,46 +2,76 @@ package event
 
 // CategoryInfo has the settable fields of a category. Principals are SIP URIs, or "*" for everyone.
 type CategoryInfo struct {
-	Name        string      `wire:"1" hidden:"label"`
+	Name        string      `wire:"1" hidden:"label" siem:"send"`
 	Description string      `wire:"2" hidden:"body"`
-	Allowed     []Principal `wire:"3"`
-	Denied      []Principal `wire:"4"`
-	Creators    []Principal `wire:"5"`
+	Allowed     []Principal `wire:"3" siem:"send"`
+	Denied      []Principal `wire:"4" siem:"send"`
+	Creators    []Principal `wire:"5" siem:"send"`
 	Invitations bool        `wire:"6"`
 	FileUpload  bool        `wire:"7"`
-	ChatHistory bool        `wire:"8"`
+	ChatHistory bool        `wire:"8" siem:"send"`
 
 	// how long messages in its rooms are kept; 0: for ever
-	RetentionDays uint64 `wire:"9" json:",omitempty"`
+	RetentionDays uint64 `wire:"9" json:",omitempty" siem:"send"`
 	// posts are blocked when an archive is this many nanoseconds behind; 0: never
-	ArchiveLag int64 `wire:"12" json:",omitempty"`
+	ArchiveLag int64 `wire:"12" json:",omitempty" siem:"send"`
 	// feeds that count for it; empty: all that archive the room
-	ArchiveFeeds []string `wire:"13" json:",omitempty"`
+	ArchiveFeeds []string `wire:"13" json:",omitempty" siem:"send"`
 	// bytes that the files of its rooms may have together; 0: no limit
 	FileQuota uint64 `wire:"14" json:",omitempty" since:"v0.2"`
 	// authors cannot correct or delete messages in its rooms; negative, because earlier events lack it
-	NoCorrections bool `wire:"15" json:",omitempty" since:"v0.2"`
+	NoCorrections bool `wire:"15" json:",omitempty" since:"v0.2" siem:"send"`
 	// the people whom it admits can have direct conversations in it
-	Direct bool `wire:"16" json:",omitempty" since:"v0.3"`
+	Direct bool `wire:"16" json:",omitempty" since:"v0.3" siem:"send"`
 	// the shortest retention: nothing younger in its rooms is erased; 0: none
-	KeepDays uint64 `wire:"17" json:",omitempty" since:"v0.3"`
+	KeepDays uint64 `wire:"17" json:",omitempty" since:"v0.3" siem:"send"`
 }
 
 // CategoryCreated creates a category.
+//
+//wiregen:kind 20
 type CategoryCreated struct {
-	Category CategoryID   `wire:"1"`
-	Info     CategoryInfo `wire:"2"`
+	Category CategoryID   `wire:"1" siem:"send"`
+	Info     CategoryInfo `wire:"2" siem:"send"`
+}
+
+func (*CategoryCreated) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // CategoryChanged replaces the fields of a category.
+//
+//wiregen:kind 21
 type CategoryChanged struct {
-	Category CategoryID   `wire:"1"`
-	Info     CategoryInfo `wire:"2"`
+	Category CategoryID   `wire:"1" siem:"send"`
+	Info     CategoryInfo `wire:"2" siem:"send"`
+}
+
+func (*CategoryChanged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // CategoryRemoved removes an empty category.
+//
+//wiregen:kind 22
 type CategoryRemoved struct {
-	Category CategoryID `wire:"1"`
+	Category CategoryID `wire:"1" siem:"send"`
+}
+
+func (*CategoryRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Removed the category with the id {{.Category}}",
+	}
 }
 
 // RoomType says who may post.
@@ -76,12 +106,12 @@ const (
 type RoomInfo struct {
 	Name        string      `wire:"1" hidden:"label"`
 	Description string      `wire:"2" hidden:"body"`
-	Category    CategoryID  `wire:"3"`
-	Type        RoomType    `wire:"4"`
-	Privacy     Privacy     `wire:"5"`
+	Category    CategoryID  `wire:"3" siem:"send"`
+	Type        RoomType    `wire:"4" siem:"send"`
+	Privacy     Privacy     `wire:"5" siem:"send"`
 	Invitations Invitations `wire:"6"`
 	AddIn       string      `wire:"7"`
-	Disabled    bool        `wire:"8"`
+	Disabled    bool        `wire:"8" siem:"send"`
 	Topic       string      `wire:"9" json:",omitempty" since:"v0.2" hidden:"body"`
 	// bytes that its files may have together; 0: no limit
 	FileQuota uint64 `wire:"10" json:",omitempty" since:"v0.2"`
@@ -103,38 +133,64 @@ const (
 
 // Access gives a principal exactly these roles in a room; zero removes all.
 type Access struct {
-	Principal Principal `wire:"1"`
-	Role      Role      `wire:"2"`
+	Principal Principal `wire:"1" siem:"send"`
+	Role      Role      `wire:"2" siem:"send"`
 }
 
 // RoomCreated creates the room Meta.Room.
+//
+//wiregen:kind 23
 type RoomCreated struct {
-	Info   RoomInfo `wire:"1"`
-	Access []Access `wire:"2"`
+	Info   RoomInfo `wire:"1" siem:"send"`
+	Access []Access `wire:"2" siem:"send"`
 
 	// The event gives the room another topic or description. Only events of format 0.3 say so.
 	NewTopic       bool `wire:"3" json:",omitempty" since:"v0.3"`
 	NewDescription bool `wire:"4" json:",omitempty" since:"v0.3"`
+}
+
+func (*RoomCreated) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: ContentRoom | ContentRoomText,
+		Body:  ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // RoomChanged replaces the fields of the room Meta.Room and sets the roles of the listed principals.
+//
+//wiregen:kind 24
 type RoomChanged struct {
-	Info   RoomInfo `wire:"1"`
-	Access []Access `wire:"2"`
+	Info   RoomInfo `wire:"1" siem:"send"`
+	Access []Access `wire:"2" siem:"send"`
 
 	// The event gives the room another topic or description. Only events of format 0.3 say so.
 	NewTopic       bool `wire:"3" json:",omitempty" since:"v0.3"`
 	NewDescription bool `wire:"4" json:",omitempty" since:"v0.3"`
 }
 
+func (*RoomChanged) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRooms, Content: ContentRoom | ContentRoomText,
+		Body:  ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
+}
+
 // RoomRemoved removes the room Meta.Room. Its messages stay in the log.
+//
+//wiregen:kind 25
 type RoomRemoved struct {
 	Name string `wire:"1" hidden:"label"`
 }
 
-func (*CategoryCreated) Kind() Kind { return KindCategoryCreated }
-func (*CategoryChanged) Kind() Kind { return KindCategoryChanged }
-func (*CategoryRemoved) Kind() Kind { return KindCategoryRemoved }
-func (*RoomCreated) Kind() Kind     { return KindRoomCreated }
-func (*RoomChanged) Kind() Kind     { return KindRoomChanged }
-func (*RoomRemoved) Kind() Kind     { return KindRoomRemoved }
+func (*RoomRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByAdmin, About: nobody, Topics: TopicRemovals | TopicRooms, Content: ContentRoom,
+		Body:  NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Removed the room “{{.Name}}” with all its messages",
+	}
+}

@@ -1,16 +1,36 @@
 package event
 
 // Joined opens a session. There is one for each user, endpoint, room and node.
+//
+//wiregen:kind 10
 type Joined struct {
 	Endpoint    Endpoint    `wire:"1"`
 	Incarnation Incarnation `wire:"2"`
 }
 
+func (*Joined) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: SentenceInCode,
+	}
+}
+
 // Parted ends a session.
+//
+//wiregen:kind 11
 type Parted struct {
 	Endpoint    Endpoint    `wire:"1"`
 	Incarnation Incarnation `wire:"2"`
 	Reason      PartReason  `wire:"3"`
+}
+
+func (*Parted) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.1", CausedBy: ByUser, About: nobody, Topics: TopicReads, Content: NoContent, Body: NoBody,
+		Reads: Yes, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: "Went out of the room",
+	}
 }
 
 // PartReason says why a session ended.
@@ -28,6 +48,3 @@ const (
 	PartNodeStopped PartReason = "node_stopped"
 	PartSignedOut   PartReason = "signed_out" // the sign-in has ended
 )
-
-func (*Joined) Kind() Kind { return KindJoined }
-func (*Parted) Kind() Kind { return KindParted }

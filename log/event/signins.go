@@ -21,25 +21,47 @@ const (
 // A sign-in ends with SignedOut, and without an event of its own when it expires, when its account gets a password or is
 // removed, and when the account or a policy takes persistent chat from the user. One by SIP also ends with the incarnation of
 // the node Meta.Node.
+//
+//wiregen:kind 100
 type SignedIn struct {
-	SignIn SignInID `wire:"1"`
-	Door   Door     `wire:"2"`
+	SignIn SignInID `wire:"1" siem:"send"`
+	Door   Door     `wire:"2" siem:"send"`
 	// of SIP, with the transport, as in "digest/udp": digest, ntlm, kerberos, asserted:FRONT-END, or none on a listener
 	// without challenges. At other doors bind, kerberos or empty
-	Scheme   string   `wire:"3"`
-	Endpoint Endpoint `wire:"4"`     // that its joins, posts and reads have
-	ForRoom  RoomID   `wire:"5"`     // of a token
-	SHA256   []byte   `wire:"6"`     // of the secret in a cookie or token, which is random and is stored nowhere
-	Expires  Time     `wire:"7"`     // 0: never
-	Address  string   `wirebody:"1"` // body: the client's network address
-	Client   string   `wirebody:"2"` // body: the user agent
+	Scheme   string   `wire:"3" siem:"send"`
+	Endpoint Endpoint `wire:"4"`             // that its joins, posts and reads have
+	ForRoom  RoomID   `wire:"5" siem:"send"` // of a token
+	// of the secret in a cookie or token, which is random and is stored nowhere
+	SHA256  []byte `wire:"6"`
+	Expires Time   `wire:"7" siem:"send"`     // 0: never
+	Address string `wirebody:"1" siem:"send"` // body: the client's network address
+	Client  string `wirebody:"2"`             // body: the user agent
+}
+
+func (*SignedIn) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
 }
 
 // SignedOut ends a sign-in of User.
+//
+//wiregen:kind 101
 type SignedOut struct {
-	User   Principal     `wire:"1"`
-	SignIn SignInID      `wire:"2"` // empty: all
-	Reason SignOutReason `wire:"3"`
+	User   Principal     `wire:"1" siem:"send"`
+	SignIn SignInID      `wire:"2" siem:"send"` // empty: all
+	Reason SignOutReason `wire:"3" siem:"send"`
+}
+
+func (*SignedOut) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Signed out {{name .User}}",
+		About: about(func(e *SignedOut) Principal { return e.User }),
+	}
 }
 
 // SignOutReason says why a sign-in has ended.
@@ -54,20 +76,36 @@ const (
 )
 
 // SignInsRefused sums up the sign-ins that the node Meta.Node has refused since its last event of this kind.
+//
+//wiregen:kind 102
 type SignInsRefused struct {
-	Count    uint64     `wire:"1"`
-	First    Time       `wire:"2"`     // by the node's clock
-	Last     Time       `wire:"3"`     // by the node's clock
-	Attempts []Attempts `wirebody:"1"` // body: their counts add up to Count
+	Count    uint64     `wire:"1" siem:"send"`
+	First    Time       `wire:"2" siem:"send"`     // by the node's clock
+	Last     Time       `wire:"3" siem:"send"`     // by the node's clock
+	Attempts []Attempts `wirebody:"1" siem:"send"` // body: their counts add up to Count
+}
+
+func (*SignInsRefused) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByNode, Topics: NoTopic, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+		About: func(e Event) (people []Principal) {
+			for _, attempts := range e.(*SignInsRefused).Attempts {
+				people = append(people, attempts.User)
+			}
+			return people
+		},
+	}
 }
 
 // Attempts counts refused sign-ins that are alike.
 type Attempts struct {
-	User    Principal `wire:"1"` // empty: the name was no account, or there were too many accounts to list
-	Door    Door      `wire:"2"`
-	Cause   Cause     `wire:"3"`
-	Address string    `wire:"4"` // of the client; empty: there were too many to list
-	Count   uint64    `wire:"5"`
+	User    Principal `wire:"1" siem:"send"` // empty: the name was no account, or there were too many accounts to list
+	Door    Door      `wire:"2" siem:"send"`
+	Cause   Cause     `wire:"3" siem:"send"`
+	Address string    `wire:"4" siem:"send"` // of the client; empty: there were too many to list
+	Count   uint64    `wire:"5" siem:"send"`
 }
 
 // Cause says why a sign-in was refused.
@@ -85,31 +123,54 @@ const (
 )
 
 // AccountBound says who alone can sign in to an account through OpenID Connect.
+//
+//wiregen:kind 103
 type AccountBound struct {
-	User    Principal `wire:"1"`
+	User    Principal `wire:"1" siem:"send"`
 	Issuer  string    `wirebody:"1"`
 	Subject string    `wirebody:"2"`
 }
 
+func (*AccountBound) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByUser, About: nobody, Topics: NoTopic, Content: NoContent, Body: KeptBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}
+
 // AccountUnbound undoes AccountBound. The next sign-in through OpenID Connect binds the account again.
+//
+//wiregen:kind 104
 type AccountUnbound struct {
-	User Principal `wire:"1"`
+	User Principal `wire:"1" siem:"send"`
+}
+
+func (*AccountUnbound) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicPeople, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Untied the account {{.User.Address}} from its identity at the sign-in service",
+		About: about(func(e *AccountUnbound) Principal { return e.User }),
+	}
 }
 
 // PasswordLinkIssued says that whoever has a link may set the password of User. The link replaces an earlier one, and ends as a
 // sign-in does, so it works once.
+//
+//wiregen:kind 153
 type PasswordLinkIssued struct {
-	User    Principal `wire:"1"`
+	User    Principal `wire:"1" siem:"send"`
 	SignIn  SignInID  `wire:"2"`
 	SHA256  []byte    `wire:"3"` // of the secret in the link, which is random and is stored nowhere
-	Expires Time      `wire:"4"`
+	Expires Time      `wire:"4" siem:"send"`
 }
 
-// Kind implements Event.
-func (*PasswordLinkIssued) Kind() Kind { return KindPasswordLinkIssued }
-
-func (*SignedIn) Kind() Kind       { return KindSignedIn }
-func (*SignedOut) Kind() Kind      { return KindSignedOut }
-func (*SignInsRefused) Kind() Kind { return KindSignInsRefused }
-func (*AccountBound) Kind() Kind   { return KindAccountBound }
-func (*AccountUnbound) Kind() Kind { return KindAccountUnbound }
+func (*PasswordLinkIssued) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Made a link that sets the password of {{.User.Address}}",
+		About: about(func(e *PasswordLinkIssued) Principal { return e.User }),
+	}
+}

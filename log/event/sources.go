@@ -52,24 +52,50 @@ type DirectoryMark struct {
 }
 
 // DirectorySet adds a directory, or replaces its fields and its password.
+//
+//wiregen:kind 140
 type DirectorySet struct {
-	Directory string        `wire:"1" hidden:"label"`
+	Directory string        `wire:"1" hidden:"label" siem:"send"`
 	Info      DirectoryInfo `wire:"2"`
 	Secret    Secret        `wirebody:"inline"` // body
 }
 
+func (*DirectorySet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: ErasableSecret,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Set up or changed the directory “{{.Directory}}”",
+	}
+}
+
 // DirectoryRemoved removes a directory. Its accounts, groups and units stay as they are.
+//
+//wiregen:kind 141
 type DirectoryRemoved struct {
-	Directory string `wire:"1" hidden:"label"`
+	Directory string `wire:"1" hidden:"label" siem:"send"`
+}
+
+func (*DirectoryRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Removed the directory “{{.Directory}}”",
+	}
 }
 
 // DirectorySynced stands before changes that follow from a read of a directory. A large run has several.
+//
+//wiregen:kind 142
 type DirectorySynced struct {
-	Directory string        `wire:"1" hidden:"label"`
+	Directory string        `wire:"1" hidden:"label" siem:"send"`
 	Mark      DirectoryMark `wire:"2" hidden:"label"`
-	Confirmed bool          `wire:"3"` // the run had stopped and asked, and Meta.By let it go on
+	Confirmed bool          `wire:"3" siem:"send"` // the run had stopped and asked, and Meta.By let it go on
 }
 
-func (*DirectorySet) Kind() Kind     { return KindDirectorySet }
-func (*DirectoryRemoved) Kind() Kind { return KindDirectoryRemoved }
-func (*DirectorySynced) Kind() Kind  { return KindDirectorySynced }
+func (*DirectorySynced) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceFromName,
+	}
+}

@@ -15,59 +15,119 @@ const (
 
 // WallInfo has the fields of a wall. Only Exempt can change.
 type WallInfo struct {
-	Name   string    `wire:"1" hidden:"label"`
-	A, B   Principal `wire:"2,3"` // an account, a group, a unit or a domain. An account is followed to a new address
-	Exempt []RoomID  `wire:"4"`   // rooms that both sides may read, ascending
+	Name string `wire:"1" hidden:"label" siem:"send"`
+	// an account, a group, a unit or a domain. An account is followed to a new address
+	A, B   Principal `wire:"2,3" siem:"send"`
+	Exempt []RoomID  `wire:"4" siem:"send"` // rooms that both sides may read, ascending
 }
 
 // WallSet puts up a wall, or replaces its exemptions.
+//
+//wiregen:kind 160
 type WallSet struct {
-	Wall WallID   `wire:"1"`
-	Info WallInfo `wire:"2"`
+	Wall WallID   `wire:"1" siem:"send"`
+	Info WallInfo `wire:"2" siem:"send"`
+}
+
+func (*WallSet) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicWalls, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // WallRemoved takes a wall down. Its rooms belong to no side any more.
+//
+//wiregen:kind 161
 type WallRemoved struct {
-	Wall WallID `wire:"1"`
-	Name string `wire:"2" hidden:"label"`
+	Wall WallID `wire:"1" siem:"send"`
+	Name string `wire:"2" hidden:"label" siem:"send"`
+}
+
+func (*WallRemoved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicWalls, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: Yes,
+		SecurityEvent: Yes, Sentence: "Removed the wall “{{.Name}}”",
+	}
 }
 
 // Claim gives rooms to a side of a wall, or freezes them.
 type Claim struct {
-	Wall  WallID   `wire:"1"`
-	Side  Side     `wire:"2"`
-	Rooms []RoomID `wire:"3"`
+	Wall  WallID   `wire:"1" siem:"send"`
+	Side  Side     `wire:"2" siem:"send"`
+	Rooms []RoomID `wire:"3" siem:"send"`
 }
 
 // RoomsSided says which side of a wall rooms belong to from now on. Meta.Room is set if it is about one room.
+//
+//wiregen:kind 162
 type RoomsSided struct {
-	Claims []Claim `wire:"1"`
-	Chosen bool    `wire:"2"` // an administrator has decided about frozen rooms
+	Claims []Claim `wire:"1" siem:"send"`
+	Chosen bool    `wire:"2" siem:"send"` // an administrator has decided about frozen rooms
+}
+
+func (*RoomsSided) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, About: nobody, Topics: TopicWalls, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: SentenceInCode,
+	}
 }
 
 // CrossingAsked applies for letting a person into the room Meta.Room, through the walls that keep them out.
+//
+//wiregen:kind 163
 type CrossingAsked struct {
-	User   Principal `wire:"1"`
-	Walls  []WallID  `wire:"2"`
-	Until  Time      `wire:"3"`
+	User   Principal `wire:"1" siem:"send"`
+	Walls  []WallID  `wire:"2" siem:"send"`
+	Until  Time      `wire:"3" siem:"send"`
 	Reason string    `wire:"4" hidden:"body"`
 }
 
+func (*CrossingAsked) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicWalls, Content: NoContent, Body: ErasableBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Applied for {{name .User}} to cross a wall until {{minute .Until}}",
+		Reason: "{{.Reason}}",
+		About:  about(func(e *CrossingAsked) Principal { return e.User }),
+	}
+}
+
 // CrossingApproved lets the person of a CrossingAsked into the room Meta.Room.
+//
+//wiregen:kind 164
 type CrossingApproved struct {
-	User      Principal `wire:"1"`
-	GivesRole bool      `wire:"2"` // the person becomes a member for the time of the crossing
+	User      Principal `wire:"1" siem:"send"`
+	GivesRole bool      `wire:"2" siem:"send"` // the person becomes a member for the time of the crossing
+}
+
+func (*CrossingApproved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicWalls, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes, Sentence: "Approved the crossing of {{name .User}}",
+		About: about(func(e *CrossingApproved) Principal { return e.User }),
+	}
 }
 
 // CrossingEnded ends a crossing into the room Meta.Room, or the application for it.
+//
+//wiregen:kind 165
 type CrossingEnded struct {
-	User    Principal `wire:"1"`
-	Expired bool      `wire:"2"` // its time is over; else an administrator has ended it
+	User    Principal `wire:"1" siem:"send"`
+	Expired bool      `wire:"2" siem:"send"` // its time is over; else an administrator has ended it
 }
 
-func (*WallSet) Kind() Kind          { return KindWallSet }
-func (*WallRemoved) Kind() Kind      { return KindWallRemoved }
-func (*RoomsSided) Kind() Kind       { return KindRoomsSided }
-func (*CrossingAsked) Kind() Kind    { return KindCrossingAsked }
-func (*CrossingApproved) Kind() Kind { return KindCrossingApproved }
-func (*CrossingEnded) Kind() Kind    { return KindCrossingEnded }
+func (*CrossingEnded) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.3", CausedBy: ByAdmin, Topics: TopicWalls, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: Yes, MayNeedApproval: No,
+		SecurityEvent: Yes,
+		Sentence: "Ended the crossing of {{name .User}}, " +
+			"{{if .Expired}}whose time was over{{else}}or the application for it{{end}}",
+		About: about(func(e *CrossingEnded) Principal { return e.User }),
+	}
+}

@@ -274,22 +274,10 @@ func TestGuardedChanges(t *testing.T) {
 	}
 }
 
-// harmless are the kinds of events that can neither erase anything, nor end what keeps or archives it, nor make a second person.
-const harmless = `pool_formed node_started node_lost joined parted posted history_read message_searched file_uploaded file_downloaded invited
-	invitations_read add_in_created add_in_changed add_in_removed former_address_imported
-	group_created unit_created unit_removed
-	setting_published setting_removed
-	admin_read token_revoked message_imported admin_refused reason_given messages_shown feed_claimed
-	feed_cut feed_receipt feed_resumed
-	policy_set policy_removed policy_granted configuration_set configuration_removed compliance_set compliance_removed endpoint_set endpoint_removed
-	active_servers_set pool_placed signing_key_rotated pool_recovered format_raised command_key_set voters_chosen signed_in signed_out sign_ins_refused
-	account_bound marked preferences_set directory_removed directory_synced reacted pinned messages_hidden approval_asked approval_given approval_dropped
-	factor_added factor_removed factor_used factor_refused push_subscribed
-	rooms_sided crossing_asked crossing_approved crossing_ended`
-
-// Commands are judged by their events, so a new way to erase has a new kind. It must be in guardedChanges, or be declared harmless.
+// Commands are judged by their events, so a new way to erase has a new kind. It must be in guardedChanges
+// exactly if it has the trait MayNeedApproval.
 func TestEveryKindIsJudged(t *testing.T) {
-	judged := append(strings.Fields(harmless), event.KindFilesRemoved.String()) // only the pool itself gives that command
+	judged := map[event.Kind]bool{}
 	for _, c := range slices.Concat(guardedChanges, coverageChanges) {
 		o := newOffice(t)
 		d, _ := Decide(o.s, Request{Origin: admin, Command: c.make(o)}, o.env())
@@ -297,13 +285,15 @@ func TestEveryKindIsJudged(t *testing.T) {
 			trial := &decider{s: o.s, env: o.env(), Origin: o.ann}
 			if losses, _ := trial.coverageLosses(d.Events[i : i+1]); len(losses) > 0 ||
 				trial.guarded(&d.Events[i]) != "" {
-				judged = append(judged, d.Events[i].Event.Kind().String())
+				judged[d.Events[i].Event.Kind()] = true
 			}
 		}
 	}
-	for k := range event.Kind(1024) {
-		if event.New(k) != nil && !slices.Contains(judged, k.String()) {
-			t.Errorf("%s is neither harmless nor guarded: decide whether it needs a second administrator (guarded.go)", k)
+	for _, k := range event.Kinds() {
+		if declared := k.Traits().MayNeedApproval == event.Yes; declared && !judged[k] {
+			t.Errorf("%s has MayNeedApproval: Yes. Judge it in guarded.go, and add an example to guardedChanges", k)
+		} else if !declared && judged[k] {
+			t.Errorf("%s can need an approval, so it must have MayNeedApproval: Yes", k)
 		}
 	}
 	if RightOf(&RemoveFiles{}).Admin != roles.PoolItself {

@@ -158,12 +158,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 	case *event.FilesRemoved:
 		s.filesRemoved(e, v, save)
 		return nil
-	case *event.FileDownloaded, *event.MessageSearched, *event.AdminRead, *event.AdminRefused, *event.ReasonGiven, *event.MessagesShown:
-		return nil
 	case *event.ApprovalsSet, *event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped:
 		return s.foldApproval(e, save)
-	case *event.TextsErased:
-		return nil
 	case *event.MessageImported:
 		return s.messageImported(e, v, save)
 	case *event.MessagesRemoved:
@@ -174,6 +170,9 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.messagesPurged(e, v, save)
 	case *event.Invited, *event.InvitationsRead:
 		return s.foldInvitations(e, save)
+	}
+	if e.Kind().Traits().ChangesState == event.No {
+		return nil
 	}
 	if known, err := s.foldPool(e, save); known || err != nil {
 		return err

@@ -75,7 +75,7 @@ type Unerased struct {
 
 // erases reports whether events of a kind have texts erased.
 func erases(k event.Kind) bool {
-	return k == event.KindMessagesRemoved || k == event.KindMessagesPurged || k == event.KindTextsErased
+	return k.Traits().Erases == event.Yes
 }
 
 // same reports whether two marks are the same position of the same history.

@@ -97,9 +97,15 @@ var sentTexts = strings.Fields(`
 
 func TestNoTextOrSecretOfAnyKindIsSent(t *testing.T) {
 	planted := regexp.MustCompile(`PLANTED:([\w.]+)`)
-	types, sent := map[string]bool{}, map[string]bool{}
+	sent := map[string]bool{}
 	for _, e := range everyKind() {
-		plant(reflect.ValueOf(e).Elem(), "", func(typ reflect.Type) { types[typ.Name()] = true })
+		plant(reflect.ValueOf(e).Elem(), "", func(typ reflect.Type) {
+			for field := range typ.Fields() {
+				if tag, ok := field.Tag.Lookup("siem"); ok && tag != "send" {
+					t.Errorf(`%s.%s has the tag siem:%q instead of siem:"send"`, typ, field.Name, tag)
+				}
+			}
+		})
 		message := formatted(t, e)
 		if r := parse(t, message); r.Kind != e.Kind().String() {
 			t.Errorf("the kind is not %s: %s", e.Kind(), message)
@@ -117,11 +123,6 @@ func TestNoTextOrSecretOfAnyKindIsSent(t *testing.T) {
 	for _, field := range sentTexts {
 		if !sent[field] {
 			t.Errorf("%s is not sent", field)
-		}
-	}
-	for name := range sentFields {
-		if !types[name] {
-			t.Errorf("sentFields has %s, which no event has", name)
 		}
 	}
 }

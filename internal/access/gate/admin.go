@@ -98,13 +98,10 @@ func (x *Inspection) ShowUpTo(ctx context.Context, last event.Offset) error {
 
 // hasContent reports whether an event has something of a message, or the name, topic or members of a room.
 func hasContent(e *event.Envelope) bool {
-	switch v := e.Event.(type) {
-	case *event.Posted, *event.MessageImported, *event.FileUploaded, *event.Reacted:
-		return true
-	case *event.RoomCreated, *event.RoomChanged, *event.RoomRemoved:
-		return true
-	case *event.MessagesRemoved:
-		return v.Replaced
+	if removal, ok := e.Event.(*event.MessagesRemoved); ok {
+		return removal.Replaced
 	}
-	return false
+	// Not ContentSearch: the record of a read has that, so each record would call for the next one.
+	const shown = event.ContentMessage | event.ContentAttachment | event.ContentRoom | event.ContentRoomText
+	return e.Kind().Traits().Content.Has(shown)
 }

@@ -52,36 +52,29 @@ func (p *DeedPage) add(deed Deed, e *event.Envelope) {
 	p.anyRoom = p.anyRoom || quotes && len(rooms) == 0
 }
 
-// Topics are the kinds of events by what they are about. Those of "reads" are everybody's; of the others, those of administrators count.
-var Topics = map[string][]event.Kind{
-	"looks":     {event.KindAdminRead},
-	"refusals":  {event.KindAdminRefused},
-	"holds":     {event.KindHoldSet, event.KindHoldReleased},
-	"removals":  {event.KindMessagesRemoved, event.KindMessagesHidden, event.KindMessagesPurged, event.KindRoomRemoved},
-	"rooms":     {event.KindRoomCreated, event.KindRoomChanged, event.KindRoomRemoved, event.KindCategoryCreated, event.KindCategoryChanged, event.KindCategoryRemoved},
-	"roles":     {event.KindAdminChanged, event.KindTokenIssued, event.KindTokenRevoked, event.KindFactorRuleSet},
-	"archiving": {event.KindFeedSet, event.KindFeedRemoved, event.KindFeedPaused, event.KindFeedResumed, event.KindFeedReleased, event.KindComplianceSet, event.KindComplianceRemoved},
-	"walls":     {event.KindWallSet, event.KindWallRemoved, event.KindRoomsSided, event.KindCrossingAsked, event.KindCrossingApproved, event.KindCrossingEnded},
-	"approvals": {event.KindApprovalsSet, event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped},
-	"imports":   {event.KindMessageImported},
-	"reads":     {event.KindJoined, event.KindParted, event.KindHistoryRead, event.KindMessageSearched, event.KindFileDownloaded, event.KindAdminRead},
-
-	"people": {event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindUserRemoved,
-		event.KindGroupCreated, event.KindGroupChanged, event.KindGroupRemoved,
-		event.KindUnitCreated, event.KindUnitChanged, event.KindUnitRemoved,
-		event.KindPolicyGranted, event.KindAccountUnbound, event.KindSignedOut, event.KindFactorsReset},
+// topics are the filters of the activity list, by their names in the API. Under "reads" everybody's events count; under
+// the others, those of administrators.
+var topics = map[string]event.Topics{
+	"looks": event.TopicLooks, "refusals": event.TopicRefusals, "holds": event.TopicHolds,
+	"removals": event.TopicRemovals, "rooms": event.TopicRooms, "roles": event.TopicRoles,
+	"archiving": event.TopicArchiving, "walls": event.TopicWalls, "approvals": event.TopicApprovals,
+	"imports": event.TopicImports, "reads": event.TopicReads, "people": event.TopicPeople,
 }
 
-// TopicNames returns the keys of Topics, sorted.
-func TopicNames() []string { return slices.Sorted(maps.Keys(Topics)) }
+// TopicNames returns the names of the topics, sorted.
+func TopicNames() []string { return slices.Sorted(maps.Keys(topics)) }
 
-// notDeeds are the kinds that the list of everything leaves out: parts of other deeds, and imported messages, which are too many.
-var notDeeds = []event.Kind{event.KindReasonGiven, event.KindMessagesShown, event.KindTextsErased, event.KindMessageImported, event.KindInvited, event.KindFilesRemoved}
-
-// ofUsers are the kinds of events that an administrator with an account causes as any user does.
-var ofUsers = []string{"joined", "parted", "posted", "history_read", "message_searched", "file_uploaded", "file_downloaded", "invitations_read", "marked",
-	"setting_published", "setting_removed", "signed_in", "account_bound", "reacted", "pinned", "preferences_set",
-	"factor_added", "factor_removed", "factor_used", "factor_refused", "push_subscribed"}
+// kindsOf returns the kinds of a topic. Without a topic it returns all but parts of other events, and messages, which
+// are too many.
+func kindsOf(topic string) []event.Kind {
+	if topic != "" {
+		return event.KindsWith(func(t event.KindTraits) bool { return t.Topics.Has(topics[topic]) })
+	}
+	return slices.DeleteFunc(event.Kinds(), func(k event.Kind) bool {
+		cause := k.Traits().CausedBy
+		return cause == event.ByOtherEvent || cause == event.ByImport || k == event.KindPosted
+	})
+}
 
 // Inquiry selects deeds. Empty fields do not restrict it.
 type Inquiry struct {
@@ -154,7 +147,8 @@ func (d *Desk) Activity(ctx context.Context, q Inquiry, n int) (*DeedPage, error
 
 // alike reports whether two events are one deed: of one command, or of one import.
 func alike(a, b *event.Envelope) bool {
-	return a.By == b.By && a.Kind() == b.Kind() && (a.Command == b.Command && a.Index == b.Index && !slices.Contains(Topics["reads"], a.Kind()) ||
+	isRead := a.Kind().Traits().Topics.Has(event.TopicReads)
+	return a.By == b.By && a.Kind() == b.Kind() && (a.Command == b.Command && a.Index == b.Index && !isRead ||
 		a.Kind() == event.KindMessageImported && a.Room == b.Room)
 }
 
@@ -169,7 +163,8 @@ type deedFilter struct {
 }
 
 func (d *Desk) filterOf(ctx context.Context, q Inquiry) (*deedFilter, error) {
-	f := &deedFilter{Inquiry: q, d: d, people: d.State.People().Find(q.People...), roles: map[event.Principal][]event.Offset{}, kinds: Topics[q.Topic]}
+	f := &deedFilter{Inquiry: q, d: d, people: d.State.People().Find(q.People...), kinds: kindsOf(q.Topic),
+		roles: map[event.Principal][]event.Offset{}}
 	needed := []auditindex.All{{auditindex.Kinds(event.KindAdminChanged)}}
 	if q.Room != "" {
 		needed = append(needed, auditindex.All{auditindex.Rooms(q.Room), auditindex.Kinds(event.KindRoomCreated)})
@@ -195,11 +190,6 @@ func (f *deedFilter) questions() []auditindex.All {
 		who = append(auditindex.Admins(), auditindex.People(f.d.State.People().Find(slices.Collect(maps.Keys(f.roles))...).Addresses()...)...)
 	}
 	kinds := f.kinds
-	for k := range event.Kind(256) {
-		if f.Topic == "" && event.New(k) != nil && !slices.Contains(notDeeds, k) && k != event.KindPosted {
-			kinds = append(kinds, k)
-		}
-	}
 	if f.Room == "" {
 		return []auditindex.All{{who, auditindex.Kinds(kinds...)}}
 	}
@@ -211,13 +201,13 @@ func (f *deedFilter) has(e *event.Envelope) bool {
 	if !f.people.Allows(e.By, e.At) || isNode(e.By) {
 		return false
 	}
-	if f.Topic != "" && !slices.Contains(f.kinds, k) || f.Topic == "" && slices.Contains(notDeeds, k) {
+	if !slices.Contains(f.kinds, k) {
 		return false
 	}
 	if f.Topic == "reads" || strings.HasPrefix(string(e.By), "admin:") {
 		return true
 	}
-	if v, ok := e.Event.(*event.SignedOut); ok && v.User == e.By || slices.Contains(ofUsers, k.String()) {
+	if v, ok := e.Event.(*event.SignedOut); ok && v.User == e.By || k.Traits().CausedBy == event.ByUser {
 		return false
 	}
 	turns, _ := slices.BinarySearch(f.roles[f.d.actor(e.By, e.At).By], e.Offset)

@@ -197,6 +197,10 @@ func (a *admission) note(e *event.Envelope) {
 		people(v.User)
 	case *event.RoomCreated, *event.RoomRemoved:
 		a.everyone = a.everyone || e.Room == a.room
+	case *event.PoolFormed, *event.FormatRaised, *event.UnitCreated, *event.UnitRemoved, *event.CategoryCreated,
+		*event.CategoryRemoved, *event.CrossingAsked: // by themselves they let nobody in or out
+	default:
+		a.everyone = true
 	}
 }
 

@@ -39,7 +39,7 @@ func (t *teller) deed(ctx context.Context, e *event.Envelope) (Deed, error) {
 	case *event.RoomChanged:
 		out.What, err = t.ofRoomChange(ctx, e, v)
 	default:
-		out.What, out.Why = t.words(e)
+		out.What, out.Why, err = t.words(e)
 	}
 	// The reason of a hold names its matter, and a remark says why it was changed.
 	if err == nil && (out.Why == "" || e.Kind() == event.KindHoldSet) {
@@ -85,7 +85,7 @@ func quotesSearch(e *event.Envelope) bool {
 	case *event.AdminRead:
 		return v.Disclosed == nil || v.Disclosed.Words != ""
 	}
-	return e.Kind() == event.KindAdminRefused
+	return e.Kind().Traits().Content.Has(event.ContentSearch)
 }
 
 // room returns the name of a room, and its id if it still exists.
@@ -122,14 +122,12 @@ func (t *teller) names(list []event.Principal, at event.Time) string {
 	return strings.Join(out, ", ")
 }
 
-// words returns what an event says that somebody did, and the reason in it.
-func (t *teller) words(e *event.Envelope) (what, why string) {
+// composed is words for the kinds with event.SentenceInCode, apart from those that have to read the log.
+func (t *teller) composed(e *event.Envelope) (what, why string) {
 	name := func(p ...event.Principal) string { return t.names(p, e.At) }
 	switch v := e.Event.(type) {
 	case *event.Joined:
 		return "Came into the room" + map[bool]string{true: " with the token of a bot, to post or to listen"}[ofBot(v)], ""
-	case *event.Parted:
-		return "Went out of the room", ""
 	case *event.HistoryRead:
 		if v.Last == 0 {
 			return "Opened the history, and got no message", ""
@@ -140,12 +138,6 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 		return "Read the history: up to " + plain.Count(mostRead(v), "message"), ""
 	case *event.MessageSearched:
 		return "Searched" + sought(v.Query.Text, e.Erased) + ", and got " + plain.Count(v.Found, "message"), ""
-	case *event.FileDownloaded:
-		return "Downloaded a file" + map[bool]string{true: " of the type " + v.Extension}[v.Extension != ""], ""
-	case *event.MessageImported:
-		return "Imported a message", ""
-	case *event.AdminRefused:
-		return "Was refused: " + cmp.Or(v.Reason, v.What), ""
 	case *event.MessagesRemoved:
 		if v.Until != 0 {
 			return "Removed all messages up to " + minute(min(v.Until, e.At)), ""
@@ -154,117 +146,24 @@ func (t *teller) words(e *event.Envelope) (what, why string) {
 			return "Replaced the text of " + plain.Count(len(v.Messages), "message"), ""
 		}
 		return "Removed " + plain.Count(len(v.Messages), "message"), ""
-	case *event.MessagesHidden:
-		return "Hid " + plain.Count(len(v.Messages), "message") + " from users", ""
 	case *event.MessagesPurged:
 		return "Erased messages up to " + minute(min(v.Until, e.At)), ""
 	case *event.HoldSet:
 		return "Set the hold " + quoted(v.Hold) + " on the messages of " + cmp.Or(name(v.Info.Authors...), "everybody") + within(&v.Info), v.Info.Reason
-	case *event.HoldReleased:
-		return "Released the hold " + quoted(v.Hold), v.Reason
-	case *event.WallSet, *event.WallRemoved, *event.RoomsSided, *event.CrossingAsked, *event.CrossingApproved, *event.CrossingEnded:
-		return t.ofWalls(e)
+	case *event.WallSet, *event.RoomsSided:
+		return t.ofWalls(e), ""
 	case *event.RoomCreated:
 		return "Created the room " + quoted(v.Info.Name) + t.access(v.Access, e.At), ""
-	case *event.RoomRemoved:
-		return "Removed the room " + quoted(v.Name) + " with all its messages", ""
 	case *event.CategoryCreated:
 		return "Created the category " + quoted(v.Info.Name) + keeps(&v.Info), ""
 	case *event.CategoryChanged:
 		return "Changed the category " + quoted(v.Info.Name) + keeps(&v.Info), ""
-	case *event.UserCreated:
-		return "Created the account " + v.User.Address(), ""
-	case *event.UserChanged:
-		return "Changed the account " + v.User.Address() + map[bool]string{true: ", with a new password"}[v.Secret.Realm != ""] +
-			map[bool]string{false: ", which is disabled"}[v.Info.Enabled], ""
-	case *event.UserRenamed:
-		return "Changed the address " + v.User.Address() + " to " + v.To.Address(), ""
-	case *event.UserRemoved:
-		return "Removed the account " + v.User.Address(), ""
-	case *event.SignedOut:
-		return "Signed out " + name(v.User), ""
-	case *event.GroupCreated:
-		return "Created the group " + quoted(v.Info.Name), ""
 	case *event.GroupChanged:
 		return "Changed the group " + quoted(v.Info.Name) + clause("added", name(v.Added...)) + clause("took out", name(v.Removed...)), ""
-	case *event.GroupRemoved:
-		return "Removed the group " + quoted(v.Name), ""
-	case *event.PolicyGranted:
-		if v.Scope == "" {
-			return "Took their own policy from " + name(v.Users...), ""
-		}
-		return "Granted the policy " + quoted(v.Scope) + " to " + name(v.Users...), ""
-	case *event.PolicySet:
-		return "Set the policy " + quoted(v.Scope) + map[bool]string{false: ", which forbids chat", true: ", which allows chat"}[v.Info.Enabled], ""
-	case *event.PolicyRemoved:
-		return "Removed the policy " + quoted(v.Scope), ""
-	case *event.ConfigurationSet:
-		return "Set the limits for " + quoted(v.Scope), ""
-	case *event.ConfigurationRemoved:
-		return "Removed the limits for " + quoted(v.Scope), ""
-	case *event.PasswordLinkIssued:
-		return "Made a link that sets the password of " + v.User.Address(), ""
-	case *event.AccountUnbound:
-		return "Untied the account " + v.User.Address() + " from its identity at the sign-in service", ""
-	case *event.FactorsReset:
-		return "Reset the second factors of " + v.User.Address(), ""
-	case *event.FactorRuleSet:
-		if v.Required {
-			return "Required a second factor for all roles", ""
-		}
-		return "Stopped requiring a second factor for roles", ""
-	case *event.UnitCreated:
-		return "Created the unit " + quoted(v.Info.Name), ""
-	case *event.UnitChanged:
-		return "Changed the unit " + quoted(v.Info.Name), ""
-	case *event.UnitRemoved:
-		return "Removed the unit " + quoted(v.Name), ""
-	case *event.AddInCreated:
-		return "Created the add-in " + quoted(v.Info.Name) + " for " + v.Info.URL, ""
-	case *event.AddInChanged:
-		return "Changed the add-in " + quoted(v.Info.Name) + " for " + v.Info.URL, ""
-	case *event.AddInRemoved:
-		return "Removed the add-in " + quoted(v.Name), ""
-	case *event.DirectorySet:
-		return "Set up or changed the directory " + quoted(v.Directory), ""
-	case *event.DirectoryRemoved:
-		return "Removed the directory " + quoted(v.Directory), ""
-	case *event.CategoryRemoved:
-		return "Removed the category with the id " + string(v.Category), ""
-	case *event.TokenRevoked:
-		return "Revoked the token " + string(v.Token), ""
-	case *event.AdminChanged:
-		if len(v.Roles) == 0 {
-			return "Took all roles from " + name(v.Admin), ""
-		}
-		return "Gave " + name(v.Admin) + " the role " + strings.Join(v.Roles, " and "), ""
-	case *event.TokenIssued:
-		return "Issued a token for " + name(v.Admin), v.Description
-	case *event.FeedSet:
-		return "Set up or changed the feed " + quoted(v.Feed), ""
-	case *event.FeedRemoved:
-		return "Removed the feed " + quoted(v.Feed), ""
-	case *event.FeedPaused:
-		return "Paused the feed " + quoted(v.Feed), v.Reason
-	case *event.FeedResumed:
-		return "Resumed the feed " + quoted(v.Feed), ""
-	case *event.FeedReleased:
-		return "Released " + plain.Count(v.Mails, "refused mail") + " of the feed " + quoted(v.Feed), v.Reason
-	case *event.ApprovalsSet:
-		return "Turned approvals by a second administrator " + map[bool]string{false: "off", true: "on"}[v.On], ""
 	case *event.ApprovalAsked:
 		return fmt.Sprintf("Asked for approval, as request %d, to %s", e.Offset, strings.Join(v.What, "; ")), v.Reason
-	case *event.ApprovalGiven:
-		return fmt.Sprintf("Approved request %d of %s to %s", v.Approval, name(v.Applicant), strings.Join(v.What, "; ")), v.Reason
-	case *event.ApprovalDropped:
-		return fmt.Sprintf("Ended request %d of %s, as %s, to %s", v.Approval, name(v.Applicant), v.Outcome, strings.Join(v.What, "; ")), ""
-	case *event.SigningKeyRotated:
-		return "Replaced the key that signs the log", v.Reason
 	}
-	// The names of the other kinds say it: endpoint_set is "Set: endpoint".
-	parts := strings.Split(e.Kind().String(), "_")
-	verb := parts[len(parts)-1]
-	return strings.ToUpper(verb[:1]) + verb[1:] + ": " + strings.Join(parts[:len(parts)-1], " "), ""
+	return "", ""
 }
 
 // access says which roles in a room some people and groups have from an event on.

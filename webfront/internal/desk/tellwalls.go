@@ -2,7 +2,6 @@ package desk
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"parley/internal/auditindex"
@@ -18,7 +17,7 @@ type firstSet struct {
 
 // learnWalls reads the walls, if the words for an event need them.
 func (t *teller) learnWalls(ctx context.Context, e *event.Envelope) error {
-	if t.walls != nil || !slices.Contains(Topics["walls"], e.Kind()) {
+	if t.walls != nil || !e.Kind().Traits().Topics.Has(event.TopicWalls) {
 		return nil
 	}
 	t.walls = map[event.WallID]firstSet{}
@@ -30,18 +29,17 @@ func (t *teller) learnWalls(ctx context.Context, e *event.Envelope) error {
 	}, auditindex.All{auditindex.Kinds(event.KindWallSet)})
 }
 
-// ofWalls is words for the events of walls and crossings.
-func (t *teller) ofWalls(e *event.Envelope) (what, why string) {
+// ofWalls returns the sentence for an event that needs the walls.
+func (t *teller) ofWalls(e *event.Envelope) string {
 	name := func(p event.Principal) string { return t.names([]event.Principal{p}, e.At) }
 	switch v := e.Event.(type) {
 	case *event.WallSet:
 		exempt := ", with " + plain.Count(len(v.Info.Exempt), "exempt room")
 		if t.walls[v.Wall].at != e.Offset {
-			return "Changed the wall " + quoted(v.Info.Name) + exempt, ""
+			return "Changed the wall " + quoted(v.Info.Name) + exempt
 		}
-		return "Put up the wall " + quoted(v.Info.Name) + " between " + name(v.Info.A) + " and " + name(v.Info.B) + exempt, ""
-	case *event.WallRemoved:
-		return "Removed the wall " + quoted(v.Name), ""
+		return "Put up the wall " + quoted(v.Info.Name) +
+			" between " + name(v.Info.A) + " and " + name(v.Info.B) + exempt
 	case *event.RoomsSided:
 		var parts []string
 		for _, c := range v.Claims {
@@ -53,13 +51,7 @@ func (t *teller) ofWalls(e *event.Envelope) (what, why string) {
 			}
 			parts = append(parts, "the wall "+quoted(w.Name)+" "+part)
 		}
-		return map[bool]string{false: "By that, ", true: "Chose a side: "}[v.Chosen] + strings.Join(parts, "; "), ""
-	case *event.CrossingAsked:
-		return "Applied for " + name(v.User) + " to cross a wall until " + minute(v.Until), v.Reason
-	case *event.CrossingApproved:
-		return "Approved the crossing of " + name(v.User), ""
-	case *event.CrossingEnded:
-		return "Ended the crossing of " + name(v.User) + map[bool]string{false: ", or the application for it", true: ", whose time was over"}[v.Expired], ""
+		return map[bool]string{false: "By that, ", true: "Chose a side: "}[v.Chosen] + strings.Join(parts, "; ")
 	}
-	return "", ""
+	return ""
 }

@@ -92,19 +92,23 @@ func (l *Limiter) charge(o *chat.Origin, b int, n, now event.Time) error {
 
 // cost returns the budget that pays for a command, and how much.
 func cost(events []event.Draft) (budget int, n event.Time) {
-	switch events[0].Event.Kind() {
-	case event.KindPosted, event.KindFileUploaded, event.KindReacted, event.KindPinned:
-		return posts, 1
+	kind := events[0].Event.Kind()
+	switch kind {
 	case event.KindHistoryRead: // a read of scattered messages has an event for each range
 		return reads, event.Time(len(events))
-	case event.KindMessageSearched, event.KindFileDownloaded:
-		return reads, 1
 	case event.KindJoined:
 		return changes, event.Time(len(events))
 	case event.KindParted, event.KindSignedOut, event.KindSettingRemoved: // what has begun can always be ended
 		return changes, 0
 	case event.KindFactorRefused: // every wrong code must be counted; the pause after them limits their number
 		return changes, 0
+	}
+	traits := kind.Traits()
+	switch {
+	case traits.CausedBy == event.ByUser && traits.Writes == event.Yes:
+		return posts, 1
+	case traits.CausedBy == event.ByUser && traits.Reads == event.Yes:
+		return reads, 1
 	}
 	return changes, 1
 }
