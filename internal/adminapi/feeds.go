@@ -149,3 +149,10 @@ type CategoryGap struct {
 	Archive         string           `json:"archive" doc:"all_rooms; paused: only by paused feeds; some_rooms; none"`
 	KeepAtLeastDays uint64           `json:"keep_at_least_days" doc:"the minimum retention; 0: none"`
 }
+
+// FeedAdapter is an archive adapter that feeds can use.
+type FeedAdapter struct {
+	Name    string `json:"name"`
+	BuiltIn bool   `json:"built_in" doc:"false: a firm has added it to its own build of parley"`
+	Files   bool   `json:"files" doc:"it writes files, into a directory or a locked bucket"`
+}

@@ -208,6 +208,9 @@ type DirectoryChanges = adminapi.DirectoryChanges
 // FeedStatus is the status of a compliance feed, a line of `feed list --json`.
 type FeedStatus = adminapi.FeedStatus
 
+// FeedAdapter is an archive adapter that feeds can use.
+type FeedAdapter = adminapi.FeedAdapter
+
 // FeedDelivery is a receipt of a feed.
 type FeedDelivery = adminapi.FeedDelivery
 

@@ -22,6 +22,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/node"
 	"parley/app/internal/node/repeats"
+	"parley/compliance"
 	"parley/internal/adminapi"
 	"parley/internal/base/shortage"
 	"parley/internal/text/plain"
@@ -46,6 +47,7 @@ type app struct {
 	stdout, stderr io.Writer
 	environ        []string
 	open           openFunc
+	adapters       []compliance.Kind                        // besides the built-in ones
 	next           func(context.Context) (node.Next, error) // set by serve
 	log            *slog.Logger                             // takes warnings and hints while stderr is a log in JSON
 

@@ -82,8 +82,12 @@ func (a *app) feedSetCmd() *cobra.Command {
   parley feed set vault --adapter eml --option bucket=records --option lock=6y --option files=true`}
 	f.add(cmd)
 	f.addReason(cmd)
+	formats := "lyncxml, jsonl, csv, eml, smtp, actiance, external"
+	for _, kind := range a.adapters {
+		formats += ", " + kind.Name
+	}
 	cmd.Flags().StringVar(&adapter, "adapter", "", "`KIND` of adapter for a new feed, which determines the output "+
-		"format: lyncxml, jsonl, csv, eml, smtp, actiance, external; or syslog, for security events without messages")
+		"format: "+formats+"; or syslog, for security events without messages")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the adapter (docs/compliance.md lists the options of each adapter); can be repeated; NAME= removes the option")
 	cmd.Flags().StringSliceVar(&rooms, "room", nil, "deliver only events of these `ROOMS`; \"\" for all")
 	cmd.Flags().StringSliceVar(&categories, "category", nil, "deliver only events of rooms of these `CATEGORIES`; \"\" for all")

@@ -5,17 +5,27 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
+
+	"parley/app/internal/node/archives"
+	"parley/compliance"
 )
 
-// Main runs the command line of this process and returns its exit code.
-func Main() int {
+// Main runs the command line of this process and returns its exit code. adapters are the archive adapters that the
+// program has besides the built-in ones.
+func Main(adapters ...compliance.Kind) int {
+	if err := archives.CheckAdded(adapters); err != nil {
+		fmt.Fprintf(os.Stderr, "parley: this program was built with a wrong adapter: %v\n", err)
+		return exitFailed
+	}
 	// The first signal starts an orderly stop. The channel stays registered until the process ends, so a second
 	// signal has no effect.
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	a := &app{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, environ: os.Environ(), open: openNode}
+	a := &app{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, environ: os.Environ(), open: openNode,
+		adapters: adapters}
 	return a.run(ctx, os.Args[1:])
 }

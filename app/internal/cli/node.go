@@ -8,6 +8,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/heap"
 	"parley/app/internal/node"
+	"parley/compliance"
 )
 
 // runningNode is a node, as the command line uses it.
@@ -38,15 +39,15 @@ type runningNode interface {
 }
 
 // openFunc starts a node. It returns before the node is ready.
-type openFunc func(config.Config, *slog.Logger) (runningNode, error)
+type openFunc func(config.Config, *slog.Logger, ...compliance.Kind) (runningNode, error)
 
 // tuneHeap is for the whole process, which may run several nodes.
 var tuneHeap = sync.OnceFunc(func() { heap.Tune(context.Background()) })
 
 // openNode starts a node in this process.
-func openNode(c config.Config, logger *slog.Logger) (runningNode, error) {
+func openNode(c config.Config, logger *slog.Logger, adapters ...compliance.Kind) (runningNode, error) {
 	tuneHeap()
-	n, err := node.Open(c, logger)
+	n, err := node.Open(c, logger, adapters...)
 	if err != nil {
 		return nil, err // not n: a nil *node.Node in the interface would not be nil
 	}

@@ -16,6 +16,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/node"
+	"parley/compliance"
 )
 
 // watchedNode is a node that is ready when the test says so, and alive for as many looks as the test wants.
@@ -68,7 +69,7 @@ func TestNotify(t *testing.T) {
 	n := &watchedNode{ready: make(chan struct{}), done: make(chan struct{}), alive: make(chan bool), problems: make(chan []string)}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	a := &app{stdout: io.Discard, stderr: io.Discard, environ: env, open: func(config.Config, *slog.Logger) (runningNode, error) { return n, nil }}
+	a := &app{stdout: io.Discard, stderr: io.Discard, environ: env, open: opens(n, nil)}
 	ended := make(chan error)
 	go func() {
 		ended <- a.serve(ctx, []config.Config{{Node: "n1", Data: "/data", PoolURI: "sip:parley@x.test"}}, slog.New(slog.DiscardHandler), nil)
@@ -102,7 +103,7 @@ func TestNotify(t *testing.T) {
 
 // A node that cannot start because its disk is full says what to do.
 func TestFullDisk(t *testing.T) {
-	a := &app{stdout: io.Discard, stderr: io.Discard, open: func(config.Config, *slog.Logger) (runningNode, error) { return nil, syscall.ENOSPC }}
+	a := &app{stdout: io.Discard, stderr: io.Discard, open: opens(nil, syscall.ENOSPC)}
 	if err := a.serve(t.Context(), []config.Config{{Node: "n1"}}, slog.New(slog.DiscardHandler), nil); !errors.Is(err, syscall.ENOSPC) || !strings.Contains(err.Error(), "free space") {
 		t.Error(err)
 	}
@@ -111,7 +112,7 @@ func TestFullDisk(t *testing.T) {
 // A node that an administrator restarts ends with the exit code upon which the service manager starts it again.
 func TestRestartCode(t *testing.T) {
 	n := &watchedNode{ready: make(chan struct{}), done: make(chan struct{})}
-	a := &app{stdout: io.Discard, stderr: io.Discard, open: func(config.Config, *slog.Logger) (runningNode, error) { return n, nil }}
+	a := &app{stdout: io.Discard, stderr: io.Discard, open: opens(n, nil)}
 	ended := make(chan error)
 	go func() {
 		ended <- a.serve(t.Context(), []config.Config{{Node: "n1"}}, slog.New(slog.DiscardHandler), func(context.Context) { n.restart() })
@@ -124,4 +125,9 @@ func TestRestartCode(t *testing.T) {
 	if want := fmt.Sprintf("\nRestartForceExitStatus=%d\n", exitRestart); err != nil || !strings.Contains(string(unit), want) {
 		t.Errorf("%v, the unit lacks %s", err, want)
 	}
+}
+
+// opens returns an openFunc with a fixed result.
+func opens(n runningNode, err error) openFunc {
+	return func(config.Config, *slog.Logger, ...compliance.Kind) (runningNode, error) { return n, err }
 }

@@ -130,7 +130,7 @@ func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.L
 	}()
 	for _, c := range configs {
 		a.tell(manager, notify.Status("node %s opens %s", c.Node, c.Data))
-		n, err := a.open(c, logger.With("node", c.Node))
+		n, err := a.open(c, logger.With("node", c.Node), a.adapters...)
 		if err != nil {
 			return fmt.Errorf("start node %s: %w", c.Node, err)
 		}

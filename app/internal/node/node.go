@@ -36,6 +36,7 @@ import (
 	"parley/app/internal/node/tracing"
 	"parley/app/internal/node/views"
 	"parley/app/internal/pki"
+	"parley/compliance"
 	"parley/internal/access/lockout"
 	"parley/internal/access/signins"
 	"parley/internal/admission"
@@ -60,6 +61,7 @@ type Node struct {
 	id       event.NodeID
 	logger   *slog.Logger
 	registry *prometheus.Registry
+	adapters []compliance.Kind // besides the built-in ones
 
 	admission *admission.Queue
 	newest    atomic.Pointer[submitted] // the last request that was submitted

@@ -21,6 +21,7 @@ import (
 	"parley/app/internal/node/tracing"
 	"parley/app/internal/node/views"
 	"parley/app/internal/pki"
+	"parley/compliance"
 	"parley/internal/access/signins"
 	"parley/internal/admission"
 	"parley/internal/destination"
@@ -37,18 +38,19 @@ import (
 )
 
 // Open starts a node. It returns before the node is ready, because that needs a leader and so other nodes.
-func Open(cfg config.Config, logger *slog.Logger) (*Node, error) {
-	n, err := open(cfg, logger)
+// adapters are further archive adapters, which have passed archives.CheckAdded.
+func Open(cfg config.Config, logger *slog.Logger, adapters ...compliance.Kind) (*Node, error) {
+	n, err := open(cfg, logger, adapters)
 	if errors.Is(err, projections.ErrDamaged) {
 		logger.Warn("the projections of this node are damaged; it rebuilds them from the log", keyError, err)
-		return open(cfg, logger)
+		return open(cfg, logger, adapters)
 	}
 	return n, err
 }
 
-func open(cfg config.Config, logger *slog.Logger) (*Node, error) {
+func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind) (*Node, error) {
 	n := &Node{cfg: cfg, id: event.NodeID(cfg.Node), logger: logger, registry: prometheus.NewRegistry(),
-		raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
+		adapters: adapters, raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
 	n.proxies = proxies.New(proxies.Settings{TrustedProxies: cfg.Proxies(), ProxyProtocol: cfg.ProxyProtocol,
 		ForwardedHeader: cfg.ForwardedHeader}, logger)
 	n.browserMetrics = browser.NewMetrics()
@@ -162,6 +164,7 @@ func (n *Node) openReaders() error {
 	n.archives = &archives.Archives{Config: &n.cfg, Log: n.log, Views: n.views, Files: n.files, Pool: n.agent, Now: n.raft.Now, Logger: n.logger}
 	n.prover = &ediscovery.Prover{Node: n.id, Log: n.log, Index: n.views.Postings.Rows, Views: n.views, Base: n.views.Snapshots.Before, Receipts: n.views.Receipts.Rows,
 		Files: n.files, Keys: pki.KeyFile(n.cfg.SigningKey), Static: n.cfg.Feeds, Adapter: n.archives.Adapter, Spool: n.spool}
+	n.archives.Added = n.adapters
 	n.archives.Prove, n.archives.Destinations, n.archives.Members = n.prover.Zip, n.destinations, n.members.IDs
 	n.comparer = &compare.Comparer{Node: n.id, Data: n.cfg.Data, Log: n.log, Views: n.views, Others: n.members.Others, Ask: n.nodes.Digest, Logger: n.logger}
 	n.directories = &directories.Runner{Pool: n.admin(), Self: n.agent.Request(nil).Origin, Leads: n.agent.IsLeader, Vault: n.vault, Admission: n.admission,

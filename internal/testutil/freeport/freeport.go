@@ -21,9 +21,10 @@ type Range struct {
 
 // The ranges.
 var (
-	Program   = &Range{from: 26000, to: 32000, next: os.Getpid() * 40} // cmd/parley
+	Program   = &Range{from: 26000, to: 32000, next: os.Getpid() * 40} // app/internal/cli
 	Node      = &Range{from: 32100, to: 32700, next: os.Getpid() * 40} // app/internal/node
 	Packaging = &Range{from: 25500, to: 25900, next: os.Getpid() * 40} // cmd/packaging
+	OwnBuild  = &Range{from: 25900, to: 26000, next: os.Getpid() * 40} // app/e2e/ownbuild
 )
 
 // Ports returns the first of n consecutive free ports.

@@ -11,8 +11,8 @@ import { at, get, lines, Problem, send, some } from "./request.js";
 /** @param {string} time the end of a lock, which is midnight in UTC */
 export const lockDate = (time) => new Date(time).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" });
 
-/** @param {string[]} buckets @returns {import("./fields.js").Field[]} */
-const settings = (buckets) => [
+/** @param {string[]} buckets @param {string[]} added adapters of a firm's own build @returns {import("./fields.js").Field[]} */
+const settings = (buckets, added) => [
   { name: "name", label: "Name", required: true, help: "Of the feed, and of its folder in the bucket: letters, digits, dots and hyphens." },
   { name: "bucket", label: "Bucket", kind: "choice", choices: buckets.map((b) => [b, b]) },
   {
@@ -25,6 +25,7 @@ const settings = (buckets) => [
       ["csv", "CSV: a row for each act in a room"],
       ["lyncxml", "XML of Microsoft’s Persistent Chat"],
       ["actiance", "XML of Actiance (Smarsh)"],
+      ...added.map((name) => /** @type {[string, string]} */ ([name, name])),
     ],
   },
   { name: "lock", label: "Lock for", required: true, placeholder: "Such as: 6 years, 90 days", help: "Counted from each delivery." },
@@ -76,8 +77,11 @@ export async function newLockedFeed() {
     reload();
     return true;
   };
+  /** @type {{name: string, built_in: boolean, files: boolean}[]} */
+  const adapters = await get("/node/adapters");
+  const added = adapters.filter((a) => a.files && !a.built_in).map((a) => a.name);
   const values = { bucket: buckets[0], adapter: "eml", lock_mode: "compliance", files: true, from: "first" };
-  return formDialog(title, { fields: settings(buckets), values, submit: "Continue…", run });
+  return formDialog(title, { fields: settings(buckets, added), values, submit: "Continue…", run });
 }
 
 /** @param {any} f the feed */

@@ -79,6 +79,7 @@ var elsewhere = map[string]string{
 	"get /feeds/{}/proof": "feed prove", "get /feeds/{}/texts": "feed prove", "get /log/records": "feed prove", "get /checkpoint": "log checkpoint", "get /log/state": "log state",
 	"get /walls/{}/proof": "wall prove", "get /case/zip": "case export", "get /case/count": "none: the console counts before it downloads",
 	"get /feeds/{}/replay/zip": "feed replay, which writes a directory", "get /feeds/{}/proof/zip": "feed prove, which writes a directory",
+	"get /node/adapters":       "none: the console offers them",
 	"get /feeds/{}/deliveries": "feed deliveries", "get /feeds/{}/bucket": "feed prove", "get /locked-buckets": "none: the console offers them",
 	"get /node/keys": "none: nodes ask each other", "get /keys": "pool key list", "post /keys": "pool key rotate",
 	"get /upgrade": "pool upgrade status", "post /upgrade/finish": "pool upgrade finish",

@@ -4,35 +4,15 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"net"
 	"slices"
-	"strings"
 
 	"parley/app/internal/config"
-	"parley/app/internal/syslog"
 	"parley/compliance"
-	"parley/compliance/actiance"
-	"parley/compliance/csv"
-	"parley/compliance/eml"
-	"parley/compliance/external"
-	"parley/compliance/jsonl"
-	"parley/compliance/lyncxml"
 	"parley/internal/locked"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )
-
-// adapters has all adapters by name.
-var adapters = func() map[string]*compliance.Kind {
-	out := map[string]*compliance.Kind{}
-	for _, k := range []*compliance.Kind{
-		&lyncxml.Kind, &jsonl.Kind, &csv.Kind, &eml.Kind, &eml.SMTPKind, &actiance.Kind, &external.Kind, &syslog.Kind,
-	} {
-		out[k.Name] = k
-	}
-	return out
-}()
 
 // fromFile returns the settings of a feed in the configuration file.
 func fromFile(adapter, dir string) *event.FeedInfo {
@@ -41,9 +21,9 @@ func fromFile(adapter, dir string) *event.FeedInfo {
 
 // Adapter creates the adapter for a feed's settings. fs and dir are only set for a replay.
 func (a *Archives) Adapter(info *event.FeedInfo, fs compliance.FS, dir string) (compliance.Adapter, error) {
-	k := adapters[info.Adapter]
+	k := a.kind(info.Adapter)
 	if k == nil {
-		return nil, noAdapter(info.Adapter)
+		return nil, a.lacksAdapter(info.Adapter)
 	}
 	env := a.env()
 	env.FS, env.Dir = fs, dir
@@ -56,12 +36,6 @@ func (a *Archives) env() compliance.Env {
 		Node: a.Pool.Node(), Program: a.program, MailServer: a.mailServer, SyslogServer: a.syslogServer,
 	}
 }
-
-func noAdapter(name string) error {
-	return fmt.Errorf("there is no adapter %q; use one of %s", name, adapterNames())
-}
-
-func adapterNames() string { return strings.Join(slices.Sorted(maps.Keys(adapters)), ", ") }
 
 func (a *Archives) made(k *compliance.Kind, info *event.FeedInfo, env compliance.Env) (compliance.Adapter, error) {
 	o := compliance.OptionsOf(info)
@@ -85,6 +59,9 @@ func (a *Archives) made(k *compliance.Kind, info *event.FeedInfo, env compliance
 	}
 	if contents && env.FS == nil && !env.Check { // a replay has the files of the adapter only
 		i := slices.IndexFunc(info.Options, func(o event.FeedOption) bool { return o.Name == "dir" })
+		if i < 0 { // an added adapter may have a default
+			return nil, fmt.Errorf("adapter %s: option files needs the option dir", info.Adapter)
+		}
 		adapter = compliance.WithContents(adapter, compliance.OS{}, info.Options[i].Value, a.Pool.Node(), a.openContent)
 	}
 	return adapter, nil

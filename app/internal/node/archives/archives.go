@@ -41,6 +41,7 @@ type Archives struct {
 	Now    func() event.Time
 	Prove  func(ctx context.Context, w io.Writer, feed string, first, last event.Offset, before *chat.State) error // as in locked.Archive
 	Logger *slog.Logger
+	Added  []compliance.Kind // the adapters besides the built-in ones; they have passed CheckAdded
 
 	Destinations *destination.Guard
 	Members      func() []event.NodeID // the nodes of the pool; none: not known yet
@@ -62,9 +63,9 @@ func (a *Archives) Open(r prometheus.Registerer) error {
 		return err
 	}
 	cfg := compliance.FeedsConfig{Metrics: compliance.NewMetrics(), Make: func(cut, now *event.FeedInfo) (compliance.Adapter, error) {
-		k := adapters[cut.Adapter]
+		k := a.kind(cut.Adapter)
 		if k == nil {
-			return nil, fmt.Errorf("this version of parley has no adapter %q; install the version of the other nodes", cut.Adapter)
+			return nil, a.lacksAdapter(cut.Adapter)
 		}
 		movable := compliance.Kind{Targets: slices.Concat(k.Targets, locked.Options)}
 		info := movable.Effective(cut, now)
@@ -102,11 +103,11 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 		return fmt.Errorf("the time between two deliveries is %v; use 1m to 720h, or 0 to deliver events as they come", e)
 	}
 	if info.Adapter == "" {
-		return fmt.Errorf("a new feed needs an adapter; use one of %s", adapterNames())
+		return fmt.Errorf("a new feed needs an adapter; use one of %s", a.adapterNames())
 	}
-	k := adapters[info.Adapter]
+	k := a.kind(info.Adapter)
 	if k == nil {
-		return noAdapter(info.Adapter)
+		return fmt.Errorf("there is no adapter %q; use one of %s", info.Adapter, a.adapterNames())
 	}
 	env := a.env()
 	env.Check = true
@@ -192,7 +193,10 @@ func (a *Archives) Failing() error {
 		if s.State == compliance.StatePaused {
 			errs = append(errs, fmt.Errorf("feed %s is paused (%s) and archives nothing; `parley feed resume %[1]s` continues it", s.Feed, cmp.Or(s.Reason, "no reason given")))
 		}
-		if s.LastError != "" {
+		if fd, _ := a.Pool.State().Feed(s.Feed); fd.Configured() && a.kind(fd.Info.Adapter) == nil {
+			// Also if another node owns the feed: this one could not take over.
+			errs = append(errs, fmt.Errorf("feed %s: %w", s.Feed, a.lacksAdapter(fd.Info.Adapter)))
+		} else if s.LastError != "" {
 			errs = append(errs, fmt.Errorf("feed %s: %s", s.Feed, s.LastError))
 		}
 		if s.Refused != "" {

@@ -89,7 +89,8 @@ func TestTakeOver(t *testing.T) {
 			t.Fatal(err)
 		}
 		receipt := taken + event.Offset(r.IntN(int(w.Head()-taken)))
-		for name, kind := range adapters {
+		for _, kind := range builtIn {
+			name := kind.Name
 			if name == "smtp" || name == "external" || name == "syslog" {
 				continue // these adapters write no files
 			}

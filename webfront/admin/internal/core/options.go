@@ -171,6 +171,8 @@ type FeedOps struct {
 	ReplayRefused func(ctx context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error
 	// Remote asks another node for its status of the feeds.
 	Remote func(ctx context.Context, m adminapi.Member) ([]adminapi.FeedStatus, error)
+	// Adapters are those that the node has.
+	Adapters []adminapi.FeedAdapter
 	// Locked has the receipts of feeds, and their locked buckets.
 	Locked *locked.Archive
 }

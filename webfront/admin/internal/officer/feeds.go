@@ -23,6 +23,8 @@ import (
 func (a *API) feedRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/feeds", Right: roles.FeedRead, Summary: "Compliance feeds with the status on their owners", Out: []adminapi.FeedStatus{}, Handle: a.listFeeds},
+		{Method: "GET", Path: "/node/adapters", Right: roles.FeedRead, Out: []adminapi.FeedAdapter{},
+			Handle: a.listAdapters, Summary: "The archive adapters of the node that answers"},
 		{Method: "GET", Path: "/node/feeds", Right: roles.FeedRead, Nodes: true, Out: []adminapi.FeedStatus{}, Handle: a.listNodeFeeds,
 			Summary: "Compliance feeds with the status on the node that answers; other nodes may use it with their certificate"},
 		{Method: "GET", Path: "/feeds/{feed}", Right: roles.FeedRead, Summary: "One feed with its configuration", Out: adminapi.Feed{}, Handle: a.getFeed},
@@ -300,4 +302,8 @@ func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 		err = out.Add(adminapi.FeedFile{Ended: true})
 	}
 	return out.End(err)
+}
+
+func (a *API) listAdapters(w http.ResponseWriter, _ *http.Request) error {
+	return answer.JSON(w, http.StatusOK, append([]adminapi.FeedAdapter{}, a.FeedOps.Adapters...))
 }

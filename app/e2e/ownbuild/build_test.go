@@ -1,0 +1,84 @@
+package ownbuild
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+const checkout = "../../.."
+
+var (
+	requireBlock = regexp.MustCompile(`(?ms)^require \(.*?^\)\n`)
+	goSettings   = regexp.MustCompile(`(?m)^(go|godebug) .*$`)
+)
+
+func readFile(t *testing.T, elements ...string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(elements...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// fileOfManual returns the block of code that follows the name of a file in docs/extend.md.
+func fileOfManual(t *testing.T, name string) string {
+	t.Helper()
+	block := regexp.MustCompile("(?s)\n`" + regexp.QuoteMeta(name) + "`:\n\n```\\w*\n(.*?)```")
+	found := block.FindStringSubmatch(readFile(t, checkout, "docs/extend.md"))
+	if found == nil {
+		t.Fatalf("docs/extend.md does not show the file %s", name)
+	}
+	return found[1]
+}
+
+// The settings of Go in our go.mod have no effect in a firm's module, so the example must repeat them.
+func TestExampleHasOurGoSettings(t *testing.T) {
+	example := fileOfManual(t, "go.mod")
+	for _, setting := range goSettings.FindAllString(readFile(t, checkout, "go.mod"), -1) {
+		if !strings.Contains(example, setting+"\n") {
+			t.Errorf("the go.mod in docs/extend.md lacks %q", setting)
+		}
+	}
+}
+
+// buildExample builds the example of the manual without a network. It returns a directory with the firm's program
+// "chat", and with our programs "parley" and "parley-verify".
+func buildExample(t *testing.T) string {
+	t.Helper()
+	source, err := filepath.Abs(checkout)
+	if err != nil {
+		t.Fatal(err)
+	}
+	module, programs := t.TempDir(), t.TempDir()
+	// `go mod tidy` would need the network. It would add requirements and sums that the checkout has too.
+	requirements := strings.Join(requireBlock.FindAllString(readFile(t, source, "go.mod"), -1), "")
+	goMod := strings.Replace(fileOfManual(t, "go.mod"), "../parley", `"`+source+`"`, 1)
+	for name, text := range map[string]string{
+		"go.mod":  goMod + requirements,
+		"go.sum":  readFile(t, source, "go.sum"),
+		"main.go": fileOfManual(t, "main.go"),
+		// TestAdapterOfTheManual compares this file with docs/compliance.md.
+		"lines/lines.go": readFile(t, source, "internal/testutil/released/testdata/lines02/lines.go"),
+	} {
+		file := filepath.Join(module, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o750); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	build := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-o", programs,
+		".", "parley/cmd/parley", "parley/cmd/parley-verify")
+	build.Dir = module
+	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOPROXY=off", "GOWORK=off")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the example: %v\n%s", err, out)
+	}
+	return programs
+}
