@@ -52,7 +52,8 @@ func (c *client) authenticate(m *flow.Message, st *chat.State, user event.Princi
 		c.front.cfg.SignIns.Refused(event.DoorSIP, cause, user, remote)
 	}
 	if ignored != "" {
-		c.front.warnings.assertion.say(c.front.log, "P-Asserted-Identity is ignored", c.conn.Remote().String(), ignored)
+		c.front.warnAboutPeer(&c.front.warnings.assertion, "P-Asserted-Identity is ignored",
+			c.conn.Remote().String(), ignored)
 		if a.Code == 0 {
 			a.Code, a.Text = 4015, "P-Asserted-Identity is ignored: "+ignored
 		}

@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"parley/internal/admission"
 	"parley/log/event"
 	"parley/sipfront/commands"
@@ -40,7 +42,7 @@ type client struct {
 	plain    map[event.RoomID]*dialog // dialogs of an ordinary client, by room
 	signin   signin.Flow
 	failures int // number of wrong passwords
-	bucket   *bucket
+	bucket   *rate.Limiter
 	work     *readers   // see after
 	proxy    *proxyName // of the flow, in its first client; nil: it has shown none
 

@@ -60,10 +60,9 @@ func (c *client) withinShare(m *flow.Message) bool {
 	if !c.shared() || m.Is("BYE") {
 		return true
 	}
-	if c.bucket.take(time.Now()) >= 0 && (c.work == nil || c.work.waiting() < 2*c.front.cfg.InFlight) {
+	if (c.work == nil || c.work.waiting() < 2*c.front.cfg.InFlight) && c.bucket.Allow() { // a refusal is not charged
 		return true
 	}
-	c.bucket.left++ // a refusal is not charged
 	c.tooMuch(m, "flow_rate", "Too many requests")
 	return false
 }

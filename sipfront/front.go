@@ -26,6 +26,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
 
 	"parley/internal/base/shortage"
 	"parley/log/event"
@@ -62,7 +63,7 @@ type Front struct {
 	ledger    *ledger
 	signIns   signIns
 	farewells farewells
-	warnings  struct{ certificate, assertion, call warning }
+	warnings  struct{ certificate, assertion, call rate.Sometimes }
 	reader    readers
 	desk      commands.Desk
 
@@ -108,6 +109,9 @@ func New(cfg Config, b Backend) (*Front, error) {
 	f.farewells.waiting, f.farewells.newest = map[proxyName]farewell{}, map[proxyName]*flow.Conn{}
 	f.desk = commands.Desk{Pool: b, Files: cfg.Files, DisplayName: cfg.DisplayName, RoomPages: cfg.RoomPages, ChatURI: f.chatURI, Logger: f.log, Context: f.ctx,
 		Read: f.reader.run}
+	for _, limit := range []*rate.Sometimes{&f.warnings.certificate, &f.warnings.assertion, &f.warnings.call} {
+		limit.Interval = time.Minute
+	}
 	f.load = newLoad(cfg.DeliveriesPerSec)
 	f.metrics.gauges(f)
 	for _, l := range cfg.Listeners {

@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"parley/log/event"
 	"parley/sipfront/flow"
 )
@@ -79,7 +81,8 @@ func (f *Front) linkOf(c *flow.Conn, l *listener) *link {
 			}
 		}
 	}
-	f.warnings.certificate.say(f.log, "a SIP peer with a certificate is not taken for a front end", c.Remote().String(), err.Error())
+	f.warnAboutPeer(&f.warnings.certificate, "a SIP peer with a certificate is not taken for a front end",
+		c.Remote().String(), err.Error())
 	return nil
 }
 
@@ -130,7 +133,8 @@ func (f *Front) call(k *link) {
 		VerifyConnection:   func(s tls.ConnectionState) error { return k.verify(s.PeerCertificates) }}}
 	nc, err := dialer.DialContext(ctx, "tcp", k.Address)
 	if err != nil {
-		f.warnings.call.say(f.log, "a SIP front end has no connection and cannot be called", k.Address, err.Error())
+		f.warnAboutPeer(&f.warnings.call, "a SIP front end has no connection and cannot be called",
+			k.Address, err.Error())
 		return
 	}
 	f.flows.Adopt(nc.(*tls.Conn), k)
@@ -182,12 +186,7 @@ func (c *client) remote(m *flow.Message) (address string, behind bool) {
 	return c.conn.Remote().String(), false
 }
 
-// warning is a line of the log that peers can cause. It is written at most once a minute.
-type warning struct{ next atomic.Int64 }
-
-func (w *warning) say(log *slog.Logger, text, peer, reason string) {
-	now := time.Now()
-	if next := w.next.Load(); now.UnixNano() >= next && w.next.CompareAndSwap(next, now.Add(time.Minute).UnixNano()) {
-		log.Warn(text, slog.String(keyPeer, peer), slog.String(keyReason, reason))
-	}
+// warnAboutPeer logs a warning that peers can cause, as often as limit allows.
+func (f *Front) warnAboutPeer(limit *rate.Sometimes, text, peer, reason string) {
+	limit.Do(func() { f.log.Warn(text, slog.String(keyPeer, peer), slog.String(keyReason, reason)) })
 }

@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"parley/sipfront/flow"
 	"parley/sipfront/xccos"
 )
@@ -14,7 +16,7 @@ import (
 // load is a budget for deliveries of posts. The cost of a post is the number of members who receive it (docs/performance.md,
 // fanout), and each of them answers, so a limit for requests would not help. Deliveries are charged when they happen.
 // While the budget is exceeded, new work is refused. A refusal costs as little as an answer, so the useful throughput
-// does not drop.
+// does not drop. It is no rate.Limiter, because that cannot be charged more than its burst at once.
 type load struct {
 	rate, burst float64
 
@@ -101,39 +103,29 @@ func onlyParts(body []byte) bool {
 	return err == nil && !slices.ContainsFunc(env.Items, func(it xccos.Item) bool { return it.Kind != xccos.Cmd || it.ID != xccos.CmdPart })
 }
 
-// bucket is a token bucket for the requests of one user on one flow. Only the reader goroutine uses it.
-type bucket struct {
-	rate, burst, left float64
-	last              time.Time
-}
-
-func newBucket(rate, burst float64) *bucket {
-	return &bucket{rate: rate, burst: burst, left: burst, last: time.Now()}
-}
-
-// take charges one request and returns the rest, which may be negative.
-func (b *bucket) take(now time.Time) float64 {
-	b.left = min(b.left+now.Sub(b.last).Seconds()*b.rate, b.burst) - 1
-	b.last = now
-	return b.left
+// newBucket returns a token bucket for the requests of one user on one flow.
+func newBucket(perSecond, burst float64) *rate.Limiter {
+	return rate.NewLimiter(rate.Limit(perSecond), max(1, int(burst)))
 }
 
 // pace limits the rate of a flow's requests. Above the limit requests are answered with 503. Far above it the flow is
 // not read for a while, so that TCP slows down the sender. Over UDP such requests are dropped instead. ACK and BYE
 // are never refused. It is not for shared flows: see withinShare.
 func (c *client) pace(m *flow.Message, method string) bool {
-	left := c.bucket.take(time.Now())
+	now := time.Now()
+	charge := c.bucket.ReserveN(now, 1)
+	left := c.bucket.TokensAt(now) // negative above the limit
 	if left >= 0 || method == "ACK" || method == "BYE" || method == "CANCEL" {
 		return true
 	}
-	if over := -left - 2*c.bucket.burst; over > 0 {
+	if over := -left - 2*float64(c.bucket.Burst()); over > 0 {
 		if c.overUDP() {
-			c.bucket.left++ // do not charge dropped requests, so that the sender is not blocked longer than necessary
+			charge.CancelAt(now) // so that dropped requests do not block the sender longer than necessary
 			c.conn.Drop()
 			return false
 		}
 		// The pause is limited, because this is the flow's own goroutine and must notice when the flow is closed.
-		time.Sleep(min(time.Duration(over/c.bucket.rate*float64(time.Second)), time.Second))
+		time.Sleep(min(time.Duration(over/float64(c.bucket.Limit())*float64(time.Second)), time.Second))
 	}
 	c.busy(m, "flow_rate")
 	return false

@@ -20,40 +20,31 @@ const warnEvery = 10 * time.Second
 // behind the log, each entry gets one nanosecond more than the last. If the wall clock leaps ahead, the log's time
 // stays ahead for good; that is why a leap is an alarm.
 type clock struct {
-	wall   event.Time
-	mono   time.Time
-	warned time.Time
+	wall event.Time
+	mono time.Time
 }
 
 func (c *clock) start(now event.Time) { c.wall, c.mono = now, time.Now() }
 
 // next returns max(now, last+1) and raises an alarm for leaps and lags.
-func (c *clock) next(now, last event.Time, s interface {
-	clockAlarm(string, time.Duration, bool)
-}) event.Time {
+func (c *clock) next(now, last event.Time, s interface{ clockAlarm(string, time.Duration) }) event.Time {
 	mono := time.Now()
 	leap := time.Duration(now-c.wall) - mono.Sub(c.mono)
 	c.wall, c.mono = now, mono
-	speak := mono.Sub(c.warned) >= warnEvery
 	switch {
 	case leap > leapAlarm || leap < -leapAlarm:
-		s.clockAlarm("leap", leap, speak)
+		s.clockAlarm("leap", leap)
 	case now <= last && time.Duration(last-now) > leapAlarm:
-		s.clockAlarm("lag", time.Duration(last-now), speak)
-	default:
-		speak = false
-	}
-	if speak {
-		c.warned = mono
+		s.clockAlarm("lag", time.Duration(last-now))
 	}
 	return max(now, last+1)
 }
 
-func (s *Sequencer[C, R]) clockAlarm(what string, by time.Duration, speak bool) {
+func (s *Sequencer[C, R]) clockAlarm(what string, by time.Duration) {
 	s.cfg.Metrics.clockAlarms.WithLabelValues(what).Inc()
-	if speak {
+	s.clockWarnings.Do(func() {
 		s.cfg.Logger.Warn("the clock of this node is wrong; check its time synchronisation", "what", what, keyLag, by)
-	}
+	})
 }
 
 // Metrics are the metrics of a sequencer.

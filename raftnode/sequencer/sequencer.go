@@ -21,6 +21,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"parley/log/event"
 )
 
@@ -107,7 +109,8 @@ type Config[C, R any] struct {
 
 // Sequencer has a queue of commands, and decides them while this node leads.
 type Sequencer[C, R any] struct {
-	cfg Config[C, R]
+	cfg           Config[C, R]
+	clockWarnings rate.Sometimes
 
 	mu      sync.Mutex
 	leading bool
@@ -138,7 +141,8 @@ func New[C, R any](cfg Config[C, R]) *Sequencer[C, R] {
 	if cfg.Metrics == nil {
 		cfg.Metrics = NewMetrics()
 	}
-	return &Sequencer[C, R]{cfg: cfg, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1)}
+	return &Sequencer[C, R]{cfg: cfg, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1),
+		clockWarnings: rate.Sometimes{Interval: warnEvery}}
 }
 
 // Enqueue queues a command. Commands are decided in the order of the calls. Enqueue never blocks. It calls done

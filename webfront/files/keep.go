@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"parley/internal/base/wait"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -31,11 +33,13 @@ func (s *Service) Keep(ctx context.Context, node Leader, delivered func() event.
 	defer all.Wait()
 	every := func(d time.Duration, do func() error) {
 		all.Go(func() {
-			var logged time.Time
+			warnings := rate.Sometimes{Interval: time.Minute}
 			for range wait.NowAndTicks(ctx, d) {
-				if err := do(); err != nil && ctx.Err() == nil && time.Since(logged) >= time.Minute {
-					s.cfg.Logger.Warn("files that users have shared could not be removed, or moved to the S3 store; the node tries again", keyError, err)
-					logged = time.Now()
+				if err := do(); err != nil && ctx.Err() == nil {
+					warnings.Do(func() {
+						s.cfg.Logger.Warn("files that users have shared could not be removed, "+
+							"or moved to the S3 store; the node tries again", keyError, err)
+					})
 				}
 			}
 		})

@@ -1,5 +1,8 @@
 // Package notify tells the service manager, such as systemd, that this process is ready, alive or stopping. It uses the
 // protocol of sd_notify(3). Without a service manager it does nothing.
+//
+// It does not use go-systemd, whose SdNotify has no deadline: a manager that does not read would keep the node from
+// stopping.
 package notify
 
 import (

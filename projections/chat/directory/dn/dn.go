@@ -1,6 +1,9 @@
 // Package dn reads and writes distinguished names (RFC 4514), such as CN=Alice,OU=Sales,DC=contoso,DC=test.
 // Administrators use these names for organisational units and groups, and files exported from a directory service use
 // them for all entries.
+//
+// It does not use ldap.ParseDN. That function accepts names that the rules refuse, such as with an unescaped semicolon,
+// which it takes for a comma, and its package would bring the network into the pure rules.
 package dn
 
 import (
