@@ -1306,6 +1306,21 @@ components:
           description: it has delivered nothing since it was last set or resumed, so its target may not work
           type: boolean
       type: object
+    FeedAdapter:
+      properties:
+        built_in:
+          description: 'false: a firm has added it to its own build of parley'
+          type: boolean
+        files:
+          description: it writes files, into a directory or a locked bucket
+          type: boolean
+        name:
+          type: string
+      required:
+        - name
+        - built_in
+        - files
+      type: object
     FeedChange:
       properties:
         adapter:
@@ -7584,6 +7599,26 @@ paths:
       summary: Status of the node that answers; other nodes may use it with their certificate
       x-nodes: other nodes may ask with their certificate
       x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
+        - compliance-officer
+  /node/adapters:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/FeedAdapter'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: The archive adapters of the node that answers
+      x-right: feed.read
       x-roles:
         - administrator
         - auditor

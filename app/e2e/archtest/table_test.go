@@ -211,6 +211,7 @@ var table = []row{
 			"internal/upgrade", "log/event", "projections/chat", "projections/chat/roles"}},
 	{pkg: "internal/admission", may: []string{"projections/chat"}},
 	{pkg: "internal/admission/admissiontest", may: []string{"internal/admission"}},
+	{pkg: "app/internal/cli/server", may: []string{"all"}},
 	{pkg: "app/internal/heap"},
 	{pkg: "app/internal/importer/sheet", may: []string{"internal/text/userinput"}},
 	{pkg: "internal/answer", may: []string{"internal/dump", "log/event", "projections/chat",

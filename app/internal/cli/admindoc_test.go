@@ -18,7 +18,7 @@ import (
 )
 
 func testApp() *app {
-	return &app{stdin: strings.NewReader(""), stdout: io.Discard, stderr: io.Discard}
+	return newApp(io.Discard, io.Discard)
 }
 
 // find returns the command for some words.
@@ -131,7 +131,7 @@ func TestHelp(t *testing.T) {
 func TestManPages(t *testing.T) {
 	dir := t.TempDir()
 	var out, errs strings.Builder
-	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &errs}
+	a := newApp(&out, &errs)
 	if code := a.run(t.Context(), []string{"man", dir}); code != 0 || !strings.HasSuffix(out.String(), " pages in "+dir+"\n") {
 		t.Fatalf("%d %s%s", code, out.String(), errs.String())
 	}
@@ -174,7 +174,7 @@ func TestManPages(t *testing.T) {
 func TestCompletion(t *testing.T) {
 	complete := func(args ...string) string {
 		var out, errs strings.Builder
-		a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &errs, environ: []string{"HOME=" + t.TempDir()}}
+		a := newApp(&out, &errs, "HOME="+t.TempDir())
 		if code := a.run(t.Context(), args); code != 0 {
 			t.Errorf("%v: %d %s", args, code, errs.String())
 		}

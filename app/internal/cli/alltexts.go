@@ -15,7 +15,7 @@ import (
 func (r *verbRun) sendForPeople(ctx context.Context, req apiclient.Request) error {
 	key := verbs.AllTexts.Key()
 	hasOption := slices.ContainsFunc(r.v.Options, func(o verbs.Option) bool { return o.Key() == key })
-	if !hasOption || r.a.json || req.Query.Has(key) {
+	if !hasOption || r.a.JSON || req.Query.Has(key) {
 		return r.send(ctx, req)
 	}
 	wider := req

@@ -9,18 +9,18 @@ import (
 // explainApprovals prints, below the table of requests, what each would do now or why it has lapsed.
 func (a *app) explainApprovals(raw json.RawMessage) {
 	var requests []adminapi.Approval
-	a.must(json.Unmarshal(raw, &requests))
+	a.Must(json.Unmarshal(raw, &requests))
 	for _, request := range requests {
 		if request.Lapsed != "" {
-			a.say("request %d has lapsed: %s", request.Approval, request.Lapsed)
+			a.Say("request %d has lapsed: %s", request.Approval, request.Lapsed)
 			continue
 		}
 		if request.Reach != "" {
-			a.say("request %d reaches %s", request.Approval, request.Reach)
+			a.Say("request %d reaches %s", request.Approval, request.Reach)
 		}
 		if request.Effect != nil {
 			for _, line := range request.Effect.Summary {
-				a.say("request %d: %s", request.Approval, line)
+				a.Say("request %d: %s", request.Approval, line)
 			}
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
@@ -23,7 +24,7 @@ import (
 )
 
 func (a *app) backupCmd() *cobra.Command {
-	return group("backup", "Back up a pool, and make a new pool from a backup", a.backupCreateCmd(), a.backupVerifyCmd(), a.backupRestoreCmd())
+	return shell.Group("backup", "Back up a pool, and make a new pool from a backup", a.backupCreateCmd(), a.backupVerifyCmd(), a.backupRestoreCmd())
 }
 
 const bucketHelp = "BACKUP may be s3://BUCKET/DIR. Server and keys are then in the variables AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID,\n" +
@@ -42,7 +43,7 @@ func (a *app) backupCreateCmd() *cobra.Command {
 			"contains everything up to a single point in the log. Removed texts are in it until the node has erased them, which waits\nfor all feeds; the command says if that is so.\n\n" +
 			"With a passphrase or a public key, the backup is encrypted in the age format. Only encrypted backups\n" +
 			"include the pool's signing keys. Without these keys, a restored pool needs new passwords for all accounts. The keys are read from the\n" +
-			"pool's directory (--dir) or from --signing-key. Anybody who has an unencrypted backup file can read all messages in it.\n\n" + bucketHelp + "\n\n" + roleNeeded(roles.BackupRun),
+			"pool's directory (--dir) or from --signing-key. Anybody who has an unencrypted backup file can read all messages in it.\n\n" + bucketHelp + "\n\n" + shell.RoleNeeded(roles.BackupRun),
 		Example: "  parley backup create --dir pool --passphrase-file secret /backup/parley",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -59,16 +60,16 @@ func (a *app) backupCreateCmd() *cobra.Command {
 			return err
 		}
 		if passphrase != "" && len(recipients) > 0 {
-			return usagef("backup create: --passphrase-file and --recipient cannot be used together")
+			return shell.Usagef("backup create: --passphrase-file and --recipient cannot be used together")
 		}
 		if fullEvery != "" {
 			var err error
 			if o.FullEvery, err = userinput.Duration(fullEvery); err != nil {
-				return usagef("backup create: --full-every: %w", err)
+				return shell.Usagef("backup create: --full-every: %w", err)
 			}
 		}
 		if o.Keep < 0 || o.FullEvery < 0 {
-			return usagef("backup create: --keep and --full-every cannot be negative")
+			return shell.Usagef("backup create: --keep and --full-every cannot be negative")
 		}
 		set, err := backup.OpenAt(cmd.Context(), args[0])
 		if err != nil {
@@ -82,9 +83,9 @@ func (a *app) backupCreateCmd() *cobra.Command {
 				return fmt.Errorf("backup create: %w", err)
 			}
 		}
-		p := a.progress("backup create")
-		o.Progress = func(n int64) { p.count(n+1, 0, "entries") }
-		o.SharedProgress = func(n uint64) { p.count(int64(n), 0, "bytes of files that users share") }
+		p := a.Progress("backup create")
+		o.Progress = func(n int64) { p.Count(n+1, 0, "entries") }
+		o.SharedProgress = func(n uint64) { p.Count(int64(n), 0, "bytes of files that users share") }
 		var out backup.Created
 		var lacks string  // the key that signs, if the backup gets keys without it
 		var complete bool // the backup has all that could be read; an error says what could not
@@ -105,16 +106,16 @@ func (a *app) backupCreateCmd() *cobra.Command {
 				return errors.Join(damage, err)
 			})
 		} else {
-			if out, err = set.CreateFromPool(cmd.Context(), a.pool(), o); err != nil {
-				err = failed("backup create", err)
+			if out, err = set.CreateFromPool(cmd.Context(), a.Pool(), o); err != nil {
+				err = shell.Failed("backup create", err)
 			} else if o.Keys != nil {
-				lacks, _ = a.pool().SigningKey(cmd.Context()) // it is only for a hint
+				lacks, _ = a.Pool().SigningKey(cmd.Context()) // it is only for a hint
 			}
 		}
 		if pki.HasKey(o.Keys, lacks) {
 			lacks = ""
 		}
-		p.done()
+		p.Done()
 		if err != nil && !complete {
 			if out.Name != "" && !errors.Is(err, backup.ErrPrune) {
 				return fmt.Errorf("%w; %s has the log, but the files that users share are missing: run the command again", err, out.Name)
@@ -132,9 +133,9 @@ func (a *app) backupCreateCmd() *cobra.Command {
 // showCreated prints the result of backup create. keys says whether it had the pool's keys, and lacks is the one that these lack.
 func (a *app) showCreated(out backup.Created, keys bool, lacks string) error {
 	for _, note := range out.Notes {
-		a.hint("NOTE: %s", note)
+		a.Hint("NOTE: %s", note)
 	}
-	if a.json {
+	if a.JSON {
 		r := map[string]any{"file": out.Name, "events": 0}
 		if out.Name != "" {
 			r = map[string]any{"file": out.Name, "first": out.From.Event + 1, "last": out.To.Event, "at": out.To.At.String(), "chain": out.To.Chain,
@@ -155,28 +156,28 @@ func (a *app) showCreated(out backup.Created, keys bool, lacks string) error {
 		if lacks != "" {
 			r["signing_key_missing"] = lacks
 		}
-		return a.emit(r)
+		return a.Emit(r)
 	}
 	if lacks != "" {
-		a.say("NOTE: the file with the signing keys lacks %s, which signs checkpoints: replace it by the file that a node has as signing_key, and run the command again", lacks)
+		a.Say("NOTE: the file with the signing keys lacks %s, which signs checkpoints: replace it by the file that a node has as signing_key, and run the command again", lacks)
 	}
 	if out.Name != "" {
-		a.say("%s: events %d to %d, %d bytes", out.Name, out.From.Event+1, out.To.Event, out.Bytes)
+		a.Say("%s: events %d to %d, %d bytes", out.Name, out.From.Event+1, out.To.Event, out.Bytes)
 	}
 	a.sayShared(out.Shared)
 	a.sayRemoved(out)
 	if n := len(out.Removed); n > 0 {
-		a.say("%d old files were removed", n)
+		a.Say("%d old files were removed", n)
 	}
 	switch {
 	case out.Name == "":
 		if out.Shared == nil || out.Shared.Name == "" {
-			a.say("nothing is new since the last backup")
+			a.Say("nothing is new since the last backup")
 		}
 	case !out.Encrypted:
-		a.say("NOTE: the backup is not encrypted, so it lacks the key that opens the pool's passwords: keep the pool's pool.key too, in another place")
+		a.Say("NOTE: the backup is not encrypted, so it lacks the key that opens the pool's passwords: keep the pool's pool.key too, in another place")
 	case !keys:
-		a.say("NOTE: the backup lacks the key that opens the pool's passwords; give the pool's directory with --dir, or the key with --signing-key")
+		a.Say("NOTE: the backup lacks the key that opens the pool's passwords; give the pool's directory with --dir, or the key with --signing-key")
 	}
 	return nil
 }
@@ -193,13 +194,13 @@ func (a *app) sayRemoved(out backup.Created) {
 		if len(u.Feeds) > 0 {
 			why, when = "their erasure waits until these feeds have delivered the removal: "+strings.Join(u.Feeds, ", "), "a minute after that delivery (`parley feed list`)"
 		}
-		a.say("NOTE: the backup may have the texts that were removed or purged by %s, because %s. "+again, events, why, when)
+		a.Say("NOTE: the backup may have the texts that were removed or purged by %s, because %s. "+again, events, why, when)
 		if len(u.Feeds) > 0 {
-			a.say("NOTE: %s", refusedMailStays)
+			a.Say("NOTE: %s", refusedMailStays)
 		}
 	}
 	if out.RemovedFiles > 0 {
-		a.say("NOTE: the backup has %d files of removed messages, because the pool had not removed them yet, "+
+		a.Say("NOTE: the backup has %d files of removed messages, because the pool had not removed them yet, "+
 			"or a legal hold or a minimum retention keeps a message of another room that links to them. "+again,
 			out.RemovedFiles, "later")
 	}
@@ -208,17 +209,17 @@ func (a *app) sayRemoved(out backup.Created) {
 // sayShared says which contents of shared files a backup got.
 func (a *app) sayShared(x *backup.Part) {
 	if x == nil {
-		a.say("NOTE: the node has an earlier version, so the files that users share are missing. After its upgrade the next run adds them")
+		a.Say("NOTE: the node has an earlier version, so the files that users share are missing. After its upgrade the next run adds them")
 		return
 	}
 	if x.Name != "" {
-		a.say("%s: %d files that users share, %d bytes", x.Name, x.Shared.Files, x.Shared.Bytes)
+		a.Say("%s: %d files that users share, %d bytes", x.Name, x.Shared.Files, x.Shared.Bytes)
 	}
 	if n := x.Shared.Missing; n > 0 {
-		a.say("NOTE: the contents of %d files that users share are missing, because no node that can be reached has them", n)
+		a.Say("NOTE: the contents of %d files that users share are missing, because no node that can be reached has them", n)
 	}
 	if x.Name != "" && x.Shared.Missing > 0 {
-		a.say("Once the nodes have them, remove %s and run the command again", x.Name)
+		a.Say("Once the nodes have them, remove %s and run the command again", x.Name)
 	}
 }
 
@@ -226,10 +227,10 @@ func (a *app) sayShared(x *backup.Part) {
 // directory has none.
 func (a *app) signingKeys(file string) ([]byte, error) {
 	if file == "" {
-		if a.dir == "" {
+		if a.Dir == "" {
 			return nil, nil
 		}
-		file = filepath.Join(a.dir, pooldir.SignFile)
+		file = filepath.Join(a.Dir, pooldir.SignFile)
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 			return nil, nil
 		}
@@ -250,7 +251,7 @@ func (k *backupKey) add(cmd *cobra.Command) {
 
 func (k *backupKey) key(cmd *cobra.Command) (*backup.Key, error) {
 	if k.passphrase != "" && k.identity != "" {
-		return nil, usagef("%s: --passphrase-file and --identity cannot be used together", cmd.CommandPath())
+		return nil, shell.Usagef("%s: --passphrase-file and --identity cannot be used together", cmd.CommandPath())
 	}
 	return backup.NewKey(k.passphrase, k.identity)
 }
@@ -275,7 +276,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		m, err := backup.ParseMoment(fullMoment(at))
 		if err != nil {
-			return usagef("backup verify: --at %w", err)
+			return shell.Usagef("backup verify: --at %w", err)
 		}
 		key, err := k.key(cmd)
 		if err != nil {
@@ -285,8 +286,8 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
-		p := a.progress("backup verify")
-		r, err := set.Apply(cmd.Context(), m, key, nil, p.set)
+		p := a.Progress("backup verify")
+		r, err := set.Apply(cmd.Context(), m, key, nil, p.Set)
 		var shared backup.Contents
 		if err == nil {
 			shared, err = set.Contents(cmd.Context(), r, key, nil)
@@ -294,19 +295,19 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		if err == nil && shared.Lacking > 0 && m == (backup.Moment{}) {
 			err = set.SharedGap(r)
 		}
-		p.done()
+		p.Done()
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
-		if a.json {
-			return a.emit(map[string]any{"ok": true, "files": len(r.Parts), "last": r.Event, "at": r.At.String(), "chain": r.Chain,
+		if a.JSON {
+			return a.Emit(map[string]any{"ok": true, "files": len(r.Parts), "last": r.Event, "at": r.At.String(), "chain": r.Chain,
 				"state": past.Summary(r.State).State, "passwords": r.Keys != nil, "shared_files": shared.Files, "shared_missing": shared.Lacking})
 		}
 		s := past.Summary(r.State)
-		a.say("%d files are complete and as they were written: events 1 to %d, until %s", len(r.Parts), r.Event, r.At)
-		a.say("pool %s: %d users, %d rooms; chain %s, state %s", s.PoolURI, s.Users, s.Rooms, s.Chain, s.State)
+		a.Say("%d files are complete and as they were written: events 1 to %d, until %s", len(r.Parts), r.Event, r.At)
+		a.Say("pool %s: %d users, %d rooms; chain %s, state %s", s.PoolURI, s.Users, s.Rooms, s.Chain, s.State)
 		if shared.Files > 0 {
-			a.say("files that users share: %d of %d", shared.Files-shared.Lacking, shared.Files)
+			a.Say("files that users share: %d of %d", shared.Files-shared.Lacking, shared.Files)
 		}
 		a.sayLacking(shared)
 		return nil
@@ -317,7 +318,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 // sayLacking says which shared files a backup does not have.
 func (a *app) sayLacking(x backup.Contents) {
 	if x.Lacking > 0 {
-		a.say("NOTE: the backup lacks %d files that users share. A .files of it is lost, or they were removed before it was made, or no node had them", x.Lacking)
+		a.Say("NOTE: the backup lacks %d files that users share. A .files of it is lost, or they were removed before it was made, or no node had them", x.Lacking)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/canary"
 	"parley/internal/adminapi"
 	"parley/internal/version"
@@ -20,8 +21,8 @@ var errDiffers = errors.New("from the same log, this version gets another state 
 func (a *app) poolCanaryCmd() *cobra.Command {
 	var k backupKey
 	t := canary.Trial{Progress: func(step string) (func(done, total event.Offset), func()) {
-		p := a.progress(step)
-		return p.set, p.done
+		p := a.Progress(step)
+		return p.Set, p.Done
 	}}
 	cmd := &cobra.Command{
 		Use:   "canary BACKUP",
@@ -41,44 +42,44 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 	cmd.Flags().StringVar(&t.Temp, "temp", "", "`DIR` for a temporary copy of the log; default: the system's temporary directory")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if t.Rooms < 0 || t.Messages < 0 || t.Messages > past.MaxScreen {
-			return usagef("pool canary: --rooms must be 0 or more, and --messages 0 to %d", past.MaxScreen)
+			return shell.Usagef("pool canary: --rooms must be 0 or more, and --messages 0 to %d", past.MaxScreen)
 		}
 		key, err := k.key(cmd)
 		if err != nil {
 			return fmt.Errorf("pool canary: %w", err)
 		}
 		t.Backup, t.Key = args[0], key
-		c, n := a.pool(), adminapi.NodeStatus{}
+		c, n := a.Pool(), adminapi.NodeStatus{}
 		if err := c.Do(cmd.Context(), apiclient.Get(nil, "node"), &n); err != nil {
-			return failed("pool canary", err)
+			return shell.Failed("pool canary", err)
 		}
 		if n.Version == version.Number {
-			fmt.Fprintf(a.stderr, "parley: warning: the pool runs %s already, as this program does: run the program of the new version\n", n.Version)
+			fmt.Fprintf(a.Stderr, "parley: warning: the pool runs %s already, as this program does: run the program of the new version\n", n.Version)
 		}
 		r := canaryLine{Version: version.Number, Pool: n.Version}
 		if r.Result, err = t.Run(cmd.Context(), c); err != nil {
-			return failed("pool canary", err)
+			return shell.Failed("pool canary", err)
 		}
 		for _, account := range r.Widened {
-			a.complain("warning: ", account.Advice())
+			a.Complain("warning: ", account.Advice())
 		}
-		if a.json {
-			if err := a.emit(r); err != nil {
+		if a.JSON {
+			if err := a.Emit(r); err != nil {
 				return err
 			}
 		} else {
 			for _, d := range r.Differences {
-				a.say("%s", d)
+				a.Say("%s", d)
 			}
 			if r.More > 0 {
-				a.say("and %d more differences", r.More)
+				a.Say("and %d more differences", r.More)
 			}
-			a.say("compared after event %d: %d rooms, %d messages", r.Events, r.Rooms, r.Messages)
+			a.Say("compared after event %d: %d rooms, %d messages", r.Events, r.Rooms, r.Messages)
 		}
 		if len(r.Differences) > 0 {
 			return errDiffers
 		}
-		a.say("this version, %s, shows everything as the pool does, which runs %s", r.Version, r.Pool)
+		a.Say("this version, %s, shows everything as the pool does, which runs %s", r.Version, r.Pool)
 		return nil
 	}
 	return cmd

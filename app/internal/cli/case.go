@@ -9,13 +9,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 	"parley/compliance/render"
 	"parley/log/event"
 )
 
 func (a *app) caseCmd() *cobra.Command {
-	return group("case", "Export what people did in rooms, for an auditor", a.caseExportCmd())
+	return shell.Group("case", "Export what people did in rooms, for an auditor", a.caseExportCmd())
 }
 
 func (a *app) caseExportCmd() *cobra.Command {
@@ -80,16 +81,16 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if out == "" {
-			return usagef("case export: no directory; give a new one with --out DIR, or a new file with --out NAME.zip")
+			return shell.Usagef("case export: no directory; give a new one with --out DIR, or a new file with --out NAME.zip")
 		}
 		if err := f.times(cmd); err != nil {
 			return err
 		}
 		if only && earlier != "" {
-			return usagef("case export: --selected-only and --since-checkpoint cannot be used together: the proof that the log continues a checkpoint has hashes of other events")
+			return shell.Usagef("case export: --selected-only and --since-checkpoint cannot be used together: the proof that the log continues a checkpoint has hashes of other events")
 		}
 		if withConversations && len(f.users)+len(groups) == 0 {
-			return usagef("case export: --with-conversations needs --user or --group")
+			return shell.Usagef("case export: --with-conversations needs --user or --group")
 		}
 		q := f.query()
 		for _, name := range groups {
@@ -101,7 +102,7 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		if only {
 			q.Set("selected_only", "true")
 		}
-		c, err := a.client()
+		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("case export: %w", err)
 		}
@@ -112,46 +113,46 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		}
 		w, err := ediscovery.WriteCase(cmd.Context(), c, q, earlier, out)
 		if err != nil {
-			return failed("case export", err)
+			return shell.Failed("case export", err)
 		}
-		if a.json {
-			return a.emit(w)
+		if a.JSON {
+			return a.Emit(w)
 		}
 		beside := func(what string) string { return strings.TrimRight(out, "/") + what }
 		if ediscovery.IsZip(out) {
 			beside = func(what string) string { return out[:len(out)-len(".zip")] + what + ".zip" }
-			a.say("events %d to %d in %s, proven under a checkpoint of %d events. Unpack it and open index.html", w.First, w.Last, w.Dir, w.Size)
+			a.Say("events %d to %d in %s, proven under a checkpoint of %d events. Unpack it and open index.html", w.First, w.Last, w.Dir, w.Size)
 		} else {
-			a.say("events %d to %d, %d files in %s, proven under a checkpoint of %d events", w.First, w.Last, w.Files, w.Dir, w.Size)
-			a.say("the files were not compared with the proof; `parley-verify --key pool.vkey %s` does that", w.Dir)
+			a.Say("events %d to %d, %d files in %s, proven under a checkpoint of %d events", w.First, w.Last, w.Files, w.Dir, w.Size)
+			a.Say("the files were not compared with the proof; `parley-verify --key pool.vkey %s` does that", w.Dir)
 		}
 		if only {
-			a.say("NOTE: the case has only the selected events, so it proves what it has, but not that this is all")
+			a.Say("NOTE: the case has only the selected events, so it proves what it has, but not that this is all")
 		}
 		if withConversations {
-			a.say("direct conversations with what others wrote: %d", len(w.Conversations))
+			a.Say("direct conversations with what others wrote: %d", len(w.Conversations))
 		}
 		if withConversations && len(f.rooms) > 0 {
-			a.say("NOTE: --room also limits the direct conversations. To get all of them, export without --room")
+			a.Say("NOTE: --room also limits the direct conversations. To get all of them, export without --room")
 		}
 		if len(w.Rooms) > len(f.rooms) {
-			a.say("NOTE: several rooms have or had the same name, so the case has these %d: %s. To get only one of them, give its GUID", len(w.Rooms), w.Rooms)
+			a.Say("NOTE: several rooms have or had the same name, so the case has these %d: %s. To get only one of them, give its GUID", len(w.Rooms), w.Rooms)
 		}
 		if w.Vouched > 0 {
-			a.say("NOTE: only the pool's signature of the case vouches for %d of its events: their paths in the signed tree would give events from before format 0.3 away", w.Vouched)
+			a.Say("NOTE: only the pool's signature of the case vouches for %d of its events: their paths in the signed tree would give events from before format 0.3 away", w.Vouched)
 		}
 		if w.Unsalted > 0 {
-			a.say("NOTE: %s. For a receiver who must not learn that, use --selected-only", unsalted(w.Unsalted))
+			a.Say("NOTE: %s. For a receiver who must not learn that, use --selected-only", unsalted(w.Unsalted))
 		}
 		if len(w.Unshown) > 0 {
-			a.say("NOTE: the format %s has only what happens in rooms, so the case lacks %s: --format csv and --format jsonl have them", format, w.Unshown)
+			a.Say("NOTE: the format %s has only what happens in rooms, so the case lacks %s: --format csv and --format jsonl have them", format, w.Unshown)
 		}
 		if l := w.Later; l != nil {
-			a.say("NOTE: %d messages that were posted in this time are not there, because they were imported later. This command gets them, with what else was done in the time of their import:\n%s", l.Messages,
+			a.Say("NOTE: %d messages that were posted in this time are not there, because they were imported later. This command gets them, with what else was done in the time of their import:\n%s", l.Messages,
 				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": beside("-imported")}))
 		}
 		if l := w.Newer; l != nil {
-			a.say("NOTE: %d messages of this case were corrected or withdrawn by their authors later. This command gets that, with what else was done in that time:\n%s", l.Messages,
+			a.Say("NOTE: %d messages of this case were corrected or withdrawn by their authors later. This command gets that, with what else was done in that time:\n%s", l.Messages,
 				sameCommand(cmd, map[string]string{"since": l.First, "until": l.Last, "out": beside("-corrected")}))
 		}
 		return nil

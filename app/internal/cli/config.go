@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/internal/version"
 )
@@ -18,40 +19,33 @@ func (a *app) configCheckCmd() *cobra.Command {
 	}
 	config.AddFlags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if a.configFile == "" && a.dir != "" {
+		if a.ConfigFile == "" && a.Dir != "" {
 			return a.checkDir()
 		}
-		c, err := a.loadConfig(cmd.Flags())
+		c, err := a.LoadConfig(cmd.Flags())
 		if err != nil {
 			return fmt.Errorf("config check: %w", err)
 		}
 		problems := config.Problems(c.Check(time.Now()))
-		a.warn(c.Warnings(time.Now())...)
-		if a.json {
-			if err := emitAll(a, problems); err != nil {
+		a.Warn(c.Warnings(time.Now())...)
+		if a.JSON {
+			if err := shell.EmitAll(&a.Shell, problems); err != nil {
 				return err
 			}
-			if err := a.emit(map[string]any{"ok": len(problems) == 0, "config": a.configFile, "node": c.Node}); err != nil {
+			if err := a.Emit(map[string]any{"ok": len(problems) == 0, "config": a.ConfigFile, "node": c.Node}); err != nil {
 				return err
 			}
 		}
 		if len(problems) == 0 {
-			a.say("%s: node %s, no problem found", a.configFile, c.Node)
+			a.Say("%s: node %s, no problem found", a.ConfigFile, c.Node)
 			return nil
 		}
 		for _, p := range problems[1:] {
-			fmt.Fprintf(a.stderr, "parley: config check: %s: %v\n", a.configFile, p)
+			fmt.Fprintf(a.Stderr, "parley: config check: %s: %v\n", a.ConfigFile, p)
 		}
-		return fmt.Errorf("config check: %s: %w", a.configFile, problems[0])
+		return fmt.Errorf("config check: %s: %w", a.ConfigFile, problems[0])
 	}
 	return cmd
-}
-
-// warn prints problems that should be corrected, but prevent nothing.
-func (a *app) warn(texts ...string) {
-	for _, w := range texts {
-		a.complain("warning: ", w)
-	}
 }
 
 // checkDir checks all nodes of a pool directory together.
@@ -71,20 +65,20 @@ func (a *app) checkDir() error {
 			switch {
 			case f.Node != n:
 			case f.Problem == nil:
-				fmt.Fprintf(a.stderr, "parley: warning: %s\n", f.Warning)
+				fmt.Fprintf(a.Stderr, "parley: warning: %s\n", f.Warning)
 			default:
 				ok = false
 				bad++
-				if a.json {
-					a.must(a.emit(f.Problem))
+				if a.JSON {
+					a.Must(a.Emit(f.Problem))
 				}
-				fmt.Fprintf(a.stderr, "parley: config check: %s: %v\n", n.Config, f.Problem)
+				fmt.Fprintf(a.Stderr, "parley: config check: %s: %v\n", n.Config, f.Problem)
 			}
 		}
-		if a.json {
-			a.must(a.emit(map[string]any{"ok": ok, "config": n.Config, "node": n.ID}))
+		if a.JSON {
+			a.Must(a.Emit(map[string]any{"ok": ok, "config": n.Config, "node": n.ID}))
 		} else if ok {
-			a.say("%s: node %s, no problem found", n.Config, n.ID)
+			a.Say("%s: node %s, no problem found", n.Config, n.ID)
 		}
 	}
 	if bad > 0 {
@@ -99,10 +93,10 @@ func (a *app) configReferenceCmd() *cobra.Command {
 		Short: "Print every key of the configuration file: its meaning, default, environment variable and flag",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			if !a.json {
-				return config.WriteReference(a.stdout)
+			if !a.JSON {
+				return config.WriteReference(a.Stdout)
 			}
-			return emitAll(a, config.Reference())
+			return shell.EmitAll(&a.Shell, config.Reference())
 		},
 	}
 }
@@ -114,10 +108,10 @@ func (a *app) versionCmd() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			b := version.Get()
-			if a.json {
-				return a.emit(b)
+			if a.JSON {
+				return a.Emit(b)
 			}
-			_, err := fmt.Fprintf(a.stdout, "parley %s (commit %s, %s)\n", b.Version, b.Commit, b.Go)
+			_, err := fmt.Fprintf(a.Stdout, "parley %s (commit %s, %s)\n", b.Version, b.Commit, b.Go)
 			return err
 		},
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/exportfile"
 	"parley/app/internal/importer/lync"
@@ -49,48 +50,48 @@ func (a *app) dataConvertCmd() *cobra.Command {
 	addresses := fs.String("addresses", "", "for slack and lyncxml: a `FILE` that has on each line a user of SOURCE, a comma, and the address or id in the pool")
 	teams := fs.StringArray("team", nil, "for slack: the team `ID` of the workspace, whose users are full members; "+
 		"for Enterprise Grid, WORKSPACE=ID for each workspace")
-	a.must(cmd.RegisterFlagCompletionFunc("from", cobra.FixedCompletions(systems, cobra.ShellCompDirectiveNoFileComp)))
+	a.Must(cmd.RegisterFlagCompletionFunc("from", cobra.FixedCompletions(systems, cobra.ShellCompDirectiveNoFileComp)))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.From = strings.ToLower(o.From)
 		switch {
 		case len(args) == 0:
-			return usagef("%s: no SOURCE given", cmd.CommandPath())
+			return shell.Usagef("%s: no SOURCE given", cmd.CommandPath())
 		case sources[o.From] == nil:
-			return usagef("%s: give --from with one of %s", cmd.CommandPath(), strings.Join(systems, ", "))
+			return shell.Usagef("%s: give --from with one of %s", cmd.CommandPath(), strings.Join(systems, ", "))
 		case *addresses != "" && o.From == "persistent-chat":
-			return usagef("%s: --addresses is only for --from slack and lyncxml; the database has the ids of the directory", cmd.CommandPath())
+			return shell.Usagef("%s: --addresses is only for --from slack and lyncxml; the database has the ids of the directory", cmd.CommandPath())
 		case len(*teams) > 0 && o.From != "slack":
-			return usagef("%s: --team is only for --from slack", cmd.CommandPath())
+			return shell.Usagef("%s: --team is only for --from slack", cmd.CommandPath())
 		case o.Domain == "" || o.Out == "":
-			return usagef("%s: give --domain with the domain of the pool, and --out with the file to write", cmd.CommandPath())
+			return shell.Usagef("%s: give --domain with the domain of the pool, and --out with the file to write", cmd.CommandPath())
 		}
 		if err := convert.CheckDomain(o.Domain); err != nil {
-			return usagef("%s: --domain %w", cmd.CommandPath(), err)
+			return shell.Usagef("%s: --domain %w", cmd.CommandPath(), err)
 		}
-		if o.Path, o.Stdout = args[0], a.stdout; !terminal(a.stdout) { // a file keeps its bytes
-			o.Stdout = unguarded(a.stdout)
+		if o.Path, o.Stdout = args[0], a.Stdout; !shell.Terminal(a.Stdout) { // a file keeps its bytes
+			o.Stdout = shell.Unguarded(a.Stdout)
 		}
-		p := a.progress("data convert")
-		o.Progress = p.stage
+		p := a.Progress("data convert")
+		o.Progress = p.Stage
 		res, err := convert.Run(cmd.Context(), sources[o.From](*addresses, *teams...), o)
-		p.done()
+		p.Done()
 		if err != nil {
-			return failed("data convert "+o.Path, err)
+			return shell.Failed("data convert "+o.Path, err)
 		}
 		if err := a.sayConverted(&res); err != nil || len(res.Missing) == 0 {
 			return err
 		}
-		return failed("data convert "+o.Path, errContentMissing)
+		return shell.Failed("data convert "+o.Path, errContentMissing)
 	}
 	return cmd
 }
 
 func (a *app) sayConverted(res *convert.Result) error {
-	say := a.say
+	say := a.Say
 	if res.File == exportfile.Std {
-		say = a.hint // standard output has the file
-	} else if a.json {
-		return a.emit(res)
+		say = a.Hint // standard output has the file
+	} else if a.JSON {
+		return a.Emit(res)
 	}
 	counts := func(how string, all []convert.Count) {
 		for _, c := range all {

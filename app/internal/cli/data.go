@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/importer/exportfile"
 	"parley/internal/base/class"
@@ -23,7 +24,7 @@ import (
 )
 
 func (a *app) dataCmd() *cobra.Command {
-	return group("data", "Export and import users, categories, rooms and messages", a.dataExportCmd(), a.dataImportCmd(), a.dataConvertCmd())
+	return shell.Group("data", "Export and import users, categories, rooms and messages", a.dataExportCmd(), a.dataImportCmd(), a.dataConvertCmd())
 }
 
 // fileName returns the file of a verb: the argument, or --file-name as in Microsoft's cmdlets.
@@ -34,9 +35,9 @@ func fileName(cmd *cobra.Command, args []string, flag string) (string, error) {
 	case len(args) == 0 && flag != "":
 		return flag, nil
 	case flag != "":
-		return "", usagef("%s: FILE is given twice, as an argument and with --file-name", cmd.CommandPath())
+		return "", shell.Usagef("%s: FILE is given twice, as an argument and with --file-name", cmd.CommandPath())
 	}
-	return "", usagef("%s: no FILE given; use %s for standard input or output", cmd.CommandPath(), exportfile.Std)
+	return "", shell.Usagef("%s: no FILE given; use %s for standard input or output", cmd.CommandPath(), exportfile.Std)
 }
 
 // dataExport is one run of `data export`.
@@ -45,7 +46,7 @@ type dataExport struct {
 	file    string
 	report  string
 	disable bool
-	changes changeFlags
+	changes shell.ChangeFlags
 }
 
 func (a *app) dataExportCmd() *cobra.Command {
@@ -58,24 +59,24 @@ func (a *app) dataExportCmd() *cobra.Command {
 		Long: "Export users, categories, rooms and messages to a file (docs/export-format.md); - is standard output.\n\n" +
 			"The file contains one JSON object per line. Its last line gives the number of rows and the hash of all lines before it. The file has a temporary\n" +
 			"name until it is complete. The export leaves out passwords, sessions, removed messages, and the lists of rooms that users follow.\n" +
-			"Before any data is exported, the log records which administrator exports it.\n\n" + roleNeeded(roles.DataExport),
+			"Before any data is exported, the log records which administrator exports it.\n\n" + shell.RoleNeeded(roles.DataExport),
 		Args: cobra.MaximumNArgs(1),
 	}
 	fs := cmd.Flags()
 	for i := range verbs.ExportOptions {
 		switch o := &verbs.ExportOptions[i]; {
 		case o.Name == "disable-exported-nodes":
-			fs.BoolVar(&d.disable, o.Name, false, help(o))
+			fs.BoolVar(&d.disable, o.Name, false, shell.Help(o))
 		case o.Name == "files":
-			fs.BoolVar(&files, o.Name, false, help(o))
+			fs.BoolVar(&files, o.Name, false, shell.Help(o))
 		case o.Name == "force":
-			fs.BoolVar(&d.changes.force, o.Name, false, help(o))
+			fs.BoolVar(&d.changes.Force, o.Name, false, shell.Help(o))
 		default:
 			text[o.Name] = &textFlag{kind: o.Value, many: o.Kind == verbs.Words}
-			fs.Var(text[o.Name], o.Name, help(o))
+			fs.Var(text[o.Name], o.Name, shell.Help(o))
 		}
 	}
-	a.must(cmd.RegisterFlagCompletionFunc("level", cobra.FixedCompletions(verbs.Levels, cobra.ShellCompDirectiveNoFileComp)))
+	a.Must(cmd.RegisterFlagCompletionFunc("level", cobra.FixedCompletions(verbs.Levels, cobra.ShellCompDirectiveNoFileComp)))
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if d.file, err = fileName(cmd, args, text["file-name"].String()); err != nil {
 			return err
@@ -87,7 +88,7 @@ func (a *app) dataExportCmd() *cobra.Command {
 			if (o.Name == "level" || o.Name == "start-date") && fs.Changed(o.Name) {
 				v, err := o.Check(text[o.Name].String())
 				if err != nil {
-					return usagef("%s: --%s %w", cmd.CommandPath(), o.Name, err)
+					return shell.Usagef("%s: --%s %w", cmd.CommandPath(), o.Name, err)
 				}
 				q.Set(o.Key(), fmt.Sprint(v))
 			}
@@ -99,34 +100,34 @@ func (a *app) dataExportCmd() *cobra.Command {
 			q["scope"] = s
 		}
 		if d.disable {
-			if err := a.confirm(&d.changes, "Disable every room of the export afterwards?"); err != nil {
+			if err := a.Confirm(&d.changes, "Disable every room of the export afterwards?"); err != nil {
 				return fmt.Errorf("data export: %w", err)
 			}
 		}
-		return failed("data export", d.run(cmd.Context(), q))
+		return shell.Failed("data export", d.run(cmd.Context(), q))
 	}
 	return cmd
 }
 
 func (d *dataExport) run(ctx context.Context, q url.Values) error {
-	c, err := d.a.client()
+	c, err := d.a.Client()
 	if err != nil {
 		return err
 	}
-	stdout := d.a.stdout
-	if !terminal(stdout) { // a file keeps its bytes
-		stdout = unguarded(stdout)
+	stdout := d.a.Stdout
+	if !shell.Terminal(stdout) { // a file keeps its bytes
+		stdout = shell.Unguarded(stdout)
 	}
 	out, err := exportfile.Create(d.file, stdout)
 	if err != nil {
 		return err
 	}
-	p := d.a.progress("data export")
+	p := d.a.Progress("data export")
 	err = c.Stream(ctx, apiclient.Get(q, "data", "export"), func(line []byte) error {
-		p.count(int64(out.Rows), 0, "rows")
+		p.Count(int64(out.Rows), 0, "rows")
 		return out.Line(line)
 	})
-	p.done()
+	p.Done()
 	if err == nil && !out.Complete {
 		err = class.Errorf(apiclient.ErrUnavailable, "the node ended the export before its last row; try again")
 	}
@@ -134,7 +135,7 @@ func (d *dataExport) run(ctx context.Context, q url.Values) error {
 		return err
 	}
 	if len(out.Walls) > 0 {
-		d.a.warn(fmt.Sprintf("the file does not carry the walls %q; put them up in the other pool after the import, before its users come", out.Walls))
+		d.a.Warn(fmt.Sprintf("the file does not carry the walls %q; put them up in the other pool after the import, before its users come", out.Walls))
 	}
 	disabled := 0
 	if d.disable {
@@ -151,21 +152,21 @@ func (d *dataExport) run(ctx context.Context, q url.Values) error {
 	if d.file == exportfile.Std {
 		return nil // a message would become part of the export
 	}
-	if d.a.json {
-		return d.a.emit(map[string]any{"file": d.file, "rows": out.Rows, "bytes": out.Bytes, "counts": out.Counts, "disabled_rooms": disabled})
+	if d.a.JSON {
+		return d.a.Emit(map[string]any{"file": d.file, "rows": out.Rows, "bytes": out.Bytes, "counts": out.Counts, "disabled_rooms": disabled})
 	}
-	d.a.say("%s: %d rows, %d bytes%s", d.file, out.Rows, out.Bytes, exportfile.Summary(out.Counts))
+	d.a.Say("%s: %d rows, %d bytes%s", d.file, out.Rows, out.Bytes, exportfile.Summary(out.Counts))
 	return nil
 }
 
 // disableRooms disables the exported rooms. Rooms that are already disabled do not change.
 func (d *dataExport) disableRooms(ctx context.Context, c *apiclient.Client, rooms []string) error {
-	p := d.a.progress("disable rooms")
-	defer p.done()
+	p := d.a.Progress("disable rooms")
+	defer p.Done()
 	for i, id := range rooms {
-		p.count(int64(i), int64(len(rooms)), "rooms")
-		req := d.changes.request(http.MethodPatch, map[string]any{"disabled": true}, "rooms", id)
-		req.Unconfirmed = d.a.unconfirmed("data export")
+		p.Count(int64(i), int64(len(rooms)), "rooms")
+		req := d.changes.Request(http.MethodPatch, map[string]any{"disabled": true}, "rooms", id)
+		req.Unconfirmed = d.a.Unconfirmed("data export")
 		if err := c.Do(ctx, req, nil); err != nil {
 			return fmt.Errorf("the export is complete, but room %s and those after it were not disabled: %w", id, err)
 		}
@@ -174,7 +175,7 @@ func (d *dataExport) disableRooms(ctx context.Context, c *apiclient.Client, room
 }
 
 func (a *app) dataImportCmd() *cobra.Command {
-	var changes changeFlags
+	var changes shell.ChangeFlags
 	file, report := textFlag{kind: "FILE"}, textFlag{kind: "FILE"}
 	var dryRun, overwrite bool
 	cmd := &cobra.Command{
@@ -184,29 +185,29 @@ func (a *app) dataImportCmd() *cobra.Command {
 			"The whole file is checked first. If it is damaged or one row is bad, nothing changes, and every bad row is printed with its line number.\n" +
 			"An export overwrites the objects of the pool that have the same name. A converted file only adds what is missing. Imported accounts have no passwords.\n" +
 			"In the end the messages are read back, and each room of the file is compared with the pool; --what-if does only that and the check.\n" +
-			"If an import was interrupted, repeat it: each message comes in once.\n\n" + roleNeeded(roles.DataImport),
+			"If an import was interrupted, repeat it: each message comes in once.\n\n" + shell.RoleNeeded(roles.DataImport),
 		Args: cobra.MaximumNArgs(1),
 	}
 	fs := cmd.Flags()
 	for i := range verbs.DataImportOptions {
 		switch o := &verbs.DataImportOptions[i]; o.Name {
 		case "file-name":
-			fs.Var(&file, o.Name, help(o))
+			fs.Var(&file, o.Name, shell.Help(o))
 		case "report":
-			fs.Var(&report, o.Name, help(o))
+			fs.Var(&report, o.Name, shell.Help(o))
 		case "overwrite":
-			fs.BoolVar(&overwrite, o.Name, false, help(o))
+			fs.BoolVar(&overwrite, o.Name, false, shell.Help(o))
 		case "dry-run":
-			fs.BoolVar(&dryRun, o.Name, false, help(o))
+			fs.BoolVar(&dryRun, o.Name, false, shell.Help(o))
 		}
 	}
-	changes.add(cmd)
+	changes.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name, err := fileName(cmd, args, file.String())
 		if err != nil {
 			return err
 		}
-		changes.whatIf = changes.whatIf || dryRun
+		changes.WhatIf = changes.WhatIf || dryRun
 		res, err := a.importFile(cmd.Context(), name, overwrite, &changes)
 		if report.String() != "" {
 			if reportErr := exportfile.Report(report.String(), "Import", name, time.Now(), res, err); err == nil {
@@ -216,7 +217,7 @@ func (a *app) dataImportCmd() *cobra.Command {
 		if err == nil {
 			return a.sayImported(res)
 		}
-		err = fmt.Errorf("data import %s: %w", name, explain(err))
+		err = fmt.Errorf("data import %s: %w", name, shell.Explain(err))
 		if len(res.Rooms) > 0 { // it is the proof that has failed
 			return cmp.Or(a.sayImported(res), err)
 		}
@@ -226,20 +227,20 @@ func (a *app) dataImportCmd() *cobra.Command {
 }
 
 func (a *app) sayImported(res transfer.Result) error {
-	a.warn(res.Coverage...)
-	if a.json {
-		return a.emit(res)
+	a.Warn(res.Coverage...)
+	if a.JSON {
+		return a.Emit(res)
 	}
 	if res.DryRun {
-		a.say("what if: %d rows are good and would lead to %d events%s", res.Rows, res.Events, exportfile.Summary(res.Counts))
+		a.Say("what if: %d rows are good and would lead to %d events%s", res.Rows, res.Events, exportfile.Summary(res.Counts))
 	} else {
-		a.say("%d rows, %d events (the last is %d), %d messages were there already%s", res.Rows, res.Events, res.Offset, res.Present, exportfile.Summary(res.Counts))
+		a.Say("%d rows, %d events (the last is %d), %d messages were there already%s", res.Rows, res.Events, res.Offset, res.Present, exportfile.Summary(res.Counts))
 	}
 	for _, n := range res.Notes {
-		a.say("%s", plain.Line(exportfile.Sentence(n)))
+		a.Say("%s", plain.Line(exportfile.Sentence(n)))
 	}
 	for _, t := range res.Totals {
-		a.say("%s", plain.Line(exportfile.Sum(t)))
+		a.Say("%s", plain.Line(exportfile.Sum(t)))
 	}
 	a.sayRooms(res)
 	return nil
@@ -250,51 +251,51 @@ const roomsShown = 30
 
 // sayRooms prints the two sides of the rooms, those that differ first.
 func (a *app) sayRooms(res transfer.Result) {
-	if len(res.Rooms) == 0 || a.quiet {
+	if len(res.Rooms) == 0 || a.Quiet {
 		return
 	}
 	rooms := exportfile.WorstFirst(res.Rooms)
-	a.table("ROOM IN MESSAGES FIRST LAST SHA-256 RESULT", func(row func(...any)) {
+	a.Table("ROOM IN MESSAGES FIRST LAST SHA-256 RESULT", func(row func(...any)) {
 		for _, r := range rooms[:min(len(rooms), roomsShown)] {
 			row(r.Name, "source", r.Source.Messages, exportfile.Brief(r.Source.First), exportfile.Brief(r.Source.Last), fmt.Sprintf("%.16s", r.Source.SHA256), "")
 			row("", "pool", r.Pool.Messages, exportfile.Brief(r.Pool.First), exportfile.Brief(r.Pool.Last), fmt.Sprintf("%.16s", r.Pool.SHA256), exportfile.Verdict(r))
 		}
 	})
 	if n := len(rooms) - roomsShown; n > 0 {
-		a.say("and %d more rooms; --report FILE and --json have all", n)
+		a.Say("and %d more rooms; --report FILE and --json have all", n)
 	}
-	a.say("%s", exportfile.Total(res))
+	a.Say("%s", exportfile.Total(res))
 	if res.ConvertedFrom != "" {
 		for _, line := range exportfile.ContentSums(res.Contents, exportfile.FilesOfOtherSize(res.Notes)) {
-			a.say("%s", line)
+			a.Say("%s", line)
 		}
 	}
 }
 
-func (a *app) importFile(ctx context.Context, name string, overwrite bool, changes *changeFlags) (res transfer.Result, err error) {
-	c, err := a.client()
+func (a *app) importFile(ctx context.Context, name string, overwrite bool, changes *shell.ChangeFlags) (res transfer.Result, err error) {
+	c, err := a.Client()
 	if err != nil {
 		return res, err
 	}
 	if name == exportfile.Std {
-		temp, err := exportfile.Keep(a.stdin)
+		temp, err := exportfile.Keep(a.Stdin)
 		if err != nil {
 			return res, err
 		}
 		defer os.Remove(temp) //nolint:errcheck // it is in the directory for temporary files
 		name = temp
 	}
-	p := a.progress("data import")
-	defer p.done()
-	rows, err := exportfile.Count(name, p.bytes("read"))
+	p := a.Progress("data import")
+	defer p.Done()
+	rows, err := exportfile.Count(name, p.Bytes("read"))
 	if err != nil {
 		return res, err
 	}
-	req := changes.request(http.MethodPost, nil, "data", "import")
-	req.Unconfirmed = a.unconfirmed("data import")
-	req.Upload = func() (io.ReadCloser, error) { return exportfile.Open(name, p.bytes("send")) }
+	req := changes.Request(http.MethodPost, nil, "data", "import")
+	req.Unconfirmed = a.Unconfirmed("data import")
+	req.Upload = func() (io.ReadCloser, error) { return exportfile.Open(name, p.Bytes("send")) }
 	if overwrite {
-		req.Query = url.Values{"overwrite": {"true"}, "what_if": {strconv.FormatBool(changes.whatIf)}}
+		req.Query = url.Values{"overwrite": {"true"}, "what_if": {strconv.FormatBool(changes.WhatIf)}}
 	}
 	if err := importStream(ctx, c, req, p, rows, &res); err != nil {
 		return res, err

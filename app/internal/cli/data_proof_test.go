@@ -12,6 +12,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/importer/mgc/mgctest"
 	"parley/internal/testutil/freeport"
 	"parley/webfront/transfer"
@@ -80,8 +81,8 @@ func TestOutputOfTheProof(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := []string{"data", "convert", in("slack"), "--from", "slack", "--domain", "x.test", "--out", in("lacks")}
-	has(parley(t, exitFailed, again...), "MISSING: word 2", "is written")
-	if out := parley(t, exitFailed, append(again, "--team", "T1")...); out != "" {
+	has(parley(t, shell.ExitFailed, again...), "MISSING: word 2", "is written")
+	if out := parley(t, shell.ExitFailed, append(again, "--team", "T1")...); out != "" {
 		t.Errorf("no user has that team, but the conversion says %s", out)
 	}
 
@@ -94,11 +95,11 @@ func TestOutputOfTheProof(t *testing.T) {
 	}
 	faulty := withoutWord(t, in("slack.jsonl"), "not")
 	const sum = "words: 3 in the source = 2 present + 0 left out"
-	has(load(exitFailed, faulty, "--what-if"), sum, "what if: ")
-	has(load(exitFailed, faulty), total, sum, "MISSING: words 1,", `1709283600000100 in desk: "not"`, "0 of 1 rooms")
+	has(load(shell.ExitFailed, faulty, "--what-if"), sum, "what if: ")
+	has(load(shell.ExitFailed, faulty), total, sum, "MISSING: words 1,", `1709283600000100 in desk: "not"`, "0 of 1 rooms")
 	has(text(t, in("report.html")), "Failed", "<h2>Totals</h2>", "1 MISSING", "in desk: &#34;not&#34;")
 	var res transfer.Result
-	err = json.NewDecoder(strings.NewReader(load(exitFailed, faulty, "--json"))).Decode(&res)
+	err = json.NewDecoder(strings.NewReader(load(shell.ExitFailed, faulty, "--json"))).Decode(&res)
 	if err != nil || res.Contents == nil || res.Contents.Words.Missing != 1 ||
 		len(res.Rooms) != 1 || res.Rooms[0].Equal {
 		t.Errorf("%+v, %v", res, err)

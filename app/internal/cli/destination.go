@@ -6,10 +6,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/cli/shell"
 )
 
 func (a *app) destinationCmd() *cobra.Command {
-	return group("destination", "Directories and buckets that receive backups, feeds or files", a.destinationMarkCmd())
+	return shell.Group("destination", "Directories and buckets that receive backups, feeds or files", a.destinationMarkCmd())
 }
 
 func (a *app) destinationMarkCmd() *cobra.Command {
@@ -30,20 +31,20 @@ PLACE is a directory or s3://BUCKET/DIR, as the error message names it. For a bu
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if args[0] == "" {
-			return usagef("destination mark: PLACE is empty")
+			return shell.Usagef("destination mark: PLACE is empty")
 		}
 		m, err := backup.MarkAt(cmd.Context(), args[0])
 		switch {
 		case err != nil:
 			return fmt.Errorf("destination mark: %w", err)
-		case a.json:
-			return a.emit(map[string]any{"place": m.Place.String(), "already_marked": m.Already, "created": m.Created})
+		case a.JSON:
+			return a.Emit(map[string]any{"place": m.Place.String(), "already_marked": m.Already, "created": m.Created})
 		case m.Already:
-			a.say("%s has its mark already", m.Place)
+			a.Say("%s has its mark already", m.Place)
 		case m.Created:
-			a.say("%s did not exist: it was created, and is marked", m.Place)
+			a.Say("%s did not exist: it was created, and is marked", m.Place)
 		default:
-			a.say("%s is marked", m.Place)
+			a.Say("%s is marked", m.Place)
 		}
 		return nil
 	}

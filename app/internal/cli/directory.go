@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/internal/adminapi"
 	"parley/internal/text/userinput"
 	"parley/projections/chat/roles"
@@ -43,7 +44,7 @@ func readCA(file string) (string, error) {
 }
 
 func (a *app) directorySyncCmd() *cobra.Command {
-	changes := changeFlags{forceHelp: "go on whatever the sync would ask, and even if it skips nearly everybody"}
+	changes := shell.ChangeFlags{ForceHelp: "go on whatever the sync would ask, and even if it skips nearly everybody"}
 	var how adminapi.SyncDirectory
 	cmd := &cobra.Command{
 		Use:   "sync NAME",
@@ -54,43 +55,43 @@ func (a *app) directorySyncCmd() *cobra.Command {
 			"A sync asks for a confirmation if it would disable or rename many people, empty many groups, move many\n" +
 			"at an information barrier, or take somebody out of what a category denies, or if the directory is an\n" +
 			"older copy. It then holds back the changes in question, applies the others, and ends with exit code 1\n" +
-			"and a code for --confirm.\n\n" + roleNeeded(roles.UserChange),
+			"and a code for --confirm.\n\n" + shell.RoleNeeded(roles.UserChange),
 		Example:           "  parley directory sync corp --what-if",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: a.completeNames("directory"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			how.Force = changes.force
-			return failed("directory sync "+args[0], a.syncDirectory(cmd.Context(), args[0], how, &changes))
+			how.Force = changes.Force
+			return shell.Failed("directory sync "+args[0], a.syncDirectory(cmd.Context(), args[0], how, &changes))
 		},
 	}
 	cmd.Flags().StringVar(&how.Confirm, "confirm", "", "go on if the sync asks what it asked with this `CODE`")
-	changes.add(cmd)
+	changes.Add(cmd)
 	return cmd
 }
 
-func (a *app) syncDirectory(ctx context.Context, name string, how adminapi.SyncDirectory, changes *changeFlags) error {
+func (a *app) syncDirectory(ctx context.Context, name string, how adminapi.SyncDirectory, changes *shell.ChangeFlags) error {
 	const words = "directory sync"
-	c, err := a.client()
+	c, err := a.Client()
 	if err != nil {
 		return err
 	}
 	var res adminapi.DirectoryRun
-	p := a.progress(words)
-	err = importStream(ctx, c, changes.request(http.MethodPost, how, "directories", name, "sync"), p, 0, &res)
-	p.done()
+	p := a.Progress(words)
+	err = importStream(ctx, c, changes.Request(http.MethodPost, how, "directories", name, "sync"), p, 0, &res)
+	p.Done()
 	if err != nil && res.Failure == "" { // a sync that fails after its read still has a report
 		return err
 	}
-	if a.json {
-		err = errors.Join(err, a.emit(res))
+	if a.JSON {
+		err = errors.Join(err, a.Emit(res))
 	} else {
 		a.showRun(&res)
 	}
 	if res.Unconfirmed != "" {
-		a.unconfirmed(words)(res.Unconfirmed)
+		a.Unconfirmed(words)(res.Unconfirmed)
 	}
 	if res.Stopped && how.Confirm != "" {
-		a.warn(fmt.Sprintf("the code %q is wrong, so nothing was confirmed: it is mistyped, or the questions have "+
+		a.Warn(fmt.Sprintf("the code %q is wrong, so nothing was confirmed: it is mistyped, or the questions have "+
 			"changed since it was shown", how.Confirm))
 	}
 	if err == nil && res.Stopped && !res.WhatIf {
@@ -101,35 +102,35 @@ func (a *app) syncDirectory(ctx context.Context, name string, how adminapi.SyncD
 
 func (a *app) showRun(r *adminapi.DirectoryRun) {
 	for _, e := range append(r.SetAside, r.Unresolved...) {
-		a.say("%s: %s", e.DN, e.Why)
+		a.Say("%s: %s", e.DN, e.Why)
 	}
 	if more := r.Odd - len(r.SetAside); more > 0 {
-		a.say("and %d more odd entries", more)
+		a.Say("and %d more odd entries", more)
 	}
-	a.warn(r.Walls...)
-	a.warn(r.Coverage...)
-	a.warn(r.UnavailableServers...)
+	a.Warn(r.Walls...)
+	a.Warn(r.Coverage...)
+	a.Warn(r.UnavailableServers...)
 	if r.FilterDoubt != "" {
-		a.warn("no account is created or enabled: " + r.FilterDoubt)
+		a.Warn("no account is created or enabled: " + r.FilterDoubt)
 	}
 	if r.NoAddresses != "" {
-		a.warn(r.NoAddresses)
+		a.Warn(r.NoAddresses)
 	}
 	a.showTotals("entries", &r.Entries)
 	if r.Uncounted != "" {
-		a.say("  %s", r.Uncounted)
+		a.Say("  %s", r.Uncounted)
 	}
 	a.showTotals("members of groups", &r.Members)
 	for _, unknown := range r.UnknownState {
-		a.say("%s", unknown.AsUnknownState())
+		a.Say("%s", unknown.AsUnknownState())
 	}
 	switch {
 	case r.NoPasswordTimes:
-		a.say("a changed password ends no sign-ins: no entry shows pwdLastSet, pwdChangedTime or krbLastPwdChange")
+		a.Say("a changed password ends no sign-ins: no entry shows pwdLastSet, pwdChangedTime or krbLastPwdChange")
 	case r.SignedOut > 0 && r.WhatIf:
-		a.say("%d sign-ins would end after a changed password", r.SignedOut)
+		a.Say("%d sign-ins would end after a changed password", r.SignedOut)
 	case r.SignedOut > 0:
-		a.say("%d sign-ins ended after a changed password", r.SignedOut)
+		a.Say("%d sign-ins ended after a changed password", r.SignedOut)
 	}
 	counts := &adminapi.DirectoryChanges{Created: r.Created, Renamed: r.Renamed, Disabled: r.Disabled,
 		Enabled: r.Enabled, Updated: r.Updated, Joined: r.Joined, Left: r.Left}
@@ -137,29 +138,29 @@ func (a *app) showRun(r *adminapi.DirectoryRun) {
 	switch {
 	case r.Failure != "" && r.Meanwhile == nil:
 	case r.Failure != "" && r.WhatIf:
-		a.say("what if: it would apply only this: %s", r.Meanwhile)
+		a.Say("what if: it would apply only this: %s", r.Meanwhile)
 	case r.Failure != "":
-		a.say("applied all the same: %s (event %d)", r.Meanwhile, r.Offset)
+		a.Say("applied all the same: %s (event %d)", r.Meanwhile, r.Offset)
 	case r.WhatIf:
 		for _, line := range r.Changes {
-			a.say("%s", line)
+			a.Say("%s", line)
 		}
-		a.say("what if: %s: %s", has, counts)
+		a.Say("what if: %s: %s", has, counts)
 		for _, q := range r.Questions {
-			a.say("it needs --confirm %s: %s", r.Confirm, q)
+			a.Say("it needs --confirm %s: %s", r.Confirm, q)
 		}
 		if r.Meanwhile != nil {
-			a.say("without a confirmation: %s", r.Meanwhile)
+			a.Say("without a confirmation: %s", r.Meanwhile)
 		}
 	case r.Stopped && r.Meanwhile != nil:
-		a.say("applied without a confirmation: %s (event %d)", r.Meanwhile, r.Offset)
+		a.Say("applied without a confirmation: %s (event %d)", r.Meanwhile, r.Offset)
 	case r.Stopped:
 	case r.Changed == 0 && r.SignedOut > 0:
-		a.say("%s", has)
+		a.Say("%s", has)
 	case r.Changed == 0:
-		a.say("%s: no changes", has)
+		a.Say("%s: no changes", has)
 	default:
-		a.say("%s: %s (event %d)", has, counts, r.Offset)
+		a.Say("%s: %s (event %d)", has, counts, r.Offset)
 	}
 }
 
@@ -168,8 +169,8 @@ func (a *app) showTotals(what string, totals *adminapi.DirectoryTotals) {
 	if totals.Total == 0 { // also from a node of release 0.3
 		return
 	}
-	a.say("%s: %d read, %d imported, %d skipped", what, totals.Total, totals.Imported, totals.Skipped)
+	a.Say("%s: %d read, %d imported, %d skipped", what, totals.Total, totals.Imported, totals.Skipped)
 	for _, skipped := range totals.Reasons {
-		a.say("  %d skipped: %s, such as %s", skipped.Count, skipped.Reason, skipped.Example)
+		a.Say("  %d skipped: %s, such as %s", skipped.Count, skipped.Reason, skipped.Example)
 	}
 }

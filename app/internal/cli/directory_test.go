@@ -44,7 +44,7 @@ func TestDirectory(t *testing.T) {
 	run := func(code int, want string, args ...string) string {
 		t.Helper()
 		var out strings.Builder
-		a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out}
+		a := newApp(&out, &out)
 		if got := a.run(t.Context(), append(args, "--dir", dir, "--server", string(follower.Node))); got != code || !strings.Contains(out.String(), want) {
 			t.Fatalf("%q: exit code %d, want %d and %q:\n%s", args, got, code, want, &out)
 		}

@@ -25,7 +25,7 @@ func (a *app) doctorCmd() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&dir, "backup", "", "`DIR` with the backup of the pool: check how old the backup is, that its sequence of files has no gaps, and that it belongs to this pool")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		c, err := a.client()
+		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("doctor: %w", err)
 		}
@@ -34,8 +34,8 @@ func (a *app) doctorCmd() *cobra.Command {
 		if err != nil {
 			found = doctor.Unreached(err)
 		} else {
-			if a.dir != "" {
-				p, err := pooldir.Open(a.dir)
+			if a.Dir != "" {
+				p, err := pooldir.Open(a.Dir)
 				if err != nil {
 					return fmt.Errorf("doctor: %w", err)
 				}
@@ -55,12 +55,12 @@ func (a *app) doctorCmd() *cobra.Command {
 			if x.ToDo() {
 				bad++
 			}
-			if a.json {
-				if err := a.emit(x); err != nil {
+			if a.JSON {
+				if err := a.Emit(x); err != nil {
 					return err
 				}
-			} else if x.ToDo() || !a.quiet {
-				fmt.Fprintln(a.stdout, x)
+			} else if x.ToDo() || !a.Quiet {
+				fmt.Fprintln(a.Stdout, x)
 			}
 		}
 		if bad > 0 {

@@ -18,6 +18,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/cli/server"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/drill"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
@@ -25,26 +27,26 @@ import (
 )
 
 func (a *app) drillCmd() *cobra.Command {
-	return group("drill", "Drills: cause failures in a pool while clients chat, and measure the effect", a.drillListCmd(), a.drillRunCmd(), a.drillVerifyCmd())
+	return shell.Group("drill", "Drills: cause failures in a pool while clients chat, and measure the effect", a.drillListCmd(), a.drillRunCmd(), a.drillVerifyCmd())
 }
 
 func (a *app) drillListCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "Show all drills", Args: cobra.NoArgs}
 	cmd.RunE = func(*cobra.Command, []string) error {
 		why := drill.RefusesMachines()
-		if a.json {
+		if a.JSON {
 			for _, d := range drill.All() {
 				line := map[string]any{"drill": d.Name, "does": d.Does, "in_use": d.InUse}
 				if d.Machines && why != nil {
 					line["refused"] = why.Error()
 				}
-				if err := a.emit(line); err != nil {
+				if err := a.Emit(line); err != nil {
 					return err
 				}
 			}
 			return nil
 		}
-		a.table("DRILL RUNS-ON WHAT-HAPPENS", func(row func(...any)) {
+		a.Table("DRILL RUNS-ON WHAT-HAPPENS", func(row func(...any)) {
 			for _, d := range drill.All() {
 				on := "sandbox"
 				switch {
@@ -57,7 +59,7 @@ func (a *app) drillListCmd() *cobra.Command {
 			}
 		})
 		if why != nil {
-			a.say("\nDrills with \"not here\" cannot run on this machine: %v", why)
+			a.Say("\nDrills with \"not here\" cannot run on this machine: %v", why)
 		}
 		return nil
 	}
@@ -133,7 +135,7 @@ func (a *app) drillRunCmd() *cobra.Command {
 	f.BoolVar(&o.force, "force", false, "do not ask for confirmation before a drill on a pool in use; the command only asks on a terminal")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := o.check(); err != nil {
-			return usagef("drill run: %w", err)
+			return shell.Usagef("drill run: %w", err)
 		}
 		// A drill must undo its changes, also if its terminal or the reader of its output is gone.
 		signal.Ignore(syscall.SIGPIPE)
@@ -142,34 +144,34 @@ func (a *app) drillRunCmd() *cobra.Command {
 			defer stop()
 			cmd.SetContext(ctx)
 		}
-		o.enclosed = a.env(enclosed) != ""
+		o.enclosed = a.Env(enclosed) != ""
 		place := drill.Place{Sandbox: o.sandbox, Nodes: o.nodes, Listeners: o.listeners, Refuses: sync.OnceValue(drill.RefusesMachines)}
 		if o.enclosed {
 			place.Refuses = func() error { return nil }
 		}
 		drills, nodes, out, err := drill.Find(args, place)
 		if err != nil {
-			return usagef("drill run: %w", err)
+			return shell.Usagef("drill run: %w", err)
 		}
 		o.nodes, o.leftOut = nodes, out
 		if !o.whatIf && !o.enclosed && slices.ContainsFunc(drills, func(d drill.Drill) bool { return d.Machines }) {
 			return a.enclose(cmd.Context())
 		}
 		for _, d := range drills {
-			a.say("%s: %s", d.Name, d.Does)
+			a.Say("%s: %s", d.Name, d.Does)
 		}
 		for _, why := range out {
-			a.say("left out: %v", why)
+			a.Say("left out: %v", why)
 		}
 		if o.whatIf {
 			return nil
 		}
 		if !o.sandbox {
-			if err := a.confirm(&changeFlags{force: o.force}, "Run this on a pool that people use?"); err != nil {
+			if err := a.Confirm(&shell.ChangeFlags{Force: o.force}, "Run this on a pool that people use?"); err != nil {
 				return fmt.Errorf("drill run: %w", err)
 			}
 		}
-		return failed("drill run", a.runDrills(cmd, drills, o))
+		return shell.Failed("drill run", a.runDrills(cmd, drills, o))
 	}
 	return cmd
 }
@@ -179,16 +181,16 @@ const enclosed = "PARLEY_DRILL_ENCLOSED"
 
 // enclose runs this command line again, where it may make machines.
 func (a *app) enclose(ctx context.Context) error {
-	file, err := program()
+	file, err := server.Program()
 	if err != nil {
 		return err
 	}
 	cmd := exec.Command(file, os.Args[1:]...)
-	cmd.Env = append(slices.Clone(a.environ), enclosed+"=1")
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = a.stdin, unguarded(a.stdout), unguarded(a.stderr)
+	cmd.Env = append(slices.Clone(a.Environ), enclosed+"=1")
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = a.Stdin, shell.Unguarded(a.Stdout), shell.Unguarded(a.Stderr)
 	if err := drill.Enclose(ctx, cmd); err != nil {
 		if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
-			return saidError(exit.ExitCode())
+			return shell.SaidError(exit.ExitCode())
 		}
 		return fmt.Errorf("drill run: %w", err)
 	}
@@ -197,11 +199,11 @@ func (a *app) enclose(ctx context.Context) error {
 
 // drillSandbox starts a throw-away pool, empty or from a backup.
 func (a *app) drillSandbox(cmd *cobra.Command, o drillRun) (*drill.Sandbox, error) {
-	file, err := program()
+	file, err := server.Program()
 	if err != nil {
 		return nil, err
 	}
-	with := drill.SandboxOptions{Program: file, Environ: a.environ, Nodes: o.nodes, Enclosed: o.enclosed}
+	with := drill.SandboxOptions{Program: file, Environ: a.Environ, Nodes: o.nodes, Enclosed: o.enclosed}
 	if o.backup == "" {
 		return drill.OpenSandbox(with)
 	}
@@ -214,10 +216,10 @@ func (a *app) drillSandbox(cmd *cobra.Command, o drillRun) (*drill.Sandbox, erro
 		return nil, err
 	}
 	with.Restore = func(dir string, pool pooldir.Options) (*pooldir.Pool, error) {
-		p := a.progress("drill run")
-		defer p.done()
+		p := a.Progress("drill run")
+		defer p.Done()
 		// Drills have accounts of their own, so the real pool's private keys stay out of the copy.
-		r, err := set.Restore(cmd.Context(), backup.Restoring{Dir: dir, Pool: pool, Key: key, NoKeys: true, DropKeys: true}, time.Now(), p.set)
+		r, err := set.Restore(cmd.Context(), backup.Restoring{Dir: dir, Pool: pool, Key: key, NoKeys: true, DropKeys: true}, time.Now(), p.Set)
 		return r.Pool, err
 	}
 	return drill.OpenSandbox(with)
@@ -236,9 +238,9 @@ func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (e
 			keep := !passed && ctx.Err() == nil
 			err = errors.Join(err, box.Close(keep))
 			if keep {
-				fmt.Fprintf(a.stderr, "parley: the throw-away pool and its logs are kept in %s\n", box.Dir())
+				fmt.Fprintf(a.Stderr, "parley: the throw-away pool and its logs are kept in %s\n", box.Dir())
 				if o.backup != "" {
-					fmt.Fprintln(a.stderr, "parley: it has all messages of the backup, unencrypted: remove it when you are done")
+					fmt.Fprintln(a.Stderr, "parley: it has all messages of the backup, unencrypted: remove it when you are done")
 				}
 			}
 		}()
@@ -247,7 +249,7 @@ func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (e
 		return err
 	}
 	p, err := drill.Open(ctx, drill.Options{Dir: dir, Sandbox: box, Clients: o.clients, Listeners: o.listeners, Within: o.within,
-		MaxGap: o.maxGap, Operator: o.operator, LeftOut: o.leftOut, Say: func(s drill.Step) { a.say("%s", s) }})
+		MaxGap: o.maxGap, Operator: o.operator, LeftOut: o.leftOut, Say: func(s drill.Step) { a.Say("%s", s) }})
 	if err != nil {
 		return err
 	}
@@ -273,21 +275,21 @@ func (a *app) runDrills(cmd *cobra.Command, drills []drill.Drill, o drillRun) (e
 
 // poolInUse opens the directory of --dir.
 func (a *app) poolInUse() (*pooldir.Pool, error) {
-	if a.dir == "" {
-		return nil, usagef("no pool given; use --dir DIR, or --sandbox for a throw-away pool")
+	if a.Dir == "" {
+		return nil, shell.Usagef("no pool given; use --dir DIR, or --sandbox for a throw-away pool")
 	}
-	return pooldir.Open(a.dir)
+	return pooldir.Open(a.Dir)
 }
 
 func (a *app) showReport(rep *drill.Report) error {
-	if a.json {
-		if err := emitAll(a, rep.Runs); err != nil {
+	if a.JSON {
+		if err := shell.EmitAll(&a.Shell, rep.Runs); err != nil {
 			return err
 		}
-		return a.emit(map[string]any{"passed": rep.Passed, "drills": rep.Drills, "objective": rep.Objective, "operator": rep.Operator, "hosts": rep.Hosts,
+		return a.Emit(map[string]any{"passed": rep.Passed, "drills": rep.Drills, "objective": rep.Objective, "operator": rep.Operator, "hosts": rep.Hosts,
 			"left_out": rep.LeftOut, "doctor_before": rep.DoctorBefore, "doctor_after": rep.DoctorAfter})
 	}
-	a.table("DRILL RUNS FAILED MESSAGES LOST DOUBLED GAP-P50 GAP-P99 GAP-MAX", func(row func(...any)) {
+	a.Table("DRILL RUNS FAILED MESSAGES LOST DOUBLED GAP-P50 GAP-P99 GAP-MAX", func(row func(...any)) {
 		for _, d := range rep.Drills {
 			gaps := d.Gaps()
 			row(d.Drill, d.Runs, d.Failed, d.Posts, d.Count(d.Lost), d.Count(d.Doubled), gaps[0], gaps[1], gaps[2])
@@ -295,15 +297,15 @@ func (a *app) showReport(rep *drill.Report) error {
 	})
 	for _, x := range rep.DoctorAfter {
 		if x.ToDo() {
-			a.say("doctor, after the drills: %s", x)
+			a.Say("doctor, after the drills: %s", x)
 		}
 	}
 	for _, r := range rep.Runs {
 		if n := len(r.Unreached); n > 0 {
-			a.say("%s: %d accepted messages were only on the disks that the drill has destroyed; --report and --json name them", r.Drill, n)
+			a.Say("%s: %d accepted messages were only on the disks that the drill has destroyed; --report and --json name them", r.Drill, n)
 		}
 		for _, p := range r.Problems {
-			fmt.Fprintf(a.stderr, "parley: %s: %s\n", r.Drill, p)
+			fmt.Fprintf(a.Stderr, "parley: %s: %s\n", r.Drill, p)
 		}
 	}
 	return nil
@@ -312,9 +314,9 @@ func (a *app) showReport(rep *drill.Report) error {
 // writeReport signs with the key that signs the checkpoints of the pool: that of --dir if there is one, also for a sandbox.
 func (a *app) writeReport(ctx context.Context, rep *drill.Report, dir *pooldir.Pool, o drillRun) error {
 	base := strings.TrimSuffix(strings.TrimSuffix(o.report, ".html"), ".json")
-	if o.sandbox && a.dir != "" {
+	if o.sandbox && a.Dir != "" {
 		var err error
-		if dir, err = pooldir.Open(a.dir); err != nil {
+		if dir, err = pooldir.Open(a.Dir); err != nil {
 			return err
 		}
 	}
@@ -324,7 +326,7 @@ func (a *app) writeReport(ctx context.Context, rep *drill.Report, dir *pooldir.P
 	}
 	by := keys[0]
 	if !o.sandbox { // after a rotation it may be another one
-		public, err := a.pool().SigningKey(ctx)
+		public, err := a.Pool().SigningKey(ctx)
 		if err != nil {
 			return err
 		}
@@ -335,12 +337,12 @@ func (a *app) writeReport(ctx context.Context, rep *drill.Report, dir *pooldir.P
 	if err := rep.Write(base, by); err != nil {
 		return err
 	}
-	if o.sandbox && a.dir == "" { // the key is gone with the sandbox
+	if o.sandbox && a.Dir == "" { // the key is gone with the sandbox
 		if err := os.WriteFile(base+".vkey", []byte(by.Public+"\n"), 0o644); err != nil { //nolint:gosec // it is public
 			return err
 		}
 	}
-	a.say("report: %s.html, %s.json; signed in %s.sig by %s", base, base, base, by.Public)
+	a.Say("report: %s.html, %s.json; signed in %s.sig by %s", base, base, base, by.Public)
 	return nil
 }
 
@@ -354,7 +356,7 @@ func (a *app) drillVerifyCmd() *cobra.Command {
 	cmd.Flags().StringVar(&key, "key", "", "`FILE` with the public key of the pool, or the key itself")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		if key == "" {
-			return usagef("drill verify: --key FILE is required: the pool's pool.vkey")
+			return shell.Usagef("drill verify: --key FILE is required: the pool's pool.vkey")
 		}
 		public := key
 		if text, err := userinput.File(key); err == nil {
@@ -366,7 +368,7 @@ func (a *app) drillVerifyCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("drill verify: %w", err)
 		}
-		a.say("the pool %s has signed this report, and it is unchanged", pool)
+		a.Say("the pool %s has signed this report, and it is unchanged", pool)
 		return nil
 	}
 	return cmd

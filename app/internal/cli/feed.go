@@ -12,20 +12,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 	"parley/internal/adminapi"
 	"parley/internal/text/userinput"
 )
 
 func (a *app) feedCmd() *cobra.Command {
-	return group("feed", "Compliance feeds, which deliver the log to archives outside the pool", a.feedListCmd(), a.feedStatusCmd(), a.feedDeliveriesCmd(), a.feedSetCmd(), a.feedRemoveCmd(), a.feedPauseCmd(), a.feedResumeCmd(), a.feedReleaseCmd(), a.feedCutCmd(), a.feedReplayCmd(), a.feedProveCmd())
+	return shell.Group("feed", "Compliance feeds, which deliver the log to archives outside the pool", a.feedListCmd(), a.feedStatusCmd(), a.feedDeliveriesCmd(), a.feedSetCmd(), a.feedRemoveCmd(), a.feedPauseCmd(), a.feedResumeCmd(), a.feedReleaseCmd(), a.feedCutCmd(), a.feedReplayCmd(), a.feedProveCmd())
 }
 
 func (a *app) feedListCmd() *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "Show the feeds, how far they have delivered, and their errors", Args: cobra.NoArgs}
 	list.RunE = func(cmd *cobra.Command, _ []string) error {
 		return call(a, cmd.Context(), "feed list", apiclient.Get(nil, "feeds"), func(fs []adminapi.FeedStatus) {
-			a.table("FEED ADAPTER STATE OWNER EPOCH OFFSET BACKLOG OLDEST ERROR", func(row func(...any)) {
+			a.Table("FEED ADAPTER STATE OWNER EPOCH OFFSET BACKLOG OLDEST ERROR", func(row func(...any)) {
 				for _, f := range fs {
 					row(f.Feed, f.Adapter, f.State, f.Owner, f.Epoch, f.Offset, f.Backlog, oldest(f), cmp.Or(f.LastError, f.FilesError, f.Refused))
 				}
@@ -40,7 +41,7 @@ func oldest(f adminapi.FeedStatus) time.Duration {
 	return time.Duration(f.OldestAgeSeconds * float64(time.Second)).Round(time.Second)
 }
 
-func (a *app) showFeed(f adminapi.Feed) { a.must(a.fields(f)) }
+func (a *app) showFeed(f adminapi.Feed) { a.Must(a.Fields(f)) }
 
 func (a *app) feedStatusCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "status NAME", Short: "Show one feed with its configuration", Args: cobra.ExactArgs(1)}
@@ -58,7 +59,7 @@ func (a *app) feedDeliveriesCmd() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		q := apiclient.Numbers(map[string]uint64{"result_size": size, "skip": skip})
 		return call(a, cmd.Context(), "feed deliveries", apiclient.Get(q, "feeds", args[0], "deliveries"), func(all []adminapi.FeedDelivery) {
-			a.table("FIRST LAST AT FILE BYTES VERSION LOCKED-UNTIL", func(row func(...any)) {
+			a.Table("FIRST LAST AT FILE BYTES VERSION LOCKED-UNTIL", func(row func(...any)) {
 				for _, d := range all {
 					row(d.First, d.Last, d.At, d.Name, d.Bytes, d.Version, d.LockedUntil)
 				}
@@ -69,7 +70,7 @@ func (a *app) feedDeliveriesCmd() *cobra.Command {
 }
 
 func (a *app) feedSetCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	var adapter, every, from, templateFile, encoding string
 	var options, rooms, categories, kinds []string
 	var maxEvents uint64
@@ -80,8 +81,8 @@ func (a *app) feedSetCmd() *cobra.Command {
   parley feed set board --adapter eml --option dir=/srv/board --room Board --kind joined,parted,posted
   parley feed set archive --option dir=/mnt/archive
   parley feed set vault --adapter eml --option bucket=records --option lock=6y --option files=true`}
-	f.add(cmd)
-	f.addReason(cmd)
+	f.Add(cmd)
+	f.AddReason(cmd)
 	formats := "lyncxml, jsonl, csv, eml, smtp, actiance, external"
 	for _, kind := range a.adapters {
 		formats += ", " + kind.Name
@@ -116,13 +117,13 @@ func (a *app) feedSetCmd() *cobra.Command {
 			for _, o := range options {
 				name, value, _ := strings.Cut(o, "=")
 				if name == "" {
-					return usagef("feed set: option %q is not NAME=VALUE", o)
+					return shell.Usagef("feed set: option %q is not NAME=VALUE", o)
 				}
 				all[name] = value
 			}
 			c.Options = &all
 		}
-		return call(a, cmd.Context(), "feed set", f.request(http.MethodPut, c, "feeds", args[0]), a.showFeed)
+		return call(a, cmd.Context(), "feed set", f.Request(http.MethodPut, c, "feeds", args[0]), a.showFeed)
 	}
 	return cmd
 }
@@ -151,18 +152,18 @@ func listed(cmd *cobra.Command, name string, list []string) *[]string {
 }
 
 func (a *app) feedRemoveCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	cmd := &cobra.Command{Use: "rm NAME", Short: "Remove a feed; a new feed with its name continues where it ended", Args: cobra.ExactArgs(1),
 		Long: `Remove a feed. This gives up what it has not delivered (BACKLOG in ` + "`parley feed list`" + `): retention and erasure no longer wait for it.
 To keep that, pause the feed. A new feed with its name continues where it ended, without the texts that were removed meanwhile.`}
-	f.add(cmd)
-	f.addReason(cmd)
+	f.Add(cmd)
+	f.AddReason(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := a.confirm(&f, fmt.Sprintf("Remove feed %s: nothing is archived there any more, what it has not delivered may be purged, and its files stay?", args[0])); err != nil {
+		if err := a.Confirm(&f, fmt.Sprintf("Remove feed %s: nothing is archived there any more, what it has not delivered may be purged, and its files stay?", args[0])); err != nil {
 			return fmt.Errorf("feed rm: %w", err)
 		}
-		return call(a, cmd.Context(), "feed rm", f.request(http.MethodDelete, nil, "feeds", args[0]), func(r adminapi.Removed) {
-			a.say("feed %s is removed (event %d)", r.Removed, r.Offset)
+		return call(a, cmd.Context(), "feed rm", f.Request(http.MethodDelete, nil, "feeds", args[0]), func(r adminapi.Removed) {
+			a.Say("feed %s is removed (event %d)", r.Removed, r.Offset)
 		})
 	}
 	return cmd
@@ -177,29 +178,29 @@ func changed[T any](cmd *cobra.Command, name string, v T) *T {
 }
 
 func (a *app) feedPauseCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	var reason string
 	cmd := &cobra.Command{Use: "pause NAME", Short: "Pause a feed; once it is resumed, it delivers what it has missed", Args: cobra.ExactArgs(1)}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "`REASON` for the pause, which `parley feed status` shows")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return call(a, cmd.Context(), "feed pause", f.request(http.MethodPost, adminapi.FeedPause{Reason: reason}, "feeds", args[0], "pause"), a.showFeed)
+		return call(a, cmd.Context(), "feed pause", f.Request(http.MethodPost, adminapi.FeedPause{Reason: reason}, "feeds", args[0], "pause"), a.showFeed)
 	}
 	return cmd
 }
 
 func (a *app) feedResumeCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	cmd := &cobra.Command{Use: "resume NAME", Short: "Resume a paused feed where it stopped", Args: cobra.ExactArgs(1)}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return call(a, cmd.Context(), "feed resume", f.request(http.MethodPost, struct{}{}, "feeds", args[0], "resume"), a.showFeed)
+		return call(a, cmd.Context(), "feed resume", f.Request(http.MethodPost, struct{}{}, "feeds", args[0], "resume"), a.showFeed)
 	}
 	return cmd
 }
 
 func (a *app) feedReleaseCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	var c adminapi.FeedRelease
 	cmd := &cobra.Command{Use: "release NAME --mails NUMBER --reason WHY", Short: "Say that refused mails are archived in another way, or given up", Args: cobra.ExactArgs(1),
 		Long: `Say that the mails that a server has refused for good are archived in another way, or given up.
@@ -207,20 +208,20 @@ Until then the pool erases nothing that these mails contain, even if their messa
 Afterwards the archive may be the only place that has them.`,
 		Example: `  parley feed replay mail --refused --out DIR
   parley feed release mail --mails 2 --reason "imported into the archive from DIR"`}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().Uint64Var(&c.Mails, "mails", 0, "`NUMBER` of refused mails, as in the status of the feed; if there are more by now, nothing is released")
 	cmd.Flags().StringVar(&c.Reason, "reason", "", "`WHY`: where the mails are archived, or why they are given up")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if c.Mails == 0 || c.Reason == "" {
-			return usagef("feed release: --mails NUMBER and --reason WHY are required")
+			return shell.Usagef("feed release: --mails NUMBER and --reason WHY are required")
 		}
-		return call(a, cmd.Context(), "feed release", f.request(http.MethodPost, c, "feeds", args[0], "release"), a.showFeed)
+		return call(a, cmd.Context(), "feed release", f.Request(http.MethodPost, c, "feeds", args[0], "release"), a.showFeed)
 	}
 	return cmd
 }
 
 func (a *app) feedCutCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	var maxEvents uint64
 	cmd := &cobra.Command{Use: "cut NAME --max-events NUMBER", Short: "Split a delivery that keeps failing because it is too large for the archive", Args: cobra.ExactArgs(1),
 		Long: `Split a delivery that keeps failing because it is too large for the archive. A feed repeats a failed delivery with the same events, even
@@ -233,13 +234,13 @@ If the archive has already stored a part of the large delivery, it gets those ev
   in a program     what the program has stored for the old range, which begins with the same event as the new one`,
 		Example: `  parley feed set vault --max-events 500
   parley feed cut vault --max-events 500`}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.Flags().Uint64Var(&maxEvents, "max-events", 0, "`NUMBER` of events that the delivery keeps; the others follow in later deliveries")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if maxEvents == 0 {
-			return usagef("feed cut: --max-events NUMBER is required")
+			return shell.Usagef("feed cut: --max-events NUMBER is required")
 		}
-		return call(a, cmd.Context(), "feed cut", f.request(http.MethodPost, adminapi.FeedCut{MaxEvents: maxEvents}, "feeds", args[0], "cut"), a.showFeed)
+		return call(a, cmd.Context(), "feed cut", f.Request(http.MethodPost, adminapi.FeedCut{MaxEvents: maxEvents}, "feeds", args[0], "cut"), a.showFeed)
 	}
 	return cmd
 }
@@ -258,28 +259,28 @@ compares each delivery with its receipt. If a file already exists in DIR, it mus
 	cmd.Flags().BoolVar(&refused, "refused", false, "write only the refused mails that are not released")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if out == "" {
-			return usagef("feed replay: --out DIR is required")
+			return shell.Usagef("feed replay: --out DIR is required")
 		}
 		if to != 0 && from > to {
-			return usagef("feed replay: --from %d is after --to %d", from, to)
+			return shell.Usagef("feed replay: --from %d is after --to %d", from, to)
 		}
 		var cuts, files int
 		replay, unnamed := ediscovery.Replay, "nothing"
 		if refused {
 			replay, unnamed = ediscovery.ReplayRefused, "refused mail"
 		}
-		err := replay(cmd.Context(), a.pool(), args[0], out, from, to, func(r ediscovery.Cut) error {
+		err := replay(cmd.Context(), a.Pool(), args[0], out, from, to, func(r ediscovery.Cut) error {
 			cuts, files = cuts+1, files+r.Files
-			if a.json {
-				return a.emit(r)
+			if a.JSON {
+				return a.Emit(r)
 			}
-			a.say("%d to %d: %s (%d files)", r.First, r.Last, cmp.Or(r.Name, unnamed), r.Files)
+			a.Say("%d to %d: %s (%d files)", r.First, r.Last, cmp.Or(r.Name, unnamed), r.Files)
 			return nil
 		})
 		if err == nil {
-			a.say("%d deliveries, %d files in %s", cuts, files, out)
+			a.Say("%d deliveries, %d files in %s", cuts, files, out)
 		}
-		return failed("feed replay", err)
+		return shell.Failed("feed replay", err)
 	}
 	return cmd
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 )
@@ -44,8 +45,8 @@ func hostsOf(options []string) ([]string, error) {
 // printDNS prints the DNS records for the pool.
 func (a *app) printDNS(records []string) {
 	if len(records) > 0 {
-		a.say("; DNS records by which clients find the pool")
-		a.say("%s", strings.Join(records, "\n"))
+		a.Say("; DNS records by which clients find the pool")
+		a.Say("%s", strings.Join(records, "\n"))
 	}
 }
 
@@ -66,9 +67,9 @@ func (a *app) poolDNSCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("pool dns: %w", err)
 		}
-		if a.json {
+		if a.JSON {
 			for _, r := range records {
-				if err := a.emit(map[string]string{"record": r}); err != nil {
+				if err := a.Emit(map[string]string{"record": r}); err != nil {
 					return err
 				}
 			}
@@ -85,10 +86,10 @@ func (a *app) poolDNSCmd() *cobra.Command {
 
 // openPool opens the directory of --dir.
 func (a *app) openPool(what string) (*pooldir.Pool, error) {
-	if a.dir == "" {
-		return nil, usagef("%s: --dir DIR is required: the directory that `parley pool init` wrote", what)
+	if a.Dir == "" {
+		return nil, shell.Usagef("%s: --dir DIR is required: the directory that `parley pool init` wrote", what)
 	}
-	p, err := pooldir.Open(a.dir)
+	p, err := pooldir.Open(a.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)
 	}
@@ -106,7 +107,7 @@ func oneNameFlags(cmd *cobra.Command, o *pooldir.Options) {
 // warnPermitted says that clients need the new certificate of the authority, if there is one.
 func (a *app) warnPermitted(p *pooldir.Pool) {
 	if len(p.Permitted) > 0 {
-		a.warn(fmt.Sprintf("%s is new, because the old one did not permit %s; browsers, SIP clients and proxies that have the old one refuse the new certificates until they get it",
+		a.Warn(fmt.Sprintf("%s is new, because the old one did not permit %s; browsers, SIP clients and proxies that have the old one refuse the new certificates until they get it",
 			p.CA(), strings.Join(p.Permitted, ", ")))
 	}
 }
@@ -125,7 +126,7 @@ func (a *app) poolRenewCmd() *cobra.Command {
 	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp)
 	cmd.RunE = func(*cobra.Command, []string) error {
 		if _, err := pooldir.ParseNames(names); err != nil {
-			return usagef("pool renew: --name: %w", err)
+			return shell.Usagef("pool renew: --name: %w", err)
 		}
 		p, err := a.openPool("pool renew")
 		if err != nil {
@@ -141,21 +142,21 @@ func (a *app) poolRenewCmd() *cobra.Command {
 		}
 		moved := false
 		for _, r := range all {
-			if a.json {
-				if err := a.emit(r); err != nil {
+			if a.JSON {
+				if err := a.Emit(r); err != nil {
 					return err
 				}
 				continue
 			}
 			moved = moved || slices.ContainsFunc(r.Files, func(f string) bool { return filepath.Base(f) == pooldir.ConfigFile })
-			a.say("%s  valid until %s  %s", r.Node, r.Until.UTC().Format(time.DateOnly), strings.Join(r.Files, " "))
+			a.Say("%s  valid until %s  %s", r.Node, r.Until.UTC().Format(time.DateOnly), strings.Join(r.Files, " "))
 			if r.Host != "" {
-				a.say("    copy them to %s, into the directory of the node's %s", r.Host, pooldir.ConfigFile)
+				a.Say("    copy them to %s, into the directory of the node's %s", r.Host, pooldir.ConfigFile)
 			}
 		}
-		a.say("A running node takes certificates and keys within seconds; no restart is needed.")
+		a.Say("A running node takes certificates and keys within seconds; no restart is needed.")
 		if moved {
-			a.say("%s of each node has new addresses in peers. A node reads them when it starts.", pooldir.ConfigFile)
+			a.Say("%s of each node has new addresses in peers. A node reads them when it starts.", pooldir.ConfigFile)
 		}
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/importer/dirimport"
 	"parley/internal/adminapi"
@@ -25,7 +26,7 @@ type directoryImport struct {
 	a       *app
 	words   string
 	kind    bulk.Kind
-	changes changeFlags
+	changes shell.ChangeFlags
 	options dirimport.Options
 	format  string
 	dryRun  bool
@@ -42,7 +43,7 @@ func (a *app) directoryImportCmd(object string) *cobra.Command {
 			"repeated: rows that agree with the pool change nothing. If an import was interrupted, repeat it.\n\n" +
 			"A CSV file begins with a header row. Columns: " + columns() + ".\nRows without a kind are of kind " + object + ". Separate the values of a list with semicolons. Fields without a column " +
 			"stay as they are;\nan empty cell clears the field. CSV exports from Get-CsUser, Get-ADUser, csvde, Entra, Google and Okta are accepted without changes.\n" +
-			"An LDIF file may contain entries, and change records that add or delete an entry. Computers and contacts are ignored.\n\n" + roleNeeded(roles.UserChange),
+			"An LDIF file may contain entries, and change records that add or delete an entry. Computers and contacts are ignored.\n\n" + shell.RoleNeeded(roles.UserChange),
 		Args: cobra.ExactArgs(1),
 	}
 	fs := cmd.Flags()
@@ -50,26 +51,26 @@ func (a *app) directoryImportCmd(object string) *cobra.Command {
 		o := &verbs.ImportOptions[i]
 		switch o.Name {
 		case "format":
-			fs.StringVar(&d.format, o.Name, "", strings.Replace(help(o), "format", "`FORMAT`", 1))
-			a.must(cmd.RegisterFlagCompletionFunc(o.Name, cobra.FixedCompletions(o.Values, cobra.ShellCompDirectiveNoFileComp)))
+			fs.StringVar(&d.format, o.Name, "", strings.Replace(shell.Help(o), "format", "`FORMAT`", 1))
+			a.Must(cmd.RegisterFlagCompletionFunc(o.Name, cobra.FixedCompletions(o.Values, cobra.ShellCompDirectiveNoFileComp)))
 		case "encoding":
 			fs.StringVar(&d.options.Encoding, o.Name, "", encodingHelp)
 		case "lenient":
-			fs.BoolVar(&d.options.Lenient, o.Name, false, help(o))
+			fs.BoolVar(&d.options.Lenient, o.Name, false, shell.Help(o))
 		case "address-from":
-			fs.StringSliceVar(&d.options.AddressFrom, o.Name, nil, strings.Replace(help(o), "attributes", "`ATTRIBUTES`", 1))
+			fs.StringSliceVar(&d.options.AddressFrom, o.Name, nil, strings.Replace(shell.Help(o), "attributes", "`ATTRIBUTES`", 1))
 		case "dry-run":
-			fs.BoolVar(&d.dryRun, o.Name, false, help(o))
+			fs.BoolVar(&d.dryRun, o.Name, false, shell.Help(o))
 		}
 	}
-	d.changes.add(cmd)
+	d.changes.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		d.changes.whatIf = d.changes.whatIf || d.dryRun
+		d.changes.WhatIf = d.changes.WhatIf || d.dryRun
 		err := d.run(cmd.Context(), args[0])
-		if errors.As(err, new(usageError)) {
+		if errors.As(err, new(shell.UsageError)) {
 			return err
 		}
-		return failed(d.words+" "+args[0], err)
+		return shell.Failed(d.words+" "+args[0], err)
 	}
 	return cmd
 }
@@ -89,13 +90,13 @@ func (d *directoryImport) run(ctx context.Context, file string) error {
 		var err error
 		if format, err = dirimport.FormatOf(file); err != nil {
 			if format = d.formatIn(file); format == "" {
-				return usagef("%s: %w", d.words, err)
+				return shell.Usagef("%s: %w", d.words, err)
 			}
 		}
 	} else if o := verbs.ImportOptions[0]; !slices.Contains(o.Values, d.format) {
-		return usagef("%s: --format %q is not one of %s", d.words, d.format, strings.Join(o.Values, ", "))
+		return shell.Usagef("%s: --format %q is not one of %s", d.words, d.format, strings.Join(o.Values, ", "))
 	}
-	c, err := d.a.client()
+	c, err := d.a.Client()
 	if err != nil {
 		return err
 	}
@@ -107,38 +108,38 @@ func (d *directoryImport) run(ctx context.Context, file string) error {
 	if err != nil {
 		return err
 	}
-	req := d.changes.request(http.MethodPost, adminapi.ImportDirectory{Rows: rows}, "directory", "import")
+	req := d.changes.Request(http.MethodPost, adminapi.ImportDirectory{Rows: rows}, "directory", "import")
 	if len(bad) > 0 { // nothing will be changed; the pool checks the other rows, so that all errors are shown together
 		req.Query = map[string][]string{"what_if": {"true"}}
 	}
-	req.Unconfirmed = d.a.unconfirmed(d.words)
+	req.Unconfirmed = d.a.Unconfirmed(d.words)
 	var res adminapi.DirectoryImported
-	p := d.a.progress(d.words)
+	p := d.a.Progress(d.words)
 	err = importStream(ctx, c, req, p, int64(len(rows)), &res)
-	p.done()
+	p.Done()
 	if len(bad) > 0 {
 		err = dirimport.BadRows(bad, len(rows)+len(bad), err)
 	}
 	if err != nil {
 		return d.withLenient(err, rows)
 	}
-	if d.a.json {
-		return d.a.emit(res)
+	if d.a.JSON {
+		return d.a.Emit(res)
 	}
 	if res.Coverage != nil {
-		d.a.warn(*res.Coverage...)
+		d.a.Warn(*res.Coverage...)
 	}
 	if res.Walls != nil {
-		d.a.warn(*res.Walls...)
+		d.a.Warn(*res.Walls...)
 	}
-	if d.changes.whatIf {
-		d.a.say("what if: %d rows are good and would lead to %d changes", res.Rows, res.Changed)
+	if d.changes.WhatIf {
+		d.a.Say("what if: %d rows are good and would lead to %d changes", res.Rows, res.Changed)
 		return nil
 	}
 	if res.Unconfirmed != "" {
 		req.Unconfirmed(res.Unconfirmed)
 	}
-	d.a.say("%d rows, %d changes (event %d)", res.Rows, res.Changed, res.Offset)
+	d.a.Say("%d rows, %d changes (event %d)", res.Rows, res.Changed, res.Offset)
 	return nil
 }
 
@@ -170,7 +171,7 @@ func (d *directoryImport) withLenient(err error, rows []adminapi.ImportRow) erro
 
 // read reads the file. It returns the rows in the form of the API, and the rows that cannot be read.
 func (d *directoryImport) read(ctx context.Context, format dirimport.Format, file string) ([]adminapi.ImportRow, []adminapi.ProblemRow, error) {
-	in := io.NopCloser(d.a.stdin)
+	in := io.NopCloser(d.a.Stdin)
 	size := int64(0)
 	if file != "-" {
 		f, err := os.Open(file)
@@ -183,21 +184,21 @@ func (d *directoryImport) read(ctx context.Context, format dirimport.Format, fil
 		in = f
 	}
 	defer in.Close() //nolint:errcheck // nothing was written
-	p := d.a.progress(d.words + ": read")
-	defer p.done()
+	p := d.a.Progress(d.words + ": read")
+	defer p.Done()
 	o := d.options
 	o.Kind = d.kind
 	var report importReport
 	o.Progress = func(at dirimport.Progress) {
 		report.totals = at
-		p.count(at.Bytes, size, "bytes")
+		p.Count(at.Bytes, size, "bytes")
 	}
 	o.Skipped = func(line uint32, why string) { report.skipped.add(line, why, "") }
 	o.Noted = report.notes.add
 	rows, bad, err := dirimport.ReadAPI(ctx, format, in, o)
-	if !d.a.quiet {
+	if !d.a.Quiet {
 		for _, line := range report.lines(err == nil && len(bad) == 0) {
-			fmt.Fprintf(d.a.stderr, "parley: %s: %s\n", d.words, line)
+			fmt.Fprintf(d.a.Stderr, "parley: %s: %s\n", d.words, line)
 		}
 	}
 	return rows, bad, withEncoding(err)
@@ -262,6 +263,7 @@ func (r *importReport) lines(good bool) []string {
 }
 
 // importStream sends an import, and shows how it goes.
-func importStream(ctx context.Context, c *apiclient.Client, req apiclient.Request, p *progress, rows int64, res any) error {
-	return c.Import(ctx, req, rows, p.pass, func(err error) { p.a.hint("%s: %v; the import goes on with the next node", p.what, err) }, res)
+func importStream(ctx context.Context, c *apiclient.Client, req apiclient.Request, p *shell.Progress, rows int64, res any) error {
+	retried := func(err error) { p.Hint("%v; the import goes on with the next node", err) }
+	return c.Import(ctx, req, rows, p.Pass, retried, res)
 }

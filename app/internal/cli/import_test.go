@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/internal/adminapi"
 )
 
@@ -40,10 +41,10 @@ func TestImportGoesOn(t *testing.T) {
 		t.Fatal(err)
 	}
 	var told strings.Builder
-	a := &app{stderr: &told}
+	a := &app{Shell: shell.Shell{Stderr: &told}}
 	run := func() (rows int, err error) {
 		var res adminapi.DirectoryImported
-		err = importStream(t.Context(), c, (&changeFlags{}).request("POST", adminapi.ImportDirectory{}, "directory", "import"), a.progress("user import"), 5, &res)
+		err = importStream(t.Context(), c, (&shell.ChangeFlags{}).Request("POST", adminapi.ImportDirectory{}, "directory", "import"), a.Progress("user import"), 5, &res)
 		return res.Rows, err
 	}
 	if rows, err := run(); err != nil || rows != 5 || len(keys) != 2 || keys[0] == "" || keys[0] != keys[1] || !strings.Contains(told.String(), "goes on with the next node") {

@@ -122,7 +122,7 @@ func TestKeptCheckpoints(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out strings.Builder
-			a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, environ: []string{"HOME=" + t.TempDir()}}
+			a := newApp(&out, &out, "HOME="+t.TempDir())
 			if got := a.run(t.Context(), append([]string{"log", "verify", "--data", x.data}, x.args...)); got != x.code || !strings.Contains(out.String(), x.says) {
 				t.Errorf("exit code %d, want %d with %q:\n%s", got, x.code, x.says, out.String())
 			}

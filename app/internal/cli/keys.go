@@ -8,13 +8,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
 	"parley/internal/objects"
 )
 
 func (a *app) poolKeyCmd() *cobra.Command {
-	return group("key", "The key that signs checkpoints of the log", a.poolKeyNewCmd(), a.poolKeyListCmd(), a.poolKeyRotateCmd())
+	return shell.Group("key", "The key that signs checkpoints of the log", a.poolKeyNewCmd(), a.poolKeyListCmd(), a.poolKeyRotateCmd())
 }
 
 // newKey is the output of `pool key new`.
@@ -39,28 +40,28 @@ The public key is printed, and saved in a .vkey file next to pool.key.`}
 		switch {
 		case file != "":
 			k.Key, k.Public, err = pooldir.NewKeyIn(file)
-		case a.dir != "":
+		case a.Dir != "":
 			var p *pooldir.Pool
-			if p, err = pooldir.Open(a.dir); err == nil {
+			if p, err = pooldir.Open(a.Dir); err == nil {
 				k.Key, k.Public, err = p.NewSigningKey()
 			}
 		default:
-			return usagef("pool key new: give --dir DIR, or --file FILE")
+			return shell.Usagef("pool key new: give --dir DIR, or --file FILE")
 		}
 		if err != nil {
 			return fmt.Errorf("pool key new: %w", err)
 		}
-		if a.json {
-			return a.emit(k)
+		if a.JSON {
+			return a.Emit(k)
 		}
-		a.say("%s", k.Key)
+		a.Say("%s", k.Key)
 		return nil
 	}
 	return cmd
 }
 
 func (a *app) showKeys(keys []objects.Key) {
-	a.table("KEY STATE SINCE UNTIL REVOKED-FROM NODES", func(row func(...any)) {
+	a.Table("KEY STATE SINCE UNTIL REVOKED-FROM NODES", func(row func(...any)) {
 		for _, k := range keys {
 			row(k.Key, k.State, k.Since, k.Until, k.RevokedFrom, cmp.Or(names(k.Nodes, ","), "-"))
 		}
@@ -76,7 +77,7 @@ func (a *app) poolKeyListCmd() *cobra.Command {
 }
 
 func (a *app) poolKeyRotateCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	var b adminapi.RotateKey
 	cmd := &cobra.Command{Use: "rotate KEY", Short: "Sign checkpoints with another key from now on", Args: cobra.ExactArgs(1),
 		Long: `Sign checkpoints with another key from now on. KEY is the public key that ` + "`parley pool key new`" + ` printed, or just its id: the eight
@@ -88,17 +89,17 @@ new public key to your auditors yourself, because the thief could forge a change
 	cmd.Flags().Uint64Var((*uint64)(&b.RevokedFrom), "revoked-from", 0, "with --revoke: distrust the old key from the time when the log had this many `EVENTS`; default: from now")
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "`REASON`, which the log records")
 	cmd.Flags().BoolVar(&b.Force, "without-nodes", false, "change the key even if a node does not answer or does not have the new key; such a node signs nothing until it has the key")
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		b.Key = args[0]
 		if b.RevokedFrom != 0 && !b.Revoke {
-			return usagef("pool key rotate: --revoked-from needs --revoke")
+			return shell.Usagef("pool key rotate: --revoked-from needs --revoke")
 		}
-		if err := a.confirm(&f, "Sign with "+b.Key+" from now on, and never again with the present key?"); err != nil {
+		if err := a.Confirm(&f, "Sign with "+b.Key+" from now on, and never again with the present key?"); err != nil {
 			return fmt.Errorf("pool key rotate: %w", err)
 		}
-		a.quiet = a.quiet && f.whatIf // the keys are the answer, and no hint
-		return call(a, cmd.Context(), "pool key rotate", f.request(http.MethodPost, b, "keys"), a.showKeys)
+		a.Quiet = a.Quiet && f.WhatIf // the keys are the answer, and no hint
+		return call(a, cmd.Context(), "pool key rotate", f.Request(http.MethodPost, b, "keys"), a.showKeys)
 	}
 	return cmd
 }

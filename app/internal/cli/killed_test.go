@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/app/internal/cli/server"
 	"parley/app/internal/datadir/stopped"
 	"parley/internal/testutil/freeport"
 	"parley/sipfront/siptest"
@@ -39,7 +40,7 @@ func killedPool(t *testing.T) (data, acked []string) {
 	}
 	t.Cleanup(kill)
 	for lines := bufio.NewScanner(out); lines.Scan() && !strings.HasPrefix(lines.Text(), `{"ready":`); {
-		var n nodeLine
+		var n server.NodeLine
 		if err := json.Unmarshal(lines.Bytes(), &n); err != nil {
 			t.Fatalf("%v in %s", err, lines.Text())
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/ediscovery"
 	"parley/internal/dump"
@@ -23,7 +24,7 @@ import (
 )
 
 func (a *app) logCmd() *cobra.Command {
-	return group("log", "Read and verify the log of all events", a.logDumpCmd(), a.logTailCmd(), a.logStateCmd(), a.logVerifyCmd(), a.logCheckpointCmd())
+	return shell.Group("log", "Read and verify the log of all events", a.logDumpCmd(), a.logTailCmd(), a.logStateCmd(), a.logVerifyCmd(), a.logCheckpointCmd())
 }
 
 // logFlags select events of a log.
@@ -66,12 +67,12 @@ func (f *logFlags) times(cmd *cobra.Command) error {
 		}
 		x, err := objects.ParseTime("--"+t.flag, *t.text)
 		if err != nil {
-			return usagef("%s: %v", cmd.CommandPath(), err)
+			return shell.Usagef("%s: %v", cmd.CommandPath(), err)
 		}
 		at = append(at, x)
 	}
 	if at[1] != 0 && at[0] > at[1] {
-		return usagef("%s: --since %s is after --until %s", cmd.CommandPath(), since, until)
+		return shell.Usagef("%s: --since %s is after --until %s", cmd.CommandPath(), since, until)
 	}
 	return nil
 }
@@ -82,14 +83,14 @@ func (f *logFlags) check(cmd *cobra.Command) error {
 		return err
 	}
 	if f.to != 0 && f.from > f.to {
-		return usagef("%s: --from %d is after --to %d", cmd.CommandPath(), f.from, f.to)
+		return shell.Usagef("%s: --from %d is after --to %d", cmd.CommandPath(), f.from, f.to)
 	}
 	if err := f.times(cmd); err != nil {
 		return err
 	}
 	for _, k := range f.kinds {
 		if _, ok := event.ParseKind(k); !ok {
-			return usagef("%s: %q is not a kind of event; docs/events.md lists the kinds", cmd.CommandPath(), k)
+			return shell.Usagef("%s: %q is not a kind of event; docs/events.md lists the kinds", cmd.CommandPath(), k)
 		}
 	}
 	return nil
@@ -101,10 +102,10 @@ const dataHelp = "read the data `DIR` of a stopped node, instead of asking a run
 // checkData returns an error if --data cannot be used.
 func checkData(cmd *cobra.Command, dirs []string) error {
 	if len(dirs) > 0 && cmd.Flags().Changed("server") {
-		return usagef("%s: --data and --server cannot be used together", cmd.CommandPath())
+		return shell.Usagef("%s: --data and --server cannot be used together", cmd.CommandPath())
 	}
 	if slices.Contains(dirs, "") {
-		return usagef("%s: --data is empty", cmd.CommandPath())
+		return shell.Usagef("%s: --data is empty", cmd.CommandPath())
 	}
 	return nil
 }
@@ -132,14 +133,14 @@ func (a *app) printEvent(line []byte) error { return a.printLine(line, dump.Text
 
 // printLine prints a line of JSON without a change, or as text.
 func (a *app) printLine(line []byte, text func([]byte) (string, error)) error {
-	if !a.json {
+	if !a.JSON {
 		text, err := text(line)
 		if err != nil {
 			return err
 		}
 		line = []byte(text)
 	}
-	_, err := a.stdout.Write(append(line, '\n'))
+	_, err := a.Stdout.Write(append(line, '\n'))
 	return err
 }
 
@@ -194,7 +195,7 @@ func (a *app) logTailCmd() *cobra.Command {
 }
 
 func (a *app) streamEvents(ctx context.Context, what string, q url.Values) error {
-	return failed(what, a.pool().Stream(ctx, apiclient.Get(q, "log", "events"), a.printEvent))
+	return shell.Failed(what, a.Pool().Stream(ctx, apiclient.Get(q, "log", "events"), a.printEvent))
 }
 
 // withLog opens the logs of stopped nodes for reading, and prints what is uncertain about their end.
@@ -203,8 +204,8 @@ func (a *app) withLog(dirs []string, what string, use func(*log.Log, *stopped.Ex
 		if err := use(l, &x); err != nil {
 			return err
 		}
-		if x.Note != "" && !a.quiet {
-			fmt.Fprintf(a.stderr, "parley: %s: %s\n", what, x.Note)
+		if x.Note != "" && !a.Quiet {
+			fmt.Fprintf(a.Stderr, "parley: %s: %s\n", what, x.Note)
 		}
 		return nil
 	})
@@ -237,28 +238,28 @@ func (a *app) logVerifyCmd() *cobra.Command {
 			return err
 		}
 		if len(keys) > 0 && len(files) == 0 {
-			return usagef("log verify: --key needs --checkpoint FILE")
+			return shell.Usagef("log verify: --key needs --checkpoint FILE")
 		}
 		kept, err := ediscovery.ReadKept(files, keys)
 		if err != nil {
 			return fmt.Errorf("log verify: %w", err)
 		}
-		p := a.progress("verify")
+		p := a.Progress("verify")
 		var res stopped.Result
 		if len(f.data) == 0 {
 			q := f.query()
 			for _, size := range ediscovery.Sizes(kept) {
 				q.Add("size", strconv.FormatInt(size, 10))
 			}
-			res.VerifyResult, err = a.pool().Verify(cmd.Context(), q, p.set)
-			err = failed("log verify", err)
+			res.VerifyResult, err = a.Pool().Verify(cmd.Context(), q, p.Set)
+			err = shell.Failed("log verify", err)
 		} else {
 			err = a.withLog(f.data, "log verify", func(l *log.Log, x *stopped.Extent) (err error) {
-				res, err = x.Verify(cmd.Context(), l, event.Offset(f.from), event.Offset(f.to), ediscovery.Sizes(kept), p.set)
+				res, err = x.Verify(cmd.Context(), l, event.Offset(f.from), event.Offset(f.to), ediscovery.Sizes(kept), p.Set)
 				return err
 			})
 		}
-		p.done()
+		p.Done()
 		if err == nil {
 			if err = ediscovery.Continued(kept, res.Trees); err != nil {
 				err = fmt.Errorf("log verify: %w", err)
@@ -266,23 +267,23 @@ func (a *app) logVerifyCmd() *cobra.Command {
 			}
 		}
 		if err != nil {
-			if a.json && errors.Is(err, event.ErrCorrupt) {
-				a.must(a.emit(map[string]any{"ok": false, "error": err.Error()}))
+			if a.JSON && errors.Is(err, event.ErrCorrupt) {
+				a.Must(a.Emit(map[string]any{"ok": false, "error": err.Error()}))
 			} else if res.Last > 0 { // the error is about what follows
-				a.say("events %d to %d are as they were written; chain %s", res.First, res.Last, res.Chain)
+				a.Say("events %d to %d are as they were written; chain %s", res.First, res.Last, res.Chain)
 			}
 			return err
 		}
-		if a.json {
-			return a.emit(res)
+		if a.JSON {
+			return a.Emit(res)
 		}
 		if res.Last == 0 {
-			a.say("the log is empty: nothing to verify")
+			a.Say("the log is empty: nothing to verify")
 			return nil
 		}
-		a.say("events %d to %d are as they were written; chain %s", res.First, res.Last, res.Chain)
+		a.Say("events %d to %d are as they were written; chain %s", res.First, res.Last, res.Chain)
 		for _, k := range kept {
-			a.say("the log continues %s, a checkpoint of %d events", k.File, k.Size)
+			a.Say("the log continues %s, a checkpoint of %d events", k.File, k.Size)
 		}
 		return nil
 	}

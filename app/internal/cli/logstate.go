@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/datadir/stopped"
 	"parley/log"
@@ -38,31 +39,31 @@ That takes about a second per million events.`}
 			return err
 		}
 		if len(rooms) > 1 {
-			return usagef("log state: --room can be given only once")
+			return shell.Usagef("log state: --room can be given only once")
 		}
 		room = strings.Join(rooms, "")
 		at = fullMoment(at)
 		switch {
 		case at == "":
-			return usagef("log state: give an offset or a time with --at")
+			return shell.Usagef("log state: give an offset or a time with --at")
 		case screen < 0 || screen > past.MaxScreen:
-			return usagef("log state: --messages %d is out of range; use 0 to %d", screen, past.MaxScreen)
+			return shell.Usagef("log state: --messages %d is out of range; use 0 to %d", screen, past.MaxScreen)
 		}
-		p := a.progress("replay")
-		defer p.done()
+		p := a.Progress("replay")
+		defer p.Done()
 		show := func(line []byte) error {
-			p.done()
+			p.Done()
 			return a.printLine(line, past.Text)
 		}
 		if len(data) == 0 {
-			return failed("log state", a.pool().State(cmd.Context(), at, room, screen, p.set, show))
+			return shell.Failed("log state", a.Pool().State(cmd.Context(), at, room, screen, p.Set, show))
 		}
 		return a.withLog(data, "log state", func(l *log.Log, x *stopped.Extent) error {
 			o, err := past.Moment(l, x.Last, at)
 			if err != nil {
 				return err
 			}
-			s, err := past.State(cmd.Context(), l, o, p.set)
+			s, err := past.State(cmd.Context(), l, o, p.Set)
 			if err != nil {
 				return err
 			}

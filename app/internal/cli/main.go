@@ -1,5 +1,5 @@
 // Package cli is the command line of parley, which also starts the server. It only connects the packages that do the
-// work. The file app.go defines what all verbs share: global options, exit codes and the form of errors. Most verbs
+// work. Package shell has what all commands share, and package server has those that run nodes. Most commands
 // about rooms, users and other objects are rows of a table in package verbs, and have no code here.
 package cli
 
@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/node/archives"
 	"parley/compliance"
 )
@@ -19,13 +20,13 @@ import (
 func Main(adapters ...compliance.Kind) int {
 	if err := archives.CheckAdded(adapters); err != nil {
 		fmt.Fprintf(os.Stderr, "parley: this program was built with a wrong adapter: %v\n", err)
-		return exitFailed
+		return shell.ExitFailed
 	}
 	// The first signal starts an orderly stop. The channel stays registered until the process ends, so a second
 	// signal has no effect.
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	a := &app{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, environ: os.Environ(), open: openNode,
+	a := &app{Shell: shell.Shell{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ()},
 		adapters: adapters}
 	return a.run(ctx, os.Args[1:])
 }

@@ -74,7 +74,7 @@ func firstRoute(t *testing.T) func(c *cobra.Command, words string) string {
 		var said strings.Builder
 		ended := make(chan int)
 		go func() {
-			ended <- (&app{stdin: strings.NewReader(""), stdout: io.Discard, stderr: &said, environ: []string{"HOME=" + dir}}).run(ctx, args)
+			ended <- newApp(io.Discard, &said, "HOME="+dir).run(ctx, args)
 		}()
 		select {
 		case first := <-asked:

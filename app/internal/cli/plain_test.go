@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/app/internal/cli/shell"
 	"parley/internal/text/plain"
 )
 
@@ -39,7 +40,7 @@ func TestOutputIsPlain(t *testing.T) {
 	for _, verb := range []string{"room get", "room get R", "room get gone", "message get R", "log dump", "log state --at 1 --room R"} {
 		for _, form := range []string{"", " --json"} {
 			var out strings.Builder
-			a := &app{stdout: &out, stderr: &out}
+			a := &app{Shell: shell.Shell{Stdout: &out, Stderr: &out}}
 			a.run(t.Context(), append(strings.Fields(verb+form), "--server", srv.URL, "--credentials", token))
 			got := out.String()
 			if !strings.Contains(got, "mark") || strings.Contains(got, "\nforged") || strings.ContainsFunc(got, func(r rune) bool { return r != '\n' && plain.Steers(r) }) {

@@ -9,14 +9,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/server"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
 )
-
-const basePortHelp = "the ports of the first node start at `PORT` + 10, those of the second at PORT + 20, and so on"
 
 func (a *app) poolInitCmd() *cobra.Command {
 	var o pooldir.Options
@@ -34,26 +34,26 @@ func (a *app) poolInitCmd() *cobra.Command {
 	cmd.Flags().StringToStringVar(&o.Sites, "site", nil, "`NODE=NAME`: the site at which the node stands; give this option once for each node. Of two sites the larger one gets the votes, or else that of n1")
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 3, "how many nodes, `N` from 1 to 8")
 	cmd.Flags().StringVar(&o.Domain, "domain", "contoso.test", "SIP `DOMAIN` of the pool")
-	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
+	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, server.BasePortHelp)
 	oneNameFlags(cmd, &o)
 	cmd.Flags().BoolVar(&o.Demo, "demo", false, "add demo users and rooms, and let clients on this machine sign in without a password")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
-		if a.dir == "" {
-			return usagef("pool init: --dir DIR is required: the directory for the new pool")
+		if a.Dir == "" {
+			return shell.Usagef("pool init: --dir DIR is required: the directory for the new pool")
 		}
 		if o.Hosts, err = hostsOf(hosts); err != nil {
-			return usagef("pool init: %w", err)
+			return shell.Usagef("pool init: %w", err)
 		}
 		if o.Names, err = pooldir.ParseNames(o.Names); err != nil {
-			return usagef("pool init: --name: %w", err)
+			return shell.Usagef("pool init: --name: %w", err)
 		}
 		if named := max(len(hosts), len(o.Sites)); named > 0 && !cmd.Flags().Changed("nodes") {
 			o.Nodes = named
 		}
 		if err := o.Check(); err != nil {
-			return usagef("pool init: %w", err)
+			return shell.Usagef("pool init: %w", err)
 		}
-		p, err := pooldir.Init(a.dir, o, time.Now())
+		p, err := pooldir.Init(a.Dir, o, time.Now())
 		if err != nil {
 			return fmt.Errorf("pool init: %w", err)
 		}
@@ -61,34 +61,34 @@ func (a *app) poolInitCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("pool init: %w", err)
 		}
-		a.warn(pooldir.Unresolved(cmd.Context(), o.Hosts)...)
+		a.Warn(pooldir.Unresolved(cmd.Context(), o.Hosts)...)
 		for _, n := range p.Nodes {
 			if err := a.printNodeConfig(n.ID, n.Config); err != nil {
 				return err
 			}
 		}
-		if a.json {
+		if a.JSON {
 			line := map[string]any{"dir": p.Dir, "ca": p.CA(), "credentials": p.Token(), "demo": o.Demo}
 			if len(records) > 0 {
 				line["dns"] = records
 			}
-			return a.emit(line)
+			return a.Emit(line)
 		}
-		a.say("CA certificate %s, admin credential %s", p.CA(), p.Token())
+		a.Say("CA certificate %s, admin credential %s", p.CA(), p.Token())
 		if len(records) == 0 {
 			if o.Demo {
-				a.say("NOTE: --demo lets clients at 127.0.0.0/8 and ::1 sign in without a password: use it for trials only")
+				a.Say("NOTE: --demo lets clients at 127.0.0.0/8 and ::1 sign in without a password: use it for trials only")
 			}
-			a.say("Start all nodes together: parley serve --config FILE")
+			a.Say("Start all nodes together: parley serve --config FILE")
 			return nil
 		}
 		if o.Demo {
-			a.say("NOTE: everybody knows the password of the demo users: use them for trials only")
+			a.Say("NOTE: everybody knows the password of the demo users: use them for trials only")
 		}
 		if !cmd.Flags().Changed("domain") {
-			a.say("NOTE: the addresses of users are NAME@%s, which cannot be changed later; --domain DOMAIN sets your own domain", o.Domain)
+			a.Say("NOTE: the addresses of users are NAME@%s, which cannot be changed later; --domain DOMAIN sets your own domain", o.Domain)
 		}
-		a.say("Copy each node's directory to its host and start it there, in any order: parley serve --config NODE/%s", pooldir.ConfigFile)
+		a.Say("Copy each node's directory to its host and start it there, in any order: parley serve --config NODE/%s", pooldir.ConfigFile)
 		a.printDNS(records)
 		return nil
 	}
@@ -96,10 +96,10 @@ func (a *app) poolInitCmd() *cobra.Command {
 }
 
 func (a *app) printNodeConfig(node, file string) error {
-	if a.json {
-		return a.emit(map[string]string{"node": node, "config": file})
+	if a.JSON {
+		return a.Emit(map[string]string{"node": node, "config": file})
 	}
-	a.say("%s  %s", node, file)
+	a.Say("%s  %s", node, file)
 	return nil
 }
 
@@ -128,23 +128,23 @@ func (c *memberChange) text() string {
 
 func (a *app) showChange(c memberChange) {
 	if text := c.text(); c.Unchanged || c.Was != c.Addr {
-		a.say("%s", text)
+		a.Say("%s", text)
 	} else {
-		a.say("%s: done", text)
+		a.Say("%s: done", text)
 	}
 	if c.Voters == 1 || c.Voters == 2 {
-		a.say("NOTE: %d voters run, so posts wait if one more fails. Give another node a vote with `parley pool promote`", c.Voters)
+		a.Say("NOTE: %d voters run, so posts wait if one more fails. Give another node a vote with `parley pool promote`", c.Voters)
 	}
 }
 
 func (a *app) changeMember(cmd *cobra.Command, what string, r apiclient.Request) error {
-	if r.Query.Get("what_if") == "true" && !a.json {
-		c := a.pool()
+	if r.Query.Get("what_if") == "true" && !a.JSON {
+		c := a.Pool()
 		var v memberChange
 		if err := c.Do(cmd.Context(), r, &v); err != nil {
-			return failed(what, err)
+			return shell.Failed(what, err)
 		}
-		a.say("what if: %s", v.text())
+		a.Say("what if: %s", v.text())
 		return nil
 	}
 	r.Patience = apiclient.ElectWithin
@@ -155,7 +155,7 @@ func (a *app) poolAddCmd() *cobra.Command {
 	var addr, host, site string
 	var names []string
 	var voter bool
-	var f changeFlags
+	var f shell.ChangeFlags
 	cmd := &cobra.Command{
 		Use:   "add NODE",
 		Short: "Add a node to the pool",
@@ -171,29 +171,29 @@ func (a *app) poolAddCmd() *cobra.Command {
 	cmd.Flags().StringArrayVar(&names, "name", nil, nameHelp+"; the other nodes get it at the next renewal; needs --dir")
 	cmd.Flags().StringVar(&site, "site", "", "`NAME` of the site at which the node stands; needs --dir")
 	cmd.Flags().BoolVar(&voter, "voter", false, "wait up to 5 minutes for the node to catch up, then give it a vote")
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if addr == "" && a.dir == "" {
-			return usagef("pool add: no address; give --addr HOST:PORT, or --dir DIR to write the node's configuration too")
+		if addr == "" && a.Dir == "" {
+			return shell.Usagef("pool add: no address; give --addr HOST:PORT, or --dir DIR to write the node's configuration too")
 		}
 		if _, err := pooldir.ParseNames(names); err != nil {
-			return usagef("pool add: --name: %w", err)
+			return shell.Usagef("pool add: --name: %w", err)
 		}
 		if addr != "" && len(names) > 0 {
-			return usagef("pool add: --name is for a new certificate, and a node with --addr already has one")
+			return shell.Usagef("pool add: --name is for a new certificate, and a node with --addr already has one")
 		}
 		if addr != "" && host+site != "" {
-			return usagef("pool add: use --host and --site with --dir to write a new configuration, or --addr for a node that already has one")
+			return shell.Usagef("pool add: use --host and --site with --dir to write a new configuration, or --addr for a node that already has one")
 		}
 		if err := config.CheckSite(site); err != nil {
-			return usagef("pool add: %w", err)
+			return shell.Usagef("pool add: %w", err)
 		}
 		if addr == "" {
-			p, err := pooldir.Open(a.dir)
+			p, err := pooldir.Open(a.Dir)
 			if err != nil {
 				return fmt.Errorf("pool add: %w", err)
 			}
-			if f.whatIf {
+			if f.WhatIf {
 				if addr, err = p.PeerAddr(args[0], host); err != nil {
 					return fmt.Errorf("pool add: %w", err)
 				}
@@ -209,16 +209,16 @@ func (a *app) poolAddCmd() *cobra.Command {
 				if err := a.printNodeConfig(n.ID, n.Config); err != nil {
 					return err
 				}
-				a.warn(p.Lacking(n)...)
+				a.Warn(p.Lacking(n)...)
 				addr = peer
 			}
 		}
 		b := adminapi.AddMember{ID: event.NodeID(args[0]), Addr: addr, Standby: !voter}
-		r := f.request(http.MethodPost, b, "members")
+		r := f.Request(http.MethodPost, b, "members")
 		if r.Slow = voter; voter {
-			defer a.waits(catchUp, "pool add", args[0])()
+			defer a.Waits(catchUp, "pool add", args[0])()
 		}
-		if err := a.changeMember(cmd, "pool add", r); err != nil || f.whatIf || a.dir == "" {
+		if err := a.changeMember(cmd, "pool add", r); err != nil || f.WhatIf || a.Dir == "" {
 			return err
 		}
 		p, err := a.openPool("pool add")
@@ -234,25 +234,25 @@ func (a *app) poolAddCmd() *cobra.Command {
 const catchUp = "%s: waiting until %s runs and has the whole log"
 
 func (a *app) poolMemberCmd(verb, short, method string, tail ...string) *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	cmd := &cobra.Command{Use: verb + " NODE", Short: short, Args: cobra.ExactArgs(1)}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if verb == "remove" {
-			if err := a.confirm(&f, "Remove node "+args[0]+" from the pool?"); err != nil {
+			if err := a.Confirm(&f, "Remove node "+args[0]+" from the pool?"); err != nil {
 				return fmt.Errorf("pool remove: %w", err)
 			}
 		}
-		r := f.request(method, nil, append([]string{"members", args[0]}, tail...)...)
+		r := f.Request(method, nil, append([]string{"members", args[0]}, tail...)...)
 		r.Slow = verb == "promote" || verb == "demote"
 		if verb == "promote" {
-			defer a.waits(catchUp, "pool promote", args[0])()
+			defer a.Waits(catchUp, "pool promote", args[0])()
 		}
 		err := a.changeMember(cmd, "pool "+verb, r)
-		if err != nil && !errors.Is(err, chat.ErrNotFound) || verb != "remove" || f.whatIf || a.dir == "" {
+		if err != nil && !errors.Is(err, chat.ErrNotFound) || verb != "remove" || f.WhatIf || a.Dir == "" {
 			return err
 		}
-		p, failed := pooldir.Open(a.dir)
+		p, failed := pooldir.Open(a.Dir)
 		if failed != nil {
 			return failed
 		}
@@ -260,10 +260,10 @@ func (a *app) poolMemberCmd(verb, short, method string, tail ...string) *cobra.C
 			if !p.Has(args[0]) {
 				return err
 			}
-			if a.json {
-				a.must(a.emit(memberChange{Action: verb, Node: event.NodeID(args[0])}))
+			if a.JSON {
+				a.Must(a.Emit(memberChange{Action: verb, Node: event.NodeID(args[0])}))
 			}
-			a.say("%s is not in the pool, and %s has it as removed now", args[0], a.dir)
+			a.Say("%s is not in the pool, and %s has it as removed now", args[0], a.Dir)
 		}
 		return p.MarkRemoved(args[0])
 	}
@@ -271,15 +271,15 @@ func (a *app) poolMemberCmd(verb, short, method string, tail ...string) *cobra.C
 }
 
 func (a *app) poolTransferCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	cmd := &cobra.Command{Use: "transfer [NODE]", Short: "Make NODE the leader; without NODE, the voter with the longest log", Args: cobra.MaximumNArgs(1)}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		var b adminapi.Transfer
 		if len(args) == 1 {
 			b.To = event.NodeID(args[0])
 		}
-		return a.changeMember(cmd, "pool transfer", f.request(http.MethodPost, b, "leader"))
+		return a.changeMember(cmd, "pool transfer", f.Request(http.MethodPost, b, "leader"))
 	}
 	return cmd
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 	"parley/compliance/proof/witness"
 	"parley/internal/adminapi"
@@ -27,13 +28,13 @@ func (a *app) logCheckpointCmd() *cobra.Command {
 	cmd.Flags().BoolVar(&first, "first", false, "print a request to a witness that has not signed a checkpoint of this pool yet")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if since != "" && first {
-			return usagef("log checkpoint: --since and --first cannot be used together")
+			return shell.Usagef("log checkpoint: --since and --first cannot be used together")
 		}
 		if since != "" || first {
 			return a.witnessRequest(cmd, since)
 		}
 		return call(a, cmd.Context(), "log checkpoint", apiclient.Get(nil, "checkpoint"), func(c adminapi.LogCheckpoint) {
-			fmt.Fprint(a.stdout, c.Checkpoint)
+			fmt.Fprint(a.Stdout, c.Checkpoint)
 		})
 	}
 	return cmd
@@ -42,14 +43,14 @@ func (a *app) logCheckpointCmd() *cobra.Command {
 // witnessRequest prints a request for the signature of a witness. since is the file with the last checkpoint that it
 // has signed, or "".
 func (a *app) witnessRequest(cmd *cobra.Command, since string) error {
-	answer, old, err := ediscovery.Checkpoint(cmd.Context(), a.pool(), since)
+	answer, old, err := ediscovery.Checkpoint(cmd.Context(), a.Pool(), since)
 	if err != nil {
-		return failed("log checkpoint", err)
+		return shell.Failed("log checkpoint", err)
 	}
-	if a.json {
-		return a.emit(answer)
+	if a.JSON {
+		return a.Emit(answer)
 	}
-	_, err = fmt.Fprintf(a.stdout, "%s", witness.EncodeRequest(old, answer.Consistency, []byte(answer.Checkpoint)))
+	_, err = fmt.Fprintf(a.Stdout, "%s", witness.EncodeRequest(old, answer.Consistency, []byte(answer.Checkpoint)))
 	return err
 }
 
@@ -75,44 +76,44 @@ time than its receipt says, and then exits with 1.`}
 	cmd.Flags().Uint64Var(&f.To, "to", 0, "end with event `OFFSET`; default: the last event that the feed has delivered")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if f.Feed == "" || f.Out == "" {
-			return usagef("feed prove: give --feed FEED and --out DIR")
+			return shell.Usagef("feed prove: give --feed FEED and --out DIR")
 		}
 		if f.To != 0 && f.From > f.To {
-			return usagef("feed prove: --from %d is after --to %d", f.From, f.To)
+			return shell.Usagef("feed prove: --from %d is after --to %d", f.From, f.To)
 		}
 		if len(keys) > 0 && f.Under == "" {
-			return usagef("feed prove: --key needs --checkpoint FILE")
+			return shell.Usagef("feed prove: --key needs --checkpoint FILE")
 		}
 		var err error
 		if f.Keys, err = ediscovery.ReadKeys(keys); err != nil {
 			return fmt.Errorf("feed prove: %w", err)
 		}
-		c, err := a.client()
+		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("feed prove: %w", err)
 		}
 		p, err := ediscovery.Write(cmd.Context(), c, f)
 		if err != nil {
-			return failed("feed prove", err)
+			return shell.Failed("feed prove", err)
 		}
 		for _, name := range p.Foreign {
-			fmt.Fprintf(a.stderr, "parley: the proof leaves out %s: it is in the directory of feed %s, but the feed never delivered it; if the pool was put back to an older copy, keep this file\n", name, f.Feed)
+			fmt.Fprintf(a.Stderr, "parley: the proof leaves out %s: it is in the directory of feed %s, but the feed never delivered it; if the pool was put back to an older copy, keep this file\n", name, f.Feed)
 		}
 		faults := a.bucketFaults(p.Bucket)
-		if a.json {
-			return cmp.Or(a.emit(p), faults)
+		if a.JSON {
+			return cmp.Or(a.Emit(p), faults)
 		}
-		a.say("events %d to %d, %d files: the proof is in %s, with a checkpoint of %d events", p.First, p.Last, p.Files, p.Dir, p.Size)
+		a.Say("events %d to %d, %d files: the proof is in %s, with a checkpoint of %d events", p.First, p.Last, p.Files, p.Dir, p.Size)
 		if b := p.Bucket; b != nil && faults == nil {
-			a.say("read back from the locked bucket: %d deliveries, each as its receipt says, and locked until %s or later", b.Deliveries, b.LockedUntil)
+			a.Say("read back from the locked bucket: %d deliveries, each as its receipt says, and locked until %s or later", b.Deliveries, b.LockedUntil)
 		}
 		if p.Unsalted > 0 {
-			a.say("NOTE: %s. For a receiver who must not learn that, use `parley case export --selected-only`", unsalted(p.Unsalted))
+			a.Say("NOTE: %s. For a receiver who must not learn that, use `parley case export --selected-only`", unsalted(p.Unsalted))
 		}
 		if p.Shared > 0 {
-			a.say("files that users shared: %d of %d are in the archive", p.Shared-p.Missing, p.Shared)
+			a.Say("files that users shared: %d of %d are in the archive", p.Shared-p.Missing, p.Shared)
 			if p.Missing > 0 && p.Bucket == nil {
-				a.say("parley-verify names those that are missing, except for files that were removed before their delivery. Other nodes may have them: copy the archives of all nodes into one directory, and give it with --files")
+				a.Say("parley-verify names those that are missing, except for files that were removed before their delivery. Other nodes may have them: copy the archives of all nodes into one directory, and give it with --files")
 			}
 		}
 		return faults
@@ -125,7 +126,7 @@ func (a *app) bucketFaults(b *ediscovery.ReadBack) error {
 	wrong, archived := 0, 0
 	for i := 0; b != nil && i < len(b.Faults); i++ {
 		f := b.Faults[i]
-		fmt.Fprintf(a.stderr, "parley: %s\n", plain.Line(f.Name+" "+f.Text))
+		fmt.Fprintf(a.Stderr, "parley: %s\n", plain.Line(f.Name+" "+f.Text))
 		switch f.What {
 		case "foreign":
 		case "archived":

@@ -13,12 +13,13 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"parley/app/internal/cli/server"
 	"parley/compliance/proof"
 	"parley/internal/adminapi"
 )
 
 // mailServer starts a mail server and adds it as "relay" to the configurations of the nodes, which are not running.
-func mailServer(t *testing.T, dir string, nodes []nodeLine) {
+func mailServer(t *testing.T, dir string, nodes []server.NodeLine) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -63,7 +64,7 @@ func proveMail(t *testing.T, dir string) {
 	parley(t, 0, "--dir", dir, "feed", "pause", "post")
 	out := filepath.Join(t.TempDir(), "proof")
 	var text, errs strings.Builder
-	a := &app{stdin: strings.NewReader(""), stdout: &text, stderr: &errs, environ: []string{"HOME=" + t.TempDir()}}
+	a := newApp(&text, &errs, "HOME="+t.TempDir())
 	if code := a.run(t.Context(), []string{"--dir", dir, "feed", "prove", "--feed", "post", "--out", out}); code != 1 || !strings.Contains(errs.String(), "sends mail, so it has no files to prove") {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}
@@ -149,7 +150,7 @@ func proveWall(t *testing.T, dir string) {
 	run(0, "wall", "rm", "deals")
 	out = filepath.Join(t.TempDir(), "wall.zip")
 	var refusal strings.Builder
-	a := &app{stdout: &refusal, stderr: &refusal, environ: []string{"HOME=" + t.TempDir()}}
+	a := newApp(&refusal, &refusal, "HOME="+t.TempDir())
 	if a.run(t.Context(), []string{"--dir", dir, "wall", "prove", "deals", "--since", "2020-01-01", "--out", out}) != 1 || !strings.Contains(refusal.String(), string(r.Wall.ID)+" was set") {
 		t.Errorf("two walls of one name: %s", &refusal)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/datadir/stopped"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -33,13 +34,13 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 	cmd.Flags().BoolVar(&insist, "others-answer", false, "recover even if something answers at the address of another node; use this only if you know that the answer does not come from that node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if len(dirs) == 0 {
-			return usagef("pool recover: no directory; give those of the nodes that are left with --data DIR")
+			return shell.Usagef("pool recover: no directory; give those of the nodes that are left with --data DIR")
 		}
 		if reason == "" && !whatIf {
-			return usagef("pool recover: --reason TEXT is required")
+			return shell.Usagef("pool recover: --reason TEXT is required")
 		}
 		if len(reason) > chat.MaxDescriptionBytes {
-			return usagef("pool recover: --reason is too long; the maximum is %d bytes", chat.MaxDescriptionBytes)
+			return shell.Usagef("pool recover: --reason is too long; the maximum is %d bytes", chat.MaxDescriptionBytes)
 		}
 		s, err := stopped.Look(dirs)
 		if err != nil {
@@ -54,8 +55,8 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 				"If the program at that address is not a node of this pool, add --others-answer", answering[0])
 		}
 		if pool == "" {
-			fmt.Fprint(a.stderr, "Type the domain of the pool to continue: ")
-			line, _ := bufio.NewReader(a.stdin).ReadString('\n') // an empty answer does not match
+			fmt.Fprint(a.Stderr, "Type the domain of the pool to continue: ")
+			line, _ := bufio.NewReader(a.Stdin).ReadString('\n') // an empty answer does not match
 			pool = strings.TrimSpace(line)
 		}
 		if !strings.EqualFold(pool, s.Domain) {
@@ -64,23 +65,23 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 		if err := s.Recover(reason); err != nil {
 			return fmt.Errorf("pool recover: %w", err)
 		}
-		if !a.json {
-			a.say("Done. Recover the pool on no other node.")
-			a.say("If feeds write to directories: before you start a node, %s.",
+		if !a.JSON {
+			a.Say("Done. Recover the pool on no other node.")
+			a.Say("If feeds write to directories: before you start a node, %s.",
 				laterFilesAdvice(s.Found[s.Best].Events))
-			a.say("Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some "+
+			a.Say("Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some "+
 				"seconds.", names(s.Recovery.Kept, ", "))
 			if len(s.Rejoin) > 0 {
-				a.say("Start %s without a change to the data directory. On the other nodes, move the old data to a "+
+				a.Say("Start %s without a change to the data directory. On the other nodes, move the old data to a "+
 					"safe place, and start them with empty directories.", names(s.Rejoin, ", "))
 			} else {
-				a.say("Start the other nodes. Those that have lost their disks start with empty data directories; " +
+				a.Say("Start the other nodes. Those that have lost their disks start with empty data directories; " +
 					"keep whatever is left of the old ones.")
 			}
-			a.say("Then add each of them: parley pool add NODE --voter")
-			a.say("Changes after %s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s",
+			a.Say("Then add each of them: parley pool add NODE --voter")
+			a.Say("Changes after %s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s",
 				s.Recovery.After, credentialAdvice)
-			a.say("Make a backup into a new directory: the log may no longer continue the old backup.")
+			a.Say("Make a backup into a new directory: the log may no longer continue the old backup.")
 		}
 		return nil
 	}
@@ -89,15 +90,15 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 
 func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 	r := s.Recovery
-	if a.json {
-		if err := emitAll(a, s.Found); err != nil {
+	if a.JSON {
+		if err := shell.EmitAll(&a.Shell, s.Found); err != nil {
 			return err
 		}
-		return a.emit(map[string]any{"pool": s.Domain, "goes_on_with": s.Found[s.Best].Node, "kept": r.Kept, "lost": r.Lost,
+		return a.Emit(map[string]any{"pool": s.Domain, "goes_on_with": s.Found[s.Best].Node, "kept": r.Kept, "lost": r.Lost,
 			"missing_entries": r.Missing, "missing_after": r.After.String(), "answering": answering,
 			"ends_way_back": s.EndsWayBack})
 	}
-	a.table("NODE ENTRY EVENTS LAST-EVENT DIRECTORY", func(row func(...any)) {
+	a.Table("NODE ENTRY EVENTS LAST-EVENT DIRECTORY", func(row func(...any)) {
 		for _, f := range s.Found {
 			row(f.Node, f.Entry, f.Events, f.At, f.Data)
 		}
@@ -106,19 +107,19 @@ func (a *app) showSurvey(s stopped.Survey, answering []stopped.Place) error {
 	if len(r.Lost) > 0 {
 		without = ", and without " + names(r.Lost, ", ")
 	}
-	a.say("The pool %s continues with the log of %s%s.", s.Domain, s.Found[s.Best].Node, without)
+	a.Say("The pool %s continues with the log of %s%s.", s.Domain, s.Found[s.Best].Node, without)
 	if r.Missing > 0 {
-		a.say("The lost nodes had at least %d more entries of the log.", r.Missing)
+		a.Say("The lost nodes had at least %d more entries of the log.", r.Missing)
 	}
-	a.say("Events that were acknowledged after %s may be missing.", r.After)
-	a.say("New messages will get ids that no missing message had.")
+	a.Say("Events that were acknowledged after %s may be missing.", r.After)
+	a.Say("New messages will get ids that no missing message had.")
 	if s.EndsWayBack {
-		a.say("That needs format 0.4, so the recovery finishes the upgrade: earlier releases will no longer start.")
+		a.Say("That needs format 0.4, so the recovery finishes the upgrade: earlier releases will no longer start.")
 	}
 	for _, p := range answering {
-		a.say("%s. If the pool is alive, do not recover it: only start this node.", p)
+		a.Say("%s. If the pool is alive, do not recover it: only start this node.", p)
 	}
-	a.say("If `parley backup verify` shows later events for your last backup, `parley backup restore` loses less: after a recovery these events cannot be added.")
+	a.Say("If `parley backup verify` shows later events for your last backup, `parley backup restore` loses less: after a recovery these events cannot be added.")
 	return nil
 }
 

@@ -7,12 +7,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/rolling"
 	"parley/log/event"
 )
 
 func (a *app) poolDrainCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	var undo bool
 	cmd := &cobra.Command{
 		Use:   "drain NODE",
@@ -22,13 +23,13 @@ func (a *app) poolDrainCmd() *cobra.Command {
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().BoolVar(&undo, "undo", false, "let a drained node accept clients again")
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		method := http.MethodPost
 		if undo {
 			method = http.MethodDelete
 		}
-		r := f.request(method, nil, "members", args[0], "drain")
+		r := f.Request(method, nil, "members", args[0], "drain")
 		r.Slow = true
 		return a.changeMember(cmd, "pool drain", r)
 	}
@@ -55,18 +56,18 @@ func (a *app) poolRestartCmd() *cobra.Command {
 	cmd.Flags().DurationVar(&within, "timeout", 10*time.Minute, "maximum `TIME` that a node may take to come back")
 	cmd.Flags().BoolVar(&whatIf, "what-if", false, "check the configurations, show the order in which the nodes would restart, and restart nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c := a.pool()
+		c := a.Pool()
 		r := rolling.Restart{Client: c, Within: within, Say: a.sayStep}
 		all, err := rolling.Status(cmd.Context(), c)
 		if err != nil {
-			return failed("pool restart", err)
+			return shell.Failed("pool restart", err)
 		}
 		order, err := rolling.Order(all, args)
 		if err != nil {
 			return fmt.Errorf("pool restart: nothing was restarted: %w", err)
 		}
 		if err := r.Check(cmd.Context(), all, order); err != nil {
-			return fmt.Errorf("pool restart: nothing was restarted: %w", explain(err))
+			return fmt.Errorf("pool restart: nothing was restarted: %w", shell.Explain(err))
 		}
 		a.announceAutomaticStep(all, order)
 		if whatIf {
@@ -81,12 +82,12 @@ func (a *app) poolRestartCmd() *cobra.Command {
 				if left := order[i+1:]; len(left) > 0 {
 					next = "; once it is back, go on with `parley pool restart " + names(left, " ") + "`"
 				}
-				return fmt.Errorf("pool restart: %s: %w%s", id, explain(err), next)
+				return fmt.Errorf("pool restart: %s: %w%s", id, shell.Explain(err), next)
 			}
 		}
 		a.remindOfUpgrade(cmd.Context(), c)
 		if err := rolling.Balance(cmd.Context(), c, r.Say); err != nil {
-			return fmt.Errorf("pool restart: all nodes have restarted, but the clients are not spread evenly: %w; `parley pool balance` does it", explain(err))
+			return fmt.Errorf("pool restart: all nodes have restarted, but the clients are not spread evenly: %w; `parley pool balance` does it", shell.Explain(err))
 		}
 		return nil
 	}
@@ -107,10 +108,10 @@ func (a *app) poolVotersCmd() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&whatIf, "what-if", false, "show what would change, and change nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c := a.pool()
+		c := a.Pool()
 		all, err := rolling.Status(cmd.Context(), c)
 		if err != nil {
-			return failed("pool voters", err)
+			return shell.Failed("pool voters", err)
 		}
 		votes, err := rolling.Named(all, args)
 		if err != nil {
@@ -126,7 +127,7 @@ func (a *app) poolVotersCmd() *cobra.Command {
 			return nil
 		}
 		if err := votes.Do(cmd.Context(), c, a.sayStep); err != nil {
-			return fmt.Errorf("pool voters: %w; the pool goes on, and the command can be repeated", explain(err))
+			return fmt.Errorf("pool voters: %w; the pool goes on, and the command can be repeated", shell.Explain(err))
 		}
 		return nil
 	}
@@ -143,16 +144,16 @@ func (a *app) poolBalanceCmd() *cobra.Command {
 		Args: cobra.NoArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return failed("pool balance", rolling.Balance(cmd.Context(), a.pool(), a.sayStep))
+		return shell.Failed("pool balance", rolling.Balance(cmd.Context(), a.Pool(), a.sayStep))
 	}
 	return cmd
 }
 
 // sayStep prints what happens to a node.
 func (a *app) sayStep(node event.NodeID, step string) {
-	if a.json {
-		a.must(a.emit(map[string]string{"node": string(node), "step": step}))
+	if a.JSON {
+		a.Must(a.Emit(map[string]string{"node": string(node), "step": step}))
 		return
 	}
-	a.say("%s %s", node, step)
+	a.Say("%s %s", node, step)
 }

@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"parley/app/internal/cli/server"
 	"parley/app/internal/node/health"
 	"parley/app/internal/ops/synthetic"
 	"parley/app/internal/pki"
@@ -32,8 +33,8 @@ import (
 type box struct {
 	t     *testing.T
 	stop  context.CancelFunc
-	nodes []nodeLine
-	pool  poolLine
+	nodes []server.NodeLine
+	pool  server.PoolLine
 	ended chan int
 	errs  *strings.Builder
 }
@@ -43,7 +44,7 @@ func startBox(t *testing.T, args ...string) *box {
 	ctx, cancel := context.WithCancel(context.Background())
 	out, in := io.Pipe()
 	b := &box{t: t, stop: cancel, ended: make(chan int, 1), errs: new(strings.Builder)}
-	a := &app{stdin: strings.NewReader(""), stdout: in, stderr: b.errs, environ: []string{"HOME=" + t.TempDir()}, open: openNode}
+	a := newApp(in, b.errs, "HOME="+t.TempDir())
 	go func() {
 		code := a.run(ctx, append([]string{"sandbox", "--json"}, args...))
 		in.Close() //nolint:errcheck // a pipe
@@ -58,7 +59,7 @@ func startBox(t *testing.T, args ...string) *box {
 			}
 			return b
 		}
-		var n nodeLine
+		var n server.NodeLine
 		if err := json.Unmarshal(lines.Bytes(), &n); err != nil {
 			t.Fatalf("%v in %s", err, lines.Text())
 		}
@@ -110,7 +111,7 @@ func fieldsOf(line string) iter.Seq[string] {
 func parley(t *testing.T, code int, args ...string) string {
 	t.Helper()
 	var out, errs strings.Builder
-	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &errs, environ: []string{"HOME=" + t.TempDir()}}
+	a := newApp(&out, &errs, "HOME="+t.TempDir())
 	if got := a.run(t.Context(), args); got != code {
 		t.Fatalf("parley %s: exit code %d, want %d\n%s%s", strings.Join(args, " "), got, code, out.String(), errs.String())
 	}
@@ -133,7 +134,7 @@ func TestSandbox(t *testing.T) {
 	}
 	for i, n := range b.nodes {
 		at := func(service int) string { return fmt.Sprintf("127.0.0.1:%d", base+10*(i+1)+service) }
-		want := nodeLine{fmt.Sprintf("n%d", i+1), at(0), at(1), at(2), at(3), at(4), filepath.Join(dir, fmt.Sprintf("n%d", i+1), "data")}
+		want := server.NodeLine{fmt.Sprintf("n%d", i+1), at(0), at(1), at(2), at(3), at(4), filepath.Join(dir, fmt.Sprintf("n%d", i+1), "data")}
 		if n != want {
 			t.Errorf("got  %+v\nwant %+v", n, want)
 		}
@@ -217,7 +218,7 @@ func TestSandbox(t *testing.T) {
 func settled(t *testing.T, args ...string) bool {
 	t.Helper()
 	var out, errs strings.Builder
-	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &errs, environ: []string{"HOME=" + t.TempDir()}}
+	a := newApp(&out, &errs, "HOME="+t.TempDir())
 	if code := a.run(t.Context(), args); code != 0 {
 		t.Fatalf("parley %s: exit code %d\n%s%s", strings.Join(args, " "), code, out.String(), errs.String())
 	}

@@ -175,9 +175,9 @@ func verbCmd(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: verb CODE ARG...")
 	}
-	a := &app{stdin: strings.NewReader(""), stdout: ts.Stdout(), stderr: ts.Stderr()}
+	a := newApp(ts.Stdout(), ts.Stderr())
 	for _, name := range []string{"HOME", "PARLEY_SERVER", "PARLEY_CREDENTIALS"} {
-		a.environ = append(a.environ, name+"="+ts.Getenv(name))
+		a.Environ = append(a.Environ, name+"="+ts.Getenv(name))
 	}
 	if got := a.run(context.Background(), args[1:]); fmt.Sprint(got) != args[0] {
 		ts.Fatalf("exit code %d, want %s", got, args[0])
@@ -279,7 +279,7 @@ func TestTailEndsWithInterrupt(t *testing.T) {
 	cancel()
 	var out, errs strings.Builder
 	dir := filepath.Join(t.TempDir(), "pool")
-	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &errs, environ: []string{"HOME=" + t.TempDir()}}
+	a := newApp(&out, &errs, "HOME="+t.TempDir())
 	if code := a.run(ctx, []string{"pool", "init", "--dir", dir, "--quiet"}); code != 0 || out.String() != "" {
 		t.Fatalf("%d %s%s", code, out.String(), errs.String())
 	}

@@ -8,16 +8,18 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"parley/app/internal/cli/server"
 )
 
 // silence removes the target of a feed that a category waits for. When the feed is too far behind, posts are refused,
 // joins and reads still work, and every refusal has the reason. When the target is back, users can post again.
-func silence(t *testing.T, dir string, nodes []nodeLine) {
+func silence(t *testing.T, dir string, nodes []server.NodeLine) {
 	t.Helper()
 	target := filepath.Join(t.TempDir(), "brittle")
 	cli := func(args ...string) (code int, text string) {
 		var out, errs strings.Builder
-		a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &errs, environ: []string{"HOME=" + t.TempDir()}}
+		a := newApp(&out, &errs, "HOME="+t.TempDir())
 		code = a.run(t.Context(), append([]string{"--dir", dir}, args...))
 		return code, out.String() + errs.String()
 	}

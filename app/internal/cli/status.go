@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/doctor"
 	"parley/internal/adminapi"
 	"parley/internal/base/class"
@@ -26,19 +27,19 @@ func (a *app) poolStatusCmd() *cobra.Command {
 	}
 	allReady := cmd.Flags().Bool("all-ready", false, "end with exit code 3 unless every node is ready")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		c := a.pool()
+		c := a.Pool()
 		nodes, err := c.Status(cmd.Context())
 		if err != nil {
-			return failed("pool status", err)
+			return shell.Failed("pool status", err)
 		}
 		c.Complete(cmd.Context(), nodes)
-		if a.json {
-			if err := emitAll(a, nodes); err != nil {
+		if a.JSON {
+			if err := shell.EmitAll(&a.Shell, nodes); err != nil {
 				return err
 			}
 			return cmp.Or(led(nodes), readiness(nodes, *allReady))
 		}
-		a.table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS READY VOTE SITE", func(row func(...any)) {
+		a.Table("NODE STATE APPLIED COMMITTED LAG VERSION SESSIONS CLIENTS READY VOTE SITE", func(row func(...any)) {
 			for _, n := range nodes {
 				ready := "no"
 				if n.FirstRelease() {
@@ -51,13 +52,13 @@ func (a *app) poolStatusCmd() *cobra.Command {
 		})
 		for _, n := range nodes {
 			if len(n.Failing) > 0 {
-				a.say("%s is not ready; failed checks: %s", n.Node, strings.Join(n.Failing, ", "))
+				a.Say("%s is not ready; failed checks: %s", n.Node, strings.Join(n.Failing, ", "))
 			}
 		}
 		for _, loss := range doctor.Losses(nodes) {
-			a.say("%s", loss.Text)
+			a.Say("%s", loss.Text)
 		}
-		a.warn(warnings(nodes)...)
+		a.Warn(warnings(nodes)...)
 		return cmp.Or(led(nodes), readiness(nodes, *allReady))
 	}
 	return cmd
@@ -115,20 +116,20 @@ func readiness(nodes []adminapi.NodeStatus, all bool) error {
 	first := unready[0]
 	why := cmp.Or(first.WhyNotReady(), "it gives no reason")
 	if len(unready) == len(nodes) {
-		return class.Errorf(errUnavailable, "pool status: no node is ready; %s: %s", first.Node, why)
+		return class.Errorf(shell.ErrUnavailable, "pool status: no node is ready; %s: %s", first.Node, why)
 	}
-	return class.Errorf(errUnavailable, "pool status: %s is not ready: %s", first.Node, why)
+	return class.Errorf(shell.ErrUnavailable, "pool status: %s is not ready: %s", first.Node, why)
 }
 
 // led returns an error if the pool accepts no commands.
 func led(nodes []adminapi.NodeStatus) error {
 	switch {
 	case slices.ContainsFunc(nodes, adminapi.NodeStatus.Disputes):
-		return class.Errorf(errUnavailable, "pool status: the pool accepts no commands, because its nodes have committed different events")
+		return class.Errorf(shell.ErrUnavailable, "pool status: the pool accepts no commands, because its nodes have committed different events")
 	case slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader }):
 		return nil
 	case slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Committed > 0 }):
-		return class.Errorf(errUnavailable, "pool status: the pool has no leader, and accepts no commands until a majority of its voters runs")
+		return class.Errorf(shell.ErrUnavailable, "pool status: the pool has no leader, and accepts no commands until a majority of its voters runs")
 	}
-	return class.Errorf(errUnavailable, "pool status: the pool has not formed yet; the warnings of its nodes say what is missing")
+	return class.Errorf(shell.ErrUnavailable, "pool status: the pool has not formed yet; the warnings of its nodes say what is missing")
 }

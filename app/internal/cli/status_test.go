@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/app/internal/cli/shell"
 	"parley/internal/adminapi"
 )
 
@@ -24,7 +25,7 @@ func TestStatusFailsUnlessNodesAreReady(t *testing.T) {
 		{[]adminapi.NodeStatus{{Version: "0.1.0"}}, false, "<nil>"},
 	} {
 		err := readiness(c.nodes, c.all)
-		if !strings.Contains(fmt.Sprint(err), c.want) || err != nil && !errors.Is(err, errUnavailable) {
+		if !strings.Contains(fmt.Sprint(err), c.want) || err != nil && !errors.Is(err, shell.ErrUnavailable) {
 			t.Errorf("%+v, all %v: %v, want %s", c.nodes, c.all, err, c.want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/synthetic"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
@@ -15,7 +16,7 @@ import (
 )
 
 func (a *app) testCmd() *cobra.Command {
-	return group("test", "Test a pool with simulated users", a.testMessageCmd())
+	return shell.Group("test", "Test a pool with simulated users", a.testMessageCmd())
 }
 
 func (a *app) testMessageCmd() *cobra.Command {
@@ -55,13 +56,13 @@ func (a *app) testMessageCmd() *cobra.Command {
 			t.Targets = append(t.Targets, receiverTarget)
 		}
 		if dir != nil {
-			if err := t.FromDir(cmd.Context(), dir, a.server, secure); err != nil {
-				return failed("test message", err)
+			if err := t.FromDir(cmd.Context(), dir, a.Server, secure); err != nil {
+				return shell.Failed("test message", err)
 			}
 		}
 		for i, file := range []string{senderFile, receiverFile} {
 			if file != "" {
-				if t.Passwords[i], err = readPassword(file, a.stdin, terminal(a.stdin), a.stderr); err != nil {
+				if t.Passwords[i], err = shell.ReadPassword(file, a.Stdin, shell.Terminal(a.Stdin), a.Stderr); err != nil {
 					return fmt.Errorf("test message: read password: %w", err)
 				}
 			}
@@ -72,7 +73,7 @@ func (a *app) testMessageCmd() *cobra.Command {
 			}
 		}
 		if t.Sender == "" || t.Receiver == "" || len(t.Targets) == 0 {
-			return usagef("test message: give --target, --sender-sip-address and --receiver-sip-address, or --dir of a demo pool")
+			return shell.Usagef("test message: give --target, --sender-sip-address and --receiver-sip-address, or --dir of a demo pool")
 		}
 		if err := inDomain(dir, &t.Sender, &t.Receiver); err != nil {
 			return err
@@ -103,7 +104,7 @@ func inDomain(dir *pooldir.Pool, typed ...*string) error {
 			continue
 		}
 		if domain == "" {
-			return usagef("test message: %q has no domain; write %[1]s@DOMAIN, or give the pool with --dir", *t)
+			return shell.Usagef("test message: %q has no domain; write %[1]s@DOMAIN, or give the pool with --dir", *t)
 		}
 		*t += "@" + domain
 	}
@@ -112,19 +113,19 @@ func inDomain(dir *pooldir.Pool, typed ...*string) error {
 
 // testDir opens the pool directory for the test; nil: none is needed or given.
 func (a *app) testDir(target string) (*pooldir.Pool, error) {
-	if a.dir != "" {
+	if a.Dir != "" {
 		return a.openPool("test message")
 	}
 	if target != "" {
 		return nil, nil
 	}
-	dir, err := a.sandboxDir()
+	dir, err := a.SandboxDir()
 	if err != nil {
 		return nil, err
 	}
 	p, err := pooldir.Open(dir)
 	if err != nil {
-		return nil, usagef("test message: no pool given; use --dir DIR or --target HOST:PORT")
+		return nil, shell.Usagef("test message: no pool given; use --dir DIR or --target HOST:PORT")
 	}
 	return p, nil
 }
@@ -145,14 +146,14 @@ func testTLS(p *pooldir.Pool, named bool, caFile string) (*tls.Config, error) {
 
 func (a *app) runTestMessage(t *synthetic.Message) error {
 	res := t.Run()
-	if a.json {
-		if err := a.emit(res); err != nil {
+	if a.JSON {
+		if err := a.Emit(res); err != nil {
 			return err
 		}
 	} else if res.Error == "" {
-		a.say("success in %.1f ms: %s on %s and %s on %s in %s", res.LatencyMS, t.Sender, res.Target, t.Receiver, res.Receiver, res.Room)
+		a.Say("success in %.1f ms: %s on %s and %s on %s in %s", res.LatencyMS, t.Sender, res.Target, t.Receiver, res.Receiver, res.Room)
 		for _, s := range res.Steps {
-			a.say("  %-32s %8.1f ms", s.Step, s.MS)
+			a.Say("  %-32s %8.1f ms", s.Step, s.MS)
 		}
 	}
 	if strings.Contains(res.Error, "signed by unknown authority") {

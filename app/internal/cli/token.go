@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/pki"
 	"parley/internal/adminapi"
@@ -21,22 +22,22 @@ import (
 // tokenNewCmd creates the token on this machine and sends only its hash. So the pool never has the token, and it is
 // not lost if the answer is lost.
 func (a *app) tokenNewCmd() *cobra.Command {
-	var changes changeFlags
+	var changes shell.ChangeFlags
 	text := map[string]*textFlag{}
 	cmd := &cobra.Command{
 		Use:   "new ADMIN",
 		Short: "Issue a token to an administrator; it is shown once",
 		Long: "Issue a token to an administrator. The command shows the token only once; the pool stores only the token's hash.\n\nADMIN is a name, or the address of an account. " +
-			"To use the token, save it in a file and pass that file with --credentials.\n\n" + roleNeeded(roles.AdminChange),
+			"To use the token, save it in a file and pass that file with --credentials.\n\n" + shell.RoleNeeded(roles.AdminChange),
 		Args: cobra.ExactArgs(1),
 	}
 	for i := range verbs.TokenOptions {
 		o := &verbs.TokenOptions[i]
 		text[o.Name] = &textFlag{kind: o.Value, many: o.Kind == verbs.Words}
-		cmd.Flags().Var(text[o.Name], o.Name, help(o))
+		cmd.Flags().Var(text[o.Name], o.Name, shell.Help(o))
 	}
-	changes.add(cmd)
-	changes.addReason(cmd)
+	changes.Add(cmd)
+	changes.AddReason(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		const what = "admin token new"
 		token, hash := pki.NewToken()
@@ -44,14 +45,14 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		if cmd.Flags().Changed("expires") {
 			t, err := verbs.ParseTime(text["expires"].String())
 			if err != nil {
-				return usagef("%s: --expires %w", what, err)
+				return shell.Usagef("%s: --expires %w", what, err)
 			}
 			b.Expires = &t
 		}
 		b.Description = changed(cmd, "description", text["description"].String())
 		file := text["token-file"].String()
 		var out *os.File
-		if file != "" && !changes.whatIf { // open the file before the token becomes valid: after a later error the token would be lost
+		if file != "" && !changes.WhatIf { // open the file before the token becomes valid: after a later error the token would be lost
 			var err error
 			if out, err = os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
 				return fmt.Errorf("%s: no token was issued, because its file cannot be created: %w", what, err)
@@ -63,13 +64,13 @@ func (a *app) tokenNewCmd() *cobra.Command {
 				return fmt.Errorf("%s: %w", what, err)
 			}
 		}
-		req := changes.request(http.MethodPost, b, "admin-tokens")
-		if changes.whatIf {
+		req := changes.Request(http.MethodPost, b, "admin-tokens")
+		if changes.WhatIf {
 			return call(a, cmd.Context(), what, req, func(json.RawMessage) {})
 		}
-		c, err := a.client()
+		c, err := a.Client()
 		if err == nil {
-			req.Unconfirmed = a.unconfirmed(what)
+			req.Unconfirmed = a.Unconfirmed(what)
 			var t adminapi.Token
 			if err = c.Do(cmd.Context(), req, &t); err == nil {
 				return a.showToken(t, token, file)
@@ -77,7 +78,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		}
 		var refused *adminapi.Problem
 		if errors.As(err, &refused) && refused.Code == answer.CodeWaits { // nobody can show it later
-			return fmt.Errorf("%w. Then this token works: %s", failed(what, err), cmp.Or(file, token))
+			return fmt.Errorf("%w. Then this token works: %s", shell.Failed(what, err), cmp.Or(file, token))
 		}
 		if out != nil && errors.As(err, &refused) { // otherwise the token may have been issued, so keep the file
 			_ = os.Remove(file)
@@ -86,7 +87,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 			return fmt.Errorf("%s: this --request-id was used before, so no token was issued now, and one from then cannot be shown again; "+
 				"look for it with `parley admin token get --admin %s`, and revoke it if it is lost", what, args[0])
 		}
-		return failed(what, err)
+		return shell.Failed(what, err)
 	}
 	return cmd
 }
@@ -101,8 +102,8 @@ func (a *app) showToken(t adminapi.Token, token, file string) error {
 	if file != "" {
 		shown.Secret = ""
 	}
-	if a.json {
-		return a.emit(shown)
+	if a.JSON {
+		return a.Emit(shown)
 	}
-	return a.fields(shown)
+	return a.Fields(shown)
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
 	"parley/internal/adminapi"
 	"parley/internal/base/wait"
@@ -99,9 +100,9 @@ func (a *app) poolTopCmd() *cobra.Command {
 	cmd.Flags().IntVar(&times, "times", 0, "exit after showing the status `N` times; 0: run until Ctrl+C")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if every < 100*time.Millisecond || times < 0 {
-			return usagef("pool top: --every must be at least 100ms, and --times at least 0")
+			return shell.Usagef("pool top: --every must be at least 100ms, and --times at least 0")
 		}
-		c, err := a.client()
+		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("pool top: %w", err)
 		}
@@ -132,32 +133,32 @@ func (a *app) look(ctx context.Context, c *apiclient.Client) view {
 		err = c.Do(ctx, apiclient.Get(nil, "feeds"), &v.Feeds)
 	}
 	if err != nil {
-		v.Error = explain(err).Error()
+		v.Error = shell.Explain(err).Error()
 	}
 	return v
 }
 
 // showView replaces the text of a terminal by a view. Elsewhere it adds the view.
 func (a *app) showView(v view) error {
-	if a.json {
-		return a.emit(v)
+	if a.JSON {
+		return a.Emit(v)
 	}
 	text, err := v.text()
 	if err != nil {
 		return err
 	}
-	if !terminal(a.stdout) {
-		_, err = fmt.Fprintln(a.stdout, text)
+	if !shell.Terminal(a.Stdout) {
+		_, err = fmt.Fprintln(a.Stdout, text)
 		return err
 	}
-	width, height, err := term.GetSize(int(unguarded(a.stdout).(*os.File).Fd()))
+	width, height, err := term.GetSize(int(shell.Unguarded(a.Stdout).(*os.File).Fd()))
 	if err != nil {
 		return err
 	}
 	if width == 0 || height == 0 { // it does not tell
 		width, height = 80, 24
 	}
-	_, err = fmt.Fprint(unguarded(a.stdout), "\x1b[H"+fitted(plain.Text(text), width, height)+"\x1b[J")
+	_, err = fmt.Fprint(shell.Unguarded(a.Stdout), "\x1b[H"+fitted(plain.Text(text), width, height)+"\x1b[J")
 	return err
 }
 

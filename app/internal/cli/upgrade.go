@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -17,7 +18,7 @@ import (
 )
 
 func (a *app) poolUpgradeCmd() *cobra.Command {
-	return group("upgrade", "The last step of an upgrade", a.poolUpgradeStatusCmd(), a.poolUpgradeFinishCmd())
+	return shell.Group("upgrade", "The last step of an upgrade", a.poolUpgradeStatusCmd(), a.poolUpgradeFinishCmd())
 }
 
 func (a *app) poolUpgradeStatusCmd() *cobra.Command {
@@ -26,13 +27,13 @@ func (a *app) poolUpgradeStatusCmd() *cobra.Command {
 		Short: "Show whether the upgrade is finished, and to which release the nodes can go back",
 		Long: "Show whether the upgrade is finished, which nodes prevent that, and to which release the nodes can\n" +
 			"go back. The command also names accounts whose access the upgrade has widened.\n\n" +
-			roleNeeded(roles.PoolRead),
+			shell.RoleNeeded(roles.PoolRead),
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var u adminapi.Upgrade
-			c := a.pool()
+			c := a.Pool()
 			if err := c.Do(cmd.Context(), apiclient.Get(nil, "upgrade"), &u); err != nil {
-				return failed("pool upgrade status", err)
+				return shell.Failed("pool upgrade status", err)
 			}
 			return a.showUpgrade(u)
 		},
@@ -40,50 +41,50 @@ func (a *app) poolUpgradeStatusCmd() *cobra.Command {
 }
 
 func (a *app) showUpgrade(u adminapi.Upgrade) error {
-	if a.json {
-		return a.emit(u)
+	if a.JSON {
+		return a.Emit(u)
 	}
 	for _, finding := range u.Findings() {
-		a.say("%s", finding.Text)
+		a.Say("%s", finding.Text)
 	}
 	return nil
 }
 
 func (a *app) poolUpgradeFinishCmd() *cobra.Command {
-	var f changeFlags
+	var f shell.ChangeFlags
 	cmd := &cobra.Command{
 		Use:   "finish",
 		Short: "Make the pool write the format of this version; no node can go back afterwards",
 		Long: "Make the pool write the data format of this version. Until then every node can be started with the\n" +
 			"previous release again. Afterwards the previous release refuses the data directories and new backups.\n" +
 			"Every node must be running this version; the command names the nodes that are older or down.\n" +
-			"People can keep chatting, and repeating the command changes nothing.\n\n" + roleNeeded(roles.PoolChange),
+			"People can keep chatting, and repeating the command changes nothing.\n\n" + shell.RoleNeeded(roles.PoolChange),
 		Example: "  parley pool upgrade finish --dir pool --what-if\n  parley pool upgrade finish --dir pool",
 		Args:    cobra.NoArgs,
 	}
-	f.add(cmd)
+	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		return failed("pool upgrade finish", a.finishUpgrade(cmd.Context(), &f))
+		return shell.Failed("pool upgrade finish", a.finishUpgrade(cmd.Context(), &f))
 	}
 	return cmd
 }
 
-func (a *app) finishUpgrade(ctx context.Context, f *changeFlags) error {
-	c := a.pool()
+func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
+	c := a.Pool()
 	var u adminapi.Upgrade
 	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err != nil {
 		return nameOlderNodes(ctx, c, err)
 	}
 	if !u.Finished && len(u.Obstacles) == 0 { // otherwise nothing will change
 		question := fmt.Sprintf("Finish the upgrade to %s? No node can go back afterwards.", u.NewestFormat)
-		if err := a.confirm(f, question); err != nil {
+		if err := a.Confirm(f, question); err != nil {
 			return err
 		}
 	}
-	r := f.request(http.MethodPost, nil, "upgrade", "finish")
+	r := f.Request(http.MethodPost, nil, "upgrade", "finish")
 	r.Patience = apiclient.ElectWithin
-	r.Unconfirmed = a.unconfirmed("pool upgrade finish")
-	if !f.whatIf {
+	r.Unconfirmed = a.Unconfirmed("pool upgrade finish")
+	if !f.WhatIf {
 		if err := c.Do(ctx, r, &u); err != nil {
 			return nameOlderNodes(ctx, c, err)
 		}
@@ -93,12 +94,12 @@ func (a *app) finishUpgrade(ctx context.Context, f *changeFlags) error {
 	switch err := c.Do(ctx, r, &foreseen); {
 	case err != nil:
 		return nameOlderNodes(ctx, c, err)
-	case a.json:
-		return a.emit(foreseen)
+	case a.JSON:
+		return a.Emit(foreseen)
 	case len(foreseen.Events) == 0:
-		a.say("what if: nothing would change: the pool writes format %s already", u.NewestFormat)
+		a.Say("what if: nothing would change: the pool writes format %s already", u.NewestFormat)
 	default:
-		a.say("what if: the pool would write format %s instead of %s, and no node could go back to an earlier release",
+		a.Say("what if: the pool would write format %s instead of %s, and no node could go back to an earlier release",
 			u.NewestFormat, u.Format)
 	}
 	return nil
@@ -151,6 +152,6 @@ func (a *app) remindOfUpgrade(ctx context.Context, c *apiclient.Client) {
 	var u adminapi.Upgrade
 	// Nodes of earlier releases do not know the request, and the restart has succeeded whatever the answer is.
 	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err == nil && !u.Finished && len(u.Obstacles) == 0 {
-		a.hint("%s", u.Summary())
+		a.Hint("%s", u.Summary())
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -16,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/show"
 	"parley/app/internal/cli/verbs"
 	"parley/internal/adminapi"
@@ -43,7 +43,7 @@ func (a *app) objectCmds() []*cobra.Command {
 		if !nested {
 			word = outer
 		}
-		c := group(word, g.Short, more[g.Words]...)
+		c := shell.Group(word, g.Short, more[g.Words]...)
 		groups[g.Words] = c
 		if nested {
 			groups[outer].AddCommand(c)
@@ -66,13 +66,13 @@ type verbRun struct {
 	a       *app
 	v       *verbs.Verb
 	cmd     *cobra.Command
-	changes changeFlags
+	changes shell.ChangeFlags
 	given   map[string]func() (any, error) // the value to send for each option of the table
 }
 
 // verbCmd returns the command of a verb.
 func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
-	cmd := &cobra.Command{Use: v.Use(), Short: v.Short, Long: longHelp(&v)}
+	cmd := &cobra.Command{Use: v.Use(), Short: v.Short, Long: shell.LongHelp(&v)}
 	r := &verbRun{a: a, v: &v, cmd: cmd, given: map[string]func() (any, error){}}
 	switch v.Arg {
 	case verbs.Nothing:
@@ -96,7 +96,7 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 		r.option(&v.Options[i])
 	}
 	if v.Changes() {
-		r.changes.add(cmd)
+		r.changes.Add(cmd)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) }
 	return cmd
@@ -125,8 +125,8 @@ func (f *textFlag) String() string { return strings.Join(f.texts, ",") }
 func (r *verbRun) option(o *verbs.Option) {
 	fs := r.cmd.Flags()
 	if o.Name == "force" { // all changes have this option
-		r.given[o.Name] = func() (any, error) { return r.changes.force, nil }
-		r.changes.forceHelp = o.Help
+		r.given[o.Name] = func() (any, error) { return r.changes.Force, nil }
+		r.changes.ForceHelp = o.Help
 		return
 	}
 	if o.Also != "" {
@@ -140,14 +140,14 @@ func (r *verbRun) option(o *verbs.Option) {
 	}
 	switch o.Kind {
 	case verbs.Flag:
-		p := fs.Bool(o.Name, false, help(o))
+		p := fs.Bool(o.Name, false, shell.Help(o))
 		r.given[o.Name] = func() (any, error) { return *p, nil }
 	case verbs.Switch:
-		p := fs.Bool(o.Name, false, help(o))
+		p := fs.Bool(o.Name, false, shell.Help(o))
 		r.given[o.Name] = func() (any, error) { return *p != o.Inverse, nil }
 	case verbs.Words:
 		p := &textFlag{kind: o.Value, many: true}
-		fs.Var(p, o.Name, help(o))
+		fs.Var(p, o.Name, shell.Help(o))
 		r.given[o.Name] = func() (any, error) { return append([]string{}, verbs.Split(p.texts)...), nil }
 	case verbs.List:
 		add := fs.StringArray(o.Name+"-add", nil, "add `"+o.Value+"` to the "+o.Help)
@@ -173,9 +173,9 @@ func (r *verbRun) option(o *verbs.Option) {
 				return *word, nil
 			}
 			if fs.Changed(o.Name) {
-				return nil, usagef("%s: --%[2]s and --%[2]s-file cannot be used together", r.cmd.CommandPath(), o.Name)
+				return nil, shell.Usagef("%s: --%[2]s and --%[2]s-file cannot be used together", r.cmd.CommandPath(), o.Name)
 			}
-			p, err := readPassword(*file, r.a.stdin, terminal(r.a.stdin), r.a.stderr)
+			p, err := shell.ReadPassword(*file, r.a.Stdin, shell.Terminal(r.a.Stdin), r.a.Stderr)
 			if err != nil {
 				return nil, fmt.Errorf("%s: read password: %w", r.cmd.CommandPath(), err)
 			}
@@ -185,15 +185,15 @@ func (r *verbRun) option(o *verbs.Option) {
 		file := fs.String(o.Name, "", "`FILE` "+o.Help)
 		r.given[o.Name] = func() (any, error) {
 			text, err := readCA(*file)
-			return text, failed(r.v.Words+": --"+o.Name, err)
+			return text, shell.Failed(r.v.Words+": --"+o.Name, err)
 		}
 	default:
 		p := &textFlag{kind: o.Value, many: o.Repeated}
-		fs.Var(p, o.Name, help(o))
+		fs.Var(p, o.Name, shell.Help(o))
 		r.given[o.Name] = func() (any, error) { return r.value(o, p.String()) }
 	}
 	if o.Values != nil {
-		r.a.must(r.cmd.RegisterFlagCompletionFunc(o.Name, cobra.FixedCompletions(o.Values, cobra.ShellCompDirectiveNoFileComp)))
+		r.a.Must(r.cmd.RegisterFlagCompletionFunc(o.Name, cobra.FixedCompletions(o.Values, cobra.ShellCompDirectiveNoFileComp)))
 	}
 }
 
@@ -201,7 +201,7 @@ func (r *verbRun) option(o *verbs.Option) {
 func (r *verbRun) value(o *verbs.Option, text string) (any, error) {
 	v, err := o.Check(text)
 	if err != nil {
-		return nil, usagef("%s: --%s %w", r.cmd.CommandPath(), o.Name, err)
+		return nil, shell.Usagef("%s: --%s %w", r.cmd.CommandPath(), o.Name, err)
 	}
 	return v, nil
 }
@@ -218,7 +218,7 @@ func (r *verbRun) argument(args []string) ([]string, error) {
 	}
 	if f := r.cmd.Flags(); f.Changed(r.v.ArgFlag) {
 		if len(args) > 0 {
-			return nil, usagef("%s: %s is given twice, as an argument and with --%s", r.cmd.CommandPath(), r.v.ArgWord, r.v.ArgFlag)
+			return nil, shell.Usagef("%s: %s is given twice, as an argument and with --%s", r.cmd.CommandPath(), r.v.ArgWord, r.v.ArgFlag)
 		}
 		name, err := f.GetString(r.v.ArgFlag)
 		if err != nil {
@@ -228,13 +228,13 @@ func (r *verbRun) argument(args []string) ([]string, error) {
 	}
 	switch {
 	case slices.Contains(args, ""):
-		return nil, usagef("%s: %s is empty", r.cmd.CommandPath(), r.v.ArgWord)
+		return nil, shell.Usagef("%s: %s is empty", r.cmd.CommandPath(), r.v.ArgWord)
 	case len(args) > 0 || r.v.Arg == verbs.OneOrAll:
 		return args, nil
 	case r.v.ArgElse != "":
 		return []string{r.v.ArgElse}, nil
 	}
-	return nil, usagef("%s: no %s given", r.cmd.CommandPath(), r.v.ArgWord)
+	return nil, shell.Usagef("%s: no %s given", r.cmd.CommandPath(), r.v.ArgWord)
 }
 
 // request creates the request of the verb from its options and arguments.
@@ -245,12 +245,12 @@ func (r *verbRun) request(arg []string) (apiclient.Request, error) {
 		o := &r.v.Options[i]
 		if !r.isGiven(o) {
 			if o.Required {
-				return none, usagef("%s: --%s %s is required", r.cmd.CommandPath(), o.Name, o.Value)
+				return none, shell.Usagef("%s: --%s %s is required", r.cmd.CommandPath(), o.Name, o.Value)
 			}
 			continue
 		}
 		if r.v.Arg == verbs.OneOrAll && len(arg) > 0 && !o.Both {
-			return none, usagef("%s: --%s cannot be used together with a name (%q); leave out one of the two", r.cmd.CommandPath(), o.Name, arg[0])
+			return none, shell.Usagef("%s: --%s cannot be used together with a name (%q); leave out one of the two", r.cmd.CommandPath(), o.Name, arg[0])
 		}
 		value, err := r.given[o.Name]()
 		if err != nil {
@@ -274,11 +274,11 @@ func (r *verbRun) request(arg []string) (apiclient.Request, error) {
 			}
 		}
 		if n != 1 {
-			return none, usagef("%s: give exactly one of --%s", r.cmd.CommandPath(), strings.Join(names, ", --"))
+			return none, shell.Usagef("%s: give exactly one of --%s", r.cmd.CommandPath(), strings.Join(names, ", --"))
 		}
 	}
 	if r.v.Method == http.MethodPatch && len(body) == 0 {
-		return none, usagef("%s: nothing to change; give an option for each change", r.cmd.CommandPath())
+		return none, shell.Usagef("%s: nothing to change; give an option for each change", r.cmd.CommandPath())
 	}
 	switch r.v.Arg {
 	case verbs.Fresh:
@@ -295,7 +295,7 @@ func (r *verbRun) request(arg []string) (apiclient.Request, error) {
 	}
 	out := apiclient.Request{Method: r.v.Method, Body: sent}
 	if r.v.Changes() {
-		out = r.changes.request(r.v.Method, sent)
+		out = r.changes.Request(r.v.Method, sent)
 	}
 	out.Slow = r.v.Slow || slices.ContainsFunc(r.v.Options, func(o verbs.Option) bool { return o.Slow && r.isGiven(&o) })
 	for k, v := range q {
@@ -333,7 +333,7 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 	}
 	if r.v.Question != "" {
 		question := strings.ReplaceAll(r.v.Question, "%s", strings.Join(arg, " "))
-		if err := r.a.confirm(&r.changes, question); err != nil {
+		if err := r.a.Confirm(&r.changes, question); err != nil {
 			return fmt.Errorf("%s: %w", r.v.Words, err)
 		}
 	}
@@ -343,30 +343,30 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 // send makes a request, and prints its answer.
 func (r *verbRun) send(ctx context.Context, req apiclient.Request) error {
 	if r.v.File || req.Query.Has("csv") {
-		return failed(r.v.Words, r.a.download(ctx, req))
+		return shell.Failed(r.v.Words, r.a.download(ctx, req))
 	}
 	if r.v.Lines {
-		return failed(r.v.Words, r.a.pool().Stream(ctx, req, func(line []byte) error { return r.a.printLine(line, messageText) }))
+		return shell.Failed(r.v.Words, r.a.Pool().Stream(ctx, req, func(line []byte) error { return r.a.printLine(line, messageText) }))
 	}
 	return call(r.a, ctx, r.v.Words, req, func(raw json.RawMessage) { r.show(raw) })
 }
 
 // download writes an answer to the standard output, unless that is a terminal: users' bytes could control it.
 func (a *app) download(ctx context.Context, req apiclient.Request) error {
-	if terminal(a.stdout) {
-		return usagef("the answer is a file: add > FILE to the command")
+	if shell.Terminal(a.Stdout) {
+		return shell.Usagef("the answer is a file: add > FILE to the command")
 	}
-	return a.pool().Download(ctx, req, unguarded(a.stdout))
+	return a.Pool().Download(ctx, req, shell.Unguarded(a.Stdout))
 }
 
 // show prints an answer as text.
 func (r *verbRun) show(raw json.RawMessage) {
 	text := r.v.Done
-	if r.changes.whatIf {
+	if r.changes.WhatIf {
 		text = r.v.Foreseen
 	}
 	if text != "" {
-		r.a.say("%s", show.Fill(text, raw))
+		r.a.Say("%s", show.Fill(text, raw))
 		return
 	}
 	if strings.HasPrefix(r.v.Path, "/walls") {
@@ -382,10 +382,10 @@ func (r *verbRun) show(raw json.RawMessage) {
 	}
 	var list []map[string]json.RawMessage
 	if r.v.Columns == nil || json.Unmarshal(raw, &list) != nil {
-		r.a.must(r.a.fields(raw))
+		r.a.Must(r.a.Fields(raw))
 		var o map[string]json.RawMessage
 		if r.v.Note != "" && json.Unmarshal(raw, &o) == nil && verbs.Empty(o, r.v.NoteIf) {
-			r.a.say("%s", show.Fill(r.v.Note, raw))
+			r.a.Say("%s", show.Fill(r.v.Note, raw))
 		}
 		return
 	}
@@ -393,7 +393,7 @@ func (r *verbRun) show(raw json.RawMessage) {
 	for _, c := range r.v.Columns {
 		head = append(head, c.Head)
 	}
-	r.a.table(strings.Join(head, " "), func(row func(...any)) {
+	r.a.Table(strings.Join(head, " "), func(row func(...any)) {
 		for _, o := range list {
 			var cells []any
 			for _, c := range r.v.Columns {
@@ -492,7 +492,7 @@ func (a *app) completeNames(object string) cobra.CompletionFunc {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completeWithin)
 		defer cancel()
 		var list []map[string]json.RawMessage
-		if err := a.pool().Do(ctx, apiclient.Get(nil, strings.Trim(all[i].Path, "/")), &list); err != nil {
+		if err := a.Pool().Do(ctx, apiclient.Get(nil, strings.Trim(all[i].Path, "/")), &list); err != nil {
 			return nil, none
 		}
 		var out []cobra.Completion
@@ -504,6 +504,3 @@ func (a *app) completeNames(object string) cobra.CompletionFunc {
 		return out, none
 	}
 }
-
-// errNotConfirmed says that the user has not confirmed, so nothing was done.
-var errNotConfirmed = errors.New("not confirmed; nothing was done")

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
 	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
@@ -20,14 +21,14 @@ func (a *app) projectionCmd() *cobra.Command {
 	list := &cobra.Command{Use: "list", Short: "Show how far the projections of one node have read the log", Args: cobra.NoArgs}
 	list.RunE = func(cmd *cobra.Command, _ []string) error {
 		return call(a, cmd.Context(), "projection list", apiclient.Get(nil, "projections"), func(ps []adminapi.ProjectionStatus) {
-			a.table("NODE PROJECTION VERSION STATE OFFSET LAG ERROR", func(row func(...any)) {
+			a.Table("NODE PROJECTION VERSION STATE OFFSET LAG ERROR", func(row func(...any)) {
 				for _, p := range ps {
 					row(p.Node, p.Projection, p.Version, p.State, p.Offset, p.Lag, p.LastError)
 				}
 			})
 		})
 	}
-	return group("projection", "Projections: data that a node derives from the log", list, a.projectionRebuildCmd(), a.projectionWaitCmd())
+	return shell.Group("projection", "Projections: data that a node derives from the log", list, a.projectionRebuildCmd(), a.projectionWaitCmd())
 }
 
 func (a *app) projectionRebuildCmd() *cobra.Command {
@@ -39,7 +40,7 @@ func (a *app) projectionRebuildCmd() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		r := apiclient.Request{Method: http.MethodPost, Path: []string{"projections", args[0], "rebuild"}, Slow: true}
 		return call(a, cmd.Context(), "projection rebuild", r, func(p adminapi.ProjectionStatus) {
-			a.say("%s of node %s was rebuilt, up to event %d", p.Projection, p.Node, p.Offset)
+			a.Say("%s of node %s was rebuilt, up to event %d", p.Projection, p.Node, p.Offset)
 		})
 	}
 	return cmd
@@ -52,7 +53,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 	cmd.Flags().Uint64Var(&offset, "offset", 0, "wait until the projections have read the event at this `OFFSET`; 0: the last event in the log when the command starts")
 	cmd.Flags().DurationVar(&within, "timeout", time.Minute, "maximum `TIME` to wait")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		c := a.pool()
+		c := a.Pool()
 		ctx, cancel := context.WithTimeout(cmd.Context(), within)
 		defer cancel()
 		var timedOut error // with the last answer
@@ -62,7 +63,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 				if ctx.Err() != nil && timedOut != nil {
 					return timedOut
 				}
-				return failed("projection wait", err)
+				return shell.Failed("projection wait", err)
 			}
 			for _, p := range all {
 				if offset == 0 {
@@ -74,7 +75,7 @@ func (a *app) projectionWaitCmd() *cobra.Command {
 			if last.Offset >= goal {
 				return nil
 			}
-			timedOut = class.Errorf(errUnavailable, "projection wait: timed out after %v: the projection %q of node %s has read the log only up to event %d, not up to event %d", within, last.Projection, last.Node, last.Offset, goal)
+			timedOut = class.Errorf(shell.ErrUnavailable, "projection wait: timed out after %v: the projection %q of node %s has read the log only up to event %d, not up to event %d", within, last.Projection, last.Node, last.Offset, goal)
 			if wait.Sleep(ctx, 100*time.Millisecond) != nil {
 				return timedOut
 			}

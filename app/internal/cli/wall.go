@@ -17,7 +17,7 @@ func (a *app) showWalls(raw json.RawMessage) {
 	var trial walls.Trial
 	switch {
 	case json.Unmarshal(raw, &all) == nil:
-		a.table("WALL BETWEEN AND EXEMPT FROZEN ON-BOTH-SIDES CROSSINGS", func(row func(...any)) {
+		a.Table("WALL BETWEEN AND EXEMPT FROZEN ON-BOTH-SIDES CROSSINGS", func(row func(...any)) {
 			for _, w := range all {
 				row(w.Wall, w.Between.Name, w.And.Name, len(w.Exempt), w.FrozenCount, w.BothCount, len(w.Crossings))
 			}
@@ -25,7 +25,7 @@ func (a *app) showWalls(raw json.RawMessage) {
 	case json.Unmarshal(raw, &trial) == nil && trial.WhatIf:
 		a.showTrial(&trial)
 	default:
-		a.must(json.Unmarshal(raw, &one))
+		a.Must(json.Unmarshal(raw, &one))
 		a.showWall(&one)
 	}
 }
@@ -33,7 +33,7 @@ func (a *app) showWalls(raw json.RawMessage) {
 // lines prints a label before the first of some values, and the others below it.
 func lines[T any](a *app, label string, values ...T) {
 	for _, v := range values {
-		fmt.Fprintf(a.stdout, "%-15s%s\n", label, show.Line(fmt.Sprint(v)))
+		fmt.Fprintf(a.Stdout, "%-15s%s\n", label, show.Line(fmt.Sprint(v)))
 		label = ""
 	}
 }
@@ -70,7 +70,7 @@ func (a *app) showWall(w *walls.Wall) {
 		a.showReview(w)
 	}
 	for _, text := range w.ToDo() {
-		a.say("\nTO DO: %s", show.Line(text))
+		a.Say("\nTO DO: %s", show.Line(text))
 	}
 }
 
@@ -78,7 +78,7 @@ func (a *app) showWall(w *walls.Wall) {
 func (a *app) showReview(w *walls.Wall) {
 	review := w.Review
 	if review.Unavailable != "" {
-		a.warn("the lists of what the barrier did not stop are missing: " + review.Unavailable)
+		a.Warn("the lists of what the barrier did not stop are missing: " + review.Unavailable)
 		return
 	}
 	limitedSection(a, "--list-size", "people who left a side", review.LeaverCount,
@@ -122,35 +122,35 @@ func section[T any](a *app, title string, total int, head string, list []T, cell
 
 // limitedSection is section for a list whose length is set by an option.
 func limitedSection[T any](a *app, option, title string, total int, head string, list []T, cells func(*T) []any) {
-	fmt.Fprintf(a.stdout, "\n%s: %d\n", title, total)
+	fmt.Fprintf(a.Stdout, "\n%s: %d\n", title, total)
 	if len(list) > 0 {
-		a.table(head, func(row func(...any)) {
+		a.Table(head, func(row func(...any)) {
 			for i := range list {
 				row(cells(&list[i])...)
 			}
 		})
 	}
 	if total > len(list) {
-		fmt.Fprintf(a.stdout, "and %d more; %s shows them\n", total-len(list), option)
+		fmt.Fprintf(a.Stdout, "and %d more; %s shows them\n", total-len(list), option)
 	}
 }
 
 func (a *app) showTrial(t *walls.Trial) {
-	a.say("what if: nothing was changed")
+	a.Say("what if: nothing was changed")
 	a.showSides(t.Between, t.And, t.Readers)
 	out := func(p *walls.PutOut) []any { return []any{p.PersonName, p.Side, walls.Some(p.Rooms, p.RoomCount)} }
 	section(a, "rooms that have both sides, and would be frozen", t.FrozenCount, "ROOM WRITTEN-BY", t.Frozen, func(r *walls.FrozenRoom) []any {
 		return []any{r.Name, strings.Join(r.Written, " and ")}
 	})
 	if t.FrozenCount > 0 {
-		a.say("nobody can post in a frozen room, not even people on neither side; --exempt keeps a room open to all")
+		a.Say("nobody can post in a frozen room, not even people on neither side; --exempt keeps a room open to all")
 	}
 	section(a, "people who would be put out", t.PutOutCount, "PERSON SIDE ROOMS", t.PutOut, out)
 	p := t.Past
 	if p == nil {
 		return
 	}
-	fmt.Fprintf(a.stdout, "\nif the wall had been there since %s (events: %d, messages: %d)\n", p.Since, p.Events, p.Messages)
+	fmt.Fprintf(a.Stdout, "\nif the wall had been there since %s (events: %d, messages: %d)\n", p.Since, p.Events, p.Messages)
 	section(a, "rooms that have had both sides", p.RoomCount, "ROOM SINCE FIRST REFUSED", p.Rooms, func(r *walls.SharedRoom) []any {
 		return []any{r.Name + map[bool]string{true: " (removed)"}[r.Removed], r.Since, cmp.Or(r.First, "both at once"), r.Refused}
 	})

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/app/internal/cli/shell"
 	"parley/internal/walls"
 )
 
@@ -15,7 +16,7 @@ func TestLeaverWhoCouldReadAnyRoom(t *testing.T) {
 		`"Oak"; any room, through the admin API`: {Used: oak, AnyRoom: true},
 	} {
 		var out strings.Builder
-		a := &app{stdout: &out}
+		a := &app{Shell: shell.Shell{Stdout: &out}}
 		a.showReview(&walls.Wall{Review: &walls.Review{Leavers: []walls.Leaver{leaver}, LeaverCount: 1}})
 		if !strings.Contains(out.String(), "  "+want+"  ") {
 			t.Errorf("want %s in:\n%s", want, &out)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 )
 
@@ -28,19 +29,19 @@ Events from before format 0.3 tell more, and the report says how many there are.
 	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !ediscovery.IsZip(out) {
-			return usagef("wall prove: give a new file with --out NAME.zip")
+			return shell.Usagef("wall prove: give a new file with --out NAME.zip")
 		}
 		if err := f.times(cmd); err != nil {
 			return err
 		}
-		w, err := ediscovery.WriteWall(cmd.Context(), a.pool(), args[0], f.query(), earlier, out)
+		w, err := ediscovery.WriteWall(cmd.Context(), a.Pool(), args[0], f.query(), earlier, out)
 		if err != nil {
-			return failed("wall prove", err)
+			return shell.Failed("wall prove", err)
 		}
-		if a.json {
-			err = a.emit(w)
+		if a.JSON {
+			err = a.Emit(w)
 		} else {
-			_, err = fmt.Fprintf(a.stdout, "%s\nThe proof is in %s, under a checkpoint of %d events. Check it with: parley-verify --key pool.vkey %[2]s\n", w.Report, w.File, w.Size)
+			_, err = fmt.Fprintf(a.Stdout, "%s\nThe proof is in %s, under a checkpoint of %d events. Check it with: parley-verify --key pool.vkey %[2]s\n", w.Report, w.File, w.Size)
 		}
 		if err == nil && !w.Held {
 			return fmt.Errorf("wall prove: wall %q did not hold; the report lists the breaches", args[0])

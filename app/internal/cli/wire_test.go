@@ -6,15 +6,16 @@ import (
 	"testing"
 	"time"
 
+	"parley/app/internal/cli/server"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 )
 
 // overTheWire sends requests to a running pool that need its indexes and its history, and changes that clients must
 // learn of. The parts have their own tests; this one tests that they work together.
-func overTheWire(t *testing.T, dir string, nodes []nodeLine) {
+func overTheWire(t *testing.T, dir string, nodes []server.NodeLine) {
 	t.Helper()
-	client := func(user string, n nodeLine) *siptest.Client {
+	client := func(user string, n server.NodeLine) *siptest.Client {
 		c := siptest.Dial(siptest.Options{Addr: n.SIP, User: user + "@contoso.test", Password: "parley", Timeout: 2 * time.Minute}).SignIn()
 		t.Cleanup(c.Close)
 		return c

@@ -1,4 +1,4 @@
-package cli
+package server
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/node"
 	"parley/compliance"
@@ -69,7 +70,7 @@ func TestNotify(t *testing.T) {
 	n := &watchedNode{ready: make(chan struct{}), done: make(chan struct{}), alive: make(chan bool), problems: make(chan []string)}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	a := &app{stdout: io.Discard, stderr: io.Discard, environ: env, open: opens(n, nil)}
+	a := &runner{Shell: &shell.Shell{Stdout: io.Discard, Stderr: io.Discard, Environ: env}, open: opens(n, nil)}
 	ended := make(chan error)
 	go func() {
 		ended <- a.serve(ctx, []config.Config{{Node: "n1", Data: "/data", PoolURI: "sip:parley@x.test"}}, slog.New(slog.DiscardHandler), nil)
@@ -103,7 +104,7 @@ func TestNotify(t *testing.T) {
 
 // A node that cannot start because its disk is full says what to do.
 func TestFullDisk(t *testing.T) {
-	a := &app{stdout: io.Discard, stderr: io.Discard, open: opens(nil, syscall.ENOSPC)}
+	a := &runner{Shell: &shell.Shell{Stdout: io.Discard, Stderr: io.Discard}, open: opens(nil, syscall.ENOSPC)}
 	if err := a.serve(t.Context(), []config.Config{{Node: "n1"}}, slog.New(slog.DiscardHandler), nil); !errors.Is(err, syscall.ENOSPC) || !strings.Contains(err.Error(), "free space") {
 		t.Error(err)
 	}
@@ -112,17 +113,17 @@ func TestFullDisk(t *testing.T) {
 // A node that an administrator restarts ends with the exit code upon which the service manager starts it again.
 func TestRestartCode(t *testing.T) {
 	n := &watchedNode{ready: make(chan struct{}), done: make(chan struct{})}
-	a := &app{stdout: io.Discard, stderr: io.Discard, open: opens(n, nil)}
+	a := &runner{Shell: &shell.Shell{Stdout: io.Discard, Stderr: io.Discard}, open: opens(n, nil)}
 	ended := make(chan error)
 	go func() {
 		ended <- a.serve(t.Context(), []config.Config{{Node: "n1"}}, slog.New(slog.DiscardHandler), func(context.Context) { n.restart() })
 	}()
 	close(n.ready)
-	if code := exitCode(<-ended); code != exitRestart {
-		t.Errorf("exit code %d, want %d", code, exitRestart)
+	if code := shell.ExitCode(<-ended); code != shell.ExitRestart {
+		t.Errorf("exit code %d, want %d", code, shell.ExitRestart)
 	}
 	unit, err := os.ReadFile("../../../cmd/packaging/parley.service")
-	if want := fmt.Sprintf("\nRestartForceExitStatus=%d\n", exitRestart); err != nil || !strings.Contains(string(unit), want) {
+	if want := fmt.Sprintf("\nRestartForceExitStatus=%d\n", shell.ExitRestart); err != nil || !strings.Contains(string(unit), want) {
 		t.Errorf("%v, the unit lacks %s", err, want)
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package server
 
 import (
 	"context"
@@ -21,15 +21,15 @@ import (
 
 // again replaces this process by a new one of the same program, which may be a newer version.
 func again() error {
-	file, err := program()
+	file, err := Program()
 	if err != nil {
 		return fmt.Errorf("start again: %w", err)
 	}
 	return fmt.Errorf("start %s again: %w", file, syscall.Exec(file, os.Args, os.Environ()))
 }
 
-// program returns the file of this program. It may have been replaced since the start.
-func program() (string, error) {
+// Program returns the file of this program. It may have been replaced since the start.
+func Program() (string, error) {
 	if file, err := exec.LookPath(os.Args[0]); err == nil {
 		return filepath.Abs(file)
 	}
@@ -40,7 +40,7 @@ func program() (string, error) {
 const checkWithin = 30 * time.Second
 
 // installed lets the program that a restart would run check the configuration, with the options and the environment of this process.
-func (a *app) installed(ctx context.Context, options *pflag.FlagSet) (next node.Next, err error) {
+func (a *runner) installed(ctx context.Context, options *pflag.FlagSet) (next node.Next, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkWithin)
 	defer cancel()
 	check := []string{"config", "check"}
@@ -57,20 +57,20 @@ func (a *app) installed(ctx context.Context, options *pflag.FlagSet) (next node.
 		return next, fmt.Errorf("the installed program does not tell its version: %w", err)
 	}
 	next.Version = build.Version
-	if c, err := config.Load(config.Sources{File: a.configFile, Environ: a.environ, Flags: options, Warn: func(string) {}}); err == nil {
+	if c, err := config.Load(config.Sources{File: a.ConfigFile, Environ: a.Environ, Flags: options, Warn: func(string) {}}); err == nil {
 		next.Config = &c // otherwise it has keys of a newer version
 	}
 	return next, nil
 }
 
 // askInstalled runs the installed program, and returns its output. The error has the last line that it wrote to stderr.
-func (a *app) askInstalled(ctx context.Context, args ...string) ([]byte, error) {
-	file, err := program()
+func (a *runner) askInstalled(ctx context.Context, args ...string) ([]byte, error) {
+	file, err := Program()
 	if err != nil {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, file, args...)
-	cmd.Env, cmd.WaitDelay = a.environ, time.Second
+	cmd.Env, cmd.WaitDelay = a.Environ, time.Second
 	out, err := cmd.Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 && ctx.Err() == nil {
 		said := strings.TrimSpace(string(exit.Stderr))

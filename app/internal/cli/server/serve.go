@@ -1,4 +1,4 @@
-package cli
+package server
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
 	"parley/app/internal/datadir/disk"
@@ -29,7 +30,7 @@ const stopWithin = 8 * time.Second
 // again, or as lost.
 const drainWithin = 5 * time.Second
 
-func (a *app) serveCmd() *cobra.Command {
+func (a *runner) serveCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve --config FILE",
 		Short: "Run one node until SIGINT or SIGTERM",
@@ -41,21 +42,21 @@ func (a *app) serveCmd() *cobra.Command {
 	config.AddFlags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var level slog.LevelVar
-		logger := a.logger(&level)
-		c, err := a.loadConfig(cmd.Flags())
+		logger := a.Logger(&level)
+		c, err := a.LoadConfig(cmd.Flags())
 		if err != nil {
 			return fmt.Errorf("serve: %w", err)
 		}
 		if err := c.Check(time.Now()); err != nil {
-			return fmt.Errorf("serve: configuration %s refused: %w", a.configFile, oneLineProblems(err))
+			return fmt.Errorf("serve: configuration %s refused: %w", a.ConfigFile, oneLineProblems(err))
 		}
-		a.warn(c.Warnings(time.Now())...)
+		a.Warn(c.Warnings(time.Now())...)
 		if err := setLevel(&level, c); err != nil {
 			return err
 		}
 		a.next = func(ctx context.Context) (node.Next, error) { return a.installed(ctx, cmd.Flags()) }
 		defer onHangup(func() {
-			c, err := a.loadConfig(cmd.Flags())
+			c, err := a.LoadConfig(cmd.Flags())
 			if err == nil {
 				err = setLevel(&level, c)
 			}
@@ -67,19 +68,16 @@ func (a *app) serveCmd() *cobra.Command {
 		})()
 		keepReserve := func(ctx context.Context) { datadir.KeepReserve(ctx, c.Data, logger) }
 		err = a.serve(cmd.Context(), []config.Config{c}, logger, keepReserve)
-		if err != errRestart { //nolint:errorlint // also if anything else went wrong
+		if err != shell.ErrRestart { //nolint:errorlint // also if anything else went wrong
 			return err
 		}
-		if logger.Info(err.Error()); notify.New(a.env).Present() {
-			return saidError(exitRestart)
+		if logger.Info(err.Error()); notify.New(a.Env).Present() {
+			return shell.SaidError(shell.ExitRestart)
 		}
 		return again()
 	}
 	return cmd
 }
-
-// errRestart says that the node was stopped to be started again. A service manager does that because of the exit code.
-var errRestart = errors.New("the node was stopped to be started again")
 
 func setLevel(to *slog.LevelVar, c config.Config) error {
 	level, err := c.Level()
@@ -109,14 +107,16 @@ func onHangup(do func()) (stop func()) {
 
 // serve runs nodes until ctx ends or one of them fails, and stops them. beside runs, if not nil, after the ready
 // lines were printed; its context ends when the stop begins, and the nodes stop after it.
-func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.Logger, beside func(context.Context)) (err error) {
+func (a *runner) serve(
+	ctx context.Context, configs []config.Config, logger *slog.Logger, beside func(context.Context),
+) (err error) {
 	defer func() {
 		if disk.Full(err) {
 			err = fmt.Errorf("the data disk is full: free space on it, and start again. In the data directory, "+
 				"delete only the file %s (docs/runbook.md, A full disk): %w", datadir.Reserve, err)
 		}
 	}()
-	manager := notify.New(a.env)
+	manager := notify.New(a.Env)
 	var nodes []runningNode
 	defer func() {
 		status := notify.Status("ending the sessions of users, closing the data")
@@ -162,7 +162,7 @@ func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.L
 		}
 		a.printNode(configs[i], n)
 	}
-	last := poolLine{Ready: true, PoolURI: configs[0].PoolURI}
+	last := PoolLine{Ready: true, PoolURI: configs[0].PoolURI}
 	for _, n := range nodes {
 		if last.Leader = n.Leader(); last.Leader != "" {
 			break
@@ -187,22 +187,24 @@ func (a *app) serve(ctx context.Context, configs []config.Config, logger *slog.L
 	case <-ctx.Done():
 		return nil
 	case <-restart:
-		return errRestart
+		return shell.ErrRestart
 	case err := <-failed:
 		return err
 	}
 }
 
 // tell tells the service manager, if there is one. A server goes on without it.
-func (a *app) tell(m notify.Manager, lines ...string) {
+func (a *runner) tell(m notify.Manager, lines ...string) {
 	if err := m.Tell(lines...); err != nil {
-		a.complain("", err.Error())
+		a.Complain("", err.Error())
 	}
 }
 
 // heartbeat tells the service manager that the nodes are alive, for as long as all of them are, and which problems they have. well is the
 // status while they have none.
-func (a *app) heartbeat(ctx context.Context, m notify.Manager, every time.Duration, nodes []runningNode, well string) {
+func (a *runner) heartbeat(
+	ctx context.Context, m notify.Manager, every time.Duration, nodes []runningNode, well string,
+) {
 	for range wait.NowAndTicks(ctx, every) {
 		alive := true
 		var problems []string
@@ -221,7 +223,9 @@ func (a *app) heartbeat(ctx context.Context, m notify.Manager, every time.Durati
 }
 
 // await waits for a node. done says that the run is over: asked to stop, or a node failed.
-func (a *app) await(ctx context.Context, m notify.Manager, name string, n runningNode, failed <-chan error) (done bool, err error) {
+func (a *runner) await(
+	ctx context.Context, m notify.Manager, name string, n runningNode, failed <-chan error,
+) (done bool, err error) {
 	t := time.NewTicker(5 * time.Second)
 	defer t.Stop()
 	a.tell(m, notify.Status("node %s waits: %s", name, n.Waits()))
@@ -236,7 +240,7 @@ func (a *app) await(ctx context.Context, m notify.Manager, name string, n runnin
 		case <-t.C:
 			why := n.Waits()
 			a.tell(m, notify.Status("node %s waits: %s", name, why))
-			a.hint("node %s has waited for %v: %s", name, time.Since(began).Round(time.Second), why)
+			a.Hint("node %s has waited for %v: %s", name, time.Since(began).Round(time.Second), why)
 		}
 	}
 }
@@ -264,28 +268,21 @@ func stopAll(nodes []runningNode, configs []config.Config) error {
 	return errors.Join(errs...)
 }
 
-func (a *app) printNode(c config.Config, n runningNode) {
+func (a *runner) printNode(c config.Config, n runningNode) {
 	at := n.Addresses()
-	if a.json {
-		a.must(a.emit(nodeLine{Node: c.Node, SIP: at.SIP, SIPS: at.SIPS, HTTPS: at.HTTPS, Peer: at.Peer, Ops: at.Ops, Data: c.Data}))
+	if a.JSON {
+		a.Must(a.Emit(NodeLine{Node: c.Node, SIP: at.SIP, SIPS: at.SIPS, HTTPS: at.HTTPS, Peer: at.Peer, Ops: at.Ops, Data: c.Data}))
 		return
 	}
-	a.say("%s  sip %s  sips %s  https %s  ops http://%s  data %s", c.Node, at.SIP, at.SIPS, at.HTTPS, at.Ops, c.Data)
+	a.Say("%s  sip %s  sips %s  https %s  ops http://%s  data %s", c.Node, at.SIP, at.SIPS, at.HTTPS, at.Ops, c.Data)
 }
 
-func (a *app) printPool(p poolLine) {
-	if a.json {
-		a.must(a.emit(p))
+func (a *runner) printPool(p PoolLine) {
+	if a.JSON {
+		a.Must(a.Emit(p))
 		return
 	}
-	a.say("ready: pool %s, leader %s", p.PoolURI, p.Leader)
-}
-
-// must reports a broken standard output: a server goes on without it.
-func (a *app) must(err error) {
-	if err != nil {
-		a.complain("", "write to standard output: "+err.Error())
-	}
+	a.Say("ready: pool %s, leader %s", p.PoolURI, p.Leader)
 }
 
 // oneLineProblems turns the problems of a configuration into one line.

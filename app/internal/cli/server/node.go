@@ -1,4 +1,4 @@
-package cli
+package server
 
 import (
 	"context"
@@ -54,8 +54,8 @@ func openNode(c config.Config, logger *slog.Logger, adapters ...compliance.Kind)
 	return n, nil
 }
 
-// nodeLine is the ready line of a node, with the addresses on which it really listens.
-type nodeLine struct {
+// NodeLine is the ready line of a node, with the addresses on which it really listens.
+type NodeLine struct {
 	Node  string `json:"node"`
 	SIP   string `json:"sip"`
 	SIPS  string `json:"sips"`
@@ -65,8 +65,8 @@ type nodeLine struct {
 	Data  string `json:"data"`
 }
 
-// poolLine is the last ready line.
-type poolLine struct {
+// PoolLine is the last ready line.
+type PoolLine struct {
 	Ready   bool   `json:"ready"`
 	PoolURI string `json:"pool_uri"`
 	Leader  string `json:"leader"`

@@ -1,4 +1,4 @@
-package cli
+package shell
 
 import (
 	"bytes"
@@ -12,9 +12,9 @@ import (
 	"parley/internal/text/userinput"
 )
 
-// readPassword reads the first line of a file, or of standard input (-). If typed is true, a user at a terminal types the
+// ReadPassword reads the first line of a file, or of standard input (-). If typed is true, a user at a terminal types the
 // password twice.
-func readPassword(file string, stdin io.Reader, typed bool, stderr io.Writer) (string, error) {
+func ReadPassword(file string, stdin io.Reader, typed bool, stderr io.Writer) (string, error) {
 	if file != "-" {
 		return userinput.FirstLine(file)
 	}

@@ -1,4 +1,4 @@
-package cli
+package shell
 
 import (
 	"errors"
@@ -22,8 +22,8 @@ func TestExplain(t *testing.T) {
 		{&adminapi.Problem{Code: string(chat.CodeConflict), Detail: "there is one"}, 1},
 		{&adminapi.Problem{Code: adminapi.CodeCorrupt, Detail: "event 7"}, 4},
 	} {
-		err := explain(c.err)
-		if got := exitCode(err); got != c.want || err.Error() != c.err.Error() {
+		err := Explain(c.err)
+		if got := ExitCode(err); got != c.want || err.Error() != c.err.Error() {
 			t.Errorf("%v: exit code %d (%v), want %d", c.err, got, err, c.want)
 		}
 		if !errors.Is(err, c.err) || errors.Is(c.err, event.ErrCorrupt) != errors.Is(err, event.ErrCorrupt) {

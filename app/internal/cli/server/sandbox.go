@@ -1,4 +1,4 @@
-package cli
+package server
 
 import (
 	"context"
@@ -11,13 +11,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/demo"
 	"parley/app/internal/ops/synthetic"
 	"parley/app/internal/pooldir"
 )
 
-func (a *app) sandboxCmd() *cobra.Command {
+func (a *runner) sandboxCmd() *cobra.Command {
 	o := pooldir.Options{Domain: "contoso.test", Demo: true, DemoAdmins: true}
 	var noChatter bool
 	cmd := &cobra.Command{
@@ -28,16 +29,16 @@ func (a *app) sandboxCmd() *cobra.Command {
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().IntVar(&o.Nodes, "nodes", 4, "how many nodes, `N` from 1 to 8")
-	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, basePortHelp)
+	cmd.Flags().IntVar(&o.BasePort, "base-port", 15000, BasePortHelp)
 	cmd.Flags().BoolVar(&noChatter, "no-chatter", false, "keep the demo users silent: the rooms begin empty, and nobody posts now and then")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := o.Check(); err != nil {
-			return usagef("sandbox: %w", err)
+			return shell.Usagef("sandbox: %w", err)
 		}
-		dir := a.dir
+		dir := a.Dir
 		if dir == "" {
 			var err error
-			if dir, err = a.sandboxDir(); err != nil {
+			if dir, err = a.SandboxDir(); err != nil {
 				return err
 			}
 		}
@@ -75,7 +76,7 @@ func openOrInit(dir string, o pooldir.Options, nodes, port bool) (*pooldir.Pool,
 	return p, nil
 }
 
-func (a *app) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) error {
+func (a *runner) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) error {
 	var configs []config.Config
 	for _, n := range p.Nodes {
 		c, err := n.Load(nil) // environment variables would set the same value for all nodes
@@ -88,10 +89,10 @@ func (a *app) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) error 
 		configs = append(configs, c)
 	}
 	level := slog.LevelWarn // the user reads the terminal of the sandbox, so log only warnings
-	if a.quiet {
+	if a.Quiet {
 		level = slog.LevelError
 	}
-	logger := a.logger(level)
+	logger := a.Logger(level)
 	return a.serve(ctx, configs, logger, func(ctx context.Context) {
 		if chatter {
 			if err := synthetic.Converse(ctx, "http://"+configs[0].Listen.Ops); err != nil && ctx.Err() == nil {
@@ -110,34 +111,37 @@ func (a *app) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) error 
 }
 
 // welcome prints what the sandbox has, and what the user can try.
-func (a *app) welcome(p *pooldir.Pool, configs []config.Config, chatter bool) {
+func (a *runner) welcome(p *pooldir.Pool, configs []config.Config, chatter bool) {
 	c := configs[0]
 	var users []string
 	for _, u := range demo.Users() {
 		users = append(users, u+"@"+c.Domain)
 	}
-	a.say("")
-	a.say("users     %s; password %s", strings.Join(users, " "), demo.Password)
-	a.say("rooms     Lobby (open), Operations (closed), Board (secret), Announcements (auditorium)")
-	a.say("CA        %s (trust it for TLS)", p.CA())
-	a.say("files     %s (compliance feed, every 5 s)", filepath.Join(p.Dir, "compliance"))
+	a.Say("")
+	a.Say("users     %s; password %s", strings.Join(users, " "), demo.Password)
+	a.Say("rooms     Lobby (open), Operations (closed), Board (secret), Announcements (auditorium)")
+	a.Say("CA        %s (trust it for TLS)", p.CA())
+	a.Say("files     %s (compliance feed, every 5 s)", filepath.Join(p.Dir, "compliance"))
 	if c.SIP.LoopbackWithoutChallenge {
-		a.say("NOTE      clients at 127.0.0.0/8 and ::1 sign in without a password: use this for trials only")
+		a.Say("NOTE      clients at 127.0.0.0/8 and ::1 sign in without a password: use this for trials only")
 	}
 	if chatter {
-		a.say("chatter   demo users post in %s now and then (--no-chatter turns this off)", demo.Lobby)
+		a.Say("chatter   demo users post in %s now and then (--no-chatter turns this off)", demo.Lobby)
 	}
-	a.say("")
-	a.say("Chat: http://%s/", c.Listen.Ops)
+	a.Say("")
+	a.Say("Chat: http://%s/", c.Listen.Ops)
 	if c.DemoAdmins {
-		a.say("Console: http://%s/admin (olivia is an administrator, audrey an auditor, connie a compliance officer)",
+		a.Say("Console: http://%s/admin (olivia is an administrator, audrey an auditor, connie a compliance officer)",
 			c.Listen.Ops)
 	}
-	a.say("")
-	a.say("Try: sign in with a SIP client at %s as alice@%s", c.Listen.SIP, c.Domain)
-	a.say("     parley --dir %s pool status", p.Dir)
-	a.say("     parley --dir %s room get", p.Dir)
-	a.say("     parley --dir %s log tail", p.Dir)
-	a.say("     parley --dir %s test message", p.Dir)
-	a.say("Ctrl-C stops; the next start continues here.")
+	a.Say("")
+	a.Say("Try: sign in with a SIP client at %s as alice@%s", c.Listen.SIP, c.Domain)
+	a.Say("     parley --dir %s pool status", p.Dir)
+	a.Say("     parley --dir %s room get", p.Dir)
+	a.Say("     parley --dir %s log tail", p.Dir)
+	a.Say("     parley --dir %s test message", p.Dir)
+	a.Say("Ctrl-C stops; the next start continues here.")
 }
+
+// BasePortHelp is the help of the option --base-port.
+const BasePortHelp = "the ports of the first node start at `PORT` + 10, those of the second at PORT + 20, and so on"

@@ -1,4 +1,4 @@
-package cli
+package shell
 
 import (
 	"strings"
@@ -20,7 +20,7 @@ func TestOptionHelp(t *testing.T) {
 		"open or closed (default: open)":   {Help: "open or closed", Values: []string{"open", "closed"}, Default: "open"},
 		"privacy (required; open, closed)": {Help: "privacy", Values: []string{"open", "closed"}, Required: true},
 	} {
-		if got := help(&o); got != want {
+		if got := Help(&o); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
@@ -29,8 +29,8 @@ func TestOptionHelp(t *testing.T) {
 // Groups and "*" are no authors, so verbs that select messages by author must not offer them.
 func TestAuthorsAreNoPrincipals(t *testing.T) {
 	for _, v := range verbs.All() {
-		if (v.Words == "hold set" || v.Words == "message rm") && strings.Contains(longHelp(&v), verbs.Who) {
-			t.Errorf("%s: %s", v.Words, longHelp(&v))
+		if (v.Words == "hold set" || v.Words == "message rm") && strings.Contains(LongHelp(&v), verbs.Who) {
+			t.Errorf("%s: %s", v.Words, LongHelp(&v))
 		}
 	}
 }

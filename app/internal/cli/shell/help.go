@@ -1,4 +1,4 @@
-package cli
+package shell
 
 import (
 	"cmp"
@@ -16,8 +16,8 @@ import (
 	"parley/projections/chat/roles"
 )
 
-// longHelp returns the long help of a verb, with the role that it needs.
-func longHelp(v *verbs.Verb) string {
+// LongHelp returns the long help of a verb, with the role that it needs.
+func LongHelp(v *verbs.Verb) string {
 	text := v.Short + "."
 	if v.Long != "" {
 		text += "\n\n" + v.Long
@@ -32,16 +32,16 @@ func longHelp(v *verbs.Verb) string {
 		text += "\n\nSettings that you do not give keep their values. To switch one off, add =false: --" + v.Options[i].Name + "=false."
 	}
 	if v.Right != "" {
-		text += "\n\n" + roleNeeded(v.Right)
+		text += "\n\n" + RoleNeeded(v.Right)
 	}
 	return text
 }
 
-// roleNeeded is the sentence of a verb's help about who may use it.
-func roleNeeded(a roles.Action) string { return "Needs " + roles.Required(a) + "." }
+// RoleNeeded is the sentence of a verb's help about who may use it.
+func RoleNeeded(a roles.Action) string { return "Needs " + roles.Required(a) + "." }
 
-// help returns the help text of an option.
-func help(o *verbs.Option) string {
+// Help returns the help text of an option.
+func Help(o *verbs.Option) string {
 	var more []string
 	if o.Required {
 		more = append(more, "required")

@@ -1,0 +1,187 @@
+package shell
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"parley/app/internal/cli/verbs"
+	"parley/internal/text/userinput"
+)
+
+// Standardize gives all commands of a complete tree the same help, forms of values, and errors for wrong arguments.
+func Standardize(root *cobra.Command) {
+	root.SilenceErrors, root.SilenceUsage = true, true // Execute writes the error
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		return Usagef("%s: %w", cmd.CommandPath(), wrongOption(err))
+	})
+	explainTerms(root)
+	classifyArgs(root)
+	readFlags(root)
+}
+
+// spacedBooleans are the options whose value may follow after a space, as in Microsoft's cmdlets: -Disabled $true.
+// The option --invitations has other values for rooms than for categories.
+var spacedBooleans = verbs.Flags()
+
+// joinBooleans makes --disabled true equal to --disabled=true.
+func joinBooleans(args []string) []string {
+	var out []string
+	for i := 0; i < len(args); i++ {
+		if args[i] == "--" {
+			return append(out, args[i:]...)
+		}
+		if i+1 < len(args) && slices.Contains(spacedBooleans, args[i]) && isTruth(args[i+1]) {
+			out = append(out, args[i]+"="+args[i+1])
+			i++
+			continue
+		}
+		out = append(out, args[i])
+	}
+	return out
+}
+
+// isTruth reports whether an argument is true or false in the form of Microsoft's cmdlets. Other words for yes and
+// no may be names.
+func isTruth(arg string) bool {
+	return slices.Contains([]string{"true", "false", "$true", "$false"}, strings.ToLower(arg))
+}
+
+// noVerb returns the error for an unknown verb.
+func noVerb(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	hint := ""
+	if s := cmd.SuggestionsFor(args[0]); len(s) > 0 {
+		hint = "; did you mean " + strings.Join(s, " or ") + "?"
+	}
+	return Usagef("%s has no verb %q%s", cmd.CommandPath(), args[0], hint)
+}
+
+// needsVerb returns the error for a command that only groups others.
+func needsVerb(cmd *cobra.Command, _ []string) error {
+	var names []string
+	for _, c := range cmd.Commands() {
+		if c.IsAvailableCommand() {
+			names = append(names, c.Name())
+		}
+	}
+	return Usagef("%s needs a verb: %s", cmd.CommandPath(), strings.Join(names, ", "))
+}
+
+// Group returns a command that only groups others.
+func Group(use, short string, subs ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{Use: use, Short: short, Args: noVerb, RunE: needsVerb, SuggestionsMinimumDistance: 2}
+	c.AddCommand(subs...)
+	return c
+}
+
+// classifyArgs turns errors in the arguments of all commands into usage errors.
+func classifyArgs(c *cobra.Command) {
+	if check := c.Args; check != nil {
+		c.Args = func(cmd *cobra.Command, args []string) error {
+			err := check(cmd, args)
+			if err == nil || errors.As(err, new(UsageError)) {
+				return err
+			}
+			return Usagef("%s: %s", cmd.CommandPath(), wrongArguments(cmd, args, err))
+		}
+	}
+	for _, s := range c.Commands() {
+		classifyArgs(s)
+	}
+}
+
+// wrongArguments says which argument of a command is missing, or is one too many.
+func wrongArguments(cmd *cobra.Command, args []string, err error) string {
+	var takes []string
+	for _, word := range strings.Fields(cmd.Use)[1:] {
+		if strings.HasPrefix(word, "-") {
+			break // the options follow
+		}
+		takes = append(takes, word)
+	}
+	switch {
+	case len(args) < len(takes):
+		return fmt.Sprintf("no %s given", strings.Trim(takes[len(args)], "[]…."))
+	case len(args) == len(takes):
+		return err.Error()
+	}
+	extra := args[len(takes)]
+	hint := ""
+	if len(takes) > 0 {
+		hint = "; put a name with spaces into quotes"
+	}
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if f.Value.Type() == "bool" && !slices.Contains([]string{"force", "what-if", "json", "quiet"}, f.Name) {
+			hint = fmt.Sprintf("; if it is the value of --%s, write --%[1]s=%s", f.Name, extra)
+			if _, err := userinput.Bool(extra); err != nil {
+				hint = fmt.Sprintf("; if it is meant for --%s, write --%[1]s=true or --%[1]s=false", f.Name)
+			}
+		}
+	})
+	return fmt.Sprintf("unexpected argument %q%s", extra, hint)
+}
+
+// wrongOption says what is wrong with an option, in the words of the other errors.
+func wrongOption(err error) error {
+	var value *pflag.InvalidValueError
+	var unknown *pflag.NotExistError
+	var empty *pflag.ValueRequiredError
+	switch {
+	case errors.As(err, &value):
+		why := value.Unwrap()
+		if value.GetFlag().Value.Type() == "bool" {
+			why = fmt.Errorf("%w; write --%s=true or --%[2]s=false", why, value.GetFlag().Name)
+		}
+		if !strings.HasPrefix(why.Error(), `"`) { // it does not begin with the value
+			return fmt.Errorf("--%s: %w", value.GetFlag().Name, why)
+		}
+		return fmt.Errorf("--%s %w", value.GetFlag().Name, why)
+	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "":
+		return fmt.Errorf("there is no option --%s", unknown.GetSpecifiedName())
+	case errors.As(err, &empty) && empty.GetSpecifiedShortnames() == "":
+		return fmt.Errorf("--%s needs a value", empty.GetSpecifiedName())
+	}
+	return err
+}
+
+// readFlags makes the options of all commands accept the usual forms of yes and no, numbers and durations.
+func readFlags(c *cobra.Command) {
+	for _, fs := range []*pflag.FlagSet{c.Flags(), c.PersistentFlags()} {
+		fs.VisitAll(func(f *pflag.Flag) {
+			if _, done := f.Value.(flagValue); !done && slices.Contains([]string{"bool", "int", "uint64", "duration"}, f.Value.Type()) {
+				f.Value = flagValue{f.Value}
+			}
+		})
+	}
+	for _, s := range c.Commands() {
+		readFlags(s)
+	}
+}
+
+// flagValue is the value of an option that is not text.
+type flagValue struct{ pflag.Value }
+
+// Set implements pflag.Value.
+func (v flagValue) Set(text string) error {
+	var value any
+	var err error
+	switch v.Type() {
+	case "bool":
+		value, err = userinput.Bool(text)
+	case "duration":
+		value, err = userinput.Duration(text)
+	default:
+		value, err = userinput.Number(text)
+	}
+	if err != nil {
+		return err
+	}
+	return v.Value.Set(fmt.Sprint(value))
+}
