@@ -31,6 +31,7 @@ import (
 	"parley/compliance/jsonl"
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -42,6 +43,7 @@ var (
 
 // Whatever a program alters in an archive, while every receipt stays valid, an auditor finds; and so for proofs and logs.
 func TestAlterations(t *testing.T) {
+	suite.SlowWithRace(t)
 	seed := *alterationSeed
 	if seed == 0 {
 		seed = uint64(time.Now().UnixNano())

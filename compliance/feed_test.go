@@ -22,6 +22,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/adaptertest"
 	"parley/compliance/lyncxml"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -524,6 +525,7 @@ func TestBase(t *testing.T) {
 
 // A feed that goes on from a copy of the node's state delivers each event once, on the state before it.
 func TestSharedState(t *testing.T) {
+	suite.SlowWithRace(t)
 	if testing.Short() {
 		t.Skip("needs 50,000 events")
 	}
@@ -688,7 +690,7 @@ var stormSeeds = flag.Uint64("compliance.seeds", 15, "how many storms TestSeeds 
 // Three nodes run the feed over one archive. Nodes are killed during file operations, disconnected, lose answers, and
 // the leader changes. In the end the archive equals the log.
 func TestSeeds(t *testing.T) {
-	for seed := range *stormSeeds {
+	for seed := range suite.Size(5, *stormSeeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { storm(t, seed) })
 		})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -91,6 +92,7 @@ func TestPurgeKeepsAreNoReason(t *testing.T) {
 
 // Random posts, purges, removals and clears have the same result as checking each message for each of them.
 func TestErasePurgeModel(t *testing.T) {
+	suite.SlowWithRace(t)
 	for seed := range uint64(30) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		w := &talk{t: t, l: memLog(t, Options{})}

@@ -24,6 +24,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -387,6 +388,7 @@ func (f countFile) SyncData() error { f.count(); return f.File.SyncData() }
 // Append needs one sync, and at most two bytes are written for each byte of events, including flushes and compactions.
 // The events are those of the measurements: 512 bytes, of which 80 do not compress, 64 in an entry.
 func TestCost(t *testing.T) {
+	suite.SlowWithRace(t)
 	cf := countFS{vfs.NewMem(), new(atomic.Int64), new(atomic.Int64), new(atomic.Int64)}
 	l := memLog(t, Options{FS: cf, MemTableBytes: 1 << 20})
 	appends := 1500

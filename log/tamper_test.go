@@ -16,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -196,6 +197,7 @@ func tampered(t testing.TB) (files, content) {
 // files and rows. Each change is found or has no effect on readers. Not covered by the chain are the fields of Raft and
 // the original size of the bodies, so an attacker can change a term, but no event.
 func TestTamper(t *testing.T) {
+	suite.SlowWithRace(t)
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 1))
 	whole, want := tampered(t)

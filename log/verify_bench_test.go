@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/log"
 	"parley/log/event"
 )
@@ -15,7 +16,7 @@ import (
 func BenchmarkVerify(b *testing.B) {
 	for _, c := range []struct{ text, pack int }{{150, 64}, {150, 8}, {150, 1}, {512, 64}} {
 		b.Run(fmt.Sprintf("text=%d/pack=%d", c.text, c.pack), func(b *testing.B) {
-			const events = 100_000
+			events := suite.Size(6400, 100_000)
 			dir := b.TempDir()
 			l := benchLog(b, dir, events, c.text, c.pack)
 			measure := func(b *testing.B) {
@@ -25,7 +26,7 @@ func BenchmarkVerify(b *testing.B) {
 						b.Fatal(err)
 					}
 				}
-				b.ReportMetric(float64(b.N)*events/b.Elapsed().Seconds(), "events/s")
+				b.ReportMetric(float64(b.N*events)/b.Elapsed().Seconds(), "events/s")
 			}
 			b.Run("serving", measure)
 			if err := l.Close(); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/testutil/suite"
 	"parley/log"
 	"parley/log/event"
 	"parley/raftnode/internal/store"
@@ -30,6 +31,7 @@ func (b *bubble) commitAlone(n *bubbleNode, events, term uint64) {
 // People have posted while n3 ran with wrong disks of the others, and the right ones are back. Every node names n3, and once that has a
 // new disk the pool goes on with what n1 and n2 have. A service manager starts nodes that end.
 func TestAllNodesNameTheOneThatIsAstray(t *testing.T) {
+	suite.SlowWithRace(t)
 	for _, c := range []struct{ right, wrong uint64 }{{3, 2}, {3, 4}} { // events; the longer log is elected, and the shorter one cannot tell
 		inBubble(t, names(3), func(t *testing.T, b *bubble) {
 			must(t, b.post(b.leader(), "common"))

@@ -26,6 +26,8 @@ import (
 	"parley/raftnode/sequencer"
 )
 
+//suite:slow it starts whole pools
+
 // authority makes certificates for a test.
 type authority struct {
 	t    testing.TB

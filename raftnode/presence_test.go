@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // Nodes that have stopped are at no moment said to run at another address, or to lead without reaching this one.
@@ -33,6 +35,7 @@ func TestStoppedNodesHaveNotMoved(t *testing.T) {
 // All founders have lost their disks, and only a standby has the data. They name it, whether they hear of it in time or have formed an
 // empty pool. A recovery on the standby brings the data back.
 func TestOnlyAStandbyHasTheData(t *testing.T) {
+	suite.SlowWithRace(t)
 	for _, inTime := range []bool{true, false} {
 		inBubble(t, names(3), func(t *testing.T, b *bubble) {
 			four, l := b.start("n4", nil), b.leader()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/log"
 	"parley/log/event"
 )
@@ -97,6 +98,7 @@ func TestRecoveredAlthoughAMajorityComesBack(t *testing.T) {
 
 // Two sites are lost, and the operator has recovered the pool on each of the nodes that are left. One of them leads, whatever the order.
 func TestOneOfTwoRecoveredNodesLeads(t *testing.T) {
+	suite.SlowWithRace(t)
 	for _, late := range []struct {
 		id event.NodeID
 		by time.Duration

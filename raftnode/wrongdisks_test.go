@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -54,7 +55,8 @@ var rightDisks = flag.Uint64("rightdisks.seeds", 6, "number of runs of TestRight
 // People have posted while n2 and n3 ran on snapshots of their disks, and n1 came with its right one. The right disks are back, all at
 // about the same time: the pool goes on with every event that they have.
 func TestRightDisksComeBackTogether(t *testing.T) {
-	for seed := range *rightDisks {
+	suite.SlowWithRace(t)
+	for seed := range suite.Size(2, *rightDisks) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			rng := rand.New(rand.NewPCG(seed, 1))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"parley/internal/testutil/suite"
 	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/projectionstest"
@@ -170,6 +171,7 @@ func (c *chatter) scan(q MessageQuery, visible func(event.RoomID) bool) (res Res
 // Random queries find what a plain scan finds in the rooms that the asker may read, in the order of posting. So does a search whose time is always
 // over, if it is continued where it ended.
 func TestSearchEqualsScan(t *testing.T) {
+	suite.Long(t)
 	const perLog = 1000
 	for seed := 0; seed*perLog < *scanQueries; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"parley/compliance/proof"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -249,7 +250,8 @@ func (c *chance) trespass() (all int) {
 // BenchmarkWall makes and checks the proof of a wall between two units of 15,000 people each, in a pool of 150,000 accounts and
 // 33,000 rooms with 500,000 events. The baseline only hashes the events into the signed tree.
 func BenchmarkWall(b *testing.B) {
-	const accounts, rooms, units, events = 150_000, 33_000, 10, 500_000
+	const units = 10
+	accounts, rooms, events := suite.Size(1500, 150_000), suite.Size(330, 33_000), suite.Size(5000, 500_000)
 	p := newPool(b, false)
 	p.free = nil
 	person := func(room, i int) event.Principal { return user(fmt.Sprint("u", (room+i*units*997)%accounts)) } // all of one unit

@@ -14,6 +14,7 @@ import (
 
 	"parley/internal/auditindex"
 	"parley/internal/dump"
+	"parley/internal/testutil/suite"
 	"parley/internal/text/sampletext"
 	"parley/log"
 	"parley/log/event"
@@ -83,7 +84,7 @@ func cpu(b *testing.B) float64 {
 // which is the worst case for the size of the index. The log has no cache of entries to speak of.
 func BenchmarkQuestions(b *testing.B) {
 	for _, months := range []int{10, 100} {
-		const perMonth = 20_000
+		perMonth := suite.Size(200, 20_000)
 		dir, events := b.TempDir(), float64(months*perMonth)
 		stored, err := log.Open(filepath.Join(dir, "log"), log.Options{CacheBytes: 1 << 20})
 		if err != nil {
@@ -91,7 +92,7 @@ func BenchmarkQuestions(b *testing.B) {
 		}
 		b.Cleanup(func() { _ = stored.Close() })
 		l := projectionstest.Continue(b, stored)
-		questions := years(l, months, perMonth, 80_000, 33_000)
+		questions := years(l, months, perMonth, suite.Size(800, 80_000), suite.Size(330, 33_000))
 		s, err := projections.OpenStore(filepath.Join(dir, "views"), projections.Options{})
 		if err != nil {
 			b.Fatal(err)

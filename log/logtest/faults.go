@@ -18,6 +18,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"parley/internal/testutil/suite"
 	"parley/log"
 	"parley/log/event"
 )
@@ -27,6 +28,7 @@ import (
 // none, half or all of the unsynced data survives. What was acknowledged must be there, what failed is there as a whole
 // or not at all, and there is nothing else.
 func faults(t *testing.T, open Open) {
+	suite.SlowWithRace(t)
 	const drawing = "n a2 c a v c A5 c a2 t12 + a c r a2 c m c e k a c r"
 	for name, wrap := range map[string]func(vfs.FS, *trigger) vfs.FS{
 		"lost": func(f vfs.FS, tr *trigger) vfs.FS {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/testutil/suite"
 	"parley/log"
 	"parley/log/event"
 )
@@ -28,6 +29,7 @@ const flipsInFile = 15
 // A suffix that was truncated and is back breaks the promise too, but one flipped bit should not do that; nor should it bring back a body
 // that was erased, for its bytes are in no file. Anything else would be wrong data.
 func flips(t *testing.T, open Open) {
+	suite.SlowWithRace(t)
 	for name, drawing := range map[string]string{
 		"write-ahead log": "n a2 c a v c",
 		"tables":          "n a2 c a v c r a c r",

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 )
@@ -394,14 +395,15 @@ func runWorld(t *testing.T, seed uint64, unguarded func(Command) bool, outcomes 
 func TestOneAdministrator(t *testing.T) {
 	t.Parallel()
 	outcomes := map[string]int{}
-	for seed := range uint64(modelWorlds) {
+	worlds := suite.Size(50, modelWorlds)
+	for seed := range uint64(worlds) {
 		if wrong := runWorld(t, seed, func(Command) bool { return false }, outcomes); wrong != "" {
 			t.Error(wrong)
 		}
 	}
 	t.Log(outcomes)
 	for _, outcome := range []string{"made alone", "asked", "approved", "lapsed"} {
-		if outcomes[outcome] < modelCommands/100 {
+		if outcomes[outcome] < worlds*commandsPerWorld/100 {
 			t.Errorf("the model tries too little: %v", outcomes)
 		}
 	}
@@ -409,6 +411,7 @@ func TestOneAdministrator(t *testing.T) {
 
 // The model must notice each guard that is missing.
 func TestOneAdministratorWithoutAGuard(t *testing.T) {
+	suite.Long(t)
 	for _, without := range []Command{&CreateCategory{}, &ChangeCategory{}, &CreateRoom{}, &ChangeRoom{}, &RemoveRoom{},
 		&ClearRoom{}, &RemoveMessages{}, &SetHold{}, &ReleaseHold{}, &SetFeed{}, &RemoveFeed{}, &CreateUser{},
 		&ChangeUser{}, &RemoveUser{}, &ImportDirectory{}, &ChangeGroup{}, &IssueToken{}, &ChangeAdmin{}, &Approve{}} {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -209,6 +210,7 @@ func BenchmarkNodeLost(b *testing.B) {
 
 // BenchmarkRemember folds posts until a million commands are remembered, and reports the memory for each.
 func BenchmarkRemember(b *testing.B) {
+	commands := suite.Size(10_000, *benchCommands)
 	for b.Loop() {
 		b.StopTimer()
 		s := NewState()
@@ -219,16 +221,16 @@ func BenchmarkRemember(b *testing.B) {
 		runtime.ReadMemStats(&before)
 		b.StartTimer()
 		start := time.Now()
-		for i := range *benchCommands {
+		for i := range commands {
 			m := event.Meta{Room: "r"}
 			binary.BigEndian.PutUint64(m.Command[:], uint64(i+1)*0x9e3779b97f4a7c15)
 			fold(b, s, m, &event.Posted{MessageID: uint64(i + 1)})
 		}
 		b.StopTimer()
-		b.ReportMetric(float64(time.Since(start).Nanoseconds())/float64(*benchCommands), "ns/command")
+		b.ReportMetric(float64(time.Since(start).Nanoseconds())/float64(commands), "ns/command")
 		runtime.GC()
 		runtime.ReadMemStats(&after)
-		b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/float64(*benchCommands), "B/command")
+		b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/float64(commands), "B/command")
 		runtime.KeepAlive(s)
 		b.StartTimer()
 	}

@@ -148,12 +148,20 @@ func heap() uint64 {
 	return m.HeapAlloc
 }
 
+// benchLimits returns the sizes for the benchmarks, which -short cuts down.
+func benchLimits() limits {
+	if testing.Short() {
+		return productLimits(500)
+	}
+	return productLimits(*limitsPart)
+}
+
 // BenchmarkProductLimits builds the largest pool, loads it from its rows and tells how long that took, what it takes in
 // memory, and what a rights check costs on random accounts and rooms. Run it alone, once:
 //
 //	go test ./projections/chat -run XXX -bench ProductLimits -timeout 30m
 func BenchmarkProductLimits(b *testing.B) {
-	l := productLimits(*limitsPart)
+	l := benchLimits()
 	s, took, bytes, rows := l.load(b)
 	b.Logf("%d rooms, %d accounts, %d groups, %d units, %d access entries, %d invitations: %d rows loaded in %v of processor time, %d MiB",
 		l.rooms, l.users, l.groups, l.units, s.grants.Len(), l.invitations, rows, took.Round(time.Millisecond), bytes>>20)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/internal/text/roomxml"
 	"parley/log/event"
 )
@@ -241,9 +242,10 @@ func TestTokensKeepNobodyOut(t *testing.T) {
 
 // BenchmarkMarks reports the heap of 150,000 users with 16 marks each, and the time to remove a room of them.
 func BenchmarkMarks(b *testing.B) {
-	s := scale{users: 150_000, groups: 2, rooms: benchRooms}.build(b)
+	users := suite.Size(1500, 150_000)
+	s := scale{users: users, groups: 2, rooms: benchRooms}.build(b)
 	before := liveHeap()
-	for u := range 150_000 {
+	for u := range users {
 		for i := range 16 {
 			fold(b, s, event.Meta{By: benchUser(u)}, &event.Marked{ForRoom: benchRoomOf(u, i), Opened: true, Read: 1})
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 )
@@ -130,7 +131,7 @@ func world(t *testing.T, rng *rand.Rand) (s *State, users []event.Principal, roo
 func TestRightsAgainstNaiveReference(t *testing.T) {
 	const seed = 20130101
 	cases, held := 0, map[string]int{}
-	for n := uint64(0); cases < *rightsCases; n++ {
+	for n := uint64(0); cases < suite.Size(20_000, *rightsCases); n++ {
 		s, users, rooms := world(t, rand.New(rand.NewPCG(seed, n)))
 		for _, room := range append(rooms, "00000000-0000-4000-8000-0000000000ff") {
 			for _, by := range append(users, "sip:nobody@a.test", "admin:root", Everyone) {

@@ -368,9 +368,13 @@ func TestDecisionFitsAnEntry(t *testing.T) {
 	fold(event.Meta{}, &event.CategoryCreated{Category: "c", Info: event.CategoryInfo{Name: "c", Allowed: []event.Principal{Everyone}}})
 	fold(event.Meta{Room: room}, &event.RoomCreated{Info: event.RoomInfo{Name: "r", Category: "c", Type: event.RoomNormal,
 		Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}})
-	fold(event.Meta{}, &event.UserCreated{User: user("alice"), Info: event.UserInfo{Enabled: true}})
+	const devices = 16 // of each user: a join takes the longer, the more devices its user has
 	for i := range event.MaxBatchEvents {
-		fold(event.Meta{By: user("alice"), Room: room, Node: "n1"}, &event.Joined{Endpoint: event.Endpoint(fmt.Sprint("e", i))})
+		by := user(fmt.Sprint("u", i/devices))
+		if i%devices == 0 {
+			fold(event.Meta{}, &event.UserCreated{User: by, Info: event.UserInfo{Enabled: true}})
+		}
+		fold(event.Meta{By: by, Room: room, Node: "n1"}, &event.Joined{Endpoint: event.Endpoint(fmt.Sprint("e", i))})
 	}
 	r, _ := s.Room(room)
 	r.Info.Disabled = true

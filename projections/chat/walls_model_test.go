@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -553,6 +554,7 @@ func (w *wallWorld) check(after Command) {
 
 func TestWallsAgainstPlainReading(t *testing.T) {
 	const parts, perWorld = 4, 250
+	allChanges := suite.Size(10_000, *wallChanges)
 	var mu sync.Mutex
 	total := map[string]int{}
 	t.Run("worlds", func(t *testing.T) {
@@ -560,7 +562,7 @@ func TestWallsAgainstPlainReading(t *testing.T) {
 			t.Run(fmt.Sprint(part), func(t *testing.T) {
 				t.Parallel()
 				counts := map[string]int{}
-				for n := part; n < *wallChanges/perWorld; n += parts {
+				for n := part; n < allChanges/perWorld; n += parts {
 					w := newWallWorld(t, rand.New(rand.NewPCG(30, uint64(n))), counts)
 					for changes := 0; changes < perWorld; {
 						if w.change() {
@@ -584,7 +586,7 @@ func TestWallsAgainstPlainReading(t *testing.T) {
 	})
 	t.Log(total)
 	for _, what := range []string{"wall_set", "wall_removed", "rooms_sided", "crossing_approved", "crossing_ended", "user_renamed", "parted", "posted", "refused W2", "refused W3", "refused W4", "refused W5"} {
-		if total[what] < *wallChanges/200 && !t.Failed() {
+		if total[what] < allChanges/200 && !t.Failed() {
 			t.Errorf("%q happened only %d times", what, total[what])
 		}
 	}

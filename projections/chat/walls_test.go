@@ -41,7 +41,7 @@ func (x *transcript) wallCommand(w *words) Command {
 //
 //	go test ./projections/chat -run XXX -bench Walls
 func BenchmarkWalls(b *testing.B) {
-	l := productLimits(*limitsPart)
+	l := benchLimits()
 	plain, cases := l.build(b), l.cases()
 	plain.head.format = newestFormat
 	timed := func(s *State, c Command) time.Duration {

@@ -3,6 +3,7 @@ package sim
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -115,6 +116,10 @@ var bugs = []bug{
 		"full = full && f.status == statusFollows; full && !BUG", "raftnode:TestNothingOvertakesARefusal"},
 }
 
+// schedules is the most runs that a test gets to show a bug. A seed does not fix the order of the goroutines, and some
+// bugs do no harm in some orders.
+const schedules = 12
+
 // Each bug is planted into the source from which these tests are built, and its test must notice it. The product
 // itself has no switch for the bugs.
 func TestPlantedBugs(t *testing.T) {
@@ -162,29 +167,47 @@ func TestPlantedBugs(t *testing.T) {
 		run(t, "go", "test", "-c", "-trimpath", "-vet=off", "-overlay", list, "-o", filepath.Join(dir, pkg), path)
 	}
 
-	caught := 0
+	// runOnce runs a test with a bug, or with none.
+	runOnce := func(test, bug string) (output string, err error) {
+		pkg, name, _ := strings.Cut(test, ":")
+		cmd := exec.Command(filepath.Join(dir, pkg), "-test.run", "^"+name+"$", "-test.failfast", "-test.timeout=5m")
+		cmd.Env = append(os.Environ(), "PLANTED="+bug)
+		if pkg == "sim" {
+			cmd.Args = append(cmd.Args, "-sim.dir", dir, "-sim.seeds=5")
+		} else {
+			cmd.Dir = ".."
+		}
+		out, err := cmd.CombinedOutput()
+		return string(out), err
+	}
+
+	needed := map[string]int{} // by test: the most runs that it took to show a bug
 	for _, b := range bugs {
 		t.Run(b.name, func(t *testing.T) {
-			pkg, test, _ := strings.Cut(b.caught, ":")
-			args := []string{"-test.run", "^" + test + "$", "-test.failfast", "-test.timeout=5m"}
-			if pkg == "sim" {
-				args = append(args, "-sim.dir", dir, "-sim.seeds=5")
+			var output string
+			for runs := 1; runs <= schedules; runs++ {
+				var err error
+				output, err = runOnce(b.caught, b.name)
+				if said := complaint(output); err != nil && said != "" {
+					needed[b.caught] = max(needed[b.caught], runs)
+					t.Logf("run %d: %s", runs, said)
+					return
+				}
 			}
-			said, out := "", []byte(nil)
-			for try := 0; said == "" && try < 12; try++ { // goroutines run in another order each time; usually the first try is enough
-				cmd := exec.Command(filepath.Join(dir, pkg), args...)
-				cmd.Env = append(os.Environ(), "PLANTED="+b.name)
-				out, _ = cmd.CombinedOutput() // the output says whether it failed
-				said = complaint(string(out))
-			}
-			if said == "" {
-				t.Fatalf("%s does not notice:\n%s", b.caught, out[max(0, len(out)-2000):])
-			}
-			caught++
-			t.Log(said)
+			t.Fatalf("%s does not notice:\n%s", b.caught, output[max(0, len(output)-2000):])
 		})
 	}
-	t.Logf("%d of %d planted bugs caught", caught, len(bugs))
+
+	// A failure shows a bug only if the same program passes as many runs without it.
+	for _, test := range slices.Sorted(maps.Keys(needed)) {
+		t.Run("control of "+test, func(t *testing.T) {
+			for range needed[test] {
+				if output, err := runOnce(test, ""); err != nil {
+					t.Fatalf("it fails without a bug: %v\n%s", err, output)
+				}
+			}
+		})
+	}
 }
 
 // complaint returns the message of the test that failed, or nothing if the run failed for another reason.

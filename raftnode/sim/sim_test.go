@@ -8,6 +8,9 @@ import (
 	"parley/log/event"
 )
 
+//suite:slow it simulates whole pools
+//suite:norace a seed then takes several seconds: make soak runs 200
+
 // Random faults, one run for each seed.
 func TestSeeds(t *testing.T) {
 	for _, seed := range Seeds() {

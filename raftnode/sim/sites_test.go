@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -52,6 +53,7 @@ func restartsThenLoss(w *World) {
 }
 
 func TestSites(t *testing.T) {
+	suite.Long(t)
 	for seed := Seed(t); seed <= cmp.Or(*onlySeed, *siteSeeds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

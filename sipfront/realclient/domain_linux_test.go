@@ -24,6 +24,8 @@ import (
 	"github.com/go-ldap/ldap/v3"
 	"golang.org/x/sys/unix"
 	"golang.org/x/text/encoding/unicode"
+
+	"parley/internal/testutil/suite"
 )
 
 const (
@@ -41,6 +43,7 @@ type domain struct {
 
 func newDomain(t *testing.T) *domain {
 	t.Helper()
+	suite.Long(t)
 	programs(t)
 	for _, tool := range []string{"samba-tool", "samba", "kinit", "ip", "chromedriver"} {
 		if _, err := exec.LookPath(tool); err != nil || os.Getuid() != 0 {

@@ -17,7 +17,11 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/binaries"
 )
+
+//suite:slow it starts a pool and the real client
 
 // Time limits. The machine may be busy; a wait ends as soon as its condition is true.
 const (
@@ -111,7 +115,7 @@ var shared struct {
 }
 
 func TestMain(m *testing.M) {
-	code := m.Run()
+	code := binaries.Run(m)
 	if p := shared.pool; p != nil {
 		if p.cmd != nil && shared.startErr == nil {
 			if err := p.stop(); err != nil {
@@ -130,9 +134,6 @@ func TestMain(m *testing.M) {
 // programs returns the paths of the client and of parley.
 func programs(t *testing.T) (client, parley string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("a whole pool and the real client take longer than -short")
-	}
 	shared.build.Do(func() {
 		if err := missing(); err != nil {
 			shared.skip = fmt.Sprintf("%v; as root: apt-get install %s", err, packages)
@@ -140,7 +141,7 @@ func programs(t *testing.T) (client, parley string) {
 		}
 		tmp, err := os.MkdirTemp("", "parley-realclient-")
 		if err == nil {
-			shared.pool = &pool{parley: filepath.Join(tmp, "parley"), dir: filepath.Join(tmp, "pool"), log: new(tail), exited: make(chan error, 1)}
+			shared.pool = &pool{dir: filepath.Join(tmp, "pool"), log: new(tail), exited: make(chan error, 1)}
 			err = shared.pool.build(tmp)
 		}
 		shared.buildErr = err
@@ -153,6 +154,7 @@ func programs(t *testing.T) (client, parley string) {
 	case shared.buildErr != nil:
 		t.Fatal(shared.buildErr)
 	}
+	shared.pool.parley = binaries.Parley(t)
 	return shared.pool.client, shared.pool.parley
 }
 
@@ -168,7 +170,7 @@ func sandbox(t *testing.T) *pool {
 }
 
 func (p *pool) build(tmp string) error {
-	// The program is built here, so that an old binary in the source directory is not used.
+	// The client is built here, so that an old binary in the source directory is not used.
 	src := filepath.Join(tmp, "client")
 	if err := os.CopyFS(src, os.DirFS("client")); err != nil {
 		return err
@@ -177,12 +179,9 @@ func (p *pool) build(tmp string) error {
 	if err := os.Remove(p.client); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	program := exec.Command("go", "build", "-trimpath", "-o", p.parley, "parley/cmd/parley")
-	program.Env = append(os.Environ(), "CGO_ENABLED=0") // as `make build` does: the packages of Go are compiled once for both
-	for _, build := range []*exec.Cmd{exec.Command("make", "-s", "-C", src), program} {
-		if out, err := build.CombinedOutput(); err != nil {
-			return fmt.Errorf("%s: %w\n%s", build, err, out)
-		}
+	build := exec.Command("make", "-s", "-C", src)
+	if out, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", build, err, out)
 	}
 	return nil
 }

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // founded returns a pool with passwords, created by `parley pool init`, with a room for alice and bob. set has lines
@@ -160,6 +162,7 @@ func (n *node) registered(t *testing.T) (count int) {
 // Users of a pool sign in with NTLM on two nodes, over TCP and TLS, with names in different spellings. They post,
 // register again and post again. A wrong password is reported.
 func TestPassword(t *testing.T) {
+	suite.Long(t)
 	p := founded(t, 2, "", filepath.Join(t.TempDir(), "pool"), "register_expires: 10s")
 	p.furnish(t, func(u string) string { return "Geheim-1-" + u })
 	as := func(user, login string) []string { return []string{"-p", "Geheim-1-" + user, "-l", login} }

@@ -101,6 +101,7 @@ type Front struct {
 	hub      *hub.Hub
 	pusher   *notify.Pusher                // nil: off
 	beat     time.Duration                 // heartbeat, but for tests
+	now      func() time.Time              // the clock of presence: time.Now, but for tests
 	advanced atomic.Pointer[chan struct{}] // closed by the next run of events
 
 	directories logins.Directories
@@ -128,6 +129,7 @@ func New(c Config) *Front {
 		directories: logins.Directories{Vault: c.Vault, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts},
 		binds:       make(chan struct{}, maxBinds),
 		devices:     map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
+	f.now = time.Now
 	f.hub.Followers = f.followers
 	f.pusher = f.newPusher()
 	f.advanced.Store(new(make(chan struct{})))

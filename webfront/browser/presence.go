@@ -3,7 +3,6 @@ package browser
 import (
 	"net/http"
 	"slices"
-	"time"
 
 	"parley/internal/answer"
 	"parley/log/event"
@@ -60,7 +59,7 @@ func observedPeople(addresses []string) ([]event.Principal, error) {
 // presenceOf returns the event with the presence of people, unless the stream has already said the same. So the time of
 // an event reveals nothing about a person behind an information barrier.
 func (p *page) presenceOf(st *chat.State, people []event.Principal) []Told {
-	statuses := presence.SeenBy(st, p.in.User, people, time.Now())
+	statuses := presence.SeenBy(st, p.in.User, people, p.front.now())
 	same := slices.Equal(people, p.observed) && slices.Equal(statuses, p.statuses)
 	p.observed, p.statuses = people, statuses
 	if same || len(people) == 0 {

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -97,22 +98,19 @@ func TestPresenceOfSIPDevice(t *testing.T) {
 func TestPresenceFollowsTheClock(t *testing.T) {
 	t.Parallel()
 	h := newHouse(t)
+	began := time.Now()
+	var elapsed atomic.Int64
+	h.front.now = func() time.Time { return began.Add(time.Duration(elapsed.Load())) }
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
 	alice.listenAt("/events?tab=1")
-	began := time.Now()
 	h.front.tick(began)
-	until := began.Add(2 * time.Second)
-	bob.ask("PATCH", "/me/preferences", body{"do_not_disturb_until": until}, nil, 200)
+	bob.ask("PATCH", "/me/preferences", body{"do_not_disturb_until": began.Add(time.Second)}, nil, 200)
 	h.front.Settle(t.Context())
 	alice.observe("bob")
-	if status := alice.want("presence").Presence[accountOf("bob").Address()]; status != "do_not_disturb" {
-		if time.Now().Before(until) {
-			t.Fatalf("Bob is %q", status)
-		}
-		t.Skip("the machine was too slow to see do not disturb")
-	}
-	time.Sleep(time.Until(until))
-	h.front.tick(began.Add(time.Minute))
+	alice.wantPresence(map[string]string{"bob": "do_not_disturb"})
+
+	elapsed.Store(int64(time.Minute))
+	h.front.tick(h.front.now())
 	alice.wantPresence(map[string]string{"bob": "offline"})
 }
 

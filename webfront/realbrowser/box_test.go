@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 const (
@@ -80,6 +82,8 @@ type boxScene struct {
 
 // The box to write in loses and changes nothing that was typed or pasted.
 func TestBox(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
 	s := &boxScene{pool: p, bob: p.writer(t, "bob"), archive: t.TempDir()}

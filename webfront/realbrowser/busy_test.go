@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 var (
@@ -17,6 +19,7 @@ var (
 // A page is open in a busy room. It has a part of the messages, however long it is open, and fetches the others when the user scrolls
 // back. The test prints how much processor time the page takes for new messages.
 func TestBusyRoom(t *testing.T) {
+	suite.Long(t)
 	p := start(t)
 	p.sandbox(t)
 	bob := p.writer(t, "bob")

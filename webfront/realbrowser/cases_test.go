@@ -11,13 +11,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 // An officer exports a case in the console, and its receiver reads and checks it without the pool.
 func TestCase(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
-	verifier, downloads := filepath.Join(bin, "parley-verify"), t.TempDir()
+	verifier, downloads := p.verifier(), t.TempDir()
 
 	const text, content = "<script>document.title = 'ran'</script> שלום", "the figures"
 	shared := filepath.Join(t.TempDir(), "Prüfung #1.txt")

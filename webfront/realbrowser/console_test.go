@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 // Keys of WebDriver.
@@ -80,6 +82,8 @@ func (p *place) verb(t *testing.T, args ...string) string {
 
 // An administrator's hour, without a terminal. The command line only looks at the results, and plays a colleague.
 func TestConsole(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	b := openConsole(t, p, "Olivia")

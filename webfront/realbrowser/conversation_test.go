@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // newLine is the XPath of the line above new messages.
@@ -98,6 +100,8 @@ func (b *browser) tap(element string) {
 
 // One user reads and writes in a room where another one writes much.
 func TestConversation(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	bob := p.writer(t, "bob")

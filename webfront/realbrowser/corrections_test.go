@@ -5,11 +5,15 @@ import (
 	"os/exec"
 	"slices"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 // A user corrects and deletes messages with the keyboard, with the mouse and on a phone, also while the network is away. Others see the
 // newest version in the place of the first one, and no new message.
 func TestCorrections(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	alice, bob := open(t, p.driver, p.page(1), "en"), open(t, p.driver, p.page(2), "en")

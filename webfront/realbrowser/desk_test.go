@@ -12,9 +12,10 @@ import (
 
 // An officer's hour, without a terminal. The command line sets the scene, and looks at the log afterwards.
 func TestDesk(t *testing.T) {
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
-	verifier, downloads := filepath.Join(bin, "parley-verify"), t.TempDir()
+	verifier, downloads := p.verifier(), t.TempDir()
 	p.verb(t, "feed", "set", "archive", "--adapter", "jsonl", "--every", "0s", "--option", "dir="+t.TempDir(), "--option", "files=true")
 	var room struct{ ID string }
 	if err := json.Unmarshal([]byte(p.verb(t, "room", "get", "Lobby", "--json")), &room); err != nil {

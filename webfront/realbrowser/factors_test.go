@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/pquerna/otp/totp"
+
+	"parley/internal/testutil/suite"
 )
 
 const (
@@ -62,6 +64,8 @@ const refuseOnce = `const { fetch } = window;
 	}`
 
 func TestSecondFactor(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	b := open(t, p.driver, p.byName(1), "en")

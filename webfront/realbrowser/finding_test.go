@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // asUser is request with the id as a text. It gives each post a key of its own.
@@ -61,6 +63,8 @@ func (p *place) importTides(t *testing.T, times ...time.Time) {
 }
 
 func TestFindingMessages(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	erin, bob := open(t, p.driver, p.page(1), "en"), open(t, p.driver, p.page(1), "en")

@@ -49,6 +49,7 @@ func (b *browser) tab(to string) {
 
 // The page can be used with the keyboard alone, and at 400 % zoom, where a screen of 1280 by 1024 pixels is as small as 320 by 256.
 func TestKeyboard(t *testing.T) {
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	b := open(t, p.driver, p.page(1), "en")

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 var (
@@ -108,6 +110,8 @@ func (n *nodes) pass(down net.Conn) {
 // Two users write while nodes are killed and networks are away. In the end both pages show what the log has, in its order:
 // nothing is missing and nothing doubled.
 func TestKilledNodes(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	n := p.startPool(t)
 	page := n.front()

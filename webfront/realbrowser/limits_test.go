@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 // Messages of a user who is over the rate wait in the page, and are sent later, in their order.
 func TestOverTheRate(t *testing.T) {
+	suite.Long(t)
 	const limit = 20
 	t.Setenv("PARLEY_LIMITS_POSTS_PER_MINUTE", fmt.Sprint(limit))
 	p := start(t)

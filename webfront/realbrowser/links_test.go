@@ -4,10 +4,14 @@ import (
 	"fmt"
 	"os/exec"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 // Links lead to messages that are far apart, and to messages that are gone. The page shows the messages around each, without a hole.
 func TestLinks(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	p.fill(t, 1, 1000)

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // Keys of WebDriver. A modifier is held until the end of the text.
@@ -107,6 +109,8 @@ func (o *office) room(name string, members ...string) string {
 }
 
 func TestOwnRooms(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	o := &office{nodes: p.startPool(t)}
 	o.page = o.front()

@@ -28,6 +28,7 @@ import (
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 
 	"parley/internal/s3/s3test"
+	"parley/internal/testutil/suite"
 )
 
 // vault is a pool with a locked bucket, and somebody in its lobby.
@@ -67,7 +68,8 @@ func (v *vault) says(code int, args []string, texts ...string) {
 	v.t.Helper()
 	cmd := exec.Command(v.parley, append(args, "--dir", v.dir)...)
 	if args[0] == "verify" {
-		cmd = exec.Command(filepath.Join(bin, "parley-verify"), append([]string{"--key", filepath.Join(v.dir, "pool.vkey")}, args[1:]...)...)
+		cmd = exec.Command(v.verifier(), "--key", filepath.Join(v.dir, "pool.vkey"))
+		cmd.Args = append(cmd.Args, args[1:]...)
 	}
 	out, _ := cmd.CombinedOutput()
 	for _, text := range append(texts, "") {
@@ -151,6 +153,8 @@ func (v *vault) copied(objects func() map[string][]byte) (dir string) {
 
 // An officer sets up a locked archive, and learns that somebody has deleted from it. An auditor checks a copy of its folder.
 func TestLockedArchive(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	server := s3test.NewLocked(t)
 	v := newVault(t, fmt.Sprintf("endpoint: %q, access_key: key", server.URL), "secret")
 	b := openConsole(t, v.place, "Olivia")

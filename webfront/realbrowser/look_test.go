@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"os/exec"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 const (
@@ -17,6 +19,8 @@ const (
 
 // A new sandbox with its conversations, and the parts around them: search, files, pictures and add-ins, and how the page fits its window.
 func TestLook(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1")
 	tool := func(args ...string) []byte {

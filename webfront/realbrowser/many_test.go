@@ -13,6 +13,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 var (
@@ -23,6 +25,7 @@ var (
 // A user is a member of many rooms with many messages. The page shows all rooms, and in each room its newest messages. The
 // test prints how long that takes.
 func TestManyRooms(t *testing.T) {
+	suite.Long(t)
 	p := start(t)
 	p.sandbox(t)
 	p.fill(t, *manyRooms, *manyMessages)

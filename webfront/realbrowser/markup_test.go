@@ -9,6 +9,7 @@ import (
 
 // Tables, signs, coloured code, quick reactions, and the place of the bar of actions.
 func TestMarkup(t *testing.T) {
+	t.Parallel()
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
 	bob := p.writer(t, "bob")

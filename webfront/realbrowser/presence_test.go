@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // dot selects the presence of a person of the sandbox, if it has this label.
@@ -16,6 +18,8 @@ func dot(name, label string) string {
 }
 
 func TestPresence(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	alice, dave := open(t, p.driver, p.page(1), "en"), open(t, p.driver, p.page(2), "en")

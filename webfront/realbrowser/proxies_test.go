@@ -20,6 +20,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 var realProxies = flag.Bool("proxies", false, "run nginx, HAProxy and Apache in front of a pool")
@@ -32,7 +34,11 @@ const (
 
 func (p *place) local(port int) string { return fmt.Sprintf("127.0.0.1:%d", p.base+port) }
 
-func TestGoProxy(t *testing.T) { behind(t, goProxy) }
+func TestGoProxy(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	behind(t, goProxy)
+}
 
 func needProxies(t *testing.T) {
 	t.Helper()

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 const (
@@ -26,6 +28,8 @@ type readScene struct {
 
 // Only the user makes messages read, and every view keeps its place.
 func TestReadState(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
 	s := &readScene{

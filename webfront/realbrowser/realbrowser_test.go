@@ -60,6 +60,7 @@ func shown(b *browser, prefix string) (texts []string) {
 
 // Two users chat on two nodes; one loses the network meanwhile.
 func TestChat(t *testing.T) {
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	alice, bob := open(t, p.driver, p.page(1), "en-GB"), open(t, p.driver, p.page(2), "C,xx,en")

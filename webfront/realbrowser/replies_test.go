@@ -16,6 +16,7 @@ func chip(id int, text string, own bool) string {
 }
 
 func TestRepliesReactionsAndPins(t *testing.T) {
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	var bot struct{ Token string }

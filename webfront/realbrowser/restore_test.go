@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/sipfront/siptest"
 )
 
@@ -273,6 +274,8 @@ func textsOf(list []idText) (texts []string) {
 // A browser, bots and a SIP client live through a restore, a second restore of the same backup, and a recovery that
 // loses the end of the log. They get every new message, the browser drops the lost ones, and no id is used twice.
 func TestClientsOutliveRestore(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	insecure := &tls.Config{InsecureSkipVerify: true} // each restored pool has a CA of its own
 	s := &restoreScene{nodes: p.startPool(t), work: filepath.Dir(p.dir), archive: t.TempDir()}

@@ -8,6 +8,7 @@ import (
 // Rooms come and go while the page is open. What could not be sent to a room that is gone stays until the user has decided what to do
 // with it.
 func TestRooms(t *testing.T) {
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	tool := func(args ...string) {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,35 +14,20 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/binaries"
+	"parley/internal/testutil/freeport"
 )
+
+//suite:slow it starts pools and browsers
 
 const packages = "chromium chromium-driver"
 
-// bin is the directory of the programs while the tests run.
-var bin string
-
 func TestMain(m *testing.M) {
-	var err error
-	if bin, err = os.MkdirTemp("", "parley-realbrowser-"); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-	code := m.Run()
-	if err := os.RemoveAll(bin); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-	}
+	code := binaries.Run(m)
+	stopDriver()
 	os.Exit(code)
 }
-
-// build builds the programs for the first test that needs them.
-var build = sync.OnceValue(func() error {
-	cmd := exec.Command("go", "build", "-trimpath", "-o", bin, "parley/cmd/parley", "parley/cmd/parley-verify")
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as `make build` does: the packages of Go are compiled once for both
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%w\n%s", err, out)
-	}
-	return nil
-})
 
 // place is a running pool and a browser driver.
 type place struct {
@@ -53,12 +37,10 @@ type place struct {
 	driver string // URL
 }
 
-// start starts a browser driver, until the test ends.
+// start returns a place with a directory and ports of its own. Tests that run in parallel share only the driver: each
+// session is a browser process with its own profile, focus and tabs.
 func start(t *testing.T) *place {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("a pool and a browser take longer than -short")
-	}
 	for _, needed := range []string{"chromium", "chromedriver"} {
 		if _, err := exec.LookPath(needed); err != nil {
 			if os.Getenv("CI") == "true" {
@@ -67,12 +49,16 @@ func start(t *testing.T) *place {
 			t.Skipf("%v; as root: apt-get install %s", err, packages)
 		}
 	}
-	if err := build(); err != nil {
+	driver, err := sharedDriver()
+	if err != nil {
 		t.Fatal(err)
 	}
-	p := &place{parley: filepath.Join(bin, "parley"), dir: filepath.Join(t.TempDir(), "pool"), base: freeBase(t)}
-	p.startDriver(t)
-	return p
+	return &place{
+		parley: binaries.Parley(t),
+		dir:    filepath.Join(t.TempDir(), "pool"),
+		base:   freeport.Browser.Ports(t, 40),
+		driver: driver,
+	}
 }
 
 // sandbox starts the sandbox with two nodes, until the test ends.
@@ -99,43 +85,31 @@ func (p *place) sandboxWith(t *testing.T, flags ...string) {
 	}
 }
 
-func (p *place) startDriver(t *testing.T) {
-	t.Helper()
+// stopDriver ends the driver, if a test has started it.
+var stopDriver = func() {}
+
+// sharedDriver starts the browser driver for the first test that needs it, and returns its URL.
+var sharedDriver = sync.OnceValues(func() (string, error) {
 	driver := exec.Command("chromedriver", "--port=0")
 	out, err := driver.StdoutPipe()
 	if err != nil {
-		t.Fatal(err)
+		return "", err
 	}
-	run(t, driver)
-	for lines := bufio.NewScanner(out); p.driver == ""; {
-		if !lines.Scan() {
-			t.Fatal("chromedriver has ended before it was ready")
-		}
+	if err := driver.Start(); err != nil {
+		return "", err
+	}
+	stopDriver = func() {
+		_ = driver.Process.Kill() // each test has closed its browsers
+		_ = driver.Wait()
+	}
+	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if _, port, ok := strings.Cut(lines.Text(), "started successfully on port "); ok {
-			p.driver = "http://127.0.0.1:" + strings.TrimSuffix(port, ".")
+			go func() { _, _ = io.Copy(io.Discard, out) }() // until it ends
+			return "http://127.0.0.1:" + strings.TrimSuffix(port, "."), nil
 		}
 	}
-	go func() { _, _ = io.Copy(io.Discard, out) }() // until it ends
-}
-
-// freeBase returns a base port for which the ports of three nodes are free. They are apart from those of other tests and from
-// those that the kernel gives to connections.
-func freeBase(t *testing.T) int {
-	t.Helper()
-next:
-	for i := range 20 {
-		base := 11000 + (os.Getpid()+i)%20*40
-		for port := base + 10; port < base+35; port++ {
-			l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-			if err != nil || l.Close() != nil {
-				continue next
-			}
-		}
-		return base
-	}
-	t.Fatal("no free ports")
-	return 0
-}
+	return "", errors.New("chromedriver has ended before it was ready")
+})
 
 // output collects what a program says, for a failed test.
 type output struct {
@@ -167,6 +141,9 @@ func run(t *testing.T, cmd *exec.Cmd) {
 		}
 	})
 }
+
+// verifier returns the path of parley-verify.
+func (p *place) verifier() string { return filepath.Join(filepath.Dir(p.parley), "parley-verify") }
 
 // page returns the address of a node's chat page.
 func (p *place) page(node int) string { return fmt.Sprintf("http://127.0.0.1:%d/", p.base+10*node+4) }

@@ -5,11 +5,15 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 // A browser has six connections to a host that speaks HTTP/1.1. More tabs than that can show the page, and those in the background
 // hear what happens.
 func TestManyTabs(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	alice := open(t, p.driver, p.page(1), "en")

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 const (
@@ -53,6 +55,8 @@ func (b *browser) unreadBelow() (count string) {
 }
 
 func TestThreads(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	var bot struct{ Token string }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 func (b *browser) devTools(command string, params map[string]any, out any) {
@@ -34,6 +36,8 @@ func (b *browser) inRoom(name, method, path string, body map[string]any) (room s
 }
 
 func TestToldAndAccount(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	alice, bob := open(t, p.driver, p.page(1), "en"), open(t, p.driver, p.page(2), "en")

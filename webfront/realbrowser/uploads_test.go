@@ -19,6 +19,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 var uploads = flag.Int("killed.uploads", 60, "how many files TestUploads uploads at least, while nodes are killed")
@@ -77,6 +79,8 @@ func (u *user) ask(method, path, kind string, body []byte, out any) {
 
 // Files are uploaded while nodes are killed. In the end every node has each of them, byte for byte, and so has a backup.
 func TestUploads(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	n := p.startPool(t)
 	u := client(t, n.front(), "alice")
@@ -178,6 +182,8 @@ func TestUploads(t *testing.T) {
 
 // When a message is removed, nobody gets its file any more, although the nodes delete the content later.
 func TestRemovedFile(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	u := client(t, p.page(1), "alice")
@@ -217,6 +223,8 @@ func TestRemovedFile(t *testing.T) {
 // A feed or backup that directly follows a removal lacks the removed file. A feed from before gets it, and the backup says that it
 // has the text as long as that feed holds back the erasure.
 func TestCopiesAfterRemoval(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	tool := func(args ...string) string {

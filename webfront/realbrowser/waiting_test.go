@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 const roomSearch = `//nav//input[@type="search"]`
@@ -39,6 +41,8 @@ func (b *browser) waitInList(room string) {
 
 // Bob has more rooms than his window shows, and finds what Alice writes to him.
 func TestWhatWaits(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandboxWith(t, "--nodes", "1", "--no-chatter")
 	alice, bob := open(t, p.driver, p.page(1), "en"), open(t, p.driver, p.page(1), "en")

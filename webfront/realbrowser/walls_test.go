@@ -6,10 +6,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // An officer puts up a wall and looks after it, without a terminal. The command line sets the scene, and plays the second administrator.
 func TestWallsInConsole(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	const markup = "<b>Deal & Co"

@@ -126,7 +126,7 @@ func (b *browser) find(selector string) string {
 
 func (b *browser) click(selector string) {
 	b.t.Helper()
-	for scrolled := false; ; {
+	for scrolled, end := false, time.Now().Add(patience); ; {
 		e := b.find(selector)
 		err := b.try("POST", "/element/"+e+"/click", nil, nil)
 		if err == nil {
@@ -135,7 +135,7 @@ func (b *browser) click(selector string) {
 		if !scrolled && strings.Contains(err.Error(), "click intercepted") { // the driver scrolls a message only as far as below the date
 			b.run(nil, `arguments[0].scrollIntoView({ block: "center" })`, map[string]string{elementKey: e})
 			scrolled = true
-		} else if !strings.Contains(err.Error(), "stale element") { // the page has just changed
+		} else if redrawn := strings.Contains(err.Error(), "stale element"); !redrawn || time.Now().After(end) {
 			b.t.Fatal(err)
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 const lastMessage = `(` + messages + `/article[not(@aria-busy="true")])[last()]`
@@ -52,6 +54,8 @@ func (b *browser) paste(text string) {
 }
 
 func TestWriting(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
 	p := start(t)
 	p.sandbox(t)
 	bob := p.writer(t, "bob")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/testutil/suite"
 	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections"
@@ -47,6 +48,7 @@ func shared(t *testing.T, p *admintest.Pool, blocked ...string) *files.Service {
 
 // An export has the files that its messages link to, and an import brings them into another pool.
 func TestLargeFiles(t *testing.T) {
+	suite.SlowWithRace(t)
 	from := admintest.New(t, "")
 	town(t, from, 0)
 	there := shared(t, from)

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/bulk"
@@ -525,6 +526,7 @@ func TestBrokenOff(t *testing.T) {
 // An interrupted import is finished by repeating it, also if the pool remembers its commands, and no command is wrongly
 // taken for a duplicate.
 func TestRepeatedAfterBreak(t *testing.T) {
+	suite.SlowWithRace(t)
 	from := admintest.New(t, "")
 	town(t, from, 3*chat.MaxImportMessages)
 	lines := export(t, from, transfer.Selection{})

@@ -75,6 +75,8 @@ var testOnly = map[string][]string{
 	"app/internal/importer/ldapread/ldaptest":   {"app/internal/bench"},
 	"internal/testutil/freeport":                nil,
 	"internal/testutil/released":                nil,
+	"internal/testutil/binaries":                nil,
+	"internal/testutil/suite":                   {"log/logtest"},
 	"internal/testutil/traits":                  nil,
 	"sipfront/siptest":                          {"app/internal/cli", "app/internal/bench", "app/internal/bench/company", "app/internal/ops/*"},
 }
@@ -96,7 +98,8 @@ var table = []row{
 	{pkg: "log/event", pure: true, may: []string{"log/wire"}, libs: []string{protobuf, s2, norm, semver},
 		never: []ban{{"", "the vocabulary is below everything: all of ours may import it"}}},
 	{pkg: "log/guard", libs: []string{pebble}, never: []ban{noViews, noRaft}},
-	{pkg: "log/logtest", may: []string{"log", "log/event"}, libs: []string{pebble}, never: []ban{noViews, noRaft}},
+	{pkg: "log/logtest", may: []string{"log", "log/event", "internal/testutil/suite"},
+		libs: []string{pebble}, never: []ban{noViews, noRaft}},
 	{pkg: "log/readonly", libs: []string{pebble}, never: []ban{noViews, noRaft}},
 	{pkg: "log/scrub", may: []string{"log", "log/event"}, never: []ban{noViews, noRaft}},
 	{pkg: "log/wire", pure: true, poolsBuffers: true, libs: []string{protobuf},

@@ -19,6 +19,8 @@ import (
 	"parley/sipfront/xccos"
 )
 
+//suite:slow it compiles the program again
+
 // sandbox is a pool of one node, and the program that runs it.
 type sandbox struct {
 	t        *testing.T

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -31,6 +32,7 @@ func keyFor(t *testing.T, passphrase string) *Key {
 
 // All files of a backup have one sealed key, so its passphrase, which takes a second to try, is tried once.
 func TestPassphrase(t *testing.T) {
+	suite.SlowWithRace(t)
 	p, rooms := town(t)
 	dir := t.TempDir()
 	run := func(passphrase string, full bool) (Created, error) {
@@ -81,6 +83,7 @@ func TestPassphrase(t *testing.T) {
 
 // Files of version 1 are encrypted with the passphrase itself.
 func TestPassphraseOfVersion1(t *testing.T) {
+	suite.SlowWithRace(t)
 	s := reopen(t, filepath.Join("testdata", "format1"))
 	if r, err := s.Apply(t.Context(), Moment{}, keyFor(t, "secretsecret"), nil, nil); err != nil || r.Event != 25 {
 		t.Errorf("%v, %+v", err, r)

@@ -10,6 +10,7 @@ import (
 
 	"filippo.io/age"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -28,6 +29,7 @@ func publicKeyLock(t *testing.T) *Lock {
 
 // The header has the exact size, also where the content ends with a chunk of the encryption or a compressed block.
 func TestSizeInHeader(t *testing.T) {
+	suite.SlowWithRace(t)
 	content := make([]byte, 2*ageChunk)
 	_, _ = rand.Read(content) // it never fails
 	for _, lock := range []*Lock{nil, publicKeyLock(t)} {

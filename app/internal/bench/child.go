@@ -340,7 +340,7 @@ func newNode(dir string) error { return newPool(dir, 1) }
 // newPool creates the directory of a pool on free ports. It starts its search at a random port, because
 // other processes may be searching too.
 func newPool(dir string, nodes int) error {
-	const from, to = 20000, 26000 // below the ports that systems give to clients, and apart from those of other tests
+	const from, to = 20000, 25500 // below the ports that systems give to clients, and apart from those of other tests
 	step := 10 * (nodes + 1)
 	start := rand.IntN((to - from) / step)
 	for i := range (to - from) / step {

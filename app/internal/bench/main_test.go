@@ -14,8 +14,12 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
+
+//suite:slow it starts servers
+//suite:norace its tests measure other processes
 
 // TestMain makes the test binary also the child that the benches start.
 func TestMain(m *testing.M) {
@@ -40,6 +44,7 @@ func (l testLog) Write(p []byte) (int, error) {
 
 // TestBenches runs every bench with real servers, processes and clients.
 func TestBenches(t *testing.T) {
+	suite.Long(t)
 	want := map[string]int{
 		"commit": 7, "fanout": 4, "signing": 3, "rejoin": 4, "memory": 2, "stall": 5, "compliance": 14,
 		"backup": 3, "search": 16, "posts": 4, "newnode": 7, "movein": 9, "ldap": 2, "failover": 6,

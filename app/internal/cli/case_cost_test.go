@@ -16,7 +16,9 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
 	"parley/app/internal/pooldir"
+	"parley/internal/testutil/binaries"
 	"parley/internal/testutil/freeport"
+	"parley/internal/testutil/suite"
 	"parley/log"
 	"parley/log/event"
 	"parley/raftnode"
@@ -26,12 +28,8 @@ var caseEvents = flag.Int("case.events", 12_000, "how many events the pool of Te
 
 // An auditor exports what two people wrote in three rooms in one month, out of a year, and verifies it. The test prints what this costs.
 func TestCaseOfAMonth(t *testing.T) {
-	bin := t.TempDir()
-	build := exec.Command("go", "build", "-trimpath", "-o", bin, "parley/cmd/parley", "parley/cmd/parley-verify")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
+	suite.Long(t)
+	bin := binaries.Dir(t)
 	pool, err := pooldir.Init(filepath.Join(t.TempDir(), "pool"), pooldir.Options{Nodes: 1, Domain: "contoso.test", BasePort: freeport.Program.Ports(t, 20)}, time.Now())
 	if err != nil {
 		t.Fatal(err)

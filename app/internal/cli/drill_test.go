@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"parley/internal/testutil/freeport"
+	"parley/internal/testutil/suite"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 )
@@ -28,6 +29,7 @@ var drillRounds = flag.Int("drill.rounds", 2, "how often the leader is killed")
 // post is not acknowledged, the client sends it again with the same envelope id to another node. At the end no
 // acknowledged post is missing, none is in the log twice, and the logs of all nodes are equal line by line.
 func TestKillLeader(t *testing.T) {
+	suite.Long(t)
 	p := startPool(t, 3)
 	const clients = 6
 	var acked sync.Map // text to true

@@ -30,6 +30,9 @@ import (
 	"parley/webfront/admin/admintest"
 )
 
+//suite:slow it starts the program hundreds of times
+//suite:norace its nodes are those of app/internal/node, which is tested with the detector
+
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"parley": func() { os.Exit(Main()) }})
 }

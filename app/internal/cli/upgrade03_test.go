@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"parley/internal/testutil/suite"
 )
 
 // The commits of the releases, which are also the names of their programs in the directory of `make upgrade`.
@@ -57,12 +59,13 @@ func launcher(t *testing.T, installed string) string {
 // TestUpgradeFrom03 takes all nodes of a pool of release 0.3 forward, back, and forward again while clients post. Then
 // it finishes the upgrade.
 func TestUpgradeFrom03(t *testing.T) {
+	suite.Long(t)
 	old := releasedProgram(release03)
 	if old == "" && os.Getenv("CI") != "" {
-		t.Fatal("the program of release 0.3 is missing: make test builds it from the git history")
+		t.Fatal("the program of release 0.3 is missing: make test-long builds it from the git history")
 	}
 	if old == "" {
-		t.Skip("needs the program of release 0.3: make test, or make upgrade")
+		t.Skip("needs the program of release 0.3: make test-long, or make upgrade")
 	}
 	installed := filepath.Join(t.TempDir(), "parley")
 	install(t, installed, old)

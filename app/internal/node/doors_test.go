@@ -7,10 +7,13 @@ import (
 	"sync"
 	"testing"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/xccos"
 )
+
+//suite:slow it starts whole nodes
 
 // A door is a way to ask for stored content.
 type door struct {
@@ -171,6 +174,7 @@ func changes() []change {
 // Every door, with every change of access. Whoever has the right gets the marked texts, nobody else does, and the log has each of them
 // as read.
 func TestEveryDoor(t *testing.T) {
+	suite.SlowWithRace(t)
 	h := newDoorHouse(t)
 	var wg sync.WaitGroup
 	wg.Go(func() { t.Run("no content", func(t *testing.T) { h.blanks(t) }) })

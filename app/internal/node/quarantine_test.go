@@ -169,9 +169,6 @@ func (x *trio) quarantined(i int, why string) {
 // A node whose room state differs from the others ends and cannot start again; the others continue. After its views
 // are deleted, as its message says, it works again.
 func TestQuarantineState(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts three nodes")
-	}
 	x := newTrio(t)
 	x.write(0, "frank")
 	gauge := x.nodes[0].compares()
@@ -205,9 +202,6 @@ func TestQuarantineState(t *testing.T) {
 
 // A node that returns with other committed events than its pool does not start, and both logs are kept.
 func TestOtherHistory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts three nodes")
-	}
 	x := newTrio(t)
 	x.write(0, "frank")
 	x.stop(2)
@@ -219,9 +213,6 @@ func TestOtherHistory(t *testing.T) {
 
 // Hashing a large state may take longer than the limit for reaching the offset.
 func TestLargeStatesAreCompared(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts three nodes")
-	}
 	x := newTrio(t)
 	x.write(0, "frank")
 	x.nodes[0].comparer.Within = 1200 * time.Millisecond

@@ -25,6 +25,7 @@ var (
 	Node      = &Range{from: 32100, to: 32700, next: os.Getpid() * 40} // app/internal/node
 	Packaging = &Range{from: 25500, to: 25900, next: os.Getpid() * 40} // cmd/packaging
 	OwnBuild  = &Range{from: 25900, to: 26000, next: os.Getpid() * 40} // app/e2e/ownbuild
+	Browser   = &Range{from: 10000, to: 12000, next: os.Getpid() * 40} // webfront/realbrowser
 )
 
 // Ports returns the first of n consecutive free ports.

@@ -10,6 +10,7 @@ import (
 
 	"parley/app/internal/bench/company"
 	"parley/internal/auditindex"
+	"parley/internal/testutil/suite"
 	"parley/internal/text/sampletext"
 	"parley/internal/walls"
 	"parley/log"
@@ -74,13 +75,14 @@ func (q *quarter) group(name string, first, n int) event.Principal {
 // come into rooms, read, post and leave. After every 20th visit somebody is added to a room, and after every 100th to a team. The baseline
 // only folds the log.
 func BenchmarkTrial(b *testing.B) {
+	share := suite.Size(1, *percent)
 	dir := b.TempDir()
 	stored, err := log.Open(filepath.Join(dir, "log"), log.Options{CacheBytes: 1 << 20})
 	if err != nil {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = stored.Close() })
-	q, m := &quarter{b: b, log: projectionstest.Continue(b, stored), state: chat.NewStateToRead()}, company.New(*percent, 1)
+	q, m := &quarter{b: b, log: projectionstest.Continue(b, stored), state: chat.NewStateToRead()}, company.New(share, 1)
 	node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
 	q.do(node, &chat.FormPool{Domain: company.Domain, PoolURI: "sip:parley@" + company.Domain})
 	q.do(node, &chat.StartNode{Version: "test"})
@@ -91,7 +93,7 @@ func BenchmarkTrial(b *testing.B) {
 		}
 		q.do(boss, c)
 	}
-	since, end := q.log.Now(), q.state.Offset()+event.Offset(*percent*20_000)
+	since, end := q.log.Now(), q.state.Offset()+event.Offset(share*20_000)
 	rng, text := rand.New(rand.NewPCG(1, 2)), sampletext.NewText(1)
 	for visit := 1; q.state.Offset() < end; visit++ {
 		n := rng.IntN(len(m.Rooms))

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/suite"
 )
 
 // A file without an end does not fill the memory, whether its rows are good or bad.
@@ -32,7 +34,7 @@ func (h *headed) Read(p []byte) (int, error) {
 
 // BenchmarkRead reads 150,000 accounts, as a table and as LDIF of Active Directory.
 func BenchmarkRead(b *testing.B) {
-	const people = 150_000
+	people := suite.Size(1500, 150_000)
 	var table, ldif strings.Builder
 	table.WriteString("address,display_name,given_name,surname,email,enabled\n")
 	for i := range people {

@@ -25,8 +25,11 @@ import (
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
+	"parley/internal/testutil/binaries"
 	"parley/log/event"
 )
+
+//suite:slow it starts a pool
 
 var (
 	everyFault  = flag.Bool("faults.all", false, "all faults, not only the quick ones")
@@ -450,22 +453,21 @@ func TestFaults(t *testing.T) {
 		return !match.MatchString(f.name) || !f.quick && !*everyFault
 	})
 	const inside = "DRILL_TEST_PROGRAM"
-	program := os.Getenv(inside)
+	parley := os.Getenv(inside)
 	refused := RefusesMachines()
-	if program == "" {
-		program = filepath.Join(t.TempDir(), "parley")
-		build := exec.Command("go", "build", "-trimpath", "-o", program)
+	if parley == "" {
 		if slices.ContainsFunc(chosen, func(f fault) bool { return f.clock }) {
-			build.Args = append(build.Args, misdated(t))
-		}
-		build.Args = append(build.Args, "parley/cmd/parley")
-		build.Env = append(os.Environ(), "CGO_ENABLED=0")
-		if out, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("build: %v\n%s", err, out)
+			dir := t.TempDir()
+			if err := binaries.Build(dir, misdated(t)); err != nil {
+				t.Fatal(err)
+			}
+			parley = filepath.Join(dir, "parley")
+		} else {
+			parley = binaries.Parley(t)
 		}
 		if refused == nil {
 			cmd := exec.Command(os.Args[0], append(os.Args[1:], "-test.run=^TestFaults$")...)
-			cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inside+"="+program), os.Stdout, os.Stderr
+			cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inside+"="+parley), os.Stdout, os.Stderr
 			if err := Enclose(t.Context(), cmd); err != nil {
 				t.Fatal(err)
 			}
@@ -473,7 +475,7 @@ func TestFaults(t *testing.T) {
 		}
 		t.Logf("without the faults that need machines: %v", refused)
 	}
-	common := &scene{t: t, program: program}
+	common := &scene{t: t, program: parley}
 	common.open(SandboxOptions{Enclosed: refused == nil}, backupSetting)
 	tried := 0
 	var shown, gone time.Duration // of the slowest
@@ -485,7 +487,7 @@ func TestFaults(t *testing.T) {
 			if f.previous && *previous == "" {
 				t.Skip("it needs -faults.previous")
 			}
-			s := &scene{t: t, program: program, box: common.box, pool: common.pool}
+			s := &scene{t: t, program: parley, box: common.box, pool: common.pool}
 			if f.pool != nil {
 				f.pool(s)
 			} else {

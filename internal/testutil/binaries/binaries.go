@@ -1,0 +1,72 @@
+// Package binaries gives tests the programs parley and parley-verify, built from this source tree.
+package binaries
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"testing"
+)
+
+// builtEnv names the directory into which scripts/test.sh has built the programs. It is another one in each run, so Go
+// never answers for a test of the programs from its cache.
+const builtEnv = "TEST_PROGRAMS"
+
+// buildShared builds the programs once for all tests of a package, and returns their directory. Run sets it.
+var buildShared func() (string, error)
+
+// Run runs the tests of a package, which then share one build, and returns the exit code. It is for TestMain.
+func Run(m *testing.M) int {
+	dir, err := os.MkdirTemp("", "parley-programs-")
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	defer os.RemoveAll(dir)
+	buildShared = sync.OnceValues(func() (string, error) { return dir, Build(dir) })
+	return m.Run()
+}
+
+// Dir returns the directory of the programs. Outside `make test` it builds them: once if the package uses Run, or else
+// for each call.
+func Dir(t testing.TB) string {
+	t.Helper()
+	dir := os.Getenv(builtEnv)
+	var err error
+	switch {
+	case dir != "":
+	case buildShared != nil:
+		dir, err = buildShared()
+	default:
+		dir = t.TempDir()
+		err = Build(dir)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// DisableCache makes `make test` run the tests of a package each time. It is for tests that start scripts or tools,
+// because Go does not see which files these read.
+func DisableCache() { _ = os.Getenv(builtEnv) }
+
+// Parley returns the path of the program parley in Dir.
+func Parley(t testing.TB) string {
+	t.Helper()
+	return filepath.Join(Dir(t), "parley")
+}
+
+// Build builds the programs into an existing directory, with further flags of go build.
+func Build(dir string, flags ...string) error {
+	build := exec.Command("go", "build", "-trimpath", "-o", dir)
+	build.Args = append(build.Args, flags...)
+	build.Args = append(build.Args, "parley/cmd/parley", "parley/cmd/parley-verify")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as in the Makefile, so that the libraries are compiled once
+	if out, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", build, err, out)
+	}
+	return nil
+}

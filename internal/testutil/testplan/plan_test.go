@@ -1,0 +1,96 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+func treeOf(t *testing.T, sources map[string]string) *tree {
+	t.Helper()
+	files := fstest.MapFS{}
+	for name, source := range sources {
+		files[name] = &fstest.MapFile{Data: []byte("package x\n" + source)}
+	}
+	tree, err := load(files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tree
+}
+
+func wantPlan(t *testing.T, tree *tree, kind, want string) {
+	t.Helper()
+	words, err := tree.plan(kind)
+	if got := strings.Join(words, " "); err != nil || got != want {
+		t.Errorf("%s: %q, %v; want %q", kind, got, err, want)
+	}
+}
+
+func TestConcurrentPackagesAreRaced(t *testing.T) {
+	for source, want := range map[string]string{
+		`func f() { go f() }`:                        "./a",
+		`func f() { group.Go(f) }`:                   "./a",
+		`func f() { time.AfterFunc(1, f) }`:          "./a",
+		`import "sync"; var m sync.RWMutex`:          "./a",
+		`import locks "sync"; var m locks.Mutex`:     "./a",
+		`import "sync/atomic"; var n atomic.Int64`:   "./a",
+		`import "sync"; var f = sync.OnceValue(nil)`: "",
+		`import "sync"; var p sync.Pool`:             "",
+		`func f() {} // go f() with a sync.Mutex`:    "",
+	} {
+		t.Run(source, func(t *testing.T) {
+			tree := treeOf(t, map[string]string{"a/a.go": source, "a/a_test.go": `func TestA() { go f() }`})
+			wantPlan(t, tree, "race", want)
+		})
+	}
+}
+
+func TestPackagesFollowTheirDirectives(t *testing.T) {
+	const concurrent = `func f() { go f() }`
+	tree := treeOf(t, map[string]string{
+		"a/a.go":               concurrent,
+		"a/a_test.go":          "func TestA() {}\nfunc BenchmarkA() {}",
+		"a/testdata/x_test.go": "this is no Go",
+		"b/b.go":               concurrent,
+		"b/b_test.go":          "//suite:norace it measures\nfunc TestB() {}",
+		"c/c.go":               concurrent,
+		"c/c_test.go":          "//suite:slow it starts pools\nfunc FuzzC() {}",
+		"untested/u.go":        concurrent,
+		"module/go.mod":        "",
+		"module/m_test.go":     "func TestM() {}",
+	})
+	wantPlan(t, tree, "all", "./c ./a ./b")
+	wantPlan(t, tree, "quick", "./a ./b")
+	wantPlan(t, tree, "race", "./c ./a")
+	wantPlan(t, tree, "benchmarks", "./a")
+	if _, err := tree.plan("slow"); err == nil {
+		t.Error("an unknown kind of run has a plan")
+	}
+}
+
+func TestLongTestsAreFoundThroughHelpers(t *testing.T) {
+	const imports = `import ("testing"; "parley/helper"; "parley/` + suiteDir + `")` + "\n"
+	tree := treeOf(t, map[string]string{
+		suiteDir + "/suite.go": `import "testing"; func SlowWithRace() { testing.Short() }`,
+		"helper/helper.go":     imports + `func Seeds() { testing.Short() }; func (World) Run() { Seeds() }`,
+		"a/a_test.go": imports + `
+			func TestDirect() { testing.Short() }
+			func TestLong() { suite.Long(t) }
+			func TestFunction() { start() }
+			func TestMethod() { p.cases() }
+			func TestTable() { run(table) }
+			func TestPackage() { helper.Seeds() }
+			func TestForeignMethod() { world.Run() }
+			func TestRace() { suite.SlowWithRace(t) }
+			func TestWhole() { p.start() }
+			func start() { suite.Long(t) }
+			func (pool) cases() { suite.Size(1, 2) }
+			var table = []func(){start}`,
+		"b/b_test.go": `func TestOther() { start() }; func start() {}`,
+		"c/c_test.go": imports + `func TestMain() { testing.Short() }; func TestAfterMain() {}`,
+	})
+	wantPlan(t, tree, "long", "-run ^(TestAfterMain|TestDirect|TestForeignMethod|TestFunction|TestLong|TestMethod|"+
+		"TestPackage|TestTable)$ ./a ./c")
+	wantPlan(t, tree, "slow-with-race", "-run ^(TestRace)$ ./a")
+}

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Checks that CI does not run. Each has a target of the same name in the Makefile.
+#
+#   scripts/checks.sh [STEP...]
+source "$(dirname "$0")/steps.sh"
+
+step_drill() {
+  run_tests ./app/internal/cli TestKillLeader -drill.rounds=20 -timeout 30m -v
+}
+
+# /readyz, pool status, doctor, the console and the alerts name each fault, and are clear after its repair.
+step_faults() {
+  build_release "$previous_release"
+  run_tests ./app/internal/ops/drill TestFaults -faults.all -faults.previous "$bin/released/$previous_release" \
+    -timeout 45m -v
+}
+
+step_accessible() {
+  mkdir -p "$bin"
+  (cd "$bin" && npm pack --silent axe-core@4.14.1 >/dev/null && tar xzf axe-core-4.14.1.tgz package/axe.min.js)
+  run_tests ./webfront/realbrowser TestAccessible -axe "$bin/package/axe.min.js" -v
+}
+
+step_fuzz() {
+  local dir name code=0
+  while read -r dir; do
+    for name in $(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*testing\.F).*/\1/p' "$dir"/*.go); do
+      echo "$name in .${dir#"$PWD"}"
+      "$GO" test -run '^$' -fuzz "^$name\$" -fuzztime "${FUZZTIME:-60s}" "$dir" </dev/null || code=1
+    done
+  done < <("$GO" list -f '{{.Dir}}' ./...)
+  return $code
+}
+
+run_steps "drill faults accessible fuzz" "$@"

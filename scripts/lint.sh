@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# Checks the source without running it.
+#
+#   scripts/lint.sh [STEP...]
+source "$(dirname "$0")/steps.sh"
+compile_faster
+export CGO_ENABLED=0 GOFLAGS="$GOFLAGS -trimpath" # the tools then use what the tests have compiled
+
+step_gofmt() {
+  local unformatted
+  unformatted=$(git ls-files -z '*.go' | xargs -0 gofmt -l)
+  if [ -n "$unformatted" ]; then
+    echo "gofmt these:"
+    echo "$unformatted"
+    return 1
+  fi
+}
+
+step_tidy() {
+  "$GO" mod tidy -diff
+}
+
+step_vet() {
+  "$GO" vet ./...
+}
+
+step_staticcheck() {
+  "$GO" tool staticcheck ./...
+}
+
+step_new() {
+  GO=$GO scripts/lint-new.sh
+}
+
+step_tsc() {
+  if have tsc; then
+    tsc -p webfront/page/jsconfig.json
+  else
+    not_checked "the types of the web client's scripts are not checked without tsc (Debian: node-typescript)"
+  fi
+}
+
+# ESLint and Prettier.
+step_eslint() {
+  if have node npm; then
+    make -s webfront/page/node_modules/.package-lock.json
+    npm run --prefix webfront/page lint
+  else
+    not_checked "ESLint and Prettier do not check the web client's scripts without node and npm (Debian: nodejs npm)"
+  fi
+}
+
+# A file *.api has the exported names of a release: `go tool apidiff -m -w FILE parley` in its tree, then
+# `zip -d FILE 'parley/cmd/*' '*/internal/*'`.
+step_api() {
+  "$GO" run ./internal/testutil/apicheck internal/testutil/released/testdata/*.api
+}
+
+run_steps "gofmt tidy vet staticcheck new tsc eslint api" "$@"

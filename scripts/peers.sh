@@ -1,0 +1,121 @@
+#!/usr/bin/env bash
+# Tests with the programs of others. On Debian as root, each step installs what it needs.
+#
+#   scripts/peers.sh [STEP...]
+source "$(dirname "$0")/steps.sh"
+mkdir -p "$bin"
+
+# need PACKAGE... installs Debian packages, unless they are there.
+need() {
+  dpkg-query -W "$@" >/dev/null 2>&1 || apt_install --no-install-recommends "$@"
+}
+
+# unpack PACKAGE DIR puts the files of a Debian package into $bin/DIR, without installing it.
+unpack() (
+  cd "$bin"
+  rm -f "$1"_*.deb
+  apt-get download -qq "$1" 2>/dev/null
+  dpkg-deb -x "$1"_*.deb "$2"
+)
+
+need_softphones() {
+  have baresip linphonec || apt_install baresip linphone-cli
+}
+
+# baresip and linphonec talk with pidgin-sipe.
+step_softphones() {
+  need_softphones
+  run_tests ./sipfront/realclient TestPeers -peers -v
+}
+
+step_kamailio() {
+  need_softphones
+  dpkg-query -W kamailio-tls-modules >/dev/null 2>&1 || apt_install kamailio kamailio-tls-modules
+  run_tests ./sipfront/realclient TestKamailio -kamailio -v
+}
+
+step_openldap() {
+  have slapadd || apt_install --no-install-recommends slapd
+  run_tests ./sipfront/realclient TestOpenLDAP -slapd -v
+}
+
+# Groups come from Samba's Active Directory.
+step_samba() {
+  run_tests ./sipfront/realclient TestDomainGroups -peers -v
+}
+
+step_rsyslog() {
+  need rsyslog rsyslog-gnutls
+  run_tests ./app/internal/cli TestRsyslog -rsyslog /usr/sbin/rsyslogd -v
+}
+
+step_ejabberd() {
+  need ejabberd
+  run_tests ./app/internal/bench TestPeer -ejabberd -v
+}
+
+# Prometheus reads the alerts, and Alertmanager posts one.
+step_prometheus() {
+  have promtool || apt_install prometheus
+  run_tests ./cmd/packaging TestAlerts -v
+  have prometheus-alertmanager || apt_install --no-install-recommends prometheus-alertmanager
+  run_tests ./webfront/realbrowser TestAlertmanager -alertmanager prometheus-alertmanager -v
+}
+
+# A user signs in through LemonLDAP::NG.
+step_lemonldap() {
+  need starman liblemonldap-ng-handler-perl libclone-perl libtext-unidecode-perl libregexp-assemble-perl \
+    liblist-moreutils-perl libemail-date-format-perl libio-string-perl libstring-random-perl libgd-securityimage-perl \
+    libgd-perl libimage-magick-perl libjs-jquery libjs-jquery-ui libjs-jquery-cookie libjs-bootstrap4 fonts-font-awesome
+  unpack liblemonldap-ng-portal-perl lemonldap # installed, it would bring a web server
+  run_tests ./webfront/realbrowser 'TestProvider$' -lemonldap "$bin/lemonldap" -v
+}
+
+step_firefox() {
+  have firefox-esr || apt_install firefox-esr
+  run_tests ./webfront/realbrowser 'TestFirefox$' -firefox firefox-esr -v
+}
+
+step_clamav() {
+  # shellcheck disable=SC2046 # a list of packages
+  apt_install --no-install-recommends $(apt-cache depends clamav-daemon | grep -o 'libclamav[0-9][0-9]*')
+  unpack clamav-daemon clamav # installed, it would fetch signatures
+  run_tests ./webfront/files 'TestClamd$' -clamd "$bin/clamav/usr/sbin/clamd" -v
+}
+
+# versitygw has the files, the backups and a locked archive.
+step_s3() {
+  local gateway=${VERSITY:-github.com/versity/versitygw/cmd/versitygw@v1.8.0}
+  [ -x "$bin/versitygw" ] || GOBIN=$bin plain_go install -p 2 "$gateway"
+  run_tests ./webfront/realbrowser TestS3 -s3gateway "$bin/versitygw" -v
+}
+
+step_proxies() {
+  have nginx haproxy apache2 || apt_install nginx haproxy apache2
+  run_tests ./webfront/realbrowser TestRealProxies -proxies -v
+}
+
+# Certificates come from Pebble.
+step_acme() {
+  have pebble-challtestsrv || apt_install pebble
+  run_tests ./app/internal/node 'TestPebble$' -pebble
+}
+
+step_image() {
+  have umoci skopeo curl || apt_install umoci skopeo curl
+  rm -rf "$bin/image"
+  make --no-print-directory image DIST="$bin/image"
+  run_tests ./cmd/packaging 'TestImage$' -image "$bin"/image/*.image.tar -v
+}
+
+# A pool of each release is upgraded while clients post.
+step_upgrade() {
+  local release
+  for release in "${releases[@]}"; do
+    build_release "$release"
+  done
+  run_tests ./app/internal/cli 'TestUpgrade$|TestUpgradeFrom03' -upgrade.from "$bin/released" -timeout 30m -v
+}
+
+run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \
+image upgrade" "$@"

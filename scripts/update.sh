@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Writes what follows from the code.
+#
+#   scripts/update.sh [STEP...]
+source "$(dirname "$0")/steps.sh"
+compile_faster
+
+step_codecs() {
+  "$GO" generate ./internal/wiregen
+}
+
+step_goldens() {
+  go_test -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent' \
+    ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./internal/dump \
+    ./webfront/transfer -update
+}
+
+# These pages are made from openapi.yaml, which the step before writes.
+step_pages() {
+  run_tests ./compliance 'Page$' -update
+  run_tests ./app/internal/cli 'Page$' -update
+}
+
+run_steps "codecs goldens pages" "$@"
