@@ -9,6 +9,8 @@ import (
 
 	"parley/internal/testutil/suite"
 	"parley/log/event"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/roles"
 )
 
@@ -33,7 +35,7 @@ var (
 
 // officeModel is one pool of the model.
 type officeModel struct {
-	*pool
+	*testPool
 	random           *rand.Rand
 	mallory, checker Origin
 	groups           []event.GroupID
@@ -80,7 +82,7 @@ func (w *officeModel) apply(o Origin, c Command) (Decision, error) {
 }
 
 func newOfficeModel(t *testing.T, seed uint64, unguarded func(Command) bool, outcomes map[string]int) *officeModel {
-	w := &officeModel{pool: newPool(t), random: rand.New(rand.NewPCG(seed, 39)), unguarded: unguarded,
+	w := &officeModel{testPool: newPool(t), random: rand.New(rand.NewPCG(seed, 39)), unguarded: unguarded,
 		outcomes: outcomes}
 	w.mallory = Origin{By: "admin:mallory", Node: "n1"}.AsAdministrator(administrator)
 	w.checker = Origin{By: "admin:checker", Node: "n1"}.AsAdministrator(administrator)
@@ -123,7 +125,7 @@ func (w *officeModel) principals(percent int) []event.Principal {
 	for _, id := range w.groups {
 		all = append(all, event.GroupPrincipal(id))
 	}
-	return sorted(someItems(w, all, percent))
+	return state.Sorted(someItems(w, all, percent))
 }
 
 func (w *officeModel) category() Category { return randomItem(w, slices.Collect(w.s.Categories())) }
@@ -158,7 +160,7 @@ func (w *officeModel) alter(info *event.CategoryInfo) {
 }
 
 func (w *officeModel) newCategory() Command {
-	if count(w.s.Categories()) >= 4 {
+	if rules.Count(w.s.Categories()) >= 4 {
 		return &RemoveCategory{ID: w.category().ID}
 	}
 	info := event.CategoryInfo{Name: "category " + randomItem(w, modelNames), Allowed: w.principals(35),
@@ -175,7 +177,7 @@ func (w *officeModel) changeCategory() Command {
 }
 
 func (w *officeModel) newRoom() Command {
-	if count(w.s.Rooms()) >= modelRooms {
+	if rules.Count(w.s.Rooms()) >= modelRooms {
 		return &RemoveRoom{ID: w.anyRoom().ID}
 	}
 	info := event.RoomInfo{Name: "room " + randomItem(w, modelNames), Category: w.category().ID,
@@ -236,7 +238,7 @@ func (w *officeModel) changeAccount() Command {
 	case 1:
 		return &ChangeUser{User: u.URI, Info: u.Info, To: address}
 	case 2: // an import that gives an account another address
-		row := ImportRow{Line: 1, Kind: "user", ID: string(w.s.people.ID(u.URI)), Address: address.Address()}
+		row := ImportRow{Line: 1, Kind: "user", ID: string(w.s.state.PeopleTable.ID(u.URI)), Address: address.Address()}
 		return &ImportDirectory{Rows: []ImportRow{row}}
 	}
 	return &CreateUser{User: address, Info: event.UserInfo{Enabled: true}}
@@ -244,13 +246,14 @@ func (w *officeModel) changeAccount() Command {
 
 func (w *officeModel) changeGroup() Command {
 	id := randomItem(w, w.groups)
-	return &ChangeGroup{ID: id, Info: w.s.dir.Group(id).Info, Replace: true, Add: someItems(w, w.people(), 50)}
+	return &ChangeGroup{ID: id, Info: w.s.state.Dir.Group(id).Info, Replace: true, Add: someItems(w, w.people(), 50)}
 }
 
 func (w *officeModel) erase() Command {
 	r := w.anyRoom()
 	if m := randomItem(w, w.oracle.messages); w.chance(50) {
-		return &RemoveMessages{Room: m.room, Messages: []event.MessageRef{m.MessageRef}, Facts: []Fact{{m.by, m.at}}}
+		return &RemoveMessages{Room: m.room, Messages: []event.MessageRef{m.MessageRef},
+			Facts: []Fact{{By: m.by, At: m.at}}}
 	}
 	if w.chance(50) {
 		return &ClearRoom{Room: r.ID, Until: w.now}
@@ -291,7 +294,7 @@ func (w *officeModel) chat() {
 	author := as("")
 	author.By = randomItem(w, w.people())
 	room := w.anyRoom().ID
-	if w.chance(50) && count(w.s.Rooms()) < modelRooms {
+	if w.chance(50) && rules.Count(w.s.Rooms()) < modelRooms {
 		opened, _ := w.attempt(author, &OpenDirect{With: []event.Principal{randomItem(w, w.people())}})
 		room = opened.Result.Room
 	}
@@ -333,7 +336,7 @@ func (w *officeModel) step() (wrong []loss) {
 	if _, approved := w.attempt(by, approve); approved {
 		return []loss{{kind: "her own approval"}}
 	}
-	shown, _ := w.s.approvals.Value(approvalKey(approve.Approval))
+	shown, _ := w.s.state.ApprovalTable.Value(state.ApprovalKey(approve.Approval))
 	w.requests = append(w.requests, filedRequest{approve: approve, shown: shown, then: w.s.Clone(), world: w})
 	w.requests = w.requests[max(len(w.requests)-3, 0):]
 	return nil

@@ -8,6 +8,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/holds"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/rules/rooms"
 )
 
 // The oracle of the model uses nothing of coverage*.go, reach.go or guarded.go. It lists every message, and every place
@@ -219,8 +221,8 @@ func (o *oracle) surveyConversations(slots map[slot]protection) {
 	for i, one := range ids {
 		for _, other := range ids[:i] {
 			a, b := o.accounts[one], o.accounts[other]
-			d, err := (&decider{s: s, env: env,
-				Origin: Origin{By: a}}).openDirect(&OpenDirect{With: []event.Principal{b}})
+			d, err := rooms.Decider((decider{&rules.Decider{State: &s.state, Env: env,
+				Origin: Origin{By: a}}})).OpenDirect(&OpenDirect{With: []event.Principal{b}})
 			if err != nil {
 				continue
 			}

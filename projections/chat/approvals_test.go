@@ -10,6 +10,8 @@ import (
 	"parley/log/event"
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/holds"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/roles"
 )
 
@@ -27,7 +29,7 @@ func officer(name string) Origin {
 
 func newOffice(t *testing.T) *office {
 	p, _ := demoPool(t, "ann", "ben", "cat", "dan")
-	o := &office{scene: scene{pool: p, t: t}, ann: officer("ann"), ben: officer("ben")}
+	o := &office{scene: scene{testPool: p, t: t}, ann: officer("ann"), ben: officer("ben")}
 	o.cat = o.category("Trading", []event.Principal{Everyone}, func(i *event.CategoryInfo) { i.RetentionDays, i.Creators = 100, []event.Principal{Everyone} })
 	o.desk = o.make(event.RoomInfo{Name: "Desk", Privacy: event.PrivacyOpen}, give(user("cat"), manager|member))
 	o.must(as("cat"), join(o.desk))
@@ -113,7 +115,8 @@ var guardedChanges = []struct {
 	{"room clear", `erase all messages of room "Desk" up to`, func(o *office) Command { return &ClearRoom{Room: o.desk, Until: o.now} }},
 	{"room clear beside a hold", "erase all messages", func(o *office) Command {
 		o.must(admin, &SetHold{Hold: "case", Info: event.HoldInfo{Authors: []event.Principal{user("dan")}}})
-		return &ClearRoom{Room: o.desk, Until: o.now, Look: Look{Holds: []Seen{{"case", o.s.Offset()}}, To: 3}}
+		return &ClearRoom{Room: o.desk, Until: o.now,
+			Look: Look{Holds: []Seen{{Hold: "case", Revision: o.s.Offset()}}, To: 3}}
 	}},
 	{"room rm", `remove room "Desk"`, func(o *office) Command { return &RemoveRoom{ID: o.desk} }},
 	{"words of searches", "erase the words", func(o *office) Command { return &EraseTexts{Room: o.desk, Events: []event.Offset{1}} }},
@@ -282,7 +285,7 @@ func TestEveryKindIsJudged(t *testing.T) {
 		o := newOffice(t)
 		d, _ := Decide(o.s, Request{Origin: admin, Command: c.make(o)}, o.env())
 		for i := range d.Events {
-			trial := &decider{s: o.s, env: o.env(), Origin: o.ann}
+			trial := decider{&rules.Decider{State: &o.s.state, Env: o.env(), Origin: o.ann}}
 			if losses, _ := trial.coverageLosses(d.Events[i : i+1]); len(losses) > 0 ||
 				trial.guarded(&d.Events[i]) != "" {
 				judged[d.Events[i].Event.Kind()] = true
@@ -375,8 +378,8 @@ func TestApprovals(t *testing.T) {
 			again.Repeats = []event.Offset{a.Approval}
 			ends(a, o.must(o.ann, again), "replaced")
 			o.must(o.ann, o.ask(o.ben, &SetApprovals{}))
-			for k := range o.s.rows() {
-				if k[0] == rowApproval || k[0] == rowApprovalRule {
+			for k := range o.s.state.Rows() {
+				if k[0] == state.RowApproval || k[0] == state.RowApprovalRule {
 					o.t.Errorf("approvals are off, and the row %q is left", k)
 				}
 			}
@@ -384,7 +387,8 @@ func TestApprovals(t *testing.T) {
 		},
 		"the hash confirms no guess": func(o *office) {
 			a := o.ask(o.ann, removal(o))
-			if row, _ := o.s.Approval(a.Approval); bytes.Equal(row.sum, Plan{Commands: []Command{removal(o)}}.sum(a.Approval)) {
+			row, _ := o.s.Approval(a.Approval)
+			if bytes.Equal(state.SumOf(&row), Plan{Commands: []Command{removal(o)}}.sum(a.Approval)) {
 				o.t.Error("it has no salt")
 			}
 		},
@@ -426,7 +430,7 @@ func TestApprovals(t *testing.T) {
 		"managers and imports do not go round it": func(o *office) {
 			o.refused(as("cat"), o.move("Chat", 1), CodeForbidden, RuleSecond, "")
 			u, _ := o.s.User(o.ben.By)
-			o.refused(o.ann, &ImportDirectory{Rows: []ImportRow{{Line: 1, Kind: "user", ID: string(o.s.people.ID(u.URI)), Address: "eve@" + testDomain}}}, CodeForbidden, RuleSecond, "")
+			o.refused(o.ann, &ImportDirectory{Rows: []ImportRow{{Line: 1, Kind: "user", ID: string(o.s.state.PeopleTable.ID(u.URI)), Address: "eve@" + testDomain}}}, CodeForbidden, RuleSecond, "")
 		},
 		"a trial names what needs it": func(o *office) {
 			env := o.env()

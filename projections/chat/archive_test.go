@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"parley/log/event"
-
 	"pgregory.net/rapid"
+
+	"parley/log/event"
 )
 
 // archiveModel computes how far feeds are behind from the whole log.

@@ -8,6 +8,7 @@ import (
 
 	"parley/log/event"
 	"parley/log/wire"
+	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/roles"
 )
 
@@ -34,7 +35,7 @@ func TestRequestsTravel(t *testing.T) {
 
 // The class of a refusal is unchanged after encoding and decoding.
 func TestRefusalsTravel(t *testing.T) {
-	for code, class := range classes {
+	for code, class := range refusal.Classes {
 		var got Reply
 		if err := wire.Unmarshal(wire.Marshal(&Reply{Refusal: Refuse(code, "x")}), &got); err != nil {
 			t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 
 	"parley/log/event"
 	"parley/log/wire"
+	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/memory"
 )
 
@@ -72,7 +73,7 @@ func TestRetriesAreFoundAcrossKeys(t *testing.T) {
 		t.Fatal("the key was not renewed")
 	}
 	loaded := NewState()
-	if err := loaded.Load(k.state.rows()); err != nil {
+	if err := loaded.Load(k.state.state.Rows()); err != nil {
 		t.Fatal(err)
 	}
 	k.state = loaded
@@ -105,7 +106,7 @@ func TestKeysAreErasedAfterARemoval(t *testing.T) {
 	if len(erased) != 0 {
 		t.Errorf("erased without a removal: %v", erased)
 	}
-	k.state.commandKeys.fold(&event.Envelope{Offset: k.state.Offset() + 1, Event: &event.MessagesPurged{}}, nil)
+	k.state.state.CommandKeys.Fold(&event.Envelope{Offset: k.state.Offset() + 1, Event: &event.MessagesPurged{}}, nil)
 	day()
 	if !slices.Equal(erased, set[:3]) {
 		t.Errorf("after a day %v of %v are erased; the fourth is still in use", erased, set)
@@ -131,7 +132,7 @@ func TestClaims(t *testing.T) {
 		}
 		d, err := Decide(k.state, sent, Env{At: k.now})
 		for _, e := range d.Events {
-			if bytes.Contains(e.Command[:], o.Key.Name[:nameEnd]) || bytes.Contains(e.Command[:], o.Key.Request[:3]) {
+			if bytes.Contains(e.Command[:], o.Key.Name[:rules.NameEnd]) || bytes.Contains(e.Command[:], o.Key.Request[:3]) {
 				t.Errorf("the log has a hash that can be guessed: %x", e.Command)
 			}
 			if err := k.state.Fold(event.Envelope{Offset: k.state.Offset() + 1, At: k.now, Meta: e.Meta, Event: e.Event}, nil); err != nil {

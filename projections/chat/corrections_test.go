@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -78,7 +77,7 @@ func TestCorrectionsAtTheSameTime(t *testing.T) {
 		"cleared": func(uint64) { s.must(admin, &ClearRoom{Room: room, Until: 1 << 60}) },
 	} {
 		post(&Post{Room: room, Text: "first"})
-		id := s.s.lastMessage(room)
+		id := s.s.state.LastMessage(room)
 		old := read(id)
 		meanwhile(id)
 		_, _, err := s.do(as("alice"), &Correct{New: Post{Room: room, Text: "on the desk"}, Old: old})
@@ -86,31 +85,5 @@ func TestCorrectionsAtTheSameTime(t *testing.T) {
 		if f := AsRefusal(err); !strings.Contains(f.Text, "at the same time") {
 			t.Errorf("%s: %s", name, f.Text)
 		}
-	}
-}
-
-// Corrections, withdrawals and messages that were withdrawn are not new to anybody.
-func TestAside(t *testing.T) {
-	r := Room{}
-	count := tally{}
-	came := func(id uint64, replaces event.Replaced) {
-		count.came(1, id, replaces)
-		r.LastMessage, r.aside = count.lastMessage, count.aside
-	}
-	for id := uint64(1); id <= 300; id++ {
-		came(id, event.Replaced{})
-	}
-	came(301, event.Replaced{MessageID: 299})
-	came(302, event.Replaced{MessageID: 301, First: 299})
-	came(303, event.Replaced{MessageID: 300, Withdrawn: true})
-	came(304, event.Replaced{MessageID: 7, Withdrawn: true})
-	for after, want := range map[uint64]string{0: "[300 301 302 303 304]", 302: "[303 304]", 304: "[]"} {
-		if got := fmt.Sprint(r.Aside(after)); got != want {
-			t.Errorf("after %d: %s, want %s", after, got, want)
-		}
-	}
-	came(10_000, event.Replaced{}) // imported
-	if got := r.Aside(0); got != nil {
-		t.Errorf("much later: %v", got)
 	}
 }

@@ -2,27 +2,17 @@ package chat
 
 import (
 	"errors"
-	"iter"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/rules/accounts"
+	"parley/projections/chat/internal/rules/walls"
+	"parley/projections/chat/internal/state"
 )
 
-// Env is what a decision needs from outside.
-type Env struct {
-	At    event.Time    // of the batch that the events will be in
-	NewID func() string // returns a new GUID in lower case
-	Trial bool          // what needs a second administrator is not refused, but named in Decision.Needs
-}
-
-// Decision is the outcome of Decide.
-type Decision struct {
-	Events []event.Draft // none: the command changes nothing, and succeeds
-	Result Result
-	Offset event.Offset // of a duplicate: the last event that the command led to the first time
-	Needs  []string     // with Env.Trial: what in it needs a second administrator, in words
-
-	Losses []CoverageLoss // of a command that an administrator has given
-}
+// decider has the checks that Decide applies to all commands, and the commands about approvals.
+type decider struct{ *rules.Decider }
 
 // Decide turns a request into events or refuses it; every error is a *Refusal. It does not change s, but where
 // there are walls it clones s, so the caller must own it. The Result of a refusal may hold details, such as the present version of a setting.
@@ -30,9 +20,9 @@ type Decision struct {
 // Decide first checks whether the command took effect before, then whether the caller has the right, then the arguments. A
 // repeated ReadHistory or SearchMessages is checked again, because it shows messages.
 func Decide(s *State, r Request, env Env) (Decision, error) {
-	out, err := decideInTime(s, r, env)
+	out, err := decideInTime(&s.state, r, env)
 	if err == nil && !env.Trial {
-		if err = s.checkFreshness(&r, &out); err != nil {
+		if err = checkFreshness(&s.state, &r, &out); err != nil {
 			out = Decision{}
 		}
 	}
@@ -43,24 +33,24 @@ func Decide(s *State, r Request, env Env) (Decision, error) {
 	if err == nil {
 		// The nodes that a recovery gives up still count as running, but their versions no longer matter.
 		if _, recovery := r.Command.(*RecordRecovery); !recovery {
-			err = s.known(out.Events)
+			err = checkKnownFormat(&s.state, out.Events)
 		}
 		if err != nil {
 			out = Decision{}
 		}
-		s.hide(&r.Origin, out.Events)
+		hideCommandIDs(&s.state, &r.Origin, out.Events)
 	}
 	if f, ok := errors.AsType[*Refusal](err); ok {
-		f.complete(r.By)
+		refusal.Complete(f, r.By)
 	}
 	return out, err
 }
 
-func decide(s *State, r Request, env Env) (Decision, error) {
-	if err := checkOrigin(&r.Origin); err != nil {
+func decide(s *state.State, r Request, env Env) (Decision, error) {
+	if err := rules.CheckOrigin(&r.Origin); err != nil {
 		return Decision{}, err
 	}
-	if again, ok, err := s.recall(&r); ok || err != nil {
+	if again, ok, err := recall(s, &r); ok || err != nil {
 		return again, err
 	}
 	if r.Command == nil {
@@ -69,112 +59,98 @@ func decide(s *State, r Request, env Env) (Decision, error) {
 	if err := r.entitled(); err != nil {
 		return Decision{}, err
 	}
-	if err := s.stillProven(&r); err != nil {
+	if err := stillProven(s, &r); err != nil {
 		return Decision{}, err
 	}
-	d := &decider{s: s, env: env, Origin: r.Origin}
-	if err := d.sparesAdmins(r.Command); err != nil {
+	d := decider{&rules.Decider{State: s, Env: env, Origin: r.Origin}}
+	if err := accounts.Decider(d).SparesAdmins(r.Command); err != nil {
 		return Decision{}, err
 	}
 	out, err := rowOf(r.Command).decide(d, r.Command)
 	if err != nil {
 		return out, err
 	}
-	if d.complete {
-		return d.withReason(out)
+	if d.Complete {
+		return accounts.Decider(d).WithReason(out)
 	}
-	if out, err = d.withEndings(out); err != nil {
+	if out, err = accounts.Decider(d).WithEndings(out); err != nil {
 		return out, err
 	}
-	if err := d.keepsAnAdministrator(out.Events); err != nil {
+	if err := accounts.Decider(d).KeepsAnAdministrator(out.Events); err != nil {
 		return Decision{}, err
 	}
-	if out, err = d.withWalls(out, r.Command); err != nil {
+	if out, err = walls.Decider(d).WithWalls(out, r.Command); err != nil {
 		return out, err
 	}
 	if out, err = d.withSecond(out); err != nil {
 		return out, err
 	}
-	return d.withReason(out)
+	return accounts.Decider(d).WithReason(out)
 }
 
-// decider decides one command. Each command has a method (see commands).
-type decider struct {
-	Origin
-	s   *State
-	env Env
-
-	complete bool // the command is about a request for approval: the events of its change have been through decide
-}
-
-// draft returns an event in the name of the caller.
-func (d *decider) draft(room event.RoomID, e event.Event) event.Draft {
-	return event.Draft{Meta: event.Meta{By: d.By, Room: room, Node: d.Node, Command: d.ID}, Event: e}
-}
-
-// one returns a decision of one event. room may be empty.
-func (d *decider) one(room event.RoomID, e event.Event, r Result) (Decision, error) {
-	return Decision{Events: []event.Draft{d.draft(room, e)}, Result: r}, nil
-}
-
-// parted returns the event that ends a session, in the name of its user.
-func (d *decider) parted(x *Session, reason event.PartReason) event.Draft {
-	return event.Draft{Meta: event.Meta{By: x.User, Room: x.Room, Node: x.Node, Command: d.ID},
-		Event: &event.Parted{Endpoint: x.Endpoint, Incarnation: x.Incarnation, Reason: reason}}
-}
-
-// actor returns the account of the caller, who must be enabled (rule R15).
-func (d *decider) actor() (*User, error) {
-	u := d.s.dir.User(d.By)
-	if u == nil {
-		return nil, Refuse(CodeForbidden, "%s has no account in this pool", d.By).Breaks("R15", d.By)
+// hideCommandIDs prepares the events of a decision for a log of format 0.3.
+func hideCommandIDs(s *state.State, o *Origin, events []event.Draft) {
+	id, salted := rules.StoredID(s, o), s.Uses(event.Format03)
+	for i := range events {
+		e := &events[i]
+		if formed, ok := e.Event.(*event.PoolFormed); ok { // the state does not know its format yet
+			salted = formed.Format != ""
+		}
+		e.Salted, e.Command = salted, id
 	}
-	if !d.Trusted && !d.s.enabled(u) {
-		return nil, Refuse(CodeForbidden, "%s may not use persistent chat: the account is not enabled for it, or a policy forbids it", d.By).Breaks("R15", d.By)
-	}
-	return u, nil
 }
 
-// admit returns a room and the caller's rights there. It refuses a disabled room, and treats a secret room that the caller
-// may not see as missing.
-func (d *decider) admit(what string, id event.RoomID) (*Room, Rights, error) {
-	u, err := d.actor()
-	if err != nil {
-		return nil, Rights{}, err
+// decideInTime is decide after the crossings whose time is over have ended, so that none is used a moment too long. The pool ends
+// them, not the caller.
+func decideInTime(s *state.State, r Request, env Env) (Decision, error) {
+	if !s.CrossingsDue(env.At) {
+		return decide(s, r, env)
 	}
-	r := d.s.rooms.Get(id)
-	if r == nil {
-		return nil, Rights{}, inRoom(id, CodeNotFound, "cannot %s: there is no room %s", what, id)
+	origin := Origin{By: event.Principal(s.Head.PoolURI), Node: r.Node}.AsPool()
+	pool := walls.Decider{Decider: &rules.Decider{State: s.Clone(), Env: env, Origin: origin}}
+	var ends []event.Draft
+	for x := range s.Crossings() {
+		if x.Until > env.At {
+			continue
+		}
+		c := &EndCrossing{Room: x.Room, User: x.User}
+		end, err := pool.EndCrossing(c)
+		if err == nil {
+			end, err = pool.WithWalls(end, c)
+		}
+		if err == nil {
+			err = pool.State.FoldDrafts(end.Events, env.At)
+		}
+		if err != nil {
+			return Decision{}, err
+		}
+		ends = append(ends, end.Events...)
 	}
-	rights := d.s.rights(r, u)
-	if r.access.gate.hides(rights) && !d.Trusted {
-		return nil, Rights{}, inRoom(id, CodeNotFound, "cannot %s: there is no room %s", what, id)
+	out, err := decide(pool.State, r, env)
+	if err == nil && !out.Result.Duplicate {
+		out.Events = append(ends, out.Events...)
 	}
-	if !rights.Join && d.s.sides != nil {
-		if f := d.behindWall(what, r, u); f != nil {
-			return nil, Rights{}, f
+	return out, err
+}
+
+// stillProven refuses a command of a caller whose access has ended since the credentials were checked (rule I1).
+// Leaving a room is always allowed.
+func stillProven(s *state.State, r *Request) error {
+	if _, leaves := r.Command.(*Part); !leaves && r.Proven != 0 && s.Ended(r.By, r.Proven) {
+		return Refuse(CodeForbidden, "the sign-in of %s has ended: sign in again", r.By.Address()).Breaks(RuleEnded, r.By)
+	}
+	return nil
+}
+
+// checkKnownFormat refuses the events of a decision if CheckFormat refuses one of them.
+func checkKnownFormat(s *state.State, events []event.Draft) error {
+	if s.Uses(state.NewestFormat) {
+		return nil
+	}
+	for i := range events {
+		if err := s.CheckFormat(events[i].Event); err != nil {
+			return err
 		}
 	}
-	if r.Info.Disabled {
-		return nil, Rights{}, inRoom(id, CodeDisabled, "cannot %s: room %s is disabled; a manager of the room can enable it again", what, id).Breaks("R7", "")
-	}
-	return r, rights, nil
-}
-
-// freshID returns want, or a new id if want is empty.
-func (d *decider) freshID(what, want string) (string, error) {
-	if want == "" {
-		want = d.env.NewID()
-	}
-	if !event.IsGUID(want) {
-		return "", Refuse(CodeInvalid, "cannot %s: the id %q is not a GUID in lower case", what, want)
-	}
-	return want, nil
-}
-
-func count[T any](all iter.Seq[T]) (n int) {
-	for range all {
-		n++
-	}
-	return n
+	return nil
 }

@@ -1,10 +1,11 @@
 package chat
 
 import (
-	"hash/fnv"
-
 	"parley/log/event"
-	"parley/projections/chat/memory"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/rules/rooms"
+	"parley/projections/chat/internal/state"
 )
 
 // remembered returns the result of a command that took effect before, from the two words that resultWords kept. It
@@ -17,7 +18,7 @@ func remembered(c Command, a, b uint64) (r Result) {
 	case *Correct:
 		r.Room, r.MessageID = c.New.Room, a
 	case *UploadFile:
-		r.Room, r.File = c.Room, event.FileID(unpackID(a, b))
+		r.Room, r.File = c.Room, event.FileID(state.UnpackID(a, b))
 	case *DownloadFile:
 		r.Room, r.File = c.Room, c.File
 	case *ImportFile:
@@ -41,19 +42,19 @@ func remembered(c Command, a, b uint64) (r Result) {
 	case *ReceiptFeed:
 		r.Epoch, r.First, r.Last = c.Receipt.Epoch, uint64(c.Receipt.First), uint64(c.Receipt.Last)
 	case *CreateRoom, *OpenDirect:
-		r.Room = event.RoomID(unpackID(a, b))
+		r.Room = event.RoomID(state.UnpackID(a, b))
 	case *ChangeRoom:
 		r.Room = c.ID
 	case *RemoveRoom:
 		r.Room = c.ID
 	case *CreateCategory:
-		r.Category = event.CategoryID(unpackID(a, b))
+		r.Category = event.CategoryID(state.UnpackID(a, b))
 	case *ChangeCategory:
 		r.Category = c.ID
 	case *RemoveCategory:
 		r.Category = c.ID
 	case *CreateAddIn:
-		r.AddIn = event.AddInID(unpackID(a, b))
+		r.AddIn = event.AddInID(state.UnpackID(a, b))
 	case *ChangeAddIn:
 		r.AddIn = c.ID
 	case *RemoveAddIn:
@@ -67,19 +68,19 @@ func remembered(c Command, a, b uint64) (r Result) {
 	case *PurgeMessages:
 		r.Room = c.Room
 	case *CreateGroup:
-		r.Group = event.GroupID(unpackID(a, b))
+		r.Group = event.GroupID(state.UnpackID(a, b))
 	case *ChangeGroup:
 		r.Group = c.ID
 	case *RemoveGroup:
 		r.Group = c.ID
 	case *IssueToken:
-		r.Token = event.TokenID(unpackID(a, b))
+		r.Token = event.TokenID(state.UnpackID(a, b))
 	case *RevokeToken:
 		r.Token = c.Token
 	case *ImportMessages:
 		r.Room = c.Room
 	case *CreateUnit:
-		r.Unit = event.UnitID(unpackID(a, b))
+		r.Unit = event.UnitID(state.UnpackID(a, b))
 	case *ChangeUnit:
 		r.Unit = c.ID
 	case *RemoveUnit:
@@ -88,46 +89,34 @@ func remembered(c Command, a, b uint64) (r Result) {
 	return r
 }
 
-// MaxRemembered is the maximum number of commands remembered to detect duplicates. Above it the oldest is forgotten
-// before 24 hours are over.
-const MaxRemembered = memory.Most
-
-// Remembered returns how many commands are remembered to detect duplicates, and the time of the oldest, 0 if there is
-// none. If it is less than a day old and n is MaxRemembered, commands were forgotten early.
-func (s *State) Remembered() (n int, oldest event.Time) { return s.memory.Len(), s.memory.Oldest() }
-
-// Forget drops the remembered commands and remembers no others, in s and its future clones: for a state that never
-// decides. Only the owner of s may call it.
-func (s *State) Forget() { s.memory.Forget() }
-
 // recall returns the decision of a command that took effect before. It is called before rights are checked.
 //
 // A join counts only for the incarnation of the node that it opened sessions on: elsewhere the client has no session
 // and could not post.
-func (s *State) recall(r *Request) (d Decision, ok bool, err error) {
+func recall(s *state.State, r *Request) (d Decision, ok bool, err error) {
 	if r.ID.IsZero() {
 		return d, false, nil
 	}
-	offset, a, b, ok, err := s.earlier(&r.Origin)
+	offset, a, b, ok, err := rules.Earlier(s, &r.Origin)
 	if !ok {
 		return d, false, err
 	}
 	d.Offset, d.Result = offset, remembered(r.Command, a, b)
 	switch c := r.Command.(type) {
 	case *Join:
-		if a != nodeKey(r.Node) || b != uint64(r.Incarnation) {
+		if a != state.NodeKey(r.Node) || b != uint64(r.Incarnation) {
 			return Decision{}, false, nil
 		}
-		d.Result.Refused = s.refusedOf(r, c)
+		d.Result.Refused = refusedOf(s, r, c)
 	case *SearchMessages:
-		now, err := (&decider{Origin: r.Origin, s: s}).searchMessages(c)
-		if err != nil || r.entitled() != nil || s.stillProven(r) != nil {
+		now, err := roomRules(s, r).SearchMessages(c)
+		if err != nil || r.entitled() != nil || stillProven(s, r) != nil {
 			return Decision{}, false, nil // refused like a new command
 		}
 		d.Result.Refused = now.Result.Refused
 	case *ReadHistory:
-		now, err := (&decider{Origin: r.Origin, s: s}).readHistory(c)
-		if err != nil || r.entitled() != nil || s.stillProven(r) != nil {
+		now, err := roomRules(s, r).ReadHistory(c)
+		if err != nil || r.entitled() != nil || stillProven(s, r) != nil {
 			return Decision{}, false, nil // refused like a new command
 		}
 		if now.Result.Last == 0 { // the category shows no history any more
@@ -137,46 +126,34 @@ func (s *State) recall(r *Request) (d Decision, ok bool, err error) {
 	return d, true, nil
 }
 
-// resultWords returns what is kept of the result of a command, from the first event that it led to.
-func resultWords(e *event.Envelope) (a, b uint64) {
-	switch v := e.Event.(type) {
-	case *event.Joined:
-		return nodeKey(e.Node), uint64(v.Incarnation)
-	case *event.Posted:
-		return v.MessageID, 0
-	case *event.HistoryRead:
-		return v.First, v.Last
-	case *event.RoomCreated:
-		return packID(string(e.Room))
-	case *event.FileUploaded:
-		return packID(string(v.File))
-	case *event.CategoryCreated:
-		return packID(string(v.Category))
-	case *event.AddInCreated:
-		return packID(string(v.AddIn))
-	case *event.GroupCreated:
-		return packID(string(v.Group))
-	case *event.TokenIssued:
-		return packID(string(v.Token))
-	case *event.UnitCreated:
-		return packID(string(v.Unit))
-	case *event.SettingPublished:
-		return v.Setting.Version, 0
-	case *event.NodeStarted:
-		return uint64(v.Incarnation), 0
-	case *event.FeedClaimed:
-		return v.Epoch, 0
-	case *event.ApprovalAsked:
-		return uint64(e.Offset), 0
-	case *event.FeedCut:
-		return uint64(v.First), uint64(v.Last)
-	}
-	return 0, 0
+// Took returns the result of a command if this state knows that it took effect, so that a front need not prepare a retry. c gives
+// only the type of the command.
+func (s *State) Took(o *Origin, c Command) (r Result, ok bool, err error) {
+	_, a, b, ok, err := rules.Earlier(&s.state, o)
+	return remembered(c, a, b), ok, err
 }
 
-// nodeKey returns a node as one word, never 0.
-func nodeKey(n event.NodeID) uint64 {
-	h := fnv.New64a()
-	h.Write([]byte(n))
-	return h.Sum64() | 1
+// refusedOf returns the refused rooms of a repeated batch. The log does not have them, so they are decided again: no
+// room counts as joined without an open session.
+func refusedOf(s *state.State, r *Request, c *Join) (refused []Refusal) {
+	if !c.Batch {
+		return nil
+	}
+	d := roomRules(s, r)
+	for _, id := range c.Rooms {
+		if s.Joined(id, r.By, r.Endpoint, r.Node) {
+			continue
+		}
+		err := d.MayJoin(id)
+		if err == nil {
+			err = refusal.InRoom(id, CodeNotJoined, "%s is no longer in room %s; join again", r.By, id)
+		}
+		refused = append(refused, *AsRefusal(err))
+	}
+	return refused
+}
+
+// roomRules returns the rules of rooms for the caller of a repeated request.
+func roomRules(s *state.State, r *Request) rooms.Decider {
+	return rooms.Decider{Decider: &rules.Decider{State: s, Origin: r.Origin}}
 }

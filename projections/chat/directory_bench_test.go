@@ -164,7 +164,7 @@ func BenchmarkProductLimits(b *testing.B) {
 	l := benchLimits()
 	s, took, bytes, rows := l.load(b)
 	b.Logf("%d rooms, %d accounts, %d groups, %d units, %d access entries, %d invitations: %d rows loaded in %v of processor time, %d MiB",
-		l.rooms, l.users, l.groups, l.units, s.grants.Len(), l.invitations, rows, took.Round(time.Millisecond), bytes>>20)
+		l.rooms, l.users, l.groups, l.units, s.state.Grants.Len(), l.invitations, rows, took.Round(time.Millisecond), bytes>>20)
 	cases := l.cases()
 	b.Run("rights", func(b *testing.B) {
 		b.ReportAllocs()
@@ -217,7 +217,7 @@ func (l *limits) cases() []limitsCase {
 func (l *limits) load(b testing.TB) (s *State, took time.Duration, bytes uint64, rows int) {
 	var a arena
 	func() {
-		for k, v := range l.build(b).rows() {
+		for k, v := range l.build(b).state.Rows() {
 			a.add(k)
 			a.add(v)
 		}

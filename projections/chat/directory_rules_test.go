@@ -8,10 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
-
-	"pgregory.net/rapid"
+	"parley/projections/chat/internal/rules"
 )
 
 // naiveContains is a simple implementation of who contains a user.
@@ -189,21 +190,22 @@ func TestWhoLosesTheRoom(t *testing.T) {
 				}
 			}
 		}
-		p := plan.NewPlan(s.dir)
+		p := plan.NewPlan(s.state.Dir)
 		changePlan(rng, s, p, users)
 		e := p.Effect()
-		byUsers, byRooms := &losing{s: s, p: p, after: map[event.Principal]*User{}}, &losing{s: s, p: p, after: map[event.Principal]*User{}}
-		moved, _ := s.usersIn(e.Moved, 1<<30)
-		concerned, _ := s.roomsThrough(e.Through)
-		byUsers.ofUsers(slices.Concat(e.Changed, moved))
-		byRooms.ofUsers(e.Changed)
-		byRooms.inRooms(concerned)
+		byUsers := &rules.Losing{S: &s.state, P: p, After: map[event.Principal]*User{}}
+		byRooms := &rules.Losing{S: &s.state, P: p, After: map[event.Principal]*User{}}
+		moved, _ := rules.UsersIn(&s.state, e.Moved, 1<<30)
+		concerned, _ := rules.RoomsThrough(&s.state, e.Through)
+		byUsers.OfUsers(slices.Concat(e.Changed, moved))
+		byRooms.OfUsers(e.Changed)
+		byRooms.InRooms(concerned)
 
 		before := map[Session]bool{}
 		for x := range s.Sessions() {
 			before[x] = true
 		}
-		chosen := s.lose(p)
+		chosen := rules.Lose(&s.state, p)
 		changes, removals := p.Events()
 		for _, e := range changes {
 			do("", "admin:root", e)
@@ -218,7 +220,7 @@ func TestWhoLosesTheRoom(t *testing.T) {
 				want = append(want, x)
 			}
 		}
-		for way, got := range map[string][]Session{"by users": byUsers.sessions(), "by rooms": byRooms.sessions(), "as decided": chosen} {
+		for way, got := range map[string][]Session{"by users": byUsers.Sessions(), "by rooms": byRooms.Sessions(), "as decided": chosen} {
 			if !maps.Equal(sessionSet(got), sessionSet(want)) {
 				t.Fatalf("world %d, %s: %v lose their room, the reference says %v; effect %+v", n, way, got, want, e)
 			}

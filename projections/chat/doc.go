@@ -3,11 +3,22 @@
 // State.Fold applies an event. The package uses no clock, random source, disk, network or log, so that every node gets
 // the same result.
 //
-// There is one file for each noun, such as rooms.go, sessions.go or feeds.go. Each file contains that noun's commands
-// and their codecs, the methods of the type decider that decide the commands, the methods of State that fold the
-// events, and the queries of State that other packages use. The table in command.go has one row for each command. The
-// subpackages contain helpers and the tables that make up the state. docs/extend.md shows how to add a command or an
-// event.
+// This package has the table of all commands (commands.go), Decide with the checks that all commands pass, and
+// four-eyes approvals, which decide other commands. Its other names are aliases and forwarding functions for the
+// packages below it. Each of those imports only the ones that follow it here:
+//
+//	internal/rules/accounts  commands about users, groups, sign-ins and administrators
+//	internal/rules/walls     commands about information barriers, and their check of all other commands
+//	internal/rules/rooms     commands about categories, rooms, messages and their retention
+//	internal/rules/pool      commands about nodes, policies, add-ins and archive feeds
+//	internal/rules           what all commands share: origin, decision, checks of texts
+//	internal/coverage        whether a change takes messages out of a legal hold, an archive or a retention
+//	internal/state           the tables, how events change them, and the queries
+//	internal/refusal         refusals and their codes
+//
+// A noun has a file of the same name in each package, such as internal/state/pins.go and internal/rules/rooms/pins.go.
+// The public subpackages contain helpers and further tables of the state. docs/extend.md shows how to add a command or
+// an event.
 //
 // A refusal names the rule that is broken. docs/rules.md lists the rules.
 package chat

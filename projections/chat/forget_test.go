@@ -30,8 +30,8 @@ func TestForget(t *testing.T) {
 		if n, oldest := s.Remembered(); n != 0 || oldest != 0 {
 			t.Errorf("%d commands remembered, the oldest of %d", n, oldest)
 		}
-		if s.Offset() != whole.Offset() || s.lastMessage("r") != 9 {
-			t.Errorf("it is at %d, message %d", s.Offset(), s.lastMessage("r"))
+		if s.Offset() != whole.Offset() || s.state.LastMessage("r") != 9 {
+			t.Errorf("it is at %d, message %d", s.Offset(), s.state.LastMessage("r"))
 		}
 	}
 	forgets := whole.Clone()

@@ -5,6 +5,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/feeds"
+	"parley/projections/chat/internal/rules/accounts"
 	"parley/projections/chat/roles"
 )
 
@@ -18,7 +19,7 @@ func TestNewValuesWaitForTheFormat(t *testing.T) {
 	}
 	commands := []Command{
 		&ChangeAdmin{Admin: "admin:olga", Roles: officer},
-		&IssueToken{Admin: "admin:otto", Roles: officer, SHA256: make([]byte, tokenHashBytes)},
+		&IssueToken{Admin: "admin:otto", Roles: officer, SHA256: make([]byte, accounts.TokenHashBytes)},
 		&SetFeed{Feed: "siem", Info: event.FeedInfo{Adapter: feeds.SyslogAdapter}},
 		&SetDirectory{Directory: "corp", Secret: event.Secret{Sealed: []byte{1}},
 			Info: event.DirectoryInfo{URL: "ldaps://dc1 ldaps://dc2", BindDN: "CN=reader", Base: "DC=test"}},

@@ -5,6 +5,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/internal/coverage"
+	"parley/projections/chat/internal/state"
 )
 
 // Rules about the age of a browser's sign-in.
@@ -12,24 +14,6 @@ const (
 	RuleConsoleSession = "I7" // the console accepts a sign-in for ConsoleSession
 	RuleFreshSignIn    = "I8" // erasing and changing credentials need a sign-in within FreshSignIn
 )
-
-// How long after a sign-in these rules are met.
-const (
-	ConsoleSession = 12 * time.Hour
-	FreshSignIn    = 5 * time.Minute
-)
-
-// SchemeFresh marks a single sign-on for which the service has just authenticated the user. Others may come from a
-// session that the user has long had with the service.
-const SchemeFresh = "fresh"
-
-// InBrowser reports whether the sign-in is a cookie of the web client and the console.
-func (x *SignedIn) InBrowser() bool { return x.Door == event.DoorPage || x.Door == event.DoorProvider }
-
-// Fresh reports whether the user has shown credentials within FreshSignIn.
-func (x *SignedIn) Fresh(now event.Time) bool {
-	return time.Duration(now-x.Since) <= FreshSignIn && (x.Door == event.DoorPage || x.Scheme == SchemeFresh)
-}
 
 // RefuseStale returns the refusal of something that needs a fresh sign-in. what is a noun, such as "erasing".
 func RefuseStale(user event.Principal, what string) error {
@@ -39,7 +23,7 @@ func RefuseStale(user event.Principal, what string) error {
 
 // checkFreshness refuses a decision that needs a fresh sign-in, if the caller's is stale. It goes by the events, so an
 // approval counts as the change that it carries out.
-func (s *State) checkFreshness(r *Request, out *Decision) error {
+func checkFreshness(s *state.State, r *Request, out *Decision) error {
 	if !r.Stale {
 		return nil
 	}
@@ -47,7 +31,7 @@ func (s *State) checkFreshness(r *Request, out *Decision) error {
 		return RefuseStale(r.By, "erasing")
 	}
 	for i := range out.Events {
-		if what := s.needsFreshSignIn(&out.Events[i]); what != "" {
+		if what := needsFreshSignIn(s, &out.Events[i]); what != "" {
 			return RefuseStale(r.By, what)
 		}
 	}
@@ -58,17 +42,17 @@ func (s *State) checkFreshness(r *Request, out *Decision) error {
 }
 
 // needsFreshSignIn names what an event does that needs a fresh sign-in, or returns "".
-func (s *State) needsFreshSignIn(e *event.Draft) string {
+func needsFreshSignIn(s *state.State, e *event.Draft) string {
 	switch v := e.Event.(type) {
 	case *event.MessagesRemoved, *event.MessagesPurged, *event.RoomRemoved:
 		return "erasing"
 	case *event.CategoryChanged:
-		if s.erasesSooner(v.Category, v.Info.RetentionDays) {
+		if erasesSooner(s, v.Category, v.Info.RetentionDays) {
 			return "a shorter retention"
 		}
 	case *event.RoomChanged:
-		room, to := s.rooms.Get(e.Room), s.categories.Get(v.Info.Category)
-		if room != nil && to != nil && s.erasesSooner(room.Info.Category, to.Info.RetentionDays) {
+		room, to := s.RoomTable.Get(e.Room), s.CategoryTable.Get(v.Info.Category)
+		if room != nil && to != nil && erasesSooner(s, room.Info.Category, to.Info.RetentionDays) {
 			return "a shorter retention"
 		}
 	case *event.FeedPaused:
@@ -78,7 +62,7 @@ func (s *State) needsFreshSignIn(e *event.Draft) string {
 	case *event.WallRemoved:
 		return "removing an information barrier"
 	case *event.WallSet:
-		if old := s.walls.Get(v.Wall); old != nil && lacks(old.Info.Exempt, v.Info.Exempt) {
+		if old := s.WallTable.Get(v.Wall); old != nil && coverage.Lacks(old.Info.Exempt, v.Info.Exempt) {
 			return "exempting a room from an information barrier"
 		}
 	case *event.FactorsReset:
@@ -97,11 +81,11 @@ func (s *State) needsFreshSignIn(e *event.Draft) string {
 	case *event.AdminChanged:
 		return "a change of roles"
 	case *event.DirectorySet:
-		if old := s.sources.Get(v.Directory); old == nil || !old.Info.ReadsAs(&v.Info) {
+		if old := s.SourceTable.Get(v.Directory); old == nil || !old.Info.ReadsAs(&v.Info) {
 			return "a change of a directory"
 		}
 	default:
-		if user := s.changesSignInOf(v); user != "" && s.reg.Admin(user) != 0 {
+		if user := changesSignInOf(s, v); user != "" && s.Reg.Admin(user) != 0 {
 			return "changing how an account with a role signs in"
 		}
 	}
@@ -109,7 +93,7 @@ func (s *State) needsFreshSignIn(e *event.Draft) string {
 }
 
 // changesSignInOf returns the account to which an event may let somebody else sign in, or "".
-func (s *State) changesSignInOf(e event.Event) event.Principal {
+func changesSignInOf(s *state.State, e event.Event) event.Principal {
 	switch v := e.(type) {
 	case *event.PasswordLinkIssued:
 		return v.User
@@ -118,7 +102,7 @@ func (s *State) changesSignInOf(e event.Event) event.Principal {
 	case *event.UserRenamed:
 		return v.User
 	case *event.UserChanged:
-		if !directory.NoSecret(&v.Secret) || v.Info.ID != "" && v.Info.ID != s.people.ID(v.User) {
+		if !directory.NoSecret(&v.Secret) || v.Info.ID != "" && v.Info.ID != s.PeopleTable.ID(v.User) {
 			return v.User
 		}
 	}
@@ -126,7 +110,7 @@ func (s *State) changesSignInOf(e event.Event) event.Principal {
 }
 
 // erasesSooner reports whether a retention is shorter than that of a category. 0 days means for ever.
-func (s *State) erasesSooner(id event.CategoryID, days uint64) bool {
-	before := s.categories.Get(id)
+func erasesSooner(s *state.State, id event.CategoryID, days uint64) bool {
+	before := s.CategoryTable.Get(id)
 	return before != nil && days != 0 && (before.Info.RetentionDays == 0 || days < before.Info.RetentionDays)
 }

@@ -26,7 +26,7 @@ func TestWhatAStaleSignInCannotDo(t *testing.T) {
 		"approvals on":                {&event.ApprovalsSet{On: true}, false},
 	} {
 		stale := &Request{Origin: Origin{By: admin, Stale: true}}
-		err := o.s.checkFreshness(stale, &Decision{Events: []event.Draft{{Event: c.event}}})
+		err := checkFreshness(&o.s.state, stale, &Decision{Events: []event.Draft{{Event: c.event}}})
 		if (err != nil) != c.refused {
 			t.Errorf("%s: got %v, want refused = %t", name, err, c.refused)
 		}

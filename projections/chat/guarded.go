@@ -1,30 +1,23 @@
 package chat
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/coverage"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/roles"
-)
-
-// Which changes need a second administrator: those that erase (guarded), that let somebody act as another privileged
-// user (vouching.go), and that lower coverage (coverage.go). It does not matter which command leads to them.
-
-// Rules of approvals.
-const (
-	RuleSecond  = "A2" // the change needs a reason and a second administrator
-	RuleAnother = "A3" // who approves is another person than who asks
-	RuleTwo     = "A4" // the pool needs two administrators
 )
 
 // withSecond refuses a decision that needs a second administrator. Where approvals are off, it warns administrators
 // of less coverage. What the pool does by itself needs no approval.
-func (d *decider) withSecond(out Decision) (Decision, error) {
-	approvals := d.s.approvalRule.Len() > 0
+func (d decider) withSecond(out Decision) (Decision, error) {
+	approvals := d.State.ApprovalRuleTable.Len() > 0
 	if d.IsPool() || !approvals && !d.Trusted {
 		return out, nil
 	}
@@ -50,7 +43,7 @@ func (d *decider) withSecond(out Decision) (Decision, error) {
 	for _, loss := range out.Losses {
 		out.Needs = append(out.Needs, loss.What)
 	}
-	if len(out.Needs) > 0 && !d.env.Trial {
+	if len(out.Needs) > 0 && !d.Env.Trial {
 		return Decision{}, refuseAlone(d.By, out.Needs[0])
 	}
 	return out, nil
@@ -62,24 +55,21 @@ func refuseAlone(by event.Principal, what string) *Refusal {
 	return Refuse(CodeForbidden, text, what).Breaks(RuleSecond, by)
 }
 
-// seesHolds reports whether the caller may learn the names of legal holds and feeds.
-func (o *Origin) seesHolds() bool { return o.Trusted && !o.lacksRight(roles.HoldRead) }
-
 // guarded says in words what an event does that needs a second administrator, apart from lowering coverage.
-func (d *decider) guarded(e *event.Draft) string {
+func (d decider) guarded(e *event.Draft) string {
 	if _, what := d.vouches(e.Event); what != "" {
 		return what
 	}
-	room := d.s.rooms.Get(e.Room)
+	room := d.State.RoomTable.Get(e.Room)
 	switch v := e.Event.(type) {
 	case *event.MessagesRemoved:
 		switch {
 		case v.Until != 0:
 			return cleared(room, v.Until)
 		case v.Replaced:
-			return fmt.Sprintf("erase %s of room %q (%s), and put a text in their place", many(uint64(len(v.Messages)), "message"), room.Info.Name, firstIDs(v.Messages))
+			return fmt.Sprintf("erase %s of room %q (%s), and put a text in their place", refusal.Many(uint64(len(v.Messages)), "message"), room.Info.Name, firstIDs(v.Messages))
 		}
-		return fmt.Sprintf("erase %s of room %q (%s)", many(uint64(len(v.Messages)), "message"), room.Info.Name, firstIDs(v.Messages))
+		return fmt.Sprintf("erase %s of room %q (%s)", refusal.Many(uint64(len(v.Messages)), "message"), room.Info.Name, firstIDs(v.Messages))
 	case *event.MessagesPurged:
 		if v.Days == 0 { // otherwise they have expired, and the pool would purge them by itself
 			return cleared(room, v.Until)
@@ -89,27 +79,27 @@ func (d *decider) guarded(e *event.Draft) string {
 	case *event.RoomRemoved:
 		return fmt.Sprintf("remove room %q, and erase all messages and files that it has then", v.Name)
 	case *event.CategoryChanged:
-		if was := d.s.categories.Get(v.Category).Info.RetentionDays; sooner(v.Info.RetentionDays, was) {
-			return fmt.Sprintf("let category %q keep messages %s instead of %s, and erase older ones", v.Info.Name, keptFor(v.Info.RetentionDays), keptFor(was))
+		if was := d.State.CategoryTable.Get(v.Category).Info.RetentionDays; coverage.Sooner(v.Info.RetentionDays, was) {
+			return fmt.Sprintf("let category %q keep messages %s instead of %s, and erase older ones", v.Info.Name, coverage.KeptFor(v.Info.RetentionDays), coverage.KeptFor(was))
 		}
 	case *event.FeedReleased:
-		return fmt.Sprintf("give up %s that the archive of feed %q has refused", many(v.Mails, "mail"), v.Feed)
+		return fmt.Sprintf("give up %s that the archive of feed %q has refused", refusal.Many(v.Mails, "mail"), v.Feed)
 	case *event.FeedPaused: // an archive only waits, but a SIEM must hear of an attack while it goes on
-		if f, _ := d.s.Feed(v.Feed); !f.IsArchive() && !f.Paused {
+		if f, _ := d.State.Feed(v.Feed); !f.IsArchive() && !f.Paused {
 			return fmt.Sprintf("pause feed %q, so that the SIEM gets no security events until it is resumed", v.Feed)
 		}
 	case *event.WallRemoved:
 		return fmt.Sprintf("remove wall %q", v.Name)
 	case *event.WallSet:
-		if old := d.s.walls.Get(v.Wall); old != nil {
+		if old := d.State.WallTable.Get(v.Wall); old != nil {
 			var opened []string
-			for _, id := range without(v.Info.Exempt, old.Info.Exempt) {
-				opened = append(opened, strconv.Quote(d.s.rooms.Get(id).Info.Name))
+			for _, id := range state.Without(v.Info.Exempt, old.Info.Exempt) {
+				opened = append(opened, strconv.Quote(d.State.RoomTable.Get(id).Info.Name))
 			}
-			return because(fmt.Sprintf("exempt rooms from wall %q, so that both sides can read them", v.Info.Name), opened)
+			return coverage.Because(fmt.Sprintf("exempt rooms from wall %q, so that both sides can read them", v.Info.Name), opened)
 		}
 	case *event.DirectorySet:
-		if old := d.s.sources.Get(v.Directory); old == nil || !old.Info.ReadsAs(&v.Info) {
+		if old := d.State.SourceTable.Get(v.Directory); old == nil || !old.Info.ReadsAs(&v.Info) {
 			return fmt.Sprintf("let directory %q at %s decide who signs in as whom, administrators too", v.Directory, v.Info.URL)
 		}
 	case *event.FactorsReset: // a token needs no second factor, so its thief could otherwise take the account over
@@ -128,49 +118,8 @@ func (d *decider) guarded(e *event.Draft) string {
 	return ""
 }
 
-// valueOf returns an option of a feed, "" if it has none.
-func valueOf(feed *event.FeedInfo, option string) string {
-	for _, o := range feed.Options {
-		if o.Name == option {
-			return o.Value
-		}
-	}
-	return ""
-}
-
-// fewerPlaces reports whether a choice of rooms and categories lacks something of an earlier one. An empty choice has all.
-func fewerPlaces(wasRooms []event.RoomID, wasCategories []event.CategoryID, rooms []event.RoomID, categories []event.CategoryID) bool {
-	return len(rooms)+len(categories) > 0 && (len(wasRooms)+len(wasCategories) == 0 || lacks(rooms, wasRooms) || lacks(categories, wasCategories))
-}
-
-// lacks reports whether a sorted list lacks one of some values.
-func lacks[T cmp.Ordered](list, wanted []T) bool {
-	return slices.ContainsFunc(wanted, func(v T) bool { _, has := slices.BinarySearch(list, v); return !has })
-}
-
-// sooner reports whether an end is before another one. 0 is never.
-func sooner[T ~uint64 | ~int64](a, b T) bool { return a != 0 && (b == 0 || a < b) }
-
-func keptFor(days uint64) string {
-	if days == 0 {
-		return "for ever"
-	}
-	return "for " + many(days, "day")
-}
-
 func cleared(r *Room, until event.Time) string {
-	return fmt.Sprintf("erase all messages of room %q up to %s", r.Info.Name, toSecond(until))
-}
-
-func because(what string, ways []string) string {
-	if len(ways) == 0 {
-		return ""
-	}
-	const most = 20
-	if len(ways) > most {
-		ways = append(ways[:most:most], fmt.Sprintf("and %d more", len(ways)-most))
-	}
-	return what + ": " + strings.Join(ways, ", ")
+	return fmt.Sprintf("erase all messages of room %q up to %s", r.Info.Name, refusal.ToSecond(until))
 }
 
 func firstIDs(list []event.MessageRef) string {
@@ -187,7 +136,7 @@ func firstIDs(list []event.MessageRef) string {
 
 // leavesTwo refuses to take the role or the account from one of the last two administrators: nobody could approve anything then.
 // Access can always be ended in other ways.
-func (d *decider) leavesTwo(events []event.Draft) error {
+func (d decider) leavesTwo(events []event.Draft) error {
 	var going []event.Principal
 	for i := range events {
 		switch v := events[i].Event.(type) {
@@ -202,8 +151,8 @@ func (d *decider) leavesTwo(events []event.Draft) error {
 	if len(going) == 0 {
 		return nil
 	}
-	rule, _ := d.s.ApprovalRule()
-	all := d.s.Administrators(rule.Configured, d.env.At)
+	rule, _ := d.State.ApprovalRule()
+	all := d.State.Administrators(rule.Configured, d.Env.At)
 	if left := slices.DeleteFunc(slices.Clone(all), func(p event.Principal) bool { return slices.Contains(going, p) }); len(left) < min(2, len(all)) {
 		return Refuse(CodeConflict, "nothing was changed: approvals need two administrators, and %s would be left; make another one first, or turn approvals off", onlyThese(left)).Breaks(RuleTwo, going[0])
 	}
@@ -216,4 +165,31 @@ func onlyThese(list []event.Principal) string {
 		return "none"
 	}
 	return "only " + string(list[0])
+}
+
+// JudgeImport compares the states before and after all commands of an import, each of which may look harmless. It
+// refuses a loss where approvals are on, and otherwise returns the warnings.
+func JudgeImport(by *Origin, before, after *State, now event.Time) (warnings []string, err error) {
+	losses := CompareCoverage(before, after, now, rules.SeesHolds(by))
+	if _, approvals := before.ApprovalRule(); approvals && len(losses) > 0 && !by.IsPool() {
+		return nil, refuseAlone(by.By, losses[0].What)
+	}
+	return CoverageWarnings(CertainLosses(losses)), nil
+}
+
+// coverageLosses returns the losses that the events of a decision lead to. Most decisions cannot have any, and cost
+// only a look at their kinds of events.
+func (d decider) coverageLosses(events []event.Draft) ([]CoverageLoss, error) {
+	var scope coverage.CoverageScope
+	for i := range events {
+		scope.Add(d.State, &events[i])
+	}
+	if scope.IsEmpty() || scope.OnlyPeople() && !coverage.CoverageDependsOnPeople(d.State) {
+		return nil, nil
+	}
+	after := d.State.Clone()
+	if err := after.FoldDrafts(events, d.Env.At); err != nil {
+		return nil, err
+	}
+	return coverage.NewComparison(d.State, after, d.Env.At, rules.SeesHolds(&d.Origin)).Losses(&scope), nil
 }

@@ -12,7 +12,7 @@ import (
 
 // heldWorld is a pool with the facts of each message, and a simple implementation of holds.
 type heldWorld struct {
-	*pool
+	*testPool
 	t     *testing.T
 	rng   *rand.Rand
 	rooms []event.RoomID
@@ -100,7 +100,8 @@ func (w *heldWorld) look(room event.RoomID, until event.Time) (l Look, held int)
 func TestHoldsKeep(t *testing.T) {
 	refused, removed, purged, cleared := 0, 0, 0, 0
 	for seed := range uint64(40) {
-		w := &heldWorld{pool: newPool(t), t: t, rng: rand.New(rand.NewPCG(seed, 1)), holds: map[string]event.HoldInfo{}, seen: map[string]event.Offset{}}
+		w := &heldWorld{testPool: newPool(t), t: t, rng: rand.New(rand.NewPCG(seed, 1)),
+			holds: map[string]event.HoldInfo{}, seen: map[string]event.Offset{}}
 		w.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain})
 		for _, n := range []string{"alice", "bob", "carol"} {
 			w.users = append(w.users, user(n))

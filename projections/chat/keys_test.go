@@ -44,8 +44,8 @@ func rotation(t *testing.T, from, to signingKey, revoked event.Offset, by ...not
 func TestRotateSigningKey(t *testing.T) {
 	a, b, c, other := newKey(t, "pool", 1), newKey(t, "pool", 2), newKey(t, "pool", 3), newKey(t, "another", 4)
 	s := NewState()
-	s.head.offset = 10
-	k := &s.keys
+	s.state.Head.Offset = 10
+	k := &s.state.Keys
 	try := func(e event.SigningKeyRotated) (event.Event, error) {
 		r := Request{Origin: Origin{By: "admin:x", Trusted: true}, Command: &RotateSigningKey{Rotation: e}}
 		d, err := Decide(s, r, Env{At: 1})

@@ -20,7 +20,7 @@ func TestTheLastAdministratorStays(t *testing.T) {
 	for name, removal := range removals {
 		t.Run(name, func(t *testing.T) {
 			p, _ := demoPool(t, "ann", "ben")
-			s := scene{pool: p, t: t}
+			s := scene{testPool: p, t: t}
 			s.must(admin, &ChangeAdmin{Admin: ann.By, Roles: administrator})
 			s.refused(ann, removal(s.s), CodeConflict, RuleLastAdministrator, "")
 
@@ -34,7 +34,7 @@ func TestTheLastAdministratorStays(t *testing.T) {
 // Both have been admitted before either change is made.
 func TestTwoAdministratorsCannotRemoveEachOther(t *testing.T) {
 	p, _ := demoPool(t, "ann", "ben")
-	s := scene{pool: p, t: t}
+	s := scene{testPool: p, t: t}
 	ann, ben := officer("ann"), officer("ben")
 	s.must(admin, &ChangeAdmin{Admin: ann.By, Roles: administrator})
 	s.must(admin, &ChangeAdmin{Admin: ben.By, Roles: administrator})
@@ -44,7 +44,7 @@ func TestTwoAdministratorsCannotRemoveEachOther(t *testing.T) {
 
 func TestWithoutARoleAnAdministratorMayDoNothing(t *testing.T) {
 	p, _ := demoPool(t, "ann")
-	s := scene{pool: p, t: t}
+	s := scene{testPool: p, t: t}
 	nobody := Origin{By: "admin:x", Node: "n1"}.AsAdministrator(0)
 	s.refused(nobody, &RemoveUser{User: user("ann")}, CodeForbidden, RuleRole, "")
 }

@@ -9,6 +9,7 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/internal/text/roomxml"
 	"parley/log/event"
+	"parley/projections/chat/internal/rules"
 )
 
 // markPool returns a pool with alice, and a room with ten messages.
@@ -91,7 +92,7 @@ func TestMarksInBothFormats(t *testing.T) {
 				}
 			}
 		}
-		if s.checkRows(); s.s.marks.Len()+s.s.settings.Len() != 0 {
+		if s.checkRows(); s.s.state.MarkTable.Len()+s.s.state.SettingTable.Len() != 0 {
 			t.Error("an empty mark is kept")
 		}
 	}
@@ -112,23 +113,23 @@ func TestMarksOfVersion02(t *testing.T) {
 	s.must(admin, &RemoveRoom{ID: gone})
 
 	old := s.loaded() // as version 0.2 has it
-	old.marks = NewState().marks
+	old.state.MarkTable = NewState().state.MarkTable
 	for _, p := range slices.Collect(old.Settings(alice)) {
-		old.settings.Set(&PublishedSetting{Setting: p.Setting, User: p.User, PublishedAt: p.PublishedAt})
+		old.state.SettingTable.Set(&PublishedSetting{Setting: p.Setting, User: p.User, PublishedAt: p.PublishedAt})
 	}
-	if old.settings.Len() != 4 || old.Hash() != s.s.Hash() {
-		t.Errorf("%d settings, or the hash is not that of version 0.2", old.settings.Len())
+	if old.state.SettingTable.Len() != 4 || old.Hash() != s.s.Hash() {
+		t.Errorf("%d settings, or the hash is not that of version 0.2", old.state.SettingTable.Len())
 	}
 
 	s.raise()
 	s.wantMark(room, "true true 8 [3]")
 	s.wantMark(gone, "false false 0 []")
 	s.must(as("alice"), &ChangeMark{Room: room, Change: MarkRead, Read: 9})
-	if p, _ := s.s.Setting(alice, roomxml.Read, 7); count(s.s.Settings(alice)) != 2 || p.Version != 3 || !p.Outdated {
+	if p, _ := s.s.Setting(alice, roomxml.Read, 7); rules.Count(s.s.Settings(alice)) != 2 || p.Version != 3 || !p.Outdated {
 		t.Errorf("only the settings of the SIP client should be left: %+v", slices.Collect(s.s.Settings(alice)))
 	}
 	s.must(admin, &RemoveRoom{ID: room})
-	if s.checkRows(); s.loaded().marks.Len()+s.s.settings.Len() != 0 {
+	if s.checkRows(); s.loaded().state.MarkTable.Len()+s.s.state.SettingTable.Len() != 0 {
 		t.Error("marks or settings outlive their room")
 	}
 }
@@ -137,7 +138,7 @@ func TestMarksGoWithTheirUser(t *testing.T) {
 	s, room := markPool(t, false)
 	s.publish(roomxml.Follow, 7, listOf("url", RoomURI(testDomain, room)))
 	s.must(admin, &RemoveUser{User: user("alice")})
-	if s.checkRows(); s.loaded().marks.Len()+s.s.settings.Len() != 0 {
+	if s.checkRows(); s.loaded().state.MarkTable.Len()+s.s.state.SettingTable.Len() != 0 {
 		t.Error("marks or settings outlive their user")
 	}
 }
@@ -167,7 +168,7 @@ func TestUnreadableSettings(t *testing.T) {
 		s.must(as("alice"), then)
 		s.must(as("alice"), s.s.MarkCommand(user("alice"), &ChangeMark{Room: room, Change: MarkRead, Read: 2}))
 		s.wantMark(room, "false true 2 []")
-		if n := count(s.loaded().Unreadable()); n != len(all) || count(s.s.SignIns(user("alice"))) != 1 {
+		if n := rules.Count(s.loaded().Unreadable()); n != len(all) || rules.Count(s.s.SignIns(user("alice"))) != 1 {
 			t.Errorf("%d of %d are kept", n, len(all))
 		}
 	}
@@ -254,5 +255,5 @@ func BenchmarkMarks(b *testing.B) {
 	for b.Loop() {
 		fold(b, s.Clone(), event.Meta{Room: benchRoom(7)}, &event.RoomRemoved{})
 	}
-	b.ReportMetric(float64(heap)/float64(s.marks.Len()), "B/mark")
+	b.ReportMetric(float64(heap)/float64(s.state.MarkTable.Len()), "B/mark")
 }

@@ -1,382 +1,116 @@
 package chat
 
 import (
-	"slices"
-	"strings"
-	"unicode/utf8"
-
+	"parley/internal/text/spans"
 	"parley/log/event"
-	"parley/log/wire"
-	"parley/projections/chat/policy"
+	"parley/projections/chat/internal/rules/rooms"
+	"parley/projections/chat/internal/state"
 )
+
+// CorrectWithin is how long after its first version a message can be corrected or withdrawn.
+const CorrectWithin = rooms.CorrectWithin
+
+// Version is the newest version of a message, as the caller's node read it in its history. The state does not have it. An empty
+// MessageRef means that there is no such message.
+type Version = rooms.Version
+
+// MaxFilesRemoved is the maximum number of files in one RemoveFiles.
+const MaxFilesRemoved = rooms.MaxFilesRemoved
+
+// MaxExtension is the maximum length of a file's extension.
+const MaxExtension = rooms.MaxExtension
+
+// FileExtension returns the extension of a file's name as the log has it: in lower case, without the dot. It is empty if
+// the name has none, or one that is longer than usual or has other characters than ASCII letters and digits.
+func FileExtension(name string) string { return rooms.FileExtension(name) }
+
+// MayUpload refuses a file that a user wants to upload to a room.
+func (s *State) MayUpload(room event.RoomID, user event.Principal, size uint64) error {
+	return rooms.MayUpload(&s.state, room, user, size)
+}
+
+// FileBytes returns how much the files of all rooms have together.
+func (s *State) FileBytes() uint64 { return s.state.FileBytes() }
+
+// Uploaded returns the file that an earlier UploadFile with this id has recorded.
+func (s *State) Uploaded(id event.CommandID) (event.FileID, bool) { return s.state.Uploaded(id) }
+
+// MayDownload refuses a user who may not get the files of a room.
+func (s *State) MayDownload(room event.RoomID, user event.Principal) error {
+	return rooms.MayDownload(&s.state, room, user)
+}
+
+// FileURI returns the address of an uploaded file in messages. Its last part is what Microsoft's file service calls the
+// unique name.
+func FileURI(domain string, room event.RoomID, file event.FileID, extension string) string {
+	return rooms.FileURI(domain, room, file, extension)
+}
+
+// ParseFileURI returns the file that a link in a message refers to. Clients also write only the last part.
+func ParseFileURI(uri string) (event.FileID, bool) { return rooms.ParseFileURI(uri) }
+
+// IDFloor returns the id above which all new messages are numbered. It is 0 in a pool that was never restored or
+// recovered, and grows with each restore or recovery.
+func (s *State) IDFloor() uint64 { return s.state.IDFloor() }
+
+// RuleImport is the rule that a message is imported once.
+const RuleImport = rooms.RuleImport
+
+// ImportedMessage is a message of an export file.
+type ImportedMessage = rooms.ImportedMessage
+
+// Mentions reports whether the spans of a message in a room mention a user, by name or as one of a group.
+func (s *State) Mentions(all []spans.Span, room event.RoomID, user event.Principal) bool {
+	return s.state.Mentions(all, room, user)
+}
+
+// Reaches reports whether the mention of a group, or of spans.Here, is for a user. It is only for the people of the room, so that nobody
+// can call a whole company into one.
+func (s *State) Reaches(group event.Principal, room event.RoomID, user event.Principal) bool {
+	return s.state.Reaches(group, room, user)
+}
 
 // Limits of messages and searches. Those that a configuration sets are in policy.DefaultConfiguration.
 const (
-	MaxHistory        = 500   // messages in one answer
-	MaxRTFBytes       = 64000 // UTF-8 bytes of the RTF form of a message
-	MaxLinks          = 100   // of one message
-	MaxQueryBytes     = 1024
-	MaxAuthors        = 100  // in one query
-	MaxImportMessages = 2000 // in one command
+	MaxHistory        = rooms.MaxHistory  // messages in one answer
+	MaxRTFBytes       = rooms.MaxRTFBytes // UTF-8 bytes of the RTF form of a message
+	MaxLinks          = rooms.MaxLinks    // of one message
+	MaxQueryBytes     = rooms.MaxQueryBytes
+	MaxAuthors        = rooms.MaxAuthors        // in one query
+	MaxImportMessages = rooms.MaxImportMessages // in one command
 )
-
-// fileLink marks a link to a file in the text of a message.
-const fileLink = "ma-filelink:"
-
-// Post sends a message to a room. Line ends are LF. A story has a title and its own size limit. Links are the links in Text,
-// as the wire codec found them: a file link needs a category that allows files.
-type Post struct {
-	Room event.RoomID
-	Text string
-	RTF  string
-	event.Traits
-	Alert bool
-	Story bool
-	Title string
-	Links []event.Link
-}
-
-func (m *Post) Code(c *wire.Coder) {
-	wire.Str(c, 1, &m.Room)
-	wire.Str(c, 2, &m.Text)
-	wire.Str(c, 3, &m.RTF)
-	c.Bool(4, &m.Alert)
-	c.Bool(5, &m.Story)
-	wire.Str(c, 6, &m.Title)
-	wire.Subs(c, 7, &m.Links, (*event.Link).Code)
-	m.CodeTraits(c)
-}
-
-// ReadHistory asks for messages of a room. Without UpTo it asks for the last ones: Last of them, or the configured number
-// if Last is 0. With UpTo it asks for the ids From to UpTo, at most Last of them. To read by time, the caller finds the ids
-// in the history first. Result.First and Result.Last are the ids to show.
-type ReadHistory struct {
-	Room event.RoomID `wire:"1"`
-	Last uint64       `wire:"2"`
-	From uint64       `wire:"3"`
-	UpTo uint64       `wire:"4"`
-
-	// Counted says that the caller has limited the number of messages from From to UpTo, so that the range is not shortened,
-	// however many ids it has. Since format 0.3.
-	Counted bool `wire:"5"`
-}
-
-// ReadMessages asks for at most MaxHistory messages of a room that need not follow each other, such as pinned ones. Each run of ids
-// is a read. Result.Last is the highest id to show.
-type ReadMessages struct {
-	Room event.RoomID `wire:"1"`
-	IDs  []uint64     `wire:"2"`
-}
-
-// SearchMessages records that By searched rooms and was shown Found messages. By must have the right to read every room: the
-// caller checks State.Rights and State.ShowsHistory before it searches. Nothing is shown of the rooms in Result.Refused.
-type SearchMessages struct {
-	Rooms []event.RoomID `wire:"1"`
-	Query event.Query    `wire:"2"`
-	Limit uint64         `wire:"3"`
-	Found uint64         `wire:"4"`
-
-	Shown      []event.Hit `wire:"5"` // in Rooms; since format 0.3
-	Everywhere bool        `wire:"6"` // as in the event; Rooms may be empty then
-}
-
-// post decides a message (rules R6 and R14).
-func (d *decider) post(c *Post) (Decision, error) { return d.postAs(c, event.Replaced{}) }
-
-// postAs decides a message that may replace another one.
-func (d *decider) postAs(c *Post, replaces event.Replaced) (Decision, error) {
-	r, rights, err := d.admit("post", c.Room)
-	if err != nil {
-		return Decision{}, err
-	}
-	if !d.s.Joined(c.Room, d.By, d.Endpoint, d.Node) {
-		return Decision{}, inRoom(c.Room, CodeNotJoined, "cannot post: %s is not in room %s; join it first", d.By, c.Room)
-	}
-	cat := d.s.categories.Get(r.Info.Category)
-	if !rights.Post && (!d.Trusted || r.stands().frozen().any()) {
-		return Decision{}, d.silent("post", r)
-	}
-	if !replaces.Withdrawn {
-		if err := checkPost(c, d.s.Limits(), cat.Info.FileUpload || d.Trusted); err != nil {
-			return Decision{}, err
-		}
-	}
-	if d.unarchived(r, cat) {
-		return Decision{}, inRoom(c.Room, CodeNotArchived, "cannot post to room %s while its archive is behind; try again later", c.Room)
-	}
-	id := max(d.s.lastMessage(c.Room), d.s.IDFloor()) + 1
-	if c.ReplyTo >= id || replaces.Any() && c.ReplyTo >= replaces.Original() {
-		return Decision{}, inRoom(c.Room, CodeInvalid, "cannot answer message %d: it is not an earlier message of the room", c.ReplyTo)
-	}
-	if f := checkTraits(&c.Traits, id); f != nil {
-		f.Room = c.Room
-		return Decision{}, f
-	}
-	return d.one(c.Room, &event.Posted{Endpoint: d.Endpoint, MessageID: id, Alert: c.Alert, Text: c.Text, RTF: c.RTF, Traits: c.Traits,
-		Story: c.Story, Title: c.Title, Links: c.Links, Unlogged: !cat.Info.ChatHistory, Replaces: replaces}, Result{Room: c.Room, MessageID: id})
-}
-
-// unarchived reports whether nothing may be said in a room, because its archive is behind.
-func (d *decider) unarchived(r *Room, cat *category) bool {
-	return cat.Info.ArchiveLag != 0 && d.s.feeds.Behind(r.ID, cat.ID, &cat.Info, d.s.head.awaited, d.env.At) != ""
-}
-
-// hasFile reports whether a file is among the links of a message. Such a message needs no text.
-func hasFile(links []event.Link) bool {
-	return slices.ContainsFunc(links, func(l event.Link) bool { return l.Kind == event.LinkFile })
-}
-
-// silent refuses a caller who may read a room, but not post (R6).
-func (d *decider) silent(what string, r *Room) *Refusal {
-	if r.stands().frozen().any() {
-		return d.frozen(what, r)
-	}
-	if r.Info.Direct != 0 {
-		return inRoom(r.ID, CodeForbidden, "cannot %s: the category no longer allows direct conversations", what).Breaks(RuleDirect, d.By)
-	}
-	if r.Info.Type == event.RoomAuditorium {
-		return inRoom(r.ID, CodeForbidden, "cannot %s: only presenters may post in room %s, and %s is not one; a manager of the room can add presenters", what, r.ID, d.By).Breaks("R6", d.By)
-	}
-	return inRoom(r.ID, CodeForbidden, "cannot %s: only members may post in room %s, and %s is not one; a manager of the room can add members", what, r.ID, d.By).Breaks("R6", d.By)
-}
-
-// checkPost refuses an invalid message. files says whether the room allows files.
-func checkPost(c *Post, limits event.ConfigurationInfo, files bool) error {
-	refuse := func(code Code, format string, args ...any) error {
-		return inRoom(c.Room, code, "cannot post to room "+string(c.Room)+": "+format, args...)
-	}
-	most := limits.MessageSizeLimit
-	if c.Story {
-		most = limits.StorySizeLimit
-		if c.Title == "" {
-			return refuse(CodeInvalid, "a story needs a title")
-		}
-		if err := checkText("the title of the story", c.Title, MaxNameCharacters); err != nil {
-			return err
-		}
-	} else if c.Title != "" {
-		return refuse(CodeInvalid, "only a story can have a title")
-	}
-	switch {
-	case c.Text == "" && !hasFile(c.Links):
-		return refuse(CodeInvalid, "the message has no text")
-	case uint64(len(c.Text)) > most:
-		return refuse(CodeTooLarge, "the text has %d bytes; the maximum is %d", len(c.Text), most)
-	case len(c.RTF) > MaxRTFBytes:
-		return refuse(CodeTooLarge, "the RTF form of the text has %d bytes; the maximum is %d", len(c.RTF), MaxRTFBytes)
-	case !utf8.ValidString(c.Text) || !utf8.ValidString(c.RTF):
-		return refuse(CodeInvalid, "the text is not UTF-8")
-	case len(c.Links) > MaxLinks:
-		return refuse(CodeTooLarge, "the message has %d links; the maximum is %d", len(c.Links), MaxLinks)
-	}
-	anyFile := strings.Contains(c.Text, fileLink)
-	for i := range c.Links {
-		l := &c.Links[i]
-		switch l.Kind {
-		case event.LinkFile:
-			if anyFile = true; l.Size > limits.MaxFileSizeKB<<10 {
-				return refuse(CodeTooLarge, "a file has %d bytes; the maximum is %d KB", l.Size, limits.MaxFileSizeKB)
-			}
-		case event.LinkURL, event.LinkRoom:
-		default:
-			return refuse(CodeInvalid, "there is no kind of link %q", l.Kind)
-		}
-		if l.URI == "" {
-			return refuse(CodeInvalid, "a link has no address")
-		}
-		if err := checkLine("the address of a link", l.URI, policy.MaxURL); err != nil {
-			return err
-		}
-		if err := checkLine("the name of a link", l.Name, policy.MaxURL); err != nil {
-			return err
-		}
-	}
-	if anyFile && !files {
-		return refuse(CodeForbidden, "the category of the room does not allow files")
-	}
-	return nil
-}
-
-// checkTraits refuses invalid traits of the message with an id, whether it is posted or imported.
-func checkTraits(t *event.Traits, id uint64) *Refusal {
-	for _, trait := range t.Listed() {
-		if name, value, _ := strings.Cut(trait, "="); checkLine(name, value, MaxNameBytes) != nil {
-			return Refuse(CodeInvalid, "message %d: %s must be one line of at most %d bytes", id, name, MaxNameBytes)
-		}
-	}
-	return nil
-}
-
-// checkQuery refuses an invalid search for messages.
-func checkQuery(what string, q *event.Query) error {
-	if len(q.Text) > MaxQueryBytes {
-		return Refuse(CodeTooLarge, "cannot %s: the words to find have %d bytes; the maximum is %d", what, len(q.Text), MaxQueryBytes)
-	}
-	if len(q.Authors) > MaxAuthors {
-		return Refuse(CodeTooLarge, "cannot %s: the search names %d authors; the maximum is %d", what, len(q.Authors), MaxAuthors)
-	}
-	if !utf8.ValidString(q.Text) {
-		return Refuse(CodeInvalid, "cannot %s: the words to find are not UTF-8", what)
-	}
-	switch q.Match {
-	case "", event.MatchAll, event.MatchOr, event.MatchExact:
-	default:
-		return Refuse(CodeInvalid, "cannot %s: match is %q; use \"all\", \"or\" or \"exact\"", what, q.Match)
-	}
-	for _, p := range q.Authors {
-		if err := checkLine("cannot "+what+": the address of an author", string(p), MaxPrincipalBytes); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// readHistory fixes which messages an answer shows, so that the log says what was read. It needs no session in the room.
-func (d *decider) readHistory(c *ReadHistory) (Decision, error) {
-	_, rights, err := d.admit("read the history", c.Room)
-	if err != nil {
-		return Decision{}, err
-	}
-	if !rights.ReadHistory && !d.Trusted {
-		return Decision{}, d.keptOut("read the history", c.Room)
-	}
-	e := &event.HistoryRead{Endpoint: d.Endpoint, Asked: c.Last}
-	if last := d.s.lastMessage(c.Room); last > 0 && d.s.ShowsHistory(c.Room) {
-		e.First, e.Last = d.historyRange(c, last)
-	}
-	return d.one(c.Room, e, Result{Room: c.Room, First: e.First, Last: e.Last})
-}
-
-func (d *decider) readMessages(c *ReadMessages) (Decision, error) {
-	if len(c.IDs) > MaxHistory {
-		return Decision{}, inRoom(c.Room, CodeTooLarge, "cannot read %d messages at once; the maximum is %d", len(c.IDs), MaxHistory)
-	}
-	all, err := d.readHistory(&ReadHistory{Room: c.Room})
-	if err != nil {
-		return Decision{}, err
-	}
-	out := Decision{Result: Result{Room: c.Room}}
-	var run *event.HistoryRead
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(c.IDs))) {
-		if id == 0 || id > all.Result.Last {
-			continue
-		}
-		if run == nil || id != run.Last+1 {
-			run = &event.HistoryRead{Endpoint: d.Endpoint, First: id}
-			out.Events = append(out.Events, d.draft(c.Room, run))
-		}
-		run.Asked, run.Last, out.Result.Last = run.Asked+1, id, id
-	}
-	return out, nil
-}
-
-func (d *decider) historyRange(c *ReadHistory, last uint64) (from, to uint64) {
-	n := c.Last
-	if n == 0 {
-		n = d.s.Limits().DefaultChatHistory
-	}
-	n = min(n, MaxHistory)
-	if c.UpTo == 0 {
-		room, _ := d.s.Room(c.Room)
-		return room.firstOfNewest(n), last
-	}
-	from, to = max(c.From, 1), min(c.UpTo, last)
-	if from > to {
-		return 0, 0
-	}
-	if c.Counted {
-		return from, to
-	}
-	return from, min(to, from+n-1)
-}
-
-// searchMessages records a search. It is refused if the user may not read one of the rooms. Rooms that show no history are
-// left out and listed in the result (R14). The node that searched may not have known that yet, so the event may say that
-// more was found than is shown, never less.
-func (d *decider) searchMessages(c *SearchMessages) (Decision, error) {
-	if c.Everywhere && len(c.Rooms) == 0 {
-		if _, err := d.actor(); err != nil {
-			return Decision{}, err
-		}
-	} else if err := checkRooms("search", c.Rooms); err != nil {
-		return Decision{}, err
-	}
-	if err := checkQuery("search", &c.Query); err != nil {
-		return Decision{}, err
-	}
-	rooms := sorted(c.Rooms)
-	var shown []event.RoomID
-	var out Result
-	for _, id := range rooms {
-		if d.Trusted {
-			if d.s.rooms.Get(id) == nil {
-				return Decision{}, inRoom(id, CodeNotFound, "cannot search: there is no room %s", id)
-			}
-			shown = append(shown, id)
-			continue
-		}
-		_, rights, err := d.admit("search", id)
-		if err != nil {
-			return Decision{}, err
-		}
-		if !rights.ReadHistory {
-			return Decision{}, d.keptOut("search", id)
-		}
-		if d.s.ShowsHistory(id) {
-			shown = append(shown, id)
-		} else {
-			out.Refused = append(out.Refused, *inRoom(id, CodeForbidden, "room %s was not searched, because its category turns the history off", id).Breaks("R14", ""))
-		}
-	}
-	found := c.Found
-	var hits []event.Hit
-	for _, h := range c.Shown {
-		if _, ok := slices.BinarySearch(shown, h.Room); ok {
-			hits = append(hits, h)
-		}
-	}
-	if len(c.Shown) > 0 { // else the pool does not write them yet
-		found = uint64(len(hits))
-	}
-	if len(shown) == 0 { // the event still says which rooms were searched
-		shown, found = rooms, 0
-	}
-	var room event.RoomID
-	if len(shown) == 1 {
-		room = shown[0]
-	}
-	return d.one(room, &event.MessageSearched{Endpoint: d.Endpoint, Rooms: shown, Query: c.Query, Limit: c.Limit, Found: found,
-		Shown: hits, Everywhere: c.Everywhere}, out)
-}
-
-func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
-	if s.rooms.Get(e.Room) == nil {
-		return contradiction("there is no room %s", e.Room)
-	}
-	t := s.tally(e.Room)
-	if taken := s.lastTakenID(t); v.MessageID != taken+1 {
-		return contradiction("message %d comes after message %d in room %s", v.MessageID, taken, e.Room)
-	}
-	if v.Replaces.MessageID >= v.MessageID {
-		return contradiction("message %d replaces the later message %d in room %s", v.MessageID, v.Replaces.MessageID, e.Room)
-	}
-	t.skipToFloor(s.IDFloor())
-	t.came(e.Offset, v.MessageID, v.Replaces)
-	s.tallies.Put(save, t)
-	s.holds.Came(save, e)
-	return nil
-}
 
 // ShowsHistory reports whether a room shows its history to the users who may read it. Its category may have that turned off
 // (rule R14).
-func (s *State) ShowsHistory(room event.RoomID) bool {
-	r := s.rooms.Get(room)
-	return r != nil && s.categories.Get(r.Info.Category).Info.ChatHistory
-}
+func (s *State) ShowsHistory(room event.RoomID) bool { return s.state.ShowsHistory(room) }
 
-// sorted returns a sorted copy without duplicates.
-func sorted[T ~string](list []T) []T {
-	list = slices.Clone(list)
-	slices.Sort(list)
-	return slices.Compact(list)
-}
+// MaxPins is how many messages of a room can be pinned.
+const MaxPins = state.MaxPins
+
+// RulePin is the rule of who may pin.
+const RulePin = rooms.RulePin
+
+// Pin is a pinned message.
+type Pin = state.Pin
+
+// Pins returns the pins of a room, the oldest first. The list is shared: do not change it.
+func (s *State) Pins(room event.RoomID) []Pin { return s.state.Pins(room) }
+
+// IsPinned reports whether the message with this first version is pinned.
+func (s *State) IsPinned(room event.RoomID, id uint64) bool { return s.state.IsPinned(room, id) }
+
+// Limits of the reactions to one message.
+const (
+	MaxEmoji     = rooms.MaxEmoji // different ones
+	MaxReactions = rooms.MaxReactions
+)
+
+// RuleReact is the rule of who may react, and to what.
+const RuleReact = rooms.RuleReact
+
+// Target is a message as the caller's node has found it in its history, which the state does not have. Its MessageID is 0 if users
+// cannot see what its author wrote: it is missing, withdrawn, or replaced by an administrator.
+type Target = rooms.Target
+
+// IsEmoji reports whether a text is one emoji.
+func IsEmoji(text string) bool { return rooms.IsEmoji(text) }

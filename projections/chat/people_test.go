@@ -12,6 +12,8 @@ import (
 	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/registry"
 	"parley/projections/chat/roles"
@@ -31,7 +33,7 @@ type human struct {
 
 // staff gives each person one of everything that goes by address.
 type staff struct {
-	*pool
+	*testPool
 	general event.CategoryID
 	vault   *passwords.Vault
 	all     []*human
@@ -43,7 +45,7 @@ func newStaff(t fataler) *staff {
 	if err != nil {
 		t.Fatalf("%v", err)
 	}
-	return &staff{pool: p, general: general, vault: vault}
+	return &staff{testPool: p, general: general, vault: vault}
 }
 
 func roleSet(r roles.Role) roles.Set {
@@ -103,14 +105,14 @@ func (x *staff) give(to map[*human]event.Principal) {
 func (x *staff) say(h *human) {
 	x.must(h.origin(), &Join{Rooms: []event.RoomID{h.room}})
 	x.must(h.origin(), &Post{Room: h.room, Text: "hello"})
-	h.said = append(h.said, Fact{h.address, x.now})
+	h.said = append(h.said, Fact{By: h.address, At: x.now})
 }
 
 // check fails unless everybody has exactly what they were given and have said.
 func (x *staff) check(s *State) {
 	for n, h := range x.all {
 		for _, m := range h.said {
-			if now, name := s.Author(m.By, m.At); name != h.name || h.address != "" && now != h.address || h.address == "" && s.dir.User(now) != nil {
+			if now, name := s.Author(m.By, m.At); name != h.name || h.address != "" && now != h.address || h.address == "" && s.state.Dir.User(now) != nil {
 				x.t.Fatalf("what %s (%s) said as %s is shown as by %s (%s)", h.name, h.address, m.By, name, now)
 			}
 			for _, other := range x.all {
@@ -131,8 +133,8 @@ func (x *staff) check(s *State) {
 		var has []any
 		for _, other := range x.all {
 			wall, _ := s.Category(other.wall)
-			has = append(has, s.Role(other.room, u.URI) != 0, s.dir.Contains(event.GroupPrincipal(other.group), u.URI), slices.Contains(wall.Info.Denied, u.URI),
-				s.Mark(u.URI, other.room).Followed, s.box.Has(u.URI, other.room), s.book.Granted(u.URI) == event.Scope("user:"+other.name))
+			has = append(has, s.Role(other.room, u.URI) != 0, s.state.Dir.Contains(event.GroupPrincipal(other.group), u.URI), slices.Contains(wall.Info.Denied, u.URI),
+				s.Mark(u.URI, other.room).Followed, s.state.Box.Has(u.URI, other.room), s.state.Book.Granted(u.URI) == event.Scope("user:"+other.name))
 			if slices.Contains(has, any(other != h)) {
 				x.t.Fatalf("%s has of %s the role, group, denial, mark, invitation, policy: %v", h.name, other.name, has)
 			}
@@ -142,7 +144,7 @@ func (x *staff) check(s *State) {
 		bound, _ := s.Binding(u.URI)
 		_, bot := s.SignIn(u.URI, SignInIDOf(uint64(n+1)))
 		token := slices.ContainsFunc(slices.Collect(s.AdminTokens()), func(t registry.Token) bool { return t.Admin == u.URI && t.Description == h.name })
-		has = []any{err == nil && hashes.Match(u.URI, h.name), bound.Subject == h.name, bot, token, s.AdminRoles(u.URI) != 0, count(s.Settings(u.URI)) == 1}
+		has = []any{err == nil && hashes.Match(u.URI, h.name), bound.Subject == h.name, bot, token, s.AdminRoles(u.URI) != 0, rules.Count(s.Settings(u.URI)) == 1}
 		if slices.Contains(has, any(false)) {
 			x.t.Fatalf("%s has the password, binding, bot, token, admin role, setting: %v", h.name, has)
 		}
@@ -168,7 +170,7 @@ func TestPeopleKeepWhatIsTheirs(t *testing.T) {
 				x.must(admin, &RemoveUser{User: h.address})
 				h.address = ""
 			case 2:
-				taken := address != h.address && x.s.dir.User(address) != nil
+				taken := address != h.address && x.s.state.Dir.User(address) != nil
 				if _, _, err := x.do(admin, &ChangeUser{User: h.address, To: address, Info: u.Info}); (err != nil) != taken {
 					rt.Fatalf("the address is taken: %t; the rename: %v", taken, err)
 				} else if !taken {
@@ -205,7 +207,7 @@ func TestRenameEndsSignInsAndSessions(t *testing.T) {
 	proven := x.s.Offset()
 	u, _ := x.s.User(h.address)
 	x.must(admin, &ChangeUser{User: h.address, To: user("new"), Info: u.Info})
-	if _, page := x.s.SignInFrom(user("old"), SignInIDOf(0)); page || !x.s.Ended(user("old"), proven) || count(x.s.Sessions()) > 0 {
+	if _, page := x.s.SignInFrom(user("old"), SignInIDOf(0)); page || !x.s.Ended(user("old"), proven) || rules.Count(x.s.Sessions()) > 0 {
 		t.Error("a sign-in or a session has outlived the address")
 	}
 	if bot, ok := x.s.SignInFrom(user("old"), SignInIDOf(1)); !ok || bot.User != user("new") {
@@ -271,7 +273,7 @@ func TestAccountsTakeTheIDOfADirectory(t *testing.T) {
 		}
 	}
 	p.must(admin, &ImportDirectory{Rows: []bulk.Row{{Kind: bulk.KindUser, ID: string(directoryID(1)), Has: bulk.HasEnabled}}})
-	if err := p.s.CheckImport(row(directoryID(2), "pat")); err != nil || p.s.dir.User(user("pat")) == nil {
+	if err := p.s.CheckImport(row(directoryID(2), "pat")); err != nil || p.s.state.Dir.User(user("pat")) == nil {
 		t.Errorf("the address of a disabled account: %v", err)
 	}
 }
@@ -295,7 +297,7 @@ func TestPeopleOfAnOlderPool(t *testing.T) {
 	_, _, err := p.do(admin, rename)
 	wantCode(t, err, CodeUnsupported)
 	without := p.s.Clone()
-	if without.people = people.New(rowOwner); without.Hash() != p.s.Hash() {
+	if without.state.PeopleTable = people.New(state.RowOwner); without.Hash() != p.s.Hash() {
 		t.Error("the hash depends on the owners of addresses")
 	}
 	id := p.s.People().ID(user("pat"))

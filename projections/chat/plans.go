@@ -3,7 +3,6 @@ package chat
 import (
 	"bytes"
 	"crypto/sha256"
-	"fmt"
 	"math"
 	"slices"
 
@@ -117,7 +116,7 @@ func (p Plan) identity() []byte {
 }
 
 // try decides the commands of a plan for somebody, as if none needed an approval.
-func (d *decider) try(p Plan, o Origin) (all Decision, err error) {
+func (d decider) try(p Plan, o Origin) (all Decision, err error) {
 	listed := 0
 	for _, c := range p.Commands {
 		switch c := c.(type) {
@@ -126,9 +125,9 @@ func (d *decider) try(p Plan, o Origin) (all Decision, err error) {
 		case *RemoveMessages:
 			listed += len(c.Messages)
 		}
-		env := d.env
+		env := d.Env
 		env.Trial = true
-		out, err := decide(d.s, Request{Origin: o, Command: c}, env)
+		out, err := decide(d.State, Request{Origin: o, Command: c}, env)
 		if err != nil {
 			return Decision{}, err
 		}
@@ -145,6 +144,3 @@ func (d *decider) try(p Plan, o Origin) (all Decision, err error) {
 	}
 	return all, err
 }
-
-// approvalKey returns the key of a request in its table.
-func approvalKey(n event.Offset) string { return fmt.Sprintf("%016x", uint64(n)) }

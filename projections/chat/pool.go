@@ -1,184 +1,121 @@
 package chat
 
 import (
-	"fmt"
 	"iter"
-	"strings"
-	"unicode"
 
 	"parley/log/event"
-	"parley/log/wire"
+	"parley/projections/chat/internal/rules/pool"
+	"parley/projections/chat/internal/state"
+	"parley/projections/chat/keys"
 	"parley/projections/chat/policy"
 	"parley/projections/chat/registry"
 )
 
-// FormPool is the first command of a pool.
-type FormPool struct {
-	Domain, PoolURI string `wire:"1,2"`
-	// the pool writes the format of 0.2 until RaiseFormat, as one that was formed by that version
-	Before03 bool `wire:"3"`
+// ArchivingFeed is the feed that does what the compliance configuration of the pool says.
+const ArchivingFeed = pool.ArchivingFeed
+
+// ArchivingOf returns the settings of ArchivingFeed for a compliance configuration. It reports false if the configuration archives
+// nothing: it has no directory, or its adapter is not that of Microsoft's server for XML.
+func ArchivingOf(i *event.ComplianceInfo) (out event.FeedInfo, archives bool) {
+	return pool.ArchivingOf(i)
 }
 
-// PlacePool sets the site of the pool, in lower case; empty for none.
-type PlacePool struct {
-	Site string `wire:"1"`
+// Feed is a compliance feed: its owner, its open cut and what is delivered.
+type Feed = state.Feed
+
+// Limits of a feed's configuration.
+const (
+	MaxFeeds     = pool.MaxFeeds
+	MaxEvery     = pool.MaxEvery // 30 days in nanoseconds, as in Microsoft's server
+	MaxCutEvents = pool.MaxCutEvents
+	MaxTemplate  = pool.MaxTemplate // bytes
+	MaxRefused   = pool.MaxRefused  // files in a receipt
+)
+
+// NoArchive returns the refusal of a proof or a replay of a syslog feed.
+func NoArchive(feed string) error { return pool.NoArchive(feed) }
+
+// FeedWaits returns the time of the oldest event that a feed has not delivered, 0 if there is none. It is exact to a second
+// or to a sixteenth of the event's age, and never too late.
+func (s *State) FeedWaits(f *Feed) event.Time { return s.state.FeedWaits(f) }
+
+// Silence returns why posts are blocked in a category, or in some of its rooms, at a time; empty if they are not.
+func (s *State) Silence(id event.CategoryID, now event.Time) (why string) {
+	return s.state.Silence(id, now)
 }
 
-// SetEndpoint adds another SIP address of the pool, for older clients, or changes its display name.
-type SetEndpoint struct {
-	Address     event.Principal `wire:"1"`
-	DisplayName string          `wire:"2"`
+// Feed returns a compliance feed, also one that was removed.
+func (s *State) Feed(name string) (Feed, bool) { return s.state.Feed(name) }
+
+// Feeds returns all feeds by name, also those that were removed.
+func (s *State) Feeds() iter.Seq[Feed] { return s.state.Feeds() }
+
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.4.
+func NewestFormat() string { return pool.NewestFormat() }
+
+// MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version
+// that it had, because it may come back with it. So does one that has not started yet, whose version nobody knows.
+func (s *State) MayRaiseFormat(members []event.NodeID) bool { return s.state.MayRaiseFormat(members) }
+
+// RefuseUpgrade returns the refusal of FinishUpgrade for a list of UpgradeObstacles.
+func RefuseUpgrade(obstacles []string) error { return pool.RefuseUpgrade(obstacles) }
+
+// UpgradeObstacles describes each node that prevents FinishUpgrade. A member that is down prevents it even if it last
+// ran this version: it may be on its way back to the previous one.
+func (s *State) UpgradeObstacles(members []event.NodeID) []string {
+	return s.state.UpgradeObstacles(members)
 }
 
-// RemoveEndpoint removes an additional SIP address of the pool.
-type RemoveEndpoint struct {
-	Address event.Principal `wire:"1"`
-}
+// Uses reports whether the pool writes a format, such as event.Format03. Until then it writes only what 0.2 did.
+func (s *State) Uses(format string) bool { return s.state.Uses(format) }
 
-// RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
+// Format returns the format that the pool writes, for people: 0.3.
+func (s *State) Format() string { return s.state.Format() }
+
+// CheckFormat refuses an event that is newer than the pool's format or than one of its nodes, which would stop at the
+// event or lose a part of it. This is the one place for such refusals: Decide checks every event here, and event.Since
+// says what is new.
 //
-// The event gets an id floor, which needs format 0.4. A pool of an older format is raised to it only if the command has
-// an IDFloor already: `parley pool recover` sets one, after it has told the operator.
-type RecordRecovery struct{ Recovery event.PoolRecovered }
+// A front calls it before a command with a new field or value, because a leader of an earlier release would ignore
+// that part of the command.
+func (s *State) CheckFormat(e event.Event) error { return s.state.CheckFormat(e) }
 
-func (m *RecordRecovery) Code(c *wire.Coder) {
-	wire.Strs(c, 1, &m.Recovery.Kept)
-	wire.Strs(c, 2, &m.Recovery.Lost)
-	wire.Uint(c, 3, &m.Recovery.Missing)
-	wire.Int(c, 4, &m.Recovery.After)
-	wire.Str(c, 5, &m.Recovery.Reason)
-	wire.Uint(c, 6, &m.Recovery.IDFloor)
-}
+// Limits of rotations.
+const (
+	MaxRotations = pool.MaxRotations // auditors follow the chain of keys; with one rotation a year this is a lifetime
+)
 
-// formPool creates the pool. Repeating it with the same names succeeds without an event.
-func (d *decider) formPool(c *FormPool) (Decision, error) {
-	if d.s.head.formed {
-		if d.s.head.domain == c.Domain && d.s.head.poolURI == c.PoolURI {
-			return Decision{}, nil
-		}
-		return Decision{}, Refuse(CodeConflict, "cannot form a pool with the domain %q: this is already the pool of the domain %s", c.Domain, d.s.head.domain)
-	}
-	if err := checkPrincipal("cannot form the pool", event.DomainPrincipal(c.Domain)); err != nil {
-		return Decision{}, err
-	}
-	if !isUser(event.Principal(c.PoolURI)) || !strings.HasPrefix(c.PoolURI, "sip:") {
-		return Decision{}, Refuse(CodeInvalid, "cannot form the pool %s: its address is %q; use sip:NAME@%s", c.Domain, c.PoolURI, c.Domain)
-	}
-	formed := &event.PoolFormed{Domain: c.Domain, PoolURI: c.PoolURI}
-	if !c.Before03 {
-		formed.Format = newestFormat
-	}
-	return d.one("", formed, Result{})
-}
+// SigningKeys returns the rotations of the signing key, to be read only.
+func (s *State) SigningKeys() *keys.Keys { return s.state.SigningKeys() }
 
-func (d *decider) placePool(c *PlacePool) (Decision, error) {
-	if c.Site != "" {
-		if s, err := policy.ParseScope(string(policy.Site(c.Site))); err != nil || s != policy.Site(c.Site) {
-			return Decision{}, Refuse(CodeInvalid, "the site name %q is not valid; use one line in lower case", c.Site)
-		}
-	}
-	if c.Site == d.s.Site() {
-		return Decision{}, nil
-	}
-	ev := &event.PoolPlaced{Site: c.Site}
-	out, err := d.withKicks(ev)
-	return d.archiving(ev, out, err)
-}
+// Node is a server process of the pool, as the log knows it.
+type Node = state.Node
 
-// maxEndpoints is the maximum number of other addresses.
-const maxEndpoints = 100
+// Node returns a node that has started at least once.
+func (s *State) Node(id event.NodeID) (Node, bool) { return s.state.Node(id) }
 
-func (d *decider) setEndpoint(c *SetEndpoint) (Decision, error) {
-	if !isUser(c.Address) || !strings.HasPrefix(string(c.Address), "sip:") {
-		return Decision{}, Refuse(CodeInvalid, "cannot set the endpoint: %q is not an address; use \"sip:user@domain\" in lower case", c.Address)
-	}
-	if err := checkPrincipal("cannot set the endpoint", c.Address); err != nil {
-		return Decision{}, err
-	}
-	if err := checkLine("the display name of the endpoint", c.DisplayName, MaxNameBytes); err != nil {
-		return Decision{}, err
-	}
-	if d.s.dir.User(c.Address) != nil || string(c.Address) == d.s.head.poolURI {
-		return Decision{}, Refuse(CodeConflict, "cannot set the endpoint: %s is the address of a user or of the pool", c.Address).Breaks("R12", c.Address)
-	}
-	old, exists := d.s.Endpoint(c.Address)
-	switch {
-	case exists && old.DisplayName == c.DisplayName:
-		return Decision{}, nil
-	case !exists && count(d.s.Endpoints()) >= maxEndpoints:
-		return Decision{}, Refuse(CodeTooLarge, "cannot set the endpoint: there are %d already, which is the maximum; remove one first", maxEndpoints)
-	}
-	return d.one("", &event.EndpointSet{Address: c.Address, DisplayName: c.DisplayName}, Result{})
-}
+// Nodes returns all nodes that ever started, by name.
+func (s *State) Nodes() iter.Seq[Node] { return s.state.Nodes() }
 
-func (d *decider) removeEndpoint(c *RemoveEndpoint) (Decision, error) {
-	if _, exists := d.s.Endpoint(c.Address); !exists {
-		return Decision{}, Refuse(CodeNotFound, "cannot remove the endpoint: there is none with the address %q", c.Address)
-	}
-	return d.one("", &event.EndpointRemoved{Address: c.Address}, Result{})
-}
+// ActiveServers returns the nodes that accept new connections. An empty list means all.
+func (s *State) ActiveServers() []event.NodeID { return s.state.ActiveServers() }
 
-// recordRecovery records the recovery as a node reports it. The id of the command detects a repetition.
-func (d *decider) recordRecovery(c *RecordRecovery) (Decision, error) {
-	recovered := c.Recovery
-	recovered.Reason = oneLine(recovered.Reason, MaxDescriptionBytes) // nobody can post until this is recorded
-	hasFloors := d.s.Uses(event.Format04)
-	if !hasFloors && recovered.IDFloor == 0 {
-		return d.one("", &recovered, Result{})
-	}
-	recovered.IDFloor = max(recovered.IDFloor, event.IDFloorAt(d.env.At), d.s.IDFloor()+1)
-	events := []event.Draft{d.draft("", &recovered)}
-	if !hasFloors {
-		events = append(events, d.draft("", &event.FormatRaised{Format: event.Format04}))
-	}
-	return Decision{Events: events}, nil
-}
+// ChosenVoters returns the voters that operators chose. It is empty while these are the nodes that vote.
+func (s *State) ChosenVoters() []event.NodeID { return s.state.ChosenVoters() }
 
-// oneLine turns any text into one that checkLine accepts.
-func oneLine(text string, limit int) string {
-	line := strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
-	return strings.ToValidUTF8(line[:min(len(line), limit)], "")
-}
+// Policies returns the policies and configurations, to be read only.
+func (s *State) Policies() *policy.Book { return s.state.Policies() }
 
-// foldPool folds the events of policies, configurations, add-ins, administrators, holds, feeds and keys.
-func (s *State) foldPool(e *event.Envelope, save Saver) (known bool, err error) {
-	if recovered, ok := e.Event.(*event.PoolRecovered); ok {
-		s.head.idFloor = max(s.head.idFloor, recovered.IDFloor)
-	}
-	limit := s.book.Limits().ParticipantUpdateLimit
-	if known, err = s.book.Fold(e.Event, e.Offset, save); !known {
-		known, err = s.reg.Fold(e, save)
-	}
-	if !known && err == nil {
-		if known, err = s.holds.Fold(e, save); known && err == nil {
-			s.holds.Follow(&s.people, e)
-		}
-	}
-	if !known && err == nil {
-		known, err = s.feeds.Fold(e, save)
-	}
-	if !known && err == nil {
-		known, err = s.keys.Fold(e, save)
-	}
-	if err != nil {
-		return true, fmt.Errorf("%w: %w", ErrContradiction, err)
-	}
-	if _, placed := e.Event.(*event.PoolPlaced); placed {
-		s.book.Place(s.head.domain, s.reg.Site())
-	}
-	if now := s.book.Limits().ParticipantUpdateLimit; now != limit {
-		s.requiet(save)
-	}
-	return known, nil
-}
+// Limits returns the configuration that applies to the pool.
+func (s *State) Limits() event.ConfigurationInfo { return s.state.Limits() }
 
 // Site returns the site of the pool, "" if none is set.
-func (s *State) Site() string { return s.reg.Site() }
+func (s *State) Site() string { return s.state.Site() }
 
 // Endpoint returns another SIP address of the pool.
 func (s *State) Endpoint(address event.Principal) (registry.Endpoint, bool) {
-	return s.reg.Endpoint(address)
+	return s.state.Endpoint(address)
 }
 
 // Endpoints returns the other SIP addresses of the pool, by address.
-func (s *State) Endpoints() iter.Seq[registry.Endpoint] { return s.reg.Endpoints() }
+func (s *State) Endpoints() iter.Seq[registry.Endpoint] { return s.state.Endpoints() }

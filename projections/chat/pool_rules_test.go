@@ -5,10 +5,10 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"pgregory.net/rapid"
+
 	"parley/log/event"
 	"parley/projections/chat/policy"
-
-	"pgregory.net/rapid"
 )
 
 // naiveEnabled is a simple implementation of rule R15.
@@ -126,11 +126,11 @@ func (m *machine) checkInvitations() {
 	m.t.Helper()
 	total := 0
 	for _, u := range m.users {
-		last, read := m.s.box.Last(u)
+		last, read := m.s.state.Box.Last(u)
 		if read > last {
 			m.t.Fatalf("%s has read %d of %d invitations", u, read, last)
 		}
-		list := m.s.box.Of(u, 0)
+		list := m.s.state.Box.Of(u, 0)
 		total += len(list)
 		for n, i := range list {
 			if i.ID == 0 || i.ID > last || n > 0 && i.ID <= list[n-1].ID || i.User != u {

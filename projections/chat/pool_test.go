@@ -11,6 +11,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/internal/state"
 )
 
 // rowMap is a Saver that keeps the rows, and counts writes without a change.
@@ -47,8 +48,8 @@ type fataler interface {
 	Fatalf(format string, args ...any)
 }
 
-// pool is a State with a clock and a log. Each event passes through the log's codec before it is folded.
-type pool struct {
+// testPool is a State with a clock and a log. Each event passes through the log's codec before it is folded.
+type testPool struct {
 	t     fataler
 	s     *State
 	saved rowMap
@@ -60,11 +61,11 @@ const testDomain = "contoso.test"
 
 var admin = Origin{By: "admin:root", Node: "n1", Trusted: true}
 
-func newPool(t fataler) *pool {
-	return &pool{t: t, s: NewState(), saved: rowMap{rows: map[string][]byte{}}, now: 1_000}
+func newPool(t fataler) *testPool {
+	return &testPool{t: t, s: NewState(), saved: rowMap{rows: map[string][]byte{}}, now: 1_000}
 }
 
-func (p *pool) env() Env {
+func (p *testPool) env() Env {
 	return Env{At: p.now, NewID: func() string {
 		p.ids++
 		return fmt.Sprintf("00000000-0000-4000-8000-%012x", p.ids)
@@ -72,7 +73,7 @@ func (p *pool) env() Env {
 }
 
 // do decides, seals, parses and folds.
-func (p *pool) do(o Origin, c Command) ([]event.Envelope, Decision, error) {
+func (p *testPool) do(o Origin, c Command) ([]event.Envelope, Decision, error) {
 	p.t.Helper()
 	p.now++
 	d, err := Decide(p.s, Request{Origin: o, Command: c}, p.env())
@@ -88,7 +89,7 @@ func (p *pool) do(o Origin, c Command) ([]event.Envelope, Decision, error) {
 	return p.commit(d.Events), d, nil
 }
 
-func (p *pool) commit(drafts []event.Draft) []event.Envelope {
+func (p *testPool) commit(drafts []event.Draft) []event.Envelope {
 	p.t.Helper()
 	if len(drafts) == 0 {
 		return nil
@@ -119,7 +120,7 @@ func (p *pool) commit(drafts []event.Draft) []event.Envelope {
 }
 
 // must runs a command that must succeed.
-func (p *pool) must(o Origin, c Command) Decision {
+func (p *testPool) must(o Origin, c Command) Decision {
 	p.t.Helper()
 	_, d, err := p.do(o, c)
 	if err != nil {
@@ -129,14 +130,14 @@ func (p *pool) must(o Origin, c Command) Decision {
 }
 
 // checkRows compares the saved rows with the state.
-func (p *pool) checkRows() {
+func (p *testPool) checkRows() {
 	p.t.Helper()
 	if len(p.saved.idle) > 0 {
 		p.t.Fatalf("rows written without a change: %s", p.saved.idle)
 	}
 	all := map[string][]byte{}
 	last := []byte{}
-	for k, v := range p.s.rows() {
+	for k, v := range p.s.state.Rows() {
 		if bytes.Compare(last, k) >= 0 {
 			p.t.Fatalf("row %q comes after %q", k, last)
 		}
@@ -151,45 +152,45 @@ func (p *pool) checkRows() {
 // derived prints what is neither saved nor hashed.
 func derived(s *State) string {
 	var b strings.Builder
-	s.roomNames.Scan(func(k string, v event.RoomID) bool { fmt.Fprintln(&b, k, v); return true })
-	s.categoryNames.Scan(func(k string, v event.CategoryID) bool { fmt.Fprintln(&b, k, v); return true })
+	s.state.RoomNames.Scan(func(k string, v event.RoomID) bool { fmt.Fprintln(&b, k, v); return true })
+	s.state.CategoryNames.Scan(func(k string, v event.CategoryID) bool { fmt.Fprintln(&b, k, v); return true })
 	numbers := map[directory.Number]event.Principal{}
-	for u := range s.dir.Users() {
+	for u := range s.state.Dir.Users() {
 		numbers[u.Number()] = u.URI
 	}
-	s.rooms.Scan(func(r *Room) bool {
+	s.state.RoomTable.Scan(func(r *Room) bool {
 		var names []string // numbers differ
-		for _, g := range r.access.shared.list {
-			names = append(names, fmt.Sprint(s.dir.Principal(g.to), g.role))
+		for _, g := range state.AccessOf(r).Shared.List {
+			names = append(names, fmt.Sprint(s.state.Dir.Principal(g.To), g.Role))
 		}
-		for _, g := range r.access.own.slots {
+		for _, g := range state.AccessOf(r).Own.Slots {
 			if g == 0 {
 				continue
 			}
-			names = append(names, fmt.Sprint(numbers[g.number()], g.role()))
+			names = append(names, fmt.Sprint(numbers[g.Number()], g.Role()))
 		}
 		slices.Sort(names)
 		fmt.Fprintln(&b, r.ID, names)
 		return true
 	})
-	for u := range s.dir.Users() {
-		fmt.Fprintln(&b, u.URI, s.dir.Containing(u.URI), s.dir.MemberOf(u.URI), s.dir.EntryByName(u.Info.Unit, u.Info.Name))
+	for u := range s.state.Dir.Users() {
+		fmt.Fprintln(&b, u.URI, s.state.Dir.Containing(u.URI), s.state.Dir.MemberOf(u.URI), s.state.Dir.EntryByName(u.Info.Unit, u.Info.Name))
 	}
-	for g := range s.dir.Groups() {
+	for g := range s.state.Dir.Groups() {
 		p := event.GroupPrincipal(g.ID)
-		fmt.Fprintln(&b, p, s.dir.Containing(p), slices.Collect(s.dir.Members(p)), s.dir.MemberOf(p), s.dir.GroupByName(g.Info.Name).ID,
-			s.dir.EntryByName(g.Info.Unit, g.Info.Name))
+		fmt.Fprintln(&b, p, s.state.Dir.Containing(p), slices.Collect(s.state.Dir.Members(p)), s.state.Dir.MemberOf(p), s.state.Dir.GroupByName(g.Info.Name).ID,
+			s.state.Dir.EntryByName(g.Info.Unit, g.Info.Name))
 	}
-	for u := range s.dir.Units() {
+	for u := range s.state.Dir.Units() {
 		p := event.UnitPrincipal(u.ID)
-		fmt.Fprintln(&b, p, s.dir.Containing(p), slices.Collect(s.dir.Members(p)), s.dir.UnitByName(u.Info.Parent, u.Info.Name).ID)
+		fmt.Fprintln(&b, p, s.state.Dir.Containing(p), slices.Collect(s.state.Dir.Members(p)), s.state.Dir.UnitByName(u.Info.Parent, u.Info.Name).ID)
 	}
-	fmt.Fprintln(&b, s.memory.Len(), s.memory.Oldest())
-	s.marksIn.Scan(func(m *Mark) bool { fmt.Fprintln(&b, *m); return true })
-	s.markCounts.Scan(func(u event.Principal, n int) bool { fmt.Fprintln(&b, u, n); return true })
-	s.settingsIn.Scan(func(p *PublishedSetting) bool { fmt.Fprintln(&b, *p); return true })
-	s.grantsOf.Scan(func(g *grant) bool { fmt.Fprintln(&b, *g); return true })
-	s.sessions.Scan(func(x *Session) bool { fmt.Fprintln(&b, *x); return true })
+	fmt.Fprintln(&b, s.state.Memory.Len(), s.state.Memory.Oldest())
+	s.state.MarksIn.Scan(func(m *Mark) bool { fmt.Fprintln(&b, *m); return true })
+	s.state.MarkCounts.Scan(func(u event.Principal, n int) bool { fmt.Fprintln(&b, u, n); return true })
+	s.state.SettingsIn.Scan(func(p *PublishedSetting) bool { fmt.Fprintln(&b, *p); return true })
+	s.state.GrantsOf.Scan(func(g *state.Grant) bool { fmt.Fprintln(&b, *g); return true })
+	s.state.SessionIndex.Scan(func(x *Session) bool { fmt.Fprintln(&b, *x); return true })
 	for node := range s.Nodes() {
 		fmt.Fprintln(&b, node.ID, s.CountSessionsOn(node.ID))
 	}
@@ -197,7 +198,7 @@ func derived(s *State) string {
 }
 
 // loaded returns a state made from the rows saved so far.
-func (p *pool) loaded() *State {
+func (p *testPool) loaded() *State {
 	p.t.Helper()
 	s := NewState()
 	if err := s.Load(p.saved.all); err != nil {
@@ -221,7 +222,7 @@ func commandID(name string) event.CommandID {
 }
 
 // demoPool returns a pool with users, one node and a category for everyone.
-func demoPool(t fataler, users ...string) (*pool, event.CategoryID) {
+func demoPool(t fataler, users ...string) (*testPool, event.CategoryID) {
 	p := newPool(t)
 	p.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain})
 	p.must(admin, &StartNode{Version: "1"})
@@ -232,7 +233,7 @@ func demoPool(t fataler, users ...string) (*pool, event.CategoryID) {
 	return p, d.Result.Category
 }
 
-func (p *pool) room(g event.CategoryID, name string, privacy event.Privacy, access ...event.Access) event.RoomID {
+func (p *testPool) room(g event.CategoryID, name string, privacy event.Privacy, access ...event.Access) event.RoomID {
 	p.t.Helper()
 	return p.must(admin, &CreateRoom{Info: event.RoomInfo{Name: name, Category: g, Privacy: privacy}, Access: access}).Result.Room
 }

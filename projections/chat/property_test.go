@@ -8,16 +8,16 @@ import (
 	"slices"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"parley/internal/text/roomxml"
 	"parley/log/event"
 	"parley/projections/chat/memory"
-
-	"pgregory.net/rapid"
 )
 
 // machine makes random commands in a small world, so that they affect each other.
 type machine struct {
-	*pool
+	*testPool
 	t     *rapid.T
 	users []event.Principal
 	names []string
@@ -199,7 +199,8 @@ func (m *machine) request() Request {
 // TestRandomHistories runs random commands and checks the invariants after each.
 func TestRandomHistories(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		m := &machine{pool: newPool(rt), t: rt, names: []string{"Lobby", "lobby", "Team", "Hall", "Board", "Desk", "Walled"}}
+		m := &machine{testPool: newPool(rt), t: rt,
+			names: []string{"Lobby", "lobby", "Team", "Hall", "Board", "Desk", "Walled"}}
 		for _, n := range []string{"alice", "bob", "carol", "dave"} {
 			m.users = append(m.users, user(n))
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/rules/accounts"
 )
 
 func pushOf(signIn uint64, content string) PushSubscription {
@@ -74,7 +75,7 @@ func TestSubscribePush(t *testing.T) {
 	}
 	_, _, err := s.do(as("bob"), &SubscribePush{SignIn: SignInIDOf(1), Sealed: "of another user"})
 	wantCode(t, err, CodeNotFound)
-	_, _, err = s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(1), Sealed: strings.Repeat("x", maxPushBytes+1)})
+	_, _, err = s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(1), Sealed: strings.Repeat("x", accounts.MaxPushBytes+1)})
 	wantCode(t, err, CodeTooLarge)
 	s.wantPush("alice", pushOf(1, "second"))
 	s.wantPush("bob")

@@ -12,7 +12,7 @@ type QueryLeader struct{}
 // Code implements Command.
 func (*QueryLeader) Code(*wire.Coder) {}
 
-func (*decider) queryLeader(*QueryLeader) (Decision, error) { return Decision{}, nil }
+func (decider) queryLeader(*QueryLeader) (Decision, error) { return Decision{}, nil }
 
 // QueryCommand returns a command without effect that every node of the pool knows. Until the pool uses format 0.4,
 // the leader may not know QueryLeader. It then gets a command that it refuses, and its refusal has the same facts.

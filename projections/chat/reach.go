@@ -9,6 +9,9 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/holds"
+	"parley/projections/chat/internal/coverage"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/state"
 )
 
 // A request for approval is bound to what it reaches: rooms, people, and the revisions of the objects that it changes.
@@ -16,7 +19,7 @@ import (
 
 // reach collects what a change reaches.
 type reach struct {
-	s     *State
+	s     *state.State
 	asked event.Offset // of the request
 	words []string     // the main points, for people
 	facts []byte       // all points, for the hash
@@ -30,8 +33,8 @@ type reach struct {
 }
 
 // reachOf returns what a decision reaches that was asked for with the event at an offset.
-func (d *decider) reachOf(would *Decision, asked event.Offset) *reach {
-	x := &reach{s: d.s, asked: asked}
+func (d decider) reachOf(would *Decision, asked event.Offset) *reach {
+	x := &reach{s: d.State, asked: asked}
 	x.note(would.Needs)
 	for i := range would.Events {
 		x.addEvent(&would.Events[i])
@@ -80,8 +83,8 @@ func (x *reach) addEvent(e *event.Draft) {
 		r, _ := x.s.Room(e.Room)
 		x.addRevision("room", r.Info.Name, r.Revision)
 		x.note(r.LastImported)
-		all := newCoverages(x.s)
-		x.note(all.ofRoom(&r).minus(all.of(r.ID, x.s.categories.Get(v.Info.Category))))
+		all := coverage.NewCoverages(x.s)
+		x.note(all.OfRoom(&r).Minus(all.Of(r.ID, x.s.CategoryTable.Get(v.Info.Category))))
 	case *event.CategoryChanged:
 		x.addCategory(v)
 	case *event.HoldSet:
@@ -114,12 +117,12 @@ func (x *reach) addRevision(kind, name string, revision event.Offset) {
 }
 
 // addPerson binds the person, and not only the address, which a new account can get.
-func (x *reach) addPerson(p event.Principal) { x.note(p, x.s.people.ID(p)) }
+func (x *reach) addPerson(p event.Principal) { x.note(p, x.s.PeopleTable.ID(p)) }
 
 // addPrivileged binds somebody whom the change appoints, or as whom it lets the applicant act.
 func (x *reach) addPrivileged(p event.Principal) {
 	x.addPerson(p)
-	x.note(x.s.reg.Admin(p))
+	x.note(x.s.Reg.Admin(p))
 }
 
 // addCredentials binds all that decides who can sign in as somebody who is to get a role. While the request waits, the
@@ -130,10 +133,10 @@ func (x *reach) addCredentials(p event.Principal) {
 		x.note(offset)
 		x.newer = x.newer || offset > x.asked
 	}
-	if u := x.s.dir.User(p); u != nil {
+	if u := x.s.Dir.User(p); u != nil {
 		noteOffset(u.Revision)
 	}
-	for t := range x.s.reg.Tokens() {
+	for t := range x.s.Reg.Tokens() {
 		if t.Admin == p {
 			noteOffset(t.Revision)
 		}
@@ -151,15 +154,15 @@ func (x *reach) addCredentials(p event.Principal) {
 }
 
 func (x *reach) addCategory(v *event.CategoryChanged) {
-	g := x.s.categories.Get(v.Category)
+	g := x.s.CategoryTable.Get(v.Category)
 	x.addRevision("category", g.Info.Name, g.Revision)
-	if sooner(v.Info.RetentionDays, g.Info.RetentionDays) || v.Info.KeepDays < g.Info.KeepDays {
+	if coverage.Sooner(v.Info.RetentionDays, g.Info.RetentionDays) || v.Info.KeepDays < g.Info.KeepDays {
 		x.addRoomsIn(g.ID)
 	}
 }
 
 func (x *reach) addHold(name string) {
-	h, exists := x.s.holds.Hold(name)
+	h, exists := x.s.HoldTable.Hold(name)
 	if !exists {
 		return
 	}
@@ -169,9 +172,9 @@ func (x *reach) addHold(name string) {
 }
 
 func (x *reach) addCustodians(h *holds.Hold) {
-	people := custodiansOf(x.s, h)
+	people := coverage.CustodiansOf(x.s, h)
 	if len(people) > 0 {
-		x.say("its custodians %s", somePeople(people))
+		x.say("its custodians %s", coverage.SomePeople(people))
 	}
 	for _, p := range people {
 		x.addPerson(p)
@@ -186,7 +189,7 @@ func (x *reach) addFeed(name string) {
 }
 
 func (x *reach) addWall(id event.WallID) {
-	if w := x.s.walls.Get(id); w != nil {
+	if w := x.s.WallTable.Get(id); w != nil {
 		x.addRevision("information barrier", w.Info.Name, w.Revision)
 	}
 }
@@ -211,5 +214,5 @@ func (x *reach) addRoomsIn(categories ...event.CategoryID) {
 		return
 	}
 	slices.Sort(names)
-	x.say("%s (%s)", many(uint64(len(names)), "room"), someOf(names, strconv.Quote))
+	x.say("%s (%s)", refusal.Many(uint64(len(names)), "room"), coverage.SomeOf(names, strconv.Quote))
 }

@@ -20,7 +20,8 @@ func (s *scene) stage() event.RoomID {
 // target posts a message of alice.
 func (s *scene) target(room event.RoomID) Target {
 	id := s.must(as("alice"), &Post{Room: room, Text: "x"}).Result.MessageID
-	return Target{event.Subject{MessageID: id, MessageOffset: s.s.Offset(), PostedAt: s.s.At()}, s.s.Offset()}
+	return Target{Subject: event.Subject{MessageID: id, MessageOffset: s.s.Offset(), PostedAt: s.s.At()},
+		Seen: s.s.Offset()}
 }
 
 func (s *scene) withdraw(room event.RoomID, m Target) {

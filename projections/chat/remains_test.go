@@ -35,8 +35,8 @@ func TestRemainsAreNotSeen(t *testing.T) {
 	check := func(sessions int) {
 		t.Helper()
 		swept := p.s.Clone()
-		if swept.sweep(nil, users*rooms); swept.sessions.Len() != sessions {
-			t.Fatalf("%d sessions, want %d", swept.sessions.Len(), sessions)
+		if swept.state.Sweep(nil, users*rooms); swept.state.SessionIndex.Len() != sessions {
+			t.Fatalf("%d sessions, want %d", swept.state.SessionIndex.Len(), sessions)
 		}
 		if want := seen(swept); seen(p.s) != want || seen(p.loaded()) != want {
 			t.Fatal("sessions that have ended can be seen")
@@ -53,7 +53,7 @@ func TestRemainsAreNotSeen(t *testing.T) {
 		}
 	}
 	fold("n1", 0, 0, &event.NodeLost{Incarnation: 1})
-	if len(p.s.remains) == 0 {
+	if len(p.s.state.Remains) == 0 {
 		t.Fatal("nothing remains, so nothing is tested")
 	}
 	check(rooms * users / 10)
@@ -62,12 +62,12 @@ func TestRemainsAreNotSeen(t *testing.T) {
 		fold("n1", u, u%rooms, &event.Joined{Endpoint: "desk", Incarnation: 2})
 	}
 	check(rooms*users/10 + 50)
-	for p.s = p.loaded(); len(p.s.remains) > 0; {
+	for p.s = p.loaded(); len(p.s.state.Remains) > 0; {
 		fold("n2", 1, 1, &event.Joined{Endpoint: "phone", Incarnation: 1})
 		fold("n2", 1, 1, &event.Parted{Endpoint: "phone", Incarnation: 1})
 	}
 	if !maps.EqualFunc(p.saved.rows, maps.Collect(func(yield func(string, []byte) bool) {
-		p.s.rows()(func(k, v []byte) bool { return yield(string(k), v) })
+		p.s.state.Rows()(func(k, v []byte) bool { return yield(string(k), v) })
 	}), slices.Equal) {
 		t.Error("the saved rows are not those of the state after the sweep")
 	}

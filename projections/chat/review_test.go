@@ -1,18 +1,20 @@
 package chat
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/roles"
 )
 
 // lapses checks that a request cannot be approved, and that both the review and the refusal say why.
 func (o *office) lapses(a *Approve, why string) {
 	o.t.Helper()
-	request, _ := o.s.approvals.Value(approvalKey(a.Approval))
+	request, _ := o.s.state.ApprovalTable.Value(state.ApprovalKey(a.Approval))
 	plan, err := ReadPlan(a.Plan)
 	if err != nil {
 		o.t.Fatal(err)
@@ -140,10 +142,11 @@ func TestRequestsForARoleLapse(t *testing.T) {
 // Before the upgrade is finished, a request has only what release 0.3 stores. Revisions bind it then.
 func TestRequestsLapseInFormat03(t *testing.T) {
 	o := newOffice(t)
-	o.s.head.format = event.Format03
+	o.s.state.Head.Format = event.Format03
 	o.custodian("cat")
 	grown, unchanged := o.ask(o.ann, &ReleaseHold{Hold: "case"}), o.ask(o.ann, o.retention(50))
-	if a, _ := o.s.approvals.Value(approvalKey(grown.Approval)); a.Reach != "" || a.effect != nil || a.right != "" {
+	if a, _ := o.s.state.ApprovalTable.Value(state.ApprovalKey(grown.Approval)); a.Reach != "" ||
+		state.EffectOf(&a) != nil || storedRight(a) != "" {
 		t.Errorf("release 0.3 cannot read %+v", a)
 	}
 	o.must(o.ann, &SetHold{Hold: "case"})
@@ -204,3 +207,6 @@ func TestActingAsAnyPrivilegedUser(t *testing.T) {
 	o.must(o.ann, &UnbindAccount{User: auditor.Admin})
 	o.refused(o.ann, auditor, CodeForbidden, RuleSecond, "")
 }
+
+// storedRight returns the right as it is stored, without the default of Approval.Right.
+func storedRight(a Approval) string { return reflect.ValueOf(a).FieldByName("right").String() }

@@ -11,7 +11,7 @@ import (
 
 // scene is a pool to try one rule in.
 type scene struct {
-	*pool
+	*testPool
 	t   *testing.T
 	cat event.CategoryID
 }
@@ -287,7 +287,7 @@ func TestRulesOfTheProtocol(t *testing.T) {
 			replaced := *c
 			replaced.Old.ByAdmin = true
 			s.refused(as("alice"), &replaced, CodeConflict, "R16", alice)
-			late := *s.pool
+			late := *s.testPool
 			late.now += event.Time(CorrectWithin) + 1
 			_, _, err := late.do(as("alice"), c)
 			if f := AsRefusal(err); f.Rule != "R16" || f.Code != CodeForbidden {

@@ -14,6 +14,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/memory"
 )
 
@@ -176,7 +177,7 @@ func TestForgettingIsBounded(t *testing.T) {
 	}
 	p.now += memory.For - n // the newest is less than a day old, the oldest not more than a day
 	post("")
-	if got := p.s.memory.Len(); got != n {
+	if got := p.s.state.Memory.Len(); got != n {
 		t.Fatalf("%d commands remembered after exactly a day, want %d", got, n)
 	}
 	p.now += 2 * n
@@ -184,12 +185,12 @@ func TestForgettingIsBounded(t *testing.T) {
 	for left > 0 {
 		post("")
 		was := left
-		left = p.s.memory.Len()
+		left = p.s.state.Memory.Len()
 		if was-left > memory.PerEvent || was == left {
 			t.Fatalf("one event forgot %d commands", was-left)
 		}
 		for i := range n { // the oldest was forgotten first
-			_, _, _, known := p.s.memory.Recall(commandID(fmt.Sprint(i)))
+			_, _, _, known := p.s.state.Memory.Recall(commandID(fmt.Sprint(i)))
 			if known != (i >= n-left) {
 				t.Fatalf("with %d left, command %d remembered: %v", left, i, known)
 			}
@@ -213,7 +214,7 @@ func TestMemoryIsBounded(t *testing.T) {
 	p, g := demoPool(t, "alice")
 	room := p.room(g, "A", event.PrivacyOpen)
 	p.must(as("alice"), &Join{Rooms: []event.RoomID{room}})
-	p.s.memory = memory.New(rowSeen, 10)
+	p.s.state.Memory = memory.New(state.RowSeen, 10)
 	post := func(id string) Decision {
 		o := as("alice")
 		o.ID = commandID(id)
@@ -248,8 +249,8 @@ func TestRememberedOffsetIsTheLast(t *testing.T) {
 	if d := p.must(o, &Join{Rooms: []event.RoomID{a, b}, Batch: true}); !d.Result.Duplicate || d.Offset != end || len(d.Result.Refused) > 0 {
 		t.Fatalf("the retry gets %+v, want offset %d", d, end)
 	}
-	if p.s.memory.Len() != 1 {
-		t.Fatalf("%d commands remembered", p.s.memory.Len())
+	if p.s.state.Memory.Len() != 1 {
+		t.Fatalf("%d commands remembered", p.s.state.Memory.Len())
 	}
 }
 
@@ -304,7 +305,7 @@ func TestClonesAreIndependent(t *testing.T) {
 		for range 20 {
 			r := rooms[rng.IntN(len(rooms))].ID
 			e := event.Envelope{Offset: other.Offset() + 1, At: other.At(), Meta: event.Meta{By: user("bob"), Room: r, Node: "n2",
-				Command: commandID(fmt.Sprint(rng.Uint64()))}, Event: &event.Posted{MessageID: other.lastMessage(r) + 1}}
+				Command: commandID(fmt.Sprint(rng.Uint64()))}, Event: &event.Posted{MessageID: other.state.LastMessage(r) + 1}}
 			if err := other.Fold(e, nil); err != nil {
 				t.Fatal(err)
 			}
@@ -367,13 +368,13 @@ func TestLoadRefusesDamage(t *testing.T) {
 	p, g := demoPool(t, "alice")
 	p.room(g, "Lobby", event.PrivacyOpen)
 	for name, damage := range map[string]func(rows map[string][]byte){
-		"no head":       func(rows map[string][]byte) { delete(rows, string([]byte{rowHead})) },
+		"no head":       func(rows map[string][]byte) { delete(rows, string([]byte{state.RowHead})) },
 		"unknown table": func(rows map[string][]byte) { rows["\xee"] = nil },
 		"empty key":     func(rows map[string][]byte) { rows[""] = nil },
-		"second head":   func(rows map[string][]byte) { rows[string([]byte{rowHead, 1})] = nil },
-		"not a row":     func(rows map[string][]byte) { rows[string([]byte{rowUser, 'x'})] = []byte{0xff} },
+		"second head":   func(rows map[string][]byte) { rows[string([]byte{state.RowHead, 1})] = nil },
+		"not a row":     func(rows map[string][]byte) { rows[string([]byte{state.RowUser, 'x'})] = []byte{0xff} },
 		"another's row": func(rows map[string][]byte) {
-			rows[string([]byte{rowUser})+"sip:bob@x"] = rows[string([]byte{rowUser})+string(user("alice"))]
+			rows[string([]byte{state.RowUser})+"sip:bob@x"] = rows[string([]byte{state.RowUser})+string(user("alice"))]
 		},
 	} {
 		rows := maps.Clone(p.saved.rows)
@@ -458,28 +459,4 @@ func TestHostileText(t *testing.T) {
 	}
 	_, _, err = p.do(Origin{Trusted: true}, &ClaimFeed{Feed: "f"})
 	wantCode(t, err, CodeInvalid)
-}
-
-func TestRoomURI(t *testing.T) {
-	const id = "0a1b2c3d-0000-4000-8000-00000000000f"
-	for uri, want := range map[string]string{
-		"ma-chan://contoso.test/" + id:                  "contoso.test",
-		"MA-CHAN://Contoso.Test/" + strings.ToUpper(id): "contoso.test",
-		"ma-chan://contoso.test/" + id[1:]:              "",
-		"ma-chan://contoso.test/" + id + "/x":           "",
-		"ma-chan:///" + id:                              "",
-		"ma-cat://contoso.test/" + id:                   "",
-		"":                                              "",
-	} {
-		domain, got, err := ParseRoomURI(uri)
-		if domain != want || (err == nil) != (want != "") || (err != nil && !errors.Is(err, ErrInvalid)) {
-			t.Errorf("%s: %q %q %v", uri, domain, got, err)
-		}
-		if err == nil && RoomURI(domain, got) != "ma-chan://contoso.test/"+id {
-			t.Errorf("%s becomes %s", uri, RoomURI(domain, got))
-		}
-	}
-	if a, b := packID(id); unpackID(a, b) != id {
-		t.Errorf("%s is kept as %s", id, unpackID(a, b))
-	}
 }

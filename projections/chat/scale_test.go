@@ -63,7 +63,7 @@ func (c scale) build(t testing.TB) *State {
 	}
 	for i := range c.invitations {
 		u := benchUser(i % c.users)
-		fold(t, s, event.Meta{Room: benchRoom((i/c.users*1_373 + i) % c.rooms)}, &event.Invited{Invitations: []event.Invitation{{User: u, ID: s.box.Next(u)}}})
+		fold(t, s, event.Meta{Room: benchRoom((i/c.users*1_373 + i) % c.rooms)}, &event.Invited{Invitations: []event.Invitation{{User: u, ID: s.state.Box.Next(u)}}})
 	}
 	return s
 }
@@ -79,7 +79,7 @@ func save(t testing.TB, s *State, path string) (rows int) {
 	}
 	w := bufio.NewWriterSize(f, 1<<20)
 	var n [4]byte
-	for k, v := range s.rows() {
+	for k, v := range s.state.Rows() {
 		for _, b := range [][]byte{k, v} {
 			binary.BigEndian.PutUint32(n[:], uint32(len(b)))
 			if _, err := w.Write(n[:]); err != nil {
@@ -173,8 +173,8 @@ func TestScale(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "checkpoint")
 	hash, rows := func() ([32]byte, int) { // the state that was built is garbage afterwards
 		s := c.build(t)
-		if s.InvitationCount() != c.invitations || s.grants.Len() < c.access*9/10 {
-			t.Fatalf("%d invitations, %d access entries", s.InvitationCount(), s.grants.Len())
+		if s.InvitationCount() != c.invitations || s.state.Grants.Len() < c.access*9/10 {
+			t.Fatalf("%d invitations, %d access entries", s.InvitationCount(), s.state.Grants.Len())
 		}
 		return s.Hash(), save(t, s, path)
 	}()
@@ -186,7 +186,7 @@ func TestScale(t *testing.T) {
 	if s.Hash() != hash {
 		t.Fatal("the loaded state differs")
 	}
-	t.Logf("%d users, %d rooms, %d access entries, %d invitations: %d rows loaded in %s, heap %d MiB", c.users, c.rooms, s.grants.Len(),
+	t.Logf("%d users, %d rooms, %d access entries, %d invitations: %d rows loaded in %s, heap %d MiB", c.users, c.rooms, s.state.Grants.Len(),
 		s.InvitationCount(), rows, took, used>>20)
 
 	each := c.access/c.rooms - 1

@@ -11,7 +11,7 @@ import (
 
 // keptWorld is a pool, and a plain reading of the shortest retention: each message has the latest date that it was ever promised.
 type keptWorld struct {
-	*pool
+	*testPool
 	t        *testing.T
 	rng      *rand.Rand
 	rooms    []event.RoomID
@@ -191,7 +191,7 @@ func (w *keptWorld) erase(i int) {
 	case 3, 4:
 		c := &RemoveMessages{Room: room, Messages: []event.MessageRef{m.MessageRef}, Replace: way == 3}
 		if free = look.To != 0 && m.until <= w.now; look.To != 0 {
-			c.Facts = []Fact{{m.By, m.At}}
+			c.Facts = []Fact{{By: m.By, At: m.At}}
 		}
 		_, err = w.give(admin, c)
 	default:
@@ -207,7 +207,7 @@ func TestShortestRetentionKeeps(t *testing.T) {
 	counts := map[string]int{}
 	for seed := range uint64(60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			w := &keptWorld{pool: newPool(t), t: t, rng: rand.New(rand.NewPCG(seed, 2)), counts: counts}
+			w := &keptWorld{testPool: newPool(t), t: t, rng: rand.New(rand.NewPCG(seed, 2)), counts: counts}
 			w.now = 20_000 * holds.Day
 			w.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain})
 			w.must(admin, &CreateUser{User: keptAuthor.By, Info: event.UserInfo{Enabled: true}})

@@ -7,6 +7,8 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory/bulk"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/policy"
 )
 
@@ -67,7 +69,7 @@ func TestAccessEnds(t *testing.T) {
 			p.must(o, &Join{Rooms: []event.RoomID{room}})
 			p.must(as("bob"), cookieSignIn(1))
 			has := func() string {
-				return fmt.Sprint(count(p.s.SignIns(alice)), count(p.s.Settings(alice)), count(p.s.SessionsOf(alice)), count(p.s.AdminTokens()), count(p.s.SignIns(user("bob"))))
+				return fmt.Sprint(rules.Count(p.s.SignIns(alice)), rules.Count(p.s.Settings(alice)), rules.Count(p.s.SessionsOf(alice)), rules.Count(p.s.AdminTokens()), rules.Count(p.s.SignIns(user("bob"))))
 			}
 
 			events, _, err := p.do(admin, c.end)
@@ -121,7 +123,7 @@ func TestEndedUnderOldLeader(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 	for k := range p.saved.rows {
-		if k[0] == rowSignIn || k[0] == rowEnding {
+		if k[0] == state.RowSignIn || k[0] == state.RowEnding {
 			delete(p.saved.rows, k)
 		}
 	}
@@ -142,7 +144,7 @@ func TestSignInsDoNotPileUp(t *testing.T) {
 	}
 	left := func(want int) {
 		t.Helper()
-		if n := count(p.s.SignIns(alice)); n != want {
+		if n := rules.Count(p.s.SignIns(alice)); n != want {
 			t.Errorf("%d sign-ins, want %d", n, want)
 		}
 	}

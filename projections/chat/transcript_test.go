@@ -65,7 +65,7 @@ func firstDifference(want, got string) string {
 
 // transcript is one file in progress.
 type transcript struct {
-	*pool
+	*testPool
 	t     *testing.T
 	names map[string]string // GUID by the object's first name
 	ids   map[string]string // and back
@@ -76,7 +76,7 @@ type transcript struct {
 
 func runTranscript(t *testing.T, text string) string {
 	p := newPool(t)
-	x := &transcript{pool: p, t: t, names: map[string]string{}, ids: map[string]string{}, versions: versions{}}
+	x := &transcript{testPool: p, t: t, names: map[string]string{}, ids: map[string]string{}, versions: versions{}}
 	for i, line := range strings.Split(strings.TrimRight(text, "\n"), "\n") {
 		if strings.HasPrefix(line, "  ") {
 			continue // output of an earlier run

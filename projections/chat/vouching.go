@@ -7,12 +7,14 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/directory"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
 	"parley/projections/chat/roles"
 )
 
 // vouches returns whom an event makes an approver, or as which other privileged user it may let the caller act. what
 // says how. Both are empty for other events.
-func (d *decider) vouches(e event.Event) (whom event.Principal, what string) {
+func (d decider) vouches(e event.Event) (whom event.Principal, what string) {
 	switch v := e.(type) {
 	case *event.AdminChanged:
 		return d.appoints(v)
@@ -26,7 +28,7 @@ func (d *decider) vouches(e event.Event) (whom event.Principal, what string) {
 		switch {
 		case !directory.NoSecret(&v.Secret):
 			return d.actsAs(v.User, "set the password of %s")
-		case v.Info.ID != "" && v.Info.ID != d.s.people.ID(v.User):
+		case v.Info.ID != "" && v.Info.ID != d.State.PeopleTable.ID(v.User):
 			return d.actsAs(v.User, "give the account of %s to the person with the id %s", v.Info.ID)
 		}
 	case *event.UserRenamed:
@@ -42,7 +44,7 @@ func (d *decider) vouches(e event.Event) (whom event.Principal, what string) {
 }
 
 // actsAs is vouches for an event that gives access to an account. The first argument of format is that account.
-func (d *decider) actsAs(user event.Principal, format string, more ...any) (whom event.Principal, what string) {
+func (d decider) actsAs(user event.Principal, format string, more ...any) (whom event.Principal, what string) {
 	if user == d.By || d.rolesOf(user) == 0 {
 		return "", ""
 	}
@@ -51,8 +53,8 @@ func (d *decider) actsAs(user event.Principal, format string, more ...any) (whom
 
 // appoints is vouches for a change of roles. Every first role counts, because one administrator can take over an
 // account that has none. Otherwise they could remove somebody's role, set the password, and give the role back.
-func (d *decider) appoints(v *event.AdminChanged) (whom event.Principal, what string) {
-	had := d.s.reg.Admin(v.Admin)
+func (d decider) appoints(v *event.AdminChanged) (whom event.Principal, what string) {
+	had := d.State.Reg.Admin(v.Admin)
 	gets := func(role roles.Role) bool { return slices.Contains(v.Roles, string(role)) && !had.Has(role) }
 	switch {
 	case gets(roles.Administrator), len(v.Roles) == 0 && !administers(had) && d.isConfigured(v.Admin):
@@ -65,31 +67,32 @@ func (d *decider) appoints(v *event.AdminChanged) (whom event.Principal, what st
 		return "", ""
 	}
 	// Release 0.3 lacks these words, and its requests would lapse.
-	if d.s.Uses(event.Format04) && d.mayBeShared(v.Admin) {
+	if d.State.Uses(event.Format04) && d.mayBeShared(v.Admin) {
 		what += " (somebody else may have set their password or token)"
 	}
 	return v.Admin, what
 }
 
 // mayBeShared reports whether somebody else may have got a credential of a user since approvals were turned on.
-func (d *decider) mayBeShared(user event.Principal) bool {
-	for t := range d.s.reg.Tokens() {
+func (d decider) mayBeShared(user event.Principal) bool {
+	for t := range d.State.Reg.Tokens() {
 		if t.Admin == user {
 			return true
 		}
 	}
-	for in := range d.s.SignIns(user) {
+	for in := range d.State.SignIns(user) {
 		if in.Door == event.DoorLink {
 			return true
 		}
 	}
-	u := d.s.dir.User(user)
-	return u != nil && !directory.NoSecret(&u.Secret) && u.Revision > d.s.approvalRule.Get("").offset
+	u := d.State.Dir.User(user)
+	return u != nil && !directory.NoSecret(&u.Secret) &&
+		u.Revision > state.RuleOffset(d.State.ApprovalRuleTable.Get(""))
 }
 
 // rolesOf returns the roles of an administrator, including those that a credential in the configuration gives.
-func (d *decider) rolesOf(p event.Principal) roles.Set {
-	has := d.s.reg.Admin(p)
+func (d decider) rolesOf(p event.Principal) roles.Set {
+	has := d.State.Reg.Admin(p)
 	if has == 0 && d.isConfigured(p) {
 		return administrator
 	}
@@ -97,12 +100,13 @@ func (d *decider) rolesOf(p event.Principal) roles.Set {
 }
 
 // isConfigured reports whether somebody has a credential in the configuration.
-func (d *decider) isConfigured(p event.Principal) bool {
-	return slices.Contains(append(d.Configured.administrators(), d.s.approvalRule.Get("").Configured...), p)
+func (d decider) isConfigured(p event.Principal) bool {
+	configured := append(rules.AdministratorsIn(d.Configured), d.State.ApprovalRuleTable.Get("").Configured...)
+	return slices.Contains(configured, p)
 }
 
 // titled returns a name with its roles, such as "auditor sip:ann@example.com".
-func (d *decider) titled(p event.Principal) string {
+func (d decider) titled(p event.Principal) string {
 	has := d.rolesOf(p)
 	if administers(has) {
 		has = administrator

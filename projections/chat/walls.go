@@ -1,339 +1,114 @@
 package chat
 
 import (
-	"cmp"
-	"fmt"
 	"iter"
-	"slices"
-	"strconv"
-	"strings"
 
 	"parley/log/event"
-	"parley/log/wire"
+	"parley/projections/chat/internal/rules/walls"
+	"parley/projections/chat/internal/state"
 )
 
-// A wall keeps two sides apart (docs/walls.md). This file has the walls themselves. wallsides.go has what they allow, wallguard.go
-// what follows from them in a decision, and crossings.go the exceptions for one person.
+// Limits of crossings.
+const (
+	MaxCrossings    = walls.MaxCrossings // of a pool, with those that wait
+	MaxCrossingDays = walls.MaxCrossingDays
+)
+
+// Crossing lets one person into one room through some walls, for a time (rule W5). It has no effect until it is approved.
+type Crossing = state.Crossing
+
+// CrossingsDue reports whether the time of a crossing is over.
+func (s *State) CrossingsDue(now event.Time) bool { return s.state.CrossingsDue(now) }
+
+// Crossing returns the crossing of a user into a room, approved or not.
+func (s *State) Crossing(room event.RoomID, user event.Principal) (Crossing, bool) {
+	return s.state.Crossing(room, user)
+}
+
+// Crossings returns the crossings that have not ended, by room.
+func (s *State) Crossings() iter.Seq[Crossing] { return s.state.Crossings() }
+
+// WallCensus says who and what is on the sides of a wall.
+type WallCensus = walls.WallCensus
+
+// Census returns that of each wall.
+func (s *State) Census() map[event.WallID]*WallCensus { return walls.Census(&s.state) }
+
+// Inherited returns the rooms that the sides of a new wall have by the present ones. A side inherits from each side of a wall that
+// is the same principal, or all of whose people it has. So a wall can be replaced, and no room changes sides or thaws.
+func (s *State) Inherited(info *event.WallInfo) (out []event.Claim) {
+	return walls.Inherited(&s.state, info)
+}
+
+// SideChange says that an account has another place at a wall than before.
+type SideChange = walls.SideChange
+
+// SideChanges compares s with an earlier state of the pool, for the walls and accounts that s has; by wall and address.
+func (s *State) SideChanges(before *State) (out []SideChange) {
+	return walls.SideChanges(&s.state, &before.state)
+}
+
+// Opening is what a change means for one person to whom information barriers applied before it.
+type Opening = walls.Opening
+
+// Openings compares s with an earlier state of the pool. It returns, by address, the people who have left a side of an
+// information barrier, and those who get rooms because a barrier was removed, or has exempted or unfrozen a room. It
+// looks only at the two states, so it holds for every way in which people and barriers change.
+func (s *State) Openings(before *State) []Opening { return walls.Openings(&s.state, &before.state) }
 
 // The rules of walls.
 const (
-	RuleWall     = "W1" // people of a side have only the rooms of that side
-	RuleFrozen   = "W2" // a room takes the side of its people, and is frozen if it has both
-	RuleAcross   = "W3" // nobody is brought into a room of the other side
-	RuleSides    = "W4" // a wall has two sides that have nobody in common
-	RuleCrossing = "W5"
+	RuleWall     = state.RuleWall   // people of a side have only the rooms of that side
+	RuleFrozen   = state.RuleFrozen // a room takes the side of its people, and is frozen if it has both
+	RuleAcross   = state.RuleAcross // nobody is brought into a room of the other side
+	RuleSides    = state.RuleSides  // a wall has two sides that have nobody in common
+	RuleCrossing = state.RuleCrossing
 )
 
 // Limits of walls.
 const (
-	MaxWalls  = 256
-	MaxExempt = 10_000 // rooms of one wall
+	MaxWalls  = state.MaxWalls
+	MaxExempt = state.MaxExempt // rooms of one wall
 )
 
 // Wall is a wall with its fields.
-//
-//wiregen:method code
-type Wall struct {
-	ID       event.WallID    `wire:"1"`
-	Info     event.WallInfo  `wire:"2"`
-	Revision event.Offset    `wire:"3"`
-	SetBy    event.Principal `wire:"4"` // who put it up
-	SetAt    event.Time      `wire:"5"`
-	slot     uint16          `wire:"6"` // its place in a wallSet
-}
-
-// SetWall puts up a wall, or replaces the exemptions of the one with this ID. An empty ID gets a new one. Revision 0 skips the check
-// for a concurrent change.
-type SetWall struct {
-	ID       event.WallID   `wire:"1"`
-	Info     event.WallInfo `wire:"2"`
-	Revision event.Offset   `wire:"3"`
-	// for a new wall: rooms in which a side has written, which the state does not know. Wall is not read
-	Past []event.Claim `wire:"4"`
-}
-
-// RemoveWall takes a wall down.
-type RemoveWall struct {
-	ID event.WallID `wire:"1"`
-}
-
-// ChooseSide gives frozen rooms to one side of a wall.
-type ChooseSide struct {
-	Wall  event.WallID
-	Side  event.Side
-	Rooms []event.RoomID
-}
-
-func (m *ChooseSide) Code(c *wire.Coder) { (*event.Claim)(m).Code(c) }
-
-func (d *decider) setWall(c *SetWall) (Decision, error) {
-	info, old := c.Info, d.s.walls.Get(c.ID)
-	info.Name, info.Exempt = strings.TrimSpace(info.Name), sorted(info.Exempt)
-	if len(info.Exempt) > MaxExempt {
-		return Decision{}, Refuse(CodeTooLarge, "cannot exempt %d rooms from a wall; the maximum is %d", len(info.Exempt), MaxExempt)
-	}
-	for _, room := range info.Exempt {
-		if d.s.rooms.Get(room) == nil {
-			return Decision{}, inRoom(room, CodeNotFound, "cannot exempt a room from wall %q: there is no room %s", info.Name, room)
-		}
-	}
-	if old != nil {
-		return d.exempt(old, &info, c.Revision)
-	}
-	id, err := d.freshID("put up the wall", string(c.ID))
-	if err == nil {
-		err = d.checkWall(&info)
-	}
-	if err != nil {
-		return Decision{}, err
-	}
-	return d.one("", &event.WallSet{Wall: event.WallID(id), Info: info}, Result{})
-}
-
-// checkWall refuses an invalid new wall (rule W4).
-func (d *decider) checkWall(info *event.WallInfo) error {
-	if err := checkTitle("wall", info.Name, MaxNameCharacters); err != nil {
-		return err
-	}
-	what := fmt.Sprintf("put up wall %q", info.Name)
-	if _, taken := d.s.WallByName(info.Name); taken {
-		return Refuse(CodeConflict, "cannot %s: another wall has this name", what).Breaks("R12", "")
-	}
-	if d.s.walls.Len() >= MaxWalls {
-		return Refuse(CodeTooLarge, "cannot %s: there are %d already, which is the maximum", what, MaxWalls)
-	}
-	for _, p := range []event.Principal{info.A, info.B} {
-		if err := checkPrincipal("cannot "+what, p); err != nil {
-			return err
-		}
-		if !d.s.dir.Exists(p) {
-			return Refuse(CodeNotFound, "cannot %s: %s does not exist", what, p).Breaks("D3", p)
-		}
-	}
-	if info.A == info.B {
-		return Refuse(CodeInvalid, "cannot %s between %s and itself; name two different sides", what, d.s.called(info.A)).Breaks(RuleSides, info.A)
-	}
-	for _, p := range [][2]event.Principal{{info.A, info.B}, {info.B, info.A}} {
-		if p[0] == Everyone {
-			return Refuse(CodeInvalid, "cannot %s: everybody includes %s; name two different sides", what, d.s.called(p[1])).Breaks(RuleSides, p[1])
-		}
-	}
-	both := d.s.inBoth(info)
-	if len(both) == 0 {
-		return nil
-	}
-	var names []string
-	for _, p := range both[:min(len(both), 5)] {
-		names = append(names, p.Address())
-	}
-	if more := len(both) - len(names); more > 0 {
-		names = append(names, fmt.Sprintf("and %d more", more))
-	}
-	return Refuse(CodeConflict, "cannot %s: in both %s and %s: %s; take each out of one side first", what, d.s.called(info.A), d.s.called(info.B),
-		strings.Join(names, ", ")).Breaks(RuleSides, both[0])
-}
-
-// exempt replaces the exemptions of a wall. Both sides may have written in a room that loses one, so it is frozen.
-func (d *decider) exempt(old *Wall, info *event.WallInfo, revision event.Offset) (Decision, error) {
-	if err := changed("wall "+old.Info.Name, "wall get", revision, old.Revision); err != nil {
-		return Decision{}, err
-	}
-	if info.Name != old.Info.Name || info.A != old.Info.A || info.B != old.Info.B {
-		return Decision{}, Refuse(CodeInvalid, "cannot change the name or the sides of wall %q; put up another wall, and remove this one", old.Info.Name).Breaks(RuleSides, "")
-	}
-	if slices.Equal(info.Exempt, old.Info.Exempt) {
-		return Decision{}, nil
-	}
-	out, err := d.one("", &event.WallSet{Wall: old.ID, Info: *info}, Result{})
-	out.Events = append(out.Events, d.sided([]event.Claim{{Wall: old.ID, Side: event.SideBoth, Rooms: without(old.Info.Exempt, info.Exempt)}}, false)...)
-	return out, err
-}
-
-// without returns the entries of a list that are not in another one, which ascends.
-func without[T ~string](list, others []T) []T {
-	return slices.DeleteFunc(slices.Clone(list), func(id T) bool { _, has := slices.BinarySearch(others, id); return has })
-}
-
-func (d *decider) removeWall(c *RemoveWall) (Decision, error) {
-	w := d.s.walls.Get(c.ID)
-	if w == nil {
-		return Decision{}, Refuse(CodeNotFound, "cannot remove the wall: there is none with the id %q", c.ID)
-	}
-	return d.one("", &event.WallRemoved{Wall: w.ID, Name: w.Info.Name}, Result{})
-}
-
-func (d *decider) chooseSide(c *ChooseSide) (Decision, error) {
-	w, rooms := d.s.walls.Get(c.Wall), sorted(c.Rooms)
-	switch {
-	case w == nil:
-		return Decision{}, Refuse(CodeNotFound, "cannot choose a side: there is no wall with the id %q", c.Wall)
-	case c.Side != event.SideA && c.Side != event.SideB:
-		return Decision{}, Refuse(CodeInvalid, "cannot choose a side of wall %q: name %s or %s", w.Info.Name, d.s.called(w.Info.A), d.s.called(w.Info.B))
-	}
-	for _, id := range rooms {
-		r := d.s.rooms.Get(id)
-		if r == nil {
-			return Decision{}, inRoom(id, CodeNotFound, "cannot choose a side: there is no room %s", id)
-		}
-		if d.s.RoomSide(w.ID, id) != event.SideBoth {
-			return Decision{}, inRoom(id, CodeConflict, "cannot choose a side for room %q: wall %q has not frozen it, and a room never changes sides", r.Info.Name, w.Info.Name).Breaks(RuleFrozen, "")
-		}
-	}
-	return Decision{Events: d.sided([]event.Claim{{Wall: w.ID, Side: c.Side, Rooms: rooms}}, true)}, nil
-}
-
-// called returns a principal as people know it.
-func (s *State) called(p event.Principal) string {
-	if id, ok := p.Group(); ok && s.dir.Group(id) != nil {
-		return "group " + strconv.Quote(s.dir.Group(id).Info.Name)
-	}
-	if id, ok := p.Unit(); ok && s.dir.Unit(id) != nil {
-		return "unit " + strconv.Quote(s.dir.Unit(id).Info.Name)
-	}
-	return strings.TrimPrefix(string(p), "sip:")
-}
-
-func (s *State) foldWall(e *event.Envelope, save Saver) error {
-	switch v := e.Event.(type) {
-	case *event.WallSet:
-		return s.wallSet(e, v, save)
-	case *event.WallRemoved:
-		w := s.walls.Get(v.Wall)
-		if w == nil {
-			return contradiction("there is no wall %s", v.Wall)
-		}
-		var rooms []event.RoomID
-		s.rooms.Scan(func(r *Room) bool {
-			if r.standing != nil {
-				rooms = append(rooms, r.ID)
-			}
-			return true
-		})
-		s.stand(save, rooms, func(t *standing) { t.put(w.slot, 0); t.exempt.put(w.slot, false) })
-		s.walls.Remove(save, w.ID)
-		s.indexWalls()
-	case *event.RoomsSided:
-		for _, c := range v.Claims {
-			if s.walls.Get(c.Wall) == nil || !s.hasRooms(c.Rooms) {
-				return contradiction("there is no wall %s, or one of its rooms is missing", c.Wall)
-			}
-		}
-		for _, c := range v.Claims {
-			slot := s.walls.Get(c.Wall).slot
-			s.stand(save, c.Rooms, func(t *standing) { t.put(slot, c.Side) })
-		}
-	}
-	return nil
-}
-
-func (s *State) wallSet(e *event.Envelope, v *event.WallSet, save Saver) error {
-	w, known := s.walls.Value(v.Wall)
-	if !known && s.walls.Len() >= MaxWalls || !s.hasRooms(v.Info.Exempt) {
-		return contradiction("wall %s is one too many, or exempts a room that is missing", v.Wall)
-	}
-	if !known {
-		w = Wall{ID: v.Wall, SetBy: e.By, SetAt: e.At}
-		if s.sides != nil {
-			w.slot = uint16(slices.Index(s.sides.walls[:], nil))
-		}
-	}
-	s.stand(save, without(w.Info.Exempt, v.Info.Exempt), func(t *standing) { t.exempt.put(w.slot, false) })
-	s.stand(save, v.Info.Exempt, func(t *standing) { t.exempt.put(w.slot, true) })
-	w.Info, w.Revision = v.Info, e.Offset
-	s.walls.Put(save, &w)
-	s.indexWalls()
-	return nil
-}
-
-func (s *State) hasRooms(ids []event.RoomID) bool {
-	return !slices.ContainsFunc(ids, func(id event.RoomID) bool { return s.rooms.Get(id) == nil })
-}
-
-// stand changes what walls say about existing rooms.
-func (s *State) stand(save Saver, rooms []event.RoomID, change func(*standing)) {
-	for _, id := range rooms {
-		old := s.rooms.Get(id)
-		t := *old.stands()
-		if change(&t); t == *old.stands() {
-			continue
-		}
-		r := *old
-		if r.standing = &t; t == neutral {
-			r.standing = nil
-		}
-		s.rooms.Put(save, &r)
-	}
-}
-
-// changeWalls follows a change of what some walls name.
-func (s *State) changeWalls(save Saver, walls []Wall, change func(*event.WallInfo)) {
-	for _, w := range walls {
-		change(&w.Info)
-		s.walls.Put(save, &w)
-	}
-	if len(walls) > 0 {
-		s.indexWalls()
-	}
-}
-
-// moveSides follows an account that is a side of walls to its new address.
-func (s *State) moveSides(save Saver, from, to event.Principal) {
-	s.changeWalls(save, s.wallsNaming(from), func(i *event.WallInfo) {
-		if i.A == from {
-			i.A = to
-		} else {
-			i.B = to
-		}
-	})
-}
-
-// dropExemptions forgets a room that is removed, so that no later room with its id is exempt.
-func (s *State) dropExemptions(save Saver, r *Room) {
-	s.changeWalls(save, s.wallsIn(r.stands().exempt), func(i *event.WallInfo) { i.Exempt = without(i.Exempt, []event.RoomID{r.ID}) })
-}
-
-// wallsNaming returns the walls of which a principal is a side.
-func (s *State) wallsNaming(p event.Principal) (out []Wall) {
-	s.walls.Scan(func(w *Wall) bool {
-		if w.Info.A == p || w.Info.B == p {
-			out = append(out, *w)
-		}
-		return true
-	})
-	return out
-}
-
-// wallsIn returns the walls of a set, by name.
-func (s *State) wallsIn(set wallSet) (out []Wall) {
-	for slot := range set.slots() {
-		out = append(out, *s.sides.walls[slot])
-	}
-	slices.SortFunc(out, func(a, b Wall) int { return cmp.Compare(event.FoldName(a.Info.Name), event.FoldName(b.Info.Name)) })
-	return out
-}
+type Wall = state.Wall
 
 // Walls returns the walls, by id. The caller must not change their lists.
-func (s *State) Walls() iter.Seq[Wall] { return s.walls.All() }
+func (s *State) Walls() iter.Seq[Wall] { return s.state.Walls() }
 
 // Wall returns a wall.
-func (s *State) Wall(id event.WallID) (Wall, bool) { return s.walls.Value(id) }
+func (s *State) Wall(id event.WallID) (Wall, bool) { return s.state.Wall(id) }
 
 // WallByName finds a wall by name, ignoring case.
-func (s *State) WallByName(name string) (Wall, bool) {
-	for w := range s.walls.All() {
-		if event.FoldName(w.Info.Name) == event.FoldName(name) {
-			return w, true
-		}
-	}
-	return Wall{}, false
+func (s *State) WallByName(name string) (Wall, bool) { return s.state.WallByName(name) }
+
+// Barring returns the walls that keep a user out of a room, whatever role they get.
+func (s *State) Barring(room event.RoomID, user event.Principal) []Wall {
+	return s.state.Barring(room, user)
 }
 
-// inBoth returns the accounts that would be on both sides of a wall, ascending.
-func (s *State) inBoth(info *event.WallInfo) (both []event.Principal) {
-	for u := range s.dir.UsersIn(info.A) {
-		if !u.URI.Parked() && s.dir.Contains(info.B, u.URI) {
-			both = append(both, u.URI)
-		}
-	}
-	return sorted(both)
+// RightsWithoutWalls is Rights as if there were no walls. It explains them, and must not open a door.
+func (s *State) RightsWithoutWalls(room event.RoomID, user event.Principal) Rights {
+	return s.state.RightsWithoutWalls(room, user)
+}
+
+// SideOf returns the sides of a wall that a user is on.
+func (s *State) SideOf(wall event.WallID, user event.Principal) event.Side {
+	return s.state.SideOf(wall, user)
+}
+
+// RoomSide returns the side of a wall that a room belongs to: none if it is neutral or exempt, both if it is frozen.
+func (s *State) RoomSide(wall event.WallID, room event.RoomID) event.Side {
+	return s.state.RoomSide(wall, room)
+}
+
+// Frozen reports whether a wall has frozen a room (rule W2).
+func (s *State) Frozen(room event.RoomID) bool { return s.state.Frozen(room) }
+
+// Arrivals is for the trial of a wall on a log that was written without it. It folds the events of one decision under the next offsets, and
+// returns which sides they bring into rooms that belong to none (rule W2). It refuses nothing and gives no room to a side, so it
+// also tells of those who come second. Only the owner of s may call it.
+func (s *State) Arrivals(events []event.Draft, at event.Time) ([]event.Claim, error) {
+	return walls.Arrivals(&s.state, events, at)
 }

@@ -11,6 +11,7 @@ import (
 
 	"parley/internal/testutil/suite"
 	"parley/log/event"
+	"parley/projections/chat/internal/state"
 )
 
 var wallChanges = flag.Int("walls.changes", 100_000, "random changes that take effect, to compare walls with a plain reading of docs/walls.md")
@@ -241,7 +242,7 @@ func (m *plainWalls) rights(v *plainView, at seat) Rights {
 
 // wallWorld is a small pool in which everything changes at random.
 type wallWorld struct {
-	*pool
+	*testPool
 	t      *testing.T
 	rng    *rand.Rand
 	model  plainWalls
@@ -260,7 +261,8 @@ func drawn[T any](rng *rand.Rand, list []T) (one T) {
 }
 
 func newWallWorld(t *testing.T, rng *rand.Rand, counts map[string]int) *wallWorld {
-	w := &wallWorld{pool: newPool(t), t: t, rng: rng, counts: counts, model: plainWalls{crossings: map[seat]*plainCrossing{}}}
+	w := &wallWorld{testPool: newPool(t), t: t, rng: rng, counts: counts,
+		model: plainWalls{crossings: map[seat]*plainCrossing{}}}
 	w.must(admin, &FormPool{Domain: testDomain, PoolURI: "sip:parley@" + testDomain})
 	w.must(Origin{By: "node:n1", Node: "n1", Trusted: true}, &StartNode{Version: "v0.3.0"})
 	w.shared = []event.Principal{"domain:a.test", "domain:b.test"}
@@ -303,7 +305,7 @@ func (w *wallWorld) list(most int) (l []event.Principal) {
 	for range w.rng.IntN(most + 1) {
 		l = append(l, w.principal())
 	}
-	return sorted(l)
+	return state.Sorted(l)
 }
 
 func (w *wallWorld) access() (l []event.Access) {
@@ -332,7 +334,7 @@ func (w *wallWorld) roomChange() (Origin, Command) {
 	case n == 6:
 		r.Info.Disabled = w.oneOf(3)
 	case n == 7:
-		return admin, &ImportMessages{Room: r.ID, Source: "other", Messages: []ImportedMessage{{ID: w.s.lastMessage(r.ID) + 1, Author: w.user(), PostedAt: w.now, Text: "old"}}}
+		return admin, &ImportMessages{Room: r.ID, Source: "other", Messages: []ImportedMessage{{ID: w.s.state.LastMessage(r.ID) + 1, Author: w.user(), PostedAt: w.now, Text: "old"}}}
 	}
 	return admin, &ChangeRoom{ID: r.ID, Info: r.Info, Access: w.access()}
 }
@@ -341,7 +343,7 @@ func (w *wallWorld) directoryChange() Command {
 	u, _ := w.s.User(w.user())
 	at := 5 + w.rng.IntN(4)
 	id, _ := w.shared[at].Group()
-	g := w.s.dir.Group(id)
+	g := w.s.state.Dir.Group(id)
 	switch n := w.rng.IntN(16); {
 	case g == nil:
 		return &CreateGroup{ID: id, Info: event.GroupInfo{Name: w.name()}, Members: some(w.rng, w.view.users, 4)}
@@ -411,7 +413,7 @@ func (w *wallWorld) refuses(o Origin, c Command) (must, sure bool) {
 	switch c := c.(type) {
 	case *CreateRoom, *ChangeRoom, *OpenDirect:
 		off := w.s.Clone()
-		off.sides = nil
+		off.state.Sides = nil
 		d, err := Decide(off, Request{Origin: o, Command: c}, Env{At: w.now + 1, NewID: func() string { return "ffffffff-0000-4000-8000-000000000000" }})
 		if err != nil || len(d.Events) == 0 || off.FoldDrafts(d.Events, w.now+1) != nil {
 			return true, err != nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/state"
 )
 
 // wallCommand reads commands about walls, nil for others.
@@ -43,7 +44,7 @@ func (x *transcript) wallCommand(w *words) Command {
 func BenchmarkWalls(b *testing.B) {
 	l := benchLimits()
 	plain, cases := l.build(b), l.cases()
-	plain.head.format = newestFormat
+	plain.state.Head.Format = state.NewestFormat
 	timed := func(s *State, c Command) time.Duration {
 		start := time.Now()
 		d, err := Decide(s, Request{Origin: admin, Command: c}, Env{At: s.At() + 1, NewID: func() string { return limitsID(7, int(s.Offset())) }})
@@ -57,10 +58,10 @@ func BenchmarkWalls(b *testing.B) {
 	}
 	// Units 1 to 4 have a fifth of the accounts each, and 5 to 9 a fiftieth. Those from 10 on are inside them.
 	wall := func(s *State, a, z int) time.Duration {
-		return timed(s, &SetWall{Info: event.WallInfo{Name: fmt.Sprint("Wall ", s.walls.Len()), A: event.UnitPrincipal(limitsUnit(a)), B: event.UnitPrincipal(limitsUnit(z))}})
+		return timed(s, &SetWall{Info: event.WallInfo{Name: fmt.Sprint("Wall ", s.state.WallTable.Len()), A: event.UnitPrincipal(limitsUnit(a)), B: event.UnitPrincipal(limitsUnit(z))}})
 	}
 	walled, slowest := plain.Clone(), time.Duration(0)
-	for n := 0; walled.walls.Len() < 49; n++ {
+	for n := 0; walled.state.WallTable.Len() < 49; n++ {
 		if a, z := 1+n%9, 10+n*7%(l.units/10); z/10 != a && z/100 != a {
 			slowest = max(slowest, wall(walled, a, z))
 		}

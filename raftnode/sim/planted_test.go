@@ -47,7 +47,7 @@ var bugs = []bug{
 		"	if err := s.WriteDirectly([]byte(VoteKey), candidate); err != nil {",
 		"	if BUG {\n		return nil\n	}\n	if err := s.WriteDirectly([]byte(VoteKey), candidate); err != nil {",
 		"raftnode:TestOneVoteATerm"},
-	{"reuse an epoch", "projections/chat/nodes.go",
+	{"reuse an epoch", "projections/chat/internal/rules/pool/nodes.go",
 		"inc = n.Incarnation + 1",
 		"inc = n.Incarnation + 1\n		if BUG {\n			inc--\n		}", inPool},
 	{"count a node with an empty disk", "raftnode/suffrage/view.go",

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"sync"
 
@@ -349,7 +350,8 @@ func (p *pass) give(ctx context.Context, line uint32, c chat.Command) error {
 // step identifies a command by its place in the file. A counter of commands would not do, because rows that change
 // nothing lead to no command.
 func step(line uint32, c chat.Command) string {
-	what := fmt.Sprintf("%T line %d", c, line)
+	// The id of the command is made of this text. It must stay the same, or a repeated import would take effect twice.
+	what := fmt.Sprintf("*chat.%s line %d", reflect.TypeOf(c).Elem().Name(), line)
 	if d, ok := c.(*chat.ImportDirectory); ok && d.Rows[0].Has&bulk.HasMembers != 0 {
 		what += " members" // the groups of these lines were submitted before, without members
 	}

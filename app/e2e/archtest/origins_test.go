@@ -32,7 +32,7 @@ func TestRightsAreGivenExplicitly(t *testing.T) {
 			continue
 		}
 		for _, f := range p.files {
-			isDefinition := p.path() == "projections/chat" && path.Base(f.name) == "origin.go"
+			isDefinition := p.path() == "projections/chat/internal/rules" && path.Base(f.name) == "origin.go"
 			if !f.test && !isDefinition && setsTrusted(f.name, f.src) {
 				t.Errorf("%s sets Origin.Trusted: use AsPool or AsAdministrator", f.name)
 			}

@@ -97,7 +97,8 @@ func (t *Tracer) span(ctx context.Context, name string, kind trace.SpanKind, q *
 	if !s.IsRecording() {
 		return func(chat.Outcome, error) {}
 	}
-	s.SetAttributes(attribute.String("parley.command", strings.TrimPrefix(fmt.Sprintf("%T", q.Command), "*chat.")))
+	_, command, _ := strings.Cut(fmt.Sprintf("%T", q.Command), ".")
+	s.SetAttributes(attribute.String("parley.command", command))
 	return func(o chat.Outcome, err error) {
 		if err != nil {
 			code := chat.AsRefusal(err).Code

@@ -1,0 +1,539 @@
+package coverage
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat/directory"
+	"parley/projections/chat/holds"
+	"parley/projections/chat/internal/state"
+)
+
+// Coverage is what protects a message: legal holds, archive feeds and retention. A change is judged by comparing the
+// coverage in the states before and after it, so it does not matter which command leads there. Its events only narrow
+// down where the comparison looks.
+
+// CoverageLoss is one way in which a change leaves messages less protected.
+type CoverageLoss struct {
+	What   string            // in words that follow "to", such as: release legal hold "Matter 14"
+	People []event.Principal // whose messages it concerns, ascending; empty: not particular people
+
+	uncertain bool // it needs an approval, but may be harmless, so it is not worth a warning
+}
+
+// CompareCoverage returns the losses between two states. It looks at every room and account, so it is for imports and
+// directory syncs; Decide judges single commands. Holds and feeds have their names only if named is true.
+func CompareCoverage(before, after *state.State, now event.Time, named bool) []CoverageLoss {
+	scope := CoverageScope{holds: true, feeds: true, categories: true, everything: true}
+	return NewComparison(before, after, now, named).Losses(&scope)
+}
+
+// MovedToLessCoverage reports whether a room has moved between two states to a category that protects it less.
+func MovedToLessCoverage(before, after *state.State, room event.RoomID) bool {
+	c := NewComparison(before, after, after.At(), false)
+	c.compareRoom(room)
+	return len(c.found) > 0
+}
+
+// CertainLosses returns the words of the losses that are worth a warning.
+func CertainLosses(losses []CoverageLoss) (what []string) {
+	for _, loss := range losses {
+		if !loss.uncertain {
+			what = append(what, loss.What)
+		}
+	}
+	return what
+}
+
+// CoverageWarnings returns a sentence for the words of each loss.
+func CoverageWarnings(losses []string) (warnings []string) {
+	for _, what := range losses {
+		warnings = append(warnings, "this lowers compliance coverage; its effect is to "+what)
+	}
+	return warnings
+}
+
+// CoverageScope is the part of the state that some events may have changed.
+type CoverageScope struct {
+	holds, feeds, categories bool
+	everything               bool              // any room and any account
+	rooms                    []event.RoomID    // that have moved, and new, changed or removed direct conversations
+	moved                    []event.Principal // accounts, groups and units whose accounts may be placed differently
+	arrived                  []event.Principal // addresses that have a new owner
+}
+
+func (x *CoverageScope) Add(s *state.State, e *event.Draft) {
+	switch v := e.Event.(type) {
+	case *event.HoldSet, *event.HoldReleased:
+		x.holds = true
+	case *event.FeedSet, *event.FeedRemoved:
+		x.feeds = true
+	case *event.CategoryCreated, *event.CategoryChanged, *event.CategoryRemoved:
+		x.categories = true
+	case *event.RoomCreated:
+		if v.Info.Direct != 0 && !isFirstDirectPlace(s, v) {
+			x.rooms = append(x.rooms, e.Room)
+		}
+	case *event.RoomChanged:
+		old := s.RoomTable.Get(e.Room)
+		if old != nil && (old.Info.Category != v.Info.Category || old.Info.Direct != 0 && len(v.Access) > 0) {
+			x.rooms = append(x.rooms, e.Room)
+		}
+	case *event.RoomRemoved:
+		if old := s.RoomTable.Get(e.Room); old != nil && old.Info.Direct != 0 {
+			x.rooms = append(x.rooms, e.Room)
+		}
+	case *event.UserCreated:
+		if len(s.PeopleTable.Owners(v.User)) > 0 {
+			x.arrived = append(x.arrived, v.User)
+		}
+	case *event.UserChanged:
+		old := s.Dir.User(v.User)
+		if old != nil && (old.Info.Unit != v.Info.Unit || old.Info.ID != v.Info.ID) {
+			x.moved = append(x.moved, v.User)
+		}
+	case *event.UserRenamed:
+		x.moved = append(x.moved, v.User)
+		x.arrived = append(x.arrived, v.To)
+	case *event.UserRemoved:
+		x.moved = append(x.moved, v.User)
+	case *event.GroupCreated: // a decision can create a group, and put it into another one
+		x.moved = append(x.moved, v.Members...)
+	case *event.GroupChanged:
+		x.moved = append(append(x.moved, v.Added...), v.Removed...)
+	case *event.GroupRemoved:
+		x.moved = append(x.moved, event.GroupPrincipal(v.Group))
+	case *event.UnitChanged:
+		x.moved = append(x.moved, event.UnitPrincipal(v.Unit))
+	}
+}
+
+func (x *CoverageScope) OnlyPeople() bool {
+	return !x.holds && !x.feeds && !x.categories && len(x.rooms) == 0
+}
+
+func (x *CoverageScope) IsEmpty() bool { return x.OnlyPeople() && len(x.moved)+len(x.arrived) == 0 }
+
+// CoverageDependsOnPeople reports whether a change of accounts, groups or units can lower any coverage.
+func CoverageDependsOnPeople(s *state.State) bool {
+	for h := range s.HoldTable.All() {
+		if !h.Released && len(h.Info.Authors) > 0 {
+			return true
+		}
+	}
+	return NewCoverages(s).differ()
+}
+
+// comparison finds the losses between two states.
+type comparison struct {
+	before, after *coverages
+	now           event.Time
+	named         bool
+	found         []CoverageLoss
+}
+
+func NewComparison(before, after *state.State, now event.Time, named bool) *comparison {
+	return &comparison{before: NewCoverages(before), after: NewCoverages(after), now: now, named: named}
+}
+
+func (c *comparison) Losses(scope *CoverageScope) []CoverageLoss {
+	if scope.holds {
+		c.compareHolds()
+	}
+	if scope.feeds {
+		c.compareFeeds()
+	}
+	if scope.categories {
+		c.compareCategories()
+	}
+	rooms := state.Sorted(scope.rooms)
+	if scope.everything {
+		c.after.RoomTable.Scan(func(r *state.Room) bool {
+			rooms = append(rooms, r.ID)
+			return true
+		})
+	}
+	for _, id := range rooms {
+		c.compareRoom(id)
+	}
+	people := c.peopleIn(scope)
+	c.compareCustodians(people)
+	c.compareGroups(scope)
+	c.compareAddresses(scope, people)
+	if c.before.differ() || c.after.differ() {
+		c.comparePlaces(scope, people, rooms)
+	}
+	return c.found
+}
+
+// add notes a loss, unless it has no words.
+func (c *comparison) add(what string, people ...event.Principal) {
+	if what != "" {
+		c.found = append(c.found, CoverageLoss{What: what, People: people})
+	}
+}
+
+func (c *comparison) compareHolds() {
+	for i := range c.before.activeHolds {
+		old := &c.before.activeHolds[i]
+		now, _ := c.after.HoldTable.Hold(old.Name)
+		switch {
+		case now.Released:
+			c.add(fmt.Sprintf("release legal hold %q", old.Name), CustodiansOf(c.before.State, old)...)
+		case now.Revision != old.Revision:
+			c.compareHold(old, &now)
+		}
+	}
+}
+
+// compareHold says in which ways a new definition of a hold keeps less, and who leaves it.
+func (c *comparison) compareHold(old, now *holds.Hold) {
+	var ways []string
+	was, is := &old.Info, &now.Info
+	if fewerPlaces(was.Rooms, was.Categories, is.Rooms, is.Categories) {
+		ways = append(ways, "fewer rooms")
+	}
+	leavers := c.leavers(old, now)
+	if len(leavers) > 0 || len(was.Authors) == 0 && len(is.Authors) > 0 || len(is.Authors) > 0 && dropsGroup(was, is) {
+		ways = append(ways, "fewer people")
+	}
+	if was.WithConversations && !is.WithConversations && len(is.Authors) > 0 {
+		ways = append(ways, "without what others wrote to them directly")
+	}
+	if is.WithConversations && c.dropsConversation(old, now) {
+		ways = append(ways, "fewer direct conversations")
+	}
+	if is.From > was.From || is.FromOffset > was.FromOffset {
+		ways = append(ways, "a later start")
+	}
+	if Sooner(is.To, was.To) {
+		ways = append(ways, "an earlier end")
+	}
+	c.add(Because(fmt.Sprintf("let legal hold %q keep less", old.Name), ways))
+	switch {
+	case len(leavers) > 0:
+		c.add(fmt.Sprintf("take %s out of legal hold %q", SomePeople(leavers), old.Name), leavers...)
+	case len(was.Authors) == 0 && len(is.Authors) > 0:
+		staying := SomePeople(CustodiansOf(c.after.State, now))
+		c.add(fmt.Sprintf("take everybody except %s out of legal hold %q", staying, old.Name))
+	}
+}
+
+// dropsGroup reports whether a hold no longer names a group, so that later members do not come under it.
+func dropsGroup(was, is *event.HoldInfo) bool {
+	return slices.ContainsFunc(state.Without(was.Authors, is.Authors), func(p event.Principal) bool { return !state.IsUser(p) })
+}
+
+// dropsConversation reports whether a hold no longer lists a direct conversation that it keeps only by its list.
+func (c *comparison) dropsConversation(old, now *holds.Hold) bool {
+	custodians := now.People(&c.after.PeopleTable)
+	return slices.ContainsFunc(state.Without(old.Info.Conversations, now.Info.Conversations), func(id event.RoomID) bool {
+		return c.after.RoomTable.Get(id) != nil && !c.after.HoldTable.KnowsParty(id, custodians)
+	})
+}
+
+// leavers returns the people of whom a hold keeps less after a change of its custodians.
+func (c *comparison) leavers(old, now *holds.Hold) (leavers []event.Principal) {
+	if len(now.Info.Authors) == 0 {
+		return nil
+	}
+	kept := map[event.Principal][]event.Tenure{}
+	for _, t := range now.People(&c.before.PeopleTable) {
+		kept[t.Address] = append(kept[t.Address], t)
+	}
+	for _, t := range old.People(&c.before.PeopleTable) {
+		includes := func(k event.Tenure) bool { return k.From <= t.From && !Sooner(k.To, t.To) }
+		if state.IsUser(t.Address) && !slices.ContainsFunc(kept[t.Address], includes) {
+			leavers = append(leavers, personOf(c.before.State, t))
+		}
+	}
+	return state.Sorted(leavers)
+}
+
+// CustodiansOf returns the people whom a hold names, directly or through a group.
+func CustodiansOf(s *state.State, h *holds.Hold) (people []event.Principal) {
+	for _, t := range h.People(&s.PeopleTable) {
+		if state.IsUser(t.Address) {
+			people = append(people, personOf(s, t))
+		}
+	}
+	return state.Sorted(people)
+}
+
+// personOf returns the address that means the owner of a tenure now.
+func personOf(s *state.State, t event.Tenure) event.Principal {
+	if t.To == 0 {
+		return t.Address
+	}
+	person, _ := s.Author(t.Address, t.To)
+	return person
+}
+
+func (c *comparison) compareFeeds() {
+	for i := range c.before.activeFeeds {
+		old := &c.before.activeFeeds[i]
+		now, _ := c.after.Feed(old.Name)
+		switch {
+		case now.Removed:
+			what := fmt.Sprintf("remove feed %q", old.Name)
+			c.found = append(c.found, CoverageLoss{What: what, uncertain: !old.IsArchive()})
+		case now.Revision != old.Revision:
+			fewer := narrowedFeed(&old.Info, &now.Info)
+			ways := append(divertedFeed(&old.Info, &now.Info), fewer...)
+			if !old.IsArchive() {
+				ways = append(ways, delayedFeed(&old.Info, &now.Info)...)
+			}
+			ways = state.Sorted(ways)
+			if what := Because(fmt.Sprintf("let feed %q deliver less, or in another way", old.Name), ways); what != "" {
+				c.found = append(c.found, CoverageLoss{What: what, uncertain: len(fewer) == 0 || !old.IsArchive()})
+			}
+		}
+	}
+}
+
+// narrowedFeed returns in which ways a new configuration of a feed selects fewer events.
+func narrowedFeed(was, now *event.FeedInfo) (ways []string) {
+	if fewerPlaces(was.Rooms, was.Categories, now.Rooms, now.Categories) {
+		ways = append(ways, "fewer rooms")
+	}
+	if len(now.Kinds) > 0 && (len(was.Kinds) == 0 || Lacks(now.Kinds, was.Kinds)) {
+		ways = append(ways, "fewer kinds of events")
+	}
+	return ways
+}
+
+// delayedFeed returns in which ways it may deliver later. That matters for a SIEM, which must hear of an attack while
+// it goes on. Larger deliveries fill later, and smaller ones let a backlog grow.
+func delayedFeed(was, now *event.FeedInfo) (ways []string) {
+	if now.Every > was.Every {
+		const text = "a longer interval (%v instead of %v)"
+		ways = append(ways, fmt.Sprintf(text, time.Duration(now.Every), time.Duration(was.Every)))
+	}
+	if now.MaxEvents != was.MaxEvents {
+		ways = append(ways, "another number of events in a delivery")
+	}
+	return ways
+}
+
+// divertedFeed returns in which other ways it may leave the archive without something. The rules know no adapters, so
+// each option may be the target.
+func divertedFeed(was, now *event.FeedInfo) (ways []string) {
+	if was.Template != now.Template {
+		ways = append(ways, "another template")
+	}
+	for _, o := range slices.Concat(was.Options, now.Options) {
+		if !slices.Contains(was.Options, o) || !slices.Contains(now.Options, o) {
+			const text = "another option %s (%.200q instead of %.200q)"
+			ways = append(ways, fmt.Sprintf(text, o.Name, valueOf(now, o.Name), valueOf(was, o.Name)))
+		}
+	}
+	return ways
+}
+
+// compareCategories finds a lower minimum retention, and a looser block on posts. Removing a category counts too: one
+// without its coverage could take its place.
+func (c *comparison) compareCategories() {
+	for _, old := range c.before.byName {
+		now := c.after.CategoryTable.Get(old.ID)
+		switch {
+		case now == nil:
+			lost := c.before.ofCategory(old).Minus(coverage{})
+			c.add(Because(fmt.Sprintf("remove category %q, and with it what covers its people", old.Info.Name),
+				lost.names(c.named)))
+			continue
+		case now.Info.KeepDays < old.Info.KeepDays:
+			c.add(fmt.Sprintf("give later messages in category %q %s", now.Info.Name,
+				lowerMinimum(now.Info.KeepDays, old.Info.KeepDays)))
+		}
+		if looser := looserBlock(&old.Info, &now.Info); looser != "" {
+			c.add(fmt.Sprintf("let people post in category %q %s", now.Info.Name, looser))
+		}
+	}
+}
+
+// looserBlock says when people can newly post although an archive is behind, "" if they cannot.
+func looserBlock(was, is *event.CategoryInfo) string {
+	switch {
+	case was.ArchiveLag == 0:
+	case is.ArchiveLag == 0:
+		return "however far the archive is behind"
+	case is.ArchiveLag > was.ArchiveLag:
+		const text = "until the archive is %v behind instead of %v"
+		return fmt.Sprintf(text, time.Duration(is.ArchiveLag), time.Duration(was.ArchiveLag))
+	case len(is.ArchiveFeeds) > 0 && (len(was.ArchiveFeeds) == 0 || Lacks(is.ArchiveFeeds, was.ArchiveFeeds)):
+		return "while a feed is behind that blocks posts now"
+	}
+	return ""
+}
+
+// compareRoom judges the move of a room to another category. Managers of rooms get these words, so holds and feeds
+// have no names.
+func (c *comparison) compareRoom(id event.RoomID) {
+	old, now := c.before.RoomTable.Get(id), c.after.RoomTable.Get(id)
+	if old == nil || now == nil || old.Info.Category == now.Info.Category {
+		return
+	}
+	was, is := c.before.OfRoom(old), c.after.OfRoom(now)
+	lost := was.Minus(is)
+	var ways []string
+	if Sooner(is.maxDays, was.maxDays) {
+		ways = append(ways, fmt.Sprintf("its messages are kept %s instead of %s", KeptFor(is.maxDays),
+			KeptFor(was.maxDays)))
+	}
+	if len(lost.holds) > 0 {
+		ways = append(ways, "it leaves a legal hold")
+	}
+	if len(lost.feeds) > 0 {
+		ways = append(ways, "it leaves a feed")
+	}
+	if lost.minDays > 0 {
+		ways = append(ways, "its later messages have "+lowerMinimum(is.minDays, was.minDays))
+	}
+	from, to := c.before.CategoryTable.Get(old.Info.Category), c.after.CategoryTable.Get(now.Info.Category)
+	if looser := looserBlock(&from.Info, &to.Info); looser != "" {
+		ways = append(ways, "people can post there "+looser)
+	}
+	c.add(Because(fmt.Sprintf("move room %q to category %q", old.Info.Name, to.Info.Name), ways))
+}
+
+// person is an account in both states. after is nil if the account is removed.
+type person struct{ before, after *state.User }
+
+// peopleIn returns the accounts of the earlier state that a change may have moved in the directory, by address.
+func (c *comparison) peopleIn(scope *CoverageScope) (people []person) {
+	principals := state.Sorted(scope.moved)
+	if scope.everything {
+		principals = []event.Principal{state.Everyone}
+	}
+	seen := map[event.Principal]bool{}
+	for _, p := range principals {
+		for u := range c.before.Dir.UsersIn(p) {
+			if !seen[u.URI] {
+				seen[u.URI] = true
+				people = append(people, c.follow(u))
+			}
+		}
+	}
+	slices.SortFunc(people, func(a, b person) int {
+		return strings.Compare(string(a.before.URI), string(b.before.URI))
+	})
+	return people
+}
+
+// follow finds an account in the later state, where it may have another address or another id.
+func (c *comparison) follow(u *state.User) person {
+	if same := c.after.Dir.User(u.URI); same != nil && same.Number() == u.Number() {
+		return person{u, same}
+	}
+	return person{u, c.after.Dir.User(c.after.PeopleTable.Account(c.before.PeopleTable.ID(u.URI)))}
+}
+
+// keepsFuture reports whether a hold can keep messages that are yet to be written.
+func (c *comparison) keepsFuture(h *holds.Hold) bool { return h.Info.To == 0 || h.Info.To > c.now }
+
+// compareCustodians finds the people whom a change of the directory takes out of a hold.
+func (c *comparison) compareCustodians(people []person) {
+	var leaving peopleBy[string]
+	for _, p := range people {
+		address := p.before.URI
+		if p.after != nil && p.after.URI == address && c.after.PeopleTable.ID(address) == c.before.PeopleTable.ID(address) {
+			continue // whoever leaves a group that a hold names stays a custodian
+		}
+		for _, h := range c.before.HoldsOf(p.before.URI) {
+			if c.keepsFuture(&h) && (p.after == nil || !isCustodian(c.after.State, h.Name, p.after.URI)) {
+				leaving.add(c.holdName(h.Name), p.before.URI)
+			}
+		}
+	}
+	for hold, people := range leaving.all() {
+		c.add(fmt.Sprintf("take later messages of %s out of %s, which does not cover a new account",
+			SomePeople(people), hold), people...)
+	}
+}
+
+// compareGroups finds the groups whose later members no longer come under a hold: they are removed, or taken out of a
+// group that the hold names.
+func (c *comparison) compareGroups(scope *CoverageScope) {
+	groups := slices.DeleteFunc(slices.Clone(scope.moved), func(p event.Principal) bool {
+		return !directory.IsGroup(p)
+	})
+	if scope.everything {
+		for g := range c.before.Dir.Groups() {
+			groups = append(groups, event.GroupPrincipal(g.ID))
+		}
+	}
+	for _, group := range state.Sorted(groups) {
+		for i := range c.before.activeHolds {
+			h := &c.before.activeHolds[i]
+			if c.keepsFuture(h) && holdsGroup(c.before.State, h, group) && !holdsGroup(c.after.State, h, group) {
+				id, _ := group.Group()
+				name := c.before.Dir.Group(id).Info.Name
+				c.add(fmt.Sprintf("no longer put people who join group %q under %s", name, c.holdName(h.Name)))
+			}
+		}
+	}
+}
+
+// holdsGroup reports whether whoever joins a group comes under a hold.
+func holdsGroup(s *state.State, h *holds.Hold, group event.Principal) bool {
+	for named := range h.Groups() {
+		if s.Dir.Exists(group) && s.Dir.Contains(named, group) {
+			return true
+		}
+	}
+	return false
+}
+
+func isCustodian(s *state.State, hold string, user event.Principal) bool {
+	return s.HoldTable.HasCustodian(hold, user, s.At()+1)
+}
+
+// compareAddresses finds the addresses of custodians that go to an account outside their hold. The pool cannot tell a
+// new employee from a custodian whose account is made again.
+func (c *comparison) compareAddresses(scope *CoverageScope, people []person) {
+	arrived := scope.arrived
+	if scope.everything {
+		for owner := range c.after.PeopleTable.Former() {
+			arrived = append(arrived, owner.Address)
+		}
+	}
+	arrived = slices.DeleteFunc(state.Sorted(arrived), func(address event.Principal) bool {
+		now, old := c.after.Dir.User(address), c.before.Dir.User(address)
+		return now == nil || address.Parked() || old != nil && old.Number() == now.Number()
+	})
+	if len(arrived) == 0 {
+		return
+	}
+	var escaping peopleBy[string]
+	for i := range c.after.activeHolds {
+		h := &c.after.activeHolds[i]
+		for _, t := range h.People(&c.after.PeopleTable) {
+			_, isNew := slices.BinarySearch(arrived, t.Address)
+			if isNew && c.keepsFuture(h) && !isCustodian(c.after.State, h.Name, t.Address) {
+				escaping.add(c.holdName(h.Name), t.Address)
+			}
+		}
+	}
+	for hold, addresses := range escaping.all() {
+		c.add(fmt.Sprintf("give the address of a custodian (%s) to an account that is not under %s: %s",
+			SomePeople(addresses), hold, c.newOwners(addresses, people)), addresses...)
+	}
+}
+
+// newOwners names the accounts that get some addresses, by the addresses that they had before.
+func (c *comparison) newOwners(addresses []event.Principal, people []person) string {
+	return SomeOf(addresses, func(address event.Principal) string {
+		owner := c.after.Dir.User(address)
+		for _, p := range people {
+			if p.after != nil && p.after.URI == address || owner != nil && owner.Number() == p.before.Number() {
+				return "that of " + p.before.URI.Address()
+			}
+		}
+		return "a new one"
+	})
+}
+
+func (c *comparison) holdName(name string) string { return nameOrKind("legal hold", name, c.named) }

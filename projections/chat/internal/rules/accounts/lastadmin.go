@@ -1,0 +1,51 @@
+package accounts
+
+import (
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat/directory"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+)
+
+// RuleLastAdministrator is the rule that no command of an administrator leaves the pool without one.
+const RuleLastAdministrator = "A5"
+
+// KeepsAnAdministrator refuses a decision after which nobody can use the role administrator. It compares the states
+// before and after, so the command does not matter. A directory sync is exempt: a leaver must lose access.
+func (d Decider) KeepsAnAdministrator(events []event.Draft) error {
+	if !d.Trusted || d.IsPool() || !slices.ContainsFunc(events, mayEndAdministrator) {
+		return nil
+	}
+	configured := rules.AdministratorsIn(d.Configured)
+	if d.Proven == 0 && d.State.Dir.User(d.By) == nil {
+		configured = append(configured, d.By) // in case its node has release 0.3, which sends no list
+	}
+	before := d.State.Administrators(configured, d.Env.At)
+	if len(before) == 0 {
+		return nil
+	}
+	next := d.State.Clone()
+	if err := next.FoldDrafts(events, d.Env.At); err != nil {
+		return err
+	}
+	if len(next.Administrators(configured, d.Env.At)) > 0 {
+		return nil
+	}
+	const text = "nothing was changed: %s is the last administrator, and nobody could administer the pool " +
+		"afterwards. Make another one first, with `parley admin set ADDRESS --roles-add administrator`"
+	return refusal.Refuse(refusal.CodeConflict, text, before[0]).Breaks(RuleLastAdministrator, before[0])
+}
+
+// mayEndAdministrator reports whether an event can take away a role, a token, or the right of an account to sign in.
+func mayEndAdministrator(draft event.Draft) bool {
+	switch draft.Event.(type) {
+	case *event.AdminChanged, *event.TokenRevoked, *event.PolicySet, *event.PolicyRemoved, *event.PolicyGranted,
+		*event.PoolPlaced:
+		return true
+	case *event.UserCreated, *event.GroupCreated, *event.UnitCreated:
+		return false
+	}
+	return directory.Folds(draft.Event)
+}

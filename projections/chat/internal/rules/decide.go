@@ -1,0 +1,145 @@
+package rules
+
+import (
+	"iter"
+
+	"parley/log/event"
+	"parley/projections/chat/directory"
+	"parley/projections/chat/directory/plan"
+	"parley/projections/chat/internal/coverage"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/state"
+)
+
+// Env is what a decision needs from outside.
+type Env struct {
+	At    event.Time    // of the batch that the events will be in
+	NewID func() string // returns a new GUID in lower case
+	Trial bool          // what needs a second administrator is not refused, but named in Decision.Needs
+}
+
+// Decision is the outcome of Decide.
+type Decision struct {
+	Events []event.Draft // none: the command changes nothing, and succeeds
+	Result Result
+	Offset event.Offset // of a duplicate: the last event that the command led to the first time
+	Needs  []string     // with Env.Trial: what in it needs a second administrator, in words
+
+	Losses []coverage.CoverageLoss // of a command that an administrator has given
+}
+
+// Decider decides one command. Each command has a method (see commands).
+type Decider struct {
+	Origin
+	State *state.State
+	Env   Env
+
+	Complete bool // the command is about a request for approval: the events of its change have been through decide
+}
+
+// Draft returns an event in the name of the caller.
+func (d *Decider) Draft(room event.RoomID, e event.Event) event.Draft {
+	return event.Draft{Meta: event.Meta{By: d.By, Room: room, Node: d.Node, Command: d.ID}, Event: e}
+}
+
+// One returns a decision of one event. room may be empty.
+func (d *Decider) One(room event.RoomID, e event.Event, r Result) (Decision, error) {
+	return Decision{Events: []event.Draft{d.Draft(room, e)}, Result: r}, nil
+}
+
+// Parted returns the event that ends a session, in the name of its user.
+func (d *Decider) Parted(x *state.Session, reason event.PartReason) event.Draft {
+	return event.Draft{Meta: event.Meta{By: x.User, Room: x.Room, Node: x.Node, Command: d.ID},
+		Event: &event.Parted{Endpoint: x.Endpoint, Incarnation: x.Incarnation, Reason: reason}}
+}
+
+// Actor returns the account of the caller, who must be enabled (rule R15).
+func (d *Decider) Actor() (*state.User, error) {
+	u := d.State.Dir.User(d.By)
+	if u == nil {
+		return nil, refusal.Refuse(refusal.CodeForbidden, "%s has no account in this pool", d.By).Breaks("R15", d.By)
+	}
+	if !d.Trusted && !d.State.IsEnabled(u) {
+		return nil, refusal.Refuse(refusal.CodeForbidden, "%s may not use persistent chat: the account is not enabled for it, or a policy forbids it", d.By).Breaks("R15", d.By)
+	}
+	return u, nil
+}
+
+// Admit returns a room and the caller's rights there. It refuses a disabled room, and treats a secret room that the caller
+// may not see as missing.
+func (d *Decider) Admit(what string, id event.RoomID) (*state.Room, state.Rights, error) {
+	u, err := d.Actor()
+	if err != nil {
+		return nil, state.Rights{}, err
+	}
+	r := d.State.RoomTable.Get(id)
+	if r == nil {
+		return nil, state.Rights{}, refusal.InRoom(id, refusal.CodeNotFound, "cannot %s: there is no room %s", what, id)
+	}
+	rights := d.State.RightsOf(r, u)
+	if state.AccessOf(r).Gate.Hides(rights) && !d.Trusted {
+		return nil, state.Rights{}, refusal.InRoom(id, refusal.CodeNotFound, "cannot %s: there is no room %s", what, id)
+	}
+	if !rights.Join && d.State.Sides != nil {
+		if f := d.behindWall(what, r, u); f != nil {
+			return nil, state.Rights{}, f
+		}
+	}
+	if r.Info.Disabled {
+		return nil, state.Rights{}, refusal.InRoom(id, refusal.CodeDisabled, "cannot %s: room %s is disabled; a manager of the room can enable it again", what, id).Breaks("R7", "")
+	}
+	return r, rights, nil
+}
+
+// FreshID returns want, or a new id if want is empty.
+func (d *Decider) FreshID(what, want string) (string, error) {
+	if want == "" {
+		want = d.Env.NewID()
+	}
+	if !event.IsGUID(want) {
+		return "", refusal.Refuse(refusal.CodeInvalid, "cannot %s: the id %q is not a GUID in lower case", what, want)
+	}
+	return want, nil
+}
+
+func Count[T any](all iter.Seq[T]) (n int) {
+	for range all {
+		n++
+	}
+	return n
+}
+
+// CheckKnown refuses groups and units that do not exist (rule D3). Accounts may be named before they exist.
+func (d *Decider) CheckKnown(what string, list []event.Principal) error {
+	for _, p := range list {
+		if directory.IsCollective(p) && !d.State.Dir.Exists(p) {
+			return state.Faulty(what, plan.Refuse(plan.NotFound, "D3", p, "%s does not exist", p))
+		}
+	}
+	return nil
+}
+
+// AtHome refuses a command from an old incarnation of a node: nobody would end a session opened for it.
+func (d *Decider) AtHome() error {
+	n := d.State.NodeTable.Get(d.Node)
+	if n == nil || n.Alive && n.Incarnation == d.Incarnation {
+		return nil
+	}
+	return refusal.Refuse(refusal.CodeUnavailable, "node %s has restarted; try again", d.Node)
+}
+
+// behindWall refuses a caller whom a wall keeps out of a room. The pool itself cannot act for such a person either. Users do not
+// learn the name of the wall, which may be that of a deal.
+func (d *Decider) behindWall(what string, r *state.Room, u *state.User) *refusal.Refusal {
+	switch barring := d.State.WallsBarring(r, u); {
+	case barring.And(state.StandingOf(r).Frozen()).Any():
+		return d.Frozen(what, r)
+	case barring.Any() || d.Trusted && d.State.KeepsOut(r, u):
+		return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: a wall keeps %s out of room %s; a compliance officer can allow a crossing", what, d.By, r.ID).Breaks(state.RuleWall, d.By)
+	}
+	return nil
+}
+
+func (d *Decider) Frozen(what string, r *state.Room) *refusal.Refusal {
+	return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: room %s has both sides of a wall, and is frozen until a compliance officer chooses one", what, r.ID).Breaks(state.RuleFrozen, d.By)
+}

@@ -1,0 +1,71 @@
+package pool
+
+import (
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/semver"
+
+	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
+)
+
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.4.
+func NewestFormat() string { return state.NewestFormat[1:] }
+
+// RaiseFormat makes a pool of 0.1 or 0.2 use format 0.3, if each of its members last ran a version that knows it.
+// Otherwise it changes nothing. The state does not know the members, so the command has them. Later formats need
+// FinishUpgrade.
+type RaiseFormat struct {
+	Members []event.NodeID `wire:"1"`
+}
+
+func (d Decider) RaiseFormat(c *RaiseFormat) (rules.Decision, error) {
+	if !d.State.MayRaiseFormat(c.Members) {
+		return rules.Decision{}, nil
+	}
+	raised := &event.FormatRaised{Format: event.Format03}
+	unnumbered := func(id event.NodeID) bool { return !semver.IsValid("v" + d.State.NodeTable.Get(id).Version) }
+	if d.State.AllLastRan(c.Members, event.Format04) && !slices.ContainsFunc(c.Members, unnumbered) {
+		// The pool has skipped release 0.3. Release 0.2 must refuse its data, and 0.3 then does so too.
+		raised.Oldest = event.Format04
+	}
+	return d.One("", raised, rules.Result{})
+}
+
+// FinishUpgrade makes the pool use a newer format. Afterwards no node can go back to an earlier release. The command
+// changes nothing if the pool uses the format already.
+type FinishUpgrade struct {
+	Members []event.NodeID `wire:"1"` // all nodes of the pool
+	Format  string         `wire:"2"` // in the form of State.Format
+}
+
+func (d Decider) FinishUpgrade(c *FinishUpgrade) (rules.Decision, error) {
+	format := "v" + c.Format
+	if format != state.NewestFormat {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeUnsupported,
+			"cannot finish the upgrade to format %q: the leader's version writes format %s; "+
+				"install one version on all nodes",
+			c.Format, NewestFormat())
+	}
+	if d.State.Uses(format) {
+		return rules.Decision{}, nil
+	}
+	if len(c.Members) == 0 {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot finish the upgrade: the nodes of the pool are not known")
+	}
+	if obstacles := d.State.UpgradeObstacles(c.Members); len(obstacles) > 0 {
+		return rules.Decision{}, RefuseUpgrade(obstacles)
+	}
+	return d.One("", &event.FormatRaised{Format: format}, rules.Result{})
+}
+
+// RefuseUpgrade returns the refusal of FinishUpgrade for a list of UpgradeObstacles.
+func RefuseUpgrade(obstacles []string) error {
+	return refusal.Refuse(refusal.CodeConflict,
+		"cannot finish the upgrade: %s. Run version %s on every node, "+
+			"or remove a node that is gone with `parley pool remove`",
+		strings.Join(obstacles, "; "), NewestFormat())
+}

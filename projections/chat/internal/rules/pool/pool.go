@@ -1,0 +1,141 @@
+package pool
+
+import (
+	"strings"
+	"unicode"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
+	"parley/projections/chat/policy"
+)
+
+// FormPool is the first command of a pool.
+type FormPool struct {
+	Domain, PoolURI string `wire:"1,2"`
+	// the pool writes the format of 0.2 until RaiseFormat, as one that was formed by that version
+	Before03 bool `wire:"3"`
+}
+
+// PlacePool sets the site of the pool, in lower case; empty for none.
+type PlacePool struct {
+	Site string `wire:"1"`
+}
+
+// SetEndpoint adds another SIP address of the pool, for older clients, or changes its display name.
+type SetEndpoint struct {
+	Address     event.Principal `wire:"1"`
+	DisplayName string          `wire:"2"`
+}
+
+// RemoveEndpoint removes an additional SIP address of the pool.
+type RemoveEndpoint struct {
+	Address event.Principal `wire:"1"`
+}
+
+// RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
+//
+// The event gets an id floor, which needs format 0.4. A pool of an older format is raised to it only if the command has
+// an IDFloor already: `parley pool recover` sets one, after it has told the operator.
+type RecordRecovery struct{ Recovery event.PoolRecovered }
+
+func (m *RecordRecovery) Code(c *wire.Coder) {
+	wire.Strs(c, 1, &m.Recovery.Kept)
+	wire.Strs(c, 2, &m.Recovery.Lost)
+	wire.Uint(c, 3, &m.Recovery.Missing)
+	wire.Int(c, 4, &m.Recovery.After)
+	wire.Str(c, 5, &m.Recovery.Reason)
+	wire.Uint(c, 6, &m.Recovery.IDFloor)
+}
+
+// FormPool creates the pool. Repeating it with the same names succeeds without an event.
+func (d Decider) FormPool(c *FormPool) (rules.Decision, error) {
+	if d.State.Head.Formed {
+		if d.State.Head.Domain == c.Domain && d.State.Head.PoolURI == c.PoolURI {
+			return rules.Decision{}, nil
+		}
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot form a pool with the domain %q: this is already the pool of the domain %s", c.Domain, d.State.Head.Domain)
+	}
+	if err := rules.CheckPrincipal("cannot form the pool", event.DomainPrincipal(c.Domain)); err != nil {
+		return rules.Decision{}, err
+	}
+	if !state.IsUser(event.Principal(c.PoolURI)) || !strings.HasPrefix(c.PoolURI, "sip:") {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot form the pool %s: its address is %q; use sip:NAME@%s", c.Domain, c.PoolURI, c.Domain)
+	}
+	formed := &event.PoolFormed{Domain: c.Domain, PoolURI: c.PoolURI}
+	if !c.Before03 {
+		formed.Format = state.NewestFormat
+	}
+	return d.One("", formed, rules.Result{})
+}
+
+func (d Decider) PlacePool(c *PlacePool) (rules.Decision, error) {
+	if c.Site != "" {
+		if s, err := policy.ParseScope(string(policy.Site(c.Site))); err != nil || s != policy.Site(c.Site) {
+			return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "the site name %q is not valid; use one line in lower case", c.Site)
+		}
+	}
+	if c.Site == d.State.Site() {
+		return rules.Decision{}, nil
+	}
+	ev := &event.PoolPlaced{Site: c.Site}
+	out, err := d.withKicks(ev)
+	return d.archiving(ev, out, err)
+}
+
+// maxEndpoints is the maximum number of other addresses.
+const maxEndpoints = 100
+
+func (d Decider) SetEndpoint(c *SetEndpoint) (rules.Decision, error) {
+	if !state.IsUser(c.Address) || !strings.HasPrefix(string(c.Address), "sip:") {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot set the endpoint: %q is not an address; use \"sip:user@domain\" in lower case", c.Address)
+	}
+	if err := rules.CheckPrincipal("cannot set the endpoint", c.Address); err != nil {
+		return rules.Decision{}, err
+	}
+	if err := rules.CheckLine("the display name of the endpoint", c.DisplayName, rules.MaxNameBytes); err != nil {
+		return rules.Decision{}, err
+	}
+	if d.State.Dir.User(c.Address) != nil || string(c.Address) == d.State.Head.PoolURI {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot set the endpoint: %s is the address of a user or of the pool", c.Address).Breaks("R12", c.Address)
+	}
+	old, exists := d.State.Endpoint(c.Address)
+	switch {
+	case exists && old.DisplayName == c.DisplayName:
+		return rules.Decision{}, nil
+	case !exists && rules.Count(d.State.Endpoints()) >= maxEndpoints:
+		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "cannot set the endpoint: there are %d already, which is the maximum; remove one first", maxEndpoints)
+	}
+	return d.One("", &event.EndpointSet{Address: c.Address, DisplayName: c.DisplayName}, rules.Result{})
+}
+
+func (d Decider) RemoveEndpoint(c *RemoveEndpoint) (rules.Decision, error) {
+	if _, exists := d.State.Endpoint(c.Address); !exists {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot remove the endpoint: there is none with the address %q", c.Address)
+	}
+	return d.One("", &event.EndpointRemoved{Address: c.Address}, rules.Result{})
+}
+
+// RecordRecovery records the recovery as a node reports it. The id of the command detects a repetition.
+func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
+	recovered := c.Recovery
+	recovered.Reason = oneLine(recovered.Reason, rules.MaxDescriptionBytes) // nobody can post until this is recorded
+	hasFloors := d.State.Uses(event.Format04)
+	if !hasFloors && recovered.IDFloor == 0 {
+		return d.One("", &recovered, rules.Result{})
+	}
+	recovered.IDFloor = max(recovered.IDFloor, event.IDFloorAt(d.Env.At), d.State.IDFloor()+1)
+	events := []event.Draft{d.Draft("", &recovered)}
+	if !hasFloors {
+		events = append(events, d.Draft("", &event.FormatRaised{Format: event.Format04}))
+	}
+	return rules.Decision{Events: events}, nil
+}
+
+// oneLine turns any text into one that CheckLine accepts.
+func oneLine(text string, limit int) string {
+	line := strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
+	return strings.ToValidUTF8(line[:min(len(line), limit)], "")
+}

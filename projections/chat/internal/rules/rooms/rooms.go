@@ -1,0 +1,271 @@
+package rooms
+
+import (
+	"strings"
+
+	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
+)
+
+// CreateRoom creates a room. An empty ID gets a new one. Only administrators can limit its files.
+type CreateRoom struct {
+	ID     event.RoomID   `wire:"1"`
+	Info   event.RoomInfo `wire:"2"`
+	Access []event.Access `wire:"3"`
+}
+
+// ChangeRoom replaces the fields of a room and sets the roles of the listed principals. Empty fields for category,
+// type, privacy and invitations keep their values, and so does the limit for files unless an administrator changes the room.
+// Revision 0 skips the check for a concurrent change.
+type ChangeRoom struct {
+	ID       event.RoomID   `wire:"1"`
+	Info     event.RoomInfo `wire:"2"`
+	Access   []event.Access `wire:"3"`
+	Revision event.Offset   `wire:"4"`
+}
+
+// RemoveRoom removes a room with its messages.
+type RemoveRoom struct {
+	ID   event.RoomID `wire:"1"`
+	Look Look         `wire:"2"`
+}
+
+// RoomAddress returns the SIP address of a room for ordinary SIP clients.
+func RoomAddress(domain string, id event.RoomID) string {
+	return "sip:" + state.RoomUser + string(id) + "@" + domain
+}
+
+// checkRoom refuses invalid fields, and trims the name. addIn is the room's present add-in.
+func (d Decider) checkRoom(id event.RoomID, info *event.RoomInfo, addIn string) error {
+	info.Name = strings.TrimSpace(info.Name)
+	if err := rules.CheckTitle("room", info.Name, rules.MaxNameCharacters); err != nil {
+		return err
+	}
+	if other, taken := d.State.RoomByName(info.Name); taken && other.ID != id {
+		return refusal.InRoom(id, refusal.CodeConflict, "cannot save room %q: another room has this name", info.Name).Breaks("R12", "")
+	}
+	if _, taken := d.State.CategoryByName(info.Name); taken {
+		return refusal.InRoom(id, refusal.CodeConflict, "cannot save room %q: a category has this name", info.Name).Breaks("R12", "")
+	}
+	if err := rules.CheckText("the description of the room", info.Description, rules.MaxNameCharacters); err != nil {
+		return err
+	}
+	if err := rules.CheckText("the topic of the room", info.Topic, rules.MaxTopicCharacters); err != nil {
+		return err
+	}
+	if info.AddIn != "" && info.AddIn != addIn { // the present add-in may be one from before add-ins were registered
+		if _, ok := d.State.Reg.AddIn(event.AddInID(info.AddIn)); !ok {
+			return refusal.InRoom(id, refusal.CodeNotFound, "cannot save room %q: there is no add-in %q", info.Name, info.AddIn)
+		}
+	}
+	switch info.Type {
+	case event.RoomNormal, event.RoomAuditorium:
+	default:
+		return refusal.InRoom(id, refusal.CodeInvalid, "cannot save room %q: the type is %q; use normal or auditorium", info.Name, info.Type)
+	}
+	switch info.Privacy {
+	case event.PrivacyOpen, event.PrivacyClosed, event.PrivacySecret:
+	default:
+		return refusal.InRoom(id, refusal.CodeInvalid, "cannot save room %q: the privacy is %q; use open, closed or secret", info.Name, info.Privacy)
+	}
+	switch info.Invitations {
+	case event.InvitationsInherit, event.InvitationsFalse:
+	default:
+		return refusal.InRoom(id, refusal.CodeInvalid, "cannot save room %q: the setting for invitations is %q; use %q or %q", info.Name, info.Invitations, event.InvitationsInherit, event.InvitationsFalse).Breaks("R11", "")
+	}
+	return nil
+}
+
+// CreateRoom creates a room with the defaults of rule R3. A user who creates one becomes its manager (R2).
+func (d Decider) CreateRoom(c *CreateRoom) (rules.Decision, error) {
+	info := c.Info
+	cat := d.State.CategoryTable.Get(info.Category)
+	if !d.Trusted {
+		u, err := d.Actor()
+		if err != nil {
+			return rules.Decision{}, err
+		}
+		if cat == nil || !d.State.Creates(cat, u) {
+			return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden, "cannot create the room: %s may not create rooms in category %q; an administrator can allow it", d.By, info.Category).Breaks("R2", d.By)
+		}
+	}
+	if cat == nil {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot create the room: there is no category %q", info.Category)
+	}
+	raw, err := d.FreshID("create the room", string(c.ID))
+	if err != nil {
+		return rules.Decision{}, err
+	}
+	id := event.RoomID(raw)
+	if d.State.RoomTable.Get(id) != nil {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot create the room: there is already one with the id %s", id)
+	}
+	info.Type = Or(info.Type, event.RoomNormal)
+	info.Privacy = Or(info.Privacy, event.PrivacyClosed)
+	info.Invitations = Or(info.Invitations, event.InvitationsInherit)
+	if err := d.checkDirect(id, nil, &info, c.Access); err != nil {
+		return rules.Decision{}, err
+	}
+	if err := d.checkRoom(id, &info, ""); err != nil {
+		return rules.Decision{}, err
+	}
+	access := c.Access
+	if !d.Trusted {
+		info.FileQuota = 0
+		access = withManager(access, d.By)
+	}
+	if err := d.checkAccess(id, &info, cat, access); err != nil {
+		return rules.Decision{}, err
+	}
+	created := &event.RoomCreated{Info: info, Access: access}
+	created.NewTopic, created.NewDescription = d.retold(&event.RoomInfo{}, &info)
+	out, err := d.One(id, created, rules.Result{Room: id})
+	out.Events = d.invite(out.Events, id, &info, cat, access)
+	return out, err
+}
+
+// retold says which texts of a room are new. In format 0.3 an event must say so, because readers may not have the texts before it.
+func (d Decider) retold(old, now *event.RoomInfo) (topic, description bool) {
+	says := d.State.Uses(event.Format03)
+	return says && old.Topic != now.Topic, says && old.Description != now.Description
+}
+
+func Or[T ~string](v, def T) T {
+	if v == "" {
+		return def
+	}
+	return v
+}
+
+// ChangeRoom replaces the fields. A manager may change everything but the category (R4); a move also needs the right to
+// create rooms in the new one (R10). The sessions of users who lose the right to be in the room end.
+func (d Decider) ChangeRoom(c *ChangeRoom) (rules.Decision, error) {
+	r := d.State.RoomTable.Get(c.ID)
+	if r == nil {
+		return rules.Decision{}, refusal.InRoom(c.ID, refusal.CodeNotFound, "cannot change the room: there is no room %s", c.ID)
+	}
+	info := c.Info
+	info.Category = Or(info.Category, r.Info.Category)
+	info.Type = Or(info.Type, r.Info.Type)
+	info.Privacy = Or(info.Privacy, r.Info.Privacy)
+	info.Invitations = Or(info.Invitations, r.Info.Invitations)
+	moves := info.Category != r.Info.Category
+	cat := d.State.CategoryTable.Get(info.Category)
+	if !d.Trusted {
+		u, err := d.Actor()
+		if err != nil {
+			return rules.Decision{}, err
+		}
+		rights := d.State.RightsOf(r, u)
+		if state.AccessOf(r).Gate.Hides(rights) {
+			return rules.Decision{}, refusal.InRoom(c.ID, refusal.CodeNotFound, "cannot change the room: there is no room %s", c.ID)
+		}
+		if !rights.Manage {
+			return rules.Decision{}, refusal.InRoom(c.ID, refusal.CodeForbidden, "cannot change room %s: only its managers can, and %s is not one", c.ID, d.By).Breaks("R4", d.By)
+		}
+		info.FileQuota = r.Info.FileQuota
+		if moves && (cat == nil || !d.State.Creates(cat, u)) {
+			return rules.Decision{}, refusal.InRoom(c.ID, refusal.CodeForbidden, "cannot move room %s: %s may not create rooms in category %q; an administrator can allow it", c.ID, d.By, info.Category).Breaks("R10", d.By)
+		}
+	}
+	if cat == nil {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot change room %s: there is no category %q", c.ID, info.Category)
+	}
+	if err := refusal.Changed("room "+r.Info.Name, "room get", c.Revision, r.Revision); err != nil {
+		return rules.Decision{}, err
+	}
+	if err := d.checkDirect(c.ID, &r.Info, &info, c.Access); err != nil {
+		return rules.Decision{}, err
+	}
+	if err := d.checkRoom(c.ID, &info, r.Info.AddIn); err != nil {
+		return rules.Decision{}, err
+	}
+	if err := d.checkAccess(c.ID, &info, cat, c.Access); err != nil {
+		return rules.Decision{}, err
+	}
+	roles := make(map[event.Principal]event.Role, len(c.Access))
+	for _, a := range c.Access {
+		roles[a.Principal] = a.Role
+	}
+	if !d.Trusted && !keepsManager(d.State, r.ID, roles) {
+		return rules.Decision{}, refusal.InRoom(c.ID, refusal.CodeInvalid, "cannot save room %q: it needs a manager; add another one first", info.Name).Breaks(RuleManager, "")
+	}
+	access := c.Access
+	if moves || info.Type != r.Info.Type {
+		access = d.fitting(r.ID, &info, cat, access, roles)
+	}
+	change := &event.RoomChanged{Info: info, Access: access}
+	change.NewTopic, change.NewDescription = d.retold(&r.Info, &info)
+	out, err := d.One(c.ID, change, rules.Result{Room: c.ID})
+	if moves || info.Disabled || info.Privacy != r.Info.Privacy || len(access) > 0 {
+		out.Events = d.Kick(out.Events, r.ID, &info, cat, roles)
+	}
+	out.Events = d.invite(out.Events, r.ID, &info, cat, c.Access)
+	return out, err
+}
+
+// RuleManager is the rule that users cannot leave a room without a manager.
+const RuleManager = "R21"
+
+// keepsManager reports whether a room has a manager after these changes of roles.
+func keepsManager(s *state.State, room event.RoomID, roles map[event.Principal]event.Role) bool {
+	for _, role := range roles {
+		if role&event.RoleManager != 0 {
+			return true
+		}
+	}
+	for a := range s.Access(room) {
+		if _, changed := roles[a.Principal]; !changed && a.Role&event.RoleManager != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// fitting extends the changes of roles as a move or a change of type requires: principals outside the new category lose
+// their roles (R10), and a room that is no auditorium has no presenters.
+func (d Decider) fitting(room event.RoomID, info *event.RoomInfo, cat *state.CategoryRow, access []event.Access,
+	roles map[event.Principal]event.Role) []event.Access {
+	access = append([]event.Access(nil), access...)
+	for a := range d.State.Access(room) {
+		if _, changed := roles[a.Principal]; changed {
+			continue
+		}
+		role := a.Role
+		if info.Type != event.RoomAuditorium {
+			role &^= event.RolePresenter
+		}
+		if !cat.Covers(a.Principal, d.State.Dir.ReachOf(a.Principal, nil)) {
+			role = 0
+		}
+		if role != a.Role {
+			access = append(access, event.Access{Principal: a.Principal, Role: role})
+			roles[a.Principal] = role
+		}
+	}
+	return access
+}
+
+// RemoveRoom removes a room; only administrators may (R4). The sessions end before the room does, so that the log still
+// says where the users were.
+func (d Decider) RemoveRoom(c *RemoveRoom) (rules.Decision, error) {
+	r := d.State.RoomTable.Get(c.ID)
+	if r == nil {
+		return rules.Decision{}, refusal.InRoom(c.ID, refusal.CodeNotFound, "cannot remove the room: there is no room %s", c.ID)
+	}
+	if err := d.mayRemove(c); err != nil {
+		return rules.Decision{}, err
+	}
+	var out rules.Decision
+	for x := range d.State.SessionsIn(c.ID) {
+		out.Events = append(out.Events, d.Parted(&x, event.PartDisabled))
+	}
+	if d.State.LastMessage(c.ID) > 0 {
+		out.Events = append(out.Events, d.Draft(c.ID, &event.MessagesRemoved{Until: d.Env.At}))
+	}
+	out.Events = append(out.Events, d.Draft(c.ID, &event.RoomRemoved{Name: r.Info.Name}))
+	out.Result.Room = c.ID
+	return out, nil
+}

@@ -1,0 +1,403 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat/directory"
+	"parley/projections/chat/table"
+)
+
+// RoleEdit changes who has a role in a room. First all principals lose it if All is set, then those in Remove lose it,
+// then those in Add get it.
+type RoleEdit struct {
+	Role        event.Role
+	All         bool
+	Remove, Add []event.Principal
+}
+
+// EditRoles applies edits in order to the access of a room and returns the entries that change, by principal.
+func EditRoles(access iter.Seq[event.Access], edits []RoleEdit) []event.Access {
+	now := map[event.Principal]event.Role{}
+	for a := range access {
+		now[a.Principal] = a.Role
+	}
+	then := maps.Clone(now)
+	for _, e := range edits {
+		for p := range then {
+			if e.All {
+				then[p] &^= e.Role
+			}
+		}
+		for _, p := range e.Remove {
+			then[p] &^= e.Role
+		}
+		for _, p := range e.Add {
+			then[p] |= e.Role
+		}
+	}
+	var out []event.Access
+	for p, r := range then {
+		if r != now[p] {
+			out = append(out, event.Access{Principal: p, Role: r})
+		}
+	}
+	slices.SortFunc(out, func(x, y event.Access) int { return cmp.Compare(x.Principal, y.Principal) })
+	return out
+}
+
+// EditRoles applies edits to the access of a room and returns the entries that change. room is "" for a room that is
+// about to be created.
+func (s *State) EditRoles(room event.RoomID, edits []RoleEdit) []event.Access {
+	return EditRoles(s.Access(room), edits)
+}
+
+// Grant gives a principal roles in a room.
+type Grant struct {
+	Room      event.RoomID    `wire:"1"`
+	Principal event.Principal `wire:"2"`
+	role      event.Role      `wire:"3"`
+	after     uint64          `wire:"4"` // id of the newest message when the principal became a member
+}
+
+func (g *Grant) hint() uint64 { return table.Hint(string(g.Room), 0) }
+
+func (g *Grant) userHint() uint64 { return table.Hint(string(g.Principal), skipScheme) }
+
+func (g *Grant) parts() []string { return []string{string(g.Room), string(g.Principal)} }
+
+func grantsByRoom(a, b *Grant) bool {
+	if a.Room != b.Room {
+		return a.Room < b.Room
+	}
+	return a.Principal < b.Principal
+}
+
+func grantsByPrincipal(a, b *Grant) bool {
+	if a.Principal != b.Principal {
+		return a.Principal < b.Principal
+	}
+	return a.Room < b.Room
+}
+
+// shareGrant replaces the strings of a grant by equal ones of the state, to save memory.
+func (s *State) shareGrant(g *Grant) {
+	if r := s.RoomTable.Get(g.Room); r != nil {
+		g.Room = r.ID
+	}
+	if u := s.Dir.User(g.Principal); u != nil {
+		g.Principal = u.URI
+	}
+}
+
+// Access returns the roles that are given in a room, by principal.
+func (s *State) Access(room event.RoomID) iter.Seq[event.Access] {
+	return func(yield func(event.Access) bool) {
+		s.Grants.From(&Grant{Room: room}, func(g *Grant) bool {
+			return g.Room == room && yield(event.Access{Principal: g.Principal, Role: g.role})
+		})
+	}
+}
+
+// dropRoles takes all roles in all rooms from a principal.
+func (s *State) dropRoles(p event.Principal, save Saver) {
+	for _, g := range table.While(s.GrantsOf.From, &Grant{Principal: p}, func(g *Grant) bool { return g.Principal == p }) {
+		s.setRoles(save, g.Room, []event.Access{{Principal: p}})
+	}
+}
+
+// accessList is the access of a room in a form that makes rights checks fast. It is derived from the room's fields and
+// the table of grants, which may have two million rows.
+type accessList struct {
+	Own    ownGrants // of accounts
+	Gate   gate
+	Shared shares // of groups, units, domains and everyone
+}
+
+// ownGrant is a role given to an account: the account's number, with the roles in the lowest bits. 0 is an empty slot.
+type ownGrant uint32
+
+const (
+	roleBits  = 3
+	maxNumber = 1<<(32-roleBits) - 1 // accounts of higher numbers are looked up in the table
+)
+
+func (g ownGrant) Number() directory.Number { return directory.Number(g >> roleBits) }
+
+func (g ownGrant) Role() event.Role { return event.Role(g & (1<<roleBits - 1)) }
+
+// ownGrants is a hash table of grants with linear probing, by the number of the account. At most two thirds of the
+// slots are taken.
+type ownGrants struct {
+	Slots []ownGrant // a power of two, or none
+	n     int32
+}
+
+func (o *ownGrants) home(n directory.Number) int {
+	h := uint32(n) * 2654435769
+	return int(h^h>>15) & (len(o.Slots) - 1)
+}
+
+// find returns the slot of an account's grant, or the free slot where it belongs. The table must have slots.
+func (o *ownGrants) find(n directory.Number) (at int, has bool) {
+	for at = o.home(n); o.Slots[at] != 0; at = (at + 1) & (len(o.Slots) - 1) {
+		if o.Slots[at].Number() == n {
+			return at, true
+		}
+	}
+	return at, false
+}
+
+// role returns the roles given to exactly this account.
+func (o *ownGrants) role(n directory.Number) event.Role {
+	if o.n == 0 {
+		return 0
+	}
+	at, _ := o.find(n)
+	return o.Slots[at].Role()
+}
+
+// set changes the table in place. The caller must be its only owner.
+func (o *ownGrants) set(n directory.Number, role event.Role) {
+	if role == 0 {
+		o.drop(n)
+		return
+	}
+	if int(o.n+1)*3 > len(o.Slots)*2 {
+		o.fit(int(o.n) + 1)
+	}
+	at, has := o.find(n)
+	if !has {
+		o.n++
+	}
+	o.Slots[at] = ownGrant(n)<<roleBits | ownGrant(role)
+}
+
+// fit moves the grants to a table with room for n and a quarter more.
+func (o *ownGrants) fit(n int) {
+	size := 4
+	for size*2 < (n+n/4)*3 {
+		size *= 2
+	}
+	old := o.Slots
+	o.Slots = make([]ownGrant, size)
+	for _, g := range old {
+		if g != 0 {
+			at, _ := o.find(g.Number())
+			o.Slots[at] = g
+		}
+	}
+}
+
+// drop removes a grant and moves up those behind it that belong further forward.
+func (o *ownGrants) drop(n directory.Number) {
+	if o.n == 0 {
+		return
+	}
+	free, has := o.find(n)
+	if !has {
+		return
+	}
+	mask := len(o.Slots) - 1
+	for at := (free + 1) & mask; o.Slots[at] != 0; at = (at + 1) & mask {
+		if home := o.home(o.Slots[at].Number()); (at-home)&mask >= (at-free)&mask {
+			o.Slots[free], free = o.Slots[at], at
+		}
+	}
+	o.Slots[free] = 0
+	o.n--
+}
+
+// listed reports whether the roles of an account are in the access lists. Roles given before the account exists are
+// only in the table of grants, until noteAccount adds them.
+func listed(u *User) bool { return u != nil && u.Number() <= maxNumber }
+
+// edit returns a copy that may be changed in place.
+func (a *accessList) edit() accessList {
+	return accessList{Own: ownGrants{slices.Clone(a.Own.Slots), a.Own.n}, Gate: a.Gate, Shared: a.Shared.edit()}
+}
+
+// sharedGrant gives roles to a group, unit, domain or everyone.
+type sharedGrant struct {
+	To   directory.Ref
+	Role event.Role
+}
+
+// shares holds the grants of a room to groups, units, domains and everyone.
+type shares struct {
+	List   []sharedGrant // by number
+	filter filter
+}
+
+func (l *shares) find(to directory.Ref) (int, bool) {
+	return slices.BinarySearchFunc(l.List, to, func(g sharedGrant, r directory.Ref) int { return cmp.Compare(g.To, r) })
+}
+
+// Role returns the union of the roles given to these principals.
+func (l *shares) Role(in []directory.Ref) (role event.Role) {
+	for _, r := range in {
+		if l.filter.may(r) {
+			if i, ok := l.find(r); ok {
+				role |= l.List[i].Role
+			}
+		}
+	}
+	return role
+}
+
+// edit returns a copy that may be changed in place.
+func (l *shares) edit() shares { return shares{slices.Clone(l.List), l.filter} }
+
+// Set changes the list in place. The caller must be its only owner.
+func (l *shares) Set(to directory.Ref, role event.Role) {
+	i, has := l.find(to)
+	switch {
+	case role == 0 && has:
+		l.List = slices.Delete(l.List, i, i+1)
+	case role == 0:
+	case has:
+		l.List[i].Role = role
+	default:
+		l.List = slices.Insert(l.List, i, sharedGrant{to, role})
+		l.filter.add(to)
+	}
+}
+
+// note enters the roles of a principal into access lists that may be changed in place. Only Fold may call it, because
+// it assigns numbers.
+func (s *State) note(a *accessList, p event.Principal, role event.Role) {
+	if directory.IsCollective(p) {
+		a.Shared.Set(s.Dir.Intern(p), role)
+	} else if u := s.Dir.User(p); listed(u) {
+		a.Own.set(u.Number(), role)
+	}
+}
+
+// Role returns the roles given to exactly this principal in a room. Rights also takes groups, domains and the category
+// into account.
+func (s *State) Role(room event.RoomID, p event.Principal) event.Role {
+	r := s.RoomTable.Get(room)
+	if r == nil {
+		return 0
+	}
+	if u := s.Dir.User(p); listed(u) {
+		return r.access.Own.role(u.Number())
+	}
+	if g := s.Grants.Get(&Grant{Room: room, Principal: p}); g != nil {
+		return g.role
+	}
+	return 0
+}
+
+// Earlier returns the id of the newest message of a room that is from before a member's or manager's time: one that was posted
+// before the role was given, or imported before format 0.3; later imports are in Room.Imports. It is 0 if there is none.
+func (s *State) Earlier(room event.RoomID, member event.Principal) uint64 {
+	var imported uint64
+	if t := s.Tallies.Get(room); t != nil && len(t.runs) == 0 {
+		imported = t.Imported
+	}
+	earlier, found := s.LastMessage(room), false
+	through := []event.Principal{member}
+	if r := s.RoomTable.Get(room); r != nil {
+		for _, in := range s.Dir.ReachOf(member, nil) {
+			if r.access.Shared.Role([]directory.Ref{in}) != 0 { // few of a user's 200 groups have a role here
+				through = append(through, s.Dir.Principal(in))
+			}
+		}
+	}
+	for _, role := range []event.Role{event.RoleMember, event.RoleManager} {
+		for _, p := range through {
+			if g := s.Grants.Get(&Grant{Room: room, Principal: p}); g != nil && g.role&role != 0 {
+				earlier, found = min(earlier, g.after), true
+			}
+		}
+		if found {
+			return max(earlier, imported)
+		}
+	}
+	return imported
+}
+
+// SharedIn returns a copy of the shared grants of a room. It is empty for a room that does not exist yet.
+func (s *State) SharedIn(room event.RoomID) shares {
+	if r := s.RoomTable.Get(room); r != nil {
+		return r.access.Shared.edit()
+	}
+	return shares{}
+}
+
+// setRoles gives principals exactly these roles in an existing room; role 0 removes all.
+func (s *State) setRoles(save Saver, room event.RoomID, list []event.Access) {
+	if len(list) == 0 {
+		return
+	}
+	r := *s.RoomTable.Get(room)
+	r.access = r.access.edit()
+	for _, a := range list {
+		g := &Grant{Room: r.ID, Principal: a.Principal, role: a.Role}
+		old := s.Grants.Get(g)
+		switch {
+		case old == nil && a.Role == 0 || old != nil && old.role == a.Role:
+			continue
+		case old != nil && old.role&event.RoleMember != 0:
+			g.after = old.after
+		default:
+			g.after = s.LastMessage(room)
+		}
+		if a.Role != 0 {
+			s.shareGrant(g)
+			s.Grants.Put(save, g)
+			s.GrantsOf.Set(g)
+		} else {
+			s.Grants.Drop(save, g)
+			s.GrantsOf.Remove(g)
+		}
+		s.note(&r.access, a.Principal, a.Role)
+	}
+	s.RoomTable.Put(nil, &r) // roles are not saved in the row of the room
+}
+
+// linkGrants builds the access lists and the index from the loaded grants.
+func (s *State) linkGrants() {
+	room, user := s.roomText(), s.userText()
+	all := make([]*Grant, 0, s.Grants.Len())
+	s.Grants.Scan(func(g *Grant) bool {
+		room(&g.Room)
+		all = append(all, g)
+		return true
+	})
+	s.GrantsOf.Fill(all, func(g *Grant) { user(&g.Principal) })
+	for len(all) > 0 { // room by room
+		n := 1
+		for n < len(all) && all[n].Room == all[0].Room {
+			n++
+		}
+		if r := s.RoomTable.Get(all[0].Room); r != nil { // in place: the state is not shared while it loads
+			r.access.Own.fit(n)
+			for _, g := range all[:n] {
+				s.note(&r.access, g.Principal, g.role)
+			}
+			r.access.Shared.List = slices.Clip(r.access.Shared.List)
+		}
+		all = all[n:]
+	}
+}
+
+// noteAccount enters the roles that were given to a principal before its account existed into the access lists.
+func (s *State) noteAccount(u *User) {
+	given := table.While(s.GrantsOf.From, &Grant{Principal: u.URI}, func(g *Grant) bool { return g.Principal == u.URI })
+	for _, g := range given {
+		if r := s.RoomTable.Get(g.Room); r != nil && listed(u) {
+			c := *r
+			c.access = r.access.edit()
+			c.access.Own.set(u.Number(), g.role)
+			s.RoomTable.Put(nil, &c)
+		}
+	}
+}
+
+// AccessOf returns the access list of a room. It is shared: do not change it.
+func AccessOf(r *Room) *accessList { return &r.access }

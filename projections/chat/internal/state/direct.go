@@ -1,0 +1,25 @@
+package state
+
+import (
+	"slices"
+	"strings"
+
+	"parley/log/event"
+)
+
+// DirectPlaces returns the categories that allow direct conversations and admit all of some people, by name.
+func (s *State) DirectPlaces(people ...event.Principal) (all []*CategoryRow) {
+	s.CategoryTable.Scan(func(g *CategoryRow) bool {
+		if g.Info.Direct && !slices.ContainsFunc(people, func(p event.Principal) bool { return !s.Covers(g.ID, p) }) {
+			all = append(all, g)
+		}
+		return true
+	})
+	slices.SortFunc(all, func(a, b *CategoryRow) int {
+		return strings.Compare(event.FoldName(a.Info.Name), event.FoldName(b.Info.Name))
+	})
+	return all
+}
+
+// MayOpenDirect reports whether a category allows a user direct conversations.
+func (s *State) MayOpenDirect(user event.Principal) bool { return len(s.DirectPlaces(user)) > 0 }

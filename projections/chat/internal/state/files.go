@@ -1,0 +1,51 @@
+package state
+
+import (
+	"parley/log/event"
+)
+
+// BytesIn returns how much the files of some rooms have together.
+func (s *State) BytesIn(in func(*Room) bool) (sum uint64) {
+	s.Tallies.Visit(func(t *tally) {
+		if r := s.RoomTable.Get(t.room); t.FileBytes > 0 && r != nil && in(r) {
+			sum += t.FileBytes
+		}
+	})
+	return sum
+}
+
+// FileBytes returns how much the files of all rooms have together.
+func (s *State) FileBytes() uint64 { return s.BytesIn(func(*Room) bool { return true }) }
+
+// Uploaded returns the file that an earlier UploadFile with this id has recorded.
+func (s *State) Uploaded(id event.CommandID) (event.FileID, bool) {
+	_, a, b, ok := s.Recalled(id)
+	return event.FileID(UnpackID(a, b)), ok
+}
+
+// fileBytes changes how much the files of a room have together. The room may have been removed.
+func (s *State) fileBytes(room event.RoomID, change func(uint64) uint64, save Saver) {
+	if s.RoomTable.Get(room) == nil {
+		return
+	}
+	t := s.Tally(room)
+	t.FileBytes = change(t.FileBytes)
+	s.Tallies.Put(save, t)
+}
+
+func (s *State) fileUploaded(e *event.Envelope, v *event.FileUploaded, save Saver) error {
+	if s.RoomTable.Get(e.Room) == nil {
+		return contradiction("there is no room %s", e.Room)
+	}
+	s.fileBytes(e.Room, func(b uint64) uint64 { return b + v.Size }, save)
+	return nil
+}
+
+func (s *State) filesRemoved(e *event.Envelope, v *event.FilesRemoved, save Saver) {
+	s.fileBytes(e.Room, func(b uint64) uint64 {
+		for _, f := range v.Files {
+			b -= min(b, f.Size)
+		}
+		return b
+	}, save)
+}

@@ -1,0 +1,119 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"parley/log/event"
+)
+
+// This file has the rules for which rooms are in a user's list, and which messages are unread there. Neither depends on the size of
+// the pool, or on when a client has connected.
+
+// Listed reports whether a room is one of a user's own: the user follows it, has joined it, or has a role in it and has not left it. A
+// direct conversation comes with its first message, and comes back with the next one after the user has left it.
+func (s *State) Listed(r *Room, user event.Principal) bool {
+	rights, m := s.Rights(r.ID, user), s.Mark(user, r.ID)
+	role := rights.Member || rights.Manager
+	switch {
+	case !rights.Join && !rights.Manager:
+		return false
+	case m.Followed || m.Opened && m.Standing == "":
+		return true
+	case r.Info.Direct != 0:
+		return cmp.Or(r.LastNew, r.LastMessage) > m.Read
+	}
+	return role && m.Standing != event.StandingLeft
+}
+
+// Listable returns the rooms that are Listed for a user or can become so by a message, and perhaps others; some of them twice.
+func (s *State) Listable(user event.Principal) (ids []event.RoomID) {
+	for m := range s.Marks(user) {
+		if m.Followed || m.Standing == "" {
+			ids = append(ids, m.Room)
+		}
+	}
+	for r := range s.RoomsOf(user, event.RoleMember|event.RoleManager) {
+		ids = append(ids, r.ID)
+	}
+	return ids
+}
+
+// Markers returns the users who have a mark of a room. Those for whom it is Listed are among them, or have a role.
+func (s *State) Markers(room event.RoomID) iter.Seq[event.Principal] {
+	return func(yield func(event.Principal) bool) {
+		s.MarksIn.From(&Mark{Room: room}, func(m *Mark) bool { return m.Room == room && yield(m.User) })
+	}
+}
+
+// ReadUpTo returns the id of the last message of a room that counts as read by a user. The later ones are unread, but for Room.Aside,
+// Room.Unposted and Room.Removed. Nothing is unread in a room that is not Listed, and nothing from before the user's
+// time.
+func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 {
+	m := s.Mark(user, r.ID)
+	read := m.Read
+	switch {
+	case !s.Listed(r, user):
+		return r.LastMessage
+	case !m.Opened || m.Standing == event.StandingVisitor:
+		read = max(read, s.Earlier(r.ID, user))
+	}
+	for _, run := range r.Removed(read) {
+		if run[0] <= read+1 {
+			read = run[1]
+		}
+	}
+	return read
+}
+
+// maxRemovedRuns is how many ranges of removed messages a room remembers. Older ones have more unread messages after them than
+// clients count.
+const maxRemovedRuns = 128
+
+// Removed returns the ranges of ids that administrators have removed or that have expired, both ends included, as far as they end
+// after an id. It has none from before format 0.3.
+func (r *Room) Removed(after uint64) (out [][2]uint64) {
+	for run := range slices.Chunk(r.removed, 2) {
+		if run[1] > after {
+			out = append(out, [2]uint64(run))
+		}
+	}
+	return out
+}
+
+// remove adds ranges to those of Room.Removed.
+func (t *tally) remove(more [][2]uint64) {
+	all := append((&Room{removed: t.removed}).Removed(0), more...)
+	var ends []uint64
+	for _, run := range mergeRanges(all) {
+		ends = append(ends, run[:]...)
+	}
+	t.removed = slices.Clone(ends[max(0, len(ends)-2*maxRemovedRuns):])
+}
+
+// removedBy returns the ranges of ids in which an event is known to leave nothing new to read.
+func (s *State) removedBy(e *event.Envelope) (runs [][2]uint64) {
+	r, _ := s.Room(e.Room)
+	switch v := event.ForUsers(e).Event.(type) {
+	case *event.MessagesRemoved:
+		if upTo := min(v.UpTo, r.LastMessage); v.Until >= e.At && r.LastMessage > 0 {
+			return [][2]uint64{{1, r.LastMessage}}
+		} else if upTo > 0 {
+			return [][2]uint64{{1, upTo}}
+		}
+		for _, m := range v.Messages {
+			if !v.Replaced {
+				runs = append(runs, [2]uint64{m.MessageID, m.MessageID})
+			}
+		}
+	case *event.MessagesPurged:
+		// If the range ends with an expired message that was posted here, all posted ones before it have expired too.
+		last := v.Last.MessageID
+		imported := slices.ContainsFunc(r.Imports(last-1), func(run [2]uint64) bool { return run[0] <= last })
+		if v.Days != 0 && !imported && s.HoldTable.Trail(e.Room).Last.MessageID != last {
+			return [][2]uint64{{1, last}}
+		}
+	}
+	return runs
+}

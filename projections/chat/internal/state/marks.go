@@ -1,0 +1,194 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"math"
+	"slices"
+	"strconv"
+
+	"parley/log/event"
+	"parley/projections/chat/table"
+)
+
+// Limits of the marks of one user.
+const (
+	MaxMarks    = 50_000 // above it, those that have not changed for longest are forgotten, unless they are followed
+	MaxFollowed = 5000
+	MaxSkipped  = 500 // in one room; older ones are forgotten
+	MaxSeen     = 500 // likewise
+)
+
+// Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets it, and a
+// place in empty.
+//
+//wiregen:method code
+type Mark struct {
+	User     event.Principal `wire:"1"`
+	Room     event.RoomID    `wire:"2"`
+	Read     uint64          `wire:"3"`
+	Skipped  []uint64        `wire:"4"`  // shared: do not change it
+	Seen     []uint64        `wire:"12"` // likewise
+	At       event.Time      `wire:"5"`
+	Version  uint32          `wire:"6"` // grows with each Marked that changes the read position
+	Rewinds  uint32          `wire:"11"`
+	Standing event.Standing  `wire:"9"`
+	Notify   event.Notify    `wire:"10"`
+	Followed bool            `wire:"7"`
+	Opened   bool            `wire:"8"`
+}
+
+func (m *Mark) empty() bool { return !m.Followed && !m.Opened && m.Notify == "" }
+
+func MarkReadsAs(m *Mark, o *Mark) bool {
+	return m.Opened == o.Opened && m.Read == o.Read && slices.Equal(m.Skipped, o.Skipped)
+}
+
+// HasSeen reports whether a message was in view or counts as read, and is no mention that was skipped.
+func (m *Mark) HasSeen(id uint64) bool {
+	if id > m.Read {
+		return slices.Contains(m.Seen, id)
+	}
+	return !slices.Contains(m.Skipped, id)
+}
+
+// newestIDs returns the highest limit of those ids for which keep returns true, ascending and each once.
+func newestIDs(ids []uint64, limit int, keep func(id uint64) bool) []uint64 {
+	kept := slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return !keep(id) })
+	slices.Sort(kept)
+	kept = slices.Compact(kept)
+	return append([]uint64(nil), kept[max(0, len(kept)-limit):]...)
+}
+
+// SeeMark adds messages that were in view. It keeps those after the read position, up to an id.
+func SeeMark(m *Mark, ids []uint64, last uint64) {
+	m.Seen = newestIDs(slices.Concat(m.Seen, ids), MaxSeen, func(id uint64) bool { return id > m.Read && id <= last })
+}
+
+// AdvanceMark adds what a device has read. Another device may have read more.
+func AdvanceMark(m *Mark, read uint64, skipped []uint64) {
+	m.Opened, m.Read = true, max(m.Read, read)
+	isSkipped := func(id uint64) bool { return id <= m.Read && !slices.Contains(m.Seen, id) }
+	m.Skipped = newestIDs(slices.Concat(m.Skipped, skipped), MaxSkipped, isSkipped)
+	SeeMark(m, nil, math.MaxUint64)
+}
+
+func (m *Mark) userHint() uint64 { return table.Hint(string(m.User), skipScheme) }
+func (m *Mark) roomHint() uint64 { return table.Hint(string(m.Room), 0) }
+
+// The followed rooms of a user come after the others, so they are found without those.
+func (m *Mark) parts() []string {
+	return []string{string(m.User), strconv.FormatBool(m.Followed), string(m.Room)}
+}
+
+func marksByUser(a, b *Mark) bool {
+	if a.User == b.User && a.Followed != b.Followed {
+		return b.Followed
+	}
+	return a.User < b.User || a.User == b.User && a.Room < b.Room
+}
+
+func marksByRoom(a, b *Mark) bool { return a.Room < b.Room || a.Room == b.Room && a.User < b.User }
+
+func (s *State) marked(e *event.Envelope, v *event.Marked, save Saver) error {
+	if s.Dir.User(e.By) == nil || s.RoomTable.Get(v.ForRoom) == nil {
+		return contradiction("there is no user %s or no room %s", e.By, v.ForRoom)
+	}
+	old := s.Mark(e.By, v.ForRoom)
+	m := old
+	m.Followed, m.Opened, m.Read, m.Skipped, m.At = v.Followed, v.Opened, v.Read, v.Skipped, e.At
+	m.Standing, m.Notify, m.Rewinds, m.Seen = v.Standing, v.Notify, v.Rewinds, v.Seen
+	if !MarkReadsAs(&m, &old) {
+		m.Version = max(m.Version, s.outdateSettings(save, &m)) + 1
+	}
+	s.putMark(save, &m)
+	return nil
+}
+
+// putMark stores a mark, or drops an empty one, and drops the settings of what it no longer has.
+func (s *State) putMark(save Saver, m *Mark) {
+	s.dropSettingsBeyond(save, m)
+	n, _ := s.MarkCounts.Get(m.User)
+	if old := s.MarksIn.Get(m); old != nil {
+		if n--; old.Followed != m.Followed || m.empty() {
+			s.MarkTable.Drop(save, old)
+			s.MarksIn.Remove(old)
+		}
+	}
+	if !m.empty() {
+		n++
+		s.userText()(&m.User)
+		s.roomText()(&m.Room)
+		s.MarkTable.Put(save, m)
+		s.MarksIn.Set(m)
+	}
+	if s.MarkCounts.Set(m.User, n); n == 0 {
+		s.MarkCounts.Delete(m.User)
+	}
+	if n > MaxMarks { // many at once, because that takes a look at all
+		all := slices.DeleteFunc(slices.Collect(s.Marks(m.User)), func(m Mark) bool { return m.Followed })
+		slices.SortStableFunc(all, func(a, b Mark) int { return cmp.Compare(a.At, b.At) })
+		s.dropMarks(save, all[:MaxMarks/100])
+	}
+}
+
+func (s *State) dropMarks(save Saver, all []Mark) {
+	for _, m := range all {
+		s.putMark(save, &Mark{User: m.User, Room: m.Room})
+	}
+}
+
+// dropOrphans drops the marks of a removed room, or with "" those of all removed rooms. They stay until the pool uses format 0.3,
+// because nodes of version 0.2 keep their settings.
+func (s *State) dropOrphans(save Saver, room event.RoomID) {
+	if !s.Uses(event.Format03) {
+		return
+	}
+	var gone []Mark
+	s.MarksIn.From(&Mark{Room: room}, func(m *Mark) bool {
+		if s.RoomTable.Get(m.Room) == nil {
+			gone = append(gone, *m)
+		}
+		return room == "" || m.Room == room
+	})
+	s.dropMarks(save, gone)
+}
+
+// linkMarks builds what is derived from the marks and their settings, after the rows are loaded.
+func (s *State) linkMarks() {
+	all, user, room := make([]*Mark, 0, s.MarkTable.Len()), s.userText(), s.roomText()
+	s.MarkTable.Scan(func(m *Mark) bool {
+		user(&m.User)
+		n, _ := s.MarkCounts.Get(m.User)
+		s.MarkCounts.Set(m.User, n+1)
+		all = append(all, m)
+		return true
+	})
+	s.MarksIn.Fill(all, func(m *Mark) { room(&m.Room) })
+	s.SettingTable.Scan(func(p *PublishedSetting) bool {
+		if p.Room != "" {
+			s.SettingsIn.Set(p)
+		}
+		return true
+	})
+}
+
+// Mark returns what a user has of a room. It is empty if there is nothing.
+func (s *State) Mark(user event.Principal, room event.RoomID) Mark {
+	none := Mark{User: user, Room: room}
+	return *cmp.Or(s.MarksIn.Get(&none), &none)
+}
+
+// Marks returns the marks of a user. Until the pool uses format 0.3, some may be of removed rooms.
+func (s *State) Marks(user event.Principal) iter.Seq[Mark] {
+	return func(yield func(Mark) bool) {
+		s.MarkTable.From(&Mark{User: user}, func(m *Mark) bool { return m.User == user && yield(*m) })
+	}
+}
+
+// Followed returns the rooms of the Marks that a user follows.
+func (s *State) Followed(user event.Principal) iter.Seq[event.RoomID] {
+	return func(yield func(event.RoomID) bool) {
+		s.MarkTable.From(&Mark{User: user, Followed: true}, func(m *Mark) bool { return m.User == user && yield(m.Room) })
+	}
+}

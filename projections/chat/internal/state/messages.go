@@ -1,0 +1,39 @@
+package state
+
+import (
+	"slices"
+
+	"parley/log/event"
+)
+
+func (s *State) posted(e *event.Envelope, v *event.Posted, save Saver) error {
+	if s.RoomTable.Get(e.Room) == nil {
+		return contradiction("there is no room %s", e.Room)
+	}
+	t := s.Tally(e.Room)
+	if taken := s.LastTakenID(t); v.MessageID != taken+1 {
+		return contradiction("message %d comes after message %d in room %s", v.MessageID, taken, e.Room)
+	}
+	if v.Replaces.MessageID >= v.MessageID {
+		return contradiction("message %d replaces the later message %d in room %s", v.MessageID, v.Replaces.MessageID, e.Room)
+	}
+	t.skipToFloor(s.IDFloor())
+	t.came(e.Offset, v.MessageID, v.Replaces)
+	s.Tallies.Put(save, t)
+	s.HoldTable.Came(save, e)
+	return nil
+}
+
+// ShowsHistory reports whether a room shows its history to the users who may read it. Its category may have that turned off
+// (rule R14).
+func (s *State) ShowsHistory(room event.RoomID) bool {
+	r := s.RoomTable.Get(room)
+	return r != nil && s.CategoryTable.Get(r.Info.Category).Info.ChatHistory
+}
+
+// Sorted returns a sorted copy without duplicates.
+func Sorted[T ~string](list []T) []T {
+	list = slices.Clone(list)
+	slices.Sort(list)
+	return slices.Compact(list)
+}

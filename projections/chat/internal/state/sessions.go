@@ -1,0 +1,304 @@
+package state
+
+import (
+	"hash/maphash"
+	"iter"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat/table"
+)
+
+// Session is the presence of a user in a room on one endpoint, served by one node.
+//
+//wiregen:method code
+type Session struct {
+	Room        event.RoomID      `wire:"1"`
+	User        event.Principal   `wire:"2"`
+	Endpoint    event.Endpoint    `wire:"3"`
+	Node        event.NodeID      `wire:"4"`
+	Incarnation event.Incarnation `wire:"5"`
+	Since       event.Offset      `wire:"6"`
+}
+
+// Participant is a user in the roster of a room.
+type Participant struct {
+	User    event.Principal
+	Manager bool
+	// only in auditoriums
+	Presenter bool
+}
+
+func (s *State) joined(e *event.Envelope, v *event.Joined, save Saver) error {
+	t := s.Tally(e.Room)
+	if t.Participants <= 0 && s.RoomTable.Get(e.Room) == nil { // a room with participants cannot be removed
+		return contradiction("there is no room %s", e.Room)
+	}
+	x := &Session{Room: t.room, User: e.By, Endpoint: v.Endpoint, Node: e.Node, Incarnation: v.Incarnation}
+	x.Since = e.Offset
+	s.shareSession(x)
+	participates := false
+	for other := range s.devices(x) {
+		if other.Endpoint == x.Endpoint && other.Node == x.Node {
+			return contradiction("%s has already joined room %s on this endpoint", e.By, e.Room)
+		}
+		participates = true
+	}
+	t.sessions = t.sessions.with(x, false)
+	if participates {
+		s.Tallies.Put(nil, t)
+	} else {
+		t.count(+1, s.quietAbove())
+		s.Tallies.Put(save, t)
+	}
+	if save != nil {
+		save.Set(x.key(), table.Encode(x, (*Session).code))
+	}
+	s.SessionIndex.Set(x)
+	s.sessionsOn, s.lastOpened = s.sessionsOn.plus(x.Node, +1), x
+	return nil
+}
+
+// userHint is a hash, because many addresses begin alike. The order of users differs between nodes, so only the
+// sweep of remains, which readers and hashes do not see, may depend on it.
+func (x *Session) userHint() uint64 { return maphash.String(hintSeed, string(x.User)) }
+
+var hintSeed = maphash.MakeSeed()
+
+// key returns the key of the session's row.
+func (x *Session) key() []byte {
+	return table.Key(rowSession, string(x.Room), string(x.User), string(x.Endpoint), string(x.Node))
+}
+
+func sessionsByUser(a, b *Session) bool {
+	if a.User != b.User {
+		return a.User < b.User
+	}
+	if a.Room != b.Room {
+		return a.Room < b.Room
+	}
+	if a.Endpoint != b.Endpoint {
+		return a.Endpoint < b.Endpoint
+	}
+	return a.Node < b.Node
+}
+
+// sessionCounts says how many open sessions each node has. Clones of a state share it, so a change makes a new one.
+type sessionCounts []sessionCount
+
+type sessionCount struct {
+	node event.NodeID
+	open int
+}
+
+func (c sessionCounts) of(node event.NodeID) int {
+	for _, count := range c {
+		if count.node == node {
+			return count.open
+		}
+	}
+	return 0
+}
+
+func (c sessionCounts) plus(node event.NodeID, change int) sessionCounts {
+	changed := append(make(sessionCounts, 0, len(c)+1), sessionCount{node, c.of(node) + change})
+	for _, count := range c {
+		if count.node != node {
+			changed = append(changed, count)
+		}
+	}
+	return changed
+}
+
+// shareSession replaces the user, endpoint and node of a session by equal strings of the state, to save memory.
+func (s *State) shareSession(x *Session) {
+	if last := s.lastOpened; last != nil && last.User == x.User && last.Endpoint == x.Endpoint && last.Node == x.Node {
+		x.User, x.Endpoint, x.Node = last.User, last.Endpoint, last.Node
+		return
+	}
+	if u := s.Dir.User(x.User); u != nil {
+		x.User = u.URI
+	}
+	if n := s.NodeTable.Get(x.Node); n != nil {
+		x.Node = n.ID
+	}
+	looked := 0
+	s.SessionIndex.From(&Session{User: x.User}, func(y *Session) bool {
+		if y.User == x.User && y.Endpoint == x.Endpoint {
+			x.Endpoint = y.Endpoint
+			return false
+		}
+		looked++
+		return y.User == x.User && looked < 4 // a user has few endpoints
+	})
+}
+
+func (s *State) closeSession(save Saver, x *Session) {
+	s.sessionsOn = s.sessionsOn.plus(x.Node, -1)
+	if s.dropSession(save, x); !s.Participates(x.Room, x.User) {
+		t := s.Tally(x.Room)
+		t.count(-1, s.quietAbove())
+		s.Tallies.Put(save, t)
+	}
+}
+
+func (s *State) dropSession(save Saver, x *Session) {
+	s.SessionIndex.Remove(x)
+	if save != nil {
+		save.Delete(x.key())
+	}
+	if old := s.Tallies.Get(x.Room); old != nil { // remains can outlast their room
+		t := *old
+		t.sessions = t.sessions.with(x, true)
+		s.Tallies.Put(nil, &t)
+	}
+}
+
+// devices returns the open sessions with the room and the user of like.
+func (s *State) devices(like *Session) iter.Seq[*Session] {
+	return func(yield func(*Session) bool) {
+		first := &Session{Room: like.Room, User: like.User}
+		s.SessionIndex.From(first, func(x *Session) bool {
+			return x.User == first.User && x.Room == first.Room && (s.Over(x) || yield(x))
+		})
+	}
+}
+
+// Participates reports whether a user has a session in a room, on any endpoint and node.
+func (s *State) Participates(room event.RoomID, user event.Principal) bool {
+	for range s.devices(&Session{Room: room, User: user}) {
+		return true
+	}
+	return false
+}
+
+// AnnouncesPresence reports whether a room exists and is not quiet, so that its participants learn who comes and goes.
+func (s *State) AnnouncesPresence(room event.RoomID) bool {
+	if t := s.Tallies.Get(room); t != nil && (t.quiet || t.Participants > 0) {
+		return !t.quiet
+	}
+	return s.RoomTable.Get(room) != nil
+}
+
+// FindSession finds a session through its user, who has few; a room may have thousands.
+func (s *State) FindSession(room event.RoomID, user event.Principal, endpoint event.Endpoint,
+	node event.NodeID) *Session {
+	if x := s.SessionIndex.Get(&Session{Room: room, User: user, Endpoint: endpoint, Node: node}); x != nil && !s.Over(x) {
+		return x
+	}
+	return nil
+}
+
+// Joined reports whether this session exists.
+func (s *State) Joined(room event.RoomID, user event.Principal, endpoint event.Endpoint, node event.NodeID) bool {
+	return s.FindSession(room, user, endpoint, node) != nil
+}
+
+// OpenIn returns the open sessions of a room, by user. t may be nil.
+func (s *State) OpenIn(t *tally) iter.Seq[*Session] {
+	return func(yield func(*Session) bool) {
+		if t == nil {
+			return
+		}
+		for x := range t.sessions.all() {
+			if !s.Over(x.Session) && !yield(x.Session) {
+				return
+			}
+		}
+	}
+}
+
+// Sessions returns all sessions, by room.
+func (s *State) Sessions() iter.Seq[Session] {
+	return func(yield func(Session) bool) {
+		for _, t := range s.Tallies.Sorted() {
+			for x := range s.OpenIn(t) {
+				if !yield(*x) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// SessionsIn returns the sessions of a room, by user.
+func (s *State) SessionsIn(room event.RoomID) iter.Seq[Session] {
+	return func(yield func(Session) bool) {
+		s.OpenIn(s.Tallies.Get(room))(func(x *Session) bool { return yield(*x) })
+	}
+}
+
+// SessionsOf returns the sessions of a user, by room.
+func (s *State) SessionsOf(user event.Principal) iter.Seq[Session] {
+	return func(yield func(Session) bool) {
+		s.SessionIndex.From(&Session{User: user}, func(x *Session) bool {
+			return x.User == user && (s.Over(x) || yield(*x))
+		})
+	}
+}
+
+// SessionsOn returns the sessions that a node serves, by room. It passes those of all nodes: an index by node would be
+// a third of the cost of each join, and is needed only when a node is lost.
+func (s *State) SessionsOn(node event.NodeID) iter.Seq[Session] {
+	return func(yield func(Session) bool) {
+		if s.CountSessionsOn(node) > 0 {
+			s.Sessions()(func(x Session) bool { return x.Node != node || yield(x) })
+		}
+	}
+}
+
+// CountSessionsOn returns the number of sessions that a node serves.
+func (s *State) CountSessionsOn(node event.NodeID) int { return s.sessionsOn.of(node) }
+
+// Roster returns the users with a session in a room, by URI.
+func (s *State) Roster(room event.RoomID) []Participant {
+	r, t := s.RoomTable.Get(room), s.Tallies.Get(room)
+	if r == nil || t == nil {
+		return nil
+	}
+	roster := make([]Participant, 0, max(t.Participants, 0))
+	for x := range s.OpenIn(t) {
+		if n := len(roster); n == 0 || roster[n-1].User != x.User {
+			roster = append(roster, s.participant(r, x.User))
+		}
+	}
+	return roster
+}
+
+// Participant returns how a user is shown in the roster of a room.
+func (s *State) Participant(room event.RoomID, user event.Principal) Participant {
+	if r := s.RoomTable.Get(room); r != nil {
+		return s.participant(r, user)
+	}
+	return Participant{User: user}
+}
+
+// participant spares most users a check of their rights, which passes all their groups: few can have an office.
+func (s *State) participant(r *Room, user event.Principal) Participant {
+	const office = event.RoleManager | event.RolePresenter
+	u := s.Dir.User(user)
+	givesOffice := func(g sharedGrant) bool { return g.Role&office != 0 }
+	if u == nil || s.RoleOf(r, u)&office == 0 && !slices.ContainsFunc(r.access.Shared.List, givesOffice) {
+		return Participant{User: user}
+	}
+	rights := s.RightsOf(r, u)
+	return Participant{User: user, Manager: rights.Manager, Presenter: rights.Presenter}
+}
+
+// Heard reports whether a session was open at an event, and so has got the message that this one posted.
+func (s *State) Heard(room event.RoomID, user event.Principal, endpoint event.Endpoint, node event.NodeID, posted event.Offset) bool {
+	x := s.FindSession(room, user, endpoint, node)
+	return x != nil && x.Since < posted
+}
+
+// PeoplePresent returns the number of users who are in a room.
+func (s *State) PeoplePresent() (n int) {
+	var last event.Principal
+	s.SessionIndex.Scan(func(x *Session) bool {
+		if x.User != last && !s.Over(x) {
+			n, last = n+1, x.User
+		}
+		return true
+	})
+	return n
+}

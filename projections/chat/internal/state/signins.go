@@ -1,0 +1,196 @@
+package state
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/table"
+)
+
+// Limits of the sign-ins of one user.
+const (
+	MaxBrowsers    = 50 // the oldest ends when there is another one
+	MaxBotTokens   = 1000
+	MaxConnections = 1000 // by SIP
+)
+
+// SignedIn is a sign-in that has not ended, but may have expired: a cookie, the token of a bot, or a SIP device.
+type SignedIn struct {
+	event.SignedIn
+	User   event.Principal
+	Node   event.NodeID // at which it began
+	Since  event.Time
+	Offset event.Offset // of the event that began it
+	// Proof is set if the sign-in is stored as a setting: see SignInSetting.
+	Proof string
+	// SecondFactor says that the user has shown one.
+	SecondFactor bool
+	// Push is the Web Push subscription of the sign-in, if it has one. Read it with State.PushSubscriptions.
+	Push string `json:"-"`
+}
+
+// Expired reports whether the sign-in is too old at a time.
+func (x *SignedIn) Expired(at event.Time) bool { return x.Expires != 0 && x.Expires <= at }
+
+func (x *SignedIn) code(c *wire.Coder) {
+	wire.Str(c, 1, &x.User)
+	wire.Str(c, 2, &x.SignIn)
+	wire.Str(c, 3, &x.Door)
+	wire.Str(c, 4, &x.Scheme)
+	wire.Str(c, 5, &x.Endpoint)
+	wire.Str(c, 6, &x.ForRoom)
+	c.Bytes(7, &x.SHA256)
+	wire.Int(c, 8, &x.Expires)
+	wire.Str(c, 9, &x.Address)
+	wire.Str(c, 10, &x.Client)
+	wire.Str(c, 11, &x.Node)
+	wire.Int(c, 12, &x.Since)
+	wire.Uint(c, 13, &x.Offset)
+	wire.Str(c, 14, &x.Proof)
+	c.Bool(15, &x.SecondFactor)
+	wire.Str(c, 16, &x.Push)
+}
+
+func (x *SignedIn) hint() uint64 { return table.Hint(string(x.User), skipScheme) }
+
+func (x *SignedIn) parts() []string { return []string{string(x.User), string(x.SignIn)} }
+
+func signInsByUser(a, b *SignedIn) bool {
+	if a.User != b.User {
+		return a.User < b.User
+	}
+	return a.SignIn < b.SignIn
+}
+
+// Binding says who alone can sign in to an account through OpenID Connect.
+//
+//wiregen:method code
+type Binding struct {
+	User    event.Principal `wire:"1"`
+	Issuer  string          `wire:"2"`
+	Subject string          `wire:"3"`
+	Since   event.Time      `wire:"4"`
+}
+
+// SignInIDOf returns the id of a sign-in for a random number.
+func SignInIDOf(random uint64) event.SignInID { return event.SignInID(fmt.Sprintf("%016x", random)) }
+
+// Displaced returns the sign-in that has to end for another one at a door, if any, or a refusal if the user can have no more.
+func (s *State) Displaced(user event.Principal, door event.Door, at event.Time) (event.SignInID, error) {
+	browser := func(d event.Door) bool { return d == event.DoorPage || d == event.DoorProvider }
+	var oldest SignedIn
+	var useless event.SignInID // a token for a removed room
+	n := 0
+	for x := range s.SignIns(user) {
+		if (x.Door == door || browser(x.Door) && browser(door)) && !x.Expired(at) {
+			if n++; n == 1 || x.Offset < oldest.Offset {
+				oldest = x
+			}
+			if door == event.DoorBot && s.RoomTable.Get(x.ForRoom) == nil {
+				useless = x.SignIn
+			}
+		}
+	}
+	switch {
+	case useless != "" && n >= MaxBotTokens:
+		return useless, nil
+	case door == event.DoorBot && n >= MaxBotTokens:
+		return "", refusal.Refuse(refusal.CodeTooLarge, "%s has %d tokens, which is the maximum: revoke one", user.Address(), n)
+	case door == event.DoorSIP && n >= MaxConnections:
+		return "", refusal.Refuse(refusal.CodeTooLarge, "%s has signed in with %d SIP devices, which is the maximum", user.Address(), n)
+	case browser(door) && n >= MaxBrowsers:
+		return oldest.SignIn, nil
+	}
+	return "", nil
+}
+
+// foldSignIn folds the events of sign-ins and bindings. The end of a sign-in that the state lacks is no contradiction: an
+// erased change of an account counts as a new password, and may have ended it.
+func (s *State) foldSignIn(e *event.Envelope, save Saver) error {
+	switch v := e.Event.(type) {
+	case *event.SignedIn:
+		u := s.Dir.User(e.By)
+		if u == nil {
+			return contradiction("there is no user %s", e.By)
+		}
+		s.dropSignIns(save, e.By, func(x *SignedIn) bool { return x.Expired(e.At) })
+		s.signIns.Put(save, &SignedIn{SignedIn: *v, User: u.URI, Node: e.Node, Since: e.At, Offset: e.Offset})
+	case *event.SignedOut:
+		if x := s.FindSignIn(v.User, v.SignIn); x != nil {
+			s.signIns.Drop(save, x)
+		}
+	case *event.PasswordLinkIssued:
+		return s.foldPasswordLink(e, v, save)
+	case *event.AccountBound:
+		s.Bindings.Put(save, &Binding{User: v.User, Issuer: v.Issuer, Subject: v.Subject, Since: e.At})
+	case *event.AccountUnbound:
+		s.Bindings.Remove(save, v.User)
+	}
+	return nil
+}
+
+func (s *State) dropSignIns(save Saver, user event.Principal, which func(*SignedIn) bool) {
+	for _, x := range slices.Collect(s.SignIns(user)) {
+		if which(&x) {
+			s.signIns.Drop(save, &x)
+		}
+	}
+}
+
+// dropConnections ends the SIP sign-ins of a node.
+func (s *State) dropConnections(save Saver, node event.NodeID) {
+	var gone []*SignedIn
+	s.signIns.Scan(func(x *SignedIn) bool {
+		if x.Door == event.DoorSIP && x.Node == node {
+			gone = append(gone, x)
+		}
+		return true
+	})
+	for _, x := range gone {
+		s.signIns.Drop(save, x)
+	}
+}
+
+func (s *State) FindSignIn(user event.Principal, id event.SignInID) *SignedIn {
+	return s.signIns.Get(&SignedIn{User: user, SignedIn: event.SignedIn{SignIn: id}})
+}
+
+// SignIn returns a sign-in that has not ended. It may have expired.
+func (s *State) SignIn(user event.Principal, id event.SignInID) (SignedIn, bool) {
+	if x := s.FindSignIn(user, id); x != nil {
+		return *x, true
+	}
+	return SignedIn{}, false
+}
+
+// SignIns returns the sign-ins of a user that have not ended, by id. Some may have expired.
+func (s *State) SignIns(user event.Principal) iter.Seq[SignedIn] {
+	return func(yield func(SignedIn) bool) {
+		s.signIns.From(&SignedIn{User: user}, func(x *SignedIn) bool { return x.User == user && yield(*x) })
+	}
+}
+
+// BotTokens returns the tokens that users have for rooms, by user. Some may have expired.
+func (s *State) BotTokens() iter.Seq[SignedIn] {
+	return func(yield func(SignedIn) bool) {
+		s.signIns.Scan(func(x *SignedIn) bool { return x.Door != event.DoorBot || yield(*x) })
+	}
+}
+
+// Binding returns the binding of an account.
+func (s *State) Binding(user event.Principal) (Binding, bool) { return s.Bindings.Value(user) }
+
+func (s *State) foldPasswordLink(e *event.Envelope, v *event.PasswordLinkIssued, save Saver) error {
+	u := s.Dir.User(v.User)
+	if u == nil {
+		return contradiction("there is no user %s", v.User)
+	}
+	s.dropSignIns(save, u.URI, func(x *SignedIn) bool { return x.Door == event.DoorLink })
+	s.signIns.Put(save, &SignedIn{User: u.URI, Node: e.Node, Since: e.At, Offset: e.Offset,
+		SignedIn: event.SignedIn{SignIn: v.SignIn, Door: event.DoorLink, SHA256: v.SHA256, Expires: v.Expires}})
+	return nil
+}

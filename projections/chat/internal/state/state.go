@@ -1,0 +1,206 @@
+package state
+
+import (
+	"parley/log/event"
+	"parley/projections/chat/directory"
+	"parley/projections/chat/feeds"
+	"parley/projections/chat/holds"
+	"parley/projections/chat/invites"
+	"parley/projections/chat/keys"
+	"parley/projections/chat/memory"
+	"parley/projections/chat/policy"
+	"parley/projections/chat/registry"
+	"parley/projections/chat/table"
+	"parley/projections/internal/people"
+)
+
+// State is the state of the pool's rooms, users and configuration at an offset of the log. It is a copy-on-write value:
+// Clone takes O(1), and clones share what neither changes. One goroutine owns a State and folds into it. Its clones may
+// be read by many goroutines, or be owned by another one.
+type State struct {
+	Head        head
+	CommandKeys commandKeys
+
+	Dir           *directory.Directory // accounts, groups and units
+	PeopleTable   people.Book          // who had which address
+	SourceTable   table.Keyed[string, Source]
+	CategoryTable table.Keyed[event.CategoryID, CategoryRow]
+	RoomTable     table.Keyed[event.RoomID, Room]
+	Tallies       table.Unordered[event.RoomID, tally]
+	pinboards     table.Keyed[event.RoomID, pinboard]
+	Grants        table.Tupled[Grant]
+	SessionIndex  table.Index[Session] // by user; each tally has those of its room
+	SettingTable  table.Tupled[PublishedSetting]
+	MarkTable     table.Tupled[Mark]
+	signIns       table.Tupled[SignedIn]
+	endings       table.Keyed[event.Principal, ending]
+	Bindings      table.Keyed[event.Principal, Binding]
+	NodeTable     table.Keyed[event.NodeID, Node]
+	FeedTable     feeds.Feeds
+	Keys          keys.Keys         // rotations of the key that signs checkpoints
+	Memory        memory.Memory     // commands that took effect, to detect duplicates
+	Book          policy.Book       // policies and configurations
+	Reg           registry.Registry // add-ins, administrators, addresses, active nodes, site
+	Box           invites.Box
+	HoldTable     holds.Holds // legal holds, and what they need to know of messages
+	promises      table.Keyed[event.RoomID, promises]
+
+	PreferenceTable table.Keyed[event.Principal, preferences]
+	Enrolments      table.Keyed[event.Principal, Enrolment]
+	factorRule      table.Keyed[string, factorRule] // one row, or none
+
+	ApprovalRuleTable table.Keyed[string, ApprovalRule] // one row, or none
+	ApprovalTable     table.Keyed[string, Approval]
+	WallTable         table.Keyed[event.WallID, Wall]
+	crossings         table.Keyed[event.RoomID, crossers]
+
+	// Derived from the tables above by reindex; neither saved nor hashed.
+	RoomNames     table.Map[string, event.RoomID]
+	CategoryNames table.Map[string, event.CategoryID]
+	GrantsOf      table.Index[Grant] // by principal
+	lastOpened    *Session           // its strings are shared with the next one, which is mostly of the same client
+	sessionsOn    sessionCounts
+	Remains       []remains         // never changed in place
+	MarksIn       table.Index[Mark] // by room
+	MarkCounts    table.Map[event.Principal, int]
+	SettingsIn    table.Index[PublishedSetting] // those of marks, by room
+	Sides         *sideIndex
+	crossingEnds  event.Time // the first end of a crossing; 0: there is none
+}
+
+// head is the position in the log and the fields of the pool itself.
+type head struct {
+	Offset  event.Offset `wire:"1"`
+	at      event.Time   `wire:"2"`
+	chain   event.Chain  `wire:"3"`
+	index   event.Index  `wire:"4"`
+	Formed  bool         `wire:"5"`
+	Domain  string       `wire:"6"`
+	PoolURI string       `wire:"7"`
+	Awaited event.Offset `wire:"8"` // the last event that feeds have to deliver
+	Format  string       `wire:"9"` // see Uses
+
+	Lengthened event.Offset `wire:"17"` // the last event that made the shortest retention of a room longer
+	idFloor    uint64       `wire:"18"` // see IDFloor
+}
+
+// NewState returns the state before the first event.
+func NewState() *State {
+	return &State{
+		Dir:         directory.New(RowUser, rowGroup, rowUnit, rowMember),
+		PeopleTable: people.New(RowOwner),
+		SourceTable: table.NewKeyed(rowSource, 0, func(x *Source) string { return x.Name }, (*Source).code),
+		CategoryTable: table.NewHashed(rowCategory, 0, func(g *CategoryRow) event.CategoryID { return g.ID },
+			(*CategoryRow).code),
+		RoomTable:    table.NewHashed(rowRoom, 0, func(r *Room) event.RoomID { return r.ID }, (*Room).code),
+		Tallies:      table.NewUnordered(rowTally, func(t *tally) event.RoomID { return t.room }, (*tally).code),
+		pinboards:    table.NewKeyed(rowPins, 0, func(b *pinboard) event.RoomID { return b.room }, (*pinboard).code),
+		Grants:       table.NewTupled(rowGrant, (*Grant).hint, grantsByRoom, (*Grant).parts, (*Grant).Code),
+		SessionIndex: table.NewIndex((*Session).userHint, sessionsByUser),
+		SettingTable: table.NewTupled(rowSetting, (*PublishedSetting).hint, settingsByUser, (*PublishedSetting).parts,
+			(*PublishedSetting).code),
+		NodeTable: table.NewKeyed(rowNode, 0, func(n *Node) event.NodeID { return n.ID }, (*Node).code),
+		FeedTable: feeds.New(rowFeed, rowClock),
+		Keys:      keys.New(rowKey),
+		Memory:    memory.New(RowSeen, MaxRemembered),
+
+		MarkTable: table.NewTupled(rowMark, (*Mark).userHint, marksByUser, (*Mark).parts, (*Mark).code),
+		signIns:   table.NewTupled(RowSignIn, (*SignedIn).hint, signInsByUser, (*SignedIn).parts, (*SignedIn).code),
+		endings:   table.NewKeyed(RowEnding, skipScheme, func(e *ending) event.Principal { return e.user }, (*ending).code),
+		Bindings:  table.NewKeyed(rowBinding, skipScheme, func(b *Binding) event.Principal { return b.User }, (*Binding).code),
+
+		PreferenceTable: table.NewKeyed(rowPreferences, skipScheme,
+			func(p *preferences) event.Principal { return p.user }, (*preferences).code),
+
+		ApprovalRuleTable: table.NewKeyed(RowApprovalRule, 0, func(*ApprovalRule) string { return "" },
+			(*ApprovalRule).code),
+		ApprovalTable: table.NewKeyed(RowApproval, 0, func(a *Approval) string { return ApprovalKey(a.Number) },
+			(*Approval).code),
+		WallTable: table.NewKeyed(rowWall, 0, func(w *Wall) event.WallID { return w.ID }, (*Wall).code),
+		crossings: table.NewKeyed(rowCrossers, 0, func(x *crossers) event.RoomID { return x.room }, (*crossers).code),
+
+		Enrolments: table.NewKeyed(rowEnrolment, skipScheme, (*Enrolment).key, (*Enrolment).Code),
+		factorRule: table.NewKeyed(rowFactorRule, 0, func(*factorRule) string { return "" }, (*factorRule).code),
+
+		Book: policy.NewBook(policyRows),
+		Reg:  registry.New(registryRows),
+		Box:  invites.NewBox(rowInvitation, rowInbox),
+
+		HoldTable: holds.New(holdRows),
+		promises:  table.NewKeyed(rowPromises, 0, func(p *promises) event.RoomID { return p.room }, (*promises).code),
+
+		RoomNames:     table.NewMap[string, event.RoomID](),
+		CategoryNames: table.NewMap[string, event.CategoryID](),
+		GrantsOf:      table.NewIndex((*Grant).userHint, grantsByPrincipal),
+		MarksIn:       table.NewIndex((*Mark).roomHint, marksByRoom),
+		MarkCounts:    table.NewMap[event.Principal, int](),
+		SettingsIn:    table.NewIndex((*PublishedSetting).roomHint, settingsByRoom),
+	}
+}
+
+// NewStateToRead returns the state before the first event, for a reader that never decides. It does not remember
+// commands, which can take 600 MiB, so Decide would not detect duplicates.
+func NewStateToRead() *State {
+	s := NewState()
+	s.Forget()
+	return s
+}
+
+// ShareAfter is after how many events a clone that folds for itself should be replaced by a new one. Each event makes the two share
+// less, until each has its own half gigabyte.
+const ShareAfter = 50_000
+
+// Clone returns an independent copy in O(1). Only the owner of s may call it.
+func (s *State) Clone() *State {
+	c := new(State)
+	s.CopyTo(c)
+	return c
+}
+
+// CopyTo is Clone into a state that the caller has allocated.
+func (s *State) CopyTo(c *State) {
+	*c = *s
+	c.Dir, c.PeopleTable = s.Dir.Copy(), s.PeopleTable.Copy()
+	c.SourceTable = s.SourceTable.Copy()
+	c.CategoryTable = s.CategoryTable.Copy()
+	c.RoomTable = s.RoomTable.Copy()
+	c.Tallies, c.pinboards = s.Tallies.Copy(), s.pinboards.Copy()
+	c.Grants = s.Grants.Copy()
+	c.SessionIndex = s.SessionIndex.Copy()
+	c.SettingTable, c.SettingsIn = s.SettingTable.Copy(), s.SettingsIn.Copy()
+	c.MarkTable, c.MarksIn, c.MarkCounts = s.MarkTable.Copy(), s.MarksIn.Copy(), s.MarkCounts.Copy()
+	c.signIns, c.endings, c.Bindings = s.signIns.Copy(), s.endings.Copy(), s.Bindings.Copy()
+	c.PreferenceTable = s.PreferenceTable.Copy()
+	c.Enrolments, c.factorRule = s.Enrolments.Copy(), s.factorRule.Copy()
+	c.ApprovalRuleTable, c.ApprovalTable = s.ApprovalRuleTable.Copy(), s.ApprovalTable.Copy()
+	c.WallTable, c.crossings = s.WallTable.Copy(), s.crossings.Copy()
+	c.NodeTable = s.NodeTable.Copy()
+	c.FeedTable, c.Keys = s.FeedTable.Copy(), s.Keys.Copy()
+	c.Memory = s.Memory.Copy()
+	c.Book, c.Reg, c.Box = s.Book.Copy(), s.Reg.Copy(), s.Box.Copy()
+	c.HoldTable, c.promises = s.HoldTable.Copy(), s.promises.Copy()
+	c.RoomNames = s.RoomNames.Copy()
+	c.CategoryNames = s.CategoryNames.Copy()
+	c.GrantsOf = s.GrantsOf.Copy()
+}
+
+// Offset returns the offset of the last event folded, 0 before the first.
+func (s *State) Offset() event.Offset { return s.Head.Offset }
+
+// Chain returns the chain value after the last event folded.
+func (s *State) Chain() event.Chain { return s.Head.chain }
+
+// At returns the time of the last event folded.
+func (s *State) At() event.Time { return s.Head.at }
+
+// Index returns the Raft index of the entry that carried the last event folded.
+func (s *State) Index() event.Index { return s.Head.index }
+
+// Formed reports whether the pool exists.
+func (s *State) Formed() bool { return s.Head.Formed }
+
+// Domain returns the SIP domain of the pool, the authority of its room URIs.
+func (s *State) Domain() string { return s.Head.Domain }
+
+// PoolURI returns the SIP URI of the pool.
+func (s *State) PoolURI() string { return s.Head.PoolURI }

@@ -1,0 +1,238 @@
+package state
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat/holds"
+	"parley/projections/chat/policy"
+	"parley/projections/chat/registry"
+	"parley/projections/chat/table"
+)
+
+// Saver receives the rows that Fold changed. It may store them when it likes, but Load needs all rows of one offset.
+type Saver = table.Saver
+
+// Prefixes of the rows in the views store. A change needs a new version of the projection.
+const (
+	RowHead     byte = 1
+	RowUser     byte = 2
+	rowCategory byte = 3
+	rowRoom     byte = 4
+	rowTally    byte = 5
+	rowGrant    byte = 6
+	rowSession  byte = 7
+	rowSetting  byte = 8
+	rowNode     byte = 9
+	rowFeed     byte = 10
+	RowSeen     byte = 11
+	rowGroup    byte = 12
+	rowUnit     byte = 13
+	rowMember   byte = 14
+
+	rowPolicy        byte = 15
+	rowConfiguration byte = 16
+	rowCompliance    byte = 17
+	rowPolicyGrant   byte = 18
+	rowAddIn         byte = 19
+	rowAdmin         byte = 20
+	rowEndpoint      byte = 21
+	rowPlace         byte = 22
+	rowInvitation    byte = 23
+	rowInbox         byte = 24
+	rowToken         byte = 25
+	rowClock         byte = 28
+
+	rowHold  byte = 30
+	rowMove  byte = 31
+	rowTrail byte = 32
+
+	rowConversation byte = 33
+
+	rowPins byte = 35
+
+	rowCommandKeys byte = 39
+
+	rowKey byte = 40
+
+	RowSignIn  byte = 50
+	RowEnding  byte = 51
+	rowBinding byte = 52
+	rowMark    byte = 53
+	RowOwner   byte = 54
+
+	rowPreferences byte = 56
+	rowEnrolment   byte = 57
+	rowFactorRule  byte = 58
+
+	rowSource byte = 60
+
+	rowWall     byte = 61
+	rowCrossers byte = 62
+
+	rowPromises byte = 67
+
+	RowApprovalRule byte = 69
+	RowApproval     byte = 70
+
+	rowLast = RowApproval
+)
+
+var (
+	policyRows   = policy.Prefixes{Policy: rowPolicy, Configuration: rowConfiguration, Compliance: rowCompliance, Grant: rowPolicyGrant}
+	registryRows = registry.Prefixes{AddIn: rowAddIn, Admin: rowAdmin, Endpoint: rowEndpoint, Place: rowPlace, Token: rowToken}
+	holdRows     = holds.Prefixes{Hold: rowHold, Move: rowMove, Trail: rowTrail, Conversation: rowConversation}
+)
+
+const skipScheme = len("sip:") // all users have it
+
+// tables returns the tables that are saved and hashed, by prefix.
+func (s *State) tables() map[byte]table.Rows {
+	users, groups, units, members := s.Dir.Rows()
+	all := map[byte]table.Rows{
+		RowHead: (*headTable)(s), RowUser: users, rowGroup: groups, rowUnit: units, rowMember: members,
+		rowCategory: s.CategoryTable, rowRoom: s.RoomTable, rowTally: s.Tallies,
+		rowGrant: s.Grants, rowSession: (*sessionTable)(s), rowSetting: s.SettingTable,
+		rowNode: s.NodeTable, rowKey: s.Keys.Rows(),
+		RowSeen: &s.Memory, rowCommandKeys: &s.CommandKeys, RowSignIn: s.signIns,
+		RowEnding: s.endings, rowBinding: s.Bindings, rowMark: s.MarkTable,
+	}
+	all[rowPins] = s.pinboards
+	all[rowWall], all[rowCrossers] = s.WallTable, s.crossings
+	all[rowPromises] = s.promises
+	all[rowPreferences] = s.PreferenceTable
+	all[rowEnrolment], all[rowFactorRule] = s.Enrolments, s.factorRule
+	all[RowOwner] = s.PeopleTable.Rows()
+	all[RowApprovalRule], all[RowApproval] = s.ApprovalRuleTable, s.ApprovalTable
+	all[rowSource] = s.SourceTable
+	all[rowFeed], all[rowClock] = s.FeedTable.Rows()
+	all[rowInvitation], all[rowInbox] = s.Box.Rows()
+	maps.Copy(all, s.Book.Tables(policyRows))
+	maps.Copy(all, s.Reg.Tables(registryRows))
+	maps.Copy(all, s.HoldTable.Tables(holdRows))
+	return all
+}
+
+// RowsToRead returns all rows but the remembered commands and their keys, in key order, to load into a state of NewStateToRead.
+func (s *State) RowsToRead() iter.Seq2[[]byte, []byte] { return s.content(RowSeen, rowCommandKeys) }
+
+// Rows returns all rows in key order.
+func (s *State) Rows() iter.Seq2[[]byte, []byte] { return s.content() }
+
+func (s *State) content(without ...byte) iter.Seq2[[]byte, []byte] {
+	return func(yield func(key, value []byte) bool) {
+		tables := s.tables()
+		for p := RowHead; p <= rowLast; p++ {
+			if t := tables[p]; !slices.Contains(without, p) && t != nil && !t.Each(yield) {
+				return
+			}
+		}
+	}
+}
+
+// Load fills an empty state with saved rows, in any order. Errors about rows that cannot be decoded or belong to no
+// table are of class event.ErrCorrupt.
+func (s *State) Load(rows iter.Seq2[[]byte, []byte]) error {
+	if s.Head.Offset != 0 {
+		return fmt.Errorf("internal error: a stored state was to be loaded into a state at event %d, which is not empty", s.Head.Offset)
+	}
+	tables := s.tables()
+	n := 0
+	for k, v := range rows {
+		if len(k) == 0 || tables[k[0]] == nil {
+			return fmt.Errorf("the stored state has the row %x, which belongs to no table: %w", k, event.ErrCorrupt)
+		}
+		if err := tables[k[0]].Load(k, v); err != nil {
+			return fmt.Errorf("the row %x of the stored state cannot be read: %w", k, err)
+		}
+		n++
+	}
+	if n > 0 && s.Head.Offset == 0 {
+		return fmt.Errorf("the stored state has %d rows, but does not say at which event it is: %w", n, event.ErrCorrupt)
+	}
+	return s.reindex()
+}
+
+// Hash returns the SHA-256 over all rows in key order, each key and value preceded by its length. It is equal on all
+// nodes at the same offset. It reads the whole state.
+func (s *State) Hash() [32]byte { return s.HashInSteps(func() {}) }
+
+// HashInSteps is Hash, and calls step before each row.
+func (s *State) HashInSteps(step func()) [32]byte {
+	h := sha256.New()
+	var n [8]byte
+	for k, v := range s.Rows() {
+		if step(); !s.Uses(event.Format03) { // nodes of version 0.2 must get the same hash
+			switch k[0] {
+			case RowSignIn, RowEnding, RowOwner, rowMark:
+				continue
+			case rowSetting: // without its room
+				_ = table.Decode(k, v, func(*PublishedSetting) []byte { return k }, (*PublishedSetting).code, func(p *PublishedSetting) {
+					p.Room = ""
+					v = table.Encode(p, (*PublishedSetting).code)
+				}) // it was encoded just now
+			}
+		}
+		for _, b := range [][]byte{k, v} {
+			binary.BigEndian.PutUint64(n[:], uint64(len(b)))
+			h.Write(n[:])
+			h.Write(b)
+		}
+	}
+	return [32]byte(h.Sum(nil))
+}
+
+// headTable is the table with the one row of head.
+type headTable State
+
+func headKey(*head) []byte { return []byte{RowHead} }
+
+func (t *headTable) save(save Saver) {
+	if save != nil {
+		save.Set(headKey(nil), table.Encode(&t.Head, (*head).code))
+	}
+}
+
+func (t *headTable) Load(key, value []byte) error {
+	return table.Decode(key, value, headKey, (*head).code, func(h *head) { t.Head = *h })
+}
+
+func (t *headTable) Each(yield func(key, value []byte) bool) bool {
+	return t.Head.Offset == 0 || yield(headKey(nil), table.Encode(&t.Head, (*head).code))
+}
+
+// reindex builds everything that is derived from the tables, and lets rows share equal strings.
+func (s *State) reindex() error {
+	if err := s.Dir.Link(); err != nil {
+		return fmt.Errorf("the users and groups of the stored state cannot be loaded: %w", err)
+	}
+	s.RoomTable.Scan(func(r *Room) bool {
+		if g := s.CategoryTable.Get(r.Info.Category); g != nil {
+			r.Info.Category = g.ID
+		}
+		r.access.Gate = GateOf(&r.Info)
+		s.RoomNames.Set(event.FoldName(r.Info.Name), r.ID)
+		return true
+	})
+	s.CategoryTable.Scan(func(g *CategoryRow) bool {
+		*g = *NewCategory(g.ID, g.Info, g.Revision, s.number)
+		s.CategoryNames.Set(event.FoldName(g.Info.Name), g.ID)
+		return true
+	})
+	s.PeopleTable.Link(s.userText())
+	s.HoldTable.Link(&s.PeopleTable)
+	s.indexWalls()
+	s.timeCrossings()
+	s.linkGrants()
+	s.linkSessions()
+	s.linkMarks()
+	s.Memory.Link()
+	s.Book.Place(s.Head.Domain, s.Reg.Site())
+	s.Box.Link(s.roomText(), s.userText())
+	return nil
+}

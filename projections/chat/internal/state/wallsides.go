@@ -1,0 +1,266 @@
+package state
+
+import (
+	"iter"
+	"math/bits"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections/chat/directory"
+)
+
+// People of a side have rights only in rooms that the log has given to that side (rule W1). So a wall holds at each event, whatever
+// has brought a role about, and a room that was given to nobody stays closed.
+
+// WallSet has a bit for each wall, so that a check of rights costs the same for any number of them.
+type WallSet [MaxWalls / 64]uint64
+
+func (x WallSet) Or(y WallSet) WallSet {
+	return WallSet{x[0] | y[0], x[1] | y[1], x[2] | y[2], x[3] | y[3]}
+}
+
+func (x WallSet) And(y WallSet) WallSet {
+	return WallSet{x[0] & y[0], x[1] & y[1], x[2] & y[2], x[3] & y[3]}
+}
+
+func (x WallSet) But(y WallSet) WallSet {
+	return WallSet{x[0] &^ y[0], x[1] &^ y[1], x[2] &^ y[2], x[3] &^ y[3]}
+}
+
+func (x WallSet) Any() bool { return x[0]|x[1]|x[2]|x[3] != 0 }
+
+func (x WallSet) Has(slot uint16) bool { return x[slot/64]>>(slot%64)&1 != 0 }
+
+func (x *WallSet) Put(slot uint16, in bool) {
+	if x[slot/64] &^= 1 << (slot % 64); in {
+		x[slot/64] |= 1 << (slot % 64)
+	}
+}
+
+func (x WallSet) Slots() iter.Seq[uint16] {
+	return func(yield func(uint16) bool) {
+		for i, word := range x {
+			for ; word != 0; word &= word - 1 {
+				if !yield(uint16(i*64 + bits.TrailingZeros64(word))) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (x *WallSet) code(c *wire.Coder) {
+	wire.Uint(c, 1, &x[0])
+	wire.Uint(c, 2, &x[1])
+	wire.Uint(c, 3, &x[2])
+	wire.Uint(c, 4, &x[3])
+}
+
+// Sides says for all walls which sides a person is on, or a room belongs to.
+type Sides struct{ A, B WallSet }
+
+func (x *Sides) Add(y *Sides) {
+	for i := range x.A {
+		x.A[i] |= y.A[i]
+		x.B[i] |= y.B[i]
+	}
+}
+
+func (x *Sides) Any() bool { return x.A.Any() || x.B.Any() }
+
+func (x *Sides) Both() WallSet { return x.A.And(x.B) }
+
+func (x *Sides) But(walls WallSet) Sides { return Sides{x.A.But(walls), x.B.But(walls)} }
+
+// Against returns the walls that have x and y on opposite sides.
+func (x *Sides) Against(y *Sides) WallSet { return x.A.And(y.B).Or(x.B.And(y.A)) }
+
+func (x *Sides) Of(slot uint16) (side event.Side) {
+	if x.A.Has(slot) {
+		side |= event.SideA
+	}
+	if x.B.Has(slot) {
+		side |= event.SideB
+	}
+	return side
+}
+
+func (x *Sides) Put(slot uint16, side event.Side) {
+	x.A.Put(slot, side&event.SideA != 0)
+	x.B.Put(slot, side&event.SideB != 0)
+}
+
+// standing is what the walls say about a room. It is never changed in place.
+type standing struct {
+	Sides
+	Exempt WallSet
+}
+
+var neutral standing
+
+func (t *standing) code(c *wire.Coder) {
+	c.Sub(1, t.A.code)
+	c.Sub(2, t.B.code)
+	c.Sub(3, t.Exempt.code)
+}
+
+// Frozen returns the walls that have frozen the room.
+func (t *standing) Frozen() WallSet { return t.Both().But(t.Exempt) }
+
+// Barring returns the walls that keep out somebody with these sides.
+func (t *standing) Barring(own *Sides) WallSet { return own.Against(&t.Sides).Or(own.Both()) }
+
+// Admits reports whether the room belongs to each of these sides, and to that one alone.
+func (t *standing) Admits(own *Sides) bool {
+	var out uint64
+	for i := range own.A {
+		out |= own.A[i]&^(t.A[i]&^t.B[i]) | own.B[i]&^(t.B[i]&^t.A[i])
+	}
+	return out == 0
+}
+
+func StandingOf(r *Room) *standing {
+	if r.standing == nil {
+		return &neutral
+	}
+	return r.standing
+}
+
+// sideIndex finds the sides of a person. It is derived from the walls, never changed, and nil if there are none.
+type sideIndex struct {
+	Walls  [MaxWalls]*Wall
+	shared []uint16 // by the number of a group, unit or domain: its place in list, or 0
+	users  map[event.Principal]uint16
+	list   []Sides
+}
+
+// indexWalls assigns numbers to principals, so only Fold and Load may call it.
+func (s *State) indexWalls() {
+	if s.Sides = nil; s.WallTable.Len() == 0 {
+		return
+	}
+	x := &sideIndex{users: map[event.Principal]uint16{}, list: make([]Sides, 1)}
+	places := map[event.Principal]uint16{}
+	of := func(p event.Principal) *Sides {
+		if places[p] == 0 {
+			places[p], x.list = uint16(len(x.list)), append(x.list, Sides{})
+			if !directory.IsCollective(p) {
+				x.users[p] = places[p]
+			} else {
+				r := int(s.Dir.Intern(p))
+				x.shared = append(x.shared, make([]uint16, max(0, r+1-len(x.shared)))...)
+				x.shared[r] = places[p]
+			}
+		}
+		return &x.list[places[p]]
+	}
+	s.WallTable.Scan(func(w *Wall) bool {
+		x.Walls[w.slot] = w
+		of(w.Info.A).A.Put(w.slot, true)
+		of(w.Info.B).B.Put(w.slot, true)
+		return true
+	})
+	s.Sides = x
+}
+
+// Of returns the sides of an account. in are the principals that contain it.
+func (x *sideIndex) Of(u *User, in []directory.Ref) (own Sides) {
+	for _, r := range in {
+		if int(r) < len(x.shared) && x.shared[r] != 0 {
+			own.Add(&x.list[x.shared[r]])
+		}
+	}
+	if len(x.users) > 0 {
+		own.Add(&x.list[x.users[u.URI]])
+	}
+	return own
+}
+
+// SidesOf is sideIndex.of for any state, and for an account that may be nil.
+func (s *State) SidesOf(u *User) Sides {
+	if s.Sides == nil || u == nil {
+		return Sides{}
+	}
+	var buf [ReachHint]directory.Ref
+	return s.Sides.Of(u, s.Dir.Reach(u, buf[:0]))
+}
+
+// BindingSides returns the sides of a person that count in a room: those of the walls that neither an exemption nor a
+// crossing lifts.
+func (s *State) BindingSides(r *Room, user event.Principal, own *Sides) Sides {
+	return own.But(StandingOf(r).Exempt.Or(s.crossed(r.ID, user)))
+}
+
+// walled returns what the walls leave of a person's rights in a room.
+func (s *State) walled(rights Rights, r *Room, user event.Principal, own *Sides) Rights {
+	t := StandingOf(r)
+	rights.Post = rights.Post && !t.Frozen().Any()
+	if t.Admits(own) {
+		return rights
+	}
+	left := s.BindingSides(r, user, own)
+	if t.Admits(&left) {
+		return rights
+	}
+	// A closed room of no side can still be found, so that people can ask to be let in.
+	g := r.access.Gate
+	return Rights{See: rights.See && !g.Open && !g.secret && !g.disabled && !t.Barring(&left).Any()}
+}
+
+// KeepsOut reports whether the walls take a person's right to be in a room.
+func (s *State) KeepsOut(r *Room, u *User) bool {
+	own := s.SidesOf(u)
+	own = s.BindingSides(r, u.URI, &own)
+	return !StandingOf(r).Admits(&own)
+}
+
+// WallsBarring returns the walls that keep a person out of a room, whatever role they get.
+func (s *State) WallsBarring(r *Room, u *User) WallSet {
+	own := s.SidesOf(u)
+	own = s.BindingSides(r, u.URI, &own)
+	return StandingOf(r).Barring(&own)
+}
+
+// Barring returns the walls that keep a user out of a room, whatever role they get.
+func (s *State) Barring(room event.RoomID, user event.Principal) []Wall {
+	r, u := s.RoomTable.Get(room), s.Dir.User(user)
+	if r == nil || u == nil {
+		return nil
+	}
+	return s.WallsIn(s.WallsBarring(r, u))
+}
+
+// RightsWithoutWalls is Rights as if there were no walls. It explains them, and must not open a door.
+func (s *State) RightsWithoutWalls(room event.RoomID, user event.Principal) Rights {
+	if r := s.RoomTable.Get(room); r != nil {
+		return s.RightsBy(s.Dir, r, s.Dir.User(user))
+	}
+	return Rights{}
+}
+
+// SideOf returns the sides of a wall that a user is on.
+func (s *State) SideOf(wall event.WallID, user event.Principal) event.Side {
+	w, own := s.WallTable.Get(wall), s.SidesOf(s.Dir.User(user))
+	if w == nil {
+		return 0
+	}
+	return own.Of(w.slot)
+}
+
+// RoomSide returns the side of a wall that a room belongs to: none if it is neutral or exempt, both if it is frozen.
+func (s *State) RoomSide(wall event.WallID, room event.RoomID) event.Side {
+	w, r := s.WallTable.Get(wall), s.RoomTable.Get(room)
+	if w == nil || r == nil || StandingOf(r).Exempt.Has(w.slot) {
+		return 0
+	}
+	return StandingOf(r).Of(w.slot)
+}
+
+// Frozen reports whether a wall has frozen a room (rule W2).
+func (s *State) Frozen(room event.RoomID) bool {
+	r := s.RoomTable.Get(room)
+	return r != nil && StandingOf(r).Frozen().Any()
+}
+
+// HasStanding reports whether a room belongs to a side of any wall, or is exempt from one.
+func HasStanding(r *Room) bool { return r.standing != nil }

@@ -1,0 +1,202 @@
+package chat
+
+import (
+	"fmt"
+	"reflect"
+
+	"parley/log/event"
+	"parley/log/wire"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
+	"parley/projections/chat/roles"
+)
+
+// row is one command of the table.
+type row struct {
+	number uint16
+	right  Right
+	of     reflect.Type
+	empty  func() Command
+	decide func(decider, Command) (Decision, error)
+}
+
+// command makes a row. The type of the command is that of decide's argument.
+func command[D ~struct{ *rules.Decider }, T any, C interface {
+	*T
+	Command
+}](number uint16, right Right, decide func(D, C) (Decision, error)) row {
+	return row{number, right, reflect.TypeFor[C](), func() Command { return C(new(T)) },
+		func(d decider, c Command) (Decision, error) { return decide(D(d), c.(C)) }}
+}
+
+var byNumber, byType = map[uint16]*row{}, map[reflect.Type]*row{}
+
+// The table refers to these maps, because an approval decides other commands.
+func init() {
+	for i := range commands {
+		byNumber[commands[i].number], byType[commands[i].of] = &commands[i], &commands[i]
+	}
+}
+
+// rowOf returns the row of a command, nil if it is in no table.
+func rowOf(c Command) *row { return byType[reflect.TypeOf(c)] }
+
+// Right says who may give a command. Decide checks it first, and the admin API checks it for routes that lead to a command.
+type Right struct {
+	Users bool         // users may give it; their rights in the room or category decide
+	Admin roles.Action // what an administrator must be allowed to do; roles.ActAsUser and roles.PoolItself allow no administrator
+	rule  string       // the rule that a user breaks who may not give it
+}
+
+func users(a roles.Action) Right                 { return Right{Users: true, Admin: a, rule: RuleRole} }
+func admins(a roles.Action) Right                { return adminsBy(RuleRole, a) }
+func adminsBy(rule string, a roles.Action) Right { return Right{Admin: a, rule: rule} }
+
+// RightOf returns who may give a command.
+func RightOf(c Command) Right {
+	if r := rowOf(c); r != nil {
+		return r.right
+	}
+	return Right{}
+}
+
+// entitled refuses a command from a caller who may never give it. What a user may do in a room is checked later.
+func (r *Request) entitled() error {
+	row := rowOf(r.Command)
+	if row == nil {
+		return Refuse(CodeUnsupported, "this node does not know the command %T: upgrade it to the version of the other nodes", r.Command)
+	}
+	rule := RuleRole
+	switch {
+	case !r.Trusted && !row.right.Users:
+		rule = row.right.rule
+	case rules.LacksRight(&r.Origin, row.right.Admin):
+	default:
+		return nil
+	}
+	return Refuse(CodeForbidden, "%s", roles.Denial(string(r.By), row.right.Admin)).Breaks(rule, r.By)
+}
+
+// Request is a command with its origin. Nodes queue, forward and decide requests.
+type Request struct {
+	Origin
+	Command Command
+}
+
+// Code reads or writes the request: field 1 is the origin, 2 the number of the command, 3 the command.
+func (r *Request) Code(c *wire.Coder) {
+	c.Sub(1, func(c *wire.Coder) { rules.CodeOrigin(&r.Origin, c) })
+	var n uint16
+	if !c.Reading() {
+		n = rowOf(r.Command).number
+	}
+	wire.Uint(c, 2, &n)
+	if c.Reading() {
+		row := byNumber[n]
+		if row == nil {
+			c.Fail(fmt.Errorf("this node does not know the command with the number %d: upgrade it to the version of the other nodes: %w", n, ErrUnsupported))
+			return
+		}
+		r.Command = row.empty()
+	}
+	c.Sub(3, r.Command.Code)
+}
+
+// Outcome is the result of a command that is committed.
+type Outcome struct {
+	Offset event.Offset // of the command's last event; the end of the log if it needed none
+	At     event.Time
+	Result Result
+}
+
+// Reply is an outcome or a refusal, as it travels back to the node that forwarded the request.
+type Reply struct {
+	Outcome Outcome
+	Refusal *Refusal
+}
+
+// Code reads or writes the reply.
+func (r *Reply) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &r.Outcome.Offset)
+	wire.Int(c, 2, &r.Outcome.At)
+	c.Sub(3, r.Outcome.Result.Code)
+	if c.Reading() {
+		var f Refusal
+		c.Sub(4, f.Wire)
+		if f.Code != "" {
+			r.Refusal = &f
+		}
+	} else if r.Refusal != nil {
+		c.Sub(4, r.Refusal.Wire)
+	}
+}
+
+// Key is an idempotency key with its request. The first command that takes effect with it claims the key: as long as that command is
+// remembered, another request with the key is a conflict. A pool that does not use format 0.3 ignores it.
+//
+// The claim is the stored id of that command, so it needs no memory of its own, and is encrypted as all ids are (see CommandKey):
+//
+//	8 bytes of the name | 3 bytes of the request | 5 bytes of the step, or more of the request
+type Key = rules.Key
+
+// NewKey returns the key of a request. name is what the client has sent, and whose key it is.
+func NewKey(name []string, request ...string) Key { return rules.NewKey(name, request...) }
+
+// HashID returns an id that depends on each part, and on where it ends.
+func HashID(parts ...string) event.CommandID { return rules.HashID(parts...) }
+
+// KeyReused returns the refusal of a request whose key was used for another one.
+func KeyReused() *Refusal { return rules.KeyReused() }
+
+// StoredID returns the id that the events of a new command get in the log.
+func (s *State) StoredID(o *Origin) event.CommandID { return rules.StoredID(&s.state, o) }
+
+// Began reports whether a command of the request with the key of o has taken effect.
+func (s *State) Began(o *Origin) bool { return rules.Began(&s.state, o) }
+
+// Command is a request to change something. Decide turns it into events or refuses it. A command travels between nodes
+// as bytes, so any node can accept it and the leader decides it. Code reads and writes its fields; their numbers are
+// never reused.
+type Command = rules.Command
+
+// RuleRole is the rule that an administrator needs a role for each action (package roles).
+const RuleRole = state.RuleRole
+
+// Origin says who gave a command and where it entered the pool.
+type Origin = rules.Origin
+
+// Result is what the caller gets besides the offset of the events.
+type Result = rules.Result
+
+// CommandKeyDue reports whether the pool needs a new key for the ids of commands.
+func (s *State) CommandKeyDue(now event.Time) bool { return s.state.CommandKeyDue(now) }
+
+// CommandOf returns the id that the client gave the command of an event, which must be from the last day, and have no Key.
+func (s *State) CommandOf(e *event.Envelope) event.CommandID { return s.state.CommandOf(e) }
+
+// Env is what a decision needs from outside.
+type Env = rules.Env
+
+// Decision is the outcome of Decide.
+type Decision = rules.Decision
+
+// MaxRemembered is the maximum number of commands remembered to detect duplicates. Above it the oldest is forgotten
+// before 24 hours are over.
+const MaxRemembered = state.MaxRemembered
+
+// Remembered returns how many commands are remembered to detect duplicates, and the time of the oldest, 0 if there is
+// none. If it is less than a day old and n is MaxRemembered, commands were forgotten early.
+func (s *State) Remembered() (n int, oldest event.Time) { return s.state.Remembered() }
+
+// Forget drops the remembered commands and remembers no others, in s and its future clones: for a state that never
+// decides. Only the owner of s may call it.
+func (s *State) Forget() { s.state.Forget() }
+
+// Credentials lists the administrators who have a credential in a node's configuration. It is a text, so that origins
+// can be compared.
+type Credentials = rules.Credentials
+
+// CredentialsOf returns the list of these administrators.
+func CredentialsOf(administrators []event.Principal) Credentials {
+	return rules.CredentialsOf(administrators)
+}
