@@ -121,8 +121,9 @@ func (c *CategoryChange) apply(s *chat.State, i event.CategoryInfo) (event.Categ
 		i.NoCorrections = !*c.Corrections
 	}
 	Set(&i.RetentionDays, c.RetentionDays)
-	if Set(&i.KeepDays, c.KeepDays); i.KeepDays > 0 && !s.Uses(event.Format03) { // a leader of version 0.2 would drop it without a word
-		return i, chat.Refuse(chat.CodeUnsupported, "all nodes need version 0.3 or later for a shortest retention; upgrade them first")
+	Set(&i.KeepDays, c.KeepDays)
+	if err := s.CheckFormat(&event.CategoryChanged{Info: event.CategoryInfo{KeepDays: i.KeepDays}}); err != nil {
+		return i, err
 	}
 	Set(&i.ArchiveFeeds, c.ArchiveFeeds)
 	if err := setQuota(&i.FileQuota, c.FileQuota); err != nil {

@@ -91,3 +91,22 @@ func TestKnows(t *testing.T) {
 		}
 	}
 }
+
+func TestSinceOfValues(t *testing.T) {
+	feed := func(adapter, option string) Event {
+		return &FeedSet{Info: FeedInfo{Adapter: adapter, Options: []FeedOption{{Name: option, Value: "x"}}}}
+	}
+	hold := func(author Principal) Event { return &HoldSet{Info: HoldInfo{Authors: []Principal{author}}} }
+	for want, events := range map[string][]Event{
+		"":       {feed("jsonl", "dir"), hold("sip:ann@a.test"), &AdminChanged{Roles: []string{"auditor"}}},
+		Format03: {feed("jsonl", "bucket"), feed("smtp", "pass_over"), &DirectorySet{Info: DirectoryInfo{URL: "a"}}},
+		Format04: {feed("syslog", "server"), hold("group:0f8fad5b-d9cb-469f-a165-70867728950e"),
+			&AdminChanged{Roles: []string{"compliance-officer"}}, &DirectorySet{Info: DirectoryInfo{URL: "a b"}}},
+	} {
+		for _, e := range events {
+			if got := Since(e); got != want {
+				t.Errorf("%s %+v is known since %q, want %q", e.Kind(), e, got, want)
+			}
+		}
+	}
+}

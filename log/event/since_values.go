@@ -5,22 +5,33 @@ import "slices"
 // valueSince returns the first version that knows the values in an event, if that is later than the version of their
 // fields. A node of an earlier version would fold such an event, but not act on it.
 func valueSince(e Event) string {
-	isNew := false
 	switch v := e.(type) {
 	case *AdminChanged:
-		isNew = slices.Contains(v.Roles, "compliance-officer")
+		if slices.Contains(v.Roles, "compliance-officer") {
+			return Format04
+		}
 	case *DirectorySet:
-		isNew = len(v.Info.URLs()) > 1
-	case *FeedSet:
-		isNew = v.Info.Adapter == "syslog"
+		if len(v.Info.URLs()) > 1 {
+			return Format04
+		}
 	case *HoldSet:
-		isNew = slices.ContainsFunc(v.Info.Authors, func(author Principal) bool {
-			_, isGroup := author.Group()
-			return isGroup
-		})
-	}
-	if isNew {
-		return Format04
+		if slices.ContainsFunc(v.Info.Authors, isGroup) {
+			return Format04
+		}
+	case *FeedSet:
+		if v.Info.Adapter == "syslog" {
+			return Format04
+		}
+		if slices.ContainsFunc(v.Info.Options, isOptionOf03) {
+			return Format03
+		}
 	}
 	return ""
 }
+
+func isGroup(p Principal) bool {
+	_, ok := p.Group()
+	return ok
+}
+
+func isOptionOf03(o FeedOption) bool { return o.Name == "bucket" || o.Name == "pass_over" }

@@ -22,7 +22,7 @@ const (
 	Replaced             // present, but an administrator has replaced its text
 	Removed              // by an administrator
 	Expired              // purged by the retention of its category
-	TooEarly             // its id is not above the room's newest, and the pool does not use format 0.3
+	TooEarly             // Sift never returns it: imports wait for format 0.3, which takes ids in any order
 )
 
 // String returns the fate for people.
@@ -53,8 +53,6 @@ func (t Timeline) Sift(s *chat.State, c *chat.ImportMessages) ([]Fate, error) {
 		was, is, err := t.identify(c.Room, known[Place{m.PostedAt, m.ID}])
 		switch {
 		case err != nil:
-		case was.fate == Added && m.ID != 0 && m.ID <= room.LastMessage && !s.Uses(event.Format03):
-			was.fate = TooEarly
 		case was.fate == Added:
 			err = t.link(c, &room, &m, known)
 			if answered := known[Place{m.AnsweredAt, m.ReplyTo}]; len(answered) > 0 {

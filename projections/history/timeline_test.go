@@ -232,8 +232,8 @@ func TestImportedCorrections(t *testing.T) {
 func TestOlderMessagesBeforeFormat03(t *testing.T) {
 	d := newDesk(t, admintest.NewBefore03(t, ""))
 	d.load(old(4, 4, "4"), old(2000, 1, "1"))
-	got := d.load(old(3, 3, "3"), old(4, 4, "4"), old(2001, 2, "2"))
-	if want := []history.Fate{history.TooEarly, history.Present, history.Added}; !slices.Equal(got, want) {
+	got := d.load(old(4, 4, "4"), old(2001, 2, "2"))
+	if want := []history.Fate{history.Present, history.Added}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
 	if page, _ := d.page(history.During(0, 0), true, 10); !slices.Equal(texts(page), []string{"1", "2", "4"}) {

@@ -73,9 +73,8 @@ func (c *call) listFactors() error {
 }
 
 func (c *call) mayChangeFactors() error {
-	if !c.front.cfg.Pool.State().Uses(event.Format04) {
-		return chat.Refuse(chat.CodeUnsupported,
-			"second factors are available when an administrator has finished the upgrade of this server")
+	if err := c.front.cfg.Pool.State().CheckFormat(&event.FactorAdded{}); err != nil {
+		return err
 	}
 	if !c.in.Fresh(event.Time(time.Now().UnixNano())) {
 		return chat.RefuseStale(c.in.User, "a change of second factors")

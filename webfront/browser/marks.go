@@ -62,22 +62,20 @@ func (c *call) markAllRead() error {
 	var in struct {
 		Rooms map[event.RoomID]uint64 `json:"rooms"`
 	}
-	err := answer.Read(c.r, &in)
-	st, all := c.front.cfg.Pool.State(), new(chat.MarkAllRead)
+	if err := answer.Read(c.r, &in); err != nil {
+		return err
+	}
+	all := new(chat.MarkAllRead)
 	for id, read := range in.Rooms {
-		if st.Uses(event.Format03) {
-			all.Rooms, all.Read = append(all.Rooms, id), append(all.Read, read)
-		} else if err == nil && st.Rights(id, c.ticket.user).See {
-			err = c.mark(&chat.ChangeMark{Room: id, Change: chat.MarkVisit, Read: read})
+		all.Rooms, all.Read = append(all.Rooms, id), append(all.Read, read)
+	}
+	if len(all.Rooms) > 0 {
+		if _, err := c.do(all, event.CommandID{}); err != nil {
+			return err
 		}
 	}
-	if err == nil && len(all.Rooms) > 0 {
-		_, err = c.do(all, event.CommandID{})
-	}
-	if err == nil {
-		c.w.WriteHeader(http.StatusNoContent)
-	}
-	return err
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
 }
 
 // setMark changes what a room is to the user, and answers with the room.

@@ -25,6 +25,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
 	"parley/webfront/internal/notify"
 )
 
@@ -267,4 +268,51 @@ func TestPush(t *testing.T) {
 	phone.ask("PUT", "/me/push", service.subscription("/phone"), nil, 204)
 	phone.ask("DELETE", "/me/push", nil, nil, 204)
 	want("turned off", alice.says(lobby, "@bob"))
+}
+
+// A subscription in the form of release 0.3 gets pushes before and after the step to format 0.4.
+func TestPushAcrossTheUpgrade(t *testing.T) {
+	service := newPushService(t)
+	h := houseOf(t, admintest.NewBefore03(t, ""), func(c *Config) {
+		c.Push = &Push{Services: []string{service.URL}, Contact: "chat@contoso.test",
+			Leads: func() bool { return true },
+			Seeds: func() ([][]byte, error) { return [][]byte{[]byte("seed")}, nil }}
+	})
+	h.Advance(time.Since(h.Now().UTC()))
+	node, members := chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), []event.NodeID{"n1"}
+	h.Must(t, node, &chat.RaiseFormat{Members: members})
+	alice, phone := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
+	var offer struct{ Key string }
+	phone.ask("GET", "/me/push", nil, &offer, 200)
+	service.pool = offer.Key
+	wantPushes := func(when string, want int) {
+		t.Helper()
+		alice.says(h.rooms["Lobby"], "@bob, "+when)
+		h.front.pusher.Round(t.Context(), time.Now().Add(notify.Delay))
+		h.front.pusher.Wait()
+		if got := service.take(); len(got) != want {
+			t.Errorf("%s: pushed %q, want %d pushes", when, got, want)
+		}
+	}
+	bob, subscription := event.UserPrincipal("bob@"+h.State().Domain()), service.subscription("/phone")
+
+	phone.ask("PUT", "/me/push", subscription, nil, 204)
+	settings := slices.Collect(h.State().Settings(bob))
+	asRelease03 := string(sure(json.Marshal(subscription)))
+	if len(settings) != 1 || settings[0].Category != "webPush" || settings[0].Content != asRelease03 {
+		t.Fatalf("release 0.3 cannot read the subscription in %+v", settings)
+	}
+	wantPushes("before the upgrade is finished", 1)
+
+	h.Must(t, node, &chat.FinishUpgrade{Members: members, Format: chat.NewestFormat()})
+	wantPushes("after the upgrade", 1)
+
+	phone.ask("PUT", "/me/push", subscription, nil, 204)
+	stored := slices.Collect(h.State().PushSubscriptions(bob))
+	if len(stored) != 1 || strings.Contains(stored[0].Content, subscription.Keys.Auth) {
+		t.Errorf("the repeated subscription is not encrypted: %+v", stored)
+	}
+	wantPushes("encrypted", 1)
+	phone.ask("DELETE", "/me/push", nil, nil, 204)
+	wantPushes("turned off", 0)
 }

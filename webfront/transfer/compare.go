@@ -259,7 +259,7 @@ func (c *comparer) batch(ctx context.Context, b *batch) error {
 			c.findInFile(b.room, &unlike[i], whyMessageLacks)
 		}
 		switch fate {
-		case history.Added, history.TooEarly:
+		case history.Added:
 			r.Missing++
 		case history.Present: // with another title
 			fate = history.Differs

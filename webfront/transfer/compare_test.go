@@ -176,3 +176,12 @@ func TestWithoutTimeline(t *testing.T) {
 		}
 	}
 }
+
+func TestImportWaitsForFormat03(t *testing.T) {
+	p := admintest.NewBefore03(t, "")
+	before := p.State().Offset()
+	_, err := transfer.Import(t.Context(), piece(t, 1, 3), target(p), false, func(string, int) {})
+	if !errors.Is(err, chat.ErrUnsupported) || p.State().Offset() != before {
+		t.Errorf("%v, with %d new events", err, p.State().Offset()-before)
+	}
+}

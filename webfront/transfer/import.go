@@ -83,6 +83,10 @@ const (
 func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, progress func(pass string, rows int)) (Result, error) {
 	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress, walled: newWalled()}
 	before := t.State()
+	// An import needs the ids of people and messages in any order, which came in one format with former addresses.
+	if err := before.CheckFormat(&event.FormerAddressImported{}); err != nil {
+		return Result{DryRun: dryRun}, err
+	}
 	a, err := NewReader(file)
 	if err != nil {
 		return Result{}, refuse(err)

@@ -136,8 +136,6 @@ func (p *pass) check(ctx context.Context, b *batch) error {
 		switch m := &b.list[i]; {
 		case fate == history.Added:
 			lines = append(lines, b.lines[i])
-		case fate == history.TooEarly:
-			err = p.fault(b.lines[i], chat.Refuse(chat.CodeUnsupported, "room %q has messages with higher ids; all nodes need version 0.3 or later to import others before them", room.Info.Name))
 		case fate == history.Differs && p.guest == "": // a source that is still in use may have been edited between two pieces
 			f := chat.Refuse(chat.CodeConflict, "message %d of room %q is not the one that this pool has with that number; import into another pool", m.ID, room.Info.Name)
 			f.Rule, f.Room, f.Principal = "R13", b.room, m.Author

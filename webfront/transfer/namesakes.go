@@ -107,7 +107,7 @@ func (f firstMessage) is(s *chat.State, v *Message) (bool, error) {
 	if invalid == nil && at == f.at {
 		c := &chat.ImportMessages{Room: f.room, Messages: []chat.ImportedMessage{{ID: v.MessageID, PostedAt: at}}}
 		fates, err := f.timeline.Sift(s, c)
-		return err == nil && fates[0] != history.Added && fates[0] != history.TooEarly, err
+		return err == nil && fates[0] != history.Added, err
 	}
 	return false, nil
 }

@@ -33,7 +33,6 @@ const (
 	whyRemoved   = "the person has left, or the account was removed here; the messages stay theirs, and they get no roles"
 	whyNoAccount = "the pool has no account of this person, and a later one with the address gets their messages only if it has the same name or id"
 	whyTheirs    = "the pool knows another owner of the address at that time"
-	whyOldPool   = "all nodes need version 0.3 for it"
 )
 
 // exportedID returns the id of an account. A pool that may have nodes of version 0.2 writes files that they can read.
@@ -129,13 +128,7 @@ func (r *peopleRows) former(p *pass, line uint32, v *FormerAddress) error {
 func (r *peopleRows) flush(ctx context.Context, p *pass) error {
 	defer func() { *r = peopleRows{} }()
 	s, users := p.now(), r.users
-	if r.users = nil; !s.Uses(event.Format03) {
-		for _, x := range users {
-			p.dir.user(p, x.line, x.row)
-		}
-		p.notes.add(Note{What: "former address", Reason: whyOldPool, Count: len(r.formers), LeftOut: true})
-		return p.dir.flush(ctx, p)
-	}
+	r.users = nil
 	m := newMatcher(s, p.guest != "", slices.Concat(users, r.formers))
 	r.listed = map[event.UserID]*person{}
 	for _, x := range users {

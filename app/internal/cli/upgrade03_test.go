@@ -87,6 +87,7 @@ func TestUpgradeFrom03(t *testing.T) {
 	for _, node := range []string{"n1", "n3"} { // n3 does not know the request
 		contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", node), "n3 runs version 0.3")
 	}
+	p.queryOldLeader("n3", "n1")
 	contains(t, restartWith("parley", "n3"), "nodes can still go back to release 0.3")
 	contains(t, p.succeeds("parley", "projection", "list"), "threads") // release 0.3 does not have it
 	contains(t, p.fails("parley", "doctor"), "run `parley pool upgrade finish`")
@@ -131,6 +132,21 @@ func TestUpgradeFrom03(t *testing.T) {
 	clients.endWithEachPostOnce()
 	p.succeeds("parley", "backup", "create", backup)
 	p.refusedByAllReleases(release03, backup)
+}
+
+// queryOldLeader makes a node of release 0.3 the leader, and has a new node ask it whether a request has taken effect.
+func (p *drillPool) queryOldLeader(oldNode, newNode string) {
+	p.t.Helper()
+	if p.leader() != oldNode {
+		p.succeeds("parley", "pool", "transfer", oldNode)
+	}
+	p.succeeds("parley", "category", "new", "Brief", "--server", newNode)
+	remove := func(key string) []string {
+		return []string{"category", "remove", "Brief", "--request-id", key, "--server", newNode}
+	}
+	p.succeeds("parley", remove("first")...)
+	p.succeeds("parley", remove("first")...) // the name is gone, so only the leader's answer makes this succeed
+	p.fails("parley", remove("second")...)
 }
 
 // awaitDelivery waits until a feed has delivered all events that exist now.

@@ -20,7 +20,6 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/node/views"
 	"parley/compliance"
-	"parley/compliance/eml"
 	"parley/internal/adminapi"
 	"parley/internal/destination"
 	"parley/internal/locked"
@@ -115,9 +114,6 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 		return err
 	}
 	for _, o := range info.Options {
-		if o.Name == eml.PassOver && !a.Pool.State().Uses(event.Format03) {
-			return fmt.Errorf("all nodes need version 0.3 or later for the option %s", o.Name)
-		}
 		if o.Name == "bucket" {
 			return a.checkBucket(name, info, whatIf)
 		}

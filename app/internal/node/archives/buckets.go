@@ -32,9 +32,6 @@ const claimWithin = 12 * time.Second
 
 // checkBucket is Check for the target of a feed with valid options.
 func (a *Archives) checkBucket(feed string, info *event.FeedInfo, whatIf bool) error {
-	if !a.Pool.State().Uses(event.Format03) {
-		return errors.New("all nodes need version 0.3 or later for the option bucket")
-	}
 	if a.Config.SigningKey == "" {
 		return errors.New("a locked bucket gets signed checkpoints, but this node has no signing_key")
 	}

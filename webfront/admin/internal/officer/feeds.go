@@ -196,6 +196,9 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 			cmd.From = event.Offset(n)
 		}
 	}
+	if err := s.CheckFormat(&event.FeedSet{Info: *i}); err != nil {
+		return nil, err
+	}
 	if a.FeedOps.Check != nil {
 		if err := a.FeedOps.Check(name, i, whatIf); err != nil {
 			return nil, chat.Refuse(chat.CodeInvalid, "cannot set feed %s: %v", name, err)
