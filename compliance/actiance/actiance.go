@@ -214,7 +214,7 @@ func (a *Adapter) conversation(b []byte, cut compliance.Cut, c *render.Conversat
 			w.act("Message", p, x.At, [2]string{"Content", "[file downloaded: " + x.Text + "]"})
 		case render.Read:
 			w.act("Message", p, x.At, [2]string{"Content", "[history read: " + x.Text + "]"})
-		case render.Reaction, render.Pin: // with a word of likeMark, which delivered files have fixed
+		case render.Reaction, render.Pin, render.RoomText: // with a word of likeMark, which delivered files have fixed
 			w.act("Message", p, x.At, [2]string{"Content", "[history: " + x.Text + "]"})
 		default:
 			w.act("Message", p, x.At, [2]string{"Content", "[" + x.Told() + "]"})

@@ -80,7 +80,7 @@ const (
 
 var acts = map[render.What]string{render.Join: "join", render.Part: "part", render.Chat: "chat", render.Read: "read", render.Search: "search", render.Removal: "removal",
 	render.Upload: "upload", render.Download: "download", render.Name: "name", render.Topic: "topic", render.Description: "description",
-	render.Reaction: "reaction", render.Pin: "pin"}
+	render.Reaction: "reaction", render.Pin: "pin", render.RoomText: "text"}
 
 // Deliver implements compliance.Adapter. It writes while it reads.
 func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
@@ -91,7 +91,8 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	return a.archive.Stream(ctx, cut, "csv", header, run, func(b []byte, e event.Envelope) ([]byte, error) {
 		whole, none := render.Act{At: e.At, Offset: e.Offset, Room: e.Room, By: e.By}, true
 		err := render.Acts(cut, e, func(x render.Act) {
-			if none = x.OfRoom(); none { // the event has more than that
+			none = x.OfRoom() || x.What == render.RoomText
+			if none { // the event has more than that
 				whole = x
 			}
 			act := acts[x.What]

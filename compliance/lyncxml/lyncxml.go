@@ -217,7 +217,7 @@ func (d *document) add(e event.Envelope) error {
 			d.message(a, typeDownload, text{content: a.Text})
 		case render.Read, render.Search, render.Name, render.Topic, render.Description:
 			d.message(a, typeBackchat, text{content: a.Told()})
-		case render.Reaction, render.Pin:
+		case render.Reaction, render.Pin, render.RoomText:
 			a.MessageID = 0 // only a CHAT has an id
 			d.message(a, typeBackchat, text{content: a.Text})
 		case render.Removal:

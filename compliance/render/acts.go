@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"parley/compliance"
@@ -33,6 +34,7 @@ const (
 	Description
 	Reaction // to a message, or one that is taken back
 	Pin      // or the end of one
+	RoomText // of a kind of event with only event.ContentRoomText
 )
 
 // Act is something that happened in the conversation of a room.
@@ -144,7 +146,10 @@ func Acts(cut compliance.Cut, e event.Envelope, f func(Act)) error {
 	case *event.Unknown:
 		return Unknown(e)
 	default:
-		return nil
+		if e.Kind().Traits().Content != event.ContentRoomText {
+			return nil
+		}
+		a.What, a.Erased, a.Text = RoomText, e.Erased, roomText(&e)
 	}
 	if a.What == Chat && cut.Full() {
 		m, _ := event.MessageOf(&e)
@@ -203,6 +208,13 @@ func reacted(v *event.Reacted, erased bool) string {
 		emoji = "(erased)"
 	}
 	return fmt.Sprintf("%s %s to message %d of %s", what, emoji, v.MessageID, v.PostedAt)
+}
+
+func roomText(e *event.Envelope) string {
+	if e.Erased {
+		return e.Kind().String() + ": (erased)"
+	}
+	return e.Kind().String() + ": " + strings.Join(event.RoomTexts(e.Event), "; ")
 }
 
 func pinned(v *event.Pinned) string {

@@ -31,10 +31,13 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
 const generatedFile = "codec_gen.go"
+
+var tagOrDirective = regexp.MustCompile(`wire(body)?:"|//wiregen:`)
 
 func main() {
 	root := "."
@@ -106,7 +109,7 @@ func candidates(tree fs.FS) (map[string]bool, error) {
 			return nil
 		}
 		content, err := fs.ReadFile(tree, name)
-		if base == generatedFile || bytes.Contains(content, []byte(`wire:"`)) {
+		if base == generatedFile || tagOrDirective.Match(content) {
 			dirs[path.Dir(name)] = true
 		}
 		return err

@@ -44,12 +44,15 @@ func TestTraitsAgreeWithEachOtherAndTheFields(t *testing.T) {
 		check(traits.Reads == Yes || !traits.Topics.Has(TopicReads), "TopicReads needs Reads: Yes")
 		check(traits.MayNeedApproval == Yes || traits.Erases == No, "what erases needs MayNeedApproval: Yes")
 		check(traits.ChangesState == Yes || traits.ChangesAccess == No, "what changes access needs ChangesState: Yes")
-		if traits.CausedBy == ByUser && traits.Body == ErasableBody {
+		if traits.CausedBy == ByUser && traits.Body == ErasableBody && k != KindFactorRefused { // an IP address
 			check(traits.Content != NoContent, "nothing would find or erase the user's text: choose its Content")
 		}
 		if traits.Content.Has(ContentRoomText) {
 			check(traits.Body == ErasableBody && hasOnlyHiddenStrings(e),
 				`ContentRoomText needs ErasableBody, and its texts in strings with the tag hidden:"body"`)
+			isOwnAct := traits.Content == ContentRoomText && traits.Writes == Yes
+			check(isOwnAct || k == KindRoomCreated || k == KindRoomChanged, // archives show what they change
+				"ContentRoomText must be alone, and needs Writes: Yes")
 		}
 	}
 }

@@ -1563,7 +1563,7 @@ components:
           description: who imported the message; without it, the author posted it here
           type: string
         kind:
-          description: 'with all_texts, if it is no message: room_change or upload'
+          description: 'with all_texts, if it is no message: room_change, upload or text'
           type: string
         links:
           description: its files and other links
@@ -3155,7 +3155,7 @@ components:
           description: it was posted in another system
           type: boolean
         kind:
-          description: 'with all_texts, if it is no message: room_change or upload'
+          description: 'with all_texts, if it is no message: room_change, upload or text'
           type: string
         message_id:
           type: integer
@@ -3241,7 +3241,7 @@ components:
           description: it was posted in another system
           type: boolean
         kind:
-          description: 'with all_texts, if it is no message: room_change or upload'
+          description: 'with all_texts, if it is no message: room_change, upload or text'
           type: string
         message_id:
           type: integer

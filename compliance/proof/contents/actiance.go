@@ -88,7 +88,7 @@ func (c *Cut) actiance(talks []*conversation, v version) []item {
 				element("Message", a, a.by, t.at(a), [2]string{"Content", "[file " + string(a.what) + "ed: " + a.text + "]"})
 			case read:
 				element("Message", a, a.by, t.at(a), [2]string{"Content", "[history read: " + a.text + "]"})
-			case reaction, pin:
+			case reaction, pin, roomText:
 				element("Message", a, a.by, t.at(a), [2]string{"Content", "[history: " + a.text + "]"})
 			default:
 				element("Message", a, a.by, t.at(a), [2]string{"Content", "[" + a.told() + "]"})

@@ -26,6 +26,7 @@ const (
 	description what = "description"
 	reaction    what = "reaction"
 	pin         what = "pin"
+	roomText    what = "text"
 	other       what = "" // no act in a room: only in a case as csv, under the kind of the event
 )
 
@@ -158,6 +159,15 @@ func (c *Cut) acts(e *event.Head) []act {
 		}
 		return out
 	default:
+		if isRoomText(e.Event) {
+			text := strings.Join(event.RoomTexts(e.Event), "; ")
+			if e.Erased {
+				text = "(erased)"
+			}
+			a.what, a.text = roomText, fmt.Sprintf("%s: %s", e.Kind(), text)
+			a.erased, a.lost = e.Erased, c.lost[e.Offset]
+			break
+		}
 		if c.full() {
 			return c.retold(e)
 		}
@@ -165,6 +175,9 @@ func (c *Cut) acts(e *event.Head) []act {
 	}
 	return []act{a}
 }
+
+// isRoomText reports whether the act of an event is only a text that somebody wrote in its room.
+func isRoomText(e event.Event) bool { return e.Kind().Traits().Content == event.ContentRoomText }
 
 // stored returns the name of an uploaded file in the pool's store.
 func stored(id event.FileID, extension string) string {

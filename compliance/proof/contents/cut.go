@@ -79,7 +79,8 @@ func (c *Cut) Add(e *event.Head, lost bool) {
 		} else {
 			acts := c.acts(e)
 			c.lacking(e, acts)
-			if (len(acts) == 0 || acts[0].ofRoom()) && c.Case && c.Settings.Adapter == "csv" {
+			hasMore := len(acts) == 0 || acts[0].ofRoom() || acts[0].what == roomText // than its acts show
+			if hasMore && c.Case && c.Settings.Adapter == "csv" {
 				whole := act{what: other, event: e, room: e.Room, by: c.scene.person(e.By), erased: e.Erased, lost: lost}
 				if len(acts) > 0 {
 					whole.created = acts[0].created
@@ -113,7 +114,7 @@ func Texts(adapter string, e event.Event) bool {
 			return true
 		}
 	}
-	return !e.Kind().SecretBody() && (adapter == "jsonl" || adapter == "external")
+	return isRoomText(e) || !e.Kind().SecretBody() && (adapter == "jsonl" || adapter == "external")
 }
 
 // CaseTexts reports whether a case shows the body of an event of some kind.
@@ -146,7 +147,7 @@ func Unshown(adapter string, e *event.Envelope) bool {
 	case *event.MessageSearched:
 		return len(v.Rooms) == 0
 	}
-	return true
+	return !isRoomText(e.Event)
 }
 
 // Kinds counts events, or other things, by their kind.

@@ -40,7 +40,8 @@ func (c *Cut) inLync(a *act) bool {
 
 // types are the types of messages. Of removals there are only those with a replacement, and only since format 0.3.
 var types = map[what]string{join: "JOIN", part: "PART", chat: "CHAT", read: "BACKCHAT", search: "BACKCHAT", upload: "FILEUPLOAD", download: "FILEDOWNLOAD",
-	renamed: "BACKCHAT", topic: "BACKCHAT", description: "BACKCHAT", removal: "BACKCHAT", reaction: "BACKCHAT", pin: "BACKCHAT"}
+	renamed: "BACKCHAT", topic: "BACKCHAT", description: "BACKCHAT", removal: "BACKCHAT",
+	reaction: "BACKCHAT", pin: "BACKCHAT", roomText: "BACKCHAT"}
 
 func (c *Cut) conversationsXML(talks []*conversation) []item {
 	const root, one = "Conversations", "Conversations/Conversation"

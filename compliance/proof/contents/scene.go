@@ -168,13 +168,14 @@ type Selection struct {
 	Conversations []event.RoomID // ascending: rooms in which what is Written is selected, also if others wrote it
 }
 
-// Written reports whether an event puts something before the readers of a room: a message, a file, a reaction or a pin.
+// Written reports whether an event puts something before the readers of a room: a message, a file, a reaction, a pin
+// or another text.
 func Written(e event.Event) bool {
 	switch e.(type) {
 	case *event.Posted, *event.MessageImported, *event.FileUploaded, *event.Reacted, *event.Pinned:
 		return true
 	}
-	return false
+	return isRoomText(e)
 }
 
 // received reports whether an event was written in one of the Conversations.

@@ -32,7 +32,8 @@ func (c *Cut) table(talks []*conversation, v version) (out []item) {
 
 // known has the acts whose text is not the fields of an event.
 var known = []string{string(join), string(part), string(chat), "imported", string(read), string(search), string(removal), string(upload), string(download),
-	string(renamed), string(topic), string(description), string(reaction), string(pin), "replaced", "rtf", "trait", "file", "link"}
+	string(renamed), string(topic), string(description), string(reaction), string(pin), string(roomText),
+	"replaced", "rtf", "trait", "file", "link"}
 
 // noted has the acts of the rows for notes.
 var noted = []string{"rtf text", "rtf", "trait", "file", "link"}

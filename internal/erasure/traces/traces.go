@@ -30,7 +30,7 @@ const version = 1
 // Rows. Numbers have 8 bytes, big-endian.
 const (
 	rowUnlogged = 'u' // room, NUL, message id: trace of a message that is in no history
-	rowText     = 't' // room, NUL, offset: trace of a topic, a description, a replacement text, or a reaction whose message may be gone
+	rowText     = 't' // room, NUL, offset: trace of event.RoomTexts, a replacement, or a reaction to a removed message
 	rowReaction = 'r' // room, NUL, message id, offset: trace of any other reaction
 	rowQuestion = 'q' // NUL, offset: question
 	rowCategory = 'c' // room, NUL, a category that it is or was in
@@ -122,6 +122,12 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 			return err
 		}
 	}
+	if e.Salted && len(event.RoomTexts(e.Event)) > 0 { // otherwise they cannot be erased
+		row := wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At})
+		if err := w.Set(key(rowText, e.Room, e.Offset), row); err != nil {
+			return err
+		}
+	}
 	switch v := e.Event.(type) {
 	case *event.Posted:
 		if v.Unlogged {
@@ -137,9 +143,9 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 		k := binary.BigEndian.AppendUint64(key(rowReaction, e.Room, v.MessageID), uint64(e.Offset))
 		return w.Set(k, wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At, reaction: v.Subject}))
 	case *event.RoomCreated:
-		return noteRoom(w, &e, &v.Info)
+		return noteCategory(w, e.Room, v.Info.Category)
 	case *event.RoomChanged:
-		return noteRoom(w, &e, &v.Info)
+		return noteCategory(w, e.Room, v.Info.Category)
 	case *event.MessagesRemoved:
 		if e.Salted && v.Text != "" && v.Text != chat.DefaultReplacement {
 			if err := w.Set(key(rowText, e.Room, e.Offset), wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At, replacement: true})); err != nil {
@@ -165,13 +171,9 @@ func (x *Index) Apply(w projections.Writer, e event.Envelope) error {
 	return nil
 }
 
-// noteRoom notes the category of a room, and its texts if they can be erased.
-func noteRoom(w projections.Writer, e *event.Envelope, info *event.RoomInfo) error {
-	err := w.Set(append(prefix(rowCategory, e.Room), info.Category...), nil)
-	if err != nil || !e.Salted || info.Topic == "" && info.Description == "" {
-		return err
-	}
-	return w.Set(key(rowText, e.Room, e.Offset), wire.Marshal(&trace{offset: e.Offset, by: e.By, at: e.At}))
+// noteCategory notes a category that a room is in.
+func noteCategory(w projections.Writer, room event.RoomID, category event.CategoryID) error {
+	return w.Set(append(prefix(rowCategory, room), category...), nil)
 }
 
 // forget deletes the rows of the messages that an event removes. Their ids are from first to last.

@@ -12,11 +12,12 @@ import (
 const (
 	KindRoomChange = "room_change"
 	KindUpload     = "upload"
+	KindText       = "text" // of a kind of event with only event.ContentRoomText
 )
 
 // Other describes an entry of a search or a conversation that is no message. It is empty for a message.
 type Other struct {
-	Kind    string     `json:"kind,omitempty" doc:"with all_texts, if it is no message: room_change or upload"`
+	Kind    string     `json:"kind,omitempty" doc:"with all_texts, if it is no message: room_change, upload or text"`
 	Changed []RoomText `json:"changed,omitempty" doc:"of a room_change; text has the same for people"`
 }
 
@@ -26,8 +27,8 @@ type RoomText struct {
 	Text  string `json:"text" doc:"empty: it was cleared"`
 }
 
-// OtherText is something that somebody wrote and that is no message: a name, topic or description of a room, or an
-// upload that was never posted.
+// OtherText is something that somebody wrote and that is no message: a name, topic or description of a room,
+// another text in a room, or an upload that was never posted.
 type OtherText struct {
 	SearchHit
 	Author  event.Principal // the address at that time
@@ -39,12 +40,14 @@ type OtherText struct {
 
 // RoomTexts returns all versions of the names, topics and descriptions of some rooms, or of all rooms, including
 // removed ones, oldest first. An event that changes several of them is one entry. Erased texts are left out.
+// It includes the texts of all other kinds with event.ContentRoomText.
 func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText, error) {
 	asked := map[event.RoomID]bool{}
 	for _, room := range rooms {
 		asked[room] = true
 	}
 	var out []OtherText
+	kinds := event.KindsWith(func(t event.KindTraits) bool { return t.Content.Has(event.ContentRoomText) })
 	latest := map[event.RoomID]event.RoomInfo{}
 	err := d.each(ctx, 1, d.State.Offset(), func(e *event.Envelope) error {
 		if len(rooms) > 0 && !asked[e.Room] {
@@ -60,6 +63,9 @@ func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText
 		case *event.RoomChanged:
 			before, after = latest[e.Room], v.Info
 		default:
+			if texts := event.RoomTexts(e.Event); len(texts) > 0 {
+				out = append(out, d.roomText(e, texts))
+			}
 			return nil
 		}
 		if e.Erased {
@@ -70,7 +76,7 @@ func (d *Desk) RoomTexts(ctx context.Context, rooms []event.RoomID) ([]OtherText
 			out = append(out, d.roomChange(e, changed))
 		}
 		return nil
-	}, auditindex.All{auditindex.Rooms(rooms...), auditindex.Kinds(event.KindRoomCreated, event.KindRoomChanged)})
+	}, auditindex.All{auditindex.Rooms(rooms...), auditindex.Kinds(kinds...)})
 	for i := range out {
 		_, exists := d.State.Room(out[i].Room)
 		out[i].RoomName, out[i].RoomRemoved = latest[out[i].Room].Name, !exists
@@ -90,6 +96,12 @@ func changedTexts(before, after *event.RoomInfo) []RoomText {
 		changed = append(changed, RoomText{"description", after.Description})
 	}
 	return changed
+}
+
+func (d *Desk) roomText(e *event.Envelope, texts []string) OtherText {
+	text := d.otherText(e.Room, e.By, e.At, e.Offset)
+	text.Kind, text.Text, text.Texts = KindText, "["+e.Kind().String()+"] "+strings.Join(texts, "; "), texts
+	return text
 }
 
 func (d *Desk) roomChange(e *event.Envelope, changed []RoomText) OtherText {

@@ -29,7 +29,7 @@ import { address, at, may, some } from "./request.js";
  * @property {boolean} [imported]
  * @property {boolean} [by_admin]
  * @property {boolean} [hidden]
- * @property {"room_change" | "upload"} [kind] if it is no message
+ * @property {"room_change" | "upload" | "text"} [kind] if it is no message
  */
 
 /**
@@ -118,7 +118,7 @@ export function content(room, v, words = "") {
 /** @param {Version} v is named by this number in refusals and cases */
 export function numbered(v) {
   if (v.kind) {
-    return badge(v.kind === "upload" ? "Upload" : "Change of the room");
+    return badge({ upload: "Upload", text: "Other text", room_change: "Change of the room" }[v.kind]);
   }
   return el("small", { class: "dim" }, "Message " + v.message_id);
 }

@@ -57,7 +57,8 @@ func (b *Book) conversation(r *room) []byte {
 
 // routine reports whether an entry is folded away among others like it.
 func (x *entry) routine() bool {
-	return x.Room != "" && x.About == 0 && !slices.Contains([]string{"chat", "removal", "name", "topic", "description"}, x.What)
+	texts := []string{"chat", "removal", "name", "topic", "description", "text"}
+	return x.Room != "" && x.About == 0 && !slices.Contains(texts, x.What)
 }
 
 // kind returns a word or two for what happened.

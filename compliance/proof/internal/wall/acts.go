@@ -43,6 +43,10 @@ func (c *Check) watch(e *event.Head) {
 		if c.exam == nil {
 			c.adminShown(e, v.Shown)
 		}
+	default:
+		if e.Kind().Traits().Content == event.ContentRoomText {
+			c.act(e, "wrote a text", e.Room)
+		}
 	}
 }
 
