@@ -10,10 +10,11 @@ import (
 	"parley/internal/access/gate"
 	"parley/internal/access/logins"
 	"parley/internal/answer"
-	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/signin"
 )
 
 // passwordChange is the body of a request to change one's own password.
@@ -21,9 +22,6 @@ type passwordChange struct {
 	Old string `json:"old"`
 	New string `json:"new"`
 }
-
-// errOldPassword is not errWrong, whose status would tell the page that its sign-in has ended.
-var errOldPassword = &chat.Refusal{Code: chat.CodeForbidden, Text: "the current password is wrong"}
 
 // passwordsOf says whether the pool has a password of a user, and which directory has one.
 func passwordsOf(st *chat.State, user event.Principal) (own bool, kept string) {
@@ -44,50 +42,30 @@ func (c *call) changePassword() error {
 	st := f.cfg.Pool.State()
 	switch own, kept := passwordsOf(st, user); {
 	case c.device.ended(st): // while the client sent the body
-		return errSignIn
+		return signin.ErrSignIn
 	case !own && kept != "":
 		return chat.Refuse(chat.CodeConflict, "your password is that of the directory %s: change it there", kept)
 	case !own:
 		return chat.Refuse(chat.CodeConflict, "your account has no password here: ask an administrator for a link to choose one")
 	}
-	g := &guess{Front: f, w: c.w, r: c.r, st: st, door: event.DoorPage, password: in.Old, user: user}
-	err := g.paused()
-	if err == nil {
-		err = g.judge(g.ownPassword())
-	}
-	if err == error(errWrong) {
-		return errOldPassword
-	} else if err != nil {
+	if err := f.auth.ConfirmPassword(c.w, c.r, st, user, in.Old); err != nil {
 		return err
 	}
-	if err := f.setPassword(c.unguarded(), c.r, st, user, in.New); !breaks(err, chat.RuleEnded) {
+	if err := f.setPassword(c.unguarded(), c.r, st, user, in.New); !commands.Breaks(err, chat.RuleEnded) {
 		return err
 	}
-	return errSignIn
+	return signin.ErrSignIn
 }
 
-// minPassword is the least number of characters in a password that a user chooses.
-const minPassword = 8
-
-// setPassword stores the password of a user who was identified against the state st, signs the browser in, and answers with the user.
-func (f *Front) setPassword(w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string) error {
-	if len([]rune(password)) < minPassword {
-		return chat.Refuse(chat.CodeInvalid, "the password needs at least %d characters", minPassword)
-	}
-	secret, err := (&objects.Env{Vault: f.cfg.Vault, DigestMD5: f.cfg.DigestMD5}).Secret(st, user, password)
-	if err != nil {
+// setPassword stores the password of a user who was identified against the state st, signs the browser in, and answers
+// with the user.
+func (f *Front) setPassword(
+	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string,
+) error {
+	if err := f.auth.SetPassword(w, r, st, user, password); err != nil {
 		return err
 	}
-	account, _ := st.User(user)
-	o := chat.Origin{By: user, Node: f.cfg.Node, Proven: st.Offset()}.AsPool()
-	if _, err := f.give(r.Context(), o, &chat.ChangeUser{User: user, Info: account.Info, Secret: secret, Revision: account.Revision}); err != nil {
-		return err
-	}
-	st = f.cfg.Pool.State()
-	if err := f.start(w, r, st, user, &chat.SignIn{Door: event.DoorPage}); err != nil {
-		return err
-	}
-	return answer.JSON(w, http.StatusOK, meOf(st, user))
+	return f.answerMe(w, user)
 }
 
 // ownSignIn is a browser, a SIP device or a bot's token of the user.

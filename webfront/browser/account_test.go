@@ -36,7 +36,7 @@ func TestChangePassword(t *testing.T) {
 			}
 
 			// Guesses count together with those of the sign-in, also where that needs no password.
-			h.front.cfg.Unchallenged = true
+			h.restart(func(c *Config) { c.Unchallenged = true })
 			bob := h.tab(t).signIn("bob")
 			for range 5 {
 				bob.ask("PUT", "/me/password", passwordChange{"", "new"}, nil, 403)

@@ -3,20 +3,17 @@ package browser
 import (
 	"cmp"
 	"crypto/rand"
-	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"parley/internal/admission"
 	"parley/internal/answer"
-	"parley/internal/text/mrkdwn"
-	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/webhook"
 	"parley/webfront/internal/hook"
 )
 
@@ -91,7 +88,7 @@ func (f *Front) issueToken(w http.ResponseWriter, r *http.Request) error {
 	}
 	name, password, _ := r.BasicAuth()
 	st := f.cfg.Pool.State()
-	user, scheme, err := f.identify(w, r, st, event.DoorBot, name, password)
+	user, scheme, err := f.auth.Identify(w, r, st, event.DoorBot, name, password)
 	if err != nil {
 		return err
 	}
@@ -105,7 +102,7 @@ func (f *Front) issueToken(w http.ResponseWriter, r *http.Request) error {
 		}
 		return chat.Refuse(chat.CodeNotFound, "there is no room %q that %s may enter", r.PathValue("room"), user.Address())
 	}
-	t, err := f.beginToken(r, st, user, &chat.SignIn{Door: event.DoorBot, Scheme: scheme, Room: room.ID})
+	t, err := f.auth.BeginToken(r, st, user, &chat.SignIn{Door: event.DoorBot, Scheme: scheme, Room: room.ID})
 	if err != nil {
 		return err
 	}
@@ -180,8 +177,10 @@ func (c *call) botMessage() (*Post, error) {
 	for _, f := range got.Files {
 		in.Files = append(in.Files, File{ID: event.FileID(f.ID), Name: f.Name})
 	}
-	if !in.Story && (got.Composed || isWebhook(c.r)) {
-		in.fit(c.front.cfg.Pool.State().Limits())
+	limits := c.front.cfg.Pool.State().Limits()
+	if !in.Story && (got.Composed || isWebhook(c.r)) && uint64(len(in.Text)) > limits.MessageSizeLimit {
+		in.Story = true
+		in.Text, in.Title = webhook.AsStory(in.Text, int(limits.StorySizeLimit))
 	}
 	in.Key = cmp.Or(got.Key, rand.Text())
 	if header := c.r.Header.Get("Idempotency-Key"); header != "" {
@@ -215,40 +214,4 @@ func (c *call) botReplyTo(room event.RoomID, id, corrected uint64) (uint64, erro
 		return 0, err
 	}
 	return answered, err
-}
-
-// fit makes a story of a text that is too long for a message, and cuts it if need be. Monitoring systems do not repeat what is refused, and
-// their longest notices come when most is broken.
-func (p *Post) fit(l event.ConfigurationInfo) {
-	if uint64(len(p.Text)) <= l.MessageSizeLimit {
-		return
-	}
-	p.Text = cutWithNote(p.Text, int(l.StorySizeLimit))
-	line, _, _ := strings.Cut(strings.TrimSpace(spans.Plain(p.Text)), "\n")
-	words := strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
-	p.Story, p.Title = true, cmp.Or(shortened(strings.Join(words, " "), 120), "…")
-}
-
-// cutWithNote cuts a text to a limit in bytes. It closes the block of code that the cut leaves open, and says below
-// that the text was cut.
-func cutWithNote(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	note := fmt.Sprintf("\n[Cut: the whole text had %d bytes]", len(text))
-	for room := limit - len(note); room > len("…"); {
-		cut := mrkdwn.CloseFence(shortened(text, room)) + note
-		if len(cut) <= limit {
-			return cut
-		}
-		room -= len(cut) - limit
-	}
-	return shortened(text, limit)
-}
-
-func shortened(text string, bytes int) string {
-	if len(text) <= bytes {
-		return text
-	}
-	return strings.ToValidUTF8(text[:max(0, bytes-len("…"))], "") + "…"
 }

@@ -84,7 +84,7 @@ type Rooms struct {
 // findRooms lists the rooms that a user sees, also closed ones, and whose name or description contains a text: the best matches first,
 // without the first skip. With suggest it lists the busiest open rooms that the user has neither joined nor left.
 func (c *call) findRooms() error {
-	st, user, q := c.front.cfg.Pool.State(), c.ticket.user, c.r.URL.Query()
+	st, user, q := c.front.cfg.Pool.State(), c.ticket.User, c.r.URL.Query()
 	skip, err := strconv.ParseUint(cmp.Or(q.Get("skip"), "0"), 10, 31)
 	if err != nil {
 		return chat.Refuse(chat.CodeInvalid, "skip=%q is not a number", q.Get("skip"))
@@ -136,7 +136,7 @@ func (c *call) people() error {
 		return answer.JSON(c.w, http.StatusOK, []Person{})
 	}
 	var found [misfit][]Person
-	listable := apart.Listable(st, c.ticket.user, "")
+	listable := apart.Listable(st, c.ticket.User, "")
 	wanted := func(f fit, p event.Principal) bool { return f != misfit && len(found[f]) < maxSuggested && listable(p) }
 	if c.r.URL.Query().Get("groups") == "true" {
 		for g := range st.Directory().Groups() {
@@ -180,8 +180,8 @@ func (c *call) members() error {
 		return err
 	}
 	st, text := c.front.cfg.Pool.State(), c.typed()
-	own := st.Rights(r.ID, c.ticket.user)
-	out := about{Room: roomOf(st, &r, c.ticket.user), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
+	own := st.Rights(r.ID, c.ticket.User)
+	out := about{Room: roomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
 	if c.r.URL.Query().Get("count") == "true" && (own.Join || own.Manager) {
 		out.Total = c.front.memberCounts.of(st, &r, time.Now())
 		return answer.JSON(c.w, http.StatusOK, out)

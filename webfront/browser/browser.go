@@ -10,13 +10,10 @@ package browser
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"parley/internal/access/lockout"
@@ -31,6 +28,9 @@ import (
 	"parley/projections/chat/passwords"
 	"parley/projections/history"
 	"parley/search"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/signin"
+	"parley/webfront/browser/internal/webhook"
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 	"parley/webfront/internal/hub"
@@ -99,14 +99,11 @@ type Front struct {
 	routes   []string
 	previews *preview.Maker
 	hub      *hub.Hub
-	pusher   *notify.Pusher                // nil: off
-	beat     time.Duration                 // heartbeat, but for tests
-	now      func() time.Time              // the clock of presence: time.Now, but for tests
-	advanced atomic.Pointer[chan struct{}] // closed by the next run of events
-
-	directories logins.Directories
-	binds       chan struct{} // has an element for each password that a directory checks
-	guessing    locks         // by account
+	pusher   *notify.Pusher   // nil: off
+	beat     time.Duration    // heartbeat, but for tests
+	now      func() time.Time // the clock of presence: time.Now, but for tests
+	commands *commands.Client
+	auth     *signin.Service
 
 	memberCounts memberCounts
 
@@ -126,13 +123,12 @@ func New(c Config) *Front {
 		c.Attempts = new(lockout.Ledger)
 	}
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State, c.Admission.Busy), beat: heartbeat,
-		directories: logins.Directories{Vault: c.Vault, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts},
-		binds:       make(chan struct{}, maxBinds),
-		devices:     map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
+		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
 	f.now = time.Now
 	f.hub.Followers = f.followers
 	f.pusher = f.newPusher()
-	f.advanced.Store(new(make(chan struct{})))
+	f.commands = commands.New(c.Node, c.Pool)
+	f.auth = newAuth(&c, f.commands)
 	mux := &routes{ServeMux: http.NewServeMux()}
 	for _, r := range []struct {
 		method, path string
@@ -146,11 +142,11 @@ func New(c Config) *Front {
 		{"PUT", "/me/password", inTurn(admission.SignIn, (*call).changePassword)},
 		{"GET", "/me/sign-ins", inTurn(admission.Read, (*call).signIns)},
 		{"DELETE", "/me/sign-ins/{id}", (*call).endOwn},
-		{"GET", "/me/factors", (*call).listFactors},
-		{"POST", "/me/factors/begin", inTurn(admission.SignIn, (*call).beginFactor)},
-		{"POST", "/me/factors", inTurn(admission.SignIn, (*call).addFactor)},
-		{"DELETE", "/me/factors/{id}", (*call).removeFactor},
-		{"POST", "/me/factors/recovery-codes", inTurn(admission.SignIn, (*call).renewRecoveryCodes)},
+		{"GET", "/me/factors", asFactorRequest(f.auth.ListFactors)},
+		{"POST", "/me/factors/begin", inTurn(admission.SignIn, asFactorRequest(f.auth.BeginFactor))},
+		{"POST", "/me/factors", inTurn(admission.SignIn, asFactorRequest(f.auth.AddFactor))},
+		{"DELETE", "/me/factors/{id}", asFactorRequest(f.auth.RemoveFactor)},
+		{"POST", "/me/factors/recovery-codes", inTurn(admission.SignIn, asFactorRequest(f.auth.RenewRecoveryCodes))},
 		{"GET", "/me/push", (*call).pushKey},
 		{"PUT", "/me/push", inTurn(admission.SignIn, (*call).subscribe)},
 		{"DELETE", "/me/push", (*call).subscribe},
@@ -189,17 +185,7 @@ func New(c Config) *Front {
 	}
 	f.botRoutes(mux)
 	f.webhookRoutes(mux)
-	f.providerRoutes(mux)
-	for path, signIn := range map[string]func(http.ResponseWriter, *http.Request) error{"/session": f.signIn, "/session/kerberos": f.negotiate,
-		"/session/link": f.followLink, "/session/factor": f.answerChallenge} {
-		mux.HandleFunc("POST "+Prefix+path, func(w http.ResponseWriter, r *http.Request) {
-			if err := signIn(w, r); err != nil {
-				f.fail(w, r, err)
-			}
-		})
-	}
-	mux.HandleFunc("GET "+Prefix+"/session", f.offer)
-	mux.HandleFunc("DELETE "+Prefix+"/session/factor", cancelChallenge)
+	f.signInRoutes(mux)
 	f.routes = mux.patterns
 	mux.HandleFunc(Prefix+"/", func(w http.ResponseWriter, r *http.Request) {
 		f.fail(w, r, chat.Refuse(chat.CodeNotFound, "no such resource: %s %s", r.Method, r.URL.Path))
@@ -248,23 +234,12 @@ func (f *Front) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	f.handler.ServeHTTP(w, r)
 }
 
-// plain leaves the code of the rule out of a refusal's text: users do not know it. Programs find it in a field of its own.
-func plain(err error) error {
-	var ref *chat.Refusal
-	if !errors.As(err, &ref) || ref.Rule == "" {
-		return err
-	}
-	out := *ref
-	out.Text = strings.ReplaceAll(ref.Text, " (rule "+ref.Rule+")", "")
-	return &out
-}
-
 func (f *Front) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if isWebhook(r) {
-		f.failAsSlack(w, r, plain(err))
+		webhook.Fail(w, r, f.cfg.Logger, commands.Plain(err))
 		return
 	}
-	answer.Fail(w, r, f.cfg.Logger, plain(err))
+	answer.Fail(w, r, f.cfg.Logger, commands.Plain(err))
 }
 
 // Applied tells the streams what a run of events means for them. before and after are the states before and after it. Call it
@@ -274,7 +249,7 @@ func (f *Front) Applied(batch []event.Envelope, before, after *chat.State) {
 	if f.pusher != nil {
 		f.pusher.Applied(batch)
 	}
-	close(*f.advanced.Swap(new(make(chan struct{}))))
+	f.commands.Applied()
 }
 
 // Settle returns when the streams have been handed what Applied has got so far, or when ctx ends.

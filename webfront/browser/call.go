@@ -1,21 +1,16 @@
 package browser
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"parley/internal/admission"
-	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/signin"
 )
-
-// catchUp is how long a request waits for a node that does not know its sign-in yet.
-const catchUp = 2 * time.Second
 
 // call is a request of a user who has signed in.
 type call struct {
@@ -23,7 +18,7 @@ type call struct {
 	w      http.ResponseWriter
 	r      *http.Request
 	device *device
-	ticket ticket
+	ticket signin.Ticket
 	in     chat.SignedIn  // that the ticket is for
 	joined []event.RoomID // in which the request needs a session
 	key    chat.Key       // that the client has sent; it goes with the command that has an id
@@ -36,9 +31,9 @@ type call struct {
 // signedIn lets requests with a valid sign-in through.
 func (f *Front) signedIn(h func(*call) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		f.serve(&call{front: f, w: w, r: r}, event.DoorPage, cookieOf(r), func(c *call) error {
+		f.serve(&call{front: f, w: w, r: r}, event.DoorPage, signin.CookieOf(r), func(c *call) error {
 			if c.in.ForRoom != "" || c.anotherUser() {
-				return errSignIn
+				return signin.ErrSignIn
 			}
 			return h(c)
 		})
@@ -70,7 +65,7 @@ func (c *call) anotherUser() bool {
 	if user == "" && strings.HasSuffix(c.r.URL.Path, "/events") {
 		user = c.r.URL.Query().Get("user")
 	}
-	return err != nil || user != "" && user != c.ticket.user.Address()
+	return err != nil || user != "" && user != c.ticket.User.Address()
 }
 
 // serve handles a request of a user who has signed in.
@@ -90,8 +85,8 @@ func (f *Front) serve(c *call, door event.Door, credential string, h func(*call)
 // streams small (see stream).
 func (f *Front) beginCall(c *call, door event.Door, credential string) error {
 	err := f.authenticate(c, credential)
-	if errors.Is(err, errSignIn) && credential != "" {
-		f.cfg.SignIns.Refused(door, event.CauseWrong, c.ticket.user, c.r.RemoteAddr)
+	if errors.Is(err, signin.ErrSignIn) && credential != "" {
+		f.cfg.SignIns.Refused(door, event.CauseWrong, c.ticket.User, c.r.RemoteAddr)
 	}
 	if err != nil {
 		return err
@@ -128,45 +123,8 @@ func (c *call) unguarded() http.ResponseWriter {
 // Unwrap is for http.ResponseController.
 func (w whileSignedIn) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// cookieOf returns the cookie of a sign-in, empty if there is none.
-func cookieOf(r *http.Request) string { return cookieNamed(r, "parley") }
-
-func cookieNamed(r *http.Request, name string) string {
-	if k, err := r.Cookie(cookieFor(r, name, "", 0).Name); err == nil {
-		return k.Value
-	}
-	return ""
-}
-
-var errSignIn = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "sign in first"}
-
-func (f *Front) authenticate(c *call, credential string) error {
-	t, ok := parseTicket(credential)
-	if !ok {
-		return errSignIn
-	}
-	c.ticket = t
-	behind, cancel := context.WithTimeout(c.r.Context(), catchUp)
-	defer cancel()
-	if err := f.reach(behind, t.at); err != nil {
-		if f.elsewhere(c.r.Context(), &t) {
-			return errSignIn
-		}
-		return err
-	}
-	in, ok := t.signIn(f.cfg.Pool.State())
-	if !ok || (in.Door == event.DoorLink) != c.link {
-		return errSignIn
-	}
-	c.in, c.ticket.user = in, in.User
-	return nil
-}
-
-// elsewhere reports whether a sign-in is later than the end of the log: it is one of another pool under the same host name, or
-// the pool was restored from a backup since.
-func (f *Front) elsewhere(ctx context.Context, t *ticket) bool {
-	ctx, cancel := context.WithTimeout(ctx, answerWithin)
-	defer cancel()
-	end := f.logEnd(ctx, t.user)
-	return end != 0 && end < t.at
+// authenticate checks the credential of a call, and notes its ticket and sign-in.
+func (f *Front) authenticate(c *call, credential string) (err error) {
+	c.ticket, c.in, err = f.auth.Authenticate(c.r.Context(), credential, c.link)
+	return err
 }

@@ -27,6 +27,7 @@ import (
 	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/internal/signin"
 	"parley/webfront/internal/factors"
 	"parley/webfront/internal/tickets"
 )
@@ -84,11 +85,11 @@ func (a *app) code(t *testing.T, step time.Duration) string {
 
 func (b *tab) enrolApp() *app {
 	b.t.Helper()
-	var begun enrolmentBegun
+	var begun signin.EnrolmentBegun
 	b.ask("POST", "/me/factors/begin", body{"type": "totp"}, &begun, 200)
 	a := &app{key: begun.App.Key, enrolled: time.Now()}
 	b.ask("POST", "/me/factors", body{"token": begun.Token, "code": a.code(b.t, 9)}, nil, 403)
-	var stored recoveryCodes
+	var stored signin.RecoveryCodes
 	b.ask("POST", "/me/factors", body{"token": begun.Token, "code": a.code(b.t, 0), "name": "Phone"}, &stored, 200)
 	a.recovery = stored.Codes
 	return a
@@ -159,13 +160,13 @@ func TestCodeWorksOnceOnAnyNode(t *testing.T) {
 	if got := refusedFactors(t, h); !slices.Equal(got, slices.Repeat([]event.Cause{event.CauseReused}, 5)) {
 		t.Errorf("recorded: %v", got)
 	}
-	var own ownFactors
+	var own signin.OwnFactors
 	alice.ask("GET", "/me/factors", nil, &own, 200)
 	if own.RecoveryCodes != chat.RecoveryCodes-1 || len(own.Factors) != 1 || own.Factors[0].Name != "Phone" {
 		t.Errorf("alice has %+v", own)
 	}
 
-	var renewed recoveryCodes
+	var renewed signin.RecoveryCodes
 	alice.ask("POST", "/me/factors/recovery-codes", nil, &renewed, 200)
 	h.withPassword(t).showCode(phone.recovery[0], 403).showCode(renewed.Codes[3], 200)
 	if more := alice.enrolApp(); len(more.recovery) != 0 {
@@ -238,8 +239,8 @@ func TestNoFirstStepAloneSignsIn(t *testing.T) {
 	path := BotPrefix + "/rooms/Lobby/token"
 	password := "Basic " + base64.StdEncoding.EncodeToString([]byte("alice:secret alice"))
 	h.tab(t).post(path, 403, "Authorization", password)
-	h.tab(t).post(path, 201, "Authorization", password, codeHeader, phone.recovery[5])
-	h.tab(t).post(path, 403, "Authorization", password, codeHeader, phone.recovery[5])
+	h.tab(t).post(path, 201, "Authorization", password, signin.CodeHeader, phone.recovery[5])
+	h.tab(t).post(path, 403, "Authorization", password, signin.CodeHeader, phone.recovery[5])
 	sip := chat.Origin{By: aliceURI, Node: "n1", Incarnation: 1, Endpoint: "phone"}
 	h.Must(t, sip, &chat.SignIn{ID: chat.SignInIDOf(1), Door: event.DoorSIP})
 }
@@ -309,7 +310,7 @@ func TestPasswordCannotEnrolInPlaceOfSingleSignOn(t *testing.T) {
 	h.Must(t, root, &chat.IssueToken{Admin: aliceURI, SHA256: make([]byte, sha256.Size), Roles: auditor})
 	h.Must(t, root, &chat.SetFactorRule{Required: true})
 	thief := h.tab(t).signIn("alice")
-	var begun enrolmentBegun
+	var begun signin.EnrolmentBegun
 	thief.ask("POST", "/me/factors/begin", body{"type": "totp"}, &begun, 200) // the account is not bound yet
 
 	sso.claims = body{"email": "alice@contoso.test", "email_verified": true, "auth_time": time.Now().Unix()}
@@ -381,7 +382,7 @@ func TestChangeOfFactorsNeedsFreshSignIn(t *testing.T) {
 	alice.refusedBy(chat.RuleFreshSignIn, 403, "DELETE", "/me/factors/any", nil)
 
 	h.Advance(time.Since(h.Now().UTC()))
-	var begun enrolmentBegun
+	var begun signin.EnrolmentBegun
 	h.tab(t).signIn("alice").ask("POST", "/me/factors/begin", body{"type": "totp"}, &begun, 200)
 	code := (&app{key: begun.App.Key, enrolled: time.Now()}).code(t, 0)
 	alice.ask("POST", "/me/factors", body{"token": begun.Token, "code": code}, nil, 409) // of another sign-in

@@ -21,6 +21,8 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	projected "parley/projections/files"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/signin"
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 )
@@ -239,7 +241,7 @@ type slow struct {
 
 func (s slow) Read(b []byte) (int, error) {
 	if s.c.device.ended(s.c.front.cfg.Pool.State()) {
-		return 0, errSignIn
+		return 0, signin.ErrSignIn
 	}
 	_ = http.NewResponseController(s.c.w).SetWriteDeadline(time.Now().Add(writeWithin))
 	return s.ReadSeeker.Read(b)
@@ -263,7 +265,7 @@ func (f *Front) file(ctx context.Context, id event.FileID) (out projected.File, 
 	if f.cfg.Files == nil {
 		return out, false, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerWithin)
+	ctx, cancel := context.WithTimeout(ctx, commands.AnswerWithin)
 	defer cancel()
 	if _, _, err = f.cfg.Files.Known(ctx, id); err != nil && ctx.Err() != nil {
 		return out, false, chat.Refuse(chat.CodeUnavailable, "this server is behind: try again")

@@ -10,6 +10,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/signin"
 )
 
 // during returns the events that do leads to.
@@ -85,7 +86,7 @@ func TestDownloadEndsWithTheSignIn(t *testing.T) {
 		t.Fatal(n, err)
 	}
 	h.Must(t, root, &chat.SignOut{User: c.device.user})
-	if n, err := file.Read(piece); n != 0 || !errors.Is(err, errSignIn) {
+	if n, err := file.Read(piece); n != 0 || !errors.Is(err, signin.ErrSignIn) {
 		t.Errorf("after the sign-out: %d bytes, %v", n, err)
 	}
 }

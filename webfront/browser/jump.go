@@ -20,7 +20,7 @@ func (c *call) readAt(room event.RoomID, text string) error {
 	if err != nil || at.Year() > lastYear {
 		return chat.Refuse(chat.CodeInvalid, "at=%q is not a time such as 2024-12-31T00:00:00Z", text)
 	}
-	if refusal := gate.May(c.front.cfg.Pool.State(), room, c.ticket.user); refusal != nil {
+	if refusal := gate.May(c.front.cfg.Pool.State(), room, c.ticket.User); refusal != nil {
 		return refusal
 	}
 	var from event.Time

@@ -7,6 +7,8 @@ import (
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/signin"
 )
 
 // linked is the body of a request with a link that an administrator has made. Without a password it only asks whose link it is.
@@ -27,8 +29,8 @@ func (f *Front) followLink(w http.ResponseWriter, r *http.Request) error {
 	c := &call{front: f, w: w, r: r, link: true}
 	err := f.authenticate(c, in.Link)
 	st := f.cfg.Pool.State()
-	if _, still := c.ticket.signIn(st); errors.Is(err, errSignIn) || err == nil && !still {
-		f.cfg.SignIns.Refused(event.DoorLink, event.CauseWrong, c.ticket.user, r.RemoteAddr)
+	if _, still := c.ticket.SignIn(st); errors.Is(err, signin.ErrSignIn) || err == nil && !still {
+		f.cfg.SignIns.Refused(event.DoorLink, event.CauseWrong, c.ticket.User, r.RemoteAddr)
 		return errLink
 	}
 	if err != nil {
@@ -38,7 +40,7 @@ func (f *Front) followLink(w http.ResponseWriter, r *http.Request) error {
 	if in.Password == nil {
 		return answer.JSON(w, http.StatusOK, personOf(st, account.URI))
 	}
-	if err := f.setPassword(w, r, st, account.URI, *in.Password); !breaks(err, chat.RuleEnded) {
+	if err := f.setPassword(w, r, st, account.URI, *in.Password); !commands.Breaks(err, chat.RuleEnded) {
 		return err
 	}
 	return errLink

@@ -9,6 +9,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/signin"
 	"parley/webfront/internal/tickets"
 )
 
@@ -54,12 +55,13 @@ func TestPasswordLink(t *testing.T) {
 
 // A sign-in through a provider that begins at the console leads back to it, at the address where it began.
 func TestProviderFromConsole(t *testing.T) {
-	if got := ownPage("https://other.test/admin#/users"); got != "/admin#/users" {
+	if got := signin.OwnPage("https://other.test/admin#/users"); got != "/admin#/users" {
 		t.Errorf("it leads to %q", got)
 	}
-	f := &Front{cfg: Config{PublicURL: "https://chat.contoso.test"}}
+	auth := newAuth(&Config{PublicURL: "https://chat.contoso.test"}, nil)
 	var got string
-	ForConsole(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = f.callback(r) }), http.NotFoundHandler()).
+	front := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = auth.CallbackURL(r) })
+	ForConsole(front, http.NotFoundHandler()).
 		ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "https://inner.contoso.test:15015"+providerPath, nil))
 	if got != "https://inner.contoso.test:15015"+CallbackPath {
 		t.Errorf("the provider is told %q", got)

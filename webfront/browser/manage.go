@@ -22,7 +22,7 @@ type Place struct {
 // categories lists where the user may create rooms.
 func (c *call) categories() error {
 	out := []Place{}
-	for g := range c.front.cfg.Pool.State().Creatable(c.ticket.user) {
+	for g := range c.front.cfg.Pool.State().Creatable(c.ticket.User) {
 		out = append(out, Place{g.ID, g.Info.Name, g.Info.Description})
 	}
 	slices.SortFunc(out, func(a, b Place) int { return strings.Compare(event.FoldName(a.Name), event.FoldName(b.Name)) })
@@ -56,7 +56,7 @@ func (c *call) roomDetails() error {
 		return err
 	}
 	st := c.front.cfg.Pool.State()
-	if !st.Rights(r.ID, c.ticket.user).Manager {
+	if !st.Rights(r.ID, c.ticket.User).Manager {
 		return chat.Refuse(chat.CodeForbidden, "only the managers of a room see its settings")
 	}
 	out := rooms.Show(objects.View{State: st, Objects: true}, r)

@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"context"
 	"errors"
 	"net/http"
 
@@ -99,7 +98,7 @@ func (c *call) setMark() error {
 			err = c.mark(&m)
 		}
 	}
-	switch rights := c.front.cfg.Pool.State().Rights(room.ID, c.ticket.user); {
+	switch rights := c.front.cfg.Pool.State().Rights(room.ID, c.ticket.User); {
 	case in.Joined != nil && !*in.Joined:
 		change(chat.MarkLeave, chat.ChangeMark{})
 	case !rights.Join && !rights.Manager:
@@ -136,27 +135,14 @@ func (c *call) changeMark(change *chat.ChangeMark) error {
 
 func (c *call) mark(change *chat.ChangeMark) error {
 	for conflicts := 0; ; {
-		cmd := c.front.cfg.Pool.State().MarkCommand(c.ticket.user, change)
+		cmd := c.front.cfg.Pool.State().MarkCommand(c.ticket.User, change)
 		if cmd == nil {
 			return nil
 		}
 		if _, err := c.do(cmd, event.CommandID{}); errors.Is(err, chat.ErrConflict) && conflicts < 2 {
 			conflicts++
-		} else if !c.front.spared(c.r.Context(), c.ticket.user, err) {
+		} else if !c.front.commands.Spared(c.r.Context(), c.ticket.User, err) {
 			return err
 		}
 	}
-}
-
-// spared reports whether err is a refusal at a limit, and a mark of the user was forgotten to make room.
-func (f *Front) spared(ctx context.Context, user event.Principal, err error) bool {
-	if !errors.Is(err, chat.ErrTooLarge) {
-		return false
-	}
-	cmd := f.cfg.Pool.State().SpareMark(user)
-	if cmd == nil {
-		return false
-	}
-	out, err := f.give(ctx, f.origin(&device{key: key{user: user}}), cmd)
-	return err == nil || errors.Is(err, chat.ErrNotFound) && f.reach(ctx, out.Offset) == nil // another request was faster
 }

@@ -33,7 +33,7 @@ func newestFirst(a, b mention) int { return cmp.Compare(b.Offset, a.Offset) }
 func (c *call) listMentions() error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
-	st, user := c.front.cfg.Pool.State(), c.ticket.user
+	st, user := c.front.cfg.Pool.State(), c.ticket.User
 	unseen := func(id event.RoomID) mentions.Window {
 		room, _ := st.Room(id)
 		return c.unseenWindow(st, &room)
@@ -86,7 +86,7 @@ func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mentio
 			if err != nil {
 				return err
 			}
-			if m != nil && !st.Wrote(c.ticket.user, m.By, m.At) {
+			if m != nil && !st.Wrote(c.ticket.User, m.By, m.At) {
 				head := mention{room, m}
 				i, _ := slices.BinarySearchFunc(heads, head, newestFirst)
 				heads = slices.Insert(heads, i, head)
@@ -96,7 +96,7 @@ func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mentio
 		return nil
 	}
 	for room := range candidates {
-		if !gate.Searchable(st, room, c.ticket.user) {
+		if !gate.Searchable(st, room, c.ticket.User) {
 			continue
 		}
 		if err := advance(room); err != nil {
@@ -150,7 +150,7 @@ func (c *call) hits(st *chat.State, shown []gate.Hit) ([]Hit, error) {
 			return nil, err
 		}
 		r, _ := st.Room(h.Room)
-		all = append(all, Hit{h.Room, gate.RoomName(st, &r, c.ticket.user), m})
+		all = append(all, Hit{h.Room, gate.RoomName(st, &r, c.ticket.User), m})
 	}
 	return all, nil
 }

@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/internal/webhook"
 )
 
 // Post is the body of a request to post a message.
@@ -151,7 +152,7 @@ func (c *call) committed(post *chat.Post, out chat.Outcome, err error) error {
 		}
 	}
 	if isWebhook(c.r) {
-		answerInText(c.w, http.StatusOK, "ok")
+		webhook.AnswerInText(c.w, http.StatusOK, "ok")
 		return nil
 	}
 	st := c.front.cfg.Pool.State()

@@ -29,7 +29,7 @@ func (c *call) suggestNames() error {
 		return err
 	}
 	st := c.front.cfg.Pool.State()
-	if !st.Rights(room.ID, c.ticket.user).Post {
+	if !st.Rights(room.ID, c.ticket.User).Post {
 		return chat.Refuse(chat.CodeForbidden, "names are suggested only to those who may write in the room")
 	}
 	text := event.FoldName(c.r.URL.Query().Get("find"))
@@ -38,8 +38,8 @@ func (c *call) suggestNames() error {
 		return strings.HasPrefix(name, text) || strings.Contains(name, " "+text)
 	}
 	var members, groups, readers, outside []suggestion
-	seen := map[event.Principal]bool{c.ticket.user: text == ""}
-	listable := apart.Listable(st, c.ticket.user, room.ID)
+	seen := map[event.Principal]bool{c.ticket.User: text == ""}
+	listable := apart.Listable(st, c.ticket.User, room.ID)
 	consider := func(u *chat.User, here bool) {
 		if seen[u.URI] || !strings.HasPrefix(u.URI.Address(), text) && !fits(u.Info.DisplayName) || !st.Enabled(u.URI) || !listable(u.URI) {
 			return

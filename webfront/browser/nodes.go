@@ -13,6 +13,8 @@ import (
 	"parley/internal/httpd"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/signin"
 )
 
 // Behind a load balancer any request may come to any node. Two things stay with one: a stream, with the sessions that it hears, and
@@ -64,12 +66,12 @@ func (f *Front) peers(st *chat.State) []Peer {
 // forNode marks a request as sent by this node. The cookie is made anew, because over plain HTTP it has another name.
 func (c *call) forNode(r *http.Request, as string) {
 	r.Header.Set(fromNode, as)
-	r.Header.Set("Cookie", securePrefix+"parley="+c.ticket.String())
+	r.Header.Set("Cookie", signin.SecurePrefix+"parley="+c.ticket.String())
 }
 
 // ask returns what nodes hold for the request. One that is down or refuses holds nothing.
 func (c *call) ask(peers []Peer) []holding {
-	ctx, cancel := context.WithTimeout(c.r.Context(), catchUp)
+	ctx, cancel := context.WithTimeout(c.r.Context(), commands.CatchUp)
 	defer cancel()
 	all := make([]holding, len(peers))
 	var asked sync.WaitGroup
@@ -126,9 +128,9 @@ func (c *call) atStreams(change, show func(event.RoomID) error) error {
 	if failed || unsure && !listens && done == 0 {
 		return chat.Refuse(chat.CodeUnavailable, "the server that this browser listens to did not answer: try again")
 	}
-	ctx, cancel := context.WithTimeout(c.r.Context(), answerWithin)
+	ctx, cancel := context.WithTimeout(c.r.Context(), commands.AnswerWithin)
 	defer cancel()
-	if err := f.reach(ctx, done); err != nil {
+	if err := f.commands.Reach(ctx, done); err != nil {
 		return err
 	}
 	return show(room.ID)
@@ -184,29 +186,17 @@ func (c *call) handPiece(here uint64) bool {
 	return true
 }
 
-// queryLeader asks the leader where the log ends. The offset is 0 if there is no answer.
-func (f *Front) queryLeader(ctx context.Context, o chat.Origin) (event.Offset, error) {
-	out, err := f.submit(ctx, chat.Request{Origin: o, Command: f.cfg.Pool.State().QueryCommand()})
-	return out.Offset, err
-}
-
-// logEnd returns where the log ends, or 0. It is for a user who is not authenticated, so no limit of the user applies.
-func (f *Front) logEnd(ctx context.Context, user event.Principal) event.Offset {
-	end, _ := f.queryLeader(ctx, f.origin(&device{key: key{user: user}})) // a refusal also has the end
-	return end
-}
-
 // learn waits until this node has all that the pool has committed. Call it before saying that something does not exist: the client
 // may have it from a node that is ahead.
 func (c *call) learn() error {
-	ctx, cancel := context.WithTimeout(c.r.Context(), answerWithin)
+	ctx, cancel := context.WithTimeout(c.r.Context(), commands.AnswerWithin)
 	defer cancel()
-	end, err := c.front.queryLeader(ctx, c.front.origin(&device{key: key{user: c.ticket.user}, in: c.in}))
+	end, err := c.front.commands.QueryLeader(ctx, c.front.origin(&device{key: key{user: c.ticket.User}, in: c.in}))
 	if err != nil && chat.AsRefusal(err).Code == chat.CodeTooFast {
 		return err
 	}
 	if end == 0 {
-		return errNoAnswer
+		return commands.ErrNoAnswer
 	}
-	return c.front.reach(ctx, end)
+	return c.front.commands.Reach(ctx, end)
 }

@@ -54,7 +54,7 @@ func (f *Front) newPusher() *notify.Pusher {
 	}
 	return &notify.Pusher{Config: *f.cfg.Push, State: f.cfg.Pool.State, Logger: f.cfg.Logger, Followers: f.followers,
 		Give: func(ctx context.Context, user event.Principal, cmd chat.Command) error {
-			_, err := f.give(ctx, f.origin(&device{key: key{user: user}}), cmd)
+			_, err := f.commands.Give(ctx, f.origin(&device{key: key{user: user}}), cmd)
 			return err
 		}}
 }

@@ -59,7 +59,7 @@ func meOf(st *chat.State, p event.Principal) Me {
 }
 
 func (c *call) me() error {
-	return answer.JSON(c.w, http.StatusOK, meOf(c.front.cfg.Pool.State(), c.ticket.user))
+	return answer.JSON(c.w, http.StatusOK, meOf(c.front.cfg.Pool.State(), c.ticket.User))
 }
 
 // Room is a room as one user sees it.

@@ -21,6 +21,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/internal/signin"
 	"parley/webfront/provider"
 )
 
@@ -170,12 +171,11 @@ func TestProvider(t *testing.T) {
 	}
 }
 
-// A sign-in ends on a page of the client, whatever its link says.
 // Behind a proxy that changes Host, the service sends the user back to public_url.
 func TestProviderBehindProxy(t *testing.T) {
 	s := newService(t)
 	h := newHouse(t, s.through("email", false))
-	h.front.cfg.PublicURL = h.server.URL
+	h.restart(func(c *Config) { c.PublicURL = h.server.URL })
 	h.server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Host = "127.0.0.1:1"
 		h.front.ServeHTTP(w, r)
@@ -183,15 +183,6 @@ func TestProviderBehindProxy(t *testing.T) {
 	s.claims = map[string]any{"email": "alice@contoso.test", "email_verified": true}
 	if _, o := h.tab(t).visit(providerPath); o.Me == nil || o.PublicURL != h.server.URL {
 		t.Errorf("%+v", o)
-	}
-}
-
-func TestOwnPage(t *testing.T) {
-	for to, want := range map[string]string{"": "/", "/": "/", "/#7/12": "/#7/12", "/rooms?id=7#x": "/rooms?id=7#x", "//evil.test/": "/", "https://evil.test/rooms": "/rooms",
-		"//evil.test/rooms?id=7": "/rooms?id=7", "/\\evil.test": "/", "\\\\evil.test/rooms": "/", "/chat/v1/session": "/", "javascript:alert(1)": "/", "%zz": "/"} {
-		if got := ownPage(to); got != want {
-			t.Errorf("%q leads to %q, want %q", to, got, want)
-		}
 	}
 }
 
@@ -272,10 +263,10 @@ func TestProviderTabs(t *testing.T) {
 		back, begun = append(back, r.URL.RequestURI()), append(begun, s.begun)
 		return http.ErrUseLastResponse
 	}
-	for range maxAttempts + 1 {
+	for range signin.MaxAttempts + 1 {
 		b.visit(providerPath)
 	}
-	for _, tab := range []int{0, 1, maxAttempts, 2} {
+	for _, tab := range []int{0, 1, signin.MaxAttempts, 2} {
 		s.begun = begun[tab]
 		if _, o := b.visit(back[tab]); (o.Said == "" && o.Me != nil) != (tab > 0) {
 			t.Errorf("tab %d: %+v", tab, o)

@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/internal/commands"
 	"parley/webfront/internal/hub"
 )
 
@@ -108,7 +109,7 @@ func (c *call) annotate(room event.RoomID, list []Message) error {
 // has missed or seen twice.
 func (p *page) reacted(n *hub.Notice, news *hub.Reactions) []byte {
 	return n.Encoded(hub.Page, func() []byte {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(p.r.Context()), answerWithin) // other pages get the same bytes
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(p.r.Context()), commands.AnswerWithin) // other pages get the same bytes
 		defer cancel()
 		var user event.Principal
 		if news.Own {

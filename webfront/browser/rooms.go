@@ -20,7 +20,7 @@ func (c *call) room() (chat.Room, error) {
 	for learnt := false; ; learnt = true {
 		st := c.front.cfg.Pool.State()
 		r, ok := st.Room(id)
-		if ok && st.Rights(id, c.ticket.user).See {
+		if ok && st.Rights(id, c.ticket.User).See {
 			return r, nil
 		}
 		if learnt {
@@ -44,10 +44,10 @@ func (c *call) showRoom(id event.RoomID) error {
 func (c *call) presentRoom(id event.RoomID) (Room, error) {
 	st := c.front.cfg.Pool.State()
 	r, ok := st.Room(id)
-	if !ok || apart.KeptOut(st, id, c.ticket.user) {
+	if !ok || apart.KeptOut(st, id, c.ticket.User) {
 		return Room{}, chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
-	return roomOf(st, &r, c.ticket.user), nil
+	return roomOf(st, &r, c.ticket.User), nil
 }
 
 // Inside is a room that the user has entered.
@@ -74,11 +74,11 @@ func (c *call) enterRoom() error {
 func (c *call) showInside(id event.RoomID) error {
 	st := c.front.cfg.Pool.State()
 	r, ok := st.Room(id)
-	if !ok || apart.KeptOut(st, id, c.ticket.user) {
+	if !ok || apart.KeptOut(st, id, c.ticket.User) {
 		return chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
 	users, many := hub.RosterOf(st, id)
-	in := Inside{Room: roomOf(st, &r, c.ticket.user), People: personsOf(st, users), Many: many}
+	in := Inside{Room: roomOf(st, &r, c.ticket.User), People: personsOf(st, users), Many: many}
 	in.Members = c.front.memberCounts.of(st, &r, time.Now())
 	return answer.JSON(c.w, http.StatusOK, in)
 }

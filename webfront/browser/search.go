@@ -72,7 +72,7 @@ func (c *call) searchMessages() error {
 	}
 	searched := asked.Rooms
 	if len(searched) == 0 {
-		searched = readable(st, c.ticket.user, chat.MaxJoinRooms)
+		searched = readable(st, c.ticket.User, chat.MaxJoinRooms)
 	}
 	if len(searched) < chat.MaxJoinRooms { // otherwise there are more, and the hits are filtered
 		ask.Rooms = searched
@@ -116,12 +116,12 @@ func (c *call) asked(st *chat.State, q url.Values) (gate.Asked, error) {
 	if err != nil {
 		return gate.Asked{}, err
 	}
-	asked, refusal := gate.Ask(st, c.ticket.user, event.Query{Text: q.Get("text"), Match: event.MatchAll}, zone)
+	asked, refusal := gate.Ask(st, c.ticket.User, event.Query{Text: q.Get("text"), Match: event.MatchAll}, zone)
 	if refusal != nil {
 		return asked, refusal
 	}
 	if id := event.RoomID(q.Get("room")); id != "" {
-		if !st.Rights(id, c.ticket.user).ReadHistory || len(asked.Rooms) > 0 && !slices.Contains(asked.Rooms, id) {
+		if !st.Rights(id, c.ticket.User).ReadHistory || len(asked.Rooms) > 0 && !slices.Contains(asked.Rooms, id) {
 			return asked, chat.Refuse(chat.CodeNotFound, "there is no such room")
 		}
 		asked.Rooms = []event.RoomID{id}
@@ -155,7 +155,7 @@ func (c *call) find(ctx context.Context, st *chat.State, ask search.MessageQuery
 	visible := func(id event.RoomID) bool {
 		may, known := seen[id]
 		if !known {
-			may = gate.Searchable(st, id, c.ticket.user)
+			may = gate.Searchable(st, id, c.ticket.User)
 			seen[id] = may
 		}
 		return may

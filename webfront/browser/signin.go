@@ -1,91 +1,69 @@
 package browser
 
 import (
-	"cmp"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"net"
 	"net/http"
-	"strings"
-	"time"
 
-	"parley/internal/access/signins"
-	"parley/internal/admission"
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/internal/tickets"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/browser/internal/signin"
 )
 
-// A sign-in is in the room state (chat.SignedIn), so every node knows it, and its end signs the browser out everywhere. The log
-// has the hash of the token only.
-const signInLife = 30 * 24 * time.Hour
-
-// ticket is the content of the cookie.
-type ticket struct {
-	user  event.Principal
-	token string
-	at    event.Offset // of the sign-in: a node that is behind waits for it
+func newAuth(c *Config, pool *commands.Client) *signin.Service {
+	return signin.New(signin.Config{
+		Node: c.Node, Pool: pool, Guard: c.Guard, Vault: c.Vault, Logger: c.Logger, SignIns: c.SignIns,
+		Admission: c.Admission, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts, Unchallenged: c.Unchallenged,
+		Provider: c.Provider, CallbackPath: CallbackPath, Tickets: c.Tickets, CreateAccounts: c.CreateAccounts,
+		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5,
+	})
 }
 
-func (t *ticket) shared() tickets.Ticket {
-	return tickets.Ticket{User: t.user, Token: t.token, At: t.at}
-}
-
-func (t *ticket) id() event.SignInID { return t.shared().ID() }
-
-// signIn returns the sign-in that the ticket is for, if it has neither ended nor expired.
-func (t *ticket) signIn(st *chat.State) (chat.SignedIn, bool) {
-	in, ok := st.SignInFrom(t.user, t.id())
-	if !ok || !hmac.Equal(in.SHA256, t.shared().Sum()) || in.Expired(event.Time(time.Now().UnixNano())) {
-		return in, false
+// signInRoutes are for browsers that have not signed in yet.
+func (f *Front) signInRoutes(mux *routes) {
+	if f.cfg.Provider != nil {
+		mux.HandleFunc("GET "+providerPath, f.auth.GoToProvider)
+		mux.HandleFunc("GET "+CallbackPath, f.auth.ComeFromProvider)
 	}
-	if st.LacksFactor(&in) {
-		return in, false
+	for path, signIn := range map[string]func(http.ResponseWriter, *http.Request) error{
+		"/session":          f.thenAnswerMe(f.auth.WithPassword),
+		"/session/kerberos": f.thenAnswerMe(f.auth.Negotiate),
+		"/session/factor":   f.thenAnswerMe(f.auth.AnswerChallenge),
+		"/session/link":     f.followLink,
+	} {
+		mux.HandleFunc("POST "+Prefix+path, func(w http.ResponseWriter, r *http.Request) {
+			if err := signIn(w, r); err != nil {
+				f.fail(w, r, err)
+			}
+		})
 	}
-	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.
-	account, _ := st.User(in.User)
-	return in, in.Proof == "" || in.Proof == t.proof(&account.Secret)
+	mux.HandleFunc("GET "+Prefix+"/session", f.offer)
+	mux.HandleFunc("DELETE "+Prefix+"/session/factor", signin.CancelChallenge)
 }
 
-// proof returns what stands for the password in a sign-in that is stored as a setting.
-func (t *ticket) proof(s *event.Secret) string {
-	mac := hmac.New(sha256.New, []byte(t.token))
-	mac.Write(s.Sealed)
-	mac.Write(s.HA1SHA256)
-	return hex.EncodeToString(mac.Sum(nil)[:16])
-}
-
-func (t *ticket) String() string { return t.shared().String() }
-
-func parseTicket(s string) (ticket, bool) {
-	t, ok := tickets.Parse(s)
-	return ticket{t.User, t.Token, t.At}, ok
-}
-
-// cookie returns the cookie of a sign-in. The name with __Host- keeps other hosts and plain HTTP away from it; browsers
-// accept it over TLS only.
-func cookie(r *http.Request, value string, life time.Duration) *http.Cookie {
-	return cookieFor(r, "parley", value, life)
-}
-
-const securePrefix = "__Host-"
-
-func cookieFor(r *http.Request, name, value string, life time.Duration) *http.Cookie {
-	c := &http.Cookie{Name: name, Value: value, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, MaxAge: int(life / time.Second)}
-	if life < 0 {
-		c.MaxAge = -1
+// thenAnswerMe returns a handler that signs a browser in and answers with its user.
+func (f *Front) thenAnswerMe(
+	signIn func(http.ResponseWriter, *http.Request) (event.Principal, error),
+) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		user, err := signIn(w, r)
+		if err != nil {
+			return err
+		}
+		return f.answerMe(w, user)
 	}
-	if r.TLS != nil {
-		c.Name, c.Secure = securePrefix+name, true
-	}
-	return c
 }
 
-func notEnabled(user event.Principal) error {
-	return chat.Refuse(chat.CodeForbidden, "%s may not use persistent chat: ask an administrator", user.Address()).Breaks("R15", user)
+func (f *Front) answerMe(w http.ResponseWriter, user event.Principal) error {
+	return answer.JSON(w, http.StatusOK, meOf(f.cfg.Pool.State(), user))
+}
+
+// asFactorRequest adapts a handler for the user's own second factors.
+func asFactorRequest(handle func(*signin.FactorRequest) error) func(*call) error {
+	return func(c *call) error {
+		return handle(&signin.FactorRequest{Writer: c.w, Request: c.r, SignedIn: c.in, Submit: c.do})
+	}
 }
 
 // Offer says how a client can sign in.
@@ -118,22 +96,22 @@ type OtherPool struct {
 
 func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	st := f.cfg.Pool.State()
-	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: said(w, r), PublicURL: f.publicURL(r), Pools: f.cfg.OtherPools,
+	o := Offer{Domain: st.Domain(), Kerberos: f.cfg.Tickets != nil, Said: signin.Said(w, r), PublicURL: f.auth.PublicURL(r), Pools: f.cfg.OtherPools,
 		Organisation: f.cfg.Organisation}
 	if f.cfg.Provider != nil {
 		o.Provider = f.cfg.Provider.Name()
 	}
 	c := &call{front: f, w: w, r: r}
-	switch err := f.authenticate(c, cookieOf(r)); {
+	switch err := f.authenticate(c, signin.CookieOf(r)); {
 	case err == nil:
-		me := meOf(st, c.ticket.user)
+		me := meOf(st, c.ticket.User)
 		o.Me, o.SignIn = &me, c.in.SignIn
 	case errors.Is(err, chat.ErrUnavailable):
 		f.fail(w, r, err)
 		return
 	}
-	o.Challenge = f.offerChallenge(r)
-	if f.unchallenged(r) {
+	o.Challenge = f.auth.OfferChallenge(r)
+	if f.auth.Unchallenged(r) {
 		for u := range st.Users() {
 			if len(o.Users) < 10 && st.Enabled(u.URI) {
 				o.Users = append(o.Users, personOf(st, u.URI))
@@ -141,116 +119,6 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	_ = answer.JSON(w, http.StatusOK, o)
-}
-
-// host returns the address of the client's host.
-func host(r *http.Request) (name string, loopback bool) {
-	name, _, err := net.SplitHostPort(r.RemoteAddr)
-	if err != nil {
-		name = r.RemoteAddr
-	}
-	ip := net.ParseIP(name)
-	return name, ip.IsLoopback()
-}
-
-// unchallenged reports whether a client needs no password. Other hosts do, also behind a proxy on this one, and so do pages
-// that reach this host under another name.
-func (f *Front) unchallenged(r *http.Request) bool {
-	_, loopback := host(r)
-	name := r.Host
-	if h, _, err := net.SplitHostPort(name); err == nil {
-		name = h
-	}
-	ip := net.ParseIP(strings.Trim(name, "[]"))
-	return f.cfg.Unchallenged && loopback && r.Header.Get("Forwarded") == "" && r.Header.Get("X-Forwarded-For") == "" &&
-		(name == "localhost" || ip.IsLoopback())
-}
-
-// Credentials are the body of a sign-in.
-type Credentials struct {
-	Address  string `json:"address"`
-	Password string `json:"password"`
-}
-
-func (f *Front) signIn(w http.ResponseWriter, r *http.Request) error {
-	var in Credentials
-	if err := answer.Read(r, &in); err != nil {
-		return err
-	}
-	st := f.cfg.Pool.State()
-	user, scheme, err := f.identify(w, r, st, event.DoorPage, in.Address, in.Password)
-	if err != nil {
-		return err
-	}
-	if err := f.start(w, r, st, user, &chat.SignIn{Door: event.DoorPage, Scheme: scheme}); err != nil {
-		return err
-	}
-	return answer.JSON(w, http.StatusOK, meOf(f.cfg.Pool.State(), user))
-}
-
-// start signs a browser in. Its user was identified against the state st. If the user must also show a second factor,
-// the browser gets a challenge instead, and the error is that of chat.RuleSecondFactor.
-func (f *Front) start(w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn) error {
-	in.Expires = event.Time(time.Now().Add(signInLife).UnixNano())
-	t, err := f.begin(r, st, user, in)
-	if breaks(err, chat.RuleSecondFactor) {
-		return cmp.Or(f.setChallenge(w, r, st, &t, in), err)
-	}
-	if err != nil {
-		return err
-	}
-	http.SetCookie(w, cookie(r, t.String(), signInLife))
-	dropChallenge(w, r)
-	return nil
-}
-
-// begin completes and stores a sign-in of a user who was identified against the state st, and returns its ticket.
-func (f *Front) begin(r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn) (ticket, error) {
-	t := ticket{user: user, token: tickets.New(user).Token}
-	if !st.Enabled(user) {
-		f.cfg.SignIns.Refused(in.Door, event.CauseNotEnabled, user, r.RemoteAddr)
-		return t, notEnabled(user)
-	}
-	// withFactor has waited already. If a right code waited twice, the delay would reveal it during a pause.
-	if in.Factor.Factor == "" {
-		if err := f.wait(r, admission.SignIn, 1); err != nil {
-			return t, err
-		}
-	}
-	in.ID, in.SHA256, in.Address, in.Client = t.id(), t.shared().Sum(), signins.Address(r.RemoteAddr), signins.Client(r.UserAgent())
-	o := f.origin(&device{key: key{user, chat.EndpointOf(in.Door, in.ID)}})
-	o.Proven = st.Offset()
-	account, _ := st.User(user)
-	first, cmd, err := st.SignInCommands(user, in, t.proof(&account.Secret), event.Time(time.Now().UnixNano()))
-	if err != nil {
-		return t, err
-	}
-	for _, c := range first {
-		if _, err := f.give(r.Context(), o, c); err != nil && !errors.Is(err, chat.ErrNotFound) {
-			return t, err
-		}
-	}
-	out, err := f.give(r.Context(), o, cmd)
-	for f.spared(r.Context(), user, err) {
-		out, err = f.give(r.Context(), o, cmd)
-	}
-	t.at = out.Offset
-	switch {
-	case breaks(err, chat.RuleBound):
-		f.cfg.SignIns.Refused(in.Door, event.CauseOtherSubject, user, r.RemoteAddr)
-	case breaks(err, chat.RuleEnded):
-		f.cfg.SignIns.Refused(in.Door, event.CauseWrong, user, r.RemoteAddr)
-		err = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the account has just been changed: sign in again"}
-	case errors.Is(err, chat.ErrTooLarge) && cmd != chat.Command(in):
-		err = chat.Refuse(chat.CodeTooLarge, "%s has %d sign-ins, tokens and other settings, which is the maximum: revoke a token, or stop following a room", user.Address(), chat.MaxSettings)
-	}
-	return t, err
-}
-
-// breaks reports whether an error is a refusal by a rule.
-func breaks(err error, rule string) bool {
-	var ref *chat.Refusal
-	return errors.As(err, &ref) && ref.Rule == rule
 }
 
 // endSignIn ends the sign-in of a request on all nodes, with its streams and its sessions in rooms.
@@ -270,7 +138,19 @@ func (c *call) signOut() error {
 	if err := c.endSignIn(); err != nil {
 		return err
 	}
-	http.SetCookie(c.w, cookie(c.r, "", -1))
+	http.SetCookie(c.w, signin.Cookie(c.r, "", -1))
 	c.w.WriteHeader(http.StatusNoContent)
 	return nil
 }
+
+// Paths of a sign-in through a provider. The provider knows the second one.
+const (
+	providerPath = Prefix + "/provider"
+	CallbackPath = Prefix + "/provider/done"
+)
+
+// Credentials are the body of a sign-in.
+type Credentials = signin.Credentials
+
+// Challenge says how a browser can finish its sign-in. A recovery code is always possible.
+type Challenge = signin.Challenge

@@ -16,6 +16,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/internal/signin"
 )
 
 const aliceURI event.Principal = "sip:alice@contoso.test"
@@ -161,9 +162,9 @@ func (b *lateBody) Read(p []byte) (int, error) {
 func TestRequestThatIsOvertaken(t *testing.T) {
 	h := newHouse(t)
 	page, program := h.tab(t).signIn("alice"), h.bot(t, "alice", "secret alice", "Lobby")
-	token, _ := parseTicket(program.token)
+	token, _ := signin.ParseTicket(program.token)
 	r := httptest.NewRequest("POST", BotPrefix+"/messages?token="+program.token, &lateBody{strings.NewReader("late"), func() {
-		h.Must(t, root, &chat.SignOut{User: aliceURI, ID: string(token.id())})
+		h.Must(t, root, &chat.SignOut{User: aliceURI, ID: string(token.ID())})
 	}})
 	w := httptest.NewRecorder()
 	if h.front.ServeHTTP(w, r); w.Code != 401 || len(logged[*event.Posted](t, h)) != 0 {
@@ -197,13 +198,13 @@ func TestAnswerThatIsOvertaken(t *testing.T) {
 func TestSignInOfVersion02(t *testing.T) {
 	h := houseOf(t, admintest.NewBefore03(t, ""))
 	o := chat.Origin{By: aliceURI, Node: "n1"}
-	old, room := ticket{user: aliceURI, token: "OLD"}, h.rooms["Lobby"]
+	old, room := signin.Ticket{User: aliceURI, Token: "OLD"}, h.rooms["Lobby"]
 	account, _ := h.State().User(aliceURI)
 	for i := range uint64(chat.MaxSettings) {
 		h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "other", Instance: i}})
 	}
-	h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "webSession", Instance: binary.BigEndian.Uint64(old.shared().Sum()),
-		Content: fmt.Sprintf(`{"sha256":"%x","proof":%q,"expires":0,"client":"bot","room":%q}`, sha256.Sum256([]byte("OLD")), old.proof(&account.Secret), room)}})
+	h.Must(t, o, &chat.PublishSetting{Setting: event.Setting{Category: "webSession", Instance: binary.BigEndian.Uint64(old.Shared().Sum()),
+		Content: fmt.Sprintf(`{"sha256":"%x","proof":%q,"expires":0,"client":"bot","room":%q}`, sha256.Sum256([]byte("OLD")), old.Proof(&account.Secret), room)}})
 	h.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
 	b := &bot{t: t, h: h, token: old.String()}
 	b.expect(b.do("POST", "/messages", "x"), 200)
@@ -219,7 +220,7 @@ func TestSignInsAreRecorded(t *testing.T) {
 	page.ask("POST", "/session", Credentials{"alice", "wrong"}, nil, 401)
 	page.ask("POST", "/session", Credentials{"secret alice", "alice"}, nil, 401)
 	h.bot(t, "bob", "wrong", "Lobby")
-	guess := &bot{t: t, h: h, token: (&ticket{user: "sip:bob@contoso.test", token: "GUESS"}).String()}
+	guess := &bot{t: t, h: h, token: (&signin.Ticket{User: "sip:bob@contoso.test", Token: "GUESS"}).String()}
 	guess.expect(guess.do("POST", "/messages", "x"), 401)
 	if got, want := fmt.Sprint(h.refused(t)), "[{ page wrong 127.0.0.1 1} {sip:alice@contoso.test page wrong 127.0.0.1 2} {sip:bob@contoso.test bot wrong 127.0.0.1 2}]"; got != want {
 		t.Errorf("refused: %s, want %s", got, want)

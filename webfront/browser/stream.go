@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/notices"
+	"parley/webfront/browser/internal/commands"
 	"parley/webfront/internal/hub"
 )
 
@@ -50,9 +51,9 @@ func (c *call) listen(rooms []event.RoomID, batch bool) (*hub.Listener, *chat.St
 	if err := f.attend(c.device); err != nil {
 		return nil, nil, err
 	}
-	ctx, cancel := context.WithTimeout(c.r.Context(), answerWithin)
+	ctx, cancel := context.WithTimeout(c.r.Context(), commands.AnswerWithin)
 	defer cancel()
-	err := f.reach(ctx, f.settled(ctx, c.device)) // an end of its sessions that is under way would end the new stream
+	err := f.commands.Reach(ctx, f.settled(ctx, c.device)) // an end of its sessions that is under way would end the new stream
 	if err == nil {
 		err = c.join(rooms, batch)
 	}

@@ -1,14 +1,10 @@
 package browser
 
 import (
-	"errors"
-	"io"
 	"net/http"
-	"strconv"
 	"strings"
 
-	"parley/internal/answer"
-	"parley/projections/chat"
+	"parley/webfront/browser/internal/webhook"
 )
 
 // WebhookPrefix begins the path of incoming webhooks, which take the place of Slack's. The rest of the path is a bot's
@@ -36,7 +32,7 @@ func (f *Front) webhookURL(r *http.Request, token string) string {
 func (f *Front) serveWebhook(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodPost {
 		w.Header().Set("Allow", http.MethodPost)
-		answerInText(w, http.StatusMethodNotAllowed, "invalid_method")
+		webhook.AnswerInText(w, http.StatusMethodNotAllowed, "invalid_method")
 		return
 	}
 	// Jenkins appends a slash and its credential to the address, which may have the token already.
@@ -47,53 +43,8 @@ func (f *Front) serveWebhook(w http.ResponseWriter, r *http.Request) {
 			return err
 		}
 		if strings.TrimSpace(in.Text) == "" {
-			return errNoText
+			return webhook.ErrNoText
 		}
 		return c.postMessage(in)
 	})
-}
-
-var errNoText = &chat.Refusal{Code: chat.CodeInvalid, Text: "the message has no text"}
-
-// slackErrors has Slack's status and word for the code of a refusal.
-var slackErrors = map[chat.Code]struct {
-	status int
-	word   string
-}{
-	answer.CodeUnauthenticated: {http.StatusForbidden, "invalid_token"},
-	chat.CodeInvalid:           {http.StatusBadRequest, "invalid_payload"},
-	chat.CodeTooLarge:          {http.StatusRequestEntityTooLarge, "invalid_payload"},
-	chat.CodeForbidden:         {http.StatusForbidden, "action_prohibited"},
-	chat.CodeNotFound:          {http.StatusNotFound, "channel_not_found"},
-	chat.CodeDisabled:          {http.StatusGone, "channel_is_archived"},
-	chat.CodeTooFast:           {http.StatusTooManyRequests, "rate_limited"},
-	chat.CodeUnavailable:       {http.StatusServiceUnavailable, "service_unavailable"},
-	chat.CodeNotArchived:       {http.StatusServiceUnavailable, "service_unavailable"}, // senders do not repeat a 409
-}
-
-// failAsSlack answers with an error in text: Slack's word for it, and then the cause, unless the word says it all.
-func (f *Front) failAsSlack(w http.ResponseWriter, r *http.Request, err error) {
-	answer.LogFailure(r, f.cfg.Logger, err)
-	p := answer.Of(err)
-	status, word := p.Status, p.Code
-	if known, ok := slackErrors[chat.Code(p.Code)]; ok {
-		status, word = known.status, known.word
-	}
-	if p.RetryAfter > 0 || status == http.StatusServiceUnavailable {
-		w.Header().Set("Retry-After", strconv.FormatUint(uint64(max(p.RetryAfter, 1)), 10))
-	}
-	switch {
-	case errors.Is(err, errNoText):
-		answerInText(w, status, "no_text")
-	case p.Code == answer.CodeUnauthenticated:
-		answerInText(w, status, word)
-	default:
-		answerInText(w, status, word+": "+p.Detail)
-	}
-}
-
-func answerInText(w http.ResponseWriter, status int, text string) {
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.WriteHeader(status)
-	_, _ = io.WriteString(w, text) // the client may have gone
 }

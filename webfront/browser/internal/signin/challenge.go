@@ -1,4 +1,4 @@
-package browser
+package signin
 
 import (
 	"context"
@@ -16,6 +16,7 @@ import (
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/commands"
 	"parley/webfront/internal/factors"
 )
 
@@ -26,8 +27,8 @@ const (
 	challengeCookie = "parley-challenge"
 	challengeLife   = 5 * time.Minute
 
-	// codeHeader has a one-time code or recovery code in the request for a bot's token.
-	codeHeader = "Parley-Code"
+	// CodeHeader has a one-time code or recovery code in the request for a bot's token.
+	CodeHeader = "Parley-Code"
 )
 
 var (
@@ -61,16 +62,18 @@ type factorAnswer struct {
 	Passkey json.RawMessage `json:"passkey"`
 }
 
-func (f *Front) keeper() factors.Keeper { return factors.Keeper{Vault: f.cfg.Vault} }
+func (s *Service) keeper() factors.Keeper { return factors.Keeper{Vault: s.cfg.Vault} }
 
 // setChallenge lets a browser go on with a sign-in that the leader has refused for the lack of a second factor.
-func (f *Front) setChallenge(w http.ResponseWriter, r *http.Request, st *chat.State, t *ticket, in *chat.SignIn) error {
+func (s *Service) setChallenge(
+	w http.ResponseWriter, r *http.Request, st *chat.State, t *Ticket, in *chat.SignIn,
+) error {
 	step := firstStep{
-		User: t.user, Door: in.Door, Scheme: in.Scheme, Issuer: in.Issuer, Subject: in.Subject,
-		Proven: st.Offset(), At: max(st.Offset(), t.at),
+		User: t.User, Door: in.Door, Scheme: in.Scheme, Issuer: in.Issuer, Subject: in.Subject,
+		Proven: st.Offset(), At: max(st.Offset(), t.At),
 		Nonce: base64.RawURLEncoding.EncodeToString([]byte(rand.Text())),
 	}
-	token, err := factors.Issue(f.keeper(), challengeCookie, step, time.Now().Add(challengeLife))
+	token, err := factors.Issue(s.keeper(), challengeCookie, step, time.Now().Add(challengeLife))
 	if err != nil {
 		return err
 	}
@@ -84,32 +87,33 @@ func dropChallenge(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func cancelChallenge(w http.ResponseWriter, r *http.Request) {
+// CancelChallenge ends a sign-in that waits for a second factor.
+func CancelChallenge(w http.ResponseWriter, r *http.Request) {
 	dropChallenge(w, r)
 	w.WriteHeader(http.StatusNoContent)
 }
 
 // firstStepOf returns the step that the browser has passed, and a state in which it still counts.
-func (f *Front) firstStepOf(r *http.Request) (firstStep, *chat.State, error) {
-	step, err := factors.Redeem[firstStep](f.keeper(), challengeCookie, cookieNamed(r, challengeCookie), time.Now())
+func (s *Service) firstStepOf(r *http.Request) (firstStep, *chat.State, error) {
+	step, err := factors.Redeem[firstStep](s.keeper(), challengeCookie, cookieNamed(r, challengeCookie), time.Now())
 	if err != nil {
 		return step, nil, errChallengeExpired
 	}
-	behind, cancel := context.WithTimeout(r.Context(), catchUp)
+	behind, cancel := context.WithTimeout(r.Context(), commands.CatchUp)
 	defer cancel()
-	if err := f.reach(behind, step.At); err != nil {
+	if err := s.cfg.Pool.Reach(behind, step.At); err != nil {
 		return step, nil, err
 	}
-	st := f.cfg.Pool.State()
+	st := s.cfg.Pool.State()
 	if st.Ended(step.User, step.Proven) || len(st.Factors(step.User)) == 0 {
 		return step, nil, errChallengeExpired
 	}
 	return step, st, nil
 }
 
-// offerChallenge returns nil if the browser has no valid challenge.
-func (f *Front) offerChallenge(r *http.Request) *Challenge {
-	step, st, err := f.firstStepOf(r)
+// OfferChallenge returns nil if the browser has no valid challenge.
+func (s *Service) OfferChallenge(r *http.Request) *Challenge {
+	step, st, err := s.firstStepOf(r)
 	if err != nil {
 		return nil
 	}
@@ -118,95 +122,95 @@ func (f *Front) offerChallenge(r *http.Request) *Challenge {
 		Address:  step.User.Address(),
 		App:      slices.ContainsFunc(enrolled, func(x chat.Factor) bool { return x.Type == event.FactorTOTP }),
 		Nonce:    step.Nonce,
-		Passkeys: f.keeper().OfferPasskeys(enrolled),
+		Passkeys: s.keeper().OfferPasskeys(enrolled),
 	}
 }
 
-// answerChallenge signs a browser in that shows a second factor.
-func (f *Front) answerChallenge(w http.ResponseWriter, r *http.Request) error {
+// AnswerChallenge signs a browser in that shows a second factor.
+func (s *Service) AnswerChallenge(w http.ResponseWriter, r *http.Request) (event.Principal, error) {
 	var shown factorAnswer
 	if err := answer.Read(r, &shown); err != nil {
-		return err
+		return "", err
 	}
 	if (shown.Code == "") == (shown.Passkey == nil) {
-		return chat.Refuse(chat.CodeInvalid, "send either a code or a passkey")
+		return "", chat.Refuse(chat.CodeInvalid, "send either a code or a passkey")
 	}
-	step, st, err := f.firstStepOf(r)
+	step, st, err := s.firstStepOf(r)
 	if err != nil {
-		return err
+		return "", err
 	}
 	in := &chat.SignIn{Door: step.Door, Scheme: step.Scheme, Issuer: step.Issuer, Subject: step.Subject}
-	start := func() error { return f.start(w, r, st, step.User, in) }
-	if err := f.withFactor(r, st, &step, &shown, in, start); err != nil {
-		return err
+	start := func() error { return s.start(w, r, st, step.User, in) }
+	if err := s.withFactor(r, st, &step, &shown, in, start); err != nil {
+		return "", err
 	}
-	return answer.JSON(w, http.StatusOK, meOf(f.cfg.Pool.State(), step.User))
+	return step.User, nil
 }
 
-// beginToken is begin for the token of a bot. A user with a second factor sends a code along with the password.
-func (f *Front) beginToken(r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn) (ticket, error) {
-	var token ticket
+// BeginToken is begin for the token of a bot. A user with a second factor sends a code along with the password.
+func (s *Service) BeginToken(r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn) (Ticket, error) {
+	var token Ticket
 	issue := func() (err error) {
-		token, err = f.begin(r, st, user, in)
+		token, err = s.begin(r, st, user, in)
 		return err
 	}
-	if code := r.Header.Get(codeHeader); code != "" && len(st.Factors(user)) > 0 {
-		err := f.withFactor(r, st, &firstStep{User: user}, &factorAnswer{Code: code}, in, issue)
+	if code := r.Header.Get(CodeHeader); code != "" && len(st.Factors(user)) > 0 {
+		err := s.withFactor(r, st, &firstStep{User: user}, &factorAnswer{Code: code}, in, issue)
 		return token, err
 	}
 	err := issue()
-	if breaks(err, chat.RuleSecondFactor) {
-		f.cfg.SignIns.Refused(in.Door, event.CauseNoFactor, user, r.RemoteAddr)
+	if commands.Breaks(err, chat.RuleSecondFactor) {
+		s.cfg.SignIns.Refused(in.Door, event.CauseNoFactor, user, r.RemoteAddr)
 		const text = "%s has a second factor: send a one-time code or a recovery code in the header %s"
-		err = chat.Refuse(chat.CodeForbidden, text, user.Address(), codeHeader).Breaks(chat.RuleSecondFactor, user)
+		err = chat.Refuse(chat.CodeForbidden, text, user.Address(), CodeHeader).Breaks(chat.RuleSecondFactor, user)
 	}
 	return token, err
 }
 
 // withFactor checks a second factor, adds its proof to a sign-in, and calls submit. It records each refusal.
-func (f *Front) withFactor(
+func (s *Service) withFactor(
 	r *http.Request, st *chat.State, step *firstStep, shown *factorAnswer, in *chat.SignIn, submit func() error,
 ) error {
-	if err := f.wait(r, admission.SignIn, 1); err != nil {
+	if err := s.wait(r, admission.SignIn, 1); err != nil {
 		return err
 	}
 	var err error
 	cause, wrong := event.CauseWrongCode, errWrongCode
 	if shown.Passkey == nil {
-		in.Factor, err = f.keeper().CheckCode(st.Factors(step.User), shown.Code, time.Now())
+		in.Factor, err = s.keeper().CheckCode(st.Factors(step.User), shown.Code, time.Now())
 	} else {
 		cause, wrong = event.CauseWrongPasskey, errWrongPasskey
-		in.Factor, err = f.keeper().CheckPasskey(st.Factors(step.User), step.Nonce, shown.Passkey)
+		in.Factor, err = s.keeper().CheckPasskey(st.Factors(step.User), step.Nonce, shown.Passkey)
 		in.Factor.Challenged = step.At
 	}
 	switch {
 	case errors.Is(err, factors.ErrWrong):
-		err = f.recordRefusedFactor(r, step.User, in.Door, cause, wrong)
+		err = s.recordRefusedFactor(r, step.User, in.Door, cause, wrong)
 	case err != nil:
-		f.cfg.Logger.Error("a second factor cannot be checked",
+		s.cfg.Logger.Error("a second factor cannot be checked",
 			slog.String("user", string(step.User)), slog.String("error", err.Error()))
-		f.cfg.SignIns.Refused(in.Door, event.CauseUnchecked, step.User, r.RemoteAddr)
+		s.cfg.SignIns.Refused(in.Door, event.CauseUnchecked, step.User, r.RemoteAddr)
 		return chat.Refuse(chat.CodeUnavailable, "this server cannot check second factors: ask an administrator")
 	default:
 		err = submit()
-		if breaks(err, chat.RuleFactorOnce) {
-			err = f.recordRefusedFactor(r, step.User, in.Door, event.CauseReused, err)
+		if commands.Breaks(err, chat.RuleFactorOnce) {
+			err = s.recordRefusedFactor(r, step.User, in.Door, event.CauseReused, err)
 		}
 	}
-	if breaks(err, chat.RuleCodePause) {
-		f.cfg.SignIns.Refused(in.Door, event.CausePaused, step.User, r.RemoteAddr)
+	if commands.Breaks(err, chat.RuleCodePause) {
+		s.cfg.SignIns.Refused(in.Door, event.CausePaused, step.User, r.RemoteAddr)
 	}
 	return err
 }
 
 // recordRefusedFactor returns the refusal once the leader has counted it, and otherwise the leader's error: a guess
 // that is not counted must not be answered. It goes on if the client hangs up.
-func (f *Front) recordRefusedFactor(
+func (s *Service) recordRefusedFactor(
 	r *http.Request, user event.Principal, door event.Door, cause event.Cause, refusal error,
 ) error {
 	record := &chat.RecordRefusedFactor{Door: door, Cause: cause, Address: signins.Address(r.RemoteAddr)}
-	origin := chat.Origin{By: user, Node: f.cfg.Node}
-	if _, err := f.give(context.WithoutCancel(r.Context()), origin, record); err != nil {
+	origin := chat.Origin{By: user, Node: s.cfg.Node}
+	if _, err := s.cfg.Pool.Give(context.WithoutCancel(r.Context()), origin, record); err != nil {
 		return err
 	}
 	return refusal

@@ -1,4 +1,4 @@
-package browser
+package signin
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/commands"
 	"parley/webfront/provider"
 )
 
@@ -22,16 +23,10 @@ import (
 
 const (
 	attemptCookie = "parley-signin-" // and the state: each tab has its own
-	maxAttempts   = 8
+	MaxAttempts   = 8
 	attemptLife   = 10 * time.Minute
 	saidCookie    = "parley-said"
 	saidLife      = time.Minute
-)
-
-// Paths of a sign-in through a provider. The provider knows the second one.
-const (
-	providerPath = Prefix + "/provider"
-	CallbackPath = Prefix + "/provider/done"
 )
 
 // attempt is the cookie of a sign-in that has begun.
@@ -40,27 +35,20 @@ type attempt struct {
 	To string `json:"t"` // page that the user wanted
 }
 
-func (f *Front) providerRoutes(mux *routes) {
-	if f.cfg.Provider != nil {
-		mux.HandleFunc("GET "+providerPath, f.goToProvider)
-		mux.HandleFunc("GET "+CallbackPath, f.comeFromProvider)
+// CallbackURL returns the address to which the provider sends the user back. All nodes have the same one if they have one host name.
+func (s *Service) CallbackURL(r *http.Request) string {
+	if public := s.PublicURL(r); public != "" {
+		return public + s.cfg.CallbackPath
 	}
-}
-
-// callback returns the address to which the provider sends the user back. All nodes have the same one if they have one host name.
-func (f *Front) callback(r *http.Request) string {
-	if public := f.publicURL(r); public != "" {
-		return public + CallbackPath
-	}
-	u := url.URL{Scheme: "http", Host: r.Host, Path: CallbackPath}
+	u := url.URL{Scheme: "http", Host: r.Host, Path: s.cfg.CallbackPath}
 	if r.TLS != nil {
 		u.Scheme = "https"
 	}
 	return u.String()
 }
 
-// ownPage returns a page of the client, also if the text is an address elsewhere.
-func ownPage(text string) string {
+// OwnPage returns a page of the client, also if the text is an address elsewhere.
+func OwnPage(text string) string {
 	u, err := url.Parse(text)
 	switch {
 	case err != nil:
@@ -71,13 +59,14 @@ func ownPage(text string) string {
 	return (&url.URL{Path: "/", Fragment: u.Fragment}).String()
 }
 
-func (f *Front) goToProvider(w http.ResponseWriter, r *http.Request) {
-	a := attempt{To: ownPage(r.URL.Query().Get("to"))}
-	begin := f.cfg.Provider.Begin
+// GoToProvider sends the browser to the provider.
+func (s *Service) GoToProvider(w http.ResponseWriter, r *http.Request) {
+	a := attempt{To: OwnPage(r.URL.Query().Get("to"))}
+	begin := s.cfg.Provider.Begin
 	if r.URL.Query().Has("fresh") {
-		begin = f.cfg.Provider.BeginFresh
+		begin = s.cfg.Provider.BeginFresh
 	}
-	next, begun, err := begin(r.Context(), f.callback(r))
+	next, begun, err := begin(r.Context(), s.CallbackURL(r))
 	if err != nil {
 		tell(w, r, a.To, err)
 		return
@@ -85,49 +74,50 @@ func (f *Front) goToProvider(w http.ResponseWriter, r *http.Request) {
 	a.Attempt = begun
 	content, _ := json.Marshal(a) // it has texts only
 	others := slices.DeleteFunc(r.Cookies(), func(k *http.Cookie) bool { return !strings.Contains(k.Name, attemptCookie) })
-	for _, k := range others[:max(0, len(others)+1-maxAttempts)] { // browsers send the oldest first
+	for _, k := range others[:max(0, len(others)+1-MaxAttempts)] { // browsers send the oldest first
 		http.SetCookie(w, cookieFor(r, k.Name[strings.Index(k.Name, attemptCookie):], "", -1))
 	}
 	http.SetCookie(w, cookieFor(r, attemptCookie+a.State, base64.RawURLEncoding.EncodeToString(content), attemptLife))
 	http.Redirect(w, r, next, http.StatusSeeOther)
 }
 
-func (f *Front) comeFromProvider(w http.ResponseWriter, r *http.Request) {
+// ComeFromProvider signs in the browser that the provider has sent back.
+func (s *Service) ComeFromProvider(w http.ResponseWriter, r *http.Request) {
 	a, name := attempt{}, attemptCookie+r.URL.Query().Get("state")
 	content, err := base64.RawURLEncoding.DecodeString(cookieNamed(r, name))
 	if err != nil || json.Unmarshal(content, &a) != nil {
 		a = attempt{}
 	}
 	http.SetCookie(w, cookieFor(r, name, "", -1)) // it is good for one answer
-	who, err := f.cfg.Provider.Finish(r.Context(), a.Attempt, f.callback(r), r.URL.Query())
-	switch user, _ := who.User(f.cfg.Pool.State().Domain()); {
+	who, err := s.cfg.Provider.Finish(r.Context(), a.Attempt, s.CallbackURL(r), r.URL.Query())
+	switch user, _ := who.User(s.cfg.Pool.State().Domain()); {
 	case err == nil && a.Fresh && !who.Fresh:
-		f.cfg.SignIns.Refused(event.DoorProvider, event.CauseUnchecked, user, r.RemoteAddr)
+		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseUnchecked, user, r.RemoteAddr)
 		const text = "%s does not confirm that you have just signed in: ask an administrator (claim auth_time)"
-		err = chat.Refuse(chat.CodeForbidden, text, f.cfg.Provider.Name())
+		err = chat.Refuse(chat.CodeForbidden, text, s.cfg.Provider.Name())
 	case err == nil:
-		err = f.admit(w, r, who)
+		err = s.admit(w, r, who)
 	case who.Address != "":
-		f.cfg.SignIns.Refused(event.DoorProvider, event.CauseUnverified, user, r.RemoteAddr)
+		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseUnverified, user, r.RemoteAddr)
 	default:
-		f.cfg.SignIns.Refused(event.DoorProvider, event.CauseWrong, "", r.RemoteAddr)
+		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseWrong, "", r.RemoteAddr)
 	}
-	if err != nil && !breaks(err, chat.RuleSecondFactor) { // the page finds the challenge
-		tell(w, r, ownPage(a.To), err)
+	if err != nil && !commands.Breaks(err, chat.RuleSecondFactor) { // the page finds the challenge
+		tell(w, r, OwnPage(a.To), err)
 		return
 	}
-	http.Redirect(w, r, ownPage(a.To), http.StatusSeeOther)
+	http.Redirect(w, r, OwnPage(a.To), http.StatusSeeOther)
 }
 
 // tell shows the reason why a sign-in failed above the form.
 func tell(w http.ResponseWriter, r *http.Request, page string, why error) {
-	text := strings.ToValidUTF8(chat.AsRefusal(plain(why)).Text, "")
+	text := strings.ToValidUTF8(chat.AsRefusal(commands.Plain(why)).Text, "")
 	http.SetCookie(w, cookieFor(r, saidCookie, base64.RawURLEncoding.EncodeToString([]byte(text[:min(len(text), 1000)])), saidLife))
 	http.Redirect(w, r, page, http.StatusSeeOther)
 }
 
-// said returns what tell has left, once.
-func said(w http.ResponseWriter, r *http.Request) string {
+// Said returns what tell has left, once.
+func Said(w http.ResponseWriter, r *http.Request) string {
 	text, err := base64.RawURLEncoding.DecodeString(cookieNamed(r, saidCookie))
 	if err != nil || len(text) == 0 {
 		return ""
@@ -137,19 +127,19 @@ func said(w http.ResponseWriter, r *http.Request) string {
 }
 
 // admit signs in the user that the provider has named.
-func (f *Front) admit(w http.ResponseWriter, r *http.Request, who provider.Person) error {
-	st := f.cfg.Pool.State()
+func (s *Service) admit(w http.ResponseWriter, r *http.Request, who provider.Person) error {
+	st := s.cfg.Pool.State()
 	user, vouched := who.User(st.Domain())
 	if !vouched {
-		f.cfg.SignIns.Refused(event.DoorProvider, event.CauseUnverified, user, r.RemoteAddr)
-		return f.cfg.Provider.Unverified(who)
+		s.cfg.SignIns.Refused(event.DoorProvider, event.CauseUnverified, user, r.RemoteAddr)
+		return s.cfg.Provider.Unverified(who)
 	}
 	if _, ok := st.User(user); !ok {
-		if !f.cfg.CreateAccounts || !strings.HasSuffix(string(user), "@"+st.Domain()) || string(user) == st.PoolURI() {
-			f.cfg.SignIns.Refused(event.DoorProvider, event.CauseNotEnabled, user, r.RemoteAddr)
+		if !s.cfg.CreateAccounts || !strings.HasSuffix(string(user), "@"+st.Domain()) || string(user) == st.PoolURI() {
+			s.cfg.SignIns.Refused(event.DoorProvider, event.CauseNotEnabled, user, r.RemoteAddr)
 			return chat.Refuse(chat.CodeForbidden, "%s has no account here: ask an administrator", user.Address())
 		}
-		if err := f.createAccount(r.Context(), user, who); err != nil {
+		if err := s.createAccount(r.Context(), user, who); err != nil {
 			return err
 		}
 	}
@@ -160,19 +150,19 @@ func (f *Front) admit(w http.ResponseWriter, r *http.Request, who provider.Perso
 	if who.SecondFactor && st.Uses(event.Format04) {
 		in.Factor.Type = event.FactorProvider
 	}
-	return f.start(w, r, f.cfg.Pool.State(), user, in)
+	return s.start(w, r, s.cfg.Pool.State(), user, in)
 }
 
-func (f *Front) createAccount(ctx context.Context, user event.Principal, who provider.Person) error {
-	ctx, cancel := context.WithTimeout(ctx, answerWithin)
+func (s *Service) createAccount(ctx context.Context, user event.Principal, who provider.Person) error {
+	ctx, cancel := context.WithTimeout(ctx, commands.AnswerWithin)
 	defer cancel()
-	o := chat.Origin{By: event.NodePrincipal(f.cfg.Node)}.AsPool()
-	_, err := f.submit(ctx, chat.Request{Origin: o, Command: &chat.CreateUser{User: user, Info: event.UserInfo{DisplayName: who.Name, Email: who.Email, Enabled: true}}})
+	o := chat.Origin{By: event.NodePrincipal(s.cfg.Node)}.AsPool()
+	_, err := s.cfg.Pool.Submit(ctx, chat.Request{Origin: o, Command: &chat.CreateUser{User: user, Info: event.UserInfo{DisplayName: who.Name, Email: who.Email, Enabled: true}}})
 	if errors.Is(err, chat.ErrConflict) {
 		return nil // another tab was faster
 	}
 	if err != nil {
-		f.cfg.Logger.Warn("an account could not be created", slog.String("user", string(user)), slog.String("error", err.Error()))
+		s.cfg.Logger.Warn("an account could not be created", slog.String("user", string(user)), slog.String("error", err.Error()))
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package browser
+package signin
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 	"parley/internal/admission"
 	"parley/internal/answer"
 	"parley/internal/base/ldapconn"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -50,7 +51,7 @@ func userOf(typed, domain string) event.Principal {
 
 // guess is the check of one password.
 type guess struct {
-	*Front
+	*Service
 	w        http.ResponseWriter
 	r        *http.Request
 	st       *chat.State
@@ -61,15 +62,17 @@ type guess struct {
 	scheme string          // for the log; empty: the pool's own password
 }
 
-// identify returns the user for a typed name if the password is theirs, or if the client needs none, and the scheme for the log.
-func (f *Front) identify(w http.ResponseWriter, r *http.Request, st *chat.State, door event.Door, typed, password string) (event.Principal, string, error) {
-	g := &guess{Front: f, w: w, r: r, st: st, door: door, password: password, user: userOf(typed, st.Domain())}
+// Identify returns the user for a typed name if the password is theirs, or if the client needs none, and the scheme for the log.
+func (s *Service) Identify(
+	w http.ResponseWriter, r *http.Request, st *chat.State, door event.Door, typed, password string,
+) (event.Principal, string, error) {
+	g := &guess{Service: s, w: w, r: r, st: st, door: door, password: password, user: userOf(typed, st.Domain())}
 	err := g.check(typed)
 	return g.user, g.scheme, err
 }
 
 func (g *guess) check(typed string) error {
-	if g.unchallenged(g.r) && g.password == "" {
+	if g.Unchallenged(g.r) && g.password == "" {
 		return nil
 	}
 	if err := g.paused(); err != nil {
@@ -215,4 +218,68 @@ func (l *locks) lock(key string) (unlock func()) {
 		<-other.(chan struct{})
 	}
 	return func() { l.held.Delete(key); close(mine) }
+}
+
+// errOldPassword is not errWrong, whose status would tell the page that its sign-in has ended.
+var errOldPassword = &chat.Refusal{Code: chat.CodeForbidden, Text: "the current password is wrong"}
+
+// minPassword is the least number of characters in a password that a user chooses.
+const minPassword = 8
+
+// SetPassword stores the password of a user who was identified against the state st,
+// and signs the browser in.
+func (s *Service) SetPassword(
+	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string,
+) error {
+	if len([]rune(password)) < minPassword {
+		return chat.Refuse(chat.CodeInvalid, "the password needs at least %d characters", minPassword)
+	}
+	secret, err := (&objects.Env{Vault: s.cfg.Vault, DigestMD5: s.cfg.DigestMD5}).Secret(st, user, password)
+	if err != nil {
+		return err
+	}
+	account, _ := st.User(user)
+	o := chat.Origin{By: user, Node: s.cfg.Node, Proven: st.Offset()}.AsPool()
+	if _, err := s.cfg.Pool.Give(r.Context(), o, &chat.ChangeUser{User: user, Info: account.Info, Secret: secret, Revision: account.Revision}); err != nil {
+		return err
+	}
+	return s.start(w, r, s.cfg.Pool.State(), user, &chat.SignIn{Door: event.DoorPage})
+}
+
+// ConfirmPassword checks the password that the pool has for a user who has signed in. A wrong one counts as a guess.
+func (s *Service) ConfirmPassword(
+	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, password string,
+) error {
+	g := &guess{Service: s, w: w, r: r, st: st, door: event.DoorPage, password: password, user: user}
+	err := g.paused()
+	if err == nil {
+		err = g.judge(g.ownPassword())
+	}
+	if err == error(errWrong) {
+		return errOldPassword
+	}
+	return err
+}
+
+// Credentials are the body of a sign-in.
+type Credentials struct {
+	Address  string `json:"address"`
+	Password string `json:"password"`
+}
+
+// WithPassword signs a browser in by the Credentials in the body, and returns its user.
+func (s *Service) WithPassword(w http.ResponseWriter, r *http.Request) (event.Principal, error) {
+	var in Credentials
+	if err := answer.Read(r, &in); err != nil {
+		return "", err
+	}
+	st := s.cfg.Pool.State()
+	user, scheme, err := s.Identify(w, r, st, event.DoorPage, in.Address, in.Password)
+	if err != nil {
+		return "", err
+	}
+	if err := s.start(w, r, st, user, &chat.SignIn{Door: event.DoorPage, Scheme: scheme}); err != nil {
+		return "", err
+	}
+	return user, nil
 }

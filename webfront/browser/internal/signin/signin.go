@@ -1,0 +1,60 @@
+// Package signin finds out who a browser or a bot is: by password, Kerberos ticket or single sign-on, and by a second
+// factor. It stores the sign-in in the pool, and checks the cookie or token that stands for it. It knows no rooms.
+package signin
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+
+	"parley/internal/access/lockout"
+	"parley/internal/access/logins"
+	"parley/internal/access/signins"
+	"parley/internal/admission"
+	"parley/log/event"
+	"parley/projections/chat/passwords"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/provider"
+)
+
+// Config configures a Service. browser.Config describes the fields that it shares.
+type Config struct {
+	Node           event.NodeID
+	Pool           *commands.Client
+	Guard          *passwords.Guard
+	Vault          *passwords.Vault
+	Logger         *slog.Logger
+	SignIns        *signins.Recorder
+	Admission      *admission.Queue
+	Attempts       *lockout.Ledger
+	OtherAttempts  func(ctx context.Context, user event.UserID) []lockout.History
+	Unchallenged   bool
+	Provider       *provider.Provider
+	CallbackPath   string // to which the provider sends the browser back
+	Tickets        func(token []byte) (*logins.Ticket, error)
+	CreateAccounts bool
+	PublicURL      string
+	DigestMD5      bool
+}
+
+// Service signs browsers and bots in on one node.
+type Service struct {
+	cfg         Config
+	directories logins.Directories
+	binds       chan struct{} // has an element for each password that a directory checks
+	guessing    locks         // by account
+}
+
+// New returns a service.
+func New(c Config) *Service {
+	return &Service{
+		cfg:         c,
+		directories: logins.Directories{Vault: c.Vault, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts},
+		binds:       make(chan struct{}, maxBinds),
+	}
+}
+
+// wait returns when the turn of a request has come, or refuses it.
+func (s *Service) wait(r *http.Request, k admission.Kind, n int) error {
+	return s.cfg.Admission.Wait(r.Context(), k, n, admission.Briefly)
+}

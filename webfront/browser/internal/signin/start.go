@@ -1,0 +1,110 @@
+package signin
+
+import (
+	"cmp"
+	"errors"
+	"net"
+	"net/http"
+	"strings"
+	"time"
+
+	"parley/internal/access/signins"
+	"parley/internal/admission"
+	"parley/internal/answer"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/internal/tickets"
+)
+
+// A sign-in is in the room state (chat.SignedIn), so every node knows it, and its end signs the browser out everywhere. The log
+// has the hash of the token only.
+const signInLife = 30 * 24 * time.Hour
+
+func notEnabled(user event.Principal) error {
+	return chat.Refuse(chat.CodeForbidden, "%s may not use persistent chat: ask an administrator", user.Address()).Breaks("R15", user)
+}
+
+// host returns the address of the client's host.
+func host(r *http.Request) (name string, loopback bool) {
+	name, _, err := net.SplitHostPort(r.RemoteAddr)
+	if err != nil {
+		name = r.RemoteAddr
+	}
+	ip := net.ParseIP(name)
+	return name, ip.IsLoopback()
+}
+
+// Unchallenged reports whether a client needs no password. Other hosts do, also behind a proxy on this one, and so do pages
+// that reach this host under another name.
+func (s *Service) Unchallenged(r *http.Request) bool {
+	_, loopback := host(r)
+	name := r.Host
+	if h, _, err := net.SplitHostPort(name); err == nil {
+		name = h
+	}
+	ip := net.ParseIP(strings.Trim(name, "[]"))
+	return s.cfg.Unchallenged && loopback && r.Header.Get("Forwarded") == "" && r.Header.Get("X-Forwarded-For") == "" &&
+		(name == "localhost" || ip.IsLoopback())
+}
+
+// start signs a browser in. Its user was identified against the state st. If the user must also show a second factor,
+// the browser gets a challenge instead, and the error is that of chat.RuleSecondFactor.
+func (s *Service) start(
+	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn,
+) error {
+	in.Expires = event.Time(time.Now().Add(signInLife).UnixNano())
+	t, err := s.begin(r, st, user, in)
+	if commands.Breaks(err, chat.RuleSecondFactor) {
+		return cmp.Or(s.setChallenge(w, r, st, &t, in), err)
+	}
+	if err != nil {
+		return err
+	}
+	http.SetCookie(w, Cookie(r, t.String(), signInLife))
+	dropChallenge(w, r)
+	return nil
+}
+
+// begin completes and stores a sign-in of a user who was identified against the state st, and returns its ticket.
+func (s *Service) begin(r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn) (Ticket, error) {
+	t := Ticket{User: user, Token: tickets.New(user).Token}
+	if !st.Enabled(user) {
+		s.cfg.SignIns.Refused(in.Door, event.CauseNotEnabled, user, r.RemoteAddr)
+		return t, notEnabled(user)
+	}
+	// withFactor has waited already. If a right code waited twice, the delay would reveal it during a pause.
+	if in.Factor.Factor == "" {
+		if err := s.wait(r, admission.SignIn, 1); err != nil {
+			return t, err
+		}
+	}
+	in.ID, in.SHA256, in.Address, in.Client = t.ID(), t.Shared().Sum(), signins.Address(r.RemoteAddr), signins.Client(r.UserAgent())
+	o := s.cfg.Pool.Origin(user, chat.EndpointOf(in.Door, in.ID))
+	o.Proven = st.Offset()
+	account, _ := st.User(user)
+	first, cmd, err := st.SignInCommands(user, in, t.Proof(&account.Secret), event.Time(time.Now().UnixNano()))
+	if err != nil {
+		return t, err
+	}
+	for _, c := range first {
+		if _, err := s.cfg.Pool.Give(r.Context(), o, c); err != nil && !errors.Is(err, chat.ErrNotFound) {
+			return t, err
+		}
+	}
+	out, err := s.cfg.Pool.Give(r.Context(), o, cmd)
+	for s.cfg.Pool.Spared(r.Context(), user, err) {
+		out, err = s.cfg.Pool.Give(r.Context(), o, cmd)
+	}
+	t.At = out.Offset
+	switch {
+	case commands.Breaks(err, chat.RuleBound):
+		s.cfg.SignIns.Refused(in.Door, event.CauseOtherSubject, user, r.RemoteAddr)
+	case commands.Breaks(err, chat.RuleEnded):
+		s.cfg.SignIns.Refused(in.Door, event.CauseWrong, user, r.RemoteAddr)
+		err = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "the account has just been changed: sign in again"}
+	case errors.Is(err, chat.ErrTooLarge) && cmd != chat.Command(in):
+		err = chat.Refuse(chat.CodeTooLarge, "%s has %d sign-ins, tokens and other settings, which is the maximum: revoke a token, or stop following a room", user.Address(), chat.MaxSettings)
+	}
+	return t, err
+}

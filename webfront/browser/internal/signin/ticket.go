@@ -1,0 +1,97 @@
+package signin
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"time"
+
+	"context"
+
+	"parley/internal/answer"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/browser/internal/commands"
+	"parley/webfront/internal/tickets"
+)
+
+// Ticket is the content of the cookie.
+type Ticket struct {
+	User  event.Principal
+	Token string
+	At    event.Offset // of the sign-in: a node that is behind waits for it
+}
+
+// Shared returns the ticket as package tickets writes and hashes it.
+func (t *Ticket) Shared() tickets.Ticket {
+	return tickets.Ticket{User: t.User, Token: t.Token, At: t.At}
+}
+
+// ID returns the id of the sign-in.
+func (t *Ticket) ID() event.SignInID { return t.Shared().ID() }
+
+// SignIn returns the sign-in that the ticket is for, if it has neither ended nor expired.
+func (t *Ticket) SignIn(st *chat.State) (chat.SignedIn, bool) {
+	in, ok := st.SignInFrom(t.User, t.ID())
+	if !ok || !hmac.Equal(in.SHA256, t.Shared().Sum()) || in.Expired(event.Time(time.Now().UnixNano())) {
+		return in, false
+	}
+	if st.LacksFactor(&in) {
+		return in, false
+	}
+	// A leader of version 0.2 also stores a sign-in whose password was replaced after it was checked.
+	account, _ := st.User(in.User)
+	return in, in.Proof == "" || in.Proof == t.Proof(&account.Secret)
+}
+
+// Proof returns what stands for the password in a sign-in that is stored as a setting.
+func (t *Ticket) Proof(s *event.Secret) string {
+	mac := hmac.New(sha256.New, []byte(t.Token))
+	mac.Write(s.Sealed)
+	mac.Write(s.HA1SHA256)
+	return hex.EncodeToString(mac.Sum(nil)[:16])
+}
+
+// String returns the content of the cookie.
+func (t *Ticket) String() string { return t.Shared().String() }
+
+// ParseTicket reads the content of a cookie, or a token.
+func ParseTicket(s string) (Ticket, bool) {
+	t, ok := tickets.Parse(s)
+	return Ticket{t.User, t.Token, t.At}, ok
+}
+
+// ErrSignIn refuses a request without a valid sign-in.
+var ErrSignIn = &chat.Refusal{Code: answer.CodeUnauthenticated, Text: "sign in first"}
+
+// elsewhere reports whether a sign-in is later than the end of the log: it is one of another pool under the same host name, or
+// the pool was restored from a backup since.
+func (s *Service) elsewhere(ctx context.Context, t *Ticket) bool {
+	ctx, cancel := context.WithTimeout(ctx, commands.AnswerWithin)
+	defer cancel()
+	end := s.cfg.Pool.LogEnd(ctx, t.User)
+	return end != 0 && end < t.At
+}
+
+// Authenticate returns the ticket in a credential, and its sign-in. link says that it must be the ticket of a link to
+// set a password; otherwise it must not. A ticket that can be parsed is also returned with an error.
+func (s *Service) Authenticate(ctx context.Context, credential string, link bool) (Ticket, chat.SignedIn, error) {
+	t, ok := ParseTicket(credential)
+	if !ok {
+		return Ticket{}, chat.SignedIn{}, ErrSignIn
+	}
+	behind, cancel := context.WithTimeout(ctx, commands.CatchUp)
+	defer cancel()
+	if err := s.cfg.Pool.Reach(behind, t.At); err != nil {
+		if s.elsewhere(ctx, &t) {
+			return t, chat.SignedIn{}, ErrSignIn
+		}
+		return t, chat.SignedIn{}, err
+	}
+	in, ok := t.SignIn(s.cfg.Pool.State())
+	if !ok || (in.Door == event.DoorLink) != link {
+		return t, chat.SignedIn{}, ErrSignIn
+	}
+	t.User = in.User
+	return t, in, nil
+}
