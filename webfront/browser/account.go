@@ -8,28 +8,18 @@ import (
 	"time"
 
 	"parley/internal/access/gate"
-	"parley/internal/access/logins"
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/directory"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
+	"parley/webfront/browser/internal/view"
 )
 
 // passwordChange is the body of a request to change one's own password.
 type passwordChange struct {
 	Old string `json:"old"`
 	New string `json:"new"`
-}
-
-// passwordsOf says whether the pool has a password of a user, and which directory has one.
-func passwordsOf(st *chat.State, user event.Principal) (own bool, kept string) {
-	u, _ := st.User(user)
-	if logins.Keeps(st, user) {
-		kept = u.Info.Origin.Directory
-	}
-	return !directory.NoSecret(&u.Secret), kept
 }
 
 // changePassword sets the password that the pool has for the user. That ends all the user's sign-ins, so this browser gets a new one.
@@ -40,7 +30,7 @@ func (c *call) changePassword() error {
 	}
 	f, user := c.front, c.in.User
 	st := f.cfg.Pool.State()
-	switch own, kept := passwordsOf(st, user); {
+	switch own, kept := view.PasswordsOf(st, user); {
 	case c.device.ended(st): // while the client sent the body
 		return signin.ErrSignIn
 	case !own && kept != "":
@@ -110,14 +100,6 @@ func (c *call) endOwn() error {
 	return nil
 }
 
-// archived reports whether a feed takes the messages of a room. Without a room, it reports that for all rooms.
-func archived(st *chat.State, r *chat.Room) bool {
-	for f := range st.Feeds() {
-		i := &f.Info
-		covers := len(i.Rooms)+len(i.Categories) == 0 || r != nil && (slices.Contains(i.Rooms, r.ID) || slices.Contains(i.Categories, r.Info.Category))
-		if covers && f.IsArchive() && (len(i.Kinds) == 0 || slices.Contains(i.Kinds, event.KindPosted.String())) {
-			return true
-		}
-	}
-	return false
+func (c *call) me() error {
+	return answer.JSON(c.w, http.StatusOK, view.MeOf(c.front.cfg.Pool.State(), c.ticket.User))
 }

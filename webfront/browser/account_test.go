@@ -8,6 +8,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/internal/view"
 )
 
 func TestChangePassword(t *testing.T) {
@@ -88,7 +89,7 @@ func TestArchived(t *testing.T) {
 	} {
 		c.feed.Adapter = "jsonl"
 		h.Must(t, root, &chat.SetFeed{Feed: "feed" + string(rune('a'+i)), Info: c.feed, From: 1})
-		if r, me := roomOf(h.State(), &lobby, aliceURI), meOf(h.State(), aliceURI); r.Archived != c.lobby || me.Archived != c.pool {
+		if r, me := view.RoomOf(h.State(), &lobby, aliceURI), view.MeOf(h.State(), aliceURI); r.Archived != c.lobby || me.Archived != c.pool {
 			t.Errorf("with %+v, the Lobby is archived: %t, and all rooms: %t", c.feed, r.Archived, me.Archived)
 		}
 	}

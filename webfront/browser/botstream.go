@@ -12,6 +12,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/notices"
+	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
 )
 
@@ -61,7 +62,9 @@ func (c *call) botListen() error {
 		if !ok || n.Room != room.ID || p.Message.MessageID <= last {
 			return nil
 		}
-		return n.Encoded(hub.Bot, func() []byte { return heardLine(Heard{posted(c.front.cfg.Pool.State(), p.Event, p.Message), n.Room}) })
+		return n.Encoded(hub.Bot, func() []byte {
+			return heardLine(Heard{view.Posted(c.front.cfg.Pool.State(), p.Event, p.Message), n.Room})
+		})
 	})
 	c.w.Header().Set(http.TrailerPrefix+"Parley-End", string(why))
 	return nil

@@ -9,6 +9,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/internal/view"
 )
 
 // A page is told of the newest unseen mentions of a room. The list of mentions looks behind the user's own messages.
@@ -17,11 +18,11 @@ func TestManyMentions(t *testing.T) {
 	lobby := h.rooms["Lobby"]
 	bob := h.inside(t, lobby)
 	alice := h.tab(t).signIn("alice")
-	const byBob, byAlice = maxUnseen + 10, maxMentioned + 1
+	const byBob, byAlice = view.MaxUnseen + 10, maxMentioned + 1
 	for range byBob {
 		h.Must(t, bob, &chat.Post{Room: lobby, Text: "@alice"})
 	}
-	if _, unseen := alice.listed(lobby); len(unseen) != maxUnseen || unseen[maxUnseen-1] != byBob {
+	if _, unseen := alice.listed(lobby); len(unseen) != view.MaxUnseen || unseen[view.MaxUnseen-1] != byBob {
 		t.Errorf("the page is told of %d mentions: %v", len(unseen), unseen)
 	}
 	for range byAlice {

@@ -13,6 +13,7 @@ import (
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
 )
 
 // How many of each an answer has.
@@ -123,7 +124,7 @@ func (c *call) findRooms() error {
 	out := Rooms{Rooms: []Room{}, More: len(found) > int(skip)+most, Total: len(found)}
 	for _, m := range found[min(len(found), int(skip)):min(len(found), int(skip)+most)] {
 		r, _ := st.Room(m.id)
-		out.Rooms = append(out.Rooms, roomOf(st, &r, user))
+		out.Rooms = append(out.Rooms, view.RoomOf(st, &r, user))
 	}
 	return answer.JSON(c.w, http.StatusOK, out)
 }
@@ -141,13 +142,13 @@ func (c *call) people() error {
 	if c.r.URL.Query().Get("groups") == "true" {
 		for g := range st.Directory().Groups() {
 			if f := fitOf(g.Info.Name, text); wanted(f, event.GroupPrincipal(g.ID)) && len(found[f]) < maxSuggested/2 {
-				found[f] = append(found[f], Person{string(event.GroupPrincipal(g.ID)), g.Info.Name})
+				found[f] = append(found[f], Person{Address: string(event.GroupPrincipal(g.ID)), Name: g.Info.Name})
 			}
 		}
 	}
 	for u := range st.Users() {
 		if f := personFit(&u, text); wanted(f, u.URI) && st.Enabled(u.URI) {
-			found[f] = append(found[f], person(u.URI, u.Info.DisplayName))
+			found[f] = append(found[f], view.NamedPerson(u.URI, u.Info.DisplayName))
 		}
 	}
 	all := append([]Person{}, slices.Concat(found[:]...)...)
@@ -181,7 +182,7 @@ func (c *call) members() error {
 	}
 	st, text := c.front.cfg.Pool.State(), c.typed()
 	own := st.Rights(r.ID, c.ticket.User)
-	out := about{Room: roomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
+	out := about{Room: view.RoomOf(st, &r, c.ticket.User), Topic: spans.Parse(r.Info.Topic, nil), Description: spans.Parse(r.Info.Description, nil), Members: []roomMember{}}
 	if c.r.URL.Query().Get("count") == "true" && (own.Join || own.Manager) {
 		out.Total = c.front.memberCounts.of(st, &r, time.Now())
 		return answer.JSON(c.w, http.StatusOK, out)
@@ -193,7 +194,7 @@ func (c *call) members() error {
 			continue
 		}
 		if rights := st.Rights(r.ID, u.URI); rights.Manager || rights.Join && (own.Join || own.Manager) {
-			p := person(u.URI, u.Info.DisplayName)
+			p := view.NamedPerson(u.URI, u.Info.DisplayName)
 			key := strconv.FormatBool(!rights.Manager) + event.FoldName(p.Name) + "\x00" + p.Address
 			out.Members = append(out.Members, roomMember{p, rights.Manager, rights.Presenter, key})
 		}

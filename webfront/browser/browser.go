@@ -30,6 +30,7 @@ import (
 	"parley/search"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
+	"parley/webfront/browser/internal/view"
 	"parley/webfront/browser/internal/webhook"
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
@@ -99,10 +100,10 @@ type Front struct {
 	routes   []string
 	previews *preview.Maker
 	hub      *hub.Hub
-	pusher   *notify.Pusher   // nil: off
-	beat     time.Duration    // heartbeat, but for tests
-	now      func() time.Time // the clock of presence: time.Now, but for tests
+	pusher   *notify.Pusher // nil: off
+	beat     time.Duration  // heartbeat, but for tests
 	commands *commands.Client
+	reader   *view.Reader
 	auth     *signin.Service
 
 	memberCounts memberCounts
@@ -124,10 +125,10 @@ func New(c Config) *Front {
 	}
 	f := &Front{cfg: c, previews: preview.New(), hub: hub.New(c.Node, c.Pool.State, c.Admission.Busy), beat: heartbeat,
 		devices: map[key]*device{}, idle: map[*device]struct{}{}, streams: map[event.Principal]int{}}
-	f.now = time.Now
 	f.hub.Followers = f.followers
 	f.pusher = f.newPusher()
 	f.commands = commands.New(c.Node, c.Pool)
+	f.reader = &view.Reader{Pool: c.Pool, Mentions: c.Mentions, Logger: c.Logger, Now: time.Now}
 	f.auth = newAuth(&c, f.commands)
 	mux := &routes{ServeMux: http.NewServeMux()}
 	for _, r := range []struct {

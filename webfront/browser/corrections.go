@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/internal/view"
 )
 
 // correct replaces a message of the user by another text.
@@ -163,7 +164,7 @@ func (c *call) inPlace(room event.RoomID, list []history.Message) ([]Message, er
 		case !m.Replaces.Any() && versions[m.Newest] != nil:
 			shown = c.front.edited(st, room, m, versions[m.Newest])
 		case m.Newest != 0:
-			shown = Message{ID: m.ID, At: m.At.UTC(), By: authorOf(st, m.By, m.At), Importer: shown.Importer, Hidden: true}
+			shown = Message{ID: m.ID, At: m.At.UTC(), By: view.AuthorOf(st, m.By, m.At), Importer: shown.Importer, Hidden: true}
 		}
 		out = append(out, shown)
 	}

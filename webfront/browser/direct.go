@@ -1,8 +1,6 @@
 package browser
 
 import (
-	"parley/internal/access/apart"
-	"parley/internal/access/gate"
 	"parley/internal/answer"
 	"parley/internal/objects"
 	"parley/log/event"
@@ -33,17 +31,4 @@ func (c *call) openDirect() error {
 		return err
 	}
 	return c.showRoom(out.Result.Room)
-}
-
-// others returns the other people of a direct conversation, and those of them who have left, as far as information
-// barriers let the user know. A room has none.
-func others(st *chat.State, r *chat.Room, user event.Principal) (all, left []Person) {
-	for _, partner := range gate.Partners(st, r, user) {
-		p := person(partner.User, partner.Name)
-		all = append(all, p)
-		if partner.Left && apart.Nameable(st, user)(partner.User) {
-			left = append(left, p)
-		}
-	}
-	return all, left
 }

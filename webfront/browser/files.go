@@ -2,7 +2,6 @@ package browser
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"io"
@@ -26,32 +25,6 @@ import (
 	"parley/webfront/files"
 	"parley/webfront/files/preview"
 )
-
-// File is a file in a message.
-type File struct {
-	ID     event.FileID `json:"id"` // empty: the file is not in this pool
-	Name   string       `json:"name"`
-	Size   uint64       `json:"size"`
-	Type   string       `json:"type,omitempty"`
-	Width  uint64       `json:"width,omitempty"` // of a picture, in pixels
-	Height uint64       `json:"height,omitempty"`
-}
-
-// filesOf returns the files that the links of a message lead to.
-func filesOf(links []event.Link) (out []File) {
-	for _, l := range links {
-		if l.Kind != event.LinkFile {
-			continue
-		}
-		id, here := chat.ParseFileURI(l.URI)
-		name := filename.Clean(cmp.Or(l.Name, l.URI))
-		if here { // imported messages, and those of earlier versions, may have any name
-			name = files.Fit(name, chat.FileExtension(l.URI))
-		}
-		out = append(out, File{ID: id, Name: name, Size: l.Size, Type: l.Type, Width: l.Width, Height: l.Height})
-	}
-	return out
-}
 
 // links returns the links to uploaded files for a message in their room.
 func (c *call) links(room event.RoomID, list []File) (out []event.Link, err error) {

@@ -8,6 +8,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/internal/view"
 )
 
 // History is a part of a room's messages, oldest first.
@@ -72,15 +73,10 @@ func (c *call) readHistory() error {
 	return answer.JSON(c.w, http.StatusOK, h)
 }
 
-// byTime reports whether the history of a room is read by its timeline. Nodes and pages of version 0.2 know only ids.
-func byTime(st *chat.State, r *chat.Room) bool {
-	return (r.LastImported != 0 || r.HasGaps()) && st.Uses(event.Format03) && st.ShowsHistory(r.ID)
-}
-
 // timelines returns the source of the order of posting, if a room needs it.
 func (c *call) timelines(r *chat.Room) (history.Timelines, bool) {
 	t, ok := c.front.cfg.Pool.(history.Timelines)
-	return t, ok && byTime(c.front.cfg.Pool.State(), r)
+	return t, ok && view.ByTime(c.front.cfg.Pool.State(), r)
 }
 
 // readByTime is readHistory for a room with imported messages or gaps in its ids.
@@ -141,4 +137,14 @@ func (c *call) page(st *chat.State, t history.Timeline, room event.RoomID, in hi
 	}
 	list, more = plan.Page(list)
 	return list, more && st.ShowsHistory(room), nil
+}
+
+func (f *Front) kept(st *chat.State, room event.RoomID, m *history.Message) Message {
+	out := Message{ID: m.ID, At: m.At.UTC(), By: view.AuthorOf(st, m.By, m.At), Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin, Files: view.FilesOf(m.Links),
+		Replaces: m.Replaces.Original(), Withdrawn: m.Replaces.Withdrawn, Traits: m.Traits, Spans: f.spansOf(st, room, m)}
+	if m.Importer != "" {
+		p := view.PersonOf(st, m.Importer)
+		out.Importer = &p
+	}
+	return out
 }

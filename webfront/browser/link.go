@@ -9,6 +9,7 @@ import (
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
+	"parley/webfront/browser/internal/view"
 )
 
 // linked is the body of a request with a link that an administrator has made. Without a password it only asks whose link it is.
@@ -38,7 +39,7 @@ func (f *Front) followLink(w http.ResponseWriter, r *http.Request) error {
 	}
 	account, _ := st.User(c.in.User)
 	if in.Password == nil {
-		return answer.JSON(w, http.StatusOK, personOf(st, account.URI))
+		return answer.JSON(w, http.StatusOK, view.PersonOf(st, account.URI))
 	}
 	if err := f.setPassword(w, r, st, account.URI, *in.Password); !commands.Breaks(err, chat.RuleEnded) {
 		return err

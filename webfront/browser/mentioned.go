@@ -13,6 +13,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/mentions"
+	"parley/webfront/browser/internal/view"
 )
 
 const maxMentioned = 50
@@ -36,7 +37,7 @@ func (c *call) listMentions() error {
 	st, user := c.front.cfg.Pool.State(), c.ticket.User
 	unseen := func(id event.RoomID) mentions.Window {
 		room, _ := st.Room(id)
-		return c.unseenWindow(st, &room)
+		return view.UnseenWindow(st, &room, c.in.User)
 	}
 	all := func(event.RoomID) mentions.Window { return mentions.Window{Last: math.MaxUint64} }
 	listed, err := c.fillMentions(ctx, st, nil, unseen)
@@ -70,7 +71,8 @@ func (c *call) listMentions() error {
 // fillMentions fills the free places of a list with the newest mentions in the windows of all rooms.
 func (c *call) fillMentions(ctx context.Context, st *chat.State, listed []mention,
 	window func(event.RoomID) mentions.Window) ([]mention, error) {
-	candidates, complete := c.findMentions(mentions.Query{PerRoom: maxMentioned, Window: window})
+	candidates, complete := c.front.reader.FindMentions(c.r.Context(), c.in.User,
+		mentions.Query{PerRoom: maxMentioned, Window: window})
 	if !complete {
 		return nil, errMentionsNotReady()
 	}
@@ -131,8 +133,9 @@ func (c *call) takeNewestMention(list mentions.Found, room event.RoomID, window 
 		return newest, nil
 	}
 	window.Last = newest - 1
-	earlier, complete := c.findMentions(mentions.Query{Rooms: []event.RoomID{room}, PerRoom: maxMentioned,
-		Window: func(event.RoomID) mentions.Window { return window }})
+	earlier, complete := c.front.reader.FindMentions(c.r.Context(), c.in.User,
+		mentions.Query{Rooms: []event.RoomID{room}, PerRoom: maxMentioned,
+			Window: func(event.RoomID) mentions.Window { return window }})
 	if !complete {
 		return 0, errMentionsNotReady()
 	}

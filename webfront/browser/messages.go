@@ -11,6 +11,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/internal/view"
 	"parley/webfront/browser/internal/webhook"
 )
 
@@ -156,7 +157,7 @@ func (c *call) committed(post *chat.Post, out chat.Outcome, err error) error {
 		return nil
 	}
 	st := c.front.cfg.Pool.State()
-	all := newSpans(st, post.Room, post.Text, c.device.user, out.Offset, out.At)
+	all := view.NewSpans(st, post.Room, post.Text, c.device.user, out.Offset, out.At)
 	return answer.JSON(c.w, http.StatusOK, struct {
 		Committed
 		Spans   []spans.Span `json:"spans,omitempty"`   // the page shows the message before the stream has it

@@ -10,6 +10,7 @@ import (
 	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
 )
 
 // suggestion is whom a user can mention.
@@ -51,7 +52,9 @@ func (c *call) suggestNames() error {
 			list = &readers
 		}
 		if len(*list) < mostSuggestions {
-			seen[u.URI], *list = true, append(*list, suggestion{Person: person(u.URI, u.Info.DisplayName), Outside: list == &outside})
+			seen[u.URI] = true
+			person := view.NamedPerson(u.URI, u.Info.DisplayName)
+			*list = append(*list, suggestion{Person: person, Outside: list == &outside})
 		}
 	}
 	for s := range st.SessionsIn(room.ID) {
@@ -88,7 +91,8 @@ func (c *call) suggestNames() error {
 				break
 			}
 			if fits(g.Info.Name) && listable(event.GroupPrincipal(g.ID)) {
-				groups = append(groups, suggestion{Person: Person{g.Info.Name, g.Info.Name}, Group: true})
+				group := Person{Address: g.Info.Name, Name: g.Info.Name}
+				groups = append(groups, suggestion{Person: group, Group: true})
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
 )
 
 // A text that the page has of a room is that of the room. A new one fails here until roomOf has it.
@@ -17,7 +18,7 @@ func TestTextsOfRooms(t *testing.T) {
 			continue
 		}
 		of.SetString("a text")
-		if got := reflect.ValueOf(roomOf(chat.NewState(), &r, "sip:alice@contoso.test")).Field(i).String(); got != "a text" {
+		if got := reflect.ValueOf(view.RoomOf(chat.NewState(), &r, "sip:alice@contoso.test")).Field(i).String(); got != "a text" {
 			t.Errorf("%s is shown as %q", shown.Field(i).Name, got)
 		}
 	}

@@ -9,46 +9,6 @@ import (
 	"parley/webfront/internal/presence"
 )
 
-// Preferences are what a user has chosen for all devices.
-type Preferences struct {
-	Words    []string     `json:"words,omitempty"`
-	Theme    string       `json:"theme,omitempty"`
-	Language string       `json:"language,omitempty"`
-	Notify   event.Notify `json:"notify,omitempty"` // in rooms without a level of their own
-
-	DoNotDisturbUntil *time.Time     `json:"do_not_disturb_until,omitempty"` // it may have passed
-	QuietHours        *QuietHours    `json:"quiet_hours,omitempty"`
-	Saved             []SavedMessage `json:"saved,omitempty"` // the latest first
-}
-
-// QuietHours is the part of each day in which a user does not want to be disturbed.
-type QuietHours struct {
-	From string `json:"from"` // such as 22:00
-	To   string `json:"to"`
-	Zone string `json:"zone"` // such as Europe/Berlin
-}
-
-// SavedMessage is a message that a user has bookmarked.
-type SavedMessage struct {
-	Room    event.RoomID `json:"room"`
-	Message uint64       `json:"message"`
-}
-
-func preferencesOf(st *chat.State, user event.Principal) *Preferences {
-	p := st.Preferences(user)
-	out := &Preferences{Words: p.Words, Theme: p.Theme, Language: p.Language, Notify: p.Notify}
-	if p.DoNotDisturbUntil != 0 {
-		out.DoNotDisturbUntil = new(p.DoNotDisturbUntil.UTC())
-	}
-	if p.QuietHours != (event.QuietHours{}) {
-		out.QuietHours = new(QuietHours(p.QuietHours))
-	}
-	for _, m := range p.Saved {
-		out.Saved = append(out.Saved, SavedMessage(m))
-	}
-	return out
-}
-
 // setPreferences changes those that the request has.
 func (c *call) setPreferences() error {
 	var in struct {

@@ -7,7 +7,6 @@ import (
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/internal/presence"
 )
 
 const (
@@ -54,20 +53,4 @@ func observedPeople(addresses []string) ([]event.Principal, error) {
 	}
 	slices.Sort(people)
 	return slices.Compact(people), nil
-}
-
-// presenceOf returns the event with the presence of people, unless the stream has already said the same. So the time of
-// an event reveals nothing about a person behind an information barrier.
-func (p *page) presenceOf(st *chat.State, people []event.Principal) []Told {
-	statuses := presence.SeenBy(st, p.in.User, people, p.front.now())
-	same := slices.Equal(people, p.observed) && slices.Equal(statuses, p.statuses)
-	p.observed, p.statuses = people, statuses
-	if same || len(people) == 0 {
-		return nil
-	}
-	byAddress := make(map[string]string, len(people))
-	for i, person := range people {
-		byAddress[person.Address()] = string(statuses[i])
-	}
-	return []Told{{Type: "presence", Presence: byAddress}}
 }

@@ -13,6 +13,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/admintest"
+	"parley/webfront/browser/internal/view"
 )
 
 func accountOf(name string) event.Principal {
@@ -100,7 +101,7 @@ func TestPresenceFollowsTheClock(t *testing.T) {
 	h := newHouse(t)
 	began := time.Now()
 	var elapsed atomic.Int64
-	h.front.now = func() time.Time { return began.Add(time.Duration(elapsed.Load())) }
+	h.front.reader.Now = func() time.Time { return began.Add(time.Duration(elapsed.Load())) }
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")
 	alice.listenAt("/events?tab=1")
 	h.front.tick(began)
@@ -110,7 +111,7 @@ func TestPresenceFollowsTheClock(t *testing.T) {
 	alice.wantPresence(map[string]string{"bob": "do_not_disturb"})
 
 	elapsed.Store(int64(time.Minute))
-	h.front.tick(h.front.now())
+	h.front.tick(h.front.reader.Now())
 	alice.wantPresence(map[string]string{"bob": "offline"})
 }
 
@@ -163,7 +164,7 @@ func TestDoNotDisturbSilencesNotifications(t *testing.T) {
 	tokyo := sure(time.LoadLocation("Asia/Tokyo"))
 	hours := func(from, to time.Duration) body {
 		clock := func(d time.Duration) string { return h.Now().UTC().Add(d).In(tokyo).Format("15:04") }
-		return body{"quiet_hours": QuietHours{clock(from), clock(to), tokyo.String()}}
+		return body{"quiet_hours": QuietHours{From: clock(from), To: clock(to), Zone: tokyo.String()}}
 	}
 	for _, c := range []struct {
 		name   string
@@ -280,7 +281,7 @@ func TestWhoHasLeftStaysWithinBarriers(t *testing.T) {
 		t.Helper()
 		r, _ := h.State().Room(withAll.ID)
 		var names []string
-		for _, p := range roomOf(h.State(), &r, accountOf(user)).Left {
+		for _, p := range view.RoomOf(h.State(), &r, accountOf(user)).Left {
 			names = append(names, p.Name)
 		}
 		if got := fmt.Sprint(names); got != want {

@@ -12,6 +12,7 @@ import (
 	"parley/projections/chat"
 	"parley/projections/history"
 	"parley/projections/notices"
+	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
 )
 
@@ -107,16 +108,6 @@ func (c *call) readSome() error {
 	return answer.JSON(c.w, http.StatusOK, map[string][]Message{"messages": list})
 }
 
-// pinsOf returns the ids of the pinned messages of a room, the oldest pin first, if the user may read them.
-func pinsOf(st *chat.State, room event.RoomID, rights chat.Rights) (ids []uint64) {
-	if pins := st.Pins(room); len(pins) > 0 && rights.ReadHistory && st.ShowsHistory(room) {
-		for _, p := range pins {
-			ids = append(ids, p.MessageID)
-		}
-	}
-	return ids
-}
-
 // botPins answers with the ids of the pinned messages.
 func (c *call) botPins() error {
 	room, err := c.room()
@@ -124,7 +115,7 @@ func (c *call) botPins() error {
 		return err
 	}
 	st := c.front.cfg.Pool.State()
-	return answer.JSON(c.w, http.StatusOK, map[string][]uint64{"pins": append([]uint64{}, pinsOf(st, room.ID, st.Rights(room.ID, c.in.User))...)})
+	return answer.JSON(c.w, http.StatusOK, map[string][]uint64{"pins": append([]uint64{}, view.PinsOf(st, room.ID, st.Rights(room.ID, c.in.User))...)})
 }
 
 // heardAct is a reaction or a pin, for a program that has asked for those.
@@ -145,10 +136,10 @@ func (c *call) actLines(n *hub.Notice) []byte {
 		switch news := n.News.(type) {
 		case *hub.Reactions:
 			for _, r := range news.All {
-				lines = append(lines, heardLine(heardAct{"reacted", n.Room, r.MessageID, authorOf(st, r.By, r.At), r.At.UTC(), r.Emoji, r.Undone})...)
+				lines = append(lines, heardLine(heardAct{"reacted", n.Room, r.MessageID, view.AuthorOf(st, r.By, r.At), r.At.UTC(), r.Emoji, r.Undone})...)
 			}
 		case *notices.Pinned:
-			lines = heardLine(heardAct{Type: "pinned", Room: n.Room, Message: news.MessageID, By: authorOf(st, news.By, n.At), At: n.At.UTC(), Undone: news.Undone})
+			lines = heardLine(heardAct{Type: "pinned", Room: n.Room, Message: news.MessageID, By: view.AuthorOf(st, news.By, n.At), At: n.At.UTC(), Undone: news.Undone})
 		}
 		return lines
 	})

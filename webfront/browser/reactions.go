@@ -2,7 +2,6 @@ package browser
 
 import (
 	"cmp"
-	"context"
 	"crypto/rand"
 	"errors"
 	"net/http"
@@ -13,80 +12,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
-	"parley/webfront/browser/internal/commands"
-	"parley/webfront/internal/hub"
 )
-
-// Reactions are those to one message.
-type Reactions struct {
-	Offset event.Offset `json:"offset"` // of their last change: the higher one is newer
-	List   []Reaction   `json:"list"`
-	Mine   *[]string    `json:"mine,omitempty"` // the user's emoji; nil: they are as before
-}
-
-// Reaction is an emoji below a message.
-type Reaction struct {
-	Emoji  string   `json:"emoji"`
-	Count  uint64   `json:"count"`
-	People []Person `json:"people,omitempty"` // all of them, or some
-}
-
-// namedAtMost is how many reactions to a message are shown with a name.
-const namedAtMost = 50
-
-func (f *Front) timeline(ctx context.Context) (history.Timeline, error) {
-	from, ok := f.cfg.Pool.(history.Timelines)
-	if !ok {
-		return history.Timeline{}, errors.ErrUnsupported
-	}
-	return from.Timeline(ctx)
-}
-
-// reactionsTo returns the reactions to those of some messages that have ever had any. With a user they have Mine.
-func (f *Front) reactionsTo(ctx context.Context, room event.RoomID, ids []uint64, user event.Principal) (map[uint64]*Reactions, error) {
-	t, err := f.timeline(ctx)
-	if errors.Is(err, errors.ErrUnsupported) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	sums, err := t.ReactionsTo(room, ids)
-	if err != nil {
-		return nil, err
-	}
-	st, out := f.cfg.Pool.State(), map[uint64]*Reactions{}
-	for id, sum := range sums {
-		r := &Reactions{Offset: sum.Offset, List: []Reaction{}}
-		for _, n := range sum.Counts {
-			r.List = append(r.List, Reaction{Emoji: n.Emoji, Count: n.People})
-		}
-		some, err := t.Reactors(room, id, "", namedAtMost)
-		if err != nil {
-			return nil, err
-		}
-		slices.SortStableFunc(some, func(a, b history.Reactor) int { return cmp.Compare(a.At, b.At) })
-		for _, x := range some {
-			if i := sum.Find(x.Emoji); i >= 0 {
-				r.List[i].People = append(r.List[i].People, authorOf(st, x.By, x.At))
-			}
-		}
-		if out[id] = r; user == "" {
-			continue
-		}
-		own, err := t.ReactorsAs(st, room, id, user)
-		if err != nil {
-			return nil, err
-		}
-		mine := []string{}
-		for _, x := range own {
-			if i := sum.Find(x.Emoji); i >= 0 {
-				mine = append(mine, sum.Counts[i].Emoji)
-			}
-		}
-		r.Mine = &mine
-	}
-	return out, nil
-}
 
 // annotate gives messages that the user has read their reactions, pins and threads.
 // A correction gets those of its first version.
@@ -95,7 +21,7 @@ func (c *call) annotate(room event.RoomID, list []Message) error {
 	for i := range list {
 		ids[i] = cmp.Or(list[i].Replaces, list[i].ID)
 	}
-	all, err := c.front.reactionsTo(c.r.Context(), room, ids, c.in.User)
+	all, err := c.front.reader.ReactionsTo(c.r.Context(), room, ids, c.in.User)
 	st := c.front.cfg.Pool.State()
 	for i := range list {
 		if m := &list[i]; !m.Hidden && !m.Withdrawn {
@@ -105,30 +31,11 @@ func (c *call) annotate(room event.RoomID, list []Message) error {
 	return errors.Join(err, c.addThreads(room, list, ids))
 }
 
-// reacted returns the event of a page for reactions. It has all that these messages have now, so it does not matter what the page
-// has missed or seen twice.
-func (p *page) reacted(n *hub.Notice, news *hub.Reactions) []byte {
-	return n.Encoded(hub.Page, func() []byte {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(p.r.Context()), commands.AnswerWithin) // other pages get the same bytes
-		defer cancel()
-		var user event.Principal
-		if news.Own {
-			user = p.in.User
-		}
-		all, err := p.front.reactionsTo(ctx, n.Room, news.Messages, user)
-		if err != nil {
-			p.front.cfg.Logger.Warn("reactions cannot be read, so pages load the history again", "error", err)
-			return frame(n.Offset, &Told{Type: "cleared", Room: n.Room})
-		}
-		return frame(n.Offset, &Told{Type: "reactions", Room: n.Room, Reactions: all})
-	})
-}
-
 // react adds the emoji of the path to the message of the path, or with DELETE takes it back.
 func (c *call) react() error {
 	emoji, undo := c.r.PathValue("emoji"), c.r.Method == http.MethodDelete
 	return c.annotating(func(room event.RoomID, to chat.Target) (chat.Command, error) {
-		t, err := c.front.timeline(c.r.Context())
+		t, err := c.front.reader.Timeline(c.r.Context())
 		if err != nil {
 			return nil, err
 		}

@@ -11,6 +11,7 @@ import (
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
 )
 
@@ -47,7 +48,7 @@ func (c *call) presentRoom(id event.RoomID) (Room, error) {
 	if !ok || apart.KeptOut(st, id, c.ticket.User) {
 		return Room{}, chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
-	return roomOf(st, &r, c.ticket.User), nil
+	return view.RoomOf(st, &r, c.ticket.User), nil
 }
 
 // Inside is a room that the user has entered.
@@ -78,17 +79,9 @@ func (c *call) showInside(id event.RoomID) error {
 		return chat.Refuse(chat.CodeNotFound, "there is no such room")
 	}
 	users, many := hub.RosterOf(st, id)
-	in := Inside{Room: roomOf(st, &r, c.ticket.User), People: personsOf(st, users), Many: many}
+	in := Inside{Room: view.RoomOf(st, &r, c.ticket.User), People: view.PersonsOf(st, users), Many: many}
 	in.Members = c.front.memberCounts.of(st, &r, time.Now())
 	return answer.JSON(c.w, http.StatusOK, in)
-}
-
-func personsOf(st *chat.State, users []event.Principal) []Person {
-	people := make([]Person, len(users))
-	for i, user := range users {
-		people[i] = personOf(st, user)
-	}
-	return people
 }
 
 // join opens sessions in rooms where this device has none. In a batch, rooms that refuse the user are left out.

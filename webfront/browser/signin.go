@@ -9,6 +9,7 @@ import (
 	"parley/projections/chat"
 	"parley/webfront/browser/internal/commands"
 	"parley/webfront/browser/internal/signin"
+	"parley/webfront/browser/internal/view"
 )
 
 func newAuth(c *Config, pool *commands.Client) *signin.Service {
@@ -27,7 +28,7 @@ func (f *Front) signInRoutes(mux *routes) {
 		mux.HandleFunc("GET "+CallbackPath, f.auth.ComeFromProvider)
 	}
 	for path, signIn := range map[string]func(http.ResponseWriter, *http.Request) error{
-		"/session":          f.thenAnswerMe(f.auth.WithPassword),
+		"/session":          f.thenAnswerMe(f.signInWithPassword),
 		"/session/kerberos": f.thenAnswerMe(f.auth.Negotiate),
 		"/session/factor":   f.thenAnswerMe(f.auth.AnswerChallenge),
 		"/session/link":     f.followLink,
@@ -40,6 +41,20 @@ func (f *Front) signInRoutes(mux *routes) {
 	}
 	mux.HandleFunc("GET "+Prefix+"/session", f.offer)
 	mux.HandleFunc("DELETE "+Prefix+"/session/factor", signin.CancelChallenge)
+}
+
+// Credentials are the body of a sign-in.
+type Credentials struct {
+	Address  string `json:"address"`
+	Password string `json:"password"`
+}
+
+func (f *Front) signInWithPassword(w http.ResponseWriter, r *http.Request) (event.Principal, error) {
+	var in Credentials
+	if err := answer.Read(r, &in); err != nil {
+		return "", err
+	}
+	return f.auth.WithPassword(w, r, in.Address, in.Password)
 }
 
 // thenAnswerMe returns a handler that signs a browser in and answers with its user.
@@ -56,7 +71,7 @@ func (f *Front) thenAnswerMe(
 }
 
 func (f *Front) answerMe(w http.ResponseWriter, user event.Principal) error {
-	return answer.JSON(w, http.StatusOK, meOf(f.cfg.Pool.State(), user))
+	return answer.JSON(w, http.StatusOK, view.MeOf(f.cfg.Pool.State(), user))
 }
 
 // asFactorRequest adapts a handler for the user's own second factors.
@@ -104,7 +119,7 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	c := &call{front: f, w: w, r: r}
 	switch err := f.authenticate(c, signin.CookieOf(r)); {
 	case err == nil:
-		me := meOf(st, c.ticket.User)
+		me := view.MeOf(st, c.ticket.User)
 		o.Me, o.SignIn = &me, c.in.SignIn
 	case errors.Is(err, chat.ErrUnavailable):
 		f.fail(w, r, err)
@@ -114,7 +129,7 @@ func (f *Front) offer(w http.ResponseWriter, r *http.Request) {
 	if f.auth.Unchallenged(r) {
 		for u := range st.Users() {
 			if len(o.Users) < 10 && st.Enabled(u.URI) {
-				o.Users = append(o.Users, personOf(st, u.URI))
+				o.Users = append(o.Users, view.PersonOf(st, u.URI))
 			}
 		}
 	}
@@ -148,9 +163,6 @@ const (
 	providerPath = Prefix + "/provider"
 	CallbackPath = Prefix + "/provider/done"
 )
-
-// Credentials are the body of a sign-in.
-type Credentials = signin.Credentials
 
 // Challenge says how a browser can finish its sign-in. A recovery code is always possible.
 type Challenge = signin.Challenge

@@ -8,12 +8,8 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
+	"parley/webfront/browser/internal/view"
 )
-
-// newSpans returns the spans of a message that was just posted.
-func newSpans(st *chat.State, room event.RoomID, text string, by event.Principal, offset event.Offset, at event.Time) []spans.Span {
-	return withNames(st, room, text, by, at, st.Spans(text, by, offset))
-}
 
 // spansOf returns the spans of a stored message. What an administrator has put in the place of a text mentions nobody.
 func (f *Front) spansOf(st *chat.State, room event.RoomID, m *history.Message) []spans.Span {
@@ -22,31 +18,10 @@ func (f *Front) spansOf(st *chat.State, room event.RoomID, m *history.Message) [
 	}
 	if f.cfg.Spans != nil {
 		if all, ok := f.cfg.Spans(m.Text, m.By, m.Offset); ok {
-			return withNames(st, room, m.Text, m.By, m.At, all)
+			return view.WithNames(st, room, m.Text, m.By, m.At, all)
 		}
 	}
-	return newSpans(st, room, m.Text, m.By, m.Offset, m.At)
-}
-
-// withNames gives spans today's names and addresses, and finds the rooms in them. All readers get the same, so a room is found only if
-// it is not secret, no wall hides it from some of them, and the author may know of it.
-func withNames(st *chat.State, room event.RoomID, text string, by event.Principal, at event.Time, all []spans.Span) []spans.Span {
-	for i := range all {
-		if s := &all[i]; s.Type == spans.Mention {
-			p := authorOf(st, event.Principal("sip:"+s.Address), at)
-			s.Address, s.Name = p.Address, p.Name
-		}
-	}
-	return spans.WithRooms(text, spans.WithWholeNames(all), func(typed string) (id, name string) {
-		r, ok := st.RoomByName(typed)
-		if !ok || r.Info.Privacy == event.PrivacySecret || !apart.Linkable(st, room, r.ID) {
-			return "", ""
-		}
-		if author, _ := st.Author(by, at); !st.Rights(r.ID, author).See {
-			return "", ""
-		}
-		return string(r.ID), r.Info.Name
-	})
+	return view.NewSpans(st, room, m.Text, m.By, m.Offset, m.At)
 }
 
 // outsiders returns whom spans mention in a room that they cannot read. For a direct conversation it adds the people
@@ -54,7 +29,7 @@ func withNames(st *chat.State, room event.RoomID, text string, by event.Principa
 func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Person) {
 	meant := spans.Mentioned(all)
 	if r, _ := st.Room(room); r.Info.Direct != 0 {
-		_, people = others(st, &r, "")
+		_, people = view.Others(st, &r, "")
 		for a := range st.Access(room) {
 			if apart.KeptOut(st, room, a.Principal) && !slices.Contains(meant, a.Principal) {
 				meant = append(meant, a.Principal)
@@ -62,7 +37,7 @@ func outsiders(st *chat.State, room event.RoomID, all []spans.Span) (people []Pe
 		}
 	}
 	for _, user := range meant {
-		rights, p := st.Rights(room, user), personOf(st, user)
+		rights, p := st.Rights(room, user), view.PersonOf(st, user)
 		if !rights.Join && !rights.ReadHistory && !slices.Contains(people, p) {
 			people = append(people, p)
 		}

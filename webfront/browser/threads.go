@@ -4,26 +4,17 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"maps"
 	"math"
 	"net/http"
 	"slices"
-	"time"
 
 	"parley/internal/access/gate"
 	"parley/internal/answer"
 	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/mentions"
+	"parley/webfront/browser/internal/view"
 )
-
-// Replies sums up a thread.
-type Replies struct {
-	Offset event.Offset `json:"offset"` // of the last change: answers and events can overtake each other
-	Count  int          `json:"count"`
-	LastAt *time.Time   `json:"last_at,omitempty"` // of the newest reply
-}
 
 // Thread is a message with all replies to it and to those replies.
 type Thread struct {
@@ -49,51 +40,11 @@ const (
 	maxListedThreads = 50
 )
 
-// threadIndex returns the index of threads, or nil if the pool has none.
-func (f *Front) threadIndex(ctx context.Context) *threads.Index {
-	if source, ok := f.cfg.Pool.(threads.Source); ok {
-		return source.Threads(ctx)
-	}
-	return nil
-}
-
 func errNoThreads() error { return chat.Refuse(chat.CodeNotFound, "this server keeps no threads") }
-
-func repliesOf(thread threads.Thread) *Replies {
-	out := &Replies{Offset: thread.Offset, Count: int(thread.Replies)}
-	if thread.LastID != 0 {
-		out.LastAt = new(thread.LastAt.UTC())
-	}
-	return out
-}
-
-// threadsOf returns the roots of those of some messages that are in threads, and the summaries by root.
-func (f *Front) threadsOf(ctx context.Context, room event.RoomID, ids []uint64) (
-	roots map[uint64]uint64, sums map[uint64]*Replies, err error) {
-	index := f.threadIndex(ctx)
-	if index == nil {
-		return nil, nil, nil
-	}
-	if roots, err = index.Roots(room, ids); err != nil {
-		return nil, nil, err
-	}
-	sums = map[uint64]*Replies{}
-	for _, root := range roots {
-		if sums[root] != nil {
-			continue
-		}
-		thread, err := index.Thread(room, root)
-		if err != nil {
-			return nil, nil, err
-		}
-		sums[root] = repliesOf(thread)
-	}
-	return roots, sums, nil
-}
 
 // addThreads gives each reply of a list its root, and each root its summary. ids are those of first versions.
 func (c *call) addThreads(room event.RoomID, list []Message, ids []uint64) error {
-	roots, sums, err := c.front.threadsOf(c.r.Context(), room, ids)
+	roots, sums, err := c.front.reader.ThreadsOf(c.r.Context(), room, ids)
 	for i := range list {
 		if root := roots[ids[i]]; root == ids[i] {
 			list[i].Replies = sums[root]
@@ -104,34 +55,9 @@ func (c *call) addThreads(room event.RoomID, list []Message, ids []uint64) error
 	return err
 }
 
-// withThreads adds to an event of the stream what a reply, a deletion or a removal has changed about threads.
-func (f *Front) withThreads(t *Told) *Told {
-	var ids []uint64
-	switch m := t.Message; {
-	case t.Type == "removed":
-		ids = t.Messages
-	case m != nil && m.Withdrawn:
-		ids = []uint64{m.Replaces}
-	case m != nil && m.ReplyTo != 0 && m.Replaces == 0:
-		ids = []uint64{m.ID}
-	default:
-		return t
-	}
-	roots, sums, err := f.threadsOf(context.Background(), t.Room, ids)
-	if err != nil {
-		f.cfg.Logger.Warn("a thread cannot be read, so open pages lack a change of it",
-			slog.String("error", err.Error()))
-	}
-	t.Threads = sums
-	if t.Message != nil {
-		t.Message.Thread = roots[t.Message.ID]
-	}
-	return t
-}
-
 // followers returns the users who are told of a reply because they wrote in its thread.
 func (f *Front) followers(room event.RoomID, reply uint64) []event.Principal {
-	index := f.threadIndex(context.Background())
+	index := f.reader.ThreadIndex(context.Background())
 	if index == nil {
 		return nil
 	}
@@ -141,59 +67,6 @@ func (f *Front) followers(room event.RoomID, reply uint64) []event.Principal {
 			slog.String("error", err.Error()))
 	}
 	return users
-}
-
-// findReplies adds the replies in the user's threads to the answer to a query. They count as mentions.
-func (c *call) findReplies(q *mentions.Query, found mentions.Found) error {
-	index := c.front.threadIndex(c.r.Context())
-	if index == nil {
-		return nil
-	}
-	person := c.front.cfg.Pool.State().People().Find(c.in.User)
-	rooms := q.Rooms
-	if rooms == nil {
-		var err error
-		if rooms, err = index.ThreadRooms(person); err != nil {
-			return err
-		}
-	}
-	for _, room := range rooms {
-		window := mentions.Window{Last: math.MaxUint64}
-		if q.Window != nil {
-			window = q.Window(room)
-		}
-		accept := func(id uint64) bool { return window.Accept == nil || window.Accept(id) }
-		replies, err := index.RepliesFor(person, room, window.First, window.Last, q.PerRoom, accept)
-		if err != nil {
-			return err
-		}
-		if len(replies) > 0 {
-			all := slices.Compact(slices.Sorted(slices.Values(append(replies, found[room]...))))
-			found[room] = all[max(0, len(all)-q.PerRoom):]
-		}
-	}
-	return nil
-}
-
-// repliesAmong returns those of some messages that are replies in the user's threads, by room.
-func (c *call) repliesAmong(messages map[event.RoomID][]uint64) mentions.Found {
-	if len(messages) == 0 {
-		return nil
-	}
-	query := mentions.Query{Rooms: slices.Collect(maps.Keys(messages)), PerRoom: maxUnseen}
-	query.Window = func(room event.RoomID) mentions.Window {
-		ids := messages[room]
-		if len(ids) == 0 {
-			return mentions.Window{}
-		}
-		isAmong := func(id uint64) bool { return slices.Contains(ids, id) }
-		return mentions.Window{First: slices.Min(ids), Last: slices.Max(ids), Accept: isAmong}
-	}
-	replies := mentions.Found{}
-	if err := c.findReplies(&query, replies); err != nil {
-		c.front.cfg.Logger.Warn("the threads of a user cannot be read", slog.String("error", err.Error()))
-	}
-	return replies
 }
 
 // readThread answers with the thread of the message of the path: its root and the newest replies, or those before one
@@ -237,7 +110,7 @@ func (c *call) locateThread(room event.RoomID, id, before uint64) (thread Thread
 	if id, err = c.answered(room, id); err != nil {
 		return thread, nil, err
 	}
-	index := c.front.threadIndex(c.r.Context())
+	index := c.front.reader.ThreadIndex(c.r.Context())
 	if index == nil {
 		return thread, nil, errNoThreads()
 	}
@@ -250,7 +123,7 @@ func (c *call) locateThread(room event.RoomID, id, before uint64) (thread Thread
 	if err != nil {
 		return thread, nil, err
 	}
-	thread.Replies = repliesOf(sum)
+	thread.Replies = view.RepliesOf(sum)
 	replies, err = index.Replies(room, thread.Root, before-1, threadPage+1)
 	if len(replies) > threadPage {
 		replies = replies[1:]
@@ -303,7 +176,7 @@ func (c *call) listThreads() error {
 	ctx, cancel := context.WithTimeout(c.r.Context(), searchWithin)
 	defer cancel()
 	st := c.front.cfg.Pool.State()
-	index := c.front.threadIndex(ctx)
+	index := c.front.reader.ThreadIndex(ctx)
 	if index == nil {
 		return errNoThreads()
 	}
@@ -318,7 +191,7 @@ func (c *call) listThreads() error {
 	listed := []ListedThread{}
 	for _, thread := range own {
 		one := ListedThread{Room: thread.room, Root: thread.root, Replies: thread.Replies}
-		if one.Recent, err = index.Replies(thread.room, thread.root, math.MaxUint64, maxUnseen); err != nil {
+		if one.Recent, err = index.Replies(thread.room, thread.root, math.MaxUint64, view.MaxUnseen); err != nil {
 			return err
 		}
 		for i := range hits {
@@ -339,7 +212,7 @@ func (c *call) listThreads() error {
 
 // readEnds reads the first and the last message of some threads, and records that.
 func (c *call) readEnds(ctx context.Context, own []ownThread) ([]Hit, error) {
-	t, err := c.front.timeline(ctx)
+	t, err := c.front.reader.Timeline(ctx)
 	if err != nil {
 		return nil, err
 	}

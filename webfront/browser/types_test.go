@@ -33,7 +33,7 @@ func TestTypes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const start, end = "/**\n * Objects of webfront/browser/objects.go, written by make update.\n", " */\n"
+	const start, end = "/**\n * Objects of webfront/browser/internal/view, written by make update.\n", " */\n"
 	before, rest, _ := strings.Cut(string(b), start)
 	_, after, ok := strings.Cut(rest, end)
 	if !ok {

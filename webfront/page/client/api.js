@@ -4,7 +4,7 @@ import { reason } from "./reasons.js";
 import { say } from "./words.js";
 
 /**
- * Objects of webfront/browser/objects.go, written by make update.
+ * Objects of webfront/browser/internal/view, written by make update.
  * @typedef {{address: string, name: string}} Person
  * @typedef {{words?: string[], theme?: string, language?: string, notify?: string, do_not_disturb_until?: string, quiet_hours?: QuietHours,
  *   saved?: SavedMessage[]}} Preferences

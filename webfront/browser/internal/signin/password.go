@@ -261,20 +261,12 @@ func (s *Service) ConfirmPassword(
 	return err
 }
 
-// Credentials are the body of a sign-in.
-type Credentials struct {
-	Address  string `json:"address"`
-	Password string `json:"password"`
-}
-
-// WithPassword signs a browser in by the Credentials in the body, and returns its user.
-func (s *Service) WithPassword(w http.ResponseWriter, r *http.Request) (event.Principal, error) {
-	var in Credentials
-	if err := answer.Read(r, &in); err != nil {
-		return "", err
-	}
+// WithPassword signs a browser in by a password, and returns its user.
+func (s *Service) WithPassword(
+	w http.ResponseWriter, r *http.Request, address, password string,
+) (event.Principal, error) {
 	st := s.cfg.Pool.State()
-	user, scheme, err := s.Identify(w, r, st, event.DoorPage, in.Address, in.Password)
+	user, scheme, err := s.Identify(w, r, st, event.DoorPage, address, password)
 	if err != nil {
 		return "", err
 	}

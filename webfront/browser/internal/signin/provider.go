@@ -35,7 +35,8 @@ type attempt struct {
 	To string `json:"t"` // page that the user wanted
 }
 
-// CallbackURL returns the address to which the provider sends the user back. All nodes have the same one if they have one host name.
+// CallbackURL returns the address to which the provider sends the user back.
+// All nodes have the same one if they have one host name.
 func (s *Service) CallbackURL(r *http.Request) string {
 	if public := s.PublicURL(r); public != "" {
 		return public + s.cfg.CallbackPath

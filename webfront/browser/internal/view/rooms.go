@@ -1,66 +1,14 @@
-package browser
+package view
 
 import (
 	"cmp"
-	"net/http"
 	"slices"
-	"strings"
-	"time"
 
+	"parley/internal/access/apart"
 	"parley/internal/access/gate"
-	"parley/internal/answer"
-	"parley/internal/text/spans"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/history"
 )
-
-// Person is a user.
-type Person struct {
-	Address string `json:"address"`
-	Name    string `json:"name"` // the address if there is no display name
-}
-
-func personOf(st *chat.State, p event.Principal) Person {
-	u, _ := st.User(p)
-	return person(p, u.Info.DisplayName)
-}
-
-// authorOf returns who had an address at a time.
-func authorOf(st *chat.State, p event.Principal, at event.Time) Person {
-	return person(st.Author(p, at))
-}
-
-func person(p event.Principal, name string) Person {
-	return Person{p.Address(), cmp.Or(name, strings.TrimPrefix(p.Address(), "admin:"))} // administrators have no accounts
-}
-
-// Me is the user who has signed in, with the limits that matter to clients.
-type Me struct {
-	Person
-	Domain       string `json:"domain"`
-	MessageBytes uint64 `json:"message_bytes"`
-	FileBytes    uint64 `json:"file_bytes"`
-
-	Direct      bool         `json:"direct,omitempty"` // the user may begin direct conversations
-	Preferences *Preferences `json:"preferences,omitempty"`
-	StoryBytes  uint64       `json:"story_bytes"`
-
-	Password  bool   `json:"password,omitempty"`  // the pool has one of the user
-	Directory string `json:"directory,omitempty"` // name of the one that has the user's password
-	Archived  bool   `json:"archived,omitempty"`  // all rooms are
-}
-
-func meOf(st *chat.State, p event.Principal) Me {
-	l := st.Limits()
-	own, kept := passwordsOf(st, p)
-	return Me{personOf(st, p), st.Domain(), l.MessageSizeLimit, l.MaxFileSizeKB << 10, st.MayOpenDirect(p),
-		preferencesOf(st, p), l.StorySizeLimit, own, kept, archived(st, nil)}
-}
-
-func (c *call) me() error {
-	return answer.JSON(c.w, http.StatusOK, meOf(c.front.cfg.Pool.State(), c.ticket.User))
-}
 
 // Room is a room as one user sees it.
 type Room struct {
@@ -113,7 +61,8 @@ type Room struct {
 	Seen []uint64 `json:"seen,omitempty"` // ids after Read that are not unread, because they were in view
 }
 
-func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
+// RoomOf returns a room as a user sees it.
+func RoomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	cat, _ := st.Category(r.Info.Category)
 	rights := st.Rights(r.ID, user)
 	m := st.Mark(user, r.ID)
@@ -125,23 +74,23 @@ func roomOf(st *chat.State, r *chat.Room, user event.Principal) Room {
 	frozen := st.Frozen(r.ID)
 	annotated := cat.Info.ChatHistory && st.Uses(event.Format03) && !frozen
 	invited := !m.Opened && rights.Member && r.Info.Direct == 0 && st.Invited(r.ID, user)
-	with, left := others(st, r, user)
+	with, left := Others(st, r, user)
 	return Room{ID: r.ID, Name: gate.RoomName(st, r, user), Description: r.Info.Description, Topic: r.Info.Topic, Category: cat.Info.Name, Privacy: string(r.Info.Privacy),
 		Auditorium: r.Info.Type == event.RoomAuditorium, People: r.Participants, Last: r.LastMessage,
 		LastNew: cmp.Or(r.LastNew, r.LastMessage), Read: read, Skipped: m.Skipped, Aside: r.Aside(read),
-		Seen: m.Seen, Imports: r.Unposted(read), ByTime: byTime(st, r),
+		Seen: m.Seen, Imports: r.Unposted(read), ByTime: ByTime(st, r),
 		Invited: invited, InvitedByName: invited && st.Role(r.ID, user)&event.RoleMember != 0,
 		Followed: m.Followed, History: cat.Info.ChatHistory, MayPost: rights.Post, MayEnter: rights.Join,
 		Files:       rights.Post && cat.Info.FileUpload,
 		Corrections: rights.Post && cat.Info.ChatHistory && !cat.Info.NoCorrections, Manager: rights.Manager,
-		Pins: pinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
+		Pins: PinsOf(st, r.ID, rights), MayPin: annotated && rights.MayPin(), MayReact: annotated && rights.ReadHistory,
 		Visitor: !st.Listed(r, user), Removed: r.Removed(read), Rewinds: m.Rewinds, Notify: m.Notify,
 		Disabled: r.Info.Disabled, Direct: r.Info.Direct != 0, With: with, Left: left,
 		Revision: r.Revision, Offset: st.Offset(), AddIn: addIn.Name, AddInURL: addIn.URL, NoGroupMentions: r.Info.NoGroupMentions, Archived: archived(st, r), Frozen: frozen}
 }
 
-// sortByName sorts rooms by their folded names. Folding is costly, so each name is folded once.
-func sortByName(rooms []Room) {
+// SortByName sorts rooms by their folded names. Folding is costly, so each name is folded once.
+func SortByName(rooms []Room) {
 	folded := make(map[event.RoomID]string, len(rooms))
 	for i := range rooms {
 		folded[rooms[i].ID] = event.FoldName(rooms[i].Name)
@@ -151,50 +100,42 @@ func sortByName(rooms []Room) {
 	})
 }
 
-// Message is a message of a room.
-type Message struct {
-	ID     uint64    `json:"id"`
-	At     time.Time `json:"at"`
-	By     Person    `json:"by"`
-	Title  string    `json:"title,omitempty"` // of a story
-	Text   string    `json:"text"`
-	Alert  bool      `json:"alert,omitempty"`
-	Erased bool      `json:"erased,omitempty"` // the text was removed
-	Files  []File    `json:"files,omitempty"`
-	event.Traits
-
-	Spans []spans.Span `json:"spans,omitempty"` // the text in parts, if it has markup, links or mentions
-
-	Importer *Person `json:"importer,omitempty"` // who imported it; nil: the author posted it
-	ByAdmin  bool    `json:"by_admin,omitempty"` // an administrator has replaced the author's text by this one
-
-	Replaces  uint64 `json:"replaces,omitempty"`  // in a correction or a withdrawal: id of the first version
-	Withdrawn bool   `json:"withdrawn,omitempty"` // by its author: there is no text
-
-	// In the history of the page, the newest version is in the place of the first one.
-	Edited  *time.Time `json:"edited,omitempty"`  // when it was posted
-	Version uint64     `json:"version,omitempty"` // its id
-	Hidden  bool       `json:"hidden,omitempty"`  // nothing is shown in this place
-
-	// Only in the history.
-	Reactions *Reactions `json:"reactions,omitempty"`
-	Pinned    bool       `json:"pinned,omitempty"`
-	Replies   *Replies   `json:"replies,omitempty"` // of the thread that begins here
-
-	Thread uint64 `json:"thread,omitempty"` // in a reply: id of the first message of its thread
-}
-
-func posted(st *chat.State, e *event.Envelope, p *event.Posted) Message {
-	return Message{ID: p.MessageID, At: e.At.UTC(), By: authorOf(st, e.By, e.At), Title: p.Title, Text: p.Text, Alert: p.Alert, Files: filesOf(p.Links),
-		Replaces: p.Replaces.Original(), Withdrawn: p.Replaces.Withdrawn, Traits: p.Traits, Spans: newSpans(st, e.Room, p.Text, e.By, e.Offset, e.At)}
-}
-
-func (f *Front) kept(st *chat.State, room event.RoomID, m *history.Message) Message {
-	out := Message{ID: m.ID, At: m.At.UTC(), By: authorOf(st, m.By, m.At), Title: m.Title, Text: m.Text, Alert: m.Alert, Erased: m.Erased, ByAdmin: m.ByAdmin, Files: filesOf(m.Links),
-		Replaces: m.Replaces.Original(), Withdrawn: m.Replaces.Withdrawn, Traits: m.Traits, Spans: f.spansOf(st, room, m)}
-	if m.Importer != "" {
-		p := personOf(st, m.Importer)
-		out.Importer = &p
+// archived reports whether a feed takes the messages of a room. Without a room, it reports that for all rooms.
+func archived(st *chat.State, r *chat.Room) bool {
+	for f := range st.Feeds() {
+		i := &f.Info
+		covers := len(i.Rooms)+len(i.Categories) == 0 || r != nil && (slices.Contains(i.Rooms, r.ID) || slices.Contains(i.Categories, r.Info.Category))
+		if covers && f.IsArchive() && (len(i.Kinds) == 0 || slices.Contains(i.Kinds, event.KindPosted.String())) {
+			return true
+		}
 	}
-	return out
+	return false
+}
+
+// Others returns the other people of a direct conversation, and those of them who have left, as far as information
+// barriers let the user know. A room has none.
+func Others(st *chat.State, r *chat.Room, user event.Principal) (all, left []Person) {
+	for _, partner := range gate.Partners(st, r, user) {
+		p := NamedPerson(partner.User, partner.Name)
+		all = append(all, p)
+		if partner.Left && apart.Nameable(st, user)(partner.User) {
+			left = append(left, p)
+		}
+	}
+	return all, left
+}
+
+// ByTime reports whether the history of a room is read by its timeline. Nodes and pages of version 0.2 know only ids.
+func ByTime(st *chat.State, r *chat.Room) bool {
+	return (r.LastImported != 0 || r.HasGaps()) && st.Uses(event.Format03) && st.ShowsHistory(r.ID)
+}
+
+// PinsOf returns the ids of the pinned messages of a room, the oldest pin first, if the user may read them.
+func PinsOf(st *chat.State, room event.RoomID, rights chat.Rights) (ids []uint64) {
+	if pins := st.Pins(room); len(pins) > 0 && rights.ReadHistory && st.ShowsHistory(room) {
+		for _, p := range pins {
+			ids = append(ids, p.MessageID)
+		}
+	}
+	return ids
 }

@@ -1,4 +1,4 @@
-package browser
+package pagestream
 
 import (
 	"maps"
@@ -8,6 +8,7 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/mentions"
+	"parley/webfront/browser/internal/view"
 	"parley/webfront/internal/hub"
 )
 
@@ -15,19 +16,19 @@ import (
 // here keep it as it would be after a reload.
 
 // candidates returns the rooms that can be in the list, some of them twice.
-func (p *page) candidates(listable []event.RoomID) []event.RoomID {
+func (p *Stream) candidates(listable []event.RoomID) []event.RoomID {
 	return slices.Concat(listable, slices.Collect(maps.Keys(p.mentions)), slices.Collect(maps.Keys(p.listed)))
 }
 
 // relist looks whether rooms belong to the list, and returns the events for those that come and go. changed: for those that stay, too.
-func (p *page) relist(st *chat.State, ids []event.RoomID, changed bool) []Told {
+func (p *Stream) relist(st *chat.State, ids []event.RoomID, changed bool) []Told {
 	there, gone := Told{Type: "room"}, Told{Type: "gone"}
 	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 	for _, id := range ids {
 		r, _ := st.Room(id)
-		belongs := st.Listed(&r, p.in.User) || len(p.unseen(st, &r)) > 0
+		belongs := st.Listed(&r, p.user) || len(p.unseen(st, &r)) > 0
 		_, was := p.listed[id]
-		if belongs && !was || was && changed && (belongs || st.Rights(id, p.in.User).Join) { // of a room that the user is put out of, only that it is gone
+		if belongs && !was || was && changed && (belongs || st.Rights(id, p.user).Join) { // of a room that the user is put out of, only that it is gone
 			p.listed[id] = r.LastMessage
 			there.Rooms = append(there.Rooms, p.roomOf(st, &r))
 		}
@@ -37,13 +38,13 @@ func (p *page) relist(st *chat.State, ids []event.RoomID, changed bool) []Told {
 		}
 	}
 	p.listener.Watch(st, ids) // also those that are not listed: they may come back
-	sortByName(there.Rooms)
+	view.SortByName(there.Rooms)
 	return slices.DeleteFunc([]Told{there, gone}, func(t Told) bool { return len(t.Rooms)+len(t.Gone) == 0 })
 }
 
-// roomOf returns a room for the stream. A visitor has read all of it, but for the mentions.
-func (p *page) roomOf(st *chat.State, r *chat.Room) Room {
-	out := roomOf(st, r, p.in.User)
+// RoomOf returns a room for the stream. A visitor has read all of it, but for the mentions.
+func (p *Stream) roomOf(st *chat.State, r *chat.Room) view.Room {
+	out := view.RoomOf(st, r, p.user)
 	if out.Visitor {
 		out.Skipped = p.unseen(st, r)
 	}
@@ -51,9 +52,9 @@ func (p *page) roomOf(st *chat.State, r *chat.Room) Room {
 }
 
 // state returns the first event of the stream.
-func (p *page) state(st *chat.State) *Told {
-	listable := st.Listable(p.in.User)
-	t := &Told{Type: "state", Me: new(meOf(st, p.in.User)), IDFloor: st.IDFloor()}
+func (p *Stream) state(st *chat.State) *Told {
+	listable := st.Listable(p.user)
+	t := &Told{Type: "state", Me: new(view.MeOf(st, p.user)), IDFloor: st.IDFloor()}
 	t.Mentions = p.loadMentions(st, mentions.Query{Listable: listable})
 	t.Replies = p.repliesAmong(t.Mentions)
 	for _, list := range p.relist(st, p.candidates(listable), false) {
@@ -64,16 +65,16 @@ func (p *page) state(st *chat.State) *Told {
 }
 
 // room returns an event with a room as it is for the user, if the user may still see it.
-func (p *page) room(st *chat.State, kind string, id event.RoomID) []Told {
+func (p *Stream) room(st *chat.State, kind string, id event.RoomID) []Told {
 	r, _ := st.Room(id)
-	if !st.Rights(id, p.in.User).See {
+	if !st.Rights(id, p.user).See {
 		return nil
 	}
-	return []Told{{Type: kind, Room: id, Rooms: []Room{p.roomOf(st, &r)}}}
+	return []Told{{Type: kind, Room: id, Rooms: []view.Room{p.roomOf(st, &r)}}}
 }
 
 // marked returns the events for what the user has done with rooms. Mentions among messages that are unread again count again.
-func (p *page) marked(st *chat.State, m *hub.Marked) []Told {
+func (p *Stream) marked(st *chat.State, m *hub.Marked) []Told {
 	if !m.Rewound {
 		return p.relist(st, m.Rooms, true)
 	}
@@ -82,7 +83,7 @@ func (p *page) marked(st *chat.State, m *hub.Marked) []Told {
 }
 
 // digest returns the events for what has changed in the list.
-func (p *page) digest(st *chat.State, d *hub.Digest) (out []Told) {
+func (p *Stream) digest(st *chat.State, d *hub.Digest) (out []Told) {
 	stale := slices.Collect(maps.Keys(d.Stale))
 	for _, g := range d.Grown {
 		if _, listed := p.listed[g.Room]; !listed && g.LastNew != 0 {
@@ -94,7 +95,7 @@ func (p *page) digest(st *chat.State, d *hub.Digest) (out []Told) {
 	}
 	if d.Any {
 		var found map[event.RoomID][]uint64
-		listable := st.Listable(p.in.User)
+		listable := st.Listable(p.user)
 		if d.Walled || apart.HasWalls(st) { // a room may come back with mentions
 			found = p.loadMentions(st, mentions.Query{Listable: listable})
 		}
@@ -105,7 +106,7 @@ func (p *page) digest(st *chat.State, d *hub.Digest) (out []Told) {
 	last, aside := map[event.RoomID]uint64{}, map[event.RoomID][]uint64{}
 	for _, g := range d.Grown {
 		known, listed := p.listed[g.Room]
-		if !listed || !st.Rights(g.Room, p.in.User).See {
+		if !listed || !st.Rights(g.Room, p.user).See {
 			continue
 		}
 		if g.LastNew > known {

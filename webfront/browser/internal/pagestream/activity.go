@@ -1,4 +1,4 @@
-package browser
+package pagestream
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/webfront/browser/internal/view"
 )
 
 // activityWait is how long a new stream waits for a history that is behind. After that it takes the times there are.
@@ -16,18 +17,18 @@ const activityWait = 200 * time.Millisecond
 
 // lastActivity returns when the newest message of each direct conversation was posted, if the user may read it.
 // It asks the timeline, which has no texts, so there is no read to record.
-func (c *call) lastActivity(st *chat.State, rooms []Room) map[event.RoomID]time.Time {
-	hasTime := func(r Room) bool {
-		return r.Direct && r.LastNew != 0 && st.ShowsHistory(r.ID) && st.Rights(r.ID, c.in.User).ReadHistory
+func (p *Stream) lastActivity(st *chat.State, rooms []view.Room) map[event.RoomID]time.Time {
+	hasTime := func(r view.Room) bool {
+		return r.Direct && r.LastNew != 0 && st.ShowsHistory(r.ID) && st.Rights(r.ID, p.user).ReadHistory
 	}
 	if !slices.ContainsFunc(rooms, hasTime) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.r.Context(), activityWait)
+	ctx, cancel := context.WithTimeout(p.ctx, activityWait)
 	defer cancel()
-	timeline, err := c.front.timeline(ctx)
+	timeline, err := p.reader.Timeline(ctx)
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
-		c.front.cfg.Logger.Debug("direct conversations are listed by name", slog.String("error", err.Error()))
+		p.reader.Logger.Debug("direct conversations are listed by name", slog.String("error", err.Error()))
 		return nil
 	}
 	times := map[event.RoomID]time.Time{}

@@ -1,0 +1,43 @@
+package pagestream
+
+import (
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/notices"
+	"parley/webfront/browser/internal/view"
+	"parley/webfront/internal/hub"
+	"parley/webfront/internal/notify"
+)
+
+// notification is the event that tells a page to show one. It has no text: the page reads the message, which is recorded.
+func notification(st *chat.State, e *event.Envelope, id uint64, why notify.Reason) Told {
+	return Told{Type: "notify", Room: e.Room, People: []view.Person{view.PersonOf(st, e.By)}, Messages: []uint64{id}, Reason: string(why)}
+}
+
+// wanted returns the event for the newest of some new messages of a room that the user wants to be told of, if any. Mentions have
+// their own.
+func (p *Stream) wanted(st *chat.State, room event.RoomID, heard bool, posts ...*hub.Notice) []Told {
+	r, _ := st.Room(room)
+	wish := notify.WishOf(st, &r, p.user, heard)
+	for _, n := range slices.Backward(posts) {
+		m := n.News.(*notices.Posted)
+		id := m.Message.MessageID
+		if id <= p.notified[room] || m.Event.By == p.user || m.Message.Replaces.Any() {
+			continue
+		}
+		why := wish.Of(func() []byte { return n.Encoded(hub.Folded, func() []byte { return notify.Fold(m.Message) }) })
+		if why == "" {
+			continue
+		}
+		if p.notified == nil {
+			p.notified = map[event.RoomID]uint64{}
+		}
+		if p.notified[room] = id; slices.Contains(p.mentions[room], id) {
+			return nil
+		}
+		return []Told{notification(st, m.Event, id, why)}
+	}
+	return nil
+}

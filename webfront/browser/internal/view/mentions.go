@@ -1,0 +1,76 @@
+package view
+
+import (
+	"errors"
+	"log/slog"
+	"slices"
+
+	"context"
+
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/mentions"
+)
+
+// MentionFinder is implemented by a Pool that has an index of mentions. Reader.Mentions is then not used.
+type MentionFinder interface {
+	// NewestMentions returns messages that mention a user, up to Pool.State at least.
+	NewestMentions(user event.Principal, q mentions.Query) (mentions.Found, error)
+}
+
+// MaxUnseen is how many unseen mentions a page is told of in one room: the newest ones.
+const MaxUnseen = chat.MaxSkipped
+
+// FindMentions returns messages that mention the user or are replies in the user's threads, and reports whether the
+// answer is complete.
+func (v *Reader) FindMentions(
+	ctx context.Context, user event.Principal, q mentions.Query,
+) (found mentions.Found, complete bool) {
+	var err error
+	if finder, ok := v.Pool.(MentionFinder); ok {
+		found, err = finder.NewestMentions(user, q)
+	} else if v.Mentions != nil {
+		found, err = q.Filter(func(visit func(event.RoomID, uint64) bool) error {
+			return v.Mentions(user, visit)
+		})
+	} else {
+		return nil, false
+	}
+	if found == nil {
+		found = mentions.Found{}
+	}
+	err = errors.Join(err, v.findReplies(ctx, user, &q, found))
+	if err != nil {
+		v.Logger.Warn("the messages that mention a user cannot be read",
+			slog.String("user", string(user)), slog.String("error", err.Error()))
+	}
+	return found, err == nil
+}
+
+// UnseenWindow selects the messages of a room that are unread or were skipped. Later messages come as events.
+func UnseenWindow(st *chat.State, r *chat.Room, user event.Principal) mentions.Window {
+	if !st.Rights(r.ID, user).ReadHistory {
+		return mentions.Window{}
+	}
+	mark := st.Mark(user, r.ID)
+	if st.Listed(r, user) {
+		mark.Read = st.ReadUpTo(r, user)
+	}
+	window := mentions.Window{First: mark.Read + 1, Last: r.LastMessage}
+	if len(mark.Skipped) > 0 {
+		window.First = min(window.First, slices.Min(mark.Skipped))
+	}
+	window.Accept = func(id uint64) bool { return !mark.HasSeen(id) }
+	return window
+}
+
+// StillMentioned returns those of some messages of a room that mention the user. ids must not be empty.
+func (v *Reader) StillMentioned(
+	ctx context.Context, user event.Principal, room event.RoomID, ids []uint64,
+) (still []uint64, complete bool) {
+	window := mentions.Window{First: slices.Min(ids), Last: slices.Max(ids)}
+	window.Accept = func(id uint64) bool { return slices.Contains(ids, id) }
+	found, complete := v.FindMentions(ctx, user, mentions.Query{Rooms: []event.RoomID{room}, PerRoom: len(ids),
+		Window: func(event.RoomID) mentions.Window { return window }})
+	return found[room], complete
+}
