@@ -1,9 +1,12 @@
 // The start of the page: sign in, then chat.
 
 import { wear } from "./account.js";
-import { Chat, restored } from "./chat.js";
+import { Chat } from "./chat.js";
+import { Connection } from "./connection.js";
 import { followLink } from "./firstpassword.js";
+import { linkedPlace } from "./navigation.js";
 import { offer, signIn } from "./signin.js";
+import { restored } from "./streamevents.js";
 import { speak } from "./words.js";
 
 document.documentElement.dataset.theme = localStorage.getItem("parley theme") ?? "";
@@ -20,5 +23,8 @@ for (let why = await followLink(), last = ""; ; ) {
     break;
   }
   last = me.address;
-  why = await new Chat(me, how).run(afterRestore);
+  // The server prepares the list of rooms while the page is built. Browsers send the request after the current task.
+  const connection = new Connection(me.address, linkedPlace()[0]);
+  await new Promise((next) => setTimeout(next));
+  why = await new Chat(me, how, connection).run(afterRestore);
 }

@@ -1,11 +1,10 @@
-// The chat page: what the user sees, and what happens when the server tells something.
+// The chat page: its parts, and how the user moves between rooms and views.
 
 import { aboutRoom, aboutTab } from "./about.js";
-import { accountItems, wear } from "./account.js";
+import { accountItems } from "./account.js";
 import { actFor, ask, Refusal, roomPath } from "./api.js";
 import { Attachments } from "./attachments.js";
 import { browseView, mentionsView } from "./browse.js";
-import { Connection } from "./connection.js";
 import { Conversation } from "./conversation.js";
 import { conversationWith, newMessage, personCard } from "./direct.js";
 import { el, fill } from "./dom.js";
@@ -15,7 +14,7 @@ import { Frame } from "./frame.js";
 import { shortcutLetter } from "./keyboard.js";
 import { failed, Marks } from "./marks.js";
 import { MemberCounts } from "./membercounts.js";
-import { Navigation } from "./navigation.js";
+import { linkedPlace, Navigation } from "./navigation.js";
 import { Notices } from "./notices.js";
 import { chooseNotifications, offerNotifications, roomNotifications } from "./notifications.js";
 import { Outbox } from "./outbox.js";
@@ -32,26 +31,26 @@ import { Search } from "./search.js";
 import { editRoom } from "./settings.js";
 import { showShortcuts } from "./shortcuts.js";
 import { State } from "./state.js";
+import { applyEvent } from "./streamevents.js";
 import { ThreadPanel } from "./thread.js";
 import { threadsView } from "./threadlist.js";
-import { isRead } from "./unread.js";
 import { UnreadView } from "./unreadview.js";
 import { say } from "./words.js";
 
 /** @typedef {import("./api.js").Room} Room */
 
-const approvalShownFor = 15000; // milliseconds
 const retryAfter = 2000; // milliseconds, if the server was busy
 const restoreNoticeFor = 20_000; // milliseconds
 const rest = 100; // milliseconds between two times that the page is drawn: in a busy room, several messages are drawn together
 
-/** restored is why a Chat ends when the pool was restored or recovered. The next one loads everything again. */
-export const restored = "restored";
-
 /** Chat is the page of a user who has signed in. */
 export class Chat {
-  /** @param {import("./api.js").Me} me @param {import("./signin.js").Offer} offer */
-  constructor(me, offer) {
+  /**
+   * @param {import("./api.js").Me} me @param {import("./signin.js").Offer} offer
+   * @param {import("./connection.js").Connection} connection is closed when run ends
+   */
+  constructor(me, offer, connection) {
+    this.connection = connection;
     this.state = new State(me);
     this.drafts = new Drafts(me.address, (id) => this.state.rooms.get(id)?.name ?? id);
     const read = () => {
@@ -73,7 +72,7 @@ export class Chat {
     this.list = new RoomList(this);
     this.listeners = new AbortController(); // on the window, until the user is signed out
     this.notices = new Notices(this, this.listeners.signal);
-    const tab = () => (this.connection?.connected ? this.connection.tab : null);
+    const tab = () => (this.connection.connected ? this.connection.tab : null);
     this.presence = new Presence(tab, this.listeners.signal);
     this.memberCounts = new MemberCounts((id) => this.showRoom(id));
     /** @type {Promise<unknown> | null} a new password, which ends the sign-in a moment before the next one is there */
@@ -185,10 +184,10 @@ export class Chat {
     addEventListener("storage", (e) => this.stored(e), { signal });
     addEventListener("focus", () => this.outbox.restore(), { signal });
     this.view.addEventListener("click", clicked);
-    this.connection = new Connection(this.state.me.address, {
-      room: () => this.state.current ?? place()[0],
+    this.connection.listen({
+      room: () => this.state.current ?? linkedPlace()[0],
       told: (t) => {
-        this.told(t);
+        applyEvent(this, t);
         this.state.linked.told(t);
         this.presence.told(t);
       },
@@ -203,7 +202,7 @@ export class Chat {
       actFor("");
       cancelRetries();
       this.marks.close();
-      this.connection?.close();
+      this.connection.close();
       this.outbox.close();
       clearTimeout(this.timer);
       this.listeners.abort();
@@ -332,96 +331,6 @@ export class Chat {
     }
   }
 
-  /** @param {import("./api.js").Told} t */
-  told(t) {
-    const line = this.state.timelines.get(t.room);
-    Object.entries(t.threads ?? {}).forEach(([id, replies]) => line?.related.replied(Number(id), replies));
-    this.state.noteReplies(t.replies);
-    this.thread.told(t);
-    this.frame.shown?.told?.(t);
-    switch (t.type) {
-      case "presence":
-        return; // it changes only dots
-      case "state":
-        this.begin(t);
-        return;
-      case "message":
-        this.heard(t);
-        break;
-      case "mention":
-        this.marks.mentioned({ [t.room]: t.messages });
-        this.frame.shown?.mentioned?.();
-        break;
-      case "notify":
-        this.notices.notify(t);
-        break;
-      case "approval":
-        toast(say("A request waits for your approval in the console."), approvalShownFor);
-        break;
-      case "last":
-        this.state.known(Object.keys(t.last)).forEach((r) => (r.last_new = r.last = Math.max(r.last, t.last[r.id])));
-        break;
-      case "aside":
-        this.state.known(Object.keys(t.aside)).forEach((r) => (r.aside = [...(r.aside ?? []), ...t.aside[r.id]]));
-        break;
-      case "unmentioned":
-        this.notices.changed(t.room, t.messages);
-        this.state.dropMentions(t.room, (id) => t.messages.includes(id));
-        break;
-      case "joined": // this and the next come from a server of version 0.3, during an upgrade
-        t.people.forEach((p) => this.state.people.get(t.room)?.set(p.address, p));
-        break;
-      case "left":
-        t.people.forEach((p) => this.state.people.get(t.room)?.delete(p.address));
-        break;
-      case "people":
-        this.present(t.room, t.people ?? []);
-        break;
-      case "reactions":
-        Object.entries(t.reactions).forEach(([id, all]) => line?.related.reacted(Number(id), all));
-        break;
-      case "removed":
-        line?.removed(t.messages, t.text, t.spans);
-        this.changed(t.room, t.messages, t.text);
-        break;
-      case "cleared":
-        this.frame.forget();
-        if (line) {
-          line.forget();
-          this.refill(t.room);
-        }
-        this.notices.changed(t.room);
-        break;
-      case "room":
-      case "invited":
-        t.rooms?.forEach((r) => {
-          this.state.dropMentions(r.id, (id) => isRead(r, id) && !r.skipped?.includes(id)); // seen on another device
-          this.update(r);
-        });
-        break;
-      case "mentions":
-        this.marks.mentioned(t.mentions);
-        break;
-      case "me":
-        this.state.me = t.me;
-        wear(t.me);
-        this.changes.add(this.state.current ?? ""); // its saved messages
-        break;
-      case "gone":
-        this.frame.forget();
-        this.state.known(t.gone ?? []).forEach((r) => (r.gone = true));
-        t.gone?.forEach((id) => this.changes.add(id));
-        this.tidy();
-        break;
-      case "expelled":
-        this.lose(t.room, say("You are no longer in this room."));
-        break;
-    }
-    this.changes.add(t.room);
-    this.removed ||= t.type === "removed" || Boolean(t.message?.replaces);
-    this.draw();
-  }
-
   /**
    * lose takes the messages of a room that the user cannot read out of the page. If it is the one that is shown, the reason stands there.
    * @param {string} id @param {string} why
@@ -468,92 +377,6 @@ export class Chat {
     this.frame.changed(room, messages, text);
   }
 
-  /** @param {import("./api.js").Told} t */
-  begin(t) {
-    this.idFloor ??= t.id_floor ?? 0;
-    if (this.idFloor !== (t.id_floor ?? 0)) {
-      this.end(restored); // the pool may lack any message, room, read marker or search result that this page shows
-      return;
-    }
-    this.state.me = t.me;
-    this.compose.hidden = !t.me.direct;
-    this.state.rooms.forEach((r) => (r.gone = true));
-    for (const r of t.rooms ?? []) {
-      if (this.state.rooms.has(r.id) && (r.rewinds ?? 0) > (this.state.rooms.get(r.id)?.rewinds ?? 0)) {
-        this.marks.rewound(r.id);
-      }
-      this.state.setRoom(r);
-    }
-    this.list.order.begin(t.rooms ?? [], t.last_at);
-    this.state.people.clear();
-    this.state.mentions.clear();
-    this.marks.mentioned(t.mentions);
-    for (const [id, name] of this.drafts.rooms()) {
-      if (!this.state.rooms.has(id)) {
-        // It is removed, or the user had found it by a search: to enter it or to send there tells.
-        const empty = { category: "", privacy: "", people: 0, last: 0, last_new: 0, read: 0, followed: false, history: false };
-        this.state.rooms.set(id, { id, name, ...empty, may_post: true, may_enter: true, gone: true });
-      }
-    }
-    this.tidy();
-    if (!this.state.current || !this.state.rooms.has(this.state.current)) {
-      const wide = matchMedia("(min-width: 45em)").matches; // a phone begins with the list
-      const [room, message] = place();
-      const first = room ?? (wide && !this.frame.routed ? (this.drafts.lastRoom() ?? this.list.first()?.id) : null);
-      this.state.current = null;
-      if (first && !room) {
-        this.navigation.replace("#" + first);
-      }
-      if (first) {
-        this.show(first, message);
-      } else {
-        this.frame.show(this.navigation.key);
-        this.conversation.show();
-      }
-      this.provisioned();
-    } else {
-      this.enter(this.state.current, this.conversation.sought);
-    }
-    this.list.show();
-    this.list.offer();
-    this.outbox.restore();
-  }
-
-  /** @param {import("./api.js").Told} t */
-  heard(t) {
-    const room = this.state.rooms.get(t.room);
-    if (!room) {
-      return;
-    }
-    if (!this.state.timeline(t.room).heard(t.message)) {
-      this.refill(t.room);
-    }
-    if (t.message.replaces) {
-      this.changed(t.room, [t.message.replaces], t.message.withdrawn ? undefined : t.message.text);
-    }
-    if (t.room !== this.state.current) {
-      this.state.timeline(t.room).narrow(Infinity);
-    }
-    if (t.message.by.address === this.state.me.address) {
-      if (room.id === this.marks.held) {
-        this.marks.held = "";
-      }
-      if (room.visitor) {
-        this.marks.set(room.id, { joined: true }); // who writes in a room wants the answers
-      } else if (this.state.timeline(t.room).firstUnread === t.message.id) {
-        room.read = t.message.id; // what the user wrote is not new, also if it was on another device
-        this.marks.tell(t.room);
-      }
-      return;
-    }
-    const { by, text, files, replaces, withdrawn } = t.message;
-    this.notices.heard(t);
-    if (t.room === this.state.current) {
-      const change = withdrawn ? say("{0} deleted a message.", by.name) : say("{0} edited a message:", by.name) + " " + text;
-      fill(this.spoken, replaces ? change : [by.name + ":", text, ...(files ?? []).map((f) => f.name)].join(" "));
-    }
-  }
-
   /**
    * open shows a room and enters it.
    * @param {string | null} id
@@ -576,7 +399,7 @@ export class Chat {
   /** followAddress shows what the page's address names, after a link, Back or Forward. */
   followAddress() {
     const { navigation, conversation } = this;
-    const [id, message] = place();
+    const [id, message] = linkedPlace();
     this.rememberPlace();
     navigation.arrive();
     const again = id !== null && id === this.state.current && !message && !navigation.returned;
@@ -679,7 +502,7 @@ export class Chat {
    * @returns {Promise<{room: import("./api.js").Room, people: import("./api.js").Person[], members?: number}>}
    */
   async subscribe(id) {
-    const inside = await ask("POST", `${roomPath(id)}/enter?tab=${this.connection?.tab ?? ""}`);
+    const inside = await ask("POST", `${roomPath(id)}/enter?tab=${this.connection.tab}`);
     const shown = this.state.current;
     if (shown && shown !== id) {
       this.subscribe(shown).catch(() => {}); // its own request reports a refusal
@@ -708,7 +531,7 @@ export class Chat {
         return;
       }
       // Without a connection the next one enters the room again.
-      setTimeout(() => this.connection?.connected && id === this.state.current && this.enter(id, this.conversation.sought), retryAfter);
+      setTimeout(() => this.connection.connected && id === this.state.current && this.enter(id, this.conversation.sought), retryAfter);
     }
     this.list.show();
     this.showRoom(id);
@@ -746,17 +569,8 @@ export class Chat {
     try {
       await this.state.timeline(id).fill();
     } catch {
-      setTimeout(() => this.connection?.connected && this.state.timelines.has(id) && this.refill(id), retryAfter);
+      setTimeout(() => this.connection.connected && this.state.timelines.has(id) && this.refill(id), retryAfter);
     }
     this.showRoom(id);
   }
-}
-
-/**
- * place returns the room and the message of the page's address.
- * @returns {[string | null, number | null]}
- */
-function place() {
-  const [room, message] = location.hash.slice(1).split("/");
-  return [room || null, Number(/^\d{1,15}$/u.exec(message ?? "")) || null];
 }

@@ -6,23 +6,36 @@ const shortest = 500;
 const longest = 15_000;
 
 /**
+ * @typedef {object} Listener
+ * @property {() => string | null} room the room that is shown
+ * @property {(t: import("./api.js").Told) => void} told
+ * @property {(connected: boolean) => void} status
+ * @property {() => void} signedOut
+ */
+
+/**
  * Connection listens to the server.
  *
  * Over HTTP/1.1 a browser has six connections to a host, for all its tabs together, and each stream takes one. There, a tab in the
  * background gives up its stream while another tab has one, and hears the events from that tab.
  */
 export class Connection {
+  /** @type {((on: Listener) => void)[]} what has happened before there was a listener */
+  #missed = [];
+
   /**
    * @param {string} user whose events these are
-   * @param {object} on
-   * @param {() => string | null} on.room the room that is shown
-   * @param {(t: import("./api.js").Told) => void} on.told
-   * @param {(connected: boolean) => void} on.status
-   * @param {() => void} on.signedOut
+   * @param {string | null} room that will be shown first
    */
-  constructor(user, on) {
+  constructor(user, room) {
     this.user = user;
-    this.on = on;
+    /** @type {Listener} */
+    this.on = {
+      room: () => room,
+      told: (t) => this.#missed.push((on) => on.told(t)),
+      status: (connected) => this.#missed.push((on) => on.status(connected)),
+      signedOut: () => this.#missed.push((on) => on.signedOut()),
+    };
     this.pause = shortest;
     /** @type {EventSource | null} */
     this.source = null;
@@ -46,6 +59,12 @@ export class Connection {
     addEventListener("online", () => this.now(), { signal });
     addEventListener("offline", () => this.source && this.again(), { signal }); // the stream itself would notice it much later
     this.open();
+  }
+
+  /** @param {Listener} on hears all that has happened since the connection was opened */
+  listen(on) {
+    this.on = on;
+    this.#missed.splice(0).forEach((tell) => tell(on));
   }
 
   get closed() {

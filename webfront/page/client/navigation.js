@@ -154,3 +154,12 @@ export class Navigation {
     return current && !linked ? { ...last, held: false } : undefined;
   }
 }
+
+/**
+ * linkedPlace returns the room and the message of the page's address.
+ * @returns {[string | null, number | null]}
+ */
+export function linkedPlace() {
+  const [room, message] = location.hash.slice(1).split("/");
+  return [room || null, Number(/^\d{1,15}$/u.exec(message ?? "")) || null];
+}
