@@ -19,6 +19,7 @@ import { say } from "./words.js";
 const few = 10; // a user with fewer rooms is offered some
 const fewInvitations = 3; // with more personal invitations, each is only a dot
 const firstLines = 50; // of each section are drawn before its other lines
+const linesAtOnce = 150; // are added in a step, so that the page answers keys meanwhile; more in a very long list
 const firstMessagesWithin = 500; // milliseconds that a long list waits for the first messages
 
 /** @param {import("./icons.js").Icon} sign @param {string} name @param {Record<string, any>} attributes */
@@ -157,7 +158,7 @@ export class RoomList {
       renew(part.items, ...drawn.map((r) => this.item(r)));
     }
     if (parts.some(([, rooms]) => rooms.length > limit)) {
-      afterPaint(() => this.#growTo(Infinity));
+      afterPaint(() => this.#growTo(limit + Math.max(linesAtOnce, Math.ceil(limit / 2))));
     } else {
       this.#scrollToCurrent();
     }
