@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/internal/coverage"
 	"parley/projections/chat/internal/refusal"
@@ -67,9 +68,11 @@ func (d decider) guarded(e *event.Draft) string {
 		case v.Until != 0:
 			return cleared(room, v.Until)
 		case v.Replaced:
-			return fmt.Sprintf("erase %s of room %q (%s), and put a text in their place", refusal.Many(uint64(len(v.Messages)), "message"), room.Info.Name, firstIDs(v.Messages))
+			return fmt.Sprintf("erase %s of room %q (%s), and put a text in their place",
+				plain.Count(len(v.Messages), "message"), room.Info.Name, firstIDs(v.Messages))
 		}
-		return fmt.Sprintf("erase %s of room %q (%s)", refusal.Many(uint64(len(v.Messages)), "message"), room.Info.Name, firstIDs(v.Messages))
+		return fmt.Sprintf("erase %s of room %q (%s)",
+			plain.Count(len(v.Messages), "message"), room.Info.Name, firstIDs(v.Messages))
 	case *event.MessagesPurged:
 		if v.Days == 0 { // otherwise they have expired, and the pool would purge them by itself
 			return cleared(room, v.Until)
@@ -83,7 +86,7 @@ func (d decider) guarded(e *event.Draft) string {
 			return fmt.Sprintf("let category %q keep messages %s instead of %s, and erase older ones", v.Info.Name, coverage.KeptFor(v.Info.RetentionDays), coverage.KeptFor(was))
 		}
 	case *event.FeedReleased:
-		return fmt.Sprintf("give up %s that the archive of feed %q has refused", refusal.Many(v.Mails, "mail"), v.Feed)
+		return fmt.Sprintf("give up %s that the archive of feed %q has refused", plain.Count(v.Mails, "mail"), v.Feed)
 	case *event.FeedPaused: // an archive only waits, but a SIEM must hear of an attack while it goes on
 		if f, _ := d.State.Feed(v.Feed); !f.IsArchive() && !f.Paused {
 			return fmt.Sprintf("pause feed %q, so that the SIEM gets no security events until it is resumed", v.Feed)

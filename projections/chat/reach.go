@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/coverage"
-	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/state"
 )
 
@@ -214,5 +214,5 @@ func (x *reach) addRoomsIn(categories ...event.CategoryID) {
 		return
 	}
 	slices.Sort(names)
-	x.say("%s (%s)", refusal.Many(uint64(len(names)), "room"), coverage.SomeOf(names, strconv.Quote))
+	x.say("%s (%s)", plain.Count(len(names), "room"), coverage.SomeOf(names, strconv.Quote))
 }

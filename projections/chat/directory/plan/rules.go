@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 )
 
@@ -55,7 +56,7 @@ func (f *Fault) Error() string { return f.Text + " (rule " + f.Rule + ")" }
 // Refuse makes a Fault. The text may contain parts of a file, so it is cut and made valid UTF-8.
 func Refuse(c Class, rule string, who event.Principal, format string, args ...any) *Fault {
 	text := fmt.Sprintf(format, args...)
-	text = strings.ToValidUTF8(text[:min(len(text), maxFaultBytes)], "")
+	text = plain.Truncate(text, maxFaultBytes)
 	return &Fault{Class: c, Rule: rule, Who: who, Text: text}
 }
 

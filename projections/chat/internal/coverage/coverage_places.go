@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/directory"
-	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/state"
 )
 
@@ -307,7 +307,7 @@ func (x *placeComparison) report() {
 			what = Because(what+", which lacks", names)
 		}
 		if lost.maxDays != 0 {
-			what += ", where messages are erased after " + refusal.Many(lost.maxDays, "day")
+			what += ", where messages are erased after " + plain.Count(lost.maxDays, "day")
 		}
 		x.add(what, people...)
 	}

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/directory"
 	"parley/projections/chat/holds"
-	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/state"
 )
 
@@ -102,7 +102,7 @@ func (c coverage) names(named bool) (names []string) {
 		names = append(names, nameOrKind("feed", feed, named))
 	}
 	if c.minDays > 0 {
-		names = append(names, "a minimum retention of "+refusal.Many(c.minDays, "day"))
+		names = append(names, "a minimum retention of "+plain.Count(c.minDays, "day"))
 	}
 	if c.block.lag > 0 {
 		names = append(names, fmt.Sprintf("a block on posts when the archive is %v behind", time.Duration(c.block.lag)))
@@ -119,9 +119,9 @@ func nameOrKind(kind, name string, named bool) string {
 
 func lowerMinimum(days, was uint64) string {
 	if days == 0 {
-		return "no minimum retention instead of " + refusal.Many(was, "day")
+		return "no minimum retention instead of " + plain.Count(was, "day")
 	}
-	return fmt.Sprintf("a minimum retention of %s instead of %s", refusal.Many(days, "day"), refusal.Many(was, "day"))
+	return fmt.Sprintf("a minimum retention of %s instead of %s", plain.Count(days, "day"), plain.Count(was, "day"))
 }
 
 // coverages answers what covers the places of one state.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
-	"parley/projections/chat/internal/refusal"
 )
 
 // valueOf returns an option of a feed, "" if it has none.
@@ -37,7 +37,7 @@ func KeptFor(days uint64) string {
 	if days == 0 {
 		return "for ever"
 	}
-	return "for " + refusal.Many(days, "day")
+	return "for " + plain.Count(days, "day")
 }
 
 func Because(what string, ways []string) string {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 )
 
@@ -146,7 +147,7 @@ func (r *Refusal) About(p event.Principal) *Refusal {
 // Because adds the cause and its subject, which may be empty.
 func (r *Refusal) Because(cause Cause, subject string) *Refusal {
 	r.Cause = cause
-	r.Subject = strings.ToValidUTF8(subject[:min(len(subject), maxRefusalBytes)], "")
+	r.Subject = plain.Truncate(subject, maxRefusalBytes)
 	return r
 }
 
@@ -224,11 +225,3 @@ func Outdated(show string, seen event.Offset) string {
 
 // ToSecond writes a time for people.
 func ToSecond(t event.Time) string { return t.UTC().Format(time.RFC3339) }
-
-// Many returns a number of things, such as "1 day" and "2 days".
-func Many[N ~uint32 | ~uint64](n N, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
-}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/refusal"
@@ -82,9 +83,10 @@ func (s *State) KeepEpoch() event.Offset { return max(s.HoldTable.Epoch(), s.Hea
 
 func PeriodText(p *Period) string {
 	if p.Last == 0 {
-		return fmt.Sprintf("because category %q keeps messages for at least %s", p.Category, refusal.Many(p.Days, "day"))
+		return fmt.Sprintf("because category %q keeps messages for at least %s", p.Category, plain.Count(p.Days, "day"))
 	}
-	return fmt.Sprintf("because category %q kept the room's messages for at least %s until %s", p.Category, refusal.Many(p.Days, "day"), refusal.ToSecond(p.Ended))
+	return fmt.Sprintf("because category %q kept the room's messages for at least %s until %s",
+		p.Category, plain.Count(p.Days, "day"), refusal.ToSecond(p.Ended))
 }
 
 // foldPeriod follows an event that gives a room a shortest retention of some days, in place of that of a category.

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/feeds"
 	"parley/projections/chat/internal/refusal"
@@ -210,7 +211,10 @@ func (d Decider) RemoveFeed(c *RemoveFeed) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove feed %s: the nodes' configuration files define it; remove it there", c.Feed)
 	}
 	if f.Refused > 0 && d.State.Uses(event.Format03) {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove feed %s: its archive lacks %s that the server has refused; archive them or give them up first, as `parley feed status %[1]s` says", c.Feed, refusal.Many(f.Refused, "mail"))
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+			"cannot remove feed %s: its archive lacks %s that the server has refused; "+
+				"archive them or give them up first, as `parley feed status %[1]s` says",
+			c.Feed, plain.Count(f.Refused, "mail"))
 	}
 	for g := range d.State.Categories() {
 		if slices.Contains(g.Info.ArchiveFeeds, c.Feed) {
@@ -248,7 +252,9 @@ func (d Decider) ReleaseFeed(c *ReleaseFeed) (rules.Decision, error) {
 	switch {
 	case err != nil:
 	case f.Refused == 0 || c.Mails != f.Refused:
-		err = refusal.Refuse(refusal.CodeConflict, "cannot release %s of feed %s: its server has refused %d since the last release", refusal.Many(c.Mails, "mail"), c.Feed, f.Refused)
+		err = refusal.Refuse(refusal.CodeConflict,
+			"cannot release %s of feed %s: its server has refused %d since the last release",
+			plain.Count(c.Mails, "mail"), c.Feed, f.Refused)
 	case c.Reason == "":
 		err = refusal.Refuse(refusal.CodeInvalid, "cannot release the refused mail of feed %s: the reason is missing; say where it is archived, or why it is given up", c.Feed)
 	default:
@@ -332,7 +338,10 @@ func (d Decider) ShrinkCut(c *ShrinkCut) (rules.Decision, error) {
 	case c.MaxEvents == 0:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot make the delivery of feed %s smaller: the maximum number of events is 0; use at least 1", c.Feed)
 	case c.MaxEvents >= has:
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot make the delivery of feed %s smaller: it has only %s, from event %d to event %d; use a smaller maximum", c.Feed, refusal.Many(has, "event"), f.CutFirst, f.CutLast)
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+			"cannot make the delivery of feed %s smaller: it has only %s, from event %d to event %d; "+
+				"use a smaller maximum",
+			c.Feed, plain.Count(has, "event"), f.CutFirst, f.CutLast)
 	}
 	last := f.CutFirst + event.Offset(c.MaxEvents) - 1
 	return d.One("", &event.FeedCut{Feed: c.Feed, Epoch: f.Epoch, First: f.CutFirst, Last: last, Smaller: true, Format: d.cutFormat()}, rules.Result{First: uint64(f.CutFirst), Last: uint64(last)})

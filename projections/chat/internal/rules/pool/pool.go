@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/internal/refusal"
@@ -137,5 +138,5 @@ func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 // oneLine turns any text into one that CheckLine accepts.
 func oneLine(text string, limit int) string {
 	line := strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
-	return strings.ToValidUTF8(line[:min(len(line), limit)], "")
+	return plain.Truncate(line, limit)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/log/wire"
 	"parley/projections/chat/internal/refusal"
@@ -132,7 +133,7 @@ func hasSpace(s *state.State, r *state.Room, cat *state.CategoryRow, size uint64
 
 func bytesText(n uint64) string {
 	if n < 1000 {
-		return refusal.Many(n, "byte")
+		return plain.Count(n, "byte")
 	}
 	return humanize.BytesN(n, 3)
 }

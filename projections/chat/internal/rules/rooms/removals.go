@@ -5,6 +5,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/refusal"
@@ -167,7 +168,8 @@ func (d Decider) PurgeMessages(c *PurgeMessages) (rules.Decision, error) {
 	case days == 0:
 		return refuse(refusal.CodeConflict, "its category keeps messages for ever")
 	case c.Until <= 0 || c.Until > d.Env.At-event.Time(days)*holds.Day:
-		return refuse(refusal.CodeConflict, "messages of %s have not expired yet: its category keeps messages for %s", c.Until, refusal.Many(days, "day"))
+		return refuse(refusal.CodeConflict, "messages of %s have not expired yet: its category keeps messages for %s",
+			c.Until, plain.Count(days, "day"))
 	case c.First.MessageID == 0 || c.First.Offset == 0 || c.First.MessageID > c.Last.MessageID || c.First.Offset > c.Last.Offset || c.Last.MessageID > d.State.LastMessage(c.Room):
 		return refuse(refusal.CodeInvalid, "message %d (event %d) to message %d (event %d) is not a range of its messages", c.First.MessageID, c.First.Offset, c.Last.MessageID, c.Last.Offset)
 	case c.Last.Offset > receipts:

@@ -3,6 +3,7 @@ package rooms
 import (
 	"fmt"
 
+	"parley/internal/text/plain"
 	"parley/log/event"
 	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/refusal"
@@ -55,7 +56,7 @@ func CheckRetention(what string, info *event.CategoryInfo) error {
 		return refusal.Refuse(refusal.CodeInvalid, "cannot %s category %q: the shortest retention is %d days; use 1 to %d, or 0 for none", what, info.Name, info.KeepDays, holds.MaxDays)
 	case info.RetentionDays != 0 && info.KeepDays > info.RetentionDays:
 		return refusal.Refuse(refusal.CodeInvalid, "cannot %s category %q: its shortest retention (--keep-at-least), %s, is above its longest (--retention), %s",
-			what, info.Name, refusal.Many(info.KeepDays, "day"), refusal.Many(info.RetentionDays, "day"))
+			what, info.Name, plain.Count(info.KeepDays, "day"), plain.Count(info.RetentionDays, "day"))
 	}
 	return nil
 }
