@@ -122,7 +122,7 @@ func TestRestartCode(t *testing.T) {
 	if code := shell.ExitCode(<-ended); code != shell.ExitRestart {
 		t.Errorf("exit code %d, want %d", code, shell.ExitRestart)
 	}
-	unit, err := os.ReadFile("../../../cmd/packaging/parley.service")
+	unit, err := os.ReadFile("../../../../cmd/packaging/parley.service")
 	if want := fmt.Sprintf("\nRestartForceExitStatus=%d\n", shell.ExitRestart); err != nil || !strings.Contains(string(unit), want) {
 		t.Errorf("%v, the unit lacks %s", err, want)
 	}
