@@ -27,15 +27,3 @@ func (p *Prepared) Disclosure() event.Disclosure {
 		Until:       p.q.Until,
 	}
 }
-
-// ShowsMessages reports whether the answer to a request of an administrator may have messages or files. The text of a
-// request cannot rule that out, so it is always true.
-//
-// Deprecated: use the Scope of the event.AdminRead.
-func ShowsMessages(string) bool { return true }
-
-// Monitors reports whether the answer to a request of an administrator surely has neither messages nor the words of
-// searches. The text of a request cannot show that, so it is always false.
-//
-// Deprecated: use the Scope of the event.AdminRead.
-func Monitors(string) bool { return false }

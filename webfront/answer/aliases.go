@@ -49,8 +49,8 @@ const (
 // Of classifies an error. Unknown errors have an unknown outcome, so the client should try again.
 func Of(err error) *Problem { return answer.Of(err) }
 
-// Fail answers a request with an error. It logs a failure of the node that is no refusal: the client is only told to try again,
-// and nobody else would learn of it.
+// Fail answers a request with an error. It logs a failure of the node that is no refusal: the client is only told to
+// try again, and nobody else would learn of it.
 func Fail(w http.ResponseWriter, r *http.Request, logger *slog.Logger, err error) {
 	answer.Fail(w, r, logger, err)
 }

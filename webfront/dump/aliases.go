@@ -15,13 +15,13 @@ import (
 // request cannot rule that out, so it is always true.
 //
 // Deprecated: use the Scope of the event.AdminRead.
-func ShowsMessages(request string) bool { return dump.ShowsMessages(request) }
+func ShowsMessages(string) bool { return true }
 
 // Monitors reports whether the answer to a request of an administrator surely has neither messages nor the words of
 // searches. The text of a request cannot show that, so it is always false.
 //
 // Deprecated: use the Scope of the event.AdminRead.
-func Monitors(request string) bool { return dump.Monitors(request) }
+func Monitors(string) bool { return false }
 
 // Roles returns the names of the roles in a set.
 func Roles(r event.Role) []string { return dump.Roles(r) }

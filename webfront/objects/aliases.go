@@ -153,7 +153,9 @@ func Glob(pattern, text string) bool { return objects.Glob(pattern, text) }
 func HasWords(filter, text string) bool { return objects.HasWords(filter, text) }
 
 // SetPlaces replaces lists of rooms and categories by those of a request. A missing list stays as it is.
-func SetPlaces(s *chat.State, rooms *[]event.RoomID, roomNames *[]string, categories *[]event.CategoryID, categoryNames *[]string) error {
+func SetPlaces(
+	s *chat.State, rooms *[]event.RoomID, roomNames *[]string, categories *[]event.CategoryID, categoryNames *[]string,
+) error {
 	return objects.SetPlaces(s, rooms, roomNames, categories, categoryNames)
 }
 
@@ -210,8 +212,9 @@ func Endpoints() *Resource[Endpoint, Endpoint, EndpointChange, *EndpointChange] 
 
 // ListChange changes a list like Microsoft's list parameters: Set replaces it, Add and Remove change it.
 //
-// A list of principals accepts SIP addresses, names of users of the pool's domain and of groups, "group:NAME", "group:GUID",
-// "ou:GUID", distinguished names of units and groups, "domain:NAME" for all users of a domain, and "*" for everyone.
+// A list of principals accepts SIP addresses, names of users of the pool's domain and of groups, "group:NAME",
+// "group:GUID", "ou:GUID", distinguished names of units and groups, "domain:NAME" for all users of a domain, and "*"
+// for everyone.
 type ListChange = objects.ListChange
 
 // ApplyTo returns the changed list, sorted and without duplicates. read converts the entries.
@@ -237,8 +240,8 @@ func Authors(s *chat.State, names []string) (out []event.Principal, err error) {
 	return objects.Authors(s, names)
 }
 
-// Known returns which of some names is meant: the same one, or else the only one that differs in nothing but capital letters. It
-// returns the name itself if there is none.
+// Known returns which of some names is meant: the same one, or else the only one that differs in nothing but capital
+// letters. It returns the name itself if there is none.
 func Known[T ~string](name T, all iter.Seq[T]) T { return objects.Known[T](name, all) }
 
 // Lower returns the form in which words are compared.

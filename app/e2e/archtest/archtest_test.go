@@ -111,6 +111,7 @@ func check(all []*pkg) (faults []string) {
 	for _, p := range all {
 		fault := func(format string, args ...any) { faults = append(faults, p.path()+": "+fmt.Sprintf(format, args...)) }
 		checkDirection(p, fault)
+		checkSize(p, fault)
 		r := rowOf(p.path())
 		if r == nil {
 			fault("has no row in the import table: say what it may import, and what it must never reach")

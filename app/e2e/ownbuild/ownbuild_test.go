@@ -15,6 +15,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/testutil/freeport"
+	"parley/internal/testutil/suite"
 	"parley/sipfront/siptest"
 	"parley/sipfront/xccos"
 )
@@ -143,9 +144,7 @@ func eventually(t *testing.T, get func() string, want string) {
 }
 
 func TestOwnAdapter(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it compiles the program again, as a dependency of another module")
-	}
+	suite.Long(t) // it compiles all our packages again, as a dependency of another module
 	programs, dir := buildExample(t), t.TempDir()
 	own := &sandbox{t: t, program: filepath.Join(programs, "chat"), dir: filepath.Join(dir, "pool"),
 		basePort: freeport.OwnBuild.Ports(t, 10) - 10}
@@ -179,7 +178,6 @@ func TestOwnAdapter(t *testing.T) {
 		t.Errorf("the proof was confirmed: %s", verdict)
 	}
 	contains(t, string(verdict), `does not know the adapter "lines"`)
-	t.Log(string(verdict), err)
 	stop()
 
 	// A node without the adapter says so, and the feed skips nothing.

@@ -23,7 +23,8 @@ type Version = s3.Version
 // Config of a bucket.
 type Config = s3.Config
 
-// Addressing says where an address names the bucket. Empty: in the path, unless the endpoint is the bucket's own host name.
+// Addressing says where an address names the bucket. Empty: in the path, unless the endpoint is the bucket's own host
+// name.
 type Addressing = s3.Addressing
 
 // Forms of addresses.
@@ -41,6 +42,6 @@ type Bucket = s3.Bucket
 // New returns a bucket. It is asked for nothing yet.
 func New(c Config) *Bucket { return s3.New(c) }
 
-// Upload writes an object whose size is not known, with two parts of it in memory. The first part is sent last, so it can be changed
-// until then. The object appears with Commit.
+// Upload writes an object whose size is not known, with two parts of it in memory. The first part is sent last, so it
+// can be changed until then. The object appears with Commit.
 type Upload = s3.Upload

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"parley/app/internal/node/repeats"
+	"parley/app/internal/cli/repeats"
 	"parley/internal/base/shortage"
 	"parley/internal/text/plain"
 )
