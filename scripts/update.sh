@@ -12,7 +12,7 @@ step_codecs() {
 step_goldens() {
   go_test -run 'Golden|Schema|Page|Transcripts|Shapes|Lines|Types|DescriptionIsCurrent' \
     ./log/event ./projections/chat ./sipfront/xccos ./webfront/admin ./webfront/browser ./internal/dump \
-    ./webfront/transfer -update
+    ./internal/exportformat -update
 }
 
 # These pages are made from openapi.yaml, which the step before writes.

@@ -1,293 +1,178 @@
 // Package transfer exports the accounts, groups, rooms and messages of a pool to a file, and imports such a file into a
 // pool (docs/export-format.md).
 //
-// The file contains one JSON object on each line. The first line is a header. The last line holds the number of rows
-// and the hash of everything before it, so that a damaged or incomplete file is detected.
+// The code is in three packages, whose names this one exports: parley/internal/exportformat has the file format, and
+// internal/exporter and internal/importer below this package write and import a file.
 package transfer
 
 import (
-	"slices"
-	"strings"
+	"io"
 
-	"parley/log/event"
-	"parley/projections/chat"
+	"parley/internal/exportformat"
 )
 
 // Format and Version are in the header. A reader refuses unknown versions.
 const (
-	Format  = "parley-data"
-	Version = 1
+	Format  = exportformat.Format
+	Version = exportformat.Version
 )
 
 // MaxLine is the maximum length of a line in bytes. A message with its RTF form fits, and a category with 100,000
 // principals.
-const MaxLine = 16 << 20
+const MaxLine = exportformat.MaxLine
 
 // Level says what an export includes, as in Microsoft's server.
-type Level string
+type Level = exportformat.Level
 
 // The levels.
 const (
-	All           Level = "all"
-	Users         Level = "user"
-	Categories    Level = "category"
-	RoomDirectory Level = "roomdirectory"
-	Content       Level = "content"
+	All           = exportformat.All
+	Users         = exportformat.Users
+	Categories    = exportformat.Categories
+	RoomDirectory = exportformat.RoomDirectory
+	Content       = exportformat.Content
 )
 
 // Levels are all levels.
 func Levels() []string {
-	return []string{string(All), string(Users), string(Categories), string(RoomDirectory), string(Content)}
+	return exportformat.Levels()
 }
 
 // ParseLevel reads the name of a level, in any case. "" is All.
 func ParseLevel(name string) (Level, error) {
-	l := strings.ToLower(strings.TrimSpace(name))
-	if l == "" {
-		return All, nil
-	}
-	if !slices.Contains(Levels(), l) {
-		return "", chat.Refuse(chat.CodeInvalid, "level %q is not one of %s", name, strings.Join(Levels(), ", "))
-	}
-	return Level(l), nil
+	return exportformat.ParseLevel(name)
 }
 
 // The kinds of rows, in the order of the file. A row only refers to rows before it, except for the members of groups.
 const (
-	RowHeader        = "header"
-	RowUnit          = "ou"
-	RowUser          = "user"
-	RowFormerAddress = "former_address"
-	RowGroup         = "group"
-	RowPolicy        = "policy"
-	RowGrant         = "grant"
-	RowConfiguration = "configuration"
-	RowCompliance    = "compliance"
-	RowEndpoint      = "endpoint"
-	RowAddIn         = "add_in"
-	RowCategory      = "category"
-	RowRoom          = "room"
-	RowFile          = "file"
-	RowMessage       = "message"
-	RowExpected      = "expected"
-	RowSource        = "source"
-	RowNote          = "note"
-	RowStatus        = "status"
-	RowEnd           = "end"
+	RowHeader        = exportformat.RowHeader
+	RowUnit          = exportformat.RowUnit
+	RowUser          = exportformat.RowUser
+	RowFormerAddress = exportformat.RowFormerAddress
+	RowGroup         = exportformat.RowGroup
+	RowPolicy        = exportformat.RowPolicy
+	RowGrant         = exportformat.RowGrant
+	RowConfiguration = exportformat.RowConfiguration
+	RowCompliance    = exportformat.RowCompliance
+	RowEndpoint      = exportformat.RowEndpoint
+	RowAddIn         = exportformat.RowAddIn
+	RowCategory      = exportformat.RowCategory
+	RowRoom          = exportformat.RowRoom
+	RowFile          = exportformat.RowFile
+	RowMessage       = exportformat.RowMessage
+	RowExpected      = exportformat.RowExpected
+	RowSource        = exportformat.RowSource
+	RowNote          = exportformat.RowNote
+	RowStatus        = exportformat.RowStatus
+	RowEnd           = exportformat.RowEnd
 )
-
-// order is the order of the rows.
-var order = []string{RowHeader, RowUnit, RowUser, RowFormerAddress, RowGroup, RowPolicy, RowGrant, RowConfiguration, RowCompliance, RowEndpoint, RowAddIn,
-	RowCategory, RowRoom, RowFile, RowMessage, RowExpected, RowSource, RowNote, RowStatus, RowEnd}
-
-// stage returns the place of a kind of rows in the order, or -1. Kinds with the same place may be mixed.
-func stage(kind string) int {
-	switch kind {
-	case RowMessage, RowExpected:
-		kind = RowFile
-	case RowNote, RowStatus:
-		kind = RowSource
-	}
-	return slices.Index(order, kind)
-}
 
 // Kinds returns the kinds of rows that an export has between the first and the last row, in order.
-func Kinds() []string { return slices.Clone(order[1:slices.Index(order, RowExpected)]) }
-
-// has says which rows a level includes.
-var has = map[Level][]string{
-	All:           Kinds(),
-	Users:         {RowUnit, RowUser, RowFormerAddress, RowGroup},
-	Categories:    {RowCategory},
-	RoomDirectory: {RowAddIn, RowRoom},
-	Content:       {RowFile, RowMessage},
+func Kinds() []string {
+	return exportformat.Kinds()
 }
 
-// The rows. Principals and ids are those of the exported pool. Groups and units keep their GUIDs. If a file lacks a field that is
-// a pointer, the importing pool keeps its own value. The tag doc is for docs/export-format.md.
+// The rows. See docs/export-format.md.
 type (
 	// Header is the first row.
-	Header struct {
-		Row     string       `json:"row"`
-		Format  string       `json:"format"`
-		Version int          `json:"version"`
-		Domain  string       `json:"domain" doc:"of the pool"`
-		PoolURI string       `json:"pool_uri"`
-		Offset  event.Offset `json:"offset" doc:"of the log, as of which the directory is exported"`
-		At      string       `json:"at" doc:"time of that event"`
-		Level   Level        `json:"level"`
-		Scope   []string     `json:"scope" doc:"names of the categories; empty: all"`
-		Since   string       `json:"start_date" doc:"only messages posted at this time or later; empty: all"`
-
-		ConvertedFrom string `json:"converted_from,omitempty" doc:"the other product, if a converter has written the file"`
-		Renumber      bool   `json:"renumber,omitempty" doc:"the ids of messages have large gaps, and the pool is to give its own"`
-		NoRights      bool   `json:"no_rights,omitempty" doc:"the source knows neither settings nor roles, so nothing is ever overwritten"`
-
-		Walls []string `json:"walls,omitempty" doc:"names of the pool's walls, which the file does not carry"`
-	}
+	Header = exportformat.Header
 	// Unit is an organisational unit.
-	Unit struct {
-		Row         string       `json:"row"`
-		ID          event.UnitID `json:"id"`
-		Name        string       `json:"name"`
-		Description string       `json:"description,omitempty"`
-		Parent      event.UnitID `json:"parent,omitempty" doc:"an id"`
-	}
+	Unit = exportformat.Unit
 	// User is an account. Passwords are not exported.
-	User struct {
-		Row         string          `json:"row"`
-		User        event.Principal `json:"user" doc:"SIP address"`
-		DisplayName string          `json:"display_name,omitempty"`
-		Email       string          `json:"email,omitempty"`
-		Enabled     bool            `json:"enabled"`
-		Unit        event.UnitID    `json:"unit,omitempty" doc:"an id"`
-		Name        string          `json:"name,omitempty"`
-		GivenName   string          `json:"given_name,omitempty"`
-		Surname     string          `json:"surname,omitempty"`
-		Company     string          `json:"company,omitempty"`
-		ID          event.UserID    `json:"id,omitempty" doc:"lasting id; that of a directory, or one that begins with 7061726c-"`
-
-		FirstPosted string `json:"first_posted,omitempty" doc:"only from converters: time of the first message in the file"`
-		LastPosted  string `json:"last_posted,omitempty" doc:"the same, of the last"`
-		Given       bool   `json:"given,omitempty" doc:"the operator has said that this is the address in the pool"`
-	}
+	User = exportformat.User
 	// Group is a group with its direct members.
-	Group struct {
-		Row         string            `json:"row"`
-		ID          event.GroupID     `json:"id"`
-		Name        string            `json:"name"`
-		Description string            `json:"description,omitempty"`
-		Email       string            `json:"email,omitempty"`
-		Unit        event.UnitID      `json:"unit,omitempty" doc:"an id"`
-		Members     []event.Principal `json:"members" doc:"direct users and groups; a group may come later"`
-	}
+	Group = exportformat.Group
 	// Policy is the policy of a scope.
-	Policy struct {
-		Row         string      `json:"row"`
-		Scope       event.Scope `json:"scope"`
-		Enabled     bool        `json:"enabled"`
-		Description string      `json:"description,omitempty"`
-	}
+	Policy = exportformat.Policy
 	// Grant is a policy that is granted to a user.
-	Grant struct {
-		Row   string          `json:"row"`
-		User  event.Principal `json:"user"`
-		Scope event.Scope     `json:"scope"`
-	}
+	Grant = exportformat.Grant
 	// Configuration is the configuration of a scope.
-	Configuration struct {
-		Row                    string      `json:"row"`
-		Scope                  event.Scope `json:"scope"`
-		DefaultChatHistory     uint64      `json:"default_chat_history"`
-		MaxFileSizeKB          uint64      `json:"max_file_size_kb"`
-		ParticipantUpdateLimit uint64      `json:"participant_update_limit"`
-		RoomManagementURL      string      `json:"room_management_url,omitempty"`
-		MessageSizeLimit       uint64      `json:"message_size_limit"`
-		StorySizeLimit         uint64      `json:"story_size_limit"`
-		SearchLimit            uint64      `json:"search_limit"`
-		FileQuota              *uint64     `json:"file_quota,omitempty" doc:"bytes; 0: no limit"`
-	}
+	Configuration = exportformat.Configuration
 	// Compliance is the compliance configuration of a scope.
-	Compliance struct {
-		Row                 string      `json:"row"`
-		Scope               event.Scope `json:"scope"`
-		AdapterName         string      `json:"adapter_name,omitempty"`
-		AdapterType         string      `json:"adapter_type,omitempty"`
-		OutputDirectory     string      `json:"adapter_output_directory,omitempty"`
-		RunIntervalSeconds  int64       `json:"run_interval_seconds"`
-		OneRoomPerFile      bool        `json:"one_chat_room_per_output_file,omitempty"`
-		AddRoomDetails      bool        `json:"add_chat_room_details,omitempty"`
-		AddUserDetails      bool        `json:"add_user_details,omitempty"`
-		AttachmentsManifest bool        `json:"create_file_attachments_manifest,omitempty"`
-		CustomConfiguration string      `json:"custom_configuration,omitempty"`
-	}
+	Compliance = exportformat.Compliance
 	// Endpoint is an additional SIP address of the pool.
-	Endpoint struct {
-		Row         string          `json:"row"`
-		Address     event.Principal `json:"address"`
-		DisplayName string          `json:"display_name,omitempty"`
-	}
+	Endpoint = exportformat.Endpoint
 	// AddIn is an add-in.
-	AddIn struct {
-		Row  string        `json:"row"`
-		ID   event.AddInID `json:"id"`
-		Name string        `json:"name"`
-		URL  string        `json:"url"`
-	}
+	AddIn = exportformat.AddIn
 	// File is a piece of a file that users share. The pieces of a file follow one another.
-	File struct {
-		Row       string       `json:"row"`
-		ID        event.FileID `json:"id"`
-		Room      event.RoomID `json:"room" doc:"an id"`
-		Extension string       `json:"extension,omitempty"`
-		Size      uint64       `json:"size" doc:"of the whole file"`
-		SHA256    string       `json:"sha256" doc:"hexadecimal, of the whole file"`
-		Offset    uint64       `json:"offset" doc:"where the piece begins"`
-		Content   []byte       `json:"content" doc:"Base64, at most 4 MiB"`
-	}
+	File = exportformat.File
 	// Message is a message in the history.
-	Message struct {
-		Row       string          `json:"row"`
-		Room      event.RoomID    `json:"room" doc:"an id"`
-		MessageID uint64          `json:"message_id"`
-		Author    event.Principal `json:"author"`
-		PostedAt  string          `json:"posted_at" doc:"RFC 3339, nanoseconds"`
-		Alert     bool            `json:"alert,omitempty"`
-		Story     bool            `json:"story,omitempty"`
-		Title     string          `json:"title,omitempty" doc:"only of a story"`
-		Text      string          `json:"text"`
-		RTF       string          `json:"rtf,omitempty"`
-		Links     []Link          `json:"links,omitempty"`
-		event.Traits
-		Replaces *Replaced `json:"replaces,omitempty" doc:"in a correction or a withdrawal"`
-		ByAdmin  bool      `json:"by_admin,omitempty" doc:"an administrator has put this text in the place of the author's"`
-
-		ReplyPostedAt string           `json:"reply_posted_at,omitempty" doc:"with reply_to: posted_at of that message"`
-		Pinned        bool             `json:"pinned,omitempty" doc:"only of a first version"`
-		Reactions     []event.Reaction `json:"reactions,omitempty" doc:"the same"`
-
-		Hidden bool `json:"hidden,omitempty" doc:"from users; it stays so"`
-	}
+	Message = exportformat.Message
 	// Replaced is the message that a correction replaces, or that its author has withdrawn.
-	Replaced struct {
-		MessageID uint64 `json:"message_id"`
-		PostedAt  string `json:"posted_at" doc:"RFC 3339, nanoseconds"`
-		First     uint64 `json:"first,omitempty" doc:"message_id of the first version, if that is another one"`
-		Withdrawn bool   `json:"withdrawn,omitempty" doc:"there is no new text"`
-	}
+	Replaced = exportformat.Replaced
 	// Link is a link in a message.
-	Link struct {
-		Kind   event.LinkKind `json:"kind" doc:"url, room or file"`
-		URI    string         `json:"uri"`
-		Name   string         `json:"name,omitempty"`
-		Size   uint64         `json:"size,omitempty"`
-		Type   string         `json:"type,omitempty" doc:"only with --files"`
-		Width  uint64         `json:"width,omitempty" doc:"the same"`
-		Height uint64         `json:"height,omitempty" doc:"the same"`
-	}
+	Link = exportformat.Link
 	// Source is what a converter has found of a room in its source.
-	Source struct {
-		Row      string        `json:"row"`
-		Room     event.RoomID  `json:"room" doc:"an id"`
-		Messages int           `json:"messages" doc:"how many the source has: those of the file and those left out"`
-		Expected *ExpectedSums `json:"expected,omitempty" doc:"the sums of its rows of the kind expected"`
-	}
+	Source = exportformat.Source
 	// Note counts things that were left out or changed, for one reason.
-	Note struct {
-		Row      string       `json:"row,omitempty"`
-		Room     event.RoomID `json:"room,omitempty" doc:"an id; empty: of no room of the file"`
-		What     string       `json:"what" doc:"a noun in the singular, such as message, file or role"`
-		Reason   string       `json:"reason"`
-		Count    int          `json:"count"`
-		LeftOut  bool         `json:"left_out" doc:"false: they came in, but not as they were"`
-		Examples []string     `json:"examples,omitempty" doc:"ids or names of some"`
-		Missing  bool         `json:"missing,omitempty" doc:"the proof has found no reason" only:"result"`
-	}
+	Note = exportformat.Note
 	// End is the last row.
-	End struct {
-		Row    string         `json:"row"`
-		Counts map[string]int `json:"counts" doc:"by kind of row"`
-		SHA256 string         `json:"sha256" doc:"hexadecimal, of all bytes before this line"`
-		Totals []Total        `json:"totals,omitempty" doc:"only from converters"`
-	}
+	End = exportformat.End
 )
+
+// Category is a category.
+type Category = exportformat.Category
+
+// Comparison has the messages of one room as the file has them, and as they were read back from the pool. The pool's other
+// messages in the room, of other pieces or of people who talk there, are on neither side.
+type Comparison = exportformat.Comparison
+
+// Tally sums messages up.
+type Tally = exportformat.Tally
+
+// Posted names a message without telling its text.
+type Posted = exportformat.Posted
+
+// Expected is what a message has in the source, found without the converter's code. It comes before its message,
+// which the file may lack.
+type Expected = exportformat.Expected
+
+// ExpectedSums is what the rows of the kind expected have for a room.
+type ExpectedSums = exportformat.ExpectedSums
+
+// Result is the result of an import, or of its check.
+type Result = exportformat.Result
+
+// WhyOtherSize is the reason of a converter's note about files that the summary of the proof counts too.
+const WhyOtherSize = exportformat.WhyOtherSize
+
+// FormerAddress says who had an address up to a time: what was written under it until then is by that person.
+type FormerAddress = exportformat.FormerAddress
+
+// Reader reads an export file and checks the order and number of its rows and the hash. The file may be saved in UTF-16, with a
+// byte order mark or with other line ends, before or after it was hashed.
+type Reader = exportformat.Reader
+
+// ErrDamaged is the class of errors about files that are incomplete, altered, or no export files.
+var ErrDamaged = exportformat.ErrDamaged
+
+// NewReader reads the header.
+func NewReader(r io.Reader) (*Reader, error) {
+	return exportformat.NewReader(r)
+}
+
+// CountRows returns the number of rows between the header and the last row. It checks only these two.
+func CountRows(r io.Reader) (rows int64, err error) {
+	return exportformat.CountRows(r)
+}
+
+// Row is a row of the file.
+type Row = exportformat.Row
+
+// Room is a room.
+type Room = exportformat.Room
+
+// Status says that somebody is no full member of the source. It changes nothing: the import warns if the person has
+// more access in the pool than that suggests.
+type Status = exportformat.Status
+
+// Total accounts for all things of one kind that a converter has found in its source.
+type Total = exportformat.Total
+
+// Writer writes an export file.
+type Writer = exportformat.Writer
+
+// NewWriter returns a writer that passes each line, without its end, to emit.
+func NewWriter(emit func(line []byte) error) *Writer {
+	return exportformat.NewWriter(emit)
+}

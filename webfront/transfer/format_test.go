@@ -370,7 +370,7 @@ func rewrite(t *testing.T, lines []string, change func(row map[string]any)) *byt
 			t.Fatal(err)
 		}
 		change(row)
-		if err := w.Row(row["row"].(string), row); err != nil {
+		if err := w.PutKind(row["row"].(string), row); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -18,10 +18,10 @@ import (
 	"github.com/google/uuid"
 
 	"parley/app/internal/importer/exportfile"
+	"parley/internal/exportformat"
 	"parley/internal/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat/directory/plan"
-	"parley/webfront/transfer"
 )
 
 // Source reads the data of a system at a path.
@@ -45,7 +45,7 @@ type Result struct {
 	Changed []Count        `json:"changed"`
 	Notes   []string       `json:"notes"`
 
-	Totals []transfer.Total `json:"totals"` // of each kind: in the source = imported + skipped
+	Totals []exportformat.Total `json:"totals"` // of each kind: in the source = imported + skipped
 
 	Contents *wordcheck.Contents `json:"contents,omitempty"` // nil: the source has no ContentReader
 	Missing  []Count             `json:"missing,omitempty"`  // of those, what the file lacks for no known reason
@@ -57,7 +57,7 @@ func Run(ctx context.Context, read Source, o Options) (res Result, err error) {
 		replaced: map[place]*version{}, wrote: map[event.Principal]*period{}, began: time.Now(), report: newReport()}
 	w.content = contentCheck{
 		ledger:       wordcheck.NewLedger(w.noteGap),
-		sums:         map[event.RoomID]*transfer.ExpectedSums{},
+		sums:         map[event.RoomID]*exportformat.ExpectedSums{},
 		mayLack:      map[place]string{},
 		editsMayLack: map[place]string{},
 	}
@@ -74,7 +74,7 @@ func Run(ctx context.Context, read Source, o Options) (res Result, err error) {
 	if err != nil {
 		return res, err
 	}
-	if err := out.End(w.run(read, &o, transfer.NewWriter(out.Line))); err != nil {
+	if err := out.End(w.run(read, &o, exportformat.NewWriter(out.Line))); err != nil {
 		return res, err
 	}
 	res = Result{File: o.Out, Counts: out.Counts, LeftOut: w.summed(true), Changed: w.summed(false), Notes: w.notes}
@@ -126,7 +126,7 @@ type Writer struct {
 	report
 }
 
-func (w *Writer) run(read Source, o *Options, out *transfer.Writer) (err error) {
+func (w *Writer) run(read Source, o *Options, out *exportformat.Writer) (err error) {
 	dir := filepath.Dir(o.Out) // the directory for temporary files is often small, or in memory
 	if o.Out == exportfile.Std {
 		dir = ""
@@ -146,10 +146,10 @@ func (w *Writer) run(read Source, o *Options, out *transfer.Writer) (err error) 
 	if err := w.endContentCheck(); err != nil {
 		return err
 	}
-	if err := out.Put(&transfer.Header{Domain: w.domain, Level: transfer.All, Scope: []string{}, ConvertedFrom: o.From, Renumber: true, NoRights: w.noRights}); err != nil {
+	if err := out.Put(&exportformat.Header{Domain: w.domain, Level: exportformat.All, Scope: []string{}, ConvertedFrom: o.From, Renumber: true, NoRights: w.noRights}); err != nil {
 		return err
 	}
-	for _, write := range []func(*transfer.Writer) error{w.writeObjects, w.writeFiles, w.writeMessages, w.writeReport} {
+	for _, write := range []func(*exportformat.Writer) error{w.writeObjects, w.writeFiles, w.writeMessages, w.writeReport} {
 		if err := write(out); err != nil {
 			return err
 		}

@@ -18,8 +18,8 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/convert/converttest"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 var (
@@ -29,13 +29,13 @@ var (
 
 func room(w *convert.Writer, key, name string) event.RoomID {
 	id := event.RoomID(convert.ID("room", key))
-	w.Category(transfer.Category{ID: general, Name: "General", ChatHistory: true})
-	w.Room(transfer.Room{ID: id, Name: name, Category: general})
+	w.Category(exportformat.Category{ID: general, Name: "General", ChatHistory: true})
+	w.Room(exportformat.Room{ID: id, Name: name, Category: general})
 	return id
 }
 
-func said(room event.RoomID, id uint64, text string) transfer.Message {
-	return transfer.Message{Room: room, MessageID: id, Author: "sip:alice@contoso.test", PostedAt: convert.Time(noon.Add(time.Duration(id) * time.Second)), Text: text}
+func said(room event.RoomID, id uint64, text string) exportformat.Message {
+	return exportformat.Message{Room: room, MessageID: id, Author: "sip:alice@contoso.test", PostedAt: convert.Time(noon.Add(time.Duration(id) * time.Second)), Text: text}
 }
 
 func source(read func(*convert.Writer) error) convert.Source {
@@ -95,19 +95,19 @@ func TestWhatAPoolWouldRefuseIsMendedOrCounted(t *testing.T) {
 		id := room(w, "a", "general")
 		room(w, "b", "two\nlines")
 		link, err := w.File(id, event.FileID(convert.ID("file")), "plan.png", content(picture.Bytes()))
-		all := []transfer.Message{said(id, 1, ""), said(id, 2, long), said(id, 3, "a\xffb"), said(id, 3, "another"), said(id, 4, ""), said(id, 5, "body"),
+		all := []exportformat.Message{said(id, 1, ""), said(id, 2, long), said(id, 3, "a\xffb"), said(id, 3, "another"), said(id, 4, ""), said(id, 5, "body"),
 			said(id, 6, "second"), said(id, 7, "third"), said(id, 9, "alone"), said(id, 10, "")}
-		all[4].Links = []transfer.Link{link}
+		all[4].Links = []exportformat.Link{link}
 		all[5].Title, all[5].RTF = strings.Repeat("t", 300), long
-		all[6].Replaces, all[7].Replaces = &transfer.Replaced{MessageID: 3}, &transfer.Replaced{MessageID: 6}
-		all[8].Replaces, all[9].Replaces = &transfer.Replaced{MessageID: 8}, &transfer.Replaced{MessageID: 8, Withdrawn: true}
+		all[6].Replaces, all[7].Replaces = &exportformat.Replaced{MessageID: 3}, &exportformat.Replaced{MessageID: 6}
+		all[8].Replaces, all[9].Replaces = &exportformat.Replaced{MessageID: 8}, &exportformat.Replaced{MessageID: 8, Withdrawn: true}
 		w.Expect(id, len(all))
 		for _, m := range all {
 			err = errors.Join(err, w.Message(m))
 		}
 		return err
 	}), ".")
-	by := map[uint64]transfer.Message{}
+	by := map[uint64]exportformat.Message{}
 	for _, m := range f.Messages {
 		if by[m.MessageID] = m; len(m.Text) > 64_000 || len(m.RTF) > 64_000 || len(m.Title) > 256 {
 			t.Errorf("a pool refuses message %d", m.MessageID)
@@ -127,7 +127,7 @@ func TestWhatAPoolWouldRefuseIsMendedOrCounted(t *testing.T) {
 	if l := by[4].Links[0]; l.Type != "image/png" || l.Width != 3 || l.Size != uint64(picture.Len()) {
 		t.Errorf("the link to the picture is %+v", l)
 	}
-	if r := by[7].Replaces; r == nil || *r != (transfer.Replaced{MessageID: 6, PostedAt: by[6].PostedAt, First: 3}) || by[9].Replaces != nil {
+	if r := by[7].Replaces; r == nil || *r != (exportformat.Replaced{MessageID: 6, PostedAt: by[6].PostedAt, First: 3}) || by[9].Replaces != nil {
 		t.Errorf("the corrections replace %+v and %+v", r, by[9].Replaces)
 	}
 	for _, r := range f.Rooms {

@@ -7,15 +7,15 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"parley/internal/exportformat"
 	"parley/internal/wordcheck"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 // ContentReader finds the content of the source's messages without the converter's code, and passes it to add. record:
 // the content is that of a recorded edit or deletion of the message. Content of no room of the file has no Room.
-type ContentReader func(ctx context.Context, add func(o transfer.Expected, record bool) error) error
+type ContentReader func(ctx context.Context, add func(o exportformat.Expected, record bool) error) error
 
 // contentCheck is the state of the comparison with what a ContentReader has found.
 type contentCheck struct {
@@ -23,7 +23,7 @@ type contentCheck struct {
 	roomless     int          // words; the ContentReader's goroutine writes it
 	roomlessAt   string       // the last message with such words
 	ledger       *wordcheck.Ledger
-	sums         map[event.RoomID]*transfer.ExpectedSums
+	sums         map[event.RoomID]*exportformat.ExpectedSums
 	mayLack      map[place]string // messages of which content is left out, and why
 	editsMayLack map[place]string // messages whose recorded edits have content that is left out, and why
 	missing      []Count
@@ -62,7 +62,7 @@ func (w *Writer) CheckContent(count ContentReader) {
 }
 
 // addExpected is called by the ContentReader's goroutine.
-func (w *Writer) addExpected(o transfer.Expected, record bool) error {
+func (w *Writer) addExpected(o exportformat.Expected, record bool) error {
 	switch {
 	case o.Room == "":
 		w.content.roomlessAt = fmt.Sprint("message ", o.MessageID)
@@ -89,8 +89,8 @@ func (w *Writer) endContentCheck() error {
 }
 
 // writeExpected writes a row of the ContentReader. Those of a message's records come first, and the message comes last.
-func (w *Writer) writeExpected(out *transfer.Writer, r *record) error {
-	var row transfer.Expected
+func (w *Writer) writeExpected(out *exportformat.Writer, r *record) error {
+	var row exportformat.Expected
 	if err := json.Unmarshal(r.row, &row); err != nil {
 		return err
 	}
@@ -120,15 +120,15 @@ func (w *Writer) writeExpected(out *transfer.Writer, r *record) error {
 }
 
 // sumsOf returns the figures of a room, or nil without a ContentReader.
-func (o *contentCheck) sumsOf(room event.RoomID) *transfer.ExpectedSums {
+func (o *contentCheck) sumsOf(room event.RoomID) *exportformat.ExpectedSums {
 	if o.wait != nil && o.sums[room] == nil {
-		o.sums[room] = new(transfer.ExpectedSums)
+		o.sums[room] = new(exportformat.ExpectedSums)
 	}
 	return o.sums[room]
 }
 
 // firstID returns the id of the first version of a message.
-func firstID(m *transfer.Message) uint64 {
+func firstID(m *exportformat.Message) uint64 {
 	if r := m.Replaces; r != nil {
 		return cmp.Or(r.First, r.MessageID)
 	}
@@ -150,7 +150,7 @@ func (w *Writer) AllowMissingInEdits(room event.RoomID, id uint64, why string) {
 }
 
 // findExpected compares a message with what is expected, so that the operator knows before the import what is missing.
-func (w *Writer) findExpected(m *transfer.Message) {
+func (w *Writer) findExpected(m *exportformat.Message) {
 	of := wordcheck.Message{Room: string(m.Room), ID: firstID(m)}
 	if !w.content.ledger.Expects(of) {
 		return

@@ -12,10 +12,10 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"parley/internal/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory/plan"
-	"parley/webfront/transfer"
 )
 
 // maxText is the longest text that a pool imports, in bytes.
@@ -25,7 +25,7 @@ const maxText = 64_000
 // author or time is an error.
 //
 // If Replaces has no time, it is completed from the replaced message.
-func (w *Writer) Message(m transfer.Message) error {
+func (w *Writer) Message(m exportformat.Message) error {
 	if err := w.ctx.Err(); err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (w *Writer) Message(m transfer.Message) error {
 	return w.messages.add(m.Room, m.MessageID, kindMessage, &m)
 }
 
-func isFile(l transfer.Link) bool { return l.Kind == event.LinkFile }
+func isFile(l exportformat.Link) bool { return l.Kind == event.LinkFile }
 
 // describe names a message for the operator.
 func (w *Writer) describe(room event.RoomID, id uint64) string {
@@ -68,8 +68,8 @@ func (w *Writer) describe(room event.RoomID, id uint64) string {
 }
 
 // fitMessage changes what a pool would refuse.
-func (w *Writer) fitMessage(m *transfer.Message) error {
-	changed := func(why string) { w.Changed(transfer.RowMessage, why, w.describe(m.Room, m.MessageID)) }
+func (w *Writer) fitMessage(m *exportformat.Message) error {
+	changed := func(why string) { w.Changed(exportformat.RowMessage, why, w.describe(m.Room, m.MessageID)) }
 	if !utf8.ValidString(m.Text) || !utf8.ValidString(m.RTF) {
 		changed("bytes that are not UTF-8 were replaced")
 		m.Text, m.RTF = strings.ToValidUTF8(m.Text, "\ufffd"), strings.ToValidUTF8(m.RTF, "\ufffd")
@@ -98,7 +98,7 @@ func (w *Writer) fitMessage(m *transfer.Message) error {
 	}
 	if len(m.Links) > chat.MaxLinks {
 		changed("it has too many links; the last ones are only text")
-		files := slices.DeleteFunc(slices.Clone(m.Links), func(l transfer.Link) bool { return !isFile(l) })
+		files := slices.DeleteFunc(slices.Clone(m.Links), func(l exportformat.Link) bool { return !isFile(l) })
 		m.Links = append(files, slices.DeleteFunc(m.Links, isFile)...)[:chat.MaxLinks]
 	}
 	for i := range m.Links {
@@ -109,16 +109,16 @@ func (w *Writer) fitMessage(m *transfer.Message) error {
 }
 
 // attachText makes a file of the text of a message.
-func (w *Writer) attachText(m *transfer.Message) (transfer.Link, error) {
+func (w *Writer) attachText(m *exportformat.Message) (exportformat.Link, error) {
 	text, err := w.messages.keep([]byte(m.Text))
 	if err != nil {
-		return transfer.Link{}, err
+		return exportformat.Link{}, err
 	}
 	id := event.FileID(ID("text", string(m.Room), strconv.FormatUint(m.MessageID, 10)))
 	return w.File(m.Room, id, "message.txt", func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(text, 0, text.Size())), nil })
 }
 
-func (w *Writer) writeMessages(out *transfer.Writer) error {
+func (w *Writer) writeMessages(out *exportformat.Writer) error {
 	var last record
 	var done int64
 	return w.messages.each(func(r *record) error {
@@ -156,8 +156,8 @@ type version struct {
 	first    uint64
 }
 
-func (w *Writer) writeMessage(out *transfer.Writer, row []byte) error {
-	var m transfer.Message
+func (w *Writer) writeMessage(out *exportformat.Writer, row []byte) error {
+	var m exportformat.Message
 	if err := json.Unmarshal(row, &m); err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (w *Writer) writeMessage(out *transfer.Writer, row []byte) error {
 			w.Skip(m.Room, "withdraws a message that the source lacks", w.describe(m.Room, m.MessageID))
 			return nil
 		default:
-			w.Changed(transfer.RowMessage, "corrects a message that the source lacks, and stands alone", w.describe(m.Room, m.MessageID))
+			w.Changed(exportformat.RowMessage, "corrects a message that the source lacks, and stands alone", w.describe(m.Room, m.MessageID))
 			m.Replaces = nil
 		}
 	}
@@ -182,6 +182,6 @@ func (w *Writer) writeMessage(out *transfer.Writer, row []byte) error {
 	}
 	w.findExpected(&m)
 	w.settled[m.Room]++
-	w.Imported(transfer.RowMessage, 1)
+	w.Imported(exportformat.RowMessage, 1)
 	return out.Put(&m)
 }

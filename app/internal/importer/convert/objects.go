@@ -8,32 +8,32 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"parley/internal/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 // objects are the rows before files and messages.
 type objects struct {
-	units      map[event.UnitID]transfer.Unit
-	users      map[event.Principal]transfer.User
-	former     []transfer.FormerAddress
-	groups     map[event.GroupID]transfer.Group
-	addIns     map[event.AddInID]transfer.AddIn
-	categories map[event.CategoryID]transfer.Category
-	rooms      map[event.RoomID]transfer.Room
+	units      map[event.UnitID]exportformat.Unit
+	users      map[event.Principal]exportformat.User
+	former     []exportformat.FormerAddress
+	groups     map[event.GroupID]exportformat.Group
+	addIns     map[event.AddInID]exportformat.AddIn
+	categories map[event.CategoryID]exportformat.Category
+	rooms      map[event.RoomID]exportformat.Room
 	names      map[[2]string]bool // that are taken: where, and the folded name
 }
 
 func newObjects() objects {
-	return objects{map[event.UnitID]transfer.Unit{}, map[event.Principal]transfer.User{}, nil, map[event.GroupID]transfer.Group{},
-		map[event.AddInID]transfer.AddIn{}, map[event.CategoryID]transfer.Category{}, map[event.RoomID]transfer.Room{}, map[[2]string]bool{}}
+	return objects{map[event.UnitID]exportformat.Unit{}, map[event.Principal]exportformat.User{}, nil, map[event.GroupID]exportformat.Group{},
+		map[event.AddInID]exportformat.AddIn{}, map[event.CategoryID]exportformat.Category{}, map[event.RoomID]exportformat.Room{}, map[[2]string]bool{}}
 }
 
 // The methods for objects make names and texts valid for a pool, and ignore a second row for an object.
 
 // Unit adds an organisational unit. Its parent may come later.
-func (w *Writer) Unit(v transfer.Unit) {
+func (w *Writer) Unit(v exportformat.Unit) {
 	if _, has := w.units[v.ID]; !has {
 		v.Name = w.name("units in "+string(v.Parent), v.Name, string(v.ID), chat.MaxNameBytes, inBytes)
 		v.Description = w.fit(v.Description, chat.MaxNameCharacters, inCharacters, v.Name)
@@ -42,7 +42,7 @@ func (w *Writer) Unit(v transfer.Unit) {
 }
 
 // Group adds a group.
-func (w *Writer) Group(v transfer.Group) {
+func (w *Writer) Group(v exportformat.Group) {
 	if _, has := w.groups[v.ID]; !has {
 		v.Members = set(v.Members)
 		v.Name = w.name("groups", v.Name, string(v.ID), chat.MaxNameBytes, inBytes)
@@ -55,7 +55,7 @@ func (w *Writer) Group(v transfer.Group) {
 const maxAddInName = 50
 
 // AddIn adds an add-in.
-func (w *Writer) AddIn(v transfer.AddIn) {
+func (w *Writer) AddIn(v exportformat.AddIn) {
 	if _, has := w.addIns[v.ID]; !has {
 		v.Name = w.name("add-ins", v.Name, string(v.ID), maxAddInName, inCharacters)
 		w.addIns[v.ID] = v
@@ -63,7 +63,7 @@ func (w *Writer) AddIn(v transfer.AddIn) {
 }
 
 // Category adds a category.
-func (w *Writer) Category(v transfer.Category) {
+func (w *Writer) Category(v exportformat.Category) {
 	if _, has := w.categories[v.ID]; !has {
 		v.Allowed, v.Denied, v.Creators = set(v.Allowed), set(v.Denied), set(v.Creators)
 		v.Name = w.name("rooms", v.Name, string(v.ID), chat.MaxNameCharacters, inCharacters) // rule R12
@@ -73,7 +73,7 @@ func (w *Writer) Category(v transfer.Category) {
 }
 
 // Room adds a room. Without a privacy it is secret.
-func (w *Writer) Room(v transfer.Room) {
+func (w *Writer) Room(v exportformat.Room) {
 	if _, has := w.rooms[v.ID]; has {
 		return
 	}
@@ -152,12 +152,12 @@ func oneLine(text string) string {
 	}, text)
 }
 
-func (w *Writer) writeObjects(out *transfer.Writer) error {
+func (w *Writer) writeObjects(out *exportformat.Writer) error {
 	return cmp.Or(w.writeUnits(out), w.writePeople(out), putAll(out, w.groups),
 		putAll(out, w.addIns), putAll(out, w.categories), putAll(out, w.rooms))
 }
 
-func putAll[K ~string, V any](out *transfer.Writer, rows map[K]V) error {
+func putAll[K ~string, V any](out *exportformat.Writer, rows map[K]V) error {
 	for _, id := range slices.Sorted(maps.Keys(rows)) {
 		if err := out.Put(new(rows[id])); err != nil {
 			return err
@@ -167,7 +167,7 @@ func putAll[K ~string, V any](out *transfer.Writer, rows map[K]V) error {
 }
 
 // writeUnits writes parents first.
-func (w *Writer) writeUnits(out *transfer.Writer) error {
+func (w *Writer) writeUnits(out *exportformat.Writer) error {
 	below, written := map[event.UnitID][]event.UnitID{}, 0
 	for _, id := range slices.Sorted(maps.Keys(w.units)) {
 		below[w.units[id].Parent] = append(below[w.units[id].Parent], id)

@@ -6,16 +6,16 @@ import (
 	"slices"
 	"time"
 
+	"parley/internal/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 // A source only says what it knows of its people. Who they are in the pool is for the import to find (docs/people.md).
 
 // User adds somebody who has the address in the source. One who is disabled and has no id gets no account. Of several with
 // one address the first that is enabled counts.
-func (w *Writer) User(v transfer.User) {
+func (w *Writer) User(v exportformat.User) {
 	if first, has := w.users[v.User]; !has || v.Enabled && !first.Enabled {
 		for _, text := range []*string{&v.DisplayName, &v.Email, &v.Name, &v.GivenName, &v.Surname, &v.Company} {
 			*text = w.fit(*text, chat.MaxNameBytes, inBytes, string(v.User))
@@ -25,13 +25,13 @@ func (w *Writer) User(v transfer.User) {
 }
 
 // FormerAddress adds somebody who has left. Without a time, all messages of the address are theirs. If it has none, there is no row.
-func (w *Writer) FormerAddress(v transfer.FormerAddress) {
+func (w *Writer) FormerAddress(v exportformat.FormerAddress) {
 	v.DisplayName = w.fit(v.DisplayName, chat.MaxNameBytes, inBytes, string(v.User))
 	w.former = append(w.former, v)
 }
 
 // Status says that somebody is a guest or deactivated in the source, so that the import can warn of too much access.
-func (w *Writer) Status(v transfer.Status) { w.statuses = append(w.statuses, v) }
+func (w *Writer) Status(v exportformat.Status) { w.statuses = append(w.statuses, v) }
 
 // Wrote reports whether an address has written or reacted to one of the messages so far.
 func (w *Writer) Wrote(address event.Principal) bool { return w.wrote[address] != nil }
@@ -39,7 +39,7 @@ func (w *Writer) Wrote(address event.Principal) bool { return w.wrote[address] !
 // period has the times of the first and the last message of an address, and of the last that it has written or reacted to.
 type period struct{ first, last, until time.Time }
 
-func (w *Writer) acted(m *transfer.Message, at time.Time) {
+func (w *Writer) acted(m *exportformat.Message, at time.Time) {
 	extend := func(by event.Principal) *period {
 		p := w.wrote[by]
 		if p == nil {
@@ -65,7 +65,7 @@ func (w *Writer) acted(m *transfer.Message, at time.Time) {
 	}
 }
 
-func (w *Writer) writePeople(out *transfer.Writer) error {
+func (w *Writer) writePeople(out *exportformat.Writer) error {
 	for _, address := range slices.Sorted(maps.Keys(w.users)) {
 		v := w.users[address]
 		if p := w.wrote[address]; p != nil && !p.first.IsZero() {
@@ -75,7 +75,7 @@ func (w *Writer) writePeople(out *transfer.Writer) error {
 			return err
 		}
 	}
-	slices.SortStableFunc(w.former, func(a, b transfer.FormerAddress) int { return cmp.Compare(a.User, b.User) })
+	slices.SortStableFunc(w.former, func(a, b exportformat.FormerAddress) int { return cmp.Compare(a.User, b.User) })
 	for _, v := range w.former {
 		if p := w.wrote[v.User]; p != nil {
 			v.Until = min(cmp.Or(v.Until, Time(p.until)), Time(p.until)) // these texts sort as the times do

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // Count says how many things were left out, or changed, for one reason.
@@ -27,10 +27,10 @@ const (
 type report struct {
 	expected map[event.RoomID]int // messages, by the source's own count
 	settled  map[event.RoomID]int // messages that are written or left out
-	counts   map[reason]*transfer.Note
+	counts   map[reason]*exportformat.Note
 	notes    []string
-	statuses []transfer.Status
-	totals   map[string]*transfer.Total // by kind of things
+	statuses []exportformat.Status
+	totals   map[string]*exportformat.Total // by kind of things
 }
 
 type reason struct {
@@ -43,22 +43,22 @@ func newReport() report {
 	return report{
 		expected: map[event.RoomID]int{},
 		settled:  map[event.RoomID]int{},
-		counts:   map[reason]*transfer.Note{},
+		counts:   map[reason]*exportformat.Note{},
 		notes:    []string{},
-		totals:   map[string]*transfer.Total{},
+		totals:   map[string]*exportformat.Total{},
 	}
 }
 
 // Expect adds to the number of messages that the source has for a room. The conversion fails unless as many are added or skipped.
 func (w *Writer) Expect(room event.RoomID, messages int) {
 	w.expected[room] += messages
-	w.Found(transfer.RowMessage, messages)
+	w.Found(exportformat.RowMessage, messages)
 }
 
 // Skip is LeftOut for a message of a room that the file has.
 func (w *Writer) Skip(room event.RoomID, why, example string) {
 	w.settled[room]++
-	w.count(reason{room, transfer.RowMessage, why, true}, example)
+	w.count(reason{room, exportformat.RowMessage, why, true}, example)
 }
 
 // LeftOut counts one thing that the file will not have. what is a noun in the singular. what and why must be of a fixed set of
@@ -84,7 +84,7 @@ func (w *Writer) Note(format string, args ...any) {
 func (r *report) count(of reason, example string) {
 	n := r.counts[of]
 	if n == nil {
-		n = &transfer.Note{Room: of.room, What: of.what, Reason: of.why, LeftOut: of.leftOut}
+		n = &exportformat.Note{Room: of.room, What: of.what, Reason: of.why, LeftOut: of.leftOut}
 		r.counts[of] = n
 	}
 	n.Count++
@@ -94,17 +94,17 @@ func (r *report) count(of reason, example string) {
 }
 
 // sorted returns the counts of what is left out, or changed, by thing, reason and room.
-func (r *report) sorted(leftOut bool) []*transfer.Note {
-	all := slices.SortedFunc(maps.Values(r.counts), func(a, b *transfer.Note) int {
+func (r *report) sorted(leftOut bool) []*exportformat.Note {
+	all := slices.SortedFunc(maps.Values(r.counts), func(a, b *exportformat.Note) int {
 		return cmp.Or(cmp.Compare(a.What, b.What), cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Room, b.Room))
 	})
-	return slices.DeleteFunc(all, func(n *transfer.Note) bool { return n.LeftOut != leftOut })
+	return slices.DeleteFunc(all, func(n *exportformat.Note) bool { return n.LeftOut != leftOut })
 }
 
 // FilesOfOtherSize returns how many files have another size than their messages say.
 func (r *Result) FilesOfOtherSize() (files int) {
 	for _, c := range r.Changed {
-		if c.Why == transfer.WhyOtherSize {
+		if c.Why == exportformat.WhyOtherSize {
 			files += c.N
 		}
 	}
@@ -125,12 +125,12 @@ func (r *report) summed(leftOut bool) []Count {
 	return out
 }
 
-func (w *Writer) writeReport(out *transfer.Writer) error {
+func (w *Writer) writeReport(out *exportformat.Writer) error {
 	for _, room := range slices.Sorted(maps.Keys(w.rooms)) {
 		if n, ok := w.expected[room]; ok && n != w.settled[room] {
 			return fmt.Errorf("the source counts %d messages in room %q, but %d were read: it is incomplete, or has parts of different days", n, w.rooms[room].Name, w.settled[room])
 		}
-		row := transfer.Source{Room: room, Messages: w.settled[room], Expected: w.content.sumsOf(room)}
+		row := exportformat.Source{Room: room, Messages: w.settled[room], Expected: w.content.sumsOf(room)}
 		if err := out.Put(&row); err != nil {
 			return err
 		}

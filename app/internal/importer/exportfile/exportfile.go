@@ -14,7 +14,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"parley/webfront/transfer"
+	"parley/internal/exportformat"
 )
 
 // Std is the name that means standard input or output.
@@ -63,25 +63,25 @@ func (w *Writer) Line(line []byte) error {
 		Walls []string `json:"walls"`
 	}
 	if room, ok := roomOfMessage(line); ok {
-		row.Row, row.Room = transfer.RowMessage, room
-	} else if bytes.HasPrefix(line, []byte(`{"row":"`+transfer.RowExpected+`",`)) { // there is one for each message
-		row.Row = transfer.RowExpected
+		row.Row, row.Room = exportformat.RowMessage, room
+	} else if bytes.HasPrefix(line, []byte(`{"row":"`+exportformat.RowExpected+`",`)) { // there is one for each message
+		row.Row = exportformat.RowExpected
 	} else if err := json.Unmarshal(line, &row); err != nil {
 		return fmt.Errorf("read the export: %w", err)
 	}
 	room := ""
 	switch row.Row {
-	case transfer.RowHeader:
+	case exportformat.RowHeader:
 		w.Walls = row.Walls
-	case transfer.RowEnd:
+	case exportformat.RowEnd:
 		w.Complete = true
 	default:
 		w.Counts[row.Row]++
 		w.Rows++
 		switch row.Row {
-		case transfer.RowRoom:
+		case exportformat.RowRoom:
 			room = row.ID
-		case transfer.RowMessage:
+		case exportformat.RowMessage:
 			room = row.Room
 		}
 	}
@@ -173,13 +173,13 @@ func Count(name string, progress func(done, size int64)) (rows int64, err error)
 		return 0, err
 	}
 	defer f.Close() //nolint:errcheck // it was only read
-	return transfer.CountRows(f)
+	return exportformat.CountRows(f)
 }
 
 // Summary returns the counts as text, in the order of an export.
 func Summary(counts map[string]int) string {
 	out := ""
-	for _, kind := range transfer.Kinds() {
+	for _, kind := range exportformat.Kinds() {
 		if n := counts[kind]; n > 0 {
 			out += fmt.Sprintf(", %s %d", kind, n)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/webfront/transfer"
+	"parley/internal/exportformat"
 )
 
 func TestCount(t *testing.T) {
@@ -30,9 +30,11 @@ func TestCount(t *testing.T) {
 }
 
 func TestTotalHasMessagesWithoutARoom(t *testing.T) {
-	left := func(n int) transfer.Note { return transfer.Note{What: transfer.RowMessage, Count: n, LeftOut: true} }
-	res := transfer.Result{Notes: []transfer.Note{left(27), left(2), left(1), {What: "role", Count: 5, LeftOut: true}},
-		Rooms: []transfer.Comparison{{Found: 65, Source: transfer.Tally{Messages: 63}, Pool: transfer.Tally{Messages: 62}, Notes: []transfer.Note{left(2), left(1)}}}}
+	left := func(n int) exportformat.Note {
+		return exportformat.Note{What: exportformat.RowMessage, Count: n, LeftOut: true}
+	}
+	res := exportformat.Result{Notes: []exportformat.Note{left(27), left(2), left(1), {What: "role", Count: 5, LeftOut: true}},
+		Rooms: []exportformat.Comparison{{Found: 65, Source: exportformat.Tally{Messages: 63}, Pool: exportformat.Tally{Messages: 62}, Notes: []exportformat.Note{left(2), left(1)}}}}
 	if got := Total(res); !strings.Contains(got, "the source has 92 messages, the file 63, and 62") {
 		t.Error(got)
 	}

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/exportformat"
 	"parley/internal/wordcheck"
-	"parley/webfront/transfer"
 )
 
 // Sentence returns a note for people.
-func Sentence(n transfer.Note) string {
+func Sentence(n exportformat.Note) string {
 	how := "note"
 	if n.LeftOut {
 		how = "left out"
@@ -25,7 +25,7 @@ func Sentence(n transfer.Note) string {
 	}
 	text := fmt.Sprintf("%s: %s %d: %s", how, n.What, n.Count, n.Reason)
 	shown := n.Examples[:min(len(n.Examples), 3)]
-	if !n.LeftOut && n.What != transfer.RowMessage { // the operator may have to do something about each
+	if !n.LeftOut && n.What != exportformat.RowMessage { // the operator may have to do something about each
 		shown = n.Examples[:min(len(n.Examples), 10)]
 	}
 	if len(shown) > 0 {
@@ -35,7 +35,7 @@ func Sentence(n transfer.Note) string {
 }
 
 // Sum returns a total for people.
-func Sum(t transfer.Total) string {
+func Sum(t exportformat.Total) string {
 	return fmt.Sprintf("total: %s %d in the source = %d imported + %d left out",
 		t.What, t.Source, t.Imported, t.Skipped)
 }
@@ -62,9 +62,9 @@ func ContentSums(c *wordcheck.Contents, otherSize int) []string {
 }
 
 // FilesOfOtherSize returns how many files the notes count as having another size than their messages say.
-func FilesOfOtherSize(notes []transfer.Note) (files int) {
+func FilesOfOtherSize(notes []exportformat.Note) (files int) {
 	for _, n := range notes {
-		if n.Reason == transfer.WhyOtherSize {
+		if n.Reason == exportformat.WhyOtherSize {
 			files += n.Count
 		}
 	}
@@ -72,7 +72,9 @@ func FilesOfOtherSize(notes []transfer.Note) (files int) {
 }
 
 // lacksContent reports whether words, code or files of a room are missing for no known reason.
-func lacksContent(r transfer.Comparison) bool { return r.Contents != nil && r.Contents.Missing() > 0 }
+func lacksContent(r exportformat.Comparison) bool {
+	return r.Contents != nil && r.Contents.Missing() > 0
+}
 
 // missingContent counts them for people.
 func missingContent(c *wordcheck.Contents) string {
@@ -81,7 +83,7 @@ func missingContent(c *wordcheck.Contents) string {
 }
 
 // Brief returns the time of a message in seconds, and its id.
-func Brief(m transfer.Posted) string {
+func Brief(m exportformat.Posted) string {
 	at, err := time.Parse(time.RFC3339Nano, m.PostedAt)
 	if err != nil { // there is none
 		return ""
@@ -90,7 +92,7 @@ func Brief(m transfer.Posted) string {
 }
 
 // Verdict says how the two sides of a room compare.
-func Verdict(r transfer.Comparison) (text string) {
+func Verdict(r exportformat.Comparison) (text string) {
 	switch {
 	case r.Doubled > 0:
 		text = fmt.Sprintf("%d DOUBLED, %d missing", r.Doubled, r.Missing)
@@ -113,17 +115,17 @@ func Verdict(r transfer.Comparison) (text string) {
 }
 
 // WorstFirst returns the rooms that differ before the others.
-func WorstFirst(rooms []transfer.Comparison) []transfer.Comparison {
-	rank := func(r transfer.Comparison) int {
+func WorstFirst(rooms []exportformat.Comparison) []exportformat.Comparison {
+	rank := func(r exportformat.Comparison) int {
 		fails := r.Missing+r.Doubled > 0
 		worstFirst := []bool{lacksContent(r), fails, !r.Equal, r.Found > r.Source.Messages, r.Found > 0, true}
 		return slices.Index(worstFirst, true)
 	}
-	return slices.SortedStableFunc(slices.Values(rooms), func(a, b transfer.Comparison) int { return cmp.Compare(rank(a), rank(b)) })
+	return slices.SortedStableFunc(slices.Values(rooms), func(a, b exportformat.Comparison) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 // Total sums the comparison of all rooms up. The source also has the messages that were left out with their rooms.
-func Total(res transfer.Result) string {
+func Total(res exportformat.Result) string {
 	equal, found, source, pool := 0, leftOut(res.Notes), 0, 0
 	for _, r := range res.Rooms {
 		if r.Equal {
@@ -134,9 +136,9 @@ func Total(res transfer.Result) string {
 	return fmt.Sprintf("%d of %d rooms are equal; the source has %d messages, the file %d, and %d of these were read back from the pool", equal, len(res.Rooms), found, source, pool)
 }
 
-func leftOut(notes []transfer.Note) (messages int) {
+func leftOut(notes []exportformat.Note) (messages int) {
 	for _, n := range notes {
-		if n.LeftOut && n.What == transfer.RowMessage {
+		if n.LeftOut && n.What == exportformat.RowMessage {
 			messages += n.Count
 		}
 	}
@@ -180,13 +182,13 @@ code{display:block;width:32ch;overflow-wrap:anywhere}.differs{background:#fdd}</
 `))
 
 // Report writes a page that says what an export or import did, or why it failed.
-func Report(name, what, of string, now time.Time, res transfer.Result, failed error) error {
+func Report(name, what, of string, now time.Time, res exportformat.Result, failed error) error {
 	res.Rooms = WorstFirst(res.Rooms)
 	data := struct {
-		transfer.Result
+		exportformat.Result
 		What, File, At, Error string
 		Kinds                 []string
-	}{Result: res, What: what, File: of, At: now.UTC().Format(time.RFC3339), Kinds: transfer.Kinds()}
+	}{Result: res, What: what, File: of, At: now.UTC().Format(time.RFC3339), Kinds: exportformat.Kinds()}
 	if failed != nil {
 		data.Error = failed.Error()
 	}

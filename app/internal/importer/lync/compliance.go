@@ -17,9 +17,9 @@ import (
 	"time"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 // category has the rooms of all compliance files.
@@ -35,7 +35,7 @@ const (
 // archive is the state of reading compliance files.
 type archive struct {
 	w       *convert.Writer
-	rooms   map[event.RoomID]*transfer.Room
+	rooms   map[event.RoomID]*exportformat.Room
 	senders map[event.Principal]map[string]*sender // by Sender/@id: people who had one address
 	given   map[event.Principal]convert.Given      // by the address in the files
 
@@ -56,7 +56,7 @@ func Read(ctx context.Context, source string, w *convert.Writer) error {
 // With is Read with the name of a file that says who the authors with some addresses are in the pool.
 func With(addresses string) convert.Source {
 	return func(ctx context.Context, source string, w *convert.Writer) error {
-		a := &archive{w: w, rooms: map[event.RoomID]*transfer.Room{}, senders: map[event.Principal]map[string]*sender{}, given: map[event.Principal]convert.Given{}}
+		a := &archive{w: w, rooms: map[event.RoomID]*exportformat.Room{}, senders: map[event.Principal]map[string]*sender{}, given: map[event.Principal]convert.Given{}}
 		a.channels = map[event.RoomID]string{}
 		err := w.EachGiven(addresses, func(string) bool { return false }, func(g convert.Given) error {
 			address, ok := convert.Address(g.Who, w.Domain())
@@ -87,14 +87,14 @@ func (a *archive) read(ctx context.Context, source string) error {
 		}
 	}
 	w.NoRights()
-	w.Category(transfer.Category{ID: category, Name: "Compliance files", Allowed: []event.Principal{event.DomainPrincipal(w.Domain())}, ChatHistory: true})
+	w.Category(exportformat.Category{ID: category, Name: "Compliance files", Allowed: []event.Principal{event.DomainPrincipal(w.Domain())}, ChatHistory: true})
 	for _, id := range slices.Sorted(maps.Keys(a.rooms)) {
 		w.Room(*a.rooms[id])
-		w.Imported(transfer.RowRoom, 1)
+		w.Imported(exportformat.RowRoom, 1)
 	}
 	for _, id := range slices.Sorted(maps.Keys(a.channels)) {
 		if a.rooms[id] == nil {
-			w.LeftOut(transfer.RowRoom, "it has only events, and no messages", a.channels[id])
+			w.LeftOut(exportformat.RowRoom, "it has only events, and no messages", a.channels[id])
 		}
 	}
 	for _, address := range slices.Sorted(maps.Keys(a.senders)) {
@@ -153,7 +153,7 @@ func (a *archive) file(name string) error {
 func (a *archive) take(e *entry, place string) error {
 	if uri := strings.ToLower(e.channel["uri"]); uri != "" && a.channels[roomID(uri)] == "" {
 		a.channels[roomID(uri)] = uri
-		a.w.Found(transfer.RowRoom, 1)
+		a.w.Found(exportformat.RowRoom, 1)
 	}
 	why := "of a type that is not documented"
 	switch strings.ToUpper(e.message["type"]) {
@@ -168,7 +168,7 @@ func (a *archive) take(e *entry, place string) error {
 }
 
 func (a *archive) chat(e *entry, place string) (err error) {
-	m := transfer.Message{Title: e.message["title"], RTF: e.message["rtf"]}
+	m := exportformat.Message{Title: e.message["title"], RTF: e.message["rtf"]}
 	if m.Room, err = a.room(e.channel); err != nil {
 		return err
 	}
@@ -198,15 +198,15 @@ func (a *archive) chat(e *entry, place string) (err error) {
 		text = string(b)
 	}
 	files, doubts := SetText(&m, text)
-	a.w.Found(transfer.RowFile, len(files))
+	a.w.Found(exportformat.RowFile, len(files))
 	for range files {
 		a.w.LeftOut("file", "compliance files have only the link, which stays in the text", place)
 	}
 	for _, doubt := range doubts {
-		a.w.Changed(transfer.RowMessage, doubt, place)
+		a.w.Changed(exportformat.RowMessage, doubt, place)
 	}
 	if earlier := cmp.Or(e.message["withdraws"], e.message["replaces"]); earlier != "" {
-		m.Replaces = &transfer.Replaced{Withdrawn: e.message["withdraws"] != ""}
+		m.Replaces = &exportformat.Replaced{Withdrawn: e.message["withdraws"] != ""}
 		if m.Replaces.MessageID, err = strconv.ParseUint(earlier, 10, 62); err != nil {
 			return fmt.Errorf("the id %.40q of the replaced message is not a number", earlier)
 		}
@@ -223,7 +223,7 @@ func (a *archive) room(channel element) (event.RoomID, error) {
 	id := roomID(uri)
 	r := a.rooms[id]
 	if r == nil {
-		r = &transfer.Room{ID: id, Category: category, Name: "Room " + path.Base(uri), Privacy: event.PrivacySecret}
+		r = &exportformat.Room{ID: id, Category: category, Name: "Room " + path.Base(uri), Privacy: event.PrivacySecret}
 		a.rooms[id] = r
 	}
 	if name := channel["name"]; name != "" && !strings.EqualFold(name, uri) {
@@ -291,7 +291,7 @@ func precision(form, text string) time.Duration {
 func (a *archive) author(attributes element, at time.Time, place string) event.Principal {
 	address, ok := convert.Address(cmp.Or(attributes["uri"], attributes["email"]), a.w.Domain())
 	if !ok {
-		a.w.Changed(transfer.RowMessage, NoAddress, place)
+		a.w.Changed(exportformat.RowMessage, NoAddress, place)
 		return Nameless(attributes["id"])
 	}
 	if a.senders[address] == nil {
@@ -331,7 +331,7 @@ func (a *archive) people(address event.Principal) {
 	g, given := a.given[address]
 	address = cmp.Or(g.Address, address)
 	if s := owner.attributes; s["internal"] != "false" || given {
-		a.w.User(transfer.User{User: address, DisplayName: owner.name(), ID: g.ID, Given: given})
+		a.w.User(exportformat.User{User: address, DisplayName: owner.name(), ID: g.ID, Given: given})
 		a.w.Imported(nounAccount, 1)
 	} else {
 		a.w.LeftOut(nounAccount, "the author is of another organisation; the messages keep the address",
@@ -339,7 +339,7 @@ func (a *archive) people(address event.Principal) {
 	}
 	for _, id := range ids {
 		if s := senders[id]; s.last.Before(owner.first) {
-			a.w.FormerAddress(transfer.FormerAddress{User: address, Until: convert.Time(s.last), DisplayName: s.name()})
+			a.w.FormerAddress(exportformat.FormerAddress{User: address, Until: convert.Time(s.last), DisplayName: s.name()})
 		}
 	}
 }

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/sipfront/xccos/content"
-	"parley/webfront/transfer"
 )
 
 const (
@@ -36,7 +36,7 @@ const (
 
 // SetText gives a message the title, text and links of a content. Its characters stay, except that CR LF becomes LF. The links to
 // files are returned instead, because only the caller knows whether the files are at hand. So are the doubts.
-func SetText(m *transfer.Message, text string) (files []event.Link, doubts []string) {
+func SetText(m *exportformat.Message, text string) (files []event.Link, doubts []string) {
 	m.Text = strings.ReplaceAll(text, "\r\n", "\n")
 	m.ByAdmin = m.Text == chat.DefaultReplacement
 	links := content.Links(m.Text)
@@ -44,7 +44,7 @@ func SetText(m *transfer.Message, text string) (files []event.Link, doubts []str
 		if l.Kind == event.LinkFile {
 			files = append(files, l)
 		} else {
-			m.Links = append(m.Links, transfer.Link{Kind: l.Kind, URI: l.URI, Name: l.Name})
+			m.Links = append(m.Links, exportformat.Link{Kind: l.Kind, URI: l.URI, Name: l.Name})
 		}
 	}
 	if strings.Count(m.Text, "</a>")+strings.Count(m.Text, "</A>") > len(links) {

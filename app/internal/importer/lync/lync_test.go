@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"parley/app/internal/importer/convert/converttest"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 const when = `<DateTimeUTC since1970="1425290400123" string="2015-03-02T10:00:00.1234567Z" long="635608872001234567" />`
@@ -131,7 +131,7 @@ func TestCorrectionsOfAPool(t *testing.T) {
 	f := converttest.Convert(t, Read, saved(t, document(with(message("CHAT", 3, ""), `withdraws="2"`), with(message("CHAT", 4, ""), `erased="true"`)),
 		document(message("CHAT", 1, "first"), with(message("CHAT", 2, "?"), `replaces="1" content64="AQ=="`))))
 	if len(f.Messages) != 3 || f.Messages[1].Text != "\x01" || f.Sources[0].Messages != 4 ||
-		*f.Messages[2].Replaces != (transfer.Replaced{MessageID: 2, PostedAt: f.Messages[1].PostedAt, First: 1, Withdrawn: true}) {
+		*f.Messages[2].Replaces != (exportformat.Replaced{MessageID: 2, PostedAt: f.Messages[1].PostedAt, First: 1, Withdrawn: true}) {
 		t.Errorf("%+v %+v", f.Messages, f.Sources)
 	}
 }

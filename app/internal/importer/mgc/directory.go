@@ -9,9 +9,9 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/lync"
+	"parley/internal/exportformat"
 	"parley/log/event"
 	"parley/projections/chat/directory/dn"
-	"parley/webfront/transfer"
 )
 
 // Values of prinTypeID and prinDisabled.
@@ -34,9 +34,9 @@ type principal struct {
 	domain          string   // of that place; empty: the place is not known
 	in              []*principal
 
-	address event.Principal // empty: it has none
-	account *transfer.User  // nil: not a user, or one who has left
-	name    string          // of a user
+	address event.Principal    // empty: it has none
+	account *exportformat.User // nil: not a user, or one who has left
+	name    string             // of a user
 
 	written bool         // the converted file has it as a unit
 	named   bool         // by a role or a scope
@@ -108,7 +108,7 @@ func (dir *directory) add(r *row) error {
 	}
 	p.address, p.name, p.label = address, cmp.Or(r.value("prinDisplayName"), r.value("prinName")), fmt.Sprintf("%s (prinID %d)", address.Address(), p.id)
 	if p.state != stateDeleted {
-		p.account = &transfer.User{User: address, ID: event.UserID(p.guid), DisplayName: p.name, Email: r.value("prinEmail"), Company: r.value("prinCompanyName"), Enabled: p.state == stateActive}
+		p.account = &exportformat.User{User: address, ID: event.UserID(p.guid), DisplayName: p.name, Email: r.value("prinEmail"), Company: r.value("prinCompanyName"), Enabled: p.state == stateActive}
 	}
 	return nil
 }
@@ -267,7 +267,7 @@ func (dir *directory) resolve(p *principal) meaning {
 // place writes the units around a principal, and returns the innermost.
 func (dir *directory) place(p *principal) (unit event.UnitID) {
 	for _, u := range slices.Backward(dir.unitsOf(p)) {
-		dir.w.Unit(transfer.Unit{ID: event.UnitID(u.guid), Name: u.steps[0].Value, Parent: unit})
+		dir.w.Unit(exportformat.Unit{ID: event.UnitID(u.guid), Name: u.steps[0].Value, Parent: unit})
 		unit, u.written = event.UnitID(u.guid), true
 	}
 	return unit
@@ -292,12 +292,12 @@ func (dir *directory) write() {
 			p.account.Unit = dir.place(p)
 			dir.w.User(*p.account)
 		case p.address != "":
-			dir.w.FormerAddress(transfer.FormerAddress{User: p.address, ID: event.UserID(p.guid), DisplayName: p.name})
+			dir.w.FormerAddress(exportformat.FormerAddress{User: p.address, ID: event.UserID(p.guid), DisplayName: p.name})
 		case !p.named || p.state == stateDeleted:
 		case p.kind == typeFolder && len(p.steps) > 0:
-			dir.w.Unit(transfer.Unit{ID: event.UnitID(p.guid), Name: p.steps[0].Value, Parent: dir.place(p)})
+			dir.w.Unit(exportformat.Unit{ID: event.UnitID(p.guid), Name: p.steps[0].Value, Parent: dir.place(p)})
 		case p.kind == typeGroup, p.kind == typeDomain && len(p.members) > 0 && dir.sipDomains(p) == nil:
-			g := transfer.Group{ID: event.GroupID(p.guid), Name: "Users of " + p.domain, Unit: dir.place(p), Members: nested[p]}
+			g := exportformat.Group{ID: event.GroupID(p.guid), Name: "Users of " + p.domain, Unit: dir.place(p), Members: nested[p]}
 			if p.kind == typeGroup {
 				if g.Name = "Group " + p.guid; len(p.steps) > 0 {
 					g.Name = p.steps[0].Value

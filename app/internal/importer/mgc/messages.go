@@ -10,7 +10,7 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/lync"
-	"parley/webfront/transfer"
+	"parley/internal/exportformat"
 )
 
 // total is what the database says of the messages of a room, or what was read of them.
@@ -95,7 +95,7 @@ func (r *row) content() string {
 func (h *history) message(r *row) error {
 	channel, id, user, text := r.number("channelId"), r.number("chatId"), r.number("userId"), r.content()
 	at, ticks := r.time("chatDate")
-	m := transfer.Message{MessageID: uint64(id), PostedAt: convert.Time(at), Alert: r.bit("isAlert")}
+	m := exportformat.Message{MessageID: uint64(id), PostedAt: convert.Time(at), Alert: r.bit("isAlert")}
 	if r.value("rtf") != "" {
 		m.RTF = r.text("rtf")
 	}
@@ -107,8 +107,8 @@ func (h *history) message(r *row) error {
 	h.letters.add(r.text("content"), r.guarded)
 	n := h.tree.byID[channel]
 	if n == nil || n.isCategory {
-		h.w.Found(transfer.RowMessage, 1)
-		h.w.LeftOut(transfer.RowMessage, "its room is not in tblNode", fmt.Sprintf("chatId %d of channelId %d", id, channel))
+		h.w.Found(exportformat.RowMessage, 1)
+		h.w.LeftOut(exportformat.RowMessage, "its room is not in tblNode", fmt.Sprintf("chatId %d of channelId %d", id, channel))
 		return nil
 	}
 	m.Room = n.room.ID
@@ -124,11 +124,11 @@ func (h *history) message(r *row) error {
 	}
 	var known bool
 	if m.Author, known = h.tree.dir.author(user); !known {
-		h.w.Changed(transfer.RowMessage, lync.NoAddress, place())
+		h.w.Changed(exportformat.RowMessage, lync.NoAddress, place())
 	}
 	files, doubts := lync.SetText(&m, text)
 	for _, doubt := range doubts {
-		h.w.Changed(transfer.RowMessage, doubt, place())
+		h.w.Changed(exportformat.RowMessage, doubt, place())
 	}
 	for _, l := range files {
 		if err := h.share.attach(&m, l, place()); err != nil {

@@ -19,8 +19,8 @@ import (
 	"parley/app/internal/importer/convert/converttest"
 	"parley/app/internal/importer/lync"
 	"parley/app/internal/importer/mgc/mgctest"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 var small = mgctest.Size{Seed: 1, Users: 20, Rooms: 5, Messages: 120, FileEvery: 9}
@@ -121,12 +121,12 @@ func (d database) bytes() []byte {
 	return b
 }
 
-func roomOf(f *converttest.File, n int) transfer.Room {
-	return f.Rooms[slices.IndexFunc(f.Rooms, func(r transfer.Room) bool { return string(r.ID) == mgctest.GUID("room", n) })]
+func roomOf(f *converttest.File, n int) exportformat.Room {
+	return f.Rooms[slices.IndexFunc(f.Rooms, func(r exportformat.Room) bool { return string(r.ID) == mgctest.GUID("room", n) })]
 }
 
-func messageOf(f *converttest.File, id uint64) transfer.Message {
-	return f.Messages[slices.IndexFunc(f.Messages, func(m transfer.Message) bool { return m.MessageID == id })]
+func messageOf(f *converttest.File, id uint64) exportformat.Message {
+	return f.Messages[slices.IndexFunc(f.Messages, func(m exportformat.Message) bool { return m.MessageID == id })]
 }
 
 // leftOut returns the reasons for which things of some kinds were left out, with their counts.
@@ -168,7 +168,7 @@ func TestADatabaseIsConverted(t *testing.T) {
 		!slices.Equal(r.Managers, []event.Principal{user1}) || !slices.Equal(r.Presenters, []event.Principal{user1}) {
 		t.Errorf("room 5 is %+v", r)
 	}
-	slices.SortFunc(f.Messages, func(a, b transfer.Message) int { return strings.Compare(a.PostedAt, b.PostedAt) })
+	slices.SortFunc(f.Messages, func(a, b exportformat.Message) int { return strings.Compare(a.PostedAt, b.PostedAt) })
 	for i, want := range mgctest.Texts {
 		if got := f.Messages[i].Text; got != strings.ReplaceAll(want, "\r\n", "\n") {
 			t.Errorf("the text %q has become %q", want, got)
@@ -177,7 +177,7 @@ func TestADatabaseIsConverted(t *testing.T) {
 	if m := f.Messages[97]; !m.Story || m.Title != "Report 97" || !strings.HasSuffix(m.Text, " 97") || strings.Contains(m.Text, "STORY") {
 		t.Errorf("the story is %+v", m)
 	}
-	if m := f.Messages[41]; !m.Alert || !slices.Equal(m.Links, []transfer.Link{{Kind: event.LinkURL, URI: "https://prices.contoso.test/?day=1", Name: "prices"}}) {
+	if m := f.Messages[41]; !m.Alert || !slices.Equal(m.Links, []exportformat.Link{{Kind: event.LinkURL, URI: "https://prices.contoso.test/?day=1", Name: "prices"}}) {
 		t.Errorf("the message with a link is %+v", m)
 	}
 	if l := f.Messages[18].Links; len(l) != 1 || l[0].Name != "notes 18.txt" || l[0].Size != uint64(len("content 18")) || !strings.HasPrefix(f.Messages[14].RTF, `{\rtf1`) {

@@ -15,8 +15,8 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // share is the folder of uploaded files. Its layout is not documented, so a file is found by the GUID that its link and its path have
@@ -49,8 +49,8 @@ func readShare(d *dump, t *tree) (*share, error) {
 			return cmp.Or(err, d.ctx.Err())
 		}
 		if !e.Type().IsRegular() {
-			d.w.Found(transfer.RowFile, 1)
-			d.w.LeftOut(transfer.RowFile, "a link or a device in the share", name)
+			d.w.Found(exportformat.RowFile, 1)
+			d.w.LeftOut(exportformat.RowFile, "a link or a device in the share", name)
 			return nil
 		}
 		room, id := s.guids(name)
@@ -80,10 +80,10 @@ func (s *share) guids(text string) (room event.RoomID, file string) {
 }
 
 // attach adds the file of a link to a message, if the share has it. The text has the link in any case.
-func (s *share) attach(m *transfer.Message, l event.Link, place string) error {
-	s.w.Found(transfer.RowFile, 1)
+func (s *share) attach(m *exportformat.Message, l event.Link, place string) error {
+	s.w.Found(exportformat.RowFile, 1)
 	if s.dir == "" {
-		s.w.LeftOut(transfer.RowFile, "the dump has no folder files; the link stays in the text", place)
+		s.w.LeftOut(exportformat.RowFile, "the dump has no folder files; the link stays in the text", place)
 		return nil
 	}
 	room, id := s.guids(l.URI)
@@ -100,7 +100,7 @@ func (s *share) attach(m *transfer.Message, l event.Link, place string) error {
 		}
 	}
 	if f == nil {
-		s.w.LeftOut(transfer.RowFile, why+"; the link stays in the text", place)
+		s.w.LeftOut(exportformat.RowFile, why+"; the link stays in the text", place)
 		return nil
 	}
 	f.room, f.linked = m.Room, true
@@ -112,7 +112,7 @@ func (s *share) attach(m *transfer.Message, l event.Link, place string) error {
 	}
 	link, err := s.w.File(m.Room, event.FileID(id), name, func() (io.ReadCloser, error) { return os.Open(filepath.Join(s.dir, f.path)) })
 	m.Links = append(m.Links, link)
-	s.w.Imported(transfer.RowFile, 1)
+	s.w.Imported(exportformat.RowFile, 1)
 	return err
 }
 
@@ -142,8 +142,8 @@ func (s *share) finish() error {
 	for _, id := range slices.Sorted(maps.Keys(s.files)) {
 		for _, f := range s.files[id] {
 			if !f.linked {
-				s.w.Found(transfer.RowFile, 1)
-				s.w.LeftOut(transfer.RowFile, "it is in the share, but no converted message links to it", f.path)
+				s.w.Found(exportformat.RowFile, 1)
+				s.w.LeftOut(exportformat.RowFile, "it is in the share, but no converted message links to it", f.path)
 			}
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/webfront/transfer"
+	"parley/internal/exportformat"
 )
 
 // Nouns of the report, besides the kinds of rows.
@@ -26,7 +26,7 @@ func (p *principal) noun() string {
 	case typeUser:
 		return nounAccount
 	case typeGroup:
-		return transfer.RowGroup
+		return exportformat.RowGroup
 	case typeFolder:
 		return "unit"
 	case typeDomain:
@@ -103,7 +103,7 @@ func (dir *directory) account() {
 func (t *tree) accountForRoot(root *node) {
 	const why = "the root has no rooms, so it needs no category"
 	place := fmt.Sprintf("%q", root.name)
-	t.w.LeftOut(transfer.RowCategory, why, place)
+	t.w.LeftOut(exportformat.RowCategory, why, place)
 	t.w.LeftOutMany(len(root.lists[listAllowed]), nounAllowed, why, place)
 	t.w.LeftOutMany(len(root.lists[listCreators]), nounRole, why, place)
 	t.w.Imported(nounDenied, len(root.lists[listDenied])) // each category inherits them

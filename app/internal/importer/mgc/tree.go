@@ -9,10 +9,10 @@ import (
 
 	"parley/app/internal/importer/convert"
 	"parley/app/internal/importer/lync"
+	"parley/internal/exportformat"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/policy"
-	"parley/webfront/transfer"
 )
 
 const rootID = 1
@@ -40,7 +40,7 @@ type node struct {
 	guid, name, description  string
 	isCategory               bool
 	invite, logged, filePost *bool
-	room                     transfer.Room
+	room                     exportformat.Room
 	lists                    map[string][]int64 // of prinID
 
 	parent *node
@@ -95,7 +95,7 @@ func checkEnum(r *row) error {
 }
 
 func (t *tree) addIn(r *row) error {
-	a := transfer.AddIn{ID: event.AddInID(r.guid("siopID")), Name: r.text("siopName"), URL: r.value("siopUrl")}
+	a := exportformat.AddIn{ID: event.AddInID(r.guid("siopID")), Name: r.text("siopName"), URL: r.value("siopUrl")}
 	t.w.Found(nounAddIn, 1)
 	if t.addIns[string(a.ID)] {
 		return errTwice
@@ -118,11 +118,11 @@ func (t *tree) node(r *row) error {
 	}
 	t.byID[n.id] = n
 	if n.isCategory {
-		t.w.Found(transfer.RowCategory, 1)
+		t.w.Found(exportformat.RowCategory, 1)
 		return nil
 	}
-	t.w.Found(transfer.RowRoom, 1)
-	n.room = transfer.Room{ID: event.RoomID(n.guid), Name: n.name, Description: n.description, Disabled: r.bit("disabled"),
+	t.w.Found(exportformat.RowRoom, 1)
+	n.room = exportformat.Room{ID: event.RoomID(n.guid), Name: n.name, Description: n.description, Disabled: r.bit("disabled"),
 		Type: behaviors[r.number("behavior")], Privacy: privacies[r.number("visibility")]}
 	if n.room.Type == "" {
 		n.room.Type = event.RoomAuditorium
@@ -325,7 +325,7 @@ func (t *tree) write() error {
 			t.accountForRoot(n)
 			continue
 		}
-		t.w.Imported(transfer.RowCategory, 1)
+		t.w.Imported(exportformat.RowCategory, 1)
 		t.w.Imported(nounDenied, len(n.lists[listDenied])) // otherwise the conversion fails
 		denied, bad := t.denied(n)
 		unresolved = append(unresolved, bad...)
@@ -333,7 +333,7 @@ func (t *tree) write() error {
 		if len(allowed) > chat.MaxPrincipals || len(denied) > chat.MaxPrincipals {
 			return fmt.Errorf("category %q allows or denies more than %d principals; use groups", n.name, chat.MaxPrincipals)
 		}
-		t.w.Category(transfer.Category{ID: event.CategoryID(n.guid), Name: n.name, Description: n.description, Allowed: allowed, Denied: denied,
+		t.w.Category(exportformat.Category{ID: event.CategoryID(n.guid), Name: n.name, Description: n.description, Allowed: allowed, Denied: denied,
 			Creators: t.granted(n, listCreators, "role"), ChatHistory: n.keepsHistory(),
 			Invitations: n.setting(func(n *node) *bool { return n.invite }, false), FileUpload: n.setting(func(n *node) *bool { return n.filePost }, false)})
 	}
@@ -346,7 +346,7 @@ func (t *tree) write() error {
 			r.Category = event.CategoryID(n.parent.guid)
 			r.Members, r.Managers, r.Presenters = t.granted(n, listMembers, "role"), t.granted(n, listManagers, "role"), t.granted(n, listPresenters, "role")
 			t.w.Room(r)
-			t.w.Imported(transfer.RowRoom, 1)
+			t.w.Imported(exportformat.RowRoom, 1)
 		}
 	}
 	return nil

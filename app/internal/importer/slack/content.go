@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/internal/text/spans"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // token matches the access token that an export adds to the addresses of files.
@@ -23,13 +23,13 @@ type draft struct {
 	at      stamp
 	options mrkdwn.Options
 	lines   []string
-	links   []transfer.Link
+	links   []exportformat.Link
 }
 
 func (d *draft) place() string { return d.room.place(d.at) }
 
 // row returns a version of a message, with the content of an entry.
-func (c *conversion) row(r *room, m *message, author *person, v version) (transfer.Message, error) {
+func (c *conversion) row(r *room, m *message, author *person, v version) (exportformat.Message, error) {
 	d := &draft{conversion: c, room: r, at: v.at}
 	d.options = mrkdwn.Options{
 		Names:    c.names(r, author, &d.links),
@@ -37,20 +37,20 @@ func (c *conversion) row(r *room, m *message, author *person, v version) (transf
 		Exported: true,
 	}
 	if err := d.addContent(m); err != nil {
-		return transfer.Message{}, err
+		return exportformat.Message{}, err
 	}
 	text := strings.Join(mrkdwn.Filled(d.lines), "\n")
 	if strings.Contains(text, "=xoxe-") {
 		text = token.ReplaceAllString(text, "")
 	}
-	return transfer.Message{Room: r.id, MessageID: v.id, Author: author.address, PostedAt: convert.Time(v.at.time()),
+	return exportformat.Message{Room: r.id, MessageID: v.id, Author: author.address, PostedAt: convert.Time(v.at.time()),
 		Text: text, Links: linksOf(text, d.links)}, nil
 }
 
 // linksOf returns the links of a message: the rooms and files that it refers to, and the web addresses in its text.
 // Nothing in code is a link.
-func linksOf(text string, referred []transfer.Link) []transfer.Link {
-	var addresses []transfer.Link
+func linksOf(text string, referred []exportformat.Link) []exportformat.Link {
+	var addresses []exportformat.Link
 	var code, prose strings.Builder
 	part := &prose
 	for _, s := range spans.Parse(text, nil) {
@@ -60,11 +60,11 @@ func linksOf(text string, referred []transfer.Link) []transfer.Link {
 		case s.Type == spans.Close: // code contains no other style
 			part = &prose
 		case s.Type == spans.Link && strings.HasPrefix(strings.ToLower(s.URL), "http"):
-			addresses = append(addresses, transfer.Link{Kind: event.LinkURL, URI: s.URL, Name: s.Text})
+			addresses = append(addresses, exportformat.Link{Kind: event.LinkURL, URI: s.URL, Name: s.Text})
 		}
 		part.WriteString(s.Text)
 	}
-	referred = slices.DeleteFunc(referred, func(link transfer.Link) bool {
+	referred = slices.DeleteFunc(referred, func(link exportformat.Link) bool {
 		return link.Kind == event.LinkRoom &&
 			strings.Contains(code.String(), link.Name) && !strings.Contains(prose.String(), link.Name)
 	})
@@ -91,7 +91,7 @@ func (d *draft) addContent(m *message) error {
 	for _, a := range m.Attachments {
 		embedded = append(embedded, d.addAttachment(m, a)...)
 	}
-	d.w.Found(transfer.RowFile, len(embedded))
+	d.w.Found(exportformat.RowFile, len(embedded))
 	for _, f := range append(m.files(), embedded...) {
 		if err := d.addFile(m, f); err != nil {
 			return err
@@ -155,14 +155,14 @@ func (d *draft) addAttachment(m *message, a map[string]any) []map[string]any {
 func (c *conversion) leaveOutFilesOf(attachment map[string]any, why, place string) {
 	n := len(mrkdwn.Objects(attachment["files"]))
 	if n > 0 {
-		c.w.Found(transfer.RowFile, n)
-		c.w.LeftOutMany(n, transfer.RowFile, why, place)
+		c.w.Found(exportformat.RowFile, n)
+		c.w.LeftOutMany(n, exportformat.RowFile, why, place)
 	}
 }
 
 // names resolves what an author refers to in a room, and adds the rooms to links, which may be nil. A private
 // conversation keeps its id outside of itself: its name is a secret too. One that the export lacks may be private.
-func (c *conversion) names(in *room, author *person, links *[]transfer.Link) mrkdwn.Names {
+func (c *conversion) names(in *room, author *person, links *[]exportformat.Link) mrkdwn.Names {
 	return func(reference string) string {
 		id := reference[1:]
 		r := c.rooms[id]
@@ -173,7 +173,7 @@ func (c *conversion) names(in *room, author *person, links *[]transfer.Link) mrk
 			return id
 		}
 		uri := "ma-chan://" + c.w.Domain() + "/" + string(r.id)
-		link := transfer.Link{Kind: event.LinkRoom, URI: uri, Name: "#" + r.label()}
+		link := exportformat.Link{Kind: event.LinkRoom, URI: uri, Name: "#" + r.label()}
 		if links != nil && !slices.Contains(*links, link) {
 			*links = append(*links, link)
 		}

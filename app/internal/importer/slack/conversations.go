@@ -17,8 +17,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // list is a file with conversations of one kind.
@@ -78,7 +78,7 @@ func (c *conversion) readLists(spaces []*workspace) ([]*room, error) {
 						"make an export in Slack's own layout, as `slackdump export` does", r.ID)
 				}
 				c.classify(r, l)
-				c.w.Found(transfer.RowRoom, 1)
+				c.w.Found(exportformat.RowRoom, 1)
 				c.w.Found(roleNoun, len(r.Members))
 				if r.Private {
 					private = append(private, r)
@@ -106,7 +106,7 @@ func (c *conversion) classify(r *room, l list) {
 	isChannel := r.ID[0] == 'C' && (r.Channel == nil || bool(*r.Channel)) && !strings.HasPrefix(r.Name, "mpdm-")
 	if !bool(r.Private) && !isChannel {
 		r.Private = true
-		c.w.Changed(transfer.RowRoom, "it is listed as public, but does not look like a public channel; "+
+		c.w.Changed(exportformat.RowRoom, "it is listed as public, but does not look like a public channel; "+
 			"only its members see the room", r.label())
 	}
 }
@@ -138,7 +138,7 @@ func (c *conversion) chooseRooms(listed []*room, top *workspace) {
 }
 
 func (c *conversion) leaveOutRoom(r *room, why string) {
-	c.w.LeftOut(transfer.RowRoom, why, r.label())
+	c.w.LeftOut(exportformat.RowRoom, why, r.label())
 	c.w.LeftOutMany(len(r.Members), roleNoun, "its entry in the list of conversations is left out", r.label())
 }
 
@@ -185,8 +185,8 @@ func (c *conversion) findFolders(listed []*room, top *workspace) (unlisted []*ro
 		if base := path.Base(dir); strings.HasPrefix(base, "FC:F") || strings.HasPrefix(base, "FC_F") {
 			why = "it has the comments on a canvas or file; its room is secret and has no members"
 		}
-		c.w.Found(transfer.RowRoom, 1)
-		c.w.Changed(transfer.RowRoom, why, name)
+		c.w.Found(exportformat.RowRoom, 1)
+		c.w.Changed(exportformat.RowRoom, why, name)
 		unlisted = append(unlisted,
 			&room{ID: team + "/" + dir, Name: name, Private: true, space: top, days: folders[dir]})
 	}

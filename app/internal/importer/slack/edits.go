@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/internal/text/mrkdwn"
-	"parley/webfront/transfer"
 )
 
 // change has the fields by which an entry records an edit or a deletion, if the workspace keeps those. Then TS is when that happened, and
@@ -98,11 +98,11 @@ type history struct {
 	first   version
 	records []*record // in the order of time
 	author  *person
-	entry   bool              // the message's own entry has stood in for the last record
-	last    *transfer.Message // the last record until then; the export may begin after the message
+	entry   bool                  // the message's own entry has stood in for the last record
+	last    *exportformat.Message // the last record until then; the export may begin after the message
 
-	firstRow *transfer.Message // it waits for the message's own entry,
-	has      annotations       // which has these
+	firstRow *exportformat.Message // it waits for the message's own entry,
+	has      annotations           // which has these
 
 	entryIsFirst bool // the entry has given firstRow, because the only record is a deletion without the text
 	lacksRecords bool // some of its records make no version
@@ -299,7 +299,7 @@ func (e *edits) current(h *history, m *message) error {
 }
 
 // version returns the row of a version. Without content it is a withdrawal.
-func (e *edits) version(h *history, content *message, is, before version) (transfer.Message, error) {
+func (e *edits) version(h *history, content *message, is, before version) (exportformat.Message, error) {
 	v, err := e.row(e.room, cmp.Or(content, &message{}), h.author, is)
 	if content != nil && v.Text == "" && len(v.Links) == 0 { // other versions refer to it
 		v.Text = "[no text]"
@@ -308,7 +308,7 @@ func (e *edits) version(h *history, content *message, is, before version) (trans
 		annotations{thread: content.ThreadTS.stamp()}.to(&v, h.first.at)
 	}
 	if before.id != 0 {
-		v.Replaces = &transfer.Replaced{MessageID: before.id, PostedAt: convert.Time(before.at.time()), Withdrawn: content == nil}
+		v.Replaces = &exportformat.Replaced{MessageID: before.id, PostedAt: convert.Time(before.at.time()), Withdrawn: content == nil}
 		if before != h.first {
 			v.Replaces.First = h.first.id
 		}

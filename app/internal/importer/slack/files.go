@@ -9,9 +9,9 @@ import (
 	"unicode"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // file describes a file of a message. Its content is not part of Slack's own export. The fields differ with the kind
@@ -59,7 +59,7 @@ func (d *draft) addFile(m *message, f file) error {
 			return err
 		}
 	} else {
-		d.w.LeftOut(transfer.RowFile, f.whyMissing(), d.place()+" "+id)
+		d.w.LeftOut(exportformat.RowFile, f.whyMissing(), d.place()+" "+id)
 		if !inText {
 			d.lines = append(d.lines, "[File: "+mrkdwn.Link(f.address(), cmp.Or(f.name(), id, "no name"))+"]")
 		}
@@ -99,7 +99,7 @@ func (d *draft) attach(f file, content *entry) error {
 	content.used = true
 	id := cmp.Or(f.text("id"), content.name)
 	if size := f.text("size"); size != "" && size != "0" && !content.hasSize(size) {
-		d.w.Changed(transfer.RowFile, transfer.WhyOtherSize, d.place()+" "+id)
+		d.w.Changed(exportformat.RowFile, exportformat.WhyOtherSize, d.place()+" "+id)
 	}
 	name := cmp.Or(f.name(), strings.TrimPrefix(path.Base(content.name), id+"-"))
 	link, err := d.w.File(d.room.id, event.FileID(convert.ID("slack", "file", d.room.ID, id)), name, content.open)
@@ -109,7 +109,7 @@ func (d *draft) attach(f file, content *entry) error {
 	if !slices.Contains(d.links, link) {
 		d.links = append(d.links, link)
 	}
-	d.w.Imported(transfer.RowFile, 1)
+	d.w.Imported(exportformat.RowFile, 1)
 	return nil
 }
 
@@ -133,16 +133,16 @@ func (d *draft) addMail(mail file) error {
 	body := mail.text("plain_text")
 	if body == "" {
 		body = mail.text("preview_plain_text")
-		d.w.Changed(transfer.RowFile, "it is a mail, and its entry has at most the beginning of its text", d.place())
+		d.w.Changed(exportformat.RowFile, "it is a mail, and its entry has at most the beginning of its text", d.place())
 	}
 	d.lines = append(d.lines, mrkdwn.Literal(strings.ReplaceAll(body, "\r\n", "\n")))
 	attachments := mrkdwn.Objects(mail["attachments"])
-	d.w.Found(transfer.RowFile, len(attachments))
+	d.w.Found(exportformat.RowFile, len(attachments))
 	for _, a := range attachments {
 		f := file{"id": a["id"], "name": cmp.Or(mrkdwn.Field(a, "filename"), file(a).name()), "size": a["size"]}
 		content := cmp.Or(d.export.findMailAttachment(mail, f), d.export.findUpload(f, d.room))
 		if content == nil {
-			d.w.LeftOut(transfer.RowFile, f.whyMissing(), d.place()+" "+mail.text("id"))
+			d.w.LeftOut(exportformat.RowFile, f.whyMissing(), d.place()+" "+mail.text("id"))
 			d.lines = append(d.lines, "[File: "+mrkdwn.Literal(cmp.Or(f.name(), "no name"))+"]")
 		} else if err := d.attach(f, content); err != nil {
 			return err

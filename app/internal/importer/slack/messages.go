@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/webfront/transfer"
+	"parley/internal/exportformat"
 )
 
 // message is an entry of a day's file.
@@ -90,7 +90,7 @@ func (c *conversion) takeCounted(r *room, edits *edits, m *message) error {
 	for _, v := range versions {
 		c.w.Found(blockNoun, len(v.Blocks))
 		c.w.Found(attachmentNoun, len(v.Attachments))
-		c.w.Found(transfer.RowFile, len(v.files()))
+		c.w.Found(exportformat.RowFile, len(v.files()))
 	}
 	c.w.Found(reactionNoun, m.reactionCount())
 	if err := c.take(r, edits, m, at); err != nil {
@@ -114,7 +114,7 @@ func (c *conversion) takeCounted(r *room, edits *edits, m *message) error {
 func (c *conversion) leaveOutContent(m *message, why, place string) {
 	c.w.LeftOutMany(len(m.Blocks), blockNoun, why, place)
 	c.w.LeftOutMany(len(m.Attachments), attachmentNoun, why, place)
-	c.w.LeftOutMany(len(m.files()), transfer.RowFile, why, place)
+	c.w.LeftOutMany(len(m.files()), exportformat.RowFile, why, place)
 	for _, a := range m.Attachments {
 		c.leaveOutFilesOf(a, why, place)
 	}
@@ -162,7 +162,7 @@ func (c *conversion) take(r *room, edits *edits, m *message, at stamp) error {
 		return nil
 	}
 	if m.Edited != nil {
-		c.w.Changed(transfer.RowMessage,
+		c.w.Changed(exportformat.RowMessage,
 			"it was edited, and the export has only its last text, which gets the time of posting", r.place(at))
 	}
 	c.annotationsOf(r, m, at).to(&v, at)
@@ -172,14 +172,14 @@ func (c *conversion) take(r *room, edits *edits, m *message, at stamp) error {
 func (c *conversion) nameUnknownKind(m *message, r *room, at stamp) {
 	const why = "the %s %s is not known; it is taken as an ordinary message"
 	if m.Type != "" && m.Type != "message" {
-		c.w.Changed(transfer.RowMessage, fmt.Sprintf(why, "type", c.unknownName(m.Type)), r.place(at))
+		c.w.Changed(exportformat.RowMessage, fmt.Sprintf(why, "type", c.unknownName(m.Type)), r.place(at))
 	} else if !slices.Contains(messageSubtypes, m.Subtype) {
-		c.w.Changed(transfer.RowMessage, fmt.Sprintf(why, "subtype", c.unknownName(m.Subtype)), r.place(at))
+		c.w.Changed(exportformat.RowMessage, fmt.Sprintf(why, "subtype", c.unknownName(m.Subtype)), r.place(at))
 	}
 }
 
 // add adds a row, unless making it has failed.
-func (c *conversion) add(v transfer.Message, err error) error {
+func (c *conversion) add(v exportformat.Message, err error) error {
 	if err != nil {
 		return err
 	}

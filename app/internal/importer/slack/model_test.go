@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/convert/converttest"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // For generated exports with odd entries: nobody reads more than in Slack, members keep what they could read, no word
@@ -262,8 +262,8 @@ func (w *world) export(t *testing.T) files {
 
 // readers returns the ids in Slack of those whose accounts may read a room of the file.
 func readers(f *converttest.File, id event.RoomID) (all []string) {
-	room := f.Rooms[slices.IndexFunc(f.Rooms, func(r transfer.Room) bool { return r.ID == id })]
-	category := slices.IndexFunc(f.Categories, func(c transfer.Category) bool { return c.ID == room.Category })
+	room := f.Rooms[slices.IndexFunc(f.Rooms, func(r exportformat.Room) bool { return r.ID == id })]
+	category := slices.IndexFunc(f.Categories, func(c exportformat.Category) bool { return c.ID == room.Category })
 	for _, u := range f.Users {
 		hasRole := slices.Contains(room.Members, u.User) || slices.Contains(room.Managers, u.User)
 		admitted := slices.Contains(f.Categories[category].Allowed, u.User)
@@ -311,7 +311,7 @@ func (w *world) checkTotals(t *testing.T, f *converttest.File) {
 	}
 	rows := map[string]int{"account": len(f.Users) + len(f.Former), "room": len(f.Rooms), "role": roles,
 		"message": len(f.Messages), "file": len(f.Files)}
-	totals := map[string]transfer.Total{}
+	totals := map[string]exportformat.Total{}
 	for _, total := range f.Totals {
 		totals[total.What] = total
 	}

@@ -11,8 +11,8 @@ import (
 	"unicode"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // person is an entry of users.json, or an author who has none.
@@ -253,7 +253,7 @@ func (c *conversion) addPeople() {
 			c.addLeaver(p)
 			continue
 		}
-		u := transfer.User{User: p.address, ID: lastingID(id), DisplayName: p.name(),
+		u := exportformat.User{User: p.address, ID: lastingID(id), DisplayName: p.name(),
 			GivenName: p.Profile.FirstName, Surname: p.Profile.LastName, Enabled: p.active()}
 		if p.given != nil {
 			u.ID, u.Given = p.given.ID, true
@@ -289,7 +289,7 @@ func (c *conversion) addStatuses(spaces []*workspace) {
 			continue
 		}
 		added[p.address] = true
-		v := transfer.Status{User: p.address, ID: lastingID(id), Guest: active[p.address]}
+		v := exportformat.Status{User: p.address, ID: lastingID(id), Guest: active[p.address]}
 		v.Deactivated = !v.Guest
 		if p.given != nil {
 			v.ID = p.given.ID
@@ -304,6 +304,6 @@ func (c *conversion) addLeaver(p *person) {
 		c.w.LeftOut(accountNoun, "it is deactivated, and has no messages or reactions", p.ID)
 		return
 	}
-	c.w.FormerAddress(transfer.FormerAddress{User: p.address, ID: lastingID(p.ID), DisplayName: p.name()})
+	c.w.FormerAddress(exportformat.FormerAddress{User: p.address, ID: lastingID(p.ID), DisplayName: p.name()})
 	c.w.Imported(accountNoun, 1)
 }

@@ -5,8 +5,8 @@ import (
 	"path"
 
 	"parley/app/internal/importer/slackcount"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // startCount has the words and files of the export counted while it is converted. The counter learns nothing from
@@ -18,9 +18,9 @@ func (c *conversion) startCount(source string) {
 			rooms[path.Dir(day.name)] = r.id
 		}
 	}
-	c.w.CheckContent(func(ctx context.Context, add func(transfer.Expected, bool) error) error {
+	c.w.CheckContent(func(ctx context.Context, add func(exportformat.Expected, bool) error) error {
 		return slackcount.Count(ctx, source, func(e slackcount.Entry) error {
-			return add(transfer.Expected{Room: rooms[e.Folder], MessageID: e.ID, Parts: e.Parts}, e.Record)
+			return add(exportformat.Expected{Room: rooms[e.Folder], MessageID: e.ID, Parts: e.Parts}, e.Record)
 		})
 	})
 }

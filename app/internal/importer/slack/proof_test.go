@@ -17,6 +17,7 @@ import (
 
 	"parley/app/internal/importer/convert/converttest"
 	"parley/app/internal/importer/slack"
+	"parley/internal/exportformat"
 	"parley/internal/wordcheck"
 	"parley/log/blobs"
 	"parley/projections"
@@ -56,10 +57,10 @@ func fromSlack(t *testing.T, change func(row any) bool) *bytes.Reader {
 	}))
 	converted, err := os.ReadFile(converttest.Convert(t, slack.Read, source).File)
 	must(err)
-	in, err := transfer.NewReader(bytes.NewReader(converted))
+	in, err := exportformat.NewReader(bytes.NewReader(converted))
 	must(err)
 	var lines []string
-	out := transfer.NewWriter(func(line []byte) error {
+	out := exportformat.NewWriter(func(line []byte) error {
 		lines = append(lines, string(line))
 		return nil
 	})
@@ -81,9 +82,9 @@ func fromSlack(t *testing.T, change func(row any) bool) *bytes.Reader {
 func unchanged(any) bool { return true }
 
 // inMessages changes each message of a file.
-func inMessages(change func(*transfer.Message)) func(any) bool {
+func inMessages(change func(*exportformat.Message)) func(any) bool {
 	return func(row any) bool {
-		if m, ok := row.(*transfer.Message); ok {
+		if m, ok := row.(*exportformat.Message); ok {
 			change(m)
 		}
 		return true
@@ -91,7 +92,7 @@ func inMessages(change func(*transfer.Message)) func(any) bool {
 }
 
 func replaceText(old, new string) func(any) bool {
-	return inMessages(func(m *transfer.Message) { m.Text = strings.ReplaceAll(m.Text, old, new) })
+	return inMessages(func(m *exportformat.Message) { m.Text = strings.ReplaceAll(m.Text, old, new) })
 }
 
 // withFiles returns a pool that stores files, except those with some extensions.
@@ -130,12 +131,12 @@ func fileService(t *testing.T, p *admintest.Pool, blocked []string) *webfiles.Se
 	})
 }
 
-func importInto(t *testing.T, to transfer.Target, f io.ReadSeeker, dry bool) (transfer.Result, error) {
+func importInto(t *testing.T, to transfer.Target, f io.ReadSeeker, dry bool) (exportformat.Result, error) {
 	return transfer.Import(t.Context(), f, to, dry, func(string, int) {})
 }
 
 // missing returns what the proof misses for no known reason.
-func missing(res transfer.Result) (all []string) {
+func missing(res exportformat.Result) (all []string) {
 	for _, n := range res.Notes {
 		if n.Missing {
 			all = append(all, fmt.Sprint(n.Count, " ", n.What, " ", n.Examples))
@@ -159,7 +160,7 @@ func TestProofOfAFaithfulConversion(t *testing.T) {
 		if r := res.Rooms[0]; *res.Contents != want || *r.Contents != want || r.Equal == dry {
 			t.Errorf("what if: %v: %+v, want %+v; notes %+v", dry, *res.Contents, want, res.Notes)
 		}
-		total := transfer.Total{What: "message", Source: 6, Imported: 5, Skipped: 1}
+		total := exportformat.Total{What: "message", Source: 6, Imported: 5, Skipped: 1}
 		if !slices.Contains(res.Totals, total) {
 			t.Errorf("the totals are %+v, want %+v", res.Totals, total)
 		}
@@ -174,7 +175,7 @@ func TestProofFindsFaultsOfTheConverter(t *testing.T) {
 		`1 word [1409283605000000 in desk: "Monday"]`:                        replaceText("Monday", "Friday"),
 		`1 piece of code [1409283602000000 in desk: "ping db1.example.com"]`: replaceText("db1.", "http://db1."),
 		`1 file content [1409283603000000 in desk: "F1"]`: func(row any) bool {
-			_, isFile := row.(*transfer.File)
+			_, isFile := row.(*exportformat.File)
 			return !isFile // its message still links to it
 		},
 	} {
@@ -211,7 +212,7 @@ func TestProofReadsFilesBackFromThePool(t *testing.T) {
 
 	res, err = importInto(t, withFiles(t, "txt"), fromSlack(t, unchanged), false)
 	if err != nil || res.Contents.Files != (wordcheck.Presence{Source: 1, Skipped: 1}) ||
-		!slices.Contains(res.Totals, transfer.Total{What: "file", Source: 1, Skipped: 1}) {
+		!slices.Contains(res.Totals, exportformat.Total{What: "file", Source: 1, Skipped: 1}) {
 		t.Errorf("a pool that refuses the file: %+v, %+v, %v", res.Contents, res.Totals, err)
 	}
 }
@@ -220,10 +221,10 @@ func TestProofReadsFilesBackFromThePool(t *testing.T) {
 func TestProofAfterAnEarlierConversion(t *testing.T) {
 	lossy := replaceText("Buy 500 lots", "")
 	withoutFigures := func(row any) bool {
-		if source, ok := row.(*transfer.Source); ok {
+		if source, ok := row.(*exportformat.Source); ok {
 			source.Expected = nil
 		}
-		_, isExpected := row.(*transfer.Expected)
+		_, isExpected := row.(*exportformat.Expected)
 		return !isExpected && lossy(row)
 	}
 	to := withFiles(t)
@@ -240,12 +241,12 @@ func TestProofAfterAnEarlierConversion(t *testing.T) {
 func TestFiguresThatDoNotAddUpAreRefused(t *testing.T) {
 	for want, keep := range map[string]func(any) bool{
 		"the source has 22 words": func(row any) bool {
-			o, ok := row.(*transfer.Expected)
+			o, ok := row.(*exportformat.Expected)
 			return !ok || o.MessageID != 1409283601000000
 		},
 		`the source has 6 of the kind "message", but the file has 5, and notes of 0`: func(row any) bool {
 			switch row.(type) {
-			case *transfer.Note, *transfer.Source:
+			case *exportformat.Note, *exportformat.Source:
 				return false
 			}
 			return true

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/transfer"
 )
 
 // reaction is an emoji below a message. Of a long list of users an export has only the beginning.
@@ -75,7 +75,7 @@ func (c *conversion) annotationsOf(r *room, m *message, at stamp) annotations {
 }
 
 // to adds them to a version of the message at a time. A thread becomes replies to its first message.
-func (a annotations) to(v *transfer.Message, at stamp) {
+func (a annotations) to(v *exportformat.Message, at stamp) {
 	if v.Pinned, v.Reactions = a.pinned, a.reactions; a.thread != 0 && a.thread != at {
 		v.ReplyTo, v.ReplyPostedAt = uint64(a.thread), convert.Time(a.thread.time())
 	}

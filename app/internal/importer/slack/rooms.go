@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/internal/text/mrkdwn"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // addRooms adds the rooms, and the categories that they need.
@@ -18,9 +18,9 @@ func (c *conversion) addRooms(spaces []*workspace) {
 		space  *workspace
 		guests bool
 	}
-	categories := map[kind]*transfer.Category{}
-	var inOrder []*transfer.Category
-	var rooms []transfer.Room
+	categories := map[kind]*exportformat.Category{}
+	var inOrder []*exportformat.Category
+	var rooms []exportformat.Room
 	for _, id := range slices.Sorted(maps.Keys(c.rooms)) {
 		r := c.rooms[id]
 		r.shared = len(spaces) > 1 && r.space == spaces[0]
@@ -42,7 +42,7 @@ func (c *conversion) addRooms(spaces []*workspace) {
 	for _, v := range rooms {
 		c.w.Room(v)
 	}
-	c.w.Imported(transfer.RowRoom, len(rooms))
+	c.w.Imported(exportformat.RowRoom, len(rooms))
 }
 
 // members returns those members of a conversation who get a role in its room, and counts the others.
@@ -75,8 +75,8 @@ func (c *conversion) members(r *room) (kept []*person) {
 }
 
 // roomRow returns the room of a conversation, and notes whether it has guests.
-func (c *conversion) roomRow(r *room) transfer.Room {
-	v := transfer.Room{ID: r.id, Name: r.label(), Privacy: event.PrivacySecret}
+func (c *conversion) roomRow(r *room) exportformat.Room {
+	v := exportformat.Room{ID: r.id, Name: r.label(), Privacy: event.PrivacySecret}
 	for _, p := range c.members(r) {
 		v.Members = append(v.Members, p.address)
 		if !r.space.fullMembers[p] {
@@ -100,7 +100,7 @@ func (c *conversion) roomRow(r *room) transfer.Room {
 		return v
 	case bool(r.Private):
 	case r.guests || r.shared:
-		c.w.Changed(transfer.RowRoom,
+		c.w.Changed(exportformat.RowRoom,
 			"it is public, but has guests or belongs to several workspaces; only its members see the room", r.label())
 	default:
 		v.Privacy = event.PrivacyOpen

@@ -13,8 +13,8 @@ import (
 
 	"parley/app/internal/importer/convert/converttest"
 	"parley/app/internal/importer/slack"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // files are the files of an export, by name.
@@ -111,7 +111,7 @@ func rooms(f *converttest.File) (all []string) {
 				n++
 			}
 		}
-		c := f.Categories[slices.IndexFunc(f.Categories, func(c transfer.Category) bool { return c.ID == r.Category })]
+		c := f.Categories[slices.IndexFunc(f.Categories, func(c exportformat.Category) bool { return c.ID == r.Category })]
 		all = append(all, fmt.Sprintf("%s: %s %s in %s, members %s, managers %s, %d", r.Name, r.Privacy, r.Type, c.Name, short(r.Members...), short(r.Managers...), n))
 	}
 	for _, c := range f.Categories {
@@ -146,7 +146,7 @@ func TestPeople(t *testing.T) {
 	same(t, accounts, "ann.lee.b1 Ann Lee false", "ann Ann Lee true", "bob@partner.test Bob true", "bot.b1 Bot B1 false", "carol.u3 Carol true",
 		"deploy.u6 Deploy false", "gus@guest.test gus true", "slack.u9 Ida false", "slack.unknown Unknown false",
 		"slack.uslackbot Slackbot false")
-	want := transfer.FormerAddress{Row: transfer.RowFormerAddress, User: "sip:dave@contoso.test", Until: f.Messages[2].PostedAt, DisplayName: "Dave", ID: event.MakeUserID("slack\nU4")}
+	want := exportformat.FormerAddress{Row: exportformat.RowFormerAddress, User: "sip:dave@contoso.test", Until: f.Messages[2].PostedAt, DisplayName: "Dave", ID: event.MakeUserID("slack\nU4")}
 	if len(f.Former) != 2 || f.Former[1] != want || f.Users[1].ID != event.MakeUserID("slack\nU1") || f.Users[1].FirstPosted != f.Messages[0].PostedAt {
 		t.Errorf("former addresses: %+v", f.Former)
 	}
@@ -161,7 +161,7 @@ func TestAddresses(t *testing.T) {
 	}
 	const id = "d0000000-0000-4000-8000-000000000001"
 	f := converttest.Convert(t, slack.With(table("U3,"+id+"\nU4,dave")), export)
-	given := slices.DeleteFunc(f.Users, func(u transfer.User) bool { return !u.Given })
+	given := slices.DeleteFunc(f.Users, func(u exportformat.User) bool { return !u.Given })
 	if len(given) != 2 || given[0].ID != id || given[1].User != "sip:dave@contoso.test" || given[1].ID != "" || given[1].Enabled || len(f.Former) != 0 {
 		t.Errorf("%+v, %+v", given, f.Former)
 	}
@@ -204,7 +204,7 @@ func TestWhoSeesWhat(t *testing.T) {
 		"stray: secret normal in Slack, members , managers , 1",
 		"twin (id): secret normal in Slack, members bob@partner.test, managers , 1",
 		"twin: open normal in Slack, members ann, managers , 0")
-	r := f.Rooms[slices.IndexFunc(f.Rooms, func(r transfer.Room) bool { return r.Name == "general" })]
+	r := f.Rooms[slices.IndexFunc(f.Rooms, func(r exportformat.Room) bool { return r.Name == "general" })]
 	same(t, []string{*r.Topic, r.Description}, "R&D #G1", "All")
 	counts(t, f, map[string]int{"it is direct": 1, "no list has": 1, "has guests": 1, "is a bot": 1})
 	f.WantTotals(t, map[string][2]int{"account": {5, 2}, "room": {10, 1}, "role": {13, 6}, "message": {6, 0},
@@ -253,7 +253,7 @@ func TestContent(t *testing.T) {
 		"deploy.u6: **Alert**\nfor @ann\na\nb\n[Open](https://ci.test/2)\nx | <y>",
 		"ann: <@U2> is not @bob@partner.test🎉", "ann: look\n> Bob\n> one\n> two")
 	m := f.Messages[0]
-	want := []transfer.Link{{Kind: event.LinkRoom, URI: "ma-chan://contoso.test/" + string(m.Room), Name: "#general"},
+	want := []exportformat.Link{{Kind: event.LinkRoom, URI: "ma-chan://contoso.test/" + string(m.Room), Name: "#general"},
 		{Kind: event.LinkURL, URI: "https://example.com", Name: "https://example.com"}}
 	if m.MessageID != 1709283600000100 || !strings.HasPrefix(m.PostedAt, "2024-03-01T09:00:00.0001") || !slices.Equal(m.Links, want) {
 		t.Errorf("%+v", m)
@@ -306,7 +306,7 @@ func TestFiles(t *testing.T) {
 	for _, m := range f.Messages {
 		line := m.Text
 		for _, file := range f.Files {
-			if i := slices.IndexFunc(m.Links, func(l transfer.Link) bool { return strings.Contains(l.URI, string(file.ID)) }); i >= 0 && file.Room == m.Room {
+			if i := slices.IndexFunc(m.Links, func(l exportformat.Link) bool { return strings.Contains(l.URI, string(file.ID)) }); i >= 0 && file.Room == m.Room {
 				got = append(got, m.Links[i].Name+" has "+string(file.Content))
 			}
 		}
@@ -318,7 +318,7 @@ func TestFiles(t *testing.T) {
 			"[File: ../users.json]", "uploaded [d](https://x.test/F6/d)")
 	counts(t, f, map[string]int{"does not have its content": 3, "deleted in Slack": 1, "outside of Slack": 1,
 		"another size": 1, "file of the export": 1})
-	if !slices.ContainsFunc(f.Messages, func(m transfer.Message) bool {
+	if !slices.ContainsFunc(f.Messages, func(m exportformat.Message) bool {
 		return len(m.Links) == 2 && m.Links[0].URI == "https://x.test/F3"
 	}) {
 		t.Errorf("the files that are only named have no links: %+v", f.Messages)
@@ -328,7 +328,7 @@ func TestFiles(t *testing.T) {
 // histories returns the texts of each message, oldest first, and checks that each version replaces the one before it.
 func histories(t *testing.T, f *converttest.File) (all []string) {
 	t.Helper()
-	place, newest := map[uint64]int{}, map[uint64]transfer.Message{}
+	place, newest := map[uint64]int{}, map[uint64]exportformat.Message{}
 	for _, m := range f.Messages {
 		x := m.Replaces
 		if x == nil {
@@ -385,7 +385,7 @@ func TestEditsOfCards(t *testing.T) {
 	).converted(t)
 	same(t, histories(t, f), "a\nbuy > a\nsell", "b1 > b2", "c", "d > d\nbuy", "e\nsell > ")
 	counts(t, f, map[string]int{"at most a preview": 1, "message: it is from an edit of only blocks": 1})
-	b2 := slices.IndexFunc(f.Messages, func(m transfer.Message) bool { return m.Text == "b2" })
+	b2 := slices.IndexFunc(f.Messages, func(m exportformat.Message) bool { return m.Text == "b2" })
 	if id := f.Messages[b2].MessageID; id != 1<<52+1709283701_000000 {
 		t.Errorf("the correction has the id %d, and not that of version 0.3", id)
 	}
@@ -468,7 +468,7 @@ func FuzzDay(f *testing.F) {
 		}
 		var last uint64
 		for _, m := range converttest.Convert(t, slack.Read, dir).Messages {
-			x := cmp.Or(m.Replaces, &transfer.Replaced{})
+			x := cmp.Or(m.Replaces, &exportformat.Replaced{})
 			if m.MessageID <= last || x.MessageID >= m.MessageID || x.Withdrawn != (m.Text == "") {
 				t.Fatalf("%+v, which replaces %+v", m, x)
 			}

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"parley/app/internal/importer/convert"
+	"parley/internal/exportformat"
 	"parley/log/event"
-	"parley/webfront/transfer"
 )
 
 // workspace is a folder with lists of people and conversations. An export of Enterprise Grid has one for the
@@ -114,8 +114,8 @@ func commonTeam(people []*person) (id string) {
 
 // category returns a category that admits the full members of the workspace. Guests must not see all public channels,
 // so their rooms have another category, in which all rooms are secret.
-func (s *workspace) category(forGuests bool) *transfer.Category {
-	v := &transfer.Category{Name: "Slack", FileUpload: true, ChatHistory: true}
+func (s *workspace) category(forGuests bool) *exportformat.Category {
+	v := &exportformat.Category{Name: "Slack", FileUpload: true, ChatHistory: true}
 	if s.dir != "." {
 		v.Name += " " + s.name()
 	}

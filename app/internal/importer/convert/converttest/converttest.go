@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"parley/app/internal/importer/convert"
-	"parley/webfront/transfer"
+	"parley/internal/exportformat"
 )
 
 // Domain is the domain that the conversions are for.
@@ -19,17 +19,17 @@ const Domain = "contoso.test"
 // File is the result of a conversion, with the rows of its file.
 type File struct {
 	convert.Result
-	Units      []transfer.Unit
-	Users      []transfer.User
-	Former     []transfer.FormerAddress
-	Groups     []transfer.Group
-	AddIns     []transfer.AddIn
-	Categories []transfer.Category
-	Rooms      []transfer.Room
-	Files      []transfer.File
-	Messages   []transfer.Message
-	Sources    []transfer.Source
-	Statuses   []transfer.Status
+	Units      []exportformat.Unit
+	Users      []exportformat.User
+	Former     []exportformat.FormerAddress
+	Groups     []exportformat.Group
+	AddIns     []exportformat.AddIn
+	Categories []exportformat.Category
+	Rooms      []exportformat.Room
+	Files      []exportformat.File
+	Messages   []exportformat.Message
+	Sources    []exportformat.Source
+	Statuses   []exportformat.Status
 }
 
 // Try converts a source. If that fails, it checks that no file is left.
@@ -55,16 +55,16 @@ func Convert(t testing.TB, read convert.Source, path string) *File {
 		t.Fatal(err)
 	}
 	defer in.Close() //nolint:errcheck // it was only read
-	r, err := transfer.NewReader(in)
+	r, err := exportformat.NewReader(in)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for rows := []any(nil); ; {
 		row, err := r.Next()
 		if errors.Is(err, io.EOF) {
-			return &File{res, only[transfer.Unit](rows), only[transfer.User](rows), only[transfer.FormerAddress](rows), only[transfer.Group](rows),
-				only[transfer.AddIn](rows), only[transfer.Category](rows), only[transfer.Room](rows), only[transfer.File](rows), only[transfer.Message](rows),
-				only[transfer.Source](rows), only[transfer.Status](rows)}
+			return &File{res, only[exportformat.Unit](rows), only[exportformat.User](rows), only[exportformat.FormerAddress](rows), only[exportformat.Group](rows),
+				only[exportformat.AddIn](rows), only[exportformat.Category](rows), only[exportformat.Room](rows), only[exportformat.File](rows), only[exportformat.Message](rows),
+				only[exportformat.Source](rows), only[exportformat.Status](rows)}
 		}
 		if err != nil || row.Bad != "" {
 			t.Fatalf("line %d: %s %v", row.Line, row.Bad, err)

@@ -1,0 +1,160 @@
+package importer
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"parley/internal/exportformat"
+	"parley/internal/text/plain"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// A converted file is a guest in the pool. Its source knows the directory only in part and as it once was, and people may have
+// worked here since an earlier piece came. So it adds what is missing, and changes nothing that is there.
+
+// Reasons of notes.
+const (
+	whyKept     = "the pool has it with other settings or roles, which stay; --overwrite takes those of the file"
+	whyReplaced = "the pool had it with other settings or roles, and --overwrite takes those of the file"
+	whyGiven    = "--overwrite gives it, although the pool's room lacked it"
+	whyTaken    = "--overwrite takes it away, because the file lacks it"
+	whyDenied   = "the file lacks it, but no import lifts a denial; `parley category set` does"
+	whyRenamed  = "the pool has something else with its name, so it has the source's name after its own"
+	whyMade     = "the pool did not have it, so it was made from the file"
+	whyUnknown  = "neither the pool nor the file has the account or group"
+	whyOutside  = "the category of the room does not allow the account or group"
+	whyNoMember = "a presenter must be a member of an auditorium"
+)
+
+// overwrites reports whether the file's add-ins, categories and rooms replace those of the pool that have their id or name.
+func (p *pass) overwrites() bool { return p.guest == "" || p.t.Overwrite && !p.noRights }
+
+// change returns the command that changes an object of the pool, or nil if that stays as it is.
+func (p *pass) change(kind, name string, c chat.Command) chat.Command {
+	switch {
+	case p.guest == "":
+	case p.noRights:
+		return nil
+	case p.overwrites():
+		p.notes.name(kind, whyReplaced, name)
+	default:
+		p.notes.name(kind, whyKept, name)
+		return nil
+	}
+	return c
+}
+
+// keepDenied adds whom a category denies in the pool to what a guest has: the wall may have been set here.
+func (p *pass) keepDenied(pool, file *event.CategoryInfo) {
+	if p.guest == "" || !p.overwrites() {
+		return
+	}
+	listed := file.Denied
+	for _, who := range pool.Denied {
+		if _, has := slices.BinarySearch(listed, who); !has {
+			file.Denied = append(file.Denied, who)
+			p.notes.name("denied member", whyDenied, fmt.Sprintf("%s in %s", who, pool.Name))
+		}
+	}
+	slices.Sort(file.Denied)
+}
+
+// roleReplaced notes what a guest changes of somebody's roles in a room of the pool.
+func (p *pass) roleReplaced(r *chat.Room, who event.Principal, was, is event.Role) {
+	if p.guest == "" || !p.overwrites() {
+		return
+	}
+	if is&^was != 0 {
+		p.notes.name("role", whyGiven, fmt.Sprintf("%s in %s", who, r.Info.Name))
+	}
+	if was&^is != 0 {
+		p.notes.name("role", whyTaken, fmt.Sprintf("%s in %s", who, r.Info.Name))
+	}
+}
+
+// freeName returns the name for an object of the file. A guest gets another one if it is taken: to join two rooms would show the
+// history of each to the members of the other.
+func (p *pass) freeName(kind, name string, taken func(name string) bool) string {
+	if p.guest == "" || !taken(name) {
+		return name
+	}
+	p.notes.add(exportformat.Note{What: kind, Reason: whyRenamed, Count: 1, Examples: []string{name}})
+	for n := 1; ; n++ {
+		suffix := fmt.Sprintf(" (%s)", p.guest)
+		if n > 1 {
+			suffix = fmt.Sprintf(" (%s %d)", p.guest, n)
+		}
+		if free := plain.Truncate(name, chat.MaxNameBytes-len(suffix)) + suffix; !taken(free) {
+			return free
+		}
+	}
+}
+
+// otherThan returns whether a name is that of another room or category than the one with an id. They share their names (R12).
+func otherThan(s *chat.State, room event.RoomID, category event.CategoryID) func(name string) bool {
+	return func(name string) bool {
+		r, isRoom := s.RoomByName(name)
+		c, isCategory := s.CategoryByName(name)
+		return isRoom && r.ID != room || isCategory && c.ID != category
+	}
+}
+
+// dropRoles removes the roles that the pool's directory does not allow in a guest's room.
+func (p *pass) dropRoles(s *chat.State, id event.RoomID, info *event.RoomInfo, roles map[event.Principal]event.Role) {
+	if _, ok := s.Category(info.Category); p.guest == "" || !ok {
+		return
+	}
+	drop := func(who event.Principal, role event.Role, why string) {
+		p.notes.add(exportformat.Note{Room: id, What: "role", Reason: why, Count: 1, LeftOut: true, Examples: []string{fmt.Sprintf("%s in %s", who, info.Name)}})
+		if roles[who] &^= role; roles[who] == 0 {
+			delete(roles, who)
+		}
+	}
+	dir := s.Directory()
+	for _, who := range slices.Sorted(maps.Keys(roles)) {
+		if !dir.Exists(who) {
+			drop(who, roles[who], whyUnknown)
+		} else if !s.Covers(info.Category, who) {
+			drop(who, roles[who], whyOutside)
+		}
+	}
+	member := func(in event.Principal) bool { return roles[in]&event.RoleMember != 0 }
+	for _, who := range slices.Sorted(maps.Keys(roles)) {
+		if roles[who]&event.RolePresenter != 0 && (info.Type != event.RoomAuditorium || info.Privacy != event.PrivacyOpen && !slices.ContainsFunc(dir.Containing(who), member)) {
+			drop(who, event.RolePresenter, whyNoMember)
+		}
+	}
+}
+
+// made notes an account or a group that a guest adds to the directory.
+func (p *pass) made(what, name string) {
+	p.notes.add(exportformat.Note{What: what, Reason: whyMade, Count: 1, Examples: []string{name}})
+}
+
+// innerFirst returns groups so that each comes after those that it contains. A guest makes each group in one command with its
+// members: after an interruption it would leave a group as it is, and an empty one denies nobody.
+func innerFirst(groups []chat.ImportRow) (out []chat.ImportRow) {
+	waiting := map[string]*chat.ImportRow{}
+	key := func(g *chat.ImportRow) string { return string(event.GroupPrincipal(event.GroupID(g.ID))) }
+	for i := range groups {
+		if g := &groups[i]; waiting[key(g)] == nil {
+			waiting[key(g)] = g
+		}
+	}
+	var visit func(who string)
+	visit = func(who string) {
+		if g := waiting[who]; g != nil {
+			delete(waiting, who)
+			for _, m := range g.Members {
+				visit(m)
+			}
+			out = append(out, *g)
+		}
+	}
+	for i := range groups {
+		visit(key(&groups[i]))
+	}
+	return out
+}

@@ -1,0 +1,504 @@
+// Package importer imports an export file into a pool. It reads the file three times: to check it on a copy of the
+// state, to commit it, and to compare the pool with it.
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"slices"
+	"sync"
+
+	"parley/internal/exportformat"
+	"parley/internal/text/plain"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/directory/bulk"
+	"parley/projections/history"
+	"parley/webfront/files"
+	"parley/webfront/transfer/internal/exporter"
+)
+
+// Target is the pool to import into.
+type Target struct {
+	// State returns the newest snapshot, which includes all commands that Submit has returned for.
+	State func() *chat.State
+	// Scratch returns a copy of it that the caller may change.
+	Scratch func() *chat.State
+	// Submit commits a command of the import in the name of Origin. Each command of an import has another step, and a
+	// repeated import uses the same steps for the same commands.
+	Submit  func(ctx context.Context, step string, c chat.Command) (chat.Outcome, error)
+	Origin  chat.Origin
+	History exporter.History
+	// Timeline returns when it has the messages of State; nil: messages whose id is not above their room's newest are skipped.
+	Timeline func(context.Context) (history.Timeline, error)
+	Now      func() event.Time
+	NewID    func() string
+	Files    *files.Service // nil: a file with shared files is refused
+	// Overwrite lets the add-ins, categories and rooms of a converted file replace those of the pool, as those of an export do.
+	Overwrite bool
+	// Hidden returns the hidden messages of a room with ids from first to last; nil: they are reported as removed.
+	Hidden func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
+}
+
+// The maximum number of bad rows in an error, and the number at which a check gives up.
+const (
+	maxBad  = 10_000
+	tooMany = 10 * maxBad
+)
+
+// Import imports a file into a pool, without the rooms and messages that would breach a wall. First it tries all of it on a copy of the state: if a row is invalid nothing
+// changes, and the error is a *chat.Refusal with all bad rows. Rows that change nothing lead to no event, so an import
+// can be repeated, also to finish one that was interrupted. progress gets the number of rows done in each of the passes
+// "check", "import" and "compare".
+// If the last one finds messages or content missing, there is a result and an error.
+func Import(ctx context.Context, file io.ReadSeeker, t Target, dryRun bool, progress func(pass string, rows int)) (exportformat.Result, error) {
+	check := &pass{name: "check", t: t, state: t.Scratch(), dry: true, progress: progress, walled: newWalled()}
+	before := t.State()
+	// An import needs the ids of people and messages in any order, which came in one format with former addresses.
+	if err := before.CheckFormat(&event.FormerAddressImported{}); err != nil {
+		return exportformat.Result{DryRun: dryRun}, err
+	}
+	a, err := exportformat.NewReader(file)
+	if err != nil {
+		return exportformat.Result{}, refuse(err)
+	}
+	if a.Header.ConvertedFrom == "" || t.Overwrite {
+		if check.fileRooms, err = findFileRooms(ctx, a, t); err != nil {
+			return exportformat.Result{DryRun: dryRun}, err
+		}
+		if _, err := file.Seek(0, io.SeekStart); err != nil {
+			return exportformat.Result{}, fmt.Errorf("read the export file again: %w", err)
+		}
+		if a, err = exportformat.NewReader(file); err != nil {
+			return exportformat.Result{}, refuse(err)
+		}
+	}
+	last := check
+	if err := check.run(ctx, a); err != nil {
+		return exportformat.Result{DryRun: dryRun}, err
+	}
+	lowered, err := chat.JudgeImport(&t.Origin, before, check.state, t.Now())
+	if err != nil {
+		return exportformat.Result{DryRun: dryRun}, err
+	}
+	if !dryRun && check.res.Events > 0 {
+		if a, err = exportformat.ReadAgain(file); err != nil {
+			return exportformat.Result{}, err
+		}
+		last = &pass{name: "import", t: t, progress: progress, walled: check.walled, fileRooms: check.fileRooms}
+		if err := last.run(ctx, a); err != nil {
+			return last.res, Stopped("import", last.done(), check.res.Rows, "rows", err)
+		}
+	}
+	last.noteFrozen(before, check.state)
+	last.noteOpenings(before, check.state)
+	last.res.Coverage = lowered
+	if t.Timeline != nil {
+		if err := last.compare(ctx, file, check.state); err != nil {
+			return last.res, fmt.Errorf("compare the pool with the file; repeat the import to try again: %w", err)
+		}
+	}
+	res := last.res
+	res.Totals = last.totals()
+	if res.Events, res.DryRun, res.Notes = check.res.Events, dryRun, last.notes.all; dryRun {
+		return res, lacksContent(res.Rooms, "nothing is imported, and the file differs from the source")
+	}
+	return res, incomplete(res.Rooms)
+}
+
+// Stopped says how far work of several commands came before an error.
+func Stopped(work string, done, all int, things string, err error) error {
+	what := fmt.Sprintf("the %s stopped after %d of %d %s; repeat it to complete it", work, done, all, things)
+	var f *chat.Refusal
+	if !errors.As(err, &f) {
+		return fmt.Errorf("%s: %w", what, err)
+	}
+	told := *f
+	told.Text = what + ": " + f.Text
+	return &told
+}
+
+// inFlight is the maximum number of commands about rooms and their messages that are submitted at the same time.
+const inFlight = 16
+
+// pass is one reading of the file.
+type pass struct {
+	name     string
+	t        Target
+	state    *chat.State // for the check; nil: the pool's
+	dry      bool
+	progress func(string, int)
+
+	res   exportformat.Result
+	bad   []chat.RowFault
+	first *chat.Refusal
+	from  string
+	guest string // the product that the file was converted from; empty: it is an export
+	notes notes
+
+	renumber, noRights bool // see Header
+
+	mu      sync.Mutex // guards what concurrent commands change: res.Offset, the counts of messages in res, failed and open
+	failed  error
+	open    map[uint32]bool // first rows of the commands that are submitted and not committed
+	next    uint32          // the row that is read next
+	flights sync.WaitGroup
+	slots   chan struct{}
+
+	dir       directoryRows
+	people    peopleRows
+	accounts  accountCheck
+	fileRooms fileRooms
+	authors   authors
+	grants    grants
+	hollow    hollowUnits
+	walled    walled
+	incoming  incoming
+	round     round
+	pace      pace
+	sources   sources
+	content   contentCheck
+	ids       exportformat.IDs
+	lastStage string
+}
+
+func (p *pass) now() *chat.State {
+	if p.state != nil {
+		return p.state
+	}
+	return p.t.State()
+}
+
+// run reads the whole file.
+func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
+	p.guest, p.renumber, p.noRights = plain.Truncate(a.Header.ConvertedFrom, 40), a.Header.Renumber, a.Header.NoRights
+	p.people.exported = a.Header.At
+	p.content = newContentCheck()
+	p.sources = sources{rows: map[event.RoomID]int{}, leftOut: map[event.RoomID]int{}, skipped: map[string]int{}}
+	p.from, p.ids = a.Header.Domain, exportformat.NewIDs()
+	p.slots, p.open = make(chan struct{}, inFlight), map[uint32]bool{}
+	p.res = exportformat.Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset, ConvertedFrom: p.guest}
+	p.noteWalls(a.Header.Walls)
+	for len(p.bad) < tooMany {
+		row, err := a.Next()
+		if err == nil {
+			err = ctx.Err()
+		}
+		amongMessages := row.Kind == exportformat.RowExpected && p.lastStage == exportformat.RowMessage
+		if err == nil && row.Kind != p.lastStage && !amongMessages {
+			if row.Kind != exportformat.RowFormerAddress || p.lastStage != exportformat.RowUser { // these are imported together
+				err = p.flush(ctx, p.lastStage)
+			}
+			p.lastStage = row.Kind
+		}
+		if errors.Is(err, io.EOF) {
+			err = p.flush(ctx, p.lastStage)
+			if err == nil {
+				break
+			}
+		}
+		if err == nil {
+			err = p.take(ctx, row)
+		}
+		if err != nil {
+			p.flights.Wait()
+			return refuse(err)
+		}
+		p.res.Rows++
+		p.next = row.Line + 1
+		p.progress(p.name, p.done())
+	}
+	err := p.addUp()
+	if err == nil && len(p.bad) == 0 {
+		err = p.takeTotals(a.Lines, a.Totals)
+	}
+	if err == nil && len(p.bad) > 0 {
+		err = p.refusal()
+	}
+	return err
+}
+
+// done returns how many rows are done. Those after them are not, except for some that are imported at the same time.
+func (p *pass) done() int {
+	first := p.next
+	p.mu.Lock()
+	for line := range p.open {
+		first = min(first, line)
+	}
+	p.mu.Unlock()
+	for _, rows := range [][]chat.ImportRow{p.dir.rows, p.dir.members} {
+		if len(rows) > 0 {
+			first = min(first, rows[0].Line)
+		}
+	}
+	if len(p.people.users) > 0 {
+		first = min(first, p.people.users[0].line)
+	}
+	if len(p.grants.users) > 0 {
+		first = min(first, p.grants.line)
+	}
+	if len(p.round.batches) > 0 {
+		first = min(first, p.round.batches[0].lines[0])
+	}
+	return max(int(first)-firstRow, 0)
+}
+
+// firstRow is the line of the first row, after the header.
+const firstRow = 2
+
+// refuse turns an error of the file into a refusal.
+func refuse(err error) error {
+	if errors.Is(err, exportformat.ErrDamaged) {
+		return chat.Refuse(chat.CodeInvalid, "%v", err)
+	}
+	return err
+}
+
+// refusal returns an error with all bad rows.
+func (p *pass) refusal() error {
+	slices.SortStableFunc(p.bad, func(x, y chat.RowFault) int { return cmp.Compare(x.Line, y.Line) })
+	p.bad = slices.CompactFunc(p.bad, func(x, y chat.RowFault) bool { return x.Line == y.Line })
+	f := *p.first
+	f.Rows = summed(p.bad)
+	f.Text = fmt.Sprintf("%d of %d rows are bad, nothing was changed; line %d: %s", len(p.bad), p.res.Rows, f.Rows[0].Line, f.Rows[0].Text)
+	f.Rows = f.Rows[:min(len(f.Rows), maxBad)]
+	return &f
+}
+
+// maxAlike is how many rows with the same fault are listed. Each message of a refused room has the same one.
+const maxAlike = 10
+
+// summed replaces more than maxAlike faults with one text by the first of them, which then counts the others.
+func summed(bad []chat.RowFault) (out []chat.RowFault) {
+	alike := map[string]int{}
+	for _, f := range bad {
+		alike[f.Text]++
+	}
+	for _, f := range bad {
+		switch n := alike[f.Text]; {
+		case n > maxAlike:
+			alike[f.Text] = 0
+			f.Text += fmt.Sprintf(" (the same in %d later lines)", n-1)
+			out = append(out, f)
+		case n > 0:
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// fault records an invalid row. During the import it ends the pass.
+func (p *pass) fault(line uint32, err error) error {
+	var f *chat.Refusal
+	if !errors.As(err, &f) || !p.dry {
+		return err
+	}
+	if f.Code == chat.CodeUnavailable {
+		return err
+	}
+	if p.first == nil {
+		p.first = f
+	}
+	if len(f.Rows) > 0 {
+		p.bad = append(p.bad, f.Rows...)
+	} else {
+		p.bad = append(p.bad, chat.RowFault{Line: line, Text: f.Text, Rule: f.Rule})
+	}
+	return nil
+}
+
+// give decides a command on the copy, or commits it. line is the line of its row, for errors.
+func (p *pass) give(ctx context.Context, line uint32, c chat.Command) error {
+	if p.state == nil {
+		p.submitted(line)
+		out, err := p.t.Submit(ctx, step(line, c), c)
+		return p.landed(line, out, err)
+	}
+	if err := p.fold(c); err != nil && !p.walled.takesRoom(c, err) {
+		if f, ok := err.(*chat.Refusal); ok {
+			f.Rows = nil // their lines are positions in the command
+		}
+		return p.fault(line, err)
+	}
+	return nil
+}
+
+// step identifies a command by its place in the file. A counter of commands would not do, because rows that change
+// nothing lead to no command.
+func step(line uint32, c chat.Command) string {
+	// The id of the command is made of this text. It must stay the same, or a repeated import would take effect twice.
+	what := fmt.Sprintf("*chat.%s line %d", reflect.TypeOf(c).Elem().Name(), line)
+	if d, ok := c.(*chat.ImportDirectory); ok && d.Rows[0].Has&bulk.HasMembers != 0 {
+		what += " members" // the groups of these lines were submitted before, without members
+	}
+	if f, ok := c.(*chat.ImportFormerAddresses); ok {
+		what += " " + string(f.List[0].User) // see pass.author
+	}
+	if m, ok := c.(*chat.ImportMessages); ok && m.Sifted {
+		what += fmt.Sprintf(" after %d", m.After) // a repeated import has other messages at this line
+	}
+	return what
+}
+
+func (p *pass) fold(c chat.Command) error {
+	n, err := Try(p.state, p.t.Origin, c, p.t.Now(), p.t.NewID)
+	p.res.Events += n
+	return err
+}
+
+// Try decides a command on the caller's state, applies its events, and counts them.
+func Try(s *chat.State, o chat.Origin, c chat.Command, now event.Time, newID func() string) (events int, err error) {
+	at := max(now, s.At())
+	o.ID = event.CommandID{} // do not look for duplicates
+	d, err := chat.Decide(s, chat.Request{Origin: o, Command: c}, chat.Env{At: at, NewID: newID})
+	if err != nil {
+		return 0, err
+	}
+	if err := s.FoldDrafts(d.Events, at); err != nil {
+		// The refusal is not wrapped, or the import would report it as a bad row and go on.
+		return 0, fmt.Errorf("%w: the events of %T do not fit the state: %s", chat.ErrInternal, c, err.Error())
+	}
+	return len(d.Events), nil
+}
+
+func (p *pass) submitted(line uint32) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.open[line] = true
+}
+
+func (p *pass) landed(line uint32, out chat.Outcome, err error) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err == nil {
+		delete(p.open, line)
+	} else if p.failed == nil {
+		p.failed = err
+	}
+	p.res.Offset = max(p.res.Offset, out.Offset)
+	return p.failed
+}
+
+// launch submits a command that may run in parallel with similar ones.
+func (p *pass) launch(ctx context.Context, line uint32, c chat.Command) error {
+	if p.state != nil {
+		return p.give(ctx, line, c)
+	}
+	return p.fly(line, func() (chat.Outcome, error) { return p.t.Submit(ctx, step(line, c), c) })
+}
+
+// fly runs submit beside the pass.
+func (p *pass) fly(line uint32, submit func() (chat.Outcome, error)) error {
+	p.submitted(line)
+	p.slots <- struct{}{}
+	p.flights.Go(func() {
+		defer func() { <-p.slots }()
+		out, err := submit()
+		if err != nil {
+			err = fmt.Errorf("line %d: %w", line, err)
+		}
+		_ = p.landed(line, out, err) // flush returns the error
+	})
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.failed
+}
+
+// flush ends a kind of row: it submits the collected rows and waits for the commands in flight.
+func (p *pass) flush(ctx context.Context, kind string) error {
+	var err error
+	switch kind {
+	case exportformat.RowUser, exportformat.RowFormerAddress:
+		err = p.people.flush(ctx, p)
+	case exportformat.RowGroup, exportformat.RowUnit:
+		err = p.dir.flush(ctx, p)
+	case exportformat.RowGrant:
+		err = p.grants.flush(ctx, p)
+	case exportformat.RowFile:
+		err = p.incoming.whole(p)
+	case exportformat.RowMessage:
+		err = p.messages(ctx)
+	}
+	p.flights.Wait()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return cmp.Or(err, p.failed)
+}
+
+// take turns a row into commands, or collects it for flush.
+func (p *pass) take(ctx context.Context, row exportformat.Row) error {
+	if row.Bad != "" {
+		return p.fault(row.Line, chat.Refuse(chat.CodeInvalid, "%s", row.Bad))
+	}
+	s := p.now()
+	if p.guest != "" {
+		if err := p.hollow.check(s, &p.ids, row.Value); err != nil {
+			return p.fault(row.Line, err)
+		}
+	}
+	var c chat.Command
+	var err error
+	switch v := row.Value.(type) {
+	case *exportformat.Unit:
+		p.dir.unit(p, row.Line, v)
+		return nil
+	case *exportformat.User:
+		return p.people.user(p, row.Line, v)
+	case *exportformat.FormerAddress:
+		return p.people.former(p, row.Line, v)
+	case *exportformat.Group:
+		p.dir.group(p, row.Line, v)
+		return nil
+	case *exportformat.Grant:
+		return p.grants.add(ctx, p, row.Line, v)
+	case *exportformat.Expected:
+		return p.expected(row.Line, v)
+	case *exportformat.File:
+		if p.guest != "" {
+			p.content.sums[v.ID] = v.SHA256
+		}
+		if p.walled.hasRoom(exportformat.Mapped(p.ids.Rooms, v.Room)) {
+			return nil
+		}
+		return p.file(ctx, row.Line, v)
+	case *exportformat.Message:
+		return p.message(ctx, row.Line, v)
+	case *exportformat.Source:
+		p.sources.counted = append(p.sources.counted, row)
+	case *exportformat.Status:
+		p.status(s, v)
+	case *exportformat.Note:
+		return p.note(row.Line, v)
+	case *exportformat.Room:
+		c = p.room(s, v)
+		id := exportformat.Mapped(p.ids.Rooms, v.ID)
+		if c != nil && !p.walled.hasRoom(id) {
+			err = p.launch(ctx, row.Line, c)
+		}
+		p.noteWalledRoom(id)
+		return err
+	case *exportformat.Policy:
+		c, err = p.policy(s, v)
+	case *exportformat.Configuration:
+		c, err = p.configuration(s, v)
+	case *exportformat.Compliance:
+		c, err = p.compliance(s, v)
+	case *exportformat.Endpoint:
+		c = &chat.SetEndpoint{Address: v.Address, DisplayName: v.DisplayName}
+	case *exportformat.AddIn:
+		c = p.addIn(s, v)
+	case *exportformat.Category:
+		c = p.category(s, v)
+	}
+	if err != nil {
+		return p.fault(row.Line, err)
+	}
+	if c == nil {
+		return nil
+	}
+	return p.give(ctx, row.Line, c)
+}
