@@ -82,7 +82,8 @@ func BenchmarkTrial(b *testing.B) {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = stored.Close() })
-	q, m := &quarter{b: b, log: projectionstest.Continue(b, stored), state: chat.NewStateToRead()}, company.New(share, 1)
+	q := &quarter{b: b, log: projectionstest.Continue(b, stored), state: chat.NewStateToRead()}
+	m := company.New(share, 1)
 	node := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
 	q.do(node, &chat.FormPool{Domain: company.Domain, PoolURI: "sip:parley@" + company.Domain})
 	q.do(node, &chat.StartNode{Version: "test"})
