@@ -46,7 +46,7 @@ step_samba() {
 
 step_rsyslog() {
   need rsyslog rsyslog-gnutls
-  run_tests ./app/internal/cli TestRsyslog -rsyslog /usr/sbin/rsyslogd -v
+  run_tests ./app/e2e/processes TestRsyslog -rsyslog /usr/sbin/rsyslogd -v
 }
 
 step_ejabberd() {
@@ -114,7 +114,7 @@ step_upgrade() {
   for release in "${releases[@]}"; do
     build_release "$release"
   done
-  run_tests ./app/internal/cli 'TestUpgrade$|TestUpgradeFrom03' -upgrade.from "$bin/released" -timeout 30m -v
+  run_tests ./app/e2e/processes 'TestUpgrade$|TestUpgradeFrom03' -upgrade.from "$bin/released" -timeout 30m -v
 }
 
 run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \

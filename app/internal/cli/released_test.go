@@ -188,3 +188,10 @@ func postAsBot(t *testing.T, addr, ca, token string) int {
 	defer answer.Body.Close()
 	return answer.StatusCode
 }
+
+func contains(t *testing.T, output, want string) {
+	t.Helper()
+	if !strings.Contains(output, want) {
+		t.Errorf("%q is not in:\n%s", want, output)
+	}
+}

@@ -215,10 +215,11 @@ func TestOtherHistory(t *testing.T) {
 func TestLargeStatesAreCompared(t *testing.T) {
 	x := newTrio(t)
 	x.write(0, "frank")
-	x.nodes[0].comparer.Within = 1200 * time.Millisecond
+	const limit = 1200 * time.Millisecond
+	x.nodes[0].comparer.Within = limit
 	for _, n := range x.nodes {
 		n.comparer.Hash = func(s *chat.State) [32]byte {
-			time.Sleep(time.Second)
+			time.Sleep(limit) // the limit has then passed, however fast the offset was reached
 			return s.Hash()
 		}
 	}

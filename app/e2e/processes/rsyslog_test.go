@@ -1,4 +1,4 @@
-package cli
+package processes
 
 import (
 	"context"
@@ -44,7 +44,7 @@ type rsyslog struct {
 
 func startRsyslog(t *testing.T) *rsyslog {
 	t.Helper()
-	port := freeport.Program.Ports(t, 2)
+	port := freeport.Processes.Ports(t, 2)
 	r := &rsyslog{t: t, dir: t.TempDir(), tcp: port, tls: port + 1}
 	ca, err := pki.NewCA("contoso.test", time.Now(), "127.0.0.1", "siem", "client")
 	if err != nil {

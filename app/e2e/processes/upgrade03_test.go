@@ -1,4 +1,4 @@
-package cli
+package processes
 
 import (
 	"cmp"
@@ -44,8 +44,7 @@ func install(t *testing.T, path, program string) {
 	}
 }
 
-// launcher returns a script that runs an installed program. A node finds its program again by the PATH, because this
-// test's own program knows itself only as "parley".
+// launcher returns a script that runs an installed program. A node that restarts finds it again by the PATH.
 func launcher(t *testing.T, installed string) string {
 	t.Helper()
 	script := filepath.Join(t.TempDir(), "launch")

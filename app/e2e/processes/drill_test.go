@@ -1,4 +1,4 @@
-package cli
+package processes
 
 import (
 	"bufio"
@@ -104,7 +104,7 @@ func (p *drillPool) eachOnce(acked *sync.Map) int {
 // drillPool is a pool of separate processes.
 type drillPool struct {
 	t       *testing.T
-	program string // "parley" is this test itself: TestMain puts it on the PATH
+	program string // "parley" is that of this source tree: see putOnPath
 	dir     string
 	nodes   []string
 	mu      sync.Mutex
@@ -120,8 +120,9 @@ func startPool(t *testing.T, nodes int) *drillPool {
 
 func startPoolOf(t *testing.T, program string, nodes int) *drillPool {
 	t.Helper()
+	putOnPath(t)
 	p := &drillPool{t: t, program: program, dir: filepath.Join(t.TempDir(), "pool"), procs: map[string]*exec.Cmd{}, sip: map[string]string{}}
-	p.parley("pool", "init", "--dir", p.dir, "--nodes", fmt.Sprint(nodes), "--base-port", fmt.Sprint(freeport.Program.Ports(t, 10*(nodes+1))), "--demo")
+	p.parley("pool", "init", "--dir", p.dir, "--nodes", fmt.Sprint(nodes), "--base-port", fmt.Sprint(freeport.Processes.Ports(t, 10*(nodes+1))), "--demo")
 	var wg sync.WaitGroup
 	for i := range nodes {
 		name := fmt.Sprintf("n%d", i+1)

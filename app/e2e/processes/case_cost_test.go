@@ -1,4 +1,4 @@
-package cli
+package processes
 
 import (
 	"bytes"
@@ -30,7 +30,7 @@ var caseEvents = flag.Int("case.events", 12_000, "how many events the pool of Te
 func TestCaseOfAMonth(t *testing.T) {
 	suite.Long(t)
 	bin := binaries.Dir(t)
-	pool, err := pooldir.Init(filepath.Join(t.TempDir(), "pool"), pooldir.Options{Nodes: 1, Domain: "contoso.test", BasePort: freeport.Program.Ports(t, 20)}, time.Now())
+	pool, err := pooldir.Init(filepath.Join(t.TempDir(), "pool"), pooldir.Options{Nodes: 1, Domain: "contoso.test", BasePort: freeport.Processes.Ports(t, 20)}, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

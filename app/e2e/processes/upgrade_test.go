@@ -1,4 +1,4 @@
-package cli
+package processes
 
 import (
 	"context"
@@ -12,9 +12,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"parley/internal/adminapi"
-	"parley/log/event"
 )
 
 var upgradeFrom = flag.String("upgrade.from", "", "directory with the program parley of each release; make upgrade builds them")
@@ -91,20 +88,6 @@ func upgrade(t *testing.T, old string) {
 	at("case", "export", "--room", "Lobby", "--out", out)
 	proven(t, filepath.Join(p.dir, "pool.vkey"), out)
 	p.refusedByAllReleases(filepath.Base(old), backup)
-}
-
-func TestLastNodeBefore03(t *testing.T) {
-	all := []adminapi.NodeStatus{
-		{Node: "a", Version: "0.2.0"}, {Node: "b", Version: "0.2.0"}, {Node: "c", Version: "0.4.0"},
-	}
-	for want, order := range map[event.NodeID][]event.NodeID{"a": {"b", "a", "c"}, "b": {"a", "b"}, "": {"a", "c"}} {
-		if got := lastNodeBefore03(all, order); got != want {
-			t.Errorf("%v: %q, want %q", order, got, want)
-		}
-	}
-	if got := lastNodeBefore03(all[2:], []event.NodeID{"c"}); got != "" {
-		t.Errorf("without an old node: %q", got)
-	}
 }
 
 // posting are clients that post all the time.
