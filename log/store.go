@@ -212,7 +212,7 @@ func classify(err error) error {
 		return err
 	case pebble.IsCorruptionError(err):
 		return fmt.Errorf("%w: %w", event.ErrCorrupt, tidy{err})
-	case strings.Contains(err.Error(), "lock held by current process"):
+	case isLockedByThisProcess(err):
 		return fmt.Errorf("%w: %w", ErrInUse, err)
 	case errors.Is(err, ErrInUse), errors.Is(err, ErrReadOnly), errors.Is(err, ErrVersion):
 		return err
@@ -227,6 +227,11 @@ func classify(err error) error {
 	default:
 		return fmt.Errorf("%w: %w", event.ErrCorrupt, err)
 	}
+}
+
+// isLockedByThisProcess reports whether this process has the store open already. Pebble has no value for this error.
+func isLockedByThisProcess(err error) bool {
+	return strings.Contains(err.Error(), "lock held by current process")
 }
 
 // tidy is an error of Pebble without the line that Pebble adds for programs.

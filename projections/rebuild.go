@@ -108,7 +108,7 @@ func (r *Runner) replace(ctx context.Context, how origin, fill func(context.Cont
 		return beside.Checkpoint().Offset, err
 	}
 	err = fmt.Errorf("cannot %s the projection %s: %w", how, r.o.Name, err)
-	if failed := beside.Discard(); failed != nil && !strings.Contains(err.Error(), failed.Error()) { // a store that has failed repeats its reason
+	if failed := beside.Discard(); failed != nil && !repeats(err, failed) {
 		err = errors.Join(err, failed)
 	}
 	return 0, err
@@ -163,3 +163,7 @@ func (r *Runner) extend(ctx context.Context, sink Sink, to event.Offset) error {
 	}
 	return nil
 }
+
+// repeats reports whether a later error would add no words to an earlier one. A store that has failed repeats its
+// reason.
+func repeats(earlier, later error) bool { return strings.Contains(earlier.Error(), later.Error()) }

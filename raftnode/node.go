@@ -57,6 +57,8 @@ var (
 	ErrShortLog = store.ErrShortLog
 	// ErrOtherLog says that the log has other entries than this node had stored. It is of class event.ErrCorrupt.
 	ErrOtherLog = store.ErrOtherLog
+	// ErrDamagedDB says that raft.db is damaged. It is of class event.ErrCorrupt.
+	ErrDamagedDB = store.ErrDamagedDB
 )
 
 // Server is a node in the membership.

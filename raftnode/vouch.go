@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 	"sync"
 	"time"
 
@@ -134,7 +133,11 @@ func (v *vouching) load(place string, kept error) error {
 		if len(v.elsewhere()) == 0 || v.plan != nil {
 			return kept
 		}
-		v.lose(kept.Error())
+		why := kept.Error()
+		if broken, ok := errors.AsType[*store.PromiseError](kept); ok {
+			why = broken.Finding // without the advice: the node mends itself
+		}
+		v.lose(why)
 	case !v.row.copied(place) || len(v.elsewhere()) == 0:
 	case !v.row.Ended:
 		v.lose("the data directory is a copy, made while the node was running or after a crash")
@@ -168,7 +171,6 @@ func (v *vouching) lose(why string) {
 	}
 	v.confirmed = false
 	if had {
-		why, _, _ = strings.Cut(why, store.KeepDataAdvice) // the node mends itself
 		v.node.logger.Warn("this node does not vote until it has caught up with the others: "+why, keyNode, v.node.cfg.ID)
 	}
 }

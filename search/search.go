@@ -176,8 +176,19 @@ func (d *documents) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
+// QueryError is an error of class ErrInvalidQuery.
+type QueryError struct {
+	Reason string // what is wrong with the query
+}
+
+// Error returns the class and the reason.
+func (e *QueryError) Error() string { return ErrInvalidQuery.Error() + ": " + e.Reason }
+
+// Unwrap returns ErrInvalidQuery.
+func (e *QueryError) Unwrap() error { return ErrInvalidQuery }
+
 func invalid(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrInvalidQuery, fmt.Sprintf(format, args...))
+	return &QueryError{Reason: fmt.Sprintf(format, args...)}
 }
 
 // Versions returns the versions of the projections by name.

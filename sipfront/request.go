@@ -67,7 +67,7 @@ func (h *handler) Message(c *flow.Conn, m *flow.Message) {
 
 // limitsFor returns the header lines that name the limits of a message, if it was refused for one of them.
 func (f *Front) limitsFor(e *flow.Error) string {
-	if !strings.Contains(e.Reason, "Too ") {
+	if !e.OverLimit {
 		return ""
 	}
 	return f.diagnostics(20001, fmt.Sprintf("A message has at most %d bytes, its head %d, a line %d; at most %d headers, %d of them Via",

@@ -78,7 +78,7 @@ func OpenCheckpoint(signed []byte, verifiers ...note.Verifier) (Checkpoint, erro
 		return Checkpoint{}, fmt.Errorf("%w %s, but with %s", ErrOtherKey, keyName(verifiers[0].Name(), verifiers[0].KeyHash()), strings.Join(by, " and "))
 	case errors.As(err, &invalid):
 		return Checkpoint{}, fmt.Errorf("the checkpoint was altered after it was signed, so its signature by %s is not valid", keyName(invalid.Name, invalid.Hash))
-	case err != nil && strings.HasPrefix(err.Error(), "ambiguous key"):
+	case isAmbiguousKey(err):
 		return Checkpoint{}, errors.New("the same public key was given twice; give a witness's own key")
 	case err != nil:
 		return Checkpoint{}, errors.New("this is not a signed checkpoint as `parley log checkpoint` prints it, or a program has changed its lines")
@@ -169,4 +169,9 @@ func SizeOf(signed []byte) (int64, error) {
 		}
 	}
 	return 0, fmt.Errorf("this is not a checkpoint, such as `parley log checkpoint` prints")
+}
+
+// isAmbiguousKey reports whether two verifiers have the same key. Package note does not export the type of this error.
+func isAmbiguousKey(err error) bool {
+	return err != nil && strings.HasPrefix(err.Error(), "ambiguous key")
 }

@@ -66,7 +66,7 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 	}
 	switch {
 	case len(head) == most && end != most:
-		return broken(head, len(b), m, fatal(400, "Message Head Too Long"))
+		return broken(head, len(b), m, overLimit(fatal(400, "Message Head Too Long")))
 	case end < 0:
 		f.seen = max(len(b)-3, 0)
 		return needMore, 0
@@ -88,10 +88,10 @@ func (f *framer) cut(b []byte, m *Message) (frame, int) {
 	case m.Err != nil && m.Err.Fatal:
 		return gotMsg, len(b)
 	case end-m.beyond > MaxHead:
-		m.Err, m.length = fatal(400, "Message Head Too Long"), total
+		m.Err, m.length = overLimit(fatal(400, "Message Head Too Long")), total
 		return gotMsg, len(b)
 	case total > MaxMessage:
-		m.Err, m.length = fatal(413, "Message Too Large"), total
+		m.Err, m.length = overLimit(fatal(413, "Message Too Large")), total
 		return gotMsg, len(b)
 	case total > len(b):
 		f.seen, f.need = end, total

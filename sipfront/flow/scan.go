@@ -40,14 +40,21 @@ type Message struct {
 
 // Error says why a message is refused. The scanned fields of the message are still valid, so that the answer can copy them.
 type Error struct {
-	Status int    // SIP status of the answer
-	Reason string // reason phrase; it never has text of the message
-	Fatal  bool   // the rest of the message is not read: the connection is closed after the answer, unless it is shared and the end is known
+	Status    int    // SIP status of the answer
+	Reason    string // reason phrase; it never has text of the message
+	Fatal     bool   // the rest of the message is not read: the connection is closed after the answer, unless it is shared and the end is known
+	OverLimit bool   // the message is too large, or has too many headers
 }
 
 func (e *Error) Error() string { return strconv.Itoa(e.Status) + " " + e.Reason }
 
 func malformed(reason string) *Error { return &Error{Status: 400, Reason: reason} }
+
+// overLimit marks an error as being about one of the limits of a message.
+func overLimit(e *Error) *Error {
+	e.OverLimit = true
+	return e
+}
 
 func fatal(status int, reason string) *Error {
 	return &Error{Status: status, Reason: reason, Fatal: true}
@@ -129,13 +136,13 @@ func (m *Message) scanHead(head []byte) {
 			break
 		}
 		if len(m.Headers) == MaxHeaders {
-			m.fail(malformed("Too Many Headers"))
+			m.fail(overLimit(malformed("Too Many Headers")))
 			m.lengthOnly(line)
 			continue
 		}
 		if id := m.headerLine(line); id == Via {
 			if vias++; vias > MaxVias {
-				m.fail(malformed("Too Many Via Headers"))
+				m.fail(overLimit(malformed("Too Many Via Headers")))
 			}
 		}
 	}
@@ -188,7 +195,7 @@ var sip2 = []byte("SIP/2.0")
 
 func (m *Message) startLine(line []byte) {
 	if len(line) > MaxLine {
-		m.fail(malformed("Start Line Too Long"))
+		m.fail(overLimit(malformed("Start Line Too Long")))
 		return
 	}
 	a, rest, ok := bytes.Cut(line, []byte{' '})
@@ -230,7 +237,7 @@ func (m *Message) headerLine(line []byte) HeaderID {
 	case len(line) <= m.ticket && m.beyond == 0 && hasCredentials(line):
 		m.beyond = len(line)
 	default:
-		m.fail(malformed("Header Line Too Long"))
+		m.fail(overLimit(malformed("Header Line Too Long")))
 		line = line[:MaxLine]
 	}
 	if hasControl(line) {
@@ -285,7 +292,7 @@ func (m *Message) contentLength(v []byte) {
 	case m.ContentLen >= 0 && m.ContentLen != int(n):
 		m.fail(fatal(400, "Conflicting Content-Length"))
 	case n > maxSkipped:
-		m.fail(fatal(413, "Message Too Large"))
+		m.fail(overLimit(fatal(413, "Message Too Large")))
 	default:
 		m.ContentLen = int(n)
 	}

@@ -3,6 +3,7 @@ package siptest
 import (
 	"bytes"
 	"encoding/xml"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,6 +37,15 @@ func (c *Client) registration(expires string) Request {
 		"Supported: gruu-10, adhoclist, msrtc-event-categories", "Event: registration", "Allow-Events: presence", "Expires: " + expires}}
 }
 
+// StatusError is an unexpected status in the answer to a request or a command.
+type StatusError struct {
+	Status int
+	text   string
+}
+
+// Error returns the status with its reason.
+func (e *StatusError) Error() string { return e.text }
+
 // want records an error of the client if an answer is not the expected one.
 func (c *Client) want(m *Message, status int) bool {
 	if m == nil {
@@ -43,7 +53,7 @@ func (c *Client) want(m *Message, status int) bool {
 		return false
 	}
 	if m.Status() != status {
-		c.fail("the server answered %s with %s", m.Method(), outcome(m))
+		c.fail("the server answered %s with %w", m.Method(), &StatusError{Status: m.Status(), text: outcome(m)})
 		return false
 	}
 	return true
@@ -247,7 +257,8 @@ func (c *Client) good(it *xccos.Item) bool {
 		return false
 	}
 	if it.Code != 200 {
-		c.fail("the server refused %s with %d %s", strings.TrimPrefix(it.ID, "rpl:"), it.Code, it.Text)
+		refused := &StatusError{Status: it.Code, text: fmt.Sprintf("%d %s", it.Code, it.Text)}
+		c.fail("the server refused %s with %w", strings.TrimPrefix(it.ID, "rpl:"), refused)
 		return false
 	}
 	return true

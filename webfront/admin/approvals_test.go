@@ -110,4 +110,11 @@ func TestApprovedWallAndLink(t *testing.T) {
 	if !strings.Contains(p.Detail, "Keep the link https://chat.contoso.test/#password=") || len(slices.Collect(f.pool.State().SignIns("sip:carol@contoso.test"))) > 0 {
 		t.Errorf("the link is not shown, or works already: %s", p.Detail)
 	}
+	if p.Cause != chat.CausePasswordLink || !strings.HasPrefix(p.Subject, "https://chat.contoso.test/#password=") {
+		t.Errorf("cause %q, subject %q", p.Cause, p.Subject)
+	}
+	p = want[admin.Problem](f, 400, "POST", "/users/carol/password-link", "{}")
+	if p.Cause != chat.CauseNeedsReason || !strings.Contains(p.Subject, "carol") {
+		t.Errorf("without a reason: cause %q, subject %q", p.Cause, p.Subject)
+	}
 }

@@ -32,7 +32,11 @@ func TestHolds(t *testing.T) {
 
 	named := func(p admin.Problem, messages string) {
 		t.Helper()
-		if p.Rule != "H1" || !strings.Contains(p.Detail, `legal hold "case 1"`) || fmt.Sprint(p.Rows) != messages {
+		var rows []string
+		for _, row := range p.Rows {
+			rows = append(rows, fmt.Sprintf("{%d %s}", row.Line, row.Error))
+		}
+		if p.Rule != "H1" || !strings.Contains(p.Detail, `legal hold "case 1"`) || fmt.Sprint(rows) != messages {
 			t.Errorf("%+v", p)
 		}
 	}

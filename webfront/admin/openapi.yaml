@@ -1316,10 +1316,6 @@ components:
           type: boolean
         name:
           type: string
-      required:
-        - name
-        - built_in
-        - files
       type: object
     FeedChange:
       properties:

@@ -221,18 +221,23 @@ func (h *Header) decrypt(r io.Reader, name string, key *Key) (io.Reader, error) 
 	}
 	sealed := make([]byte, h.SealedKey)
 	if _, err := io.ReadFull(r, sealed); err != nil {
-		return nil, damaged(name, unexpected(err).Error())
+		return nil, damagedBy(name, unexpected(err))
 	}
 	return key.decrypt(name, sealed, r)
+}
+
+// damagedBy is damaged for an error of reading the file.
+func damagedBy(name string, err error) error {
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return damaged(name, "it ends too early")
+	}
+	return damaged(name, err.Error())
 }
 
 func damaged(name, why string) error {
 	instead := "use only the events before it, with --at"
 	if filepath.Ext(name) == sharedExtension {
 		instead = "remove it: a restored pool then lacks some of the files that users share"
-	}
-	if why == io.ErrUnexpectedEOF.Error() {
-		why = "it ends too early"
 	}
 	return class.Errorf(event.ErrCorrupt, "%s is damaged: %s. Replace it with another copy, or %s", name, why, instead)
 }
@@ -246,10 +251,10 @@ func (s *Set) read(name string, key *Key, entry func(*log.Record) error) (keys [
 		case itemEntry:
 			var e record
 			if err := dec.Unmarshal(b, &e); err != nil {
-				return damaged(name, err.Error())
+				return damagedBy(name, err)
 			}
 			if err := entry(&e.Record); errors.Is(err, event.ErrCorrupt) {
-				return damaged(name, err.Error())
+				return damagedBy(name, err)
 			} else if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
@@ -304,7 +309,7 @@ func (s *Set) readItems(name string, key *Key, visit func(kind byte, content []b
 	for {
 		kind, b, err := readItem(r, buf)
 		if err != nil {
-			return damaged(name, unexpected(err).Error())
+			return damagedBy(name, unexpected(err))
 		}
 		buf = b
 		if kind == itemSum {

@@ -169,11 +169,11 @@ func (k *Key) decrypt(name string, sealed []byte, r io.Reader) (io.Reader, error
 		}
 		text, err := io.ReadAll(in)
 		if err != nil {
-			return nil, damaged(name, err.Error())
+			return nil, damagedBy(name, err)
 		}
 		id, err := age.ParseHybridIdentity(string(text))
 		if err != nil {
-			return nil, damaged(name, err.Error())
+			return nil, damagedBy(name, err)
 		}
 		k.sealed, k.opened = sealed, id
 	}
@@ -187,7 +187,7 @@ func open(name string, r io.Reader, identities ...age.Identity) (io.Reader, erro
 	case errors.As(err, &none):
 		return nil, class.Errorf(ErrKey, "%s was encrypted with another passphrase or key; give that one. The file of --identity may have several keys", name)
 	case err != nil:
-		return nil, damaged(name, err.Error())
+		return nil, damagedBy(name, err)
 	}
 	return out, nil
 }

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"crypto/tls"
+	"crypto/x509"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -156,7 +158,7 @@ func (a *app) runTestMessage(t *synthetic.Message) error {
 			a.Say("  %-32s %8.1f ms", s.Step, s.MS)
 		}
 	}
-	if strings.Contains(res.Error, "signed by unknown authority") {
+	if errors.As(res.Err, new(x509.UnknownAuthorityError)) {
 		res.Error += "; give the root that clients trust with --ca-file. If this stays, the chain in tls.public_cert is incomplete, or that certificate is for other names"
 	}
 	if res.Error != "" {

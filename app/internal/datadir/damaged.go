@@ -19,6 +19,9 @@ func (a advised) Unwrap() error { return a.error }
 // storeFile finds the number by which the store of the log names a file.
 var storeFile = regexp.MustCompile(`\b\d{6}\b`)
 
+// storeFileIn returns the number of the file that an error of Pebble is about, or "". Only the text has it.
+func storeFileIn(err error) string { return storeFile.FindString(err.Error()) }
+
 // Damaged adds to an error about damage in the log or in raft.db which file it is, what that means and what to do. It
 // returns other errors unchanged.
 func Damaged(dir string, err error) error {
@@ -26,9 +29,10 @@ func Damaged(dir string, err error) error {
 		return err
 	}
 	what := filepath.Join(dir, Log)
-	if strings.Contains(err.Error(), "raft.db") {
+	pattern := filepath.Join(what, "*"+storeFileIn(err)+"*")
+	if errors.Is(err, raftnode.ErrDamagedDB) {
 		what = filepath.Join(dir, Raft, "raft.db")
-	} else if files, _ := filepath.Glob(filepath.Join(what, "*"+storeFile.FindString(err.Error())+"*")); len(files) == 1 { // the pattern is valid
+	} else if files, _ := filepath.Glob(pattern); len(files) == 1 { // the pattern is valid
 		what = files[0]
 	}
 	reason, _, _ := strings.Cut(err.Error(), "\n") // what follows comes from closing the log

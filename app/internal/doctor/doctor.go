@@ -282,7 +282,7 @@ func certificates(f Facts, out *findings) {
 	}
 	public := slices.DeleteFunc(slices.Clone(known), func(m adminapi.Machine) bool { return m.PublicCertificate == 0 })
 	warned := slices.ContainsFunc(f.Nodes, func(n adminapi.NodeStatus) bool {
-		return slices.ContainsFunc(n.Problems, func(p string) bool { return strings.HasPrefix(p, "public-certificate:") })
+		return n.Reports("public-certificate")
 	})
 	if len(public) == 0 || warned {
 		return

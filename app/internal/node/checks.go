@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -106,7 +105,7 @@ func (n *Node) checks() []ops.Check {
 // descriptorsProblem checks the file descriptors, and tells the other nodes if none is free.
 func (n *Node) descriptorsProblem() error {
 	problem := health.Descriptors{}.Problem()
-	n.members.TellOutOfDescriptors(problem != nil && strings.HasPrefix(problem.Error(), shortage.NoDescriptors))
+	n.members.TellOutOfDescriptors(errors.Is(problem, shortage.ErrNoDescriptors))
 	return problem
 }
 

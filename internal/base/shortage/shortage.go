@@ -20,6 +20,9 @@ const (
 	noMemory            = "this node is out of memory or memory mappings: add memory, or raise vm.max_map_count"
 )
 
+// ErrNoDescriptors is the finding of the health check that counts file descriptors.
+var ErrNoDescriptors = errors.New(NoDescriptors)
+
 // DataDiskFull begins the finding of the health check that measures the data disk.
 const DataDiskFull = "the data disk is full"
 

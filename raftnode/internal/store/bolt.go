@@ -17,7 +17,6 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"parley/log"
-	"parley/log/event"
 )
 
 // OpenBolt opens or creates raft.db. It returns an error where bbolt panics on a damaged file.
@@ -49,7 +48,7 @@ func BoltPanics(path string, err *error) func() {
 	return func() {
 		debug.SetPanicOnFault(before)
 		if r := recover(); r != nil {
-			*err = fmt.Errorf("%s is damaged: %v: %w", path, r, event.ErrCorrupt)
+			*err = fmt.Errorf("%s is damaged: %v: %w", path, r, ErrDamagedDB)
 		}
 	}
 }
@@ -71,7 +70,7 @@ func ReadBolt(path string) (err error) {
 
 // soundBucket checks the order of the keys, and that no other bucket uses its pages.
 func soundBucket(path string, b *bbolt.Bucket, used map[uint64]bool) error {
-	damaged := func(what string) error { return fmt.Errorf("%s is damaged: %s: %w", path, what, event.ErrCorrupt) }
+	damaged := func(what string) error { return fmt.Errorf("%s is damaged: %s: %w", path, what, ErrDamagedDB) }
 	if first := uint64(b.Root()); first > 0 { // 0: it is in the page of its parent
 		size := uint64(b.Tx().DB().Info().PageSize)
 		f, err := os.Open(path)
@@ -117,5 +116,5 @@ func BoltError(path string, err error) error {
 	case errors.Is(err, bolterrors.ErrVersionMismatch):
 		return fmt.Errorf("open %s: %w: %w", path, err, log.ErrVersion)
 	}
-	return fmt.Errorf("%s is damaged: %w: %w", path, err, event.ErrCorrupt)
+	return fmt.Errorf("%s is damaged: %w: %w", path, err, ErrDamagedDB)
 }

@@ -7,6 +7,9 @@ import (
 	"parley/log/event"
 )
 
+// ErrDamagedDB says that raft.db is damaged. It is of class event.ErrCorrupt, and has the same text.
+var ErrDamagedDB = fmt.Errorf("%w", event.ErrCorrupt)
+
 // Errors of a log that does not fit what this node or its pool has stored.
 var (
 	// ErrShortLog says that the log lacks entries that this node had stored. It is of class event.ErrCorrupt.

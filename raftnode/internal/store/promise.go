@@ -52,22 +52,23 @@ func (p Promise) Kept(l *log.Log) error {
 
 // BrokenPromise returns an error of a class that says what is damaged, and what the operator should do.
 func BrokenPromise(class error, format string, args ...any) error {
-	return promiseError{"the data is damaged: " + fmt.Sprintf(format, args...) + KeepDataAdvice + ", and start the node with an empty one if the pool has other nodes. Without others, " +
-		"save what the log has with `parley backup create --data`, and restore that", class}
+	return &PromiseError{Finding: "the data is damaged: " + fmt.Sprintf(format, args...), class: class}
 }
 
-// KeepDataAdvice begins the advice in a promiseError.
-const KeepDataAdvice = ". Keep the data directory"
-
-// promiseError is of a class whose text would repeat it.
-type promiseError struct {
-	text  string
-	class error
+// PromiseError says that the log lacks what this node has promised. It is of a class whose text would repeat it.
+type PromiseError struct {
+	Finding string // what is wrong, without the advice
+	class   error
 }
 
-func (e promiseError) Error() string { return e.text }
+// Error returns the finding and the advice.
+func (e *PromiseError) Error() string {
+	return e.Finding + ". Keep the data directory, and start the node with an empty one if the pool has other nodes. " +
+		"Without others, save what the log has with `parley backup create --data`, and restore that"
+}
 
-func (e promiseError) Unwrap() error { return e.class }
+// Unwrap returns ErrShortLog or ErrOtherLog.
+func (e *PromiseError) Unwrap() error { return e.class }
 
 // The row of a promise has a version, index, term, and the mark as index, offset, chain and time; integers are
 // big-endian. The oldest format has only the index.
@@ -96,7 +97,9 @@ func parsePromise(b []byte) (Promise, error) {
 		return Promise{}, fmt.Errorf("read from raft.db how far the log reaches: version %d, this program supports %d: %w", b[0], promiseVersion, log.ErrVersion)
 	}
 	if len(b) != promiseLen || b[0] != promiseVersion {
-		return Promise{}, fmt.Errorf("read from raft.db how far the log reaches: %d bytes instead of %d: %w", len(b), promiseLen, event.ErrCorrupt)
+		return Promise{}, fmt.Errorf("read from raft.db how far the log reaches: "+
+			"%d bytes instead of %d: %w",
+			len(b), promiseLen, ErrDamagedDB)
 	}
 	p := Promise{
 		Last: event.Index(binary.BigEndian.Uint64(b[1:])),
@@ -109,7 +112,9 @@ func parsePromise(b []byte) (Promise, error) {
 		},
 	}
 	if p.Mark.Index > p.Last {
-		return Promise{}, fmt.Errorf("read from raft.db how far the log reaches: committed up to entry %d, but stored only up to entry %d: %w", p.Mark.Index, p.Last, event.ErrCorrupt)
+		return Promise{}, fmt.Errorf("read from raft.db how far the log reaches: "+
+			"committed up to entry %d, but stored only up to entry %d: %w",
+			p.Mark.Index, p.Last, ErrDamagedDB)
 	}
 	return p, nil
 }

@@ -38,7 +38,7 @@ func (s *SnapshotStore) Pointer() (meta *raft.SnapshotMeta, ok bool, err error) 
 	}
 	var p SnapshotPointer
 	if err := json.Unmarshal(b, &p); err != nil {
-		return nil, false, fmt.Errorf("read the snapshot pointer: %w: %w", err, event.ErrCorrupt)
+		return nil, false, fmt.Errorf("read the snapshot pointer: %w: %w", err, ErrDamagedDB)
 	}
 	return &raft.SnapshotMeta{Version: 1, ID: fmt.Sprintf("%d-%d", p.Term, p.Index), Index: p.Index, Term: p.Term,
 		Configuration: raft.DecodeConfiguration(p.Configuration), ConfigurationIndex: p.ConfigurationIndex}, true, nil

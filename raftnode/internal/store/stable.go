@@ -14,8 +14,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"encoding/json"
-
-	"parley/log/event"
 )
 
 // StableStore stores term, vote, promise and snapshot pointer, each with a checksum. bbolt does not detect every
@@ -105,7 +103,7 @@ func (s *StableStore) Get(key []byte) ([]byte, error) {
 	}
 	n := len(framed) - 4
 	if n < 0 || binary.BigEndian.Uint32(framed[n:]) != checksum(key, framed[:n]) {
-		return nil, fmt.Errorf("raft.db is damaged: the checksum of %s does not match: %w", key, event.ErrCorrupt)
+		return nil, fmt.Errorf("raft.db is damaged: the checksum of %s does not match: %w", key, ErrDamagedDB)
 	}
 	return framed[:n], nil
 }
@@ -126,7 +124,7 @@ func (s *StableStore) GetUint64(key []byte) (uint64, error) {
 		return 0, err
 	}
 	if len(b) != 8 {
-		return 0, fmt.Errorf("read %s: %d bytes instead of 8: %w", key, len(b), event.ErrCorrupt)
+		return 0, fmt.Errorf("read %s: %d bytes instead of 8: %w", key, len(b), ErrDamagedDB)
 	}
 	return binary.BigEndian.Uint64(b), nil
 }
@@ -195,7 +193,7 @@ func (s *StableStore) ReadRow(key []byte, into any) (ok bool, err error) {
 		err = json.Unmarshal(b, into)
 	}
 	if err != nil {
-		return false, fmt.Errorf("read %s: %w: %w", key, err, event.ErrCorrupt)
+		return false, fmt.Errorf("read %s: %w: %w", key, err, ErrDamagedDB)
 	}
 	return true, nil
 }

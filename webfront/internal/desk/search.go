@@ -97,8 +97,9 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 		if q.By, q.During = a.people.Split(); a.To != 0 {
 			q.To = a.To + 1
 		}
-		if indexed, upTo, err = d.Search.Audit(ctx, q, most); errors.Is(err, search.ErrInvalidQuery) {
-			return nil, nil, chat.Refuse(chat.CodeInvalid, "%s", strings.TrimPrefix(err.Error(), search.ErrInvalidQuery.Error()+": "))
+		indexed, upTo, err = d.Search.Audit(ctx, q, most)
+		if invalid, ok := errors.AsType[*search.QueryError](err); ok {
+			return nil, nil, chat.Refuse(chat.CodeInvalid, "%s", invalid.Reason)
 		} else if err != nil {
 			return nil, nil, err
 		}

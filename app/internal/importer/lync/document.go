@@ -64,7 +64,7 @@ func entries(r io.Reader, visit func(*entry) error, unknown func(what, name stri
 			return errors.New("it is empty, or not XML")
 		case errors.Is(err, errLong):
 			return fmt.Errorf("line %d: %w", e.line, err)
-		case err != nil && strings.HasSuffix(err.Error(), "unexpected EOF"):
+		case isCutOff(err):
 			return fmt.Errorf("line %d: the file is cut off", e.line)
 		case err != nil:
 			return err
@@ -173,3 +173,7 @@ func (t *tolerant) attributes(all []xml.Attr) element {
 	t.hid = false
 	return out
 }
+
+// isCutOff reports whether an XML document ends too early. Package xml tells that from other syntax errors only by its
+// text.
+func isCutOff(err error) bool { return err != nil && strings.HasSuffix(err.Error(), "unexpected EOF") }

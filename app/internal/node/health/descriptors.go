@@ -32,7 +32,7 @@ func descriptorProblem(open, limit int, err error) error {
 	case err != nil:
 		return ops.Unchecked("this system does not tell the number of open files: " + err.Error())
 	case open >= limit:
-		return fmt.Errorf("%s; the limit is %d", shortage.NoDescriptors, limit)
+		return fmt.Errorf("%w; the limit is %d", shortage.ErrNoDescriptors, limit)
 	case limit-open <= limit/10:
 		return ops.Warning(fmt.Errorf("this node has nearly run out of file descriptors: "+
 			"raise its limit (LimitNOFILE, ulimit -n); %d of %d are open", open, limit))

@@ -6,10 +6,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net/http"
 	"os/exec"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"parley/app/internal/ops/rolling"
@@ -127,7 +127,10 @@ func (r *run) change(args ...string) error {
 }
 
 // busy reports whether the error of a client is a refusal with the status 503, and not, for example, a timeout.
-func busy(err error) bool { return err != nil && strings.Contains(err.Error(), " with 503") }
+func busy(err error) bool {
+	refused, ok := errors.AsType[*siptest.StatusError](err)
+	return ok && refused.Status == http.StatusServiceUnavailable
+}
 
 // notAvailable is the exit code of verbs that can be tried again.
 const notAvailable = 3

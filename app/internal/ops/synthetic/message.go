@@ -34,6 +34,7 @@ type Result struct {
 	Room      string  `json:"room"`
 	Error     string  `json:"error"`
 	Diagnosis string  `json:"diagnosis"` // the step that failed
+	Err       error   `json:"-"`         // whose text is Error
 }
 
 // Step is one step of the transaction.
@@ -120,6 +121,7 @@ func (t *Message) Run() (res Result) {
 		start := time.Now()
 		if err := s.do(); err != nil {
 			res.Error, res.Diagnosis = strings.ReplaceAll(err.Error(), "\n", "; "), s.name
+			res.Err = err
 			return res
 		}
 		res.Steps = append(res.Steps, Step{s.name, milliseconds(time.Since(start))})

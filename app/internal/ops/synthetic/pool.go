@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"strings"
 	"time"
 
@@ -58,7 +59,10 @@ func (t *Message) FromDir(ctx context.Context, p *pooldir.Pool, only string, sec
 			if op := new(net.OpError); errors.As(err, &op) {
 				err = op.Err // without the address
 			}
-			failed = append(failed, addr+": "+strings.TrimPrefix(err.Error(), "connect: "))
+			if call, ok := errors.AsType[*os.SyscallError](err); ok {
+				err = call.Err
+			}
+			failed = append(failed, addr+": "+err.Error())
 			continue
 		}
 		conn.Close() //nolint:errcheck // only to check that the node listens
