@@ -38,7 +38,7 @@ var readsErrorText = map[string]string{
 	"raftnode.noteCertificate":  ofLibrary,
 	"store.IsNotFound":          ofLibrary,
 
-	"browser.plain":             toReword,
+	"commands.Plain":            toReword,
 	"config.oneLine":            toReword,
 	"core.Readable":             toReword,
 	"log.Error":                 toReword,
@@ -48,7 +48,7 @@ var readsErrorText = map[string]string{
 	"shell.about":               toReword,
 	"shell.oneLine":             toReword,
 	"shell.wrongOption":         toReword,
-	"transfer.other":            toReword,
+	"exportformat.other":        toReword,
 
 	"directories.note":        toSayOnce,
 	"health.WatchCertificate": toSayOnce,
