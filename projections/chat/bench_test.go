@@ -23,6 +23,8 @@ const benchRooms = 33_000
 
 var benchPool *State // made once; the benchmarks clone it
 
+func benchUserCount() int { return suite.Size(1000, *benchUsers) }
+
 func benchUser(i int) event.Principal {
 	return event.UserPrincipal(fmt.Sprintf("user%06d@%s", i, testDomain))
 }
@@ -45,6 +47,7 @@ func largePool(b testing.TB) *State {
 	if benchPool != nil {
 		return benchPool.Clone()
 	}
+	users := benchUserCount()
 	var before, after runtime.MemStats
 	runtime.GC()
 	runtime.ReadMemStats(&before)
@@ -52,12 +55,12 @@ func largePool(b testing.TB) *State {
 	for n := 1; n <= 4; n++ {
 		fold(b, s, event.Meta{Node: event.NodeID(fmt.Sprint("n", n))}, &event.NodeStarted{Incarnation: 1})
 	}
-	for i := range *benchUsers {
+	for i := range users {
 		fold(b, s, event.Meta{}, &event.UserCreated{User: benchUser(i), Info: event.UserInfo{Enabled: true}})
 	}
 	g := event.CategoryID(benchRoom(0))
 	var allowed, denied []event.Principal
-	for i := range *benchUsers {
+	for i := range users {
 		allowed = append(allowed, benchUser(i))
 		if i%1000 == 999 {
 			denied = append(denied, benchUser(i))
@@ -65,7 +68,7 @@ func largePool(b testing.TB) *State {
 	}
 	fold(b, s, event.Meta{}, &event.CategoryCreated{Category: g, Info: event.CategoryInfo{Name: "General", Allowed: allowed, Denied: denied, ChatHistory: true}})
 	members := map[event.RoomID][]event.Access{}
-	for u := range *benchUsers {
+	for u := range users {
 		for i := range 12 {
 			r := benchRoomOf(u, i)
 			members[r] = append(members[r], event.Access{Principal: benchUser(u), Role: event.RoleMember})
@@ -79,7 +82,7 @@ func largePool(b testing.TB) *State {
 		fold(b, s, event.Meta{Room: benchRoom(i)}, &event.RoomCreated{Access: members[benchRoom(i)],
 			Info: event.RoomInfo{Name: fmt.Sprint("Room ", i), Category: g, Type: event.RoomNormal, Privacy: privacy}})
 	}
-	for u := range *benchUsers {
+	for u := range users {
 		for i := range 24 { // two endpoints in twelve rooms
 			fold(b, s, event.Meta{By: benchUser(u), Room: benchRoomOf(u, i/2), Node: event.NodeID(fmt.Sprint("n", u%4+1))},
 				&event.Joined{Endpoint: event.Endpoint(fmt.Sprintf("endpoint-%06d-%d", u, i%2)), Incarnation: 1})
@@ -87,8 +90,8 @@ func largePool(b testing.TB) *State {
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
-	b.Logf("%d users, %d rooms, %d roles, %d sessions: %d MiB", *benchUsers, benchRooms, s.state.Grants.Len(), s.state.SessionIndex.Len(),
-		(after.HeapAlloc-before.HeapAlloc)>>20)
+	b.Logf("%d users, %d rooms, %d roles, %d sessions: %d MiB", users, benchRooms, s.state.Grants.Len(),
+		s.state.SessionIndex.Len(), (after.HeapAlloc-before.HeapAlloc)>>20)
 	benchPool = s
 	return s.Clone()
 }
@@ -106,7 +109,7 @@ type benchCase struct {
 func benchCases() []benchCase {
 	cases := make([]benchCase, 50_000)
 	for n := range cases {
-		u := n * 7919 % *benchUsers
+		u := n * 7919 % benchUserCount()
 		if u%1000 == 999 {
 			u-- // denied
 		}

@@ -151,7 +151,9 @@ func heap() uint64 {
 // benchLimits returns the sizes for the benchmarks, which -short cuts down.
 func benchLimits() limits {
 	if testing.Short() {
-		return productLimits(500)
+		small := productLimits(100)
+		small.units = productLimits(1).units // BenchmarkWalls needs them for its walls
+		return small
 	}
 	return productLimits(*limitsPart)
 }
