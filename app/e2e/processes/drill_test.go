@@ -321,6 +321,7 @@ func (p *drillPool) equalLogs() []byte {
 //
 // On a busy machine the pool may also change its leader, or lose other nodes, so the test follows one incarnation.
 func TestPausedNode(t *testing.T) {
+	suite.Long(t)
 	p := startPool(t, 3)
 	at := (slices.Index(p.nodes, p.leader()) + 1) % len(p.nodes)
 	name, other := p.nodes[at], p.nodes[(at+1)%len(p.nodes)]

@@ -141,7 +141,7 @@ func (p *drillPool) queryOldLeader(oldNode, newNode string) {
 	}
 	p.succeeds("parley", "category", "new", "Brief", "--server", newNode)
 	remove := func(key string) []string {
-		return []string{"category", "remove", "Brief", "--request-id", key, "--server", newNode}
+		return []string{"category", "rm", "Brief", "--request-id", key, "--server", newNode}
 	}
 	p.succeeds("parley", remove("first")...)
 	p.succeeds("parley", remove("first")...) // the name is gone, so only the leader's answer makes this succeed
