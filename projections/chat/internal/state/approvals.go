@@ -91,9 +91,9 @@ func (s *State) MayApprove(a *Approval, by event.Principal, now event.Time) erro
 	return nil
 }
 
-// AnotherPerson reports whether who acts as second now is somebody else than who acted as first at a time. An address is followed
-// to its person. While approvals are on, whoever has lately asked for the role or a credential of an administrator may be able to
-// act as that one, so they count as the same.
+// AnotherPerson reports whether who acts as second now is somebody else than who acted as first at a time. An address
+// is followed to its person. While approvals are on, whoever has lately asked for the role or a credential of an
+// administrator may be able to act as that one, so they count as the same.
 func (s *State) AnotherPerson(first event.Principal, at event.Time, second event.Principal, now event.Time) bool {
 	present := func(p event.Principal, at event.Time) event.Principal { p, _ = s.Author(p, at); return p }
 	rule, _ := s.ApprovalRule()
@@ -110,8 +110,8 @@ func (s *State) AnotherPerson(first event.Principal, at event.Time, second event
 	return !slices.ContainsFunc(behind(second), func(p event.Principal) bool { return slices.Contains(one, p) })
 }
 
-// Administrators returns who has the role administrator and can use it, by name: with an account that is enabled, a token, or one of
-// the configured credentials.
+// Administrators returns who has the role administrator and can use it, by name: with an account that is enabled, a
+// token, or one of the configured credentials.
 func (s *State) Administrators(configured []event.Principal, now event.Time) (out []event.Principal) {
 	return s.usersOfRight(roles.AdminChange, configured, now)
 }

@@ -19,8 +19,8 @@ const (
 	MaxSeen     = 500 // likewise
 )
 
-// Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets it, and a
-// place in empty.
+// Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets
+// it, and a place in empty.
 //
 //wiregen:method code
 type Mark struct {

@@ -180,8 +180,8 @@ func (s *State) roomRemoved(e *event.Envelope, save Saver) error {
 	return nil
 }
 
-// ForgetTexts empties the topic and description of a room, as a state has them that is folded after the event of the room's
-// revision was erased. Only the owner of s may call it.
+// ForgetTexts empties the topic and description of a room, as a state has them that is folded after the event of the
+// room's revision was erased. Only the owner of s may call it.
 func (s *State) ForgetTexts(id event.RoomID) {
 	if old := s.RoomTable.Get(id); old != nil {
 		r := *old
