@@ -52,10 +52,13 @@ func TestPushSubscriptionsOfFormat03AreMigrated(t *testing.T) {
 	_, _, err := s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(0), Sealed: "early"})
 	wantCode(t, err, CodeUnsupported)
 
-	late := s.s.PushCommand(pushOf(1, "late")) // of a node that has not seen the end of the upgrade
+	// These come from a node that has not seen the end of the upgrade.
+	late := []Command{s.s.PushCommand(pushOf(1, "late")), s.s.PushCommand(pushOf(0, ""))}
 	s.must(admin, &FinishUpgrade{Members: []event.NodeID{"n1"}, Format: NewestFormat()})
-	_, _, err = s.do(as("alice"), late)
-	wantCode(t, err, CodeUnavailable)
+	for _, command := range late {
+		_, _, err = s.do(as("alice"), command)
+		wantCode(t, err, CodeUnavailable)
+	}
 	s.wantPush("alice", pushOf(0, "second"))
 	if left := slices.Collect(s.loaded().Settings(user("alice"))); len(left) != 1 || left[0].Content != "stays" {
 		t.Errorf("the settings are %+v", left)

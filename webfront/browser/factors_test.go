@@ -511,3 +511,14 @@ func TestHoldingLessNeedsFreshSignIn(t *testing.T) {
 	alice.refusedBy(chat.RuleFreshSignIn, 403, "DELETE", hold, nil)
 	alice.signIn("alice").ask("DELETE", hold, nil, nil, 200)
 }
+
+// During an upgrade, a user is told whom to wait for, and nothing about nodes or commands.
+func TestEnrolmentWaitsForTheUpgrade(t *testing.T) {
+	h := houseOf(t, admintest.NewBefore03(t, ""))
+	h.Must(t, chat.Origin{By: "node:n1", Node: "n1"}.AsPool(), &chat.RaiseFormat{Members: []event.NodeID{"n1"}})
+	var problem answer.Problem
+	h.tab(t).signIn("alice").ask("POST", "/me/factors/begin", map[string]string{"type": "totp"}, &problem, 501)
+	if !strings.Contains(problem.Detail, "when an administrator has finished the upgrade") {
+		t.Errorf("the user is told %q", problem.Detail)
+	}
+}

@@ -83,8 +83,9 @@ func (s *Service) ListFactors(c *FactorRequest) error {
 }
 
 func (s *Service) mayChangeFactors(c *FactorRequest) error {
-	if err := s.cfg.Pool.State().CheckFormat(&event.FactorAdded{}); err != nil {
-		return err
+	if s.cfg.Pool.State().CheckFormat(&event.FactorAdded{}) != nil { // its text is for operators, and names nodes
+		return chat.Refuse(chat.CodeUnsupported,
+			"second factors are available when an administrator has finished the upgrade of this server")
 	}
 	if !c.SignedIn.Fresh(event.Time(time.Now().UnixNano())) {
 		return chat.RefuseStale(c.SignedIn.User, "a change of second factors")

@@ -102,6 +102,10 @@ func (d Decider) RemoveSetting(c *RemoveSetting) (rules.Decision, error) {
 	if _, err := d.Actor(); err != nil {
 		return rules.Decision{}, err
 	}
+	if c.Category == event.PushSetting && d.State.Uses(event.Format04) { // "not found" would count as success
+		return rules.Decision{}, refusal.Refuse(refusal.CodeUnavailable,
+			"the pool has just finished its upgrade; unsubscribe again")
+	}
 	if d.State.FindSetting(d.By, c.Category, c.Instance) == nil {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot remove the setting: %s has no setting %s/%d", d.By, c.Category, c.Instance)
 	}
