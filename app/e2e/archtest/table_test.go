@@ -373,10 +373,10 @@ var table = []row{
 		never: []ban{noRaft}},
 	{pkg: "webfront/internal/presence", may: []string{"internal/access/apart", "log/event", "projections/chat"}},
 	{pkg: "webfront/internal/tickets", may: []string{"log/event", "projections/chat"}},
+	{pkg: "webfront/realbrowser", never: []ban{{"", "it knows the program and the pages, as a user does"}}},
 	{pkg: "webfront/transfer/internal/*",
 		may:   []string{"log/event", "log/wire", "log/blobs", "internal/...", "webfront/...", "projections/..."},
 		never: []ban{noRaft, {pebble, "pages read projections, not rows"}}},
-	{pkg: "webfront/realbrowser", never: []ban{{"", "it knows the program and the pages, as a user does"}}},
 
 	{pkg: "app", may: []string{"app/internal/cli", "compliance"}},
 	{pkg: "app/bench", may: []string{"app/internal/bench"}},
