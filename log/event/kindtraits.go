@@ -9,8 +9,8 @@ type KindTraits struct {
 	// that release is finished.
 	Since    string
 	CausedBy Initiator
-	// About returns the people whom an event concerns besides Meta.By, so that a query for one of them finds it. It is
-	// nobody, or the result of about.
+	// About returns the people whom an event concerns besides Meta.By, so that a query for one of them finds it.
+	// Write "About: nobody", or for one person "About: about(func(e *SignedOut) Principal { return e.User })".
 	About func(Event) []Principal
 	// Topics are the filters of the activity list that select the kind.
 	Topics  Topics

@@ -37,23 +37,46 @@ func sentenceFromName(k event.Kind) string {
 
 // execute fills a template of event.KindTraits with the fields of an event.
 func (t *teller) execute(text string, e *event.Envelope) (string, error) {
-	name := func(people any) string {
-		if one, ok := people.(event.Principal); ok {
-			return t.names([]event.Principal{one}, e.At)
-		}
-		return t.names(people.([]event.Principal), e.At) // the template turns a panic into an error
-	}
-	parsed, err := template.New(e.Kind().String()).Funcs(template.FuncMap{
-		"name": name, "counted": countedInteger, "minute": minute, "join": strings.Join,
-	}).Parse(text)
 	var out strings.Builder
+	parsed, err := t.template(text)
 	if err == nil {
+		t.namesAt = e.At
 		err = parsed.Execute(&out, e.Event)
 	}
 	if err != nil {
 		return "", fmt.Errorf("internal error: event %d cannot be put into words: %w", e.Offset, err)
 	}
 	return out.String(), nil
+}
+
+// template parses a text when the teller first needs it. Tellers cannot share the result, because the function name
+// uses the state of one request.
+func (t *teller) template(text string) (*template.Template, error) {
+	if parsed := t.templates[text]; parsed != nil {
+		return parsed, nil
+	}
+	parsed, err := template.New("sentence").Funcs(template.FuncMap{
+		"name": t.nameInTemplate, "counted": countedInteger, "minute": minute, "join": strings.Join,
+	}).Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	if t.templates == nil {
+		t.templates = map[string]*template.Template{}
+	}
+	t.templates[text] = parsed
+	return parsed, nil
+}
+
+// nameInTemplate is names for one principal or a list of them.
+func (t *teller) nameInTemplate(people any) (string, error) {
+	switch people := people.(type) {
+	case event.Principal:
+		return t.names([]event.Principal{people}, t.namesAt), nil
+	case []event.Principal:
+		return t.names(people, t.namesAt), nil
+	}
+	return "", fmt.Errorf("a %T has no name", people)
 }
 
 // countedInteger is plain.Count for an integer of any type.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"text/template"
 
 	"parley/internal/auditindex"
 	"parley/internal/dump"
@@ -23,6 +24,9 @@ type teller struct {
 	walls   map[event.WallID]firstSet // the same for all walls, also removed ones
 
 	placements map[event.RoomID][]placement // of the rooms whose changes were told
+
+	templates map[string]*template.Template // by their text
+	namesAt   event.Time                    // of the event that a template is filled with
 }
 
 func (t *teller) deed(ctx context.Context, e *event.Envelope) (Deed, error) {
