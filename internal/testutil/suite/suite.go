@@ -1,7 +1,7 @@
 // Package suite lets a test say which of the Makefile's targets runs it, and how much of it.
 //
-// `make test` runs all tests with -short. `make test-long` runs those that call Long, Size or testing.Short again
-// without it. It also runs the tests of concurrent packages with -short and the race detector.
+// `make test` runs all tests with -short. `make test-long` runs those that call Long, Size, testing.Short or
+// rapid.Check again without it. It also runs the tests of concurrent packages with -short and the race detector.
 //
 // Two directives, in any test file, apply to the whole package:
 //

@@ -3,7 +3,7 @@
 //
 //	testplan all             the packages with tests, the slow ones first
 //	testplan quick           those that are not slow
-//	testplan race            those whose source has goroutines, locks or atomics
+//	testplan race            those with goroutines, locks or atomics, also in their internal folder
 //	testplan long            -run PATTERN and the packages of the tests that -short skips or shortens
 //	testplan slow-with-race  the same for the tests that call suite.SlowWithRace
 //	testplan benchmarks      the packages with benchmarks
@@ -16,6 +16,12 @@ import (
 	"slices"
 	"strings"
 )
+
+// shortened are the functions through which -short skips a test, or tries fewer cases.
+var shortened = []symbol{
+	{"testing", "Short"}, {suiteDir, "Long"}, {suiteDir, "Size"},
+	{"pgregory.net/rapid", "Check"}, {"pgregory.net/rapid", "MakeCheck"}, // a fifth of the cases
+}
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
@@ -45,15 +51,26 @@ func (t *tree) plan(kind string) ([]string, error) {
 	case "quick":
 		return t.selectPackages(func(p *pkg) bool { return !p.slow }), nil
 	case "race":
-		return t.selectPackages(func(p *pkg) bool { return p.concurrent && !p.noRace }), nil
+		return t.selectPackages(func(p *pkg) bool { return t.hasConcurrentCode(p) && !p.noRace }), nil
 	case "benchmarks":
 		return t.selectPackages(func(p *pkg) bool { return p.hasBenchmarks }), nil
 	case "long":
-		return t.selectTests(symbol{"testing", "Short"}, symbol{suiteDir, "Long"}, symbol{suiteDir, "Size"}), nil
+		return t.selectTests(shortened...), nil
 	case "slow-with-race":
 		return t.selectTests(symbol{suiteDir, "SlowWithRace"}), nil
 	}
 	return nil, fmt.Errorf("unknown kind of run %q", kind)
+}
+
+// hasConcurrentCode reports whether a package is concurrent, or one in its internal folder. Those are often tested only
+// through it.
+func (t *tree) hasConcurrentCode(p *pkg) bool {
+	for dir, other := range t.packages {
+		if other.concurrent && (other == p || strings.HasPrefix(dir+"/", p.dir+"/internal/")) {
+			return true
+		}
+	}
+	return false
 }
 
 // selectPackages returns the paths of the chosen packages that have tests, the slow ones first.

@@ -46,6 +46,23 @@ func TestConcurrentPackagesAreRaced(t *testing.T) {
 	}
 }
 
+func TestInternalPackagesAreRacedThroughTheirParent(t *testing.T) {
+	tree := treeOf(t, map[string]string{
+		"a/a_test.go":       "func TestA() {}",
+		"a/internal/x/x.go": "func f() { go f() }",
+		"b/b_test.go":       "func TestB() {}",
+		"b/public/x.go":     "func f() { go f() }",
+	})
+	wantPlan(t, tree, "race", "./a")
+}
+
+func TestPropertyTestsRunInFull(t *testing.T) {
+	tree := treeOf(t, map[string]string{"a/a_test.go": `import "pgregory.net/rapid"
+		func TestProperty() { rapid.Check(t, nil) }
+		func TestOther() {}`})
+	wantPlan(t, tree, "long", "-run ^(TestProperty)$ ./a")
+}
+
 func TestPackagesFollowTheirDirectives(t *testing.T) {
 	const concurrent = `func f() { go f() }`
 	tree := treeOf(t, map[string]string{

@@ -53,6 +53,18 @@ const settings = (buckets, added) => [
   { name: "folder", label: "Folder in the bucket", help: "The feed’s own folder is below it.", more: true },
 ];
 
+/** addedAdapters returns the names of the adapters of a firm's own build that write files. */
+export async function addedAdapters() {
+  /** @type {{name: string, built_in: boolean, files: boolean}[]} */
+  const adapters = await get("/node/adapters").catch((e) => {
+    if (e instanceof Problem && e.code === "not_found") {
+      return []; // a node before version 0.4 lacks the route
+    }
+    throw e;
+  });
+  return adapters.filter((a) => a.files && !a.built_in).map((a) => a.name);
+}
+
 export async function newLockedFeed() {
   /** @type {string[]} */
   const buckets = await get("/locked-buckets");
@@ -77,9 +89,7 @@ export async function newLockedFeed() {
     reload();
     return true;
   };
-  /** @type {{name: string, built_in: boolean, files: boolean}[]} */
-  const adapters = await get("/node/adapters");
-  const added = adapters.filter((a) => a.files && !a.built_in).map((a) => a.name);
+  const added = await addedAdapters();
   const values = { bucket: buckets[0], adapter: "eml", lock_mode: "compliance", files: true, from: "first" };
   return formDialog(title, { fields: settings(buckets, added), values, submit: "Continue…", run });
 }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { blame } from "../console/blame.js";
+import { addedAdapters } from "../console/buckets.js";
 import { fieldsOf, learn } from "../console/described.js";
 import { entries } from "../console/fields.js";
 import { narrowed } from "../console/holds.js";
@@ -141,6 +142,16 @@ test("an older node gets such names in the path", async (t) => {
     Promise.resolve(url.includes("in_path") ? new Response(refusal, { status: 400 }) : new Response(`"${url}"`)),
   );
   assert.equal(await get(at`/holds/${"2026/14"}`), "/api/v1/holds/2026%2F14");
+});
+
+test("an older node has no added adapters", async (t) => {
+  let status = 404;
+  const codes = { 404: "not_found", 500: "internal" };
+  const refusal = () => new Response(JSON.stringify({ code: codes[status] }), { status });
+  t.mock.method(globalThis, "fetch", () => Promise.resolve(refusal()));
+  assert.deepEqual(await addedAdapters(), []);
+  status = 500;
+  await assert.rejects(addedAdapters(), { code: "internal" });
 });
 
 test("a problem has its cause, also from an older node", () => {
