@@ -23,7 +23,10 @@ func incompatibleChanges(released, current *apidiff.Module) []string {
 		}
 		formerNames[t.declared] = t.released
 		if t.declared.Pkg() != t.home {
-			defer redeclare(t.declared, t.home, t.released.Name())()
+			defer redeclare(t.declared, t.home, t.released.Name(), t.declared.Type())()
+		}
+		if name := t.home.Scope().Lookup(t.released.Name()).(*types.TypeName); passesParameters(name, t.declared) {
+			defer redeclare(name, t.home, name.Name(), t.declared.Type())()
 		}
 	}
 	for _, change := range apidiff.ModuleChanges(released, current).Changes {
@@ -79,10 +82,27 @@ func declarationOf(object types.Object) *types.TypeName {
 	return named.Obj()
 }
 
-// redeclare makes a type look as if the package home declared it under a name, until undo is called.
-func redeclare(declared *types.TypeName, home *types.Package, name string) (undo func()) {
+// passesParameters reports whether name is a generic alias that takes all type arguments of the declared type, and
+// passes them on in their order. apidiff takes it for an instance of that type.
+func passesParameters(name, declared *types.TypeName) bool {
+	alias, isAlias := name.Type().(*types.Alias)
+	parameters := declared.Type().(*types.Named).TypeParams()
+	if !isAlias || parameters.Len() == 0 || alias.TypeParams().Len() != parameters.Len() {
+		return false
+	}
+	var arguments []types.Type
+	for p := range parameters.TypeParams() {
+		arguments = append(arguments, p)
+	}
+	byAlias, aliasErr := types.Instantiate(nil, alias, arguments, true)
+	direct, directErr := types.Instantiate(nil, declared.Type(), arguments, true)
+	return aliasErr == nil && directErr == nil && types.Identical(byAlias, direct)
+}
+
+// redeclare makes a declaration look as if the package home declared the type t under a name, until undo is called.
+func redeclare(declared *types.TypeName, home *types.Package, name string, t types.Type) (undo func()) {
 	original := *declared
-	*declared = *types.NewTypeName(declared.Pos(), home, name, declared.Type())
+	*declared = *types.NewTypeName(declared.Pos(), home, name, t)
 	return func() { *declared = original }
 }
 

@@ -95,6 +95,24 @@ func TestIncompatibleChanges(t *testing.T) {
 	}
 }
 
+func TestGenericAliases(t *testing.T) {
+	const pair = "type Pair[K, V any] struct{ Key K; Value V }"
+	for _, c := range []struct {
+		moved, alias string
+		compatible   bool
+	}{
+		{pair, "type Pair[K, V any] = x.Pair[K, V]", true},
+		{pair, "type Pair[K, V any] = x.Pair[V, K]", false},
+		{pair, "type Pair[K comparable, V any] = x.Pair[K, V]", false},
+		{"type Pair[K, V any] struct{ Key K }", "type Pair[K, V any] = x.Pair[K, V]", false},
+	} {
+		current := moduleOf(t, c.moved, `import "parley/a/internal/x"; `+c.alias, "")
+		if got := incompatibleChanges(moduleOf(t, "", pair, ""), current); (len(got) == 0) != c.compatible {
+			t.Errorf("%s, %s: got %q", c.moved, c.alias, got)
+		}
+	}
+}
+
 // Each release is compared with the module as it is, not as the comparison with an earlier release saw it.
 func TestSeveralReleases(t *testing.T) {
 	current := moduleOf(t, releasedTypes, aliases+functions, client)
