@@ -4,15 +4,14 @@ import (
 	"fmt"
 	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/exp/apidiff"
 )
 
-// incompatibleChanges returns what a program for the released module would miss in the current one.
+// incompatibleChanges returns what a program for the released module would miss in the current one. It changes the
+// types of released.
 func incompatibleChanges(released, current *apidiff.Module) []string {
 	released = withoutInternal(released)
-	current = withoutInternal(current)
 
 	var changes []string
 	formerNames := map[*types.TypeName]*types.TypeName{}
@@ -29,12 +28,22 @@ func incompatibleChanges(released, current *apidiff.Module) []string {
 			defer redeclare(name, t.home, name.Name(), t.declared.Type())()
 		}
 	}
-	for _, change := range apidiff.ModuleChanges(released, current).Changes {
+	for _, p := range released.Packages {
+		changes = append(changes, exposedChanges(p, current)...)
+	}
+	changes = append(changes, incompatibleMessages(apidiff.ModuleChanges(released, current))...)
+	slices.Sort(changes)
+	return slices.Compact(changes)
+}
+
+func incompatibleMessages(report apidiff.Report) []string {
+	var messages []string
+	for _, change := range report.Changes {
 		if !change.Compatible {
-			changes = append(changes, change.Message)
+			messages = append(messages, change.Message)
 		}
 	}
-	return changes
+	return messages
 }
 
 // keptType is a type that a release declared, and whose name is still that of a type.
@@ -76,7 +85,7 @@ func declarationOf(object types.Object) *types.TypeName {
 		return nil
 	}
 	named, isNamed := types.Unalias(name.Type()).(*types.Named)
-	if !isNamed || named.Obj().Pkg() == nil || !strings.HasPrefix(named.Obj().Pkg().Path(), modulePath+"/") {
+	if !isNamed || !isOurs(named.Obj().Pkg()) {
 		return nil
 	}
 	return named.Obj()
@@ -107,8 +116,6 @@ func redeclare(declared *types.TypeName, home *types.Package, name string, t typ
 }
 
 func withoutInternal(module *apidiff.Module) *apidiff.Module {
-	public := slices.DeleteFunc(slices.Clone(module.Packages), func(p *types.Package) bool {
-		return slices.Contains(strings.Split(p.Path(), "/"), "internal")
-	})
+	public := slices.DeleteFunc(slices.Clone(module.Packages), isInternal)
 	return &apidiff.Module{Path: module.Path, Packages: public}
 }

@@ -47,10 +47,16 @@ func (i importer) Import(path string) (*types.Package, error) { return i[path], 
 // moduleOf returns a module with the source of the packages a/internal/x, a and b.
 func moduleOf(t *testing.T, x, a, b string) *apidiff.Module {
 	t.Helper()
+	return moduleWith(t, "parley/a/internal/x", x, a, b)
+}
+
+// moduleWith is moduleOf with another path for the internal package.
+func moduleWith(t *testing.T, internal, x, a, b string) *apidiff.Module {
+	t.Helper()
 	module := &apidiff.Module{Path: modulePath}
 	checked := importer{}
 	files := token.NewFileSet()
-	for _, p := range []struct{ path, source string }{{"parley/a/internal/x", x}, {"parley/a", a}, {"parley/b", b}} {
+	for _, p := range []struct{ path, source string }{{internal, x}, {"parley/a", a}, {"parley/b", b}} {
 		file, err := parser.ParseFile(files, p.path, "package "+path.Base(p.path)+"\n"+p.source, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -109,6 +115,41 @@ func TestGenericAliases(t *testing.T) {
 		current := moduleOf(t, c.moved, `import "parley/a/internal/x"; `+c.alias, "")
 		if got := incompatibleChanges(moduleOf(t, "", pair, ""), current); (len(got) == 0) != c.compatible {
 			t.Errorf("%s, %s: got %q", c.moved, c.alias, got)
+		}
+	}
+}
+
+func TestExposedInternalTypes(t *testing.T) {
+	const (
+		former   = "parley/internal/postings"
+		internal = `
+type Index struct{ Pages []Page; cache Cache }
+func (*Index) Find(string) {}
+type Page struct{ Number int }
+type Cache struct{ Size int }
+func Open() {}
+`
+	)
+	module := func(path, source string) *apidiff.Module {
+		return moduleWith(t, path, source, `import x "`+path+`"; type Config struct{ Index *x.Index }`, "")
+	}
+	for _, c := range []struct{ old, new, want string }{
+		{"", "", ""},
+		{"Size int", "", ""},
+		{"func Open() {}", "", ""},
+		{"Find(string)", "Find(int)", "Find: changed"},
+		{"Number int", "", "Page.Number: removed"},
+	} {
+		for _, path := range []string{renamedInternal[former], "parley/a/internal/x"} {
+			released := module("parley/a/internal/x", internal)
+			if path == renamedInternal[former] {
+				released = module(former, internal)
+			}
+			current := module(path, strings.Replace(internal, c.old, c.new, 1))
+			got := strings.Join(incompatibleChanges(released, current), "\n")
+			if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+				t.Errorf("%s with %q for %q: got %q, want %q", path, c.new, c.old, got, c.want)
+			}
 		}
 	}
 }
