@@ -180,5 +180,9 @@ func TestReleasesAreRead(t *testing.T) {
 		if want := "parley/projections/chat: removed"; !strings.Contains(got, want) {
 			t.Errorf("%s against an empty module: got %q, want %q", file, got, want)
 		}
+		exposed := "parley/internal/auditindex: removed"
+		if filepath.Base(file) == "0.3.0.api" && !strings.Contains(got, exposed) {
+			t.Errorf("%s against an empty module: got %q, want %q", file, got, exposed)
+		}
 	}
 }

@@ -8,7 +8,7 @@
 // the package that declares it. If a type moves to another package and an alias stays behind, programs still compile,
 // but apidiff reports the type and every use of it, and stops comparing its fields and methods. Apicheck compares such
 // a type as if it had not moved. It also compares the fields and methods of the internal types that exported names
-// lead to, and lets their packages be renamed (see renamedInternal).
+// lead to, and lets their packages be renamed (see renamedInternal). Nothing else of internal packages is compared.
 package main
 
 import (
