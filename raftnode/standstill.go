@@ -13,9 +13,10 @@ import (
 // library. Heartbeats do not need the loop, so the others would for ever follow a leader that accepts no entries.
 //
 // While the node waits for its disk, the loop may only be slow: a write that hangs ends the node after StoreDeadline
-// (store.DiskWatch), and a read after twice that time (here). Without disk access some seconds are enough. It counts
-// ticks instead of measuring time, so that a pause of the whole process does not look like a hang. Ticks count less
-// while the process is overloaded, because its end would only add a crowd of returning clients to the load.
+// (store.DiskWatch), and a read after twice that time (here). Without disk access some seconds are enough.
+//
+// watchLoop counts ticks instead of measuring time, so that a pause of the whole process does not look like a hang.
+// Ticks count less while the process is overloaded, because its end would only add returning clients to the load.
 func (n *Node) watchLoop() {
 	tick := time.NewTicker(loopEvery)
 	defer tick.Stop()

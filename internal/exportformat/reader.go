@@ -34,8 +34,11 @@ type Reader struct {
 	last  string // kind of the last row that was in order
 	ended bool
 
-	SkipFiles bool // pieces of files may come without a Value
+	skipFiles bool // pieces of files may come without a Value
 }
+
+// SkipFiles lets a reader return the pieces of files without decoding them: such a row may have no Value.
+func SkipFiles(a *Reader) { a.skipFiles = true }
 
 // ErrDamaged is the class of errors about files that are incomplete, altered, or no export files.
 var ErrDamaged = errors.New("the export file is damaged")
@@ -163,7 +166,7 @@ func (a *Reader) Next() (Row, error) {
 		return Row{}, err
 	}
 	row := Row{Line: a.Lines, Kind: a.last}
-	if a.SkipFiles && bytes.HasPrefix(b, []byte(`{"row":"file",`)) {
+	if a.skipFiles && bytes.HasPrefix(b, []byte(`{"row":"file",`)) {
 		row.Kind = RowFile
 	} else if m := plainMessage(b); m != nil && a.last == RowMessage {
 		row.Value = m

@@ -38,7 +38,7 @@ func (w *Writer) Put(row any) error {
 		h.Format, h.Version = Format, Version
 	}
 	reflect.ValueOf(row).Elem().Field(0).SetString(kind)
-	return w.PutKind(kind, row)
+	return PutKind(w, kind, row)
 }
 
 var kindOf = func() map[reflect.Type]string {
@@ -67,7 +67,7 @@ func (w *Writer) PutFile(f File, content io.Reader) error {
 }
 
 // PutKind writes a row as it is: it neither sets the field Row nor checks the order.
-func (w *Writer) PutKind(kind string, row any) error {
+func PutKind(w *Writer, kind string, row any) error {
 	b, err := encode(row)
 	if err != nil {
 		return err

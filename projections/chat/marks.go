@@ -17,8 +17,7 @@ const (
 	MaxSeen     = state.MaxSeen    // likewise
 )
 
-// Mark is what one user has of one room. Its fields are those of event.Marked. Another one needs a MarkChange that sets it, and a
-// place in empty.
+// Mark is what one user has of one room. Its fields are those of event.Marked.
 type Mark = state.Mark
 
 // MarkChange is what a ChangeMark does.

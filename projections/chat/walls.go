@@ -31,7 +31,7 @@ func (s *State) Crossings() iter.Seq[Crossing] { return s.state.Crossings() }
 // WallCensus says who and what is on the sides of a wall.
 type WallCensus = walls.WallCensus
 
-// Census returns that of each wall.
+// Census returns who and what is on the sides of each wall.
 func (s *State) Census() map[event.WallID]*WallCensus { return walls.Census(&s.state) }
 
 // Inherited returns the rooms that the sides of a new wall have by the present ones. A side inherits from each side of a wall that

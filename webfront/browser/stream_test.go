@@ -50,8 +50,8 @@ func TestListenersAreToldTheEnd(t *testing.T) {
 	}
 	self := chat.Origin{By: "node:n1", Node: "n1", Trusted: true}
 	type cause struct {
-		Stream, reason string
-		do             func(*scene)
+		page, reason string
+		do           func(*scene)
 	}
 	causes := map[string]cause{
 		"room disabled":    {"expelled", "disabled", func(s *scene) { changeBoard(s, true); changeBoard(s, false) }},
@@ -116,10 +116,10 @@ func TestListenersAreToldTheEnd(t *testing.T) {
 			program := s.bot(t, "alice", "secret alice", "Board").do("GET", "/messages", "")
 
 			c.do(s)
-			if got := page.want(c.Stream); got.Reason != c.reason {
+			if got := page.want(c.page); got.Reason != c.reason {
 				t.Errorf("the page is told %+v", got)
 			}
-			if c.Stream == "end" {
+			if c.page == "end" {
 				for got := range page.events {
 					t.Errorf("after the end: %+v", got)
 				}

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/exportformat"
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -370,7 +371,7 @@ func rewrite(t *testing.T, lines []string, change func(row map[string]any)) *byt
 			t.Fatal(err)
 		}
 		change(row)
-		if err := w.PutKind(row["row"].(string), row); err != nil {
+		if err := exportformat.PutKind(w, row["row"].(string), row); err != nil {
 			t.Fatal(err)
 		}
 	}

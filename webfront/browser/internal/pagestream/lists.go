@@ -42,7 +42,7 @@ func (p *Stream) relist(st *chat.State, ids []event.RoomID, changed bool) []Told
 	return slices.DeleteFunc([]Told{there, gone}, func(t Told) bool { return len(t.Rooms)+len(t.Gone) == 0 })
 }
 
-// RoomOf returns a room for the stream. A visitor has read all of it, but for the mentions.
+// roomOf returns a room for the stream. A visitor has read all of it, but for the mentions.
 func (p *Stream) roomOf(st *chat.State, r *chat.Room) view.Room {
 	out := view.RoomOf(st, r, p.user)
 	if out.Visitor {

@@ -172,7 +172,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 		switch {
 		case !e.covers(r.Info.Category):
 		case kind == exportformat.RowRoom:
-			err = e.w.PutKind(kind, exportformat.RoomRow(s, r))
+			err = exportformat.PutKind(e.w, kind, exportformat.RoomRow(s, r))
 		case kind == exportformat.RowFile && e.sel.Files != nil:
 			err = e.files(ctx, r)
 		case kind == exportformat.RowMessage:
@@ -188,7 +188,7 @@ func (e *exporter) rows(ctx context.Context, kind string) error {
 // putAll writes a row for each object.
 func putAll[V any](w *exportformat.Writer, kind string, all iter.Seq[V], row func(V) any) error {
 	for v := range all {
-		if err := w.PutKind(kind, row(v)); err != nil {
+		if err := exportformat.PutKind(w, kind, row(v)); err != nil {
 			return err
 		}
 	}
@@ -210,7 +210,7 @@ func (e *exporter) units() error {
 	}
 	for next := []event.UnitID{""}; len(next) > 0; next = next[1:] {
 		for _, u := range kids[next[0]] {
-			if err := e.w.PutKind(exportformat.RowUnit, u); err != nil {
+			if err := exportformat.PutKind(e.w, exportformat.RowUnit, u); err != nil {
 				return err
 			}
 			next = append(next, u.ID)
@@ -234,7 +234,7 @@ func (e *exporter) history(ctx context.Context, r chat.Room) error {
 		if err := annotate(id, m, &row); err != nil {
 			return err
 		}
-		return e.w.PutKind(exportformat.RowMessage, row)
+		return exportformat.PutKind(e.w, exportformat.RowMessage, row)
 	})
 }
 

@@ -90,7 +90,7 @@ func (p *pass) compare(ctx context.Context, file io.ReadSeeker, named *chat.Stat
 	if err != nil {
 		return err
 	}
-	a.SkipFiles = true
+	exportformat.SkipFiles(a)
 	c := &comparer{pass: p, named: named, rooms: map[event.RoomID]*sides{}}
 	c.ledger = wordcheck.NewLedger(c.noteGap)
 	if err := c.read(ctx, a); err != nil {

@@ -18,7 +18,7 @@ type WallCensus struct {
 	Frozen        []event.RoomID
 }
 
-// Census returns that of each wall.
+// Census returns who and what is on the sides of each wall.
 func Census(s *state.State) map[event.WallID]*WallCensus {
 	if s.Sides == nil {
 		return nil
