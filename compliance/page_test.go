@@ -25,10 +25,10 @@ import (
 	"parley/projections/chat"
 )
 
-// The example in docs/archive-formats.md is what the adapters write. To write it again run
+// The example in docs/reference/archive-formats.md is what the adapters write. To write it again run
 // go test ./compliance -run TestPage -update.
 func TestPage(t *testing.T) {
-	const page, start, end = "../docs/archive-formats.md", "<!-- example, written by a test -->\n", "<!-- end -->"
+	const page, start, end = "../docs/reference/archive-formats.md", "<!-- example, written by a test -->\n", "<!-- end -->"
 	w, _ := adaptertest.Scene()
 	first := w.Head() + 1
 	nd, _ := w.State().Node("n1")
@@ -89,9 +89,9 @@ func TestPage(t *testing.T) {
 	}
 }
 
-// docs/archive-formats.md has each element, attribute, header field and column of the goldens.
+// docs/reference/archive-formats.md has each element, attribute, header field and column of the goldens.
 func TestPageIsComplete(t *testing.T) {
-	b, err := os.ReadFile("../docs/archive-formats.md")
+	b, err := os.ReadFile("../docs/reference/archive-formats.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +117,7 @@ func TestPageIsComplete(t *testing.T) {
 		}
 		for name, is := range missing {
 			if is {
-				t.Errorf("docs/archive-formats.md does not describe %s in %s", name, c.adapter)
+				t.Errorf("docs/reference/archive-formats.md does not describe %s in %s", name, c.adapter)
 			}
 		}
 	}

@@ -27,7 +27,7 @@ import (
 // until one has the status resume. The caller sends that one after it has read all these refusals. There is no other
 // state, so a broken stream can only leave requests without an answer.
 //
-// The order of requests depends on these rules, and on raftnode/router (docs/decisions/0004):
+// The order of requests depends on these rules, and on raftnode/router (docs/develop/decisions/0004):
 //
 //  1. The requests of a stream are served in the order in which they were sent: one goroutine sends, one reads, and
 //     TCP keeps the order.

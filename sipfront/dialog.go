@@ -125,7 +125,7 @@ func (c *client) checkTimer(m *flow.Message) bool {
 }
 
 // serves reports whether a URI is the chat service: the address of the pool, another address that administrators have
-// added, the URI that cmd:requri returns, or the default name that first-generation clients use (docs/protocol.md,
+// added, the URI that cmd:requri returns, or the default name that first-generation clients use (docs/reference/protocol.md,
 // Around it: SIP).
 func (f *Front) serves(st *chat.State, uri []byte) bool {
 	p := userOf(uri)
@@ -312,7 +312,7 @@ func (c *client) cancel(m *flow.Message) {
 }
 
 // answered handles the answer to one of our requests. After a failure the client has missed something, so the dialog
-// ends and the log says that the client has left (docs/protocol.md, Around it: SIP).
+// ends and the log says that the client has left (docs/reference/protocol.md, Around it: SIP).
 func (c *client) answered(m *flow.Message) {
 	if m.Status < 200 {
 		return

@@ -1,4 +1,4 @@
-# A pool of three nodes on one machine, for Docker 26 or later; see docs/containers.md. With the image loaded:
+# A pool of three nodes on one machine, for Docker 26 or later; see docs/operate/containers.md. With the image loaded:
 #
 #   docker compose run --rm admin pool init --domain contoso.test --name chat.contoso.test --host n1=n1 --host n2=n2 --host n3=n3
 #   docker compose up --detach

@@ -1,4 +1,4 @@
-# A pool of three nodes, for Kubernetes 1.31 or later; see docs/containers.md. Set `image` below to your copy of the image, then:
+# A pool of three nodes, for Kubernetes 1.31 or later; see docs/operate/containers.md. Set `image` below to your copy of the image, then:
 #
 #   parley pool init --dir pool --domain contoso.test --name chat.contoso.test --same-ports --host n1=parley-1.parley-nodes --host n2=parley-2.parley-nodes --host n3=parley-3.parley-nodes
 #   for n in n1 n2 n3; do kubectl create secret generic parley-$n --from-file=pool/$n; done
@@ -44,7 +44,7 @@ spec:
   replicas: 3
   ordinals: {start: 1}
   podManagementPolicy: Parallel # the first node does not get ready alone
-  # Kubernetes' own rollout would replace a pod while another is down. Evict the pods, as docs/containers.md shows:
+  # Kubernetes' own rollout would replace a pod while another is down. Evict the pods, as docs/operate/containers.md shows:
   # evictions keep to the budget above.
   updateStrategy: {type: OnDelete}
   selector:

@@ -79,7 +79,7 @@ func TestExamples(t *testing.T) {
 	}
 	for _, name := range []string{"page.html.tmpl", "rows.csv.tmpl"} {
 		if !strings.Contains(string(manual), "```\n"+example(t, name)+"```\n") {
-			t.Errorf("docs/compliance.md has not the template of testdata/templates/%s", name)
+			t.Errorf("docs/reference/feeds.md has not the template of testdata/templates/%s", name)
 		}
 	}
 	rows, err := csv.NewReader(strings.NewReader(only(t, scene(t, example(t, "rows.csv.tmpl"), "csv"), "csv"))).ReadAll()

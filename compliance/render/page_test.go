@@ -13,10 +13,10 @@ import (
 	"parley/log/event"
 )
 
-// The lines of jsonl have the fields of docs/events.md, as docs/archive-formats.md says: those of info and of the body are among
+// The lines of jsonl have the fields of docs/reference/events.md, as docs/reference/archive-formats.md says: those of info and of the body are among
 // the others, and there are no secrets.
 func TestPage(t *testing.T) {
-	b, err := os.ReadFile("../../docs/events.md")
+	b, err := os.ReadFile("../../docs/reference/events.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestPage(t *testing.T) {
 		slices.Sort(want)
 		want = slices.Compact(want) // an object can have fields in both payload and body
 		if !slices.Equal(got, want) {
-			t.Errorf("%s has the fields %q, and docs/events.md says %q", e.Kind(), got, want)
+			t.Errorf("%s has the fields %q, and docs/reference/events.md says %q", e.Kind(), got, want)
 		}
 	}
 }

@@ -70,7 +70,7 @@ func (*ReasonGiven) traits() KindTraits {
 //wiregen:kind 46
 type AdminRefused struct {
 	What    string `wire:"1" siem:"send"`   // the action, as in package projections/chat/roles: "message.remove"
-	Rule    string `wire:"2" siem:"send"`   // the rule (docs/rules.md): "H1"
+	Rule    string `wire:"2" siem:"send"`   // the rule (docs/reference/rules.md): "H1"
 	Reason  string `wire:"3" hidden:"body"` // as the administrator was told; it has no message text
 	Request string `wirebody:"1"`           // body: method, path and query; it may contain message text
 }

@@ -8,7 +8,7 @@ import (
 // Kind is the number of a kind of event. Numbers are stored: they never change and are never reused.
 //
 // A kind is declared by a struct with the line "//wiregen:kind NUMBER" in its comment, and a method traits. Its
-// constant, its method Kind and its codec are generated, in codec_gen.go. docs/extend.md has the steps.
+// constant, its method Kind and its codec are generated, in codec_gen.go. docs/develop/extend.md has the steps.
 type Kind uint16
 
 // declared is an event of a kind that this version knows.

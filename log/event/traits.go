@@ -10,7 +10,7 @@ import (
 
 // Traits is the place for new fields of a message. Every shape of a message embeds it, from the command to the JSON of the APIs
 // and of exports, so a field that is added here is in all of them. The older fields cannot move here, because each shape has
-// published them under its own names and numbers. docs/extend.md has the steps.
+// published them under its own names and numbers. docs/develop/extend.md has the steps.
 //
 // Its own fields are numbers and switches. They are never erased, and every proof shows them.
 //

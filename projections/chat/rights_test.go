@@ -13,7 +13,7 @@ import (
 
 var rightsCases = flag.Int("rights.cases", 120_000, "random cases to compare the rights with the naive reference")
 
-// naiveRights is a simple implementation of the rights in docs/rules.md.
+// naiveRights is a simple implementation of the rights in docs/reference/rules.md.
 func naiveRights(s *State, room event.RoomID, by event.Principal) Rights {
 	var r Rights
 	info, ok := s.Room(room)

@@ -125,7 +125,7 @@ func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 { return s.state.
 // Rights is what a user may do in a room.
 type Rights = state.Rights
 
-// Rights returns what a user may do in a room (docs/rules.md, Rights in a room). It is empty if the room does not exist
+// Rights returns what a user may do in a room (docs/reference/rules.md, Rights in a room). It is empty if the room does not exist
 // or the user is not enabled.
 func (s *State) Rights(room event.RoomID, by event.Principal) Rights { return s.state.Rights(room, by) }
 
@@ -146,7 +146,7 @@ func (s *State) Enabled(p event.Principal) bool { return s.state.Enabled(p) }
 // Room is a room with its fields. State.Role and State.Access return its roles.
 type Room = state.Room
 
-// RoomURI returns the URI of a room (docs/protocol.md, Elements).
+// RoomURI returns the URI of a room (docs/reference/protocol.md, Elements).
 func RoomURI(domain string, id event.RoomID) string { return state.RoomURI(domain, id) }
 
 // ParseRoomURI returns the domain and GUID of a room URI, in lower case. Errors are of class ErrInvalid.

@@ -85,7 +85,7 @@ func find(rooms ...event.RoomID) *SearchMessages {
 	return &SearchMessages{Rooms: rooms, Query: event.Query{Text: "x"}, Found: 2}
 }
 
-// TestRulesOfTheProtocol shows for each rule in docs/rules.md what it allows and what it refuses.
+// TestRulesOfTheProtocol shows for each rule in docs/reference/rules.md what it allows and what it refuses.
 func TestRulesOfTheProtocol(t *testing.T) {
 	alice, bob, carol := user("alice"), user("bob"), user("carol")
 	for _, rule := range []struct {

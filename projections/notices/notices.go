@@ -130,7 +130,7 @@ type builder struct {
 	expelled      map[event.RoomID][]event.Principal // users who were removed from rooms in this run
 }
 
-// occupancy is a user in a room: what others see (docs/rules.md, Presence in rooms).
+// occupancy is a user in a room: what others see (docs/reference/rules.md, Presence in rooms).
 type occupancy struct {
 	room event.RoomID
 	user event.Principal
@@ -272,7 +272,7 @@ func (b *builder) gone(e *event.Envelope, which func(event.Incarnation) bool) {
 	announce()
 }
 
-// presence announces who comes and goes, except in quiet rooms (docs/rules.md, Presence in rooms), and never to the user
+// presence announces who comes and goes, except in quiet rooms (docs/reference/rules.md, Presence in rooms), and never to the user
 // in question.
 func (b *builder) presence(e *event.Envelope, room event.RoomID, user event.Principal, n News) {
 	if b.after.AnnouncesPresence(room) {

@@ -7,7 +7,7 @@
 // its vote only after other nodes have confirmed that, as far as they know, it has forgotten nothing.
 //
 // A node that has forgotten something is treated like a new member: it catches up, and the leader takes away its vote
-// and then makes it a voter again. docs/decisions/0009 gives the reasons.
+// and then makes it a voter again. docs/develop/decisions/0009 gives the reasons.
 //
 // The package does no input or output. Package raftnode sends the claims and acts on the decisions.
 package suffrage

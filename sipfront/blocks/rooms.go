@@ -132,7 +132,7 @@ func AddIns(st *chat.State) *xccos.Data {
 	return data
 }
 
-// The numbers of kinds of principals on the wire (docs/protocol.md, Elements).
+// The numbers of kinds of principals on the wire (docs/reference/protocol.md, Elements).
 const (
 	typeEveryone = "1"
 	typeUser     = "5"

@@ -31,7 +31,7 @@ func (d *Desk) change(k *Call, room event.RoomID, cmd chat.Command) {
 	})
 }
 
-// create creates a room (docs/rules.md, R2 and R3). Missing fields get the defaults of Microsoft's server.
+// create creates a room (docs/reference/rules.md, R2 and R3). Missing fields get the defaults of Microsoft's server.
 func (d *Desk) create(k *Call) {
 	st, c := d.Pool.State(), &k.data().Chans[0]
 	var info event.RoomInfo
@@ -136,7 +136,7 @@ func fields(st *chat.State, c *xccos.ChanIB, info *event.RoomInfo) *chat.Refusal
 		if !ok {
 			return chat.Refuse(chat.CodeNotFound, "this is not the address of a category in this pool")
 		}
-		if id == blocks.RootCategory { // NodeHierarchyViolation: docs/protocol.md, Elements
+		if id == blocks.RootCategory { // NodeHierarchyViolation: docs/reference/protocol.md, Elements
 			return chat.Refuse(chat.CodeInvalid, "the root category cannot have rooms")
 		}
 		info.Category = id

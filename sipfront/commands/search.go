@@ -32,7 +32,7 @@ func matchOf(q *xccos.QIB) event.Match {
 	return event.MatchOr
 }
 
-// searchRooms lists rooms. Rooms that the user may not see are not found (docs/rules.md, Rights in a room).
+// searchRooms lists rooms. Rooms that the user may not see are not found (docs/reference/rules.md, Rights in a room).
 func (d *Desk) searchRooms(k *Call) {
 	q := k.data().Search
 	d.read(func(ctx context.Context) {
@@ -146,7 +146,7 @@ func (d *Desk) searchPeople(k *Call) {
 }
 
 // candidates reports who can get the requested role: everyone in the scope of the category, and for presenters all
-// members (docs/rules.md, R1 and R5). Nobody across a wall is among them.
+// members (docs/reference/rules.md, R1 and R5). Nobody across a wall is among them.
 func candidates(st *chat.State, k *Call, role string) (func(event.Principal) bool, *chat.Refusal) {
 	data := k.data()
 	role = strings.ToUpper(role)
@@ -249,7 +249,7 @@ func matches(words []string, every bool, names []string) bool {
 }
 
 // token requests a token for the file service. A user may upload a file if the user may post in the room and the
-// category allows files, and may download one if the user may read (docs/rules.md, Rights in a room).
+// category allows files, and may download one if the user may read (docs/reference/rules.md, Rights in a room).
 func (d *Desk) token(k *Call) {
 	upload := k.Item.ID == xccos.CmdGetFUTok
 	st := d.Pool.State()

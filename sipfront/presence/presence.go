@@ -47,7 +47,7 @@ const (
 // Contacts is the contact list of every user: it is empty.
 const Contacts = `<contactList deltaNum="1"><group id="1" name="~" externalURI=""/></contactList>`
 
-// Provisioning returns the document that makes a client start persistent chat (docs/protocol.md, Around it: SIP).
+// Provisioning returns the document that makes a client start persistent chat (docs/reference/protocol.md, Around it: SIP).
 // EnablePersistentChat must be in lower case (seen of pidgin-sipe). ServerConfiguration is omitted, because clients
 // would use it to look for services that do not exist here.
 func Provisioning(enabled bool, poolURI, roomManagementURL string) []byte {
@@ -79,7 +79,7 @@ func ProvisioningAmong(others []string, enabled bool, poolURI, roomManagementURL
 	return b.Bytes()
 }
 
-// RoamingSelf returns what the user has published (docs/protocol.md, Around it: SIP).
+// RoamingSelf returns what the user has published (docs/reference/protocol.md, Around it: SIP).
 func RoamingSelf(user event.Principal, settings iter.Seq[chat.PublishedSetting]) []byte {
 	var b bytes.Buffer
 	b.WriteString(`<roamingData xmlns="http://schemas.microsoft.com/2006/09/sip/roaming-self">` +

@@ -4,7 +4,7 @@
 //
 // This package does not use the transaction layer of the SIP library sipgo. That layer handles each request on its own
 // goroutine, which loses the order of requests and blocks a goroutine until the request is answered. The layer also
-// remembers every address that has ever sent a datagram (docs/decisions/0007-udp-transactions.md).
+// remembers every address that has ever sent a datagram (docs/develop/decisions/0007-udp-transactions.md).
 //
 // The server does not send a request that is too long for a datagram (over 1,300 bytes; the limit is higher for a
 // client on the same host). It closes the flow instead, and the client must use TCP or TLS, which are better for chat

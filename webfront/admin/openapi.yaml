@@ -3415,7 +3415,7 @@ components:
         messages:
           type: integer
         sha256:
-          description: see docs/export-format.md
+          description: see docs/reference/export-format.md
           type: string
       type: object
     Token:
@@ -4587,7 +4587,7 @@ paths:
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
-      summary: The committed log for a backup, in pieces (docs/backup.md)
+      summary: The committed log for a backup, in pieces (docs/reference/backup.md)
       x-recorded: true
       x-right: backup.run
       x-roles:
@@ -5549,7 +5549,7 @@ paths:
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
-      summary: Export users, categories, rooms and messages to a file (docs/export-format.md)
+      summary: Export users, categories, rooms and messages to a file (docs/reference/export-format.md)
       x-recorded: true
       x-right: data.export
       x-roles:

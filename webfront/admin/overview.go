@@ -88,7 +88,7 @@ func (a *API) lastUpkeep(ctx context.Context) (Upkeep, error) {
 			if v.What == string(roles.BackupRun) {
 				u.found.BackupAt, u.found.BackupBy = e.At.String(), e.By
 			}
-		case *event.CategoryCreated: // drills begin with one of their own (docs/drills.md)
+		case *event.CategoryCreated: // drills begin with one of their own (docs/reference/drills.md)
 			if strings.HasPrefix(v.Info.Name, "drill-") && strings.HasSuffix(v.Info.Name, "-category") {
 				u.found.DrillAt, u.found.DrillBy = e.At.String(), e.By
 			}

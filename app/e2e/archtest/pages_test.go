@@ -83,9 +83,9 @@ func TestLinksOfPages(t *testing.T) {
 	}
 }
 
-// The picture in docs/architecture.md has each folder of the top, of app/internal and of internal.
+// The picture in docs/develop/architecture.md has each folder of the top, of app/internal and of internal.
 func TestPictureOfFolders(t *testing.T) {
-	page, err := fs.ReadFile(project, "docs/architecture.md")
+	page, err := fs.ReadFile(project, "docs/develop/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestPictureOfFolders(t *testing.T) {
 		folder := topFolder(strings.TrimPrefix(strings.TrimPrefix(p.path(), "app/internal/"), "internal/"))
 		if !slices.Contains(shown, folder+"/") && !missing[folder] {
 			missing[folder] = true
-			t.Errorf("the picture in docs/architecture.md lacks the folder of %s", p.path())
+			t.Errorf("the picture in docs/develop/architecture.md lacks the folder of %s", p.path())
 		}
 	}
 }

@@ -25,13 +25,13 @@ func readFile(t *testing.T, elements ...string) string {
 	return string(text)
 }
 
-// fileOfManual returns the block of code that follows the name of a file in docs/extend.md.
+// fileOfManual returns the block of code that follows the name of a file in docs/develop/extend.md.
 func fileOfManual(t *testing.T, name string) string {
 	t.Helper()
 	block := regexp.MustCompile("(?s)\n`" + regexp.QuoteMeta(name) + "`:\n\n```\\w*\n(.*?)```")
-	found := block.FindStringSubmatch(readFile(t, checkout, "docs/extend.md"))
+	found := block.FindStringSubmatch(readFile(t, checkout, "docs/develop/extend.md"))
 	if found == nil {
-		t.Fatalf("docs/extend.md does not show the file %s", name)
+		t.Fatalf("docs/develop/extend.md does not show the file %s", name)
 	}
 	return found[1]
 }
@@ -41,7 +41,7 @@ func TestExampleHasOurGoSettings(t *testing.T) {
 	example := fileOfManual(t, "go.mod")
 	for _, setting := range goSettings.FindAllString(readFile(t, checkout, "go.mod"), -1) {
 		if !strings.Contains(example, setting+"\n") {
-			t.Errorf("the go.mod in docs/extend.md lacks %q", setting)
+			t.Errorf("the go.mod in docs/develop/extend.md lacks %q", setting)
 		}
 	}
 }
@@ -62,7 +62,7 @@ func buildExample(t *testing.T) string {
 		"go.mod":  goMod + requirements,
 		"go.sum":  readFile(t, source, "go.sum"),
 		"main.go": fileOfManual(t, "main.go"),
-		// TestAdapterOfTheManual compares this file with docs/compliance.md.
+		// TestAdapterOfTheManual compares this file with docs/reference/feeds.md.
 		"lines/lines.go": readFile(t, source, "internal/testutil/released/testdata/lines02/lines.go"),
 	} {
 		file := filepath.Join(module, name)

@@ -15,15 +15,15 @@ import (
 
 var goBlock = regexp.MustCompile("(?s)```go\n(.*?)```")
 
-// codeOfManual returns the block of Go code in docs/extend.md that contains a text.
+// codeOfManual returns the block of Go code in docs/develop/extend.md that contains a text.
 func codeOfManual(t *testing.T, text string) string {
 	t.Helper()
-	for _, block := range goBlock.FindAllStringSubmatch(readFile(t, checkout, "docs/extend.md"), -1) {
+	for _, block := range goBlock.FindAllStringSubmatch(readFile(t, checkout, "docs/develop/extend.md"), -1) {
 		if strings.Contains(block[1], text) {
 			return block[1]
 		}
 	}
-	t.Fatalf("docs/extend.md shows no code with %q", text)
+	t.Fatalf("docs/develop/extend.md shows no code with %q", text)
 	return ""
 }
 

@@ -1,7 +1,7 @@
 // Package memory remembers which commands took effect in the last 24 hours, so that the pool detects a command that a
 // client sends again. The 24 hours are measured with the timestamps of events, not with a clock, so every node
 // remembers the same commands. The remembered commands are the only part of the state that grows with traffic
-// (docs/decisions/0002).
+// (docs/develop/decisions/0002).
 package memory
 
 import (

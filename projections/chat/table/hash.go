@@ -3,7 +3,7 @@ package table
 import "slices"
 
 // Hash finds a row by the hash of its key, next to a table that keeps the rows in order. It needs fewer cache misses
-// than an ordered tree. A copy takes O(1) and shares what neither copy changes (docs/decisions/0002).
+// than an ordered tree. A copy takes O(1) and shares what neither copy changes (docs/develop/decisions/0002).
 //
 // Hash is a trie with four bits of the hash at each level. Rows with equal hashes share a list, so finding them is only
 // slower.

@@ -45,7 +45,7 @@ export class Refusal extends Error {
    * @param {number} status 0: there was no answer
    * @param {string} code
    * @param {string} detail
-   * @param {string} [rule] that is broken (docs/rules.md)
+   * @param {string} [rule] that is broken (docs/reference/rules.md)
    * @param {string} [principal] the user or group that the refusal is about
    * @param {string} [cause] that narrows the code, such as "search_operator"
    */

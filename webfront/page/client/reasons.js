@@ -6,7 +6,7 @@ import { say } from "./words.js";
 /** @typedef {{code?: string, rule?: string, detail?: string}} Problem */
 
 /**
- * known returns the reasons by rule (docs/rules.md), by code (chat.Code), and by the text of the server.
+ * known returns the reasons by rule (docs/reference/rules.md), by code (chat.Code), and by the text of the server.
  * @returns {Record<string, string>}
  */
 const known = () => {

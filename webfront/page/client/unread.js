@@ -1,4 +1,4 @@
-// What is unread. The server says which rooms are the user's and how far the user has read (docs/rules.md, Lists and
+// What is unread. The server says which rooms are the user's and how far the user has read (docs/reference/rules.md, Lists and
 // unread messages); the page only counts.
 
 /** @typedef {import("./api.js").Room} Room */

@@ -65,7 +65,7 @@ func Help(o *verbs.Option) string {
 	return o.Help + " (" + strings.Join(more, "; ") + ")"
 }
 
-// terms are the words of help texts that a new user cannot know. docs/glossary.md has all terms.
+// terms are the words of help texts that a new user cannot know. docs/reference/glossary.md has all terms.
 var terms = []struct{ word, means string }{
 	{"auditorium", "a room in which only its presenters can post"},
 	{"category", "a set of rooms with common settings; it decides which users may use them"},

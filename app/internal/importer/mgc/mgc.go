@@ -1,4 +1,4 @@
-// Package mgc converts the database of Microsoft's Persistent Chat Server 2013 and 2015, as the script in docs/moving-in.md dumps it:
+// Package mgc converts the database of Microsoft's Persistent Chat Server 2013 and 2015, as the script in docs/reference/migration.md dumps it:
 // a directory with a CSV file for each table, and the file share as "files". That page says which facts Microsoft documents, and how
 // the others are checked against the data.
 //

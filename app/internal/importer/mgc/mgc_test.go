@@ -423,7 +423,7 @@ func TestOddMessages(t *testing.T) {
 
 // The generator stands for the script in all other tests.
 func TestTheScriptWritesWhatTheGeneratorDoes(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/moving-in.md")
+	page, err := os.ReadFile("../../../../docs/reference/migration.md")
 	d := generate(t, small)
 	d.must(err)
 	queries := regexp.MustCompile(`(?m)^    (\w+) = ['"]SELECT (?:TOP 100 )?(.*?) FROM`).FindAllStringSubmatch(string(page), -1)

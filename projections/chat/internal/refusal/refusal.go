@@ -10,7 +10,7 @@ import (
 	"parley/log/event"
 )
 
-// Code is the class of a refusal. The names follow the conditions of Microsoft's SDK (docs/protocol.md, Results).
+// Code is the class of a refusal. The names follow the conditions of Microsoft's SDK (docs/reference/protocol.md, Results).
 // sipfront/xccos has the table from Code to SIP and XCCOS results, internal/answer the one to HTTP.
 type Code string
 
@@ -79,7 +79,7 @@ type Refusal struct {
 	Text string       `wire:"2"` // one line for people: what was refused and why; never message text
 	Room event.RoomID `wire:"3"`
 
-	Rule      string          `wire:"4"` // the rule that is broken (docs/rules.md)
+	Rule      string          `wire:"4"` // the rule that is broken (docs/reference/rules.md)
 	Principal event.Principal `wire:"5"` // the principal that the refusal is about, if any
 	Rows      []RowFault      `wire:"6"` // all invalid rows of an import, a change of roles or a grant
 
@@ -151,7 +151,7 @@ func (r *Refusal) Because(cause Cause, subject string) *Refusal {
 	return r
 }
 
-// generalRules are the rules for refusals that name none (docs/rules.md).
+// generalRules are the rules for refusals that name none (docs/reference/rules.md).
 var generalRules = map[Code]string{
 	CodeInvalid: "V1", CodeTooLarge: "V2", CodeNotFound: "V3", CodeConflict: "V4", CodeStaleEpoch: "V4",
 	CodeNotJoined: "V5", CodeForbidden: "V6", CodeDisabled: "V6",

@@ -28,7 +28,7 @@ func (r Rights) roles() (role event.Role) {
 	return role
 }
 
-// Rights returns what a user may do in a room (docs/rules.md, Rights in a room). It is empty if the room does not exist
+// Rights returns what a user may do in a room (docs/reference/rules.md, Rights in a room). It is empty if the room does not exist
 // or the user is not enabled.
 func (s *State) Rights(room event.RoomID, by event.Principal) Rights {
 	r := s.RoomTable.Get(room)

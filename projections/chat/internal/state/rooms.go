@@ -85,7 +85,7 @@ func (r *Room) code(c *wire.Coder) {
 
 const roomScheme = "ma-chan://"
 
-// RoomURI returns the URI of a room (docs/protocol.md, Elements).
+// RoomURI returns the URI of a room (docs/reference/protocol.md, Elements).
 func RoomURI(domain string, id event.RoomID) string { return roomScheme + domain + "/" + string(id) }
 
 // ParseRoomURI returns the domain and GUID of a room URI, in lower case. Errors are of class ErrInvalid.
@@ -305,7 +305,7 @@ func (s *State) LastMessage(id event.RoomID) uint64 {
 }
 
 // count changes the number of participants. A room above the limit is quiet until fewer than 80 % of the limit are left
-// (docs/rules.md, Presence in rooms).
+// (docs/reference/rules.md, Presence in rooms).
 func (t *tally) count(by, limit int) {
 	t.Participants += by
 	switch {

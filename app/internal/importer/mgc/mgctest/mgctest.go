@@ -1,4 +1,4 @@
-// Package mgctest makes up the database of a Persistent Chat server, and writes it as the script in docs/moving-in.md does. Its memory
+// Package mgctest makes up the database of a Persistent Chat server, and writes it as the script in docs/reference/migration.md does. Its memory
 // does not grow with the number of messages.
 //
 // The firm's domain is contoso.test, and its people are user1, user2 and so on. Every 20th has left. Room n, from 1, is open, closed
