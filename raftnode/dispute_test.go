@@ -23,7 +23,8 @@ func (b *bubble) commitAlone(n *bubbleNode, events, term uint64) {
 	must(b.t, err)
 	head, last := l.Head(), uint64(l.LastIndex())
 	s := &store.LogStore{Log: l, Stable: store.NewStableStore(n.rows, time.Minute, func(error) {}), Deadline: time.Minute, Fatal: func(error) {}}
-	must(b.t, errors.Join(s.Stable.SetUint64([]byte(store.TermKey), term), s.StoreLogs(storetest.Chained(b.t, &head, last+1, last+events, term))))
+	must(b.t, errors.Join(s.Stable.SetUint64([]byte(store.TermKey), term),
+		s.StoreLogs(storetest.Chained(b.t, &head, last+1, last+events, term))))
 	_, err = l.Commit(l.LastIndex())
 	must(b.t, errors.Join(err, s.RenewPromise(), l.Close()))
 }

@@ -156,7 +156,9 @@ func (n *Node) carryOut(p recoveryPlan) error {
 	}
 	conf := (&Node{cfg: Config{Bootstrap: p.kept()}}).founders()
 	entry := &raft.Log{Index: uint64(at.Index), Term: at.Term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(conf)}
-	if err := errors.Join(n.stable.WriteRow(recoveryKey, p.Event), n.stable.SetUint64([]byte(store.TermKey), at.Term), n.store.StoreLogs([]*raft.Log{entry})); err != nil {
+	if err := errors.Join(n.stable.WriteRow(recoveryKey, p.Event),
+		n.stable.SetUint64([]byte(store.TermKey), at.Term),
+		n.store.StoreLogs([]*raft.Log{entry})); err != nil {
 		return err
 	}
 	v := n.vouch

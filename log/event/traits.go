@@ -17,7 +17,8 @@ import (
 //wiregen:method code
 type Traits struct {
 	BodyTraits `wire:"-"` // has a method of its own
-	ReplyTo    uint64     `wire:"16" json:"reply_to,omitempty" since:"v0.3" doc:"id of the message that this one answers"`
+
+	ReplyTo uint64 `wire:"16" json:"reply_to,omitempty" since:"v0.3" doc:"id of the message that this one answers"`
 }
 
 // BodyTraits has the traits that are erased with the text of the message.

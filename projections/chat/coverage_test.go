@@ -369,7 +369,8 @@ func TestOrdinaryCommandsAreNotCompared(t *testing.T) {
 			rows[i] = ImportRow{Line: uint32(i + 1), Kind: "user", Address: fmt.Sprintf("u%d@%s", i, testDomain)}
 		}
 		o.must(admin, &ImportDirectory{Rows: rows})
-		joining := &ChangeGroup{ID: traders, Info: o.s.state.Dir.Group(traders).Info, Add: []event.Principal{user("dan")}}
+		joining := &ChangeGroup{ID: traders, Info: o.s.state.Dir.Group(traders).Info,
+			Add: []event.Principal{user("dan")}}
 		topic := o.change(o.ann, o.desk, func(i *event.RoomInfo) { i.Topic = "news" })
 		uploads := o.edit(o.cat, func(i *event.CategoryInfo) { i.FileUpload = !i.FileUpload })
 		for _, c := range []Command{newAccount("eve"), joining, &RemoveUser{User: user("u0")}, topic, uploads} {

@@ -78,7 +78,8 @@ func TestSubscribePush(t *testing.T) {
 	}
 	_, _, err := s.do(as("bob"), &SubscribePush{SignIn: SignInIDOf(1), Sealed: "of another user"})
 	wantCode(t, err, CodeNotFound)
-	_, _, err = s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(1), Sealed: strings.Repeat("x", accounts.MaxPushBytes+1)})
+	_, _, err = s.do(as("alice"), &SubscribePush{SignIn: SignInIDOf(1),
+		Sealed: strings.Repeat("x", accounts.MaxPushBytes+1)})
 	wantCode(t, err, CodeTooLarge)
 	s.wantPush("alice", pushOf(1, "second"))
 	s.wantPush("bob")

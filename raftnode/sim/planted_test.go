@@ -45,7 +45,8 @@ var bugs = []bug{
 		"raftnode:TestShortLogDoesNotLead"},
 	{"forget a vote", "raftnode/internal/store/vote.go",
 		"	if err := s.WriteDirectly([]byte(VoteKey), candidate); err != nil {",
-		"	if BUG {\n		return nil\n	}\n	if err := s.WriteDirectly([]byte(VoteKey), candidate); err != nil {",
+		"	if BUG {\n		return nil\n	}\n" +
+			"	if err := s.WriteDirectly([]byte(VoteKey), candidate); err != nil {",
 		"raftnode:TestOneVoteATerm"},
 	{"reuse an epoch", "projections/chat/internal/rules/pool/nodes.go",
 		"inc = n.Incarnation + 1",

@@ -22,7 +22,8 @@ func (a *API) adminRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/admins", Right: roles.AdminRead, Summary: "Administrators with their roles", Out: []Admin{}, Handle: a.listAdmins},
 		{Method: "GET", Path: "/admins/{admin}", Right: roles.AdminRead, Summary: "One administrator", Out: Admin{}, Handle: a.getAdmin},
-		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: AdminChange{}, Out: Admin{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setAdmin),
+		{Method: "PATCH", Path: "/admins/{admin}", Right: roles.AdminChange, In: AdminChange{}, Out: Admin{},
+			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setAdmin),
 			Summary: "Change the roles of an administrator; without roles and without a credential in the configuration an administrator may do nothing"},
 	}
 }

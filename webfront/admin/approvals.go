@@ -30,7 +30,8 @@ func (a *API) approvalRoutes() []core.Route {
 		{Method: "POST", Path: one + "/approve", Right: roles.ApprovalDecide, In: struct{}{}, Out: ApprovalEnded{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.approve),
 			Summary: "Approve the request of another administrator; the change is made at once"},
-		{Method: "DELETE", Path: one, Right: roles.ApprovalDecide, Out: ApprovalEnded{}, Params: []core.Param{core.WhatIf},
+		{Method: "DELETE", Path: one, Right: roles.ApprovalDecide, Out: ApprovalEnded{},
+			Params: []core.Param{core.WhatIf},
 			Handle: a.dropApproval, Summary: "Decline a request, or withdraw your own"},
 	}
 }

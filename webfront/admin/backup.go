@@ -19,7 +19,9 @@ func (a *API) backupRoutes() []core.Route {
 			{Name: "to", Doc: "where the backup is stored, for the record in the log"}}},
 		{Method: "GET", Path: "/backup/last", Right: roles.BackupRun, Out: BackupRun{}, Handle: a.lastBackup,
 			Summary: "The last backup that the log records",
-			Params:  []core.Param{{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"}}}}
+			Params: []core.Param{
+				{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"},
+			}}}
 }
 
 func (a *API) lastBackup(w http.ResponseWriter, r *http.Request) error {

@@ -303,7 +303,8 @@ func (a *API) importRows(r *http.Request, o chat.Origin, in []ImportRow, progres
 	}
 	done = 0
 	for i, step := range steps {
-		res, err := a.core.Persist(r.Context(), chat.Request{Origin: core.PartOrigin(o, strconv.Itoa(i)), Command: step})
+		res, err := a.core.Persist(r.Context(),
+			chat.Request{Origin: core.PartOrigin(o, strconv.Itoa(i)), Command: step})
 		if err != nil {
 			if i > 0 {
 				err = transfer.Stopped("import", complete(rows, steps[i:]), len(rows), "rows", err)

@@ -12,11 +12,14 @@ import (
 
 func (a *API) factorRoutes() []core.Route {
 	return []core.Route{
-		{Method: "GET", Path: "/second-factor", Right: roles.AdminRead, Out: FactorRule{}, Handle: core.Show(a.factorRule),
+		{Method: "GET", Path: "/second-factor", Right: roles.AdminRead, Out: FactorRule{},
+			Handle:  core.Show(a.factorRule),
 			Summary: "Whether roles need a second factor, and which accounts with a role have one"},
-		{Method: "POST", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{}, Params: []core.Param{core.WhatIf},
+		{Method: "POST", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{},
+			Params:  []core.Param{core.WhatIf},
 			Summary: "Require a second factor for all roles in the console", Handle: a.setFactorRule},
-		{Method: "DELETE", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{}, Params: []core.Param{core.WhatIf},
+		{Method: "DELETE", Path: "/second-factor", Right: roles.AdminChange, Out: FactorRule{},
+			Params:  []core.Param{core.WhatIf},
 			Summary: "Stop requiring a second factor; whoever has one must still use it", Handle: a.setFactorRule},
 		{Method: "DELETE", Path: "/users/{user}/second-factors", Right: roles.UserChange, Out: FactorsReset{},
 			Params: []core.Param{core.WhatIf}, Handle: a.resetFactors,

@@ -22,7 +22,8 @@ func (a *API) keyRoutes() []core.Route {
 			Summary: "Public keys with which the node that answers can sign checkpoints"},
 		{Method: "GET", Path: "/keys", Right: roles.PoolRead, Out: []objects.Key{}, Handle: a.listKeys,
 			Summary: "Present, replaced and available keys for signing checkpoints, and the nodes that have them"},
-		{Method: "POST", Path: "/keys", Right: roles.KeyRotate, In: RotateKey{}, Out: []objects.Key{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.rotateKey),
+		{Method: "POST", Path: "/keys", Right: roles.KeyRotate, In: RotateKey{}, Out: []objects.Key{},
+			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.rotateKey),
 			Summary: "Replace the key that signs checkpoints; the node that answers must have both keys, the others the new one"},
 	}
 }

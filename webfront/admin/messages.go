@@ -29,9 +29,12 @@ func (a *API) messageRoutes() []core.Route {
 			Summary: "Messages of all rooms that match a filter, room by room and oldest first", Handle: a.searchMessages,
 			Params: append(slices.Clip(selecting), core.Param{Name: "room", Doc: "only in this room"}, core.AllTexts)},
 		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: RemoveMessages{}, Out: MessagesRemoved{},
-			Summary: "Remove, replace or hide messages of a room, with all their versions and files; the log still has the events without the text", Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.removeMessages)},
+			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +
+				"the log still has the events without the text",
+			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.removeMessages)},
 		{Method: "POST", Path: "/rooms/{room}/clear", Right: roles.MessageRemove, In: ClearRoom{}, Out: MessagesRemoved{},
-			Summary: "Remove all messages of a room up to and including a time", Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.clearRoom)},
+			Summary: "Remove all messages of a room up to and including a time", Params: []core.Param{core.WhatIf},
+			Handle: core.WithBody(a.core, a.clearRoom)},
 	}
 }
 
@@ -63,7 +66,8 @@ func eventQuery(m *MessageQuery, w http.ResponseWriter, s *chat.State) (q event.
 }
 
 // selectionOf converts the query for a room.
-func selectionOf(m *MessageQuery, w http.ResponseWriter, s *chat.State, room chat.Room) (sel core.Selection, err error) {
+func selectionOf(m *MessageQuery, w http.ResponseWriter, s *chat.State, room chat.Room,
+) (sel core.Selection, err error) {
 	if m.ID != nil {
 		if sel.Id = *m.ID; sel.Id == 0 || sel.Id > room.LastMessage {
 			return sel, chat.Refuse(chat.CodeNotFound, "room %q has no message with the id %d", room.Info.Name, sel.Id)
@@ -162,7 +166,8 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if core.AsksWhatIf(r) { // the answer, and a refusal too, tells which messages have some words
 		scope := core.FilterScope(s, sel.Query, room.ID)
 		scope.Messages, scope.MessageID = false, sel.Id
-		if err := a.core.SubmitRead(r, core.PendingRead{Scope: scope, Question: core.QuestionWith(r, c.MessageQuery)}); err != nil {
+		pending := core.PendingRead{Scope: scope, Question: core.QuestionWith(r, c.MessageQuery)}
+		if err := a.core.SubmitRead(r, pending); err != nil {
 			return err
 		}
 	}

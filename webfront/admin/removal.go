@@ -175,7 +175,8 @@ func (x *removal) lists(ctx context.Context, s *chat.State, from, to uint64) (re
 		early.Look(periods, ref, m.At, now)
 	}
 	for _, c := range parts {
-		reqs = append(reqs, chat.Request{Origin: core.PartOrigin(x.o, fmt.Sprintf("%d to %d", c.Messages[0].Offset, c.Messages[len(c.Messages)-1].Offset)), Command: c})
+		part := fmt.Sprintf("%d to %d", c.Messages[0].Offset, c.Messages[len(c.Messages)-1].Offset)
+		reqs = append(reqs, chat.Request{Origin: core.PartOrigin(x.o, part), Command: c})
 	}
 	return reqs, cmp.Or(early.Refusal("remove messages of room", x.room.ID), held.Refusal("remove messages of room", x.room.ID))
 }

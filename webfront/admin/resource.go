@@ -43,7 +43,8 @@ func serve[V, J, C any, P objects.Changer[C]](a *API, o *objects.Resource[V, J, 
 			Params: append(slices.Clone(written), core.PoolParam), Handle: core.WithBody(a.core, rs.post)})
 	}
 	if rs.Alter != nil {
-		out = append(out, core.Route{Method: "PATCH", Path: one, Right: rs.Change, Summary: rs.Alters, In: *new(C), Out: *new(J), Params: written, Handle: core.WithBody(a.core, rs.patch)})
+		out = append(out, core.Route{Method: "PATCH", Path: one, Right: rs.Change, Summary: rs.Alters,
+			In: *new(C), Out: *new(J), Params: written, Handle: core.WithBody(a.core, rs.patch)})
 	}
 	if rs.Drop != nil {
 		out = append(out, core.Route{Method: "DELETE", Path: one, Right: rs.Remove, Summary: rs.Drops, Out: Removed{},

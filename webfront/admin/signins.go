@@ -28,7 +28,8 @@ func (a *API) signInRoutes() []core.Route {
 			Out: []SignIn{}, Params: []core.Param{core.PoolParam}, Handle: a.signIns},
 		{Method: "DELETE", Path: "/users/{user}/sign-ins", Right: roles.UserChange, Summary: "End all sign-ins, tokens and connections of a user, or one; after the answer no node accepts them",
 			Out: SignedOut{}, Params: []core.Param{{Name: "id", Doc: "only this one"}, core.WhatIf}, Handle: a.signOut},
-		{Method: "DELETE", Path: "/sign-ins", Right: roles.AdminChange, Out: SignedOutAll{}, Params: []core.Param{core.WhatIf},
+		{Method: "DELETE", Path: "/sign-ins", Right: roles.AdminChange, Out: SignedOutAll{},
+			Params:  []core.Param{core.WhatIf},
 			Summary: "End the sign-ins, tokens and connections of all users", Handle: a.signOutAll},
 		{Method: "DELETE", Path: "/users/{user}/binding", Right: roles.UserChange, Summary: "Undo the binding of an account to a user of the OpenID Connect service, and end its sign-ins through it",
 			Out: Unbound{}, Params: []core.Param{core.WhatIf}, Handle: a.unbind},
@@ -117,7 +118,8 @@ func (a *API) signOutAll(w http.ResponseWriter, r *http.Request) error {
 	}
 	var others, own []chat.Request
 	for user := range a.Pool.State().Users() {
-		request := chat.Request{Origin: core.PartOrigin(origin, string(user.URI)), Command: &chat.SignOut{User: user.URI}}
+		request := chat.Request{Origin: core.PartOrigin(origin, string(user.URI)),
+			Command: &chat.SignOut{User: user.URI}}
 		if user.URI == origin.By {
 			own = append(own, request)
 		} else {

@@ -17,12 +17,15 @@ func (a *API) sourceRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/directories", Right: roles.UserRead, Summary: "LDAP directories with their last runs, by name", Out: []Directory{}, Handle: a.listSources},
 		{Method: "GET", Path: one, Right: roles.UserRead, Summary: "One LDAP directory", Out: Directory{}, Handle: a.getSource},
-		{Method: "PUT", Path: one, Right: roles.DirectoryChange, In: DirectoryChange{}, Out: Directory{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setSource),
+		{Method: "PUT", Path: one, Right: roles.DirectoryChange, In: DirectoryChange{}, Out: Directory{},
+			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.core, a.setSource),
 			Summary: "Add or change an LDAP directory; nothing is stored unless the bind works and the base exists"},
 		{Method: "DELETE", Path: one, Right: roles.DirectoryChange, Out: Removed{}, Params: []core.Param{core.WhatIf}, Handle: a.removeSource,
 			Summary: "Remove an LDAP directory; its accounts, groups and units stay"},
 		{Method: "POST", Path: one + "/sync", Right: roles.UserChange, Imports: true, Only: core.TheLeader, In: SyncDirectory{}, Out: DirectoryRun{}, Lines: true, Params: []core.Param{core.WhatIf},
-			Handle: core.WithBody(a.core, a.syncSource), Summary: "Read an LDAP directory now, and make the pool agree; answers with lines of progress, then the result"},
+			Handle: core.WithBody(a.core, a.syncSource),
+			Summary: "Read an LDAP directory now, and make the pool agree; " +
+				"answers with lines of progress, then the result"},
 		{Method: "GET", Path: "/node/directories", Right: roles.UserRead, Nodes: true, Out: []Directory{}, Summary: "What this node knows of the runs of LDAP directories",
 			Handle: core.Show(a.sources)},
 	}

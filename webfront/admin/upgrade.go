@@ -15,7 +15,8 @@ func (a *API) upgradeRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/upgrade", Right: roles.PoolRead, Out: Upgrade{}, Handle: a.getUpgrade,
 			Summary: "Whether the upgrade is finished, what prevents that, and whose access it has widened"},
-		{Method: "POST", Path: "/upgrade/finish", Right: roles.PoolChange, Out: Upgrade{}, Params: []core.Param{core.WhatIf},
+		{Method: "POST", Path: "/upgrade/finish", Right: roles.PoolChange, Out: Upgrade{},
+			Params:  []core.Param{core.WhatIf},
 			Handle:  a.finishUpgrade,
 			Summary: "Make the pool write the newest format; afterwards no node can go back to an earlier release"},
 	}

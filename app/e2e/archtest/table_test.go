@@ -78,7 +78,9 @@ var testOnly = map[string][]string{
 	"internal/testutil/binaries":                nil,
 	"internal/testutil/suite":                   {"log/logtest"},
 	"internal/testutil/traits":                  nil,
-	"sipfront/siptest":                          {"app/internal/cli", "app/internal/bench", "app/internal/bench/company", "app/internal/ops/*"},
+	"sipfront/siptest": {
+		"app/internal/cli", "app/internal/bench", "app/internal/bench/company", "app/internal/ops/*",
+	},
 }
 
 // everybody are small packages that all may import. A pure package may import only the pure ones.

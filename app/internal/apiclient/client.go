@@ -1,5 +1,5 @@
-// Package apiclient calls the admin API for the command line. It finds the nodes of the pool, and tries them in turn until
-// a node can handle the request.
+// Package apiclient calls the admin API for the command line. It finds the nodes of the pool, and tries them in turn
+// until a node can handle the request.
 package apiclient
 
 import (

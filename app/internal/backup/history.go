@@ -103,7 +103,8 @@ func (h *History) follow(ctx context.Context) error {
 		h.byPlace, h.scheduled = map[string]adminapi.BackupRun{}, map[event.Principal]bool{}
 	}
 	head := h.Log.Head().Offset
-	events := h.Index.Find(h.read+1, head, auditindex.All{auditindex.Kinds(event.KindAdminRead, event.KindPoolRecovered)})
+	events := h.Index.Find(h.read+1, head,
+		auditindex.All{auditindex.Kinds(event.KindAdminRead, event.KindPoolRecovered)})
 	err := events.Each(ctx, h.Log, func(e *event.Envelope) error {
 		h.add(e)
 		h.read = e.Offset

@@ -10,7 +10,8 @@ import (
 )
 
 func (a *app) destinationCmd() *cobra.Command {
-	return shell.Group("destination", "Directories and buckets that receive backups, feeds or files", a.destinationMarkCmd())
+	return shell.Group("destination", "Directories and buckets that receive backups, feeds or files",
+		a.destinationMarkCmd())
 }
 
 func (a *app) destinationMarkCmd() *cobra.Command {

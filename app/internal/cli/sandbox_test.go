@@ -134,7 +134,8 @@ func TestSandbox(t *testing.T) {
 	}
 	for i, n := range b.nodes {
 		at := func(service int) string { return fmt.Sprintf("127.0.0.1:%d", base+10*(i+1)+service) }
-		want := server.NodeLine{fmt.Sprintf("n%d", i+1), at(0), at(1), at(2), at(3), at(4), filepath.Join(dir, fmt.Sprintf("n%d", i+1), "data")}
+		want := server.NodeLine{Node: fmt.Sprintf("n%d", i+1), SIP: at(0), SIPS: at(1), HTTPS: at(2), Peer: at(3),
+			Ops: at(4), Data: filepath.Join(dir, fmt.Sprintf("n%d", i+1), "data")}
 		if n != want {
 			t.Errorf("got  %+v\nwant %+v", n, want)
 		}

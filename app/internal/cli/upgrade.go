@@ -58,7 +58,8 @@ func (a *app) poolUpgradeFinishCmd() *cobra.Command {
 		Long: "Make the pool write the data format of this version. Until then every node can be started with the\n" +
 			"previous release again. Afterwards the previous release refuses the data directories and new backups.\n" +
 			"Every node must be running this version; the command names the nodes that are older or down.\n" +
-			"People can keep chatting, and repeating the command changes nothing.\n\n" + shell.RoleNeeded(roles.PoolChange),
+			"People can keep chatting, and repeating the command changes nothing.\n\n" +
+			shell.RoleNeeded(roles.PoolChange),
 		Example: "  parley pool upgrade finish --dir pool --what-if\n  parley pool upgrade finish --dir pool",
 		Args:    cobra.NoArgs,
 	}

@@ -1,5 +1,6 @@
-// Package ediscovery implements `parley feed prove` and `parley case export`. It asks a node for a proof that the files of
-// a feed or case agree with the log, and writes the files and the proof into a directory that parley-verify can check.
+// Package ediscovery implements `parley feed prove` and `parley case export`. It asks a node for a proof that the files
+// of a feed or case agree with the log, and writes the files and the proof into a directory that parley-verify can
+// check.
 package ediscovery
 
 import (

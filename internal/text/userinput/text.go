@@ -1,6 +1,6 @@
-// Package userinput reads what users write: text files in UTF-8, UTF-16 or a given code page, and values such as numbers,
-// durations and yes or no. Users need not convert a file before they give it to parley. An error says where the input
-// is wrong, and why.
+// Package userinput reads what users write: text files in UTF-8, UTF-16 or a given code page, and values such as
+// numbers, durations and yes or no. Users need not convert a file before they give it to parley. An error says where
+// the input is wrong, and why.
 package userinput
 
 import (

@@ -138,7 +138,8 @@ func (c *comparison) whyNotIn(g *item, member *dirimport.Object) dirimport.Reaso
 }
 
 func totals(total, imported int, skipped dirimport.Tallies) adminapi.DirectoryTotals {
-	return adminapi.DirectoryTotals{Total: total, Imported: imported, Skipped: skipped.Total(), Reasons: reasons(skipped)}
+	return adminapi.DirectoryTotals{Total: total, Imported: imported, Skipped: skipped.Total(),
+		Reasons: reasons(skipped)}
 }
 
 // reasons returns the tallies for a report, the largest first.

@@ -130,7 +130,8 @@ func Unresolved(s *chat.State, groups []IncompleteGroup) (out []adminapi.OddEntr
 			out = append(out, adminapi.OddEntry{DN: dn, Why: why})
 		}
 		if incomplete.more > 0 {
-			out = append(out, adminapi.OddEntry{DN: dn, Why: fmt.Sprintf("it has %d more such members", incomplete.more)})
+			out = append(out,
+				adminapi.OddEntry{DN: dn, Why: fmt.Sprintf("it has %d more such members", incomplete.more)})
 		}
 		if len(out) >= maxOdd {
 			return out[:maxOdd]

@@ -43,8 +43,8 @@ func (c *conversion) row(r *room, m *message, author *person, v version) (export
 	if strings.Contains(text, "=xoxe-") {
 		text = token.ReplaceAllString(text, "")
 	}
-	return exportformat.Message{Room: r.id, MessageID: v.id, Author: author.address, PostedAt: convert.Time(v.at.time()),
-		Text: text, Links: linksOf(text, d.links)}, nil
+	return exportformat.Message{Room: r.id, MessageID: v.id, Author: author.address,
+		PostedAt: convert.Time(v.at.time()), Text: text, Links: linksOf(text, d.links)}, nil
 }
 
 // linksOf returns the links of a message: the rooms and files that it refers to, and the web addresses in its text.

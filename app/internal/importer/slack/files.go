@@ -133,7 +133,8 @@ func (d *draft) addMail(mail file) error {
 	body := mail.text("plain_text")
 	if body == "" {
 		body = mail.text("preview_plain_text")
-		d.w.Changed(exportformat.RowFile, "it is a mail, and its entry has at most the beginning of its text", d.place())
+		d.w.Changed(exportformat.RowFile,
+			"it is a mail, and its entry has at most the beginning of its text", d.place())
 	}
 	d.lines = append(d.lines, mrkdwn.Literal(strings.ReplaceAll(body, "\r\n", "\n")))
 	attachments := mrkdwn.Objects(mail["attachments"])

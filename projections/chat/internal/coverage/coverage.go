@@ -224,13 +224,16 @@ func (c *comparison) compareHold(old, now *holds.Hold) {
 
 // dropsGroup reports whether a hold no longer names a group, so that later members do not come under it.
 func dropsGroup(was, is *event.HoldInfo) bool {
-	return slices.ContainsFunc(state.Without(was.Authors, is.Authors), func(p event.Principal) bool { return !state.IsUser(p) })
+	return slices.ContainsFunc(state.Without(was.Authors, is.Authors), func(p event.Principal) bool {
+		return !state.IsUser(p)
+	})
 }
 
 // dropsConversation reports whether a hold no longer lists a direct conversation that it keeps only by its list.
 func (c *comparison) dropsConversation(old, now *holds.Hold) bool {
 	custodians := now.People(&c.after.PeopleTable)
-	return slices.ContainsFunc(state.Without(old.Info.Conversations, now.Info.Conversations), func(id event.RoomID) bool {
+	dropped := state.Without(old.Info.Conversations, now.Info.Conversations)
+	return slices.ContainsFunc(dropped, func(id event.RoomID) bool {
 		return c.after.RoomTable.Get(id) != nil && !c.after.HoldTable.KnowsParty(id, custodians)
 	})
 }
@@ -439,7 +442,8 @@ func (c *comparison) compareCustodians(people []person) {
 	var leaving peopleBy[string]
 	for _, p := range people {
 		address := p.before.URI
-		if p.after != nil && p.after.URI == address && c.after.PeopleTable.ID(address) == c.before.PeopleTable.ID(address) {
+		if p.after != nil && p.after.URI == address &&
+			c.after.PeopleTable.ID(address) == c.before.PeopleTable.ID(address) {
 			continue // whoever leaves a group that a hold names stays a custodian
 		}
 		for _, h := range c.before.HoldsOf(p.before.URI) {

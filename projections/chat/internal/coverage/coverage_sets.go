@@ -207,7 +207,8 @@ func (x *coverages) commonTo(list []*state.CategoryRow) coverage {
 	for _, g := range list[1:] {
 		other := x.ofCategory(g)
 		lost := common.Minus(other)
-		common = coverage{holds: state.Without(common.holds, lost.holds), feeds: state.Without(common.feeds, lost.feeds),
+		common = coverage{holds: state.Without(common.holds, lost.holds),
+			feeds:   state.Without(common.feeds, lost.feeds),
 			minDays: min(common.minDays, other.minDays), block: common.block.both(other.block)}
 	}
 	return common
@@ -225,7 +226,9 @@ func (x *coverages) differ() bool {
 		slices.ContainsFunc(x.activeHolds, func(h holds.Hold) bool {
 			return namesPlaces(h.Info.Rooms, h.Info.Categories)
 		}) ||
-		slices.ContainsFunc(x.activeFeeds, func(f state.Feed) bool { return namesPlaces(f.Info.Rooms, f.Info.Categories) })
+		slices.ContainsFunc(x.activeFeeds, func(f state.Feed) bool {
+			return namesPlaces(f.Info.Rooms, f.Info.Categories)
+		})
 }
 
 // admitting returns the categories that admit an account, by name. It appends to key one byte for each category.

@@ -41,8 +41,9 @@ func HashID(parts ...string) event.CommandID {
 
 // KeyReused returns the refusal of a request whose key was used for another one.
 func KeyReused() *refusal.Refusal {
-	return refusal.Refuse(refusal.CodeConflict, "the key of this request was used for another request in the last 24 hours, "+
-		"so nothing was done; use a new key").Because(refusal.CauseKeyReused, "")
+	return refusal.Refuse(refusal.CodeConflict,
+		"the key of this request was used for another request in the last 24 hours, "+
+			"so nothing was done; use a new key").Because(refusal.CauseKeyReused, "")
 }
 
 func keyed(s *state.State, o *Origin) bool {

@@ -102,8 +102,9 @@ func (s *State) CheckFormat(e event.Event) error {
 	case kind == event.KindPoolFormed || kind == event.KindFormatRaised: // they set the format
 		return nil
 	case since == event.Format03:
-		return refusal.Refuse(refusal.CodeUnsupported, "all nodes need version %s or later for this, also those that are down; "+
-			"upgrade them, or remove them from the pool", version)
+		return refusal.Refuse(refusal.CodeUnsupported,
+			"all nodes need version %s or later for this, also those that are down; "+
+				"upgrade them, or remove them from the pool", version)
 	case semver.Compare(since, event.Format03) > 0:
 		return refusal.Refuse(refusal.CodeUnsupported,
 			"this needs format %s; when all nodes have it, run `parley pool upgrade finish`", version)

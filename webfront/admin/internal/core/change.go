@@ -65,9 +65,9 @@ func (a *Server) Origin(r *http.Request, body []byte) (chat.Origin, error) {
 	return o, err
 }
 
-// PartOrigin returns the origin of one of several commands of a request. step must identify the command independently of what
-// earlier attempts have done. A counter of the remaining work would not: the first command of a second attempt would be
-// taken for that of the first.
+// PartOrigin returns the origin of one of several commands of a request. step must identify the command independently
+// of what earlier attempts have done. A counter of the remaining work would not: the first command of a second attempt
+// would be taken for that of the first.
 func PartOrigin(o chat.Origin, step string) chat.Origin {
 	sum := sha256.Sum256(append(o.ID[:], "part "+step...))
 	copy(o.ID[:], sum[:])
@@ -98,7 +98,9 @@ func WithBody[T any](a *Server, change func(http.ResponseWriter, *http.Request, 
 func AsksWhatIf(r *http.Request) bool { return r.URL.Query().Get(WhatIf.Name) == "true" }
 
 // Submit decides a command (what_if=true) or commits it. done writes the answer after a commit.
-func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c chat.Command, done func(chat.Outcome) error) error {
+func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c chat.Command,
+	done func(chat.Outcome) error,
+) error {
 	if set, ok := c.(*chat.SetCompliance); ok {
 		if err := a.checkArchiving(set, AsksWhatIf(r)); err != nil {
 			return err
@@ -154,8 +156,8 @@ func (a *Server) Foresee(ctx context.Context, w http.ResponseWriter, reqs ...cha
 }
 
 // Confirmed waits until all other running nodes have applied the event at an offset, so that for example a right is
-// gone everywhere when the caller gets the answer. After a.ConfirmWithin it no longer waits, and returns the names of the
-// missing nodes, which are also set in a header. The change is committed in any case.
+// gone everywhere when the caller gets the answer. After a.ConfirmWithin it no longer waits, and returns the names of
+// the missing nodes, which are also set in a header. The change is committed in any case.
 func (a *Server) Confirmed(ctx context.Context, w http.ResponseWriter, at event.Offset) (unconfirmed string) {
 	if at == 0 {
 		return ""

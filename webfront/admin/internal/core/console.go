@@ -36,7 +36,8 @@ func (a *Server) visitor(r *http.Request, current bool) (c Caller, known bool) {
 	}
 	switch {
 	case time.Duration(now-in.Since) > chat.ConsoleSession:
-		c.barred = chat.Refuse(adminapi.CodeUnauthenticated, "the console session has ended after %d hours: sign in again",
+		c.barred = chat.Refuse(adminapi.CodeUnauthenticated,
+			"the console session has ended after %d hours: sign in again",
 			chat.ConsoleSession/time.Hour).Breaks(chat.RuleConsoleSession, user)
 	case s.NeedsFactor(user) && !in.SecondFactor:
 		c.barred = chat.Refuse(chat.CodeForbidden,

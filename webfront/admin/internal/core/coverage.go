@@ -28,7 +28,8 @@ func warnOfCoverage(w http.ResponseWriter, losses []string) {
 }
 
 // addEffect completes the answer to what_if with what an approver is to see. The caller must own before.
-func (a *Server) addEffect(ctx context.Context, out *adminapi.WhatIf, before *chat.State, req chat.Request, would *chat.Decision,
+func (a *Server) addEffect(ctx context.Context, out *adminapi.WhatIf, before *chat.State, req chat.Request,
+	would *chat.Decision,
 ) (err error) {
 	_, approves := req.Command.(*chat.Approve)
 	if (approves || len(out.NeedsApproval) > 0) && req.Roles.May(roles.MessageRead) {

@@ -213,7 +213,8 @@ func (x *effectCounter) candidates(ctx context.Context, changes []*roomChange) (
 }
 
 // count reads the messages of a room. It adds those that leave a hold to the numbers of their authors.
-func (x *effectCounter) count(ctx context.Context, c *roomChange, among auditindex.IDs, released map[event.Principal]int,
+func (x *effectCounter) count(ctx context.Context, c *roomChange, among auditindex.IDs,
+	released map[event.Principal]int,
 ) (row adminapi.RoomEffect, complete bool, err error) {
 	row = adminapi.RoomEffect{ID: c.room.ID, Room: c.room.Info.Name, Erased: c.listed}
 	if c.listed > 0 && c.until == 0 {

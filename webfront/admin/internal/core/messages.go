@@ -54,7 +54,8 @@ type StoredMessage struct {
 const pageIDs = 512
 
 // Messages returns the messages of a room with first <= id <= last, oldest first.
-func (a *Server) Messages(ctx context.Context, s *chat.State, room event.RoomID, first, last uint64) iter.Seq2[StoredMessage, error] {
+func (a *Server) Messages(ctx context.Context, s *chat.State, room event.RoomID, first, last uint64,
+) iter.Seq2[StoredMessage, error] {
 	return func(yield func(StoredMessage, error) bool) {
 		r, _ := s.Room(room)
 		for from, to := range r.IDPages(first, min(last, r.LastMessage), pageIDs) {
@@ -92,7 +93,8 @@ func (sel *Selection) Filter(s *chat.State) *match.Query {
 }
 
 // byID returns the candidates of a selection in the order of their ids.
-func (a *Server) byID(ctx context.Context, s *chat.State, room chat.Room, sel Selection) iter.Seq2[StoredMessage, error] {
+func (a *Server) byID(ctx context.Context, s *chat.State, room chat.Room, sel Selection,
+) iter.Seq2[StoredMessage, error] {
 	return func(yield func(StoredMessage, error) bool) {
 		for first, last := range sel.Among.Ranges(&room) {
 			for m, err := range a.Messages(ctx, s, room.ID, cmp.Or(sel.Id, first), cmp.Or(sel.Id, last)) {
@@ -105,7 +107,8 @@ func (a *Server) byID(ctx context.Context, s *chat.State, room chat.Room, sel Se
 }
 
 // ByTime returns them in the order of posting.
-func (a *Server) ByTime(ctx context.Context, s *chat.State, room chat.Room, sel Selection) iter.Seq2[StoredMessage, error] {
+func (a *Server) ByTime(ctx context.Context, s *chat.State, room chat.Room, sel Selection,
+) iter.Seq2[StoredMessage, error] {
 	if room.LastImported == 0 || a.Timeline == nil || sel.Id != 0 || sel.Among != nil && sel.Among[room.ID] == nil {
 		return a.byID(ctx, s, room, sel)
 	}
@@ -144,7 +147,8 @@ func (a *Server) ByTime(ctx context.Context, s *chat.State, room chat.Room, sel 
 			}
 		}
 		for m, err := range t.Read(ctx, a.History, room.ID, sel.Query.From, sel.Query.To) {
-			if m.ID <= room.LastMessage && !(before(m.Place()) && yield(StoredMessage{m, false}, err)) { // later ones are after the record
+			// Messages after room.LastMessage are after the record.
+			if m.ID <= room.LastMessage && !(before(m.Place()) && yield(StoredMessage{m, false}, err)) {
 				return
 			}
 		}
@@ -178,7 +182,8 @@ func sorted(all iter.Seq2[StoredMessage, error], wanted func(id uint64) bool) it
 }
 
 // Find returns the messages of a room that are selected, in the order of their ids.
-func (a *Server) Find(ctx context.Context, s *chat.State, room chat.Room, sel Selection) iter.Seq2[StoredMessage, error] {
+func (a *Server) Find(ctx context.Context, s *chat.State, room chat.Room, sel Selection,
+) iter.Seq2[StoredMessage, error] {
 	return sel.Of(s, a.byID(ctx, s, room, sel))
 }
 

@@ -168,7 +168,8 @@ type FeedOps struct {
 	// Replay writes again what a feed has delivered of some events, cut by cut.
 	Replay func(ctx context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error
 	// ReplayRefused is Replay for the refused mails that are not released. Its cuts have no name.
-	ReplayRefused func(ctx context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error
+	ReplayRefused func(ctx context.Context, feed string, from, to event.Offset,
+		each func(adminapi.ReplayedCut) error) error
 	// Remote asks another node for its status of the feeds.
 	Remote func(ctx context.Context, m adminapi.Member) ([]adminapi.FeedStatus, error)
 	// Adapters are those that the node has.

@@ -38,7 +38,8 @@ func stopsAttempt(f *chat.Refusal, preview bool) bool {
 	case f.Code == answer.CodeWaits, f.Code == chat.CodeInvalid && f.Rule == chat.RuleSecond:
 		return false
 	}
-	return f.Code == chat.CodeForbidden || f.Code == adminapi.CodeUnauthenticated || slices.Contains(controlRules, f.Rule)
+	return f.Code == chat.CodeForbidden || f.Code == adminapi.CodeUnauthenticated ||
+		slices.Contains(controlRules, f.Rule)
 }
 
 // RecordRefused records that a missing right or a compliance control has stopped an administrator. The answer does not

@@ -45,8 +45,9 @@ func (a *Server) OtherTexts(ctx context.Context, d *desk.Desk, rooms []event.Roo
 // WarnOfOtherTexts tells how many matches were left out because they are not messages.
 func WarnOfOtherTexts(w http.ResponseWriter, matching int) {
 	if matching > 0 {
-		w.Header().Add(adminapi.WarningHeader, fmt.Sprintf("left out: matches that are no messages, such as topics and names "+
-			"of rooms (%d). To include them, add --all-texts, or all_texts=true in the API", matching))
+		w.Header().Add(adminapi.WarningHeader,
+			fmt.Sprintf("left out: matches that are no messages, such as topics and names "+
+				"of rooms (%d). To include them, add --all-texts, or all_texts=true in the API", matching))
 	}
 }
 

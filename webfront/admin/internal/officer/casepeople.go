@@ -41,7 +41,8 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 		return owner.Until != 0 && owner.Until < q.Since
 	})
 	for _, owner := range owners {
-		q.EarlierOwners = append(q.EarlierOwners, adminapi.CaseEarlierOwner{Had: owner.Had, Until: owner.Until, Name: owner.Name, Address: owner.AskAs})
+		q.EarlierOwners = append(q.EarlierOwners,
+			adminapi.CaseEarlierOwner{Had: owner.Had, Until: owner.Until, Name: owner.Name, Address: owner.AskAs})
 	}
 	q.Notes = append(q.Notes, custodians.Notes(owners)...)
 	return nil
@@ -58,7 +59,8 @@ func (a *API) addCaseGroup(ctx context.Context, state *chat.State, q *adminapi.C
 		return err
 	}
 	id, _ := named[0].Group()
-	q.Groups = append(q.Groups, adminapi.CaseGroup{Name: state.Directory().Group(id).Info.Name, Members: len(members.People)})
+	q.Groups = append(q.Groups,
+		adminapi.CaseGroup{Name: state.Directory().Group(id).Info.Name, Members: len(members.People)})
 	q.Notes = append(q.Notes, members.Notes[0]) // the others name earlier owners, which the caller finds for all people
 	for _, member := range members.People {
 		q.People = append(q.People, member.Address())

@@ -117,7 +117,8 @@ func (a *API) proofZip(w http.ResponseWriter, r *http.Request, prover adminapi.P
 		})
 	}
 	if err == nil {
-		err = a.textsInto(ctx, z, prover, feed, adminapi.ProvenRange{First: p.First, Last: p.Last, End: p.End, Size: p.Size}, len(replayed) > 0)
+		err = a.textsInto(ctx, z, prover, feed,
+			adminapi.ProvenRange{First: p.First, Last: p.Last, End: p.End, Size: p.Size}, len(replayed) > 0)
 	}
 	return a.endZip(r, z, err)
 }

@@ -25,11 +25,13 @@ func (a *API) holdRoutes() []core.Route {
 			Params: []core.Param{{Name: "released", Kind: "boolean", Doc: "include released holds"}, core.ResultSize,
 				{Name: "user", Doc: "only the active holds that name this person, also through a group"}}},
 		{Method: "GET", Path: "/holds/{hold}", Right: roles.HoldRead, Summary: "One legal hold, even if it is released", Out: objects.Hold{}, Handle: a.getHold},
-		{Method: "PUT", Path: "/holds/{hold}", Right: roles.HoldChange, In: objects.HoldChange{}, Out: objects.Hold{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.setHold),
+		{Method: "PUT", Path: "/holds/{hold}", Right: roles.HoldChange, In: objects.HoldChange{}, Out: objects.Hold{},
+			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.setHold),
 			Summary: "Set or change a legal hold; messages under a hold cannot be removed, replaced or purged"},
 		{Method: "DELETE", Path: "/holds/{hold}", Right: roles.HoldChange, Out: adminapi.Removed{}, Handle: a.releaseHold,
 			Params: []core.Param{{Name: "reason", Doc: "for people"}, core.WhatIf}, Summary: "Release a legal hold"},
-		{Method: "POST", Path: "/categories/{category}/purge", Right: roles.MessageRemove, In: objects.PurgeCategory{}, Out: objects.Purged{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.purgeCategory),
+		{Method: "POST", Path: "/categories/{category}/purge", Right: roles.MessageRemove, In: objects.PurgeCategory{},
+			Out: objects.Purged{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.purgeCategory),
 			Summary: "Purge expired messages of a category now, and not with the daily purge"},
 	}
 }
@@ -171,7 +173,10 @@ func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origi
 		return err
 	}
 	for i, cmd := range cmds {
-		res, err := a.Persist(r.Context(), chat.Request{Origin: core.PartOrigin(o, fmt.Sprintf("%s %d to %d", cmd.Room, cmd.First.Offset, cmd.Last.Offset)), Command: cmd})
+		res, err := a.Persist(r.Context(), chat.Request{
+			Origin:  core.PartOrigin(o, fmt.Sprintf("%s %d to %d", cmd.Room, cmd.First.Offset, cmd.Last.Offset)),
+			Command: cmd,
+		})
 		if err != nil && i > 0 {
 			return transfer.Stopped("purge", i, len(cmds), "parts", err)
 		}

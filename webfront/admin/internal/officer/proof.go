@@ -111,5 +111,7 @@ func (a *API) logRecords(w http.ResponseWriter, r *http.Request, p adminapi.Prov
 		return err
 	}
 	s := answer.NewStream(w)
-	return s.End(p.Records(r.Context(), from, to, func(at event.Time, stored []byte) error { return s.Add(adminapi.LogRecord{At: at, Event: stored}) }))
+	return s.End(p.Records(r.Context(), from, to, func(at event.Time, stored []byte) error {
+		return s.Add(adminapi.LogRecord{At: at, Event: stored})
+	}))
 }

@@ -49,7 +49,8 @@ func (a *API) deliveryOf(ctx context.Context, feed string, of event.Offset) (*ev
 	var receipt *event.FeedReceipt
 	var at event.Offset
 	errFound := errors.New("found")
-	receipts := a.Index.Find(max(of, 1), a.Pool.Node().Committed, auditindex.All{auditindex.Kinds(event.KindFeedReceipt)})
+	receipts := a.Index.Find(max(of, 1), a.Pool.Node().Committed,
+		auditindex.All{auditindex.Kinds(event.KindFeedReceipt)})
 	err := receipts.Each(ctx, a.Log, func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.FeedReceipt); ok && v.Feed == feed && v.Last >= of {
 			receipt, at = new(*v), e.Offset

@@ -53,7 +53,8 @@ func (p *Stream) mentioned(st *chat.State, m *hub.Mentioned) []Told {
 	}
 	told := append(p.mentions[e.Room], id)
 	p.mentions[e.Room] = told[max(0, len(told)-view.MaxUnseen):]
-	mention := Told{Type: "mention", Room: e.Room, People: []view.Person{view.PersonOf(st, e.By)}, Messages: []uint64{id}}
+	mention := Told{Type: "mention", Room: e.Room, People: []view.Person{view.PersonOf(st, e.By)},
+		Messages: []uint64{id}}
 	if m.Message.ReplyTo != 0 {
 		mention.Replies = p.repliesAmong(map[event.RoomID][]uint64{e.Room: {id}})
 	}

@@ -181,7 +181,8 @@ func (p *pass) run(ctx context.Context, a *exportformat.Reader) error {
 	p.sources = sources{rows: map[event.RoomID]int{}, leftOut: map[event.RoomID]int{}, skipped: map[string]int{}}
 	p.from, p.ids = a.Header.Domain, exportformat.NewIDs()
 	p.slots, p.open = make(chan struct{}, inFlight), map[uint32]bool{}
-	p.res = exportformat.Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset, ConvertedFrom: p.guest}
+	p.res = exportformat.Result{Counts: a.Counts, Source: a.Header.Domain, AsOf: a.Header.Offset,
+		ConvertedFrom: p.guest}
 	p.noteWalls(a.Header.Walls)
 	for len(p.bad) < tooMany {
 		row, err := a.Next()

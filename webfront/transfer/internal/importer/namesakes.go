@@ -45,7 +45,9 @@ func findFileRooms(ctx context.Context, a *exportformat.Reader, t Target) (fileR
 	undecided := map[event.RoomID]firstMessage{} // by the id in the file
 	for ctx.Err() == nil {
 		row, err := a.Next()
-		if errors.Is(err, io.EOF) || err == nil && exportformat.Stage(row.Kind) > exportformat.Stage(exportformat.RowRoom) && len(undecided) == 0 {
+		if errors.Is(err, io.EOF) ||
+			err == nil && exportformat.Stage(row.Kind) > exportformat.Stage(exportformat.RowRoom) &&
+				len(undecided) == 0 {
 			return found, nil
 		} else if err != nil {
 			return nil, refuse(err)

@@ -50,7 +50,8 @@ func added(list []exportformat.Note, x exportformat.Note, most int) []exportform
 		return x.What == y.What && x.Reason == y.Reason && x.LeftOut == y.LeftOut
 	})
 	if i < 0 {
-		i, list = len(list), append(list, exportformat.Note{What: x.What, Reason: x.Reason, LeftOut: x.LeftOut, Missing: x.Missing})
+		i, list = len(list), append(list,
+			exportformat.Note{What: x.What, Reason: x.Reason, LeftOut: x.LeftOut, Missing: x.Missing})
 	}
 	sum := &list[i]
 	sum.Count += x.Count
@@ -69,7 +70,8 @@ func (p *pass) note(line uint32, v *exportformat.Note) error {
 		return p.fault(line, chat.Refuse(chat.CodeTooLarge, "the notes have more than %d different reasons; put what differs into their examples", maxReasons))
 	}
 	v.Room = exportformat.Mapped(p.ids.Rooms, v.Room)
-	v.What, v.Reason = plain.Truncate(v.What, exportformat.MaxNoteBytes), plain.Truncate(v.Reason, exportformat.MaxNoteBytes)
+	v.What = plain.Truncate(v.What, exportformat.MaxNoteBytes)
+	v.Reason = plain.Truncate(v.Reason, exportformat.MaxNoteBytes)
 	v.Missing = false
 	p.notes.add(*v)
 	if v.LeftOut {

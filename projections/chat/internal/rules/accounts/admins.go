@@ -134,7 +134,8 @@ func checkDisclosure(scope *event.Disclosure) error {
 		return nil
 	}
 	if len(scope.Words) > maxReadBytes || !utf8.ValidString(scope.Words) {
-		return refusal.Refuse(refusal.CodeInvalid, "the words to find are not UTF-8, or have more than %d bytes", maxReadBytes)
+		return refusal.Refuse(refusal.CodeInvalid,
+			"the words to find are not UTF-8, or have more than %d bytes", maxReadBytes)
 	}
 	if err := rules.CheckLine("the name in the request", scope.Name, maxFilterBytes); err != nil {
 		return err

@@ -23,7 +23,8 @@ func (f *NewFactor) code(c *wire.Coder) {
 
 func (f *NewFactor) check(types ...event.FactorType) error {
 	if f.Factor == "" || len(f.Secret.Sealed) == 0 || !slices.Contains(types, f.Type) {
-		return refusal.Refuse(refusal.CodeInvalid, "internal error: the second factor lacks its id, its type or its secret")
+		return refusal.Refuse(refusal.CodeInvalid,
+			"internal error: the second factor lacks its id, its type or its secret")
 	}
 	return rules.CheckLine("the name of the second factor", f.Name, MaxClientBytes)
 }
@@ -102,10 +103,12 @@ func (d Decider) checkFactor(c *SignIn) error {
 	case state.FactorAccepts(factor, proof):
 		return nil
 	case factor.Type == event.FactorPasskey:
-		return refusal.Refuse(refusal.CodeForbidden, "this answer of the passkey was used before, or comes from a copy: sign in again").
+		return refusal.Refuse(refusal.CodeForbidden,
+			"this answer of the passkey was used before, or comes from a copy: sign in again").
 			Breaks(state.RuleFactorOnce, d.By)
 	}
-	return refusal.Refuse(refusal.CodeForbidden, "this code was used before: each code works once").Breaks(state.RuleFactorOnce, d.By)
+	return refusal.Refuse(refusal.CodeForbidden, "this code was used before: each code works once").
+		Breaks(state.RuleFactorOnce, d.By)
 }
 
 // ownEnrolment returns the caller's factors, if the caller's sign-in may change them.
@@ -115,7 +118,8 @@ func (d Decider) ownEnrolment(id event.SignInID) (state.Enrolment, error) {
 	}
 	in := d.State.FindSignIn(d.By, id)
 	if in == nil || !in.InBrowser() {
-		return state.Enrolment{}, refusal.Refuse(refusal.CodeForbidden, "the sign-in has ended: sign in again").Breaks(RuleEnded, d.By)
+		return state.Enrolment{}, refusal.Refuse(refusal.CodeForbidden, "the sign-in has ended: sign in again").
+			Breaks(RuleEnded, d.By)
 	}
 	if d.State.LacksFactor(in) {
 		return state.Enrolment{}, refuseWithoutFactor(d.By)
@@ -136,7 +140,8 @@ func (d Decider) AddFactor(c *AddFactor) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "this second factor is enrolled already")
 	}
 	if enrolled.Devices() >= state.MaxFactors {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "you have %d second factors, which is the maximum", state.MaxFactors)
+		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge,
+			"you have %d second factors, which is the maximum", state.MaxFactors)
 	}
 	used := &event.FactorUsed{SignIn: c.SignIn, Factor: c.Factor.Factor, Type: c.Factor.Type, Counter: c.Counter}
 	events := []event.Draft{d.Draft("", new(event.FactorAdded(c.Factor))), d.Draft("", used)}
@@ -182,7 +187,8 @@ func (d Decider) RemoveFactor(c *RemoveFactor) (rules.Decision, error) {
 	}
 	last := enrolled.Devices() == 1
 	if last && d.State.NeedsFactor(d.By) {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "your role needs a second factor: add another one first").
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+			"your role needs a second factor: add another one first").
 			Breaks(state.RuleFactorNeeded, d.By)
 	}
 	var out rules.Decision
@@ -197,12 +203,14 @@ func (d Decider) RemoveFactor(c *RemoveFactor) (rules.Decision, error) {
 func (d Decider) RecordRefusedFactor(c *RecordRefusedFactor) (rules.Decision, error) {
 	enrolled := d.State.Enrolments.Get(d.By)
 	if enrolled == nil {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "%s has no second factor: sign in without one", d.By.Address())
+		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+			"%s has no second factor: sign in without one", d.By.Address())
 	}
 	if err := enrolled.CheckPause(d.Env.At); err != nil {
 		return rules.Decision{}, err
 	}
-	if err := rules.CheckLine("the refused factor", string(c.Door)+string(c.Cause)+c.Address, MaxClientBytes); err != nil {
+	line := string(c.Door) + string(c.Cause) + c.Address
+	if err := rules.CheckLine("the refused factor", line, MaxClientBytes); err != nil {
 		return rules.Decision{}, err
 	}
 	return d.One("", new(event.FactorRefused(*c)), rules.Result{})
@@ -210,12 +218,13 @@ func (d Decider) RecordRefusedFactor(c *RecordRefusedFactor) (rules.Decision, er
 
 func (d Decider) ResetFactors(c *ResetFactors) (rules.Decision, error) {
 	if rules.LacksRight(&d.Origin, roles.AdminChange) && d.State.Reg.Admin(c.User) != 0 {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden, "%s may not reset the second factors of %s, who has a role: %s",
+		return rules.Decision{}, refusal.Refuse(refusal.CodeForbidden,
+			"%s may not reset the second factors of %s, who has a role: %s",
 			d.By, c.User, roles.Needs(roles.AdminChange)).Breaks(state.RuleRole, c.User)
 	}
 	if d.State.Enrolments.Get(c.User) == nil {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot reset: %q is no account with a second factor", c.User).
-			About(c.User)
+		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound,
+			"cannot reset: %q is no account with a second factor", c.User).About(c.User)
 	}
 	events := []event.Draft{d.Draft("", &event.FactorsReset{User: c.User})}
 	for in := range d.State.SignIns(c.User) {

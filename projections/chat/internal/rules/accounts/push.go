@@ -25,9 +25,11 @@ func (d Decider) SubscribePush(c *SubscribePush) (rules.Decision, error) {
 	in := d.State.FindSignIn(d.By, c.SignIn)
 	switch {
 	case in == nil:
-		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot change the push subscription: the sign-in has ended")
+		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound,
+			"cannot change the push subscription: the sign-in has ended")
 	case len(c.Sealed) > MaxPushBytes:
-		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "the push subscription has more than %d bytes", MaxPushBytes)
+		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge,
+			"the push subscription has more than %d bytes", MaxPushBytes)
 	case in.Push == c.Sealed:
 		return rules.Decision{}, nil
 	case c.Sealed == "":

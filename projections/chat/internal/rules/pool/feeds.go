@@ -137,8 +137,9 @@ func checkFeed(name string, info *event.FeedInfo) error {
 	case info.Adapter == "":
 		return refusal.Refuse(refusal.CodeInvalid, "cannot save feed %s: the adapter is missing", name)
 	case info.Adapter == feeds.SyslogAdapter && len(info.Rooms)+len(info.Categories) > 0:
-		return refusal.Refuse(refusal.CodeInvalid, "cannot save feed %s: a syslog feed cannot select rooms or categories, "+
-			"because sign-ins and most administration are in no room; select kinds of events instead", name)
+		return refusal.Refuse(refusal.CodeInvalid,
+			"cannot save feed %s: a syslog feed cannot select rooms or categories, "+
+				"because sign-ins and most administration are in no room; select kinds of events instead", name)
 	case info.Every != 0 && (info.Every < feeds.MinEvery || info.Every > MaxEvery):
 		return refusal.Refuse(refusal.CodeInvalid, "cannot save feed %s: the interval is %v; use 1 s to 30 days, or 0 to deliver events at once", name, time.Duration(info.Every))
 	case info.MaxEvents > MaxCutEvents:
@@ -189,8 +190,9 @@ func checkFeed(name string, info *event.FeedInfo) error {
 
 // NoArchive returns the refusal of a proof or a replay of a syslog feed.
 func NoArchive(feed string) error {
-	return refusal.Refuse(refusal.CodeConflict, "feed %s is a syslog feed and no archive: it has no files to prove or to write again; "+
-		"`parley log dump` shows its events", feed)
+	return refusal.Refuse(refusal.CodeConflict,
+		"feed %s is a syslog feed and no archive: it has no files to prove or to write again; "+
+			"`parley log dump` shows its events", feed)
 }
 
 // activeFeed returns a feed that an administrator can pause, resume or remove.
@@ -412,7 +414,8 @@ func (d Decider) CheckArchive(category event.CategoryID, info *event.CategoryInf
 			return refusal.Refuse(refusal.CodeNotFound, "%s: there is no feed %q", what, name)
 		}
 		if !f.IsArchive() {
-			return refusal.Refuse(refusal.CodeInvalid, "%s: feed %s is a syslog feed, which archives no messages", what, name)
+			return refusal.Refuse(refusal.CodeInvalid,
+				"%s: feed %s is a syslog feed, which archives no messages", what, name)
 		}
 	}
 	for f := range d.State.Feeds() {

@@ -54,7 +54,8 @@ func (d Decider) FinishUpgrade(c *FinishUpgrade) (rules.Decision, error) {
 		return rules.Decision{}, nil
 	}
 	if len(c.Members) == 0 {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot finish the upgrade: the nodes of the pool are not known")
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid,
+			"cannot finish the upgrade: the nodes of the pool are not known")
 	}
 	if obstacles := d.State.UpgradeObstacles(c.Members); len(obstacles) > 0 {
 		return rules.Decision{}, RefuseUpgrade(obstacles)

@@ -15,7 +15,8 @@ func (d Decider) checkGroups(old, next *holds.Hold) error {
 			continue
 		}
 		if !d.State.Dir.Exists(group) {
-			return refusal.Refuse(refusal.CodeNotFound, "cannot set legal hold %q: there is no %s", next.Name, group).About(group)
+			return refusal.Refuse(refusal.CodeNotFound, "cannot set legal hold %q: there is no %s", next.Name, group).
+				About(group)
 		}
 		added = true
 	}
@@ -26,8 +27,9 @@ func (d Decider) checkGroups(old, next *holds.Hold) error {
 		}
 	}
 	if added && custodians > maxHoldAuthors {
-		return refusal.Refuse(refusal.CodeTooLarge, "cannot set legal hold %q: all holds together would have %d custodians, and the "+
-			"maximum is %d; hold rooms or categories instead", next.Name, custodians, maxHoldAuthors)
+		return refusal.Refuse(refusal.CodeTooLarge,
+			"cannot set legal hold %q: all holds together would have %d custodians, and the "+
+				"maximum is %d; hold rooms or categories instead", next.Name, custodians, maxHoldAuthors)
 	}
 	return nil
 }

@@ -122,10 +122,12 @@ func checkHold(name string, info *event.HoldInfo, head event.Offset) error {
 	case info.From < 0 || info.To < 0 || info.To != 0 && info.To < info.From:
 		return refusal.Refuse(refusal.CodeInvalid, "cannot set %s: its start %s is after its end %s", what, refusal.ToSecond(info.From), refusal.ToSecond(info.To))
 	case info.WithConversations && len(info.Authors) == 0:
-		return refusal.Refuse(refusal.CodeInvalid, "cannot set %s with conversations: name the people or groups whose direct "+
-			"conversations it is to keep", what)
+		return refusal.Refuse(refusal.CodeInvalid,
+			"cannot set %s with conversations: name the people or groups whose direct "+
+				"conversations it is to keep", what)
 	case len(info.Conversations) > maxHoldAuthors || len(info.Conversations) > 0 && !info.WithConversations:
-		return refusal.Refuse(refusal.CodeInvalid, "cannot set %s: it cannot list %d conversations", what, len(info.Conversations))
+		return refusal.Refuse(refusal.CodeInvalid,
+			"cannot set %s: it cannot list %d conversations", what, len(info.Conversations))
 	case info.FromOffset > head+1:
 		return refusal.Refuse(refusal.CodeInvalid, "cannot set %s for messages from event %d on: the log ends at event %d", what, info.FromOffset, head)
 	}
@@ -336,7 +338,8 @@ func (d Decider) checkUploadsNotHeld(c *RemoveFiles) error {
 				keep.Authors = nil
 			}
 			if c.Unposted[i] != 0 && keep.Covers(file.Offset, uploader, c.Unposted[i]) {
-				return refusal.InRoom(c.Room, refusal.CodeConflict, "cannot remove file %s: it is kept by legal hold %q",
+				return refusal.InRoom(c.Room, refusal.CodeConflict,
+					"cannot remove file %s: it is kept by legal hold %q",
 					file.File, keep.Hold).Breaks(RuleHold, "")
 			}
 		}

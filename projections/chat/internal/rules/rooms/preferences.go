@@ -79,7 +79,8 @@ func (d Decider) withSaved(saved, added []event.SavedMessage) ([]event.SavedMess
 			return nil, refusal.Refuse(refusal.CodeNotFound, "there is no such message")
 		}
 		if len(saved) >= MaxSaved {
-			return nil, refusal.Refuse(refusal.CodeTooLarge, "you can save at most %d messages; remove one first", MaxSaved)
+			return nil, refusal.Refuse(refusal.CodeTooLarge,
+				"you can save at most %d messages; remove one first", MaxSaved)
 		}
 		saved = slices.Concat([]event.SavedMessage{m}, saved)
 	}
@@ -98,7 +99,8 @@ func checkQuietHours(q event.QuietHours) error {
 	case q == event.QuietHours{}:
 		return nil
 	case !timeOfDay.MatchString(q.From) || !timeOfDay.MatchString(q.To) || q.From == q.To:
-		return refusal.Refuse(refusal.CodeInvalid, "quiet hours need two different times of day, such as 22:00 and 07:00")
+		return refusal.Refuse(refusal.CodeInvalid,
+			"quiet hours need two different times of day, such as 22:00 and 07:00")
 	case !zoneName.MatchString(q.Zone):
 		return refusal.Refuse(refusal.CodeInvalid, "quiet hours need a time zone, such as Europe/Berlin")
 	}

@@ -42,7 +42,8 @@ func (d Decider) PublishSetting(c *PublishSetting) (rules.Decision, error) {
 	}
 	switch {
 	case p.Category == event.PushSetting && d.State.Uses(event.Format04):
-		return rules.Decision{}, refusal.Refuse(refusal.CodeUnavailable, "the pool has just finished its upgrade; subscribe again")
+		return rules.Decision{}, refusal.Refuse(refusal.CodeUnavailable,
+			"the pool has just finished its upgrade; subscribe again")
 	case len(p.Content) > MaxSettingBytes:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeTooLarge, "cannot publish setting %s/%d: it has %d bytes; the maximum is %d", p.Category, p.Instance, len(p.Content), MaxSettingBytes)
 	case !utf8.ValidString(p.Content):
