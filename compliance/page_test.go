@@ -28,7 +28,8 @@ import (
 // The example in docs/reference/archive-formats.md is what the adapters write. To write it again run
 // go test ./compliance -run TestPage -update.
 func TestPage(t *testing.T) {
-	const page, start, end = "../docs/reference/archive-formats.md", "<!-- example, written by a test -->\n", "<!-- end -->"
+	const page = "../docs/reference/archive-formats.md"
+	const start, end = "<!-- example, written by a test -->\n", "<!-- end -->"
 	w, _ := adaptertest.Scene()
 	first := w.Head() + 1
 	nd, _ := w.State().Node("n1")

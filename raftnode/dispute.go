@@ -257,5 +257,6 @@ func (v *vouching) dispute(d *suffrage.Dispute) {
 	v.row.Dispute = d
 	v.save()
 	v.changed()
-	v.node.logger.Error("this node accepts no commands, because two nodes have committed different events (docs/reference/recovery.md, Wrong disks)", keyWhy, d.Why)
+	v.node.logger.Error("this node accepts no commands, because two nodes have committed different events "+
+		"(docs/reference/recovery.md, Wrong disks)", keyWhy, d.Why)
 }

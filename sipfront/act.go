@@ -43,7 +43,8 @@ type line struct {
 	text string
 }
 
-// contentType of everything the front sends in INFO. The XML is not labelled as such (docs/reference/protocol.md, Around it: SIP).
+// contentType of everything the front sends in INFO. The XML is not labelled as such (docs/reference/protocol.md,
+// Around it: SIP).
 const contentType = "text/plain; charset=UTF-8"
 
 // newRun prepares the notices for a run of events.

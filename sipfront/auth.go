@@ -228,8 +228,8 @@ func (c *client) admitTo(d *dialog, m *flow.Message) bool {
 	return true
 }
 
-// enabled refuses users without an account, or whose policy does not allow persistent chat (docs/reference/rules.md, R15). pidgin-sipe
-// shows the reason header to the user (seen of pidgin-sipe).
+// enabled refuses users without an account, or whose policy does not allow persistent chat (docs/reference/rules.md,
+// R15). pidgin-sipe shows the reason header to the user (seen of pidgin-sipe).
 func (c *client) enabled(m *flow.Message, st *chat.State, user event.Principal) bool {
 	_, ok := st.User(user)
 	switch {

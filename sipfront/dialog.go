@@ -125,8 +125,8 @@ func (c *client) checkTimer(m *flow.Message) bool {
 }
 
 // serves reports whether a URI is the chat service: the address of the pool, another address that administrators have
-// added, the URI that cmd:requri returns, or the default name that first-generation clients use (docs/reference/protocol.md,
-// Around it: SIP).
+// added, the URI that cmd:requri returns, or the default name that first-generation clients use
+// (docs/reference/protocol.md, Around it: SIP).
 func (f *Front) serves(st *chat.State, uri []byte) bool {
 	p := userOf(uri)
 	if _, ok := st.Endpoint(p); ok {

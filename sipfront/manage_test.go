@@ -158,9 +158,9 @@ func TestDenials(t *testing.T) {
 	}
 }
 
-// These are the rules of docs/reference/protocol.md for users who may not know of a room. If a category does not allow a user,
-// commands about its rooms are answered as if they did not exist. If the user tries to enter, read, search or post,
-// the refusal is that it is forbidden, except for secret rooms.
+// These are the rules of docs/reference/protocol.md for users who may not know of a room. If a category does not allow
+// a user, commands about its rooms are answered as if they did not exist. If the user tries to enter, read, search or
+// post, the refusal is that it is forbidden, except for secret rooms.
 func TestOutsiders(t *testing.T) {
 	s := serve(t, func(c *sipfront.Config) { c.Files = tokens{} })
 	walled := s.must(&chat.CreateCategory{Info: event.CategoryInfo{Name: "Walled", Allowed: []event.Principal{"*"}, Denied: []event.Principal{"sip:dave@contoso.test"}, ChatHistory: true}}).Result.Category

@@ -20,8 +20,8 @@ const (
 	maxSettings = 256 << 10 // all settings of a user but marks; concurrent requests may exceed it a little
 )
 
-// service answers a SERVICE request to the user's own address: category publications (docs/reference/protocol.md, Around it:
-// SIP), and others that only need a 200.
+// service answers a SERVICE request to the user's own address: category publications (docs/reference/protocol.md,
+// Around it: SIP), and others that only need a 200.
 func (c *client) service(m *flow.Message) {
 	st := c.front.backend.State()
 	user := c.admit(m, st)

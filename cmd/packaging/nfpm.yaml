@@ -11,7 +11,7 @@ license: Apache-2.0
 description: |
   persistent-chat server over SIP, with a log that proves itself
   Rooms whose conversations last, for organisations that must prove what was
-  said. Up to four nodes replicate the log. It speaks the protocol of
+  said. Up to eight nodes replicate the log. It speaks the protocol of
   Microsoft's Persistent Chat Server.
 contents:
   - src: usr

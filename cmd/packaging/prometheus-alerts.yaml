@@ -1,4 +1,4 @@
-# Alerts for Prometheus. Each pool is a job whose name begins with "parley"; see docs/reference/nodes.md, "Monitoring".
+# Alerts for Prometheus. Each pool is a job whose name begins with "parley"; see docs/operate/monitoring.md.
 # Name this file in rule_files. Check it after a change: promtool check rules prometheus-alerts.yaml
 groups:
   - name: parley
@@ -145,7 +145,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has no backup, or no schedule and none of the last 26 hours"
-          description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See docs/reference/backup.md.
+          description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See docs/operate/backup.md.
       - alert: ParleyUpgradeUnfinished
         expr: max by (job) (parley_upgrade_unfinished) > 0
         for: 1d

@@ -73,7 +73,7 @@ func only(t *testing.T, files map[string]string, ext string) string {
 
 // The examples in the manual are the ones here, and their output is valid.
 func TestExamples(t *testing.T) {
-	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "compliance.md"))
+	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "feeds.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

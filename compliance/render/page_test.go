@@ -13,8 +13,8 @@ import (
 	"parley/log/event"
 )
 
-// The lines of jsonl have the fields of docs/reference/events.md, as docs/reference/archive-formats.md says: those of info and of the body are among
-// the others, and there are no secrets.
+// The lines of jsonl have the fields of docs/reference/events.md, as docs/reference/archive-formats.md says: those of
+// info and of the body are among the others, and there are no secrets.
 func TestPage(t *testing.T) {
 	b, err := os.ReadFile("../../docs/reference/events.md")
 	if err != nil {

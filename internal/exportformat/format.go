@@ -1,5 +1,5 @@
-// Package exportformat reads and writes export files (docs/reference/export-format.md), for a pool and for the converters of
-// other products' data. It also has the report of an import.
+// Package exportformat reads and writes export files (docs/reference/export-format.md), for a pool and for the
+// converters of other products' data. It also has the report of an import.
 //
 // The file contains one JSON object on each line. The first line is a header. The last line holds the number of rows
 // and the hash of everything before it, so that a damaged or incomplete file is detected.

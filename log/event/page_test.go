@@ -21,7 +21,8 @@ import (
 // The page that describes stored events for programs in other languages.
 const page = "../../docs/reference/events.md"
 
-// TestPage compares the tables and examples of docs/reference/events.md with event.proto and with the code. To write them again run
+// TestPage compares the tables and examples of docs/reference/events.md with event.proto and with the code. To write
+// them again run
 // go test ./log/event -run TestPage -update.
 func TestPage(t *testing.T) {
 	p := &tables{t: t, schema: readSchema(t), goldens: readGoldens(t), inner: map[string]string{}}

@@ -17,8 +17,8 @@
 //	internal/refusal         refusals and their codes
 //
 // A noun has a file of the same name in each package, such as internal/state/pins.go and internal/rules/rooms/pins.go.
-// The public subpackages contain helpers and further tables of the state. docs/develop/extend.md shows how to add a command or
-// an event.
+// The public subpackages contain helpers and further tables of the state. docs/develop/extend.md shows how to add a
+// command or an event.
 //
 // A refusal names the rule that is broken. docs/reference/rules.md lists the rules.
 package chat

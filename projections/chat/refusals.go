@@ -18,8 +18,8 @@ const (
 	MaxPrincipals       = rules.MaxPrincipals     // in one list of a category or one change of a room
 )
 
-// Code is the class of a refusal. The names follow the conditions of Microsoft's SDK (docs/reference/protocol.md, Results).
-// sipfront/xccos has the table from Code to SIP and XCCOS results, internal/answer the one to HTTP.
+// Code is the class of a refusal. The names follow the conditions of Microsoft's SDK (docs/reference/protocol.md,
+// Results). sipfront/xccos has the table from Code to SIP and XCCOS results, internal/answer the one to HTTP.
 type Code = refusal.Code
 
 // The codes.

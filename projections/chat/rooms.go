@@ -125,8 +125,8 @@ func (s *State) ReadUpTo(r *Room, user event.Principal) uint64 { return s.state.
 // Rights is what a user may do in a room.
 type Rights = state.Rights
 
-// Rights returns what a user may do in a room (docs/reference/rules.md, Rights in a room). It is empty if the room does not exist
-// or the user is not enabled.
+// Rights returns what a user may do in a room (docs/reference/rules.md, Rights in a room). It is empty if the room does
+// not exist or the user is not enabled.
 func (s *State) Rights(room event.RoomID, by event.Principal) Rights { return s.state.Rights(room, by) }
 
 // Admits reports whether a category allows an account and does not deny it (rule R1).

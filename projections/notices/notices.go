@@ -272,8 +272,8 @@ func (b *builder) gone(e *event.Envelope, which func(event.Incarnation) bool) {
 	announce()
 }
 
-// presence announces who comes and goes, except in quiet rooms (docs/reference/rules.md, Presence in rooms), and never to the user
-// in question.
+// presence announces who comes and goes, except in quiet rooms (docs/reference/rules.md, Presence in rooms), and never
+// to the user in question.
 func (b *builder) presence(e *event.Envelope, room event.RoomID, user event.Principal, n News) {
 	if b.after.AnnouncesPresence(room) {
 		b.tell(e, Notice{Room: room, Except: user, News: n})

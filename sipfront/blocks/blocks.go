@@ -45,7 +45,8 @@ func exactMask(r chat.Rights) (m xccos.Mask) {
 var onlyMember = []xccos.Mask{xccos.MaskMember}
 
 // masks are the permission masks under which a join lists a user: everybody as a member, managers and presenters once more.
-// pidgin-sipe would list such a user twice, and knows operators by one number only (docs/reference/protocol.md, Elements).
+// pidgin-sipe would list such a user twice, and knows operators by one number only (docs/reference/protocol.md,
+// Elements).
 func masks(manager, presenter, sipe bool) []xccos.Mask {
 	switch {
 	case sipe && manager:

@@ -8,8 +8,8 @@ import (
 )
 
 // Limits of the queue of one connection. The server never waits for a client that does not read. It closes the
-// connection, and the client returns and reads the history (docs/develop/architecture.md, What happens when something fails).
-// Chat messages are never dropped silently.
+// connection, and the client returns and reads the history (docs/develop/architecture.md, What happens when something
+// fails). Chat messages are never dropped silently.
 const (
 	maxQueuedAge  = 15 * time.Second
 	writeChunk    = 16 << 10 // maximum size of one write and one TLS record

@@ -47,9 +47,9 @@ const (
 // Contacts is the contact list of every user: it is empty.
 const Contacts = `<contactList deltaNum="1"><group id="1" name="~" externalURI=""/></contactList>`
 
-// Provisioning returns the document that makes a client start persistent chat (docs/reference/protocol.md, Around it: SIP).
-// EnablePersistentChat must be in lower case (seen of pidgin-sipe). ServerConfiguration is omitted, because clients
-// would use it to look for services that do not exist here.
+// Provisioning returns the document that makes a client start persistent chat (docs/reference/protocol.md, Around it:
+// SIP). EnablePersistentChat must be in lower case (seen of pidgin-sipe). ServerConfiguration is omitted, because
+// clients would use it to look for services that do not exist here.
 func Provisioning(enabled bool, poolURI, roomManagementURL string) []byte {
 	return ProvisioningAmong(nil, enabled, poolURI, roomManagementURL)
 }

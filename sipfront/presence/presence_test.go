@@ -11,8 +11,8 @@ import (
 	"parley/projections/chat"
 )
 
-// These are the documents of docs/reference/protocol.md, Around it: SIP: provisioning with the flag on and off, followed rooms
-// as they are published, and as they are read again.
+// These are the documents of docs/reference/protocol.md, Around it: SIP: provisioning with the flag on and off,
+// followed rooms as they are published, and as they are read again.
 const (
 	vectorOn = `<provisionGroupList xmlns="http://schemas.microsoft.com/2006/09/sip/provisiongrouplist-notification"><provisionGroup name="persistentChatConfiguration"><propertyEntryList>` +
 		`<property name="EnablePersistentChat">true</property><property name="DefaultPersistentChatPoolUri">sip:pchat-pool1@example.com</property>` +

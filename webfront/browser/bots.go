@@ -17,7 +17,8 @@ import (
 	"parley/webfront/internal/hook"
 )
 
-// BotPrefix begins the path of requests by programs. Other than those of the page, they do not change (docs/reference/bots.md).
+// BotPrefix begins the path of requests by programs. Other than those of the page, they do not change
+// (docs/reference/bots.md).
 const BotPrefix = "/bots/v1"
 
 const botUploadRoute = "POST " + BotPrefix + "/files"

@@ -26,10 +26,20 @@ var (
 // readPages returns the pages of the manual by path, without their blocks of code.
 func readPages(t *testing.T) map[string]string {
 	pages := map[string]string{}
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "log/*.md"} {
+	patterns := []string{"*.md", "log/*.md"}
+	err := fs.WalkDir(project, "docs", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() {
+			patterns = append(patterns, name+"/*.md")
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, pattern := range patterns {
 		names, err := fs.Glob(project, pattern)
-		if err != nil || len(names) == 0 {
-			t.Fatalf("no pages %s: %v", pattern, err)
+		if err != nil {
+			t.Fatal(err)
 		}
 		for _, name := range names {
 			b, err := fs.ReadFile(project, name)
@@ -56,6 +66,7 @@ func anchors(page string) (out []string) {
 }
 
 // Links lead to files and headings that exist, and so do paths in backticks. A path with NAME is a pattern.
+// The index links to every page of the manual but the decisions.
 func TestLinksOfPages(t *testing.T) {
 	pages := readPages(t)
 	for name, text := range pages {
@@ -77,7 +88,9 @@ func TestLinksOfPages(t *testing.T) {
 			}
 		}
 		const index = "docs/README.md"
-		if path.Dir(name) == "docs" && name != index && !strings.Contains(pages[index], "]("+path.Base(name)+")") {
+		page, inManual := strings.CutPrefix(name, "docs/")
+		needsLink := inManual && name != index && path.Dir(page) != "develop/decisions"
+		if needsLink && !strings.Contains(pages[index], "]("+page+")") {
 			t.Errorf("%s has no link to %s", index, name)
 		}
 	}

@@ -106,7 +106,7 @@ func TestCmdletsPage(t *testing.T) {
 			}
 		}
 	}
-	generated(t, "admin.md", "cmdlets", b.String())
+	generated(t, "commands.md", "cmdlets", b.String())
 }
 
 // Every verb and every option has a help text.

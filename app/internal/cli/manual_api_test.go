@@ -169,9 +169,12 @@ var pageExamples = []example{
 	{route: "GET /chat/v1/session", purpose: "How one can sign in, and who has"},
 	{route: "POST /chat/v1/session", purpose: "Sign in; the answer sets the cookie", body: `{"address":"alice","password":"parley"}`, shown: true},
 	{route: "POST /chat/v1/session/link", purpose: "Set a password with the `link` of `parley user password-link` (what follows `#password=`) and `password`, and sign in", unsent: true},
-	{route: "POST /chat/v1/session/kerberos", purpose: "Sign in with [a Kerberos ticket](signin.md#kerberos-in-the-browser), as `curl --negotiate -u :` sends it", unsent: true},
+	{route: "POST /chat/v1/session/kerberos",
+		purpose: "Sign in with [a Kerberos ticket](sign-in.md#kerberos-in-the-browser), " +
+			"as `curl --negotiate -u :` sends it", unsent: true},
 	{route: "POST /chat/v1/session/factor", body: `{"code":"123456"}`, unsent: true,
-		purpose: "Finish a sign-in that rule I3 has refused, with a [`code` or a `passkey`](second-factor.md)"},
+		purpose: "Finish a sign-in that rule I3 has refused, with a [`code` or a " +
+			"`passkey`](../administer/second-factor.md)"},
 	{route: "DELETE /chat/v1/session/factor", purpose: "Give that sign-in up"},
 	{route: "GET /chat/v1/provider", purpose: "Begin a sign-in through OpenID Connect", unsent: true},
 	{route: "GET /chat/v1/provider/done", purpose: "Where that service sends the user back to", unsent: true},
@@ -191,10 +194,12 @@ var pageExamples = []example{
 		"instead of `joined` and `left`"},
 	{route: "PUT /chat/v1/presence", query: "?tab=1&person=bob@contoso.test",
 		purpose: "Name up to 100 people for the stream with that `tab`. Its events `presence` then have their " +
-			"[status](web.md#presence): `connected`, `do_not_disturb`, `offline`, or empty if it is not known"},
+			"[status](web-client.md#presence): `connected`, `do_not_disturb`, `offline`, or empty if it is not known"},
 	{route: "POST /chat/v1/rooms/{room}/enter", purpose: "Enter a room"},
 	{route: "PUT /chat/v1/rooms/{room}/follow", purpose: "Follow a room, or stop that", body: `{"follow":true}`},
-	{route: "PUT /chat/v1/rooms/{room}/mark", purpose: "Change the room in one's [list](web.md#the-list-of-rooms): `joined`, `favourite`, `notify` (`all`, `mentions`, `none`), or `unread_from` a message", body: `{"joined":true}`},
+	{route: "PUT /chat/v1/rooms/{room}/mark",
+		purpose: "Change the room in one's [list](web-client.md#the-list-of-rooms): `joined`, `favourite`, `notify` " +
+			"(`all`, `mentions`, `none`), or `unread_from` a message", body: `{"joined":true}`},
 	{route: "GET /chat/v1/rooms/{room}/members", query: "?find=a",
 		purpose: "Who has a role in a room or has joined it; with `count=true` only their number"},
 	{route: "GET /chat/v1/rooms/{room}/names", purpose: "Suggest whom to mention", query: "?find=b"},
@@ -212,7 +217,7 @@ var pageExamples = []example{
 	{route: "PUT /chat/v1/rooms/{room}/pins/{message}", purpose: "Pin a message"},
 	{route: "DELETE /chat/v1/rooms/{room}/pins/{message}", purpose: "Unpin it"},
 	{route: "GET /chat/v1/messages", query: "?text=hello&utc_offset=60",
-		purpose: "[Search](web.md#search) all rooms, or one `room`. " +
+		purpose: "[Search](web-client.md#search) all rooms, or one `room`. " +
 			"Days are those of `time_zone`, such as `Europe/Berlin`, or else of `utc_offset`, in minutes"},
 	{route: "PUT /chat/v1/rooms/{room}/read", body: `{"id":1}`,
 		purpose: "Mark messages as read: all up to `id`, and the later ones in `seen`. " +
@@ -233,7 +238,8 @@ var pageExamples = []example{
 		unsent: true},
 	{route: "DELETE /chat/v1/me/factors/{id}", purpose: "Remove a second factor", unsent: true},
 	{route: "POST /chat/v1/me/factors/recovery-codes", purpose: "Replace the recovery codes", unsent: true},
-	{route: "GET /chat/v1/me/push", purpose: "The pool's `key` for [Web Push](web.md#web-push); empty if that is off"},
+	{route: "GET /chat/v1/me/push",
+		purpose: "The pool's `key` for [Web Push](web-client.md#web-push); empty if that is off"},
 	{route: "PUT /chat/v1/me/push", purpose: "Give this sign-in a subscription, with its `endpoint` and `keys`", unsent: true},
 	{route: "DELETE /chat/v1/me/push", purpose: "Take the subscription away"},
 	{route: "POST /chat/v1/rooms/{room}/leave", purpose: "End this browser's session in a room; it stays in the list"},

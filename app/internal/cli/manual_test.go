@@ -18,7 +18,7 @@ var update = flag.Bool("update", false, "write the generated parts of the pages 
 // generated compares the part of a page that has this name with text. With -update it writes the text there.
 func generated(t *testing.T, page, name, text string) {
 	t.Helper()
-	file := filepath.Join("..", "..", "..", "docs", page)
+	file := filepath.Join("..", "..", "..", "docs", "reference", page)
 	b, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -28,10 +28,10 @@ func generated(t *testing.T, page, name, text string) {
 	have, after, ok := strings.Cut(rest, end)
 	switch {
 	case !ok:
-		t.Errorf("docs/%s has no place for the %s", page, name)
+		t.Errorf("docs/reference/%s has no place for the %s", page, name)
 	case have == text:
 	case !*update:
-		t.Errorf("docs/%s has other %s than the code; run make update", page, name)
+		t.Errorf("docs/reference/%s has other %s than the code; run make update", page, name)
 	default:
 		if err := os.WriteFile(file, []byte(before+start+text+end+after), 0o644); err != nil {
 			t.Fatal(err)

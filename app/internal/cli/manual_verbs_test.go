@@ -137,5 +137,6 @@ func TestVerbsPage(t *testing.T) {
 			t.Errorf("there is no verb %q", words)
 		}
 	}
-	generated(t, "admin.md", "verbs", text+tableRow("`parley completion`", "Print the completion script for a shell", noRole))
+	generated(t, "commands.md", "verbs", text+tableRow("`parley completion`", "Print the completion script for a shell",
+		noRole))
 }

@@ -21,7 +21,8 @@ func (a *app) logCheckpointCmd() *cobra.Command {
 		Long: "Print a checkpoint: the size and the hash of the log, signed by the pool. Save the checkpoint in a file:\n" +
 			"`parley feed prove --since FILE` can later prove that the log still begins with what was signed.\n\n" +
 			"A witness is another organisation that also signs checkpoints, so that the pool cannot show two histories\n" +
-			"(docs/reference/proof.md). With --since or --first, the command prints a request to a witness instead. The output is the\n" +
+			"(docs/reference/proof.md). With --since or --first, the command prints a request to a witness instead. " +
+			"The output is the\n" +
 			"HTTP body of an add-checkpoint request (C2SP tlog-witness), for `parley-verify cosign` or another program.\n" +
 			"Give the witness's answer to `parley feed prove --checkpoint FILE`."}
 	cmd.Flags().StringVar(&since, "since", "", "print a request to a witness whose last signed checkpoint is in `FILE`: the request proves that the log continues that checkpoint")

@@ -28,7 +28,8 @@ func TestAdapterOfTheManual(t *testing.T) {
 	_, shown, _ := strings.Cut(string(page), "\npackage lines\n")
 	shown, _, ok := strings.Cut(shown, "```")
 	if !ok || !strings.Contains(string(tested), shown) {
-		t.Error("docs/reference/feeds.md no longer shows the adapter of 0.2: add the new one to testdata, and run it here")
+		t.Error("docs/reference/feeds.md no longer shows the adapter of 0.2: add the new one to testdata, " +
+			"and run it here")
 	}
 }
 

@@ -5,9 +5,9 @@
 // group contains its members and the members of its nested groups. A unit contains the accounts and groups in it and in
 // the units below it, but not the members of these groups.
 //
-// A Directory is a copy-on-write value (docs/develop/decisions/0002): the method Copy takes O(1) time. One goroutine applies
-// events, and many goroutines may read the copies. Package plan checks whether a change is allowed. The method Fold
-// refuses only events that would make the directory inconsistent.
+// A Directory is a copy-on-write value (docs/develop/decisions/0002): the method Copy takes O(1) time. One goroutine
+// applies events, and many goroutines may read the copies. Package plan checks whether a change is allowed. The method
+// Fold refuses only events that would make the directory inconsistent.
 package directory
 
 import (

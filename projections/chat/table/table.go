@@ -1,6 +1,7 @@
 // Package table defines the types of the ordered tables in which package chat keeps the state of a pool. Copying a
-// table takes O(1), because copies share their unchanged parts (docs/develop/decisions/0002). A table passes each changed row
-// to a Saver, and can be loaded from the saved rows. Rows are immutable: a change replaces the old row with a new one.
+// table takes O(1), because copies share their unchanged parts (docs/develop/decisions/0002). A table passes each
+// changed row to a Saver, and can be loaded from the saved rows. Rows are immutable: a change replaces the old row with
+// a new one.
 package table
 
 import (

@@ -1,5 +1,5 @@
-// What is unread. The server says which rooms are the user's and how far the user has read (docs/reference/rules.md, Lists and
-// unread messages); the page only counts.
+// What is unread. The server says which rooms are the user's and how far the user has read
+// (docs/reference/rules.md, Lists and unread messages); the page only counts.
 
 /** @typedef {import("./api.js").Room} Room */
 

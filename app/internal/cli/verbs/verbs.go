@@ -1,7 +1,7 @@
 // Package verbs defines the table of verbs: the subcommands with which administrators manage rooms, accounts and other
 // objects (for example `parley room new`). For each verb the table lists the options and the request to the admin API.
-// The command line, its help and completion, the manual pages and docs/reference/commands.md are generated from the table. The package
-// contains only data; package cli sends the requests.
+// The command line, its help and completion, the manual pages and docs/reference/commands.md are generated from the
+// table. The package contains only data; package cli sends the requests.
 package verbs
 
 import (

@@ -11,7 +11,8 @@ import (
 	"parley/projections/chat"
 )
 
-// A source only says what it knows of its people. Who they are in the pool is for the import to find (docs/reference/users.md).
+// A source only says what it knows of its people. Who they are in the pool is for the import to find
+// (docs/reference/users.md).
 
 // User adds somebody who has the address in the source. One who is disabled and has no id gets no account. Of several with
 // one address the first that is enabled counts.

@@ -47,10 +47,12 @@ func (p *Pool) Leaderless() string {
 	}
 	if keepers := p.raft.Keepers(); len(keepers) > 0 {
 		return "the pool has no leader, so posts wait: this node has an empty data directory, and " + are(keepers, "has", "have") +
-			" the data. Start any nodes that are down. If that does not help, see docs/reference/recovery.md, A lost majority"
+			" the data. Start any nodes that are down. If that does not help, see docs/operate/disaster-recovery.md, " +
+			"Recover from a lost majority"
 	}
 	if id := p.raft.Unreached(); id != "" {
-		return fmt.Sprintf("%s leads the pool, but does not reach this node at %s. If this machine has a new address, see docs/reference/recovery.md, A new address", id, p.raft.Address())
+		return fmt.Sprintf("%s leads the pool, but does not reach this node at %s. If this machine has a new "+
+			"address, see docs/operate/high-availability.md, Change a node's address", id, p.raft.Address())
 	}
 	const posts = "the pool has no leader, so posts wait"
 	if members, settled := p.raft.Presence(); settled && reserve(members) < 0 {

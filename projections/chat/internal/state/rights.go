@@ -28,8 +28,8 @@ func (r Rights) roles() (role event.Role) {
 	return role
 }
 
-// Rights returns what a user may do in a room (docs/reference/rules.md, Rights in a room). It is empty if the room does not exist
-// or the user is not enabled.
+// Rights returns what a user may do in a room (docs/reference/rules.md, Rights in a room). It is empty if the room does
+// not exist or the user is not enabled.
 func (s *State) Rights(room event.RoomID, by event.Principal) Rights {
 	r := s.RoomTable.Get(room)
 	if r == nil {

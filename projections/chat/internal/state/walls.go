@@ -10,8 +10,9 @@ import (
 	"parley/log/event"
 )
 
-// A wall keeps two sides apart (docs/reference/information-barriers.md). This file has the walls themselves. wallsides.go has what they allow, wallguard.go
-// what follows from them in a decision, and crossings.go the exceptions for one person.
+// A wall keeps two sides apart (docs/reference/information-barriers.md). This file has the walls themselves.
+// wallsides.go has what they allow, wallguard.go what follows from them in a decision, and crossings.go the exceptions
+// for one person.
 
 // The rules of walls.
 const (
