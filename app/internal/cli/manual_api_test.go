@@ -173,8 +173,8 @@ var pageExamples = []example{
 		purpose: "Sign in with [a Kerberos ticket](sign-in.md#kerberos-in-the-browser), " +
 			"as `curl --negotiate -u :` sends it", unsent: true},
 	{route: "POST /chat/v1/session/factor", body: `{"code":"123456"}`, unsent: true,
-		purpose: "Finish a sign-in that rule I3 has refused, with a [`code` or a " +
-			"`passkey`](../administer/second-factor.md)"},
+		purpose: "Finish a sign-in that rule I3 has refused, " +
+			"with a [`code` or a `passkey`](../administer/second-factor.md)"},
 	{route: "DELETE /chat/v1/session/factor", purpose: "Give that sign-in up"},
 	{route: "GET /chat/v1/provider", purpose: "Begin a sign-in through OpenID Connect", unsent: true},
 	{route: "GET /chat/v1/provider/done", purpose: "Where that service sends the user back to", unsent: true},

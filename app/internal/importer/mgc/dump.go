@@ -56,8 +56,8 @@ type dump struct {
 
 func openDump(ctx context.Context, dir string, w *convert.Writer) (*dump, error) {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-		return nil, errors.New("this is a file; name the directory that the script of docs/reference/migration.md " +
-			"has written. " +
+		return nil, errors.New("this is a file; name the directory that the script of " +
+			"docs/reference/migration.md has written. " +
 			"The zip of Export-CsPersistentChatData cannot be read, because its form is not published")
 	}
 	if strings.HasSuffix(filepath.Clean(dir), ".partial") {

@@ -34,9 +34,9 @@ func TestAbsence(t *testing.T) {
 			"see docs/operate/high-availability.md, Change a node's address; if one more voter fails, posts wait"},
 		{[]raftnode.Presence{up, up, up, astray}, "n4 has committed other events than the pool: keep its data directory, which may have the only copy of accepted messages, and start it with an empty one; the pool can lose one more voter"},
 		{[]raftnode.Presence{behind, behind, behind}, "n1, n2 and n3 cannot vote yet; the pool has no majority, and posts wait"},
-		{[]raftnode.Presence{up, up, {Voter: true, Calls: true, Certificate: "this node refuses its " +
-			"certificate"}}, "n3 runs, but this node refuses its certificate: see docs/operate/certificates.md, " +
-			"When nodes refuse each other; if one more voter fails, posts wait"},
+		{[]raftnode.Presence{up, up, {Voter: true, Calls: true, Certificate: "this node refuses its certificate"}},
+			"n3 runs, but this node refuses its certificate: see docs/operate/certificates.md, " +
+				"When nodes refuse each other; if one more voter fails, posts wait"},
 		{[]raftnode.Presence{up, up, returns}, "n3 cannot vote until it has caught up; if one more voter fails, posts wait"},
 	} {
 		for i := range c.members {
