@@ -176,7 +176,8 @@ func (b *browser) noErrors() {
 	var lines []struct{ Level, Message string }
 	b.call("POST", "/se/log", map[string]string{"type": "browser"}, &lines)
 	for _, l := range lines {
-		if l.Level == "SEVERE" && !strings.Contains(l.Message, "/favicon.ico") {
+		whileOffline := strings.Contains(l.Message, "net::ERR_INTERNET_DISCONNECTED") // the test has cut the network
+		if l.Level == "SEVERE" && !whileOffline && !strings.Contains(l.Message, "/favicon.ico") {
 			b.t.Errorf("console: %s", l.Message)
 		}
 	}
