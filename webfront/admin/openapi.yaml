@@ -5107,7 +5107,7 @@ paths:
           description: done
         default:
           $ref: '#/components/responses/Problem'
-      summary: Purge expired messages of a category now, and not with the daily purge
+      summary: Purge expired messages of a category now, without waiting for the next periodic purge
       x-right: message.remove
       x-roles:
         - administrator

@@ -32,7 +32,7 @@ func (a *API) holdRoutes() []core.Route {
 			Params: []core.Param{{Name: "reason", Doc: "for people"}, core.WhatIf}, Summary: "Release a legal hold"},
 		{Method: "POST", Path: "/categories/{category}/purge", Right: roles.MessageRemove, In: objects.PurgeCategory{},
 			Out: objects.Purged{}, Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.purgeCategory),
-			Summary: "Purge expired messages of a category now, and not with the daily purge"},
+			Summary: "Purge expired messages of a category now, without waiting for the next periodic purge"},
 	}
 }
 
