@@ -56,6 +56,31 @@ func (a *API) adminName(s *chat.State, name string) (event.Principal, error) {
 	return objects.Known(event.Principal("admin:"+n), maps.Keys(a.admins(s))), nil
 }
 
+// adminOrAccount is adminName, but a bare NAME means the account NAME if it exists and admin:NAME does not.
+func (a *API) adminOrAccount(s *chat.State, name string) (event.Principal, error) {
+	p, err := a.adminName(s, name)
+	if err != nil || a.admins(s)[p] {
+		return p, err
+	}
+	if account, err := objects.Address(s, name); err == nil {
+		if _, exists := s.User(account); exists {
+			return account, nil
+		}
+	}
+	return p, nil
+}
+
+// tokenOwner returns the administrator whom a new token is for. A token for a script often has the name of the
+// script's chat account, whose password must not gain the token's roles. So a bare NAME means the account only if the
+// account has a role already and the request adds none.
+func (a *API) tokenOwner(s *chat.State, c *TokenChange) (event.Principal, error) {
+	p, err := a.adminOrAccount(s, *c.Admin)
+	if err != nil || len(c.Roles) == 0 && s.AdminRoles(p) != 0 {
+		return p, err
+	}
+	return a.adminName(s, *c.Admin)
+}
+
 func (a *API) showAdmin(s *chat.State, p event.Principal) Admin {
 	out := Admin{Admin: p, Roles: names(s.AdminRoles(p))}
 	for _, n := range a.core.NamesByHash {
@@ -102,7 +127,7 @@ func (a *API) listAdmins(w http.ResponseWriter, _ *http.Request) error {
 
 func (a *API) getAdmin(w http.ResponseWriter, r *http.Request) error {
 	s := a.Pool.State()
-	p, err := a.adminName(s, r.PathValue("admin"))
+	p, err := a.adminOrAccount(s, r.PathValue("admin"))
 	if err != nil {
 		return err
 	}
@@ -115,7 +140,7 @@ func (a *API) getAdmin(w http.ResponseWriter, r *http.Request) error {
 
 func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c *AdminChange) error {
 	s := a.Pool.State()
-	p, err := a.adminName(s, r.PathValue("admin"))
+	p, err := a.adminOrAccount(s, r.PathValue("admin"))
 	if err != nil {
 		return err
 	}
@@ -177,7 +202,7 @@ func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *To
 		List: func(_ context.Context, s *chat.State, q url.Values) (out []registry.Token, err error) {
 			var of event.Principal
 			if v := q.Get("admin"); v != "" {
-				if of, err = a.adminName(s, v); err != nil {
+				if of, err = a.adminOrAccount(s, v); err != nil {
 					return nil, err
 				}
 			}
@@ -210,7 +235,7 @@ func (a *API) issue(s *chat.State, c *TokenChange) (chat.Command, error) {
 	if c.Admin == nil || c.SHA256 == nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "a new token needs admin and sha256")
 	}
-	p, err := a.adminName(s, *c.Admin)
+	p, err := a.tokenOwner(s, c)
 	if err != nil {
 		return nil, err
 	}

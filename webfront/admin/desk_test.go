@@ -394,18 +394,6 @@ func TestDeskReplayRefused(t *testing.T) {
 	}
 }
 
-// Who takes a role from "alice" must not believe that the account has lost it.
-func TestRoleOfANamesake(t *testing.T) {
-	f := newFixture(t)
-	f.town()
-	const take = `{"roles":{"remove":["auditor"]}}`
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", `{"roles":{"add":["auditor"]}}`)
-	if p := want[admin.Problem](f, 404, "PATCH", "/admins/alice", take); !strings.HasSuffix(p.Detail, "alice@contoso.test") {
-		t.Error(p.Detail)
-	}
-	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", take)
-}
-
 func TestDeskActivity(t *testing.T) {
 	f := newFixture(t, func(o *admin.Options) { o.PageURL = func() string { return "https://chat.contoso.test" } })
 	f.town()

@@ -1,0 +1,68 @@
+package admin_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"parley/log/event"
+	"parley/webfront/admin"
+)
+
+const (
+	giveAuditor = `{"roles":{"add":["auditor"]}}`
+	takeAuditor = `{"roles":{"remove":["auditor"]}}`
+)
+
+func TestBareNameMeansTheAccount(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	want[admin.Admin](f, 200, "PATCH", "/admins/admin:bob", giveAuditor)
+	for name, who := range map[string]event.Principal{
+		"alice":      event.UserPrincipal("alice@contoso.test"),
+		"bob":        "admin:bob", // it exists, so scripts mean it
+		"monitoring": "admin:monitoring",
+	} {
+		for _, got := range []admin.Admin{
+			want[admin.Admin](f, 200, "PATCH", "/admins/"+name, giveAuditor),
+			want[admin.Admin](f, 200, "GET", "/admins/"+name, ""),
+			want[admin.Admin](f, 200, "PATCH", "/admins/"+name, takeAuditor),
+		} {
+			if got.Admin != who {
+				t.Errorf("%s means %s, want %s", name, got.Admin, who)
+			}
+		}
+	}
+}
+
+func TestTokenForABareName(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
+	for i, c := range []struct {
+		name, roles string
+		want        event.Principal
+	}{
+		{"alice", `[]`, event.UserPrincipal("alice@contoso.test")},
+		{"alice", `["operator"]`, "admin:alice"},
+		{"bob", `[]`, "admin:bob"},
+	} {
+		body := fmt.Sprintf(`{"admin":%q,"roles":%s,"sha256":"%064d"}`, c.name, c.roles, i)
+		if got := want[admin.Token](f, 201, "POST", "/admin-tokens", body); got.Admin != c.want {
+			t.Errorf("%s with roles %s: the token is for %s, want %s", c.name, c.roles, got.Admin, c.want)
+		}
+	}
+}
+
+// Who takes a role from "alice" must not believe that the account has lost it.
+func TestRoleOfANamesake(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	want[admin.Token](f, 201, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"admin:alice","sha256":"%064d"}`, 1))
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
+	p := want[admin.Problem](f, 404, "PATCH", "/admins/alice", takeAuditor)
+	if !strings.HasSuffix(p.Detail, "alice@contoso.test") {
+		t.Error(p.Detail)
+	}
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", takeAuditor)
+}
