@@ -129,6 +129,7 @@ func (a *app) testDir(target string) (*pooldir.Pool, error) {
 	if err != nil {
 		return nil, shell.Usagef("test message: no pool given; use --dir DIR or --target HOST:PORT")
 	}
+	a.WarnOfSandbox(dir)
 	return p, nil
 }
 

@@ -54,8 +54,17 @@ func (a *Shell) Client() (*apiclient.Client, error) {
 			return nil, err
 		}
 		o.Dir = dir
+		a.WarnOfSandbox(dir)
 	}
 	return apiclient.New(o)
+}
+
+// WarnOfSandbox says once that the command uses the sandbox because no pool was given. It does so even with --quiet:
+// a change that was meant for the real pool would be missing there, and nobody would know.
+func (a *Shell) WarnOfSandbox(dir string) {
+	a.sandboxWarning.Do(func() {
+		a.Complain("", "using the sandbox in "+dir+"; choose a pool with --dir DIR or PARLEY_DIR")
+	})
 }
 
 // Pool is Client for a verb that has nothing to do before its first request, which then fails if there is no pool.

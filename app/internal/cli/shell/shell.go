@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -31,6 +32,8 @@ type Shell struct {
 	JSON, Quiet                          bool
 
 	log *slog.Logger // takes warnings and hints while stderr is a log in JSON
+
+	sandboxWarning sync.Once
 }
 
 // Execute runs one command line with the root that commands returns. It writes an error to stderr as one line. All
