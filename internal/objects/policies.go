@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/policy"
@@ -355,7 +356,8 @@ func Compliances() *Resource[policy.Compliance, Compliance, ComplianceChange, *C
 // timeSpan matches Microsoft's form of a duration: [days.]hours:minutes:seconds.
 var timeSpan = regexp.MustCompile(`^(?:(\d{1,5})\.)?(\d{1,2}):([0-5]?\d):([0-5]?\d)$`)
 
-// ParseSpan reads the duration of a parameter in the form of Go or of Microsoft's cmdlets.
+// ParseSpan reads the duration of a parameter in the form of Go, with days or years, or in the form of Microsoft's
+// cmdlets.
 func ParseSpan(name, s string) (time.Duration, error) {
 	s = strings.TrimSpace(s)
 	if m := timeSpan.FindStringSubmatch(s); m != nil {
@@ -369,7 +371,11 @@ func ParseSpan(name, s string) (time.Duration, error) {
 	}
 	d, err := time.ParseDuration(s)
 	if err != nil {
-		return 0, chat.Refuse(chat.CodeInvalid, "parameter %s: %q is not a duration; write it as 90s, 15m, 1h30m or [days.]hh:mm:ss", name, s)
+		d, err = userinput.Duration(s)
+	}
+	if err != nil {
+		return 0, chat.Refuse(chat.CodeInvalid,
+			"parameter %s: %q is not a duration; write it as 90s, 15m, 1h30m, 30d or [days.]hh:mm:ss", name, s)
 	}
 	return d, nil
 }

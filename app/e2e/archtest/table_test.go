@@ -248,7 +248,7 @@ var table = []row{
 	{pkg: "internal/logreplay",
 		may:   []string{"internal/auditindex", "projections/chat", "log/event"},
 		never: []ban{noRaft}},
-	{pkg: "internal/objects", may: []string{"compliance/retention", "internal/access/apart",
+	{pkg: "internal/objects", may: []string{"compliance/retention", "internal/access/apart", "internal/text/userinput",
 		"internal/erasure/traces", "log/event", "projections/chat", "projections/chat/directory",
 		"projections/chat/holds", "projections/chat/passwords", "projections/chat/policy",
 		"projections/chat/registry", "projections/chat/roles", "projections/history"}, never: []ban{noRaft}},

@@ -79,7 +79,9 @@ func Load(src Sources) (Config, error) {
 		DecodeHook:       mapstructure.DecodeHookFuncType(value),
 	}})
 	if err != nil {
-		return Config{}, fmt.Errorf("read configuration %s: %s; `parley config reference` lists the keys", src.File, doc.place(err))
+		hint := cmp.Or(userinput.DidYouMean(meantKeys(k.Raw(), "")), ";")
+		return Config{}, fmt.Errorf("read configuration %s: %s%s `parley config reference` lists the keys",
+			src.File, doc.place(err), hint)
 	}
 	if c.PoolURI == "" {
 		c.PoolURI = "sip:parley@" + c.Domain

@@ -114,11 +114,18 @@ var (
 	amount   = regexp.MustCompile(`^\s*(\d+(?:\.\d+)?)\s*(\pL+)`)
 )
 
+// Day is the unit d of a duration.
+const Day = 24 * time.Hour
+
+// year includes a quarter of a leap day.
+const year = 365*Day + Day/4
+
 // units maps words to units of time.
 var units = func() map[string]time.Duration {
 	out := map[string]time.Duration{}
 	for unit, words := range map[time.Duration]string{time.Nanosecond: "ns", time.Microsecond: "us µs μs", time.Millisecond: "ms", time.Second: "s sec secs second seconds",
-		time.Minute: "m min mins minute minutes", time.Hour: "h hr hrs hour hours", 24 * time.Hour: "d day days"} {
+		time.Minute: "m min mins minute minutes", time.Hour: "h hr hrs hour hours", Day: "d day days",
+		7 * Day: "w week weeks", year: "y yr yrs year years"} {
 		for _, w := range strings.Fields(words) {
 			out[w] = unit
 		}
@@ -126,7 +133,9 @@ var units = func() map[string]time.Duration {
 	return out
 }()
 
-// Duration parses a duration such as 90s, 5 min or 1h30m. A number without a unit is an error, because its meaning is unclear.
+// Duration parses a duration such as 90s, 5 min, 1h30m, 30d or 7y. A number without a unit is an error, because its
+// meaning is unclear. Years are whole, and have as many leap days as so many calendar years can have: a retention of
+// 7y is never shorter than seven calendar years.
 func Duration(text string) (time.Duration, error) {
 	s := Bare(text)
 	if zero.MatchString(s) {
@@ -140,10 +149,18 @@ func Duration(text string) (time.Duration, error) {
 	for rest != "" || s == "" {
 		m := amount.FindStringSubmatch(rest)
 		if m == nil || units[m[2]] == 0 {
-			return 0, fmt.Errorf("%q is not a duration; write numbers with units: 500ms, 90s, 15m, 24h", text)
+			return 0, fmt.Errorf("%q is not a duration; write numbers with units: 500ms, 90s, 15m, 24h, 30d, 7y",
+				text)
 		}
 		n, err := strconv.ParseFloat(m[1], 64)
-		if sum += n * float64(units[m[2]]); err != nil || sum >= math.MaxInt64 {
+		unit := units[m[2]]
+		if unit == year {
+			if n != math.Trunc(n) {
+				return 0, fmt.Errorf("%q is not a whole number of years; write it in days, such as 549d", text)
+			}
+			n, unit = math.Ceil(n*year.Hours()/Day.Hours()), Day
+		}
+		if sum += n * float64(unit); err != nil || sum >= math.MaxInt64 {
 			return 0, fmt.Errorf("the duration %q is too long", text)
 		}
 		rest = rest[len(m[0]):]
@@ -152,6 +169,21 @@ func Duration(text string) (time.Duration, error) {
 		sum = -sum
 	}
 	return time.Duration(math.Round(sum)), nil
+}
+
+// WholeDays parses a number of days, or a duration that consists of whole days: 90, 30d or 7y.
+func WholeDays(text string) (int64, error) {
+	if !amount.MatchString(Bare(text)) {
+		return Number(text)
+	}
+	if days, err := Number(text); err == nil { // 1e3 and 0x10 look like a number with a unit
+		return days, nil
+	}
+	d, err := Duration(text)
+	if err != nil || d%Day != 0 {
+		return 0, fmt.Errorf("%q is not a number of days, weeks or years, such as 30d, 6w or 7y", text)
+	}
+	return int64(d / Day), nil
 }
 
 // dateForms are the forms in which users write a date. With slashes the first number may be the day or the month,
