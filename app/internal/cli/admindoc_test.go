@@ -83,7 +83,7 @@ func TestCmdlets(t *testing.T) {
 func TestCmdletsPage(t *testing.T) {
 	root := testApp().root()
 	var b strings.Builder
-	fmt.Fprint(&b, "## From cmdlet to verb\n\n| Cmdlet | Verb |\n|---|---|\n")
+	fmt.Fprint(&b, "## From cmdlet to command\n\n| Cmdlet | Command |\n|---|---|\n")
 	for _, x := range cmdlets {
 		note := ""
 		if x.Note != "" {

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/examples"
 	"parley/app/internal/cli/server"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/cli/verbs"
@@ -25,6 +26,7 @@ func (a *app) run(ctx context.Context, args []string) int { return a.Execute(ctx
 
 func (a *app) root() *cobra.Command {
 	root := shell.Group("parley", "Persistent chat rooms over SIP, with a tamper-evident log")
+	root.Long = root.Short + ".\n\nTo try parley, run `parley sandbox`. To set up a server, run `parley init`."
 	root.Version = version.Number
 	root.SetVersionTemplate("parley {{.Version}}\n")
 	f := root.PersistentFlags()
@@ -44,6 +46,7 @@ func (a *app) root() *cobra.Command {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	a.askPurpose(root)
+	examples.Add(root)
 	shell.Standardize(root)
 	return root
 }

@@ -74,7 +74,7 @@ var cmdlets = []cmdlet{
 	{Name: "Get-CsPersistentChatState", Verb: "pool status", Params: "Identity Filter LocalStore", Notes: map[string]string{"Identity": "--server or --dir name the pool", "Filter": "none: there is one pool"},
 		Note: "there is no separate standby database; if the leader fails, another node takes over"},
 	{Name: "Set-CsPersistentChatState", Verb: "pool transfer", Params: "Identity Instance PoolState Force Confirm WhatIf", Notes: map[string]string{"Identity": "--server or --dir name the pool", "PoolState": "the argument: the node that becomes the leader"},
-		Note: "the pool fails over automatically; use this verb to change the leader before planned work"},
+		Note: "the pool fails over automatically; use this command to change the leader before planned work"},
 	{Name: "Set-CsPersistentChatActiveServer", Verb: "pool servers set", Params: "Identity ActiveServers Swap Force Confirm WhatIf", Notes: map[string]string{"Identity": "--server or --dir name the pool"}},
 	{Name: "Export-CsPersistentChatData", Verb: "data export", Params: "DBInstance DBName FileName AsBytes Level Scope StartDate DisableExportedNodes Report",
 		Notes: map[string]string{"DBInstance": "--server or --dir name the pool", "DBName": "none: a pool has one log", "AsBytes": "use - as FILE to write to standard output"}},

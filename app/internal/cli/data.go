@@ -75,6 +75,7 @@ func (a *app) dataExportCmd() *cobra.Command {
 		default:
 			text[o.Name] = &textFlag{kind: o.Value, many: o.Kind == verbs.Words}
 			fs.Var(text[o.Name], o.Name, shell.Help(o))
+			shell.AcceptAlso(fs, o.Name, o.Also)
 		}
 	}
 	a.Must(cmd.RegisterFlagCompletionFunc("level", cobra.FixedCompletions(verbs.Levels, cobra.ShellCompDirectiveNoFileComp)))
@@ -86,7 +87,7 @@ func (a *app) dataExportCmd() *cobra.Command {
 		q := url.Values{}
 		for i := range verbs.ExportOptions {
 			o := &verbs.ExportOptions[i]
-			if (o.Name == "level" || o.Name == "start-date") && fs.Changed(o.Name) {
+			if (o.Name == "level" || o.Name == "since") && fs.Changed(o.Name) {
 				v, err := o.Check(text[o.Name].String())
 				if err != nil {
 					return shell.Usagef("%s: --%s %w", cmd.CommandPath(), o.Name, err)
@@ -97,7 +98,7 @@ func (a *app) dataExportCmd() *cobra.Command {
 		if files {
 			q.Set("files", "true")
 		}
-		if s := verbs.Split(text["scope"].texts); s != nil {
+		if s := verbs.Split(text["category"].texts); s != nil {
 			q["scope"] = s
 		}
 		if d.disable {

@@ -91,7 +91,7 @@ func (o *drillRun) check() error {
 	}
 	switch {
 	case o.within <= 0:
-		return fmt.Errorf("--within is %v; use a time such as 5m", o.within)
+		return fmt.Errorf("--timeout is %v; use a time such as 5m", o.within)
 	case o.maxGap < 0:
 		return fmt.Errorf("--max-gap is %v; use a time such as 5s", o.maxGap)
 	case o.backup != "" && !o.sandbox:
@@ -125,7 +125,9 @@ func (a *app) drillRunCmd() *cobra.Command {
 	f.IntVar(&o.nodes, "nodes", 0, "number of nodes of the sandbox, `N` from 3 to 8; default: as many as the drills need, usually 3")
 	f.IntVar(&o.clients, "clients", 12, "number of simulated clients that post messages, `N` from 1 to 500")
 	f.IntVar(&o.listeners, "listeners", 1000, "number of additional clients in the drills reconnect-storm and large-room, `N` from 1 to 80000")
-	f.DurationVar(&o.within, "within", drill.DefaultWithin, "fail a drill if one step, such as waiting for a node to catch up, takes longer than this `DURATION`")
+	f.DurationVar(&o.within, "timeout", drill.DefaultWithin, "fail a drill if one step, such as waiting for a node "+
+		"to catch up, takes longer than this `DURATION` (also --within)")
+	shell.AcceptAlso(f, "timeout", "within")
 	f.DurationVar(&o.maxGap, "max-gap", 0, "the objective: fail a drill if a message waits longer than this `DURATION` until it is accepted; default: no limit")
 	f.StringVar(&o.operator, "operator", "", "`NAME` of who runs the drills, for the report; default: the user of this machine")
 	f.StringVar(&o.backup, "backup", "", "with --sandbox: restore the throw-away pool from the backup in `DIR`, to drill on a copy of your data")

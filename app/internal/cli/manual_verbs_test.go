@@ -103,7 +103,7 @@ func TestVerbsPage(t *testing.T) {
 	for _, v := range verbs.All() {
 		known[v.Words] = v.Method + " " + strings.ReplaceAll(v.Path, "{}", "x")
 	}
-	text := tableHead("Verb", "Purpose", "Roles")
+	text := tableHead("Command", "Purpose", "Roles")
 	root := testApp().root()
 	err := manpage.Each(root, func(c *cobra.Command) error {
 		if c.HasSubCommands() {
@@ -137,6 +137,6 @@ func TestVerbsPage(t *testing.T) {
 			t.Errorf("there is no verb %q", words)
 		}
 	}
-	generated(t, "commands.md", "verbs", text+tableRow("`parley completion`", "Print the completion script for a shell",
+	generated(t, "commands.md", "commands", text+tableRow("`parley completion`", "Print the completion script for a shell",
 		noRole))
 }

@@ -19,17 +19,20 @@ func (a *app) logCheckpointCmd() *cobra.Command {
 	var first bool
 	cmd := &cobra.Command{Use: "checkpoint", Short: "Print a checkpoint (the log's size and hash, signed by the pool), or a request for a witness to countersign it", Args: cobra.NoArgs,
 		Long: "Print a checkpoint: the size and the hash of the log, signed by the pool. Save the checkpoint in a file:\n" +
-			"`parley feed prove --since FILE` can later prove that the log still begins with what was signed.\n\n" +
+			"`parley feed prove --since-checkpoint FILE` can later prove that the log still begins with what was " +
+			"signed.\n\n" +
 			"A witness is another organisation that also signs checkpoints, so that the pool cannot show two histories\n" +
-			"(docs/reference/proof.md). With --since or --first, the command prints a request to a witness instead. " +
-			"The output is the\n" +
+			"(docs/reference/proof.md). With --since-checkpoint or --first, the command prints a request to a " +
+			"witness instead. The output is the\n" +
 			"HTTP body of an add-checkpoint request (C2SP tlog-witness), for `parley-verify cosign` or another program.\n" +
 			"Give the witness's answer to `parley feed prove --checkpoint FILE`."}
-	cmd.Flags().StringVar(&since, "since", "", "print a request to a witness whose last signed checkpoint is in `FILE`: the request proves that the log continues that checkpoint")
+	cmd.Flags().StringVar(&since, "since-checkpoint", "", "print a request to a witness whose last signed "+
+		"checkpoint is in `FILE`: the request proves that the log continues that checkpoint (also --since)")
+	shell.AcceptAlso(cmd.Flags(), "since-checkpoint", "since")
 	cmd.Flags().BoolVar(&first, "first", false, "print a request to a witness that has not signed a checkpoint of this pool yet")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if since != "" && first {
-			return shell.Usagef("log checkpoint: --since and --first cannot be used together")
+			return shell.Usagef("log checkpoint: --since-checkpoint and --first cannot be used together")
 		}
 		if since != "" || first {
 			return a.witnessRequest(cmd, since)
@@ -70,7 +73,9 @@ time than its receipt says, and then exits with 1.`}
 	cmd.Flags().StringVar(&f.Out, "out", "", "new `DIR` for the proof")
 	cmd.Flags().StringVar(&f.Files, "files", "", "`DIR` with the feed's files; default: the directory or the bucket to which the feed writes")
 	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links instead of copies; changing a linked file then also changes the archive")
-	cmd.Flags().StringVar(&f.Since, "since", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
+	cmd.Flags().StringVar(&f.Since, "since-checkpoint", "",
+		"`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then (also --since)")
+	shell.AcceptAlso(cmd.Flags(), "since-checkpoint", "since")
 	cmd.Flags().StringVar(&f.Under, "checkpoint", "", "`FILE` with the checkpoint to use, such as one that a witness has also signed (default: a new one, signed only by the pool)")
 	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to verify --checkpoint; if the key was replaced, give this option once for each key; one of the keys must have signed the checkpoint (default: ask the pool for its keys)")
 	cmd.Flags().Uint64Var(&f.From, "from", 0, "begin with event `OFFSET`")

@@ -1,4 +1,4 @@
-// Package manpage writes manual pages (man(7)) for a program and its verbs, using their help texts. The pages contain
+// Package manpage writes manual pages (man(7)) for a program and its commands, using their help texts. The pages contain
 // no date, so the same program always writes the same bytes.
 //
 // It does not use cobra/doc. That package reads help texts as Markdown, leaves out the exit codes, and shows the
@@ -82,7 +82,10 @@ func Page(c *cobra.Command, statuses []Status) []byte {
 	}
 	fmt.Fprintf(&b, ".SH DESCRIPTION\n%s\n", strings.ReplaceAll(Roff(text), "\n\n", "\n.PP\n"))
 	options(&b, "OPTIONS", c.NonInheritedFlags())
-	options(&b, "OPTIONS OF EVERY VERB", c.InheritedFlags())
+	options(&b, "OPTIONS OF EVERY COMMAND", c.InheritedFlags())
+	if c.Example != "" {
+		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", Roff(c.Example))
+	}
 	if c.Parent() == nil {
 		fmt.Fprint(&b, ".SH EXIT STATUS\n")
 		for _, e := range statuses {

@@ -17,8 +17,13 @@ import (
 func Standardize(root *cobra.Command) {
 	root.SilenceErrors, root.SilenceUsage = true, true // Execute writes the error
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return Usagef("%s: %w", cmd.CommandPath(), wrongOption(err))
+		if words := cmd.Flags().Args(); cmd.HasSubCommands() && len(words) > 0 {
+			return unknownCommand(cmd, words) // the option belongs to the command that was meant
+		}
+		return Usagef("%s: %w", cmd.CommandPath(), wrongOption(cmd, err))
 	})
+	addSynonyms(root)
+	groupHelp(root)
 	explainTerms(root)
 	classifyArgs(root)
 	readFlags(root)
@@ -49,36 +54,6 @@ func joinBooleans(args []string) []string {
 // no may be names.
 func isTruth(arg string) bool {
 	return slices.Contains([]string{"true", "false", "$true", "$false"}, strings.ToLower(arg))
-}
-
-// noVerb returns the error for an unknown verb.
-func noVerb(cmd *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	hint := ""
-	if s := cmd.SuggestionsFor(args[0]); len(s) > 0 {
-		hint = "; did you mean " + strings.Join(s, " or ") + "?"
-	}
-	return Usagef("%s has no verb %q%s", cmd.CommandPath(), args[0], hint)
-}
-
-// needsVerb returns the error for a command that only groups others.
-func needsVerb(cmd *cobra.Command, _ []string) error {
-	var names []string
-	for _, c := range cmd.Commands() {
-		if c.IsAvailableCommand() {
-			names = append(names, c.Name())
-		}
-	}
-	return Usagef("%s needs a verb: %s", cmd.CommandPath(), strings.Join(names, ", "))
-}
-
-// Group returns a command that only groups others.
-func Group(use, short string, subs ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: use, Short: short, Args: noVerb, RunE: needsVerb, SuggestionsMinimumDistance: 2}
-	c.AddCommand(subs...)
-	return c
 }
 
 // classifyArgs turns errors in the arguments of all commands into usage errors.
@@ -129,7 +104,7 @@ func wrongArguments(cmd *cobra.Command, args []string, err error) string {
 }
 
 // wrongOption says what is wrong with an option, in the words of the other errors.
-func wrongOption(err error) error {
+func wrongOption(cmd *cobra.Command, err error) error {
 	var value *pflag.InvalidValueError
 	var unknown *pflag.NotExistError
 	var empty *pflag.ValueRequiredError
@@ -144,7 +119,8 @@ func wrongOption(err error) error {
 		}
 		return fmt.Errorf("--%s %w", value.GetFlag().Name, why)
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "":
-		return fmt.Errorf("there is no option --%s", unknown.GetSpecifiedName())
+		name := unknown.GetSpecifiedName()
+		return fmt.Errorf("there is no option --%s%s", name, userinput.DidYouMean(meantOptions(cmd, name)))
 	case errors.As(err, &empty) && empty.GetSpecifiedShortnames() == "":
 		return fmt.Errorf("--%s needs a value", empty.GetSpecifiedName())
 	}

@@ -107,13 +107,14 @@ func asOptions(cmd *cobra.Command, line string) string {
 	return inParameter.ReplaceAllStringFunc(line, func(text string) string {
 		found := inParameter.FindStringSubmatch(text)
 		name := strings.ReplaceAll(found[1]+found[3], "_", "-")
+		option := cmd.Flags().Lookup(name)
 		switch {
-		case cmd.Flags().Lookup(name) == nil:
+		case option == nil:
 			return text
 		case found[3] != "":
-			return "--" + name + " " + found[4]
+			return "--" + option.Name + " " + found[4]
 		}
-		return "--" + name + cmp.Or(found[2], ":")
+		return "--" + option.Name + cmp.Or(found[2], ":")
 	})
 }
 

@@ -28,6 +28,9 @@ func LongHelp(v *verbs.Verb) string {
 	if slices.ContainsFunc(v.Options, func(o verbs.Option) bool { return o.Kind == verbs.Time || o.Kind == verbs.End }) {
 		text += "\n\nTIME is a date or a time in UTC, such as 2026-01-31 or 2026-01-31T08:15:00Z."
 	}
+	if slices.ContainsFunc(v.Options, func(o verbs.Option) bool { return o.Days }) {
+		text += "\n\nDAYS is a number of days, or a duration such as 30d or 7y. Years include their leap days."
+	}
 	if i := slices.IndexFunc(v.Options, func(o verbs.Option) bool { return o.Kind == verbs.Flag }); i >= 0 && v.Name() == "set" {
 		text += "\n\nSettings that you do not give keep their values. To switch one off, add =false: --" + v.Options[i].Name + "=false."
 	}

@@ -52,7 +52,7 @@ const (
 
 // revision is the option of set and of holds that notices changes by others. what is changed.
 func revision(what string) Option {
-	return Option{Name: "revision", Kind: Number, Value: "N", Help: "fail if somebody has changed the " + what + " since revision N; to see the current revision, run the verb 'get' with --json"}
+	return Option{Name: "revision", Kind: Number, Value: "N", Help: "fail if somebody has changed the " + what + " since revision N; to see the current revision, run the command 'get' with --json"}
 }
 
 func description(of string) Option {
@@ -81,6 +81,10 @@ func query(os ...Option) []Option {
 	return out
 }
 
+// endDate is Microsoft's form of --until. It is no second name, because it reads a date differently.
+var endDate = Option{Name: "end-date", Kind: Time, Value: "TIME",
+	Help: "as --until, but a date alone means the start of that day, so the messages of that day are left out"}
+
 var (
 	roomType    = Option{Name: "type", Value: "TYPE", Values: []string{"normal", "auditorium"}, Default: "normal", Help: "normal, or auditorium, where only presenters post"}
 	roomPrivacy = Option{Name: "privacy", Value: "PRIVACY", Values: []string{"open", "closed", "secret"}, Default: "closed",
@@ -91,9 +95,13 @@ var (
 		{Name: "filter", Value: "WORDS", Help: "only messages with these words, separated by spaces, in their text, title, links or names of files; accents do not count, and punctuation only for a removal", Default: "all messages"},
 		{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"}, Default: "all", Help: "what --filter looks for: every word (all), any of the words (or), or the words as one phrase (exact)"},
 		{Name: "case-sensitive", Kind: Flag, Default: "false", Help: "make --filter look for the words as they are written: case, accents and punctuation count"},
-		{Name: "start-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
-		{Name: "end-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone means the start of that day, so the messages of that day are left out"},
-		{Name: "user-uri", Kind: Words, Value: "AUTHORS", Help: "only messages by these authors, separated by commas: alice@example.com, alice, or a display name"},
+		{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
+			Help: "only messages posted at this time or later"},
+		{Name: "until", Field: "end_date", Kind: End, Value: "TIME",
+			Help: "only messages posted at this time or earlier; a date alone includes that day"},
+		endDate,
+		{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "AUTHORS",
+			Help: "only messages by these authors, separated by commas: alice@example.com, alice, or a display name"},
 		{Name: "id", Kind: Number, Value: "N", Min: 1, Help: "only the message with this id, which is the first column of 'message get'"},
 	}
 )
@@ -147,10 +155,12 @@ func rooms() []Verb {
 		Options: []Option{{Name: "user", Value: "ADDRESS", Query: true, Required: true, Help: "the user, by address or display name"}},
 		Columns: []Column{{"CHECK", "check"}, {"OK", "ok"}, {"WHY", "text"}}})
 	return append(out, Verb{Words: "room clear", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Remove all messages of a room up to a time",
-		Long:   "Every node erases the messages with all their versions and files, and the words of searches and reads that found them.\nThe log still records that there were messages, and can still be verified.\n--what-if prints the event that would be written; `parley message get ROOM --end-date TIME` shows the messages that would be removed.",
+		Long:   "Every node erases the messages with all their versions and files, and the words of searches and reads that found them.\nThe log still records that there were messages, and can still be verified.\n--what-if prints the event that would be written; `parley message get ROOM --until TIME` shows the messages that would be removed.",
 		Method: http.MethodPost, Path: "/rooms/{}/clear", Right: roles.MessageRemove, Slow: true, Question: "Remove messages of room %s up to that time, for good?",
-		Options: []Option{{Name: "end-date", Kind: Time, Value: "TIME", Required: true, Help: "remove everything posted at this time or earlier; a date alone means the start of that day, so the messages of that day stay"}},
-		Done:    "{messages} messages of room {room} are removed" + copiesStay})
+		Options: []Option{endDate, {Name: "until", Field: "end_date", Kind: End, Value: "TIME",
+			Help: "remove everything posted at this time or earlier; a date alone includes that day"}},
+		OneOf: [][]string{{"until", "end-date"}},
+		Done:  "{messages} messages of room {room} are removed" + copiesStay})
 }
 
 func messages() []Verb {
@@ -201,17 +211,21 @@ func categories() []Verb {
 			{Name: "allowed-members", Kind: List, Value: principals, Help: "allowed members"},
 			{Name: "denied-members", Kind: List, Value: principals, Help: "denied members (they override the allowed members)"},
 			{Name: "creators", Kind: List, Value: principals, Help: "users who may create rooms"},
-			{Name: "retention", Field: "retention_days", Kind: Number, Value: "DAYS", Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. Older messages are removed for good within minutes; count them first with 'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
-			{Name: "keep-at-least", Field: "keep_at_least_days", Kind: Number, Value: "DAYS", Max: 36_525, Default: "0", Help: "days before which nothing erases a message or file; 0: none. This cannot be taken back: a lower number applies only to later messages",
+			{Name: "retention", Field: "retention_days", Kind: Number, Days: true, Value: "DAYS",
+				Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. Older messages are removed for good within minutes; count them first with 'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
+			{Name: "keep-at-least", Field: "keep_at_least_days", Kind: Number, Days: true, Value: "DAYS",
+				Max: 36_525, Default: "0", Help: "days before which nothing erases a message or file; 0: none. This cannot be taken back: a lower number applies only to later messages",
 				Question: "Let nobody erase a message of category %s for that many days? For the messages that it covers, this cannot be taken back."},
-			{Name: "archive-lag", Value: "DURATION", Help: "block posts while a compliance feed is further behind than this, 1s to 720h; 0s: never"},
+			{Name: "archive-lag", Value: "DURATION", Help: "block posts while a compliance feed is further behind than this, 1s to 30d; 0s: never"},
 			fileQuota("the files in the category's rooms"),
 			{Name: "archive-feeds", Kind: Words, Value: "FEEDS", Help: "the compliance feeds that --archive-lag watches; \"\" for every feed that archives the room being posted to"},
 			{Name: "direct-conversations", Kind: Flag, Help: "let the allowed members write to each other directly, in secret rooms of this category"},
 		},
 		onNew: []Option{
-			{Name: "enable-invitations", Also: "invitations", Field: "invitations", Kind: Switch, Help: "send an invitation to users who become members of the category's rooms"},
-			{Name: "enable-file-upload", Also: "file-upload", Field: "file_upload", Kind: Switch, Help: "let users share files in the category's rooms"},
+			{Name: "invitations", Also: "enable-invitations", Kind: Switch,
+				Help: "send an invitation to users who become members of the category's rooms"},
+			{Name: "file-upload", Also: "enable-file-upload", Kind: Switch,
+				Help: "let users share files in the category's rooms"},
 			{Name: "remove-chat-history", Field: "chat_history", Kind: Switch, Inverse: true, Help: "turn the history off: users see only what is posted while they are in the room. Nothing is removed, and feeds get all messages"},
 		},
 		onSet: []Option{newName,
@@ -227,7 +241,8 @@ func categories() []Verb {
 			"how many a legal hold or an earlier minimum retention keeps, and how many a\n" +
 			"compliance feed has yet to deliver; add --retention to try another retention. The texts are erased from every node's log, history and search\nindex once every feed has delivered the purge. The log still records that there were messages, and can still be verified.",
 		Method: http.MethodPost, Path: "/categories/{}/purge", Right: roles.MessageRemove, Slow: true, Question: "Purge old messages of category %s, for good?",
-		Options: []Option{{Name: "retention", Field: "retention_days", Kind: Number, Value: "DAYS", Min: 1, Max: 36_525,
+		Options: []Option{{Name: "retention", Field: "retention_days", Kind: Number, Days: true, Value: "DAYS",
+			Min: 1, Max: 36_525,
 			Help: "with --what-if: the retention to assume, in days"}},
 		Done: "category {category}, up to {until}: {messages} messages in {rooms} rooms; " +
 			"a legal hold or a minimum retention keeps {held}, {waiting} wait for a feed (event {offset})",
@@ -246,21 +261,25 @@ func holds() []Verb {
 		{Words: "hold set", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Set a legal hold, or change it",
 			Long: "Nobody can remove or replace messages under a hold, and they do not expire. HOLD is a name of your choice.\n\n" +
 				"A hold keeps all messages of all rooms, unless options limit it to some rooms, categories, authors or dates. If you give both\n" +
-				"--rooms and --categories, the hold covers the rooms that match either option.\n" +
+				"--room and --category, the hold covers the rooms that match either option.\n" +
 				"If a room has moved to another category, a hold on the old category still keeps the messages from before the move.",
 			Method: http.MethodPut, Path: "/holds/{}", Right: roles.HoldChange, NoteIf: []string{"rooms", "categories", "user_uri", "start_date", "end_date", "from_offset"},
 			Note: "NOTE: the hold {hold} keeps all messages of all rooms, also those that are posted later. If that is too much, limit it with the options of `parley hold set`",
 			Options: []Option{{Name: "reason", Value: "TEXT", Help: "the reason, such as the name of the case"},
-				{Name: "rooms", Kind: Words, Value: "ROOMS", Help: "keep the messages of these rooms, separated by commas; \"\" empties the list"},
-				{Name: "categories", Kind: Words, Value: "CATEGORIES", Help: "keep the messages of all rooms in these categories, separated by commas; \"\" empties the list"},
-				{Name: "user-uri", Also: "user", Kind: Words, Value: "CUSTODIANS",
+				{Name: "room", Also: "rooms", Field: "rooms", Kind: Words, Value: "ROOMS",
+					Help: "keep the messages of these rooms, separated by commas; \"\" empties the list"},
+				{Name: "category", Also: "categories", Field: "categories", Kind: Words, Value: "CATEGORIES",
+					Help: "keep the messages of all rooms in these categories, separated by commas; \"\" empties the list"},
+				{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "CUSTODIANS",
 					Help: "keep only messages by these people, separated by commas: alice@example.com, alice, " +
 						"a display name, or group:NAME for whoever is or becomes a member; \"\" for all"},
 				{Name: "with-conversations", Kind: Flag,
 					Help: "also keep what others wrote to these people in direct conversations"},
 				{Name: "remark", Value: "TEXT", Help: "why you change the hold; its reason stays"},
-				{Name: "start-date", Kind: Time, Value: "TIME", Help: "keep only messages posted at this time or later"},
-				{Name: "end-date", Kind: End, Value: "TIME", Help: "keep only messages posted at this time or earlier; a date alone includes the whole day (UTC)"},
+				{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
+					Help: "keep only messages posted at this time or later"},
+				{Name: "until", Also: "end-date", Field: "end_date", Kind: End, Value: "TIME",
+					Help: "keep only messages posted at this time or earlier; a date alone includes the whole day (UTC)"},
 				{Name: "from-offset", Kind: Number, Value: "N", Help: "keep only messages whose event has the offset N or a higher one"},
 				{Name: "create", Kind: Switch, Help: "make a new hold; fail if a hold with this name already exists"}, revision("hold")}},
 		{Words: "hold get", Arg: OneOrAll, ArgWord: "HOLD", ArgFlag: "identity", Short: "Show a legal hold, or all", Method: http.MethodGet, Path: "/holds", Right: roles.HoldRead,
@@ -381,8 +400,9 @@ func policies() []Verb {
 		columns: []Column{{"IDENTITY", "identity"}, {"CHAT", "enable_persistent_chat"}, {"GRANTED", "granted"}, {"DESCRIPTION", "description"}},
 	}.verbs()
 	out = append(out, Verb{Words: "policy grant", Arg: Several, ArgWord: "ADDRESS", ArgFlag: "identity", ArgKey: "users", Short: "Assign a policy to users, or take it from them",
-		Long: "If the command fails for any of the users, it changes none of them. With --policy-name \"\" the users lose the policy that was assigned to them.", Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
-		Options: []Option{{Name: "policy-name", Field: "policy", Value: "NAME", Required: true, Help: "name of a policy made with 'parley policy new user:NAME'; \"\" for none"}}})
+		Long: "If the command fails for any of the users, it changes none of them. With --policy \"\" the users lose the policy that was assigned to them.", Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
+		Options: []Option{{Name: "policy", Also: "policy-name", Value: "NAME", Required: true,
+			Help: "name of a policy made with 'parley policy new user:NAME'; \"\" for none"}}})
 	out = append(out, object{word: "config", noun: "configuration", arg: "IDENTITY", path: "/configurations", nameKey: "identity", nameFlag: "identity", setElse: "global",
 		read: roles.ConfigurationRead, create: roles.ConfigurationChange,
 		makes: "Make a configuration (limits such as the size of messages) for a site or the pool", shows: "Show one or all configurations (limits such as the size of messages)", alters: "Change a configuration (limits such as the size of messages); the global one if none is named",
@@ -411,7 +431,8 @@ func policies() []Verb {
 			{Name: "adapter-name", Value: "NAME", Help: "a label of your choice"},
 			{Name: "adapter-type", Value: "TYPE", Help: "lyncxml, or the .NET type name of Microsoft's XML adapter; other types are accepted, but archive nothing", Default: "none"},
 			{Name: "adapter-output-directory", Value: "DIR", Help: "directory on the nodes for the XML files; no other archive may use it"},
-			{Name: "run-interval", Value: "DURATION", Help: "time between two deliveries to the directory, 1 minute to 30 days: 15m, 1h30m or [days.]hh:mm:ss", Default: "00:15:00"},
+			{Name: "every", Also: "run-interval", Field: "run_interval", Value: "DURATION",
+				Help: "time between two deliveries to the directory, 1 minute to 30 days: 15m, 1h30m or [days.]hh:mm:ss", Default: "00:15:00"},
 			{Name: "one-chat-room-per-output-file", Kind: Flag, Default: "false", Help: "write one file for each room"},
 			{Name: "add-chat-room-details", Kind: Flag, Default: "false", Help: "write the description, category, type and privacy of each room too"},
 			{Name: "add-user-details", Kind: Flag, Default: "false", Help: "write the given name, surname and company of each user too; files can become much larger"},
@@ -472,8 +493,10 @@ var TokenOptions = []Option{
 var ExportOptions = []Option{
 	{Name: "file-name", Value: "FILE", Help: "file to write, as an alternative to the argument; - is standard output"},
 	{Name: "level", Value: "LEVEL", Values: Levels, Default: "all", Help: "what to export: all; user: accounts, groups and units; category: categories; roomdirectory: rooms and add-ins; content: messages"},
-	{Name: "scope", Kind: Words, Value: "CATEGORIES", Help: "only these categories, their rooms and messages", Default: "all"},
-	{Name: "start-date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
+	{Name: "category", Also: "scope", Kind: Words, Value: "CATEGORIES",
+		Help: "only these categories, their rooms and messages", Default: "all"},
+	{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
+		Help: "only messages posted at this time or later"},
 	{Name: "files", Kind: Switch, Help: "also export the files that the exported messages link to"},
 	{Name: "disable-exported-nodes", Kind: Switch, Help: "disable the exported rooms when the file is complete"},
 	{Name: "report", Value: "FILE", Help: "write a report about the export into this file, as an HTML page"},
@@ -507,7 +530,8 @@ func Flags() (out []string) {
 	return out
 }
 
-const rolesHelp = `ADMIN is a name, or the address of an account. The roles are:
+const rolesHelp = `ADMIN is an account, such as bob or bob@example.com, or admin:NAME for an administrator without an account.
+A bare NAME means admin:NAME if that administrator exists, or if there is no such account. The roles are:
 
   administrator       may do everything
   auditor             may read everything, but change nothing

@@ -14,10 +14,14 @@ import (
 func (o *Option) Check(text string) (any, error) {
 	switch {
 	case o.Kind == Number:
-		signed, err := userinput.Number(text)
+		parse := userinput.Number
+		if o.Days {
+			parse = userinput.WholeDays
+		}
+		signed, err := parse(text)
 		n := uint64(signed)
 		switch {
-		case err != nil && o.Max != 0:
+		case err != nil && o.Max != 0 && !o.Days:
 			return nil, fmt.Errorf("%w; use %d to %d", err, o.Min, o.Max)
 		case err != nil:
 			return nil, err

@@ -33,8 +33,8 @@ const (
 
 // Option is an option of a verb.
 type Option struct {
-	Name     string // in kebab case, with the words of Microsoft's parameter
-	Also     string // another name that is accepted, because a related verb has it
+	Name     string // in kebab case; an option that several commands have has the same name in all
+	Also     string // another name that is accepted: Microsoft's, an earlier one, or that of a related command
 	Kind     Kind
 	Value    string // placeholder for the value; for a List, what its items are
 	Help     string
@@ -43,6 +43,7 @@ type Option struct {
 	Values   []string // the only accepted values, in upper or lower case
 	Min, Max uint64   // limits of a Number; Max 0: no known limit. A List with Min 1 cannot be empty
 	Required bool
+	Days     bool // a Number of days, which may be written as a duration such as 7y
 	Query    bool // it is a query parameter of the request, not a field of the body
 	Inverse  bool // a Switch that sends false
 	Both     bool // an option of get that is also allowed if one object is named

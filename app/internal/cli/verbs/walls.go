@@ -42,10 +42,11 @@ func walls() []Verb {
 			Options: []Option{{Name: "exempt", Kind: List, Value: "ROOMS", Help: "exempt rooms"}, revision("wall")}}, http.MethodPatch, ""),
 		ofWall(Verb{Words: "wall rm", Short: "Remove a wall", Long: "Each side can then read the rooms of the other in which it has a role, with their history.",
 			Question: "Remove wall %s?", Done: "wall {removed} is removed (event {offset})"}, http.MethodDelete, ""),
-		ofWall(Verb{Words: "wall choose", Short: "Give frozen rooms to one side of a wall", OneOf: [][]string{{"rooms", "all"}},
+		ofWall(Verb{Words: "wall choose", Short: "Give frozen rooms to one side of a wall", OneOf: [][]string{{"room", "all"}},
 			Long: "That side can use the rooms again, with all that the other side has written there. The other side stays out. A room never changes sides.",
 			Options: []Option{{Name: "side", Value: "PRINCIPAL", Required: true, Help: "one of the two sides, as `parley wall get` names it"},
-				{Name: "rooms", Also: "room", Kind: Words, Value: "ROOMS", Help: "frozen rooms, separated by commas"},
+				{Name: "room", Also: "rooms", Field: "rooms", Kind: Words, Value: "ROOMS",
+					Help: "frozen rooms, separated by commas"},
 				{Name: "all", Kind: Switch, Help: "all rooms that the wall has frozen"}}}, http.MethodPost, "/choose"),
 		ofRoom(Verb{Words: "wall cross", Short: "Apply for one person to cross the walls of a room",
 			Long: "The crossing has no effect until another administrator approves it with `parley wall approve`. Then the person is a member, and can read the\n" +

@@ -179,7 +179,7 @@ func (p *Pool) whole(ctx context.Context) error {
 func (p *Pool) until(ctx context.Context, what string, ok func() bool) error {
 	for late := time.Now().Add(p.o.Within); !ok(); {
 		if time.Now().After(late) {
-			return fmt.Errorf("this did not happen within %v (--within): %s", p.o.Within, what)
+			return fmt.Errorf("this did not happen within %v (--timeout): %s", p.o.Within, what)
 		}
 		if err := wait.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return err

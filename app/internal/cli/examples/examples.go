@@ -1,0 +1,30 @@
+// Package examples has the examples that --help and the manual pages show for the commands of parley.
+package examples
+
+import (
+	_ "embed"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// all has one command line in each line. A command's examples are the lines that begin with its words.
+//
+//go:embed examples.txt
+var all string
+
+// Add gives the commands below c their examples, after those that a command has in its own definition.
+func Add(c *cobra.Command) {
+	for _, sub := range c.Commands() {
+		Add(sub)
+	}
+	if c.HasSubCommands() {
+		return
+	}
+	words := c.CommandPath()
+	for line := range strings.SplitSeq(all, "\n") {
+		if line == words || strings.HasPrefix(line, words+" ") {
+			c.Example = strings.TrimPrefix(c.Example+"\n  "+line, "\n")
+		}
+	}
+}

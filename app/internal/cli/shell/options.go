@@ -1,0 +1,51 @@
+package shell
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"parley/internal/text/userinput"
+)
+
+// AcceptAlso lets the option name be given by another name too, usually the one that it had in an earlier release.
+// An empty other name has no effect.
+func AcceptAlso(options *pflag.FlagSet, name, other string) {
+	if other == "" {
+		return
+	}
+	normalize := options.GetNormalizeFunc()
+	options.SetNormalizeFunc(func(options *pflag.FlagSet, typed string) pflag.NormalizedName {
+		if typed == other {
+			typed = name
+		}
+		return normalize(options, typed)
+	})
+}
+
+// usualOptions maps what people may type, from other commands or other programs, to the names that options have here.
+var usualOptions = map[string]string{
+	"user-uri": "user", "author": "user", "categories": "category", "scope": "category",
+	"start-date": "since", "from": "since", "end-date": "until", "to": "until", "words": "filter",
+	"dry-run": "what-if", "yes": "force", "limit": "result-size", "output": "out",
+	"within": "timeout", "interval": "every", "run-interval": "every", "policy-name": "policy",
+}
+
+// meantOptions returns the options of a command that an unknown name probably means, with their dashes.
+func meantOptions(cmd *cobra.Command, typed string) []string {
+	var names []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, f.Name)
+		}
+	})
+	if usual := usualOptions[typed]; slices.Contains(names, usual) {
+		return []string{"--" + usual}
+	}
+	meant := userinput.Closest(typed, names)
+	for i := range meant {
+		meant[i] = "--" + meant[i]
+	}
+	return meant
+}
