@@ -84,7 +84,10 @@ func Page(c *cobra.Command, statuses []Status) []byte {
 	options(&b, "OPTIONS", c.NonInheritedFlags())
 	options(&b, "OPTIONS OF EVERY COMMAND", c.InheritedFlags())
 	if c.Example != "" {
-		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", Roff(c.Example))
+		fmt.Fprint(&b, ".SH EXAMPLES\n")
+		for line := range strings.SplitSeq(c.Example, "\n") {
+			fmt.Fprintf(&b, ".PP\n%s\n", Roff(strings.TrimSpace(line)))
+		}
 	}
 	if c.Parent() == nil {
 		fmt.Fprint(&b, ".SH EXIT STATUS\n")

@@ -22,6 +22,7 @@ func Standardize(root *cobra.Command) {
 		}
 		return Usagef("%s: %w", cmd.CommandPath(), wrongOption(cmd, err))
 	})
+	root.PersistentPreRunE = checkOneEnd
 	addSynonyms(root)
 	groupHelp(root)
 	explainTerms(root)

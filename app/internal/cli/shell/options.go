@@ -24,6 +24,16 @@ func AcceptAlso(options *pflag.FlagSet, name, other string) {
 	})
 }
 
+// checkOneEnd refuses --until together with --end-date where they are two options, because one would be ignored.
+func checkOneEnd(cmd *cobra.Command, _ []string) error {
+	options := cmd.Flags()
+	areTwo := options.Lookup("until") != options.Lookup("end-date")
+	if areTwo && options.Changed("until") && options.Changed("end-date") {
+		return Usagef("%s: --until and --end-date cannot be used together", cmd.CommandPath())
+	}
+	return nil
+}
+
 // usualOptions maps what people may type, from other commands or other programs, to the names that options have here.
 var usualOptions = map[string]string{
 	"user-uri": "user", "author": "user", "categories": "category", "scope": "category",
