@@ -11,7 +11,7 @@ import (
 
 func TestEveryMistypedKeyGetsASuggestion(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "parley.yaml")
-	documents := map[string]string{"organization: x": "organisation", "client_id: x": "oidc.client_id"}
+	documents := map[string]string{"organization: x": "organisation", "kerberos_keytab: x": "sip.kerberos_keytab"}
 	for _, e := range config.Reference() {
 		parts := strings.Split(e.Key, ".")
 		text := "{q" + parts[len(parts)-1] + ": x}"
