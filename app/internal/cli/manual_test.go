@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"parley/app/internal/config"
 	"parley/app/internal/ops/drill"
+	"parley/internal/testutil/manual"
 )
 
 var update = flag.Bool("update", false, "write the generated parts of the pages again")
@@ -18,25 +17,7 @@ var update = flag.Bool("update", false, "write the generated parts of the pages 
 // generated compares the part of a page that has this name with text. With -update it writes the text there.
 func generated(t *testing.T, page, name, text string) {
 	t.Helper()
-	file := filepath.Join("..", "..", "..", "docs", "reference", page)
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	start, end := "<!-- "+name+", written by a test -->\n", "<!-- end -->"
-	before, rest, _ := strings.Cut(string(b), start)
-	have, after, ok := strings.Cut(rest, end)
-	switch {
-	case !ok:
-		t.Errorf("docs/reference/%s has no place for the %s", page, name)
-	case have == text:
-	case !*update:
-		t.Errorf("docs/reference/%s has other %s than the code; run make update", page, name)
-	default:
-		if err := os.WriteFile(file, []byte(before+start+text+end+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
+	manual.Generated(t, "docs/reference/"+page, name, text, *update)
 }
 
 // tableHead returns the first two lines of a table.
