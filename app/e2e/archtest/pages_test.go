@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/manual"
 )
 
 const topFolders = "app|cmd|compliance|docs|internal|log|projections|raftnode|search|sipfront|webfront"
@@ -26,28 +28,8 @@ var (
 // readPages returns the pages of the manual by path, without their blocks of code.
 func readPages(t *testing.T) map[string]string {
 	pages := map[string]string{}
-	patterns := []string{"*.md", "log/*.md"}
-	err := fs.WalkDir(project, "docs", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.IsDir() {
-			patterns = append(patterns, name+"/*.md")
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, pattern := range patterns {
-		names, err := fs.Glob(project, pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range names {
-			b, err := fs.ReadFile(project, name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			pages[name] = fenced.ReplaceAllString(string(b), "")
-		}
+	for _, page := range manual.Pages(t) {
+		pages[page.Name] = fenced.ReplaceAllString(page.Text, "")
 	}
 	return pages
 }
@@ -94,6 +76,34 @@ func TestLinksOfPages(t *testing.T) {
 			t.Errorf("%s has no link to %s", index, name)
 		}
 	}
+}
+
+// The guides stay short enough to be read. Words are counted as `wc -w` counts them in the Markdown source: everything
+// between white space is a word, also in headings, tables, commands and their output.
+func TestLengthOfGuides(t *testing.T) {
+	const wordsOfOne, wordsOfAll = 2_000, 45_000
+	folders := []string{"docs/start/", "docs/use/", "docs/administer/", "docs/operate/", "docs/compliance/"}
+	pages, total := manual.Pages(t), 0
+	for _, folder := range folders {
+		before := total
+		for _, page := range pages {
+			if !strings.HasPrefix(page.Name, folder) {
+				continue
+			}
+			words := len(strings.Fields(page.Text))
+			total += words
+			if words > wordsOfOne {
+				t.Errorf("%s has %d words, over %d: move details to docs/reference", page.Name, words, wordsOfOne)
+			}
+		}
+		if total == before {
+			t.Errorf("there is no guide in %s", folder)
+		}
+	}
+	if total > wordsOfAll {
+		t.Errorf("the guides have %d words, over %d: move details to docs/reference", total, wordsOfAll)
+	}
+	t.Logf("the guides have %d words", total)
 }
 
 // The picture in docs/develop/architecture.md has each folder of the top, of app/internal and of internal.
