@@ -94,6 +94,8 @@ func Text(jsonLine []byte) (string, error) {
 		_, isHead := head[key]
 		switch {
 		case value == `""` || value == "[]" || value == "false" || key == "chain" || key == "command":
+		case key == "room" && !isRoomURI(strings.Trim(value, `"`)): // a name keeps its quotes, which show where it ends
+			head[key] = value
 		case isHead:
 			head[key] = strings.Trim(value, `"`)
 		default:
@@ -105,6 +107,11 @@ func Text(jsonLine []byte) (string, error) {
 	}
 	return plain.Line(strings.TrimRight(fmt.Sprintf("%s  %s  %-16s  %s  %s  %s", head["offset"], head["at"], head["kind"], head["by"],
 		head["room"], strings.Join(rest, " ")), " ")), nil
+}
+
+func isRoomURI(text string) bool {
+	_, _, err := chat.ParseRoomURI(text)
+	return err == nil && !strings.Contains(text, " ")
 }
 
 // DraftLine returns an event without offset, for what_if: kind, by, room, node and the fields of its kind.

@@ -2,8 +2,11 @@ package admin_test
 
 import (
 	"fmt"
+	"net/url"
+	"slices"
 	"testing"
 
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/projections/chat"
 	"parley/webfront/admin"
@@ -33,4 +36,41 @@ func TestNames(t *testing.T) {
 		t.Errorf("%+v", h)
 	}
 	f.refused(400, chat.CodeInvalid, "PUT", "/holds/Case", `{"user_uri":["Ann Lee"]}`)
+}
+
+// GET /names reveals a name only to a caller who may see its object, and records nothing.
+func TestNamesByID(t *testing.T) {
+	f := newSecretFirm(t)
+	room := want[objects.Room](f.fixture, 200, "GET", "/rooms/Elm", "")
+	group := want[objects.Group](f.fixture, 200, "GET", "/groups/Banking", "")
+	unit := want[objects.Unit](f.fixture, 201, "POST", "/units", `{"name":"Ulm"}`)
+	addIn := want[objects.AddIn](f.fixture, 201, "POST", "/add-ins", `{"name":"Chart","url":"https://contoso.test/"}`)
+	user := want[objects.User](f.fixture, 200, "GET", "/users/ann", "")
+	path := "/names?" + url.Values{"id": {
+		room.Room, string(room.CategoryID), string(group.Group), string(unit.Unit), string(user.ID), string(f.room),
+		string(addIn.ID), "ma-chan://other.test/" + string(room.ID), "group:" + string(room.ID), "Elm", "",
+	}}.Encode()
+	all := []string{
+		"Elm", "General", "group:Banking", unit.DistinguishedName, "sip:ann@contoso.test", secretRoom, "Chart",
+	}
+	for name, c := range map[string]struct {
+		header, names []string
+	}{
+		"auditor":                             {as(f.issue("audrey", "auditor")), all},
+		"user administrator":                  {f.neutral, all[:6]},
+		"user administrator behind a barrier": {f.research, all[:5]},
+		"operator":                            {as(f.issue("otto", "operator")), nil},
+		"no role":                             {as(f.issue("nobody")), nil},
+	} {
+		before := f.head()
+		var got []string
+		for _, found := range want[[]adminapi.Name](f.fixture, 200, "GET", path, "", c.header...) {
+			got = append(got, found.Name)
+		}
+		if !slices.Equal(got, c.names) || f.head() != before {
+			t.Errorf("%s gets %q, want %q; %d new events", name, got, c.names, f.head()-before)
+		}
+	}
+	tooMany := url.Values{"id": slices.Repeat([]string{string(room.ID)}, adminapi.MaxNames+1)}
+	f.refused(400, chat.CodeInvalid, "GET", "/names?"+tooMany.Encode(), "")
 }

@@ -2265,6 +2265,15 @@ components:
           description: the longest time from the stamp of a post until the node that answers had applied it
           type: number
       type: object
+    Name:
+      properties:
+        id:
+          description: as in the request
+          type: string
+        name:
+          description: 'as requests accept it: a name, an address, group:NAME or a distinguished name'
+          type: string
+      type: object
     NewCrossing:
       properties:
         reason:
@@ -7575,6 +7584,28 @@ paths:
         - administrator
         - auditor
         - compliance-officer
+  /names:
+    get:
+      parameters:
+        - description: a GUID, a ma-chan URI, group:GUID or ou:GUID; at most 100
+          in: query
+          name: id
+          schema:
+            items:
+              type: string
+            type: array
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: '#/components/schemas/Name'
+                type: array
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Names of rooms, categories, add-ins, groups, units, accounts and walls, by their ids; without those that are removed, or that the caller may not see
   /node:
     get:
       parameters:

@@ -31,7 +31,9 @@ func (f *fixture) issue(name string, with ...string) string {
 func as(token string) []string { return []string{"Authorization", "Bearer " + token} }
 
 // freeForAll has the routes that need no right.
-var freeForAll = map[string]bool{"GET /openapi.yaml": true, "GET /openapi.json": true, "GET /self": true}
+var freeForAll = map[string]bool{
+	"GET /openapi.yaml": true, "GET /openapi.json": true, "GET /self": true, "GET /names": true,
+}
 
 // Each route declares a known right. A caller without a role for it is refused, with the rule, the caller's name and
 // the required roles.

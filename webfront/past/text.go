@@ -35,7 +35,8 @@ func Text(line []byte) (string, error) {
 	if r.Disabled {
 		b.WriteString(", disabled")
 	}
-	fmt.Fprintf(&b, "; members %s; managers %s; presenters %s", strings.Join(r.Members, " "), strings.Join(r.Managers, " "), strings.Join(r.Presenters, " "))
+	fmt.Fprintf(&b, "; members %s; managers %s; presenters %s",
+		plain.List(r.Members), plain.List(r.Managers), plain.List(r.Presenters))
 	for _, s := range r.Sessions {
 		fmt.Fprintf(&b, "\n  in it: %s on %s since event %d", s.User, s.Node, s.Since)
 	}

@@ -35,7 +35,7 @@ func withGroupNames(answer json.RawMessage) json.RawMessage {
 	var names []string
 	for _, group := range groups {
 		if group.Exists {
-			names = append(names, fmt.Sprintf("%q (%s)", group.Name, group.Group))
+			names = append(names, group.Name)
 		} else {
 			names = append(names, fmt.Sprintf("a removed group (%s)", group.Group))
 		}

@@ -129,22 +129,6 @@ func (f *logFlags) query() url.Values {
 	return q
 }
 
-// printEvent prints an event as JSON or as text.
-func (a *app) printEvent(line []byte) error { return a.printLine(line, dump.Text) }
-
-// printLine prints a line of JSON without a change, or as text.
-func (a *app) printLine(line []byte, text func([]byte) (string, error)) error {
-	if !a.JSON {
-		text, err := text(line)
-		if err != nil {
-			return err
-		}
-		line = []byte(text)
-	}
-	_, err := a.Stdout.Write(append(line, '\n'))
-	return err
-}
-
 func (a *app) logDumpCmd() *cobra.Command {
 	var f logFlags
 	cmd := &cobra.Command{Use: "dump", Short: "Print events", Args: cobra.NoArgs,
@@ -169,7 +153,10 @@ func (a *app) logDumpCmd() *cobra.Command {
 			if q.Until, err = objects.ParseTime("--until", f.until); err != nil {
 				return err
 			}
-			return dump.Run(cmd.Context(), l, x.Last, q, a.printEvent)
+			format := lineFormat{text: dump.Text, names: namesInLog(l, x.Last)}
+			return a.printLines(cmd.Context(), format, func(ctx context.Context, emit func([]byte) error) error {
+				return dump.Run(ctx, l, x.Last, q, emit)
+			})
 		})
 	}
 	return cmd
@@ -196,7 +183,7 @@ func (a *app) logTailCmd() *cobra.Command {
 }
 
 func (a *app) streamEvents(ctx context.Context, what string, q url.Values) error {
-	return shell.Failed(what, a.Pool().Stream(ctx, apiclient.Get(q, "log", "events"), a.printEvent))
+	return shell.Failed(what, a.printStream(ctx, apiclient.Get(q, "log", "events"), dump.Text))
 }
 
 // withLog opens the logs of stopped nodes for reading, and prints what is uncertain about their end.

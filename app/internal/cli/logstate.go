@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"context"
 	"encoding/json"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/cli/show"
 	"parley/app/internal/cli/verbs"
 	"parley/app/internal/datadir/stopped"
 	"parley/log"
@@ -51,12 +53,21 @@ That takes about a second per million events.`}
 		}
 		p := a.Progress("replay")
 		defer p.Done()
-		show := func(line []byte) error {
-			p.Done()
-			return a.printLine(line, past.Text)
+		printState := func(names show.Lookup, source lineSource) error {
+			format := lineFormat{text: past.Text, names: names}
+			return a.printLines(cmd.Context(), format, func(ctx context.Context, emit func([]byte) error) error {
+				return source(ctx, func(line []byte) error {
+					p.Done()
+					return emit(line)
+				})
+			})
 		}
 		if len(data) == 0 {
-			return shell.Failed("log state", a.Pool().State(cmd.Context(), at, room, screen, p.Set, show))
+			pool := a.Pool()
+			err := printState(pool.Names, func(ctx context.Context, emit func([]byte) error) error {
+				return pool.State(ctx, at, room, screen, p.Set, emit)
+			})
+			return shell.Failed("log state", err)
 		}
 		return a.withLog(data, "log state", func(l *log.Log, x *stopped.Extent) error {
 			o, err := past.Moment(l, x.Last, at)
@@ -67,17 +78,19 @@ That takes about a second per million events.`}
 			if err != nil {
 				return err
 			}
-			emit := func(v any) error {
-				b, err := json.Marshal(v)
-				if err != nil {
-					return err
+			return printState(namesInLog(l, x.Last), func(ctx context.Context, emitLine func([]byte) error) error {
+				emit := func(v any) error {
+					b, err := json.Marshal(v)
+					if err != nil {
+						return err
+					}
+					return emitLine(b)
 				}
-				return show(b)
-			}
-			if room != "" {
-				return past.Detail(cmd.Context(), l, s, room, screen, emit)
-			}
-			return past.Lines(s, emit)
+				if room != "" {
+					return past.Detail(ctx, l, s, room, screen, emit)
+				}
+				return past.Lines(s, emit)
+			})
 		})
 	}
 	return cmd

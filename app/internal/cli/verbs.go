@@ -346,7 +346,7 @@ func (r *verbRun) send(ctx context.Context, req apiclient.Request) error {
 		return shell.Failed(r.v.Words, r.a.download(ctx, req))
 	}
 	if r.v.Lines {
-		return shell.Failed(r.v.Words, r.a.Pool().Stream(ctx, req, func(line []byte) error { return r.a.printLine(line, messageText) }))
+		return shell.Failed(r.v.Words, r.a.printStream(ctx, req, messageText))
 	}
 	return call(r.a, ctx, r.v.Words, req, func(raw json.RawMessage) { r.show(raw) })
 }

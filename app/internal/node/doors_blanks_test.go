@@ -65,7 +65,7 @@ var adminBlanks = `
 	/log/records GET; /log/verify GET; /machines GET; /members POST; /members/{member} DELETE; /members/{member}/demote POST;
 	/members/{member}/drain POST DELETE; /members/{member}/promote POST; /members/{member}/restart POST; /members/{member}/shed POST;
 	/directories GET; /directories/{directory} GET PUT DELETE; /directories/{directory}/sync POST; /node/directories GET;
-	/node/attempts GET; /node/adapters GET;
+	/node/attempts GET; /node/adapters GET; /names GET;
 	/node GET; /node/digest GET; /node/feeds GET; /node/guesses GET; /node/keys GET; /node/machine GET; /openapi.yaml GET;
 	/policies GET POST; /policies/{scope} GET PATCH DELETE; /policies/grant POST; /pool GET PATCH; /projections GET; /projections/{projection}/rebuild POST;
 	/rooms GET POST; /rooms/{room} GET PATCH DELETE; /rooms/{room}/clear POST; /rooms/{room}/messages/remove POST; /self GET; /status GET;

@@ -6,6 +6,7 @@ package plain
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -29,6 +30,17 @@ func Text(s string) string { return escape(s, "\n\t") }
 func Quote(s string) string { return `"` + Line(quotes.Replace(s)) + `"` }
 
 var quotes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
+// List returns texts with spaces between them. Of several texts, those that contain a space or a quote are quoted.
+func List(texts []string) string {
+	items := slices.Clone(texts)
+	for i, text := range items {
+		if len(items) > 1 && strings.ContainsFunc(text, func(r rune) bool { return r == '"' || unicode.IsSpace(r) }) {
+			items[i] = Quote(text)
+		}
+	}
+	return strings.Join(items, " ")
+}
 
 // Split returns the lines of s, at least one. They end at CR LF, LF, CR, VT, FF, FS, GS, RS, NEL, LS and PS: whatever
 // some reader takes for the end of a line.

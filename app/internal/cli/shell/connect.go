@@ -84,17 +84,20 @@ func Failed(what string, err error) error {
 	return fmt.Errorf("%s: %w", what, Explain(err))
 }
 
-// Call sends one request and prints the answer: with --json one line for each object, otherwise with show. what names
-// the action in errors.
-func Call[T any](ctx context.Context, a *Shell, what string, r apiclient.Request, show func(T)) error {
+// Call sends one request and prints the answer: with --json one line for each object, otherwise with printText, which
+// gets names in the place of the ids of other objects. what names the action in errors.
+func Call[T any](ctx context.Context, a *Shell, what string, r apiclient.Request, printText func(T)) error {
 	r.Unconfirmed = a.Unconfirmed(what)
 	var raw json.RawMessage
-	if err := a.Pool().Do(ctx, r, &raw); err != nil {
+	pool := a.Pool()
+	if err := pool.Do(ctx, r, &raw); err != nil {
 		return Failed(what, err)
 	}
 	if a.JSON {
 		return a.emitRaw(raw)
 	}
+	namer := show.Namer{Lookup: pool.Names}
+	raw = namer.Replace(ctx, raw)[0]
 	if r.Query.Get("what_if") == "true" {
 		if shown, err := a.showWhatIf(raw); shown || err != nil {
 			return err
@@ -105,7 +108,7 @@ func Call[T any](ctx context.Context, a *Shell, what string, r apiclient.Request
 		return fmt.Errorf("%s: read the answer of the node: %w", what, err)
 	}
 	if !a.Quiet || r.Method == http.MethodGet { // what was asked for is no hint
-		show(v)
+		printText(v)
 	}
 	return nil
 }

@@ -45,8 +45,9 @@ func Fields(out io.Writer, v any) error {
 		return err
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	printed := map[string]bool{}
 	for d.More() {
-		name, err := d.Token()
+		key, err := d.Token()
 		if err != nil {
 			return err
 		}
@@ -54,10 +55,15 @@ func Fields(out io.Writer, v any) error {
 		if err := d.Decode(&raw); err != nil {
 			return err
 		}
+		name := fmt.Sprint(key)
+		if object, isID := strings.CutSuffix(name, "_id"); isID && printed[object] && guidOf(Plain(raw)) != "" {
+			continue // such as category_id after category
+		}
+		printed[name] = true
 		var list []string
 		text := string(raw)
 		if json.Unmarshal(raw, &list) == nil {
-			text = strings.Join(list, " ")
+			text = plain.List(list)
 		} else {
 			_ = json.Unmarshal(raw, &text) // a string; numbers and booleans stay as they are
 		}

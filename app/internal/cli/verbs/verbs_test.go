@@ -66,6 +66,7 @@ var elsewhere = map[string]string{
 	"get /node/attempts": "none: nodes ask each other",
 
 	"get /compliance-overview": "none: a page of the console",
+	"get /names":               "all that print text",
 
 	"get /openapi.json": "none: it describes the others", "get /findings": "doctor", "get /pulse": "none: plots of the console", "get /upkeep": "none: the console shows it",
 	"get /backup":       "backup create",
