@@ -9,3 +9,7 @@ fi
 if [ -d /run/systemd/system ]; then
 	systemctl daemon-reload
 fi
+if [ ! -e /etc/parley/parley.yaml ]; then
+	echo "parley is installed. To set up a server on this machine, run as root:"
+	echo "  parley init --dir /etc/parley --host NAME --domain DOMAIN --admin ADDRESS"
+fi

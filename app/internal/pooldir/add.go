@@ -64,6 +64,9 @@ func (p *Pool) PeerAddr(id, host string) (string, error) {
 }
 
 func (p *Pool) node(id string) Node {
+	if id == firstNode && p.beganAsServer() {
+		return Node{ID: id, Config: filepath.Join(p.Dir, ConfigFile)}
+	}
 	return Node{ID: id, Config: filepath.Join(p.Dir, filepath.Base(id), ConfigFile)}
 }
 
@@ -115,6 +118,12 @@ func (p *Pool) AddNode(id, host, site string, now time.Time) (Node, string, erro
 		files = append(files, file{filepath.Join(id, SignFile), 0o600, sign})
 	} else if !errors.Is(err, fs.ErrNotExist) { // the pool may be older than the key
 		return n, "", err
+	}
+	if o.Server, err = p.serverSettings(); err != nil {
+		return n, "", err
+	}
+	for _, f := range o.Server.files() {
+		files = append(files, file{filepath.Join(id, f.name), f.mode, f.data})
 	}
 	// Write the configuration last, because a directory with a configuration counts as a node.
 	files = append(files, file{filepath.Join(id, ConfigFile), 0o644, nodeConfig(o, i, hash, sign != nil)})

@@ -3,7 +3,6 @@ package pooldir
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"net"
 	"strconv"
 	"text/template"
@@ -29,6 +28,9 @@ demo_admins: true # and olivia, an administrator, audrey, an auditor, and connie
 {{- if .Host}}
 host: "{{.Host}}" # where clients and the other nodes reach this machine
 {{- end}}
+{{- with .Server.PublicURL}}
+public_url: {{printf "%q" .}} # the address that people open
+{{- end}}
 {{- with index .Sites .Node}}
 site: "{{.}}"
 {{- end}}
@@ -42,6 +44,21 @@ tls:
   ca: ca.pem
   cert: cert.pem
   key: key.pem
+{{- if .Server.PublicCert}}
+  public_cert: ` + publicCertFile + ` # for browsers and SIP clients; replace both files to renew it
+  public_key: ` + publicKeyFile + `
+{{- end}}
+{{- if .Server.ACME.Directory}}
+  acme:
+    directory: {{printf "%q" .Server.ACME.Directory}}
+    names:
+    {{- range .Server.ACME.Names}}
+      - {{printf "%q" .}}
+    {{- end}}
+    {{- with .Server.ACME.Email}}
+    email: {{printf "%q" .}}
+    {{- end}}
+{{- end}}
 {{- if .Signs}}
 signing_key: pool.key # signs checkpoints of the log; the auditor gets pool.vkey
 {{- end}}
@@ -57,6 +74,11 @@ admin:
   credentials:
     - name: {{.Admin}}
       sha256: {{.Hash}}
+{{- with .Server.BackupDir}}
+backup: # at the first start, and then each day at 02:00 UTC
+  dir: {{printf "%q" .}}
+  passphrase_file: ` + PassphraseFile + `
+{{- end}}
 {{- if .Demo}}
 feeds:
   - {name: lyncxml, adapter: lyncxml, dir: {{if .Wide}}compliance{{else}}../compliance{{end}}, every: 5s}
@@ -85,10 +107,18 @@ func (d configData) Host() string { return d.host(d.index) }
 // Wide reports whether the node can be reached from other machines.
 func (d configData) Wide() bool { return d.Host() != "" && !loopback(d.Host()) }
 
-// Addr returns the address on which a service of the node listens.
+// Addr returns the address on which a service of the node listens, as a value in YAML.
 func (d configData) Addr(service int) string {
+	addr := d.listen(service)
+	if addr[0] == ':' || addr[0] == '[' {
+		return strconv.Quote(addr)
+	}
+	return addr
+}
+
+func (d configData) listen(service int) string {
 	if d.Wide() && service != portOps {
-		return fmt.Sprintf("%q", ":"+port(d.Options, d.index, service))
+		return ":" + port(d.Options, d.index, service)
 	}
 	if service == portOps && (d.Wide() || !d.SamePorts) { // on one machine, only their addresses tell the same ports apart
 		return net.JoinHostPort("127.0.0.1", port(d.Options, d.index, service))
@@ -97,6 +127,9 @@ func (d configData) Addr(service int) string {
 }
 
 func port(o Options, node, service int) string {
+	if service == portHTTPS && o.Server.HTTPSPort != 0 {
+		return strconv.Itoa(o.Server.HTTPSPort)
+	}
 	if o.SamePorts {
 		node = 1
 	}

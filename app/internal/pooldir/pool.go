@@ -57,6 +57,9 @@ func Open(dir string) (*Pool, error) {
 		return nil, err
 	}
 	p := &Pool{Dir: dir}
+	if p.beganAsServer() && !exists(filepath.Join(dir, firstNode, markerFile)) {
+		p.Nodes = append(p.Nodes, p.node(firstNode))
+	}
 	for _, e := range entries {
 		name := filepath.Join(dir, e.Name(), ConfigFile)
 		if _, err := os.Stat(name); isNode(e.Name()) && err == nil && !exists(filepath.Join(dir, e.Name(), markerFile)) {
@@ -80,7 +83,7 @@ func exists(name string) bool {
 }
 
 // Has reports whether the directory has a node, also one that was removed.
-func (p *Pool) Has(id string) bool { return isNode(id) && exists(filepath.Join(p.Dir, id, ConfigFile)) }
+func (p *Pool) Has(id string) bool { return isNode(id) && exists(p.node(id).Config) }
 
 // MarkRemoved records that a node has left the pool, so that Open does not return it any more. Its files stay. If the
 // directory does not have the node, nothing happens.

@@ -14,6 +14,9 @@
 //	DIR/n1/data              data of node n1, made by the node
 //	DIR/n5/removed           exists if node n5 has left the pool
 //	DIR/compliance           files of the demo feed; on several machines it is DIR/NODE/compliance
+//
+// The directory of `parley init` is the pool's directory and that of node n1 at once, so there is nothing to copy: it
+// has DIR/parley.yaml, DIR/cert.pem and DIR/data instead of DIR/n1. Added nodes have their directories in it as above.
 package pooldir
 
 import (
@@ -27,6 +30,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"parley/app/internal/config"
@@ -75,6 +79,8 @@ type Options struct {
 	PoolURI string
 	// Exists: the nodes get the data of a pool, and never form a new one.
 	Exists bool
+	// Server has the further settings of a pool that began with `parley init`.
+	Server Server
 }
 
 // host returns the machine of node i, or nothing for this machine.
@@ -168,6 +174,33 @@ func Init(dir string, o Options, now time.Time) (*Pool, error) {
 	if err := refuseStrangers(dir); err != nil {
 		return nil, err
 	}
+	files, err := poolFiles(o, now)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range files {
+		if err := f.write(dir); err != nil {
+			return nil, err
+		}
+	}
+	p, err := Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range p.Nodes {
+		c, err := n.Load(nil)
+		if err != nil {
+			return nil, err
+		}
+		if err := c.Check(now); err != nil {
+			return nil, err
+		}
+	}
+	return p, nil
+}
+
+// poolFiles creates the keys of a new pool, and returns its files in the order in which they are written.
+func poolFiles(o Options, now time.Time) ([]file, error) {
 	ca, err := newAuthority(o, now)
 	if err != nil {
 		return nil, err
@@ -203,26 +236,7 @@ func Init(dir string, o Options, now time.Time) (*Pool, error) {
 			file{filepath.Join(node, ConfigFile), 0o644, nodeConfig(o, i, hash, true)},
 		)
 	}
-	files = append(files, file{CAFile, 0o644, ca.CertPEM()})
-	for _, f := range files {
-		if err := f.write(dir); err != nil {
-			return nil, err
-		}
-	}
-	p, err := Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	for _, n := range p.Nodes {
-		c, err := n.Load(nil)
-		if err != nil {
-			return nil, err
-		}
-		if err := c.Check(now); err != nil {
-			return nil, err
-		}
-	}
-	return p, nil
+	return append(files, file{CAFile, 0o644, ca.CertPEM()}), nil
 }
 
 // refuseStrangers returns an error if a directory has files that Init did not write.
@@ -271,7 +285,28 @@ func (f file) write(dir string) error {
 	if err := os.WriteFile(tmp, f.data, f.mode); err != nil {
 		return err
 	}
+	if err := keepOwner(name, tmp); err != nil {
+		return err
+	}
 	return os.Rename(tmp, name)
+}
+
+// keepOwner gives a replacement the owner of the old file, so that a service can still read a key that root has renewed.
+func keepOwner(old, replacement string) error {
+	if os.Geteuid() != 0 {
+		return nil
+	}
+	info, err := os.Stat(old)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	owner, ok := info.Sys().(*syscall.Stat_t)
+	if !ok || owner.Uid == 0 {
+		return nil
+	}
+	return os.Lchown(replacement, int(owner.Uid), int(owner.Gid))
 }
 
 func nodeName(i int) string { return "n" + strconv.Itoa(i) }

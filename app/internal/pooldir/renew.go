@@ -59,6 +59,9 @@ func (p *Pool) RenewUntil(now, until time.Time, nodes ...string) (out []Renewed,
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", n.ID, err)
 		}
+		if filepath.Dir(n.Config) == p.Dir { // the node of `parley init` runs from this directory
+			r.Host = ""
+		}
 		if moved {
 			r.Files = append(r.Files, n.Config)
 		}

@@ -33,12 +33,14 @@ func (p *Pool) NewSigningKey() (public, vkeyFile string, err error) {
 
 // AddSigningKey appends a private key to the directory's key file and to that of every node.
 func (p *Pool) AddSigningKey(key string) error {
-	names := []string{SignFile}
+	dirs := []string{p.Dir}
 	for _, n := range p.Nodes {
-		names = append(names, filepath.Join(n.ID, SignFile))
+		if dir := filepath.Dir(n.Config); dir != p.Dir {
+			dirs = append(dirs, dir)
+		}
 	}
-	for _, name := range names {
-		if err := AddSigningKey(filepath.Join(p.Dir, name), key); err != nil {
+	for _, dir := range dirs {
+		if err := AddSigningKey(filepath.Join(dir, SignFile), key); err != nil {
 			return err
 		}
 	}

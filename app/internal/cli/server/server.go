@@ -1,4 +1,4 @@
-// Package server has the commands that run nodes in this process: serve and sandbox.
+// Package server has the commands that run nodes in this process: serve, sandbox, and init of package setup.
 package server
 
 import (
@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/setup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/node"
 	"parley/compliance"
@@ -22,5 +23,5 @@ type runner struct {
 // Commands returns the commands. Their nodes get the given archive adapters besides the built-in ones.
 func Commands(sh *shell.Shell, adapters []compliance.Kind) []*cobra.Command {
 	r := &runner{Shell: sh, open: openNode, adapters: adapters}
-	return []*cobra.Command{r.sandboxCmd(), r.serveCmd()}
+	return []*cobra.Command{r.sandboxCmd(), r.serveCmd(), setup.Command(sh, r.runBriefly)}
 }

@@ -1,0 +1,125 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"parley/app/internal/pooldir"
+)
+
+// lostAndFound is in every new file system, so a directory with nothing else counts as empty.
+const lostAndFound = "lost+found"
+
+// directories are the directories that one run of the command writes to. Each was new or empty, so all that is in them
+// afterwards comes from this run.
+type directories struct {
+	created []string // parents first
+	claimed []claimedDirectory
+}
+
+type claimedDirectory struct {
+	lock   *os.File
+	before []string // the harmless entries that it had
+}
+
+// claimDirectories claims all directories of the server.
+func (p *plan) claimDirectories(d *directories) error {
+	if _, err := os.Stat(p.file(pooldir.ConfigFile)); err == nil {
+		return fmt.Errorf("%s is in use: it has the configuration of a server; give another --dir", p.dir)
+	}
+	var harmless []string
+	target, err := os.Readlink(p.file(dataName))
+	linked := err == nil && p.isService() && target == serviceData
+	if linked {
+		harmless = []string{dataName}
+	}
+	if err := d.claim(p.dir, 0o755, "give a new or empty --dir", harmless...); err != nil {
+		return err
+	}
+	for _, place := range [][2]string{
+		{p.dataDir, "move the old data away"},
+		{p.backupDir, "give a new or empty --backup-dir"},
+		{p.archiveDir, "give a new or empty --archive-dir"},
+	} {
+		if err := d.claim(place[0], 0o750, place[1]); err != nil {
+			return err
+		}
+	}
+	if p.isService() && !linked {
+		return os.Symlink(serviceData, p.file(dataName))
+	}
+	return nil
+}
+
+// claim creates a directory or checks that it is empty, and locks it against another run of the command.
+func (d *directories) claim(dir string, mode os.FileMode, advice string, harmless ...string) error {
+	if err := d.create(dir, mode); err != nil {
+		return fmt.Errorf("create %s: %w", dir, err)
+	}
+	lock, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	// Other errors mean that the file system, such as NFS, cannot lock a directory.
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
+		return errors.Join(fmt.Errorf("%s is in use: another `parley init` is writing to it", dir), lock.Close())
+	}
+	names, err := lock.Readdirnames(0)
+	if err != nil {
+		return errors.Join(fmt.Errorf("%w; %s", err, advice), lock.Close())
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		if name != lostAndFound && !slices.Contains(harmless, name) {
+			return errors.Join(fmt.Errorf("%s is in use: it contains %s; %s", dir, name, advice), lock.Close())
+		}
+	}
+	d.claimed = append(d.claimed, claimedDirectory{lock, names})
+	return nil
+}
+
+// create is os.MkdirAll that remembers what it has created, and ignores the umask.
+func (d *directories) create(dir string, mode os.FileMode) error {
+	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := d.create(filepath.Dir(dir), 0o755); err != nil {
+		return err
+	}
+	if err := os.Mkdir(dir, mode); err != nil {
+		return err
+	}
+	d.created = append(d.created, dir)
+	return os.Chmod(dir, mode)
+}
+
+// undo removes all that was written since the directories were claimed, and the directories that were created.
+func (d *directories) undo() error {
+	var errs []error
+	for _, c := range slices.Backward(d.claimed) {
+		entries, err := os.ReadDir(c.lock.Name())
+		errs = append(errs, err)
+		for _, e := range entries {
+			if !slices.Contains(c.before, e.Name()) {
+				errs = append(errs, os.RemoveAll(filepath.Join(c.lock.Name(), e.Name())))
+			}
+		}
+	}
+	for _, dir := range slices.Backward(d.created) {
+		if err := os.Remove(dir); !errors.Is(err, fs.ErrNotExist) {
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func (d *directories) unlock() {
+	for _, c := range d.claimed {
+		_ = c.lock.Close() // nothing was written through it
+	}
+}

@@ -1,0 +1,149 @@
+package setup
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"parley/app/internal/config"
+	"parley/app/internal/pooldir"
+)
+
+const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
+
+// options are the options of the command, as they were typed.
+type options struct {
+	dir, host, domain, admin string
+	certFile, keyFile        string
+	acme                     bool
+	acmeDirectory, acmeEmail string
+	backupDir, archiveDir    string
+	basePort, httpsPort      int
+}
+
+func (o *options) addFlags(f *pflag.FlagSet) {
+	f.StringVar(&o.host, "host", "", "the DNS `NAME` or IP address of this machine, which people will open")
+	f.StringVar(&o.domain, "domain", "", "the `DOMAIN` after the @ in user addresses; it cannot be changed later")
+	f.StringVar(&o.admin, "admin", "", "`ADDRESS` of the first administrator, with or without the domain")
+	f.StringVar(&o.certFile, "cert", "", "`FILE` with your certificate for --host and its chain; it is copied")
+	f.StringVar(&o.keyFile, "key", "", "`FILE` with the private key of --cert, if that file does not contain it")
+	f.BoolVar(&o.acme, "acme", false, "get the certificate from Let's Encrypt, and accept its terms of service")
+	f.StringVar(&o.acmeDirectory, "acme-directory", "", "like --acme, with the directory `URL` of another ACME CA")
+	f.StringVar(&o.acmeEmail, "acme-email", "", "mail `ADDRESS` at which the ACME CA reaches you")
+	f.StringVar(&o.backupDir, "backup-dir", "",
+		"new or empty `DIR` for backups (default: "+serviceFiles+"/backup for the service, otherwise backup in --dir)")
+	f.StringVar(&o.archiveDir, "archive-dir", "",
+		"new or empty `DIR` for the archive (default: "+serviceFiles+"/archive for the service, otherwise archive in --dir)")
+	f.IntVar(&o.httpsPort, "https-port", 0,
+		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
+	f.IntVar(&o.basePort, "base-port", 15000, "the server's other ports are `PORT` + 10 to PORT + 14")
+}
+
+// plan is what the command will create. Its directories are absolute.
+type plan struct {
+	dir, dataDir, backupDir, archiveDir string
+	host, admin                         string
+	certFile, keyFile                   string
+	pool                                pooldir.Options
+	account                             *account // of the service, set by checkMachine; nil: the caller runs the server
+}
+
+// plan checks the options and fills in the defaults. It does not look at the machine.
+func (o options) plan() (p *plan, err error) {
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+	p = &plan{admin: o.admin, certFile: o.certFile, keyFile: cmp.Or(o.keyFile, o.certFile)}
+	names, err := pooldir.ParseNames([]string{o.host})
+	if err != nil {
+		return nil, fmt.Errorf("--host: %w", err)
+	}
+	p.host = names[0]
+	if err := p.chooseDirectories(o); err != nil {
+		return nil, err
+	}
+	// The host is a further name too, so that nodes which are added later can answer for it.
+	p.pool = pooldir.Options{Nodes: 1, Domain: strings.ToLower(o.domain), BasePort: o.basePort,
+		Hosts: names, Names: names, SamePorts: true, Exists: true}
+	server := &p.pool.Server
+	server.HTTPSPort = o.httpsPort
+	if p.isService() {
+		server.HTTPSPort = cmp.Or(o.httpsPort, 443)
+	}
+	server.PublicURL = "https://" + strings.TrimSuffix(net.JoinHostPort(p.host, p.pool.HTTPSPort()), ":443")
+	server.BackupDir = p.backupDir
+	server.Passphrase = []byte(rand.Text() + rand.Text() + "\n")
+	if net.ParseIP(p.host) != nil && (o.usesACME() || o.certFile != "") { // clients name no IP address in the handshake
+		return nil, fmt.Errorf("--cert and --acme need a DNS name, and --host %s is an IP address", p.host)
+	}
+	if o.usesACME() {
+		server.ACME = config.ACME{Directory: cmp.Or(o.acmeDirectory, letsEncrypt), Names: names, Email: o.acmeEmail}
+	}
+	return p, p.pool.Check()
+}
+
+func (o options) usesACME() bool { return o.acme || o.acmeDirectory != "" }
+
+// check finds missing options, and those that do not go together.
+func (o options) check() error {
+	var missing []string
+	for _, required := range [][2]string{
+		{"--dir DIR", o.dir}, {"--host NAME", o.host}, {"--domain DOMAIN", o.domain}, {"--admin ADDRESS", o.admin},
+	} {
+		if strings.TrimSpace(required[1]) == "" {
+			missing = append(missing, required[0])
+		}
+	}
+	switch {
+	case len(missing) > 0:
+		return fmt.Errorf("give %s", strings.Join(missing, ", "))
+	case o.keyFile != "" && o.certFile == "":
+		return errors.New("--key needs --cert")
+	case o.certFile != "" && o.usesACME():
+		return errors.New("give either --cert or --acme, not both")
+	case o.acmeEmail != "" && !o.usesACME():
+		return errors.New("--acme-email needs --acme")
+	case o.httpsPort < 0 || o.httpsPort > 65535:
+		return fmt.Errorf("--https-port %d is out of range; use 1 to 65535", o.httpsPort)
+	}
+	return nil
+}
+
+func (p *plan) chooseDirectories(o options) (err error) {
+	if p.dir, err = filepath.Abs(o.dir); err != nil {
+		return err
+	}
+	parent := p.dir
+	p.dataDir = p.file(dataName)
+	if p.isService() {
+		parent, p.dataDir = serviceFiles, serviceData
+	}
+	if p.backupDir, err = filepath.Abs(cmp.Or(o.backupDir, filepath.Join(parent, "backup"))); err != nil {
+		return err
+	}
+	if p.archiveDir, err = filepath.Abs(cmp.Or(o.archiveDir, filepath.Join(parent, "archive"))); err != nil {
+		return err
+	}
+	for _, pair := range [][2]string{
+		{p.backupDir, p.archiveDir}, {p.backupDir, p.dataDir}, {p.archiveDir, p.dataDir},
+		{p.backupDir, p.file(dataName)}, {p.archiveDir, p.file(dataName)},
+	} {
+		if contains(pair[0], pair[1]) || contains(pair[1], pair[0]) {
+			return fmt.Errorf("%s and %s overlap; the data, --backup-dir and --archive-dir each need their own directory",
+				pair[0], pair[1])
+		}
+	}
+	return nil
+}
+
+// contains reports whether path is dir, or is below it.
+func contains(dir, path string) bool {
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(rel)
+}

@@ -1,0 +1,109 @@
+package setup
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"syscall"
+
+	"parley/app/internal/cli/shell"
+	"parley/app/internal/pooldir"
+	"parley/internal/adminapi"
+)
+
+// Result is what the command prints with --json.
+type Result struct {
+	Dir          string   `json:"dir"`
+	Config       string   `json:"config"`
+	CA           string   `json:"ca"`
+	Credentials  string   `json:"credentials"`
+	BackupDir    string   `json:"backup_dir"`
+	ArchiveDir   string   `json:"archive_dir"`
+	URL          string   `json:"url"`
+	Start        string   `json:"start"` // a command line for a shell
+	Admin        string   `json:"admin"`
+	PasswordLink string   `json:"password_link"`
+	LinkExpires  string   `json:"link_expires"`
+	ToDo         []string `json:"to_do"`
+}
+
+// report prints what was created, what remains to do, and how to begin.
+func (p *plan) report(sh *shell.Shell, link adminapi.PasswordLink) error {
+	r := Result{Dir: p.dir, Config: p.file(pooldir.ConfigFile), CA: p.file(pooldir.CAFile),
+		Credentials: p.file(pooldir.TokenFile), BackupDir: p.backupDir, ArchiveDir: p.archiveDir,
+		URL: p.pool.Server.PublicURL, Start: p.startCommand(), Admin: link.User.Address(),
+		PasswordLink: link.Link, LinkExpires: link.Expires, ToDo: p.remainingSteps()}
+	if sh.JSON {
+		return sh.Emit(r)
+	}
+	sh.Say("Address        %s", r.URL)
+	sh.Say("Configuration  %s", r.Config)
+	sh.Say("Administrator  %s", r.Admin)
+	sh.Say("Category       %s: everybody can create rooms, share files and send direct messages", categoryName)
+	sh.Say("Archive        %s, with all messages and files", r.ArchiveDir)
+	sh.Say("Backups        %s, daily and encrypted", r.BackupDir)
+	sh.Say("\nBefore you go live:")
+	for _, step := range r.ToDo {
+		sh.Say("  * %s", step)
+	}
+	sh.Say("\nStart the server:\n  %s", r.Start)
+	sh.Say("\nThen open this link to choose the password of %s. It works once, within 7 days:", r.Admin)
+	sh.Say("  %s", r.PasswordLink)
+	return nil
+}
+
+func (p *plan) startCommand() string {
+	if p.isService() {
+		return "systemctl enable --now parley"
+	}
+	return "parley serve --config " + quote(p.file(pooldir.ConfigFile))
+}
+
+// remainingSteps returns what the command cannot do for the administrator.
+func (p *plan) remainingSteps() (steps []string) {
+	add := func(format string, args ...any) { steps = append(steps, fmt.Sprintf(format, args...)) }
+	switch {
+	case p.pool.Server.ACME.Directory != "":
+		add("Let the ACME CA reach %s on port 443, which must lead to this server. "+
+			"The server orders its certificate when it starts.", p.host)
+	case p.certFile != "":
+		add("When you renew the certificate, replace its copy and that of the key: %s.", p.file("public-*.pem"))
+	default:
+		add("Import %s into browsers as a trusted certificate authority.", p.file(pooldir.CAFile))
+	}
+	add("Open TCP port %s in the firewall.", p.pool.HTTPSPort())
+	add("Copy %s to a safe place on another machine. Nobody can restore a backup without it.",
+		p.file(pooldir.PassphraseFile))
+	if sameFileSystem(p.dataDir, p.backupDir) {
+		add("Copy %s to another machine regularly. It is on the same disk as the data.", p.backupDir)
+	}
+	for _, dir := range []string{p.backupDir, p.archiveDir} {
+		if p.isService() && !serviceMayWrite(dir) {
+			add("Before the start, run `systemctl edit parley`, and add ReadWritePaths=%s under [Service].", quote(dir))
+		}
+	}
+	add("Check the running server: parley doctor --dir %s", quote(p.dir))
+	return steps
+}
+
+func sameFileSystem(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	if errA != nil || errB != nil {
+		return true // the cautious answer
+	}
+	statA, okA := infoA.Sys().(*syscall.Stat_t)
+	statB, okB := infoB.Sys().(*syscall.Stat_t)
+	return !okA || !okB || statA.Dev == statB.Dev
+}
+
+var plainWord = regexp.MustCompile(`^[\w/.+-]+$`)
+
+// quote returns a path as one word for a shell.
+func quote(path string) string {
+	if plainWord.MatchString(path) {
+		return path
+	}
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}

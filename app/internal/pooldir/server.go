@@ -1,0 +1,126 @@
+package pooldir
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"parley/app/internal/config"
+)
+
+// Names of the further files of `parley init`.
+const (
+	// PassphraseFile has the passphrase of the backups.
+	PassphraseFile = "backup.secret"
+	// UnfinishedFile is the configuration until the setup is complete, so that nothing starts a half-made server.
+	UnfinishedFile = "unfinished.yaml"
+
+	publicCertFile = "public-cert.pem"
+	publicKeyFile  = "public-key.pem"
+	firstNode      = "n1"
+)
+
+// Server has the settings that `parley init` writes, and that added nodes inherit. All of them are optional.
+type Server struct {
+	HTTPSPort             int // instead of the one that follows from the base port
+	PublicURL             string
+	PublicCert, PublicKey []byte      // the contents of the files
+	ACME                  config.ACME // only Directory, Names and Email are written
+	BackupDir             string
+	Passphrase            []byte // the contents of the file; required with BackupDir
+}
+
+// files returns the files that the settings name.
+func (s Server) files() (files []file) {
+	if s.BackupDir != "" {
+		files = append(files, file{PassphraseFile, 0o600, s.Passphrase})
+	}
+	if len(s.PublicCert) > 0 {
+		files = append(files, file{publicCertFile, 0o600, s.PublicCert}, file{publicKeyFile, 0o600, s.PublicKey})
+	}
+	return files
+}
+
+// InitServer writes the files of a pool with one node into dir itself, which the caller has found empty. The
+// configuration gets the name UnfinishedFile. InitServer returns the private files that the node must be able to read.
+// The CA's key and the administrator's token are not among them.
+func InitServer(dir string, o Options, now time.Time) (private []string, err error) {
+	if err := o.Check(); err != nil {
+		return nil, err
+	}
+	files, err := poolFiles(o, now)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range append(files, o.Server.files()...) {
+		f.name = filepath.Base(f.name)
+		if f.name == ConfigFile {
+			f.name = UnfinishedFile
+		}
+		if err := f.write(dir); err != nil {
+			return nil, err
+		}
+		if err := os.Chmod(filepath.Join(dir, f.name), f.mode); err != nil { // a strict umask would shut out a service
+			return nil, err
+		}
+		if f.mode == 0o600 && f.name != caKeyFile && f.name != TokenFile {
+			private = append(private, filepath.Join(dir, f.name))
+		}
+	}
+	return private, nil
+}
+
+// beganAsServer reports whether the directory is that of the first node too. A copy of a node's directory has no token.
+func (p *Pool) beganAsServer() bool {
+	return exists(filepath.Join(p.Dir, ConfigFile)) && exists(p.Token()) &&
+		!exists(filepath.Join(p.Dir, firstNode, ConfigFile))
+}
+
+// serverSettings returns what an added node inherits from the first one. Lacking names the other settings.
+func (p *Pool) serverSettings() (s Server, err error) {
+	if !p.beganAsServer() {
+		return s, nil
+	}
+	c, err := p.Nodes[0].Load(nil)
+	if err != nil {
+		return s, err
+	}
+	s.PublicURL, s.ACME = c.PublicURL, c.TLS.ACME
+	if _, port, err := net.SplitHostPort(c.Listen.HTTPS); err == nil {
+		if s.HTTPSPort, err = strconv.Atoi(port); err != nil {
+			return s, err
+		}
+	}
+	if c.Backup.PassphraseFile != "" && c.Backup.S3.Endpoint == "" {
+		s.BackupDir = c.Backup.Dir
+		if s.Passphrase, err = os.ReadFile(c.Backup.PassphraseFile); err != nil {
+			return s, err
+		}
+	}
+	if c.TLS.PublicCert != "" {
+		err = s.ReadCertificate(c.TLS.PublicFiles())
+	}
+	return s, err
+}
+
+// ReadCertificate reads the certificate for browsers and SIP clients, and its key.
+func (s *Server) ReadCertificate(certFile, keyFile string) (err error) {
+	if s.PublicCert, err = os.ReadFile(certFile); err != nil {
+		return err
+	}
+	s.PublicKey, err = os.ReadFile(keyFile)
+	return err
+}
+
+// Listeners returns the addresses on which the first node of a new pool will listen.
+func (o Options) Listeners() []config.Listener {
+	d := configData{Options: o, index: 1}
+	c := config.Config{Listen: config.Listen{SIP: d.listen(portSIP), SIPS: d.listen(portSIPS),
+		HTTPS: d.listen(portHTTPS), Peer: d.listen(portPeer), Ops: d.listen(portOps)}}
+	return c.Listeners()
+}
+
+// HTTPSPort returns the HTTPS port of the first node.
+func (o Options) HTTPSPort() string { return port(o, 1, portHTTPS) }
