@@ -15,8 +15,8 @@ unexport STEP
 NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 PAGE_TOOLS := webfront/page/node_modules/.package-lock.json
 PROGRAMS   := $(BIN)/parley $(BIN)/parley-verify
-SOURCES     = go.mod $(wildcard .git/logs/HEAD) \
-              $(shell find app cmd compliance internal log projections raftnode search sipfront webfront \
+SOURCES     = go.mod manual.go $(wildcard *.md .git/logs/HEAD) \
+              $(shell find app cmd compliance docs internal log projections raftnode search sipfront webfront \
               '(' -name testdata -o -name node_modules ')' -prune -o -type f ! -name '*_test.go' -print)
 GO_BUILD    = CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=auto \
               -ldflags "-s -w -X parley/internal/version.Number=$(VERSION)"

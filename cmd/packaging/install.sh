@@ -24,6 +24,7 @@ mkdir -p "$to/share/bash-completion/completions" "$to/share/zsh/site-functions" 
 "$bin/parley" completion zsh >"$to/share/zsh/site-functions/_parley"
 "$bin/parley" completion fish >"$to/share/fish/vendor_completions.d/parley.fish"
 put 644 LICENSE share/doc/parley/LICENSE
+"$here/manual.sh" "$to/share/doc/parley"
 put 644 "$here/parley.yaml" share/doc/parley/parley.yaml
 put 644 "$here/prometheus-alerts.yaml" share/doc/parley/prometheus-alerts.yaml
 put 644 "$here/grafana-dashboard.json" share/doc/parley/grafana-dashboard.json

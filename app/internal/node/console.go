@@ -8,18 +8,21 @@ import (
 
 	"parley/app/internal/doctor"
 	"parley/internal/adminapi"
+	"parley/internal/manual"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/browser"
 )
 
-// administration serves the admin API and the console beside other paths.
+// administration serves the admin API, the console and the manual beside other paths.
 func administration(others, api, console http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", others)
 	mux.Handle(adminapi.Prefix+"/", api)
 	mux.Handle("/admin", console)
 	mux.Handle("/admin/", console)
+	mux.HandleFunc("GET "+manual.Path, manual.Serve)
+	mux.HandleFunc("GET "+manual.Path+"/", manual.Serve)
 	return mux
 }
 

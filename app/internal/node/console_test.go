@@ -80,6 +80,7 @@ func (x *trio) console(t *testing.T) {
 	t.Run("its own address", func(t *testing.T) {
 		s := x.seat(t, 0, "ada", "administrator")
 		s.want(200, "GET", "/admin", "")
+		s.want(200, "GET", "/help/administer/console", "")
 		if offer := s.want(200, "GET", browser.Prefix+"/session", ""); strings.Contains(offer, "public_url") {
 			t.Errorf("a sign-in through a provider would leave this address: %s", offer)
 		}
@@ -87,6 +88,7 @@ func (x *trio) console(t *testing.T) {
 		s.at = x.nodes[0].Addresses().HTTPS
 		s.want(200, "GET", browser.Prefix+"/me", "")
 		s.want(404, "GET", "/admin", "")
+		s.want(200, "GET", "/help", "")
 		s.want(404, "GET", api+"/self", "")
 	})
 

@@ -1,0 +1,148 @@
+package manual
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/html"
+)
+
+func get(address string) *httptest.ResponseRecorder {
+	response := httptest.NewRecorder()
+	Serve(response, httptest.NewRequest(http.MethodGet, address, nil))
+	return response
+}
+
+// attributesOf returns the values of all attributes of a page, by their names.
+func attributesOf(page string) map[string][]string {
+	values := map[string][]string{}
+	for tokens := html.NewTokenizer(strings.NewReader(page)); tokens.Next() != html.ErrorToken; {
+		for _, more := tokens.TagName(); more; {
+			var name, value []byte
+			name, value, more = tokens.TagAttr()
+			values[string(name)] = append(values[string(name)], string(value))
+		}
+	}
+	return values
+}
+
+// Every link, anchor and picture of the site leads somewhere, and links lead to every page.
+func TestCrawl(t *testing.T) {
+	type link struct{ from, to string }
+	queue := []link{{"start", Path}, {"start", Path + "?q=backup"}, {"start", Path + "/readme"}}
+	ids := map[string][]string{} // by visited address
+	for ; len(queue) > 0; queue = queue[1:] {
+		next := queue[0]
+		address, anchor, _ := strings.Cut(next.to, "#")
+		if _, visited := ids[address]; !visited {
+			response := get(address)
+			ids[address] = nil
+			if response.Code != http.StatusOK || !strings.HasPrefix(address, Path) {
+				t.Errorf("%s links to %s: status %d", next.from, next.to, response.Code)
+			}
+			if !strings.HasPrefix(response.Header().Get("Content-Type"), "text/html") {
+				continue
+			}
+			attributes := attributesOf(response.Body.String())
+			ids[address] = attributes["id"]
+			if len(attributes["style"]) > 0 {
+				t.Errorf("%s has a style attribute, which the policy forbids", address)
+			}
+			for _, to := range slices.Concat(attributes["href"], attributes["src"], attributes["action"]) {
+				if strings.HasPrefix(to, "#") {
+					to = address + to
+				}
+				if !strings.Contains(to, "://") && !strings.HasPrefix(to, "mailto:") {
+					queue = append(queue, link{address, to})
+				}
+			}
+		}
+		if anchor != "" && !slices.Contains(ids[address], anchor) {
+			t.Errorf("%s links to %s: no such anchor", next.from, next.to)
+		}
+	}
+	for _, page := range pages() {
+		if _, visited := ids[page.URL()]; !visited {
+			t.Errorf("no link leads to %s", page.URL())
+		}
+	}
+	if _, visited := ids[Path+"/chat.png"]; !visited {
+		t.Error("no page shows chat.png")
+	}
+}
+
+func TestRendering(t *testing.T) {
+	for source, want := range map[string]string{
+		"## The `--dir` option: why?":       `<h2 id="the---dir-option-why">`,
+		"## Limits\n## Limits":              `<h2 id="limits-1">`,
+		"[a](../reference/api.md#errors)":   `<a href="/help/reference/api#errors">a</a>`,
+		"[a](../../CHANGELOG.md)":           `<a href="/help/changelog">a</a>`,
+		"[a](../README.md)":                 `<a href="/help">a</a>`,
+		"[a](https://example.com/x.md)":     `<a href="https://example.com/x.md">a</a>`,
+		"![a](../chat.png)":                 `<img src="/help/chat.png" alt="a">`,
+		"see [`go.mod` *x*](../../go.mod).": `<p>see <code>go.mod</code> <em>x</em>.</p>`,
+		"| a |\n|--:|\n| 1 |":               `<td align="right">1</td>`,
+		"<script>alert(1)</script>":         `<!-- raw HTML omitted -->`,
+	} {
+		if got := parse("docs/operate/x.md", []byte(source)).html; !strings.Contains(got, want) {
+			t.Errorf("%q gives %q, want %q", source, got, want)
+		}
+	}
+}
+
+func TestNavigationMarksThePage(t *testing.T) {
+	page := get("/help/operate/backup").Body.String()
+	for _, want := range []string{"<details open>\n    <summary>Operate", `/operate/backup" aria-current="page"`} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
+
+func TestOnlyTheManualIsServed(t *testing.T) {
+	for _, name := range []string{"nothing", "operate", "../go.mod", "operate/backup.md", "layout.html", "%00"} {
+		if response := get(Path + "/" + name); response.Code != http.StatusNotFound {
+			t.Errorf("%s: status %d, want 404", name, response.Code)
+		}
+	}
+}
+
+func TestSearchPutsTheGuideFirst(t *testing.T) {
+	for query, want := range map[string]string{
+		"Full DISK":      "/help/operate/troubleshooting#free-a-full-disk",
+		`"legal hold"`:   "/help/compliance/retention",
+		"single sign-on": "/help/administer/single-sign-on",
+	} {
+		if results := search(query); len(results) == 0 || !strings.HasPrefix(results[0].URL, want) {
+			t.Errorf("%s finds %v, want %s first", query, results[:min(1, len(results))], want)
+		}
+	}
+	if results := search("backup xyzzy"); len(results) > 0 {
+		t.Errorf("found %v, although no page has the second word", results)
+	}
+	if results := search("e"); len(results) != maxResults {
+		t.Errorf("%d results, want %d", len(results), maxResults)
+	}
+}
+
+func TestQueryIsBoundedText(t *testing.T) {
+	for query, want := range map[string]string{
+		`"><script>alert(1)</script>`: `"><script>alert(1)</script>`,
+		"a\xff(.*":                    "a (.*",
+		strings.Repeat("ä", 5000):     strings.Repeat("ä", maxQueryLength),
+		strings.Repeat("a ", 5000):    strings.TrimSpace(strings.Repeat("a ", maxQueryWords)),
+	} {
+		response := get(Path + "?q=" + url.QueryEscape(query))
+		page := response.Body.String()
+		if got := attributesOf(page)["value"]; !slices.Equal(got, []string{want}) || strings.Contains(page, "<script") {
+			t.Errorf("the search box has %q, want %q as text", got, want)
+		}
+		if got := response.Header().Get("Content-Security-Policy"); !strings.HasPrefix(got, "default-src 'none'") {
+			t.Errorf("the policy is %q", got)
+		}
+	}
+}
