@@ -276,6 +276,7 @@ func consoleRoles(t *testing.T, p *place, b *browser) {
 			if refused := b.texts("main .banner[role=alert]"); len(refused) > 0 {
 				t.Errorf("%s on %s: %q", role, page, refused)
 			}
+			b.find(`//header/a[.="Help for this page"][starts-with(@href, "/help/")]`)
 			offered := b.texts("main button, main a.button")
 			for _, x := range buttons {
 				if x.page == page && slices.Contains(offered, x.button) != may(x.route) {

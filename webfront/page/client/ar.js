@@ -280,6 +280,7 @@ export const words = {
   "Remove {0}": "إزالة {0}",
   "The server cannot be reached. Trying again…": "تعذّر الوصول إلى الخادم. تجري إعادة المحاولة…",
   "Sign in": "تسجيل الدخول",
+  "Help with signing in": "مساعدة في تسجيل الدخول",
   "Sign in with {0}": "تسجيل الدخول باستخدام {0}",
   "Sign in as the user of this computer": "تسجيل الدخول بصفتك مستخدم هذا الحاسوب",
   "This browser cannot sign you in by itself. Use your password.": "لا يستطيع هذا المتصفح تسجيل دخولك تلقائيًا. استخدم كلمة المرور.",

@@ -280,6 +280,7 @@ export const words = {
   "Remove {0}": "{0} entfernen",
   "The server cannot be reached. Trying again…": "Der Server ist nicht erreichbar. Neuer Versuch…",
   "Sign in": "Anmelden",
+  "Help with signing in": "Hilfe zur Anmeldung",
   "Sign in with {0}": "Mit {0} anmelden",
   "Sign in as the user of this computer": "Als Benutzer dieses Computers anmelden",
   "This browser cannot sign you in by itself. Use your password.": "Dieser Browser kann Sie nicht selbst anmelden. Verwenden Sie Ihr Passwort.",

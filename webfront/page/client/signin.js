@@ -12,6 +12,8 @@ import { say } from "./words.js";
  *   kerberos?: boolean, provider?: string, said?: string, public_url?: string, sign_in?: string,
  *   other_pools?: import("./pools.js").Pool[], challenge?: import("./secondstep.js").Challenge}} Offer */
 
+const chatHelp = "/help/use/web-client#sign-in";
+
 /**
  * offer asks who has signed in here, and how one can sign in. It tries until the server answers.
  * @returns {Promise<Offer>}
@@ -38,9 +40,10 @@ export async function offer() {
  * @param {string} [why] shown above the form
  * @param {boolean} [unasked] a Kerberos ticket is tried first, and the form is shown only if that fails or takes long
  * @param {string} [what] is said below the name of the organisation
+ * @param {string} [help] the address of the page of the manual
  * @returns {Promise<import("./api.js").Me>}
  */
-export function signIn(offer, why = "", unasked = false, what = say("Sign in to the chat")) {
+export function signIn(offer, why = "", unasked = false, what = say("Sign in to the chat"), help = chatHelp) {
   return new Promise((done) => {
     const said = el("p", { role: "alert", class: "said" }, offer.said || why);
     const address = el("input", {
@@ -167,6 +170,7 @@ export function signIn(offer, why = "", unasked = false, what = say("Sign in to 
               el("p", { class: "dim" }, say("This is a sandbox. Sign in without a password as:")),
               el("div", { class: "choices" }, ...others),
             ),
+          el("a", { href: help, target: "_blank" }, say("Help with signing in")),
         ),
       );
       address.focus();

@@ -11,10 +11,12 @@ import { get, Problem, self } from "./request.js";
 
 texts.shown = literal;
 
+const signInHelp = "/help/administer/console#sign-in";
+
 for (let why = "", last = ""; ;) {
   const how = await offer();
   const mine = !last || how.me?.address === last; // otherwise somebody else has signed in, in another tab
-  const me = (mine && how.me) || (await signIn(how, why, !last, "Sign in to the console"));
+  const me = (mine && how.me) || (await signIn(how, why, !last, "Sign in to the console", signInHelp));
   last = me.address;
   document.documentElement.dataset.theme = me.preferences?.theme ?? "";
   Object.assign(self, { admin: "sip:" + me.address, roles: [], may: [] });

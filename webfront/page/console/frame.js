@@ -65,7 +65,8 @@ function navigation(label, pages) {
 
 /**
  * run shows the console until the user is signed out or has other roles, and returns what the sign-in should say then.
- * @param {Page[]} pages @param {{address: string, name: string}} me @param {string} organisation
+ * @param {(Page & {help: string})[]} pages help: the address of its page of the manual
+ * @param {{address: string, name: string}} me @param {string} organisation
  * @returns {Promise<string>}
  */
 export function run(pages, me, organisation) {
@@ -85,6 +86,7 @@ export function run(pages, me, organisation) {
   const main = el("main", { tabindex: -1 });
   const opener = iconButton("menu", "Menu", () => opener.setAttribute("aria-expanded", String(side.classList.toggle("open"))));
   const skip = action("Skip to the page", () => main.focus(), { class: "skip" });
+  const help = el("a", { class: "entry", target: "_blank" }, icon("info"), "Help for this page");
   const side = el(
     "header",
     { class: "side" },
@@ -108,6 +110,7 @@ export function run(pages, me, organisation) {
         mine.filter((p) => p.section === "Settings"),
       ),
     ),
+    help,
     el(
       "div",
       { class: "me" },
@@ -126,6 +129,7 @@ export function run(pages, me, organisation) {
     const { signal } = shown;
     const { parts, query } = currentAddress();
     const page = parts.length > 0 ? pages.find((p) => p.path === parts[0]) : start;
+    help.setAttribute("href", page?.help ?? "/help/administer/console");
     document.querySelectorAll("dialog").forEach((d) => d.close());
     side.classList.remove("open");
     opener.setAttribute("aria-expanded", "false");

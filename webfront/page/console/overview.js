@@ -171,11 +171,18 @@ function remedy(f) {
   return linkButton("Open " + target.title.toLowerCase(), [target.page]);
 }
 
+/**
+ * withManualLinks turns each 'parley manual PAGE' of a text into a link to that page.
+ * @param {string} text @returns {import("../client/dom.js").Child[]}
+ */
+const withManualLinks = (text) =>
+  text.split(/'parley manual ([a-z0-9/#-]+)'/u).map((part, i) => (i % 2 ? el("a", { href: "/help/" + part, target: "_blank" }, "the manual") : part));
+
 /** @param {any} f */
 function finding(f) {
   const advice = f.check === "walls" ? withoutBarrierCommands(f.text) : String(f.text);
   const text = advice.replace(/^[a-z](?=[a-z]* )/u, (first) => first.toUpperCase()); // but not a name
-  const parts = text.split("`").map((part, i) => (i % 2 ? el("code", {}, part) : part));
+  const parts = text.split("`").flatMap((part, i) => (i % 2 ? el("code", {}, part) : withManualLinks(part)));
   const title = (checkPages[f.check]?.title ?? labelOf(f.check)) + (f.nodes ? ` (${f.nodes})` : "");
   return el(
     "li",

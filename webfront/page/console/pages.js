@@ -1,4 +1,4 @@
-// The pages of the console, in the order of the navigation.
+// The pages of the console, in the order of the navigation, each with its page of the manual.
 
 import { activity } from "./activity.js";
 import { approvals } from "./approvals.js";
@@ -19,32 +19,32 @@ import { search } from "./search.js";
 import { users } from "./users.js";
 import { walls } from "./walls.js";
 
-/** @type {import("./frame.js").Page[]} */
+/** @type {(import("./frame.js").Page & {help: string})[]} */
 export const pages = [
-  overview,
-  users,
-  groups,
-  categories,
-  rooms,
-  policies,
-  addIns,
+  { ...overview, help: "/help/administer/console#check-the-pools-health" },
+  { ...users, help: "/help/administer/users" },
+  { ...groups, help: "/help/administer/users#create-groups-and-organisational-units" },
+  { ...categories, help: "/help/administer/rooms#create-a-category" },
+  { ...rooms, help: "/help/administer/rooms" },
+  { ...policies, help: "/help/administer/users#control-who-may-chat-with-a-policy" },
+  { ...addIns, help: "/help/administer/rooms#show-a-web-page-beside-a-room" },
   // Compliance
-  compliance,
-  search,
-  holds,
-  retention,
-  removal,
-  cases,
-  feeds,
-  approvals,
-  walls,
-  insiderLists,
-  activity,
+  { ...compliance, help: "/help/compliance/overview" },
+  { ...search, help: "/help/compliance/investigations" },
+  { ...holds, help: "/help/compliance/retention#place-a-legal-hold" },
+  { ...retention, help: "/help/compliance/retention#set-a-minimum-retention" },
+  { ...removal, help: "/help/compliance/erasing" },
+  { ...cases, help: "/help/compliance/ediscovery" },
+  { ...feeds, help: "/help/compliance/archiving" },
+  { ...approvals, help: "/help/compliance/four-eyes" },
+  { ...walls, help: "/help/compliance/information-barriers" },
+  { ...insiderLists, help: "/help/compliance/investigations#make-an-insider-list" },
+  { ...activity, help: "/help/compliance/investigations#review-the-audit-log" },
 
   // Settings
-  units,
-  directories,
-  roles,
-  botTokens,
-  limits,
+  { ...units, help: "/help/administer/users#create-groups-and-organisational-units" },
+  { ...directories, help: "/help/administer/ldap" },
+  { ...roles, help: "/help/administer/users#appoint-an-administrator" },
+  { ...botTokens, help: "/help/administer/bots" },
+  { ...limits, help: "/help/reference/limits" },
 ];
