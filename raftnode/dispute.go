@@ -258,5 +258,5 @@ func (v *vouching) dispute(d *suffrage.Dispute) {
 	v.save()
 	v.changed()
 	v.node.logger.Error("this node accepts no commands, because two nodes have committed different events "+
-		"(docs/reference/recovery.md, Wrong disks)", keyWhy, d.Why)
+		"('parley manual reference/recovery#wrong-disks')", keyWhy, d.Why)
 }

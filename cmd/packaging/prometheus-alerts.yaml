@@ -86,7 +86,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The public certificate of {{ $labels.instance }} has expired, or expires within a day"
-          description: Browsers and SIP clients cannot connect with an expired one. See docs/operate/certificates.md.
+          description: Browsers and SIP clients cannot connect with an expired one. See 'parley manual operate/certificates'.
       - alert: ParleyDiskLow
         expr: parley_data_disk_free_bytes / parley_data_disk_size_bytes < 0.15
         for: 5m
@@ -121,7 +121,7 @@ groups:
           summary: "{{ $labels.instance }} has damaged data, or its state differs from that of other nodes"
           description: >-
             `parley pool status` and the server log say what differs. Keep every data directory: it may have the only
-            copy of some messages. See docs/reference/recovery.md.
+            copy of some messages. See 'parley manual reference/recovery'.
       - alert: ParleyBackupOld
         expr: time() - max by (job) (parley_backup_last_success_timestamp_seconds) > 1.5 * max by (job) (parley_backup_interval_seconds > 0)
         for: 30m
@@ -145,7 +145,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has no backup, or no schedule and none of the last 26 hours"
-          description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See docs/operate/backup.md.
+          description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See 'parley manual operate/backup'.
       - alert: ParleyUpgradeUnfinished
         expr: max by (job) (parley_upgrade_unfinished) > 0
         for: 1d

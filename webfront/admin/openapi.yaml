@@ -3424,7 +3424,7 @@ components:
         messages:
           type: integer
         sha256:
-          description: see docs/reference/export-format.md
+          description: see /help/reference/export-format
           type: string
       type: object
     Token:
@@ -4596,7 +4596,7 @@ paths:
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
-      summary: The committed log for a backup, in pieces (docs/reference/backup.md)
+      summary: The committed log for a backup, in pieces (/help/reference/backup)
       x-recorded: true
       x-right: backup.run
       x-roles:
@@ -5558,7 +5558,7 @@ paths:
           description: one JSON object per line
         default:
           $ref: '#/components/responses/Problem'
-      summary: Export users, categories, rooms and messages to a file (docs/reference/export-format.md)
+      summary: Export users, categories, rooms and messages to a file (/help/reference/export-format)
       x-recorded: true
       x-right: data.export
       x-roles:

@@ -81,5 +81,5 @@ func explainOlderNode(host string, p *adminapi.Problem) error {
 		return nil
 	}
 	return class.Errorf(p, "the node at %s does not know %s; it probably runs an older version than this program: "+
-		"see docs/operate/upgrade.md", host, unknown)
+		"see 'parley manual operate/upgrade'", host, unknown)
 }

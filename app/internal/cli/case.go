@@ -54,7 +54,7 @@ that its files depend on. It has the names that its files show, and these, which
 
 It has no other name or text of these other events, and no hash that confirms a guess of one. It tells of each: its offset, time and kind,
 who acted (the address), the GUID of the room, the node, an encrypted id of the command, and these fields
-(docs/reference/events.md):
+('parley manual reference/events'):
 
 ` + toldFields() + `
 An endpoint is the id of a device. For a SIP device that gives none (no epid, no +sip.instance), it is its network address.
@@ -78,7 +78,7 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
 	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml or actiance; only csv and jsonl include what happens outside rooms, such as what administrators read or were refused")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format "+
-		"(docs/reference/feeds.md lists the options of each format); can be repeated")
+		"('parley manual reference/feeds' lists the options of each format); can be repeated")
 	cmd.Flags().BoolVar(&only, "selected-only", false, "tell nothing of other events, as for the other party of a dispute; such a case proves what it has, but not that this is all")
 	cmd.Flags().StringVar(&out, "out", "", "new `DIR` for the files and the proof, or NAME.zip for one file with a page")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

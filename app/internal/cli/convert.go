@@ -34,7 +34,7 @@ func (a *app) dataConvertCmd() *cobra.Command {
 		Use:   "convert SOURCE --from SYSTEM --domain DOMAIN --out FILE",
 		Short: "Turn the data of another chat system into a file for `parley data import`",
 		Long: "Turn the data of another chat system into a file for `parley data import` " +
-			"(docs/reference/migration.md). The file has the messages and shared files,\n" +
+			"('parley manual reference/migration'). The file has the messages and shared files,\n" +
 			"and the accounts, categories and rooms that they need. No pool is asked, and SOURCE is only read.\n\n" +
 			"SOURCE is, for persistent-chat, the directory that the dump script has written; for lyncxml, a compliance file or a directory of them;\n" +
 			"for slack, an export, as a zip or unpacked.\n\n" +

@@ -77,7 +77,7 @@ func (a *app) feedSetCmd() *cobra.Command {
 	var create bool
 	cmd := &cobra.Command{Use: "set NAME", Short: "Make a feed or change its configuration", Args: cobra.ExactArgs(1),
 		Long: "Make a feed or change its configuration. Options that are not given keep their values. " +
-			"docs/reference/feeds.md lists the adapters and their options.",
+			"'parley manual reference/feeds' lists the adapters and their options.",
 		Example: `  parley feed set archive --adapter jsonl --option dir=/srv/archive --every 15m
   parley feed set board --adapter eml --option dir=/srv/board --room Board --kind joined,parted,posted
   parley feed set archive --option dir=/mnt/archive
@@ -91,7 +91,8 @@ func (a *app) feedSetCmd() *cobra.Command {
 	cmd.Flags().StringVar(&adapter, "adapter", "", "`KIND` of adapter for a new feed, which determines the output "+
 		"format: "+formats+"; or syslog, for security events without messages")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the adapter "+
-		"(docs/reference/feeds.md lists the options of each adapter); can be repeated; NAME= removes the option")
+		"('parley manual reference/feeds' lists the options of each adapter); can be repeated; "+
+		"NAME= removes the option")
 	cmd.Flags().StringSliceVar(&rooms, "room", nil, "deliver only events of these `ROOMS`; \"\" for all")
 	cmd.Flags().StringSliceVar(&categories, "category", nil, "deliver only events of rooms of these `CATEGORIES`; \"\" for all")
 	cmd.Flags().StringSliceVar(&kinds, "kind", nil, "deliver only these `KINDS` of events, such as posted,joined; \"\" for all")

@@ -102,8 +102,8 @@ type Config struct {
 	MailServers []MailServer `koanf:"mail_servers"`
 	// Receivers that feeds with the adapter "syslog" reach over TLS. Every node has the same list.
 	SyslogServers []SyslogServer `koanf:"syslog_servers"`
-	// Buckets with Object Lock that feeds may deliver to. Every node has the same list. docs/compliance/worm-storage.md
-	// has the rights that their keys need.
+	// Buckets with Object Lock that feeds may deliver to. Every node has the same list.
+	// 'parley manual compliance/worm-storage' has the rights that their keys need.
 	LockedBuckets []S3 `koanf:"locked_buckets"`
 }
 

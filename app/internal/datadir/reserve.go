@@ -99,7 +99,7 @@ func Restartable(dir string) error {
 	if room, err := disk.Of(dir); err == nil { // not all systems tell; the write below finds a full disk too
 		if freed, _ := releasable(dir, room); room.Free+freed < startSpace {
 			return fmt.Errorf("the data disk has %d MB free, and a start needs up to %d MB: free space first "+
-				"(docs/operate/troubleshooting.md, Free a full disk)", room.Free>>20, startSpace>>20)
+				"('parley manual operate/troubleshooting#free-a-full-disk')", room.Free>>20, startSpace>>20)
 		}
 	}
 	if err := tryWrite(dir); err != nil && !errors.Is(err, fs.ErrNotExist) { // a start makes a missing directory

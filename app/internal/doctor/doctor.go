@@ -116,7 +116,8 @@ func Examine(f Facts) []Finding {
 	var out findings
 	for _, n := range f.Nodes {
 		if n.FirstRelease() {
-			out.bad("versions", n.Node, "version %s does not report its health, so nothing else was checked: upgrade it (CHANGELOG.md, Upgrade from 0.1)", n.Version)
+			out.bad("versions", n.Node, "version %s does not report its health, so nothing else was checked: "+
+				"upgrade it ('parley manual changelog#upgrade-from-01')", n.Version)
 		}
 	}
 	if len(out) > 0 {

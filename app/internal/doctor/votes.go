@@ -26,7 +26,7 @@ func quorum(f Facts, out *findings) {
 	switch {
 	case spare < 0 && !away:
 		out.bad("quorum", "", "all nodes run, but too few can vote, and posts wait: if that stays so, "+
-			"see docs/operate/disaster-recovery.md, Recover from a lost majority")
+			"see 'parley manual operate/disaster-recovery#recover-from-a-lost-majority'")
 	case spare < 0:
 		out.bad("quorum", "", "the pool has no majority, and posts wait: start the nodes that are down")
 	case spare == 0 && away:
@@ -128,8 +128,8 @@ func Losses(nodes []adminapi.NodeStatus) (out []Finding) {
 			ok, then = here == voters && len(bySite) == 1, "nobody can chat: no node runs elsewhere"
 		case here > voters/2:
 			ok = slices.ContainsFunc(nodes, func(n adminapi.NodeStatus) bool { return n.Site == site && n.State != adminapi.StateDown }) // or it is lost
-			then = "posts wait until it is back or the pool is recovered (docs/operate/high-availability.md, " +
-				"Fail over to the other site)"
+			then = "posts wait until it is back or the pool is recovered (" +
+				"'parley manual operate/high-availability#fail-over-to-the-other-site')"
 		case 2*here == voters:
 			ok, then = false, "posts wait: choose an odd number of voters with `parley pool voters`"
 		default:

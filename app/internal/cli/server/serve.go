@@ -113,7 +113,8 @@ func (a *runner) serve(
 	defer func() {
 		if disk.Full(err) {
 			err = fmt.Errorf("the data disk is full: free space on it, and start again. In the data directory, "+
-				"delete only the file %s (docs/operate/troubleshooting.md, Free a full disk): %w", datadir.Reserve, err)
+				"delete only the file %s "+
+				"('parley manual operate/troubleshooting#free-a-full-disk'): %w", datadir.Reserve, err)
 		}
 	}()
 	manager := notify.New(a.Env)

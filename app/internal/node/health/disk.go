@@ -39,7 +39,7 @@ func diskProblem(r disk.Room, err error) error {
 }
 
 func fullDisk(r disk.Room) error {
-	const recipe = "(docs/operate/troubleshooting.md, Free a full disk)"
+	const recipe = "('parley manual operate/troubleshooting#free-a-full-disk')"
 	switch {
 	case r.Free < diskFull:
 		return fmt.Errorf(shortage.DataDiskFull+": free space on it; %d of %d MB are left %s",

@@ -71,11 +71,11 @@ func absence(members []raftnode.Presence, moved bool) error {
 		case m.Differs:
 			out = append(out, fmt.Sprintf("%s has committed other events than the pool: keep its data directory, which may have the only copy of accepted messages, and start it with an empty one", m.ID))
 		case !m.Answers && m.Certificate != "":
-			out = append(out, fmt.Sprintf("%s runs, but %s: see docs/operate/certificates.md, "+
-				"When nodes refuse each other", m.ID, m.Certificate))
+			out = append(out, fmt.Sprintf("%s runs, but %s: see "+
+				"'parley manual operate/certificates#when-nodes-refuse-each-other'", m.ID, m.Certificate))
 		case !m.Answers && m.Calls:
 			out = append(out, fmt.Sprintf("%s runs, but does not answer at %s. If its machine has a new address, "+
-				"see docs/operate/high-availability.md, Change a node's address", m.ID, m.At))
+				"see 'parley manual operate/high-availability#change-a-nodes-address'", m.ID, m.At))
 		case !m.Answers:
 			silent, at = append(silent, m.ID), append(at, m.At)
 		case m.Voter && !m.Votes, m.Returns:
@@ -88,10 +88,10 @@ func absence(members []raftnode.Presence, moved bool) error {
 	case len(silent) == 0:
 	case moved && alone:
 		out = append(out, are(silent, "does not answer", "do not answer")+where+", and this node has moved. "+
-			"If all nodes have moved, they need their new addresses (docs/reference/recovery.md, A new address)")
+			"If all nodes have moved, they need their new addresses ('parley manual reference/recovery#a-new-address')")
 	case left < 0:
 		out = append(out, are(silent, "does not answer"+where+": start it", "do not answer"+where+": start them")+". "+
-			"If disks are lost for good, see docs/operate/disaster-recovery.md, Recover from a lost majority")
+			"If disks are lost for good, see 'parley manual operate/disaster-recovery#recover-from-a-lost-majority'")
 	default:
 		out = append(out, are(silent, "does not answer"+where+": start it, or remove it if it is gone for good",
 			"do not answer"+where+": start them, or remove those that are gone for good"))

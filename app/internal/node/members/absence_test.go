@@ -28,15 +28,16 @@ func TestAbsence(t *testing.T) {
 		{[]raftnode.Presence{up, up, up, gone}, "n4 does not answer at c:4: start it, or remove it if it is gone for good; the pool can lose one more voter"},
 		{[]raftnode.Presence{up, up, up, up, up, up, down}, "n7 does not answer at c:7: start it, or remove it if it is gone for good; the pool can lose 2 more voters"},
 		{[]raftnode.Presence{up, down, down}, "n2 and n3 do not answer at c:2 and c:3: start them. If disks are lost " +
-			"for good, see docs/operate/disaster-recovery.md, Recover from a lost majority; " +
+			"for good, see 'parley manual operate/disaster-recovery#recover-from-a-lost-majority'; " +
 			"the pool has no majority, and posts wait"},
 		{[]raftnode.Presence{up, up, moved}, "n3 runs, but does not answer at c:3. If its machine has a new address, " +
-			"see docs/operate/high-availability.md, Change a node's address; if one more voter fails, posts wait"},
+			"see 'parley manual operate/high-availability#change-a-nodes-address'; " +
+			"if one more voter fails, posts wait"},
 		{[]raftnode.Presence{up, up, up, astray}, "n4 has committed other events than the pool: keep its data directory, which may have the only copy of accepted messages, and start it with an empty one; the pool can lose one more voter"},
 		{[]raftnode.Presence{behind, behind, behind}, "n1, n2 and n3 cannot vote yet; the pool has no majority, and posts wait"},
 		{[]raftnode.Presence{up, up, {Voter: true, Calls: true, Certificate: "this node refuses its certificate"}},
-			"n3 runs, but this node refuses its certificate: see docs/operate/certificates.md, " +
-				"When nodes refuse each other; if one more voter fails, posts wait"},
+			"n3 runs, but this node refuses its certificate: see " +
+				"'parley manual operate/certificates#when-nodes-refuse-each-other'; if one more voter fails, posts wait"},
 		{[]raftnode.Presence{up, up, returns}, "n3 cannot vote until it has caught up; if one more voter fails, posts wait"},
 	} {
 		for i := range c.members {

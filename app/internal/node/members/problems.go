@@ -21,7 +21,7 @@ func (p *Pool) Absent() error {
 
 // Rivals says that the nodes are two pools.
 func (p *Pool) Rivals() error {
-	const advice = ". To get the data back, see docs/reference/recovery.md, An empty pool"
+	const advice = ". To get the data back, see 'parley manual reference/recovery#an-empty-pool'"
 	switch older, newer := p.raft.Rivals(); {
 	case len(older) > 0:
 		return errors.New("this pool was formed anew on empty disks, and " + are(older, "has", "have") + " the data of the pool before it" + advice)
@@ -47,12 +47,12 @@ func (p *Pool) Leaderless() string {
 	}
 	if keepers := p.raft.Keepers(); len(keepers) > 0 {
 		return "the pool has no leader, so posts wait: this node has an empty data directory, and " + are(keepers, "has", "have") +
-			" the data. Start any nodes that are down. If that does not help, see docs/operate/disaster-recovery.md, " +
-			"Recover from a lost majority"
+			" the data. Start any nodes that are down. If that does not help, see " +
+			"'parley manual operate/disaster-recovery#recover-from-a-lost-majority'"
 	}
 	if id := p.raft.Unreached(); id != "" {
 		return fmt.Sprintf("%s leads the pool, but does not reach this node at %s. If this machine has a new "+
-			"address, see docs/operate/high-availability.md, Change a node's address", id, p.raft.Address())
+			"address, see 'parley manual operate/high-availability#change-a-nodes-address'", id, p.raft.Address())
 	}
 	const posts = "the pool has no leader, so posts wait"
 	if members, settled := p.raft.Presence(); settled && reserve(members) < 0 {
@@ -77,7 +77,8 @@ func (p *Pool) Disputed() string {
 			"and start %[1]s with an empty one", event.And(astray))
 	}
 	return why + ". If a node has a wrong disk, such as an old copy, stop it and put the right one back. If none has, keep the data directories of all these nodes in another place: " +
-		"each may have the only copy of accepted messages. " + next + " (docs/reference/recovery.md, Wrong disks)"
+		"each may have the only copy of accepted messages. " + next +
+		" ('parley manual reference/recovery#wrong-disks')"
 }
 
 // Halted says that the pool accepts no commands because of a dispute.

@@ -55,7 +55,8 @@ func hasFullDisk(n adminapi.NodeStatus) bool {
 // refuseFirstRelease refuses a pool with a node that is too old for this package.
 func refuseFirstRelease(all []adminapi.NodeStatus) error {
 	if i := slices.IndexFunc(all, adminapi.NodeStatus.FirstRelease); i >= 0 {
-		return fmt.Errorf("%s runs version %s, which cannot do this: restart the nodes with the new program by hand (CHANGELOG.md, Upgrade from 0.1)", all[i].Node, all[i].Version)
+		return fmt.Errorf("%s runs version %s, which cannot do this: restart the nodes with the new program by hand "+
+			"('parley manual changelog#upgrade-from-01')", all[i].Node, all[i].Version)
 	}
 	return nil
 }

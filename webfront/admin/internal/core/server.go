@@ -86,8 +86,8 @@ func (a *Server) AcquireReplaySlot() (done func(), err error) {
 func (a *Server) NameNodeIn(err error) error {
 	node := a.Pool.Node().Node
 	if errors.Is(err, event.ErrCorrupt) {
-		return fmt.Errorf("the log of node %s is damaged (docs/reference/recovery.md, A damaged data directory): %w",
-			node, err)
+		return fmt.Errorf("the log of node %s is damaged "+
+			"('parley manual reference/recovery#a-damaged-data-directory'): %w", node, err)
 	}
 	return fmt.Errorf("%s: %w", node, err)
 }
