@@ -248,6 +248,7 @@ var table = []row{
 	{pkg: "internal/logreplay",
 		may:   []string{"internal/auditindex", "projections/chat", "log/event"},
 		never: []ban{noRaft}},
+	{pkg: "internal/manual", never: []ban{{"", "anybody may read the manual, so it knows nothing about the pool"}}},
 	{pkg: "internal/objects", may: []string{"compliance/retention", "internal/access/apart", "internal/text/userinput",
 		"internal/erasure/traces", "log/event", "projections/chat", "projections/chat/directory",
 		"projections/chat/holds", "projections/chat/passwords", "projections/chat/policy",
@@ -408,6 +409,8 @@ var table = []row{
 	{pkg: "app/internal/ops/...", may: []string{"all"}, never: []ban{noNode}},
 	{pkg: "app/internal/syslog", may: []string{"compliance", "projections/chat/feeds", "log/event"},
 		never: []ban{noRaft}},
+
+	{pkg: module, never: []ban{{"", "it only embeds the manual"}}},
 
 	{pkg: "cmd/packaging", never: []ban{{"", "it is files and their tests"}}},
 	{pkg: "cmd/parley", may: []string{"app"}},

@@ -56,7 +56,7 @@ func (a *app) dataExportCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export FILE",
 		Short: "Export users, categories, rooms and messages to a file",
-		Long: "Export users, categories, rooms and messages to a file (docs/reference/export-format.md); " +
+		Long: "Export users, categories, rooms and messages to a file ('parley manual reference/export-format'); " +
 			"- is standard output.\n\n" +
 			"The file contains one JSON object per line. Its last line gives the number of rows and the hash of all lines before it. The file has a temporary\n" +
 			"name until it is complete. The export leaves out passwords, sessions, removed messages, and the lists of rooms that users follow.\n" +
@@ -184,7 +184,7 @@ func (a *app) dataImportCmd() *cobra.Command {
 		Use:   "import FILE",
 		Short: "Import a file that `parley data export` or `parley data convert` has written",
 		Long: "Import a file that `parley data export` or `parley data convert` has written " +
-			"(docs/reference/migration.md); - is standard input.\n\n" +
+			"('parley manual reference/migration'); - is standard input.\n\n" +
 			"The whole file is checked first. If it is damaged or one row is bad, nothing changes, and every bad row is printed with its line number.\n" +
 			"An export overwrites the objects of the pool that have the same name. A converted file only adds what is missing. Imported accounts have no passwords.\n" +
 			"In the end the messages are read back, and each room of the file is compared with the pool; --what-if does only that and the check.\n" +
