@@ -29,7 +29,7 @@ var (
 	// beforeOtherParley are the words after which parley is a user, a namespace, an image or a Go package.
 	beforeOtherParley = []string{"-u", "-n", "-t", "-o", "build", "install"}
 	// exercises are the commands that exist only after the reader has followed docs/develop/extend.md.
-	exercises = []string{"room set --language"}
+	exercises = []string{"room set --language", "room knock Board --reason Budget"}
 )
 
 // shownCommand is a call of parley on a page.
