@@ -261,8 +261,9 @@ func TestRoomNotices(t *testing.T) {
 	s.must(&chat.RemoveMessages{Room: s.id(ops), Messages: refs(1, 3)})
 	expectNotices(t, bob, "chatmodify 102 #1 #3")
 	s.must(&chat.RemoveMessages{Room: s.id(ops), Messages: refs(2), Replace: true, Text: "Gone."})
-	expectNotices(t, bob, "chatmodify 102 #2 Gone.")
-	if got := bob.History(ops, 10); len(got) != 1 || got[0].Text != "Gone." || got[0].ChatID != 2 {
+	const marked = "[Replaced by an administrator] Gone."
+	expectNotices(t, bob, "chatmodify 102 #2 "+marked)
+	if got := bob.History(ops, 10); len(got) != 1 || got[0].Text != marked || got[0].ChatID != 2 {
 		t.Errorf("history: %+v", got)
 	}
 	s.must(&chat.ClearRoom{Room: s.id(ops), Until: s.State().At()})

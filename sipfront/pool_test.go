@@ -348,7 +348,7 @@ func (p *pool) remove(room event.RoomID, ev *event.MessagesRemoved) {
 	for _, m := range p.messages[room] {
 		named := ev.Until != 0 && m.At <= ev.Until || slices.ContainsFunc(ev.Messages, func(r event.MessageRef) bool { return r.MessageID == m.ID })
 		if named && ev.Replaced {
-			m.Text, m.Title, m.Story = ev.Text, "", false
+			m.Text, m.Title, m.Story, m.ByAdmin = ev.Text, "", false, true
 		}
 		if !named || ev.Replaced {
 			kept = append(kept, m)

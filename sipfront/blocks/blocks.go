@@ -231,6 +231,12 @@ func Info(st *chat.State, displayName, roomPages string, now event.Time) *xccos.
 // version is a message of its own.
 const Withdrawn = "An earlier message was deleted by its author."
 
+// markReplaced returns an administrator's replacement text as SIP clients get it. XCCOS has no field for the mark, and
+// clients show the text under the name of the message's author.
+func markReplaced(text string) string {
+	return "[Replaced by an administrator] " + text
+}
+
 // told is the text of a message on the wire: a story begins with its title.
 func told(story bool, title, text string, replaces event.Replaced) string {
 	if replaces.Withdrawn {

@@ -159,8 +159,12 @@ func (p *Page) posts(st *chat.State, shown []history.Message) (posts []xccos.Pos
 // Record is a message of the history.
 func (s Site) Record(st *chat.State, uri string, room event.RoomID, m *history.Message) xccos.Post {
 	author, name := st.Author(m.By, m.At)
+	text := told(m.Story, m.Title, m.Text, m.Replaces)
+	if m.ByAdmin {
+		text = markReplaced(text)
+	}
 	return xccos.Post{ChanURI: uri, Author: string(author), Display: name, Alert: m.Alert,
-		ChatID: m.ID, TS: xccos.FormatTime(m.At), Text: s.with(told(m.Story, m.Title, m.Text, m.Replaces), m.Links, room, m.ID), RTF: m.RTF}
+		ChatID: m.ID, TS: xccos.FormatTime(m.At), Text: s.with(text, m.Links, room, m.ID), RTF: m.RTF}
 }
 
 // Pages is the reply to a question for the history of rooms. next, the message with which the next request begins, is for

@@ -246,6 +246,9 @@ func Disabled(before *chat.State, room event.RoomID) *xccos.Data {
 // Removed tells what stands in the place of messages since a time: another text, or none. Who removed them is not told.
 func Removed(st *chat.State, room event.RoomID, ids []event.MessageRef, replacement string, at event.Time) *xccos.Data {
 	c := xccos.ChanIB{URI: chat.RoomURI(st.Domain(), room)}
+	if replacement != "" {
+		replacement = markReplaced(replacement)
+	}
 	for _, m := range ids {
 		c.Posts = append(c.Posts, xccos.Post{ChanURI: c.URI, ChatID: m.MessageID, TS: xccos.FormatTime(at), Text: replacement})
 	}

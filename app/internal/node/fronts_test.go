@@ -159,7 +159,8 @@ func (b *both) bySIP(posts []xccos.Post, notices []xccos.Item) (h heard) {
 			case xccos.NtcChatModify:
 				ids, text := []uint64{}, ""
 				for _, p := range c.Posts {
-					ids, text = append(ids, p.ChatID), p.Text
+					ids = append(ids, p.ChatID)
+					text = strings.TrimPrefix(p.Text, "[Replaced by an administrator] ") // SIP only
 				}
 				if len(ids) == 0 {
 					h.notices = append(h.notices, room+": cleared")
@@ -297,7 +298,8 @@ func TestFrontsTellTheSame(t *testing.T) {
 	if want := []string{"1 it is gone", "2 " + blocks.Withdrawn, "3 three", "4 the last"}; !slices.Equal(web, want) {
 		t.Errorf("history on the page: %q, want %q", web, want)
 	}
-	if want := []string{"1 it is gone", "3 three", "5 the last", "6 " + blocks.Withdrawn}; !slices.Equal(sip, want) {
+	want := []string{"1 [Replaced by an administrator] it is gone", "3 three", "5 the last", "6 " + blocks.Withdrawn}
+	if !slices.Equal(sip, want) {
 		t.Errorf("history on the SIP client: %q, want %q", sip, want)
 	}
 }
