@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"parley/log/event"
+	"parley/projections/chat/roles"
 )
 
 func TestTheLastAdministratorStays(t *testing.T) {
@@ -47,4 +48,21 @@ func TestWithoutARoleAnAdministratorMayDoNothing(t *testing.T) {
 	s := scene{testPool: p, t: t}
 	nobody := Origin{By: "admin:x", Node: "n1"}.AsAdministrator(0)
 	s.refused(nobody, &RemoveUser{User: user("ann")}, CodeForbidden, RuleRole, "")
+}
+
+// Taking a policy away locks somebody out too, if the next policy forbids chat.
+func TestUserAdministratorCannotChangeThePolicyOfAnAdministrator(t *testing.T) {
+	p, _ := demoPool(t, "ann", "ben", "cy")
+	s := scene{testPool: p, t: t}
+	ann, ben, cy := user("ann"), user("ben"), user("cy")
+	helpDesk := Origin{By: "admin:desk", Node: "n1"}.AsAdministrator(rolesNamed(t, roles.UserAdministrator))
+	s.must(admin, &ChangeAdmin{Admin: ann, Roles: administrator})
+	s.must(admin, &ChangeAdmin{Admin: ben, Roles: administrator})
+	s.must(admin, &SetPolicy{Scope: "user:nochat", Create: true})
+
+	grant := &GrantPolicy{Users: []event.Principal{cy, ann}, Scope: "user:nochat"}
+	s.refused(helpDesk, grant, CodeForbidden, RuleRole, ann)
+	s.must(helpDesk, &GrantPolicy{Users: []event.Principal{cy}, Scope: "user:nochat"})
+	s.must(officer("ben"), grant)
+	s.refused(helpDesk, &GrantPolicy{Users: []event.Principal{ann}}, CodeForbidden, RuleRole, ann)
 }

@@ -9,6 +9,7 @@ import (
 	"parley/log/wire"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/rules/pool"
 	"parley/projections/chat/internal/state"
 	"parley/projections/chat/roles"
 )
@@ -215,7 +216,7 @@ func (d Decider) RevokeToken(c *RevokeToken) (rules.Decision, error) {
 }
 
 // SparesAdmins refuses a change of an administrator's account by somebody who may not give roles: with a new password they
-// could take over the account and its roles.
+// could take over the account and its roles, and with a policy they could lock its owner out.
 func (d Decider) SparesAdmins(c rules.Command) error {
 	if !rules.LacksRight(&d.Origin, roles.AdminChange) {
 		return nil
@@ -232,6 +233,8 @@ func (d Decider) SparesAdmins(c rules.Command) error {
 		touched = []event.Principal{c.User}
 	case *UnbindAccount:
 		touched = []event.Principal{c.User}
+	case *pool.GrantPolicy:
+		touched = c.Users
 	case *ImportDirectory:
 		for i := range c.Rows {
 			touched = append(touched, event.UserPrincipal(c.Rows[i].Address), d.State.PeopleTable.Account(event.UserID(c.Rows[i].ID)))
