@@ -35,10 +35,9 @@ func TestScannerAnswers(t *testing.T) {
 
 var realClamd = flag.String("clamd", "", "the program clamd, for TestClamd")
 
-func TestClamd(t *testing.T) {
-	if *realClamd == "" {
-		t.Skip("no clamd: make peers has one")
-	}
+// startClamd starts the real clamd with further settings, and returns its two addresses when it answers.
+func startClamd(t *testing.T, settings string) (addresses []string) {
+	t.Helper()
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +46,7 @@ func TestClamd(t *testing.T) {
 	conf, socket := filepath.Join(dir, "clamd.conf"), filepath.Join(dir, "socket")
 	if err := errors.Join(free.Close(), os.WriteFile(filepath.Join(dir, "test.ndb"), fmt.Appendf(nil, "Test:0:*:%x\n", "a test virus"), 0o600),
 		os.WriteFile(conf, fmt.Appendf(nil, "Foreground yes\nDatabaseDirectory %s\nLocalSocket %s\nTCPAddr 127.0.0.1\nTCPSocket %d\n"+
-			"StreamMaxLength 2M\nMaxFileSize 1M\nAlertExceedsMax yes\n", dir, socket, port), 0o600)); err != nil {
+			"StreamMaxLength 2M\nMaxFileSize 1M\n%s", dir, socket, port, settings), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(*realClamd, "--config-file", conf)
@@ -55,17 +54,31 @@ func TestClamd(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _, _ = cmd.Process.Kill(), cmd.Wait() }()
-	for _, address := range []string{socket, free.Addr().String()} {
+	t.Cleanup(func() { _, _ = cmd.Process.Kill(), cmd.Wait() })
+	for late := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		found, err := Clamd(socket)(t.Context(), strings.NewReader("hello"))
+		if err == nil && found == "" {
+			return []string{socket, free.Addr().String()}
+		}
+		if time.Now().After(late) {
+			t.Fatal(found, err)
+		}
+	}
+}
+
+func TestClamd(t *testing.T) {
+	if *realClamd == "" {
+		t.Skip("no clamd: make peers has one")
+	}
+	if err := probeLimits(t.Context(), Clamd(startClamd(t, "")[0])); !errors.Is(err, errSkipsSilently) {
+		t.Errorf("the probe without AlertExceedsMax: %v", err)
+	}
+	for _, address := range startClamd(t, "AlertExceedsMax yes\n") {
+		if err := probeLimits(t.Context(), Clamd(address)); err != nil {
+			t.Errorf("%s: the probe: %v", address, err)
+		}
 		scan := func(kB int, end string) (string, error) {
 			return Clamd(address)(t.Context(), strings.NewReader(strings.Repeat("x", kB<<10)+end))
-		}
-		for late := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-			if found, err := scan(1, ""); err == nil && found == "" {
-				break
-			} else if time.Now().After(late) {
-				t.Fatal(found, err)
-			}
 		}
 		if found, err := scan(500, "a test virus"); err != nil || !strings.HasPrefix(found, "Test") {
 			t.Errorf("%s: a virus: %q, %v", address, found, err)

@@ -89,6 +89,10 @@ func (n *Node) checks() []ops.Check {
 	if n.provider != nil {
 		out = append(out, ops.Check{Name: "sign-in-service", Warn: true, Run: quick(func() error { return health.Provider(n.provider) })})
 	}
+	if scanner := n.scannerCheck; scanner != nil {
+		run := given(scanner.Probed, "clamd has not answered yet", quick(scanner.Problem))
+		out = append(out, ops.Check{Name: "virus-scanner", Warn: true, Run: run})
+	}
 	if n.backups != nil {
 		out = append(out, ops.Check{Name: "backup", Warn: true, Logged: true, Run: quick(n.backupProblem)})
 	}

@@ -113,8 +113,9 @@ type parts struct {
 
 	backupHistory *backup.History
 	destinations  *destination.Guard
-	provider      *provider.Provider // nil: none is configured
-	acme          *acme.Keeper       // nil without tls.acme
+	scannerCheck  *files.ScannerCheck // nil without files.clamd
+	provider      *provider.Provider  // nil: none is configured
+	acme          *acme.Keeper        // nil without tls.acme
 	health        *ops.Monitor
 	pulse         health.Pulse
 

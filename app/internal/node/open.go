@@ -146,6 +146,8 @@ func (n *Node) openFiles() error {
 	}
 	if a := n.cfg.Files.Clamd; a != "" {
 		c.Scan = files.Clamd(a)
+		n.scannerCheck = &files.ScannerCheck{Scan: c.Scan}
+		n.background(n.scannerCheck.Run)
 	}
 	if c.Bucket, err = n.cfg.Files.S3.Open(); err != nil {
 		return fmt.Errorf("files.s3: %w", err)
