@@ -8,17 +8,20 @@ import (
 	"parley/projections/chat/roles"
 )
 
+// admins are the demo users who have roles.
+var admins = []struct {
+	name, display string
+	role          roles.Role
+}{
+	{"olivia", "Olivia", roles.Administrator},
+	{"audrey", "Audrey", roles.Auditor},
+	{"connie", "Connie", roles.ComplianceOfficer},
+}
+
 // Admins is Requests for three more users, who have roles. Only a pool that no other machine can reach may have
 // them.
 func Admins(domain string, secret SecretFunc) (out []chat.Request) {
-	for _, x := range []struct {
-		name, display string
-		role          roles.Role
-	}{
-		{"olivia", "Olivia", roles.Administrator},
-		{"audrey", "Audrey", roles.Auditor},
-		{"connie", "Connie", roles.ComplianceOfficer},
-	} {
+	for _, x := range admins {
 		u := event.UserPrincipal(x.name + "@" + domain)
 		set, _ := roles.Of(string(x.role)) // the names are constants
 		for i, c := range []chat.Command{

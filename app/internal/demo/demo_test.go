@@ -3,6 +3,7 @@ package demo
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"parley/log/event"
@@ -122,5 +123,23 @@ func TestTakenNames(t *testing.T) {
 	lost := errors.New("lost")
 	if err := Create(Requests(domain, secret), func(chat.Request) error { return lost }, nil); !errors.Is(err, lost) {
 		t.Error(err)
+	}
+}
+
+func TestExposedAccounts(t *testing.T) {
+	s := formed(t)
+	apply(t, s, append(Requests(domain, secret), Admins(domain, secret)...))
+	change := func(name string, edit func(*chat.ChangeUser)) {
+		u, _ := s.User(event.UserPrincipal(name + "@" + domain))
+		c := &chat.ChangeUser{User: u.URI, Info: u.Info, Revision: u.Revision}
+		edit(c)
+		apply(t, s, []chat.Request{{Origin: chat.Origin{By: By}.AsPool(), Command: c}})
+	}
+	change("alice", func(c *chat.ChangeUser) { c.Info.Enabled = false })
+	change("bob", func(c *chat.ChangeUser) { c.Secret = secret(c.User, domain, "only Bob knows") })
+	change("carol", func(c *chat.ChangeUser) { c.To = "sip:caroline@" + domain })
+	got := strings.ReplaceAll(strings.Join(Exposed(s, nil), " "), "@"+domain, "")
+	if want := "audrey caroline connie dave erin olivia"; got != want {
+		t.Errorf("exposed: %s, want %s", got, want)
 	}
 }

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
 
 	"parley/app/internal/datadir/disk"
+	"parley/app/internal/demo"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
 	"parley/internal/adminapi"
@@ -132,6 +134,10 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	out := adminapi.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
 	out.LastBackup = n.backupHistory.Known()
+	if exposed := demo.Exposed(n.views.State(), n.vault); len(exposed) > 0 && !n.cfg.Demo {
+		out.Unusual = append(out.Unusual, "everybody knows the password of these demo accounts: "+
+			strings.Join(exposed, ", ")+"; disable them, or set other passwords")
+	}
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total
 	}
