@@ -130,7 +130,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		return 1
 	}
 	if !*quiet {
-		if len(r.WallGaps) > 0 {
+		if r.Wall != nil && len(gaps(r)) > 0 {
 			fmt.Fprintf(stdout, "proven in part: the wall held in the events that the log has, but %s\n\n%s\n", strings.Join(gaps(r), "; "), r.WallReport)
 		} else if r.Wall != nil {
 			fmt.Fprintf(stdout, "proven: the wall held, and the report says what the events say\n\n%s\n", r.WallReport)

@@ -27,6 +27,10 @@ func gaps(r *proof.Report) (out []string) {
 		for _, g := range r.WallGaps {
 			out = append(out, fmt.Sprintf("the pool was restored or recovered, and any events from %s to %s are lost", g.Since, g.Until))
 		}
+		for _, p := range r.WallNotInForce {
+			const text = "the wall was not in force from %s to %s, which is a part of the requested period"
+			out = append(out, fmt.Sprintf(text, p.Since, p.Until))
+		}
 		return out
 	}
 	said := &r.Said

@@ -30,6 +30,19 @@ func TestProofOfAWall(t *testing.T) {
 	}
 }
 
+// The proof was requested with --since 2020-01-01, years before the wall was set.
+func TestPeriodThatBeginsBeforeTheWall(t *testing.T) {
+	const gap = "the wall was not in force from 2020-01-01"
+	code, out, errs := verify("--key", "testdata/wall2-early.vkey", "testdata/wall2-early.zip")
+	if code != 0 || !regexp.MustCompile(`^proven in part: .*`+gap).MatchString(out) {
+		t.Errorf("exit code %d\n%s%s", code, out, errs)
+	}
+	code, out, errs = verify("--key", "testdata/wall2-early.vkey", "--complete", "testdata/wall2-early.zip")
+	if code != 1 || !regexp.MustCompile(`^wall: `+gap).MatchString(out) {
+		t.Errorf("--complete: exit code %d\n%s%s", code, out, errs)
+	}
+}
+
 // The zip file has the format parley-wall/2 and the story of TestReportWithEveryFinding in compliance/proof. All later
 // versions must write the same report from it.
 func TestProofOfAWallWithFindings(t *testing.T) {

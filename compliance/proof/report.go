@@ -40,6 +40,8 @@ type Report struct {
 	Wall       *Wall
 	WallReport string
 	WallGaps   []event.Period // of which a restore or a recovery may have lost events
+	// WallNotInForce are the parts of the requested period before the wall was set, and after it was removed.
+	WallNotInForce []event.Period
 }
 
 // Selection counts the events of a case that tells nothing of other events.

@@ -165,6 +165,7 @@ func (v *verifier) wall(checkpoint, proof, since []byte) error {
 		v.find(FileEntries, "the wall did not hold; breaches: %d", report.Breaches)
 	}
 	r.Wall, r.WallReport, r.WallGaps = &w, string(report.Text), report.Gaps
+	r.WallNotInForce = report.NotInForce
 	return nil
 }
 

@@ -550,6 +550,9 @@ func TestWhatAReportDoesNotCover(t *testing.T) {
 		if len(r.Findings) > 0 || got != want || len(r.WallGaps) != strings.Count(want, lost) {
 			t.Errorf("%v: %v, %q, want %q", period, r.Findings, got, want)
 		}
+		if len(r.WallNotInForce) != strings.Count(want, "as was asked for") {
+			t.Errorf("%v: not in force in %v, want %q", period, r.WallNotInForce, want)
+		}
 	}
 }
 

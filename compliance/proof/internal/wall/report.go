@@ -20,6 +20,7 @@ type Report struct {
 	First, Last event.Offset   // its events; 0: it has none
 	Breaches    int            // 0: the wall held
 	Gaps        []event.Period // that touch it, and of which a restore or a recovery may have lost events
+	NotInForce  []event.Period // the parts of the requested period before the wall was set, and after it was removed
 	Unsalted    int            // events from before format 0.3
 	Labels      []event.Offset // the events whose labels were needed, ascending
 	// Text is the report for people. Verifiers compare it byte for byte, so another wording needs another format.
@@ -152,7 +153,7 @@ func (c *Check) spells(all []*spell) (lines []string) {
 	return lines
 }
 
-// write makes Text and Labels.
+// write makes Text, Labels and NotInForce.
 func (c *Check) write() {
 	var t text
 	wall := c.called(c.name, string(c.id))
@@ -170,9 +171,11 @@ func (c *Check) write() {
 	}
 	if since := c.period.Since; since != 0 && since < c.From {
 		t.line("NOT COVERED: from %s, as was asked for, until this wall was set.", when(since))
+		c.NotInForce = append(c.NotInForce, event.Period{Since: since, Until: c.From})
 	}
 	if until := c.period.Until; until != 0 && c.removed.at != 0 {
 		t.line("NOT COVERED: from the removal of this wall to %s, as was asked for.", when(until))
+		c.NotInForce = append(c.NotInForce, event.Period{Since: c.removed.at, Until: until})
 	}
 	t.line("")
 	t.line("Wall %s of the pool %s, set by %s at %s", c.id, c.domain, c.set.by, when(c.set.at))
