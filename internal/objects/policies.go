@@ -89,7 +89,7 @@ type Policy struct {
 }
 
 // PolicyChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's default: not
-// enabled.
+// enabled. The first PATCH of the global policy allows chat unless it says otherwise.
 type PolicyChange struct {
 	Identity             *string `json:"identity,omitempty" doc:"POST only"`
 	EnablePersistentChat *bool   `json:"enable_persistent_chat,omitempty"`
@@ -133,6 +133,9 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 		},
 		Made: func(_ *chat.State, c *PolicyChange, _ chat.Result) string { return *c.Identity },
 		Alter: func(_ *chat.State, p policy.Policy, c *PolicyChange, revision event.Offset) (chat.Command, error) {
+			if p.Revision == 0 { // the global policy is not set, and forbids nothing so far
+				p.Info.Enabled = true
+			}
 			return &chat.SetPolicy{Scope: p.Scope, Info: apply(c, p.Info), Revision: revision}, notInChange(c.Identity)
 		},
 		Drop: func(p policy.Policy, q url.Values) (chat.Command, error) {

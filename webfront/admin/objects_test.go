@@ -431,3 +431,27 @@ func TestRoomWithSpaces(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 }
+
+func TestGlobalPolicyForbidsChatOnlyOnRequest(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	for _, step := range []struct {
+		method, body string
+		mayChat      bool
+	}{
+		{"PATCH", `{"description":"the first change"}`, true},
+		{"PATCH", `{"enable_persistent_chat":false}`, false},
+		{"PATCH", `{"description":"still forbidden"}`, false},
+		{"DELETE", "", true},
+		{"PATCH", `{"description":"after the reset"}`, true},
+		{"DELETE", "", true},
+		{"PATCH", `{"enable_persistent_chat":false}`, false},
+	} {
+		want[map[string]any](f, 200, step.method, "/policies/global", step.body)
+		global := want[objects.Policy](f, 200, "GET", "/policies/global", "")
+		alice := want[objects.User](f, 200, "GET", "/users/alice", "")
+		if alice.MayChat != step.mayChat {
+			t.Errorf("after %s %s: %+v, and alice may chat: %t", step.method, step.body, global, alice.MayChat)
+		}
+	}
+}

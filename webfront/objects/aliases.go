@@ -166,7 +166,7 @@ func ScopeOf(identity string) (event.Scope, error) { return objects.ScopeOf(iden
 type Policy = objects.Policy
 
 // PolicyChange is the body of POST and PATCH. Missing fields stay as they are, or get Microsoft's default: not
-// enabled.
+// enabled. The first PATCH of the global policy allows chat unless it says otherwise.
 type PolicyChange = objects.PolicyChange
 
 // Policies is a type of object.
