@@ -134,7 +134,7 @@ func TestReadBack(t *testing.T) {
 		s.upload("more")
 		set := reopen(t, s.dir)
 		st.store = set.store
-		set.store = readingBack{st}
+		set.store = st
 		_, err := set.Create(s.from(Creating{Lock: lock, Full: true, Keep: 1}))
 		return err
 	}

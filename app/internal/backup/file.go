@@ -84,7 +84,7 @@ type Writer struct {
 
 // create begins a file that continues at a mark.
 func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *Writer, err error) {
-	file, err := s.store.create(from, extension)
+	file, err := createChecked(s.store, from, extension)
 	if err != nil {
 		return nil, err
 	}

@@ -11,18 +11,16 @@ import (
 )
 
 // errUnremoved says that the backup has a file that could not be read back.
-var errUnremoved = errors.New("it cannot be removed, so the next backup copies everything")
+var errUnremoved = errors.New("it cannot be removed, so the next backup must copy everything (--full)")
 
-// readingBack is a store that reads each new file back, and removes it if that fails: later files must not build on
-// it. It compares the stored bytes, so it needs no key.
-type readingBack struct{ store }
-
-func (s readingBack) create(from Mark, extension string) (draft, error) {
-	d, err := s.store.create(from, extension)
+// createChecked begins a file that is read back when it is committed, and removed if that fails: later files must not
+// build on it. The stored bytes are compared, so no key is needed.
+func createChecked(s store, from Mark, extension string) (draft, error) {
+	d, err := s.create(from, extension)
 	if err != nil {
 		return nil, err
 	}
-	return &checkedDraft{draft: d, store: s.store, rest: sha256.New()}, nil
+	return &checkedDraft{draft: d, store: s, rest: sha256.New()}, nil
 }
 
 // checkedDraft keeps what is needed to recognise its file.

@@ -168,7 +168,6 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made tim
 		}
 		return s.Source.Copy(ctx, from, &shared, recorded{w, ctx, read})
 	}
-	set.store = readingBack{set.store}
 	out, err := set.Create(o)
 	for _, note := range out.Notes {
 		s.Logger.Warn("a file of the backup is damaged", "error", note)
