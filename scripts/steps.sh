@@ -67,7 +67,7 @@ plain_go() {
 }
 
 # Many tests wait for nodes, so there are more packages at a time than processors.
-test_flags=(-vet=off -timeout 40m -p $((2 * $(getconf _NPROCESSORS_ONLN))))
+test_flags=(-vet=off -timeout 40m -p $((3 * $(getconf _NPROCESSORS_ONLN))))
 
 go_test() {
   plain_go test "${test_flags[@]}" "$@"

@@ -25,6 +25,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"parley/compliance"
 	"parley/internal/auditindex"
@@ -71,7 +72,7 @@ type Settings struct {
 
 var (
 	period     = regexp.MustCompile(`^(?i)(\d{1,5}) ?(?:(y|years?)|d|days?)$`)
-	folderName = regexp.MustCompile(`^[\pL\pN ._/+=-]{0,200}$`)
+	folderName = regexp.MustCompile(`^[\pL\pN ._/+=-]*$`)
 )
 
 // Read takes Options out of those of a feed.
@@ -86,7 +87,7 @@ func Read(o *compliance.Options) (s Settings) {
 		o.Fail("a feed delivers to a directory or to a bucket, not to both; an empty value removes an option, as in dir=")
 	}
 	s.folder, s.mode = strings.Trim(o.Text("folder", ""), "/ "), strings.ToLower(o.Text("lock_mode", strict))
-	if s.folder != "" && (!folderName.MatchString(s.folder) || !fs.ValidPath(s.folder) || s.folder == ".") {
+	if s.folder != "" && !validFolder(s.folder) {
 		o.Fail("option folder is %q; use a path of up to 200 letters, digits, blanks and ._+=-, such as chat/london", s.folder)
 	}
 	if s.mode != strict && s.mode != liftable {
@@ -104,6 +105,12 @@ func Read(o *compliance.Options) (s Settings) {
 		o.Fail("option lock is %q; use days or years from 1d to 100y, such as 90d or 6y", text)
 	}
 	return s
+}
+
+// validFolder counts the characters itself: a regular expression that counts is slow to compile at every start.
+func validFolder(folder string) bool {
+	return utf8.RuneCountInString(folder) <= 200 && folderName.MatchString(folder) && fs.ValidPath(folder) &&
+		folder != "."
 }
 
 // skew is how far the clock of a node may be from that of the server: S3 refuses requests beyond that.

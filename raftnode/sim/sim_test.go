@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -44,7 +45,7 @@ func TestCrashDuringElection(t *testing.T) {
 
 // The whole pool loses its power several times.
 func TestPowerCuts(t *testing.T) {
-	for seed := uint64(1); seed <= 3; seed++ {
+	for seed := uint64(1); seed <= suite.Size[uint64](1, 3); seed++ {
 		Run(t, Config{Nodes: 3, Seed: seed}, func(w *World) {
 			w.Clients(6, Posts(20))
 			for at := time.Second; at < 6*time.Second; at += time.Second {
@@ -56,7 +57,7 @@ func TestPowerCuts(t *testing.T) {
 
 // Two of three disks, or three of five, are lost for good.
 func TestRecovered(t *testing.T) {
-	for seed := uint64(1); seed <= 6; seed++ {
+	for seed := uint64(1); seed <= suite.Size[uint64](2, 6); seed++ {
 		nodes, left := 3, []int{int(seed) % 3}
 		if seed%2 == 0 {
 			nodes, left = 5, []int{1, 4}
@@ -73,7 +74,7 @@ func TestRecovered(t *testing.T) {
 
 // Three of five disks are lost, and two operators recover the pool, each on another node.
 func TestRecoveredTwice(t *testing.T) {
-	for seed := uint64(1); seed <= 4; seed++ {
+	for seed := uint64(1); seed <= suite.Size[uint64](2, 4); seed++ {
 		Run(t, Config{Nodes: 5, Seed: seed}, func(w *World) {
 			w.Clients(6, Posts(20))
 			if seed%2 == 0 { // the logs have different lengths
@@ -87,7 +88,7 @@ func TestRecoveredTwice(t *testing.T) {
 
 // The operator recovers the pool on a node that was down, although the others run.
 func TestRecoveredWhileAlive(t *testing.T) {
-	for seed := uint64(1); seed <= 4; seed++ {
+	for seed := uint64(1); seed <= suite.Size[uint64](2, 4); seed++ {
 		Run(t, Config{Nodes: 3 + 2*int(seed%2), Seed: seed}, func(w *World) {
 			w.Clients(6, Posts(30))
 			for at := time.Second; at < 25*time.Second; at += 8 * time.Second {
@@ -105,7 +106,7 @@ func TestRecoveredWhileAlive(t *testing.T) {
 
 // The leadership changes every second, by transfers and by crashes, while users send more than the leader accepts.
 func TestHandOvers(t *testing.T) {
-	for seed := uint64(1); seed <= 3; seed++ {
+	for seed := uint64(1); seed <= suite.Size[uint64](1, 3); seed++ {
 		Run(t, Config{Nodes: 3, Queue: 6, Seed: seed}, func(w *World) {
 			w.Clients(8, Bursts(60, 40))
 			for at := time.Second; at < 8*time.Second; at += time.Second {

@@ -32,7 +32,7 @@ func keyFor(t *testing.T, passphrase string) *Key {
 
 // All files of a backup have one sealed key, so its passphrase, which takes a second to try, is tried once.
 func TestPassphrase(t *testing.T) {
-	suite.SlowWithRace(t)
+	suite.Long(t)
 	p, rooms := town(t)
 	dir := t.TempDir()
 	run := func(passphrase string, full bool) (Created, error) {

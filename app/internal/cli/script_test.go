@@ -23,6 +23,7 @@ import (
 	"parley/internal/adminapi"
 	"parley/internal/testutil/freeport"
 	"parley/internal/testutil/released"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -38,8 +39,18 @@ func TestMain(m *testing.M) {
 }
 
 func TestScripts(t *testing.T) {
+	runScripts(t, "testdata/script")
+}
+
+// These scripts kill nodes of real pools, and wait for elections and recoveries.
+func TestLongScripts(t *testing.T) {
+	suite.Long(t)
+	runScripts(t, "testdata/longscript")
+}
+
+func runScripts(t *testing.T, dir string) {
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Dir: dir,
 		Setup: func(e *testscript.Env) error {
 			e.Values[testKey{}] = t
 			e.Setenv("HOME", e.WorkDir)

@@ -179,10 +179,10 @@ func TestEveryDoor(t *testing.T) {
 	var wg sync.WaitGroup
 	wg.Go(func() { t.Run("no content", func(t *testing.T) { h.blanks(t) }) })
 	wg.Go(func() { t.Run("messages hidden", h.hiding) })
-	for i, c := range changes() {
+	for i, c := range changes()[:suite.Size(4, len(changes()))] {
 		wg.Go(func() { t.Run(c.name, func(t *testing.T) { h.cross(t, i, &c) }) })
 	}
-	for i, c := range wallChanges() {
+	for i, c := range wallChanges()[:suite.Size(1, len(wallChanges()))] {
 		wg.Go(func() { t.Run(c.name, func(t *testing.T) { h.cross(t, len(changes())+i, &c.change, c.first...) }) })
 	}
 	wg.Go(func() { t.Run("across a wall", h.acrossAWall) })
