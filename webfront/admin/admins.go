@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"encoding/hex"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -149,8 +150,15 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 	if err != nil {
 		return err
 	}
-	if account, err := objects.Address(s, r.PathValue("admin")); err == nil && account != p && len(shown.Roles) == 0 && cmd.Roles == 0 && s.AdminRoles(account) != 0 {
-		return chat.Refuse(chat.CodeNotFound, "there is no administrator %s; to change the roles of the account, give its whole address, %s", p, account.Address()).About(p)
+	account, err := objects.Address(s, r.PathValue("admin"))
+	if err == nil && account != p && s.AdminRoles(account) != 0 {
+		const hint = "to change the roles of the account, give its whole address"
+		if len(shown.Roles) == 0 && cmd.Roles == 0 {
+			return chat.Refuse(chat.CodeNotFound, "there is no administrator %s; %s, %s",
+				p, hint, account.Address()).About(p)
+		}
+		const warning = "this changes only %+q, and the account with the same name keeps its roles; %s, %+q"
+		w.Header().Add(WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
 	}
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
 		return chat.Refuse(chat.CodeConflict, "%s has a credential in the configuration, which allows everything to an administrator without roles: remove the credential, or keep a role", p).About(p)

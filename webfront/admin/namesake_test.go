@@ -66,3 +66,18 @@ func TestRoleOfANamesake(t *testing.T) {
 	}
 	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", takeAuditor)
 }
+
+// If both have roles, "alice" means admin:alice, and the answer says that the account keeps its roles.
+func TestChangeOfANamesakeWarns(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice@contoso.test", giveAuditor)
+	for name, wantWarning := range map[string]bool{"alice": true, "admin:alice": false} {
+		want[admin.Admin](f, 200, "PATCH", "/admins/admin:alice", giveAuditor)
+		w := f.do("PATCH", "/admins/"+name, takeAuditor)
+		warnings := strings.Join(w.Header().Values(admin.WarningHeader), "\n")
+		if w.Code != 200 || strings.Contains(warnings, "keeps its roles") != wantWarning {
+			t.Errorf("%s: status %d, warnings %q", name, w.Code, warnings)
+		}
+	}
+}
