@@ -67,7 +67,10 @@ func cosign(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	switch {
 	case errors.Is(err, witness.ErrOld):
 		size, _ := w.LastSize(pool)
-		return failed(stderr, 1, "cosign", fmt.Errorf("%w. Perhaps another request was faster. Make a new one with `parley log checkpoint --since FILE`; FILE is the checkpoint of %d events that this witness has signed", err, size))
+		const text = "%w. Perhaps another request was faster. Make a new one with " +
+			"`parley log checkpoint --since-checkpoint FILE`; " +
+			"FILE is the checkpoint of %d events that this witness has signed"
+		return failed(stderr, 1, "cosign", fmt.Errorf(text, err, size))
 	case errors.Is(err, witness.ErrFirst):
 		return failed(stderr, 1, "cosign", fmt.Errorf("%w; if that is right, use --first. If it has signed one before, the directory --state has lost it: do not sign", err))
 	case err != nil:

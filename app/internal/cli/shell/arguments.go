@@ -22,9 +22,9 @@ func Standardize(root *cobra.Command) {
 		}
 		return Usagef("%s: %w", cmd.CommandPath(), wrongOption(cmd, err))
 	})
-	root.PersistentPreRunE = checkOneEnd
+	root.PersistentPreRunE = refuseUntilWithEndDate
 	addSynonyms(root)
-	groupHelp(root)
+	showSectionsInHelp(root)
 	explainTerms(root)
 	classifyArgs(root)
 	readFlags(root)

@@ -24,8 +24,8 @@ func AcceptAlso(options *pflag.FlagSet, name, other string) {
 	})
 }
 
-// checkOneEnd refuses --until together with --end-date where they are two options, because one would be ignored.
-func checkOneEnd(cmd *cobra.Command, _ []string) error {
+// refuseUntilWithEndDate applies where --until and --end-date are two options, because one would be ignored.
+func refuseUntilWithEndDate(cmd *cobra.Command, _ []string) error {
 	options := cmd.Flags()
 	areTwo := options.Lookup("until") != options.Lookup("end-date")
 	if areTwo && options.Changed("until") && options.Changed("end-date") {

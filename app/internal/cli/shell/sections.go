@@ -17,8 +17,8 @@ var sections = []struct{ title, commands string }{
 	{"About the program", "version help man completion"},
 }
 
-// groupHelp makes the help of the root list its commands in sections.
-func groupHelp(root *cobra.Command) {
+// showSectionsInHelp makes the help of the root list its commands in sections.
+func showSectionsInHelp(root *cobra.Command) {
 	usage := root.UsageFunc()
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
 		if cmd != root {

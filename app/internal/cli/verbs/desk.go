@@ -52,7 +52,7 @@ func desk() []Verb {
 		{Words: "message find", Short: "Show a page of the messages of all rooms, by the time of posting", Method: http.MethodGet, Path: "/messages/page", Right: roles.MessageRead,
 			Long: "It finds what `parley message search` does, newest first, and also without words. The log records which messages were shown.",
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
-				Help: "only messages with these words; a phrase stands in quotes"},
+				Help: "only messages with these words; put a phrase in quotes"},
 				Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"}, Help: "every word (all, the default), any of the words (or), or the words as one phrase (exact)"},
 				postedBy, withTheirConversations, AllTexts,
 				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
