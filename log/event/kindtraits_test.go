@@ -42,7 +42,7 @@ func TestTraitsAgreeWithEachOtherAndTheFields(t *testing.T) {
 		check(traits.Topics == NoTopic || !traits.Topics.Has(NoTopic), "NoTopic must be alone")
 		check(traits.Content == NoContent || !traits.Content.Has(NoContent), "NoContent must be alone")
 		check(traits.Reads == Yes || !traits.Topics.Has(TopicReads), "TopicReads needs Reads: Yes")
-		check(traits.MayNeedApproval == Yes || traits.Erases == No, "what erases needs MayNeedApproval: Yes")
+		check(traits.MayNeedApproval == Yes || traits.Erases != Yes, "what erases needs MayNeedApproval: Yes")
 		check(traits.ChangesState == Yes || traits.ChangesAccess == No, "what changes access needs ChangesState: Yes")
 		if traits.CausedBy == ByUser && traits.Body == ErasableBody && k != KindFactorRefused { // an IP address
 			check(traits.Content != NoContent, "nothing would find or erase the user's text: choose its Content")

@@ -71,15 +71,20 @@ func (a *API) adminOrAccount(s *chat.State, name string) (event.Principal, error
 	return p, nil
 }
 
-// tokenOwner returns the administrator whom a new token is for. A token for a script often has the name of the
-// script's chat account, whose password must not gain the token's roles. So a bare NAME means the account only if the
-// account has a role already and the request adds none.
+// tokenOwner returns the administrator whom a new token is for. A bare NAME means admin:NAME, because a script's token
+// often has the name of the script's chat account. If that could be mistaken for a token with the roles of the
+// account NAME, the request is refused.
 func (a *API) tokenOwner(s *chat.State, c *TokenChange) (event.Principal, error) {
-	p, err := a.adminOrAccount(s, *c.Admin)
-	if err != nil || len(c.Roles) == 0 && s.AdminRoles(p) != 0 {
-		return p, err
+	owner, err := a.adminName(s, *c.Admin)
+	if err != nil || len(c.Roles) > 0 {
+		return owner, err
 	}
-	return a.adminName(s, *c.Admin)
+	account, err := a.adminOrAccount(s, *c.Admin)
+	if err == nil && account != owner && s.AdminRoles(account) != 0 {
+		return "", chat.Refuse(chat.CodeInvalid, "%q is ambiguous: write %s for a token with the roles of that "+
+			"account, or %s for an administrator without an account", *c.Admin, account.Address(), owner)
+	}
+	return owner, err
 }
 
 func (a *API) showAdmin(s *chat.State, p event.Principal) Admin {

@@ -39,11 +39,12 @@ func TestTokenForABareName(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	want[admin.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
+	want[admin.Problem](f, 400, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"alice","sha256":"%064d"}`, 9))
 	for i, c := range []struct {
 		name, roles string
 		want        event.Principal
 	}{
-		{"alice", `[]`, event.UserPrincipal("alice@contoso.test")},
+		{"alice@contoso.test", `[]`, event.UserPrincipal("alice@contoso.test")},
 		{"alice", `["operator"]`, "admin:alice"},
 		{"bob", `[]`, "admin:bob"},
 	} {

@@ -104,7 +104,15 @@ func TestScheduleGoesByTheLog(t *testing.T) {
 type spoiling struct {
 	store
 	spoil func([]byte) []byte
-	keeps bool // files cannot be removed
+	keeps bool // as in a bucket, files are read back under their name, and they cannot be removed
+}
+
+func (s spoiling) create(from Mark, extension string) (draft, error) {
+	d, err := s.store.create(from, extension)
+	if s.keeps {
+		return struct{ draft }{d}, err
+	}
+	return d, err
 }
 
 func (s spoiling) open(name string) (io.ReadCloser, error) {
@@ -152,6 +160,12 @@ func TestReadBack(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "read back") || reopen(t, s.dir).Last().Name != good {
 			t.Errorf("%s: %v, %v", name, err, reopen(t, s.dir).Parts)
 		}
+	}
+	again := reopen(t, s.dir) // without new events, the new file has the name of the good one
+	again.store = spoiling{store: again.store, spoil: cut}
+	_, err = again.Create(s.from(Creating{Lock: lock, Full: true}))
+	if last := reopen(t, s.dir).Last(); err == nil || last == nil || last.Name != good {
+		t.Errorf("the same events again: %v, %v", err, last)
 	}
 	if err := create(spoiling{spoil: cut, keeps: true}); !errors.Is(err, errUnremoved) {
 		t.Errorf("a bad file that stays: %v", err)

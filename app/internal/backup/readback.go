@@ -45,6 +45,9 @@ func (d *checkedDraft) WriteAt(b []byte, at int64) (int, error) {
 }
 
 func (d *checkedDraft) commit(h *Header) (string, error) {
+	if file, inDirectory := d.draft.(temporary); inDirectory {
+		return d.commitFile(file, h)
+	}
 	name, err := d.draft.commit(h)
 	if name == "" {
 		return "", err
@@ -60,6 +63,18 @@ func (d *checkedDraft) commit(h *Header) (string, error) {
 		return "", fmt.Errorf("%w; %w: %w", err, errUnremoved, stays)
 	}
 	return "", err
+}
+
+// commitFile compares a file before it gets its name, because it may replace a good file of the same events.
+func (d *checkedDraft) commitFile(file temporary, h *Header) (string, error) {
+	if err := file.Sync(); err != nil {
+		return "", err
+	}
+	if err := d.compare(file.Name()); err != nil {
+		file.Abort()
+		return "", fmt.Errorf("the new file %s could not be read back: %w", fileName(h), err)
+	}
+	return file.commit(h)
 }
 
 func (d *checkedDraft) compare(name string) error {

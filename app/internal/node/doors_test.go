@@ -179,7 +179,11 @@ func TestEveryDoor(t *testing.T) {
 	var wg sync.WaitGroup
 	wg.Go(func() { t.Run("no content", func(t *testing.T) { h.blanks(t) }) })
 	wg.Go(func() { t.Run("messages hidden", h.hiding) })
-	for i, c := range changes()[:suite.Size(4, len(changes()))] {
+	shortForm := []string{"member removed", "account disabled", "role taken", "token revoked"}
+	for i, c := range changes() {
+		if testing.Short() && !slices.Contains(shortForm, c.name) {
+			continue
+		}
 		wg.Go(func() { t.Run(c.name, func(t *testing.T) { h.cross(t, i, &c) }) })
 	}
 	for i, c := range wallChanges()[:suite.Size(1, len(wallChanges()))] {
