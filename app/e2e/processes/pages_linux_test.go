@@ -114,3 +114,9 @@ func TestCommandsOfTheReadme(t *testing.T) {
 func TestCommandsOfTheTour(t *testing.T) {
 	follow(t, stepsOf(t, manual.Read(t, "docs/start/tour.md")), t.TempDir())
 }
+
+func TestCommandsOfTheSingleServer(t *testing.T) {
+	page := manual.Read(t, "docs/start/single-server.md")
+	page.Text, _, _ = strings.Cut(page.Text, "\n## Grow into three nodes") // that needs two more machines
+	follow(t, stepsOf(t, page), t.TempDir())
+}
