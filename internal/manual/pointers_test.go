@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,7 +13,9 @@ import (
 )
 
 var (
-	pointer = regexp.MustCompile("(?:['`]parley manual |[\"( ]/help/)([a-z][a-z0-9/-]*)(?:#([a-z0-9_-]+))?")
+	pointer    = regexp.MustCompile("(?:['`]parley manual |[\"( ]/help/)([a-z][a-z0-9/-]*)(?:#([a-z0-9_-]+))?")
+	sourceFile = regexp.MustCompile(`docs/[\w/-]+\.md|CHANGELOG\.md`)
+	comment    = regexp.MustCompile(`(^|\s)(//|/\*|\* ).*`)
 )
 
 // productFiles calls visit for the files whose texts reach users.
@@ -37,11 +40,18 @@ func productFiles(t *testing.T, visit func(name, text string)) {
 	}
 }
 
-// Messages, help texts and the links of the console lead to a page and a section.
+// Messages, help texts and the links of the console lead to a page and a section. They name no file of the source,
+// which an installed program does not have.
 func TestPointers(t *testing.T) {
 	found := 0
 	productFiles(t, func(name, text string) {
+		isCode := (path.Ext(name) == ".go" || path.Ext(name) == ".js") && path.Dir(name) != "internal/manual"
 		for line := range strings.Lines(text) {
+			if isCode && strings.Contains(line, ".md") {
+				if file := sourceFile.FindString(comment.ReplaceAllString(line, "")); file != "" && name != "manual.go" {
+					t.Errorf("%s names %s; write 'parley manual %s#SECTION'", name, file, nameOf(file))
+				}
+			}
 			if !strings.Contains(line, "parley manual ") && !strings.Contains(line, "/help/") {
 				continue
 			}

@@ -90,7 +90,7 @@ func (f *logFlags) check(cmd *cobra.Command) error {
 	}
 	for _, k := range f.kinds {
 		if _, ok := event.ParseKind(k); !ok {
-			return shell.Usagef("%s: %q is not a kind of event; docs/reference/events.md lists the kinds",
+			return shell.Usagef("%s: %q is not a kind of event; 'parley manual reference/events' lists the kinds",
 				cmd.CommandPath(), k)
 		}
 	}
@@ -200,8 +200,8 @@ func (a *app) withLog(dirs []string, what string, use func(*log.Log, *stopped.Ex
 	advised := errors.Is(err, raftnode.ErrShortLog) || errors.Is(err, raftnode.ErrOtherLog)
 	switch {
 	case errors.Is(err, event.ErrCorrupt) && !advised:
-		return fmt.Errorf("%s: the log in %s is damaged (what to do: docs/reference/recovery.md, "+
-			"A damaged data directory): %w", what, strings.Join(dirs, " or "), err)
+		return fmt.Errorf("%s: the log in %s is damaged (what to do: "+
+			"'parley manual reference/recovery#a-damaged-data-directory'): %w", what, strings.Join(dirs, " or "), err)
 	case err != nil:
 		return fmt.Errorf("%s: %w", what, err)
 	}

@@ -57,7 +57,7 @@ func (a *Shell) Execute(ctx context.Context, args []string, commands func() *cob
 				a.printRows(cmd.Name() == "import", p.Rows)
 				line = withoutFirst(line, p.Rows)
 			}
-			line = citedRule.ReplaceAllString(line, "$0 in docs/reference/rules.md")
+			line = citedRule.ReplaceAllString(line, "$0 in 'parley manual reference/rules'")
 		}
 		if errors.As(err, new(UsageError)) {
 			line = strings.Replace(line+"; see "+cmd.CommandPath()+" --help", "?; see ", "? See ", 1)
