@@ -21,7 +21,7 @@ func NewMetrics() *Metrics {
 		oldest:  gauge("oldest_waiting_timestamp_seconds", "Unix time of the oldest event to be delivered, 0 if there is none. Only on the node that owns the feed."),
 		failing: gauge("failing", "1 if the last attempt failed. Only on the node that owns the feed."),
 		errors: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_compliance_errors_total",
-			Help: "Attempts to claim, cut, deliver or commit that failed."}, []string{"feed"}),
+			Help: "Failed attempts to prepare, deliver or record a batch."}, []string{"feed"}),
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_compliance_refused_total",
 			Help: "Files that the target has refused for good, so that they are not in the archive."}, []string{"feed"}),
 	}

@@ -123,6 +123,7 @@ func TestPackages(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Run("sandbox", func(t *testing.T) { sandbox(t, root) })
+	t.Run("service", func(t *testing.T) { service(t, root) })
 }
 
 // install installs below a place with a space in its name.

@@ -88,7 +88,7 @@ func (n naming) wall(id event.WallID) string {
 
 func (n naming) account(id event.UserID) string {
 	if n.may(roles.UserRead) {
-		return string(n.state.People().Name(id))
+		return string(n.state.People().Account(id))
 	}
 	return ""
 }

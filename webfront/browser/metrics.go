@@ -16,7 +16,7 @@ type Metrics struct {
 // NewMetrics returns metrics at zero.
 func NewMetrics() *Metrics {
 	m := &Metrics{
-		streams: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_browser_streams", Help: "Open streams of events now, by client: tabs of the chat page, and bots."}, []string{"client"}),
+		streams: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_browser_streams", Help: "Open streams of events now, by client: tabs of the web client, and bots."}, []string{"client"}),
 		ended:   prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_browser_streams_ended_total", Help: "Streams of events that the node has ended, by the reason that it told their clients."}, []string{"reason"}),
 		deliver: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_browser_deliver_seconds",
 			Help:    "From a post's time stamp to its hand-over to the network for one stream; of posts that go together, the oldest.",

@@ -62,6 +62,7 @@ var (
 // testOnly are packages that no program contains. They are imported by tests, and siptest also by tools that act as a user.
 var testOnly = map[string][]string{
 	"internal/admission/admissiontest":          nil,
+	"internal/testutil/manual":                  nil,
 	"log/logtest":                               nil,
 	"projections/projectionstest":               nil,
 	"raftnode/internal/store/storetest":         nil,

@@ -62,6 +62,11 @@ func follow(t *testing.T, steps []step, dir string, environ ...string) {
 		}
 		t.Skipf(needs, err)
 	}
+	for _, hidden := range []string{"/var/lib/", "/mnt/", "/run/", "/srv/"} {
+		if strings.HasPrefix(manual.Root(t), hidden) || strings.HasPrefix(t.TempDir(), hidden) {
+			t.Skipf("the test hides %s, which contains the checkout or the temporary directory", hidden)
+		}
+	}
 	scratch := t.TempDir()
 	script := text(t, "testdata/reader.sh")
 	for i, s := range steps {

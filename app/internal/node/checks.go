@@ -175,7 +175,7 @@ func (n *Node) registerMetrics(openApprovals func() int) {
 			func() float64 { return float64(n.router.Waiting()) }),
 		gauge("parley_approvals_waiting", "Requests that wait for a second administrator, and have not lapsed.",
 			func() float64 { return float64(openApprovals()) }),
-		gauge("parley_certificate_not_after_seconds", "When the certificate of this node ends, as a Unix time.",
+		gauge("parley_certificate_not_after_seconds", "When the certificate of this node expires, as a Unix time.",
 			func() float64 { return float64(n.identity.NotAfter().Unix()) }),
 		gauge("parley_upgrade_unfinished", "1 while the pool uses an older format than this program's newest.",
 			func() float64 {

@@ -64,7 +64,7 @@ func (p *Pool) PeerAddr(id, host string) (string, error) {
 }
 
 func (p *Pool) node(id string) Node {
-	if id == firstNode && p.beganAsServer() {
+	if id == firstNode && p.isAlsoFirstNodeDir() {
 		return Node{ID: id, Config: filepath.Join(p.Dir, ConfigFile)}
 	}
 	return Node{ID: id, Config: filepath.Join(p.Dir, filepath.Base(id), ConfigFile)}

@@ -57,7 +57,7 @@ func Open(dir string) (*Pool, error) {
 		return nil, err
 	}
 	p := &Pool{Dir: dir}
-	if p.beganAsServer() && !exists(filepath.Join(dir, firstNode, markerFile)) {
+	if p.isAlsoFirstNodeDir() && !exists(filepath.Join(dir, firstNode, markerFile)) {
 		p.Nodes = append(p.Nodes, p.node(firstNode))
 	}
 	for _, e := range entries {

@@ -285,6 +285,9 @@ func (f file) write(dir string) error {
 	if err := os.WriteFile(tmp, f.data, f.mode); err != nil {
 		return err
 	}
+	if err := os.Chmod(tmp, f.mode); err != nil { // a strict umask would shut out a service
+		return err
+	}
 	if err := keepOwner(name, tmp); err != nil {
 		return err
 	}

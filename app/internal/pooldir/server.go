@@ -62,9 +62,6 @@ func InitServer(dir string, o Options, now time.Time) (private []string, err err
 		if err := f.write(dir); err != nil {
 			return nil, err
 		}
-		if err := os.Chmod(filepath.Join(dir, f.name), f.mode); err != nil { // a strict umask would shut out a service
-			return nil, err
-		}
 		if f.mode == 0o600 && f.name != caKeyFile && f.name != TokenFile {
 			private = append(private, filepath.Join(dir, f.name))
 		}
@@ -72,15 +69,15 @@ func InitServer(dir string, o Options, now time.Time) (private []string, err err
 	return private, nil
 }
 
-// beganAsServer reports whether the directory is that of the first node too. A copy of a node's directory has no token.
-func (p *Pool) beganAsServer() bool {
+// isAlsoFirstNodeDir reports whether the directory is that of the first node too. A copy of a node's directory has no token.
+func (p *Pool) isAlsoFirstNodeDir() bool {
 	return exists(filepath.Join(p.Dir, ConfigFile)) && exists(p.Token()) &&
 		!exists(filepath.Join(p.Dir, firstNode, ConfigFile))
 }
 
-// serverSettings returns what an added node inherits from the first one. Lacking names the other settings.
+// serverSettings returns what an added node inherits from the first one. Pool.Lacking warns of the other settings.
 func (p *Pool) serverSettings() (s Server, err error) {
-	if !p.beganAsServer() {
+	if !p.isAlsoFirstNodeDir() {
 		return s, nil
 	}
 	c, err := p.Nodes[0].Load(nil)

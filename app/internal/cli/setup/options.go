@@ -130,6 +130,11 @@ func (p *plan) chooseDirectories(o options) (err error) {
 	if p.archiveDir, err = filepath.Abs(cmp.Or(o.archiveDir, filepath.Join(parent, "archive"))); err != nil {
 		return err
 	}
+	for _, dir := range []string{p.backupDir, p.archiveDir} {
+		if p.isService() && hiddenFromService(dir) {
+			return fmt.Errorf("the service cannot reach %s; use a directory below /srv or /mnt", dir)
+		}
+	}
 	for _, pair := range [][2]string{
 		{p.backupDir, p.archiveDir}, {p.backupDir, p.dataDir}, {p.archiveDir, p.dataDir},
 		{p.backupDir, p.file(dataName)}, {p.archiveDir, p.file(dataName)},

@@ -68,7 +68,8 @@ func (p *plan) remainingSteps() (steps []string) {
 		add("Let the ACME CA reach %s on port 443, which must lead to this server. "+
 			"The server orders its certificate when it starts.", p.host)
 	case p.certFile != "":
-		add("When you renew the certificate, replace its copy and that of the key: %s.", p.file("public-*.pem"))
+		add("When you renew the certificate, replace its copy and that of the key, and keep their owner: %s.",
+			p.file("public-*.pem"))
 	default:
 		add("Import %s into browsers as a trusted certificate authority.", p.file(pooldir.CAFile))
 	}

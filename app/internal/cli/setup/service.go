@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 )
 
@@ -27,6 +28,12 @@ func (p *plan) isService() bool { return p.dir == serviceDir }
 // serviceMayWrite reports whether the unit's ReadWritePaths include a directory.
 func serviceMayWrite(dir string) bool { return contains("/srv", dir) || contains("/mnt", dir) }
 
+// hiddenFromService reports whether the unit's ProtectHome or PrivateTmp hide a directory.
+func hiddenFromService(dir string) bool {
+	hidden := []string{"/home", "/root", "/run/user", "/tmp", "/var/tmp"}
+	return slices.ContainsFunc(hidden, func(parent string) bool { return contains(parent, dir) })
+}
+
 // account is the user that the service runs as.
 type account struct{ uid, gid int }
 
@@ -43,8 +50,8 @@ func serviceAccount() (*account, error) {
 	return &account{uid, gid}, errors.Join(uidErr, gidErr)
 }
 
-// own gives files, and directories with all their contents, to the account.
-func (a *account) own(paths []string) error {
+// takeOwnership gives files, and directories with all their contents, to the account.
+func (a *account) takeOwnership(paths []string) error {
 	for _, path := range paths {
 		target, err := filepath.EvalSymlinks(path)
 		if err != nil {

@@ -95,7 +95,7 @@ func (p *plan) create(ctx context.Context, run RunNode) (link adminapi.PasswordL
 		return link, err
 	}
 	if p.account != nil {
-		if err := p.account.own(append(private, p.dataDir, p.archiveDir, p.backupDir)); err != nil {
+		if err := p.account.takeOwnership(append(private, p.dataDir, p.archiveDir, p.backupDir)); err != nil {
 			return link, err
 		}
 	}
