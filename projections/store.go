@@ -432,7 +432,8 @@ func NewCollector(prefix, label string, runners func() []*Runner) *Collector {
 		runners: runners,
 		offset:  desc("offset", "Offset of the last event that readers see."),
 		lag:     desc("lag_events", "Committed events that are not applied yet."),
-		stopped: desc("stopped", "1 after an event could not be applied or rows could not be written; see the server log."),
+		stopped: desc("stopped",
+			"1 after an event could not be applied or rows could not be written; see the server log."),
 	}
 }
 

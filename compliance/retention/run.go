@@ -146,9 +146,10 @@ func NewMetrics(state func() *chat.State) *Metrics {
 		return prometheus.NewGauge(prometheus.GaugeOpts{Name: "parley_retention_" + name, Help: help})
 	}
 	return &Metrics{
-		purged:  counter("purged_messages_total", "Expired messages that this node has purged as the leader."),
-		passes:  counter("passes_total", "Passes over all rooms by this node as the leader."),
-		held:    gauge("held_messages", "Expired messages kept by legal holds or an earlier minimum retention, as of the leader's last pass; 0 on other nodes."),
+		purged: counter("purged_messages_total", "Expired messages that this node has purged as the leader."),
+		passes: counter("passes_total", "Passes over all rooms by this node as the leader."),
+		held: gauge("held_messages", "Expired messages kept by legal holds or an earlier minimum retention, "+
+			"as of the leader's last pass; 0 on other nodes."),
 		waiting: gauge("waiting_messages", "Expired messages that a compliance feed has not delivered, as of the leader's last pass; 0 on other nodes."),
 		holds: prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_retention_holds", Help: "Active legal holds."}, func() float64 {
 			n := 0

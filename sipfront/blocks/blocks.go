@@ -234,6 +234,9 @@ const Withdrawn = "An earlier message was deleted by its author."
 // markReplaced returns an administrator's replacement text as SIP clients get it. XCCOS has no field for the mark, and
 // clients show the text under the name of the message's author.
 func markReplaced(text string) string {
+	if text == chat.DefaultReplacement { // it says so itself
+		return text
+	}
 	return "[Replaced by an administrator] " + text
 }
 

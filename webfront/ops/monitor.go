@@ -40,7 +40,9 @@ type state struct {
 // NewMonitor returns a monitor. Run starts it.
 func NewMonitor(checks []Check, logger *slog.Logger) *Monitor {
 	return &Monitor{checks: checks, logger: logger, state: slices.Repeat([]state{{err: Unchecked("the node has just started")}}, len(checks)),
-		desc: prometheus.NewDesc("parley_health_check", "Checks of /readyz: 0 passed, 1 warning, 2 failed. A check that could not run is omitted.", []string{"check"}, nil)}
+		desc: prometheus.NewDesc("parley_health_check",
+			"Checks of /readyz: 0 passed, 1 warning, 2 failed. A check that could not run is omitted.",
+			[]string{"check"}, nil)}
 }
 
 // Run runs the checks until ctx ends.

@@ -233,7 +233,8 @@ func (s *Schedule) Collectors() []prometheus.Collector {
 	}
 	return []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_last_success_timestamp_seconds",
-			Help: "Up to when the scheduled backup has the log, as a Unix time; 0: this node knows of none. Current only on the leader."},
+			Help: "Up to when the scheduled backup has the log, as a Unix time; 0: this node knows of none. " +
+				"Current only on the leader."},
 			func() float64 { return float64(max(0, s.Last().Unix())) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_failing",
 			Help: "1 if this node cannot use the destination of scheduled backups, or its last attempt has failed."},

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -134,9 +133,10 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	out := adminapi.Machine{Node: n.id, Certificate: n.identity.NotAfter().Unix(), PublicCertificate: n.publicEnd(), SpareVoters: n.members.SpareVoters(), Unusual: n.cfg.Unusual()}
 	out.Backup, out.Alike = n.backupStatus(), n.cfg.Alike()
 	out.LastBackup = n.backupHistory.Known()
-	if exposed := demo.Exposed(n.views.State(), n.vault); len(exposed) > 0 && !n.cfg.Demo {
-		out.Unusual = append(out.Unusual, "everybody knows the password of these demo accounts: "+
-			strings.Join(exposed, ", ")+"; disable them, or set other passwords")
+	// The accounts are not named, because an operator may read this but may not list users.
+	if !n.cfg.Demo && len(demo.Exposed(n.views.State(), n.vault)) > 0 {
+		out.Unusual = append(out.Unusual,
+			"demo accounts still have the password that everybody knows; disable them, or set other passwords")
 	}
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total

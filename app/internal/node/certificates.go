@@ -29,7 +29,8 @@ func (n *Node) openPublic() (err error) {
 		return nil
 	}
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_public_certificate_not_after_seconds",
-		Help: "When the certificate for browsers and SIP clients expires, as a Unix time; 0 while there is none."}, func() float64 { return float64(n.publicEnd()) }))
+		Help: "When the certificate for browsers and SIP clients expires, as a Unix time; 0 while there is none."},
+		func() float64 { return float64(n.publicEnd()) }))
 	return err
 }
 

@@ -69,7 +69,8 @@ func InitServer(dir string, o Options, now time.Time) (private []string, err err
 	return private, nil
 }
 
-// isAlsoFirstNodeDir reports whether the directory is that of the first node too. A copy of a node's directory has no token.
+// isAlsoFirstNodeDir reports whether the directory is that of the first node too.
+// A copy of a node's directory has no token.
 func (p *Pool) isAlsoFirstNodeDir() bool {
 	return exists(filepath.Join(p.Dir, ConfigFile)) && exists(p.Token()) &&
 		!exists(filepath.Join(p.Dir, firstNode, ConfigFile))

@@ -70,7 +70,8 @@ type Recorder struct {
 
 // New returns a recorder for a node.
 func New(node event.NodeID, pool Pool, logger *slog.Logger) *Recorder {
-	metric := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_sign_ins_refused_total", Help: "Refused sign-ins, by client type (door) and cause."}, []string{"door", "cause"})
+	metric := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_sign_ins_refused_total",
+		Help: "Refused sign-ins, by client type (door) and cause."}, []string{"door", "cause"})
 	for _, door := range []event.Door{event.DoorPage, event.DoorProvider, event.DoorBot, event.DoorSIP, event.DoorAdmin} {
 		metric.WithLabelValues(string(door), string(event.CauseWrong)) // a rate needs the 0 before the first refusal
 	}
