@@ -34,8 +34,13 @@ func (r *Range) Ports(t testing.TB, n int) int {
 	t.Helper()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for range (r.to - r.from) / n {
-		base := r.from + r.next%(r.to-r.from-n)
+	size := r.to - r.from
+	for range size / n {
+		r.next %= size
+		if r.next+n > size {
+			r.next = 0
+		}
+		base := r.from + r.next
 		r.next += n
 		if free(base, n) {
 			return base

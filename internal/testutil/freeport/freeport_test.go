@@ -8,11 +8,11 @@ import (
 
 // If a node of a pool is stopped for a moment, another pool must not get its port.
 func TestNotTwice(t *testing.T) {
-	r := &Range{from: 25000, to: 25400}
+	r := &Range{from: 25000, to: 25400, next: 7800} // the first offset comes from the process id
 	seen := map[int]bool{}
-	for range 5 {
-		base := r.Ports(t, 40)
-		for p := base; p < base+40; p++ {
+	for _, n := range []int{10, 40, 20, 30, 10, 40, 10, 30, 20, 40, 10, 30} {
+		base := r.Ports(t, n)
+		for p := base; p < base+n; p++ {
 			if seen[p] {
 				t.Fatalf("port %d given twice", p)
 			}
