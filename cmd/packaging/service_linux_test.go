@@ -45,7 +45,8 @@ func service(t *testing.T, root string) {
 
 	port := freeport.Packaging.Ports(t, 10)
 	var complaints bytes.Buffer
-	setup := installed(nil, fmt.Sprintf("/usr/bin/parley init --dir /etc/parley --host 127.0.0.1 --domain example.test "+
+	setup := installed(nil, fmt.Sprintf("/usr/bin/parley init --dir /etc/parley --host 127.0.0.1 "+
+		"--domain example.test "+
 		"--admin alice@example.test --json --base-port %d --https-port %d", port-10, port+5))
 	setup.Stderr = &complaints
 	said, err := setup.Output()
@@ -76,7 +77,8 @@ func service(t *testing.T, root string) {
 	}()
 	// With --backup, doctor is content only after the service has written its first backup.
 	for begin := time.Now(); ; time.Sleep(200 * time.Millisecond) {
-		said, err := installed(nil, "/usr/bin/parley doctor --dir /etc/parley --backup /srv/parley/backup").CombinedOutput()
+		said, err := installed(nil, "/usr/bin/parley doctor --dir /etc/parley "+
+			"--backup /srv/parley/backup").CombinedOutput()
 		if err == nil {
 			break
 		}

@@ -48,7 +48,8 @@ func TestPointers(t *testing.T) {
 		isCode := (path.Ext(name) == ".go" || path.Ext(name) == ".js") && path.Dir(name) != "internal/manual"
 		for line := range strings.Lines(text) {
 			if isCode && strings.Contains(line, ".md") {
-				if file := sourceFile.FindString(comment.ReplaceAllString(line, "")); file != "" && name != "manual.go" {
+				file := sourceFile.FindString(comment.ReplaceAllString(line, ""))
+				if file != "" && name != "manual.go" {
 					t.Errorf("%s names %s; write 'parley manual %s#SECTION'", name, file, nameOf(file))
 				}
 			}

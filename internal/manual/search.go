@@ -38,7 +38,8 @@ var searchIndex = sync.OnceValue(func() (all []searchable) {
 		for i, s := range sections {
 			all = append(all, searchable{
 				page: page, section: &sections[i], isGuide: isGuide,
-				pageTitle: strings.ToLower(page.Title()), title: strings.ToLower(s.title), text: strings.ToLower(s.text),
+				pageTitle: strings.ToLower(page.Title()), title: strings.ToLower(s.title),
+				text: strings.ToLower(s.text),
 			})
 		}
 	}

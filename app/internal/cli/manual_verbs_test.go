@@ -137,6 +137,7 @@ func TestVerbsPage(t *testing.T) {
 			t.Errorf("there is no verb %q", words)
 		}
 	}
-	generated(t, "commands.md", "commands", text+tableRow("`parley completion`", "Print the completion script for a shell",
-		noRole))
+	generated(t, "commands.md", "commands",
+		text+tableRow("`parley completion`", "Print the completion script for a shell",
+			noRole))
 }

@@ -22,7 +22,8 @@ func (a *app) logCheckpointCmd() *cobra.Command {
 			"`parley feed prove --since-checkpoint FILE` can later prove that the log still begins with what was " +
 			"signed.\n\n" +
 			"A witness is another organisation that also signs checkpoints, so that the pool cannot show two histories\n" +
-			"('parley manual reference/proof'). With --since-checkpoint or --first, the command prints a request to a " +
+			"('parley manual reference/proof'). With --since-checkpoint or --first, " +
+			"the command prints a request to a " +
 			"witness instead. The output is the\n" +
 			"HTTP body of an add-checkpoint request (C2SP tlog-witness), for `parley-verify cosign` or another program.\n" +
 			"Give the witness's answer to `parley feed prove --checkpoint FILE`."}
@@ -74,7 +75,8 @@ time than its receipt says, and then exits with 1.`}
 	cmd.Flags().StringVar(&f.Files, "files", "", "`DIR` with the feed's files; default: the directory or the bucket to which the feed writes")
 	cmd.Flags().BoolVar(&f.Link, "link", false, "create hard links instead of copies; changing a linked file then also changes the archive")
 	cmd.Flags().StringVar(&f.Since, "since-checkpoint", "",
-		"`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then (also --since)")
+		"`FILE` with an earlier checkpoint, to prove that the log still begins with "+
+			"what was signed then (also --since)")
 	shell.AcceptAlso(cmd.Flags(), "since-checkpoint", "since")
 	cmd.Flags().StringVar(&f.Under, "checkpoint", "", "`FILE` with the checkpoint to use, such as one that a witness has also signed (default: a new one, signed only by the pool)")
 	cmd.Flags().StringArrayVar(&keys, "key", nil, "`FILE` with the pool's public key, pool.vkey, to verify --checkpoint; if the key was replaced, give this option once for each key; one of the keys must have signed the checkpoint (default: ask the pool for its keys)")

@@ -294,7 +294,8 @@ func (f file) write(dir string) error {
 	return os.Rename(tmp, name)
 }
 
-// keepOwner gives a replacement the owner of the old file, so that a service can still read a key that root has renewed.
+// keepOwner gives a replacement the owner of the old file,
+// so that a service can still read a key that root has renewed.
 func keepOwner(old, replacement string) error {
 	if os.Geteuid() != 0 {
 		return nil

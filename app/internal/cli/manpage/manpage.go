@@ -1,5 +1,5 @@
-// Package manpage writes manual pages (man(7)) for a program and its commands, using their help texts. The pages contain
-// no date, so the same program always writes the same bytes.
+// Package manpage writes manual pages (man(7)) for a program and its commands, using their help texts. The pages
+// contain no date, so the same program always writes the same bytes.
 //
 // It does not use cobra/doc. That package reads help texts as Markdown, leaves out the exit codes, and shows the
 // default of an option in place of its value's name. Some of our defaults come from the environment of the process.

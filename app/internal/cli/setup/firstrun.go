@@ -49,7 +49,8 @@ func (p *plan) firstRun(ctx context.Context, run RunNode, c config.Config) (link
 // fill creates the administrator, the category and the archive feed.
 func (p *plan) fill(ctx context.Context, client *apiclient.Client) (link adminapi.PasswordLink, err error) {
 	var admin objects.User
-	newUser := apiclient.Request{Method: http.MethodPost, Path: []string{"users"}, Body: objects.UserChange{User: &p.admin}}
+	newUser := apiclient.Request{Method: http.MethodPost, Path: []string{"users"},
+		Body: objects.UserChange{User: &p.admin}}
 	if err := client.Do(ctx, newUser, &admin); err != nil {
 		return link, fmt.Errorf("--admin: %w", err)
 	}

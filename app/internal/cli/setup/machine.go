@@ -51,12 +51,14 @@ func checkHost(ctx context.Context, host string) (warnings []string, err error) 
 	defer cancel()
 	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 	if err != nil {
-		return nil, fmt.Errorf("the host name %s does not resolve (%w); add it to DNS, or give another --host", host, err)
+		return nil, fmt.Errorf("the host name %s does not resolve (%w); add it to DNS, or give another --host",
+			host, err)
 	}
 	first := found[0].Unmap()
 	switch {
 	case !slices.ContainsFunc(found, func(a netip.Addr) bool { return !a.Unmap().IsLoopback() }):
-		return []string{fmt.Sprintf("%s is a loopback address here (%s), which other machines cannot reach", host, first)}, nil
+		return []string{fmt.Sprintf("%s is a loopback address here (%s), which other machines cannot reach",
+			host, first)}, nil
 	case !slices.ContainsFunc(found, isOwnAddress):
 		return []string{fmt.Sprintf("%s is not an address of this machine; browsers and the parley command "+
 			"reach the server only if it is forwarded here", first)}, nil
@@ -102,7 +104,8 @@ func portError(l config.Listener, err error) error {
 		option = "--https-port"
 	}
 	if _, port, bad := net.SplitHostPort(l.Addr); bad == nil && errors.Is(err, syscall.EADDRINUSE) {
-		return fmt.Errorf("port %s (%s) is in use; stop the program that uses it, or give another %s", port, l.Key, option)
+		return fmt.Errorf("port %s (%s) is in use; stop the program that uses it, or give another %s",
+			port, l.Key, option)
 	}
 	return fmt.Errorf("%s: %w; give another %s", l.Key, err, option)
 }

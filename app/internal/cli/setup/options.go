@@ -39,7 +39,8 @@ func (o *options) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.backupDir, "backup-dir", "",
 		"new or empty `DIR` for backups (default: "+serviceFiles+"/backup for the service, otherwise backup in --dir)")
 	f.StringVar(&o.archiveDir, "archive-dir", "",
-		"new or empty `DIR` for the archive (default: "+serviceFiles+"/archive for the service, otherwise archive in --dir)")
+		"new or empty `DIR` for the archive (default: "+serviceFiles+"/archive for the service, "+
+			"otherwise archive in --dir)")
 	f.IntVar(&o.httpsPort, "https-port", 0,
 		"`PORT` of the web client and the admin API (default: 443 for the service, otherwise the base port + 12)")
 	f.IntVar(&o.basePort, "base-port", 15000, "the server's other ports are `PORT` + 10 to PORT + 14")
@@ -140,7 +141,8 @@ func (p *plan) chooseDirectories(o options) (err error) {
 		{p.backupDir, p.file(dataName)}, {p.archiveDir, p.file(dataName)},
 	} {
 		if contains(pair[0], pair[1]) || contains(pair[1], pair[0]) {
-			return fmt.Errorf("%s and %s overlap; the data, --backup-dir and --archive-dir each need their own directory",
+			return fmt.Errorf("%s and %s overlap; "+
+				"the data, --backup-dir and --archive-dir each need their own directory",
 				pair[0], pair[1])
 		}
 	}

@@ -43,7 +43,8 @@ func serviceAccount() (*account, error) {
 	}
 	u, err := user.Lookup(serviceUser)
 	if err != nil {
-		return nil, fmt.Errorf("find the service's user: %w; install the package, or run `systemd-sysusers parley.conf`", err)
+		return nil, fmt.Errorf("find the service's user: %w; "+
+			"install the package, or run `systemd-sysusers parley.conf`", err)
 	}
 	uid, uidErr := strconv.Atoi(u.Uid)
 	gid, gidErr := strconv.Atoi(u.Gid)

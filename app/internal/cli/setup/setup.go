@@ -19,8 +19,9 @@ import (
 	"parley/internal/adminapi"
 )
 
-const help = `Set up a production server on this machine: one node with a certificate, a first administrator, a category in which
-everybody can create rooms, share files and send direct messages, an archive feed, and encrypted daily backups.
+const help = `Set up a production server on this machine: one node with a certificate, a first administrator,
+a category in which everybody can create rooms, share files and send direct messages, an archive feed, and encrypted
+daily backups.
 The command asks no questions. It prints the command that starts the server, and a link with which the administrator
 chooses a password. If it fails, it leaves nothing behind.
 

@@ -52,7 +52,9 @@ const (
 
 // revision is the option of set and of holds that notices changes by others. what is changed.
 func revision(what string) Option {
-	return Option{Name: "revision", Kind: Number, Value: "N", Help: "fail if somebody has changed the " + what + " since revision N; to see the current revision, run the command 'get' with --json"}
+	return Option{Name: "revision", Kind: Number, Value: "N",
+		Help: "fail if somebody has changed the " + what + " since revision N; " +
+			"to see the current revision, run the command 'get' with --json"}
 }
 
 func description(of string) Option {
@@ -155,7 +157,11 @@ func rooms() []Verb {
 		Options: []Option{{Name: "user", Value: "ADDRESS", Query: true, Required: true, Help: "the user, by address or display name"}},
 		Columns: []Column{{"CHECK", "check"}, {"OK", "ok"}, {"WHY", "text"}}})
 	return append(out, Verb{Words: "room clear", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Remove all messages of a room up to a time",
-		Long:   "Every node erases the messages with all their versions and files, and the words of searches and reads that found them.\nThe log still records that there were messages, and can still be verified.\n--what-if prints the event that would be written; `parley message get ROOM --until TIME` shows the messages that would be removed.",
+		Long: "Every node erases the messages with all their versions and files, " +
+			"and the words of searches and reads that found them.\n" +
+			"The log still records that there were messages, and can still be verified.\n" +
+			"--what-if prints the event that would be written; `parley message get ROOM --until TIME` " +
+			"shows the messages that would be removed.",
 		Method: http.MethodPost, Path: "/rooms/{}/clear", Right: roles.MessageRemove, Slow: true, Question: "Remove messages of room %s up to that time, for good?",
 		Options: []Option{endDate, {Name: "until", Field: "end_date", Kind: End, Value: "TIME",
 			Help: "remove everything posted at this time or earlier; a date alone includes that day"}},
@@ -212,11 +218,15 @@ func categories() []Verb {
 			{Name: "denied-members", Kind: List, Value: principals, Help: "denied members (they override the allowed members)"},
 			{Name: "creators", Kind: List, Value: principals, Help: "users who may create rooms"},
 			{Name: "retention", Field: "retention_days", Kind: Number, Days: true, Value: "DAYS",
-				Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. Older messages are removed for good within minutes; count them first with 'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
+				Max: 36_525, Default: "0", Help: "days for which messages are kept; 0: for ever. " +
+					"Older messages are removed for good within minutes; count them first with " +
+					"'parley category purge CATEGORY --retention DAYS --what-if'"}, asObject,
 			{Name: "keep-at-least", Field: "keep_at_least_days", Kind: Number, Days: true, Value: "DAYS",
-				Max: 36_525, Default: "0", Help: "days before which nothing erases a message or file; 0: none. This cannot be taken back: a lower number applies only to later messages",
+				Max: 36_525, Default: "0", Help: "days before which nothing erases a message or file; 0: none. " +
+					"This cannot be taken back: a lower number applies only to later messages",
 				Question: "Let nobody erase a message of category %s for that many days? For the messages that it covers, this cannot be taken back."},
-			{Name: "archive-lag", Value: "DURATION", Help: "block posts while a compliance feed is further behind than this, 1s to 30d; 0s: never"},
+			{Name: "archive-lag", Value: "DURATION",
+				Help: "block posts while a compliance feed is further behind than this, 1s to 30d; 0s: never"},
 			fileQuota("the files in the category's rooms"),
 			{Name: "archive-feeds", Kind: Words, Value: "FEEDS", Help: "the compliance feeds that --archive-lag watches; \"\" for every feed that archives the room being posted to"},
 			{Name: "direct-conversations", Kind: Flag, Help: "let the allowed members write to each other directly, in secret rooms of this category"},
@@ -269,7 +279,8 @@ func holds() []Verb {
 				{Name: "room", Also: "rooms", Field: "rooms", Kind: Words, Value: "ROOMS",
 					Help: "keep the messages of these rooms, separated by commas; \"\" empties the list"},
 				{Name: "category", Also: "categories", Field: "categories", Kind: Words, Value: "CATEGORIES",
-					Help: "keep the messages of all rooms in these categories, separated by commas; \"\" empties the list"},
+					Help: "keep the messages of all rooms in these categories, separated by commas; " +
+						"\"\" empties the list"},
 				{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "CUSTODIANS",
 					Help: "keep only messages by these people, separated by commas: alice@example.com, alice, " +
 						"a display name, or group:NAME for whoever is or becomes a member; \"\" for all"},
@@ -279,7 +290,8 @@ func holds() []Verb {
 				{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
 					Help: "keep only messages posted at this time or later"},
 				{Name: "until", Also: "end-date", Field: "end_date", Kind: End, Value: "TIME",
-					Help: "keep only messages posted at this time or earlier; a date alone includes the whole day (UTC)"},
+					Help: "keep only messages posted at this time or earlier; " +
+						"a date alone includes the whole day (UTC)"},
 				{Name: "from-offset", Kind: Number, Value: "N", Help: "keep only messages whose event has the offset N or a higher one"},
 				{Name: "create", Kind: Switch, Help: "make a new hold; fail if a hold with this name already exists"}, revision("hold")}},
 		{Words: "hold get", Arg: OneOrAll, ArgWord: "HOLD", ArgFlag: "identity", Short: "Show a legal hold, or all", Method: http.MethodGet, Path: "/holds", Right: roles.HoldRead,
@@ -400,7 +412,9 @@ func policies() []Verb {
 		columns: []Column{{"IDENTITY", "identity"}, {"CHAT", "enable_persistent_chat"}, {"GRANTED", "granted"}, {"DESCRIPTION", "description"}},
 	}.verbs()
 	out = append(out, Verb{Words: "policy grant", Arg: Several, ArgWord: "ADDRESS", ArgFlag: "identity", ArgKey: "users", Short: "Assign a policy to users, or take it from them",
-		Long: "If the command fails for any of the users, it changes none of them. With --policy \"\" the users lose the policy that was assigned to them.", Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
+		Long: "If the command fails for any of the users, it changes none of them. " +
+			"With --policy \"\" the users lose the policy that was assigned to them.",
+		Method: http.MethodPost, Path: "/policies/grant", Right: roles.PolicyGrant,
 		Options: []Option{{Name: "policy", Also: "policy-name", Value: "NAME", Required: true,
 			Help: "name of a policy made with 'parley policy new user:NAME'; \"\" for none"}}})
 	out = append(out, object{word: "config", noun: "configuration", arg: "IDENTITY", path: "/configurations", nameKey: "identity", nameFlag: "identity", setElse: "global",
@@ -432,7 +446,8 @@ func policies() []Verb {
 			{Name: "adapter-type", Value: "TYPE", Help: "lyncxml, or the .NET type name of Microsoft's XML adapter; other types are accepted, but archive nothing", Default: "none"},
 			{Name: "adapter-output-directory", Value: "DIR", Help: "directory on the nodes for the XML files; no other archive may use it"},
 			{Name: "every", Also: "run-interval", Field: "run_interval", Value: "DURATION",
-				Help: "time between two deliveries to the directory, 1 minute to 30 days: 15m, 1h30m or [days.]hh:mm:ss", Default: "00:15:00"},
+				Help: "time between two deliveries to the directory, 1 minute to 30 days: " +
+					"15m, 1h30m or [days.]hh:mm:ss", Default: "00:15:00"},
 			{Name: "one-chat-room-per-output-file", Kind: Flag, Default: "false", Help: "write one file for each room"},
 			{Name: "add-chat-room-details", Kind: Flag, Default: "false", Help: "write the description, category, type and privacy of each room too"},
 			{Name: "add-user-details", Kind: Flag, Default: "false", Help: "write the given name, surname and company of each user too; files can become much larger"},
@@ -530,7 +545,8 @@ func Flags() (out []string) {
 	return out
 }
 
-const rolesHelp = `ADMIN is an account, such as bob or bob@example.com, or admin:NAME for an administrator without an account.
+const rolesHelp = `ADMIN is an account, such as bob or bob@example.com, or admin:NAME for an administrator
+without an account.
 A bare NAME means admin:NAME if that administrator exists, or if there is no such account. The roles are:
 
   administrator       may do everything

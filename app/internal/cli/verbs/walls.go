@@ -42,8 +42,10 @@ func walls() []Verb {
 			Options: []Option{{Name: "exempt", Kind: List, Value: "ROOMS", Help: "exempt rooms"}, revision("wall")}}, http.MethodPatch, ""),
 		ofWall(Verb{Words: "wall rm", Short: "Remove a wall", Long: "Each side can then read the rooms of the other in which it has a role, with their history.",
 			Question: "Remove wall %s?", Done: "wall {removed} is removed (event {offset})"}, http.MethodDelete, ""),
-		ofWall(Verb{Words: "wall choose", Short: "Give frozen rooms to one side of a wall", OneOf: [][]string{{"room", "all"}},
-			Long: "That side can use the rooms again, with all that the other side has written there. The other side stays out. A room never changes sides.",
+		ofWall(Verb{Words: "wall choose", Short: "Give frozen rooms to one side of a wall",
+			OneOf: [][]string{{"room", "all"}},
+			Long: "That side can use the rooms again, with all that the other side has written there. " +
+				"The other side stays out. A room never changes sides.",
 			Options: []Option{{Name: "side", Value: "PRINCIPAL", Required: true, Help: "one of the two sides, as `parley wall get` names it"},
 				{Name: "room", Also: "rooms", Field: "rooms", Kind: Words, Value: "ROOMS",
 					Help: "frozen rooms, separated by commas"},

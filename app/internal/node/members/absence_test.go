@@ -37,7 +37,8 @@ func TestAbsence(t *testing.T) {
 		{[]raftnode.Presence{behind, behind, behind}, "n1, n2 and n3 cannot vote yet; the pool has no majority, and posts wait"},
 		{[]raftnode.Presence{up, up, {Voter: true, Calls: true, Certificate: "this node refuses its certificate"}},
 			"n3 runs, but this node refuses its certificate: see " +
-				"'parley manual operate/certificates#when-nodes-refuse-each-other'; if one more voter fails, posts wait"},
+				"'parley manual operate/certificates#when-nodes-refuse-each-other'; " +
+				"if one more voter fails, posts wait"},
 		{[]raftnode.Presence{up, up, returns}, "n3 cannot vote until it has caught up; if one more voter fails, posts wait"},
 	} {
 		for i := range c.members {

@@ -108,7 +108,8 @@ func (r *run) signIn(all []*listener) ([]time.Duration, error) {
 	}
 	work.Wait()
 	if errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil }); len(errs) > 0 {
-		return nil, fmt.Errorf("%d of %d clients could not sign in within %v (--timeout): %w", len(errs), len(all), r.pool.o.Within, errs[0])
+		return nil, fmt.Errorf("%d of %d clients could not sign in within %v (--timeout): %w",
+			len(errs), len(all), r.pool.o.Within, errs[0])
 	}
 	slices.Sort(took)
 	return took, nil
