@@ -162,7 +162,7 @@ func sameFiles(t *testing.T, rpm, root string) {
 	}
 	n := 0
 	for line := range strings.Lines(must(t, "/", "rpm", "-qp", "--qf", "[%{FILEDIGESTS} %{FILENAMES}\n]", rpm)) {
-		sum, name, _ := strings.Cut(strings.TrimSpace(line), " ")
+		sum, name, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
 		if sum == "" || strings.Contains(name, "/zsh/") { // a directory; a place that differs
 			continue
 		}
