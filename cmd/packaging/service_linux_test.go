@@ -25,6 +25,9 @@ import (
 // then the unit's command as the unit's user.
 func service(t *testing.T, root string) {
 	if _, err := exec.LookPath("systemd-sysusers"); err != nil || os.Getuid() != 0 {
+		if os.Getenv("CI") == "true" && os.Getuid() == 0 {
+			t.Fatal(err)
+		}
 		t.Skip("needs root and systemd-sysusers")
 	}
 	must(t, root, "mkdir", "-p", "etc")

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
@@ -130,13 +129,7 @@ func (r *verbRun) option(o *verbs.Option) {
 		return
 	}
 	if o.Also != "" {
-		others := fs.GetNormalizeFunc()
-		fs.SetNormalizeFunc(func(fs *pflag.FlagSet, name string) pflag.NormalizedName {
-			if name == o.Also {
-				name = o.Name
-			}
-			return others(fs, name)
-		})
+		shell.AcceptAlso(fs, o.Name, o.Also)
 	}
 	switch o.Kind {
 	case verbs.Flag:
