@@ -66,14 +66,11 @@ func TestRooms(t *testing.T) {
 		bob(text)
 		alice.find(article(text))
 	}
-	var apart []float64
-	alice.wait("two marks of what was read", func() bool {
-		alice.run(&apart, `return performance.getEntriesByType("resource").filter((e) => e.name.endsWith("/read")).map((e) => e.startTime)`)
-		return len(apart) > 1
+	alice.wait("two marks of what was read", func() bool { // webfront/page/test/marks.test.js checks their interval
+		var marks int
+		alice.run(&marks, `return performance.getEntriesByType("resource").filter((e) => /\/read$/.test(e.name)).length`)
+		return marks > 1
 	})
-	if ms := apart[len(apart)-1] - apart[len(apart)-2]; ms > 8000 {
-		t.Errorf("what was read is told after %.0f ms", ms)
-	}
 
 	// Messages count as read on all devices as soon as a user has seen them, not only when others follow.
 	carol := open(t, p.driver, p.page(2), "en")

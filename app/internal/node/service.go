@@ -146,12 +146,17 @@ const shedFor = 10 * time.Second
 
 // Shed sends clients to other nodes.
 func (p adminPool) Shed(_ context.Context, clients int) error {
-	if err := p.n.mayDrain(); err != nil {
+	return p.n.shed(clients, shedFor)
+}
+
+// shed closes the connections of some clients, and refuses new ones for a time, unless another node stops accepting.
+func (n *Node) shed(clients int, refuseFor time.Duration) error {
+	if err := n.mayDrain(); err != nil {
 		return err
 	}
-	if f := p.n.front.Load(); f != nil {
-		others := len(p.n.members.Accepting())
-		f.Shed(clients, shedFor, func() bool { return len(p.n.members.Accepting()) >= others })
+	if f := n.front.Load(); f != nil {
+		others := len(n.members.Accepting())
+		f.Shed(clients, refuseFor, func() bool { return len(n.members.Accepting()) >= others })
 	}
 	return nil
 }

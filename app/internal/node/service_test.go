@@ -147,10 +147,9 @@ func TestShedClientsHaveANode(t *testing.T) {
 		if err := third.Resume(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		began := time.Now()
 		for _, n := range full {
 			until(t, "it knows that the others accept clients", func() bool { return len(n.members.Accepting()) == 2 })
-			if err := n.admin().Shed(t.Context(), 1); err != nil {
+			if err := n.shed(1, time.Hour); err != nil { // longer than the test waits
 				t.Fatal(err)
 			}
 			if accepts(n) {
@@ -162,9 +161,6 @@ func TestShedClientsHaveANode(t *testing.T) {
 		}
 		for _, n := range full {
 			until(t, "it accepts clients", func() bool { return accepts(n) })
-		}
-		if took := time.Since(began); took >= shedFor {
-			t.Errorf("clients had no node for %v", took)
 		}
 	}
 }
