@@ -133,9 +133,6 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 		},
 		Made: func(_ *chat.State, c *PolicyChange, _ chat.Result) string { return *c.Identity },
 		Alter: func(_ *chat.State, p policy.Policy, c *PolicyChange, revision event.Offset) (chat.Command, error) {
-			if p.Revision == 0 { // the global policy is not set, and forbids nothing so far
-				p.Info.Enabled = true
-			}
 			return &chat.SetPolicy{Scope: p.Scope, Info: apply(c, p.Info), Revision: revision}, notInChange(c.Identity)
 		},
 		Drop: func(p policy.Policy, q url.Values) (chat.Command, error) {
@@ -144,12 +141,13 @@ func Policies() *Resource[policy.Policy, Policy, PolicyChange, *PolicyChange] {
 	}
 }
 
-// policyOf returns a function that returns the policy of a scope. There is always a global one.
+// policyOf returns a function that returns the policy of a scope. There is always a global one, which allows
+// chat until it is set.
 func policyOf(s *chat.State) func(event.Scope) (policy.Policy, bool) {
 	return func(scope event.Scope) (policy.Policy, bool) {
 		p, ok := s.Policies().Policy(scope)
 		if !ok && scope == policy.Global {
-			return policy.Policy{Scope: scope}, true
+			return policy.Policy{Scope: scope, Info: event.PolicyInfo{Enabled: true}}, true
 		}
 		return p, ok
 	}

@@ -228,7 +228,7 @@ func TestScopes(t *testing.T) {
 	if c := want[objects.Compliance](f, 200, "GET", "/compliance/Global", ""); c.RunInterval != "15m0s" || c.AdapterType != "" || c.OneChatRoomPerOutputFile {
 		t.Errorf("defaults: %+v", c)
 	}
-	if p := want[objects.Policy](f, 200, "GET", "/policies/global", ""); p.EnablePersistentChat {
+	if p := want[objects.Policy](f, 200, "GET", "/policies/global", ""); !p.EnablePersistentChat {
 		t.Errorf("defaults: %+v", p)
 	}
 	for _, bad := range []string{`{"default_chat_history":0}`, `{"default_chat_history":501}`, `{"room_management_url":"ftp://x"}`, `{"identity":"site:x"}`} {
@@ -450,7 +450,7 @@ func TestGlobalPolicyForbidsChatOnlyOnRequest(t *testing.T) {
 		want[map[string]any](f, 200, step.method, "/policies/global", step.body)
 		global := want[objects.Policy](f, 200, "GET", "/policies/global", "")
 		alice := want[objects.User](f, 200, "GET", "/users/alice", "")
-		if alice.MayChat != step.mayChat {
+		if alice.MayChat != step.mayChat || global.EnablePersistentChat != step.mayChat {
 			t.Errorf("after %s %s: %+v, and alice may chat: %t", step.method, step.body, global, alice.MayChat)
 		}
 	}
