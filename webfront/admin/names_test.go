@@ -71,6 +71,11 @@ func TestNamesByID(t *testing.T) {
 			t.Errorf("%s gets %q, want %q; %d new events", name, got, c.names, f.head()-before)
 		}
 	}
+	leaver := want[objects.User](f.fixture, 201, "POST", "/users", `{"user":"leaver"}`)
+	want[adminapi.Removed](f.fixture, 200, "DELETE", "/users/leaver", "")
+	if names := want[[]adminapi.Name](f.fixture, 200, "GET", "/names?id="+string(leaver.ID), ""); len(names) > 0 {
+		t.Errorf("a removed account has the names %v", names)
+	}
 	tooMany := url.Values{"id": slices.Repeat([]string{string(room.ID)}, adminapi.MaxNames+1)}
 	f.refused(400, chat.CodeInvalid, "GET", "/names?"+tooMany.Encode(), "")
 }
