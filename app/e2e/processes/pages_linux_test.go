@@ -55,16 +55,16 @@ func stepsOf(t *testing.T, page manual.Page) (steps []step) {
 // must succeed unless the page shows its error, and must print what the page shows.
 func follow(t *testing.T, steps []step, dir string, environ ...string) {
 	suite.Long(t)
+	cannotRun := t.Skipf
+	if os.Getenv("CI") != "" && os.Geteuid() == 0 {
+		cannotRun = t.Fatalf
+	}
 	if err := drill.RefusesMachines(); err != nil || os.Geteuid() != 0 {
-		const needs = "it needs root, and namespaces for the ports and directories of the page: %v"
-		if os.Getenv("CI") != "" && os.Geteuid() == 0 {
-			t.Fatalf(needs, err)
-		}
-		t.Skipf(needs, err)
+		cannotRun("it needs root, and namespaces for the ports and directories of the page: %v", err)
 	}
 	for _, hidden := range []string{"/var/lib/", "/mnt/", "/run/", "/srv/"} {
 		if strings.HasPrefix(manual.Root(t), hidden) || strings.HasPrefix(t.TempDir(), hidden) {
-			t.Skipf("the test hides %s, which contains the checkout or the temporary directory", hidden)
+			cannotRun("the test hides %s, which contains the checkout or the temporary directory", hidden)
 		}
 	}
 	scratch := t.TempDir()
