@@ -31,7 +31,8 @@ func newMetrics(n *Node) *metrics {
 	counter(&m.forwardLost, "forward_lost_total", "Requests whose outcome is unknown because the stream to the leader broke.")
 	counter(&m.served, "forward_served_total", "Requests of other nodes that this node served as the leader.")
 	m.autopilot = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_raft_autopilot_steps_total",
-		Help: "Votes that the autopilot gave or took because a voter was silent, or came back."}, []string{"step"})
+		Help: "Votes that the leader gave to a node or took from it because a voter was silent, or came back."},
+		[]string{"step"})
 	m.all = append(m.all, m.autopilot)
 	m.commitSeconds = prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_raft_commit_seconds",
 		Help: "From propose to applied on the leader.", Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15)})

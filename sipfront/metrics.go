@@ -48,7 +48,7 @@ func newMetrics() *metrics {
 	m.probes = counter("probes_total", "Requests sent to silent UDP clients to see whether they are still there.")
 	m.dialogsEnded = vec("dialogs_ended_total", "Dialogs ended, by reason.", "reason")
 	m.deliver = prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_sip_deliver_seconds",
-		Help:    "From a post's time stamp to its hand-over to the network for all clients of a shard; in a large room, until they are in line for it.",
+		Help:    "Time from a post until it is sent to SIP clients; in a large room, until it is queued.",
 		Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60}})
 	m.all = append(m.all, m.deliver)
 	return m

@@ -11,9 +11,12 @@ type metrics struct {
 
 func newMetrics() (m metrics) {
 	by := []string{"kind"}
-	waiting := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_admission_waiting", Help: "Work that waits so that posts go first, by kind."}, by)
-	admitted := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_admission_admitted_total", Help: "Work that was admitted, by kind."}, by)
-	refused := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_admission_refused_total", Help: "Work that was refused because it would wait too long, by kind."}, by)
+	waiting := prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_admission_waiting",
+		Help: "Requests that are queued so that posts go first, by kind."}, by)
+	admitted := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_admission_admitted_total",
+		Help: "Requests that have passed the queue that lets posts go first, by kind."}, by)
+	refused := prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_admission_refused_total",
+		Help: "Requests that were refused because they would be queued too long, by kind."}, by)
 	for k, a := range about {
 		m.waiting[k], m.admitted[k], m.refused[k] = waiting.WithLabelValues(a.label), admitted.WithLabelValues(a.label), refused.WithLabelValues(a.label)
 	}

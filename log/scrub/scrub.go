@@ -107,9 +107,12 @@ type Metrics struct {
 // NewMetrics makes the collectors.
 func NewMetrics() *Metrics {
 	return &Metrics{
-		offset:  prometheus.NewGauge(prometheus.GaugeOpts{Name: "parley_scrub_offset", Help: "Last event that this pass has verified."}),
-		damaged: prometheus.NewGauge(prometheus.GaugeOpts{Name: "parley_scrub_damaged", Help: "1 after damage was found in the log. The node then ends."}),
-		passes:  prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_scrub_passes_total", Help: "Passes over the whole log that found nothing."}),
+		offset: prometheus.NewGauge(prometheus.GaugeOpts{Name: "parley_scrub_offset",
+			Help: "Last event that this pass has verified."}),
+		damaged: prometheus.NewGauge(prometheus.GaugeOpts{Name: "parley_scrub_damaged",
+			Help: "1 after damage was found in the log. The node then stops."}),
+		passes: prometheus.NewCounter(prometheus.CounterOpts{Name: "parley_scrub_passes_total",
+			Help: "Passes over the whole log that found nothing."}),
 	}
 }
 

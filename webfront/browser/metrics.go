@@ -18,7 +18,9 @@ func NewMetrics() *Metrics {
 	m := &Metrics{
 		streams: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_browser_streams",
 			Help: "Open streams of events now, by client: tabs of the web client, and bots."}, []string{"client"}),
-		ended: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_browser_streams_ended_total", Help: "Streams of events that the node has ended, by the reason that it told their clients."}, []string{"reason"}),
+		ended: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "parley_browser_streams_ended_total",
+			Help: "Streams of events that the node has ended, by the reason that it told their clients."},
+			[]string{"reason"}),
 		deliver: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "parley_browser_deliver_seconds",
 			Help:    "From a post's time stamp to its hand-over to the network for one stream; of posts that go together, the oldest.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60}}),

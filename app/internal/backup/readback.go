@@ -11,7 +11,7 @@ import (
 )
 
 // errUnremoved says that the backup has a file that could not be read back.
-var errUnremoved = errors.New("it cannot be removed, so the next backup must copy everything (--full)")
+var errUnremoved = errors.New("it cannot be removed, so the next backup must be a full one")
 
 // createChecked begins a file that is read back when it is committed, and removed if that fails: later files must not
 // build on it. The stored bytes are compared, so no key is needed.

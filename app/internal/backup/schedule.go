@@ -233,7 +233,7 @@ func (s *Schedule) Collectors() []prometheus.Collector {
 	}
 	return []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_last_success_timestamp_seconds",
-			Help: "Up to when the scheduled backup has the log, as a Unix time; 0: this node knows of none. " +
+			Help: "Unix time up to which the scheduled backup contains the log; 0: this node knows of none. " +
 				"Current only on the leader."},
 			func() float64 { return float64(max(0, s.Last().Unix())) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "parley_backup_failing",

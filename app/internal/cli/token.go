@@ -30,7 +30,8 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		Long: "Issue a token to an administrator. The command shows the token only once; " +
 			"the pool stores only the token's hash.\n\n" +
 			"ADMIN is the address of an account, or admin:NAME for an administrator without an account.\n" +
-			"A bare NAME means admin:NAME. The token of an account has all roles of that account.\n\n" +
+			"A bare NAME means admin:NAME. The token of an account has all roles of that account.\n" +
+			"If the account NAME has a role, a new bare NAME without --roles is refused as ambiguous.\n\n" +
 			"To use the token, save it in a file and pass that file with --credentials.\n\n" + shell.RoleNeeded(roles.AdminChange),
 		Args: cobra.ExactArgs(1),
 	}

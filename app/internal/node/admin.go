@@ -136,7 +136,8 @@ func (n *Node) machine(ctx context.Context, m adminapi.Member) (adminapi.Machine
 	// The accounts are not named, because an operator may read this but may not list users.
 	if !n.cfg.Demo && len(demo.Exposed(n.views.State(), n.vault)) > 0 {
 		out.Unusual = append(out.Unusual,
-			"demo accounts still have the password that everybody knows; disable them, or set other passwords")
+			"demo accounts still have the password that everybody knows; disable them, or set other passwords. "+
+				"'parley manual administer/security' lists them")
 	}
 	if r, err := disk.Of(n.cfg.Data); err == nil {
 		out.DiskFree, out.DiskSize = r.Free, r.Total

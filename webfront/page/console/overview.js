@@ -176,7 +176,9 @@ function remedy(f) {
  * @param {string} text @returns {import("../client/dom.js").Child[]}
  */
 const withManualLinks = (text) =>
-  text.split(/'parley manual ([a-z0-9/#-]+)'/u).map((part, i) => (i % 2 ? el("a", { href: "/help/" + part, target: "_blank" }, "the manual") : part));
+  text
+    .split(/'parley manual ([a-z0-9/#-]+)'/u)
+    .map((part, i) => (i % 2 ? el("a", { href: "/help/" + part, target: "_blank" }, "the manual") : part));
 
 /** @param {any} f */
 function finding(f) {

@@ -24,7 +24,7 @@ func AcceptAlso(options *pflag.FlagSet, name, other string) {
 	})
 }
 
-// refuseUntilWithEndDate applies where --until and --end-date are two options, because one would be ignored.
+// refuseUntilWithEndDate refuses both options together if they are not aliases, because one would be ignored.
 func refuseUntilWithEndDate(cmd *cobra.Command, _ []string) error {
 	options := cmd.Flags()
 	areTwo := options.Lookup("until") != options.Lookup("end-date")

@@ -79,8 +79,8 @@ type Binding struct {
 // SignInIDOf returns the id of a sign-in for a random number.
 func SignInIDOf(random uint64) event.SignInID { return event.SignInID(fmt.Sprintf("%016x", random)) }
 
-// Displaced returns the sign-in that has to end for another one at a door, if any, or a refusal if the user can have no
-// more.
+// Displaced returns the sign-in that has to end for a new one of the given kind, if any, or a refusal if the user can
+// have no more.
 func (s *State) Displaced(user event.Principal, door event.Door, at event.Time) (event.SignInID, error) {
 	browser := func(d event.Door) bool { return d == event.DoorPage || d == event.DoorProvider }
 	var oldest SignedIn

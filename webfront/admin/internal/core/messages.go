@@ -147,7 +147,7 @@ func (a *Server) ByTime(ctx context.Context, s *chat.State, room chat.Room, sel 
 			}
 		}
 		for m, err := range t.Read(ctx, a.History, room.ID, sel.Query.From, sel.Query.To) {
-			// Messages after room.LastMessage are after the record.
+			// The audit log has recorded a read up to room.LastMessage, so later messages are left out.
 			if m.ID <= room.LastMessage && !(before(m.Place()) && yield(StoredMessage{m, false}, err)) {
 				return
 			}
