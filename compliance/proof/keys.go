@@ -221,7 +221,8 @@ func (c chain) earlier(signed []byte) (Checkpoint, error) {
 		return Checkpoint{}, err
 	}
 	if u := c[i].until; u > 0 && uint64(old.Size) >= uint64(u) {
-		return Checkpoint{}, fmt.Errorf("the checkpoint of %d events is signed with key %08x, which was %s from event %d on: do not trust it",
+		return Checkpoint{}, fmt.Errorf("the checkpoint of %d events is signed with key %08x, which was %s "+
+			"from event %d on: either the checkpoint is forged, or the pool has lost events, as in a restore",
 			old.Size, c[i].KeyHash(), c[i].why, u)
 	}
 	return old, nil

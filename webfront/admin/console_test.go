@@ -175,6 +175,8 @@ func TestUpkeep(t *testing.T) {
 	}
 	f.pool.Must(t, chat.Origin{By: "admin:nightly", Trusted: true}, &chat.RecordRead{What: "backup.run", Filter: "/backup"})
 	at := f.last().At.String()
+	schedule := chat.Origin{By: event.NodePrincipal("n1"), Trusted: true}
+	f.pool.Must(t, schedule, &chat.RecordRead{What: "backup.run", Filter: "/backup"})
 	want[objects.Category](f, 201, "POST", "/categories", `{"name":"drill-0a1b2c-category"}`)
 	if got := want[admin.Upkeep](f, 200, "GET", "/upkeep", ""); got != (admin.Upkeep{BackupAt: at, BackupBy: "admin:nightly", DrillAt: f.last().At.String(), DrillBy: "admin:boss"}) {
 		t.Errorf("%+v", got)

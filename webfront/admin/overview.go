@@ -85,7 +85,8 @@ func (a *API) lastUpkeep(ctx context.Context) (Upkeep, error) {
 	err = events.Each(ctx, a.Log, func(e *event.Envelope) error {
 		switch v := e.Event.(type) {
 		case *event.AdminRead:
-			if v.What == string(roles.BackupRun) {
+			scheduled := strings.HasPrefix(string(e.By), string(event.NodePrincipal("")))
+			if v.What == string(roles.BackupRun) && !scheduled {
 				u.found.BackupAt, u.found.BackupBy = e.At.String(), e.By
 			}
 		case *event.CategoryCreated: // drills begin with one of their own (docs/reference/drills.md)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"parley/internal/base/durable"
@@ -84,7 +85,45 @@ func (d directory) create(Mark, string) (draft, error) {
 		return nil, err
 	}
 	f, err := os.CreateTemp(string(d), ".unfinished-*")
-	return temporary{f}, err
+	if err != nil {
+		return nil, err
+	}
+	if err := d.keepOwner(f); err != nil {
+		temporary{f}.Abort()
+		return nil, err
+	}
+	return temporary{f}, nil
+}
+
+// keepOwner gives a new file of root to the user who owns both the directory and an earlier file of the backup. That
+// user is the server, whose scheduled backups would fail on a file that it cannot read. Owning only the directory is
+// not enough, because the file has all messages.
+func (d directory) keepOwner(f *os.File) error {
+	if os.Geteuid() != 0 {
+		return nil
+	}
+	dir, err := os.Stat(string(d))
+	if err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(string(d))
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		earlier, err := entry.Info()
+		if err == nil && ours(entry.Name()) && owner(earlier).Uid == owner(dir).Uid && owner(dir).Uid != 0 {
+			return f.Chown(int(owner(earlier).Uid), int(owner(earlier).Gid))
+		}
+	}
+	return nil
+}
+
+func owner(info fs.FileInfo) *syscall.Stat_t {
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok {
+		return stat
+	}
+	return &syscall.Stat_t{}
 }
 
 // abandoned is how long a file must not have grown to be one of an interrupted run. Another run may be under way.

@@ -12,7 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
+	"parley/app/internal/cli/verbs"
 	"parley/app/internal/datadir/stopped"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
@@ -196,7 +198,7 @@ func (a *app) sayRemoved(out backup.Created) {
 		}
 		a.Say("NOTE: the backup may have the texts that were removed or purged by %s, because %s. "+again, events, why, when)
 		if len(u.Feeds) > 0 {
-			a.Say("NOTE: %s", refusedMailStays)
+			a.Say("NOTE: %s", frombackup.RefusedMailStays)
 		}
 	}
 	if out.RemovedFiles > 0 {
@@ -235,32 +237,11 @@ func (a *app) signingKeys(file string) ([]byte, error) {
 			return nil, nil
 		}
 	}
-	if _, err := pki.LoadSigningKeys(file); err != nil {
-		return nil, err
-	}
-	return os.ReadFile(file)
+	return frombackup.ReadSigningKeys(file)
 }
-
-// backupKey has the options that open an encrypted backup.
-type backupKey struct{ passphrase, identity string }
-
-func (k *backupKey) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&k.passphrase, "passphrase-file", "", "`FILE` whose first line is the passphrase of the backup")
-	cmd.Flags().StringVar(&k.identity, "identity", "", "`FILE` with the private key (from age-keygen) that decrypts the backup")
-}
-
-func (k *backupKey) key(cmd *cobra.Command) (*backup.Key, error) {
-	if k.passphrase != "" && k.identity != "" {
-		return nil, shell.Usagef("%s: --passphrase-file and --identity cannot be used together", cmd.CommandPath())
-	}
-	return backup.NewKey(k.passphrase, k.identity)
-}
-
-const atHelp = "last `OFFSET` to read from the backup, or a time such as 2026-01-31T08:15:00Z " +
-	"(a date alone means the start of that day in UTC); default: the end"
 
 func (a *app) backupVerifyCmd() *cobra.Command {
-	var k backupKey
+	var k frombackup.KeyOptions
 	var at string
 	cmd := &cobra.Command{
 		Use:   "verify BACKUP",
@@ -271,14 +252,14 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 			"Exit code 4: the backup is damaged or incomplete.\n\n" + bucketHelp,
 		Args: cobra.ExactArgs(1),
 	}
-	k.add(cmd)
-	cmd.Flags().StringVar(&at, "at", "", atHelp)
+	k.AddTo(cmd)
+	cmd.Flags().StringVar(&at, "at", "", frombackup.AtHelp)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		m, err := backup.ParseMoment(fullMoment(at))
+		m, err := backup.ParseMoment(verbs.FullMoment(at))
 		if err != nil {
 			return shell.Usagef("backup verify: --at %w", err)
 		}
-		key, err := k.key(cmd)
+		key, err := k.Key()
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
@@ -309,19 +290,8 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		if shared.Files > 0 {
 			a.Say("files that users share: %d of %d", shared.Files-shared.Lacking, shared.Files)
 		}
-		a.sayLacking(shared)
+		frombackup.SayLacking(&a.Shell, shared)
 		return nil
 	}
 	return cmd
 }
-
-// sayLacking says which shared files a backup does not have.
-func (a *app) sayLacking(x backup.Contents) {
-	if x.Lacking > 0 {
-		a.Say("NOTE: the backup lacks %d files that users share. A .files of it is lost, or they were removed before it was made, or no node had them", x.Lacking)
-	}
-}
-
-// refusedMailStays follows a list of the feeds for which erasures wait.
-const refusedMailStays = "if `parley feed list` shows refused mail for one of these feeds, " +
-	"the texts of that mail stay until `parley feed release`, even after the feed has delivered their removal"

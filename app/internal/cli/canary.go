@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/canary"
 	"parley/internal/adminapi"
@@ -19,7 +20,7 @@ import (
 var errDiffers = errors.New("from the same log, this version gets another state than the running pool: do not start the nodes with this version")
 
 func (a *app) poolCanaryCmd() *cobra.Command {
-	var k backupKey
+	var k frombackup.KeyOptions
 	t := canary.Trial{Progress: func(step string) (func(done, total event.Offset), func()) {
 		p := a.Progress(step)
 		return p.Set, p.Done
@@ -36,7 +37,7 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 		Example: "  parley backup create --dir pool /backup/parley\n  ./parley-new pool canary --dir pool /backup/parley",
 		Args:    cobra.ExactArgs(1),
 	}
-	k.add(cmd)
+	k.AddTo(cmd)
 	cmd.Flags().IntVar(&t.Rooms, "rooms", 10, "compare messages in this many `ROOMS`, starting with the room that has the most messages; for each room the pool reads its whole log")
 	cmd.Flags().IntVar(&t.Messages, "messages", 1000, "how many of the newest `MESSAGES` to compare in each room that --rooms selects, 0 to 10000")
 	cmd.Flags().StringVar(&t.Temp, "temp", "", "`DIR` for a temporary copy of the log; default: the system's temporary directory")
@@ -44,7 +45,7 @@ func (a *app) poolCanaryCmd() *cobra.Command {
 		if t.Rooms < 0 || t.Messages < 0 || t.Messages > past.MaxScreen {
 			return shell.Usagef("pool canary: --rooms must be 0 or more, and --messages 0 to %d", past.MaxScreen)
 		}
-		key, err := k.key(cmd)
+		key, err := k.Key()
 		if err != nil {
 			return fmt.Errorf("pool canary: %w", err)
 		}

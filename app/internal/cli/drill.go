@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/backup"
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/server"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ops/drill"
@@ -71,7 +72,7 @@ type drillRun struct {
 	sandbox, force, whatIf bool
 	enclosed               bool // in a process that may make machines for the nodes
 	report, backup         string
-	key                    backupKey
+	key                    frombackup.KeyOptions
 	nodes, clients, runs   int
 	listeners              int
 	within, maxGap         time.Duration
@@ -96,7 +97,7 @@ func (o *drillRun) check() error {
 		return fmt.Errorf("--max-gap is %v; use a time such as 5s", o.maxGap)
 	case o.backup != "" && !o.sandbox:
 		return errors.New("--backup needs --sandbox")
-	case o.backup == "" && o.key != (backupKey{}):
+	case o.backup == "" && o.key != (frombackup.KeyOptions{}):
 		return errors.New("--passphrase-file and --identity need --backup DIR")
 	}
 	if info, err := os.Stat(filepath.Dir(o.report)); err != nil || !info.IsDir() {
@@ -131,7 +132,7 @@ func (a *app) drillRunCmd() *cobra.Command {
 	f.DurationVar(&o.maxGap, "max-gap", 0, "the objective: fail a drill if a message waits longer than this `DURATION` until it is accepted; default: no limit")
 	f.StringVar(&o.operator, "operator", "", "`NAME` of who runs the drills, for the report; default: the user of this machine")
 	f.StringVar(&o.backup, "backup", "", "with --sandbox: restore the throw-away pool from the backup in `DIR`, to drill on a copy of your data")
-	o.key.add(cmd)
+	o.key.AddTo(cmd)
 	f.IntVar(&o.runs, "runs", 1, "how many times each drill runs, `N` from 1 to 1000")
 	f.BoolVar(&o.whatIf, "what-if", false, "say what would happen, and do nothing")
 	f.BoolVar(&o.force, "force", false, "do not ask for confirmation before a drill on a pool in use; the command only asks on a terminal")
@@ -209,7 +210,7 @@ func (a *app) drillSandbox(cmd *cobra.Command, o drillRun) (*drill.Sandbox, erro
 	if o.backup == "" {
 		return drill.OpenSandbox(with)
 	}
-	key, err := o.key.key(cmd)
+	key, err := o.key.Key()
 	if err != nil {
 		return nil, err
 	}

@@ -15,15 +15,6 @@ import (
 	"parley/webfront/past"
 )
 
-// fullMoment returns the value of --at with a time in the form of RFC 3339. A date is the start of that day in UTC.
-// Other texts, such as offsets, stay as they are.
-func fullMoment(at string) string {
-	if full, err := verbs.ParseTime(at); err == nil {
-		return full
-	}
-	return at
-}
-
 func (a *app) logStateCmd() *cobra.Command {
 	var at, room string
 	var data, rooms []string
@@ -44,7 +35,7 @@ That takes about a second per million events.`}
 			return shell.Usagef("log state: --room can be given only once")
 		}
 		room = strings.Join(rooms, "")
-		at = fullMoment(at)
+		at = verbs.FullMoment(at)
 		switch {
 		case at == "":
 			return shell.Usagef("log state: give an offset or a time with --at")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/datadir/stopped"
 	"parley/log/event"
@@ -68,7 +69,7 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 		if !a.JSON {
 			a.Say("Done. Recover the pool on no other node.")
 			a.Say("If feeds write to directories: before you start a node, %s.",
-				laterFilesAdvice(s.Found[s.Best].Events))
+				frombackup.LaterFilesAdvice(s.Found[s.Best].Events))
 			a.Say("Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some "+
 				"seconds.", names(s.Recovery.Kept, ", "))
 			if len(s.Rejoin) > 0 {
@@ -80,7 +81,7 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 			}
 			a.Say("Then add each of them: parley pool add NODE --voter")
 			a.Say("Changes after %s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s",
-				s.Recovery.After, credentialAdvice)
+				s.Recovery.After, frombackup.CredentialAdvice)
 			a.Say("Make a backup into a new directory: the log may no longer continue the old backup.")
 		}
 		return nil

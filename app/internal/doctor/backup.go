@@ -28,7 +28,9 @@ func backups(f Facts, out *findings) {
 		case m.ClockMS/1000-b.Last > b.Every*3/2+30*60: // as the alert
 			out.bad("backup", m.Node, "the newest backup in %s is of %s: look at the log messages of the node", b.To, time.Unix(b.Last, 0).UTC().Format(time.RFC3339))
 		default:
-			out.ok("backup", "the newest backup in %s is %v old, as %s remembers; `--backup` looks at its files", b.To, time.Duration(max(0, m.ClockMS/1000-b.Last))*time.Second, m.Node)
+			out.ok("backup", "the newest backup in %s is %v old, as %s remembers; "+
+				"`parley doctor --backup DIR` looks at its files",
+				b.To, time.Duration(max(0, m.ClockMS/1000-b.Last))*time.Second, m.Node)
 		}
 	}
 	switch b := f.Backup; {

@@ -122,9 +122,7 @@ func (p *Pool) AddNode(id, host, site string, now time.Time) (Node, string, erro
 	if o.Server, err = p.serverSettings(); err != nil {
 		return n, "", err
 	}
-	for _, f := range o.Server.files() {
-		files = append(files, file{filepath.Join(id, f.name), f.mode, f.data})
-	}
+	files = append(files, o.Server.filesOf(id)...)
 	// Write the configuration last, because a directory with a configuration counts as a node.
 	files = append(files, file{filepath.Join(id, ConfigFile), 0o644, nodeConfig(o, i, hash, sign != nil)})
 	for _, f := range files {

@@ -235,6 +235,7 @@ func poolFiles(o Options, now time.Time) ([]file, error) {
 			file{filepath.Join(node, SignFile), 0o600, []byte(sign + "\n")},
 			file{filepath.Join(node, ConfigFile), 0o644, nodeConfig(o, i, hash, true)},
 		)
+		files = append(files, o.Server.filesOf(node)...)
 	}
 	return append(files, file{CAFile, 0o644, ca.CertPEM()}), nil
 }

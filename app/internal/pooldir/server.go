@@ -32,13 +32,14 @@ type Server struct {
 	Passphrase            []byte // the contents of the file; required with BackupDir
 }
 
-// files returns the files that the settings name.
-func (s Server) files() (files []file) {
+// filesOf returns the files that the settings name, in the directory of a node.
+func (s Server) filesOf(node string) (files []file) {
 	if s.BackupDir != "" {
-		files = append(files, file{PassphraseFile, 0o600, s.Passphrase})
+		files = append(files, file{filepath.Join(node, PassphraseFile), 0o600, s.Passphrase})
 	}
 	if len(s.PublicCert) > 0 {
-		files = append(files, file{publicCertFile, 0o600, s.PublicCert}, file{publicKeyFile, 0o600, s.PublicKey})
+		files = append(files, file{filepath.Join(node, publicCertFile), 0o600, s.PublicCert},
+			file{filepath.Join(node, publicKeyFile), 0o600, s.PublicKey})
 	}
 	return files
 }
@@ -54,7 +55,38 @@ func InitServer(dir string, o Options, now time.Time) (private []string, err err
 	if err != nil {
 		return nil, err
 	}
-	for _, f := range append(files, o.Server.files()...) {
+	return writeServer(dir, files)
+}
+
+// CopyToServer is InitServer with the files of an existing pool with one node. The node's data is not copied.
+func (p *Pool) CopyToServer(dir string) (private []string, err error) {
+	var files []file
+	for _, source := range []string{p.Dir, filepath.Join(p.Dir, firstNode)} {
+		entries, err := os.ReadDir(source)
+		if err != nil {
+			return nil, err
+		}
+		for _, entry := range entries {
+			if entry.IsDir() {
+				continue
+			}
+			info, err := entry.Info()
+			if err != nil {
+				return nil, err
+			}
+			data, err := os.ReadFile(filepath.Join(source, entry.Name()))
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, file{entry.Name(), info.Mode().Perm(), data})
+		}
+	}
+	return writeServer(dir, files)
+}
+
+// writeServer writes the files of a pool and of its only node side by side.
+func writeServer(dir string, files []file) (private []string, err error) {
+	for _, f := range files {
 		f.name = filepath.Base(f.name)
 		if f.name == ConfigFile {
 			f.name = UnfinishedFile

@@ -40,13 +40,20 @@ export HOME=$SCRATCH/home PATH=/run/bin:$PATH
 systemctl() {
   case $* in
   "enable --now parley" | "start parley") ;;
+  "stop parley")
+    kill "$service"
+    while kill -0 "$service" 2>/dev/null; do sleep 0.2; done
+    return
+    ;;
   *) echo "the test cannot do: systemctl $*" && return 1 ;;
   esac
+  : >"$SCRATCH/out/service.log"
   local command
   command=$(sed -n 's|^ExecStart=@PARLEY@|/run/bin/parley|p' "$CHECKOUT/cmd/packaging/parley.service")
   (cd / && exec setpriv --reuid parley --regid parley --clear-groups --reset-env \
     --inh-caps +net_bind_service --ambient-caps +net_bind_service $command) >"$SCRATCH/out/service.log" 2>&1 &
-  await_line $! "$SCRATCH/out/service.log" '^ready: '
+  service=$!
+  await_line $service "$SCRATCH/out/service.log" '^ready: '
 }
 
 # make only looks up its target, because the tests cannot run themselves.

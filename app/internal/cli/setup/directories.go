@@ -15,6 +15,9 @@ import (
 // lostAndFound is in every new file system, so a directory with nothing else counts as empty.
 const lostAndFound = "lost+found"
 
+// destinationMode is the permissions of the directories for the data, the backups and the archive.
+const destinationMode = 0o750
+
 // directories are the directories that one run of the command writes to. Each was new or empty, so all that is in them
 // afterwards comes from this run.
 type directories struct {
@@ -30,7 +33,8 @@ type claimedDirectory struct {
 // claimDirectories claims all directories of the server.
 func (p *plan) claimDirectories(d *directories) error {
 	if _, err := os.Stat(p.file(pooldir.ConfigFile)); err == nil {
-		return fmt.Errorf("%s is in use: it has the configuration of a server; give another --dir", p.dir)
+		return fmt.Errorf("%s is in use: it has the configuration of a server; "+
+			"move its files away, or give another --dir", p.dir)
 	}
 	var harmless []string
 	target, err := os.Readlink(p.file(dataName))
@@ -46,7 +50,10 @@ func (p *plan) claimDirectories(d *directories) error {
 		{p.backupDir, "give a new or empty --backup-dir"},
 		{p.archiveDir, "give a new or empty --archive-dir"},
 	} {
-		if err := d.claim(place[0], 0o750, place[1]); err != nil {
+		if place[0] == "" {
+			continue
+		}
+		if err := d.claim(place[0], destinationMode, place[1]); err != nil {
 			return err
 		}
 	}

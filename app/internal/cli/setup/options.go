@@ -9,8 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/pflag"
+	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/frombackup"
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 )
@@ -25,9 +26,14 @@ type options struct {
 	acmeDirectory, acmeEmail string
 	backupDir, archiveDir    string
 	basePort, httpsPort      int
+	source                   string // the backup of --restore
+	restore                  frombackup.RestoreOptions
 }
 
-func (o *options) addFlags(f *pflag.FlagSet) {
+func (o *options) addTo(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&o.source, "restore", "", "take the data from the `BACKUP` in this directory or bucket")
+	o.restore.AddTo(cmd)
 	f.StringVar(&o.host, "host", "", "the DNS `NAME` or IP address of this machine, which people will open")
 	f.StringVar(&o.domain, "domain", "", "the `DOMAIN` after the @ in user addresses; it cannot be changed later")
 	f.StringVar(&o.admin, "admin", "", "`ADDRESS` of the first administrator, with or without the domain")
@@ -48,11 +54,12 @@ func (o *options) addFlags(f *pflag.FlagSet) {
 
 // plan is what the command will create. Its directories are absolute.
 type plan struct {
-	dir, dataDir, backupDir, archiveDir string
-	host, admin                         string
-	certFile, keyFile                   string
-	pool                                pooldir.Options
-	account                             *account // of the service, set by checkMachine; nil: the caller runs the server
+	dir, dataDir, backupDir string
+	archiveDir              string // empty in a restore, because the backup has the settings of the feeds
+	host, admin             string
+	certFile, keyFile       string
+	pool                    pooldir.Options
+	account                 *account // of the service, set by checkMachine; nil: the caller runs the server
 }
 
 // plan checks the options and fills in the defaults. It does not look at the machine.
@@ -72,6 +79,9 @@ func (o options) plan() (p *plan, err error) {
 	// The host is a further name too, so that nodes which are added later can answer for it.
 	p.pool = pooldir.Options{Nodes: 1, Domain: strings.ToLower(o.domain), BasePort: o.basePort,
 		Hosts: names, Names: names, SamePorts: true, Exists: true}
+	if o.source != "" {
+		p.pool.Domain = "example.com" // passes the check, until the restore has read the domain of the backup
+	}
 	server := &p.pool.Server
 	server.HTTPSPort = o.httpsPort
 	if p.isService() {
@@ -93,17 +103,23 @@ func (o options) usesACME() bool { return o.acme || o.acmeDirectory != "" }
 
 // check finds missing options, and those that do not go together.
 func (o options) check() error {
+	required := [][2]string{{"--dir DIR", o.dir}, {"--host NAME", o.host}}
+	if o.source == "" {
+		required = append(required, [2]string{"--domain DOMAIN", o.domain}, [2]string{"--admin ADDRESS", o.admin})
+	}
 	var missing []string
-	for _, required := range [][2]string{
-		{"--dir DIR", o.dir}, {"--host NAME", o.host}, {"--domain DOMAIN", o.domain}, {"--admin ADDRESS", o.admin},
-	} {
-		if strings.TrimSpace(required[1]) == "" {
-			missing = append(missing, required[0])
+	for _, option := range required {
+		if strings.TrimSpace(option[1]) == "" {
+			missing = append(missing, option[0])
 		}
 	}
 	switch {
 	case len(missing) > 0:
 		return fmt.Errorf("give %s", strings.Join(missing, ", "))
+	case o.source != "" && o.domain+o.admin+o.archiveDir != "":
+		return errors.New("leave out --domain, --admin and --archive-dir: --restore takes them from the backup")
+	case o.source == "" && o.restore != (frombackup.RestoreOptions{}):
+		return errors.New("--passphrase-file, --identity, --at, --signing-key and --no-passwords need --restore")
 	case o.keyFile != "" && o.certFile == "":
 		return errors.New("--key needs --cert")
 	case o.certFile != "" && o.usesACME():
@@ -128,18 +144,21 @@ func (p *plan) chooseDirectories(o options) (err error) {
 	if p.backupDir, err = filepath.Abs(cmp.Or(o.backupDir, filepath.Join(parent, "backup"))); err != nil {
 		return err
 	}
-	if p.archiveDir, err = filepath.Abs(cmp.Or(o.archiveDir, filepath.Join(parent, "archive"))); err != nil {
-		return err
+	pairs := [][2]string{{p.backupDir, p.dataDir}, {p.backupDir, p.file(dataName)}}
+	if o.source == "" {
+		if p.archiveDir, err = filepath.Abs(cmp.Or(o.archiveDir, filepath.Join(parent, "archive"))); err != nil {
+			return err
+		}
+		for _, other := range []string{p.backupDir, p.dataDir, p.file(dataName)} {
+			pairs = append(pairs, [2]string{p.archiveDir, other})
+		}
 	}
-	for _, dir := range []string{p.backupDir, p.archiveDir} {
+	for _, dir := range p.destinations() {
 		if p.isService() && hiddenFromService(dir) {
 			return fmt.Errorf("the service cannot reach %s; use a directory below /srv or /mnt", dir)
 		}
 	}
-	for _, pair := range [][2]string{
-		{p.backupDir, p.archiveDir}, {p.backupDir, p.dataDir}, {p.archiveDir, p.dataDir},
-		{p.backupDir, p.file(dataName)}, {p.archiveDir, p.file(dataName)},
-	} {
+	for _, pair := range pairs {
 		if contains(pair[0], pair[1]) || contains(pair[1], pair[0]) {
 			return fmt.Errorf("%s and %s overlap; "+
 				"the data, --backup-dir and --archive-dir each need their own directory",
@@ -147,6 +166,14 @@ func (p *plan) chooseDirectories(o options) (err error) {
 		}
 	}
 	return nil
+}
+
+// destinations returns the new directories that the server writes to, besides its data directory.
+func (p *plan) destinations() []string {
+	if p.archiveDir == "" {
+		return []string{p.backupDir}
+	}
+	return []string{p.backupDir, p.archiveDir}
 }
 
 // contains reports whether path is dir, or is below it.

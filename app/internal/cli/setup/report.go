@@ -43,14 +43,18 @@ func (p *plan) report(sh *shell.Shell, link adminapi.PasswordLink) error {
 	sh.Say("Category       %s: everybody can create rooms, share files and send direct messages", categoryName)
 	sh.Say("Archive        %s, with all messages and files", r.ArchiveDir)
 	sh.Say("Backups        %s, daily and encrypted", r.BackupDir)
-	sh.Say("\nBefore you go live:")
-	for _, step := range r.ToDo {
-		sh.Say("  * %s", step)
-	}
-	sh.Say("\nStart the server:\n  %s", r.Start)
+	sayNextSteps(sh, r.ToDo, r.Start)
 	sh.Say("\nThen open this link to choose the password of %s. It works once, within 7 days:", r.Admin)
 	sh.Say("  %s", r.PasswordLink)
 	return nil
+}
+
+func sayNextSteps(sh *shell.Shell, toDo []string, start string) {
+	sh.Say("\nBefore you go live:")
+	for _, step := range toDo {
+		sh.Say("  * %s", step)
+	}
+	sh.Say("\nStart the server:\n  %s", start)
 }
 
 func (p *plan) startCommand() string {
@@ -79,7 +83,7 @@ func (p *plan) remainingSteps() (steps []string) {
 	if sameFileSystem(p.dataDir, p.backupDir) {
 		add("Copy %s to another machine regularly. It is on the same disk as the data.", p.backupDir)
 	}
-	for _, dir := range []string{p.backupDir, p.archiveDir} {
+	for _, dir := range p.destinations() {
 		if p.isService() && !serviceMayWrite(dir) {
 			add("Before the start, run `systemctl edit parley`, and add ReadWritePaths=%s under [Service].", quote(dir))
 		}

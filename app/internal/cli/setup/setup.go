@@ -1,6 +1,7 @@
 // Package setup has the command `parley init`, which prepares a production server on one machine. It checks the
 // options and the machine, writes the files, and runs the node once to create the first administrator, the category
-// and the archive feed. If a step fails, it removes what it has written.
+// and the archive feed. With --restore it takes the data from a backup instead. If a step fails, it removes what it has
+// written.
 package setup
 
 import (
@@ -9,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,11 +30,15 @@ chooses a password. If it fails, it leaves nothing behind.
 With --dir /etc/parley, as root, it sets up the systemd service of the package, on port 443. With any other directory
 the server runs as you, and keeps everything in that directory.
 
-Browsers get a certificate from the server's own certificate authority (CA), unless you give --cert or --acme.`
+Browsers get a certificate from the server's own certificate authority (CA), unless you give --cert or --acme.
+
+With --restore, the server gets the users, rooms, messages and archive feeds of a backup, so leave out --domain and
+--admin. The CA is a new one. New backups need a new directory, and keep the passphrase of --passphrase-file.`
 
 const example = `  parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice@example.com
   parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice --acme
-  parley init --dir chat --host localhost --domain example.com --admin alice`
+  parley init --dir chat --host localhost --domain example.com --admin alice
+  parley init --dir /etc/parley --host chat.example.com --restore /mnt/old-backup --passphrase-file backup.secret`
 
 // Command returns `parley init`.
 func Command(sh *shell.Shell, run RunNode) *cobra.Command {
@@ -44,7 +50,7 @@ func Command(sh *shell.Shell, run RunNode) *cobra.Command {
 		Example: example,
 		Args:    cobra.NoArgs,
 	}
-	o.addFlags(cmd.Flags())
+	o.addTo(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		o.dir = sh.Dir
 		p, err := o.plan()
@@ -55,18 +61,44 @@ func Command(sh *shell.Shell, run RunNode) *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("init: %w", err)
 		}
-		link, err := p.create(cmd.Context(), run)
+		var report func() error
+		if o.source != "" {
+			report, err = p.restore(cmd.Context(), sh, o.source, o.restore)
+		} else {
+			report, err = p.begin(cmd.Context(), sh, run)
+		}
 		if err != nil {
 			return fmt.Errorf("init: %w", err)
 		}
 		sh.Warn(warnings...)
-		return p.report(sh, link)
+		return report()
 	}
 	return cmd
 }
 
-// create makes the server, or nothing. It returns the link with which the administrator sets a password.
-func (p *plan) create(ctx context.Context, run RunNode) (link adminapi.PasswordLink, err error) {
+// begin creates a server without history, and returns the function that prints the result.
+func (p *plan) begin(ctx context.Context, sh *shell.Shell, run RunNode) (report func() error, err error) {
+	var link adminapi.PasswordLink
+	err = p.create(func() (private []string, err error) {
+		if private, err = pooldir.InitServer(p.dir, p.pool, time.Now()); err != nil {
+			return nil, err
+		}
+		c, err := config.Load(config.Sources{File: p.file(pooldir.UnfinishedFile)})
+		if err != nil {
+			return nil, err
+		}
+		if err := c.Check(time.Now()); err != nil {
+			return nil, err
+		}
+		link, err = p.firstRun(ctx, run, c)
+		return private, err
+	})
+	return func() error { return p.report(sh, link) }, err
+}
+
+// create makes the server, or nothing. write fills the server's empty directories, and returns the private files that
+// the node must be able to read.
+func (p *plan) create(write func() (private []string, err error)) (err error) {
 	var claimed directories
 	defer func() {
 		if err != nil {
@@ -75,32 +107,21 @@ func (p *plan) create(ctx context.Context, run RunNode) (link adminapi.PasswordL
 		claimed.unlock()
 	}()
 	if err := p.claimDirectories(&claimed); err != nil {
-		return link, err
+		return err
 	}
 	if err := checkPorts(p.pool.Listeners()); err != nil { // after the directories, whose own server may have the ports
-		return link, err
+		return err
 	}
-	private, err := pooldir.InitServer(p.dir, p.pool, time.Now())
+	private, err := write()
 	if err != nil {
-		return link, err
-	}
-	unfinished := p.file(pooldir.UnfinishedFile)
-	c, err := config.Load(config.Sources{File: unfinished})
-	if err != nil {
-		return link, err
-	}
-	if err := c.Check(time.Now()); err != nil {
-		return link, err
-	}
-	if link, err = p.firstRun(ctx, run, c); err != nil {
-		return link, err
+		return err
 	}
 	if p.account != nil {
-		if err := p.account.takeOwnership(append(private, p.dataDir, p.archiveDir, p.backupDir)); err != nil {
-			return link, err
+		if err := p.account.takeOwnership(slices.Concat(private, []string{p.dataDir}, p.destinations())); err != nil {
+			return err
 		}
 	}
-	return link, os.Rename(unfinished, p.file(pooldir.ConfigFile))
+	return os.Rename(p.file(pooldir.UnfinishedFile), p.file(pooldir.ConfigFile))
 }
 
 // file returns the path of a file in the server's directory.

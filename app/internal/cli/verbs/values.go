@@ -67,6 +67,15 @@ func ParseTime(text string) (string, error) {
 	return "", fmt.Errorf("%q is not a time; write 2024-02-29, 2024-02-29 23:59 or 2024-02-29T23:59:59Z (UTC)", text)
 }
 
+// FullMoment returns the value of --at with a time in the form of RFC 3339. A date is the start of that day in UTC.
+// Other texts, such as offsets, stay as they are.
+func FullMoment(at string) string {
+	if full, err := ParseTime(at); err == nil {
+		return full
+	}
+	return at
+}
+
 // dnPart matches the start of a part of a distinguished name.
 var dnPart = regexp.MustCompile(`^\s*(?:[A-Za-z][A-Za-z0-9-]*|\d+(?:\.\d+)*)\s*=`)
 

@@ -1,4 +1,4 @@
-package cli
+package verbs
 
 import "testing"
 
@@ -7,7 +7,7 @@ func TestFullMoment(t *testing.T) {
 		"2025-01-01": "2025-01-01T00:00:00Z", "2025-01-01 08:15": "2025-01-01T08:15:00Z",
 		"20250101": "20250101", "": "", "noon": "noon",
 	} {
-		if got := fullMoment(at); got != want {
+		if got := FullMoment(at); got != want {
 			t.Errorf("%q: got %q, want %q", at, got, want)
 		}
 	}

@@ -1,0 +1,111 @@
+package frombackup
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"parley/app/internal/backup"
+	"parley/app/internal/cli/shell"
+	"parley/app/internal/pooldir"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/past"
+)
+
+// Fields returns the result of a restore for --json.
+func Fields(r backup.Restored) map[string]any {
+	return map[string]any{
+		"dir": r.Pool.Dir, "ca": r.Pool.CA(), "credentials": r.Pool.Token(),
+		"last": r.Event, "at": r.At.String(), "chain": r.Chain, "state": past.Summary(r.State).State,
+		"paused_feeds": append([]string{}, r.Feeds...), "unset_feeds": append([]string{}, r.Unset...),
+		"shared_files": r.Files, "shared_missing": r.Lacking,
+		"new_signing_key": r.NewKey, "erasure_waits_for": append([]string{}, r.Waiting...),
+		"id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
+	}
+}
+
+// Headline says which pool was restored, and up to which event.
+func Headline(r backup.Restored) string {
+	return fmt.Sprintf("The pool %s as it was after event %d, at %s", r.State.PoolURI(), r.Event, r.At)
+}
+
+// SayNotes prints what a restore could not check, erase or bring back.
+func SayNotes(sh *shell.Shell, r backup.Restored) {
+	if r.AssumedKey != "" {
+		sh.Say("NOTE: check that the old pool.vkey is %s. If it is not, restore again with the right --signing-key: "+
+			"auditors would refuse the proofs of this pool", r.AssumedKey)
+	}
+	if len(r.Waiting) > 0 {
+		sh.Say("NOTE: the log may have texts that were removed, until these feeds have delivered the removal "+
+			"or are removed: %s", strings.Join(r.Waiting, ", "))
+		sh.Say("NOTE: %s", RefusedMailStays)
+	}
+	SayLacking(sh, r.Contents)
+	if r.NewKey {
+		sh.Say("NOTE: the key that signed checkpoints is missing, so no signature of it leads to the new one: "+
+			"give auditors %s", filepath.Join(r.Pool.Dir, pooldir.VerifyFile))
+	}
+}
+
+// SayLacking says how many shared files a backup does not have.
+func SayLacking(sh *shell.Shell, contents backup.Contents) {
+	if contents.Lacking > 0 {
+		sh.Say("NOTE: the backup lacks %d files that users share. A .files of it is lost, "+
+			"or they were removed before it was made, or no node had them", contents.Lacking)
+	}
+}
+
+// RefusedMailStays follows a list of the feeds for which erasures wait.
+const RefusedMailStays = "if `parley feed list` shows refused mail for one of these feeds, " +
+	"the texts of that mail stay until `parley feed release`, even after the feed has delivered their removal"
+
+// CredentialAdvice says how to end the credentials that a restore or a recovery has brought back.
+const CredentialAdvice = `  End the sign-ins and tokens of all users and bots:  parley user sign-out-all
+  Revoke a token of an administrator:                 parley admin token get, parley admin token rm TOKEN
+  Replace a password:                                 parley user set ADDRESS --password-file FILE`
+
+// LaterFilesAdvice says what to do with the archive files of lost events, whose offsets the pool uses again.
+func LaterFilesAdvice(lastKept event.Offset) string {
+	return fmt.Sprintf("move the archive files that end after event %d (the second number in FEED-FIRST-LAST) to "+
+		"another place, and keep them: they have the lost messages, and new files can get the same names", lastKept)
+}
+
+// SayChecklist names what a restore leaves for the operator to do.
+func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
+	sh.Say("Needs your attention once the pool runs (add --dir %s to each command):", r.Pool.Dir)
+	if len(r.Feeds) > 0 {
+		sh.Say("* Paused compliance feeds: %s. Nothing is archived until you check where they write, and run: "+
+			"parley feed resume FEED", strings.Join(r.Feeds, ", "))
+		sh.Say("  Before you resume a feed, %s. If the old pool still runs, give the feed a new directory instead",
+			LaterFilesAdvice(r.Event))
+	}
+	if len(r.Unset) > 0 {
+		sh.Say("  NOTE: these feeds were set in the old nodes' configuration files, under feeds: %s. "+
+			"Before you resume them, copy their settings to the files of all new nodes, and restart these",
+			strings.Join(r.Unset, ", "))
+	}
+	if names := categoriesWithArchiveLag(r.State); len(names) > 0 {
+		sh.Say("* These categories refuse posts while their feeds are behind (--archive-lag), so resume the feeds "+
+			"first: %s", strings.Join(names, ", "))
+	}
+	if !backupsScheduled {
+		sh.Say("* No backup is scheduled. Add a `backup` section with a new directory to the parley.yaml of each node")
+	}
+	sh.Say("* Passwords, sign-ins and tokens are back as of %s, even those that were changed or ended later.\n%s",
+		r.At, CredentialAdvice)
+	sh.Say("* Repeat later changes that still matter: disabled accounts, rights, legal holds, information barriers, " +
+		"and removals of messages")
+	sh.Say("New messages get ids above %d, so clients and archives cannot mistake them for lost ones", r.IDFloor)
+}
+
+// categoriesWithArchiveLag returns the names of the categories in which a paused feed blocks posts.
+func categoriesWithArchiveLag(s *chat.State) []string {
+	names := []string{}
+	for category := range s.Categories() {
+		if category.Info.ArchiveLag != 0 {
+			names = append(names, category.Info.Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,96 @@
+package setup
+
+import (
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+
+	"parley/app/internal/backup"
+	"parley/app/internal/cli/frombackup"
+	"parley/app/internal/cli/shell"
+	"parley/app/internal/pooldir"
+	"parley/internal/base/durable"
+	"parley/internal/destination"
+)
+
+// restore creates a server with the data of a backup, and returns the function that prints the result.
+func (p *plan) restore(ctx context.Context, sh *shell.Shell, source string, options frombackup.RestoreOptions) (
+	report func() error, err error,
+) {
+	restoring, err := options.Read()
+	if err != nil {
+		return nil, err
+	}
+	if options.PassphraseFile != "" { // the copy that the administrator keeps opens the new backups too
+		if p.pool.Server.Passphrase, err = os.ReadFile(options.PassphraseFile); err != nil {
+			return nil, err
+		}
+	}
+	restoring.Pool = p.pool
+	restoring.Dir = filepath.Join(p.dataDir, "restoring") // on the disk that has room for the data
+	var restored backup.Restored
+	err = p.create(func() (private []string, err error) {
+		if restored, err = frombackup.Restore(ctx, sh, source, restoring); err != nil {
+			return nil, err
+		}
+		if private, err = restored.Pool.CopyToServer(p.dir); err != nil {
+			return nil, err
+		}
+		// The log may know the path from the old server's backups, and would take the empty directory for a lost share.
+		if err := (destination.Place{Dir: p.backupDir}).Mark(ctx, destinationMode); err != nil {
+			return nil, err
+		}
+		return private, p.moveData(restored.Pool)
+	})
+	if err != nil {
+		return nil, err
+	}
+	restored.Pool, err = pooldir.Open(p.dir)
+	return func() error { return p.reportRestore(sh, restored) }, err
+}
+
+// moveData moves the data of a restored pool into the server's data directory, and removes the rest of that pool.
+func (p *plan) moveData(restored *pooldir.Pool) error {
+	c, err := restored.Nodes[0].Load(nil)
+	if err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(c.Data)
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		if err := os.Rename(filepath.Join(c.Data, entry.Name()), filepath.Join(p.dataDir, entry.Name())); err != nil {
+			return err
+		}
+	}
+	if err := os.RemoveAll(restored.Dir); err != nil {
+		return err
+	}
+	return durable.Sync(p.dataDir)
+}
+
+// reportRestore prints what was restored, and what remains to do.
+func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored) error {
+	configFile := p.file(pooldir.ConfigFile)
+	toDo := append([]string{
+		"Copy your own settings from the old parley.yaml into " + configFile + ", and the files that they name. " +
+			"A backup contains no configuration.",
+	}, p.remainingSteps()...)
+	if sh.JSON {
+		fields := frombackup.Fields(r)
+		maps.Copy(fields, map[string]any{"config": configFile, "url": p.pool.Server.PublicURL,
+			"backup_dir": p.backupDir, "start": p.startCommand(), "to_do": toDo})
+		return sh.Emit(fields)
+	}
+	sh.Say("%s", frombackup.Headline(r))
+	frombackup.SayNotes(sh, r)
+	sh.Say("\nAddress        %s", p.pool.Server.PublicURL)
+	sh.Say("Configuration  %s, with a new certificate authority", configFile)
+	sh.Say("Backups        %s, daily and encrypted", p.backupDir)
+	sayNextSteps(sh, toDo, p.startCommand())
+	sh.Say("")
+	frombackup.SayChecklist(sh, r, true)
+	return nil
+}
