@@ -154,8 +154,8 @@ func (v *vouching) dataless() string {
 		return "this node has no data, and waits for a node that has the data of its pool. Start those that do not answer: " + silent
 	}
 	return "no node has the data of the pool, and a new one is not formed because the pool exists. " +
-		"Are their disks mounted? If the data is lost, stop all nodes, move their data directories away, " +
-		"put the data in their place that `parley backup restore` has made for each, and start them"
+		"Are their disks mounted? If the data is lost, stop all nodes and restore a backup " +
+		"('parley manual operate/disaster-recovery')"
 }
 
 // silent lists the nodes among some that have not answered lately, with their addresses. The caller has locked mu.

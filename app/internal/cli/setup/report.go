@@ -80,10 +80,10 @@ func (p *plan) remainingSteps() (steps []string) {
 	add("Open TCP port %s in the firewall.", p.pool.HTTPSPort())
 	add("Copy %s to a safe place on another machine. Nobody can restore a backup without it.",
 		p.file(pooldir.PassphraseFile))
-	if sameFileSystem(p.dataDir, p.backupDir) {
-		add("Copy %s to another machine regularly. It is on the same disk as the data.", p.backupDir)
-	}
 	for _, dir := range p.destinations() {
+		if sameFileSystem(p.dataDir, dir) {
+			add("Copy %s to another machine regularly. It is on the same disk as the data.", dir)
+		}
 		if p.isService() && !serviceMayWrite(dir) {
 			add("Before the start, run `systemctl edit parley`, and add ReadWritePaths=%s under [Service].", quote(dir))
 		}
