@@ -51,7 +51,7 @@ func SayNotes(sh *shell.Shell, r backup.Restored) {
 // SayLacking says how many shared files a backup does not have.
 func SayLacking(sh *shell.Shell, contents backup.Contents) {
 	if contents.Lacking > 0 {
-		sh.Say("NOTE: the backup lacks %d files that users share. A .files of it is lost, "+
+		sh.Say("NOTE: the backup lacks %d files that users share. One of its .files archives is lost, "+
 			"or they were removed before it was made, or no node had them", contents.Lacking)
 	}
 }

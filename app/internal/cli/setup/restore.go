@@ -2,6 +2,7 @@ package setup
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/base/durable"
 	"parley/internal/destination"
+	"parley/projections/chat"
 )
 
 // restore creates a server with the data of a backup, and returns the function that prints the result.
@@ -34,6 +36,11 @@ func (p *plan) restore(ctx context.Context, sh *shell.Shell, source string, opti
 		if restored, err = frombackup.Restore(ctx, sh, source, restoring); err != nil {
 			return nil, err
 		}
+		for _, archive := range archiveDirs(restored.State) {
+			if contains(archive, p.backupDir) || contains(p.backupDir, archive) {
+				return nil, fmt.Errorf("%s and the archive %s overlap; give another --backup-dir", p.backupDir, archive)
+			}
+		}
 		if private, err = restored.Pool.CopyToServer(p.dir); err != nil {
 			return nil, err
 		}
@@ -47,7 +54,7 @@ func (p *plan) restore(ctx context.Context, sh *shell.Shell, source string, opti
 		return nil, err
 	}
 	restored.Pool, err = pooldir.Open(p.dir)
-	return func() error { return p.reportRestore(sh, restored) }, err
+	return func() error { return p.reportRestore(sh, restored, options.PassphraseFile == "") }, err
 }
 
 // moveData moves the data of a restored pool into the server's data directory, and removes the rest of that pool.
@@ -71,13 +78,39 @@ func (p *plan) moveData(restored *pooldir.Pool) error {
 	return durable.Sync(p.dataDir)
 }
 
+// archiveDirs returns the directories to which the feeds of a pool write.
+func archiveDirs(s *chat.State) (dirs []string) {
+	for feed := range s.Feeds() {
+		options := map[string]string{}
+		for _, option := range feed.Info.Options {
+			options[option.Name] = option.Value
+		}
+		if feed.Configured() && options["dir"] != "" && options["bucket"] == "" {
+			dirs = append(dirs, options["dir"])
+		}
+	}
+	return dirs
+}
+
+// stepsAfterRestore returns what only a restored server needs before it starts.
+func (p *plan) stepsAfterRestore(s *chat.State, newPassphrase bool) (steps []string) {
+	steps = append(steps, "A backup contains no configuration. If you had changed the old parley.yaml, "+
+		"copy those settings into "+p.file(pooldir.ConfigFile)+". Also copy the files that they name.")
+	if newPassphrase {
+		steps = append(steps, "New backups have a NEW passphrase. Your old copy of the passphrase does not open them.")
+	}
+	for _, dir := range archiveDirs(s) {
+		if entries, err := os.ReadDir(dir); err != nil || len(entries) == 0 {
+			steps = append(steps, "The archive "+dir+" is missing. Copy it back before you resume its feed.")
+		}
+	}
+	return steps
+}
+
 // reportRestore prints what was restored, and what remains to do.
-func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored) error {
+func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase bool) error {
 	configFile := p.file(pooldir.ConfigFile)
-	toDo := append([]string{
-		"Copy your own settings from the old parley.yaml into " + configFile + ", and the files that they name. " +
-			"A backup contains no configuration.",
-	}, p.remainingSteps()...)
+	toDo := append(p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps()...)
 	if sh.JSON {
 		fields := frombackup.Fields(r)
 		maps.Copy(fields, map[string]any{"config": configFile, "url": p.pool.Server.PublicURL,
@@ -88,6 +121,9 @@ func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored) error {
 	frombackup.SayNotes(sh, r)
 	sh.Say("\nAddress        %s", p.pool.Server.PublicURL)
 	sh.Say("Configuration  %s, with a new certificate authority", configFile)
+	for _, dir := range archiveDirs(r.State) {
+		sh.Say("Archive        %s", dir)
+	}
 	sh.Say("Backups        %s, daily and encrypted", p.backupDir)
 	sayNextSteps(sh, toDo, p.startCommand())
 	sh.Say("")

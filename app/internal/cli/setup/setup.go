@@ -32,8 +32,9 @@ the server runs as you, and keeps everything in that directory.
 
 Browsers get a certificate from the server's own certificate authority (CA), unless you give --cert or --acme.
 
-With --restore, the server gets the users, rooms, messages and archive feeds of a backup, so leave out --domain and
---admin. The CA is a new one. New backups need a new directory, and keep the passphrase of --passphrase-file.`
+With --restore, the server gets the users, rooms, messages and archive feeds of a backup, so leave out --domain,
+--admin and --archive-dir. The server gets a new CA, and needs a new or empty directory for its backups. These backups
+use the passphrase of --passphrase-file; without that option they get a new passphrase.`
 
 const example = `  parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice@example.com
   parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice --acme
