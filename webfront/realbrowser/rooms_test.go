@@ -68,7 +68,8 @@ func TestRooms(t *testing.T) {
 	}
 	alice.wait("two marks of what was read", func() bool { // webfront/page/test/marks.test.js checks their interval
 		var marks int
-		alice.run(&marks, `return performance.getEntriesByType("resource").filter((e) => /\/read$/.test(e.name)).length`)
+		alice.run(&marks, `return performance.getEntriesByType("resource")
+			.filter((e) => e.name.endsWith("/read")).length`)
 		return marks > 1
 	})
 

@@ -175,10 +175,11 @@ function remedy(f) {
  * withManualLinks turns each 'parley manual PAGE' of a text into a link to that page.
  * @param {string} text @returns {import("../client/dom.js").Child[]}
  */
-const withManualLinks = (text) =>
-  text
-    .split(/'parley manual ([a-z0-9/#-]+)'/u)
-    .map((part, i) => (i % 2 ? el("a", { href: "/help/" + part, target: "_blank" }, "the manual") : part));
+function withManualLinks(text) {
+  const textsAndPages = text.split(/'parley manual ([a-z0-9/#-]+)'/u);
+  const link = (/** @type {string} */ page) => el("a", { href: "/help/" + page, target: "_blank" }, "the manual");
+  return textsAndPages.map((part, i) => (i % 2 ? link(part) : part));
+}
 
 /** @param {any} f */
 function finding(f) {
