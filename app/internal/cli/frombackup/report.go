@@ -52,7 +52,7 @@ func SayNotes(sh *shell.Shell, r backup.Restored) {
 func SayLacking(sh *shell.Shell, contents backup.Contents) {
 	if contents.Lacking > 0 {
 		sh.Say("NOTE: the backup lacks %d files that users share. One of its .files archives is lost, "+
-			"or they were removed before it was made, or no node had them", contents.Lacking)
+			"or the files were removed before the backup was made, or no node had them", contents.Lacking)
 	}
 }
 

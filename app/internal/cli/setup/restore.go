@@ -2,10 +2,13 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"parley/app/internal/backup"
 	"parley/app/internal/cli/frombackup"
@@ -100,7 +103,11 @@ func (p *plan) stepsAfterRestore(s *chat.State, newPassphrase bool) (steps []str
 		steps = append(steps, "New backups have a NEW passphrase. Your old copy of the passphrase does not open them.")
 	}
 	for _, dir := range archiveDirs(s) {
-		if entries, err := os.ReadDir(dir); err != nil || len(entries) == 0 {
+		entries, err := os.ReadDir(dir)
+		switch {
+		case err != nil && !errors.Is(err, fs.ErrNotExist):
+			steps = append(steps, "Make the archive readable before you resume its feed: "+err.Error())
+		case !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != lostAndFound }):
 			steps = append(steps, "The archive "+dir+" is missing. Copy it back before you resume its feed.")
 		}
 	}
