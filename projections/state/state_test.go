@@ -136,7 +136,8 @@ func TestCrash(t *testing.T) {
 				s := open(t, fs, projections.Options{SyncEvery: time.Millisecond, MaxRun: 50})
 				rooms := state.New()
 				r := run(t, s, l, rooms)
-				same(t, fmt.Sprintf("round %d, after the crash", round), rooms.Current(), replayed(t, l, r.Offset()))
+				loaded := rooms.Current() // the runner is catching up meanwhile, so its offset may be another one
+				same(t, fmt.Sprintf("round %d, after the crash", round), loaded, replayed(t, l, loaded.Offset()))
 				life.Steps(rng.IntN(120))
 				clone := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rng})
 				projectionstest.Wait(t, r, l.Head().Offset)

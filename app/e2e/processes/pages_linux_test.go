@@ -30,6 +30,8 @@ var (
 	untilCtrlC = regexp.MustCompile(`(?m)^(go run \./cmd/)?parley sandbox\b`)
 	// shownError matches output that ends with an error of parley.
 	shownError = regexp.MustCompile(`(?m)^parley: .*\n\z`)
+	// progressLine matches the progress that a command prints if it takes some seconds, as on a busy machine.
+	progressLine = regexp.MustCompile(`(?m)^parley: [a-z ]+: \d+( of \d+)? (events|rows|MiB)\b.*\n`)
 )
 
 // stepsOf returns the steps of a page.
@@ -90,7 +92,7 @@ func follow(t *testing.T, steps []step, dir string, environ ...string) {
 
 // check compares a step with the files that the shell has written for it.
 func (s step) check(t *testing.T, file string) {
-	printed := text(t, file)
+	printed := progressLine.ReplaceAllString(text(t, file), "")
 	failures, err := os.ReadFile(file + ".failed")
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
