@@ -14,8 +14,12 @@ const Format03 = "v0.3"
 // finished the upgrade; until then its nodes can go back to 0.3. The files of feeds, cases and proofs keep Format03.
 const Format04 = "v0.4"
 
+// Format05 is the format of version 0.5. Until an operator has finished the upgrade to it, a pool keeps its earlier
+// format, and its nodes can go back.
+const Format05 = "v0.5"
+
 // Supported reports whether this version can read a format.
-func Supported(format string) bool { return semver.Compare(format, Format04) <= 0 }
+func Supported(format string) bool { return semver.Compare(format, Format05) <= 0 }
 
 // OldestRelease returns the oldest release that may open data with this event, such as v0.4. It is empty for most
 // events. Format 0.3 alone requires nothing, because releases 0.2 and 0.3 cannot be refused separately.

@@ -50,7 +50,7 @@ func (s *State) Feed(name string) (Feed, bool) { return s.state.Feed(name) }
 // Feeds returns all feeds by name, also those that were removed.
 func (s *State) Feeds() iter.Seq[Feed] { return s.state.Feeds() }
 
-// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.4.
+// NewestFormat returns the newest format that this version writes, in the form of State.Format: 0.5.
 func NewestFormat() string { return pool.NewestFormat() }
 
 // MayRaiseFormat reports whether RaiseFormat would change something. A member that is down counts with the version

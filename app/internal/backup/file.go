@@ -25,7 +25,8 @@ const (
 	formatPlain     = 1
 	formatSealedKey = 2
 	format04        = 3 // its events need release 0.4; earlier releases say that a newer version wrote it
-	fileFormat      = format04
+	format05        = 4 // likewise for release 0.5
+	fileFormat      = format05
 )
 
 // headerBytes is the size of the first line of a file, filled up with spaces. It is written last.
@@ -131,8 +132,12 @@ func (w *Writer) receiveEnd(item []byte) (e end, err error) {
 	if err := json.Unmarshal(item, &e); err != nil {
 		return e, err
 	}
-	if e.Oldest != "" {
+	switch e.Oldest {
+	case "":
+	case event.Format04:
 		w.h.Format = format04
+	default:
+		w.h.Format = format05
 	}
 	return e, nil
 }

@@ -88,7 +88,7 @@ func TestWhatReleasesStored(t *testing.T) {
 				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
 				contains(t, at("message", "get", "Lobby"), "👍")
 			}
-			contains(t, at("pool", "upgrade", "finish"), `"format":"0.4"`)
+			contains(t, at("pool", "upgrade", "finish"), `"format":"0.5"`)
 			at("test", "message", "--timeout", "60s")
 			at("log", "verify", "--checkpoint", in("checkpoint"), "--key", in("pool.vkey"))
 			for _, adapter := range []string{"lyncxml", "jsonl", "csv", "eml", "actiance"} {
