@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"parley/internal/base/timers"
 	"parley/internal/base/wait"
 	"parley/log"
 	"parley/log/event"
@@ -128,8 +129,10 @@ func (w *World) build(n *node) (*instance, error) {
 	}
 	r, err := raftnode.Open(raftnode.Config{
 		ID: n.id, Stable: n.disk.votes, Place: n.disk.place, Network: w.fabric.attach(n.id), Advertise: string(n.id), Bootstrap: founders, Log: in.log,
-		Timers: raftnode.Timers{Commit: 50 * time.Millisecond, RPC: time.Second, Silent: 2 * time.Second,
-			SnapshotEntries: 64, SnapshotInterval: time.Second}, // frequent snapshots, so that restarts use them
+		Timers: raftnode.Timers{
+			Heartbeat: timers.Heartbeat, Election: timers.Election, Lease: timers.Lease, Commit: timers.Commit,
+			SnapshotEntries: 64, SnapshotInterval: time.Second, // frequent snapshots, so that restarts use them
+		},
 		Logger:       w.logger(n),
 		ReplaceAfter: w.cfg.Replace,
 		Site:         site,

@@ -2,7 +2,11 @@
 // which configurations are refused.
 package config
 
-import "time"
+import (
+	"time"
+
+	"parley/internal/base/timers"
+)
 
 // Config is the configuration of one node. The comments of its fields are the manual: `parley config reference`
 // prints them. A relative path is relative to the directory of the file it stands in.
@@ -499,10 +503,10 @@ func Default() Config {
 		Domain:   "contoso.test",
 		LogLevel: "info",
 		Raft: Raft{
-			HeartbeatTimeout: 2 * time.Second,
-			ElectionTimeout:  600 * time.Millisecond,
-			LeaderLease:      2 * time.Second,
-			CommitTimeout:    50 * time.Millisecond,
+			HeartbeatTimeout: timers.Heartbeat,
+			ElectionTimeout:  timers.Election,
+			LeaderLease:      timers.Lease,
+			CommitTimeout:    timers.Commit,
 			StoreDeadline:    10 * time.Second,
 
 			ReplaceVoterAfter: 30 * time.Second,
