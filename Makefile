@@ -14,12 +14,12 @@ unexport STEP
 
 NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 PAGE_TOOLS := webfront/page/node_modules/.package-lock.json
-PROGRAMS   := $(BIN)/parley $(BIN)/parley-verify
+STATIC     := $(BIN)/static
+PROGRAMS   := $(STATIC)/parley $(STATIC)/parley-verify
 SOURCES     = go.mod manual.go $(wildcard *.md .git/logs/HEAD) \
               $(shell find app cmd compliance docs internal log projections raftnode search sipfront webfront \
               '(' -name testdata -o -name node_modules ')' -prune -o -type f ! -name '*_test.go' -print)
-GO_BUILD    = CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=auto \
-              -ldflags "-s -w -X parley/internal/version.Number=$(VERSION)"
+STAMP       = -X parley/internal/version.Number=$(VERSION)
 
 .PHONY: $(shell sed -n 's/^\([a-z][a-z -]*\):.*/\1/p' Makefile)
 .NOTPARALLEL: # the tests of a package use the same ports in each target
@@ -27,18 +27,18 @@ GO_BUILD    = CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=auto \
 help: ## print the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-build: ## build the programs into bin/
-	$(GO_BUILD) -o "$(BIN)/" ./cmd/parley ./cmd/parley-verify ./cmd/parley-bench
+build: ## build the programs into bin/, for this machine
+	$(GO) build -buildvcs=auto -ldflags "$(STAMP)" -o "$(BIN)/" ./cmd/parley ./cmd/parley-verify ./cmd/parley-bench
 install: $(PROGRAMS) ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
-	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" cmd/packaging/install.sh "$(BIN)"
+	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" cmd/packaging/install.sh "$(STATIC)"
 package: $(PROGRAMS) ## write a .deb, an .rpm and a .tar.gz into dist/
-	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(BIN)" "$(DIST)" $(GO) $(NFPM)
+	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(STATIC)" "$(DIST)" $(GO) $(NFPM)
 image: $(PROGRAMS) ## write a container image into dist/, with umoci and skopeo
-	@VERSION="$(VERSION)" cmd/packaging/image.sh "$(BIN)" "$(DIST)" $(GO)
+	@VERSION="$(VERSION)" cmd/packaging/image.sh "$(STATIC)" "$(DIST)" $(GO)
 man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
-$(PROGRAMS): $(SOURCES)
-	$(GO_BUILD) -o "$(BIN)/" ./cmd/$(@F)
+$(PROGRAMS): $(SOURCES) # what is installed or packaged needs no C library, and has no path of this machine
+	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=auto -ldflags "-s -w $(STAMP)" -o "$(STATIC)/" ./cmd/$(@F)
 
 quick: ## the tests that need only Go and start no pools
 	@scripts/test.sh quick
@@ -46,6 +46,8 @@ test: deps ## the tests in their short form, also with a real browser and SIP cl
 	@scripts/test.sh short $(STEP)
 test-long: deps ## the long tests, the race detector, and each benchmark once
 	@scripts/test.sh long $(STEP)
+stress: deps ## the tests that are new or changed SINCE a commit (the last release), COUNT (20) times under load
+	@scripts/test.sh stress
 test-page: ## the logic of the page, with Node and without a browser. SEEDS=5000 tries more runs of its models
 	@scripts/test.sh short page
 test-plain:

@@ -17,9 +17,6 @@ if ! git cat-file -e "$base^{commit}" 2>/dev/null; then
   exit
 fi
 
-export CGO_ENABLED=0
-GOFLAGS="$("$go" env GOFLAGS) -trimpath"
-export GOFLAGS
 if [ ! -x "$linter" ]; then
   GOBIN=$(dirname "$linter") "$go" install "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"
 fi

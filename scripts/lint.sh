@@ -4,7 +4,6 @@
 #   scripts/lint.sh [STEP...]
 source "$(dirname "$0")/steps.sh"
 compile_faster
-export CGO_ENABLED=0 GOFLAGS="$GOFLAGS -trimpath" # the tools then use what the tests have compiled
 
 step_gofmt() {
   local unformatted

@@ -27,13 +27,21 @@ run_steps() {
     (set -e; "step_${step//-/_}")
     case $? in
       0) result=ok ;;
+      "$not_tried_code") result="not tried" ;;
       *) result=FAILED code=1 ;;
     esac
     set -e
-    summary+=$(printf '\n  %-6s %4d s  %s' $result $((SECONDS - began)) "$step")
+    summary+=$(printf '\n  %-9s %4d s  %s' "$result" $((SECONDS - began)) "$step")
   done
   echo "$summary"
   exit $code
+}
+
+# not_tried WHY ends a step that this machine cannot run. That is no failure, and no success either.
+not_tried_code=77
+not_tried() {
+  echo "not tried: $1"
+  exit $not_tried_code
 }
 
 # not_checked WHY lets a step pass without a program that it needs, except in CI.
@@ -55,35 +63,40 @@ apt_install() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >/dev/null
 }
 
-# Half of a first run is compiling. That is faster without information for debuggers, and with more memory.
+# The compiler is faster with more memory. Unlike a flag, this does not make Go compile anything again.
 compile_faster() {
-  GOFLAGS="$("$GO" env GOFLAGS) -gcflags=all=-dwarf=false"
-  export GOFLAGS GOGC=400 GOMEMLIMIT=2GiB
+  export GOGC=400 GOMEMLIMIT=2GiB
 }
 
-# plain_go COMMAND ARG... uses the flags of `make build`. With other flags, Go would compile all libraries again.
-plain_go() {
+# shipped_go COMMAND ARG... builds as `make package` does: without C, and without the paths of this machine. Go compiles
+# all libraries again for these flags, so `make test` does not use them.
+shipped_go() {
   CGO_ENABLED=0 "$GO" "$1" -trimpath "${@:2}"
 }
 
-# Many tests wait for nodes, so there are more packages at a time than processors.
-test_flags=(-vet=off -timeout 40m -p $((3 * $(getconf _NPROCESSORS_ONLN))))
+# Nodes in tests do not warn of the host's disk. internal/testutil/binaries has the same flag.
+link_flags=-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes
+
+# No flag may change how packages are compiled: the tests share them with `go run ./cmd/parley` and `make build`.
+test_flags=(-vet=off -timeout 60m "$link_flags")
 
 go_test() {
-  plain_go test "${test_flags[@]}" "$@"
+  "$GO" test "${test_flags[@]}" "$@"
 }
 
 race_test() {
   # shellcheck disable=SC2086 # RACE may be empty
-  "$GO" test "${test_flags[@]}" $RACE "$@"
+  go_test $RACE "$@"
 }
 
-# planned KIND COMMAND... runs go_test or race_test on the tests that internal/testutil/testplan selects.
+# planned KIND COMMAND... runs go_test or race_test with each line of arguments that internal/testutil/testplan prints.
 planned() {
-  local plan arguments
-  plan=$(plain_go run ./internal/testutil/testplan "$1")
-  read -ra arguments <<<"$plan"
-  "${@:2}" "${arguments[@]}"
+  local plan arguments code=0
+  plan=$("$GO" run ./internal/testutil/testplan "$1") || return
+  while read -ra arguments; do
+    [ ${#arguments[@]} = 0 ] || "${@:2}" "${arguments[@]}" </dev/null || code=1
+  done <<<"$plan"
+  return $code
 }
 
 # run_tests PACKAGE PATTERN [FLAG...] runs some tests of one package. TestEveryTestRuns reads these calls.
@@ -102,5 +115,5 @@ build_release() (
   trap 'rm -rf "$source_dir"' EXIT
   git archive "$1" | tar -x -C "$source_dir"
   cd "$source_dir"
-  plain_go build -o "$bin/released/$1" ./cmd/parley
+  shipped_go build -o "$bin/released/$1" ./cmd/parley
 )

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # The tests that CI runs. internal/testutil/suite says how a test chooses its place.
 #
-#   scripts/test.sh quick|short|long [STEP...]
+#   scripts/test.sh quick|short|long|stress [STEP...]
 source "$(dirname "$0")/steps.sh"
 compile_faster
 
-# Builds the programs for all tests of the current step. See internal/testutil/binaries.
+# build_programs GO builds the programs for all tests of the current step. See internal/testutil/binaries.
 build_programs() {
   TEST_PROGRAMS=$(mktemp -d)
   export TEST_PROGRAMS
   trap 'rm -rf "$TEST_PROGRAMS"' EXIT
-  plain_go build -o "$TEST_PROGRAMS" ./cmd/parley ./cmd/parley-verify
+  "$1" build "$link_flags" -o "$TEST_PROGRAMS" ./cmd/parley ./cmd/parley-verify
 }
 
 step_quick() {
@@ -18,7 +18,7 @@ step_quick() {
 }
 
 step_go() {
-  build_programs
+  build_programs "$GO"
   planned all go_test -short
 }
 
@@ -46,7 +46,7 @@ step_long() {
   else
     not_checked "the upgrade from the previous release is not tested without the git history"
   fi
-  build_programs
+  build_programs shipped_go
   RELEASED_PROGRAMS=$bin/released planned long go_test -count=1
 }
 
@@ -60,9 +60,29 @@ step_benchmarks() {
   grep '^ok' <<<"$output"
 }
 
+# keep_busy PID uses one processor until that process has ended.
+keep_busy() {
+  while kill -0 "$1" 2>/dev/null; do :; done
+}
+
+# The tests that are new or changed since a commit run many times, beside one busy process for each processor.
+step_stress() {
+  local since=${SINCE:-$previous_release} step=$BASHPID
+  build_release "$previous_release"
+  build_programs "$GO"
+  mkdir "$TEST_PROGRAMS/earlier"
+  git archive "$since" | tar -x -C "$TEST_PROGRAMS/earlier"
+  for _ in $(seq "$(getconf _NPROCESSORS_ONLN)"); do
+    keep_busy "$step" &
+  done
+  echo "${COUNT:-20} runs of each test that is new or changed since $since"
+  RELEASED_PROGRAMS=$bin/released planned "changed $TEST_PROGRAMS/earlier" go_test -count="${COUNT:-20}" -timeout 0
+}
+
 case ${1:-} in
   quick) run_steps "quick" "${@:2}" ;;
   short) run_steps "go adapters page" "${@:2}" ;;
   long) run_steps "race long benchmarks" "${@:2}" ;;
-  *) echo "usage: $0 quick|short|long [STEP...]" >&2; exit 2 ;;
+  stress) run_steps "stress" ;;
+  *) echo "usage: $0 quick|short|long|stress [STEP...]" >&2; exit 2 ;;
 esac

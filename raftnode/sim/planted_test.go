@@ -165,7 +165,7 @@ func TestPlantedBugs(t *testing.T) {
 		t.Fatal(err)
 	}
 	for pkg, path := range map[string]string{"sim": ".", "raftnode": ".."} {
-		run(t, "go", "test", "-c", "-trimpath", "-vet=off", "-overlay", list, "-o", filepath.Join(dir, pkg), path)
+		run(t, "go", "test", "-c", "-vet=off", "-overlay", list, "-o", filepath.Join(dir, pkg), path)
 	}
 
 	// runOnce runs a test with a bug, or with none.
@@ -227,7 +227,6 @@ func complaint(out string) string {
 func run(t *testing.T, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.Command(name, args...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as `make build` does: the packages of Go are compiled once for both
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, out)

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"parley/internal/testutil/binaries"
 )
 
 const checkout = "../../.."
@@ -73,10 +75,10 @@ func buildExample(t *testing.T) string {
 			t.Fatal(err)
 		}
 	}
-	build := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-o", programs,
+	build := exec.CommandContext(t.Context(), "go", "build", binaries.LinkFlags, "-o", programs,
 		".", "parley/cmd/parley", "parley/cmd/parley-verify")
 	build.Dir = module
-	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOPROXY=off", "GOWORK=off")
+	build.Env = append(os.Environ(), "GOPROXY=off", "GOWORK=off")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the example: %v\n%s", err, out)
 	}

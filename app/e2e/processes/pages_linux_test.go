@@ -114,8 +114,7 @@ func TestCommandsOfTheReadme(t *testing.T) {
 		t.Fatal(err)
 	}
 	build, modules, _ := strings.Cut(strings.TrimSpace(string(caches)), "\n")
-	follow(t, stepsOf(t, manual.Read(t, "README.md")), manual.Root(t), "GOCACHE="+build, "GOMODCACHE="+modules,
-		"CGO_ENABLED=0", "GOFLAGS=-trimpath "+os.Getenv("GOFLAGS"))
+	follow(t, stepsOf(t, manual.Read(t, "README.md")), manual.Root(t), "GOCACHE="+build, "GOMODCACHE="+modules)
 }
 
 func TestCommandsOfTheTour(t *testing.T) {

@@ -19,7 +19,6 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"parley/app/internal/cli/server"
-	"parley/app/internal/node/health"
 	"parley/app/internal/ops/synthetic"
 	"parley/app/internal/pki"
 	"parley/compliance/proof"
@@ -122,9 +121,6 @@ func parley(t *testing.T, code int, args ...string) string {
 func TestSandbox(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts three nodes twice")
-	}
-	if err := health.Disk(t.TempDir()).Problem(); err != nil {
-		t.Fatalf("this test needs nodes without warnings, so set TMPDIR to another disk: %v", err)
 	}
 	dir := filepath.Join(t.TempDir(), "box")
 	base := freeport.Program.Ports(t, 30) - 10

@@ -18,6 +18,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"parley/app/internal/datadir"
+	"parley/app/internal/node/health"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
@@ -35,6 +36,7 @@ import (
 //suite:norace its nodes are those of app/internal/node, which is tested with the detector
 
 func TestMain(m *testing.M) {
+	health.HostDiskIgnored = "yes"
 	testscript.Main(m, map[string]func(){"parley": func() { os.Exit(Main()) }})
 }
 

@@ -14,6 +14,9 @@ import (
 // never answers for a test of the programs from its cache.
 const builtEnv = "TEST_PROGRAMS"
 
+// LinkFlags keeps the nodes of a program from warning of the host's disk. scripts/steps.sh has the same flag.
+const LinkFlags = "-ldflags=-X=parley/app/internal/node/health.HostDiskIgnored=yes"
+
 // buildShared builds the programs once for all tests of a package, and returns their directory. Run sets it.
 var buildShared func() (string, error)
 
@@ -61,10 +64,9 @@ func Parley(t testing.TB) string {
 
 // Build builds the programs into an existing directory, with further flags of go build.
 func Build(dir string, flags ...string) error {
-	build := exec.Command("go", "build", "-trimpath", "-o", dir)
+	build := exec.Command("go", "build", LinkFlags, "-o", dir)
 	build.Args = append(build.Args, flags...)
 	build.Args = append(build.Args, "parley/cmd/parley", "parley/cmd/parley-verify")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as in the Makefile, so that the libraries are compiled once
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w\n%s", build, err, out)
 	}

@@ -5,7 +5,8 @@
 //
 // Two directives, in any test file, apply to the whole package:
 //
-//	//suite:slow REASON     `make quick` leaves it out, and the other targets start it first
+//	//suite:slow REASON     it starts pools, processes or browsers: `make quick` leaves it out, and the other
+//	                        targets run at most two tests of such packages at a time
 //	//suite:norace REASON   it is not tested with the race detector
 //
 // A file that cannot run with the race detector has the build constraint !race.

@@ -1,12 +1,13 @@
-// Command testplan reads the source below the current directory, and prints what the scripts pass to go test. Package
-// suite has the marks that it looks for.
+// Command testplan reads the source below the current directory, and prints one line of arguments for each call of go
+// test. Package suite has the marks that it looks for. The slow packages run last, and two tests at a time.
 //
-//	testplan all             the packages with tests, the slow ones first
+//	testplan all             the packages with tests
 //	testplan quick           those that are not slow
 //	testplan race            those with goroutines, locks or atomics, also in their internal folder
 //	testplan long            -run PATTERN and the packages of the tests that -short skips or shortens
 //	testplan slow-with-race  the same for the tests that call suite.SlowWithRace
 //	testplan benchmarks      the packages with benchmarks
+//	testplan changed DIR     the tests that are new or changed, compared with the earlier source in DIR
 package main
 
 import (
@@ -35,16 +36,23 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
-	words, err := tree.plan(strings.Join(args, " "))
+	calls, err := tree.plan(strings.Join(args, " "))
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(os.Stdout, strings.Join(words, " "))
+	_, err = fmt.Fprintln(os.Stdout, strings.Join(calls, "\n"))
 	return err
 }
 
-// plan returns the arguments of go test for a kind of run.
+// plan returns the arguments of each call of go test for a kind of run.
 func (t *tree) plan(kind string) ([]string, error) {
+	if dir, ok := strings.CutPrefix(kind, "changed "); ok {
+		earlier, err := load(os.DirFS(dir))
+		if err != nil {
+			return nil, err
+		}
+		return t.selectChanged(earlier), nil
+	}
 	switch kind {
 	case "all":
 		return t.selectPackages(func(*pkg) bool { return true }), nil
@@ -73,7 +81,11 @@ func (t *tree) hasConcurrentCode(p *pkg) bool {
 	return false
 }
 
-// selectPackages returns the paths of the chosen packages that have tests, the slow ones first.
+// twoAtATime limits the tests that start pools, processes or browsers. These have real timers, and miss them when they
+// share a processor with many others.
+const twoAtATime = "-p 2 -parallel 1"
+
+// selectPackages returns the calls for the chosen packages that have tests: one for the slow ones, and one for the rest.
 func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 	var slow, others []string
 	for _, dir := range slices.Sorted(maps.Keys(t.packages)) {
@@ -85,15 +97,22 @@ func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 			others = append(others, "./"+dir)
 		}
 	}
-	return append(slow, others...)
+	var calls []string
+	if len(others) > 0 {
+		calls = append(calls, strings.Join(others, " "))
+	}
+	if len(slow) > 0 {
+		calls = append(calls, twoAtATime+" "+strings.Join(slow, " "))
+	}
+	return calls
 }
 
-// selectTests returns the arguments that run the tests which use one of some symbols, directly or through helpers.
+// selectTests returns the calls that run the tests which use one of some symbols, directly or through helpers.
 // go test takes one pattern for all packages, so a test of the same name in another of these packages runs too.
 func (t *tree) selectTests(marks ...symbol) []string {
 	users := t.usersOf(marks...)
 	names := map[string]bool{}
-	packages := t.selectPackages(func(p *pkg) (found bool) {
+	calls := t.selectPackages(func(p *pkg) (found bool) {
 		for _, test := range p.tests {
 			if users[symbol{p.dir, test}] {
 				names[test] = true
@@ -102,6 +121,13 @@ func (t *tree) selectTests(marks ...symbol) []string {
 		}
 		return found
 	})
-	pattern := "^(" + strings.Join(slices.Sorted(maps.Keys(names)), "|") + ")$"
-	return append([]string{"-run", pattern}, packages...)
+	for i := range calls {
+		calls[i] = runFlag(names) + " " + calls[i]
+	}
+	return calls
+}
+
+// runFlag returns the flag of go test that runs exactly the named tests.
+func runFlag(tests map[string]bool) string {
+	return "-run ^(" + strings.Join(slices.Sorted(maps.Keys(tests)), "|") + ")$"
 }

@@ -21,8 +21,8 @@ func treeOf(t *testing.T, sources map[string]string) *tree {
 
 func wantPlan(t *testing.T, tree *tree, kind, want string) {
 	t.Helper()
-	words, err := tree.plan(kind)
-	if got := strings.Join(words, " "); err != nil || got != want {
+	calls, err := tree.plan(kind)
+	if got := strings.Join(calls, "; "); err != nil || got != want {
 		t.Errorf("%s: %q, %v; want %q", kind, got, err, want)
 	}
 }
@@ -77,9 +77,9 @@ func TestPackagesFollowTheirDirectives(t *testing.T) {
 		"module/go.mod":        "",
 		"module/m_test.go":     "func TestM() {}",
 	})
-	wantPlan(t, tree, "all", "./c ./a ./b")
+	wantPlan(t, tree, "all", "./a ./b; -p 2 -parallel 1 ./c")
 	wantPlan(t, tree, "quick", "./a ./b")
-	wantPlan(t, tree, "race", "./c ./a")
+	wantPlan(t, tree, "race", "./a; -p 2 -parallel 1 ./c")
 	wantPlan(t, tree, "benchmarks", "./a")
 	if _, err := tree.plan("slow"); err == nil {
 		t.Error("an unknown kind of run has a plan")
@@ -110,4 +110,36 @@ func TestLongTestsAreFoundThroughHelpers(t *testing.T) {
 	wantPlan(t, tree, "long", "-run ^(TestAfterMain|TestDirect|TestForeignMethod|TestFunction|TestLong|TestMethod|"+
 		"TestPackage|TestTable)$ ./a ./c")
 	wantPlan(t, tree, "slow-with-race", "-run ^(TestRace)$ ./a")
+}
+
+func TestChangedTestsAreSelected(t *testing.T) {
+	const slow = "//suite:slow it starts pools\n"
+	earlier := treeOf(t, map[string]string{
+		"a/a_test.go": `
+			func TestSame() { start(1) }
+			func TestMoved() { start(2) }
+			func TestEdited() { start(1 + 2) }
+			func TestTable() { run(table) }
+			func start(int) {}
+			var table = []int{1}`,
+		"same/s_test.go": "func TestSame() {}",
+	})
+	now := treeOf(t, map[string]string{
+		"a/a_test.go": `
+			// A comment changes nothing.
+			func TestSame() {
+				start(1)
+			}
+			func TestEdited() { start(1 - 2) }
+			func TestTable() { run(table) }
+			func start(int) { wait() }
+			var table = []int{1, 2}`,
+		"a/moved_test.go": "func TestMoved() { start(2) }",
+		"new/n_test.go":   slow + "func TestNew() {}",
+		"same/s_test.go":  "func TestSame() {}",
+	})
+	const want = "-run ^(TestEdited|TestTable)$ ./a; -run ^(TestNew)$ -p 2 -parallel 1 ./new"
+	if got := strings.Join(now.selectChanged(earlier), "; "); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
 }

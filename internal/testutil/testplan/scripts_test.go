@@ -176,3 +176,26 @@ func unmetConstraints(p *pkg, scripts string) []string {
 	}
 	return unmet
 }
+
+// Only the slow packages run two tests at a time, so a package that starts the program must be one of them.
+func TestPackagesThatStartTheProgramAreSlow(t *testing.T) {
+	tree, err := load(os.DirFS("../../.."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const binaries = "internal/testutil/binaries"
+	users := tree.usersOf(symbol{binaries, "Dir"}, symbol{binaries, "Build"})
+	starting := 0
+	for dir, p := range tree.packages {
+		if !slices.ContainsFunc(p.tests, func(test string) bool { return users[symbol{dir, test}] }) {
+			continue
+		}
+		starting++
+		if !p.slow {
+			t.Errorf("./%s starts the program, and needs the directive //suite:slow", dir)
+		}
+	}
+	if starting == 0 {
+		t.Error("no package starts the program")
+	}
+}

@@ -15,15 +15,19 @@ func TestSteps(t *testing.T) {
 		source ../../../scripts/steps.sh
 		step_bad() { false; echo "after the failure"; }
 		step_good_one() { echo "it ran"; }
-		run_steps "bad good-one" "$@"`
+		step_untried() { not_tried "no kernel"; echo "after the end"; }
+		run_steps "bad good-one untried" "$@"`
 	for _, c := range []struct {
 		steps []string
 		code  int
 		want  string
 	}{
-		{nil, 1, `^== bad\n== good-one\nit ran\n\n +FAILED +\d+ s +bad\n +ok +\d+ s +good-one\n$`},
+		{[]string{"untried"}, 0, `^== untried\nnot tried: no kernel\n\n +not tried +\d+ s +untried\n$`},
+		{nil, 1, `FAILED +\d+ s +bad\n +ok +\d+ s +good-one\n +not tried +\d+ s +untried\n$`},
+		{[]string{"bad", "good-one"}, 1,
+			`^== bad\n== good-one\nit ran\n\n +FAILED +\d+ s +bad\n +ok +\d+ s +good-one\n$`},
 		{[]string{"good-one"}, 0, `^== good-one\nit ran\n\n +ok +\d+ s +good-one\n$`},
-		{[]string{"good-one", "other"}, 2, `^there is no step other, only: bad good-one\n$`},
+		{[]string{"good-one", "other"}, 2, `^there is no step other, only: bad good-one untried\n$`},
 	} {
 		bash := exec.Command("bash", append([]string{"-c", script, "test"}, c.steps...)...)
 		out, err := bash.CombinedOutput()

@@ -24,6 +24,12 @@ const (
 	diskFull = 8 << 20
 )
 
+// HostDiskIgnored is set only for tests, by the linker or in TestMain. Nodes then do not warn that the host's disk is
+// nearly full. They still warn of the small disks that tests mount, up to largestTestDisk.
+var HostDiskIgnored string
+
+const largestTestDisk = 1 << 30
+
 func diskProblem(r disk.Room, err error) error {
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
@@ -54,7 +60,13 @@ func fullDisk(r disk.Room) error {
 type Disk string
 
 // Problem reports a disk that is full, or nearly.
-func (d Disk) Problem() error { return diskProblem(disk.Of(string(d))) }
+func (d Disk) Problem() error {
+	room, err := disk.Of(string(d))
+	if HostDiskIgnored != "" && room.Total > largestTestDisk {
+		room.Total = room.Free
+	}
+	return diskProblem(room, err)
+}
 
 // Full returns an error if the disk is known to be full.
 func (d Disk) Full() error {

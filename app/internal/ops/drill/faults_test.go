@@ -20,7 +20,6 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/app/internal/config"
-	"parley/app/internal/node/health"
 	"parley/app/internal/ops/rolling"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
@@ -445,9 +444,6 @@ func TestFaults(t *testing.T) {
 		t.Skip("starts a pool")
 	}
 	needTools(t)
-	if err := health.Disk(t.TempDir()).Problem(); err != nil {
-		t.Fatalf("this test needs nodes without warnings, so set TMPDIR to another disk: %v", err)
-	}
 	match := regexp.MustCompile(*faultsRun)
 	chosen := slices.DeleteFunc(slices.Concat(faults, accidents), func(f fault) bool {
 		return !match.MatchString(f.name) || !f.quick && !*everyFault
