@@ -224,6 +224,8 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.SetEndpoint{Address: "sip:old@contoso.test", DisplayName: x()})
 	admin(&chat.PlacePool{Site: x()})
 	node(&chat.RecordRecovery{Recovery: event.PoolRecovered{Kept: []event.NodeID{"n1"}, Reason: x()}})
+	node(&chat.PauseDeletion{Cause: event.PausedByClock, Detail: x()})
+	admin(&chat.ResumePool{Seen: m.Head()})
 	admin(&chat.RotateSigningKey{Rotation: rotation(t, x())})
 
 	admin(&chat.SetFeed{Feed: "mail", Info: event.FeedInfo{Adapter: "smtp", Options: []event.FeedOption{{Name: x(), Value: x()}}, Template: x()}})

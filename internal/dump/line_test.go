@@ -152,6 +152,8 @@ func everyKind() []event.Event {
 		&event.FactorsReset{User: "sip:bob@contoso.test"},
 		&event.FactorRuleSet{Required: true},
 		&event.PushSubscribed{SignIn: "00000000000000a1", Secret: event.Secret{Sealed: []byte("sealed-secret")}},
+		&event.DeletionPaused{Cause: event.PausedByClock, Detail: "by 9h"},
+		&event.PoolResumed{Ended: []event.PauseCause{event.PausedByClock}, Opened: true},
 	}
 }
 

@@ -111,6 +111,8 @@ const (
 	KindFactorsReset          Kind = 209
 	KindFactorRuleSet         Kind = 210
 	KindPushSubscribed        Kind = 211
+	KindDeletionPaused        Kind = 220
+	KindPoolResumed           Kind = 221
 )
 
 var declaredKinds = []row{
@@ -217,6 +219,8 @@ var declaredKinds = []row{
 	rowOf[FactorsReset](),
 	rowOf[FactorRuleSet](),
 	rowOf[PushSubscribed](),
+	rowOf[DeletionPaused](),
+	rowOf[PoolResumed](),
 }
 
 // Kind implements Event.
@@ -528,6 +532,12 @@ func (*FactorRuleSet) Kind() Kind { return KindFactorRuleSet }
 // Kind implements Event.
 func (*PushSubscribed) Kind() Kind { return KindPushSubscribed }
 
+// Kind implements Event.
+func (*DeletionPaused) Kind() Kind { return KindDeletionPaused }
+
+// Kind implements Event.
+func (*PoolResumed) Kind() Kind { return KindPoolResumed }
+
 // Code reads or writes the fields in the wire format.
 func (m *Access) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Principal)
@@ -738,6 +748,11 @@ func (m *CrossingAsked) code(c *wire.Coder) {
 func (m *CrossingEnded) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.User)
 	c.Bool(2, &m.Expired)
+}
+
+func (m *DeletionPaused) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Cause)
+	wire.Str(c, 2, &m.Detail)
 }
 
 // Code reads or writes the fields in the wire format.
@@ -1174,6 +1189,13 @@ func (m *PoolRecovered) code(c *wire.Coder) {
 	wire.Int(c, 4, &m.After)
 	wire.Str(c, 5, &m.Reason)
 	wire.Uint(c, 6, &m.IDFloor)
+	wire.Uint(c, 7, &m.Timeline)
+	c.Bool(8, &m.Closed)
+}
+
+func (m *PoolResumed) code(c *wire.Coder) {
+	wire.Strs(c, 1, &m.Ended)
+	c.Bool(2, &m.Opened)
 }
 
 // Code reads or writes the fields in the wire format.

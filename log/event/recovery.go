@@ -16,6 +16,11 @@ type PoolRecovered struct {
 
 	// IDFloor is above every message id of the missing events. Later messages get higher ids, in all rooms.
 	IDFloor uint64 `wire:"6" json:",omitempty" since:"v0.4"`
+
+	// Timeline is the number of the history that begins here. With it, automatic deletion is paused until PoolResumed.
+	Timeline uint64 `wire:"7" json:",omitempty" since:"v0.5" siem:"send"`
+	// Closed says that the pool admits only administrators until PoolResumed.
+	Closed bool `wire:"8" json:",omitempty" since:"v0.5" siem:"send"`
 }
 
 func (*PoolRecovered) traits() KindTraits {

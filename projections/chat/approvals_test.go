@@ -125,6 +125,14 @@ var guardedChanges = []struct {
 		o.now += 101 * holds.Day
 		return &PurgeMessages{Room: o.desk, First: o.posts[0], Last: o.posts[2], Until: until}
 	}},
+	{"pool resume", "end the pause of automatic deletion", func(o *office) Command {
+		o.must(admin, &PauseDeletion{Cause: event.PausedByClock})
+		return &ResumePool{Seen: o.s.Offset()}
+	}},
+	{"opening a pool that stays paused", "", func(o *office) Command {
+		o.must(admin, &RecordRecovery{Recovery: event.PoolRecovered{Closed: true}})
+		return &ResumePool{KeepPaused: true}
+	}},
 	{"shorter retention", "for 99 days instead of for 100 days", func(o *office) Command { return o.retention(99) }},
 	{"first retention", "instead of for ever", func(o *office) Command { o.must(o.ann, o.retention(0)); return o.retention(3650) }},
 	{"longer retention", "", func(o *office) Command { return o.retention(101) }},

@@ -101,6 +101,8 @@ var commands = []row{
 	command(87, admins(roles.PoolItself), pool.Decider.RenewCommandKey),
 	command(88, admins(roles.PoolItself), pool.Decider.ChooseVoters),
 	command(89, admins(roles.PoolChange), pool.Decider.FinishUpgrade),
+	command(220, admins(roles.PoolItself), pool.Decider.PauseDeletion),
+	command(221, admins(roles.PoolResume), pool.Decider.ResumePool),
 
 	command(100, users(roles.ActAsUser), accounts.Decider.SignIn),
 	command(101, users(roles.UserChange), accounts.Decider.SignOut),
@@ -248,8 +250,9 @@ type RemoveEndpoint = pool.RemoveEndpoint
 
 // RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
 //
-// The event gets an id floor, which needs format 0.4. A pool of an older format is raised to it only if the command has
-// an IDFloor already: `parley pool recover` sets one, after it has told the operator.
+// The event gets an id floor, which needs format 0.4, and a timeline, which needs format 0.5. A pool of an older format
+// is raised only if the command has that field already: `parley pool recover` sets both, after it has told the
+// operator.
 type RecordRecovery = pool.RecordRecovery
 
 // CreateCategory creates a category. An empty ID gets a new one.

@@ -62,6 +62,9 @@ func decide(s *state.State, r Request, env Env) (Decision, error) {
 	if err := stillProven(s, &r); err != nil {
 		return Decision{}, err
 	}
+	if err := checkAdmitted(s, &r); err != nil {
+		return Decision{}, err
+	}
 	d := decider{&rules.Decider{State: s, Env: env, Origin: r.Origin}}
 	if err := accounts.Decider(d).SparesAdmins(r.Command); err != nil {
 		return Decision{}, err

@@ -46,6 +46,10 @@ func needsFreshSignIn(s *state.State, e *event.Draft) string {
 	switch v := e.Event.(type) {
 	case *event.MessagesRemoved, *event.MessagesPurged, *event.RoomRemoved:
 		return "erasing"
+	case *event.PoolResumed:
+		if len(v.Ended) > 0 {
+			return "resuming automatic deletion"
+		}
 	case *event.CategoryChanged:
 		if erasesSooner(s, v.Category, v.Info.RetentionDays) {
 			return "a shorter retention"

@@ -85,6 +85,10 @@ func (d decider) guarded(e *event.Draft) string {
 		if was := d.State.CategoryTable.Get(v.Category).Info.RetentionDays; coverage.Sooner(v.Info.RetentionDays, was) {
 			return fmt.Sprintf("let category %q keep messages %s instead of %s, and erase older ones", v.Info.Name, coverage.KeptFor(v.Info.RetentionDays), coverage.KeptFor(was))
 		}
+	case *event.PoolResumed: // it confirms that no lost legal hold is missing
+		if len(v.Ended) > 0 {
+			return "end the pause of automatic deletion, and erase the messages, files and backups that are due"
+		}
 	case *event.FeedReleased:
 		return fmt.Sprintf("give up %s that the archive of feed %q has refused", plain.Count(v.Mails, "mail"), v.Feed)
 	case *event.FeedPaused: // an archive only waits, but a SIEM must hear of an attack while it goes on

@@ -37,6 +37,7 @@ type Restoring struct {
 	Keys     []byte // the old pool's signing keys, if the backup does not have them
 	NoKeys   bool   // do without them: nobody can sign in with the old password
 	DropKeys bool   // with NoKeys: do not even take those of the backup
+	Closed   bool   // the new pool admits only administrators until `parley pool resume`
 }
 
 // Restored is the new pool.
@@ -48,6 +49,9 @@ type Restored struct {
 	Waiting []string // feeds for which the log keeps removed texts, because they have not delivered the removal
 
 	IDFloor uint64 // new messages get higher ids
+
+	Timeline uint64 // of the new pool
+	Closed   bool   // as in Restoring
 
 	NewKey bool // the old pool's key that signs checkpoints is missing, so auditors need the new public key
 
@@ -109,6 +113,7 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	if err := addKeys(p, o.Keys); err != nil {
 		return out, err
 	}
+	out.Closed = o.Closed
 	if err := out.fill(ctx, p, history, now, progress); err != nil {
 		return out, err
 	}
@@ -333,11 +338,13 @@ func claim(c config.Config) error {
 
 // opening returns the first batch of the new history. It records the restore, replaces the key that signs checkpoints,
 // and pauses the compliance feeds: they would write to where those of the old pool write. It also raises an older
-// format, in which message ids cannot skip those of the old pool.
+// format, which has no timelines and cannot pause automatic deletion.
 func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.Time) ([]byte, error) {
 	at := max(event.Time(now.UnixNano()), r.At+1)
 	r.IDFloor = max(event.IDFloorAt(at), r.State.IDFloor()+1)
 	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event), IDFloor: r.IDFloor}
+	r.Timeline = r.State.Timeline() + 1
+	recovered.Timeline, recovered.Closed = r.Timeline, r.Closed
 	for _, m := range members {
 		recovered.Kept = append(recovered.Kept, m.ID)
 	}
@@ -358,8 +365,8 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: reason})
 		}
 	}
-	if !r.State.Uses(event.Format04) {
-		events = append(events, &event.FormatRaised{Format: event.Format04})
+	if !r.State.Uses(event.Format05) {
+		events = append(events, &event.FormatRaised{Format: event.Format05})
 	}
 	b := event.Batch{Base: r.Event + 1, At: at, Prev: r.chain, Salts: rand.Reader}
 	for _, e := range events {

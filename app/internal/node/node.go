@@ -29,6 +29,7 @@ import (
 	"parley/app/internal/node/acme"
 	"parley/app/internal/node/archives"
 	"parley/app/internal/node/compare"
+	"parley/app/internal/node/deletion"
 	"parley/app/internal/node/directories"
 	"parley/app/internal/node/duties"
 	"parley/app/internal/node/health"
@@ -111,6 +112,7 @@ type parts struct {
 	comparer *compare.Comparer
 	backups  *backup.Schedule // nil: none is configured
 
+	deletion      *deletion.Guard
 	backupHistory *backup.History
 	destinations  *destination.Guard
 	scannerCheck  *files.ScannerCheck // nil without files.clamd

@@ -125,6 +125,7 @@ func (n *Node) openStores() (err error) {
 	if n.views, err = views.Open(n.run, n.cfg.Data, n.log, n.logger, n.admission, n.applied); err != nil {
 		return err
 	}
+	n.deletion = n.newDeletionGuard()
 	n.background(func(ctx context.Context) { n.views.Snapshots.RunYielding(ctx, n.admission.Busy) })
 	if n.tracer != nil {
 		n.tracer.ID = func(o *chat.Origin) event.CommandID { return n.views.State().StoredID(o) }

@@ -79,6 +79,7 @@ type Action string
 const (
 	PoolRead    Action = "pool.read"    // nodes, sessions, health
 	PoolChange  Action = "pool.change"  // add, remove, promote, transfer, drain, recover; active servers, site
+	PoolResume  Action = "pool.resume"  // end the pause of automatic deletion, and open a closed pool
 	KeyRotate   Action = "key.rotate"   // the key that signs checkpoints, which auditors trust
 	PoolItself  Action = "pool.itself"  // commands that only nodes give
 	BackupRun   Action = "backup.run"   // create; a backup has all content
@@ -139,7 +140,7 @@ const (
 // granted lists the roles that may do an action, besides Administrator and ComplianceOfficer.
 var granted = map[Action][]Role{
 	PoolRead: {Auditor, Operator}, PoolChange: {Operator}, KeyRotate: nil, PoolItself: nil, BackupRun: {Auditor}, BackupApply: nil,
-	DrillRun: {Operator}, TestRun: {Operator},
+	DrillRun: {Operator}, TestRun: {Operator}, PoolResume: nil,
 
 	RoomRead: {Auditor, UserAdministrator}, RoomCreate: nil, RoomChange: nil, RoomRemove: nil,
 	CategoryRead: {Auditor, UserAdministrator}, CategoryChange: nil, AddInRead: {Auditor}, AddInChange: nil,
@@ -190,7 +191,7 @@ func Erases(a Action) bool { return a == MessageRemove || a == RoomRemove || a =
 // reasons of their own.
 func Explained(a Action) bool {
 	return Erases(a) || slices.Contains([]Action{RoomChange, UserChange, DirectoryChange, AdminChange, ApprovalDecide,
-		ComplianceChange, FeedChange, WallChange}, a)
+		ComplianceChange, FeedChange, WallChange, PoolResume}, a)
 }
 
 // For returns the roles that may do an action. Nobody may do an unknown action.
@@ -214,6 +215,7 @@ var words = map[Action]string{
 	PoolRead: "see the state of the pool", PoolChange: "change the pool and its nodes", KeyRotate: "replace the key that signs the log",
 	PoolItself: "do this", BackupRun: "make backups", BackupApply: "restore backups",
 	DrillRun: "run drills", TestRun: "test the pool with simulated users",
+	PoolResume: "resume automatic deletion or open a closed pool",
 
 	RoomRead: "see the settings of rooms", RoomCreate: "create rooms", RoomChange: "change rooms", RoomRemove: "remove rooms",
 	CategoryRead: "see categories", CategoryChange: "create, change or remove categories",

@@ -202,5 +202,6 @@ func (s Survey) Recover(reason string) (err error) {
 	r := s.Recovery
 	r.Reason = reason
 	r.IDFloor = event.IDFloorAt(event.Time(time.Now().UnixNano()))
+	r.Timeline = 1 // the leader raises it above the pool's present one
 	return raftnode.Recover(filepath.Join(data, datadir.Raft), l, s.members, r)
 }

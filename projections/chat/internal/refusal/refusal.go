@@ -45,6 +45,7 @@ const (
 	CauseSearchOperator   Cause = "search_operator"   // the subject is the operator whose value is wrong
 	CauseNeedsReason      Cause = "needs_reason"      // the subject says what needs an approval
 	CausePasswordLink     Cause = "password_link"     // the subject is a link that works after the approval
+	CauseClosed           Cause = "closed"            // the pool admits only administrators
 )
 
 // The error classes, for errors.Is.

@@ -41,6 +41,13 @@ func (m *Crossing) code(c *wire.Coder) {
 	c.Bool(11, &m.gaveRole)
 }
 
+func (m *DeletionPause) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Cause)
+	wire.Str(c, 2, &m.Detail)
+	wire.Uint(c, 3, &m.Offset)
+	wire.Int(c, 4, &m.Since)
+}
+
 // Code reads or writes the fields in the wire format.
 func (m *Enrolment) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.user)
@@ -170,6 +177,9 @@ func (m *head) code(c *wire.Coder) {
 	wire.Str(c, 9, &m.Format)
 	wire.Uint(c, 17, &m.Lengthened)
 	wire.Uint(c, 18, &m.idFloor)
+	wire.Uint(c, 19, &m.timeline)
+	c.Bool(20, &m.closed)
+	wire.Subs(c, 21, &m.pauses, (*DeletionPause).code)
 }
 
 func (m *pinboard) code(c *wire.Coder) {

@@ -83,6 +83,12 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		s.dropOrphans(save, "")
 		s.migratePushSettings(save)
 		return nil
+	case *event.DeletionPaused:
+		s.pauseDeletion(e, v.Cause, v.Detail)
+		return nil
+	case *event.PoolResumed:
+		s.poolResumed(v)
+		return nil
 	case *event.NodeStarted:
 		return s.nodeStarted(e, v, save)
 	case *event.NodeLost:

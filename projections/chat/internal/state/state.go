@@ -82,6 +82,10 @@ type head struct {
 
 	Lengthened event.Offset `wire:"17"` // the last event that made the shortest retention of a room longer
 	idFloor    uint64       `wire:"18"` // see IDFloor
+
+	timeline uint64          `wire:"19"` // see Timeline
+	closed   bool            `wire:"20"` // see Closed
+	pauses   []DeletionPause `wire:"21"` // never changed in place
 }
 
 // NewState returns the state before the first event.

@@ -64,6 +64,12 @@ func (m *LoseNode) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *PauseDeletion) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Cause)
+	wire.Str(c, 2, &m.Detail)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *PauseFeed) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Feed)
 	wire.Str(c, 2, &m.Reason)
@@ -130,6 +136,12 @@ func (m *RenewCommandKey) Code(c *wire.Coder) {
 // Code reads or writes the fields in the wire format.
 func (m *ResumeFeed) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Feed)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *ResumePool) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Seen)
+	c.Bool(2, &m.KeepPaused)
 }
 
 // Code reads or writes the fields in the wire format.

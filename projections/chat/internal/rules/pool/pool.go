@@ -38,8 +38,9 @@ type RemoveEndpoint struct {
 
 // RecordRecovery records how the pool continued after a majority of its voters had lost their disks.
 //
-// The event gets an id floor, which needs format 0.4. A pool of an older format is raised to it only if the command has
-// an IDFloor already: `parley pool recover` sets one, after it has told the operator.
+// The event gets an id floor, which needs format 0.4, and a timeline, which needs format 0.5. A pool of an older format
+// is raised only if the command has that field already: `parley pool recover` sets both, after it has told the
+// operator.
 type RecordRecovery struct{ Recovery event.PoolRecovered }
 
 func (m *RecordRecovery) Code(c *wire.Coder) {
@@ -49,6 +50,8 @@ func (m *RecordRecovery) Code(c *wire.Coder) {
 	wire.Int(c, 4, &m.Recovery.After)
 	wire.Str(c, 5, &m.Recovery.Reason)
 	wire.Uint(c, 6, &m.Recovery.IDFloor)
+	wire.Uint(c, 7, &m.Recovery.Timeline)
+	c.Bool(8, &m.Recovery.Closed)
 }
 
 // FormPool creates the pool. Repeating it with the same names succeeds without an event.
@@ -123,14 +126,18 @@ func (d Decider) RemoveEndpoint(c *RemoveEndpoint) (rules.Decision, error) {
 func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 	recovered := c.Recovery
 	recovered.Reason = oneLine(recovered.Reason, rules.MaxDescriptionBytes) // nobody can post until this is recorded
-	hasFloors := d.State.Uses(event.Format04)
-	if !hasFloors && recovered.IDFloor == 0 {
-		return d.One("", &recovered, rules.Result{})
+	var format string                                                       // that the event needs
+	if d.State.Uses(event.Format04) || recovered.IDFloor != 0 || recovered.Timeline != 0 {
+		format = event.Format04
+		recovered.IDFloor = max(recovered.IDFloor, event.IDFloorAt(d.Env.At), d.State.IDFloor()+1)
 	}
-	recovered.IDFloor = max(recovered.IDFloor, event.IDFloorAt(d.Env.At), d.State.IDFloor()+1)
+	if d.State.Uses(event.Format05) || recovered.Timeline != 0 {
+		format = event.Format05
+		recovered.Timeline = max(recovered.Timeline, d.State.Timeline()+1)
+	}
 	events := []event.Draft{d.Draft("", &recovered)}
-	if !hasFloors {
-		events = append(events, d.Draft("", &event.FormatRaised{Format: event.Format04}))
+	if format != "" && !d.State.Uses(format) {
+		events = append(events, d.Draft("", &event.FormatRaised{Format: format}))
 	}
 	return rules.Decision{Events: events}, nil
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -205,6 +206,12 @@ func (d Decider) DownloadFile(c *DownloadFile) (rules.Decision, error) {
 func (d Decider) RemoveFiles(c *RemoveFiles) (rules.Decision, error) {
 	if len(c.Files) == 0 || len(c.Files) > MaxFilesRemoved {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot remove %d files in one command; use 1 to %d", len(c.Files), MaxFilesRemoved)
+	}
+	// Files that a message had go with it, also when an administrator erases it during a pause.
+	if len(c.Unposted) != len(c.Files) || slices.Max(c.Unposted) != 0 {
+		if err := d.CheckNotPaused("remove files that were never posted"); err != nil {
+			return rules.Decision{}, err
+		}
 	}
 	if err := d.mayEraseFiles(c); err != nil {
 		return rules.Decision{}, err

@@ -55,6 +55,11 @@ type EraseTexts struct {
 }
 
 func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
+	if d.IsPool() { // an administrator's removal is not automatic
+		if err := d.CheckNotPaused("erase the texts"); err != nil {
+			return rules.Decision{}, err
+		}
+	}
 	switch n := len(c.Events); {
 	case n == 0 || n > MaxRemoved:
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "cannot erase the texts of %d events in one command; use 1 to %d", n, MaxRemoved)
@@ -162,6 +167,9 @@ func (d Decider) PurgeMessages(c *PurgeMessages) (rules.Decision, error) {
 	}
 	refuse := func(code refusal.Code, format string, args ...any) (rules.Decision, error) {
 		return rules.Decision{}, refusal.InRoom(c.Room, code, "cannot purge room "+string(c.Room)+": "+format, args...)
+	}
+	if err := d.CheckNotPaused("purge room " + string(c.Room)); err != nil {
+		return rules.Decision{}, err
 	}
 	days, receipts := d.State.Retention(c.Room), d.State.FeedTable.Slowest(d.State.Offset())
 	switch {

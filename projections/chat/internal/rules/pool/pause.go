@@ -1,0 +1,53 @@
+package pool
+
+import (
+	"slices"
+
+	"parley/log/event"
+	"parley/projections/chat/internal/refusal"
+	"parley/projections/chat/internal/rules"
+	"parley/projections/chat/internal/state"
+)
+
+// PauseDeletion pauses automatic deletion until ResumePool. It changes nothing while there is a pause with this cause.
+type PauseDeletion struct {
+	Cause  event.PauseCause `wire:"1"`
+	Detail string           `wire:"2"`
+}
+
+func (d Decider) PauseDeletion(c *PauseDeletion) (rules.Decision, error) {
+	if c.Cause == "" {
+		return rules.Decision{}, refusal.Refuse(refusal.CodeInvalid, "internal error: the pause has no cause")
+	}
+	if slices.ContainsFunc(d.State.DeletionPauses(), func(p state.DeletionPause) bool { return p.Cause == c.Cause }) {
+		return rules.Decision{}, nil
+	}
+	paused := &event.DeletionPaused{Cause: c.Cause, Detail: oneLine(c.Detail, rules.MaxDescriptionBytes)}
+	return d.One("", paused, rules.Result{})
+}
+
+// ResumePool ends the pause of automatic deletion, and opens a closed pool.
+type ResumePool struct {
+	// Seen is the offset of the newest pause that the caller knows. A later pause is a conflict.
+	Seen event.Offset `wire:"1"`
+	// KeepPaused only opens the pool.
+	KeepPaused bool `wire:"2"`
+}
+
+func (d Decider) ResumePool(c *ResumePool) (rules.Decision, error) {
+	resumed := &event.PoolResumed{Opened: d.State.Closed()}
+	if !c.KeepPaused {
+		for _, p := range d.State.DeletionPauses() {
+			if p.Offset > c.Seen {
+				return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
+					"nothing was changed: automatic deletion was paused again meanwhile (%s); "+
+						"look at `parley pool resume --what-if`, and repeat the command", p.Cause)
+			}
+			resumed.Ended = append(resumed.Ended, p.Cause)
+		}
+	}
+	if !resumed.Opened && len(resumed.Ended) == 0 {
+		return rules.Decision{}, nil
+	}
+	return d.One("", resumed, rules.Result{})
+}

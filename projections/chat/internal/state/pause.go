@@ -1,0 +1,60 @@
+package state
+
+import (
+	"slices"
+
+	"parley/log/event"
+)
+
+// DeletionPause is one cause for which automatic deletion is paused.
+//
+//wiregen:method code
+type DeletionPause struct {
+	Cause  event.PauseCause `wire:"1"`
+	Detail string           `wire:"2"` // for people; it may be empty
+	Offset event.Offset     `wire:"3"` // of the event that began the pause
+	Since  event.Time       `wire:"4"`
+}
+
+// Timeline returns the number of the pool's history. It is 0 on the first timeline, and grows with each restore or
+// recovery.
+func (s *State) Timeline() uint64 { return s.Head.timeline }
+
+// DeletionPauses returns the causes for which automatic deletion is paused, oldest first, to be read only.
+func (s *State) DeletionPauses() []DeletionPause { return s.Head.pauses }
+
+// Closed reports whether the pool admits only administrators.
+func (s *State) Closed() bool { return s.Head.closed }
+
+// ClosedTo reports whether the pool is closed, and a user has no role that admits them.
+func (s *State) ClosedTo(user event.Principal) bool { return s.Head.closed && s.Reg.Admin(user) == 0 }
+
+// beginTimeline folds a restore or a recovery. Those of formats before 0.5 have no timeline, and pause nothing.
+func (s *State) beginTimeline(e *event.Envelope, v *event.PoolRecovered) {
+	if v.Timeline == 0 {
+		return
+	}
+	s.Head.timeline = v.Timeline
+	if len(v.Lost) == 0 { // not NewPool, whose reason can be erased
+		s.Head.closed = v.Closed
+		s.pauseDeletion(e, event.PausedByRestore, "")
+		return
+	}
+	s.Head.closed = s.Head.closed || v.Closed
+	s.pauseDeletion(e, event.PausedByRecovery, "")
+}
+
+// pauseDeletion adds a pause, in place of an earlier one with the same cause. Clones share the old list.
+func (s *State) pauseDeletion(e *event.Envelope, cause event.PauseCause, detail string) {
+	others := slices.DeleteFunc(slices.Clone(s.Head.pauses), func(p DeletionPause) bool { return p.Cause == cause })
+	s.Head.pauses = append(others, DeletionPause{Cause: cause, Detail: detail, Offset: e.Offset, Since: e.At})
+}
+
+func (s *State) poolResumed(v *event.PoolResumed) {
+	if len(v.Ended) > 0 {
+		s.Head.pauses = nil
+	}
+	if v.Opened {
+		s.Head.closed = false
+	}
+}
