@@ -58,7 +58,7 @@ func (p Place) Marked(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("cannot look into the directory %s: %w", p, err)
+		return false, fmt.Errorf("cannot look into the directory %s: %w", p, Explain(p.Dir, err))
 	}
 	return true, nil
 }
@@ -67,7 +67,7 @@ func (p Place) Marked(ctx context.Context) (bool, error) {
 func (p Place) Mark(ctx context.Context, perm fs.FileMode) error {
 	var err error
 	if p.Bucket == nil {
-		err = markDirectory(p.Dir, perm)
+		err = Explain(p.Dir, markDirectory(p.Dir, perm))
 	} else {
 		content := strings.NewReader(markText)
 		err = p.Bucket.Put(ctx, p.markObject(), content, content.Size(), sha256.Sum256([]byte(markText)))

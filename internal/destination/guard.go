@@ -78,6 +78,11 @@ func (g *Guard) inspect(ctx context.Context, u Use) (marked bool, err error) {
 	if marked, err = u.Marked(ctx); err != nil {
 		return false, err
 	}
+	if u.Bucket == nil {
+		if err := ownTmp().check(u.Dir); err != nil {
+			return false, err
+		}
+	}
 	why := markedBefore
 	if !marked && !wasMarked {
 		if why, err = u.Lacks(ctx, moved); err != nil || why == "" {

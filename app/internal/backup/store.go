@@ -44,7 +44,7 @@ type directory string
 func (d directory) list() (parts []Part, err error) {
 	entries, err := os.ReadDir(string(d))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+		return nil, destination.Explain(string(d), err)
 	}
 	for _, e := range entries {
 		if !ours(e.Name()) {
@@ -64,7 +64,13 @@ func (d directory) list() (parts []Part, err error) {
 	return parts, nil
 }
 
-func (directory) open(name string) (io.ReadCloser, error) { return os.Open(name) }
+func (d directory) open(name string) (io.ReadCloser, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, destination.Explain(string(d), err)
+	}
+	return f, nil
+}
 
 func (directory) remove(name string) error { return os.Remove(name) }
 
@@ -79,14 +85,14 @@ func (d directory) place() destination.Place {
 
 func (d directory) create(Mark, string) (draft, error) {
 	if err := os.MkdirAll(string(d), dirMode); err != nil {
-		return nil, err
+		return nil, destination.Explain(string(d), err)
 	}
 	if err := removeUnfinished(string(d)); err != nil {
 		return nil, err
 	}
 	f, err := os.CreateTemp(string(d), ".unfinished-*")
 	if err != nil {
-		return nil, err
+		return nil, destination.Explain(string(d), err)
 	}
 	if err := d.keepOwner(f); err != nil {
 		temporary{f}.Abort()

@@ -78,9 +78,9 @@ func (a *app) feedSetCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "set NAME", Short: "Make a feed or change its configuration", Args: cobra.ExactArgs(1),
 		Long: "Make a feed or change its configuration. Options that are not given keep their values. " +
 			"'parley manual reference/feeds' lists the adapters and their options.",
-		Example: `  parley feed set archive --adapter jsonl --option dir=/srv/archive --every 15m
-  parley feed set board --adapter eml --option dir=/srv/board --room Board --kind joined,parted,posted
-  parley feed set archive --option dir=/mnt/archive
+		Example: `  parley feed set archive --adapter jsonl --option dir=/mnt/archive/chat --every 15m
+  parley feed set board --adapter eml --option dir=/mnt/archive/board --room Board --kind joined,parted,posted
+  parley feed set archive --option dir=/mnt/other/chat
   parley feed set vault --adapter eml --option bucket=records --option lock=6y --option files=true`}
 	f.Add(cmd)
 	f.AddReason(cmd)

@@ -46,7 +46,7 @@ func (a *Archives) lacks(ctx context.Context, dir string, moved bool) (string, e
 // checkDirectory is Check for the directory of a feed with valid options.
 func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 	if err := compliance.Look(dir); err != nil {
-		return err
+		return destination.Explain(dir, err)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), claimWithin)
 	defer cancel()
@@ -56,7 +56,7 @@ func (a *Archives) checkDirectory(dir string, whatIf bool) error {
 		return err
 	}
 	// The owner of the feed makes the mark. If it writes to another disk, the nodes that have the share miss the mark.
-	return compliance.Probe(compliance.OS{}, dir, a.Pool.Node())
+	return destination.Explain(dir, compliance.Probe(compliance.OS{}, dir, a.Pool.Node()))
 }
 
 // lookAtDirectory returns why a feed cannot use its present directory on this node. The owner marks it.
@@ -97,7 +97,7 @@ func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 	if gone := use.Confirm(ctx); gone != nil {
 		return compliance.Receipt{}, gone
 	}
-	return receipt, err
+	return receipt, destination.Explain(m.dir, err)
 }
 
 // Tidy implements compliance.Tidier.
