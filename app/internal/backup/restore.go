@@ -166,7 +166,7 @@ func checkKeys(file []byte, s *chat.State, noPasswords bool) error {
 func emptyDir(dir string) (made bool, err error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return true, os.MkdirAll(dir, 0o755)
+		return true, durable.MkdirAll(dir, 0o755)
 	}
 	if err == nil && len(entries) > 0 {
 		err = fmt.Errorf("%s is not empty: it has %s. Nothing was changed; use a new or an empty directory", dir, entries[0].Name())
@@ -402,6 +402,9 @@ func (r *Restored) rotation(p *pooldir.Pool) (event.Event, error) {
 // settle moves the files of a finished pool to their place. The authority's certificate is the last: without it the
 // directory is no pool.
 func settle(from, to string) error {
+	if err := durable.SyncTree(from); err != nil {
+		return err
+	}
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		return err

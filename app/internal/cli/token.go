@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +16,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/internal/adminapi"
 	"parley/internal/answer"
+	"parley/internal/base/durable"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
@@ -61,10 +63,8 @@ func (a *app) tokenNewCmd() *cobra.Command {
 			if out, err = os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
 				return fmt.Errorf("%s: no token was issued, because its file cannot be created: %w", what, err)
 			}
-			if _, err = fmt.Fprintln(out, token); err == nil {
-				err = out.Close()
-			}
-			if err != nil {
+			_, err = fmt.Fprintln(out, token)
+			if err := errors.Join(err, out.Sync(), out.Close(), durable.Sync(filepath.Dir(file))); err != nil {
 				return fmt.Errorf("%s: %w", what, err)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -18,8 +19,8 @@ import (
 )
 
 // NewKeyIn adds a new key to a file with keys, and writes its public key into a file beside it.
-func NewKeyIn(file string) (public, publicFile string, err error) {
-	held, err := pki.LoadSigningKeys(file)
+func NewKeyIn(keyFile string) (public, publicFile string, err error) {
+	held, err := pki.LoadSigningKeys(keyFile)
 	if err != nil {
 		return "", "", err
 	}
@@ -27,14 +28,15 @@ func NewKeyIn(file string) (public, publicFile string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	publicFile = fmt.Sprintf("%s-%s.vkey", strings.TrimSuffix(file, ".key"), strings.Split(public, "+")[1])
+	publicFile = fmt.Sprintf("%s-%s.vkey", strings.TrimSuffix(keyFile, ".key"), strings.Split(public, "+")[1])
 	if _, err := os.Stat(publicFile); !errors.Is(err, fs.ErrNotExist) {
 		return "", "", fmt.Errorf("%s already exists; move it away", publicFile)
 	}
-	if err := os.WriteFile(publicFile, []byte(public+"\n"), 0o644); err != nil { //nolint:gosec // it is public
+	vkey := file{filepath.Base(publicFile), 0o644, []byte(public + "\n")}
+	if err := vkey.write(filepath.Dir(publicFile)); err != nil {
 		return "", "", err
 	}
-	return public, publicFile, AddSigningKey(file, private)
+	return public, publicFile, AddSigningKey(keyFile, private)
 }
 
 // lookupWithin is the time limit for resolving a name.

@@ -8,6 +8,7 @@
 //	DIR/pool.key, pool.vkey  key that signs checkpoints of the log, and its public half, which auditors get
 //	DIR/names                further names in the certificates of all nodes, one a line
 //	DIR/same-ports           exists if all nodes have the same ports
+//	DIR/other-nodes          addresses of nodes that the pool has, and this directory lacks
 //	DIR/n1/parley.yaml       configuration of node n1
 //	DIR/n1/ca.pem, cert.pem, key.pem, pool.key
 //	                         certificates and keys of node n1
@@ -36,6 +37,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/pki"
 	"parley/internal/base/class"
+	"parley/internal/base/durable"
 )
 
 // Names of the files.
@@ -274,9 +276,10 @@ type file struct {
 	data []byte
 }
 
+// write replaces the file all at once, and returns when it is on the disk.
 func (f file) write(dir string) error {
 	name := filepath.Join(dir, f.name)
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+	if err := durable.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
 	tmp := name + ".tmp"
@@ -292,7 +295,13 @@ func (f file) write(dir string) error {
 	if err := keepOwner(name, tmp); err != nil {
 		return err
 	}
-	return os.Rename(tmp, name)
+	if err := durable.Sync(tmp); err != nil {
+		return err
+	}
+	if err := os.Rename(tmp, name); err != nil {
+		return err
+	}
+	return durable.Sync(filepath.Dir(name))
 }
 
 // keepOwner gives a replacement the owner of the old file,
