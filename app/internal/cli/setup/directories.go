@@ -10,6 +10,8 @@ import (
 	"syscall"
 
 	"parley/app/internal/pooldir"
+	"parley/internal/base/durable"
+	"parley/internal/destination"
 )
 
 // lostAndFound is in every new file system, so a directory with nothing else counts as empty.
@@ -21,6 +23,7 @@ const destinationMode = 0o750
 // directories are the directories that one run of the command writes to. Each was new or empty, so all that is in them
 // afterwards comes from this run.
 type directories struct {
+	account *account // of the service; nil: the caller runs the server
 	created []string // parents first
 	claimed []claimedDirectory
 }
@@ -28,6 +31,8 @@ type directories struct {
 type claimedDirectory struct {
 	lock   *os.File
 	before []string // the harmless entries that it had
+
+	formerOwner *syscall.Stat_t // nil: the owner was not changed
 }
 
 // claimDirectories claims all directories of the server.
@@ -43,18 +48,17 @@ func (p *plan) claimDirectories(d *directories) error {
 		harmless = []string{dataName}
 	}
 	if err := d.claim(p.dir, 0o755, "give a new or empty --dir", harmless...); err != nil {
+		return destination.Explain(p.dir, err)
+	}
+	if err := d.claimForService(p.dataDir, "move the old data away"); err != nil {
 		return err
 	}
-	for _, place := range [][2]string{
-		{p.dataDir, "move the old data away"},
-		{p.backupDir, "give a new or empty --backup-dir"},
-		{p.archiveDir, "give a new or empty --archive-dir"},
-	} {
-		if place[0] == "" {
-			continue
-		}
-		if err := d.claim(place[0], destinationMode, place[1]); err != nil {
-			return err
+	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir"); err != nil {
+		return fmt.Errorf("--backup-dir: %w", err)
+	}
+	if p.archiveDir != "" {
+		if err := d.claimForService(p.archiveDir, "give a new or empty --archive-dir"); err != nil {
+			return fmt.Errorf("--archive-dir: %w", err)
 		}
 	}
 	if p.isService() && !linked {
@@ -86,7 +90,7 @@ func (d *directories) claim(dir string, mode os.FileMode, advice string, harmles
 			return errors.Join(fmt.Errorf("%s is in use: it contains %s; %s", dir, name, advice), lock.Close())
 		}
 	}
-	d.claimed = append(d.claimed, claimedDirectory{lock, names})
+	d.claimed = append(d.claimed, claimedDirectory{lock: lock, before: names})
 	return nil
 }
 
@@ -102,27 +106,37 @@ func (d *directories) create(dir string, mode os.FileMode) error {
 		return err
 	}
 	d.created = append(d.created, dir)
-	return os.Chmod(dir, mode)
+	if err := os.Chmod(dir, mode); err != nil {
+		return err
+	}
+	return durable.Sync(filepath.Dir(dir))
 }
 
 // undo removes all that was written since the directories were claimed, and the directories that were created.
 func (d *directories) undo() error {
 	var errs []error
 	for _, c := range slices.Backward(d.claimed) {
-		entries, err := os.ReadDir(c.lock.Name())
-		errs = append(errs, err)
-		for _, e := range entries {
-			if !slices.Contains(c.before, e.Name()) {
-				errs = append(errs, os.RemoveAll(filepath.Join(c.lock.Name(), e.Name())))
-			}
+		errs = append(errs, d.account.runOrAsRoot(c.removeNewEntries))
+		if owner := c.formerOwner; owner != nil {
+			errs = append(errs, c.lock.Chown(int(owner.Uid), int(owner.Gid)))
 		}
 	}
 	for _, dir := range slices.Backward(d.created) {
-		if err := os.Remove(dir); !errors.Is(err, fs.ErrNotExist) {
+		if err := d.account.runOrAsRoot(func() error { return os.Remove(dir) }); !errors.Is(err, fs.ErrNotExist) {
 			errs = append(errs, err)
 		}
 	}
 	return errors.Join(errs...)
+}
+
+func (c claimedDirectory) removeNewEntries() error {
+	entries, err := os.ReadDir(c.lock.Name())
+	for _, e := range entries {
+		if !slices.Contains(c.before, e.Name()) {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(c.lock.Name(), e.Name())))
+		}
+	}
+	return err
 }
 
 func (d *directories) unlock() {

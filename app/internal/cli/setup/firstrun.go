@@ -3,7 +3,9 @@ package setup
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/http"
+	"strconv"
 	"time"
 
 	"parley/app/internal/apiclient"
@@ -26,7 +28,7 @@ const runWithin = 2 * time.Minute
 // RunNode starts a node in this process, calls work when the node is ready, and stops the node.
 type RunNode func(ctx context.Context, c config.Config, work func() error) error
 
-// firstRun forms the pool, and fills it through the admin API.
+// firstRun forms the pool, and fills it through the admin API. The node runs as the service's user.
 func (p *plan) firstRun(ctx context.Context, run RunNode, c config.Config) (link adminapi.PasswordLink, err error) {
 	ctx, cancel := context.WithTimeout(ctx, runWithin)
 	defer cancel()
@@ -34,16 +36,49 @@ func (p *plan) firstRun(ctx context.Context, run RunNode, c config.Config) (link
 	// Ordering a certificate and making a backup are left to the real start.
 	c.TLS.ACME = config.ACME{}
 	c.Backup.Dir = ""
+	if p.account != nil {
+		if err := avoidPrivilegedPorts(&c.Listen); err != nil {
+			return link, err
+		}
+	}
 	client, err := apiclient.New(apiclient.Options{Server: apiclient.Reachable(c.Listen.HTTPS),
 		Credentials: p.file(pooldir.TokenFile)})
 	if err != nil {
 		return link, err
 	}
-	err = run(ctx, c, func() (err error) {
+	fill := func() (err error) {
 		link, err = p.fill(ctx, client)
 		return err
-	})
+	}
+	err = p.account.run(func() error { return run(ctx, c, fill) })
 	return link, err
+}
+
+// firstUnprivilegedPort is the lowest port that a user other than root may open without a capability.
+const firstUnprivilegedPort = 1024
+
+// avoidPrivilegedPorts replaces the ports that the service's user gets only from systemd by free ones.
+func avoidPrivilegedPorts(l *config.Listen) error {
+	for _, addr := range []*string{&l.SIP, &l.SIPS, &l.HTTPS, &l.Peer, &l.Ops} {
+		host, portText, err := net.SplitHostPort(*addr)
+		if err != nil {
+			return err
+		}
+		if port, err := strconv.Atoi(portText); err != nil || port >= firstUnprivilegedPort {
+			continue
+		}
+		free, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
+		if err != nil {
+			return err
+		}
+		defer free.Close() // only at the end, so that no port is chosen twice
+		_, portText, err = net.SplitHostPort(free.Addr().String())
+		if err != nil {
+			return err
+		}
+		*addr = net.JoinHostPort(host, portText)
+	}
+	return nil
 }
 
 // fill creates the administrator, the category and the archive feed.

@@ -1,8 +1,8 @@
 package setup
 
 import (
+	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"syscall"
@@ -81,26 +81,29 @@ func (p *plan) remainingSteps() (steps []string) {
 	add("Copy %s to a safe place on another machine. Nobody can restore a backup without it.",
 		p.file(pooldir.PassphraseFile))
 	for _, dir := range p.destinations() {
-		if sameFileSystem(p.dataDir, dir) {
+		if p.isOnDataDisk(dir) {
 			add("Copy %s to another machine regularly. It is on the same disk as the data.", dir)
 		}
-		if p.isService() && !serviceMayWrite(dir) {
-			add("Before the start, run `systemctl edit parley`, and add ReadWritePaths=%s under [Service].", quote(dir))
-		}
+		steps = append(steps, p.stepsToAllowWriting(dir)...)
 	}
 	add("Check the running server: parley doctor --dir %s", quote(p.dir))
 	return steps
 }
 
-func sameFileSystem(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	if errA != nil || errB != nil {
-		return true // the cautious answer
+// stepsToAllowWriting returns what the systemd unit needs so that the service can write to a directory.
+func (p *plan) stepsToAllowWriting(dir string) []string {
+	if !p.isService() || serviceMayWrite(dir) {
+		return nil
 	}
-	statA, okA := infoA.Sys().(*syscall.Stat_t)
-	statB, okB := infoB.Sys().(*syscall.Stat_t)
-	return !okA || !okB || statA.Dev == statB.Dev
+	return []string{fmt.Sprintf("Before the start, run `systemctl edit parley`, "+
+		"and add ReadWritePaths=%s under [Service].", quote(dir))}
+}
+
+// isOnDataDisk reports whether a directory is on the file system of the data.
+func (p *plan) isOnDataDisk(dir string) bool {
+	var data, other syscall.Stat_t
+	err := p.account.run(func() error { return errors.Join(syscall.Stat(p.dataDir, &data), syscall.Stat(dir, &other)) })
+	return err != nil || data.Dev == other.Dev // after an error, that is the cautious answer
 }
 
 var plainWord = regexp.MustCompile(`^[\w/.+-]+$`)

@@ -35,29 +35,46 @@ func (p *plan) restore(ctx context.Context, sh *shell.Shell, source string, opti
 	restoring.Pool = p.pool
 	restoring.Dir = filepath.Join(p.dataDir, "restoring") // on the disk that has room for the data
 	var restored backup.Restored
-	err = p.create(func() (private []string, err error) {
-		if restored, err = frombackup.Restore(ctx, sh, source, restoring); err != nil {
-			return nil, err
+	err = p.create(func() error {
+		err := p.asReaderOf(ctx, source, func() (err error) {
+			restored, err = frombackup.Restore(ctx, sh, source, restoring)
+			return err
+		})
+		if err != nil {
+			return err
 		}
 		for _, archive := range archiveDirs(restored.State) {
 			if contains(archive, p.backupDir) || contains(p.backupDir, archive) {
-				return nil, fmt.Errorf("%s and the archive %s overlap; give another --backup-dir", p.backupDir, archive)
+				return fmt.Errorf("%s and the archive %s overlap; give another --backup-dir", p.backupDir, archive)
 			}
 		}
-		if private, err = restored.Pool.CopyToServer(p.dir); err != nil {
-			return nil, err
+		private, err := restored.Pool.CopyToServer(p.dir)
+		if err != nil {
+			return err
 		}
 		// The log may know the path from the old server's backups, and would take the empty directory for a lost share.
-		if err := (destination.Place{Dir: p.backupDir}).Mark(ctx, destinationMode); err != nil {
-			return nil, err
+		mark := func() error { return destination.Place{Dir: p.backupDir}.Mark(ctx, destinationMode) }
+		if err := p.account.run(mark); err != nil {
+			return err
 		}
-		return private, p.moveData(restored.Pool)
+		if err := p.moveData(restored.Pool); err != nil {
+			return err
+		}
+		return p.account.takeOwnership(append(private, p.dataDir)...)
 	})
 	if err != nil {
 		return nil, err
 	}
 	restored.Pool, err = pooldir.Open(p.dir)
 	return func() error { return p.reportRestore(sh, restored, options.PassphraseFile == "") }, err
+}
+
+// asReaderOf calls restore as root, or as the service's user if the backup is on a share that refuses root.
+func (p *plan) asReaderOf(ctx context.Context, source string, restore func() error) error {
+	if _, err := backup.OpenAt(ctx, source); !errors.Is(err, fs.ErrPermission) {
+		return restore() // it reports any other error
+	}
+	return p.account.run(restore)
 }
 
 // moveData moves the data of a restored pool into the server's data directory, and removes the rest of that pool.
@@ -103,15 +120,27 @@ func (p *plan) stepsAfterRestore(s *chat.State, newPassphrase bool) (steps []str
 		steps = append(steps, "New backups have a NEW passphrase. Your old copy of the passphrase does not open them.")
 	}
 	for _, dir := range archiveDirs(s) {
-		entries, err := os.ReadDir(dir)
-		switch {
-		case err != nil && !errors.Is(err, fs.ErrNotExist):
-			steps = append(steps, "Make the archive readable before you resume its feed: "+err.Error())
-		case !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != lostAndFound }):
+		switch err := p.account.run(func() error { return checkArchive(dir) }); {
+		case errors.Is(err, fs.ErrNotExist):
 			steps = append(steps, "The archive "+dir+" is missing. Copy it back before you resume its feed.")
+		case err != nil:
+			steps = append(steps, "Make the archive writable before you resume its feed: "+err.Error())
 		}
+		steps = append(steps, p.stepsToAllowWriting(dir)...)
 	}
 	return steps
+}
+
+// checkArchive returns why this process cannot continue an archive. An empty directory counts as a missing one.
+func checkArchive(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return destination.Explain(dir, err)
+	}
+	if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != lostAndFound }) {
+		return fs.ErrNotExist
+	}
+	return probe(dir)
 }
 
 // reportRestore prints what was restored, and what remains to do.

@@ -1,15 +1,6 @@
 package setup
 
-import (
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"os/user"
-	"path/filepath"
-	"slices"
-	"strconv"
-)
+import "slices"
 
 // What the package's systemd unit, sysusers.conf and tmpfiles.conf in cmd/packaging say.
 const (
@@ -32,44 +23,4 @@ func serviceMayWrite(dir string) bool { return contains("/srv", dir) || contains
 func hiddenFromService(dir string) bool {
 	hidden := []string{"/home", "/root", "/run/user", "/tmp", "/var/tmp"}
 	return slices.ContainsFunc(hidden, func(parent string) bool { return contains(parent, dir) })
-}
-
-// account is the user that the service runs as.
-type account struct{ uid, gid int }
-
-func serviceAccount() (*account, error) {
-	if os.Geteuid() != 0 {
-		return nil, fmt.Errorf("only root can set up the service in %s; use sudo, or give another --dir", serviceDir)
-	}
-	u, err := user.Lookup(serviceUser)
-	if err != nil {
-		return nil, fmt.Errorf("find the service's user: %w; "+
-			"install the package, or run `systemd-sysusers parley.conf`", err)
-	}
-	uid, uidErr := strconv.Atoi(u.Uid)
-	gid, gidErr := strconv.Atoi(u.Gid)
-	return &account{uid, gid}, errors.Join(uidErr, gidErr)
-}
-
-// takeOwnership gives files, and directories with all their contents, to the account.
-func (a *account) takeOwnership(paths []string) error {
-	for _, path := range paths {
-		target, err := filepath.EvalSymlinks(path)
-		if err != nil {
-			return err
-		}
-		err = filepath.WalkDir(target, func(name string, entry fs.DirEntry, err error) error {
-			switch {
-			case err != nil:
-				return err
-			case entry.IsDir() && entry.Name() == lostAndFound:
-				return fs.SkipDir
-			}
-			return os.Lchown(name, a.uid, a.gid)
-		})
-		if err != nil {
-			return fmt.Errorf("give %s to the user %s: %w", path, serviceUser, err)
-		}
-	}
-	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,6 +18,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
+	"parley/internal/base/durable"
 )
 
 const help = `Set up a production server on this machine: one node with a certificate, a first administrator,
@@ -27,8 +27,9 @@ daily backups.
 The command asks no questions. It prints the command that starts the server, and a link with which the administrator
 chooses a password. If it fails, it leaves nothing behind.
 
-With --dir /etc/parley, as root, it sets up the systemd service of the package, on port 443. With any other directory
-the server runs as you, and keeps everything in that directory.
+With --dir /etc/parley, as root, it sets up the systemd service of the package, on port 443. It writes to the
+directories of the backups and the archive as the service's user, so they may be on a share that refuses root. With any
+other directory the server runs as you, and keeps everything in that directory.
 
 Browsers get a certificate from the server's own certificate authority (CA), unless you give --cert or --acme.
 
@@ -80,27 +81,31 @@ func Command(sh *shell.Shell, run RunNode) *cobra.Command {
 // begin creates a server without history, and returns the function that prints the result.
 func (p *plan) begin(ctx context.Context, sh *shell.Shell, run RunNode) (report func() error, err error) {
 	var link adminapi.PasswordLink
-	err = p.create(func() (private []string, err error) {
-		if private, err = pooldir.InitServer(p.dir, p.pool, time.Now()); err != nil {
-			return nil, err
+	err = p.create(func() error {
+		private, err := pooldir.InitServer(p.dir, p.pool, time.Now())
+		if err != nil {
+			return err
 		}
 		c, err := config.Load(config.Sources{File: p.file(pooldir.UnfinishedFile)})
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if err := c.Check(time.Now()); err != nil {
-			return nil, err
+		if err := p.account.takeOwnership(private...); err != nil {
+			return err
+		}
+		if err := p.account.run(func() error { return c.Check(time.Now()) }); err != nil {
+			return err
 		}
 		link, err = p.firstRun(ctx, run, c)
-		return private, err
+		return err
 	})
 	return func() error { return p.report(sh, link) }, err
 }
 
-// create makes the server, or nothing. write fills the server's empty directories, and returns the private files that
-// the node must be able to read.
-func (p *plan) create(write func() (private []string, err error)) (err error) {
-	var claimed directories
+// create makes the server, or nothing. write fills the server's empty directories, and gives the service's user the
+// files that the node needs.
+func (p *plan) create(write func() error) (err error) {
+	claimed := directories{account: p.account}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, claimed.undo())
@@ -113,16 +118,17 @@ func (p *plan) create(write func() (private []string, err error)) (err error) {
 	if err := checkPorts(p.pool.Listeners()); err != nil { // after the directories, whose own server may have the ports
 		return err
 	}
-	private, err := write()
-	if err != nil {
+	if err := write(); err != nil {
 		return err
 	}
-	if p.account != nil {
-		if err := p.account.takeOwnership(slices.Concat(private, []string{p.dataDir}, p.destinations())); err != nil {
-			return err
-		}
+	// The data must be on the disk before the configuration gets the name under which the server starts.
+	if err := p.account.run(func() error { return durable.SyncTree(p.dataDir) }); err != nil {
+		return err
 	}
-	return os.Rename(p.file(pooldir.UnfinishedFile), p.file(pooldir.ConfigFile))
+	if err := os.Rename(p.file(pooldir.UnfinishedFile), p.file(pooldir.ConfigFile)); err != nil {
+		return err
+	}
+	return durable.Sync(p.dir)
 }
 
 // file returns the path of a file in the server's directory.
