@@ -77,7 +77,7 @@ func (a *Shell) Logger(level slog.Leveler) *slog.Logger {
 	if Terminal(a.Stderr) {
 		return slog.New(shortage.LogHandler(repeats.New(slog.NewTextHandler(a.Stderr, o))))
 	}
-	a.log = slog.New(shortage.LogHandler(repeats.New(slog.NewJSONHandler(a.Stderr, o))))
+	a.log = slog.New(shortage.LogHandler(repeats.New(slog.NewJSONHandler(a.serverLog(), o))))
 	return a.log
 }
 

@@ -62,7 +62,7 @@ func (a *Shell) Execute(ctx context.Context, args []string, commands func() *cob
 		if errors.As(err, new(UsageError)) {
 			line = strings.Replace(line+"; see "+cmd.CommandPath()+" --help", "?; see ", "? See ", 1)
 		}
-		fmt.Fprintf(a.Stderr, "parley: %s\n", line)
+		fmt.Fprintf(a.Stderr, "%sparley: %s\n", a.failurePrefix(), line)
 	}
 	return ExitCode(err)
 }
