@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	_ "embed" // the API description
 	"errors"
@@ -198,6 +199,7 @@ func (a *API) statuses(ctx context.Context) []NodeStatus {
 		wg.Go(func() {
 			out[i] = a.statusOf(ctx, m)
 			out[i].Node, out[i].Site, out[i].Vote = m.ID, m.Site, m.Vote
+			out[i].API = cmp.Or(m.Admin, m.HTTPS)
 		})
 	}
 	wg.Wait()

@@ -37,10 +37,11 @@ func TestStatus(t *testing.T) {
 		{ID: "n5", State: admin.StateStandby}, // added later: this node does not know its address
 	}
 	got := fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	w := "[{n1 leader 2 2 7 test 0 0 false [] false false [] [] 0  } " +
-		"{n2 voter 1 9 8 v 7 0 false [] false false [] [] 0  } {n3 down 0 0 0  0 0 false [] false false " +
-		"[does not answer n1 (no answer): start it if it is down, or check the network] [] 0  } " +
-		"{n4 voter 9 9 0 v 0 0 false [] false false [] [] 0  } {n5 standby 0 0 9  0 0 false [] false false [] [] 0  }]"
+	w := "[{n1 leader 2 2 7 test 0 0 false [] false false [] [] 0   } " +
+		"{n2 voter 1 9 8 v 7 0 false [] false false [] [] 0 x:1  } {n3 down 0 0 0  0 0 false [] false false " +
+		"[does not answer n1 (no answer): start it if it is down, or check the network] [] 0 x:2  } " +
+		"{n4 voter 9 9 0 v 0 0 false [] false false [] [] 0 x:3  } " +
+		"{n5 standby 0 0 9  0 0 false [] false false [] [] 0   }]"
 	if got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}
@@ -55,8 +56,8 @@ func TestStatus(t *testing.T) {
 	}
 	f.pool.Nodes = []admin.Member{{ID: "n5", State: admin.StateLeader}} // n1 was removed, and still runs
 	got = fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	w = "[{n5 leader 0 0 0  0 0 false [] false false [] [] 0  } " +
-		"{n1 outside 2 2 0 test 0 0 false [] false false [] [] 0  }]"
+	w = "[{n5 leader 0 0 0  0 0 false [] false false [] [] 0   } " +
+		"{n1 outside 2 2 0 test 0 0 false [] false false [] [] 0   }]"
 	if got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}

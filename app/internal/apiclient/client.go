@@ -18,6 +18,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
 	"parley/internal/base/class"
 	"parley/internal/base/wait"
@@ -58,6 +59,8 @@ type Client struct {
 
 	// before has the URL of listen.https for that of listen.admin. A node that has not restarted since it got the setting answers there.
 	before map[string]string
+
+	directory *pooldir.Pool // in which the members of the pool are remembered; nil: nowhere
 
 	askAgainWithin time.Duration // see sendUntilServed
 
@@ -110,6 +113,11 @@ func (c *Client) Status(ctx context.Context) (all []adminapi.NodeStatus, err err
 	led := func(all []adminapi.NodeStatus) bool {
 		return slices.ContainsFunc(all, func(n adminapi.NodeStatus) bool { return n.State == adminapi.StateLeader })
 	}
+	defer func() {
+		if err == nil && led(all) {
+			c.rememberNodes(all)
+		}
+	}()
 	if err := c.Do(ctx, r, &all); err != nil || led(all) || len(c.urls) == 1 {
 		return all, err
 	}

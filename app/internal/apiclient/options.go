@@ -37,9 +37,12 @@ func New(o Options) (*Client, error) {
 	c.askAgainWithin = askAgainWithin
 	caFile := ""
 	if o.Dir != "" {
-		p, err := pooldir.Open(o.Dir)
+		p, err := pooldir.OpenForClient(o.Dir)
 		if err != nil {
 			return nil, err
+		}
+		if o.Credentials == "" && p.OneNode {
+			return nil, noCredential(o.Dir)
 		}
 		if o.Credentials == "" {
 			o.Credentials = p.Token()
@@ -59,6 +62,9 @@ func New(o Options) (*Client, error) {
 					c.before[u] = "https://" + Reachable(cfg.Reached(cfg.Listen.HTTPS))
 				}
 			}
+		}
+		if err := c.addOtherNodes(p, o.Server); err != nil {
+			return nil, err
 		}
 	}
 	// A name such as n9 is a mistyped node, and must not be looked up in DNS. Other words may be hosts.

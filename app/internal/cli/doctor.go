@@ -35,7 +35,7 @@ func (a *app) doctorCmd() *cobra.Command {
 			found = doctor.Unreached(err)
 		} else {
 			if a.Dir != "" {
-				p, err := pooldir.Open(a.Dir)
+				p, err := pooldir.OpenForClient(a.Dir)
 				if err != nil {
 					return fmt.Errorf("doctor: %w", err)
 				}

@@ -252,7 +252,7 @@ func (a *app) poolMemberCmd(verb, short, method string, tail ...string) *cobra.C
 		if err != nil && !errors.Is(err, chat.ErrNotFound) || verb != "remove" || f.WhatIf || a.Dir == "" {
 			return err
 		}
-		p, failed := pooldir.Open(a.Dir)
+		p, failed := pooldir.OpenForClient(a.Dir)
 		if failed != nil {
 			return failed
 		}

@@ -12,6 +12,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/internal/base/class"
+	"parley/internal/base/durable"
 )
 
 // Pool is an open pool directory.
@@ -20,6 +21,8 @@ type Pool struct {
 	Nodes []Node // in the order of their numbers
 	// Permitted are the names for which AddNode or Renew has written a new ca.pem, because the old one did not permit them.
 	Permitted []string
+	// OneNode says that Dir is only the directory of a node. Only OpenForClient returns such a Pool.
+	OneNode bool
 }
 
 // Node is the part of the directory for one node.
@@ -37,6 +40,9 @@ func (n Node) Load(environ []string) (config.Config, error) {
 var ErrNoPool = errors.New("the directory has no pool")
 
 func noPool(dir string) error {
+	if isNodeDir(dir) {
+		return onlyOneNode(dir)
+	}
 	return class.Errorf(ErrNoPool, "%s has no pool; use the directory that `parley pool init` or `parley sandbox` has written", dir)
 }
 
@@ -97,7 +103,7 @@ func (p *Pool) MarkRemoved(id string) error {
 // MarkAdded undoes MarkRemoved.
 func (p *Pool) MarkAdded(id string) error {
 	if name := filepath.Join(p.Dir, id, markerFile); p.Has(id) && exists(name) {
-		return os.Remove(name)
+		return errors.Join(os.Remove(name), durable.Sync(filepath.Dir(name)))
 	}
 	return nil
 }

@@ -1,0 +1,91 @@
+package pooldir
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"parley/internal/base/class"
+)
+
+// otherNodesFile has a line "NODE HOST:PORT" for each node of the pool whose configuration the directory lacks.
+const otherNodesFile = "other-nodes"
+
+// OpenForClient is Open for a caller that needs only the CA and the addresses of nodes. It also accepts the directory
+// of one node, such as /etc/parley on a node's machine, which has no administrator's token.
+func OpenForClient(dir string) (*Pool, error) {
+	p, err := Open(dir)
+	if !errors.Is(err, ErrNoPool) || !isNodeDir(dir) {
+		return p, err
+	}
+	if dir, err = filepath.Abs(dir); err != nil {
+		return nil, err
+	}
+	node := Node{Config: filepath.Join(dir, ConfigFile)}
+	c, err := node.Load(nil)
+	if err != nil {
+		return nil, err
+	}
+	node.ID = c.Node
+	return &Pool{Dir: dir, Nodes: []Node{node}, OneNode: true}, nil
+}
+
+func isNodeDir(dir string) bool {
+	return exists(filepath.Join(dir, ConfigFile)) && exists(filepath.Join(dir, CAFile)) &&
+		!exists(filepath.Join(dir, TokenFile))
+}
+
+func onlyOneNode(dir string) error {
+	return class.Errorf(ErrNoPool, "%s has the files of one node, and this command needs those of the whole pool; "+
+		"run it on the machine where `parley init` or `parley pool init` ran, with the directory written there", dir)
+}
+
+// OtherNodes returns the addresses that RememberNodes has stored, by node.
+func (p *Pool) OtherNodes() (map[string]string, error) {
+	text, err := os.ReadFile(filepath.Join(p.Dir, otherNodesFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	addresses := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		if fields := strings.Fields(line); len(fields) == 2 && !p.configures(fields[0]) {
+			addresses[fields[0]] = fields[1]
+		}
+	}
+	return addresses, nil
+}
+
+// RememberNodes stores the admin API addresses of the nodes whose configuration the directory lacks, as a copy does
+// that was made before the pool grew. members has all nodes of the pool; an empty address keeps the stored one.
+func (p *Pool) RememberNodes(members map[string]string) error {
+	stored, err := p.OtherNodes()
+	if err != nil {
+		return err
+	}
+	others := map[string]string{}
+	for node, address := range members {
+		if address == "" {
+			address = stored[node]
+		}
+		if address != "" && !p.configures(node) {
+			others[node] = address
+		}
+	}
+	if maps.Equal(others, stored) {
+		return nil
+	}
+	var text strings.Builder
+	for _, node := range slices.Sorted(maps.Keys(others)) {
+		text.WriteString(node + " " + others[node] + "\n")
+	}
+	return file{otherNodesFile, 0o644, []byte(text.String())}.write(p.Dir)
+}
+
+// configures reports whether the directory has the configuration of a node, even of a removed one.
+func (p *Pool) configures(id string) bool {
+	return p.Has(id) || slices.ContainsFunc(p.Nodes, func(n Node) bool { return n.ID == id })
+}
