@@ -21,7 +21,8 @@ func (a *API) backupRoutes() []core.Route {
 			Summary: "The last backup that the log records",
 			Params: []core.Param{
 				{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"},
-			}}}
+			}},
+		a.backupNowRoute()}
 }
 
 func (a *API) lastBackup(w http.ResponseWriter, r *http.Request) error {

@@ -233,11 +233,72 @@ components:
           description: the node is about to send it, or waits for the answer
           type: boolean
       type: object
+    BackupNow:
+      properties:
+        full:
+          description: copy everything again, instead of only what is new
+          type: boolean
+      type: object
     BackupPiece:
       properties:
         data:
           contentEncoding: base64
           type: string
+      type: object
+    BackupProgress:
+      properties:
+        result:
+          allOf:
+            - $ref: '#/components/schemas/BackupResult'
+          description: only in the last line
+        seconds:
+          description: how long the backup has taken so far
+          type: integer
+      type: object
+    BackupResult:
+      properties:
+        bytes:
+          description: the size of the file
+          type: integer
+        encrypted:
+          type: boolean
+        file:
+          description: the new file with the events
+          type: string
+        first:
+          description: the first event in the file
+          type: integer
+        last:
+          description: the last event in the file
+          type: integer
+        node:
+          description: the node that has written the backup
+          type: string
+        notes:
+          description: warnings about the destination
+          items:
+            type: string
+          type: array
+        removed:
+          description: old files that were removed, as backup.keep says
+          items:
+            type: string
+          type: array
+        shared_file:
+          description: the new file with the files that users have shared
+          type: string
+        shared_files:
+          description: how many shared files it contains
+          type: integer
+        shared_missing:
+          description: how many shared files no node could supply
+          type: integer
+        to:
+          description: the directory, or s3://BUCKET/DIR
+          type: string
+        unerased:
+          description: the backup may contain removed texts or files
+          type: boolean
       type: object
     BackupRun:
       properties:
@@ -2315,6 +2376,9 @@ components:
       type: object
     NodeStatus:
       properties:
+        api:
+          description: HOST:PORT of its admin API, if the asked node knows that
+          type: string
         applied:
           description: event offset up to which the node's room state is
           type: integer
@@ -4624,6 +4688,30 @@ paths:
       x-roles:
         - administrator
         - auditor
+  /backup/now:
+    post:
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/BackupNow'
+        required: true
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                $ref: '#/components/schemas/BackupProgress'
+          description: one JSON object per line
+        "307":
+          description: 'only from nodes before version 0.4: ask the leader at Location'
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Make the leader write a backup to its configured destination; answers with lines of progress, then the result
+      x-right: pool.change
+      x-roles:
+        - administrator
+        - operator
   /bot-tokens:
     get:
       parameters:

@@ -38,7 +38,8 @@ type Schedule struct {
 	History    *History
 	Private    bool // no other node can reach the directory
 
-	damaged bool // the next file must not build on the newest one; only attempts use it
+	attempting sync.Mutex // held during an attempt
+	damaged    bool       // the next file must not build on the newest one; only attempts use it
 
 	mu      sync.Mutex
 	last    time.Time // of the last event in the newest whole backup that this node knows of
@@ -78,7 +79,7 @@ func (s *Schedule) Run(ctx context.Context) {
 func (s *Schedule) lead(ctx context.Context) {
 	for pause := time.Duration(0); ; {
 		slot := s.Config.Slot(time.Now())
-		err := s.attempt(ctx, slot)
+		err := s.attempt(ctx, slot, nil)
 		if ctx.Err() != nil {
 			return
 		}
@@ -103,8 +104,12 @@ func (s *Schedule) lead(ctx context.Context) {
 	}
 }
 
-// attempt makes a backup, unless there is one from slot or later.
-func (s *Schedule) attempt(ctx context.Context, slot time.Time) error {
+// attempt makes a backup, unless there is one from slot or later and nobody has asked for another.
+func (s *Schedule) attempt(ctx context.Context, slot time.Time, asked *request) error {
+	if err := s.takeTurn(ctx); err != nil {
+		return err
+	}
+	defer s.attempting.Unlock()
 	use := s.use()
 	if err := s.Guard.Prepare(ctx, use); err != nil {
 		return err
@@ -114,7 +119,7 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time) error {
 	if err != nil {
 		return err
 	}
-	made, err := s.addTo(ctx, *set, slot)
+	made, err := s.addTo(ctx, *set, slot, asked)
 	if gone := use.Confirm(ctx); gone != nil && (err == nil || destination.IsMissing(gone)) {
 		return gone
 	}
@@ -132,7 +137,7 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time) error {
 }
 
 // addTo is attempt for a destination that has its mark. It returns up to when the backup is whole, if it knows that.
-func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made time.Time, err error) {
+func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *request) (made time.Time, err error) {
 	s.mu.Lock()
 	failed := s.err
 	s.mu.Unlock()
@@ -142,12 +147,12 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made tim
 			return made, err
 		}
 		made = last.end()
-		if s.note(made); !made.Before(slot) {
+		if s.note(made); !made.Before(slot) && asked == nil {
 			return made, nil
 		}
 	}
 	c := &s.Config
-	o := Creating{FullEvery: c.FullEvery, Keep: c.Keep, Full: s.damaged}
+	o := Creating{FullEvery: c.FullEvery, Keep: c.Keep, Full: s.damaged || asked != nil && asked.full}
 	if o.Lock, err = NewLock(c.PassphraseFile, c.Recipients); err != nil {
 		return made, err
 	}
@@ -157,7 +162,7 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made tim
 		}
 	}
 	read := s.Inspection()
-	record := &chat.RecordRead{What: string(roles.BackupRun), Filter: requestFor(s.Place.destination().String())}
+	record := &chat.RecordRead{What: string(roles.BackupRun), Filter: asked.recordFor(s.Place.destination().String())}
 	if err := read.Record(ctx, s.Who, record); err != nil {
 		return made, err
 	}
@@ -169,6 +174,9 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time) (made tim
 		return s.Source.Copy(ctx, from, &shared, recorded{w, ctx, read})
 	}
 	out, err := set.Create(o)
+	if asked != nil {
+		asked.created = out
+	}
 	for _, note := range out.Notes {
 		s.Logger.Warn("a file of the backup is damaged", "error", note)
 	}

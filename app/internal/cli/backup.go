@@ -26,7 +26,8 @@ import (
 )
 
 func (a *app) backupCmd() *cobra.Command {
-	return shell.Group("backup", "Back up a pool, and make a new pool from a backup", a.backupCreateCmd(), a.backupVerifyCmd(), a.backupRestoreCmd())
+	return shell.Group("backup", "Back up a pool, and make a new pool from a backup",
+		a.backupNowCmd(), a.backupCreateCmd(), a.backupVerifyCmd(), a.backupRestoreCmd())
 }
 
 const bucketHelp = "BACKUP may be s3://BUCKET/DIR. Server and keys are then in the variables AWS_ENDPOINT_URL, AWS_REGION, AWS_ACCESS_KEY_ID,\n" +

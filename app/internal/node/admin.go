@@ -107,6 +107,9 @@ func (n *Node) adminOptions() admin.Options {
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys
 	}
+	if n.backups != nil {
+		o.BackUp = n.backups.Now
+	}
 	for _, c := range n.cfg.Admin.Credentials {
 		o.Credentials = append(o.Credentials, admin.Credential{Name: c.Name, SHA256: c.SHA256})
 	}

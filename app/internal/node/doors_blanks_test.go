@@ -74,7 +74,7 @@ var adminBlanks = `
 	/rooms/{room}/crossings POST; /rooms/{room}/crossings/approve POST; /rooms/{room}/crossings/end POST;
 	/compliance-overview GET;
 	/bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET; /rooms/{room}/why GET; /upkeep GET; /users/{user}/password-link POST;
-	/sign-ins DELETE; /backup/last GET; /upgrade GET; /upgrade/finish POST;
+	/sign-ins DELETE; /backup/last GET; /backup/now POST; /upgrade GET; /upgrade/finish POST;
 	/approval-rule GET POST DELETE; /approvals GET; /approvals/{approval} DELETE; /approvals/{approval}/approve POST;
 	/second-factor GET POST DELETE; /users/{user}/second-factors DELETE;
 	/users/{user}/binding DELETE`

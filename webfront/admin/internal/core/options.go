@@ -124,6 +124,8 @@ type Options struct {
 	FeedOps FeedOps
 	// Backups copies the log; nil: this node makes no backups.
 	Backups adminapi.Backups
+	// BackUp writes a backup to the node's configured destination, for an administrator; nil: the node has none.
+	BackUp func(ctx context.Context, by event.Principal, full bool) (adminapi.BackupResult, error)
 	// Directories reads LDAP directories; nil: this node reads none.
 	Directories adminapi.Directories
 	// Files has the files that users share; nil: they are neither exported nor imported.
