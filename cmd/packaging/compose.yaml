@@ -20,6 +20,11 @@ x-node: &node
   stop_grace_period: 30s
   ulimits: {nofile: 65536}
 
+# All nodes share these two places. To keep the files off this machine's disk, name a mounted share that UID 65532 owns:
+# {type: bind, source: /mnt/share/backup, target: /mnt/backup}
+x-backup: &backup {type: volume, source: backup, target: /mnt/backup}
+x-archive: &archive {type: volume, source: archive, target: /mnt/archive}
+
 services:
   admin: # the command line, with the pool's directory
     <<: *container
@@ -27,23 +32,31 @@ services:
     environment: {PARLEY_DIR: /var/lib/parley/pool}
     volumes:
       - {type: volume, source: pool, target: /var/lib/parley}
+      - *backup
+      - *archive
   n1:
     <<: *node
     ports: ["15010-15012:15010-15012", "15010:15010/udp"]
     volumes:
       - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n1}}
       - {type: volume, source: n1, target: /var/lib/parley}
+      - *backup
+      - *archive
   n2:
     <<: *node
     ports: ["15020-15022:15020-15022", "15020:15020/udp"]
     volumes:
       - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n2}}
       - {type: volume, source: n2, target: /var/lib/parley}
+      - *backup
+      - *archive
   n3:
     <<: *node
     ports: ["15030-15032:15030-15032", "15030:15030/udp"]
     volumes:
       - {type: volume, source: pool, target: /etc/parley, read_only: true, volume: {subpath: pool/n3}}
       - {type: volume, source: n3, target: /var/lib/parley}
+      - *backup
+      - *archive
 
-volumes: {pool: {}, n1: {}, n2: {}, n3: {}}
+volumes: {pool: {}, n1: {}, n2: {}, n3: {}, backup: {}, archive: {}}

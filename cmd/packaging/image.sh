@@ -20,13 +20,13 @@ install -D -m 644 -t "$root/usr/share/doc/parley" LICENSE
 "$here/manual.sh" "$root/usr/share/doc/parley"
 "$here/licenses.sh" "$go" >"$root/usr/share/doc/parley/LICENSES"
 install -D -m 644 "${CA_BUNDLE:-/etc/ssl/certs/ca-certificates.crt}" "$root/etc/ssl/certs/ca-certificates.crt" # for outside services
-install -d "$root/etc/parley" "$root/var/lib/parley"
+install -d "$root/etc/parley" "$root/var/lib/parley" "$root/mnt/archive" "$root/mnt/backup"
 install -d -m 1777 "$root/tmp"
 echo "parley:x:$user:$user:parley:/var/lib/parley:/sbin/nologin" >"$root/etc/passwd"
 echo "parley:x:$user:" >"$root/etc/group"
 pack() { tar -C "$root" --sort=name --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" "$@"; }
-pack --owner=0 --group=0 --exclude=var/lib/parley -cf "$work/layer.tar" etc tmp usr var
-pack --owner=$user --group=$user -rf "$work/layer.tar" var/lib/parley # a new volume gets this owner
+pack --owner=0 --group=0 --exclude=var/lib/parley --exclude='mnt/*' -cf "$work/layer.tar" etc mnt tmp usr var
+pack --owner=$user --group=$user -rf "$work/layer.tar" mnt/archive mnt/backup var/lib/parley # a new volume gets this owner
 
 image=$work/oci:parley
 umoci init --layout "$work/oci"

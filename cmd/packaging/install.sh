@@ -31,6 +31,8 @@ put 644 "$here/grafana-dashboard.json" share/doc/parley/grafana-dashboard.json
 put 644 "$here/nginx.conf" share/doc/parley/nginx.conf
 put 644 "$here/haproxy.cfg" share/doc/parley/haproxy.cfg
 put 644 "$here/kamailio.cfg" share/doc/parley/kamailio.cfg
+put 644 "$here/compose.yaml" share/doc/parley/compose.yaml
+put 644 "$here/kubernetes.yaml" share/doc/parley/kubernetes.yaml
 put 644 "$here/sysusers.conf" lib/sysusers.d/parley.conf
 put 644 "$here/tmpfiles.conf" lib/tmpfiles.d/parley.conf
 put 644 "$here/parley.service" lib/systemd/system/parley.service

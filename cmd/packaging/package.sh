@@ -1,25 +1,25 @@
 #!/bin/sh
 # package.sh BIN DIST GO NFPM writes packages of the programs in BIN into DIST. GO runs the tool NFPM, a package path with its
-# version, which is no part of go.mod. $VERSION says which version of parley it is.
+# version, which is no part of go.mod. $VERSION says which version of parley it is. Other files in DIST stay.
 set -eu
 bin=$(cd "$1" && pwd) dist=$2 go=$3 nfpm=$4 here=$(dirname "$0")
 arch=$("$go" env GOARCH)
 # The same commit gives the same bytes.
 : "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct 2>/dev/null || stat -c %Y go.mod)}"
 export SOURCE_DATE_EPOCH
-rm -rf "$dist"
 mkdir -p "$dist"
 dist=$(cd "$dist" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-name=parley-$VERSION-linux-$arch
+name=parley-$VERSION-linux-$arch out=$work/out
+mkdir "$out"
 DESTDIR=$work/$name PREFIX=/usr "$here/install.sh" "$bin"
 "$here/licenses.sh" "$go" >"$work/$name/usr/share/doc/parley/LICENSES"
 install -m 644 "$here/INSTALL" "$work/$name/INSTALL"
 gzip -9n "$work/$name"/usr/share/man/man1/*.1
 find "$work/$name" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +
-tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -cf - "$name" | gzip -n >"$dist/$name.tar.gz"
+tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -cf - "$name" | gzip -n >"$out/$name.tar.gz"
 
 mv "$work/$name/usr" "$work/usr"
 mv "$work/usr/share/zsh/site-functions/_parley" "$work/_parley" # each distribution has its own place for it
@@ -28,6 +28,9 @@ cp -r "$here" "$work/packaging"
 find "$work/packaging" "$work/usr" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +
 # Built like the programs, nfpm shares their compiled packages.
 for format in deb rpm; do
-	(cd "$work" && ARCH=$arch CGO_ENABLED=0 "$go" run -trimpath "$nfpm" package --config packaging/nfpm.yaml --packager $format --target "$dist" >/dev/null)
+	(cd "$work" && ARCH=$arch CGO_ENABLED=0 "$go" run -trimpath "$nfpm" package --config packaging/nfpm.yaml --packager $format --target "$out" >/dev/null)
 done
-ls "$dist"
+for file in "$out"/*; do
+	mv -f "$file" "$dist/"
+	echo "$dist/${file##*/}"
+done

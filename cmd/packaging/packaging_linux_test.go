@@ -95,7 +95,9 @@ func TestPackages(t *testing.T) {
 	}
 	src := clone(t)
 	t.Run("install", func(t *testing.T) { install(t, src) })
+	must(t, src, "install", "-D", "LICENSE", "dist/other.txt")
 	must(t, src, "make", "package", "VERSION=1.2.3-rc.1")
+	must(t, src, "cmp", "LICENSE", "dist/other.txt") // other files in the directory stay
 	root := t.TempDir()
 	if _, err := exec.LookPath("dpkg"); err == nil {
 		must(t, src, "mkdir", "-p", root+"/var/lib/dpkg/updates", root+"/var/lib/dpkg/info", root+"/var/lib/dpkg/tmp.ci")
@@ -106,7 +108,7 @@ func TestPackages(t *testing.T) {
 	}
 	for _, name := range []string{"bin/parley-verify", "share/man/man1/parley.1.gz", "share/man/man1/parley-serve.1.gz", "share/man/man1/parley-verify.1.gz",
 		"share/bash-completion/completions/parley", "share/fish/vendor_completions.d/parley.fish", "share/doc/parley/parley.yaml", "share/doc/parley/LICENSES",
-		"share/doc/parley/CHANGELOG.md", "share/doc/parley/docs/operate/backup.md",
+		"share/doc/parley/CHANGELOG.md", "share/doc/parley/docs/operate/backup.md", "share/doc/parley/compose.yaml",
 		"lib/systemd/system/parley.service", "lib/sysusers.d/parley.conf", "lib/tmpfiles.d/parley.conf"} {
 		if info, err := os.Stat(filepath.Join(root, "usr", name)); err != nil || info.Size() == 0 {
 			t.Errorf("%s is missing or empty: %v", name, err)
