@@ -2377,7 +2377,7 @@ components:
     NodeStatus:
       properties:
         api:
-          description: HOST:PORT of its admin API, if the asked node knows that
+          description: HOST:PORT of its admin API; may be missing, as for the node that answers
           type: string
         applied:
           description: event offset up to which the node's room state is
