@@ -52,6 +52,8 @@ type WhatIf struct {
 
 	LowersCoverage []string `json:"lowers_coverage,omitempty" doc:"where approvals are off: what messages would lose"`
 	Effect         *Effect  `json:"effect,omitempty" doc:"of a change that needs an approval, or of an approval"`
+
+	Messages *int `json:"messages,omitempty" doc:"of a removal: how many messages it would remove, replace or hide"`
 }
 
 // Effect is the preview of a change that needs an approval. The applicant and the approver get the same one.

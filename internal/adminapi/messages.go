@@ -13,6 +13,7 @@ type MessageQuery struct {
 	EndDate       string   `json:"end_date,omitempty" doc:"posted at or before, RFC 3339"`
 	UserURI       []string `json:"user_uri,omitempty" doc:"posted by one of these"`
 	ID            *uint64  `json:"id,omitempty" doc:"only the message with this message_id"`
+	IDs           []uint64 `json:"ids,omitempty" doc:"only the messages with these message_ids, and that of id"`
 }
 
 // RemoveMessages is the body of POST /rooms/{room}/messages/remove: Remove-CsPersistentChatMessage.

@@ -53,8 +53,10 @@ func Groups() *Resource[directory.Group, Group, GroupChange, *GroupChange] {
 		Read: roles.UserRead, Create: roles.UserChange, Change: roles.UserChange, Remove: roles.UserChange,
 		Lists: "Groups, by name", Makes: "Create a group", Alters: "Change a group; users who lose the right to be in a room leave it",
 		Drops: "Remove a group that no category refers to", AsObjects: true,
-		ListParams: []Param{{Name: "filter", Doc: "words in the name or description"}, {Name: "member", Doc: "only groups that contain this principal, directly or through other groups"}},
-		Find:       findGroup,
+		ListParams: []Param{{Name: "filter", Doc: "words in the name or description"},
+			{Name: "member", Doc: "only groups that contain one of these, directly or through other groups",
+				Many: true, Exists: FoundBy(Principal)}},
+		Find: findGroup,
 		List: func(_ context.Context, s *chat.State, q url.Values) (out []directory.Group, err error) {
 			var member event.Principal
 			if v := q.Get("member"); v != "" {

@@ -133,8 +133,13 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 	i := &cmd.Info
 	Set(&i.Reason, c.Reason)
 	Set(&i.FromOffset, c.FromOffset)
+	before := *i
 	if err := SetPlaces(s, &i.Rooms, c.Rooms, &i.Categories, c.Categories); err != nil {
 		return nil, err
+	}
+	if list := emptiedList(&before, i); list != "" && c.Revision == nil && !c.Create {
+		return nil, chat.Refuse(chat.CodeInvalid, "an empty list would release the %s of the legal hold %q, so "+
+			"nothing was changed; name them, or confirm with its revision (--revision %d)", list, name, cmd.Revision)
 	}
 	if c.UserURI != nil {
 		var err error
@@ -168,6 +173,18 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 		*t.to = at
 	}
 	return cmd, nil
+}
+
+// emptiedList names the list of a hold that a change empties while the other one limits the hold. Only then does an
+// empty list keep less: without rooms and categories, a hold covers all rooms.
+func emptiedList(before, after *event.HoldInfo) string {
+	switch {
+	case len(before.Rooms) > 0 && len(after.Rooms) == 0 && len(after.Categories) > 0:
+		return "rooms"
+	case len(before.Categories) > 0 && len(after.Categories) == 0 && len(after.Rooms) > 0:
+		return "categories"
+	}
+	return ""
 }
 
 // Look reads the messages that a command would remove, if legal holds or a shortest retention may keep some. Either the command then

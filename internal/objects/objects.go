@@ -63,6 +63,9 @@ type Param struct {
 	Kind      string   // type in the schema: string (the default), boolean, integer, date-time
 	Values    []string // allowed values
 	Many      bool     // it may be repeated
+
+	// Exists reports whether something has a name. If it is set, a value that is no such name may be a list of names.
+	Exists func(s *chat.State, name string) bool
 }
 
 // Seen is the field of each change with the revision that the caller has seen.

@@ -9,7 +9,7 @@ import (
 func SetPlaces(s *chat.State, rooms *[]event.RoomID, roomNames *[]string, categories *[]event.CategoryID, categoryNames *[]string) error {
 	if roomNames != nil {
 		*rooms = nil
-		for _, n := range *roomNames {
+		for _, n := range namesIn(*roomNames, func(n string) (chat.Room, error) { return FindRoom(s, n) }) {
 			r, err := FindRoom(s, n)
 			if err != nil {
 				return err
@@ -19,7 +19,7 @@ func SetPlaces(s *chat.State, rooms *[]event.RoomID, roomNames *[]string, catego
 	}
 	if categoryNames != nil {
 		*categories = nil
-		for _, n := range *categoryNames {
+		for _, n := range namesIn(*categoryNames, func(n string) (chat.Category, error) { return FindCategory(s, n) }) {
 			g, err := FindCategory(s, n)
 			if err != nil {
 				return err

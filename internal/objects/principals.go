@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"parley/internal/access/apart"
+	"parley/internal/text/userinput"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/directory"
@@ -32,7 +33,7 @@ func ApplyTo[T ~string](c *ListChange, old []T, read func(string) (T, error)) ([
 	}
 	set := map[T]bool{}
 	each := func(names []string, visit func(T)) error {
-		for _, n := range names {
+		for _, n := range namesIn(names, read) {
 			v, err := read(n)
 			if err != nil {
 				return err
@@ -171,6 +172,7 @@ func plainName(name string) string { return strings.Join(strings.Fields(event.Fo
 
 // Authors is Author for a list that was split at commas, which has also split a display name such as "Thomas, Martin".
 func Authors(s *chat.State, names []string) (out []event.Principal, err error) {
+	names = userinput.SplitAddresses(names)
 	withComma := map[string]bool{}
 	if len(names) > 1 {
 		for u := range s.Users() {

@@ -73,8 +73,10 @@ func Users(env *Env) *Resource[chat.User, User, UserChange, *UserChange] {
 		Drops: "Remove an account with its sessions and roles", AsObjects: true,
 		ListParams: []Param{
 			{Name: "filter", Doc: "words in the address or display name"},
-			{Name: "member_of", Doc: "only users in this group, unit or domain, directly or not"},
-			{Name: "policy", Doc: "only users to whom this policy is granted"},
+			{Name: "member_of", Doc: "only users in one of these groups, units or domains, directly or not",
+				Many: true, Exists: FoundBy(Principal)},
+			{Name: "policy", Doc: "only users to whom one of these policies is granted; empty: those without one",
+				Many: true, Exists: isPolicy},
 			{Name: "enabled", Kind: "boolean", Doc: "only users who may use persistent chat, or only those who may not"},
 		},
 		Find:     findUser,

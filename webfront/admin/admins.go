@@ -204,7 +204,7 @@ func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *To
 		Path: "/admin-tokens", Key: "token", Noun: "token", Identity: "GUID",
 		Read: roles.AdminRead, Create: roles.AdminChange, Remove: roles.AdminChange,
 		Lists: "Tokens of administrators", Makes: "Issue a token", Drops: "Revoke a token; after the answer no node accepts it",
-		ListParams: []core.Param{{Name: "admin", Doc: "only tokens of this administrator"}},
+		ListParams: []core.Param{{Name: "admin", Many: true, Doc: "only tokens of these administrators"}},
 		Find: func(s *chat.State, identity string) (registry.Token, error) {
 			t, ok := s.AdminToken(event.TokenID(objects.Lower(identity)))
 			if !ok {

@@ -51,6 +51,9 @@ func (a *API) logEvents(w http.ResponseWriter, r *http.Request) error {
 	if v.Err != nil {
 		return v.Err
 	}
+	if err := q.SplitLists(r.Context(), a.Log, a.Pool.Node().Committed, nil); err != nil {
+		return err
+	}
 	if q.Follow && q.From == 0 {
 		q.From = a.Pool.Node().Committed + 1
 	}

@@ -16,8 +16,8 @@ import (
 // listing is a request for messages that are answered as lines, room by room.
 type listing struct {
 	state  *chat.State
-	only   chat.Room // the room that the request names, if it names one
-	search bool      // the words are those of a search, and not a filter
+	only   []chat.Room // the rooms that the request names
+	search bool        // the words are those of a search, and not a filter
 
 	own           core.Selection // what the people whom the request names have written
 	conversations []event.RoomID // their direct conversations, ascending, if the request asks for them
@@ -25,18 +25,18 @@ type listing struct {
 }
 
 func (l *listing) rooms() iter.Seq[chat.Room] {
-	if l.only.ID == "" {
+	if len(l.only) == 0 {
 		return l.state.Rooms()
 	}
-	return slices.Values([]chat.Room{l.only})
+	return slices.Values(l.only)
 }
 
 // roomIDs returns the rooms to which the request is limited; none means all.
-func (l *listing) roomIDs() []event.RoomID {
-	if l.only.ID == "" {
-		return nil
+func (l *listing) roomIDs() (ids []event.RoomID) {
+	for _, room := range l.only {
+		ids = append(ids, room.ID)
 	}
-	return []event.RoomID{l.only.ID}
+	return ids
 }
 
 func (l *listing) selectionIn(room event.RoomID) *core.Selection {
@@ -58,14 +58,18 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	}
 	core.WarnOfStrangers(w, l.state, people.People)
 	q.UserURI = nil
-	if l.anybody, err = selectionOf(&q, w, l.state, l.only); err != nil {
+	var room chat.Room // that the ids of messages are of; a search has none
+	if !l.search {
+		room = l.only[0]
+	}
+	if l.anybody, err = selectionOf(&q, w, l.state, room); err != nil {
 		return err
 	}
 	l.own, l.conversations = l.anybody, core.Among(people.Conversations, l.roomIDs())
 	l.own.Query.Authors = people.People
 
-	scope := core.FilterScope(l.state, l.own.Query, l.only.ID)
-	scope.MessageID, scope.Conversations = l.own.Id, l.conversations
+	scope := core.FilterScope(l.state, l.own.Query, "")
+	scope.Rooms, scope.MessageID, scope.Conversations = l.roomIDs(), l.own.OnlyID(), l.conversations
 	scope.Details = l.search // it shows, or at least counts, the names and topics that match
 	if err := a.core.RecordRead(r, scope); err != nil {
 		return err

@@ -24,10 +24,11 @@ func (a *API) messageRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/rooms/{room}/messages", Right: roles.MessageRead, Recorded: true, Out: Message{}, Lines: true,
 			Summary: "Messages of a room, oldest first", Handle: a.getMessages,
-			Params: append(slices.Clip(selecting), core.Param{Name: "id", Kind: "integer", Doc: "only the message with this message_id"})},
+			Params: append(slices.Clip(selecting),
+				core.Param{Name: "id", Kind: "integer", Many: true, Doc: "only the messages with these message_ids"})},
 		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: FoundMessage{}, Lines: true,
 			Summary: "Messages of all rooms that match a filter, room by room and oldest first", Handle: a.searchMessages,
-			Params: append(slices.Clip(selecting), core.Param{Name: "room", Doc: "only in this room"}, core.AllTexts)},
+			Params: append(slices.Clip(selecting), core.Rooms("only in these rooms"), core.AllTexts)},
 		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: RemoveMessages{}, Out: MessagesRemoved{},
 			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +
 				"the log still has the events without the text",
@@ -68,9 +69,15 @@ func eventQuery(m *MessageQuery, w http.ResponseWriter, s *chat.State) (q event.
 // selectionOf converts the query for a room.
 func selectionOf(m *MessageQuery, w http.ResponseWriter, s *chat.State, room chat.Room,
 ) (sel core.Selection, err error) {
+	ids := slices.Clone(m.IDs)
 	if m.ID != nil {
-		if sel.Id = *m.ID; sel.Id == 0 || sel.Id > room.LastMessage {
-			return sel, chat.Refuse(chat.CodeNotFound, "room %q has no message with the id %d", room.Info.Name, sel.Id)
+		ids = append(ids, *m.ID)
+	}
+	slices.Sort(ids)
+	sel.IDs = slices.Compact(ids)
+	for _, id := range sel.IDs {
+		if id == 0 || id > room.LastMessage {
+			return sel, chat.Refuse(chat.CodeNotFound, "room %q has no message with the id %d", room.Info.Name, id)
 		}
 	}
 	sel.Query, err = eventQuery(m, w, s)
@@ -81,12 +88,12 @@ func selectionOf(m *MessageQuery, w http.ResponseWriter, s *chat.State, room cha
 func queryIn(v url.Values) (MessageQuery, error) {
 	q := MessageQuery{Filter: v.Get("filter"), MatchClause: v.Get("match_clause"), CaseSensitive: v.Get("case_sensitive") == "true",
 		StartDate: v.Get("start_date"), EndDate: v.Get("end_date"), UserURI: v["user_uri"]}
-	if v.Has("id") {
-		id, err := strconv.ParseUint(v.Get("id"), 10, 63)
+	for _, text := range v["id"] {
+		id, err := strconv.ParseUint(text, 10, 63)
 		if err != nil {
-			return q, chat.Refuse(chat.CodeInvalid, "id=%q is not the id of a message", v.Get("id"))
+			return q, chat.Refuse(chat.CodeInvalid, "id=%q is not the id of a message", text)
 		}
-		q.ID = &id
+		q.IDs = append(q.IDs, id)
 	}
 	return q, nil
 }
@@ -97,21 +104,25 @@ func (a *API) getMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return a.showMessages(w, r, &listing{state: s, only: room})
+	return a.showMessages(w, r, &listing{state: s, only: []chat.Room{room}})
 }
 
-func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) (err error) {
+func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) error {
 	s, v := a.Pool.State(), r.URL.Query()
 	if strings.TrimSpace(v.Get("filter")) == "" {
 		return chat.Refuse(chat.CodeInvalid, "there is no word to find")
 	}
-	var only chat.Room
-	if v.Has("room") {
-		if only, err = objects.FindRoom(s, v.Get("room")); err != nil {
+	l := &listing{state: s, search: true}
+	for _, name := range v["room"] {
+		room, err := objects.FindRoom(s, name)
+		if err != nil {
 			return err
 		}
+		if !slices.Contains(l.roomIDs(), room.ID) {
+			l.only = append(l.only, room)
+		}
 	}
-	return a.showMessages(w, r, &listing{state: s, only: only, search: true})
+	return a.showMessages(w, r, l)
 }
 
 // narrow asks the indexes for the candidates of a selection. typed are its words as they were given. No rooms means all.
@@ -123,7 +134,7 @@ func (a *API) narrow(ctx context.Context, s *chat.State, sel *core.Selection, ty
 			return a.core.NameNodeIn(err)
 		}
 	}
-	if sel.Id == 0 && sel.Among == nil {
+	if len(sel.IDs) == 0 && sel.Among == nil {
 		if sel.Among, err = a.Index.Messages(ctx, a.Log, s, in, sel.Query); err != nil {
 			return a.core.NameNodeIn(err)
 		}
@@ -163,9 +174,13 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if err != nil {
 		return err
 	}
+	if c.EndDate != "" && sel.Query.To == 0 { // what a time that is not set becomes in many programs
+		return chat.Refuse(chat.CodeInvalid, "end_date=%q is the time 0, which would mean no limit; give a later time",
+			c.EndDate)
+	}
 	if core.AsksWhatIf(r) { // the answer, and a refusal too, tells which messages have some words
 		scope := core.FilterScope(s, sel.Query, room.ID)
-		scope.Messages, scope.MessageID = false, sel.Id
+		scope.Messages, scope.MessageID = false, sel.OnlyID()
 		pending := core.PendingRead{Scope: scope, Question: core.QuestionWith(r, c.MessageQuery)}
 		if err := a.core.SubmitRead(r, pending); err != nil {
 			return err

@@ -2796,6 +2796,11 @@ components:
         id:
           description: only the message with this message_id
           type: integer
+        ids:
+          description: only the messages with these message_ids, and that of id
+          items:
+            type: integer
+          type: array
         match_clause:
           description: 'all (default): every word; or: any word; exact: the words as one phrase'
           type: string
@@ -4015,11 +4020,13 @@ paths:
             items:
               type: string
             type: array
-        - description: only what names this room, and privileged reads that may have its messages
+        - description: only what names one of these rooms, and privileged reads that may have their messages
           in: query
           name: room
           schema:
-            type: string
+            items:
+              type: string
+            type: array
         - description: 'reads: of users too; default: all that administrators did, but for imported messages'
           in: query
           name: about
@@ -4244,11 +4251,13 @@ paths:
   /admin-tokens:
     get:
       parameters:
-        - description: only tokens of this administrator
+        - description: only tokens of these administrators
           in: query
           name: admin
           schema:
-            type: string
+            items:
+              type: string
+            type: array
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
@@ -6636,11 +6645,13 @@ paths:
           name: filter
           schema:
             type: string
-        - description: only groups that contain this principal, directly or through other groups
+        - description: only groups that contain one of these, directly or through other groups
           in: query
           name: member
           schema:
-            type: string
+            items:
+              type: string
+            type: array
         - description: return principals as objects with details, not as strings
           in: query
           name: as_object
@@ -6854,11 +6865,13 @@ paths:
           name: result_size
           schema:
             type: integer
-        - description: only the active holds that name this person, also through a group
+        - description: only the active holds that name one of these people, also through a group
           in: query
           name: user
           schema:
-            type: string
+            items:
+              type: string
+            type: array
       responses:
         "200":
           content:
@@ -7548,11 +7561,13 @@ paths:
           name: result_size
           schema:
             type: integer
-        - description: only in this room
+        - description: only in these rooms
           in: query
           name: room
           schema:
-            type: string
+            items:
+              type: string
+            type: array
         - description: 'also entries that are no messages: names, topics and descriptions of rooms, and uploads never posted'
           in: query
           name: all_texts
@@ -8232,48 +8247,62 @@ paths:
           name: search_description
           schema:
             type: boolean
-        - description: only rooms of this category
+        - description: only rooms of these categories
           in: query
           name: category
           schema:
-            type: string
-        - description: only rooms with this add-in
+            items:
+              type: string
+            type: array
+        - description: only rooms with one of these add-ins
           in: query
           name: add_in
           schema:
-            type: string
-        - description: only rooms with this principal as manager
+            items:
+              type: string
+            type: array
+        - description: only rooms with one of these as manager
           in: query
           name: manager
           schema:
-            type: string
-        - description: only rooms with this principal as member
+            items:
+              type: string
+            type: array
+        - description: only rooms with one of these as member
           in: query
           name: member
           schema:
-            type: string
+            items:
+              type: string
+            type: array
         - in: query
           name: privacy
           schema:
-            enum:
-              - open
-              - closed
-              - secret
-            type: string
+            items:
+              enum:
+                - open
+                - closed
+                - secret
+              type: string
+            type: array
         - in: query
           name: type
           schema:
-            enum:
-              - normal
-              - auditorium
-            type: string
+            items:
+              enum:
+                - normal
+                - auditorium
+              type: string
+            type: array
         - in: query
           name: invitations
           schema:
-            enum:
-              - inherit
-              - "false"
-            type: string
+            items:
+              enum:
+                - inherit
+                - "false"
+              type: string
+            type: array
         - description: only disabled rooms, or only enabled ones
           in: query
           name: disabled
@@ -8850,11 +8879,13 @@ paths:
           name: result_size
           schema:
             type: integer
-        - description: only the message with this message_id
+        - description: only the messages with these message_ids
           in: query
           name: id
           schema:
-            type: integer
+            items:
+              type: integer
+            type: array
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -9421,16 +9452,20 @@ paths:
           name: filter
           schema:
             type: string
-        - description: only users in this group, unit or domain, directly or not
+        - description: only users in one of these groups, units or domains, directly or not
           in: query
           name: member_of
           schema:
-            type: string
-        - description: only users to whom this policy is granted
+            items:
+              type: string
+            type: array
+        - description: 'only users to whom one of these policies is granted; empty: those without one'
           in: query
           name: policy
           schema:
-            type: string
+            items:
+              type: string
+            type: array
         - description: only users who may use persistent chat, or only those who may not
           in: query
           name: enabled
@@ -9749,11 +9784,13 @@ paths:
           required: true
           schema:
             type: string
-        - description: only this one
+        - description: only these
           in: query
           name: id
           schema:
-            type: string
+            items:
+              type: string
+            type: array
         - description: return what the change would write, without writing it
           in: query
           name: what_if

@@ -237,7 +237,7 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		reqs, words, second = []chat.Request{x.approval(append(words, reqs...))}, nil, false
 	}
 	if core.AsksWhatIf(r) {
-		return x.a.core.Foresee(ctx, w, append(reqs, words...)...)
+		return x.a.core.ForeseeRemoval(ctx, w, x.messages, append(reqs, words...)...)
 	}
 	if second {
 		return x.a.core.Ask(ctx, w, x.o, commandsOf(reqs)...)

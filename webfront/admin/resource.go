@@ -95,11 +95,37 @@ func (rs *resource[V, J, C, P]) getAll(w http.ResponseWriter, r *http.Request) e
 	return answer.JSON(w, http.StatusOK, out)
 }
 
-func (rs *resource[V, J, C, P]) matching(r *http.Request, s *chat.State) ([]*V, error) {
-	if rs.Match != nil {
-		return rs.Match(s, r.URL.Query())
+// matching returns the objects that a request selects. The values of a repeated parameter add up.
+func (rs *resource[V, J, C, P]) matching(r *http.Request, s *chat.State) (all []*V, err error) {
+	queries, err := core.Alternatives(r.URL.Query())
+	if err != nil {
+		return nil, err
 	}
-	list, err := rs.list(r, s)
+	if len(queries) == 1 {
+		return rs.matchingOne(r, s, queries[0])
+	}
+	seen := map[string]bool{}
+	for _, q := range queries {
+		found, err := rs.matchingOne(r, s, q)
+		if err != nil {
+			return nil, err
+		}
+		for _, o := range found {
+			if id := rs.ID(*o); !seen[id] {
+				seen[id] = true
+				all = append(all, o)
+			}
+		}
+	}
+	return all, nil
+}
+
+// matchingOne is matching for a query without repeated parameters.
+func (rs *resource[V, J, C, P]) matchingOne(r *http.Request, s *chat.State, q url.Values) ([]*V, error) {
+	if rs.Match != nil {
+		return rs.Match(s, q)
+	}
+	list, err := rs.list(r, s, q)
 	all := make([]*V, len(list))
 	for i := range list {
 		all[i] = &list[i]
@@ -107,12 +133,12 @@ func (rs *resource[V, J, C, P]) matching(r *http.Request, s *chat.State) ([]*V, 
 	return all, err
 }
 
-// list returns the objects that match a request, and that its caller may see.
-func (rs *resource[V, J, C, P]) list(r *http.Request, s *chat.State) ([]V, error) {
+// list returns the objects that match a query, and that the caller of a request may see.
+func (rs *resource[V, J, C, P]) list(r *http.Request, s *chat.State, q url.Values) ([]V, error) {
 	if rs.ListAs != nil {
-		return rs.ListAs(r.Context(), s, core.ViewerOf(r), r.URL.Query())
+		return rs.ListAs(r.Context(), s, core.ViewerOf(r), q)
 	}
-	return rs.List(r.Context(), s, r.URL.Query())
+	return rs.List(r.Context(), s, q)
 }
 
 // find returns the object in the path of a request, if the caller may see it.

@@ -27,7 +27,8 @@ func (a *API) signInRoutes() []core.Route {
 		{Method: "GET", Path: "/users/{user}/sign-ins", Right: roles.UserRead, Summary: "Sign-ins, tokens and connections of a user, oldest first",
 			Out: []SignIn{}, Params: []core.Param{core.PoolParam}, Handle: a.signIns},
 		{Method: "DELETE", Path: "/users/{user}/sign-ins", Right: roles.UserChange, Summary: "End all sign-ins, tokens and connections of a user, or one; after the answer no node accepts them",
-			Out: SignedOut{}, Params: []core.Param{{Name: "id", Doc: "only this one"}, core.WhatIf}, Handle: a.signOut},
+			Out: SignedOut{}, Handle: a.signOut,
+			Params: []core.Param{{Name: "id", Many: true, Doc: "only these"}, core.WhatIf}},
 		{Method: "DELETE", Path: "/sign-ins", Right: roles.AdminChange, Out: SignedOutAll{},
 			Params:  []core.Param{core.WhatIf},
 			Summary: "End the sign-ins, tokens and connections of all users", Handle: a.signOutAll},
@@ -87,10 +88,10 @@ func (a *API) signOut(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	id := objects.Lower(q.Get("id"))
-	if q.Has("id") && id == "" { // such as an empty variable of a script
-		return chat.Refuse(chat.CodeInvalid, "the id is empty; leave it out to end all sign-ins")
+	if len(q["id"]) > 1 {
+		return a.signOutSeveral(w, r, user, q["id"])
 	}
+	id := objects.Lower(q.Get("id"))
 	o, err := a.core.Origin(r, []byte(id))
 	if err != nil {
 		return err
@@ -105,6 +106,40 @@ func (a *API) signOut(w http.ResponseWriter, r *http.Request) error {
 	return a.core.Submit(w, r, o, &chat.SignOut{User: user, ID: id}, func(out chat.Outcome) error {
 		return answer.JSON(w, http.StatusOK, SignedOut{User: user, Ended: ended, Offset: out.Offset})
 	})
+}
+
+// signOutSeveral ends some sign-ins of a user. If one of the ids is wrong, it ends none.
+func (a *API) signOutSeveral(w http.ResponseWriter, r *http.Request, user event.Principal, ids []string) error {
+	for i := range ids {
+		ids[i] = objects.Lower(ids[i])
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	listed := strings.Join(ids, ", ")
+	origin, err := a.core.Origin(r, []byte(listed))
+	if err != nil {
+		return err
+	}
+	var requests []chat.Request
+	for _, id := range ids {
+		requests = append(requests,
+			chat.Request{Origin: core.PartOrigin(origin, id), Command: &chat.SignOut{User: user, ID: id}})
+	}
+	if core.AsksWhatIf(r) {
+		return a.core.Foresee(r.Context(), w, requests...)
+	}
+	scratch := a.Pool.Scratch()
+	for _, request := range requests {
+		if _, err := chat.Decide(scratch, request, chat.Env{At: a.Now(), NewID: a.NewID, Trial: true}); err != nil {
+			return err
+		}
+	}
+	var done SignedOutAll
+	if err := a.signOutEach(r.Context(), requests, &done); err != nil {
+		return fmt.Errorf("only %d of the sign-ins were ended; list them to see which remain: %w", done.Users, err)
+	}
+	a.core.Confirmed(r.Context(), w, done.Offset)
+	return answer.JSON(w, http.StatusOK, SignedOut{User: user, Ended: "sign-ins " + listed, Offset: done.Offset})
 }
 
 // signOutsAtOnce is how many commands of signOutAll are in flight, so that they share commits.

@@ -232,7 +232,7 @@ var table = []row{
 	{pkg: "internal/disclosure",
 		may: []string{"internal/auditindex", "compliance", "compliance/proof", "compliance/proof/contents",
 			"compliance/render", "projections/chat", "log/event"}, never: []ban{noRaft}},
-	{pkg: "internal/dump", may: []string{"internal/auditindex", "internal/logreplay",
+	{pkg: "internal/dump", may: []string{"internal/auditindex", "internal/logreplay", "internal/text/userinput",
 		"log/event", "projections/chat",
 		"projections/chat/named", "projections/chat/roles"}, never: []ban{noRaft}},
 	{pkg: "internal/erasure/traces",

@@ -33,6 +33,9 @@ var olderTexts = []struct {
 // olderRule is how the text of a bad row ends.
 var olderRule = regexp.MustCompile(`\(rule ([A-Z][0-9]+)\)$`)
 
+// olderRepeated is how nodes before version 0.5 refuse several values of what is now a list.
+var olderRepeated = regexp.MustCompile(`^parameter \w+ is given \d+ times$`)
+
 // completeOlderProblem adds the fields that nodes before version 0.4 do not send. It has to read their texts, which
 // are released and so cannot change.
 func completeOlderProblem(p *adminapi.Problem) {
@@ -43,6 +46,9 @@ func completeOlderProblem(p *adminapi.Problem) {
 		if found := olderRule.FindStringSubmatch(row.Error); found != nil {
 			p.Rows[i].Rule = found[1]
 		}
+	}
+	if olderRepeated.MatchString(p.Detail) {
+		p.Detail += "; a node before release 0.5 takes only one, so run the command once for each value"
 	}
 	if p.Cause != "" {
 		return

@@ -46,6 +46,7 @@ func (a *app) root() *cobra.Command {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	a.askPurpose(root)
+	a.allowReleasedEmptyOptions(root)
 	examples.Add(root)
 	shell.Standardize(root)
 	return root

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,9 +10,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"parley/app/internal/apiclient"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 	"parley/compliance/render"
+	"parley/internal/text/userinput"
 	"parley/log/event"
 )
 
@@ -95,9 +98,6 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 			return shell.Usagef("case export: --with-conversations needs --user or --group")
 		}
 		q := f.query()
-		for _, name := range groups {
-			q.Add("user", "group:"+name)
-		}
 		if withConversations {
 			q.Set("with_conversations", "true")
 		}
@@ -107,6 +107,9 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		c, err := a.Client()
 		if err != nil {
 			return fmt.Errorf("case export: %w", err)
+		}
+		for _, name := range groupNames(cmd.Context(), c, groups) {
+			q.Add("user", "group:"+name)
 		}
 		for name, list := range map[string][]string{"option": options, "format": {format}} {
 			if len(list) > 0 {
@@ -137,7 +140,7 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		if withConversations && len(f.rooms) > 0 {
 			a.Say("NOTE: --room also limits the direct conversations. To get all of them, export without --room")
 		}
-		if len(w.Rooms) > len(f.rooms) {
+		if len(w.Rooms) > max(len(f.rooms), len(userinput.Split(f.rooms))) {
 			a.Say("NOTE: several rooms have or had the same name, so the case has these %d: %s. To get only one of them, give its GUID", len(w.Rooms), w.Rooms)
 		}
 		if w.Vouched > 0 {
@@ -160,6 +163,16 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		return nil
 	}
 	return cmd
+}
+
+// groupNames splits the lists among the values of --group. Only the pool knows whether a comma is part of a name.
+func groupNames(ctx context.Context, c *apiclient.Client, values []string) []string {
+	if !slices.ContainsFunc(values, userinput.MayBeList) {
+		return values
+	}
+	return userinput.Regroup(values, func(name string) bool {
+		return c.Do(ctx, apiclient.Get(nil, "groups", name), nil) == nil
+	})
 }
 
 // toldFields lists, for each kind of event, the fields that a complete case has of events that it does not select.

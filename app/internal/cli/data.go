@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strconv"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"parley/app/internal/importer/exportfile"
 	"parley/internal/base/class"
 	"parley/internal/text/plain"
+	"parley/internal/text/userinput"
 	"parley/projections/chat/roles"
 	"parley/webfront/transfer"
 )
@@ -98,7 +100,12 @@ func (a *app) dataExportCmd() *cobra.Command {
 		if files {
 			q.Set("files", "true")
 		}
-		if s := verbs.Split(text["category"].texts); s != nil {
+		categories := text["category"].texts
+		if d.disable && slices.ContainsFunc(categories, userinput.NamesNothing) {
+			return shell.Usagef("%s: --category is empty, so nothing was exported or disabled; give it a value, "+
+				"or leave it out to disable all rooms", cmd.CommandPath())
+		}
+		if s := userinput.Split(categories); s != nil {
 			q["scope"] = s
 		}
 		if d.disable {

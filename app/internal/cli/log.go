@@ -18,6 +18,7 @@ import (
 	"parley/app/internal/ediscovery"
 	"parley/internal/dump"
 	"parley/internal/objects"
+	"parley/internal/text/userinput"
 	"parley/log"
 	"parley/log/event"
 	"parley/raftnode"
@@ -118,7 +119,8 @@ func (f *logFlags) query() url.Values {
 			q.Set(name, s)
 		}
 	}
-	for name, list := range map[string][]string{"room": f.rooms, "user": f.users, "kind": f.kinds} {
+	for name, list := range map[string][]string{"room": f.rooms, "user": userinput.SplitAddresses(f.users),
+		"kind": f.kinds} {
 		if len(list) > 0 {
 			q[name] = list
 		}
@@ -151,6 +153,9 @@ func (a *app) logDumpCmd() *cobra.Command {
 				return err
 			}
 			if q.Until, err = objects.ParseTime("--until", f.until); err != nil {
+				return err
+			}
+			if err := q.SplitLists(cmd.Context(), l, x.Last, nil); err != nil {
 				return err
 			}
 			format := lineFormat{text: dump.Text, names: namesInLog(l, x.Last)}

@@ -104,6 +104,9 @@ func unquoted(parts []syntax.WordPart) (word string) {
 // placeholderValue is the value of an option that also accepts a placeholder.
 type placeholderValue struct{ pflag.Value }
 
+// Collects keeps the warning about repeated options out of what a command says.
+func (placeholderValue) Collects() bool { return true }
+
 func (v placeholderValue) Set(text string) error {
 	if placeholder.MatchString(text) {
 		return nil
@@ -162,7 +165,7 @@ func (c shownCommand) checkTableOptions(cmd *cobra.Command, _ []string) error {
 				return shell.Usagef("--%s is required", o.Name)
 			}
 			f := cmd.Flags().Lookup(o.Name)
-			if f == nil || o.Kind == verbs.Words {
+			if f == nil || o.Kind == verbs.Words || o.Kind == verbs.Names || o.Kind == verbs.Numbers {
 				continue
 			}
 			if value, ok := f.Value.(placeholderValue).Value.(*textFlag); ok && len(value.texts) > 0 {

@@ -17,6 +17,7 @@ import (
 	"parley/internal/adminapi"
 	"parley/internal/answer"
 	"parley/internal/base/durable"
+	"parley/internal/text/userinput"
 	"parley/projections/chat"
 	"parley/projections/chat/roles"
 )
@@ -47,7 +48,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		const what = "admin token new"
 		token, hash := pki.NewToken()
-		b := adminapi.TokenChange{Admin: &args[0], SHA256: &hash, Roles: verbs.Split(text["roles"].texts)}
+		b := adminapi.TokenChange{Admin: &args[0], SHA256: &hash, Roles: userinput.Split(text["roles"].texts)}
 		if cmd.Flags().Changed("expires") {
 			t, err := verbs.ParseTime(text["expires"].String())
 			if err != nil {

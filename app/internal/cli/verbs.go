@@ -19,6 +19,7 @@ import (
 	"parley/app/internal/cli/verbs"
 	"parley/internal/adminapi"
 	"parley/internal/objects"
+	"parley/internal/text/userinput"
 	"parley/log/event"
 )
 
@@ -67,6 +68,8 @@ type verbRun struct {
 	cmd     *cobra.Command
 	changes shell.ChangeFlags
 	given   map[string]func() (any, error) // the value to send for each option of the table
+
+	argOption *textFlag // the option that can replace the argument
 }
 
 // verbCmd returns the command of a verb.
@@ -86,7 +89,8 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 		if v.ArgFind != "" && v.Arg != verbs.Fresh {
 			what += ": " + v.ArgFind
 		}
-		cmd.Flags().String(v.ArgFlag, "", what)
+		r.argOption = &textFlag{kind: v.ArgWord, many: v.Arg == verbs.Several && v.Changes()}
+		cmd.Flags().Var(r.argOption, v.ArgFlag, what)
 		if v.Arg != verbs.Fresh && (v.Arg != verbs.Several || v.Changes()) { // not the words of a search
 			cmd.ValidArgsFunction = a.completeNames(map[bool]string{false: v.Object(), true: "room"}[v.ArgWord == "ROOM"])
 		}
@@ -96,6 +100,9 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 	}
 	if v.Changes() {
 		r.changes.Add(cmd)
+	}
+	if !v.Removes() {
+		shell.AllowEmpty(cmd)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) }
 	return cmd
@@ -115,6 +122,9 @@ func (f *textFlag) Set(text string) error {
 	f.texts = append(f.texts, text)
 	return nil
 }
+
+// Collects implements shell.Collector.
+func (f *textFlag) Collects() bool { return f.many }
 
 func (f *textFlag) Type() string { return f.kind }
 
@@ -141,7 +151,17 @@ func (r *verbRun) option(o *verbs.Option) {
 	case verbs.Words:
 		p := &textFlag{kind: o.Value, many: true}
 		fs.Var(p, o.Name, shell.Help(o))
-		r.given[o.Name] = func() (any, error) { return append([]string{}, verbs.Split(p.texts)...), nil }
+		r.given[o.Name] = func() (any, error) { return append([]string{}, userinput.Split(p.texts)...), nil }
+	case verbs.Names, verbs.Numbers:
+		p := &textFlag{kind: o.Value, many: true}
+		fs.Var(p, o.Name, shell.Help(o))
+		r.given[o.Name] = func() (any, error) {
+			values, err := o.CheckEach(p.texts)
+			if err != nil {
+				return nil, shell.Usagef("%s: --%s %w", r.cmd.CommandPath(), o.Name, err)
+			}
+			return values, nil
+		}
 	case verbs.List:
 		add := fs.StringArray(o.Name+"-add", nil, "add `"+o.Value+"` to the "+o.Help)
 		remove := fs.StringArray(o.Name+"-remove", nil, "remove `"+o.Value+"` from the "+o.Help)
@@ -151,9 +171,9 @@ func (r *verbRun) option(o *verbs.Option) {
 		}
 		set := fs.StringArray(o.Name+"-set", nil, only)
 		r.given[o.Name] = func() (any, error) {
-			c := objects.ListChange{Add: verbs.Split(*add), Remove: verbs.Split(*remove)}
+			c := objects.ListChange{Add: userinput.Split(*add), Remove: userinput.Split(*remove)}
 			if fs.Changed(o.Name + "-set") {
-				all := append([]string{}, verbs.Split(*set)...)
+				all := append([]string{}, userinput.Split(*set)...)
 				c.Set = &all
 			}
 			return c, nil
@@ -213,11 +233,11 @@ func (r *verbRun) argument(args []string) ([]string, error) {
 		if len(args) > 0 {
 			return nil, shell.Usagef("%s: %s is given twice, as an argument and with --%s", r.cmd.CommandPath(), r.v.ArgWord, r.v.ArgFlag)
 		}
-		name, err := f.GetString(r.v.ArgFlag)
-		if err != nil {
-			return nil, err
-		}
-		args = []string{name}
+		args = r.argOption.texts
+	}
+	keepsWhole := func(arg string) bool { return userinput.NamesNothing(arg) || strings.Contains(arg, "=") }
+	if r.v.Arg == verbs.Several && r.v.Changes() && !slices.ContainsFunc(args, keepsWhole) { // addresses
+		args = userinput.Split(args)
 	}
 	switch {
 	case slices.Contains(args, ""):
@@ -249,15 +269,18 @@ func (r *verbRun) request(arg []string) (apiclient.Request, error) {
 		if err != nil {
 			return none, err
 		}
-		if !o.Query {
+		if o.Query {
+			q[o.Key()] = parameterValues(value)
+			continue
+		}
+		switch numbers, several := value.([]any); {
+		case !several:
 			body[o.Key()] = value
-			continue
+		case len(numbers) == 1:
+			body[o.Key()] = numbers[0]
+		default:
+			body[o.Fields] = numbers
 		}
-		if list, ok := value.([]string); ok {
-			q[o.Key()] = list
-			continue
-		}
-		q.Set(o.Key(), fmt.Sprint(value))
 	}
 	for _, names := range r.v.OneOf {
 		n := 0
@@ -309,6 +332,20 @@ func (r *verbRun) request(arg []string) (apiclient.Request, error) {
 	return out, nil
 }
 
+// parameterValues returns the value of an option as the values of a query parameter.
+func parameterValues(value any) (texts []string) {
+	switch list := value.(type) {
+	case []string:
+		return list
+	case []any:
+		for _, item := range list {
+			texts = append(texts, fmt.Sprint(item))
+		}
+		return texts
+	}
+	return []string{fmt.Sprint(value)}
+}
+
 func (r *verbRun) run(ctx context.Context, args []string) error {
 	arg, err := r.argument(args)
 	if err != nil {
@@ -324,11 +361,8 @@ func (r *verbRun) run(ctx context.Context, args []string) error {
 			r.v.Question, r.v.Done = o.Question, cmp.Or(o.Done, r.v.Done)
 		}
 	}
-	if r.v.Question != "" {
-		question := strings.ReplaceAll(r.v.Question, "%s", strings.Join(arg, " "))
-		if err := r.a.Confirm(&r.changes, question); err != nil {
-			return fmt.Errorf("%s: %w", r.v.Words, err)
-		}
+	if err := r.confirm(ctx, req, arg); err != nil {
+		return err
 	}
 	return r.sendForPeople(ctx, req)
 }

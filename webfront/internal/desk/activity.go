@@ -79,7 +79,7 @@ func kindsOf(topic string) []event.Kind {
 // Inquiry selects deeds. Empty fields do not restrict it.
 type Inquiry struct {
 	People []event.Principal
-	Room   event.RoomID
+	Rooms  []event.RoomID
 	Topic  string
 	During event.Period
 	Before event.Offset // of the last deed of the page before
@@ -159,15 +159,15 @@ type deedFilter struct {
 	people event.Tenures
 	roles  map[event.Principal][]event.Offset // of accounts: where they got roles and lost them again, in turns
 	kinds  []event.Kind
-	made   event.Offset // where Room was first created
+	made   map[event.RoomID]event.Offset // where each of Rooms was first created
 }
 
 func (d *Desk) filterOf(ctx context.Context, q Inquiry) (*deedFilter, error) {
 	f := &deedFilter{Inquiry: q, d: d, people: d.State.People().Find(q.People...), kinds: kindsOf(q.Topic),
-		roles: map[event.Principal][]event.Offset{}}
+		roles: map[event.Principal][]event.Offset{}, made: map[event.RoomID]event.Offset{}}
 	needed := []auditindex.All{{auditindex.Kinds(event.KindAdminChanged)}}
-	if q.Room != "" {
-		needed = append(needed, auditindex.All{auditindex.Rooms(q.Room), auditindex.Kinds(event.KindRoomCreated)})
+	if len(q.Rooms) > 0 {
+		needed = append(needed, auditindex.All{auditindex.Rooms(q.Rooms...), auditindex.Kinds(event.KindRoomCreated)})
 	}
 	return f, d.each(ctx, 1, d.State.Offset(), func(e *event.Envelope) error {
 		if v, ok := e.Event.(*event.AdminChanged); ok {
@@ -177,8 +177,8 @@ func (d *Desk) filterOf(ctx context.Context, q Inquiry) (*deedFilter, error) {
 				f.roles[who] = append(f.roles[who], e.Offset)
 			}
 		}
-		if e.Kind() == event.KindRoomCreated && e.Room == q.Room && f.made == 0 {
-			f.made = e.Offset
+		if e.Kind() == event.KindRoomCreated && f.made[e.Room] == 0 {
+			f.made[e.Room] = e.Offset
 		}
 		return nil
 	}, needed...)
@@ -190,10 +190,11 @@ func (f *deedFilter) questions() []auditindex.All {
 		who = append(auditindex.Admins(), auditindex.People(f.d.State.People().Find(slices.Collect(maps.Keys(f.roles))...).Addresses()...)...)
 	}
 	kinds := f.kinds
-	if f.Room == "" {
+	if len(f.Rooms) == 0 {
 		return []auditindex.All{{who, auditindex.Kinds(kinds...)}}
 	}
-	return []auditindex.All{{auditindex.Rooms(f.Room), who, auditindex.Kinds(kinds...)}, {auditindex.Kinds(event.KindAdminRead, event.KindHoldSet), who}}
+	return []auditindex.All{{auditindex.Rooms(f.Rooms...), who, auditindex.Kinds(kinds...)},
+		{auditindex.Kinds(event.KindAdminRead, event.KindHoldSet), who}}
 }
 
 func (f *deedFilter) has(e *event.Envelope) bool {
@@ -214,21 +215,27 @@ func (f *deedFilter) has(e *event.Envelope) bool {
 	return turns%2 == 1
 }
 
-// concernsRoom reports whether an event names the room of the inquiry, or is a privileged read that may have disclosed
-// its messages or files. All events concern an inquiry without a room.
+// concernsRoom reports whether an event names a room of the inquiry, or is a privileged read that may have disclosed
+// its messages or files. All events concern an inquiry without rooms.
 func (f *deedFilter) concernsRoom(e *event.Envelope) (bool, error) {
-	if f.Room == "" || slices.Contains(roomsOf(e), f.Room) {
+	asked := func(room event.RoomID) bool { return slices.Contains(f.Rooms, room) }
+	if len(f.Rooms) == 0 || slices.ContainsFunc(roomsOf(e), asked) {
 		return true, nil
 	}
 	read, ok := e.Event.(*event.AdminRead)
-	if !ok || e.Offset < f.made {
+	if !ok {
 		return false, nil
 	}
-	if scope := read.Scope(); scope.Covers(f.Room) && (scope.Messages || scope.Files) {
+	later := func(room event.RoomID) bool { return e.Offset < f.made[room] }
+	existing := slices.DeleteFunc(slices.Clone(f.Rooms), later)
+	if len(existing) == 0 {
+		return false, nil
+	}
+	if scope := read.Scope(); slices.ContainsFunc(existing, scope.Covers) && (scope.Messages || scope.Files) {
 		return true, nil
 	}
 	shown, err := f.d.shownBy(e)
-	return slices.ContainsFunc(shown, func(h event.Hit) bool { return h.Room == f.Room }), err
+	return slices.ContainsFunc(shown, func(h event.Hit) bool { return asked(h.Room) }), err
 }
 
 // roomsOf returns the rooms that an event names.

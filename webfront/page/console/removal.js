@@ -98,10 +98,20 @@ const going = [
   { title: "Text", cell: (m) => el("p", { class: "written", dir: "auto" }, m.text.length > 300 ? m.text.slice(0, 300) + "…" : m.text) },
 ];
 
+/**
+ * selectors returns the fields of the form that limit a removal. It leaves out those that are not filled in, because
+ * the admin API refuses empty ones.
+ * @param {Values} v @returns {Values}
+ */
+export function selectors(v) {
+  const all = { filter: v.filter, user_uri: v.user_uri, start_date: startOf(v.start_date), end_date: endOf(v.end_date) };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value?.length > 0));
+}
+
 /** @param {Values} v @returns {Promise<boolean>} */
 async function removeMany(v) {
   const [verb, gone] = v.hide ? ["Hide", "Hid"] : ["Remove", "Removed"];
-  const which = { filter: v.filter, user_uri: v.user_uri, start_date: startOf(v.start_date), end_date: endOf(v.end_date) };
+  const which = selectors(v);
   const body = { ...which, ...replacement(v) };
   const asks = !v.hide && (await approvalsOn());
   /** @returns {Promise<number[]>} */

@@ -11,7 +11,13 @@ import { narrowed } from "../console/holds.js";
 import { href, parse } from "../console/links.js";
 import { verdict, withoutBarrierCommands } from "../console/overview.js";
 import { literal } from "../console/parts.js";
+import { selectors } from "../console/removal.js";
 import { address, at, get, Problem } from "../console/request.js";
+
+test("a removal sends only the fields that are filled in", () => {
+  assert.deepEqual(selectors({ filter: "", user_uri: [], start_date: "", end_date: "" }), {});
+  assert.deepEqual(selectors({ filter: "oak", user_uri: ["bob"], start_date: "" }), { filter: "oak", user_uri: ["bob"] });
+});
 
 test("a new property appears in the form by itself", async () => {
   const ref = (name) => ({ $ref: "#/components/schemas/" + name });

@@ -22,7 +22,6 @@ func Standardize(root *cobra.Command) {
 		}
 		return Usagef("%s: %w", cmd.CommandPath(), wrongOption(cmd, err))
 	})
-	root.PersistentPreRunE = refuseUntilWithEndDate
 	addSynonyms(root)
 	showSectionsInHelp(root)
 	explainTerms(root)
@@ -36,7 +35,7 @@ var spacedBooleans = verbs.Flags()
 
 // joinBooleans makes --disabled true equal to --disabled=true.
 func joinBooleans(args []string) []string {
-	var out []string
+	out := []string{} // for nil, cobra would read the arguments of the process
 	for i := 0; i < len(args); i++ {
 		if args[i] == "--" {
 			return append(out, args[i:]...)
@@ -73,15 +72,20 @@ func classifyArgs(c *cobra.Command) {
 	}
 }
 
-// wrongArguments says which argument of a command is missing, or is one too many.
-func wrongArguments(cmd *cobra.Command, args []string, err error) string {
-	var takes []string
+// argumentWords returns the placeholders of a command's arguments.
+func argumentWords(cmd *cobra.Command) (takes []string) {
 	for _, word := range strings.Fields(cmd.Use)[1:] {
 		if strings.HasPrefix(word, "-") {
 			break // the options follow
 		}
 		takes = append(takes, word)
 	}
+	return takes
+}
+
+// wrongArguments says which argument of a command is missing, or is one too many.
+func wrongArguments(cmd *cobra.Command, args []string, err error) string {
+	takes := argumentWords(cmd)
 	switch {
 	case len(args) < len(takes):
 		return fmt.Sprintf("no %s given", strings.Trim(takes[len(args)], "[]…."))

@@ -227,9 +227,12 @@ func (f *ChangeFlags) Request(method string, body any, path ...string) apiclient
 	return r
 }
 
-// Confirm asks the user before data is lost. It does not ask a script, which cannot answer.
+// Asks reports whether Confirm would ask. It does not ask a script, which cannot answer.
+func (a *Shell) Asks(f *ChangeFlags) bool { return !f.Force && !f.WhatIf && Terminal(a.Stdin) }
+
+// Confirm asks the user before data is lost.
 func (a *Shell) Confirm(f *ChangeFlags, question string) error {
-	if f.Force || f.WhatIf || !Terminal(a.Stdin) {
+	if !a.Asks(f) {
 		return nil
 	}
 	fmt.Fprintf(a.Stderr, "%s [y/N] ", plain.Line(question))

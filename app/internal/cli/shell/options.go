@@ -25,7 +25,7 @@ func AcceptAlso(options *pflag.FlagSet, name, other string) {
 }
 
 // refuseUntilWithEndDate refuses both options together if they are not aliases, because one would be ignored.
-func refuseUntilWithEndDate(cmd *cobra.Command, _ []string) error {
+func refuseUntilWithEndDate(cmd *cobra.Command) error {
 	options := cmd.Flags()
 	areTwo := options.Lookup("until") != options.Lookup("end-date")
 	if areTwo && options.Changed("until") && options.Changed("end-date") {

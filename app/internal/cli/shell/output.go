@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"sync"
 
 	"golang.org/x/term"
 
@@ -84,9 +85,17 @@ func (a *Shell) Logger(level slog.Leveler) *slog.Logger {
 // Warn prints problems that should be corrected, but prevent nothing.
 func (a *Shell) Warn(texts ...string) {
 	for _, w := range texts {
+		if a.warned != nil {
+			if _, again := a.warned.LoadOrStore(w, true); again {
+				continue
+			}
+		}
 		a.Complain("warning: ", w)
 	}
 }
+
+// WarnOnce makes Warn skip the texts that it has printed since this call.
+func (a *Shell) WarnOnce() { a.warned = new(sync.Map) }
 
 // Must reports a broken standard output: a server goes on without it.
 func (a *Shell) Must(err error) {

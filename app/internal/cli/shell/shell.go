@@ -34,6 +34,7 @@ type Shell struct {
 	log *slog.Logger // takes warnings and hints while stderr is a log in JSON
 
 	sandboxWarning sync.Once
+	warned         *sync.Map // the warnings so far, if each is to be printed once
 }
 
 // Execute runs one command line with the root that commands returns. It writes an error to stderr as one line. All
@@ -41,7 +42,9 @@ type Shell struct {
 func (a *Shell) Execute(ctx context.Context, args []string, commands func() *cobra.Command) int {
 	a.Stdout, a.Stderr = plain.Writer{To: Unguarded(a.Stdout)}, plain.Writer{To: Unguarded(a.Stderr)}
 	root := commands()
-	root.SetArgs(joinBooleans(args))
+	typed := joinBooleans(args)
+	root.SetArgs(typed)
+	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error { return a.checkTyped(cmd, typed, args) }
 	cmd, err := root.ExecuteContextC(ctx)
 	if err != nil && !errors.As(err, new(SaidError)) {
 		line := strings.TrimPrefix(oneLine(err), "parley ") // which begins the line already

@@ -75,7 +75,10 @@ func desk() []Verb {
 			Columns: []Column{{"PERSON", "by"}, {"WAY", "way"}, {"FIRST", "first"}, {"LAST", "last"}, {"TIMES", "times"}, {"PERHAPS", "perhaps"}, {"PURPOSE", "purpose"}}}, "readers", roles.LogRead),
 		ofRoom(Verb{Words: "room past", Short: "Show the settings and lists that a room had at a time, and who was in it", Slow: true, Options: query(at)}, "past", roles.LogRead),
 		{Words: "admin activity", Short: "Show what administrators did, or what people read, newest first", Method: http.MethodGet, Path: "/activity", Right: roles.LogRead, Slow: true,
-			Options: query(Option{Name: "user", Kind: Words, Value: "PEOPLE", Help: "only what these people did: addresses, or admin:NAME"}, Option{Name: "room", Value: "ROOM", Help: "only what names this room"},
+			Options: query(
+				Option{Name: "user", Kind: Words, Value: "PEOPLE",
+					Help: "only what these people did: addresses, or admin:NAME"},
+				Option{Name: "room", Value: "ROOMS"}.only("what names one of these rooms"),
 				Option{Name: "about", Value: "TOPIC", Values: []string{"approvals", "archiving", "holds", "imports", "looks", "people", "reads", "refusals", "removals", "roles", "rooms", "walls"},
 					Help: "only this; reads are also those of users. Imported messages are shown only with imports"},
 				since, until, id("before", "continue after the row with this offset, which is the first column"), size, csv),

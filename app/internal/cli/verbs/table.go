@@ -104,7 +104,8 @@ var (
 		endDate,
 		{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "AUTHORS",
 			Help: "only messages by these authors, separated by commas: alice@example.com, alice, or a display name"},
-		{Name: "id", Kind: Number, Value: "N", Min: 1, Help: "only the message with this id, which is the first column of 'message get'"},
+		{Name: "id", Kind: Numbers, Fields: "ids", Value: "IDS", Min: 1,
+			Help: "only the messages with these ids, which are the first column of 'message get'"},
 	}
 )
 
@@ -112,7 +113,8 @@ func rooms() []Verb {
 	out := object{word: "room", noun: "room", arg: "ROOM", find: "name, ma-chan URI or GUID", path: "/rooms", nameKey: "name", nameFlag: "name",
 		read: roles.RoomRead, create: roles.RoomCreate, change: roles.RoomChange, remove: roles.RoomRemove,
 		makes: "Make a room in a category", shows: "Show a room (by name, ma-chan URI or GUID), or all that match the filters", alters: "Change a room (by name, ma-chan URI or GUID)",
-		drops: "Remove a room: its users leave it, and its messages, files and topics are erased", question: "Remove room %s with all its content, for good?",
+		drops:    "Remove a room: its users leave it, and its messages, files and topics are erased",
+		question: "Remove room %s with " + Count + " and all other content, for good?",
 		gone: "room {removed} is removed (event {offset})\nevery node erases its messages and files, " +
 			"and its topics once no legal hold or minimum retention covers them" + copiesStay,
 		long: map[string]string{
@@ -133,8 +135,10 @@ func rooms() []Verb {
 		onSet: []Option{newName},
 		onGet: slices.Concat([]Option{filter("only rooms whose name contains these words")},
 			query(Option{Name: "search-description", Kind: Switch, Help: "let --filter search the descriptions of rooms too"},
-				Option{Name: "category", Value: "CATEGORY", Help: "only rooms of this category"}, Option{Name: "addin", Field: "add_in", Value: "ADDIN", Help: "only rooms with this add-in"},
-				Option{Name: "manager", Value: "ADDRESS", Help: "only rooms with this manager"}, Option{Name: "member", Value: "ADDRESS", Help: "only rooms with this member"},
+				Option{Name: "category", Value: "CATEGORIES"}.only("rooms of these categories"),
+				Option{Name: "addin", Field: "add_in", Value: "ADDINS"}.only("rooms with one of these add-ins"),
+				Option{Name: "manager", Value: "PRINCIPALS"}.only("rooms with one of these managers"),
+				Option{Name: "member", Value: "PRINCIPALS"}.only("rooms with one of these members"),
 				roomPrivacy.only("rooms with this privacy"), roomType.only("rooms of this type"),
 				roomInvitations.only("rooms with this setting for invitations: inherit (as in the category) or false (none are sent)"),
 				Option{Name: "disabled", Kind: Flag, Help: "only disabled rooms; --disabled=false: only enabled ones"},
@@ -162,7 +166,8 @@ func rooms() []Verb {
 			"The log still records that there were messages, and can still be verified.\n" +
 			"--what-if prints the event that would be written; `parley message get ROOM --until TIME` " +
 			"shows the messages that would be removed.",
-		Method: http.MethodPost, Path: "/rooms/{}/clear", Right: roles.MessageRemove, Slow: true, Question: "Remove messages of room %s up to that time, for good?",
+		Method: http.MethodPost, Path: "/rooms/{}/clear", Right: roles.MessageRemove, Slow: true,
+		Question: "Remove " + Count + " of room %s up to that time, for good?",
 		Options: []Option{endDate, {Name: "until", Field: "end_date", Kind: End, Value: "TIME",
 			Help: "remove everything posted at this time or earlier; a date alone includes that day"}},
 		OneOf: [][]string{{"until", "end-date"}},
@@ -178,7 +183,7 @@ func messages() []Verb {
 		{Words: "message search", Arg: Several, ArgWord: "WORDS", ArgFlag: "filter", ArgKey: "filter", Short: "Find messages in all rooms", Lines: true, Slow: true,
 			Long:   "The words mean what they mean in the search of users: C++ and go are just that, and '\"next year\"' is a phrase. It looks room by room,\nalso inside of longer words, in links and in earlier versions of messages. It reads all messages that\n--room, --user, --since and --until leave, so without these it takes long in a large pool.\nThe log records the search before any message is shown.",
 			Method: http.MethodGet, Path: "/messages", Right: roles.MessageRead,
-			Options: append(query(Option{Name: "room", Value: "ROOM", Help: "only in this room"},
+			Options: append(query(Option{Name: "room", Value: "ROOMS"}.only("in these rooms"),
 				postedBy, withTheirConversations, AllTexts,
 				Option{Name: "since", Field: "start_date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 				Option{Name: "until", Field: "end_date", Kind: End, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone includes that day"},
@@ -187,14 +192,16 @@ func messages() []Verb {
 		{Words: "message rm", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Remove, replace or hide messages of a room",
 			Long: "Without --remove, the command replaces each message with the text given by --replace-message.\nEvery node erases all versions and files of the messages, and the words of searches and reads that found or quote them;\n" +
 				"the log still records that there were messages, and can still be verified. Check your selection first: `parley message get` takes the same options, and\n--what-if lists the messages that would be removed or replaced. Check the result with --id: a later filter writes its words into the log again.",
-			Method: http.MethodPost, Path: "/rooms/{}/messages/remove", Right: roles.MessageRemove, Slow: true, Question: "Remove or replace the messages of room %s that the options select (without a filter: all), for good?",
+			Method: http.MethodPost, Path: "/rooms/{}/messages/remove", Right: roles.MessageRemove, Slow: true,
+			Question: "Remove or replace " + Count + " of room %s, for good?",
 			Options: slices.Concat([]Option{{Name: "remove", Kind: Switch, Help: "remove the messages without a replacement text"},
 				{Name: "hide", Kind: Switch,
 					Help: "only hide the messages and their files from users; auditors still get them. " +
 						"Neither a legal hold nor a minimum retention refuses this",
-					Question: "Hide the messages of room %s that the options select (without a filter: all) from users, for good?",
+					Question: "Hide " + Count + " of room %s from users, for good?",
 					Done:     "{messages} messages of room {room} are hidden from users\nnothing is erased: auditors, cases, exports and feeds still get them"},
-				{Name: "replace-message", Value: "TEXT", Help: "text that replaces the messages", Default: "This message was replaced by the Persistent Chat administrator."}}, matching),
+				{Name: "replace-message", Value: "TEXT", Help: "text that replaces the messages; \"\" for the default",
+					Default: "This message was replaced by the Persistent Chat administrator."}}, matching),
 			Done: "{messages} messages of room {room} are removed or replaced" + copiesStay},
 		{Words: "eligible", Short: "Show who can be added to a category or a room", Method: http.MethodGet, Path: "/eligible", Right: roles.EligibleRead,
 			OneOf: [][]string{{"category", "room"}},
@@ -250,7 +257,8 @@ func categories() []Verb {
 			"--what-if prints how many messages would be purged, " +
 			"how many a legal hold or an earlier minimum retention keeps, and how many a\n" +
 			"compliance feed has yet to deliver; add --retention to try another retention. The texts are erased from every node's log, history and search\nindex once every feed has delivered the purge. The log still records that there were messages, and can still be verified.",
-		Method: http.MethodPost, Path: "/categories/{}/purge", Right: roles.MessageRemove, Slow: true, Question: "Purge old messages of category %s, for good?",
+		Method: http.MethodPost, Path: "/categories/{}/purge", Right: roles.MessageRemove, Slow: true,
+		Question: "Purge " + Count + " of category %s, for good?",
 		Options: []Option{{Name: "retention", Field: "retention_days", Kind: Number, Days: true, Value: "DAYS",
 			Min: 1, Max: 36_525,
 			Help: "with --what-if: the retention to assume, in days"}},
@@ -265,8 +273,8 @@ func holds() []Verb {
 		{"SET-BY", "set_by"}, {"SET-AT", "set_at"}, {"RELEASED", "released"}, {"REASON", "reason"}}
 	all := [][]string{{"rooms", "categories"}, {"user_uri"}}
 	released := Option{Name: "released", Kind: Switch, Query: true, Help: "include released holds"}
-	ofUser := Option{Name: "user", Value: "PERSON", Query: true,
-		Help: "only the active holds that name this person, also through a group"}
+	ofUser := Option{Name: "user", Kind: Names, Split: true, Value: "PEOPLE", Query: true,
+		Help: "only the active holds that name one of these people, also through a group"}
 	return []Verb{
 		{Words: "hold set", Arg: One, ArgWord: "HOLD", ArgFlag: "identity", Short: "Set a legal hold, or change it",
 			Long: "Nobody can remove or replace messages under a hold, and they do not expire. HOLD is a name of your choice.\n\n" +
@@ -342,8 +350,13 @@ func directory() []Verb {
 			{Name: "surname", Value: "NAME", Help: "surname"}, {Name: "company", Value: "NAME", Help: "company"}, unit("account"), asObject,
 		},
 		onSet: []Option{{Name: "address", Value: "ADDRESS", Help: "new address of the same person"}},
-		onGet: append(query(Option{Name: "filter", Value: "WORDS", Help: "only users with these words in their address or display name"}, Option{Name: "member-of", Value: "PRINCIPAL", Help: "only direct and indirect members of this group (its name), unit (its distinguished name) or domain (domain:NAME)"},
-			Option{Name: "policy", Value: "NAME", Help: "only users with this policy"}, Option{Name: "enabled", Kind: Flag, Help: "only users who may use chat rooms; --enabled=false: only users who may not"}), both(asObject), listSize),
+		onGet: append(query(filter("only users with these words in their address or display name"),
+			Option{Name: "member-of", Value: "PRINCIPALS"}.only("direct and indirect members of these groups "+
+				"(their names), units (their distinguished names) or domains (domain:NAME)"),
+			Option{Name: "policy", Value: "NAMES", Split: true}.only("users with these policies; \"\" for none"),
+			Option{Name: "enabled", Kind: Flag,
+				Help: "only users who may use chat rooms; --enabled=false: only users who may not"}),
+			both(asObject), listSize),
 		columns: []Column{{"USER", "user"}, {"NAME", "display_name"}, {"EMAIL", "email"}, {"CHAT", "may_chat"}, {"POLICY", "policy"}, {"PASSWORD", "password_set"}},
 	}.verbs()
 	out = append(out,
@@ -356,7 +369,8 @@ func directory() []Verb {
 			Long: "They end on all nodes and for good, and the user leaves the rooms. Whoever knows the password can sign in again, and SIP clients do so by\n" +
 				"themselves. To keep somebody out, set a new password or disable the account with `parley user set`.",
 			Method: http.MethodDelete, Path: "/users/{}/sign-ins", Right: roles.UserChange, Done: "ended for {user}: {ended} (event {offset})",
-			Options: query(Option{Name: "id", Value: "ID", Help: "end only this one; 'parley user sign-ins' shows the ids"})},
+			Options: query(Option{Name: "id", Kind: Names, Split: true, Value: "IDS",
+				Help: "end only these; 'parley user sign-ins' shows the ids"})},
 		Verb{Words: "user sign-out-all", Short: "End the sign-ins, tokens and connections of all users",
 			Long: "Use it after a restore or a recovery, which brings back sign-ins and tokens that had been ended.\n" +
 				"Everybody must sign in again, and bots need new tokens. Passwords do not change. The tokens of\n" +
@@ -383,7 +397,8 @@ func directory() []Verb {
 		fields: []Option{{Name: "email", Value: "ADDRESS", Help: "e-mail address"}, unit("group"), {Name: "members", Kind: List, Value: principals, Help: "members (users and groups)"}, asObject},
 		onSet:  []Option{newName},
 		onGet: append(query(Option{Name: "filter", Value: "WORDS", Help: "only groups with these words in their name or description"},
-			Option{Name: "member", Value: "PRINCIPAL", Help: "only groups that contain this principal, directly or indirectly"}), both(asObject), listSize),
+			Option{Name: "member", Value: "PRINCIPALS"}.only("groups that contain one of these, directly or not")),
+			both(asObject), listSize),
 		columns: []Column{{"NAME", "name"}, {"MEMBERS", "members"}, {"USERS", "users"}, {"UNIT", "unit"}, {"GROUP", "group"}},
 	}.verbs()...)
 	return append(out, object{word: "ou", noun: "organisational unit", arg: "DN", find: "distinguished name, GUID or ou:GUID", path: "/units", nameKey: "name", nameFlag: "name",
@@ -479,7 +494,10 @@ func poolVerbs() []Verb {
 			Method: http.MethodPatch, Path: "/admins/{}", Right: roles.AdminChange, Options: []Option{{Name: "roles", Kind: List, Value: "ROLES", Help: "roles"}}},
 		Verb{Words: "admin self", Short: "Show who you are and what you may do", Method: http.MethodGet, Path: "/self"},
 		Verb{Words: "admin token get", Arg: OneOrAll, ArgWord: "TOKEN", ArgFlag: "identity", Short: "Show a token (by GUID), or all that the pool has issued", Method: http.MethodGet, Path: "/admin-tokens",
-			Right: roles.AdminRead, Options: append(query(Option{Name: "admin", Value: "ADMIN", Help: "only tokens of this administrator"}), resultSize, skip, both(poolOption)),
+			Right: roles.AdminRead,
+			Options: append(query(
+				Option{Name: "admin", Value: "ADMINS", Split: true}.only("tokens of these administrators")),
+				resultSize, skip, both(poolOption)),
 			Columns: []Column{{"TOKEN", "token"}, {"ADMIN", "admin"}, {"ROLES", "roles[]"}, {"ISSUED", "issued_at"}, {"EXPIRES", "expires"}, {"EXPIRED", "expired"}, {"DESCRIPTION", "description"}}},
 		Verb{Words: "admin token rm", Arg: One, ArgWord: "TOKEN", ArgFlag: "identity", Short: "Revoke a token", Method: http.MethodDelete, Path: "/admin-tokens/{}", Right: roles.AdminChange,
 			Question: "Revoke token %s?", Done: "token {removed} is revoked (event {offset})"},

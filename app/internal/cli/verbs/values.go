@@ -76,35 +76,43 @@ func FullMoment(at string) string {
 	return at
 }
 
-// dnPart matches the start of a part of a distinguished name.
-var dnPart = regexp.MustCompile(`^\s*(?:[A-Za-z][A-Za-z0-9-]*|\d+(?:\.\d+)*)\s*=`)
+// thousands matches what may be one number with separators of thousands, such as 1,234 or 100,000.
+var thousands = regexp.MustCompile(`^(\d{1,2}(,\d{3})+|\d{3}(,\d{3})*,0\d\d(,\d{3})*)$`)
 
-// Split splits lists at commas and semicolons. Distinguished names have commas too: a part like OU=x belongs to an
-// earlier part like CN=y. So two distinguished names must be separated by a semicolon or given one by one. A
-// backslash escapes the next character and is not removed.
-func Split(texts []string) (out []string) {
+// CheckEach is Check for an option of the kind Names or Numbers. It returns the values that the option sends.
+func (o *Option) CheckEach(texts []string) (values []any, err error) {
+	item := *o
+	if o.Kind == Numbers {
+		item.Kind = Number
+	}
+	for _, text := range o.items(texts) {
+		value, err := item.Check(text)
+		if err != nil && thousands.MatchString(text) {
+			return nil, fmt.Errorf("%w; for several, repeat the option", err)
+		}
+		if err != nil {
+			return nil, err
+		}
+		values = append(values, value)
+	}
+	return values, nil
+}
+
+// items splits the lists among the values of an option as far as that is possible without asking the pool.
+func (o *Option) items(texts []string) (items []string) {
 	for _, text := range texts {
-		start, open := 0, false // open: the last item is a distinguished name that may continue
-		for i := 0; i <= len(text); i++ {
-			if i+1 < len(text) && text[i] == '\\' {
-				i++
-				continue
-			}
-			if i < len(text) && text[i] != ',' && text[i] != ';' {
-				continue
-			}
-			part := strings.TrimSpace(text[start:min(i, len(text))])
-			isStep := dnPart.MatchString(part)
-			switch {
-			case part == "":
-			case isStep && open:
-				out[len(out)-1] += "," + part
-			default:
-				out = append(out, part)
-			}
-			open = isStep && i < len(text) && text[i] == ','
-			start = i + 1
+		switch {
+		case userinput.NamesNothing(text), o.Kind == Numbers && thousands.MatchString(text):
+			items = append(items, text)
+		case o.Kind == Numbers, o.Values != nil, o.Split:
+			items = append(items, userinput.Split([]string{text})...)
+		default:
+			items = append(items, userinput.SplitAddresses([]string{text})...)
 		}
 	}
-	return out
+	named := slices.DeleteFunc(slices.Clone(items), userinput.NamesNothing)
+	if len(named) == 0 || o.Kind == Numbers || strings.Contains(o.Help, `""`) {
+		return items
+	}
+	return named // an empty filter beside others would select everything
 }

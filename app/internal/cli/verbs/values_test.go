@@ -1,31 +1,21 @@
 package verbs
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
 
-// Lists are split at commas, but distinguished names are not.
-func TestSplit(t *testing.T) {
+func TestListsOfNumbers(t *testing.T) {
+	ids := Option{Kind: Numbers, Min: 1}
 	for in, want := range map[string]string{
-		"":                          "",
-		"a,b;c":                     "a|b|c",
-		" a , ,b":                   "a|b",
-		"OU=Ulm,DC=x":               "OU=Ulm,DC=x",
-		"a,CN=b,OU=c,d@x.test,OU=e": "a|CN=b,OU=c|d@x.test|OU=e",
-		"OU=a,OU=b;OU=c":            "OU=a,OU=b|OU=c",
-		`CN=Doe\, Jane,OU=x,a`:      `CN=Doe\, Jane,OU=x|a`,
-		`a\;b;c`:                    `a\;b|c`,
-		"group:1,ou:2,*":            "group:1|ou:2|*",
-		"1.2.3=x,DC=y":              "1.2.3=x,DC=y",
-		`a\`:                        `a\`,
+		"1,2": "[1 2]", "1; 2": "[1 2]", "101,102,103": "[101 102 103]", "1,234,567": "[1234567]",
+		"1,234": "repeat the option", "100,000": "repeat the option", "1,x": "not a whole number", "1,0": "less than 1",
 	} {
-		if got := strings.Join(Split([]string{in}), "|"); got != want {
-			t.Errorf("%q: %q, want %q", in, got, want)
+		got, err := ids.CheckEach([]string{in})
+		if said := fmt.Sprint(got, err); !strings.Contains(said, want) {
+			t.Errorf("%q: %s, want %s", in, said, want)
 		}
-	}
-	if got := Split([]string{"OU=a", "OU=b"}); len(got) != 2 {
-		t.Errorf("given one by one: %q", got)
 	}
 }
 

@@ -29,7 +29,12 @@ const (
 	End               // the same, but a date without a time is the end of that day
 	Password          // --X and --X-file
 	Certificates      // a file, whose certificates are sent in PEM
+	Names             // a query parameter with several names, which may have commas; the node splits lists
+	Numbers           // several of Number; see Option.Fields
 )
+
+// Count stands in a question for the number of messages that a preview of the request finds, such as "3 messages".
+const Count = "{count}"
 
 // Option is an option of a verb.
 type Option struct {
@@ -49,6 +54,9 @@ type Option struct {
 	Both     bool // an option of get that is also allowed if one object is named
 	Slow     bool // it may have to read all messages
 	Repeated bool // a Text that may be given several times; its values are joined with commas
+	Split    bool // lists of Names are split here, because a node of release 0.4 takes one for a name without matches
+
+	Fields string // name in a body for more than one of Numbers; a single number is sent under Key, which all nodes know
 
 	Question, Done string // in place of the verb's, if the option makes it do something else; a Number has its question unless it is 0
 }
@@ -61,9 +69,9 @@ func (o *Option) Key() string {
 	return strings.ReplaceAll(o.Name, "-", "_")
 }
 
-// only returns the option as a filter of a list.
+// only returns the option as a filter of a list, whose values add up.
 func (o Option) only(which string) Option {
-	o.Help = "only " + which
+	o.Kind, o.Help = Names, "only "+which
 	return o
 }
 
@@ -109,7 +117,7 @@ type Verb struct {
 	Options  []Option
 	OneOf    [][]string // of each group exactly one option must be given
 	Columns  []Column   // columns of a list; none: objects are shown field by field
-	Question string     // confirmation before data is lost; %s is the argument
+	Question string     // confirmation before data is lost; %s is the argument; see Count
 	Lines    bool       // the answer is a stream of objects
 	File     bool       // the answer is a file, which goes to the standard output. So it is with the option csv
 	Slow     bool       // it may read a whole room before it answers
@@ -128,6 +136,11 @@ func Empty(answer map[string]json.RawMessage, fields []string) bool {
 
 // Changes reports whether the verb changes anything.
 func (v *Verb) Changes() bool { return v.Method != http.MethodGet }
+
+// Removes reports whether the verb removes, ends or overrules something, unlike those that show, create or set.
+func (v *Verb) Removes() bool {
+	return v.Method == http.MethodDelete || v.Method == http.MethodPost && v.Arg != Fresh
+}
 
 // Object returns the words before the last one: "admin token" for "admin token new".
 func (v *Verb) Object() string {

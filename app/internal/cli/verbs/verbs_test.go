@@ -155,10 +155,18 @@ func TestVerbsAreTheAPI(t *testing.T) {
 				u.params[o.Key()] = true
 			} else {
 				s = field(o.Key())
+				if o.Kind == Numbers {
+					s = field(o.Fields)
+				}
 			}
-			want := map[Kind]string{Text: "string", Words: "array", Flag: "boolean", Switch: "boolean", Number: "integer", List: "object", Time: "string", End: "string", Password: "string", Certificates: "string"}[o.Kind]
+			want := map[Kind]string{Text: "string", Words: "array", Flag: "boolean", Switch: "boolean",
+				Number: "integer", List: "object", Time: "string", End: "string", Password: "string",
+				Certificates: "string", Names: "array", Numbers: "array"}[o.Kind]
 			if s.Type != want || o.Kind == List && s.Properties["remove"] == nil {
 				t.Errorf("%s --%s: takes %s, %s has %s", v.Words, o.Name, want, route, s.Type)
+			}
+			if o.Kind == Names && s.Items != nil {
+				s = s.Items
 			}
 			if s.Enum != nil && !slices.Equal(s.Enum, o.Values) {
 				t.Errorf("%s --%s: one of %v, %s has %v", v.Words, o.Name, o.Values, route, s.Enum)

@@ -125,7 +125,15 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 
 // Foresee answers with the events that commands would lead to, and with their effect.
 func (a *Server) Foresee(ctx context.Context, w http.ResponseWriter, reqs ...chat.Request) error {
-	out := adminapi.WhatIf{WhatIf: true}
+	return a.foresee(ctx, w, adminapi.WhatIf{WhatIf: true}, reqs)
+}
+
+// ForeseeRemoval is Foresee for commands that take a known number of messages away.
+func (a *Server) ForeseeRemoval(ctx context.Context, w http.ResponseWriter, messages int, reqs ...chat.Request) error {
+	return a.foresee(ctx, w, adminapi.WhatIf{WhatIf: true, Messages: &messages}, reqs)
+}
+
+func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminapi.WhatIf, reqs []chat.Request) error {
 	s := a.Pool.Scratch()
 	var all chat.Decision
 	for _, req := range reqs {

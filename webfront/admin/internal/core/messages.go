@@ -18,10 +18,32 @@ import (
 // Selection says which messages of a room are meant.
 type Selection struct {
 	Query event.Query
-	Id    uint64         // 0: any
+	IDs   []uint64       // ascending; none: any
 	Among auditindex.IDs // nil: all messages are read
 
 	Typed []words.Pattern // in place of the text of query
+}
+
+// OnlyID returns the id to which the selection is limited, or 0 if it may have several messages.
+func (sel *Selection) OnlyID() uint64 {
+	if len(sel.IDs) != 1 {
+		return 0
+	}
+	return sel.IDs[0]
+}
+
+// ranges returns the first and the last id of each run of candidates in a room.
+func (sel *Selection) ranges(room *chat.Room) iter.Seq2[uint64, uint64] {
+	if len(sel.IDs) == 0 {
+		return sel.Among.Ranges(room)
+	}
+	return func(yield func(uint64, uint64) bool) {
+		for _, id := range sel.IDs {
+			if !yield(id, id) {
+				return
+			}
+		}
+	}
 }
 
 // AsUsers makes the words mean what they mean in the search of users: "C++" is not any c, as it is to a filter. Words that are
@@ -96,8 +118,8 @@ func (sel *Selection) Filter(s *chat.State) *match.Query {
 func (a *Server) byID(ctx context.Context, s *chat.State, room chat.Room, sel Selection,
 ) iter.Seq2[StoredMessage, error] {
 	return func(yield func(StoredMessage, error) bool) {
-		for first, last := range sel.Among.Ranges(&room) {
-			for m, err := range a.Messages(ctx, s, room.ID, cmp.Or(sel.Id, first), cmp.Or(sel.Id, last)) {
+		for first, last := range sel.ranges(&room) {
+			for m, err := range a.Messages(ctx, s, room.ID, first, last) {
 				if !yield(m, err) {
 					return
 				}
@@ -109,7 +131,10 @@ func (a *Server) byID(ctx context.Context, s *chat.State, room chat.Room, sel Se
 // ByTime returns them in the order of posting.
 func (a *Server) ByTime(ctx context.Context, s *chat.State, room chat.Room, sel Selection,
 ) iter.Seq2[StoredMessage, error] {
-	if room.LastImported == 0 || a.Timeline == nil || sel.Id != 0 || sel.Among != nil && sel.Among[room.ID] == nil {
+	if len(sel.IDs) > 0 {
+		return sorted(a.byID(ctx, s, room, sel), func(uint64) bool { return true })
+	}
+	if room.LastImported == 0 || a.Timeline == nil || sel.Among != nil && sel.Among[room.ID] == nil {
 		return a.byID(ctx, s, room, sel)
 	}
 	if ids := sel.Among[room.ID]; ids != nil && ids.GetCardinality() <= sortedAtMost {

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -159,9 +160,10 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return chat.Refuse(chat.CodeInvalid, "the query of the address is not valid: %v", err)
 	}
-	if err := rt.check(q); err != nil {
+	if err := cmp.Or(rt.check(q), rt.checkRemoval(q)); err != nil {
 		return err
 	}
+	rt.splitLists(r, q, a.Pool.State())
 	if p := q.Get(PoolParam.Name); p != "" {
 		if s := a.Pool.State(); !isPool(s, p) {
 			return chat.Refuse(chat.CodeNotFound, "wrong pool: this is the pool %s, not %s", s.Domain(), p)
@@ -175,6 +177,9 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 		limit = maxBody
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, limit)
+	if err := rt.checkBody(w, r); err != nil {
+		return err
+	}
 	if rt.Only != "" {
 		if err := keepBody(r); err != nil {
 			return err

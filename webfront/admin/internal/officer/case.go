@@ -57,6 +57,9 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err != nil {
 			return err
 		}
+		if err := a.splitCaseLists(r.Context(), &q); err != nil {
+			return err
+		}
 		if err := a.resolveCasePeople(r.Context(), &q); err != nil {
 			return err
 		}

@@ -2,13 +2,31 @@ package officer
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"parley/internal/adminapi"
+	"parley/internal/dump"
 	"parley/internal/objects"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"
 )
+
+// splitCaseLists replaces each list among the rooms and people of a query by its items.
+func (a *API) splitCaseLists(ctx context.Context, q *adminapi.CaseQuery) error {
+	state := a.Pool.State()
+	isGroupOrHold := func(name string) bool {
+		if objects.NamesGroup(name) {
+			return objects.FoundBy(objects.Principal)(state, name)
+		}
+		_, others, err := custodians.SplitHolds(state, []string{name})
+		return len(others) == 0 && !errors.Is(err, chat.ErrNotFound)
+	}
+	lists := dump.Query{Rooms: q.Rooms, Users: q.People, Index: a.Index}
+	err := lists.SplitLists(ctx, a.Log, state.Offset(), isGroupOrHold)
+	q.Rooms, q.People = lists.Rooms, lists.Users
+	return err
+}
 
 // resolveCasePeople replaces the groups and holds in a query by their people, and finds the earlier owners that the
 // query leaves out. The prover looks the other names up in the log, which also knows removed people.

@@ -40,7 +40,7 @@ func (a *API) deskRoutes() []core.Route {
 		{Method: "GET", Path: "/activity", Right: roles.LogRead, Recorded: true, Out: []desk.Deed{}, Handle: a.activity,
 			Summary: "What administrators did, or what people read, newest first and in plain words; if there may be more, Parley-Total is above the length of the answer",
 			Params: []core.Param{{Name: "user", Many: true, Doc: "who did it: an address, or admin:NAME"},
-				{Name: "room", Doc: "only what names this room, and privileged reads that may have its messages"},
+				core.Rooms("only what names one of these rooms, and privileged reads that may have their messages"),
 				{Name: "about", Values: desk.TopicNames(), Doc: "reads: of users too; default: all that administrators did, but for imported messages"},
 				since, until, id("before", "offset of the last row of the page before"), size, asCSV}},
 	}
@@ -191,9 +191,9 @@ func (a *API) activity(w http.ResponseWriter, r *http.Request) error {
 	d, v := a.Desk(), core.QueryOf(r)
 	q := desk.Inquiry{People: v.People(d.State, "user"), Topic: objects.Lower(v.Get("about")), During: v.Period("since", "until"), Before: v.Offset("before")}
 	n, table := v.PageSize(), v.Get("csv") == "true"
-	if v.Has("room") {
-		room, err := objects.FindRoom(d.State, v.Get("room"))
-		q.Room = room.ID
+	for _, name := range v.Values["room"] {
+		room, err := objects.FindRoom(d.State, name)
+		q.Rooms = append(q.Rooms, room.ID)
 		v.Fail(err)
 	}
 	if v.Err != nil {

@@ -23,7 +23,8 @@ func (a *API) holdRoutes() []core.Route {
 	return []core.Route{
 		{Method: "GET", Path: "/holds", Right: roles.HoldRead, Summary: "Legal holds, by name", Out: []objects.Hold{}, Handle: a.listHolds,
 			Params: []core.Param{{Name: "released", Kind: "boolean", Doc: "include released holds"}, core.ResultSize,
-				{Name: "user", Doc: "only the active holds that name this person, also through a group"}}},
+				{Name: "user", Doc: "only the active holds that name one of these people, also through a group",
+					Many: true, Exists: objects.IsAuthor}}},
 		{Method: "GET", Path: "/holds/{hold}", Right: roles.HoldRead, Summary: "One legal hold, even if it is released", Out: objects.Hold{}, Handle: a.getHold},
 		{Method: "PUT", Path: "/holds/{hold}", Right: roles.HoldChange, In: objects.HoldChange{}, Out: objects.Hold{},
 			Params: []core.Param{core.WhatIf}, Handle: core.WithBody(a.Server, a.setHold),
@@ -45,11 +46,16 @@ func (a *API) listHolds(w http.ResponseWriter, r *http.Request) error {
 	s := a.Pool.State()
 	all := s.Holds().All()
 	if names := r.URL.Query()["user"]; len(names) > 0 {
-		who, err := objects.Author(s, names[0])
+		people, err := objects.Authors(s, names)
 		if err != nil {
 			return err
 		}
-		all = slices.Values(s.HoldsOf(who))
+		var theirs []holds.Hold
+		for _, who := range people {
+			theirs = append(theirs, s.HoldsOf(who)...)
+		}
+		slices.SortFunc(theirs, func(x, y holds.Hold) int { return strings.Compare(x.Name, y.Name) })
+		all = slices.Values(slices.CompactFunc(theirs, func(x, y holds.Hold) bool { return x.Name == y.Name }))
 		core.WarnOfEarlierOwners(w, s, names)
 	}
 	for h := range all {
