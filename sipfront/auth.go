@@ -229,7 +229,7 @@ func (c *client) admitTo(d *dialog, m *flow.Message) bool {
 }
 
 // enabled refuses users without an account, or whose policy does not allow persistent chat (docs/reference/rules.md,
-// R15). pidgin-sipe shows the reason header to the user (seen of pidgin-sipe).
+// R15). pidgin-sipe shows the reason header to the user (seen of pidgin-sipe). A closed pool refuses temporarily.
 func (c *client) enabled(m *flow.Message, st *chat.State, user event.Principal) bool {
 	_, ok := st.User(user)
 	switch {
@@ -238,7 +238,11 @@ func (c *client) enabled(m *flow.Message, st *chat.State, user event.Principal) 
 	case !st.Enabled(user):
 		c.refuse(m, 403, "Forbidden", "not_enabled", c.front.diagnostics(4006, "User is not enabled for persistent chat"))
 	default:
-		return true
+		closed := st.CheckOpen(user)
+		if closed != nil {
+			c.tooMuch(m, "closed", chat.AsRefusal(closed).Text)
+		}
+		return closed == nil
 	}
 	remote, _ := c.remote(m)
 	c.front.cfg.SignIns.Refused(event.DoorSIP, event.CauseNotEnabled, user, remote)

@@ -146,6 +146,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no backup, or no schedule and none of the last 26 hours"
           description: Set backup.dir or backup.s3 for a schedule, or run `parley backup create`. See 'parley manual operate/backup'.
+      - alert: ParleyDeletionPaused
+        expr: max by (job) (parley_deletion_paused) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} keeps expired messages, unused files and old backups"
+          description: "`parley pool resume --what-if` says why automatic deletion is paused, and what is due."
       - alert: ParleyUpgradeUnfinished
         expr: max by (job) (parley_upgrade_unfinished) > 0
         for: 1d

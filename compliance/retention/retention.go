@@ -37,6 +37,8 @@ type Plan struct {
 	Waiting  int        // expired messages that a compliance feed has not delivered
 	Unseen   bool       // there may be expired messages that are not in the history
 	Commands []*chat.PurgeMessages
+	// Links counts for each file the due and waiting messages that link to it.
+	Links map[event.FileID]uint64
 }
 
 // Look plans the purges of a room for messages up to a time. receipts is the offset up to which all feeds have
@@ -74,8 +76,10 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 				p.Held++
 			case m.Offset > receipts:
 				p.Waiting++
+				p.countLinks(m)
 			default:
 				p.Due++
+				p.countLinks(m)
 				ref := event.MessageRef{MessageID: m.ID, Offset: m.Offset}
 				if open == nil {
 					open, ranged = &chat.PurgeMessages{Room: room.ID, First: ref, Until: until}, 1
@@ -87,6 +91,17 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 	}
 	p.unseen(&trail, s, receipts)
 	return p, nil
+}
+
+func (p *Plan) countLinks(m *history.Message) {
+	for _, link := range m.Links {
+		if id, ok := chat.ParseFileURI(link.URI); ok && link.Kind == event.LinkFile {
+			if p.Links == nil {
+				p.Links = map[event.FileID]uint64{}
+			}
+			p.Links[id]++
+		}
+	}
 }
 
 // unseen adds messages that are not in the history.

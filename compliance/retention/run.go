@@ -36,7 +36,12 @@ type Config struct {
 	Every   time.Duration // between two passes
 	Metrics *Metrics      // nil: none
 	Logger  *slog.Logger  // nil: no log
+	// Guard returns an error while nothing may be purged. A pass then waits for the end of that. nil: no guard.
+	Guard func() error
 }
+
+// guardEvery is how often a pass that waits asks the guard.
+const guardEvery = time.Second
 
 // Run purges expired messages while this node leads, until ctx ends.
 func Run(ctx context.Context, c Config) {
@@ -46,8 +51,16 @@ func Run(ctx context.Context, c Config) {
 	if c.Metrics == nil {
 		c.Metrics = NewMetrics(c.Pool.State)
 	}
+	if c.Guard == nil {
+		c.Guard = func() error { return nil }
+	}
 	r := runner{Config: c}
 	for range wait.NowAndTicks(ctx, c.Every) {
+		for c.Pool.IsLeader() && c.Guard() != nil {
+			if wait.Sleep(ctx, min(guardEvery, c.Every)) != nil {
+				return
+			}
+		}
 		if c.Pool.IsLeader() {
 			r.pass(ctx)
 		} else {
@@ -95,7 +108,7 @@ func (r *runner) pass(ctx context.Context) {
 			continue
 		}
 		p, err := r.purge(ctx, s, room, at.until)
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || err != nil && r.Guard() != nil {
 			return
 		}
 		if err != nil {
@@ -119,6 +132,9 @@ func (r *runner) purge(ctx context.Context, s *chat.State, room chat.Room, until
 		return p, err
 	}
 	for _, c := range p.Commands {
+		if err := r.Guard(); err != nil { // a pass can take minutes
+			return p, err
+		}
 		if _, err := r.Pool.Submit(ctx, c); err != nil {
 			return p, err
 		}

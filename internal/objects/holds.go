@@ -297,10 +297,7 @@ func (e *Env) PlanPurge(ctx context.Context, s *chat.State, category string, c *
 		if room.Info.Category != g.ID {
 			continue
 		}
-		p, err := retention.LookAt(ctx, s, room, now, until, receipts, e.History)
-		if err == nil {
-			err = e.countHidden(ctx, s, room, now, receipts, &p)
-		}
+		p, err := e.PlanRetention(ctx, s, room, out.RetentionDays, now, receipts)
 		if err != nil {
 			return out, nil, err
 		}

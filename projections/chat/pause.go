@@ -38,7 +38,9 @@ func checkOpen(s *state.State, user event.Principal) error {
 		return nil
 	}
 	const text = "the chat service was restored, and admits only administrators until they open it; try again later"
-	return Refuse(CodeUnavailable, text).Breaks("", user).Because(CauseClosed, "")
+	closed := Refuse(CodeUnavailable, text).Because(CauseClosed, "")
+	closed.Principal = user
+	return closed
 }
 
 // checkAdmitted refuses the commands of users whom a closed pool does not admit. Leaving is always allowed.

@@ -853,6 +853,36 @@ components:
           description: the reason or purpose that was given
           type: string
       type: object
+    DeletionPause:
+      properties:
+        cause:
+          description: restore, recovery, rollback or clock
+          type: string
+        offset:
+          description: of the event that began the pause
+          type: integer
+        since:
+          type: string
+        text:
+          description: what has happened, and what to check
+          type: string
+      type: object
+    DeletionStatus:
+      properties:
+        closed:
+          description: the pool admits only administrators
+          type: boolean
+        objections:
+          description: what else holds deletion back on this node; it ends by itself
+          items:
+            type: string
+          type: array
+        pauses:
+          description: they last until POST /resume
+          items:
+            $ref: '#/components/schemas/DeletionPause'
+          type: array
+      type: object
     Digest:
       properties:
         chain:
@@ -1191,6 +1221,56 @@ components:
           type: integer
         total:
           description: imported plus skipped
+          type: integer
+      type: object
+    DueDeletion:
+      properties:
+        backups:
+          description: old files that the next scheduled backup removes
+          items:
+            type: string
+          type: array
+        contents:
+          description: stored contents that belong to no file, on this node or in the bucket
+          type: integer
+        file_bytes:
+          type: integer
+        files:
+          description: shared files that no message links to, or only expired messages
+          type: integer
+        messages:
+          description: expired messages of all rooms, including those that wait for a feed
+          type: integer
+        rooms:
+          description: rooms with expired messages or due files, by name
+          items:
+            $ref: '#/components/schemas/DueRoom'
+          type: array
+        uncounted:
+          description: what is due or may be due, and could not be counted
+          items:
+            type: string
+          type: array
+      type: object
+    DueRoom:
+      properties:
+        files:
+          type: integer
+        held:
+          description: further expired messages that a legal hold or a minimum retention keeps
+          type: integer
+        messages:
+          description: expired messages that nothing keeps
+          type: integer
+        name:
+          type: string
+        room:
+          type: string
+        until:
+          description: messages up to this time have expired
+          type: string
+        waiting:
+          description: those of them that are purged only after a feed has delivered them
           type: integer
       type: object
     Effect:
@@ -2560,6 +2640,39 @@ components:
           description: 'empty: none'
           type: string
       type: object
+    PoolResumed:
+      properties:
+        due:
+          allOf:
+            - $ref: '#/components/schemas/DueDeletion'
+          description: with what_if, and without keep_paused
+        ended:
+          items:
+            $ref: '#/components/schemas/DeletionPause'
+          type: array
+        needs_approval:
+          description: with what_if
+          type: boolean
+        objections:
+          description: what still holds deletion back; it ends by itself
+          items:
+            type: string
+          type: array
+        offset:
+          description: 'of the event; 0: none'
+          type: integer
+        opened:
+          description: the pool was closed
+          type: boolean
+        still_paused:
+          description: with keep_paused
+          items:
+            $ref: '#/components/schemas/DeletionPause'
+          type: array
+        what_if:
+          description: nothing was changed; the other fields say what would be
+          type: boolean
+      type: object
     Posted:
       properties:
         author:
@@ -2929,6 +3042,15 @@ components:
         unconfirmed:
           description: nodes that have not applied it yet, and why
           type: string
+      type: object
+    ResumePool:
+      properties:
+        keep_paused:
+          description: only open a closed pool
+          type: boolean
+        seen:
+          description: offset of the last pause in a preview; a later one is refused
+          type: integer
       type: object
     Review:
       properties:
@@ -5689,6 +5811,24 @@ paths:
       x-right: data.import
       x-roles:
         - administrator
+  /deletion:
+    get:
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DeletionStatus'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: Whether automatic deletion is paused and why, and whether the pool is closed
+      x-right: pool.read
+      x-roles:
+        - administrator
+        - auditor
+        - operator
+        - compliance-officer
   /directories:
     get:
       responses:
@@ -8234,6 +8374,39 @@ paths:
         - auditor
         - operator
         - compliance-officer
+  /resume:
+    post:
+      parameters:
+        - description: return what the change would write, without writing it
+          in: query
+          name: what_if
+          schema:
+            type: boolean
+        - description: why you do this, one line of at most 1024 bytes; the log records it with the change
+          in: query
+          name: reason
+          schema:
+            type: string
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ResumePool'
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PoolResumed'
+          description: done
+        default:
+          $ref: '#/components/responses/Problem'
+      summary: End the pause of automatic deletion, and open a closed pool; what_if shows what is due
+      x-right: pool.resume
+      x-roles:
+        - administrator
   /rooms:
     get:
       parameters:

@@ -93,6 +93,9 @@ func (f *Front) issueToken(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := st.CheckOpen(user); err != nil {
+		return err
+	}
 	room, ok := st.Room(event.RoomID(strings.ToLower(r.PathValue("room"))))
 	if !ok {
 		room, ok = st.RoomByName(r.PathValue("room"))

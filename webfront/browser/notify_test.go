@@ -313,6 +313,16 @@ func TestPushAcrossTheUpgrade(t *testing.T) {
 		t.Errorf("the repeated subscription is not encrypted: %+v", stored)
 	}
 	wantPushes("encrypted", 1)
+
+	alice.says(h.rooms["Lobby"], "@bob, before the pool is closed")
+	h.Must(t, node, &chat.RecordRecovery{Recovery: event.PoolRecovered{Closed: true}})
+	h.front.pusher.Round(t.Context(), time.Now().Add(notify.Delay))
+	h.front.pusher.Wait()
+	if got := service.take(); len(got) > 0 {
+		t.Errorf("a closed pool has pushed %q", got)
+	}
+	h.Must(t, node, &chat.ResumePool{KeepPaused: true})
+	wantPushes("opened again", 1)
 	phone.ask("DELETE", "/me/push", nil, nil, 204)
 	wantPushes("turned off", 0)
 }

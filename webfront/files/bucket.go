@@ -236,7 +236,7 @@ func (s *Service) CleanBucket(ctx context.Context, now time.Time, delivered even
 				return nil // not ours
 			}
 			// Would it go, if it were not fresh?
-			if gone, err := s.unneeded(sum, max(now.Sub(at), fresh+1), delivered); err != nil || !gone {
+			if gone, err := s.deletable(sum, max(now.Sub(at), fresh+1), delivered); err != nil || !gone {
 				return err
 			}
 			if now.Sub(at) <= fresh {

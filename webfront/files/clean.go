@@ -3,6 +3,7 @@ package files
 import (
 	"context"
 	"math"
+	"path"
 	"slices"
 	"time"
 
@@ -18,7 +19,28 @@ const unnamed = 24 * time.Hour
 // fresh is how long a content is kept that only removed files needed: it may have been uploaded again.
 const fresh = 20 * time.Minute
 
-// unneeded reports whether a content can be deleted that was stored some time ago.
+// pausedSince is Config.PausedSince.
+func (s *Service) pausedSince() (event.Offset, event.Time, bool) {
+	if s.cfg.PausedSince == nil {
+		return 0, 0, false
+	}
+	return s.cfg.PausedSince()
+}
+
+// deletable is unneeded, unless a pause keeps the content: it may belong to an upload whose event was lost.
+func (s *Service) deletable(sum blobs.Sum, ago time.Duration, delivered event.Offset) (bool, error) {
+	if unneeded, err := s.unneeded(sum, ago, delivered); err != nil || !unneeded {
+		return false, err
+	}
+	since, _, paused := s.pausedSince()
+	if !paused {
+		return true, nil
+	}
+	removedSince, _, err := s.cfg.Index.Needed(sum[:], since)
+	return removedSince, err
+}
+
+// unneeded reports whether nobody needs a content that was stored some time ago.
 func (s *Service) unneeded(sum blobs.Sum, ago time.Duration, delivered event.Offset) (bool, error) {
 	needed, known, err := s.cfg.Index.Needed(sum[:], delivered)
 	if err != nil || needed || ago <= fresh || !known && ago <= unnamed {
@@ -52,7 +74,7 @@ func (s *Service) Clean(ctx context.Context, now time.Time, delivered event.Offs
 		return 0, err
 	}
 	err = s.cfg.Store.Each(func(sum blobs.Sum, at time.Time) error {
-		if gone, err := s.unneeded(sum, now.Sub(at), delivered); err != nil || !gone {
+		if gone, err := s.deletable(sum, now.Sub(at), delivered); err != nil || !gone {
 			return err
 		}
 		deleted++
@@ -78,7 +100,7 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 	if err := s.cfg.Settled(ctx); err != nil {
 		return nil, err
 	}
-	due, err := s.cfg.Index.DueUnlessHeld(event.Time(now.UnixNano()), chat.MaxFilesRemoved, s.cfg.Keeps)
+	due, err := s.removable(event.Time(now.UnixNano()))
 	if err != nil {
 		return nil, err
 	}
@@ -97,4 +119,51 @@ func (s *Service) Due(ctx context.Context, now time.Time) ([]chat.Command, error
 		}
 	}
 	return out, nil
+}
+
+// removable returns the files for one round of removals.
+func (s *Service) removable(now event.Time) ([]files.File, error) {
+	_, since, paused := s.pausedSince()
+	if !paused {
+		return s.cfg.Index.DueUnlessHeld(now, chat.MaxFilesRemoved, s.cfg.Keeps)
+	}
+	due, err := s.cfg.Index.DueUnlessHeld(now, math.MaxInt, s.cfg.Keeps)
+	due = slices.DeleteFunc(due, func(f files.File) bool { return f.NeverPosted() || f.Due < since })
+	return due[:min(len(due), chat.MaxFilesRemoved)], err
+}
+
+// Overdue returns what the service would delete if there were no pause: the files to which no message links, and the
+// number of contents on this node and in the bucket that no file needs.
+func (s *Service) Overdue(ctx context.Context, now time.Time, delivered event.Offset) (
+	unlinked []files.File, contents int, err error,
+) {
+	if err := s.cfg.Settled(ctx); err != nil {
+		return nil, 0, err
+	}
+	unlinked, err = s.cfg.Index.DueUnlessHeld(event.Time(now.UnixNano()), math.MaxInt, s.cfg.Keeps)
+	if err != nil {
+		return nil, 0, err
+	}
+	found := map[blobs.Sum]bool{}
+	count := func(sum blobs.Sum, at time.Time) error {
+		unneeded, err := s.unneeded(sum, now.Sub(at), delivered)
+		if unneeded {
+			found[sum] = true
+		}
+		return err
+	}
+	if err := s.cfg.Store.Each(count); err != nil || s.cfg.Bucket == nil {
+		return unlinked, len(found), err
+	}
+	pool, err := s.cfg.Index.Pool()
+	if err != nil {
+		return unlinked, len(found), err
+	}
+	err = s.cfg.Bucket.Each(ctx, pool+"/", func(name string, at time.Time) error {
+		if sum, foreign := blobs.ParseSum(path.Base(name)); foreign == nil {
+			return count(sum, at)
+		}
+		return nil
+	})
+	return unlinked, len(found), err
 }

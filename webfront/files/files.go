@@ -60,6 +60,9 @@ type Config struct {
 	Keeps func(event.RoomID) []event.Keep
 	// Withheld returns the files whose contents stay after their removal, because an archive lacks them; nil: none.
 	Withheld func() ([]event.FileID, error)
+	// PausedSince reports whether automatic deletion is paused, and since which event and time; nil: it never is.
+	// During a pause, files go only with messages that are erased during the pause.
+	PausedSince func() (offset event.Offset, at event.Time, paused bool)
 	// Members returns this node, with its vote, and the others.
 	Members func() (self Member, others []Member)
 	// Client returns a client that connects to another node with this node's certificate.

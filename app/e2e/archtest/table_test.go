@@ -402,6 +402,7 @@ var table = []row{
 	{pkg: "app/internal/importer/slackcount", may: []string{"internal/wordcheck", "internal/text/userinput"},
 		never: []ban{{"app/internal/importer/slack", independent}, {"app/internal/importer/convert", independent},
 			{"internal/text/mrkdwn", independent}, {"internal/text/spans", independent}}},
+	{pkg: "app/internal/lostchanges", may: []string{"log/event", "internal/text/userinput"}},
 	{pkg: "app/internal/node", may: []string{"all"}, never: []ban{noOps}},
 	{pkg: "app/internal/node/...", may: []string{"all", "app/internal/node/rates", "app/internal/node/views"},
 		never: []ban{noNode, noOps, noImporter}},

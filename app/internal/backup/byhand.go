@@ -29,6 +29,7 @@ func (s *Set) CreateFromPool(ctx context.Context, c *apiclient.Client, o Creatin
 	o.Copy = func(after Mark, shared event.Offset, w io.Writer) error {
 		return copyPool(ctx, c, after, shared, s.store.place().String(), w)
 	}
+	o.MayPrune = func() error { return poolMayPrune(ctx, c) }
 	return s.createMarked(ctx, o, func(ctx context.Context, place string) (run adminapi.BackupRun, err error) {
 		err = c.Do(ctx, apiclient.Get(url.Values{"to": {place}}, "backup", "last"), &run)
 		if errors.Is(err, chat.ErrNotFound) { // a node before 0.4 knows no destinations

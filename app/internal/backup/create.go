@@ -19,6 +19,8 @@ type Creating struct {
 	FullEvery time.Duration
 	// Keep is how many complete backups stay, with the files that continue them, after a run without an error. 0: all.
 	Keep int
+	// MayPrune returns an error while automatic deletion is paused. Keep then removes nothing. It may be nil.
+	MayPrune func() error
 
 	Lock *Lock  // nil: not encrypted
 	Keys []byte // the pool's signing keys, which open its passwords; they are stored only if there is a Lock
@@ -70,6 +72,12 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 	}
 	if err != nil || o.Keep == 0 || out.Shared == nil {
 		return out, err
+	}
+	if o.MayPrune != nil {
+		if paused := o.MayPrune(); paused != nil {
+			out.Notes = append(out.Notes, fmt.Sprint("no old backup was removed: ", paused))
+			return out, nil //nolint:nilerr // the backup itself has succeeded
+		}
 	}
 	if out.Removed, err = s.prune(o.Keep); err != nil {
 		return out, fmt.Errorf("the backup is complete, but %w: %w", ErrPrune, err)

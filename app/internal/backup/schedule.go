@@ -33,6 +33,7 @@ type Schedule struct {
 	// Inspection returns the gate through which the node reads as Who.
 	Inspection func() *gate.Inspection
 	Who        chat.Origin
+	MayPrune   func() error // as in Creating
 	Logger     *slog.Logger
 	Guard      *destination.Guard
 	History    *History
@@ -153,6 +154,7 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 	}
 	c := &s.Config
 	o := Creating{FullEvery: c.FullEvery, Keep: c.Keep, Full: s.damaged || asked != nil && asked.full}
+	o.MayPrune = s.MayPrune
 	if o.Lock, err = NewLock(c.PassphraseFile, c.Recipients); err != nil {
 		return made, err
 	}
@@ -178,7 +180,7 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 		asked.created = out
 	}
 	for _, note := range out.Notes {
-		s.Logger.Warn("a file of the backup is damaged", "error", note)
+		s.Logger.Warn("a backup has a problem", "error", note)
 	}
 	s.damaged = errors.Is(err, errUnremoved) || s.damaged && out.Shared == nil
 	if out.Name != "" && out.Shared != nil {

@@ -25,7 +25,9 @@ import (
 )
 
 func (a *app) logCmd() *cobra.Command {
-	return shell.Group("log", "Read and verify the log of all events", a.logDumpCmd(), a.logTailCmd(), a.logStateCmd(), a.logVerifyCmd(), a.logCheckpointCmd())
+	return shell.Group("log", "Read and verify the log of all events",
+		a.logDumpCmd(), a.logTailCmd(), a.logStateCmd(),
+		a.logVerifyCmd(), a.logCheckpointCmd(), a.logLostCmd())
 }
 
 // logFlags select events of a log.

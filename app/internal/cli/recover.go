@@ -82,6 +82,7 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 			a.Say("Then add each of them: parley pool add NODE --voter")
 			a.Say("Changes after %s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s",
 				s.Recovery.After, frombackup.CredentialAdvice)
+			a.Say("%s", frombackup.LostChangesAdvice)
 			a.Say("Make a backup into a new directory: the log may no longer continue the old backup.")
 		}
 		return nil

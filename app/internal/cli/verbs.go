@@ -34,7 +34,7 @@ func (a *app) objectCmds() []*cobra.Command {
 			a.poolMemberCmd("promote", "Make a standby a voter", http.MethodPost, "promote"),
 			a.poolMemberCmd("demote", "Make a voter a standby", http.MethodPost, "demote"),
 			a.poolVotersCmd(), a.poolTransferCmd(), a.poolDrainCmd(), a.poolCanaryCmd(), a.poolRestartCmd(), a.poolBalanceCmd(), a.poolRecoverCmd(), a.poolKeyCmd(),
-			a.poolRenewCmd(), a.poolDNSCmd(), a.poolUpgradeCmd()},
+			a.poolRenewCmd(), a.poolDNSCmd(), a.poolUpgradeCmd(), a.poolResumeCmd()},
 	}
 	groups := map[string]*cobra.Command{}
 	var top []*cobra.Command

@@ -35,6 +35,11 @@ func (p adminPool) Submit(ctx context.Context, r chat.Request) (chat.Outcome, er
 			return chat.Outcome{}, err
 		}
 	}
+	if _, ok := r.Command.(*chat.PurgeMessages); ok {
+		if err := p.n.checkPurge(); err != nil {
+			return chat.Outcome{}, err
+		}
+	}
 	return p.n.Do(ctx, r)
 }
 
@@ -103,6 +108,7 @@ func (n *Node) adminOptions() admin.Options {
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,
 		Visitor: n.visitor, Relay: n.relay, PageURL: n.pageURL, Examine: examine, Minutes: n.lastHour.Minutes,
 		SignInOf: browser.SignInOf,
+		Deletion: deletionView{n},
 	}
 	if n.cfg.SigningKey != "" { // config.Check has verified that it can be read
 		o.Prover, o.Keys = n.prover, n.prover.Keys

@@ -37,6 +37,7 @@ func (n *Node) openBackups() error {
 	n.backups = &backup.Schedule{Config: c, Place: backup.Place{Dir: c.Dir, Bucket: bucket}, KeyFile: n.cfg.SigningKey, Source: n.backupSource(),
 		Leads: n.agent.IsLeader, Who: n.agent.Request(nil).Origin, Logger: n.logger,
 		Guard: n.destinations, History: n.backupHistory, Private: bucket == nil && n.cfg.Private(c.Dir),
+		MayPrune: n.deletion.Check,
 		Inspection: func() *gate.Inspection {
 			return &gate.Inspection{Submit: n.Do, Events: n.log.Read, May: func() error { return nil }}
 		}}

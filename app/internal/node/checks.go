@@ -67,6 +67,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "feeds", Warn: true, Run: quick(n.feedsProblem)},
 		{Name: "archive-files", Warn: true, Logged: true, Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
 		{Name: "archive", Warn: true, Run: quick(n.archives.Silencing)},
+		{Name: "deletion", Warn: true, Run: quick(n.deletion.Check)},
 		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures
 		{Name: "nodes-agree", Warn: true, Logged: true, Run: given(n.comparer.Compared, "the node was not compared with another one lately", quick(n.comparer.Differing))},
 		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.Absent)))},

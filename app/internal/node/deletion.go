@@ -1,10 +1,15 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
 	"parley/app/internal/node/deletion"
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/ops"
 )
 
 // newDeletionGuard assembles the guard for automatic deletion. Its objections are first called when the node has
@@ -26,3 +31,37 @@ func (n *Node) unrecordedRecovery() error {
 	}
 	return nil
 }
+
+// pausedSince is the guard in the form that the service for files needs.
+func (n *Node) pausedSince() (event.Offset, event.Time, bool) {
+	since, paused := n.deletion.PausedSince()
+	return since.Offset, since.At, paused
+}
+
+// checkPurge refuses `parley category purge` while retention is paused.
+func (n *Node) checkPurge() error {
+	switch err := n.deletion.Check(); {
+	case err == nil:
+		return nil
+	case errors.As(err, new(ops.Unchecked)):
+		return chat.Refuse(chat.CodeUnavailable, "nothing was purged: %v; try again", err)
+	default:
+		return chat.Refuse(chat.CodeConflict, "nothing was purged: %v", err)
+	}
+}
+
+// deletionView gives the admin API access to the guard.
+type deletionView struct{ n *Node }
+
+func (v deletionView) Describe(p chat.DeletionPause) string { return deletion.Describe(p) }
+
+func (v deletionView) Objections() []string { return v.n.deletion.Objecting() }
+
+func (v deletionView) OldBackups(ctx context.Context) ([]string, error) {
+	if v.n.backups == nil {
+		return nil, nil
+	}
+	return v.n.backups.Prunable(ctx)
+}
+
+var _ adminapi.DeletionGuard = deletionView{}

@@ -75,6 +75,7 @@ var adminBlanks = `
 	/compliance-overview GET;
 	/bot-tokens GET; /findings GET; /openapi.json GET; /pulse GET; /rooms/{room}/why GET; /upkeep GET; /users/{user}/password-link POST;
 	/sign-ins DELETE; /backup/last GET; /backup/now POST; /upgrade GET; /upgrade/finish POST;
+	/deletion GET; /resume POST;
 	/approval-rule GET POST DELETE; /approvals GET; /approvals/{approval} DELETE; /approvals/{approval}/approve POST;
 	/second-factor GET POST DELETE; /users/{user}/second-factors DELETE;
 	/users/{user}/binding DELETE`

@@ -126,6 +126,7 @@ func (n *Node) openStores() (err error) {
 		return err
 	}
 	n.deletion = n.newDeletionGuard()
+	n.registry.MustRegister(n.deletion.Collector())
 	n.background(func(ctx context.Context) { n.views.Snapshots.RunYielding(ctx, n.admission.Busy) })
 	if n.tracer != nil {
 		n.tracer.ID = func(o *chat.Origin) event.CommandID { return n.views.State().StoredID(o) }
@@ -155,6 +156,7 @@ func (n *Node) openFiles() error {
 	}
 	n.destinations = destination.NewGuard(n.cfg.Data, n.logger)
 	c.Destinations = n.destinations
+	c.PausedSince = n.pausedSince
 	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }
 	n.files = files.New(c)
 	return nil

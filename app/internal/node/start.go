@@ -40,7 +40,7 @@ func (n *Node) start(ctx context.Context) error {
 		n.views.Search.Release()
 	})
 	n.vital(n.erase)
-	n.background(n.agent.EraseLeftovers)
+	n.background(func(ctx context.Context) { n.agent.EraseLeftovers(ctx, n.deletion.Check) })
 	n.background(n.directories.Run)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })
 	n.wg.Go(func() { n.members.HearOfGuesses(ctx, n.nodes, &n.guard) })
@@ -93,7 +93,7 @@ func (n *Node) retain() {
 	n.registry.MustRegister(m.Collectors()...)
 	n.wg.Go(func() {
 		retention.Run(n.run, retention.Config{Pool: n.agent, History: n.views.History, Slowest: n.archives.Delivered, Every: n.cfg.Retention.Every,
-			Now: n.raft.Now, Metrics: m, Logger: n.logger})
+			Now: n.raft.Now, Metrics: m, Logger: n.logger, Guard: n.deletion.Check})
 	})
 }
 

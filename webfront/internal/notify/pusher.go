@@ -105,6 +105,9 @@ func (p *Pusher) Round(ctx context.Context, now time.Time) {
 		return
 	}
 	tell := func(user event.Principal, what place) {
+		if st.CheckOpen(user) != nil {
+			return
+		}
 		for s := range st.PushSubscriptions(user) {
 			device, _ := keys.open(s.Content) // send drops one that cannot be read
 			p.enqueue(ctx, &push{to: s, device: device, place: what})

@@ -50,6 +50,7 @@ type RestoreOptions struct {
 	KeyOptions
 	at, signingKeyFile string
 	noPasswords        bool
+	closed             bool
 }
 
 // AddTo adds the options to a command.
@@ -61,11 +62,13 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 		"`FILE` with the signing keys of the old pool (pool.key), if the backup does not include them")
 	f.BoolVar(&o.noPasswords, "no-passwords", false,
 		"restore without the signing key of the old pool; every account then needs a new password")
+	f.BoolVar(&o.closed, "closed", false,
+		"admit only administrators until 'parley pool resume', so that lost changes can be repeated first")
 }
 
 // Read checks the options and reads the files that they name. The caller adds Dir and Pool to the result.
 func (o *RestoreOptions) Read() (r backup.Restoring, err error) {
-	r.NoKeys = o.noPasswords
+	r.NoKeys, r.Closed = o.noPasswords, o.closed
 	if r.At, err = backup.ParseMoment(verbs.FullMoment(o.at)); err != nil {
 		return r, shell.Usagef("--at %w", err)
 	}

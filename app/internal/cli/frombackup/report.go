@@ -19,6 +19,7 @@ func Fields(r backup.Restored) map[string]any {
 		"dir": r.Pool.Dir, "ca": r.Pool.CA(), "credentials": r.Pool.Token(),
 		"last": r.Event, "at": r.At.String(), "chain": r.Chain, "state": past.Summary(r.State).State,
 		"paused_feeds": append([]string{}, r.Feeds...), "unset_feeds": append([]string{}, r.Unset...),
+		"closed": r.Closed, "deletion_paused": true,
 		"shared_files": r.Files, "shared_missing": r.Lacking,
 		"new_signing_key": r.NewKey, "erasure_waits_for": append([]string{}, r.Waiting...),
 		"id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
@@ -60,6 +61,12 @@ func SayLacking(sh *shell.Shell, contents backup.Contents) {
 const RefusedMailStays = "if `parley feed list` shows refused mail for one of these feeds, " +
 	"the texts of that mail stay until `parley feed release`, even after the feed has delivered their removal"
 
+// LostChangesAdvice says how to end the pause of automatic deletion after a restore or a recovery.
+const LostChangesAdvice = `Automatic deletion is paused. Repeat the later changes that still matter: legal holds, ` +
+	`disabled accounts, rights, information barriers, and removals of messages
+  List them from the old pool's jsonl archive:        parley log lost ARCHIVE
+  Then see what is due, and end the pause:            parley pool resume --what-if, parley pool resume`
+
 // CredentialAdvice says how to end the credentials that a restore or a recovery has brought back.
 const CredentialAdvice = `  End the sign-ins and tokens of all users and bots:  parley user sign-out-all
   Revoke a token of an administrator:                 parley admin token get, parley admin token rm TOKEN
@@ -94,8 +101,13 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 	}
 	sh.Say("* Passwords, sign-ins and tokens are back as of %s, even those that were changed or ended later.\n%s",
 		r.At, CredentialAdvice)
-	sh.Say("* Repeat later changes that still matter: disabled accounts, rights, legal holds, information barriers, " +
-		"and removals of messages")
+	sh.Say("* %s", LostChangesAdvice)
+	if r.Closed {
+		sh.Say("* The pool is closed: it admits only administrators until `parley pool resume`")
+	} else {
+		sh.Say("* Users are served as soon as the pool runs, with their rights as of the backup. " +
+			"To prevent that, restore with --closed")
+	}
 	sh.Say("New messages get ids above %d, so clients and archives cannot mistake them for lost ones", r.IDFloor)
 }
 

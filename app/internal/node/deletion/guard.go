@@ -8,8 +8,12 @@ package deletion
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strings"
+	"sync"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"parley/log/event"
 	"parley/projections/chat"
@@ -24,22 +28,76 @@ type Guard struct {
 	// Objections return why nothing may be deleted now, in one line with the next step. One that cannot tell yet
 	// returns an ops.Unchecked, which holds deletion back without a warning. They are called often, and must not block.
 	Objections []func() error
+
+	mu       sync.Mutex
+	objected *Start // when an objection was first seen; nil: there is none
 }
+
+// Start is the position in the audit log at which a pause has begun.
+type Start struct {
+	Offset event.Offset
+	At     event.Time
+}
+
+const errBehind = ops.Unchecked("the node has not caught up with the pool yet")
 
 // Check returns nil if the pool may delete by itself now. Otherwise it says why not, and what to do. The error is an
 // ops.Unchecked if the only reason is that something is not known yet.
 func (g *Guard) Check() error {
 	if !g.Current() {
-		return ops.Unchecked("the node has not caught up with the pool yet")
+		return errBehind
 	}
 	reasons, unknown := g.objections()
-	if pauses := g.State().DeletionPauses(); len(pauses) > 0 {
-		reasons = append([]string{describeAll(pauses)}, reasons...)
+	if s := g.State(); len(s.DeletionPauses()) > 0 {
+		reasons = append([]string{describePauses(s)}, reasons...)
 	}
 	if len(reasons) == 0 {
 		return unknown
 	}
 	return fmt.Errorf("automatic deletion is paused: %s", strings.Join(reasons, ". Also: "))
+}
+
+// PausedSince reports whether Check fails, and since when. Later removals are those of administrators, so what belongs
+// to them may still be deleted.
+func (g *Guard) PausedSince() (since Start, paused bool) {
+	s := g.State()
+	if !g.Current() {
+		return Start{math.MaxInt64, math.MaxInt64}, true
+	}
+	if pauses := s.DeletionPauses(); len(pauses) > 0 {
+		return Start{pauses[0].Offset, pauses[0].Since}, true
+	}
+	g.objections()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.objected == nil {
+		return Start{}, false
+	}
+	return *g.objected, true
+}
+
+// Objecting returns what holds deletion back on this node, apart from the pauses in the log.
+func (g *Guard) Objecting() []string {
+	if !g.Current() {
+		return []string{string(errBehind)}
+	}
+	reasons, unknown := g.objections()
+	if len(reasons) == 0 && unknown != nil {
+		return []string{unknown.Error()}
+	}
+	return reasons
+}
+
+// Collector returns the guard's metric.
+func (g *Guard) Collector() prometheus.Collector {
+	options := prometheus.GaugeOpts{Name: "parley_deletion_paused",
+		Help: "1 while retention, the removal of unused files and the pruning of backups are paused."}
+	return prometheus.NewGaugeFunc(options, func() float64 {
+		if err := g.Check(); err == nil || errors.As(err, new(ops.Unchecked)) {
+			return 0
+		}
+		return 1
+	})
 }
 
 // objections returns the texts of the objections, and the first one that cannot tell yet.
@@ -53,20 +111,32 @@ func (g *Guard) objections() (reasons []string, unknown error) {
 			unknown = err
 		}
 	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if len(reasons) == 0 && unknown == nil {
+		g.objected = nil
+	} else if g.objected == nil {
+		s := g.State()
+		g.objected = &Start{s.Offset(), s.At()}
+	}
 	return reasons, unknown
 }
 
-func describeAll(pauses []chat.DeletionPause) string {
+func describePauses(s *chat.State) string {
 	var causes []string
-	for _, p := range pauses {
+	for _, p := range s.DeletionPauses() {
 		causes = append(causes, Describe(p))
 	}
-	return strings.Join(causes, "; ") + ". Then run `parley pool resume`, which first shows what is due"
+	text := strings.Join(causes, "; ") + ". Then run `parley pool resume`; --what-if shows what is due"
+	if s.Closed() {
+		text += ". Until then the pool is closed, and admits only administrators"
+	}
+	return text
 }
 
 // Describe says what has caused a pause, and what to check before it is ended.
 func Describe(p chat.DeletionPause) string {
-	const repeat = "repeat the legal holds and other changes that were lost"
+	const repeat = "repeat the legal holds and other changes that were lost (`parley log lost ARCHIVE`)"
 	what, check := string(p.Cause), "find the cause"
 	switch p.Cause {
 	case event.PausedByRestore:

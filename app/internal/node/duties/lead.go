@@ -134,10 +134,10 @@ func (a *Agent) decideHere(ctx context.Context, q chat.Request) error {
 }
 
 // EraseLeftovers has the leader erase the topics and replacement texts that no removal has taken along: a hold covered them,
-// their messages have expired, or the removal was cut short.
-func (a *Agent) EraseLeftovers(ctx context.Context) {
+// their messages have expired, or the removal was cut short. It erases nothing while guard returns an error.
+func (a *Agent) EraseLeftovers(ctx context.Context, guard func() error) {
 	for range wait.Ticks(ctx, a.Config.Retention.Every) {
-		if !a.Raft.IsLeader() {
+		if !a.Raft.IsLeader() || guard() != nil {
 			continue
 		}
 		commands, err := a.Views.Finder.Leftovers(ctx, a.State(), "")

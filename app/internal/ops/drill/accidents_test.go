@@ -96,6 +96,9 @@ var accidents = []fault{
 	{name: "a pool was restored, and its feed is paused", pool: ownPool,
 		set: (*scene).restore, mend: (*scene).back,
 		at: warning("feeds"), check: "feeds", says: "parley feed resume archive"},
+	{name: "a pool was restored from before a legal hold", pool: ownPool,
+		set: (*scene).restoreUnderLostHold, mend: (*scene).back,
+		check: "deletion", says: "restored from a backup", alert: "ParleyDeletionPaused"},
 	{name: "a paused feed is gone from the configuration files", pool: ownPool,
 		set: (*scene).forgetFeed, mend: (*scene).back,
 		check: "feeds", says: "this node's configuration file lacks it"},
@@ -460,7 +463,10 @@ func (s *scene) restore() {
 	s.green()
 	old, backup := s.box, filepath.Join(s.box.Dir(), "by-hand")
 	archive := s.archives()
-	s.undo = func() error { return s.resumeAfterRestore(archive) }
+	s.undo = func() error {
+		s.parley("pool", "resume")
+		return s.resumeAfterRestore(archive)
+	}
 	s.parley("backup", "create", backup)
 	s.must(old.kill())
 	s.open(SandboxOptions{Restore: func(dir string, o pooldir.Options) (*pooldir.Pool, error) {

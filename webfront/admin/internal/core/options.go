@@ -126,6 +126,8 @@ type Options struct {
 	Backups adminapi.Backups
 	// BackUp writes a backup to the node's configured destination, for an administrator; nil: the node has none.
 	BackUp func(ctx context.Context, by event.Principal, full bool) (adminapi.BackupResult, error)
+	// Deletion is the node's guard for automatic deletion; nil: only the pauses in the log count.
+	Deletion adminapi.DeletionGuard
 	// Directories reads LDAP directories; nil: this node reads none.
 	Directories adminapi.Directories
 	// Files has the files that users share; nil: they are neither exported nor imported.

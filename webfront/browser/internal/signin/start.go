@@ -73,6 +73,9 @@ func (s *Service) begin(r *http.Request, st *chat.State, user event.Principal, i
 		s.cfg.SignIns.Refused(in.Door, event.CauseNotEnabled, user, r.RemoteAddr)
 		return t, notEnabled(user)
 	}
+	if err := st.CheckOpen(user); err != nil {
+		return t, err
+	}
 	// withFactor has waited already. If a right code waited twice, the delay would reveal it during a pause.
 	if in.Factor.Factor == "" {
 		if err := s.wait(r, admission.SignIn, 1); err != nil {

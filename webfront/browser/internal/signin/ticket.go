@@ -88,10 +88,11 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 		}
 		return t, chat.SignedIn{}, err
 	}
-	in, ok := t.SignIn(s.cfg.Pool.State())
+	st := s.cfg.Pool.State()
+	in, ok := t.SignIn(st)
 	if !ok || (in.Door == event.DoorLink) != link {
 		return t, chat.SignedIn{}, ErrSignIn
 	}
 	t.User = in.User
-	return t, in, nil
+	return t, in, st.CheckOpen(in.User)
 }

@@ -126,7 +126,8 @@ func (d Decider) RemoveEndpoint(c *RemoveEndpoint) (rules.Decision, error) {
 func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 	recovered := c.Recovery
 	recovered.Reason = oneLine(recovered.Reason, rules.MaxDescriptionBytes) // nobody can post until this is recorded
-	var format string                                                       // that the event needs
+
+	var format string // that the event needs
 	if d.State.Uses(event.Format04) || recovered.IDFloor != 0 || recovered.Timeline != 0 {
 		format = event.Format04
 		recovered.IDFloor = max(recovered.IDFloor, event.IDFloorAt(d.Env.At), d.State.IDFloor()+1)

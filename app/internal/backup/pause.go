@@ -1,0 +1,52 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"parley/app/internal/apiclient"
+	"parley/internal/adminapi"
+	"parley/projections/chat"
+)
+
+// poolMayPrune is Creating.MayPrune for a running pool: a script that rotates backups deletes automatically too.
+func poolMayPrune(ctx context.Context, c *apiclient.Client) error {
+	var status adminapi.DeletionStatus
+	switch err := c.Do(ctx, apiclient.Get(nil, "deletion"), &status); {
+	case errors.Is(err, chat.ErrNotFound): // a node before 0.5 has no pauses
+		return nil
+	case err != nil:
+		return fmt.Errorf("the pool did not say whether automatic deletion is paused: %w", err)
+	case len(status.Pauses) > 0:
+		return errors.New("automatic deletion is paused until `parley pool resume`")
+	case len(status.Objections) > 0:
+		return fmt.Errorf("automatic deletion is paused: %s", strings.Join(status.Objections, "; "))
+	}
+	return nil
+}
+
+// Prunable returns the names of the files that the schedule does not keep, if automatic deletion is not paused.
+func (s *Schedule) Prunable(ctx context.Context) (names []string, err error) {
+	if s.Config.Keep == 0 {
+		return nil, nil
+	}
+	if s.Private && !s.Leads() {
+		return nil, errors.New("only the leader can read its backup directory; ask that node with --server")
+	}
+	s.mu.Lock()
+	missing := s.missing
+	s.mu.Unlock()
+	if missing != nil {
+		return nil, missing
+	}
+	set, err := s.Place.Open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range set.needless(s.Config.Keep) {
+		names = append(names, p.Name)
+	}
+	return names, nil
+}

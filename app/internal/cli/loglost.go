@@ -1,0 +1,136 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/apiclient"
+	"parley/app/internal/cli/shell"
+	"parley/app/internal/lostchanges"
+	"parley/internal/text/plain"
+	"parley/log/event"
+	"parley/projections/chat/roles"
+)
+
+func (a *app) logLostCmd() *cobra.Command {
+	return &cobra.Command{
+		Use:   "lost ARCHIVE...",
+		Short: "List the holds, leavers and other changes that a jsonl archive has and the pool lacks",
+		Long: "After a restore, a recovery or a rollback, list the changes that the pool has lost: legal holds,\n" +
+			"leavers, information barriers, roles, sign-outs, passwords, erasures, retention and other settings.\n" +
+			"ARCHIVE is the directory of a feed with the adapter jsonl, a copy of it, or one of its files.\n\n" +
+			"The command changes nothing, and goes on listing a change after you have repeated it. It ends with\n" +
+			"exit code 1 if the archive has gaps or unreadable lines, because the list may then be incomplete.\n\n" +
+			shell.RoleNeeded(roles.LogRead),
+		Example: "  parley log lost /srv/parley/archive",
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, paths []string) error {
+			if slices.Contains(paths, "") {
+				return shell.Usagef("log lost: ARCHIVE is empty")
+			}
+			report, err := lostchanges.Find(cmd.Context(), poolEvents{a.Pool()}, paths)
+			if err == nil {
+				err = a.showLost(report)
+			}
+			return shell.Failed("log lost", err)
+		},
+	}
+}
+
+// poolEvents implements lostchanges.Pool.
+type poolEvents struct{ client *apiclient.Client }
+
+func (p poolEvents) Events(ctx context.Context, from, to event.Offset, kinds []string, each func([]byte) error) error {
+	selected := logFlags{from: uint64(from), to: uint64(to), kinds: kinds}
+	return p.client.Stream(ctx, apiclient.Get(selected.query(), "log", "events"), each)
+}
+
+func (a *app) showLost(r *lostchanges.Report) error {
+	if a.JSON {
+		if err := a.Emit(r); err != nil {
+			return err
+		}
+	} else {
+		a.printLost(r)
+	}
+	if !r.Matched {
+		a.Warn("the archive shares no event with the pool, so check that it is the archive of this pool")
+	}
+	if len(r.Skipped) > 0 {
+		a.Hint("skipped %s without .jsonl in the name, such as %s", plain.Count(len(r.Skipped), "file"), r.Skipped[0])
+	}
+	for _, d := range r.Damaged {
+		a.Warn(fmt.Sprintf("%s has %s; %s", d.File, plain.Count(d.Lines, "unreadable line"), d.Problem))
+	}
+	if len(r.Gaps) > 0 {
+		a.Warn(describeGaps(r.Gaps))
+	}
+	if !r.Complete {
+		return errors.New("the list may be incomplete; add the missing files, or use a feed without a filter")
+	}
+	return nil
+}
+
+func (a *app) printLost(r *lostchanges.Report) {
+	if len(r.Changes) > 0 {
+		a.Table("OFFSET AT TOPIC KIND BY DETAILS", func(row func(cells ...any)) {
+			for _, c := range r.Changes {
+				when := c.At
+				if at, err := time.Parse(time.RFC3339Nano, c.At); err == nil {
+					when = at.UTC().Format(time.RFC3339)
+				}
+				row(c.Offset, when, c.Topic, c.Kind, c.By, lostDetails(c.Event))
+			}
+		})
+	}
+	a.Say("The pool lacks %s and %s of the archive (%s).", plain.Count(len(r.Changes), "change"),
+		plain.Count(r.Messages, "message"), plain.Count(r.Files, "file"))
+	for _, t := range r.Timelines {
+		a.Say("Timeline %d is lost from event %d, and the archive has it up to event %d, at %s. "+
+			"Later changes are not listed.", t.Timeline, t.LostFrom, t.Last, t.LastAt)
+	}
+	if len(r.Timelines) == 0 {
+		a.Say("All of the archive is of the pool's present timeline. If files were moved away, name their place too.")
+	}
+}
+
+// lostDetails returns the fields of an archived event that the other columns do not have.
+func lostDetails(raw json.RawMessage) string {
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(raw, &fields); err != nil {
+		return string(raw)
+	}
+	shown := strings.Fields("offset timeline at kind by by_name room room_uri node command index leaf chain")
+	var details []string
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		if !slices.Contains(shown, name) {
+			details = append(details, name+"="+string(fields[name]))
+		}
+	}
+	return strings.Join(details, " ")
+}
+
+func describeGaps(gaps []lostchanges.Gap) string {
+	const most = 10
+	var ranges []string
+	var missing uint64
+	for i, gap := range gaps {
+		missing += uint64(gap.Last - gap.First + 1)
+		if i < most {
+			ranges = append(ranges, fmt.Sprintf("%d to %d of timeline %d", gap.First, gap.Last, gap.Timeline))
+		}
+	}
+	if len(gaps) > most {
+		ranges = append(ranges, "and more, which --json lists")
+	}
+	return fmt.Sprintf("the archive lacks %s in %s: %s", plain.Count(missing, "event"),
+		plain.Count(len(gaps), "gap"), strings.Join(ranges, ", "))
+}

@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"parley/app/internal/cli/shell"
+	"parley/app/internal/cli/show"
+	"parley/internal/adminapi"
+	"parley/internal/text/plain"
+	"parley/log/event"
+	"parley/projections/chat/roles"
+)
+
+func (a *app) poolResumeCmd() *cobra.Command {
+	var f shell.ChangeFlags
+	var body adminapi.ResumePool
+	cmd := &cobra.Command{
+		Use:   "resume",
+		Short: "End the pause of automatic deletion, and open a closed pool",
+		Long: "After a restore, a recovery, a rollback or a leap of the clock, the pool deletes nothing by itself:\n" +
+			"no expired messages, unused files or old backups. First repeat the legal holds that were lost\n" +
+			"(`parley log lost`), or correct the clock. This command then ends the pause, and opens a pool that was\n" +
+			"restored with --closed. --what-if shows what will be deleted, and so does the question on a terminal.\n\n" +
+			"A pause for a setting on which the nodes disagree ends by itself, when they agree.\n\n" +
+			shell.RoleNeeded(roles.PoolResume),
+		Example: "  parley pool resume --dir pool --what-if\n  parley pool resume --dir pool",
+		Args:    cobra.NoArgs,
+	}
+	f.Add(cmd)
+	f.AddReason(cmd)
+	cmd.Flags().BoolVar(&body.KeepPaused, "keep-paused", false,
+		"only open a closed pool; automatic deletion stays paused, so no approval is needed")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		return shell.Failed("pool resume", a.resumePool(cmd.Context(), &f, body))
+	}
+	return cmd
+}
+
+func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminapi.ResumePool) error {
+	if !f.WhatIf && !f.Force && !body.KeepPaused && shell.Terminal(a.Stdin) {
+		seen, err := a.confirmResume(ctx, f)
+		if err != nil {
+			return err
+		}
+		body.Seen = &seen
+	}
+	r := f.Request(http.MethodPost, body, "resume")
+	r.Unconfirmed = a.Unconfirmed("pool resume")
+	var out adminapi.PoolResumed
+	if err := a.Pool().Do(ctx, r, &out); err != nil {
+		return err
+	}
+	switch {
+	case a.JSON:
+		return a.Emit(out)
+	case f.WhatIf:
+		return printResumePreview(a.Stdout, &out)
+	}
+	if out.Opened {
+		a.Say("the pool is open for all users")
+	}
+	switch {
+	case len(out.StillPaused) > 0:
+		a.Say("automatic deletion stays paused until `parley pool resume`")
+	case len(out.Ended) > 0 && len(out.Objections) == 0:
+		a.Say("automatic deletion is resumed (event %d)", out.Offset)
+	case len(out.Ended) > 0:
+		a.Say("the pause is ended (event %d)", out.Offset)
+	case !out.Opened:
+		a.Say("nothing was changed: the pool is open, and has no pause that this command ends")
+	}
+	for _, objection := range out.Objections {
+		a.Warn(stillHeldBack + objection)
+	}
+	return nil
+}
+
+const stillHeldBack = "automatic deletion is still held back, and goes on by itself when this has ended: "
+
+// confirmResume shows the preview and asks. It returns the offset of the newest pause that it has shown.
+func (a *app) confirmResume(ctx context.Context, f *shell.ChangeFlags) (seen event.Offset, err error) {
+	trial := shell.ChangeFlags{WhatIf: true}
+	var preview adminapi.PoolResumed
+	if err := a.Pool().Do(ctx, trial.Request(http.MethodPost, adminapi.ResumePool{}, "resume"), &preview); err != nil {
+		return 0, err
+	}
+	if len(preview.Ended) == 0 {
+		return 0, nil
+	}
+	if err := printResumePreview(a.Stderr, &preview); err != nil {
+		return 0, err
+	}
+	question := fmt.Sprintf("Resume automatic deletion? This erases %s for good.", dueSummary(preview.Due))
+	return preview.Ended[len(preview.Ended)-1].Offset, a.Confirm(f, question)
+}
+
+func dueSummary(due *adminapi.DueDeletion) string {
+	return fmt.Sprintf("%s, %s and %s", plain.Count(due.Messages, "message"), plain.Count(due.Files, "shared file"),
+		plain.Count(len(due.Backups), "backup file"))
+}
+
+// printResumePreview prints the answer to a request with what_if.
+func printResumePreview(w io.Writer, p *adminapi.PoolResumed) error {
+	say := func(format string, args ...any) { fmt.Fprintf(w, "what if: "+format+"\n", args...) }
+	for _, pause := range p.Ended {
+		say("this pause would end: %s", pause.Text)
+	}
+	for _, pause := range p.StillPaused {
+		say("this pause would go on: %s", pause.Text)
+	}
+	if p.Opened {
+		say("the pool would admit all users again")
+	} else if len(p.Ended) == 0 {
+		say("nothing would change: the pool is open, and has no pause that this command ends")
+	}
+	if p.NeedsApproval {
+		say("it needs a reason and a second administrator")
+	}
+	for _, objection := range p.Objections {
+		say("%s", stillHeldBack+objection)
+	}
+	due := p.Due
+	if due == nil {
+		return nil
+	}
+	say("due for deletion are %s", dueSummary(due))
+	if len(due.Backups) > 0 {
+		say("the next backup would remove %s", strings.Join(due.Backups, ", "))
+	}
+	if due.Contents > 0 {
+		say("also due: %s without a file, as from lost uploads", plain.Count(due.Contents, "stored content"))
+	}
+	for _, text := range due.Uncounted {
+		say("not counted: %s", text)
+	}
+	if len(due.Rooms) == 0 {
+		return nil
+	}
+	return show.Table(w, "ROOM MESSAGES WAIT-FOR-FEED HELD FILES UP-TO", func(row func(cells ...any)) {
+		for _, room := range due.Rooms {
+			day, _, _ := strings.Cut(room.Until, "T")
+			row(room.Name, room.Messages, room.Waiting, room.Held, room.Files, day)
+		}
+	})
+}
