@@ -2,6 +2,7 @@ package hook
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -14,15 +15,21 @@ import (
 )
 
 // Decode returns a text in UTF-8, or says why it cannot. charset is the encoding that the sender names, if any. Many
-// programs name ISO-8859-1 whatever they send, so a text that is UTF-8 is taken as that.
+// programs name ISO-8859-1 whatever they send, so a text that is UTF-8 is taken as that. A character that was cut
+// becomes U+FFFD.
 func Decode(body []byte, charset string) (string, error) {
 	if strings.EqualFold(charset, "utf-8") || strings.EqualFold(charset, "utf8") {
 		charset = "" // just as many name this
 	}
 	wide := unmarkedUTF16(body)
 	isUTF8 := utf8.Valid(body) && wide == ""
-	if isUTF8 && (charset == "" || utf8.RuneCount(body) < len(body)) {
+	if isUTF8 && (charset == "" || hasMultibyteCharacter(body)) {
 		return strings.TrimPrefix(string(body), "\uFEFF"), nil
+	}
+	if wide == "" && strings.EqualFold(charset, "iso-8859-1") && hasMultibyteCharacter(body) {
+		if text, ok := decodeCutUTF8(body); ok {
+			return text, nil
+		}
 	}
 	if wide != "" {
 		body = append([]byte(wide), body...)
@@ -33,12 +40,16 @@ func Decode(body []byte, charset string) (string, error) {
 		return text, nil
 	case isUTF8: // ASCII under any name
 		return string(body), nil
-	case charset != "":
-		return "", fmt.Errorf("the text cannot be read as %s: %w", charset, err)
-	case bytes.HasPrefix(body, []byte(littleEndian)) || bytes.HasPrefix(body, []byte(bigEndian)):
-		return "", fmt.Errorf("the text cannot be read as UTF-16: %w", err)
+	case charset != "" || hasUTF16Mark(body):
+		if text, ok := decodeCutEnd(body, charset); ok {
+			return text, nil
+		}
+		return "", fmt.Errorf("the text cannot be read as %s: %w", cmp.Or(charset, "UTF-16"), err)
 	}
 	if text, ok := decodeWindows1252(body); ok {
+		return text, nil
+	}
+	if text, ok := decodeCutUTF8(body); ok {
 		return text, nil
 	}
 	return "", errors.New("the text is not UTF-8; name its encoding in Content-Type, as in charset=windows-1252")
@@ -50,10 +61,14 @@ const (
 	bigEndian    = "\xfe\xff"
 )
 
+func hasUTF16Mark(body []byte) bool {
+	return bytes.HasPrefix(body, []byte(littleEndian)) || bytes.HasPrefix(body, []byte(bigEndian))
+}
+
 // unmarkedUTF16 returns the byte order mark that a text in UTF-16 lacks, or "" for another text. In most alphabets,
 // every other byte of UTF-16 is zero or nearly so. A single zero byte is no sign of it.
 func unmarkedUTF16(body []byte) string {
-	if len(body)%2 != 0 || bytes.HasPrefix(body, []byte(littleEndian)) || bytes.HasPrefix(body, []byte(bigEndian)) {
+	if len(body)%2 != 0 || hasUTF16Mark(body) {
 		return ""
 	}
 	var low [2]int

@@ -86,12 +86,8 @@ func Read(r Request) (Notice, error) {
 				return Notice{}, err
 			}
 		}
-		halfCharacter := normalizeLists(message)
-		n := r.noticeOf(message, false)
-		if n.hasReplacement() && halfCharacter != "" {
-			return Notice{}, halfCharacterError(halfCharacter)
-		}
-		return n, nil
+		normalizeLists(message)
+		return r.noticeOf(message, false), nil
 	}
 	return Notice{Text: text}, nil
 }
@@ -117,7 +113,7 @@ func formError(form string) error {
 // readJSON returns the notice in an object. A text that is not declared as JSON may be none, and is then posted whole.
 // undecodable is the error for bytes of the text that are not UTF-8.
 func (r Request) readJSON(text string, payload, declared bool, undecodable error) (n Notice, ok bool, err error) {
-	source, halfCharacter := repairJSON([]byte(text))
+	source := repairJSON([]byte(text))
 	value, err := mrkdwn.Decode(source)
 	object, isObject := value.(map[string]any)
 	switch {
@@ -132,7 +128,7 @@ func (r Request) readJSON(text string, payload, declared bool, undecodable error
 		return Notice{}, false, errors.New(`the JSON of the request must be an object, such as {"text":"Hello"}`)
 	}
 	if r.Webhook {
-		halfCharacter = cmp.Or(halfCharacter, normalizeLists(object))
+		normalizeLists(object)
 	}
 	n = r.noticeOf(object, payload)
 	if !declared && n.Text == "" {
@@ -144,19 +140,14 @@ func (r Request) readJSON(text string, payload, declared bool, undecodable error
 	if n.hasReplacement() && undecodable != nil {
 		return Notice{}, false, undecodable
 	}
-	if n.hasReplacement() && halfCharacter != "" {
-		return Notice{}, false, halfCharacterError(halfCharacter)
-	}
 	return n, true, nil
-}
-
-func halfCharacterError(escape string) error {
-	return fmt.Errorf("the text is not Unicode: %s is one half of a surrogate pair", escape)
 }
 
 // hasReplacement reports whether a notice has U+FFFD, which package json puts for what it cannot read.
 func (n *Notice) hasReplacement() bool {
-	has := func(text string) bool { return strings.Contains(text, "\uFFFD") || strings.Contains(text, "%EF%BF%BD") }
+	has := func(text string) bool {
+		return strings.Contains(text, replacement) || strings.Contains(text, "%EF%BF%BD")
+	}
 	return has(n.Text) || has(n.Title) || slices.ContainsFunc(n.Files, func(f File) bool { return has(f.Name) })
 }
 
@@ -173,7 +164,7 @@ func (r Request) isList(name string) bool { return r.Webhook && slices.Contains(
 // formField returns the field of a form that has the notice. For a body that is no such form it returns the body.
 func (r Request) formField(charset string) field {
 	if raw, ok := bytes.CutPrefix(r.Body, []byte("payload=")); ok { // scripts often do not escape it
-		if source, _ := repairJSON(raw); json.Valid(source) {
+		if json.Valid(repairJSON(raw)) {
 			return field{name: "payload", charset: charset, value: raw}
 		}
 	}

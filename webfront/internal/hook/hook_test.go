@@ -66,10 +66,10 @@ var samples = [][3]string{
 	{object + "; charset=windows-1252", "{\"text\":\"\xe0 5 \x80\"}", "à 5 €"},
 	{"text/plain; charset=cp850", "gro\xe1", "groß"},
 	{"text/plain", "caf\x82 ferm\x82", "error: name its encoding"},                     // cp850
-	{object, "{\"text\":\"gro\xe1\"}", "error: name its encoding"},                     // cp850
+	{object, "{\"text\":\"gro\xe1e\"}", "error: name its encoding"},                    // cp850
 	{object, "{\"text\":\"P\xf8\xedli\x9a \xe8esk\xfd\"}", "error: name its encoding"}, // Czech
 	{object, "{\"text\":\"da\xf0\xfd ba\xfear\xfd\"}", "error: name its encoding"},     // Turkish
-	{"text/plain", "\xdf ok", "error: name its encoding"},                              // Cyrillic
+	{"text/plain", "\xdf \xe8 ok", "error: name its encoding"},                         // Cyrillic
 	{object + "; charset=utf-8", "{\"text\":\"f\xfcr\"}", "für"},
 	{form, "text=gr%FC%DF", "grüß"},
 	{"text/plain", "\x00a\x00\xfc", "aü"},
@@ -77,13 +77,20 @@ var samples = [][3]string{
 	{"text/plain", "a\x00b and c", "a\x00b and c"},
 	{object, `{"text":"\ud83d\ude00 \\ud83d","other":"\ud83d"}`, `😀 \ud83d`},
 	{object, "{\"text\":\"a\",\"other\":\"\x81\"}", "a"},
-	{object, `{"text":"cut \ud83d"}`, `error: \ud83d is one half`},
-	{object, `{"text":"a","story":true,"title":"\ude00"}`, `error: \ude00 is one half`},
+	{object, `{"text":"cut \ud83d"}`, "cut \uFFFD"},
+	{object, `{"text":"a","story":true,"title":"\ude00"}`, "a"},
+	{object, "{\"text\":\"cut \xed\xa0\xbd\"}", "cut \uFFFD"},
+	{object, "{\"title\":\"M\xc3\",\"message\":\"5 \xe2\"}", "**M\uFFFD**\n5 \uFFFD"},
+	{"text/plain; charset=ISO-8859-1", "grü\xc3", "grü\uFFFD"},
+	{"text/plain; charset=Shift_JIS", "\x93\x8c\x8b", "東\uFFFD"},
+	{object, "{\"text\":\"all\xe8 \xe0 Paris\"}", "error: name its encoding"},
+	{object, "{\"text\":\"5 \x80\"}", "error: name its encoding"},
+	{"text/plain", "\xff\xfe\x3d\xd8a\x00b\x00", "error: UTF-16"},
 	{object, "{\"text\":\"\xe4\xe0 \xed\xe5\xf2\"}", "error: name its encoding"}, // Cyrillic
 	{"text/plain", "Gr\x94\xe1e", "error: name its encoding"},                    // cp850
 	{"text/plain", "grüß gr\xfc\xdf", "error: name its encoding"},
-	{"text/plain", "cut: M\xc3", "error: name its encoding"},
-	{"text/plain", "\xff\xfea\x00\x3d\xd8", "error: UTF-16"},
+	{"text/plain", "cut: M\xc3", "cut: M\uFFFD"},
+	{"text/plain", "\xff\xfea\x00\x3d\xd8", "a\uFFFD"},
 
 	// Raw control characters in strings.
 	{object, "{\n\"text\":\"a\\\"\n\tb\x1b\"}", "a\"\n\tb\x1b"},
@@ -147,8 +154,7 @@ func TestMarkupOfTheAddress(t *testing.T) {
 	}
 }
 
-// Whatever is cut out of a body or comes from another one, the result is an error, or a text in which no
-// character was replaced.
+// Whatever is cut out of a body or comes from another one, the result is an error, or valid UTF-8.
 func TestDamaged(t *testing.T) {
 	all := slices.Concat(samples, webhookSamples)
 	for seed := range uint64(10000) {
@@ -157,7 +163,7 @@ func TestDamaged(t *testing.T) {
 		from, other := random.IntN(len(a[1])), b[1][random.IntN(len(b[1])):]
 		body := a[1][:from] + other[:min(len(other), random.IntN(8))] + a[1][min(len(a[1]), from+random.IntN(8)):]
 		got, err := hook.Read(hook.Request{Body: []byte(body), ContentType: a[0], Webhook: seed%2 == 0})
-		if err == nil && (!utf8.ValidString(got.Text) || strings.Contains(got.Text, "\uFFFD")) {
+		if err == nil && !utf8.ValidString(got.Text) {
 			t.Fatalf("seed %d: %q is %q", seed, body, got.Text)
 		}
 	}

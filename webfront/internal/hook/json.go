@@ -4,54 +4,28 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
-	"unicode"
-	"unicode/utf16"
 )
 
 // repairJSON escapes the line breaks and other control characters in strings, which scripts put there as a program has
-// printed them. It also returns the first escape that is only one half of a character, such as \ud83d.
-func repairJSON(source []byte) (repaired []byte, halfCharacter string) {
-	const escapeSize = len(`\u0000`)
-	repaired = make([]byte, 0, len(source))
-	inString := false
-	for i := 0; i < len(source); {
-		size := 1
-		switch c := source[i]; {
+// printed them.
+func repairJSON(source []byte) []byte {
+	repaired := make([]byte, 0, len(source))
+	inString, escaped := false, false
+	for _, c := range source {
+		switch {
+		case escaped:
+			escaped = false
 		case c == '"':
 			inString = !inString
+		case inString && c == '\\':
+			escaped = true
 		case inString && c < ' ':
 			repaired = fmt.Appendf(repaired, `\u%04x`, c)
-			i++
 			continue
-		case inString && c == '\\':
-			size = min(2, len(source)-i)
-			first := escapedUnit(source[i:])
-			if !utf16.IsSurrogate(first) {
-				break
-			}
-			if utf16.DecodeRune(first, escapedUnit(source[i+escapeSize:])) != unicode.ReplacementChar {
-				size = 2 * escapeSize
-			} else if halfCharacter == "" {
-				halfCharacter = string(source[i : i+escapeSize])
-			}
 		}
-		repaired = append(repaired, source[i:i+size]...)
-		i += size
+		repaired = append(repaired, c)
 	}
-	return repaired, halfCharacter
-}
-
-// escapedUnit returns the number of the escape \uXXXX that a text begins with, or 0.
-func escapedUnit(text []byte) rune {
-	if len(text) < len(`\u0000`) || string(text[:2]) != `\u` {
-		return 0
-	}
-	unit, err := strconv.ParseUint(string(text[2:6]), 16, 16)
-	if err != nil {
-		return 0
-	}
-	return rune(unit)
+	return repaired
 }
 
 // Fields are what an object says to this server beside its text. A field of another type is meant for another system,

@@ -1,7 +1,6 @@
 package hook
 
 import (
-	"cmp"
 	"slices"
 
 	"parley/internal/text/mrkdwn"
@@ -19,28 +18,23 @@ var contentFields = map[string][]string{
 }
 
 // normalizeLists makes lists of the blocks, attachments and fields of a message, and of the blocks and fields of its
-// attachments, however they were sent. It returns the first unpaired surrogate escape in JSON that was in a string.
-func normalizeLists(message map[string]any) (halfCharacter string) {
-	var n normalizer
-	n.normalize(message, "attachments")
+// attachments, however they were sent.
+func normalizeLists(message map[string]any) {
+	normalizeList(message, "attachments")
 	for _, o := range append(objects(message["attachments"]), message) {
-		n.normalize(o, "blocks")
-		n.normalize(o, "fields")
+		normalizeList(o, "blocks")
+		normalizeList(o, "fields")
 	}
-	return n.halfCharacter
 }
 
-// normalizer remembers what was wrong with the JSON in strings.
-type normalizer struct{ halfCharacter string }
-
-// normalize makes a list of a field, or removes a field that has nothing to post.
-func (n *normalizer) normalize(o map[string]any, name string) {
+// normalizeList makes a list of a field, or removes a field that has nothing to post.
+func normalizeList(o map[string]any, name string) {
 	var items []any
 	switch value := o[name].(type) {
 	case []any, map[string]any:
 		items = mrkdwn.List(value)
 	case string:
-		if list, ok := n.embeddedJSON(value).([]any); ok {
+		if list, ok := embeddedJSON(value).([]any); ok {
 			items = list
 		} else if value != "" && value != "null" {
 			items = []any{value}
@@ -48,7 +42,7 @@ func (n *normalizer) normalize(o map[string]any, name string) {
 	}
 	var list []any
 	for _, item := range items {
-		list = append(list, n.itemsOf(item, contentFields[name])...)
+		list = append(list, itemsOf(item, contentFields[name])...)
 	}
 	_, wasList := o[name].([]any) // even an empty list shows that a message is made for Slack
 	o[name] = list
@@ -58,11 +52,11 @@ func (n *normalizer) normalize(o map[string]any, name string) {
 }
 
 // itemsOf returns what an item of a list stands for. A string is read as JSON only if that has one of the fields.
-func (n *normalizer) itemsOf(item any, fields []string) (items []any) {
+func itemsOf(item any, fields []string) (items []any) {
 	isKnown := func(o map[string]any) bool {
 		return len(o) == 0 || slices.ContainsFunc(fields, func(name string) bool { return o[name] != nil })
 	}
-	decoded := n.embeddedJSON(item)
+	decoded := embeddedJSON(item)
 	if fields == nil || slices.ContainsFunc(mrkdwn.Objects(decoded), isKnown) {
 		item = decoded
 	}
@@ -80,13 +74,11 @@ func (n *normalizer) itemsOf(item any, fields []string) (items []any) {
 }
 
 // embeddedJSON returns the list or the object that a string has as JSON. It returns any other value as it is.
-func (n *normalizer) embeddedJSON(value any) any {
+func embeddedJSON(value any) any {
 	text, _ := value.(string)
-	source, halfCharacter := repairJSON([]byte(text))
-	if inner, err := mrkdwn.Decode(source); err == nil {
+	if inner, err := mrkdwn.Decode(repairJSON([]byte(text))); err == nil {
 		switch inner.(type) {
 		case []any, map[string]any:
-			n.halfCharacter = cmp.Or(n.halfCharacter, halfCharacter)
 			return inner
 		}
 	}
