@@ -177,7 +177,7 @@ func TestDamageIsFound(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			fs := small(t)
-			db, err := pebble.Open("/log", &pebble.Options{FS: fs, FormatMajorVersion: pebble.FormatNewest, Logger: quiet{}})
+			db, err := pebble.Open("/log", &pebble.Options{FS: fs, FormatMajorVersion: storeFormat, Logger: quiet{}})
 			if err != nil {
 				t.Fatal(err)
 			}

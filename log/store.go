@@ -30,8 +30,12 @@ const (
 	attrIndex  = "index"
 )
 
-// storeOptions returns the settings of Pebble. They were measured for a log: small memtables, no block compression,
-// because the leader has compressed the batches, and the newest format for its write-ahead log.
+// storeFormat is the format of Pebble's files. Opening a store raises it to this format for good, so a higher one would
+// lock out the previous release before the upgrade is finished.
+const storeFormat = pebble.FormatValueSeparation
+
+// storeOptions returns the settings of Pebble. They were measured for a log: small memtables, and no block compression,
+// because the leader has compressed the batches.
 func (l *Log) storeOptions(o Options, c *compaction.Scheduler) *pebble.Options {
 	p := &pebble.Options{
 		FS:                          o.FS,
@@ -40,7 +44,7 @@ func (l *Log) storeOptions(o Options, c *compaction.Scheduler) *pebble.Options {
 		MemTableSize:                o.MemTableBytes,
 		MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold:       4,
-		FormatMajorVersion:          pebble.FormatNewest,
+		FormatMajorVersion:          storeFormat,
 		DisableTableStats:           true, // they are for tombstones, and when an Open fails their collector may crash
 		Logger:                      pebbleLogger{l},
 		EventListener: &pebble.EventListener{
@@ -172,8 +176,9 @@ func checkFormat(name string) error {
 		return nil
 	}
 	_, number, _ := strings.Cut(rest, ".")
-	if v, err := strconv.ParseUint(number, 10, 64); err == nil && v > uint64(pebble.FormatNewest) {
-		return fmt.Errorf("the store has format %d, and this program supports %d: %w", v, uint64(pebble.FormatNewest), ErrVersion)
+	if v, err := strconv.ParseUint(number, 10, 64); err == nil && v > uint64(storeFormat) {
+		const text = "the store has format %d, and this program supports %d: %w"
+		return fmt.Errorf(text, v, uint64(storeFormat), ErrVersion)
 	}
 	return nil
 }

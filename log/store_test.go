@@ -81,7 +81,7 @@ func TestRowGoldens(t *testing.T) {
 // A row of a later format is not damage, and is not read.
 func TestLaterVersion(t *testing.T) {
 	f := small(t)
-	db, err := pebble.Open("/log", &pebble.Options{FS: f, FormatMajorVersion: pebble.FormatNewest, Logger: quiet{}})
+	db, err := pebble.Open("/log", &pebble.Options{FS: f, FormatMajorVersion: storeFormat, Logger: quiet{}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +105,7 @@ func TestLaterStore(t *testing.T) {
 		later := ""
 		for _, n := range names {
 			if strings.HasPrefix(n, formatMarker) {
-				later = fmt.Sprintf("%s%06d.%03d", formatMarker, 99, pebble.FormatNewest+1)
+				later = fmt.Sprintf("%s%06d.%03d", formatMarker, 99, storeFormat+1)
 				if err := f.Rename("/log/"+n, "/log/"+later); err != nil {
 					t.Fatal(err)
 				}

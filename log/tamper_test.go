@@ -281,7 +281,7 @@ func alter(t testing.TB, r *rand.Rand, whole files, names []string) (kind, what 
 // alterRows changes rows with valid checksums.
 func alterRows(t testing.TB, r *rand.Rand, fs vfs.FS) (kind, what string) {
 	t.Helper()
-	db, err := pebble.Open("/log", &pebble.Options{FS: fs, FormatMajorVersion: pebble.FormatNewest, Logger: quiet{}})
+	db, err := pebble.Open("/log", &pebble.Options{FS: fs, FormatMajorVersion: storeFormat, Logger: quiet{}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -89,6 +89,10 @@ func OpenStore(dir string, o Options) (*Store, error) {
 	return s, nil
 }
 
+// storeFormat is the format of Pebble's files. Opening a store raises it to this format for good, so after a higher one
+// the previous release would have to rebuild all views.
+const storeFormat = pebble.FormatValueSeparation
+
 // ErrDamaged says that the contents of a store are damaged. The next OpenStore makes it again.
 var ErrDamaged = errors.New("the views are damaged, and the next start rebuilds them from the log")
 
@@ -136,7 +140,7 @@ func (s *Store) open() (err error) {
 		MemTableSize:          32 << 20,
 		L0CompactionThreshold: 8, // rows change all over the store, so each compaction rewrites most of it
 		L0StopWritesThreshold: 48,
-		FormatMajorVersion:    pebble.FormatNewest,
+		FormatMajorVersion:    storeFormat,
 		Cleaner:               deleter{},
 		Logger:                pebbleLogger{s},
 		EventListener: &pebble.EventListener{

@@ -251,7 +251,7 @@ func value(t *testing.T, r *prometheus.Registry) float64 {
 // rot changes text in the rows of the views of a stopped node.
 func rot(t *testing.T, dir, from, to string) {
 	t.Helper()
-	db, err := pebble.Open(dir, &pebble.Options{FormatMajorVersion: pebble.FormatNewest, Logger: quiet{}})
+	db, err := pebble.Open(dir, &pebble.Options{Logger: quiet{}})
 	if err != nil {
 		t.Fatal(err)
 	}
