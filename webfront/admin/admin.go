@@ -65,7 +65,7 @@ func (a *API) routes() []core.Route {
 		serve(a, objects.Users(&a.core.Env)), a.signInRoutes(), serve(a, objects.Groups()), serve(a, objects.Units()),
 		a.directoryRoutes(), a.sourceRoutes(), serve(a, objects.Policies()), a.grantRoutes(),
 		serve(a, objects.Configurations()), serve(a, objects.Compliances()), serve(a, objects.Endpoints()),
-		a.adminRoutes(), serve(a, a.tokens()), a.logRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),
+		a.adminRoutes(), a.tokenRoutes(), a.logRoutes(), a.keyRoutes(), a.dataRoutes(), a.backupRoutes(),
 		a.approvalRoutes(), a.consoleRoutes(), a.factorRoutes(), a.overviewRoutes(), a.whyRoutes(), a.upgradeRoutes(),
 		a.nameRoutes(), a.resumeRoutes(),
 	)

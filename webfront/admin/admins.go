@@ -71,22 +71,6 @@ func (a *API) adminOrAccount(s *chat.State, name string) (event.Principal, error
 	return p, nil
 }
 
-// tokenOwner returns the administrator whom a new token is for. A bare NAME means admin:NAME, because a script's token
-// often has the name of the script's chat account. If that could be mistaken for a token with the roles of the
-// account NAME, the request is refused.
-func (a *API) tokenOwner(s *chat.State, c *TokenChange) (event.Principal, error) {
-	owner, err := a.adminName(s, *c.Admin)
-	if err != nil || len(c.Roles) > 0 {
-		return owner, err
-	}
-	account, err := a.adminOrAccount(s, *c.Admin)
-	if err == nil && account != owner && s.AdminRoles(account) != 0 {
-		return "", chat.Refuse(chat.CodeInvalid, "%q is ambiguous: write %s for a token with the roles of that "+
-			"account, or %s for an administrator without an account", *c.Admin, account.Address(), owner)
-	}
-	return owner, err
-}
-
 func (a *API) showAdmin(s *chat.State, p event.Principal) Admin {
 	out := Admin{Admin: p, Roles: names(s.AdminRoles(p))}
 	for _, n := range a.core.NamesByHash {
@@ -165,6 +149,7 @@ func (a *API) setAdmin(w http.ResponseWriter, r *http.Request, o chat.Origin, c 
 		const warning = "this changes only %+q, and the account with the same name keeps its roles; %s, %+q"
 		w.Header().Add(WarningHeader, fmt.Sprintf(warning, p, hint, account.Address()))
 	}
+	warnOfAccount(w, r.PathValue("admin"), p)
 	if shown.Configured && cmd.Roles == 0 { // without roles in the pool the credential allows everything
 		return chat.Refuse(chat.CodeConflict, "%s has a credential in the configuration, which allows everything to an administrator without roles: remove the credential, or keep a role", p).About(p)
 	}
@@ -197,6 +182,12 @@ func changeRoles(c core.Caller, p event.Principal, old []string, change *objects
 		return nil, chat.Refuse(chat.CodeConflict, "%s cannot remove their own role %s; another administrator can", p, roles.Administrator).About(p)
 	}
 	return &chat.ChangeAdmin{Admin: p, Roles: set}, nil
+}
+
+func (a *API) tokenRoutes() []core.Route {
+	rs := resource[registry.Token, Token, TokenChange, *TokenChange]{
+		Resource: a.tokens(), a: a, complete: a.completeTokenRoles}
+	return rs.routes()
 }
 
 func (a *API) tokens() *objects.Resource[registry.Token, Token, TokenChange, *TokenChange] {
@@ -248,7 +239,7 @@ func (a *API) issue(s *chat.State, c *TokenChange) (chat.Command, error) {
 	if c.Admin == nil || c.SHA256 == nil {
 		return nil, chat.Refuse(chat.CodeInvalid, "a new token needs admin and sha256")
 	}
-	p, err := a.tokenOwner(s, c)
+	p, err := a.adminName(s, *c.Admin)
 	if err != nil {
 		return nil, err
 	}

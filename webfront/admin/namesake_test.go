@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/log/event"
 	"parley/webfront/admin"
@@ -13,6 +14,40 @@ const (
 	giveAuditor = `{"roles":{"add":["auditor"]}}`
 	takeAuditor = `{"roles":{"remove":["auditor"]}}`
 )
+
+var tokenForAlice = fmt.Sprintf(`{"admin":"alice","sha256":"%064d"}`, 9)
+
+func TestChoiceOfAnAccountWarns(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	for name, want := range map[string]bool{"alice": true, "alice@contoso.test": false, "admin:bob": false, "x": false} {
+		if got := f.warnings("PATCH", "/admins/"+name, giveAuditor); strings.Contains(got, "chat account") != want {
+			t.Errorf("%s: the warnings are %q", name, got)
+		}
+	}
+}
+
+// A script of release 0.3 gives a role to NAME, and then asks for a token. The token gets that role and no other.
+func TestTokenAfterARoleForANamesake(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["administrator"]}}`)
+	f.pool.Advance(time.Hour)
+	colleague := as(f.issue("otto", "administrator"))
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice", `{"roles":{"add":["operator"]}}`, colleague...)
+	want[admin.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
+
+	want[admin.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
+	issued := f.do("POST", "/admin-tokens", tokenForAlice)
+	if got := issued.Header().Get(admin.WarningHeader); !strings.Contains(got, "--roles-remove auditor`") {
+		t.Errorf("the warnings are %q", got)
+	}
+	script := want[admin.Admin](f, 200, "GET", "/admins/admin:alice", "")
+	account := want[admin.Admin](f, 200, "GET", "/admins/alice@contoso.test", "")
+	if fmt.Sprint(script.Roles) != "[auditor]" || script.Tokens != 1 || len(account.Roles) != 3 || account.Tokens != 0 {
+		t.Errorf("the script is %+v, and the account is %+v", script, account)
+	}
+}
 
 func TestBareNameMeansTheAccount(t *testing.T) {
 	f := newFixture(t)
@@ -39,7 +74,13 @@ func TestTokenForABareName(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	want[admin.Admin](f, 200, "PATCH", "/admins/alice", giveAuditor)
-	want[admin.Problem](f, 400, "POST", "/admin-tokens", fmt.Sprintf(`{"admin":"alice","sha256":"%064d"}`, 9))
+	f.pool.Advance(time.Hour)
+	refusal := want[admin.Problem](f, 400, "POST", "/admin-tokens", tokenForAlice)
+	for _, command := range []string{"parley admin set admin:alice --roles-add", "parley admin token new admin:alice"} {
+		if !strings.Contains(refusal.Detail, command) {
+			t.Errorf("%q is not in %q", command, refusal.Detail)
+		}
+	}
 	for i, c := range []struct {
 		name, roles string
 		want        event.Principal

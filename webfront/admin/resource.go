@@ -19,11 +19,18 @@ import (
 type resource[V, J, C any, P objects.Changer[C]] struct {
 	*objects.Resource[V, J, C, P]
 	a *API
+	// complete may add to the body of a request for a new object what follows from the caller. It may be nil.
+	complete func(http.ResponseWriter, *http.Request, *C) error
 }
 
 // serve returns the routes of a type of object.
 func serve[V, J, C any, P objects.Changer[C]](a *API, o *objects.Resource[V, J, C, P]) []core.Route {
-	rs := &resource[V, J, C, P]{o, a}
+	rs := &resource[V, J, C, P]{Resource: o, a: a}
+	return rs.routes()
+}
+
+func (rs *resource[V, J, C, P]) routes() []core.Route {
+	a := rs.a
 	one := rs.Path + "/{" + rs.Key + "}"
 	shown := []core.Param{}
 	if rs.AsObjects {
@@ -179,6 +186,11 @@ func (rs *resource[V, J, C, P]) answer(w http.ResponseWriter, r *http.Request, s
 func (rs *resource[V, J, C, P]) post(w http.ResponseWriter, r *http.Request, o chat.Origin, c *C) error {
 	if P(c).Saw() != nil {
 		return chat.Refuse(chat.CodeInvalid, "a new %s has no revision yet; leave revision out", rs.Noun)
+	}
+	if rs.complete != nil {
+		if err := rs.complete(w, r, c); err != nil {
+			return err
+		}
 	}
 	cmd, err := rs.Make(rs.a.Pool.State(), c)
 	if err != nil {

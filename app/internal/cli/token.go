@@ -34,7 +34,8 @@ func (a *app) tokenNewCmd() *cobra.Command {
 			"the pool stores only the token's hash.\n\n" +
 			"ADMIN is the address of an account, or admin:NAME for an administrator without an account.\n" +
 			"A bare NAME means admin:NAME. The token of an account has all roles of that account.\n" +
-			"If the account NAME has a role, a new bare NAME without --roles is refused as ambiguous.\n\n" +
+			"If only the account NAME has roles and you give no --roles, admin:NAME gets those that you gave to the\n" +
+			"account in the last 10 minutes. If there are none, the command is refused as ambiguous.\n\n" +
 			"To use the token, save it in a file and pass that file with --credentials.\n\n" + shell.RoleNeeded(roles.AdminChange),
 		Args: cobra.ExactArgs(1),
 	}
