@@ -35,6 +35,9 @@ func (a *app) poolUpgradeStatusCmd() *cobra.Command {
 			if err := c.Do(cmd.Context(), apiclient.Get(nil, "upgrade"), &u); err != nil {
 				return shell.Failed("pool upgrade status", err)
 			}
+			if obstacles := obstaclesUnknownToNode(cmd.Context(), c, u); len(obstacles) > 0 {
+				u.NewestFormat, u.Finished, u.Obstacles = chat.NewestFormat(), false, obstacles
+			}
 			return a.showUpgrade(u)
 		},
 	}
@@ -76,6 +79,9 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 	if err := c.Do(ctx, apiclient.Get(nil, "upgrade"), &u); err != nil {
 		return nameOlderNodes(ctx, c, err)
 	}
+	if obstacles := obstaclesUnknownToNode(ctx, c, u); len(obstacles) > 0 {
+		return chat.RefuseUpgrade(obstacles)
+	}
 	if !u.Finished && len(u.Obstacles) == 0 { // otherwise nothing will change
 		question := fmt.Sprintf("Finish the upgrade to %s? No node can go back afterwards.", u.NewestFormat)
 		if err := a.Confirm(f, question); err != nil {
@@ -104,6 +110,25 @@ func (a *app) finishUpgrade(ctx context.Context, f *shell.ChangeFlags) error {
 			u.NewestFormat, u.Format)
 	}
 	return nil
+}
+
+// obstaclesUnknownToNode returns what prevents the upgrade to this version, if that has begun and u is from a node of
+// an earlier release. Such a node takes its own format for the newest, and calls the upgrade finished.
+func obstaclesUnknownToNode(ctx context.Context, c *apiclient.Client, u adminapi.Upgrade) []string {
+	newest := "v" + chat.NewestFormat()
+	if event.Knows(u.NewestFormat, newest) {
+		return nil
+	}
+	nodes, err := c.Status(ctx)
+	if err != nil {
+		return []string{fmt.Sprintf("the answering node runs version %s, and the others are unknown (%v)",
+			u.NewestFormat, err)}
+	}
+	isUpgraded := func(n adminapi.NodeStatus) bool { return n.Version != "" && event.Knows(n.Version, newest) }
+	if !slices.ContainsFunc(nodes, isUpgraded) {
+		return nil
+	}
+	return adminapi.UpgradeObstacles(nodes)
 }
 
 // nameOlderNodes replaces the error of a node that is too old to know the request by the refusal that a new node gives.
