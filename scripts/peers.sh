@@ -114,7 +114,7 @@ step_upgrade() {
   for release in "${releases[@]}"; do
     build_release "$release"
   done
-  run_tests ./app/e2e/processes 'TestUpgrade$|TestUpgradeFrom03' -upgrade.from "$bin/released" -timeout 30m -v
+  run_tests ./app/e2e/processes 'TestUpgrade$|TestUpgradeFrom0' -upgrade.from "$bin/released" -timeout 30m -v
 }
 
 run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \

@@ -104,8 +104,8 @@ run_tests() {
   go_test -count=1 -run "$2" "$1" "${@:3}"
 }
 
-# The commits of the releases 0.1, 0.2 and 0.3.
-read -ra releases <<<"${RELEASES:-740ecda 11f3d513 f4cee6fd}"
+# The commits of the releases 0.1, 0.2, 0.3 and 0.4.
+read -ra releases <<<"${RELEASES:-740ecda 11f3d513 f4cee6fd 408614a8}"
 previous_release=${releases[${#releases[@]} - 1]}
 
 # build_release COMMIT builds the program of a release from git into $bin/released, unless it is there.

@@ -78,7 +78,8 @@ func upgrade(t *testing.T, old string) {
 	contains(t, at("pool", "upgrade", "status"), "the pool writes format 0.3")
 	at("backup", "create", backup)
 	p.kill("n3")
-	p.nodeRefusesAllReleases(filepath.Base(old), "n3") // already before the last step
+	p.nodeRefuses([]string{release01, release02, release03}, filepath.Base(old), "n3") // already before the last step
+	restart("n3", filepath.Join(*upgradeFrom, release04))
 	restart("n3", "parley")
 
 	at("pool", "upgrade", "finish")
@@ -178,28 +179,27 @@ func saysNewerVersion(t *testing.T, commits []string, args ...string) {
 	}
 }
 
-// nodeRefusesAllReleases checks what the released programs say about the data directory of a stopped node.
+// nodeRefuses checks what some released programs say about the data directory of a stopped node.
 // madeBy is the release that wrote the node's configuration, which has keys that earlier ones do not know.
-func (p *drillPool) nodeRefusesAllReleases(madeBy, node string) {
+func (p *drillPool) nodeRefuses(releases []string, madeBy, node string) {
 	p.t.Helper()
-	all := []string{release01, release02, release03}
-	saysNewerVersion(p.t, all, "log", "verify", "--data", filepath.Join(p.dir, node, "data"))
+	saysNewerVersion(p.t, releases, "log", "verify", "--data", filepath.Join(p.dir, node, "data"))
 	config := filepath.Join(p.dir, node, "parley.yaml")
-	saysNewerVersion(p.t, all[slices.Index(all, madeBy):], "serve", "--config", config)
+	saysNewerVersion(p.t, releases[slices.Index(releases, madeBy):], "serve", "--config", config)
 }
 
 // refusedByAllReleases kills the nodes. It checks what the released programs say about their data, about a backup that
 // began before the upgrade, and about a pool that is restored from this backup.
 func (p *drillPool) refusedByAllReleases(madeBy, backup string) {
 	p.t.Helper()
-	withBackups := []string{release02, release03}
+	withBackups := []string{release02, release03, release04}
 	saysNewerVersion(p.t, withBackups, "backup", "verify", backup)
 	saysNewerVersion(p.t, withBackups, "backup", "create", backup, "--dir", p.dir)
 	for _, node := range p.nodes {
 		p.kill(node)
 	}
 	for _, node := range p.nodes {
-		p.nodeRefusesAllReleases(madeBy, node)
+		p.nodeRefuses([]string{release01, release02, release03, release04}, madeBy, node)
 	}
 	restored := filepath.Join(p.t.TempDir(), "restored")
 	runProgram(p.t, true, "parley", "backup", "restore", backup, "--dir", restored, "--nodes", "1",

@@ -82,8 +82,11 @@ func TestWhatReleasesStored(t *testing.T) {
 			defer b.end()
 
 			keepsFields(t, text(t, in("dump.jsonl")), at("log", "dump"))
-			contains(t, at("pool", "get"), `"format":"0.3"`)
-			if version == "0.3.0" {
+			contains(t, at("pool", "get"), `"format":"`+max(strings.TrimSuffix(version, ".0"), "0.3")+`"`)
+			if version >= "0.4.0" {
+				keepsFeaturesOf04(t, old, at)
+			}
+			if version >= "0.3.0" {
 				contains(t, at("wall", "get", "Deals"), `"wall":"Deals"`)
 				contains(t, at("category", "get", "Records"), `"keep_at_least_days":7`)
 				contains(t, at("message", "get", "Lobby"), "👍")
@@ -114,6 +117,17 @@ func TestWhatReleasesStored(t *testing.T) {
 			}
 		})
 	}
+}
+
+// keepsFeaturesOf04 checks what store.sh stores from release 0.4 on. at runs a command on the pool.
+func keepsFeaturesOf04(t *testing.T, old string, at func(...string) string) {
+	t.Helper()
+	contains(t, at("hold", "get", "case 18"), `"with_conversations":true`)
+	contains(t, at("log", "dump", "--kind", "factor_added"), "zoe@contoso.test")
+	contains(t, at("admin", "self", "--credentials", filepath.Join(old, "officer.token")), "compliance-officer")
+	contains(t, at("message", "get", "Lobby"), "a reply in the thread")
+	parley(t, 0, "backup", "restore", filepath.Join(old, "encrypted"), "--nodes", "1",
+		"--passphrase-file", filepath.Join(old, "passphrase"), "--dir", filepath.Join(t.TempDir(), "restored"))
 }
 
 func text(t *testing.T, name string) string {

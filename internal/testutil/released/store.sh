@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # store.sh BIN OUT.tar.gz lets the programs of a release in BIN store one of everything, as a fixture for later versions: a data
-# directory, an export, archives with their proofs, from 0.2 on a backup, cases and the token of a bot, and from
-# 0.3 on a reaction, a minimum retention and a wall with its proof. It needs root, because it works in namespaces of its
-# own, and curl and jq.
+# directory, an export, archives with their proofs, from 0.2 on a backup, cases and the token of a bot, from
+# 0.3 on a reaction, a minimum retention and a wall with its proof, and from 0.4 on a thread, a saved message, a second
+# factor, a compliance officer, a hold on a group with its conversations, and an encrypted backup. It needs root, because
+# it works in namespaces of its own, and curl, jq and openssl.
 set -euo pipefail
 [ -n "${INSIDE:-}" ] || INSIDE=1 exec unshare --net --mount "$0" "$(realpath "$1")" "$(realpath "$2")"
 PATH=$1:$PATH out=$2
@@ -11,6 +12,13 @@ p() { parley "$@" --dir pool --quiet; }
 has() { parley --help | grep -q "^  $1 "; }
 web() { curl -sS --fail-with-body --cacert pool/ca.pem -b jar -c jar -X "$1" "https://127.0.0.1:15012$2" "${@:3}"; }
 json() { web "$1" "/chat/v1$2" -H 'Content-Type: application/json' -d "$3"; }
+# totp SECRET prints the present one-time code (RFC 6238).
+totp() {
+	local key mac
+	key=$(base32 -di <<<"$1" | basenc --base16 -w0)
+	mac=$(printf %016X $(($(date +%s) / 30)) | basenc -d --base16 | openssl mac -digest SHA1 -macopt "hexkey:$key" HMAC)
+	printf %06d $(((0x${mac:2*0x${mac:39}:8} & 0x7fffffff) % 1000000))
+}
 
 parley pool init --dir pool --nodes 1 --demo >/dev/null
 parley serve --config pool/n1/parley.yaml >/dev/null 2>&1 &
@@ -42,6 +50,20 @@ if has wall; then
 	p wall new Deals --between Banking --and Research --exempt Lobby --force
 	p category new Records --keep-at-least 7 --force
 fi
+if has manual; then
+	p group new Traders --members-add zoe
+	p hold set 'case 18' --reason 'letter of 4 March' --user group:Traders --with-conversations
+	p admin token new olga --roles compliance-officer --token-file officer.token
+	json POST /session '{"address":"zoe","password":"correct horse"}'
+	json POST "/rooms/$lobby/posts" '{"key":"aaaaaaaaaaaaaaa5","text":"a reply in the thread","reply_to":'"$id"'}'
+	json PATCH /me/preferences '{"save":{"room":"'"$lobby"'","message":'"$id"'}}'
+	direct=$(json POST /direct '{"with":["carol"]}' | jq -r .id)
+	json POST "/rooms/$direct/posts" '{"key":"aaaaaaaaaaaaaaa6","text":"between us"}'
+	begun=$(json POST /me/factors/begin '{"type":"totp"}')
+	code=$(totp "$(jq -r .app.key <<<"$begun")")
+	json POST /me/factors "$(jq -c --arg code "$code" '{token, code: $code, name: "Phone"}' <<<"$begun")"
+	rm jar
+fi
 for a in $adapters; do
 	mkdir -p "archives/$a"
 	p feed set "to-$a" --adapter "$a" --option "dir=/srv/archives/$a" --every 0s $(! has backup || echo --option files=true)
@@ -54,12 +76,18 @@ for a in $adapters; do
 	p feed prove --feed "to-$a" --out "proofs/feed-$a"
 	! has case || p case export --room Lobby --format "$a" --option files=true --out "proofs/case-$a"
 done
-! has case || p case export --user zoe --since "$(p log dump --json --kind hold_set | jq -r .at)" --out proofs/case-since
+! has case || p case export --user zoe --since "$(p log dump --json --kind hold_set | jq -rs '.[0].at')" --out proofs/case-since
 ! has wall || p wall prove Deals --out proofs/wall.zip
+! has manual || p case export --group Traders --with-conversations --out proofs/traders.zip
 parley log checkpoint --dir pool >checkpoint
 p data export export.jsonl
 ! has backup || p backup create backup
+if has manual; then
+	echo 'correct horse battery staple' >passphrase
+	p backup create --passphrase-file passphrase encrypted
+fi
 kill -INT $! && wait $!
 parley log dump --json --data pool/n1/data >dump.jsonl
 mv pool/n1/data pool/pool.key pool/pool.vkey pool/ca.pem . && rm -r pool
+rm -f data/reserve # it has only zeros, and a node makes it again
 tar --owner=0 --group=0 --sort=name -czf "$out" -- *

@@ -18,11 +18,14 @@ const (
 	release01 = "740ecda"
 	release02 = "11f3d513"
 	release03 = "f4cee6fd"
+	release04 = "408614a8"
 )
+
+func releasedDirectory() string { return cmp.Or(*upgradeFrom, os.Getenv("RELEASED_PROGRAMS")) }
 
 // releasedProgram returns the program of a release, or "" if it has not been built.
 func releasedProgram(commit string) string {
-	dir := cmp.Or(*upgradeFrom, os.Getenv("RELEASED_PROGRAMS"))
+	dir := releasedDirectory()
 	if _, err := os.Stat(filepath.Join(dir, commit)); dir == "" || err != nil {
 		return ""
 	}
@@ -55,17 +58,29 @@ func launcher(t *testing.T, installed string) string {
 	return script
 }
 
-// TestUpgradeFrom03 takes all nodes of a pool of release 0.3 forward, back, and forward again while clients post. Then
-// it finishes the upgrade.
-func TestUpgradeFrom03(t *testing.T) {
+func TestUpgradeFrom04(t *testing.T) {
 	suite.Long(t)
-	old := releasedProgram(release03)
-	if old == "" && os.Getenv("CI") != "" {
-		t.Fatal("the program of release 0.3 is missing: make test-long builds it from the git history")
+	if releasedProgram(release04) == "" && os.Getenv("CI") != "" {
+		t.Fatal("the program of release 0.4 is missing: make test-long builds it from the git history")
 	}
-	if old == "" {
-		t.Skip("needs the program of release 0.3: make test-long, or make upgrade")
+	if releasedProgram(release04) == "" {
+		t.Skip("needs the program of release 0.4: make test-long, or make upgrade")
 	}
+	upgradeWithRollback(t, release04, "0.4")
+}
+
+func TestUpgradeFrom03(t *testing.T) {
+	if *upgradeFrom == "" {
+		t.Skip("needs the programs of the releases: make upgrade")
+	}
+	upgradeWithRollback(t, release03, "0.3")
+}
+
+// upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
+// it finishes the upgrade.
+func upgradeWithRollback(t *testing.T, commit, release string) {
+	t.Helper()
+	old := filepath.Join(releasedDirectory(), commit)
 	installed := filepath.Join(t.TempDir(), "parley")
 	install(t, installed, old)
 	p := startPoolOf(t, launcher(t, installed), 3)
@@ -83,30 +98,42 @@ func TestUpgradeFrom03(t *testing.T) {
 	p.succeeds("parley", "pool", "canary", backup)
 
 	restartWith("parley", "n1", "n2")
-	for _, node := range []string{"n1", "n3"} { // n3 does not know the request
-		contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", node), "n3 runs version 0.3")
+	for _, node := range []string{"n1", "n3"} { // n3 does not know the new format
+		contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", node), "n3 runs version "+release)
 	}
 	p.queryOldLeader("n3", "n1")
-	contains(t, restartWith("parley", "n3"), "nodes can still go back to release 0.3")
+	if commit == release04 {
+		contains(t, p.succeeds("parley", "pool", "upgrade", "status", "--server", "n3"), "n3 runs version 0.4")
+		p.useFeaturesOf04("mixed")
+	}
+	contains(t, restartWith("parley", "n3"), "nodes can still go back to release "+release)
 	contains(t, p.succeeds("parley", "projection", "list"), "threads") // release 0.3 does not have it
 	contains(t, p.fails("parley", "doctor"), "run `parley pool upgrade finish`")
-	contains(t, p.succeeds("parley", "pool", "upgrade", "finish", "--what-if"), "would write format 0.4")
+	contains(t, p.succeeds("parley", "pool", "upgrade", "finish", "--what-if"), "would write format 0.5")
+	if commit == release04 {
+		p.useFeaturesOf04("upgraded")
+	}
 	p.succeeds("parley", "room", "set", "Lobby", "--description", "written by the new version")
 	p.succeeds("parley", "backup", "create", backup)
 	p.awaitDelivery("parley", "archive")
 
 	logged := p.serverLogs()
 	restartWith(old)
-	if status := p.succeeds(old, "pool", "status", "--json"); strings.Count(status, `"version":"0.3.`) != len(p.nodes) {
+	status := p.succeeds(old, "pool", "status", "--json")
+	if strings.Count(status, `"version":"`+release+".") != len(p.nodes) {
 		t.Fatalf("not all nodes have gone back:\n%s", status)
 	}
 	for _, node := range p.nodes {
 		contains(t, p.succeeds(old, "room", "get", "Lobby", "--server", node), "written by the new version")
 		contains(t, p.succeeds(old, "message", "get", "Lobby", "--filter", "post", "--server", node), "client")
+		if commit == release04 {
+			contains(t, p.succeeds(old, "hold", "get", "upgraded", "--server", node), "Traders-upgraded")
+			contains(t, p.succeeds(old, "admin", "get", "admin:upgraded", "--server", node), "compliance-officer")
+		}
 		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
 		for _, trouble := range []string{"damaged", "rebuil", "newer version", "foreign", "quarantine"} {
 			if strings.Contains(since, trouble) {
-				t.Errorf("back on release 0.3, %s logs %q:\n%s", node, trouble, since)
+				t.Errorf("back on release %s, %s logs %q:\n%s", release, node, trouble, since)
 			}
 		}
 	}
@@ -126,14 +153,24 @@ func TestUpgradeFrom03(t *testing.T) {
 	p.succeeds("parley", "pool", "upgrade", "finish")
 	clients.goOn()
 	install(t, installed, old)
-	contains(t, p.fails("parley", "pool", "restart"), "the pool's data need 0.4")
+	contains(t, p.fails("parley", "pool", "restart"), "the pool's data need 0.5")
 	p.program = "parley"
 	clients.endWithEachPostOnce()
 	p.succeeds("parley", "backup", "create", backup)
-	p.refusedByAllReleases(release03, backup)
+	p.refusedByAllReleases(commit, backup)
 }
 
-// queryOldLeader makes a node of release 0.3 the leader, and has a new node ask it whether a request has taken effect.
+// useFeaturesOf04 stores what needs format 0.4, through the upgraded node n1.
+func (p *drillPool) useFeaturesOf04(name string) {
+	p.t.Helper()
+	group := "Traders-" + name
+	p.succeeds("parley", "group", "new", group, "--members-add", "alice", "--server", "n1")
+	p.succeeds("parley", "hold", "set", name, "--reason", "a letter", "--user", "group:"+group, "--with-conversations",
+		"--server", "n1")
+	p.succeeds("parley", "admin", "set", "admin:"+name, "--roles-add", "compliance-officer", "--server", "n1")
+}
+
+// queryOldLeader makes a node of the old release the leader, and has a new node ask it whether a request has taken effect.
 func (p *drillPool) queryOldLeader(oldNode, newNode string) {
 	p.t.Helper()
 	if p.leader() != oldNode {
