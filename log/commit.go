@@ -98,7 +98,7 @@ func (l *Log) place(b *pebble.Batch, m *mark, i event.Index) (Committed, error) 
 	if c.First != 0 {
 		p := place{first: c.First, last: c.Last, index: i, at: e.at()}
 		key := offsetKey(p.first)
-		err = b.Set(key, p.row(key), nil)
+		err = errors.Join(b.Set(key, p.row(key), nil), l.noteCorrection(b, &e.envelopes[0]))
 	}
 	return c, err
 }
@@ -146,6 +146,9 @@ func (l *Log) load() error {
 			return err
 		}
 		l.erasure.written = l.erasure.done
+	}
+	if err := l.loadCorrections(); err != nil {
+		return err
 	}
 	first, last, err := l.bounds(l.db)
 	if err != nil {

@@ -21,7 +21,7 @@ type entry struct {
 
 func (e *entry) first() event.Offset { return e.envelopes[0].Offset }
 func (e *entry) last() event.Offset  { return e.envelopes[len(e.envelopes)-1].Offset }
-func (e *entry) at() event.Time      { return e.envelopes[0].At }
+func (e *entry) at() event.Time      { return e.envelopes[0].LogTime() }
 func (e *entry) chain() event.Chain  { return e.envelopes[len(e.envelopes)-1].Chain }
 
 // hasErased reports whether a body of the entry is erased.

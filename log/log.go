@@ -104,6 +104,8 @@ type Log struct {
 	committing sync.Mutex // one Commit or TruncateSuffix at a time; only the latter syncs while it holds it
 	order      sync.Mutex // passes a batch to Pebble together with its mark; never held during a sync
 
+	corrections atomic.Pointer[[]event.Correction] // never changed in place; may go beyond the mark
+
 	inUse sync.RWMutex // read-locked by each call that uses db, locked by Close
 
 	mu       sync.Mutex // guards the fields below

@@ -154,7 +154,8 @@ func floorOf(it *pebble.Iterator, o event.Offset) (place, bool, error) {
 	return p, err == nil, err
 }
 
-// At returns the last offset whose time is not later than t, 0 if there is none.
+// At returns the last offset whose time is not later than t, 0 if there is none. So events that a clock has dated
+// beyond its correction count as if they had the time of that correction.
 func (l *Log) At(t event.Time) (o event.Offset, err error) {
 	if err := l.enter(); err != nil {
 		return 0, err
@@ -166,8 +167,9 @@ func (l *Log) At(t event.Time) (o event.Offset, err error) {
 		return 0, fmt.Errorf("cannot find the last event up to %s: %w", t, classify(err))
 	}
 	defer func() { err = errors.Join(err, classify(it.Close())) }()
-	// Binary search, as times rise with offsets. Events up to low are not later than t, those from high on are.
-	low, high := event.Offset(0), head.Offset+1
+	// Binary search, as times rise from one correction to the next. Events up to low count as not later than t, those
+	// from high on are later.
+	low, high := l.betweenCorrections(t, head.Offset)
 	for high-low > 1 {
 		p, ok, err := floorOf(it, low+(high-low)/2)
 		if err != nil {
@@ -176,7 +178,11 @@ func (l *Log) At(t event.Time) (o event.Offset, err error) {
 		if !ok || p.last <= low || p.first >= high {
 			return 0, fmt.Errorf("cannot find the last event up to %s: the events %d to %d are out of order: %w", t, p.first, p.last, event.ErrCorrupt)
 		}
-		if p.at <= t {
+		at, err := l.timeOf(p)
+		if err != nil {
+			return 0, fmt.Errorf("cannot find the last event up to %s: %w", t, err)
+		}
+		if at <= t {
 			low = min(p.last, high-1)
 		} else {
 			high = max(p.first, low+1)
@@ -201,7 +207,7 @@ func (l *Log) TimeOf(o event.Offset) (event.Time, error) {
 	if !ok || p.last < o {
 		return 0, fmt.Errorf("the log does not say in which entry event %d is: %w", o, event.ErrCorrupt)
 	}
-	return p.at, nil
+	return l.timeOf(p)
 }
 
 // Reader reads the log from an offset on and waits at its end. One goroutine uses it; another may call Close.

@@ -15,6 +15,7 @@ const (
 	rowVersion  = 1
 	rowCame     = 2 // version of an entry row with flagCame
 	crcLen      = 4
+	regionClock = 'c'
 	regionErase = 'e'
 	regionMark  = 'm'
 	regionFmt   = 'f'

@@ -159,6 +159,11 @@ func (v *verifier) frame() (err error) {
 				return err
 			}
 			ok = it.Next()
+		case k[0] == regionClock:
+			if _, err := parseCorrection(k, it.Value()); err != nil {
+				return err
+			}
+			ok = it.Next()
 		case k[0] == regionOff:
 			ok = it.SeekGE(offsetsTo)
 		case k[0] == regionEntry:

@@ -12,6 +12,8 @@ import (
 const (
 	leadRetry    = 50 * time.Millisecond // pause before OnLead is called again
 	leadAttempts = 5                     // early returns of OnLead, until the leadership is transferred
+
+	clocksRetry = 10 * time.Millisecond // between two looks for the clocks of the other nodes
 )
 
 // watchLeadership starts and ends OnLead. Raft blocks while it sends to notify, so this loop must not block.
@@ -74,6 +76,33 @@ func (n *Node) watchLeadership(notify <-chan bool, observed <-chan raft.Observat
 	}
 }
 
+// awaitClocks waits until this node has the clocks of a majority of the voters, so that it does not date an entry by
+// its own clock alone. It returns false if they do not answer in time.
+func (n *Node) awaitClocks(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, vouchFresh)
+	defer cancel()
+	for !n.vouch.hearsMajority() {
+		if wait.Sleep(ctx, clocksRetry) != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// hearsMajority reports whether a majority of the voters, with this node, has answered lately. An answer has the clock
+// of its node, unless that runs a version without the comparison.
+func (v *vouching) hearsMajority() bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	voters, heard := v.node.voters(), 0
+	for _, id := range voters {
+		if id == v.node.cfg.ID || time.Since(v.heard[id].at) < vouchFresh {
+			heard++
+		}
+	}
+	return 2*heard > len(voters)
+}
+
 // lead runs OnLead during one term.
 func (n *Node) lead(ctx context.Context) {
 	if n.vouch.elected() != nil || n.cfg.OnLead == nil { // after an error the node ends anyway
@@ -82,7 +111,9 @@ func (n *Node) lead(ctx context.Context) {
 	}
 	for attempt := 1; n.vouch.settled(ctx); attempt++ {
 		settled, stop := n.vouch.whileSettled(ctx)
-		n.cfg.OnLead(settled)
+		if n.awaitClocks(settled) {
+			n.cfg.OnLead(settled)
+		}
 		stop()
 		if wait.Sleep(ctx, leadRetry) != nil {
 			return

@@ -267,7 +267,7 @@ func (n *Node) IsLeader() bool { return n.raft.State() == raft.Leader }
 // Term returns the current term.
 func (n *Node) Term() uint64 { return n.raft.CurrentTerm() }
 
-// Now returns the time for the log: that of this node's clock, unless most other nodes agree that this clock is wrong.
+// Now returns the time for the log: that of most clocks of the pool, or else that of the earliest one.
 func (n *Node) Now() event.Time { return n.clocks.Now() }
 
 // ClockProblem says how the clock of this node differs from the others, or nothing.

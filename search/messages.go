@@ -79,7 +79,7 @@ func removedMessages(in *segment, e event.Envelope, gone func(event.Offset)) err
 	r := e.Event.(*event.MessagesRemoved)
 	if r.Until != 0 {
 		until := max(r.Until, 1)
-		if until >= e.At { // all earlier messages, also imported ones with a later time
+		if until >= e.LogTime() { // all earlier messages, also imported ones with a later time
 			until = 0
 		}
 		return within(in, e.Room, &event.Keep{To: until}, func(o event.Offset, _ row) { gone(o) })

@@ -112,8 +112,8 @@ groups:
         expr: increase(parley_sequencer_clock_alarms_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.instance }} is wrong"
-          description: Check its time synchronisation, for example with `timedatectl`.
+          summary: "The clock of {{ $labels.instance }} has leapt, or the audit log is ahead of it"
+          description: "`parley doctor` says which. Check the time synchronisation, for example with `timedatectl`."
       - alert: ParleyDamage
         expr: parley_scrub_damaged > 0 or parley_scrub_nodes_differing > 0 or parley_raft_base_mismatches > 0
         labels: {severity: critical}

@@ -101,6 +101,8 @@ type Proof struct {
 
 	Case *Case `json:"case,omitempty"` // only in the format for cases
 	Wall *Wall `json:"wall,omitempty"` // only in the format for walls
+	// Corrections are those of the pool's clock up to the checkpoint. Only the proof of a wall needs them.
+	Corrections []event.Correction `json:"clock_corrections,omitempty"`
 }
 
 // Case says what an auditor has selected, and which files have it. It need not be trusted: the events between Since and Until
@@ -195,6 +197,7 @@ func ParseProof(b []byte) (*Proof, error) {
 		slices.Contains([]string{FormatCase, FormatSaltedCase, FormatCaseWithCustodians}, p.Format)
 	isWall := slices.Contains([]string{formatWall, formatWall1}, p.Format)
 	if (p.Format == FormatFiles || isWall) != (p.Chain == nil) || p.Chain == nil && p.Adapter != "" || isCase != (p.Case != nil) ||
+		!isWall && len(p.Corrections) > 0 ||
 		isWall != (p.Wall != nil) || isWall && (p.Feed != wallFeed || p.First != 1 || p.Last != p.End || len(p.Frontier) > 0) {
 		return nil, fmt.Errorf("%s does not have the fields of format %q", FileProof, p.Format)
 	}

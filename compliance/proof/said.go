@@ -517,6 +517,6 @@ func (v *verifier) outside() (root tlog.Hash, err error) {
 func chainAfter(before event.Chain, e *event.Head) event.Chain {
 	b := append([]byte{2}, before[:]...)
 	b = binary.BigEndian.AppendUint64(b, uint64(e.Offset))
-	b = binary.BigEndian.AppendUint64(b, uint64(e.At))
+	b = binary.BigEndian.AppendUint64(b, uint64(e.LogTime()))
 	return sha256.Sum256(append(b, e.Leaf[:]...))
 }

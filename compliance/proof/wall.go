@@ -46,7 +46,9 @@ func (p *Proof) wallCheck() *wall.Check {
 	if p.Format == formatWall1 {
 		version = wall.Version1
 	}
-	return wall.New(p.Wall.ID, event.Period{Since: p.Wall.Since, Until: p.Wall.Until}, version)
+	check := wall.New(p.Wall.ID, event.Period{Since: p.Wall.Since, Until: p.Wall.Until}, version)
+	check.Corrections = p.Corrections
+	return check
 }
 
 // WallVersion is the newest version of the report of a wall.
@@ -64,6 +66,8 @@ type WallSource struct {
 	Keys       *Keys // nil: the pool has its first key
 	Earlier    int64 // size of an earlier checkpoint that it must continue; 0: none
 	Version    int   // of the report, up to WallVersion; 0 means 1, which release 0.3 can read
+
+	Corrections []event.Correction // of the clock, in the log
 }
 
 // WriteWall checks a wall in a period as Verify will, and passes the files of the proof to out, one after the other and in
@@ -72,6 +76,11 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 	p := &Proof{Format: formatWall, Feed: wallFeed, First: 1, Size: src.Size, Wall: &Wall{ID: id, Since: period.Since, Until: period.Until}}
 	if src.Version < WallVersion {
 		p.Format = formatWall1
+	}
+	for _, c := range src.Corrections {
+		if int64(c.Offset) <= src.Size {
+			p.Corrections = append(p.Corrections, c)
+		}
 	}
 	check := p.wallCheck()
 	entries := bufio.NewWriterSize(pieceWriter(func(b []byte) error { return errors.Join(ctx.Err(), out(FileEntries, b)) }), 64<<10)

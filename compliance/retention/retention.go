@@ -6,7 +6,7 @@
 //
 // For each room whose category has a retention, the package reads the history from the oldest message up to the first
 // that has not expired. Imported messages may be older than the messages that precede them, so if a room contains any,
-// the package reads on to the last imported message.
+// the package reads on to the last imported message. It also reads on after a message that a clock has dated too late.
 package retention
 
 import (
@@ -65,7 +65,7 @@ func LookAt(ctx context.Context, s *chat.State, room chat.Room, now, until event
 				open = nil
 			}
 			if m.At > until {
-				if m.ID > trail.Imported {
+				if m.ID > trail.Imported && m.Redated == 0 {
 					p.unseen(&trail, s, receipts)
 					return p, nil
 				}

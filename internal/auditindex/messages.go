@@ -50,7 +50,8 @@ func (x *Index) Messages(ctx context.Context, log Log, s *chat.State, rooms []ev
 	out := IDs{}
 	return out, found.Each(ctx, log, func(e *event.Envelope) error {
 		m, ok := event.MessageOf(e)
-		if !ok || q.From != 0 && m.At < q.From || q.To != 0 && m.At > q.To || !authors.Allows(m.By, m.At) {
+		late := m.Importer != "" && q.To != 0 && m.At > q.To // the log has found the posted ones by their time
+		if !ok || q.From != 0 && m.At < q.From || late || !authors.Allows(m.By, m.At) {
 			return nil
 		}
 		if out[e.Room] == nil {

@@ -60,6 +60,9 @@ func Line(e *event.Envelope, domain string) []byte {
 	l := newLine()
 	l.add("offset", e.Offset)
 	l.add("at", e.At.String())
+	if e.Ahead != 0 {
+		l.add("log_time", e.LogTime().String())
+	}
 	l.event(&e.Meta, e.Event, e.Erased, domain)
 	if e.Erased {
 		l.add("erased", true)

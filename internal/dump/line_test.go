@@ -59,6 +59,8 @@ func everyKind() []event.Event {
 		&event.MessageSearched{Endpoint: "e1", Rooms: []event.RoomID{room}, Query: query, Limit: 10, Found: 2},
 		&event.MessagesRemoved{Messages: []event.MessageRef{{MessageID: 4, Offset: 9}}, Replaced: true, Text: "gone", Query: query},
 		&event.MessagesRemoved{Until: 1_600_000_000_000_000_000},
+		&event.TimeSkipped{From: 1_600_000_000_000_000_000},
+		&event.ClockCorrected{From: 1_800_000_000_000_000_000},
 		&event.Invited{Invitations: []event.Invitation{{User: "sip:bob@contoso.test", ID: 3}}},
 		&event.InvitationsRead{UpTo: 3},
 		&event.AddInCreated{AddIn: "a1", Info: event.AddInInfo{Name: "clock", URL: "https://clock.test/"}},

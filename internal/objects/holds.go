@@ -193,7 +193,7 @@ func (e *Env) Look(ctx context.Context, s *chat.State, c chat.Command, now event
 	var what string
 	var id event.RoomID
 	var look *chat.Look
-	until := now
+	until := max(now, s.LogTime()) // as the rules do
 	switch c := c.(type) {
 	case *chat.ClearRoom:
 		what, id, look, until = "clear room", c.Room, &c.Look, min(c.Until, until)

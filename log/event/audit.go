@@ -54,7 +54,9 @@ func (a *Auditor) Audit(head, bodies []byte, index Index, wants func(Kind) bool,
 		if err != nil {
 			return Audited{}, told, err
 		}
-		told = append(told, Envelope{Offset: at, At: e.At, Index: index, Meta: d.Meta, Event: d.Event, Leaf: leaf, Erased: e.erased[i]})
+		one := e.envelope(i, &d)
+		one.Index, one.Leaf, one.Erased = index, leaf, e.erased[i]
+		told = append(told, one)
 	}
 	if chain != e.Chain {
 		return Audited{}, told, fmt.Errorf("events %d to %d: %w", e.Base, e.Last(), ErrChain)

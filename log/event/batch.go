@@ -35,7 +35,7 @@ const (
 // first one expects, their common time, and the chain value before them.
 type Batch struct {
 	Base   Offset
-	At     Time
+	At     Time // the log time; see Envelope.LogTime
 	Prev   Chain
 	Events []Draft
 	Salts  io.Reader // random bytes. Without them no event is salted, whatever its Meta says
@@ -389,8 +389,8 @@ func (e *Entry) envelopes(c *wire.Coder, index Index) ([]Envelope, error) {
 		}
 		leaf := leafHash(raw)
 		chain = chain.next(e.Base+Offset(i), e.At, leaf)
-		out[i] = Envelope{Offset: e.Base + Offset(i), At: e.At, Chain: chain, Index: index, Meta: d.Meta, Event: d.Event,
-			Leaf: leaf, Erased: e.erased[i]}
+		out[i] = e.envelope(i, &d)
+		out[i].Chain, out[i].Index, out[i].Leaf, out[i].Erased = chain, index, leaf, e.erased[i]
 	}
 	if chain != e.Chain {
 		return nil, fmt.Errorf("events %d to %d: %w", e.Base, e.Last(), ErrChain)

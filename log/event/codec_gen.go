@@ -113,6 +113,8 @@ const (
 	KindPushSubscribed        Kind = 211
 	KindDeletionPaused        Kind = 220
 	KindPoolResumed           Kind = 221
+	KindTimeSkipped           Kind = 230
+	KindClockCorrected        Kind = 231
 )
 
 var declaredKinds = []row{
@@ -221,6 +223,8 @@ var declaredKinds = []row{
 	rowOf[PushSubscribed](),
 	rowOf[DeletionPaused](),
 	rowOf[PoolResumed](),
+	rowOf[TimeSkipped](),
+	rowOf[ClockCorrected](),
 }
 
 // Kind implements Event.
@@ -538,6 +542,12 @@ func (*DeletionPaused) Kind() Kind { return KindDeletionPaused }
 // Kind implements Event.
 func (*PoolResumed) Kind() Kind { return KindPoolResumed }
 
+// Kind implements Event.
+func (*TimeSkipped) Kind() Kind { return KindTimeSkipped }
+
+// Kind implements Event.
+func (*ClockCorrected) Kind() Kind { return KindClockCorrected }
+
 // Code reads or writes the fields in the wire format.
 func (m *Access) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Principal)
@@ -681,6 +691,10 @@ func (m *Claim) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Wall)
 	wire.Uint(c, 2, &m.Side)
 	wire.Strs(c, 3, &m.Rooms)
+}
+
+func (m *ClockCorrected) code(c *wire.Coder) {
+	wire.Int(c, 1, &m.From)
 }
 
 func (m *CommandKeySet) code(c *wire.Coder) {
@@ -1110,6 +1124,7 @@ func (m *Meta) code(c *wire.Coder) {
 	wire.Str(c, 3, &m.Node)
 	c.Fixed(4, m.Command[:])
 	c.Bool(5, &m.Salted)
+	wire.Int(c, 6, &m.Ahead)
 }
 
 func (m *NodeLost) code(c *wire.Coder) {
@@ -1386,6 +1401,10 @@ func (m *Subject) Code(c *wire.Coder) {
 
 func (m *TextsErased) code(c *wire.Coder) {
 	wire.Uints(c, 1, &m.Events)
+}
+
+func (m *TimeSkipped) code(c *wire.Coder) {
+	wire.Int(c, 1, &m.From)
 }
 
 func (m *TokenIssued) code(c *wire.Coder) {

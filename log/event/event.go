@@ -115,6 +115,8 @@ type Meta struct {
 	Command CommandID `wire:"4"` // the command that caused it
 	// it is stored as format 0.3 says: its texts and names are hidden behind salted hashes
 	Salted bool `wire:"5" json:",omitempty"`
+	// by how much the time of its entry is ahead of its true time, after a ClockCorrected; since format 0.5
+	Ahead Time `wire:"6" json:",omitempty"`
 }
 
 // Event is a fact of some kind. codec_gen.go lists the kinds.
@@ -140,7 +142,7 @@ type Draft struct {
 // Envelope is a recorded event.
 type Envelope struct {
 	Offset Offset
-	At     Time
+	At     Time  // by the pool's clock; see LogTime
 	Chain  Chain // after this event
 	Index  Index // of the Raft entry that has it
 	Meta

@@ -17,7 +17,7 @@ type Head struct {
 }
 
 // ParseHead decodes the stored bytes of one event without label and body. An auditor can check it against a hash without
-// seeing message text. An event of an unknown kind keeps its bytes.
+// seeing message text. An event of an unknown kind keeps its bytes. at is the log time.
 func ParseHead(o Offset, at Time, stored []byte) (Head, error) {
 	e := Entry{Base: o, At: at, raw: [][]byte{stored}}
 	c := wire.Coder{Watch: true}
@@ -25,7 +25,8 @@ func ParseHead(o Offset, at Time, stored []byte) (Head, error) {
 	if err != nil {
 		return Head{}, err
 	}
-	h := Head{Envelope: Envelope{Offset: o, At: at, Meta: s.draft.Meta, Event: s.draft.Event, Leaf: leafHash(stored)}}
+	h := Head{Envelope: e.envelope(0, &s.draft)}
+	h.Leaf = leafHash(stored)
 	_, unknown := h.Event.(*Unknown)
 	h.Newer = unknown || c.Skipped
 	if s.bodyHash != nil {
@@ -41,12 +42,12 @@ func ParseHead(o Offset, at Time, stored []byte) (Head, error) {
 func (e *Entry) Stored(i int) []byte { return e.raw[i] }
 
 // RecordHash returns the leaf of an event in the pool's Merkle tree: the RFC 6962 (section 2.1) leaf hash of 40 bytes,
-// SHA-256(0x00, at, leaf), with at as 8 bytes big-endian. The event at offset o is leaf o-1, so the tree fixes
-// position, time and bytes of each event.
+// SHA-256(0x00, at, leaf), with the log time at as 8 bytes big-endian. The event at offset o is leaf o-1, so
+// the tree fixes position, time and bytes of each event.
 func (e *Envelope) RecordHash() [sha256.Size]byte {
 	var b [1 + 8 + sha256.Size]byte
 	b[0] = leafDomain
-	binary.BigEndian.PutUint64(b[1:], uint64(e.At))
+	binary.BigEndian.PutUint64(b[1:], uint64(e.LogTime()))
 	copy(b[9:], e.Leaf[:])
 	return sha256.Sum256(b[:])
 }

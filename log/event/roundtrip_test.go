@@ -94,7 +94,7 @@ func TestRoundTrip(t *testing.T) {
 			t.Fatalf("frame is %+v", e)
 		}
 		for i, v := range envelopes {
-			if v.Offset != b.Base+Offset(i) || v.At != b.At || v.Index != 7 || v.Erased {
+			if v.Offset != b.Base+Offset(i) || v.LogTime() != b.At || v.Index != 7 || v.Erased {
 				t.Fatalf("event %d is at %d, %s, entry %d, erased %v", i, v.Offset, v.At, v.Index, v.Erased)
 			}
 			if v.Meta != b.Events[i].Meta || !reflect.DeepEqual(v.Event, b.Events[i].Event) {

@@ -121,8 +121,8 @@ func (l *Linked) Seal(p *Press) (*Sealed, error) {
 		if err != nil {
 			return nil, fmt.Errorf("internal error: the encoded batch from event %d on cannot be read: %w", l.header.base, err)
 		}
-		s.envelopes[i] = Envelope{Offset: e.Base + Offset(i), At: e.At, Chain: l.links[i].chain, Leaf: l.links[i].leaf,
-			Meta: h.draft.Meta, Event: h.draft.Event}
+		s.envelopes[i] = e.envelope(i, &h.draft)
+		s.envelopes[i].Chain, s.envelopes[i].Leaf = l.links[i].chain, l.links[i].leaf
 	}
 	from.shrink(pressKeeps)
 	return s, nil

@@ -64,7 +64,7 @@ func (d decider) askApproval(c *AskApproval) (Decision, error) {
 	}
 	for _, c := range plan.Commands {
 		if clear, ok := c.(*ClearRoom); ok { // the second administrator cannot judge what is yet to be posted
-			clear.Until = min(clear.Until, d.Env.At)
+			clear.Until = min(clear.Until, d.LogTime())
 		}
 	}
 	origin := Origin{By: d.By, Node: d.Node, Configured: d.Configured}.AsAdministrator(d.Roles)

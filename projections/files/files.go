@@ -138,6 +138,8 @@ func (f *Files) Apply(w projections.Writer, e event.Envelope) error {
 				return err
 			}
 		}
+	case *event.ClockCorrected:
+		return t.redate(e.At)
 	case *event.PoolFormed:
 		return t.Set(key(rowPool), e.Chain[:])
 	case *event.PoolRecovered:

@@ -101,6 +101,22 @@ func (t table) change(room event.RoomID, id event.FileID, by func(*File)) error 
 	return t.put(old, &f)
 }
 
+// redate makes the files due that lost their last message while the clock was ahead of now.
+func (t table) redate(now event.Time) error {
+	var ids []event.FileID
+	err := t.Scan(key(rowDue, number(now+1)), key(rowDue+1), func(k, _ []byte) bool {
+		ids = append(ids, event.FileID(k[9:]))
+		return true
+	})
+	for i := 0; i < len(ids) && err == nil; i++ {
+		var f *File
+		if f, err = t.get(ids[i]); err == nil && f != nil && f.Dropped {
+			err = t.change(f.Room, f.ID, func(f *File) { f.Due = now })
+		}
+	}
+	return err
+}
+
 func (t table) gone(e *event.Envelope, v *event.FilesRemoved) error {
 	for _, r := range v.Files {
 		if err := t.change(e.Room, r.File, func(f *File) { f.Removed = e.Offset }); err != nil {

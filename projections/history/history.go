@@ -54,6 +54,10 @@ type Message struct {
 	Replaces event.Replaced // in a correction or a withdrawal
 	Newest   uint64         // id of the message that has replaced this one; 0: this is the newest version. It is in a row of its own
 
+	// Redated is the time of the correction of a clock that had dated the message later than that. The message then
+	// has its place at that time, before all that were posted afterwards.
+	Redated event.Time
+
 	Hidden bool // from users. The history has no such message: only auditors get it, from the log
 }
 
@@ -77,6 +81,7 @@ func (m *Message) Code(c *wire.Coder) {
 		c.Sub(15, m.Answers.Code)
 	}
 	m.CodeTraits(c)
+	wire.Int(c, 64, &m.Redated)
 }
 
 // IDInFile returns the id that the message had where it was posted. With the time it identifies the message in every pool.
@@ -149,6 +154,8 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 		return purge(w, e, r)
 	case *event.RoomRemoved:
 		return forget(w, e.Room)
+	case *event.ClockCorrected:
+		return redate(w, e.At)
 	}
 	if err := react(w, &e); err != nil {
 		return err
@@ -172,7 +179,7 @@ func (h *History) Apply(w projections.Writer, e event.Envelope) error {
 // bury deletes a message, and leaves a tombstone.
 func bury(w projections.Writer, room event.RoomID, m *Message, why Fate) error {
 	return errors.Join(w.Delete(key(room, m.ID)), w.Delete(placeKey(kept, room, m.Place())),
-		w.Set(placeKey(buried, room, m.Place()), placeRow(m, why)), w.Set(key(stood+room, m.ID), binary.BigEndian.AppendUint64(nil, uint64(m.At))))
+		w.Set(placeKey(buried, room, m.Place()), placeRow(m, why)), setStood(w, room, m.Place()))
 }
 
 // forget deletes what is left of a removed room, whose messages were removed before. An import may make a room with its id again.

@@ -22,7 +22,7 @@ type Place struct {
 }
 
 // Place returns the place of the message.
-func (m *Message) Place() Place { return Place{m.At, m.ID} }
+func (m *Message) Place() Place { return Place{cmp.Or(m.Redated, m.At), m.ID} }
 
 // Compare orders places.
 func (p Place) Compare(q Place) int { return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.ID, q.ID)) }
@@ -53,6 +53,12 @@ func (s Span) Has(p Place) bool { return s.First.Compare(p) <= 0 && p.Compare(s.
 func placeKey(kind string, room event.RoomID, p Place) []byte {
 	k := append(append(append(make([]byte, 0, len(room)+19), kind...), room...), 0)
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(k, uint64(p.At)^1<<63), p.ID)
+}
+
+// placeOfKey reads a placeKey.
+func placeOfKey(k []byte) Place {
+	k = k[len(k)-16:]
+	return Place{event.Time(binary.BigEndian.Uint64(k) ^ 1<<63), binary.BigEndian.Uint64(k[8:])}
 }
 
 // placeRow is the value for a placeKey: the SourceID, and in a tombstone why the message is gone.
@@ -101,8 +107,7 @@ func (t Timeline) scan(kind string, room event.RoomID, in Span, back bool, visit
 			bad = fmt.Errorf("the place of a message has a wrong length, %d and %d bytes: %w", len(k), len(v), event.ErrCorrupt)
 			return false
 		}
-		k = k[len(k)-16:]
-		return visit(Place{event.Time(binary.BigEndian.Uint64(k) ^ 1<<63), binary.BigEndian.Uint64(k[8:])}, v)
+		return visit(placeOfKey(k), v)
 	})
 	if err := errors.Join(err, bad); err != nil {
 		return fmt.Errorf("cannot read the history of room %s: %w", room, err)
@@ -132,9 +137,9 @@ func (t Timeline) Find(room event.RoomID, id uint64) (Place, error) {
 	}
 	at, ok, err := rows.Get(key(stood+room, id))
 	if ok && len(at) == 8 {
-		m.At = event.Time(binary.BigEndian.Uint64(at))
+		return Place{event.Time(binary.BigEndian.Uint64(at)), id}, err
 	}
-	return Place{m.At, id}, err
+	return Place{m.Place().At, id}, err
 }
 
 // Beyond returns the span after a message, or with back the one before it. With the id 0, and backwards with one that the room has

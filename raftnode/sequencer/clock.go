@@ -16,35 +16,66 @@ const leapAlarm = time.Second
 // warnEvery is the minimum time between two log messages about a wrong clock.
 const warnEvery = 10 * time.Second
 
-// clock gives each entry its time. Log time always increases, whatever the wall clock does. While the wall clock is
-// behind the log, each entry gets one nanosecond more than the last. If the wall clock leaps ahead, the log's time
-// stays ahead for good; that is why a leap is an alarm.
+// Dater is a Decider that dates the entries itself. Without it, an entry has the time of the clock, or one nanosecond
+// more than the entry before.
+type Dater interface {
+	// Date dates the next entry. The clock has run for steady without a leap. It does not change the state.
+	Date(now event.Time, steady time.Duration) Dating
+}
+
+// Dating has the times of an entry, and the events with which it begins.
+type Dating struct {
+	At      event.Time // of its events
+	LogTime event.Time // later than that of the entry before, and not before At
+	Events  []event.Draft
+}
+
+// clock watches the wall clock for leaps. It outlasts a term, so a change of the leader is no gap in the watch.
 type clock struct {
-	wall event.Time
-	mono time.Time
+	wall   event.Time // at the last reading
+	mono   time.Time  // of that reading
+	steady time.Time  // since then there was no leap
 }
 
-func (c *clock) start(now event.Time) { c.wall, c.mono = now, time.Now() }
+func newClock() clock {
+	now := time.Now()
+	return clock{wall: event.Time(now.UnixNano()), mono: now, steady: now}
+}
 
-// next returns max(now, last+1) and raises an alarm for leaps and lags.
-func (c *clock) next(now, last event.Time, s interface{ clockAlarm(string, time.Duration) }) event.Time {
+// read returns by how much the wall clock has leapt since the last reading, 0 if by less than leapAlarm.
+func (c *clock) read(now event.Time) (leap time.Duration) {
 	mono := time.Now()
-	leap := time.Duration(now-c.wall) - mono.Sub(c.mono)
+	leap = time.Duration(now-c.wall) - mono.Sub(c.mono)
 	c.wall, c.mono = now, mono
-	switch {
-	case leap > leapAlarm || leap < -leapAlarm:
-		s.clockAlarm("leap", leap)
-	case now <= last && time.Duration(last-now) > leapAlarm:
-		s.clockAlarm("lag", time.Duration(last-now))
+	if leap.Abs() <= leapAlarm {
+		return 0
 	}
-	return max(now, last+1)
+	c.steady = mono
+	return leap
 }
 
-func (s *Sequencer[C, R]) clockAlarm(what string, by time.Duration) {
+// date dates the next entry, and raises an alarm for leaps and lags.
+func (p *packer[C, R]) date() Dating {
+	s, now := p.seq, p.seq.cfg.Now()
+	leap := s.clock.read(now)
+	at := max(now, p.head.At+1)
+	d := Dating{At: at, LogTime: at}
+	if dater, ok := p.decider.(Dater); ok {
+		d = dater.Date(now, s.clock.mono.Sub(s.clock.steady))
+	}
+	switch lag := time.Duration(d.At - 1 - now); {
+	case leap != 0:
+		s.clockAlarm("leap", leap, "the clock of the pool has leapt; check the time synchronisation of the nodes")
+	case lag > leapAlarm:
+		s.clockAlarm("lag", lag, "the audit log is ahead of the clock, so the time of new events stands still: "+
+			"the clock is behind now, or it was ahead before; `parley doctor` says more")
+	}
+	return d
+}
+
+func (s *Sequencer[C, R]) clockAlarm(what string, by time.Duration, message string) {
 	s.cfg.Metrics.clockAlarms.WithLabelValues(what).Inc()
-	s.clockWarnings.Do(func() {
-		s.cfg.Logger.Warn("the clock of this node is wrong; check its time synchronisation", "what", what, keyLag, by)
-	})
+	s.clockWarnings.Do(func() { s.cfg.Logger.Warn(message, "what", what, keyLag, by) })
 }
 
 // Metrics are the metrics of a sequencer.

@@ -20,7 +20,6 @@ type packer[C, R any] struct {
 	decider Decider[C, R]
 	head    Head // after everything packed so far
 	seq     *Sequencer[C, R]
-	clock   clock
 	salts   io.Reader
 	broken  bool                // the scratch state must not be used any more
 	done    <-chan *batch[C, R] // used batches whose memory is reused
@@ -35,8 +34,11 @@ func (p *packer[C, R]) pack() *batch[C, R] {
 		b = new(batch[C, R])
 	}
 	b.Base = p.head.Offset + 1
-	b.At = p.clock.next(p.seq.cfg.Now(), p.head.At, p.seq)
-	b.Prev, b.Salts = p.head.Chain, p.salts
+	dating := p.date()
+	b.At, b.Prev, b.Salts = dating.LogTime, p.head.Chain, p.salts
+	if err := p.add(b, dating.Events, dating.At); err != nil {
+		return b
+	}
 	bytes, limit := 0, 0
 	for !p.broken {
 		w, waiting := p.seq.take()
@@ -50,31 +52,17 @@ func (p *packer[C, R]) pack() *batch[C, R] {
 			b.waiters = slices.Grow(b.waiters, min(waiting, limit)) // most commands lead to one event
 			b.Events = slices.Grow(b.Events, min(waiting, limit))
 		}
-		drafts, result, size, err := p.decide(w.command, b.At)
-		w.out, w.err = Outcome[R]{Last: p.head.Offset, At: b.At, Result: result}, err // a refusal has no drafts
+		drafts, result, size, err := p.decide(w.command, dating.At)
+		w.out, w.err = Outcome[R]{Last: p.head.Offset, At: dating.At, Result: result}, err // a refusal has no drafts
 		if len(b.Events) > 0 && (len(b.Events)+len(drafts) > maxPacked || bytes+size > MaxBytes) {
 			p.seq.putBack(w) // it is decided again for the next entry, with the time of that entry
 			break
 		}
-		for i := range drafts {
-			if err := p.fold(event.Envelope{Offset: p.head.Offset + 1 + event.Offset(i), At: b.At,
-				Meta: drafts[i].Meta, Event: drafts[i].Event}); err != nil {
-				// An event that our own code cannot fold would stop every projection of the pool, so it must not be
-				// proposed. The commands before it are valid, but the scratch state has folded only a part of this
-				// command and cannot be used any more.
-				p.seq.cfg.Logger.Error("fault in the program: an event of a command cannot be applied, so the command was refused", keyError, err)
-				w.err = fmt.Errorf("%w: %w", ErrInternal, err)
-				p.broken = true
-				drafts = nil
-				break
-			}
-		}
-		if n := event.Offset(len(drafts)); n > 0 {
-			w.out.First, w.out.Last = p.head.Offset+1, p.head.Offset+n
-			b.Events = append(b.Events, drafts...)
+		if err := p.add(b, drafts, dating.At); err != nil {
+			w.err = fmt.Errorf("%w: %w", ErrInternal, err)
+		} else if len(drafts) > 0 {
+			w.out.First, w.out.Last = w.out.Last+1, p.head.Offset
 			bytes += size
-			p.head.Offset += n
-			p.head.At = b.At
 		}
 		b.waiters = append(b.waiters, w)
 		if len(b.waiters) >= limit || bytes >= MaxBytes {
@@ -82,6 +70,31 @@ func (p *packer[C, R]) pack() *batch[C, R] {
 		}
 	}
 	return b
+}
+
+// add folds events into the scratch state, and adds them to a batch. After an error it has added none.
+func (p *packer[C, R]) add(b *batch[C, R], drafts []event.Draft, at event.Time) error {
+	for i := range drafts {
+		d := &drafts[i]
+		d.Ahead = b.At - at
+		e := event.Envelope{Offset: p.head.Offset + 1 + event.Offset(i), At: at, Meta: d.Meta, Event: d.Event}
+		if err := p.fold(e); err != nil {
+			// An event that our own code cannot fold would stop every projection of the pool, so it must not be
+			// proposed. The commands before it are valid, but the scratch state has folded only a part of this
+			// command and cannot be used any more.
+			p.seq.cfg.Logger.Error(
+				"fault in the program: an event of a command cannot be applied, so the command was refused",
+				keyError, err)
+			p.broken = true
+			return err
+		}
+	}
+	if len(drafts) > 0 {
+		b.Events = append(b.Events, drafts...)
+		p.head.Offset += event.Offset(len(drafts))
+		p.head.At = b.At
+	}
+	return nil
 }
 
 // fold applies an event to the scratch state. A panic counts as an event that cannot be folded.

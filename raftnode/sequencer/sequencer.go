@@ -54,7 +54,7 @@ var (
 type Head struct {
 	Offset event.Offset
 	Chain  event.Chain
-	At     event.Time
+	At     event.Time // the log time
 }
 
 // Decider has the rules and a scratch state of its own. Only one goroutine calls it.
@@ -111,6 +111,7 @@ type Config[C, R any] struct {
 type Sequencer[C, R any] struct {
 	cfg           Config[C, R]
 	clockWarnings rate.Sometimes
+	clock         clock // used by Lead only
 
 	mu      sync.Mutex
 	leading bool
@@ -142,7 +143,7 @@ func New[C, R any](cfg Config[C, R]) *Sequencer[C, R] {
 		cfg.Metrics = NewMetrics()
 	}
 	return &Sequencer[C, R]{cfg: cfg, wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1),
-		clockWarnings: rate.Sometimes{Interval: warnEvery}}
+		clockWarnings: rate.Sometimes{Interval: warnEvery}, clock: newClock()}
 }
 
 // Enqueue queues a command. Commands are decided in the order of the calls. Enqueue never blocks. It calls done
@@ -259,7 +260,7 @@ func (s *Sequencer[C, R]) leadOnce(ctx context.Context) error {
 	done := make(chan *batch[C, R], MaxInFlight)
 	spare := make(chan *event.Linked, MaxInFlight)
 	p := packer[C, R]{decider: decider, head: head, seq: s, done: done, salts: bufio.NewReader(rand.Reader)}
-	p.clock.start(s.cfg.Now())
+	s.clock.read(s.cfg.Now()) // a leap before this term is no alarm
 
 	// One slot for each batch in flight, so that sending to these channels never blocks.
 	packed := make(chan *batch[C, R], MaxInFlight)
@@ -288,7 +289,7 @@ func (s *Sequencer[C, R]) leadOnce(ctx context.Context) error {
 		}
 		last = time.Now()
 		b := p.pack()
-		if len(b.waiters) == 0 {
+		if len(b.waiters) == 0 && len(b.Events) == 0 {
 			<-slots
 			continue
 		}

@@ -78,8 +78,9 @@ func (l *ledger) take(in *instance) error {
 func (l *ledger) learn(e event.Envelope) error {
 	if n := len(l.events); n > 0 {
 		last := l.events[n-1]
-		if e.At < last.At || (e.At == last.At && e.Index != last.Index) {
-			return fmt.Errorf("event %d has the time %s, but the event before it has %s", e.Offset, e.At, last.At)
+		if e.LogTime() < last.LogTime() || (e.LogTime() == last.LogTime() && e.Index != last.Index) {
+			return fmt.Errorf("event %d has the log time %s, but the event before it has %s",
+				e.Offset, e.LogTime(), last.LogTime())
 		}
 	}
 	if !e.Command.IsZero() {

@@ -65,6 +65,9 @@ type rules struct {
 	newID func() string
 	// forgetful: every command is treated as new, even a retry: a bug for the test of the checks.
 	forgetful bool
+
+	node   event.NodeID
+	dating chat.Dating // of the entry that is being decided
 }
 
 // Decide implements sequencer.Decider.
@@ -73,7 +76,7 @@ func (r *rules) Decide(q chat.Request, at event.Time) ([]event.Draft, chat.Resul
 	if r.forgetful {
 		q.ID = event.CommandID{}
 	}
-	d, err := chat.Decide(r.state, q, chat.Env{At: at, NewID: r.newID})
+	d, err := chat.Decide(r.state, q, chat.Env{At: at, Ahead: r.dating.LogTime - r.dating.At, NewID: r.newID})
 	if r.forgetful {
 		for i := range d.Events {
 			d.Events[i].Command = asked
@@ -113,7 +116,7 @@ func (w *World) build(n *node) (*instance, error) {
 	in.seq = sequencer.New(sequencer.Config[chat.Request, chat.Result]{
 		Proposer:   in,
 		Open:       in.scratch,
-		Now:        func() event.Time { return event.Time(time.Now().UnixNano() + n.skew.Load()) },
+		Now:        func() event.Time { return in.raft.Now() }, // it is called after the barrier
 		QueueLimit: w.cfg.Queue,
 	})
 	var founders []raftnode.Server
@@ -138,6 +141,7 @@ func (w *World) build(n *node) (*instance, error) {
 		Site:         site,
 		Choice:       choice,
 		Storing:      in.storing,
+		Now:          func() event.Time { return event.Time(time.Now().UnixNano() + n.skew.Load()) },
 		OnLead:       in.lead,
 		OnChange: func() {
 			select {
@@ -234,7 +238,7 @@ func (in *instance) scratch(ctx context.Context) (sequencer.Decider[chat.Request
 	if s.Offset() != head.Offset || s.Chain() != head.Chain {
 		return nil, sequencer.Head{}, fmt.Errorf("the room state is at event %d and the log at event %d, although only this node adds events", s.Offset(), head.Offset)
 	}
-	return &rules{state: s, newID: in.w.newID, forgetful: in.w.cfg.forgetful},
+	return &rules{state: s, newID: in.w.newID, forgetful: in.w.cfg.forgetful, node: in.node.id},
 		sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }
 

@@ -64,6 +64,8 @@ type Config struct {
 	Logger    *slog.Logger
 	SignIns   *signins.Recorder // records refused sign-ins; nil: nothing does
 	Admission *admission.Queue  // lets posts go first; nil: nothing waits
+	// Now is the pool's clock, by which sign-ins expire; nil: that of this machine.
+	Now func() event.Time
 	// Attempts and OtherAttempts keep wrong passwords from locking accounts: see logins.Directories. Both may be nil.
 	Attempts      *lockout.Ledger
 	OtherAttempts func(ctx context.Context, user event.UserID) []lockout.History

@@ -17,7 +17,7 @@ func newAuth(c *Config, pool *commands.Client) *signin.Service {
 		Node: c.Node, Pool: pool, Guard: c.Guard, Vault: c.Vault, Logger: c.Logger, SignIns: c.SignIns,
 		Admission: c.Admission, Attempts: c.Attempts, OtherAttempts: c.OtherAttempts, Unchallenged: c.Unchallenged,
 		Provider: c.Provider, CallbackPath: CallbackPath, Tickets: c.Tickets, CreateAccounts: c.CreateAccounts,
-		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5,
+		PublicURL: c.PublicURL, DigestMD5: c.DigestMD5, Now: c.Now,
 	})
 }
 

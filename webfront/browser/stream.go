@@ -139,7 +139,7 @@ func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool
 	rc := http.NewResponseController(c.w)
 	_ = rc.SetWriteDeadline(time.Now().Add(writeWithin)) // without deadlines, the server's limits apply
 	for _, b := range parts {
-		if c.device.ended(c.front.cfg.Pool.State()) || c.in.Expired(event.Time(time.Now().UnixNano())) {
+		if c.device.ended(c.front.cfg.Pool.State()) || c.in.Expired(c.front.auth.Now()) {
 			return hub.SignedOut, false
 		}
 		if _, err := c.w.Write(b); err != nil {

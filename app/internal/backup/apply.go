@@ -28,6 +28,7 @@ const progressEntries = 256
 // Apply reads the backup up to a moment, verifies every entry, and applies the events with the rules of the server.
 // store gets each entry; it may be nil. progress may be nil.
 func (s *Set) Apply(ctx context.Context, m Moment, key *Key, store func(log.Record) error, progress func(done, total event.Offset)) (*Applied, error) {
+	m = s.afterCorrections(m)
 	path, err := s.path(m)
 	if err != nil {
 		return nil, err
@@ -79,7 +80,8 @@ func (r *Applied) entry(audit *event.Auditor, e *log.Record, m Moment, store fun
 		if err != nil {
 			return fmt.Errorf("entry %d: %w", e.Index, err)
 		}
-		if b.Base == r.Event+1 && b.Prev == r.chain && (r.Event == 0 || b.At > r.At) { // otherwise it is void, as in the log
+		later := r.Event == 0 || b.At > r.State.LogTime()
+		if b.Base == r.Event+1 && b.Prev == r.chain && later { // otherwise it is void, as in the log
 			n := 0
 			for n < len(events) && m.covers(events[n].Offset, events[n].At) {
 				n++

@@ -52,10 +52,25 @@ type Mark struct {
 	Event event.Offset `json:"event"` // offset of the last event
 	Chain string       `json:"chain"` // after that event, in hex
 	At    event.Time   `json:"at"`    // of that event, in nanoseconds
+
+	Corrected event.Correction `json:"corrected,omitzero"` // the last correction of the clock up to that event
 }
 
 // String returns the mark as ParseMark reads it, without its time.
 func (m Mark) String() string { return fmt.Sprintf("%d.%d.%d.%s", m.Entry, m.Term, m.Event, m.Chain) }
+
+// followCorrections replaces the log time of a mark by the true time, if the clock was corrected before.
+func (m *Mark) followCorrections(l *log.Log) (err error) {
+	for _, c := range l.Corrections() {
+		if c.Offset <= m.Event {
+			m.Corrected = c
+		}
+	}
+	if m.Corrected.Offset != 0 {
+		m.At, err = l.TimeOf(m.Event)
+	}
+	return err
+}
 
 // end says where the copied entries end.
 type end struct {
@@ -263,6 +278,9 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 		last.Event, last.At = head.Offset, head.At
 		if head.Offset > 0 {
 			last.Chain = head.Chain.String()
+		}
+		if err := last.followCorrections(l); err != nil {
+			return 0, err
 		}
 		if !erased || l.Head().Index == head.Index || damage != nil && *damage != nil {
 			break

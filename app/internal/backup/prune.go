@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"slices"
 	"time"
+
+	"parley/projections/chat"
 )
 
 // fullIsDue reports whether the newest complete backup is as old as every, or does not lead to the newest file.
@@ -13,12 +15,18 @@ func (s *Set) fullIsDue(every time.Duration, now time.Time) bool {
 	if len(full) == 0 || s.Gap() != nil {
 		return true
 	}
+	if full[len(full)-1].endsAfter(now) {
+		return !s.Last().endsAfter(now) // while the log stays ahead, every run would make one
+	}
 	// A run at the same hour is not left out because the last one took some minutes.
 	return now.Sub(full[len(full)-1].end()) >= every-min(every/20, time.Hour)
 }
 
 // end returns the time of the last event in a file.
 func (p *Part) end() time.Time { return time.Unix(0, int64(p.To.At)) }
+
+// endsAfter reports whether the last event in a file has a time that is still to come: a clock was wrong.
+func (p *Part) endsAfter(now time.Time) bool { return p.end().Sub(now) > chat.ClockTolerance }
 
 // complete returns the files that begin at the first event and are not truncated, the newest last.
 func (s *Set) complete() []Part {

@@ -341,7 +341,8 @@ func claim(c config.Config) error {
 // format, which has no timelines and cannot pause automatic deletion.
 func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.Time) ([]byte, error) {
 	at := max(event.Time(now.UnixNano()), r.At+1)
-	r.IDFloor = max(event.IDFloorAt(at), r.State.IDFloor()+1)
+	logTime := max(at, r.State.LogTime()+1)
+	r.IDFloor = max(event.IDFloorAt(logTime), r.State.IDFloor()+1)
 	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event), IDFloor: r.IDFloor}
 	r.Timeline = r.State.Timeline() + 1
 	recovered.Timeline, recovered.Closed = r.Timeline, r.Closed
@@ -368,9 +369,12 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 	if !r.State.Uses(event.Format05) {
 		events = append(events, &event.FormatRaised{Format: event.Format05})
 	}
-	b := event.Batch{Base: r.Event + 1, At: at, Prev: r.chain, Salts: rand.Reader}
+	b := event.Batch{Base: r.Event + 1, At: logTime, Prev: r.chain, Salts: rand.Reader}
 	for _, e := range events {
 		b.Events = append(b.Events, event.Draft{Meta: event.Meta{By: event.NodePrincipal(members[0].ID), Node: members[0].ID, Salted: r.State.Uses(event.Format03)}, Event: e})
+	}
+	for i := range b.Events {
+		b.Events[i].Ahead = logTime - at
 	}
 	data, _, err := b.Seal()
 	return data, err

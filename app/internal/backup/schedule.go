@@ -147,9 +147,11 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 		if err := s.Source.Continues(last.To.String()); err != nil {
 			return made, err
 		}
-		made = last.end()
-		if s.note(made); !made.Before(slot) && asked == nil {
-			return made, nil
+		if !last.endsAfter(time.Now()) { // otherwise its age is not known
+			made = last.end()
+			if s.note(made); !made.Before(slot) && asked == nil {
+				return made, nil
+			}
 		}
 	}
 	c := &s.Config
@@ -185,6 +187,9 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 	s.damaged = errors.Is(err, errUnremoved) || s.damaged && out.Shared == nil
 	if out.Name != "" && out.Shared != nil {
 		made = out.end()
+		if now := time.Now(); out.endsAfter(now) {
+			made = now
+		}
 		s.Logger.Info("a backup was made", "file", out.Name, "bytes", out.Bytes, "shared_missing", out.Shared.Shared.Missing, "removed", len(out.Removed))
 	}
 	return made, err

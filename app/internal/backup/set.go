@@ -85,6 +85,8 @@ func (s *Set) Last() *Part {
 type Moment struct {
 	Event event.Offset
 	Time  event.Time
+
+	corrected event.Offset // see afterCorrections
 }
 
 // ParseMoment reads an offset, or a time in RFC 3339. An empty text is the end.
@@ -104,7 +106,7 @@ func ParseMoment(text string) (m Moment, err error) {
 
 // covers reports whether the moment is not later than an event.
 func (m Moment) covers(o event.Offset, at event.Time) bool {
-	return m == Moment{} || m.Event > 0 && o <= m.Event || m.Time > 0 && at <= m.Time
+	return m == Moment{} || m.Event > 0 && o <= m.Event || m.Time > 0 && (at <= m.Time || o < m.corrected)
 }
 
 // in reports whether the last event of the moment is in a file, or at the place where the file begins.
@@ -112,7 +114,18 @@ func (m Moment) in(h *Header) bool {
 	if m.Event > 0 {
 		return h.From.Event < m.Event && m.Event <= h.To.Event
 	}
-	return h.From.At <= m.Time && m.Time <= h.To.At
+	return m.covers(h.From.Event, h.From.At) && m.corrected <= h.To.Event && m.Time <= h.To.At
+}
+
+// afterCorrections returns the moment with the last correction of the clock that is not later. Otherwise the first
+// event that a clock has dated too late would end a restore.
+func (s *Set) afterCorrections(m Moment) Moment {
+	for i := range s.Parts {
+		if c := s.Parts[i].To.Corrected; m.Time > 0 && c.At <= m.Time {
+			m.corrected = max(m.corrected, c.Offset)
+		}
+	}
+	return m
 }
 
 func (m Moment) String() string {
@@ -124,6 +137,7 @@ func (m Moment) String() string {
 
 // path returns the files that lead from the first event to a moment.
 func (s *Set) path(m Moment) ([]Part, error) {
+	m = s.afterCorrections(m)
 	path, err := s.readablePath(m)
 	if archived := s.archivedError(m, path); archived != nil {
 		return nil, archived

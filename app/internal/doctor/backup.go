@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"parley/internal/adminapi"
+	"parley/projections/chat"
 )
 
 // Backup is the newest file of a backup.
@@ -25,6 +26,8 @@ func backups(f Facts, out *findings) {
 		case b == nil || b.Failing: // health tells
 		case b.Last == 0:
 			out.unknown("backup", m.Node, "this leader has not made or found a backup in %s yet", b.To)
+		case time.Duration(b.Last-m.ClockMS/1000)*time.Second > chat.ClockTolerance:
+			out.bad("backup", m.Node, "the newest backup in %s %s", b.To, inFuture(time.Unix(b.Last, 0)))
 		case m.ClockMS/1000-b.Last > b.Every*3/2+30*60: // as the alert
 			out.bad("backup", m.Node, "the newest backup in %s is of %s: look at the log messages of the node", b.To, time.Unix(b.Last, 0).UTC().Format(time.RFC3339))
 		default:
@@ -42,6 +45,8 @@ func backups(f Facts, out *findings) {
 		out.bad("backup", "", "%s has no backup. Is it mounted? If it is new, `parley backup create` makes one", b.Dir)
 	case b.Foreign:
 		out.bad("backup", "", "the backup in %s is not of this pool, or this pool has lost the last event of the backup, for example because it was restored: use the directory with the backup of this pool, or make a backup in a new directory with `parley backup create`", b.Dir)
+	case b.Last.Sub(f.Now) > chat.ClockTolerance:
+		out.bad("backup", "", "the last event in %s %s", b.Dir, inFuture(b.Last))
 	case f.Now.Sub(b.Last) > late && !b.Current:
 		out.bad("backup", "", "the last event in %s is of %s: run `parley backup create` every day",
 			b.Dir, b.Last.UTC().Format(time.DateOnly))
@@ -52,6 +57,12 @@ func backups(f Facts, out *findings) {
 			out.unknown("backup", "", "whether it is of this pool: %v", b.Unmatched)
 		}
 	}
+}
+
+// inFuture ends a sentence about a backup whose time is still to come.
+func inFuture(t time.Time) string {
+	return "has the time " + t.UTC().Format(time.RFC3339) + ", which is in the future, so its age is not known: " +
+		"check the clocks, and make a new backup"
 }
 
 // unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.
@@ -76,6 +87,8 @@ func unscheduled(f Facts, out *findings) {
 		out.bad("backup", "", "the pool has no backup schedule, and its log records no backup: set backup.dir on "+
 			"every node, or run `parley backup create`. A backup of stopped nodes (--data) is not recorded: "+
 			"give it with --backup")
+	case began.Sub(f.Now) > chat.ClockTolerance:
+		out.bad("backup", "", "the pool has no backup schedule, and its last backup %s", inFuture(began))
 	case f.Now.Sub(began) > late:
 		out.bad("backup", "", "the pool has no backup schedule, and its last backup began at %s: set backup.dir on "+
 			"every node, or run `parley backup create` every day", began.Format(time.RFC3339))

@@ -257,7 +257,7 @@ func clocks(f Facts, out *findings) {
 		out.bad("clocks", "", "the clock of this machine is %s the pool: check the time synchronisation of both", apart(d))
 	}
 	switch {
-	case out.bads() > before || f.reported("clock"):
+	case out.bads() > before || f.reported("clock") || f.reported("log-time"):
 	case len(known) == 1:
 		out.ok("clocks", "the clock of %s is within %v of that of this machine%s", known[0].Node, (clockOff + f.Within).Round(100*time.Millisecond), f.but(anyMachine))
 	default:

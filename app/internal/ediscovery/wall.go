@@ -45,6 +45,7 @@ func (p *Prover) ProveWall(ctx context.Context, name string, period event.Period
 	if src.Keys, err = p.rotations(ctx, p.Views.State(), src.Size); err != nil {
 		return err
 	}
+	src.Corrections = p.Log.Corrections()
 	return proof.WriteWall(ctx, src, id, period, write)
 }
 
@@ -60,7 +61,7 @@ func (p *Prover) wall(ctx context.Context, name string, period event.Period) (ev
 		switch v := e.Event.(type) {
 		case *event.WallSet:
 			if known[v.Wall] == nil && (string(v.Wall) == folded || event.FoldName(v.Info.Name) == folded) {
-				known[v.Wall] = &life{id: v.Wall, from: e.At}
+				known[v.Wall] = &life{id: v.Wall, from: event.NotAfterCorrections(e.Offset, e.At, p.Log.Corrections())}
 				all = append(all, known[v.Wall])
 			}
 		case *event.WallRemoved:

@@ -62,6 +62,7 @@ func (n *Node) checks() []ops.Check {
 		{Name: "log", Live: true, Run: quick(n.log.Err)},
 		{Name: "disk", Run: quick(health.Disk(n.cfg.Data).Problem)},
 		{Name: "clock", Warn: true, Run: withOthers(quick(n.members.Clock))},
+		{Name: "log-time", Warn: true, Run: quick(n.agent.LogTimeProblem)},
 		{Name: "certificate", Logged: true, Run: quick(func() error { return health.Certificate(n.identity) })},
 		{Name: "public-certificate", Warn: true, Run: quick(n.publicProblem)}, // failing would take all nodes out at once
 		{Name: "feeds", Warn: true, Run: quick(n.feedsProblem)},

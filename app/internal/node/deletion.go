@@ -17,6 +17,7 @@ import (
 func (n *Node) newDeletionGuard() *deletion.Guard {
 	return &deletion.Guard{Current: n.current.Load, State: n.views.State, Objections: []func() error{
 		n.unrecordedRecovery,
+		n.doubtfulClock,
 	}}
 }
 

@@ -109,7 +109,7 @@ func (n *Node) openBrowser(tickets func([]byte) (*logins.Ticket, error)) {
 	f := browser.New(browser.Config{Node: n.id, Tickets: tickets, Pool: webBackend{n.backend()}, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission, Vault: n.vault, Logger: n.logger,
 		Unchallenged: n.cfg.SIP.LoopbackWithoutChallenge, Files: n.files, Spans: n.views.Mentions.Rows.Spans,
 		Provider: n.provider, CreateAccounts: n.cfg.OIDC.CreateAccounts, Metrics: n.browserMetrics, DigestMD5: n.cfg.SIP.DigestMD5,
-		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes),
+		Attempts: &n.attempts, OtherAttempts: n.members.Attempts(n.nodes), Now: n.raft.Now,
 		Peers: n.webPeers, CutOff: n.cutOff, PublicURL: n.cfg.PageURL(), Organisation: n.cfg.Organisation, OtherPools: n.otherPages(), Push: n.webPush()})
 	n.browser.Store(f)
 	n.background(f.Run)

@@ -41,6 +41,7 @@ func (n *Node) start(ctx context.Context) error {
 	})
 	n.vital(n.erase)
 	n.background(func(ctx context.Context) { n.agent.EraseLeftovers(ctx, n.deletion.Check) })
+	n.background(n.agent.WatchClock)
 	n.background(n.directories.Run)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })
 	n.wg.Go(func() { n.members.HearOfGuesses(ctx, n.nodes, &n.guard) })

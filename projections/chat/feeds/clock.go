@@ -85,6 +85,8 @@ func Housekeeping(e event.Event) bool {
 	switch e.(type) {
 	case *event.FeedClaimed, *event.FeedCut, *event.FeedReceipt, *event.NodeStarted, *event.NodeLost, *event.CommandKeySet:
 		return true
+	case *event.TimeSkipped: // it comes with a start
+		return true
 	}
 	return false
 }
@@ -92,6 +94,18 @@ func Housekeeping(e event.Event) bool {
 // Note adds an event that feeds have to deliver. before is the last such event, 0 if there was none.
 func (t *Feeds) Note(e *event.Envelope, before event.Offset, save table.Saver) {
 	t.clock.note(save, e.At, e.Offset, before)
+}
+
+// Redate lets the events that were dated after now wait from now on.
+func (t *Feeds) Redate(now event.Time, save table.Saver) {
+	k := &t.clock
+	k.spans = slices.Clone(k.spans)
+	for i := range k.spans {
+		k.spans[i].from, k.spans[i].to = min(k.spans[i].from, now), min(k.spans[i].to, now)
+	}
+	if save != nil && len(k.spans) > 0 {
+		save.Set(k.key(), k.encode())
+	}
 }
 
 // Waits returns the time of the oldest event that a feed has not delivered, 0 if there is none. It is exact to a second

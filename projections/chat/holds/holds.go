@@ -245,7 +245,11 @@ func (h *Holds) Came(save table.Saver, e *event.Envelope) {
 		if t.First.MessageID == 0 {
 			t.First, t.FirstAt, t.Until, t.Epoch = ref, m.At, 0, 0
 		}
-		t.Last, t.LastAt = ref, m.At
+		if e.Ahead != 0 { // earlier messages may have later times
+			t.FirstAt, t.Last, t.LastAt = min(t.FirstAt, m.At), ref, max(t.LastAt, m.At)
+		} else {
+			t.Last, t.LastAt = ref, m.At
+		}
 	}
 	h.trails.Put(save, &t)
 }

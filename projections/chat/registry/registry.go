@@ -252,3 +252,18 @@ func (r *Registry) Fold(e *event.Envelope, save table.Saver) (known bool, err er
 	}
 	return true, nil
 }
+
+// RedateTokens moves the tokens that were issued after now back with a corrected clock.
+func (r *Registry) RedateTokens(now, by event.Time, save table.Saver) {
+	var late []Token
+	r.tokens.Scan(func(t *Token) bool {
+		if t.Issued > now && t.Expires != 0 {
+			late = append(late, *t)
+		}
+		return true
+	})
+	for _, t := range late {
+		t.Issued, t.Expires = t.Issued-by, t.Expires-by
+		r.tokens.Put(save, &t)
+	}
+}

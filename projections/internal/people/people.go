@@ -83,7 +83,8 @@ func (b *Book) Link(share func(*event.Principal)) {
 
 // Kinds returns the kinds of events that Fold follows.
 func Kinds() []event.Kind {
-	return []event.Kind{event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindUserRemoved, event.KindFormerAddressImported}
+	return []event.Kind{event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed, event.KindUserRemoved,
+		event.KindFormerAddressImported, event.KindClockCorrected}
 }
 
 // Fold follows an event that the directory has accepted, and ignores other kinds. name is the display name of an account that
@@ -100,20 +101,60 @@ func (b *Book) Fold(e *event.Envelope, name string, save table.Saver) {
 				b.change(save, o.ID, func(o *Owner) { o.ID = id })
 			}
 		}
-		b.put(save, Owner{Address: v.User, Until: present, ID: id, Since: e.At})
+		b.enter(save, v.User, id, e)
 	case *event.UserChanged:
 		if was := b.ID(v.User); v.Info.ID != "" && v.Info.ID != was {
 			b.change(save, was, func(o *Owner) { o.ID = v.Info.ID })
 		}
 	case *event.UserRenamed:
-		b.put(save, Owner{Address: v.To, Until: present, ID: b.leave(save, v.User, e.At), Since: e.At})
+		// The log time is not before any message of the person, even if a wrong clock has dated it.
+		b.enter(save, v.To, b.leave(save, v.User, e.LogTime()), e)
 	case *event.UserRemoved:
-		b.change(save, b.leave(save, v.User, e.At), func(o *Owner) { o.Name = name })
+		b.change(save, b.leave(save, v.User, e.LogTime()), func(o *Owner) { o.Name = name })
+	case *event.ClockCorrected:
+		b.redate(save, e.At)
 	case *event.FormerAddressImported:
 		o := Owner{Address: v.User, Until: v.Until, ID: v.ID, Imported: e.At, Name: v.DisplayName}
 		if b.add(save, o); v.User.Parked() {
 			b.enlist(save, o)
 		}
+	}
+}
+
+// enter gives an address to an account.
+func (b *Book) enter(save table.Saver, address event.Principal, id event.UserID, e *event.Envelope) {
+	if e.Ahead != 0 {
+		b.endFormerOwners(save, address, e.At)
+	}
+	b.put(save, Owner{Address: address, Until: present, ID: id, Since: e.At})
+}
+
+// redate lets the accounts that got their addresses after now have them from now on.
+func (b *Book) redate(save table.Saver, now event.Time) {
+	var late []Owner
+	b.rows.Scan(func(o *Owner) bool {
+		if o.Present() && o.Since > now {
+			late = append(late, *o)
+		}
+		return true
+	})
+	for _, o := range late {
+		b.endFormerOwners(save, o.Address, now-1)
+		o.Since = now
+		b.put(save, o)
+	}
+}
+
+// endFormerOwners ends the time of an address's former owners by last, so that later messages are the new owner's.
+func (b *Book) endFormerOwners(save table.Saver, address event.Principal, last event.Time) {
+	for _, o := range slices.Backward(b.Owners(address)) {
+		if o.Present() || o.Until <= last {
+			continue
+		}
+		b.drop(save, &o)
+		o.Since, o.Until = min(o.Since, last), last
+		b.add(save, o)
+		last--
 	}
 }
 

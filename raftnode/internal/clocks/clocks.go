@@ -14,8 +14,11 @@ import (
 // clockOff is how far two clocks may differ. NTP keeps them far closer.
 const clockOff = time.Second
 
+// lastResort is how long readings count while there are no fresh ones. A leader whose process was paused has none.
+const lastResort = time.Minute
+
 // Clocks compares the clock of this node with those of the others, which they send with their claims. The time of messages comes from the
-// leader's clock, and the time of the log never goes back: a single message from a clock that is ahead would date all that follow.
+// leader, and a message keeps the time of a wrong clock.
 type Clocks struct {
 	Own    func() event.Time
 	maxAge time.Duration // of a reading
@@ -56,15 +59,14 @@ type ahead struct {
 	by   time.Duration
 }
 
-// compare returns the clock of this node, and how far those of the nodes that answer are ahead, in order.
-func (c *Clocks) compare() (own event.Time, others []ahead) {
+// compare returns the clock of this node, and how far those are ahead that were read within maxAge, in order.
+func (c *Clocks) compare(maxAge time.Duration) (own event.Time, others []ahead) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	own, now := c.Own(), time.Now()
 	for id, r := range c.read {
 		age := now.Sub(r.at)
-		if age > c.maxAge {
-			delete(c.read, id)
+		if age > maxAge {
 			continue
 		}
 		by := time.Duration(r.clock-own) + age
@@ -77,40 +79,46 @@ func (c *Clocks) compare() (own event.Time, others []ahead) {
 	return own, others
 }
 
-// middle returns by how much the clock in the middle of all is ahead of that of this node. It is 0 if this one may be right.
-func middle(others []ahead) time.Duration {
+// choose returns by how much the clock that counts is ahead of that of this node, and whether most clocks agree with
+// it. If they do not, the earliest one counts: the log can wait for a clock, but a late time stays on a message.
+func choose(others []ahead) (by time.Duration, agreed bool) {
 	all := []time.Duration{0}
 	for _, o := range others {
 		all = append(all, o.by)
 	}
 	slices.Sort(all)
-	return max(all[(len(all)-1)/2], 0) + min(all[len(all)/2], 0)
+	for first, last := 0, len(all)/2; last < len(all); first, last = first+1, last+1 {
+		if all[last]-all[first] <= clockOff {
+			return max(all[(len(all)-1)/2], 0) + min(all[len(all)/2], 0), true // of the middle ones, the nearest
+		}
+	}
+	return all[0], false
 }
 
-// Now returns the time for the log: that of this node's clock, unless most other nodes agree that this clock is wrong.
+// Now returns the time for the log: that of most clocks, or else that of the earliest one.
 func (c *Clocks) Now() event.Time {
-	own, others := c.compare()
-	return own + event.Time(middle(others))
+	own, others := c.compare(c.maxAge)
+	if len(others) == 0 {
+		own, others = c.compare(lastResort)
+	}
+	by, _ := choose(others)
+	return own + event.Time(by)
 }
 
 // Problem says how the clock of this node differs from the others, or nothing.
 func (c *Clocks) Problem() string {
-	_, others := c.compare()
+	_, others := c.compare(c.maxAge)
 	const advice = "check its time synchronisation, for example with `timedatectl`"
-	if by := middle(others); by != 0 {
+	by, agreed := choose(others)
+	if agreed && by != 0 {
 		return fmt.Sprintf("the clock of this node is %s most others, so messages get the time of the others: %s", apart(-by), advice)
 	}
-	var differ []ahead
-	for _, o := range others {
-		if o.by != 0 {
-			differ = append(differ, o)
-		}
-	}
-	if len(differ) == 0 || 2*len(differ) < len(others)+1 { // the others are wrong, and say so
+	if agreed { // the others are wrong, and say so
 		return ""
 	}
-	return fmt.Sprintf("the clock of this node is %s that of %s, and too few nodes answer to find out which one is right: check the time synchronisation of both",
-		apart(-differ[0].by), differ[0].node)
+	other := others[slices.IndexFunc(others, func(o ahead) bool { return o.by != 0 })]
+	return fmt.Sprintf("the clock of this node is %s that of %s, and too few nodes answer to find out which one is "+
+		"right, so messages get the earlier time: check the time synchronisation of both", apart(-other.by), other.node)
 }
 
 func apart(d time.Duration) string {

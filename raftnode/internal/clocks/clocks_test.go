@@ -1,27 +1,44 @@
 package clocks
 
 import (
-	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"parley/log/event"
 )
 
-func TestMiddle(t *testing.T) {
-	for _, c := range []struct {
-		others string
-		want   time.Duration
-	}{{"", 0}, {"0", 0}, {"5", 0}, {"-5", 0}, {"5 5", 5}, {"-5 -5", -5}, {"-5 5", 0}, {"0 5", 0}, {"0 5 5", 0}, {"4 5 6", 4}, {"-6 -5 -4", -4}, {"0 0 5 5", 0}, {"0 5 5 5", 5}} {
-		var others []ahead
-		for _, f := range strings.Fields(c.others) {
-			var by time.Duration
-			if _, err := fmt.Sscan(f, (*int64)(&by)); err != nil {
+func TestMajorityOrEarliestClock(t *testing.T) {
+	for others, want := range map[string]time.Duration{
+		"": 0, "0": 0, "5h": 0, "-5h": -5, "5h 5h": 5, "-5h -5h": -5, "-5h 5h": -5, "0 5h": 0, "-5h 0": 0, "3h 5h": 0,
+		"0 5h 5h": 0, "-5h -5h 0": -5, "4h 5h 6h": 0, "0 0 5h 5h": 0, "0 5h 5h 5h": 5, "-5h -5h 0 0": 0,
+	} {
+		var all []ahead
+		for _, f := range strings.Fields(others) {
+			by, err := time.ParseDuration(f)
+			if err != nil {
 				t.Fatal(err)
 			}
-			others = append(others, ahead{by: by})
+			all = append(all, ahead{by: by})
 		}
-		if got := middle(others); got != c.want {
-			t.Errorf("%q: %d, want %d", c.others, got, c.want)
+		if got, _ := choose(all); got != want*time.Hour {
+			t.Errorf("%q: %v, want %d hours", others, got, want)
 		}
 	}
+}
+
+func TestPausedLeaderKeepsItsReadings(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		now := func() event.Time { return event.Time(time.Now().UnixNano()) }
+		c := New(func() event.Time { return now() + event.Time(time.Hour) }, 4*time.Second)
+		c.Learn("n2", now(), time.Now())
+		if !strings.Contains(c.Problem(), "1h0m0s ahead of that of n2") {
+			t.Errorf("the problem is %q", c.Problem())
+		}
+		time.Sleep(10 * time.Second)
+		if c.Now() != now() {
+			t.Errorf("the time is %s, want %s", c.Now(), now())
+		}
+	})
 }

@@ -72,7 +72,11 @@ func (d *Desk) prepare(q Question) (*asked, error) {
 }
 
 func (a *asked) means(room event.RoomID, m *history.Message) bool {
-	if len(a.rooms) > 0 && !a.rooms[room] || !a.people.Allows(m.By, m.At) || m.At < a.From || a.To != 0 && m.At > a.To || m.Erased || m.Replaces.Withdrawn {
+	inPeriod := m.At >= a.From && (a.To == 0 || m.Place().At <= a.To)
+	if len(a.rooms) > 0 && !a.rooms[room] || !a.people.Allows(m.By, m.At) || !inPeriod {
+		return false
+	}
+	if m.Erased || m.Replaces.Withdrawn {
 		return false
 	}
 	return len(a.patterns) == 0 ||

@@ -159,6 +159,9 @@ func (a *Archives) Status() []adminapi.FeedStatus {
 		fs := adminapi.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
 			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason, FilesError: a.wrongIn(s.Feed), Refused: s.Refused,
 			Untried: a.untried(s.Feed)}
+		if fd, ok := a.Pool.State().Feed(s.Feed); ok && s.Oldest > a.Now() { // a clock was ahead
+			s.Oldest = a.Pool.State().FeedWaits(&fd)
+		}
 		if s.Oldest != 0 {
 			fs.OldestAgeSeconds = max(0, time.Since(s.Oldest.UTC()).Seconds())
 		}
@@ -174,7 +177,7 @@ func (a *Archives) untried(feed string) bool {
 		return fd.At == 0
 	}
 	set, err := a.Log.Read(fd.Revision, 1)
-	return err != nil || len(set) == 0 || set[0].At > fd.At
+	return err != nil || len(set) == 0 || event.NotAfterCorrections(fd.Revision, set[0].At, a.Log.Corrections()) > fd.At
 }
 
 // Failing names the feeds that are paused, that fail on this node, or whose target has refused something for good. If there are

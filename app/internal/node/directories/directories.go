@@ -77,7 +77,7 @@ func (r *Runner) Run(ctx context.Context) {
 func (r *Runner) due(now time.Time) (names []string) {
 	last := r.remembered()
 	for x := range r.Pool.State().Sources() {
-		if x.Info.Every > 0 && now.Sub(later(last[x.Name].LastRun, x.SetAt)) >= every(&x) && r.Leads() {
+		if x.Info.Every > 0 && now.Sub(later(last[x.Name].LastRun, x.SetAt, now)) >= every(&x) && r.Leads() {
 			names = append(names, x.Name)
 		}
 	}
@@ -86,11 +86,14 @@ func (r *Runner) due(now time.Time) (names []string) {
 
 func every(x *chat.Source) time.Duration { return time.Duration(x.Info.Every) * time.Second }
 
-func later(t time.Time, set event.Time) time.Time {
-	if at := time.Unix(0, int64(set)); at.After(t) {
-		return at
+// later returns the later of two times. One that is still to come is from a wrong clock, and does not count.
+func later(run time.Time, set event.Time, now time.Time) (latest time.Time) {
+	for _, t := range []time.Time{run, set.UTC()} {
+		if t.After(latest) && t.Sub(now) <= chat.ClockTolerance {
+			latest = t
+		}
 	}
-	return t
+	return latest
 }
 
 // begin returns the function that ends a run, or a channel that is closed when the present run has ended.

@@ -181,7 +181,7 @@ func (r *Runner) Ages() string {
 // overdue reports whether a scheduled run should have ended long ago.
 func overdue(x *chat.Source, last adminapi.LastRuns, now time.Time) bool {
 	const longRun = 10 * time.Minute
-	return x.Info.Every > 0 && now.Sub(later(last.LastGoodRun, x.SetAt)) > 2*every(x)+longRun
+	return x.Info.Every > 0 && now.Sub(later(last.LastGoodRun, x.SetAt, now)) > 2*every(x)+longRun
 }
 
 // Problem is the health of the directories.

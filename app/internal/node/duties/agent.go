@@ -6,6 +6,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 
 	"parley/app/internal/config"
 	"parley/app/internal/node/views"
@@ -30,6 +31,8 @@ type Agent struct {
 	Do func(context.Context, chat.Request) (chat.Outcome, error)
 
 	recovering sync.Mutex // locked while a recovery is recorded
+
+	unrecordedLeap atomic.Pointer[string] // of the clock, while the format was too old for a pause
 }
 
 // Request returns a command in the name of this node.

@@ -22,6 +22,10 @@ type decider struct {
 	rooms *state.Rooms
 	since event.Offset // at which state was cloned from rooms
 
+	node   event.NodeID
+	dating chat.Dating  // of the entry that is being decided
+	leapt  func(string) // gets a leap that the format of the log cannot record
+
 	// recovery returns the recovery that this node has still to record. It is nil once there is none.
 	recovery func() (*event.PoolRecovered, error)
 }
@@ -49,16 +53,16 @@ func (d *decider) Decide(r chat.Request, at event.Time) ([]event.Draft, chat.Res
 		}
 	}
 	if chat.IsQuery(r.Command) && d.state.Uses(event.Format03) {
-		if err := d.rates.TakeQuery(&r.Origin, at); err != nil {
+		if err := d.rates.TakeQuery(&r.Origin, uptime()); err != nil {
 			return nil, chat.Result{}, err
 		}
 	}
-	dec, err := chat.Decide(d.state, r, chat.Env{At: at, NewID: uuid.NewString})
+	dec, err := chat.Decide(d.state, r, chat.Env{At: at, Ahead: d.dating.LogTime - d.dating.At, NewID: uuid.NewString})
 	if err := d.awaitRecovery(dec.Events); err != nil {
 		return nil, chat.Result{}, err
 	}
 	if err == nil && d.state.Uses(event.Format03) { // earlier nodes would pass the refusal on as an internal error
-		if err := d.rates.Take(&r.Origin, dec.Events, at); err != nil {
+		if err := d.rates.Take(&r.Origin, dec.Events, uptime()); err != nil {
 			return nil, chat.Result{}, err
 		}
 	}
@@ -91,6 +95,7 @@ func (a *Agent) Scratch(
 		return nil, sequencer.Head{}, fmt.Errorf("the room state ends at event %d, but the log at event %d: another node leads now", s.Offset(), head.Offset)
 	}
 	limiter := rates.New(rates.Limits{Posts: l.PostsPerMinute, Reads: l.ReadsPerMinute, Changes: l.ChangesPerMinute})
-	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery}
+	d := &decider{state: s, rates: limiter, rooms: v.Rooms.Rows, since: s.Offset(), recovery: a.Raft.Recovery,
+		node: a.Node(), leapt: func(leap string) { a.unrecordedLeap.Store(&leap) }}
 	return d, sequencer.Head{Offset: head.Offset, Chain: head.Chain, At: head.At}, nil
 }

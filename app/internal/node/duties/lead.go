@@ -77,7 +77,7 @@ func (a *Agent) watchPeers(ctx context.Context) {
 		if err := a.keepFormat(ctx); err != nil && ctx.Err() == nil {
 			a.Logger.Warn("the format of the pool or its key for commands could not be renewed; this node tries again", "error", err)
 		}
-		if st.CrossingsDue(event.Time(time.Now().UnixNano())) {
+		if st.CrossingsDue(a.Raft.Now()) {
 			if _, err := a.Submit(ctx, &chat.EndCrossings{}); err != nil && ctx.Err() == nil {
 				a.Logger.Warn("a crossing whose time is over could not be ended; this node tries again", "error", err)
 			}
@@ -111,7 +111,7 @@ func (a *Agent) keepFormat(ctx context.Context) error {
 			return err
 		}
 		a.Logger.Info("no node runs release 0.2 any more, so the pool now writes format 0.3; there is no way back")
-	} else if !st.CommandKeyDue(event.Time(time.Now().UnixNano())) {
+	} else if !st.CommandKeyDue(a.Raft.Now()) {
 		return nil
 	}
 	renew := new(chat.RenewCommandKey)

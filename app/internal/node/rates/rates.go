@@ -30,8 +30,8 @@ var names = [budgets]struct{ what, setting string }{
 
 const minute = event.Time(time.Minute)
 
-// Limiter has the users who were active lately. One goroutine owns it. It uses no rate.Limiter: it counts in
-// the time of the log, and needs only one number for each budget of each user.
+// Limiter has the users who were active lately. One goroutine owns it. It uses no rate.Limiter: it
+// needs only one number for each budget of each user.
 type Limiter struct {
 	limits  [budgets]event.Time
 	full    map[event.Principal]*[budgets]event.Time // when each budget is full again

@@ -136,6 +136,12 @@ var faults = []fault{
 	{name: "the clock of the leader is 10 minutes behind", clock: true,
 		set: func(s *scene) { s.misdate("-10m") }, mend: (*scene).back,
 		at: first, check: "clock", says: "10m0s behind most others"},
+	{name: "all clocks were 30 days ahead", clock: true, pool: (*scene).openApart,
+		set: func(s *scene) { s.setAllClocks("720h"); s.setAllClocks("0s") }, mend: (*scene).confirmClocks,
+		check: "log-time", says: "ahead of the clock, because the clock was set back"},
+	{name: "all clocks are 30 minutes behind", clock: true, pool: (*scene).openApart,
+		set: func(s *scene) { s.setAllClocks("-30m") }, mend: func(s *scene) { s.setAllClocks("0s") },
+		check: "log-time", says: "The clock is behind now, or it was ahead before"},
 	{name: "a node moves to another address", set: func(s *scene) {
 		s.signal(syscall.SIGTERM, s.one)
 		file := s.file(s.one, "parley.yaml")

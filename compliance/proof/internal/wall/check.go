@@ -49,6 +49,9 @@ type Check struct {
 	within bool // the period has begun
 	over   bool
 	exam   *examination // nil in Version1
+
+	// Corrections are those of the clock that are still to come, in order. They must be set before the first event.
+	Corrections []event.Correction
 	Report
 }
 
@@ -83,9 +86,11 @@ func (c *Check) Over() bool { return c.over }
 var leading = []event.Kind{event.KindJoined, event.KindPosted, event.KindHistoryRead, event.KindMessageSearched, event.KindFileUploaded,
 	event.KindFileDownloaded, event.KindReacted, event.KindPinned, event.KindWallSet, event.KindWallRemoved, event.KindCrossingApproved}
 
-// restoring are the kinds that a restore from a backup writes. It decides nothing, so it ends no crossings.
+// restoring are the kinds that a restore from a backup writes, and those that a leader writes before any command.
+// They come from no decision, so no crossings have ended before them.
 var restoring = []event.Kind{
 	event.KindPoolRecovered, event.KindSigningKeyRotated, event.KindFeedPaused, event.KindFormatRaised,
+	event.KindTimeSkipped, event.KindClockCorrected, event.KindDeletionPaused,
 }
 
 // Add takes the next event, and its label, which may be nil unless it is a policy's. Without a name the report has an id. Without
@@ -96,6 +101,10 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 	}
 	if c.over {
 		return nil
+	}
+	e, err := c.redate(e)
+	if err != nil {
+		return err
 	}
 	if v, ok := e.Event.(*event.PoolRecovered); ok && c.wall != nil && e.At >= c.period.Since { // also if the period has ended in between
 		c.Gaps = append(c.Gaps, event.Period{Since: min(cmp.Or(v.After, c.at), c.at), Until: e.At})
@@ -131,6 +140,25 @@ func (c *Check) Add(e *event.Head, label []byte) error {
 		c.First, c.Last = cmp.Or(c.First, e.Offset), e.Offset
 	}
 	return nil
+}
+
+// redate returns an event with a time that is not after a later correction of the clock. Otherwise one event from a
+// clock that was ahead would end the period, and hide the events that follow.
+func (c *Check) redate(e *event.Head) (*event.Head, error) {
+	announced := len(c.Corrections) > 0 && c.Corrections[0].Offset <= e.Offset
+	happened := e.Kind() == event.KindClockCorrected
+	if announced != happened || happened && c.Corrections[0] != (event.Correction{Offset: e.Offset, At: e.At}) {
+		return nil, errors.New("the corrections of the clock are not those that the proof lists")
+	}
+	if happened {
+		c.Corrections = c.Corrections[1:]
+	}
+	if len(c.Corrections) == 0 {
+		return e, nil
+	}
+	redated := *e
+	redated.At = event.NotAfterCorrections(e.Offset, e.At, c.Corrections)
+	return &redated, nil
 }
 
 // open reads the label of an event if it can matter, and then returns the event's offset.
@@ -182,6 +210,9 @@ func (c *Check) begin() {
 
 // End returns the report. The last event was Over, or the last one of the log.
 func (c *Check) End() (*Report, error) {
+	if !c.over && len(c.Corrections) > 0 {
+		return nil, errors.New("the proof lists a correction of the clock that its events do not have")
+	}
 	if !c.over {
 		c.settle()
 	}

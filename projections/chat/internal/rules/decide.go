@@ -15,6 +15,7 @@ import (
 type Env struct {
 	At    event.Time    // of the batch that the events will be in
 	NewID func() string // returns a new GUID in lower case
+	Ahead event.Time    // by how much the log time of that batch is later than At
 	Trial bool          // what needs a second administrator is not refused, but named in Decision.Needs
 }
 
@@ -143,3 +144,6 @@ func (d *Decider) behindWall(what string, r *state.Room, u *state.User) *refusal
 func (d *Decider) Frozen(what string, r *state.Room) *refusal.Refusal {
 	return refusal.InRoom(r.ID, refusal.CodeForbidden, "cannot %s: room %s has both sides of a wall, and is frozen until a compliance officer chooses one", what, r.ID).Breaks(state.RuleFrozen, d.By)
 }
+
+// LogTime returns the log time of the events that are being decided. No message has a later time.
+func (d *Decider) LogTime() event.Time { return max(d.Env.At+d.Env.Ahead, d.State.LogTime()) }

@@ -180,6 +180,9 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 19, &m.timeline)
 	c.Bool(20, &m.closed)
 	wire.Subs(c, 21, &m.pauses, (*DeletionPause).code)
+	wire.Int(c, 30, &m.ahead)
+	wire.Subs(c, 31, &m.skips, (*skip).code)
+	c.Bool(32, &m.corrected)
 }
 
 func (m *pinboard) code(c *wire.Coder) {
@@ -195,6 +198,11 @@ func (m *preferences) code(c *wire.Coder) {
 func (m *promises) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.room)
 	wire.Subs(c, 2, &m.periods, (*Period).code)
+}
+
+func (m *skip) code(c *wire.Coder) {
+	wire.Int(c, 1, &m.length)
+	wire.Int(c, 2, &m.ended)
 }
 
 func (m *tally) code(c *wire.Coder) {

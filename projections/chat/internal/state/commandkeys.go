@@ -75,6 +75,11 @@ func (t *commandKeys) Fold(e *event.Envelope, save Saver) {
 		_, t.retired = t.Retire()
 		block, _ := aes.NewCipher(v.Key)
 		t.Previous, t.Present = t.Present, CommandKey{e.Offset, e.At, v.Key, block}
+	case *event.ClockCorrected:
+		if t.Present.at <= e.At {
+			return
+		}
+		t.Present.at = e.At
 	case *event.MessagesRemoved, *event.MessagesPurged:
 		if t.Present.offset == 0 {
 			return

@@ -14,7 +14,7 @@ func (s *State) FoldDrafts(events []event.Draft, at event.Time) error {
 	at = max(at, s.At())
 	for _, draft := range events {
 		e := event.Envelope{Offset: s.Offset() + 1, At: at, Meta: draft.Meta, Event: draft.Event}
-		e.Command = event.CommandID{}
+		e.Command, e.Ahead = event.CommandID{}, max(s.LogTime()-at, 0)
 		if err := s.Fold(e, nil); err != nil {
 			return refusal.Refuse(refusal.CodeInternal, "%v", err)
 		}

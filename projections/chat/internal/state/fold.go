@@ -35,7 +35,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	if e.Offset != s.Head.Offset+1 {
 		return contradiction("event %d follows event %d", e.Offset, s.Head.Offset)
 	}
-	if e.At < s.Head.at {
+	if e.LogTime() < s.LogTime() || e.At < s.Head.at && e.Kind() != event.KindClockCorrected {
 		return contradiction("its time is %s, but the event before has the time %s", e.At, s.Head.at)
 	}
 	awaited := s.awaited(&e)
@@ -47,6 +47,7 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	s.foldCustodians(&e, custodians, save)
 	s.foldEnding(&e, ended, save)
 	s.foldPins(&e, save)
+	s.foldClock(&e, save)
 	s.factorsFollowAccount(e.Event, save)
 	if awaited {
 		s.FeedTable.Note(&e, s.Head.Awaited, save)
@@ -145,6 +146,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.foldWall(e, save)
 	case *event.CrossingAsked, *event.CrossingApproved, *event.CrossingEnded:
 		return s.foldCrossing(e, save)
+	case *event.TimeSkipped, *event.ClockCorrected: // see foldClock
+		return nil
 	case *event.Marked:
 		return s.marked(e, v, save)
 	case *event.PreferencesSet:

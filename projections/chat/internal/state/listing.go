@@ -97,7 +97,7 @@ func (s *State) removedBy(e *event.Envelope) (runs [][2]uint64) {
 	r, _ := s.Room(e.Room)
 	switch v := event.ForUsers(e).Event.(type) {
 	case *event.MessagesRemoved:
-		if upTo := min(v.UpTo, r.LastMessage); v.Until >= e.At && r.LastMessage > 0 {
+		if upTo := min(v.UpTo, r.LastMessage); v.Until >= e.LogTime() && r.LastMessage > 0 {
 			return [][2]uint64{{1, r.LastMessage}}
 		} else if upTo > 0 {
 			return [][2]uint64{{1, upTo}}

@@ -80,6 +80,10 @@ type head struct {
 	Awaited event.Offset `wire:"8"` // the last event that feeds have to deliver
 	Format  string       `wire:"9"` // see Uses
 
+	ahead     event.Time `wire:"30"` // of the last event; see LogTime
+	skips     []skip     `wire:"31"` // never changed in place
+	corrected bool       `wire:"32"` // see ClockCorrected
+
 	Lengthened event.Offset `wire:"17"` // the last event that made the shortest retention of a room longer
 	idFloor    uint64       `wire:"18"` // see IDFloor
 

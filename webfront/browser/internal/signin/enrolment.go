@@ -87,7 +87,7 @@ func (s *Service) mayChangeFactors(c *FactorRequest) error {
 		return chat.Refuse(chat.CodeUnsupported,
 			"second factors are available when an administrator has finished the upgrade of this server")
 	}
-	if !c.SignedIn.Fresh(event.Time(time.Now().UnixNano())) {
+	if !c.SignedIn.Fresh(s.Now()) {
 		return chat.RefuseStale(c.SignedIn.User, "a change of second factors")
 	}
 	return nil

@@ -33,6 +33,7 @@ type Config struct {
 	CallbackPath   string // to which the provider sends the browser back
 	Tickets        func(token []byte) (*logins.Ticket, error)
 	CreateAccounts bool
+	Now            func() event.Time // the pool's clock; nil: that of this machine
 	PublicURL      string
 	DigestMD5      bool
 }

@@ -53,7 +53,7 @@ func (s *Service) Unchallenged(r *http.Request) bool {
 func (s *Service) start(
 	w http.ResponseWriter, r *http.Request, st *chat.State, user event.Principal, in *chat.SignIn,
 ) error {
-	in.Expires = event.Time(time.Now().Add(signInLife).UnixNano())
+	in.Expires = s.Now() + event.Time(signInLife)
 	t, err := s.begin(r, st, user, in)
 	if commands.Breaks(err, chat.RuleSecondFactor) {
 		return cmp.Or(s.setChallenge(w, r, st, &t, in), err)

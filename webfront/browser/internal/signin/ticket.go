@@ -32,8 +32,13 @@ func (t *Ticket) ID() event.SignInID { return t.Shared().ID() }
 
 // SignIn returns the sign-in that the ticket is for, if it has neither ended nor expired.
 func (t *Ticket) SignIn(st *chat.State) (chat.SignedIn, bool) {
+	return t.SignInAt(st, event.Time(time.Now().UnixNano()))
+}
+
+// SignInAt is SignIn at a time.
+func (t *Ticket) SignInAt(st *chat.State, now event.Time) (chat.SignedIn, bool) {
 	in, ok := st.SignInFrom(t.User, t.ID())
-	if !ok || !hmac.Equal(in.SHA256, t.Shared().Sum()) || in.Expired(event.Time(time.Now().UnixNano())) {
+	if !ok || !hmac.Equal(in.SHA256, t.Shared().Sum()) || in.Expired(now) {
 		return in, false
 	}
 	if st.LacksFactor(&in) {
@@ -89,10 +94,18 @@ func (s *Service) Authenticate(ctx context.Context, credential string, link bool
 		return t, chat.SignedIn{}, err
 	}
 	st := s.cfg.Pool.State()
-	in, ok := t.SignIn(st)
+	in, ok := t.SignInAt(st, s.Now())
 	if !ok || (in.Door == event.DoorLink) != link {
 		return t, chat.SignedIn{}, ErrSignIn
 	}
 	t.User = in.User
 	return t, in, st.CheckOpen(in.User)
+}
+
+// Now returns the time by which sign-ins begin and end: that of the pool, so that one wrong clock changes neither.
+func (s *Service) Now() event.Time {
+	if s.cfg.Now == nil {
+		return event.Time(time.Now().UnixNano())
+	}
+	return s.cfg.Now()
 }

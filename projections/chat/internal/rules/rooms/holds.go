@@ -301,10 +301,10 @@ func upTo(until event.Time, keeps []event.Keep) []event.Keep {
 
 // mayRemove refuses to remove a room while a hold or a shortest retention keeps some of its messages, or may keep some.
 func (d Decider) mayRemove(c *RemoveRoom) error {
-	if err := d.mayEraseUpTo("remove room", c.ID, d.Env.At, &c.Look); err != nil {
+	if err := d.mayEraseUpTo("remove room", c.ID, d.LogTime(), &c.Look); err != nil {
 		return err
 	}
-	keeps, last := upTo(d.Env.At, d.State.Keeps(c.ID)), d.State.LastMessage(c.ID)
+	keeps, last := upTo(d.LogTime(), d.State.Keeps(c.ID)), d.State.LastMessage(c.ID)
 	if len(keeps) == 0 || last == 0 && d.State.Tally(c.ID).FileBytes == 0 {
 		return nil
 	}

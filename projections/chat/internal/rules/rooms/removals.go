@@ -137,14 +137,14 @@ func (d Decider) ClearRoom(c *ClearRoom) (rules.Decision, error) {
 	if d.State.LastMessage(c.Room) == 0 {
 		return rules.Decision{Result: done}, nil
 	}
-	until := min(c.Until, d.Env.At)
+	until := min(c.Until, d.LogTime())
 	if err := d.mayEraseUpTo("clear room", c.Room, until, &c.Look); err != nil {
 		return rules.Decision{}, err
 	}
 	keeps := upTo(until, d.State.Keeps(c.Room))
 	if len(keeps) == 0 {
 		e := &event.MessagesRemoved{Until: until}
-		if d.State.Uses(event.Format03) && until < d.Env.At {
+		if d.State.Uses(event.Format03) && until < d.LogTime() {
 			e.UpTo = c.UpTo
 		}
 		return d.One(c.Room, e, done)

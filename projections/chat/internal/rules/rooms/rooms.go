@@ -263,7 +263,7 @@ func (d Decider) RemoveRoom(c *RemoveRoom) (rules.Decision, error) {
 		out.Events = append(out.Events, d.Parted(&x, event.PartDisabled))
 	}
 	if d.State.LastMessage(c.ID) > 0 {
-		out.Events = append(out.Events, d.Draft(c.ID, &event.MessagesRemoved{Until: d.Env.At}))
+		out.Events = append(out.Events, d.Draft(c.ID, &event.MessagesRemoved{Until: d.LogTime()}))
 	}
 	out.Events = append(out.Events, d.Draft(c.ID, &event.RoomRemoved{Name: r.Info.Name}))
 	out.Result.Room = c.ID

@@ -1,0 +1,212 @@
+package node
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"golang.org/x/mod/sumdb/note"
+
+	"parley/app/internal/pooldir"
+	"parley/compliance/proof"
+	"parley/internal/adminapi"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/history"
+	"parley/webfront/browser"
+)
+
+const oneDay = 24 * time.Hour
+
+// misdated is a single server whose clock can be set, with a room that keeps its messages for ten days.
+type misdated struct {
+	*canaries
+	off   atomic.Int64
+	alice *both
+	room  event.RoomID
+}
+
+func newMisdated(t *testing.T) *misdated {
+	m := new(misdated)
+	was := machineClock
+	machineClock = func() event.Time { return was() + event.Time(m.off.Load()) }
+	t.Cleanup(func() { machineClock = was })
+	m.canaries = newCanaries(t)
+	rooms := map[string]event.RoomID{}
+	m.alice = m.both("alice", 0, 0, rooms)
+	m.api("POST", "/categories", `{"name":"Brief","allowed_members":{"set":["*"]},"retention_days":10}`, nil)
+	var made struct{ ID event.RoomID }
+	m.api("POST", "/rooms", `{"name":"Desk","category":"Brief","privacy":"open"}`, &made)
+	m.room = made.ID
+	m.do(m.bob(), &chat.Join{Rooms: []event.RoomID{m.room}})
+	rooms["Desk"] = made.ID
+	m.alice.enter("Desk")
+	return m
+}
+
+func (m *misdated) api(method, path, body string, into any) {
+	m.t.Helper()
+	m.send(m.alice, method, "https://"+m.n.Addresses().HTTPS+adminapi.Prefix+path, body, into)
+}
+
+func (m *misdated) bob() chat.Origin {
+	node, _ := m.n.views.State().Node(m.n.id)
+	return chat.Origin{By: "sip:bob@contoso.test", Endpoint: "e", Node: m.n.id, Incarnation: node.Incarnation}
+}
+
+// postAt sets the clock, and returns the event of a post.
+func (m *misdated) postAt(off time.Duration, text string) event.Envelope {
+	m.t.Helper()
+	m.off.Store(int64(off))
+	m.do(m.bob(), &chat.Post{Room: m.room, Text: text})
+	all := m.events()
+	return all[slices.IndexFunc(all, func(e event.Envelope) bool {
+		p, ok := e.Event.(*event.Posted)
+		return ok && p.Text == text
+	})]
+}
+
+func (m *misdated) warns(part string) {
+	m.t.Helper()
+	if err := m.n.agent.LogTimeProblem(); err == nil || !strings.Contains(err.Error(), part) {
+		m.t.Errorf("health says %v, want %q", err, part)
+	}
+}
+
+func (m *misdated) paused() bool { return len(m.n.views.State().DeletionPauses()) > 0 }
+
+// verified checks the files that export writes.
+func (m *misdated) verified(export func(write func(string, []byte) error) error) (*proof.Report, fstest.MapFS) {
+	m.t.Helper()
+	files := fstest.MapFS{}
+	err := export(func(name string, piece []byte) error {
+		if files[name] == nil {
+			files[name] = new(fstest.MapFile)
+		}
+		files[name].Data = append(files[name].Data, piece...)
+		return nil
+	})
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	text, err := os.ReadFile(filepath.Join(m.cfg[0].Data, "..", "..", pooldir.VerifyFile))
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	key, err := note.NewVerifier(strings.TrimSpace(string(text)))
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	report, err := proof.Verify(files, nil, key)
+	if err != nil || len(report.Findings) > 0 {
+		m.t.Fatalf("the proof fails: %+v, %v", report, err)
+	}
+	return report, files
+}
+
+func trueTime() event.Time { return event.Time(time.Now().UnixNano()) }
+
+func TestCorrectedClockGivesTrueTimes(t *testing.T) {
+	m := newMisdated(t)
+	ctx, admin := t.Context(), chat.Origin{By: "admin:test", Trusted: true}
+	m.do(admin, &chat.SetWall{Info: event.WallInfo{Name: "Deal",
+		A: event.DomainPrincipal("a.test"), B: event.DomainPrincipal("b.test")}})
+	before := m.postAt(0, "before")
+	ahead := m.postAt(20*oneDay, "ahead")
+	if !m.paused() {
+		t.Fatal("a leap of 20 days does not pause deletion")
+	}
+	from := trueTime()
+	after := m.postAt(0, "after")
+	to := trueTime()
+	if after.At < from || after.At > to || after.LogTime() <= ahead.At {
+		t.Fatalf("posted from %s to %s, it has the time %s and the log time %s", from, to, after.At, after.LogTime())
+	}
+	m.warns("ahead of the clock, because the clock was set back")
+	later := m.postAt(0, "later")
+
+	// People get all messages in the order of posting, also when they go on from the misdated one.
+	var page struct{ Messages []browser.Message }
+	for query, want := range map[string]string{"": "[before ahead after later]", "?after=2": "[after later]"} {
+		m.send(m.alice, "GET", m.alice.url+"/rooms/"+string(m.room)+"/history"+query, "", &page)
+		var texts []string
+		for _, x := range page.Messages {
+			texts = append(texts, x.Text)
+		}
+		if fmt.Sprint(texts) != want || !page.Messages[len(texts)-1].At.Equal(later.At.UTC()) {
+			t.Errorf("history%s: %+v, want %s", query, page.Messages, want)
+		}
+	}
+
+	for at, want := range map[event.Time]event.Offset{before.At: before.Offset, after.At: after.Offset} {
+		o, err := m.n.log.At(at)
+		if err != nil || o < want || o >= later.Offset || at == before.At && o >= ahead.Offset {
+			t.Errorf("the last event up to %s is %d (%v), want %d", at, o, err, want)
+		}
+	}
+	begin := func() error { return nil }
+	_, files := m.verified(func(write func(string, []byte) error) error {
+		q := adminapi.CaseQuery{Since: after.At, Until: after.At, Format: "jsonl", Version: 2}
+		_, err := m.n.prover.Case(ctx, q, begin, write)
+		return err
+	})
+	var archived string
+	for name, f := range files {
+		if strings.HasSuffix(name, ".jsonl") {
+			archived += string(f.Data)
+		}
+	}
+	if !strings.Contains(archived, after.At.String()+`","kind":"posted"`) || strings.Contains(archived, `"later"`) {
+		t.Errorf("the export of %s has:\n%s", after.At, archived)
+	}
+	report, _ := m.verified(func(write func(string, []byte) error) error {
+		return m.n.prover.ProveWall(ctx, "Deal", event.Period{Until: after.At}, 0, proof.WallVersion, begin, write)
+	})
+	if report.Last < after.Offset || report.Last >= later.Offset {
+		t.Errorf("the proof of the barrier ends with event %d, want %d", report.Last, after.Offset)
+	}
+
+	// Retention goes by the true time, and the misdated message keeps no later one back.
+	m.do(admin, &chat.ResumePool{Seen: later.Offset})
+	if err := m.n.agent.LogTimeProblem(); err != nil {
+		t.Errorf("after the resume: %v", err)
+	}
+	for days := time.Duration(1); days <= 12; days++ {
+		m.postAt(days*oneDay, fmt.Sprint("day ", int(days)))
+	}
+	var left []history.Message
+	until(t, "the purge", func() bool {
+		var err error
+		left, err = m.n.views.History(ctx, m.room, 1, 4)
+		return err == nil && len(left) < 4
+	})
+	if len(left) != 1 || left[0].Text != "ahead" {
+		t.Errorf("after 12 days the room has %+v", left)
+	}
+	m.api("DELETE", "/rooms/Desk", "", nil)
+	until(t, "the misdated message is erased with its room", func() bool { return m.events()[ahead.Offset-1].Erased })
+	if err := m.n.log.Verify(ctx, 0, 0, nil); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestClockThatIsBehindBackdatesNothing(t *testing.T) {
+	m := newMisdated(t)
+	before := m.postAt(0, "before")
+	m.off.Store(int64(-20 * oneDay))
+	until(t, "the pause, without a command", m.paused)
+	if behind := m.postAt(-20*oneDay, "behind"); behind.At <= before.At {
+		t.Errorf("a message of %s follows one of %s", behind.At, before.At)
+	}
+	m.warns("The clock is behind now")
+	from := trueTime()
+	if after := m.postAt(0, "after"); after.At < from || after.Ahead != 0 || m.n.agent.LogTimeProblem() != nil {
+		t.Errorf("with the right clock: %+v, %v", after, m.n.agent.LogTimeProblem())
+	}
+}

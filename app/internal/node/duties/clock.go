@@ -1,0 +1,92 @@
+package duties
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"parley/internal/base/wait"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/raftnode/sequencer"
+)
+
+var processStart = time.Now()
+
+// uptime is the clock of rate limits. It neither leaps nor stands still.
+func uptime() event.Time { return event.Time(time.Since(processStart)) }
+
+// Date implements sequencer.Dater.
+func (d *decider) Date(now event.Time, steady time.Duration) sequencer.Dating {
+	d.dating = d.state.Date(d.node, chat.Reading{Now: now, Steady: steady, BehindBefore: d.dating.Behind})
+	if d.dating.Leap != "" && d.state.Uses(event.Format03) && !d.state.Uses(event.Format05) {
+		d.leapt(d.dating.Leap)
+	}
+	return sequencer.Dating{At: d.dating.At, LogTime: d.dating.LogTime, Events: d.dating.Events}
+}
+
+// WatchClock records leaps of the clock that no command brings into the log, until ctx ends.
+func (a *Agent) WatchClock(ctx context.Context) {
+	var asked time.Time
+	for range wait.Ticks(ctx, 500*time.Millisecond) {
+		st := a.State()
+		var err error
+		switch leap := a.unrecordedLeap.Load(); {
+		case leap != nil && st.Uses(event.Format05):
+			if _, err = a.Submit(ctx, &chat.PauseDeletion{Cause: event.PausedByClock, Detail: *leap}); err == nil {
+				a.unrecordedLeap.Store(nil)
+			}
+		case !a.IsLeader() || time.Duration(st.At()-a.Raft.Now()) <= chat.ClockTolerance:
+			asked = time.Time{}
+		case time.Since(asked) > time.Minute:
+			// The leader dates an entry for every command, and this one changes nothing else. A leap ahead needs none:
+			// it makes the command key due.
+			if _, err = a.Submit(ctx, &chat.EndCrossings{}); err == nil {
+				asked = time.Now()
+			}
+		}
+		if err != nil && ctx.Err() == nil {
+			a.Logger.Warn("a leap of the clock could not be recorded; this node tries again", "error", err)
+		}
+	}
+}
+
+// ClockObjection holds automatic deletion back for a leap of the clock that is not in the log as a pause. own
+// is the clock of this machine.
+func (a *Agent) ClockObjection(own event.Time) error {
+	if leap := a.unrecordedLeap.Load(); leap != nil {
+		return fmt.Errorf("%s. Check the clocks of all nodes; then run `parley pool upgrade finish` and "+
+			"`parley pool resume`, or restart this node", *leap)
+	}
+	return doubtClock(a.State(), own, a.Raft.Now())
+}
+
+// doubtClock compares the clock of this machine, by which files and backups expire, with the pool's clock and the log.
+func doubtClock(st *chat.State, own, pool event.Time) error {
+	const advice = "check the time synchronisation, for example with `timedatectl`"
+	if off := time.Duration(own - pool).Abs(); off > chat.LeapBack {
+		return fmt.Errorf("the clock of this node is %v off that of the pool: %s", off.Round(time.Minute), advice)
+	}
+	// Before format 0.3 a quiet pool has no daily event.
+	if gap := time.Duration(pool - st.At()); gap > chat.LeapAhead && st.Uses(event.Format03) {
+		return fmt.Errorf("the clock is %v ahead of the last event: %s", gap.Round(time.Minute), advice)
+	}
+	return nil
+}
+
+// LogTimeProblem is the health check for an audit log that is ahead of the clock.
+func (a *Agent) LogTimeProblem() error { return logTimeProblem(a.State(), a.Raft.Now()) }
+
+func logTimeProblem(st *chat.State, now event.Time) error {
+	const manual = "see `parley manual operate/troubleshooting#correct-a-wrong-clock`"
+	ahead := time.Duration(st.LogTime() - now).Round(time.Second)
+	switch {
+	case time.Duration(st.At()-now) > chat.ClockTolerance:
+		return fmt.Errorf("the audit log is %v ahead of the clock, so new messages get the time %s. The clock is "+
+			"behind now, or it was ahead before: %s", ahead, st.At().UTC().Format(time.RFC3339), manual)
+	case ahead > chat.ClockTolerance && st.ClockCorrected():
+		return fmt.Errorf("the audit log is %v ahead of the clock, because the clock was set back. New messages get "+
+			"the time of the clock, and earlier ones keep theirs: %s", ahead, manual)
+	}
+	return nil
+}

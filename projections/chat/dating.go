@@ -1,0 +1,94 @@
+package chat
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat/internal/state"
+)
+
+// Limits for the time between the last event and the clock.
+const (
+	// ClockTolerance is the largest step of the clock that is neither recorded nor reported.
+	ClockTolerance = time.Minute
+	// LeapBack is the largest step back that does not pause automatic deletion.
+	LeapBack = time.Hour
+	// LeapAhead is the same for a step ahead, or the time between the last event and the start of a pool.
+	LeapAhead = time.Duration(state.LargeSkip)
+)
+
+// Reading is what the leader knows of the time.
+type Reading struct {
+	Now event.Time
+	// Steady is for how long the leader has seen the clock run without a leap.
+	Steady time.Duration
+	// BehindBefore says that the leader has already acted on a clock that is far behind.
+	BehindBefore bool
+}
+
+// Dating has the times of the next entry, and the events with which it must begin.
+type Dating struct {
+	At, LogTime event.Time
+	Events      []event.Draft
+	// Leap describes a large leap of the clock. From format 0.5 on, Events pause automatic deletion for it.
+	Leap string
+	// Behind says that the clock is more than LeapBack before the last event, and is not believed.
+	Behind bool
+}
+
+// LogTime returns the log time of the last event. It is later than At after a correction of the clock.
+func (s *State) LogTime() event.Time { return s.state.LogTime() }
+
+// ClockCorrected reports whether the pool has followed a clock back, and no administrator has resumed it since.
+func (s *State) ClockCorrected() bool { return s.state.ClockCorrected() }
+
+// Date dates the next entry of a leader. The log time always rises. The time of events follows the clock, but goes
+// back only to take back a recorded skip; otherwise it stands still until the clock has caught up.
+func (s *State) Date(leader event.NodeID, r Reading) Dating {
+	last := s.At()
+	d := Dating{At: max(r.Now, last+1), LogTime: max(r.Now, s.LogTime()+1)}
+	back, skipped := time.Duration(last-r.Now), time.Duration(r.Now-last)-r.Steady
+	if !s.Formed() || back <= ClockTolerance && skipped <= ClockTolerance {
+		return d
+	}
+	recorded := s.Uses(event.Format05)
+	var events []event.Event
+	switch {
+	case skipped > 0:
+		events = append(events, &event.TimeSkipped{From: last + event.Time(r.Steady)})
+		if skipped > LeapAhead {
+			d.Leap = fmt.Sprintf("the time went from %s to %s, so the pool was stopped that long, "+
+				"or its clock is ahead", toSecond(last), toSecond(r.Now))
+		}
+	case recorded && s.state.Believes(r.Now):
+		d.At = r.Now
+		events = append(events, &event.ClockCorrected{From: last})
+		if back > LeapBack {
+			d.Leap = fmt.Sprintf("the clock was set back from %s to %s", toSecond(last), toSecond(r.Now))
+		}
+	case back > LeapBack:
+		d.Behind = true
+		if !r.BehindBefore {
+			d.Leap = fmt.Sprintf("the clock showed %s, after an event of %s", toSecond(r.Now), toSecond(last))
+		}
+	}
+	if !recorded {
+		return d
+	}
+	if d.Leap != "" && !(d.Behind && s.pausedByClock()) {
+		events = append(events, &event.DeletionPaused{Cause: event.PausedByClock, Detail: d.Leap})
+	}
+	for _, e := range events {
+		meta := event.Meta{By: event.NodePrincipal(leader), Node: leader, Salted: true}
+		d.Events = append(d.Events, event.Draft{Meta: meta, Event: e})
+	}
+	return d
+}
+
+func (s *State) pausedByClock() bool {
+	return slices.ContainsFunc(s.DeletionPauses(), func(p DeletionPause) bool { return p.Cause == event.PausedByClock })
+}
+
+func toSecond(t event.Time) string { return t.UTC().Format(time.RFC3339) }

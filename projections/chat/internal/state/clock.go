@@ -1,0 +1,162 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"parley/log/event"
+	"parley/projections/chat/holds"
+)
+
+const (
+	// correctableFor is how long after a skip the clock can be set back by it.
+	correctableFor = 30 * holds.Day
+	// maxSkips bounds the list of skips. The oldest two are then counted as one.
+	maxSkips = 32
+	// totpStep is how long a one-time code of an app lasts: RFC 6238 section 5.2.
+	totpStep = event.Time(30 * time.Second)
+)
+
+// LargeSkip is the longest skip that is no leap. A running pool renews its command key every 24 hours, so its events
+// are never further apart. That leaves six hours for a stop.
+const LargeSkip = event.Time(30 * time.Hour)
+
+// skip is a time that has passed between two events, if the clock is right, and that no leader has measured.
+//
+//wiregen:method code
+type skip struct {
+	length event.Time `wire:"1"`
+	ended  event.Time `wire:"2"` // moves with later skips and corrections, so that its age is measured time
+}
+
+// LogTime returns the log time of the last event.
+func (s *State) LogTime() event.Time { return s.Head.at + s.Head.ahead }
+
+// ClockCorrected reports whether the pool has followed a clock back, and no administrator has resumed it since.
+func (s *State) ClockCorrected() bool { return s.Head.corrected }
+
+// Believes reports whether a time before that of the last event can be the true one. Only a skip can have put the log
+// ahead, so a clock that goes back further is behind. Nor does the time ever leave the period of a legal hold.
+func (s *State) Believes(now event.Time) bool {
+	earliest := s.Head.at
+	for _, x := range s.recentSkips() {
+		earliest -= x.length
+	}
+	if now < earliest {
+		return false
+	}
+	for h := range s.HoldTable.All() {
+		if !h.Released && now < h.Info.From && h.Info.From <= s.Head.at {
+			return false
+		}
+	}
+	return true
+}
+
+// recentSkips returns a copy of the skips that can still be taken back.
+func (s *State) recentSkips() []skip {
+	tooOld := func(x skip) bool { return s.Head.at-x.ended > correctableFor }
+	return slices.DeleteFunc(slices.Clone(s.Head.skips), tooOld)
+}
+
+// foldClock runs before the head has the time of the event.
+func (s *State) foldClock(e *event.Envelope, save Saver) {
+	switch v := e.Event.(type) {
+	case *event.TimeSkipped:
+		s.addSkip(e.At-v.From, e.At)
+	case *event.PoolRecovered: // a restore writes it without a leader
+		if v.Timeline != 0 {
+			s.addSkip(e.At-s.Head.at, e.At)
+		}
+	case *event.FormatRaised: // earlier formats record no skips, but a large one shows between two keys
+		previous, present := s.CommandKeys.Previous.at, s.CommandKeys.Present.at
+		if s.Uses(event.Format05) && len(s.Head.skips) == 0 && previous != 0 && present-previous > LargeSkip {
+			s.addSkip(present-previous, present)
+		}
+	case *event.ClockCorrected:
+		s.takeBack(s.Head.at - e.At)
+		s.redate(e, s.Head.at-e.At, save)
+		s.Head.corrected = true
+	case *event.PoolResumed:
+		s.Head.corrected = s.Head.corrected && len(v.Ended) == 0
+	}
+	s.Head.ahead = e.Ahead
+}
+
+func (s *State) addSkip(length, ended event.Time) {
+	if length < event.Time(time.Second) {
+		return
+	}
+	all := s.recentSkips()
+	for i := range all {
+		all[i].ended += length
+	}
+	if len(all) == maxSkips {
+		all[1].length += all[0].length
+		all = all[1:]
+	}
+	s.Head.skips = append(all, skip{length, ended})
+}
+
+// takeBack shortens the skips by a correction, the newest first.
+func (s *State) takeBack(by event.Time) {
+	all, left := s.recentSkips(), by
+	for i := len(all) - 1; i >= 0; i-- {
+		taken := min(left, all[i].length)
+		all[i].length -= taken
+		all[i].ended -= by
+		left -= taken
+	}
+	s.Head.skips = slices.DeleteFunc(all, func(x skip) bool { return x.length == 0 })
+}
+
+// redate moves what lapses with time back with the clock, if it was dated beyond the correction. Otherwise it would
+// last for the length of the leap. The times of records, such as when a room was created, stay.
+func (s *State) redate(e *event.Envelope, by event.Time, save Saver) {
+	now := e.At
+	for _, x := range copies(s.signIns.Scan, func(x *SignedIn) bool { return x.Since > now }) {
+		x.Since -= by
+		if x.Expires != 0 {
+			x.Expires -= by
+		}
+		s.signIns.Put(save, &x)
+	}
+	for _, a := range copies(s.ApprovalTable.Scan, func(a *Approval) bool { return a.At > now }) {
+		a.At, a.Expires = now, a.Expires-by
+		s.ApprovalTable.Put(save, &a)
+	}
+	for _, x := range copies(s.Enrolments.Scan, func(x *Enrolment) bool { return x.datedAfter(now) }) {
+		x.lastWrong = min(x.lastWrong, now)
+		x.Factors = slices.Clone(x.Factors)
+		for i := range x.Factors {
+			if f := &x.Factors[i]; f.usedAfter(now) {
+				f.counter = uint64(now/totpStep) - 1
+			}
+		}
+		s.Enrolments.Put(save, &x)
+	}
+	s.Reg.RedateTokens(now, by, save)
+	s.FeedTable.Redate(now, save)
+	s.PeopleTable.Fold(e, "", save)
+	s.HoldTable.Link(&s.PeopleTable)
+}
+
+func (e *Enrolment) datedAfter(now event.Time) bool {
+	return e.lastWrong > now || slices.ContainsFunc(e.Factors, func(f Factor) bool { return f.usedAfter(now) })
+}
+
+// usedAfter reports whether the last one-time code is of a later time than any that is accepted now.
+func (f *Factor) usedAfter(now event.Time) bool {
+	return f.Type == event.FactorTOTP && f.counter > uint64(now/totpStep)+1
+}
+
+// copies returns copies of some rows of a table, which can then be changed and put back.
+func copies[T any](scan func(func(*T) bool), which func(*T) bool) (out []T) {
+	scan(func(row *T) bool {
+		if which(row) {
+			out = append(out, *row)
+		}
+		return true
+	})
+	return out
+}
