@@ -22,8 +22,7 @@ import (
 // ErrDiffers says that the archive has a file with that name and other content. Either somebody changed it, or two
 // versions of an adapter differ. The file is never overwritten, and an administrator must check it.
 var ErrDiffers = errors.New("the archive has a different file with that name; move that file to another place " +
-	"and keep it, and the feed goes on. After a restore or a recovery, do so with all files from before it that " +
-	"end after the last event that was kept")
+	"and keep it, and the feed goes on")
 
 // FS has the file operations that an archive needs. OS is the real one; tests simulate crashes here.
 type FS interface {

@@ -95,12 +95,15 @@ func (r Receipt) Empty() bool { return r.Name == "" }
 type Cut struct {
 	Feed        string
 	First, Last event.Offset
-	dir         *cursor
-	filter      *Filter
-	form        form
-	limit       uint64
-	whole       bool
-	previous    string
+	// Timeline is that of the pool during the delivery: 0 until its first restore, recovery or rollback, and in
+	// exports. Timelines use the same offsets, so whatever is named by First and Last must also be named by Timeline.
+	Timeline uint64
+	dir      *cursor
+	filter   *Filter
+	form     form
+	limit    uint64
+	whole    bool
+	previous string
 }
 
 // PreviousName returns the name in the feed's receipt for the cut before this one. It is empty for the first cut, and
@@ -171,14 +174,14 @@ type cursor struct {
 }
 
 // FileName returns the name of the cut's output: the feed and both offsets with 20 digits, so that names sort like the
-// log. ext has no dot.
+// log, and the timeline unless it is the first. ext has no dot.
 func (c Cut) FileName(ext string) string {
-	return fmt.Sprintf("%s-%020d-%020d.%s", c.Feed, c.First, c.Last, ext)
+	return fmt.Sprintf("%s-%020d-%020d%s.%s", c.Feed, c.First, c.Last, event.TimelineTag(c.Timeline), ext)
 }
 
 // PartName returns the name of one of several files of the cut, such as that of a room.
 func (c Cut) PartName(part, ext string) string {
-	return fmt.Sprintf("%s-%020d-%020d-%s.%s", c.Feed, c.First, c.Last, part, ext)
+	return fmt.Sprintf("%s-%020d-%020d%s-%s.%s", c.Feed, c.First, c.Last, event.TimelineTag(c.Timeline), part, ext)
 }
 
 // State returns the state before the event that the run yielded last: who was in which room, and names. It is

@@ -24,6 +24,7 @@ type delivered struct {
 	since       event.Offset // see chat.Feed.Since
 	set         event.Offset // of the event with info; 0: it is before the range, or there is none
 	receipt     event.Offset
+	timeline    uint64
 }
 
 // deliveries returns what a feed has delivered of the events first..last, according to the receipts up to end. at is the
@@ -31,11 +32,14 @@ type delivered struct {
 func deliveries(ctx context.Context, src Source, at *chat.State, feed string, first, last, end event.Offset) (out []delivered, err error) {
 	fd, _ := at.Feed(feed)
 	var set, cutSet event.Offset
+	timeline := at.Timeline()
 	for e, err := range logreplay.Events(ctx, src, first, end) {
 		if err != nil {
 			return nil, err
 		}
 		switch v := e.Event.(type) {
+		case *event.PoolRecovered:
+			timeline = max(timeline, v.Timeline)
 		case *event.FeedSet:
 			if v.Feed == feed {
 				if fd.Removed || fd.Since == 0 {
@@ -55,7 +59,8 @@ func deliveries(ctx context.Context, src Source, at *chat.State, feed string, fi
 			}
 		case *event.FeedReceipt:
 			if v.Feed == feed && v.First >= first && v.Last <= last {
-				out = append(out, delivered{first: v.First, last: v.Last, info: fd.CutInfo, format: fd.CutFormat, since: fd.Since, set: cutSet, receipt: e.Offset})
+				out = append(out, delivered{first: v.First, last: v.Last, info: fd.CutInfo, format: fd.CutFormat,
+					since: fd.Since, set: cutSet, receipt: e.Offset, timeline: timeline})
 			}
 		}
 	}
@@ -107,6 +112,9 @@ func Trace(ctx context.Context, src Source, feed string, first, last, end, size 
 	need := newNeeds(at)
 	if first > 1 {
 		need.offsets[1], need.offsets[first-1] = true, true // the domain, and when the time before ended
+		if began := at.TimelineOffset(); began != 0 {
+			need.offsets[began] = true
+		}
 		if fd, _ := at.Feed(feed); fd.Configured() {
 			o, err := setAt(ctx, src, feed, fd.Revision)
 			if err != nil {
@@ -132,6 +140,7 @@ func Trace(ctx context.Context, src Source, feed string, first, last, end, size 
 			return nil, err
 		}
 		cut = cut.In(d.format)
+		cut.Timeline = d.timeline
 		for e, err := range run {
 			if err == nil {
 				err = ctx.Err()

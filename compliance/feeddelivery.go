@@ -26,7 +26,8 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 		return f.settle(ctx, out.Offset) // our state is behind the pool: try again
 	}
 	// The configuration of the cut is in the state once this node has the event of the cut.
-	fd, _ := f.pool.State().Feed(f.cfg.Name)
+	state := f.pool.State()
+	fd, _ := state.Feed(f.cfg.Name)
 	if fd.CutFirst != first || fd.CutLast != last {
 		return f.settle(ctx, out.Offset)
 	}
@@ -47,7 +48,7 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 	if err != nil {
 		return err
 	}
-	cut.previous = fd.Last.Name
+	cut.previous, cut.Timeline = fd.Last.Name, state.Timeline() // a new timeline drops the open cut
 	open, done := f.whileOpen(ctx, first, last)
 	r, err := deliverForms(open, adapter, cut.In(fd.CutFormat), run)
 	done()

@@ -54,6 +54,7 @@ type replay struct {
 	base         func(context.Context, event.Offset) (*chat.State, error)
 	adapter      func(FS, *event.FeedInfo) (Adapter, error)
 	refusedSince event.Offset // only the refused mails of the receipts from here on; 0: all files
+	timeline     uint64       // of the delivery that is being written
 }
 
 func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) error {
@@ -105,6 +106,7 @@ func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) 
 			if err != nil {
 				return err
 			}
+			p.timeline = at.Timeline()
 			again, next, err := p.inAnyForm(ctx, asDelivered, state, &fd, r)
 			if err != nil {
 				return fmt.Errorf("cannot write the events %d to %d of feed %s again: %w", r.First, r.Last, feed, err)
@@ -147,7 +149,7 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 	if err != nil {
 		return Replayed{}, nil, err
 	}
-	cut.form, cut.limit = form, r.Limit
+	cut.form, cut.limit, cut.Timeline = form, r.Limit, p.timeline
 	since := event.Offset(0) // the first text that was erased after the delivery
 	isRefused, refusedAreWhole := inRefusedMail(r), true
 	got, err := a.Deliver(ctx, cut, func(yield func(event.Envelope, error) bool) {

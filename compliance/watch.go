@@ -43,6 +43,8 @@ type Watch struct {
 	Progress func()
 	// Left reports whether a node has left the pool, so that the others must watch its files; nil: none has.
 	Left func(event.NodeID) bool
+	// Timeline is the pool's present one. The files that other timelines have delivered are not checked.
+	Timeline uint64
 
 	receipts *receipts.Receipts
 	feed     string
@@ -58,7 +60,8 @@ type Watch struct {
 	at     event.Time      // of the last event that this node knows
 	copies bool            // the feed copies the files that users share
 	files  map[string]*watched
-	cuts   map[event.Offset]bool // first events of the cuts whose list of files could not be read
+	reach  map[uint64]event.Offset // by timeline: the end of its last receipt for a file
+	cuts   map[event.Offset]bool   // first events of the cuts whose list of files could not be read
 
 	found, missing int // delivered files at the last look
 
@@ -79,7 +82,8 @@ type watched struct {
 
 // NewWatch returns a Watch for a feed whose files are in dir.
 func NewWatch(r *receipts.Receipts, feed, dir string, node event.NodeID) *Watch {
-	return &Watch{receipts: r, feed: feed, node: node, dir: filepath.Clean(dir), next: 1, files: map[string]*watched{}, dirs: map[string]bool{}}
+	return &Watch{receipts: r, feed: feed, node: node, dir: filepath.Clean(dir), next: 1,
+		files: map[string]*watched{}, dirs: map[string]bool{}, reach: map[uint64]event.Offset{}}
 }
 
 // directory returns the one name of a directory; "" is that of a feed without one.
@@ -155,6 +159,7 @@ func (w *Watch) follow() error {
 			w.known, w.dirs[w.set], w.copies = true, true, w.copies || r.Copies
 		case r.Kind == event.KindFeedReceipt:
 			if w.last = r.Last; r.Name != "" {
+				w.reach[timelineOfFile(w.feed, r.Name)] = r.Last
 				w.files[r.Name] = &watched{first: r.First, last: r.Last, sum: r.SHA256}
 				if !w.known || w.set == w.dir {
 					w.files[r.Name].by = deliverer(r)
@@ -230,12 +235,19 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 		}
 	}
 	like := regexp.MustCompile(`^` + regexp.QuoteMeta(w.feed) + `-(\d{20})-(\d{20})(?:[-.]|$)`)
+	var othersUntil time.Time // when other timelines last delivered here
 	for _, e := range entries {
 		m := like.FindStringSubmatch(e.Name())
 		if m == nil || w.files[e.Name()] != nil {
 			continue
 		}
 		first, err := strconv.ParseUint(m[1], 10, 64)
+		if err == nil && w.ofOtherTimeline(e.Name(), event.Offset(first)) {
+			if info, err := e.Info(); err == nil && info.ModTime().After(othersUntil) {
+				othersUntil = info.ModTime()
+			}
+			continue
+		}
 		if err == nil && (event.Offset(first) > w.last && w.delivering(e, m[1], m[2]) || w.cuts[event.Offset(first)]) {
 			continue
 		}
@@ -243,12 +255,33 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 	}
 	for _, e := range copies { // if the directory is that of the feed
 		name := path.Join(ContentsDir, e.Name())
-		if copied && w.files[name] == nil && !strings.HasPrefix(e.Name(), ".") && !w.recent(e) {
+		if copied && w.files[name] == nil && !strings.HasPrefix(e.Name(), ".") && !w.recent(e) &&
+			!writtenUntil(e, othersUntil) {
 			out = append(out, Fault{Name: name, What: "foreign"})
 		}
 	}
 	slices.SortFunc(out, func(a, b Fault) int { return strings.Compare(a.Name, b.Name) })
 	return out, nil
+}
+
+// ofOtherTimeline reports whether a file without a receipt belongs to a history that this pool does not have: to
+// another timeline, or to an earlier one after the pool had left it.
+func (w *Watch) ofOtherTimeline(name string, first event.Offset) bool {
+	timeline := timelineOfFile(w.feed, name)
+	return timeline != w.Timeline && first > w.reach[timeline]
+}
+
+// timelineOfFile returns the timeline in a name that Cut.FileName or Cut.PartName has made.
+func timelineOfFile(feed, name string) uint64 {
+	stem := len(Cut{Feed: feed}.FileName("")) - len(".")
+	return event.TimelineOfTag(name[min(stem, len(name)):])
+}
+
+// writtenUntil reports whether the copy of a shared file may be of a delivery that ended at a time. Its name has no
+// timeline.
+func writtenUntil(copied fs.DirEntry, end time.Time) bool {
+	info, err := copied.Info()
+	return err == nil && info.ModTime().Before(end.Add(time.Minute))
 }
 
 // MostlyMissing reports whether the last look has missed several files, and more than it found. Then the directory may

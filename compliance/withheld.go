@@ -133,6 +133,7 @@ const guidLength = 36
 // together, because each text decides where the next part begins. A file with another name may have any event.
 func inRefusedMail(receipt *event.FeedReceipt) func(*event.Envelope) bool {
 	cut := Cut{Feed: receipt.Feed, First: receipt.First, Last: receipt.Last}
+	cut.Timeline = timelineOfFile(receipt.Feed, receipt.Name)
 	prefix := strings.TrimSuffix(cut.PartName("", ""), ".")
 	rooms := map[event.RoomID]bool{}
 	for _, file := range receipt.Refused {

@@ -139,7 +139,7 @@ func internal(p *compliance.Person) [2]string {
 }
 
 func (a *Adapter) conversation(b []byte, cut compliance.Cut, c *render.Conversation) []byte {
-	w := &writer{b: b, id: fmt.Sprintf("%s-%d-%d", c.ID(), cut.First, cut.Last)}
+	w := &writer{b: b, id: fmt.Sprintf("%s-%d-%d%s", c.ID(), cut.First, cut.Last, event.TimelineTag(cut.Timeline))}
 	w.b = append(w.b, "  <Conversation Perspective=\""...)
 	w.b = render.AppendXML(w.b, c.Place.Name+a.cfg.Perspective)
 	w.b = append(w.b, "\">\n"...)

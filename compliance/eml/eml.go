@@ -185,7 +185,7 @@ func (d *draft) message(text []byte, part, parts int) []byte {
 	}
 	var b strings.Builder
 	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
-	header("Message-ID", fmt.Sprintf("<%s.%d.%d.%s@%s>", cut.Feed, cut.First, cut.Last, id, d.domain))
+	header("Message-ID", d.messageID(id))
 	header("Date", c.End().UTC().Format(second))
 	header("From", (&mail.Address{Address: from}).String())
 	var to []string
@@ -211,12 +211,19 @@ func (d *draft) message(text []byte, part, parts int) []byte {
 	return withText(&b, text)
 }
 
+// messageID returns the Message-ID of one of the mails of the cut.
+func (d *draft) messageID(part string) string {
+	cut := d.cut
+	return fmt.Sprintf("<%s.%d.%d%s.%s@%s>", cut.Feed, cut.First, cut.Last, event.TimelineTag(cut.Timeline), part,
+		d.domain)
+}
+
 // probe returns a message without anything that users wrote, to find out whether a server takes mail.
 func (d *draft) probe() []byte {
 	var b strings.Builder
 	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
 	from := (&mail.Address{Address: cmp.Or(d.format.From, d.pool)}).String()
-	header("Message-ID", fmt.Sprintf("<%s.%d.%d.probe@%s>", d.cut.Feed, d.cut.First, d.cut.Last, d.domain))
+	header("Message-ID", d.messageID("probe"))
 	header("Date", d.talk.End().UTC().Format(second))
 	header("From", from)
 	header("To", from)

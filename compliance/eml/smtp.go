@@ -102,9 +102,7 @@ func (a *SMTP) Name() string { return SMTPName }
 // sent is what the server has answered about the messages of a cut, so that another attempt sends only the others. It is
 // lost with the process: then all are sent again, with the same Message-IDs.
 type sent struct {
-	feed    string
-	first   event.Offset
-	last    event.Offset
+	cut     string // its name
 	known   bool
 	limit   uint64 // at the first attempt, 0: none. Another one later would make other parts
 	taken   map[string]bool
@@ -120,8 +118,8 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 	if err != nil || len(drafts) == 0 {
 		return compliance.Receipt{}, err
 	}
-	if s := &a.sent; s.feed != cut.Feed || s.first != cut.First || s.last != cut.Last {
-		a.sent = sent{feed: cut.Feed, first: cut.First, last: cut.Last, taken: map[string]bool{}, doubted: map[string]string{}, refused: map[string]string{}}
+	if name := cut.FileName(""); a.sent.cut != name {
+		a.sent = sent{cut: name, taken: map[string]bool{}, doubted: map[string]string{}, refused: map[string]string{}}
 	}
 	if err := a.send(ctx, cmp.Or(a.cfg.Format.From, drafts[0].pool), drafts); err != nil {
 		if ctx.Err() != nil {

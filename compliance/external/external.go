@@ -133,6 +133,9 @@ var errWrite = errors.New("write to the program")
 // feed writes the cut to the program. errWrite says that the program no longer reads; any other error is from the run.
 func feed(ctx context.Context, w io.Writer, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) (events uint64, err error) {
 	head := map[string]any{"feed": cut.Feed, "first": cut.First, "last": cut.Last, "name": strings.TrimSuffix(cut.FileName(""), ".")}
+	if cut.Timeline != 0 {
+		head["timeline"] = cut.Timeline
+	}
 	if err := put(w, map[string]any{"cut": head}); err != nil {
 		return 0, err
 	}

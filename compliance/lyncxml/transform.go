@@ -20,6 +20,7 @@ type (
 	Conversations struct {
 		Feed         string
 		First, Last  uint64 // offsets of the cut
+		Timeline     uint64 // of the cut
 		Conversation []Conversation
 	}
 	// Conversation has the events of one room.
@@ -92,6 +93,7 @@ func (d *document) entry(c *conversation, a render.Act, typ string, t text, p *c
 // view returns the document of some rooms for a template.
 func (d *document) view(rooms []*conversation) Conversations {
 	out := Conversations{Feed: d.cut.Feed, First: uint64(d.cut.First), Last: uint64(d.cut.Last)}
+	out.Timeline = d.cut.Timeline
 	for _, c := range rooms {
 		r := &c.room
 		out.Conversation = append(out.Conversation, Conversation{

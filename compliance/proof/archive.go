@@ -10,6 +10,8 @@ import (
 	"io/fs"
 	"sort"
 	"strings"
+
+	"parley/log/event"
 )
 
 // archive compares the files with the receipts.
@@ -144,6 +146,8 @@ func (v *verifier) listed(list string, want map[string]bool) error {
 type Listing struct {
 	Files    []string // that its receipts name, in order
 	Unsalted int      // as in Report
+	// Reach has the last event that was delivered on each timeline.
+	Reach map[uint64]event.Offset
 }
 
 // List reads the events in the directory of a proof. It checks nothing.
@@ -179,7 +183,10 @@ func List(dir fs.FS) (out Listing, err error) {
 			out.Files = append(out.Files, x.Name)
 		}
 	}
-	out.Unsalted = v.report.Unsalted
+	out.Unsalted, out.Reach = v.report.Unsalted, map[uint64]event.Offset{}
+	for i := range v.deliveries {
+		out.Reach[v.timelineOf(&v.deliveries[i])] = v.deliveries[i].Last
+	}
 	return out, nil
 }
 

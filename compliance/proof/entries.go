@@ -143,6 +143,8 @@ func (v *verifier) see(e event.Head) {
 		v.room(e.Room).Name = x.Info.Name
 	case *event.SigningKeyRotated:
 		v.rotated(&e)
+	case *event.PoolRecovered:
+		v.timeline = x.Timeline
 	case *event.FeedCut:
 		if x.Feed == r.Feed {
 			v.cut, v.format = v.feed.set, x.Format
@@ -157,7 +159,7 @@ func (v *verifier) see(e event.Head) {
 			} else if v.opened.sealed(&v.cut) {
 				v.lacks = v.cut.Offset
 			}
-			v.deliveries = append(v.deliveries, delivery{x, v.cut, v.feed.since, e.Offset, v.format})
+			v.deliveries = append(v.deliveries, delivery{x, v.cut, v.feed.since, e.Offset, v.format, v.timeline})
 			v.files = append(v.files, x)
 			for _, f := range x.Refused {
 				r.Refused = append(r.Refused, Refused{f, e.Offset})
@@ -234,7 +236,8 @@ func (v *verifier) parts() {
 		part := &event.FeedReceipt{Feed: r.Feed, First: x.First, Last: x.Last, Name: x.Name, Bytes: x.Bytes, SHA256: x.SHA256[:]}
 		v.files = append(v.files, part)
 		// Whatever was removed up to the checkpoint is not in the files.
-		v.deliveries = append(v.deliveries, delivery{part, set, event.Offset(r.Checkpoint.Size) + 1, event.Offset(r.Checkpoint.Size) + 1, format})
+		after := event.Offset(r.Checkpoint.Size) + 1
+		v.deliveries = append(v.deliveries, delivery{part, set, after, after, format, 0})
 	}
 }
 

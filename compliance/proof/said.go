@@ -98,6 +98,21 @@ type delivery struct {
 	since  event.Offset // texts that were removed before were not delivered
 	at     event.Offset // of the receipt
 	format string       // of the files
+
+	timeline uint64 // the last one that began in the entries before the receipt; see timelineOf
+}
+
+// timelineOf returns the timeline of a delivery. One that began before the entries is in their context.
+func (v *verifier) timelineOf(d *delivery) uint64 {
+	if d.timeline != 0 || v.proof.Case != nil {
+		return d.timeline
+	}
+	for _, e := range slices.Backward(v.before) {
+		if recovered, ok := e.Event.(*event.PoolRecovered); ok && e.Offset < v.report.First {
+			return recovered.Timeline
+		}
+	}
+	return 0
 }
 
 // said compares the contents of the files with the events. The caller has checked the receipts and the hashes.
@@ -221,6 +236,7 @@ func (c *comparison) reach(o event.Offset) error {
 		d, feed := &c.deliveries[c.next], c.report.Feed
 		if c.files == nil {
 			c.files = contents.NewCut(feed, d.First, d.Last, d.settings(c.proof.Adapter), c.scene)
+			c.files.Timeline = c.timelineOf(d)
 			if c.files.Format = d.format; c.vouched != nil {
 				c.files.New = c.vouched.changes()
 			}

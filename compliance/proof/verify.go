@@ -47,6 +47,8 @@ func newVerifier(dir fs.FS) *verifier {
 }
 
 type verifier struct {
+	timeline uint64 // the last one that began in the entries so far
+
 	dir    fs.FS
 	proof  *Proof
 	report *Report

@@ -13,7 +13,8 @@ import (
 )
 
 // AppendLine appends an event as one line of JSON, followed by a line for each part that the event implies. Fields:
-// offset, at (RFC 3339, UTC, nanoseconds), kind, by, by_name, room (GUID), room_uri, room_name, node, command, index,
+// offset, timeline, at (RFC 3339, UTC, nanoseconds), kind, by, by_name, room (GUID), room_uri, room_name, node,
+// command, index,
 // the fields of the kind, rtf_text, erased, implied, leaf, chain. Names are in lower snake case. Empty, zero and false values are
 // omitted, so that new fields of a kind do not change existing lines. Secrets of accounts and tokens are omitted.
 func AppendLine(b []byte, cut compliance.Cut, e event.Envelope) ([]byte, error) {
@@ -33,6 +34,11 @@ func AppendLine(b []byte, cut compliance.Cut, e event.Envelope) ([]byte, error) 
 func appendEvent(b []byte, cut compliance.Cut, e event.Envelope, implied bool) []byte {
 	b = append(b, `{"offset":`...)
 	b = strconv.AppendUint(b, uint64(e.Offset), 10)
+	// A rollback is noticed only after the pool has written further events, so the timeline on which an event happened
+	// would not tell it from a lost one. An event that begins a timeline has the field itself.
+	if cut.Timeline != 0 && !event.BeginsTimeline(e.Event) {
+		b = strconv.AppendUint(append(b, `,"timeline":`...), cut.Timeline, 10)
+	}
 	b = append(b, `,"at":"`...)
 	b = AppendTime(b, e.At)
 	b = append(b, `","kind":"`...)

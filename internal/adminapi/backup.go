@@ -30,6 +30,18 @@ type BackupRun struct {
 	At int64           `json:"at" doc:"when it began, in seconds since 1970; 0: the log records none"`
 	By event.Principal `json:"by,omitempty" doc:"the administrator, or the node with a schedule"`
 	To string          `json:"to,omitempty" doc:"the directory, or s3://BUCKET/DIR; not recorded before 0.4"`
+	// Anchor is destination.Place.Anchor, on the machine that has written the backup.
+	Anchor string `json:"anchor,omitempty" doc:"the mount and the parent of the directory, as the client gave them"`
+
+	Pool BackupPool `json:"pool,omitzero" doc:"the pool as it is now; only in the answer to GET /backup/last"`
+}
+
+// BackupPool says whose backup a client is about to make.
+type BackupPool struct {
+	ID       string `json:"id" doc:"the chain value of the pool's first event"`
+	Domain   string `json:"domain"`
+	Timeline uint64 `json:"timeline" doc:"0 until the first restore, recovery or rollback"`
+	Restore  uint64 `json:"restore,omitempty" doc:"the timeline that the last restore began"`
 }
 
 // ScheduledBackup is the state of the backups that the leader makes.
@@ -38,6 +50,10 @@ type ScheduledBackup struct {
 	Every   int64  `json:"every_seconds" doc:"the time between two backups"`
 	Last    int64  `json:"last" doc:"up to when the backup has the log, in seconds since 1970; 0: there is none"`
 	Failing bool   `json:"failing" doc:"the last attempt has failed; the health check backup says why"`
+
+	Checked        int64 `json:"checked,omitempty" doc:"when the files were last found there, in seconds since 1970"`
+	OnDataDisk     bool  `json:"on_data_disk,omitempty" doc:"the backup is on the file system of the node's data"`
+	OtherTimelines int   `json:"other_timelines,omitempty" doc:"how many other timelines have backups there"`
 }
 
 // BackupPiece is a part of the copy. The client joins the parts.

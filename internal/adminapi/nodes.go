@@ -49,6 +49,7 @@ type NodeStatus struct {
 	Unchecked []string     `json:"unchecked,omitempty" doc:"checks of its /readyz that could not look, with the reason"`
 
 	Incarnation event.Incarnation `json:"incarnation" doc:"counts the starts of the node"`
+	Timeline    uint64            `json:"timeline,omitempty" doc:"changes with each restore, recovery and rollback"`
 
 	API  string `json:"api,omitempty" doc:"HOST:PORT of its admin API; may be missing, as for the node that answers"`
 	Site string `json:"site,omitempty" doc:"where it stands"`

@@ -3,6 +3,9 @@
 //
 // A destination gets a mark at its first use, and nothing is written where that mark is missing. Without the mark, a
 // share that is not mounted would look like a new directory, and the node would write to its own disk.
+//
+// The mark also says which pool writes there, and how far its audit log has come. A destination is outside the pool's
+// disks, so it reveals when these were put back to an old copy.
 package destination
 
 import (
@@ -25,6 +28,8 @@ import (
 const MarkName = ".parley-destination"
 
 const markText = "parley writes here only while this file exists. Keep it, and copy it with the other files.\n"
+
+const markMode = 0o644
 
 // Place is a destination.
 type Place struct {
@@ -82,7 +87,7 @@ func markDirectory(dir string, perm fs.FileMode) error {
 	if err := durable.MkdirAll(dir, perm); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(filepath.Join(dir, MarkName), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	f, err := os.OpenFile(filepath.Join(dir, MarkName), os.O_WRONLY|os.O_CREATE|os.O_EXCL, markMode)
 	if errors.Is(err, fs.ErrExist) { // another node was faster
 		return nil
 	}

@@ -23,17 +23,28 @@ type Use struct {
 	// contents, as a clause; "" if it has them, or if nothing was ever written there. moved says that this node has
 	// used another destination for the purpose, so the settings were changed.
 	Lacks func(ctx context.Context, moved bool) (why string, err error)
+	// Exclusive says that the name of the place is the pool's own, so that its mark needs no positions.
+	Exclusive bool
 }
 
 // Guard decides whether a node may write to a destination. It remembers where the node has seen a mark, also across
 // restarts. The zero value remembers that only while the process runs.
 type Guard struct {
+	Log  Log    // nil: marks are neither compared with a log nor updated
+	Node string // that has the log
+
 	file   string
 	logger *slog.Logger
 
-	mu      sync.Mutex
-	marked  map[string]string // destinations by purpose
-	unsaved bool
+	mu        sync.Mutex
+	marked    map[string]string // destinations by purpose
+	unsaved   bool
+	rollbacks map[string]*RollbackError // by destination
+
+	// Sets of destinations.
+	agreed     sync.Map // its positions have agreed with the log
+	recording  sync.Map // its mark is being updated
+	unrecorded sync.Map // the last update has failed
 }
 
 // memoryFile is the file of a Guard in the data directory. Without it, Use.Lacks alone decides.
@@ -53,22 +64,29 @@ func NewGuard(data string, logger *slog.Logger) *Guard {
 	return g
 }
 
-// Check returns a *MissingError if the destination has no mark and must not get one. It writes nothing there.
+// Check returns a *MissingError if the destination has no mark and must not get one, and a *ForeignError or a
+// *RollbackError if the pool does not continue what the mark says. It writes nothing there.
 func (g *Guard) Check(ctx context.Context, u Use) error {
 	_, err := g.inspect(ctx, u)
 	return err
 }
 
-// Prepare is Check for a writer: it marks a destination that is new, or that an earlier version has filled.
+// Prepare is Check for a writer: it marks a destination that is new, or that an earlier version has filled, and
+// notes in the mark how far the log has come.
 func (g *Guard) Prepare(ctx context.Context, u Use) error {
 	marked, err := g.inspect(ctx, u)
-	if err != nil || marked {
+	if err != nil {
 		return err
 	}
-	if err := u.Mark(ctx, u.Perm); err != nil {
-		return err
+	if !marked {
+		if err := u.Mark(ctx, u.Perm); err != nil {
+			return err
+		}
+		g.remember(u)
 	}
-	g.remember(u)
+	if g.Log != nil && !u.Exclusive {
+		g.record(ctx, u.Place)
+	}
 	return nil
 }
 
@@ -95,6 +113,15 @@ func (g *Guard) inspect(ctx context.Context, u Use) (marked bool, err error) {
 	}
 	if !marked {
 		return false, &MissingError{Place: u.Place, Why: why}
+	}
+	if g.Log != nil && !u.Exclusive {
+		positions, err := u.Positions(ctx)
+		if err == nil {
+			err = g.compare(ctx, u.Place, positions)
+		}
+		if err != nil {
+			return false, err
+		}
 	}
 	g.remember(u)
 	return true, nil

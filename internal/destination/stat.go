@@ -23,30 +23,38 @@ type fileSystem struct {
 
 var disk = fileSystem{stat: os.Stat}
 
-// check returns the error of os.Stat, or errNoAnswer. While a call is blocked it starts no other one for that file,
-// because each would hold a thread.
+// check returns the error of os.Stat, or errNoAnswer.
 func (f *fileSystem) check(ctx context.Context, name string) error {
+	_, err := unlessHung(ctx, f, name, func() (fs.FileInfo, error) { return f.stat(name) })
+	return err
+}
+
+// unlessHung returns the result of a call that uses a file, or errNoAnswer. While a call is blocked it starts no other
+// one for that file, because each would hold a thread.
+func unlessHung[T any](ctx context.Context, f *fileSystem, name string, call func() (T, error)) (none T, _ error) {
 	if _, hung := f.hung.Load(name); hung {
-		return errNoAnswer
+		return none, errNoAnswer
 	}
-	answer := make(chan error, 1)
+	var value T
+	var err error
+	done := make(chan struct{})
 	go func() {
-		_, err := f.stat(name)
-		answer <- err
+		defer close(done)
+		value, err = call()
 	}()
 	late := time.NewTimer(answerWithin)
 	defer late.Stop()
 	select {
-	case err := <-answer:
-		return err
+	case <-done:
+		return value, err
 	case <-ctx.Done():
-		return ctx.Err()
+		return none, ctx.Err()
 	case <-late.C:
 		f.hung.Store(name, true)
 		go func() {
-			<-answer //nolint:errcheck // only the end of the call matters; the next check asks again
+			<-done
 			f.hung.Delete(name)
 		}()
-		return errNoAnswer
+		return none, errNoAnswer
 	}
 }

@@ -23,7 +23,7 @@ import (
 // Adapter returns the adapter that delivers to a bucket what format writes into a file system. With shared it also stores the files
 // that users share. It asks the server for nothing yet.
 func (a *Archive) Adapter(s Settings, name string, shared bool, format func(compliance.FS) (compliance.Adapter, error)) (compliance.Adapter, error) {
-	_, err := a.open(s.place(""))
+	_, err := a.open(s.place("", 0))
 	return &adapter{a, s, name, shared, format}, err
 }
 
@@ -43,8 +43,11 @@ const atOnce = 8
 
 // Deliver implements compliance.Adapter.
 func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
-	at := a.settings.place(cut.Feed)
-	f, err := a.own(ctx, &a.settings, cut.Feed)
+	at := a.settings.place(cut.Feed, cut.Timeline)
+	f, err := a.own(ctx, at, cut.Feed)
+	if fd, _ := a.State().Feed(cut.Feed); err == nil && cut.Timeline != 0 && placeOf(&fd.Last) != at {
+		err = a.Claim(ctx, a.settings, cut.Feed, false) // the timeline has begun after the feed was set
+	}
 	if err == nil {
 		err = f.bucket.CheckLock(ctx) // each time: the name may be that of another bucket by now
 	}
@@ -166,28 +169,18 @@ func lockOf(l *event.FeedLock) s3.Lock {
 // Claim checks that a feed can deliver with its settings. Unless whatIf, it stores the file that says whose folder it is, which takes
 // each right that deliveries need, and shows whether the server locks objects and keeps to the condition of a request.
 func (a *Archive) Claim(ctx context.Context, s Settings, feed string, whatIf bool) error {
-	f, err := a.own(ctx, &s, feed)
+	at := s.place(feed, a.State().Timeline())
+	f, err := a.own(ctx, at, feed)
 	if err == nil {
 		err = f.bucket.CheckLock(ctx)
 	}
 	if err == nil {
-		err = a.checkPresent(ctx, f, s.place(feed), feed)
+		err = a.checkPresent(ctx, f, at, feed)
 	}
 	if err != nil {
 		return err
 	}
-	first, err := a.Log.Read(1, 1)
-	if err != nil || len(first) == 0 {
-		return errors.Join(errors.New("this node does not have the first event of the log"), err)
-	}
-	content := inMemory(fmt.Appendf(nil, "feed %s\npool %s\nfirst event %x\n", feed, a.State().Domain(), first[0].Leaf))
-	o, err := f.object(ctx, proof.FileOwner)
-	if err == nil && len(o.Versions) > 0 {
-		err = f.same(ctx, o.Name, o.Versions[0].ID, content)
-	}
-	if errors.Is(err, errTaken) {
-		return fmt.Errorf("%s is the folder of another pool, as its %s says; give this feed its own with the option folder", f, o.Name)
-	}
+	o, content, err := a.checkOwner(ctx, f, feed)
 	if err != nil || whatIf {
 		return err
 	}
@@ -213,4 +206,23 @@ func (a *Archive) Claim(ctx context.Context, s Settings, feed string, whatIf boo
 		return fmt.Errorf("the S3 server has stored %s%s twice: it ignores If-None-Match, so a delivery could be there twice too. Use a server that has conditional writes", f, o.Name)
 	}
 	return err
+}
+
+// checkOwner refuses the folder of another pool. It returns the object that says whose folder it is, and the content
+// that this pool gives it.
+func (a *Archive) checkOwner(ctx context.Context, f *folder, feed string) (s3.Object, *io.SectionReader, error) {
+	first, err := a.Log.Read(1, 1)
+	if err != nil || len(first) == 0 {
+		return s3.Object{}, nil, errors.Join(errors.New("this node does not have the first event of the log"), err)
+	}
+	content := inMemory(fmt.Appendf(nil, "feed %s\npool %s\nfirst event %x\n", feed, a.State().Domain(), first[0].Leaf))
+	o, err := f.object(ctx, proof.FileOwner)
+	if err == nil && len(o.Versions) > 0 {
+		err = f.same(ctx, o.Name, o.Versions[0].ID, content)
+	}
+	if errors.Is(err, errTaken) {
+		err = fmt.Errorf("%s is the folder of another pool, as its %s says; "+
+			"give this feed its own with the option folder", f, o.Name)
+	}
+	return o, content, err
 }

@@ -6,6 +6,8 @@
 //	FOLDER/FEED/files/GUID.EXT               what users shared
 //	FOLDER/FEED/FEED-FIRST-LAST.proof.zip    after the receipt: a signed checkpoint, and all else that parley-verify needs
 //
+// Each timeline after the first has a folder of its own, FOLDER/FEED.tTIMELINE, so that each folder has one history.
+//
 // Nothing can be taken back there. So a name is written only if it has no version yet, which the list of versions says for earlier
 // attempts, and a condition of the request for those under way. The oldest version of a name is the feed's.
 package locked
@@ -127,23 +129,33 @@ func (s *Settings) after(t time.Time) time.Time { return t.UTC().AddDate(s.years
 // place is the folder of a feed.
 type place struct{ bucket, folder string }
 
-func (s *Settings) place(feed string) place { return place{s.Bucket, path.Join(s.folder, feed)} }
+func (s *Settings) place(feed string, timeline uint64) place {
+	return place{s.Bucket, path.Join(s.folder, feed+event.TimelineTag(timeline))}
+}
+
+// timeline returns the timeline on which a feed delivers to the place.
+func (p place) timeline(feed string) uint64 {
+	return event.TimelineOfTag(strings.TrimPrefix(path.Base(p.folder), feed))
+}
 
 // placeOf returns where a delivery is; the bucket is empty if it is in none.
 func placeOf(r *event.FeedReceipt) place { return place{r.Lock.Bucket, r.Lock.Folder} }
 
 // present returns where a feed delivers now.
-func present(fd *chat.Feed) place {
+func (a *Archive) present(fd *chat.Feed) place {
 	s := Read(compliance.NewOptions(fd.Info.Options))
-	return s.place(fd.Name)
+	return s.place(fd.Name, a.State().Timeline())
 }
 
 // Has reports whether a feed delivers to a bucket.
-func Has(fd *chat.Feed) bool { return fd.Configured() && present(fd).bucket != "" }
+func Has(fd *chat.Feed) bool {
+	return fd.Configured() && Read(compliance.NewOptions(fd.Info.Options)).Bucket != ""
+}
 
 // stem returns what the names of all files of a delivery begin with.
-func stem(feed string, first, last event.Offset) string {
-	return strings.TrimSuffix(compliance.Cut{Feed: feed, First: first, Last: last}.FileName(""), ".")
+func stem(r *event.FeedReceipt) string {
+	cut := compliance.Cut{Feed: r.Feed, First: r.First, Last: r.Last, Timeline: placeOf(r).timeline(r.Feed)}
+	return strings.TrimSuffix(cut.FileName(""), ".")
 }
 
 // open returns a folder, without asking its server.

@@ -49,6 +49,11 @@ type pool struct {
 	seal   compliance.Seal
 }
 
+// firstStem is stem for a delivery on the first timeline.
+func firstStem(first, last event.Offset) string {
+	return stem(&event.FeedReceipt{Feed: feed, First: first, Last: last})
+}
+
 func options(words ...string) (out []event.FeedOption) {
 	for _, w := range words {
 		name, value, _ := strings.Cut(w, "=")
@@ -120,6 +125,7 @@ func (p *pool) write(a compliance.Adapter, first, last event.Offset) (compliance
 	if err != nil {
 		return compliance.Receipt{}, err
 	}
+	cut.Timeline = p.State().Timeline()
 	return a.Deliver(p.t.Context(), cut.In(event.Format03), run)
 }
 
@@ -379,11 +385,12 @@ func TestFaults(t *testing.T) {
 			{mail, m, "altered", ""},
 			{inBucket + "a\x01 b+c", second, "foreign", "foreign"},
 			{inBucket + "z", second, "foreign", "foreign"},
-			{inBucket + stem(feed, first.First, first.Last-1) + ".eml", second, "foreign", "foreign"},
-			{inBucket + stem(feed, first.First, first.Last) + "-x.eml", second, "foreign", ""},
-			{inBucket + stem(feed, 900, 999) + ".eml", second, "foreign", "foreign"},
+			{inBucket + firstStem(first.First, first.Last-1) + ".eml", second, "foreign", "foreign"},
+			{inBucket + firstStem(first.First, first.Last) + "-x.eml", second, "foreign", ""},
+			{inBucket + firstStem(900, 999) + ".eml", second, "foreign", "foreign"},
 			{inBucket + "files/x.txt", second, "foreign", ""},
-			{inBucket + stem(feed, p.feed().Receipt+1, p.world.Head()) + ".eml", second, "", ""}, // it is being delivered
+			// it is being delivered
+			{inBucket + firstStem(p.feed().Receipt+1, p.world.Head()) + ".eml", second, "", ""},
 			{strings.TrimSuffix(inBucket, "/") + "2/x", second, "", ""},
 		} {
 			before := p.server.Objects()[c.name]
@@ -558,7 +565,7 @@ func TestPutBack(t *testing.T) {
 	p := newPool(t, &jsonl.Kind)
 	next := p.deliver().Last + 1
 	p.cut(0)
-	for _, name := range []string{stem(feed, next, next), stem(feed, next, 900), stem(feed, 900, 999)} {
+	for _, name := range []string{firstStem(next, next), firstStem(next, 900), firstStem(900, 999)} {
 		p.server.Set(inBucket+name+".jsonl", s3test.Stored{ID: "1"})
 		before := len(p.server.Objects())
 		if _, err := p.attempt(); err == nil || !strings.Contains(err.Error(), "after the last receipt") || len(p.server.Objects()) != before {
@@ -567,6 +574,31 @@ func TestPutBack(t *testing.T) {
 		p.server.Set(inBucket + name + ".jsonl")
 	}
 	p.finish()
+}
+
+// A new timeline gets a folder of its own by itself, and what the old folder has of the lost history is no fault.
+func TestNewTimeline(t *testing.T) {
+	p := newPool(t, &jsonl.Kind)
+	next := p.deliver().Last + 1
+	lost := firstStem(next, 900)
+	p.server.Set(inBucket+lost+".jsonl", s3test.Stored{ID: "1"})
+	if _, furthest, err := p.Furthest(t.Context(), p.feed()); err != nil || furthest != 900 {
+		t.Errorf("the folder reaches event %d, %v", furthest, err)
+	}
+	p.cut(0)
+	p.do(&chat.RecordRecovery{Recovery: event.PoolRecovered{Timeline: 1, RolledBack: true}})
+	folder := strings.TrimSuffix(inBucket, "/") + event.TimelineTag(p.State().Timeline())
+	for range 2 {
+		r := p.deliver()
+		for _, name := range []string{"pool.txt", r.Name, proofName(&r)} {
+			if _, ok := p.server.Objects()[folder+"/"+name]; !ok {
+				t.Errorf("%s lacks %s", folder, name)
+			}
+		}
+	}
+	if deep, listed := p.faults(nil); deep != "" || listed != "" {
+		t.Errorf("%q, and in the list %q", deep, listed)
+	}
 }
 
 func TestMarkerOnTheOwnersFile(t *testing.T) {

@@ -31,7 +31,7 @@ func due(first event.Offset, d Delivery) bool {
 	return d.Offset-d.Last <= unproven+nearby || unproven >= mostProven
 }
 
-func proofName(r *event.FeedReceipt) string { return stem(r.Feed, r.First, r.Last) + proof.ProofSuffix }
+func proofName(r *event.FeedReceipt) string { return stem(r) + proof.ProofSuffix }
 
 // prover stores the proofs of one feed, while this node owns it.
 type prover struct {
@@ -54,10 +54,11 @@ func (p *prover) seal(ctx context.Context, fd *chat.Feed, state *chat.State) err
 	if placeOf(r) != p.at {
 		p.at, p.next, p.before = placeOf(r), 0, nil
 	}
-	if p.at.bucket == "" || r.Last < p.next {
+	// The folder of an earlier timeline may have a later history, to which no proof may be added.
+	if p.at.bucket == "" || r.Last < p.next || p.at.timeline(fd.Name) != p.State().Timeline() {
 		return nil
 	}
-	moved := present(fd) != p.at
+	moved := p.present(fd) != p.at
 	if r.Last == p.waits && !moved {
 		return nil
 	}

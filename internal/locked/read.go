@@ -75,7 +75,7 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 			l.stop()
 		}
 	}()
-	now := present(r.feed)
+	now := r.present(r.feed)
 	if to == 0 || to > r.feed.Receipt {
 		to = r.feed.Receipt
 	}
@@ -93,7 +93,8 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 		return r.Delivery(d)
 	})
 	for _, at := range slices.SortedFunc(maps.Keys(r.lists), func(a, b place) int { return cmp.Compare(a.bucket+"/"+a.folder, b.bucket+"/"+b.folder) }) {
-		if err == nil && r.Whole {
+		// What follows in the folder of an earlier timeline is the history that the pool has lost.
+		if err == nil && r.Whole && at.timeline(r.feed.Name) == r.State().Timeline() {
 			err = r.rest(ctx, r.lists[at])
 		}
 	}
@@ -193,7 +194,7 @@ func (r *reading) lacks(l *list, name string, has, want uint64, what string) err
 }
 
 func (r *reading) delivery(ctx context.Context, d Delivery) error {
-	at, stem := placeOf(d.FeedReceipt), stem(d.Feed, d.First, d.Last)
+	at, stem := placeOf(d.FeedReceipt), stem(d.FeedReceipt)
 	l := r.lists[at]
 	if l == nil {
 		f, err := r.open(at)

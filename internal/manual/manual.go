@@ -51,8 +51,16 @@ func nameOf(file string) string {
 	return strings.TrimPrefix(name, "docs/")
 }
 
-// pageNamed returns the page with exactly this name, or nil.
+// movedPages has the pages of earlier releases that are now part of another page.
+var movedPages = map[string]string{
+	"reference/destinations": "reference/backup",
+}
+
+// pageNamed returns the page with exactly this name, or the one that it has moved into, or nil.
 func pageNamed(name string) *Page {
+	if now, moved := movedPages[name]; moved {
+		name = now
+	}
 	for _, page := range pages() {
 		if page.Name == name {
 			return page

@@ -1206,6 +1206,7 @@ func (m *PoolRecovered) code(c *wire.Coder) {
 	wire.Uint(c, 6, &m.IDFloor)
 	wire.Uint(c, 7, &m.Timeline)
 	c.Bool(8, &m.Closed)
+	c.Bool(9, &m.RolledBack)
 }
 
 func (m *PoolResumed) code(c *wire.Coder) {

@@ -21,6 +21,8 @@ type PoolRecovered struct {
 	Timeline uint64 `wire:"7" json:",omitempty" since:"v0.5" siem:"send"`
 	// Closed says that the pool admits only administrators until PoolResumed.
 	Closed bool `wire:"8" json:",omitempty" since:"v0.5" siem:"send"`
+	// RolledBack says that no node was lost, but the pool was on an old copy of its data.
+	RolledBack bool `wire:"9" json:",omitempty" since:"v0.5" siem:"send"`
 }
 
 func (*PoolRecovered) traits() KindTraits {
@@ -44,7 +46,10 @@ func IDFloorAt(t Time) uint64 { return uint64(max(t, 0)) / nanosecondsPerID }
 // RestoredUpTo begins the reason of a pool that was made from a backup.
 const RestoredUpTo = "restored from a backup up to event "
 
+// IsRestore is NewPool for an event with a Timeline. It does not depend on the reason, which can be erased.
+func (e *PoolRecovered) IsRestore() bool { return len(e.Lost) == 0 && !e.RolledBack }
+
 // NewPool reports whether a new pool began here, with the log of another one from a backup.
 func (e *PoolRecovered) NewPool() bool {
-	return len(e.Lost) == 0 && strings.HasPrefix(e.Reason, RestoredUpTo)
+	return e.IsRestore() && strings.HasPrefix(e.Reason, RestoredUpTo)
 }

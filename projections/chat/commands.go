@@ -103,6 +103,7 @@ var commands = []row{
 	command(89, admins(roles.PoolChange), pool.Decider.FinishUpgrade),
 	command(220, admins(roles.PoolItself), pool.Decider.PauseDeletion),
 	command(221, admins(roles.PoolResume), pool.Decider.ResumePool),
+	command(225, admins(roles.PoolItself), pool.Decider.RecordRollback),
 
 	command(100, users(roles.ActAsUser), accounts.Decider.SignIn),
 	command(101, users(roles.UserChange), accounts.Decider.SignOut),

@@ -76,10 +76,11 @@ func TestEachRecoveryBeginsATimeline(t *testing.T) {
 	if o.s.Timeline() != 0 || len(o.s.DeletionPauses()) > 0 {
 		t.Fatal("a recovery of release 0.4 has begun a timeline or a pause")
 	}
-	for want := uint64(1); want <= 2; want++ {
+	for range 2 {
+		before := o.s.Timeline()
 		o.must(admin, &RecordRecovery{})
-		if got := o.loaded().Timeline(); got != want {
-			t.Errorf("the timeline is %d, want %d", got, want)
+		if got := o.loaded().Timeline(); got <= before {
+			t.Errorf("the timeline is %d after %d", got, before)
 		}
 	}
 }

@@ -16,16 +16,23 @@ func (a *API) backupRoutes() []core.Route {
 		Params: []core.Param{{Name: "after", Doc: "where the last backup ended; default: the whole log"},
 			{Name: "files", Kind: "integer",
 				Doc: "also the contents of the files that users have shared after this event; default: none"},
-			{Name: "to", Doc: "where the backup is stored, for the record in the log"}}},
+			{Name: "to", Doc: "where the backup is stored, for the record in the log"},
+			{Name: "anchor", Doc: "what identifies the mount that has the backup, for the record in the log"}}},
 		{Method: "GET", Path: "/backup/last", Right: roles.BackupRun, Out: BackupRun{}, Handle: a.lastBackup,
 			Summary: "The last backup that the log records",
 			Params: []core.Param{
 				{Name: "to", Doc: "only backups to this directory or bucket; default: all of this pool"},
+				{Name: "after", Doc: "the end of a backup; the request is refused unless the log continues it"},
 			}},
 		a.backupNowRoute()}
 }
 
 func (a *API) lastBackup(w http.ResponseWriter, r *http.Request) error {
+	if after := r.URL.Query().Get("after"); after != "" && a.Backups != nil {
+		if err := a.Backups.Continues(after); err != nil {
+			return err
+		}
+	}
 	var run BackupRun
 	if history, ok := a.Backups.(BackupHistory); ok {
 		var err error

@@ -245,6 +245,20 @@ components:
           contentEncoding: base64
           type: string
       type: object
+    BackupPool:
+      properties:
+        domain:
+          type: string
+        id:
+          description: the chain value of the pool's first event
+          type: string
+        restore:
+          description: the timeline that the last restore began
+          type: integer
+        timeline:
+          description: 0 until the first restore, recovery or rollback
+          type: integer
+      type: object
     BackupProgress:
       properties:
         result:
@@ -302,12 +316,19 @@ components:
       type: object
     BackupRun:
       properties:
+        anchor:
+          description: the mount and the parent of the directory, as the client gave them
+          type: string
         at:
           description: 'when it began, in seconds since 1970; 0: the log records none'
           type: integer
         by:
           description: the administrator, or the node with a schedule
           type: string
+        pool:
+          allOf:
+            - $ref: '#/components/schemas/BackupPool'
+          description: the pool as it is now; only in the answer to GET /backup/last
         to:
           description: the directory, or s3://BUCKET/DIR; not recorded before 0.4
           type: string
@@ -2504,6 +2525,9 @@ components:
         state:
           description: 'leader, voter, standby, down; outside: the asked node does not belong to the pool'
           type: string
+        timeline:
+          description: changes with each restore, recovery and rollback
+          type: integer
         unchecked:
           description: checks of its /readyz that could not look, with the reason
           items:
@@ -3393,6 +3417,9 @@ components:
       type: object
     ScheduledBackup:
       properties:
+        checked:
+          description: when the files were last found there, in seconds since 1970
+          type: integer
         every_seconds:
           description: the time between two backups
           type: integer
@@ -3401,6 +3428,12 @@ components:
           type: boolean
         last:
           description: 'up to when the backup has the log, in seconds since 1970; 0: there is none'
+          type: integer
+        on_data_disk:
+          description: the backup is on the file system of the node's data
+          type: boolean
+        other_timelines:
+          description: how many other timelines have backups there
           type: integer
         to:
           description: the directory, or s3://BUCKET/DIR
@@ -4777,6 +4810,11 @@ paths:
           name: to
           schema:
             type: string
+        - description: what identifies the mount that has the backup, for the record in the log
+          in: query
+          name: anchor
+          schema:
+            type: string
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -4803,6 +4841,11 @@ paths:
         - description: 'only backups to this directory or bucket; default: all of this pool'
           in: query
           name: to
+          schema:
+            type: string
+        - description: the end of a backup; the request is refused unless the log continues it
+          in: query
+          name: after
           schema:
             type: string
       responses:

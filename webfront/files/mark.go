@@ -25,7 +25,8 @@ func (s *Service) checkMark(ctx context.Context, writer bool) error {
 		return err
 	}
 	use := destination.Use{Place: destination.Place{Dir: pool, Bucket: s.cfg.Bucket}, Purpose: "files",
-		Lacks: func(ctx context.Context, _ bool) (string, error) { return s.bucketLacks(ctx, pool) }}
+		Exclusive: true,
+		Lacks:     func(ctx context.Context, _ bool) (string, error) { return s.bucketLacks(ctx, pool) }}
 	if writer {
 		err = s.cfg.Destinations.Prepare(ctx, use)
 	} else {

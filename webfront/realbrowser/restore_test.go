@@ -104,29 +104,6 @@ func (s *restoreScene) killAll() {
 	}
 }
 
-// moveLaterFiles does what a restore or a recovery has said: it moves the archive files that end after the last event
-// that was kept. They go into a folder of the archive, where wantArchived still reads them.
-func (s *restoreScene) moveLaterFiles(said, folder string) {
-	s.t.Helper()
-	_, advice, _ := strings.Cut(said, "move the archive files that end after event ")
-	var lastKept uint64
-	if _, err := fmt.Sscan(advice, &lastKept); err != nil {
-		s.t.Fatalf("nothing says which archive files to move: %v\n%s", err, said)
-	}
-	if err := os.Mkdir(filepath.Join(s.archive, folder), 0o700); err != nil {
-		s.t.Fatal(err)
-	}
-	for _, name := range s.archiveFiles("journal-*") {
-		var first, last uint64
-		if _, err := fmt.Sscanf(name, "journal-%d-%d", &first, &last); err != nil || last <= lastKept {
-			continue
-		}
-		if err := os.Rename(filepath.Join(s.archive, name), filepath.Join(s.archive, folder, name)); err != nil {
-			s.t.Fatal(err)
-		}
-	}
-}
-
 func (s *restoreScene) archiveFiles(pattern string) []string {
 	s.t.Helper()
 	names, err := fs.Glob(os.DirFS(s.archive), pattern)
@@ -148,7 +125,6 @@ func (s *restoreScene) restore(name string) {
 			s.t.Errorf("the restore does not say %q:\n%s", advice, said)
 		}
 	}
-	s.moveLaterFiles(said, "before-"+name)
 	for i := range s.cmd {
 		s.start(i)
 	}
@@ -240,7 +216,7 @@ func (s *restoreScene) wantArchived(want []idText) {
 	s.t.Helper()
 	s.eventually("the archive", func() error {
 		texts := map[uint64]string{}
-		for _, name := range slices.Concat(s.archiveFiles("*.jsonl"), s.archiveFiles("before-*/*.jsonl")) {
+		for _, name := range s.archiveFiles("*.jsonl") {
 			for line := range strings.Lines(s.read(filepath.Join(s.archive, name))) {
 				var e struct {
 					Kind, Text string
@@ -343,8 +319,7 @@ func TestClientsOutliveRestore(t *testing.T) {
 	if err := os.Rename(data+".old", data); err != nil {
 		t.Fatal(err)
 	}
-	said := s.offline("pool", "recover", "--data", data, "--reason", "fire", "--pool", "contoso.test")
-	s.moveLaterFiles(said, "before-recovery")
+	s.offline("pool", "recover", "--data", data, "--reason", "fire", "--pool", "contoso.test")
 	s.start(0)
 	inPool = check("recovered", inPool)
 

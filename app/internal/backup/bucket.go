@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +14,8 @@ import (
 	"parley/app/internal/config"
 	"parley/internal/destination"
 	"parley/internal/s3"
+	"parley/log"
+	"parley/log/event"
 )
 
 const scheme = "s3://"
@@ -103,10 +106,14 @@ func (b bucket) list() (parts []Part, err error) {
 		}
 		p, ok := b.known[base]
 		// A lifecycle rule archives the oldest files first, so complete backups are asked for each time.
-		if !ok || !p.Written.Equal(at) || p.From.Entry == 0 && path.Ext(base) == extension || p.archived {
+		if !ok || !p.Written.Equal(at) || p.From.Entry == 0 && path.Ext(base) == extension || p.archived ||
+			p.unreadable != nil {
 			p = Part{Name: b.name(base), Written: at}
 			if p.Header, err = readHeader(b, p.Name); s3.Archived(err) {
-				p.archived, err = true, nil
+				p.archived, p.Timeline, err = true, timelineInName(base), nil
+			} else if errors.Is(err, log.ErrVersion) || errors.Is(err, event.ErrCorrupt) {
+				p.setUnreadable(err)
+				err = nil
 			}
 		}
 		known[base], parts = p, append(parts, p)

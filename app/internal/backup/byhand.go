@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"parley/app/internal/apiclient"
 	"parley/internal/adminapi"
@@ -26,35 +28,75 @@ type lastRun func(ctx context.Context, place string) (adminapi.BackupRun, error)
 
 // CreateFromPool is Create for `backup create` with a running pool, whose log records the destination. It sets o.Copy.
 func (s *Set) CreateFromPool(ctx context.Context, c *apiclient.Client, o Creating) (Created, error) {
+	place := s.store.place()
 	o.Copy = func(after Mark, shared event.Offset, w io.Writer) error {
-		return copyPool(ctx, c, after, shared, s.store.place().String(), w)
+		return copyPool(ctx, c, after, shared, &place, w)
 	}
 	o.MayPrune = func() error { return poolMayPrune(ctx, c) }
-	return s.createMarked(ctx, o, func(ctx context.Context, place string) (run adminapi.BackupRun, err error) {
-		err = c.Do(ctx, apiclient.Get(url.Values{"to": {place}}, "backup", "last"), &run)
+	ask := func(query url.Values) (run adminapi.BackupRun, err error) {
+		err = c.Do(ctx, apiclient.Get(query, "backup", "last"), &run)
 		if errors.Is(err, chat.ErrNotFound) { // a node before 0.4 knows no destinations
 			err = nil
 		}
 		return run, err
+	}
+	last, err := ask(nil)
+	if err != nil {
+		return Created{}, err
+	}
+	if last.Pool.ID != "" { // earlier nodes do not know the question
+		o.Continues = func(end Mark) error {
+			_, err := ask(url.Values{"after": {end.String()}})
+			return asErrHistory(err)
+		}
+	}
+	out, err := s.createMarked(ctx, o, last.Pool, func(_ context.Context, place string) (adminapi.BackupRun, error) {
+		return ask(url.Values{"to": {place}})
 	})
+	if out.Name != "" {
+		out.Notes = append(out.Notes, s.record(ctx, last.Pool, out.To)...)
+	}
+	return out, err
 }
 
 // CreateFromStopped is Create for `backup create` with the log of a stopped node.
 func (s *Set) CreateFromStopped(ctx context.Context, l *log.Log, o Creating) (Created, error) {
+	// The copy reports a damaged log, and saves what is before the damage.
 	history := History{Log: l}
-	return s.createMarked(ctx, o, func(ctx context.Context, place string) (adminapi.BackupRun, error) {
-		run, _ := history.Last(ctx, place) // the copy reports a damaged log, and saves what is before the damage
+	pool, _ := history.Pool(ctx)
+	o.Continues = func(end Mark) error { return Continues(l, end) }
+	out, err := s.createMarked(ctx, o, pool, func(ctx context.Context, place string) (adminapi.BackupRun, error) {
+		run, _ := history.Last(ctx, place)
 		return run, nil
 	})
+	if out.Name != "" { // without the end of the copy, which the pool may never commit
+		out.Notes = append(out.Notes, s.record(ctx, pool, Mark{})...)
+	}
+	return out, err
 }
 
-// createMarked is Create for a destination that has its mark, or that the log does not know yet.
-func (s *Set) createMarked(ctx context.Context, o Creating, last lastRun) (Created, error) {
+// record notes in the mark of the destination that it has the log of a pool up to an end. It returns notes for the
+// user.
+func (s *Set) record(ctx context.Context, pool adminapi.BackupPool, end Mark) (notes []string) {
+	if pool.ID == "" {
+		return nil
+	}
+	at := destination.Position{Pool: pool.ID, Domain: pool.Domain, Restore: pool.Restore, Timeline: pool.Timeline,
+		Offset: uint64(end.Event), Chain: end.Chain}
+	if err := s.store.place().Record(ctx, at, rand.Text()); err != nil {
+		notes = append(notes, fmt.Sprintf("%v; so the backup cannot reveal a server on an old copy of its disk", err))
+	}
+	return notes
+}
+
+// createMarked is Create for a destination that has the mark of a pool, that the log does not know yet, or that a
+// script has rotated.
+func (s *Set) createMarked(ctx context.Context, o Creating, pool adminapi.BackupPool, last lastRun) (Created, error) {
 	var notes []string
 	place := s.store.place()
 	lacks := func(ctx context.Context, _ bool) (string, error) {
 		run, err := last(ctx, place.String())
-		if err != nil {
+		if err != nil || run.At != 0 && place.Rotated(run.Anchor) {
 			return "", err
 		}
 		if run.At != 0 {
@@ -70,6 +112,15 @@ func (s *Set) createMarked(ctx context.Context, o Creating, last lastRun) (Creat
 	if err := new(destination.Guard).Prepare(ctx, use); err != nil {
 		return Created{}, err
 	}
+	positions, err := place.Positions(ctx)
+	if err == nil && pool.ID != "" {
+		err = place.CheckOwner(positions, pool.ID)
+	}
+	if err != nil {
+		return Created{}, err
+	}
+	o.marked = slices.ContainsFunc(positions, func(p destination.Position) bool { return p.Timeline == pool.Timeline })
+	s.Select(pool.Timeline)
 	out, err := s.Create(o)
 	if gone := place.Confirm(ctx); gone != nil && (err == nil || destination.IsMissing(gone)) {
 		return Created{}, gone
@@ -78,13 +129,21 @@ func (s *Set) createMarked(ctx context.Context, o Creating, last lastRun) (Creat
 		if left := s.Leftovers(); left != nil {
 			notes = append(notes, left.Error())
 		}
+		if out.Spared > 0 {
+			notes = append(notes, fmt.Sprintf("%d old files were kept, because they are not of this pool's history; "+
+				"remove them yourself if you do not need them", out.Spared))
+		}
+	}
+	if others := s.OtherTimelines(); err == nil && len(others) > 0 && (o.Keep > 0 || s.Last() == nil) {
+		notes = append(notes, fmt.Sprintf("this backup is of timeline %d. The files of other timelines stay until you "+
+			"remove them: %s", s.Timeline, ListTimelines(others)))
 	}
 	out.Notes = append(out.Notes, notes...)
 	return out, err
 }
 
-// empty reports whether the destination has no file of a backup.
-func (s *Set) empty() bool { return len(s.Parts)+len(s.Shared)+len(s.archived) == 0 }
+// empty reports whether the destination has no file of a backup, of any timeline.
+func (s *Set) empty() bool { return len(s.all) == 0 }
 
 // Marking is the result of MarkAt.
 type Marking struct {
@@ -114,3 +173,6 @@ func MarkAt(ctx context.Context, name string) (m Marking, err error) {
 	}
 	return m, m.Place.Mark(ctx, dirMode)
 }
+
+// TakeOver makes a destination that has its mark forget which pool has written there.
+func (m Marking) TakeOver(ctx context.Context) error { return m.Place.Release(ctx, rand.Text()) }

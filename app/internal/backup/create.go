@@ -27,9 +27,14 @@ type Creating struct {
 	// Copy writes the entries after a mark, in the form of the function Copy, and then the contents of the files that were shared after
 	// the event shared, in the form of CopyShared. Nodes of earlier versions write no contents.
 	Copy func(after Mark, shared event.Offset, w io.Writer) error
+	// Continues returns ErrHistory if the pool's log does not have the end of a file. Such a file is never removed.
+	// It may be nil.
+	Continues func(end Mark) error
 	// Progress and SharedProgress may be nil.
 	Progress       func(entries int64)
 	SharedProgress func(bytes uint64)
+
+	marked bool // the mark of the destination says that its files are of this timeline
 }
 
 // Created is the result of Create.
@@ -42,12 +47,16 @@ type Created struct {
 	RemovedFiles int      // files of removed messages that it has got
 
 	Removed []string // old files of the backup
+	Spared  int      // old files that stay, because they are not of this pool's history
 	Notes   []string // about the destination, for the user
 }
 
 // Create adds files to the backup. It continues the newest ones, unless one is truncated. If there is an error after
 // the log was copied, the result has the file with the log.
 func (s *Set) Create(o Creating) (out Created, err error) {
+	if s.unreadable != nil {
+		return out, s.unreadable
+	}
 	rekeyed := !o.Full && o.Lock.replaces(s.Last()) // the new key alone must restore everything
 	var truncated error
 	if last := s.Last(); last != nil && !o.Full && (o.Lock != nil || !last.Encrypted) { // else prepareLock refuses
@@ -60,7 +69,7 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 	}
 	forced := rekeyed || truncated != nil
 	o.Full = o.Full || forced || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
-	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0 || forced) {
+	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0 || forced || o.marked) {
 		// A pool that was restored with these settings must not replace the backups of the old one.
 		if err := o.Copy(last.To, last.To.Event, io.Discard); err != nil {
 			return out, err
@@ -79,7 +88,7 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 			return out, nil //nolint:nilerr // the backup itself has succeeded
 		}
 	}
-	if out.Removed, err = s.prune(o.Keep); err != nil {
+	if out.Removed, out.Spared, err = s.prune(o.Keep, o.Continues); err != nil {
 		return out, fmt.Errorf("the backup is complete, but %w: %w", ErrPrune, err)
 	}
 	return out, nil
@@ -111,11 +120,15 @@ func (s *Set) add(o Creating) (out Created, err error) {
 	if err == nil && last != nil && o.Full && last.Domain != e.Domain {
 		err = fmt.Errorf("%s has a backup of the pool %s, and this is the pool %s; use another directory", s.Dir, last.Domain, e.Domain)
 	}
+	if err == nil && e.Timeline != s.Timeline && (e.Timeline != 0 || from.Entry == 0) {
+		err = fmt.Errorf("the pool has begun timeline %d meanwhile; run the backup again", e.Timeline)
+	}
 	if err != nil {
 		w.Abort()
 		return out, err
 	}
-	h := Header{Format: w.h.Format, Domain: e.Domain, From: from, To: e.Mark, Encrypted: o.Lock != nil}
+	h := Header{Format: w.h.Format, Domain: e.Domain, From: from, To: e.Mark, Timeline: s.Timeline,
+		Encrypted: o.Lock != nil}
 	if e.Event == from.Event {
 		w.Abort()
 		h.To = from // an entry without events may follow

@@ -75,7 +75,8 @@ func (m *Mark) followCorrections(l *log.Log) (err error) {
 // end says where the copied entries end.
 type end struct {
 	Mark
-	Domain   string   `json:"domain"` // of the pool
+	Domain   string   `json:"domain"`             // of the pool
+	Timeline uint64   `json:"timeline,omitempty"` // the last one that begins in the entries
 	Unerased Unerased `json:"unerased,omitzero"`
 	Oldest   string   `json:"oldest,omitempty"` // the oldest release that may read the entries; see event.OldestRelease
 }
@@ -192,7 +193,8 @@ func Continues(l *log.Log, m Mark) error {
 			}
 		}
 		return fmt.Errorf("%w: the log ends at event %d, and the backup at event %d. If this node is behind (`parley pool status`), try again later; "+
-			"if the pool was recovered or restored, begin a backup in a new directory", ErrHistory, head.Offset, m.Event)
+			"if a server was put back to an old copy of its disk, stop it and run `parley pool recover`; "+
+			"otherwise begin a backup in a new directory", ErrHistory, head.Offset, m.Event)
 	}
 	e, err := l.Outline(m.Entry)
 	if err != nil {
@@ -217,7 +219,8 @@ func Continues(l *log.Log, m Mark) error {
 	}
 	if !same {
 		return fmt.Errorf("%w: their events differ at event %d, or at an earlier one. The pool was recovered or restored after the backup, or the backup belongs to another pool. "+
-			"Begin a backup in a new directory", ErrHistory, m.Event)
+			"If a server was put back to an old copy of its disk, stop it and run `parley pool recover`; "+
+			"otherwise begin a backup in a new directory", ErrHistory, m.Event)
 	}
 	return nil
 }
@@ -241,6 +244,7 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 	next, last := after.Entry+1, after
 	var audit event.Auditor
 	var unerased Unerased
+	var timeline uint64
 	done := l.Erased()
 	for {
 		head := l.Head()
@@ -266,6 +270,9 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 			for i := range told {
 				e := &told[i]
 				erased = erased || e.Erased
+				if recovered, ok := e.Event.(*event.PoolRecovered); ok {
+					timeline = max(timeline, recovered.Timeline)
+				}
 				if e.Offset > done && erases(e.Kind()) {
 					unerased.First, unerased.Last = cmp.Or(unerased.First, e.Offset), e.Offset
 				}
@@ -289,7 +296,7 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 	if unerased.Last != 0 && behind != nil {
 		unerased.Feeds = behind(unerased.Last)
 	}
-	stop := end{Mark: last, Unerased: unerased}
+	stop := end{Mark: last, Timeline: timeline, Unerased: unerased}
 	var err error
 	if stop.Oldest, err = l.OldestRelease(last.Entry); err != nil {
 		return 0, err
@@ -310,7 +317,8 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 	return last.Event, writeItem(w, itemEnd, b)
 }
 
-// verified returns a log entry whose events are as they were written, and those of them that are erased or erase others.
+// verified returns a log entry whose events are as they were written, and those of them that are erased, erase others
+// or begin a timeline.
 func verified(l *log.Log, i event.Index, audit *event.Auditor) (r log.Record, told []event.Envelope, err error) {
 	if r, err = l.Record(i); err != nil || r.Type != 0 {
 		return r, nil, err
@@ -319,7 +327,8 @@ func verified(l *log.Log, i event.Index, audit *event.Auditor) (r log.Record, to
 	if err != nil {
 		return r, nil, fmt.Errorf("entry %d: %w", i, err)
 	}
-	_, told, err = audit.Audit(h, bodies, i, erases, nil)
+	wanted := func(k event.Kind) bool { return erases(k) || k == event.KindPoolRecovered }
+	_, told, err = audit.Audit(h, bodies, i, wanted, nil)
 	if err != nil {
 		return r, nil, fmt.Errorf("entry %d: %w", i, err)
 	}

@@ -38,6 +38,7 @@ type Header struct {
 	Domain    string `json:"domain"` // of the pool
 	From      Mark   `json:"from"`   // the file continues here
 	To        Mark   `json:"to"`
+	Timeline  uint64 `json:"timeline,omitempty"` // of the pool at the end of the file
 	Encrypted bool   `json:"encrypted"`
 	SealedKey int    `json:"sealed_key,omitempty"` // bytes of the key after this line, which is encrypted with the passphrase
 	// Recipients is a hash of the public keys for which the file is encrypted. Files before 0.3 have none.
@@ -85,11 +86,12 @@ type Writer struct {
 
 // create begins a file that continues at a mark.
 func (s *Set) create(from Mark, extension string, lock *Lock, keys []byte) (_ *Writer, err error) {
-	file, err := createChecked(s.store, from, extension)
+	file, err := createChecked(s.store, from, event.TimelineTag(s.Timeline)+extension)
 	if err != nil {
 		return nil, err
 	}
-	w := &Writer{h: Header{Format: formatPlain, From: from, Encrypted: lock != nil}, file: file, sum: sha256.New()}
+	h := Header{Format: formatPlain, From: from, Timeline: s.Timeline, Encrypted: lock != nil}
+	w := &Writer{h: h, file: file, sum: sha256.New()}
 	f := counted{file, &w.size}
 	defer func() {
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/adminapi"
+	"parley/internal/destination"
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -36,17 +37,21 @@ func SignedWith(ctx context.Context, l *log.Log, last event.Offset) (key string,
 
 // CopyPool gets the log and the contents of shared files from a running node.
 func CopyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event.Offset, w io.Writer) error {
-	return copyPool(ctx, c, after, shared, "", w)
+	return copyPool(ctx, c, after, shared, nil, w)
 }
 
-// copyPool is CopyPool that lets the log record the destination, unless that is empty.
-func copyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event.Offset, to string, w io.Writer) error {
+// copyPool is CopyPool that lets the log record the destination, unless that is nil.
+func copyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event.Offset, to *destination.Place,
+	w io.Writer) error {
 	q := url.Values{"files": {fmt.Sprint(shared)}}
 	if after.Entry > 0 {
 		q.Set("after", after.String())
 	}
-	if to != "" {
-		q.Set("to", to)
+	if to != nil {
+		q.Set("to", to.String())
+		if anchor := to.Anchor(); anchor != "" {
+			q.Set("anchor", anchor)
+		}
 	}
 	get := func() error {
 		return c.Stream(ctx, apiclient.Get(q, "backup"), func(line []byte) error {
@@ -60,7 +65,7 @@ func copyPool(ctx context.Context, c *apiclient.Client, after Mark, shared event
 	}
 	err := get()
 	// A node of an earlier version does not know these parameters, and has sent nothing.
-	for _, newer := range []string{"to", "files"} {
+	for _, newer := range []string{"anchor", "to", "files"} {
 		if errors.Is(err, chat.ErrInvalid) && q.Has(newer) {
 			q.Del(newer)
 			err = get()

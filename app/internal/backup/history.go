@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"strings"
@@ -32,6 +33,8 @@ type History struct {
 	byPlace   map[string]adminapi.BackupRun // also of the pool from whose backup this one was made
 	scheduled map[event.Principal]bool      // nodes that made backups before a node recorded its destination
 	recorded  bool                          // a node has recorded its destination
+
+	timeline, restore uint64 // as in destination.Position
 }
 
 // requestFor returns how the log records a scheduled backup: like the request of `backup create`.
@@ -46,6 +49,31 @@ func (h *History) Last(ctx context.Context, place string) (adminapi.BackupRun, e
 		return h.last, err
 	}
 	return h.byPlace[place], err
+}
+
+// Pool returns which pool has the log, and on which timeline it is. After an error the result is that for the events
+// before the error.
+func (h *History) Pool(ctx context.Context) (adminapi.BackupPool, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	unread := h.follow(ctx)
+	pool := adminapi.BackupPool{Timeline: h.timeline, Restore: h.restore}
+	var err error
+	pool.ID, pool.Domain, err = PoolID(h.Log)
+	return pool, errors.Join(unread, err)
+}
+
+// PoolID returns what tells a pool from all others, except those that were restored from its backups, and its domain.
+// Both are empty while the log is empty.
+func PoolID(l *log.Log) (id, domain string, err error) {
+	first, err := l.Read(1, 1)
+	if err != nil || len(first) == 0 {
+		return "", "", err
+	}
+	if formed, ok := first[0].Event.(*event.PoolFormed); ok {
+		domain = formed.Domain
+	}
+	return first[0].Chain.String(), domain, nil
 }
 
 // Run keeps Known up to date until ctx ends.
@@ -122,13 +150,19 @@ func (h *History) add(e *event.Envelope) {
 		h.last, h.recorded = adminapi.BackupRun{}, false
 		clear(h.scheduled)
 	}
+	if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.Timeline != 0 {
+		h.timeline = recovered.Timeline
+		if recovered.IsRestore() {
+			h.restore = recovered.Timeline
+		}
+	}
 	read, ok := e.Event.(*event.AdminRead)
 	if !ok || read.What != string(roles.BackupRun) {
 		return
 	}
 	_, query, _ := strings.Cut(read.Filter, "?")
 	params, _ := url.ParseQuery(query) // what cannot be read names no destination
-	h.last = adminapi.BackupRun{At: e.At.UTC().Unix(), By: e.By, To: params.Get("to")}
+	h.last = adminapi.BackupRun{At: e.At.UTC().Unix(), By: e.By, To: params.Get("to"), Anchor: params.Get("anchor")}
 	if h.last.To != "" {
 		h.byPlace[h.last.To] = h.last
 	}

@@ -41,12 +41,15 @@ func (s *Schedule) Prunable(ctx context.Context) (names []string, err error) {
 	if missing != nil {
 		return nil, missing
 	}
-	set, err := s.Place.Open(ctx)
+	place := Place{Dir: s.Place.Dir, Bucket: s.Place.Bucket} // s.Place belongs to the goroutine of the attempts
+	set, err := s.open(ctx, &place)
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range set.needless(s.Config.Keep) {
-		names = append(names, p.Name)
+		if !errors.Is(s.continues(p.To), ErrHistory) {
+			names = append(names, p.Name)
+		}
 	}
 	return names, nil
 }

@@ -13,7 +13,8 @@ import (
 
 func TestPauseKeepsOldBackups(t *testing.T) {
 	s := newSharing(t)
-	schedule := &Schedule{Config: config.Backup{Keep: 1}, Place: Place{Dir: t.TempDir()}}
+	schedule := &Schedule{Config: config.Backup{Keep: 1}, Place: Place{Dir: t.TempDir()},
+		History: &History{Log: s.pool.Log}, Source: Source{Log: s.pool.Log}}
 	paused := errors.New("paused")
 	create := func(i int) Created {
 		t.Helper()

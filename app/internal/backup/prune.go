@@ -70,17 +70,27 @@ func (s *Set) needless(keep int) (old []Part) {
 	return old
 }
 
-// prune removes needless files, and returns their names. It goes by what the store has now.
-func (s *Set) prune(keep int) (removed []string, err error) {
+// prune removes needless files, and returns their names. It goes by what the store has now. It spares the files whose
+// end the log does not have: before timelines, a complete backup could be added to those of another history.
+func (s *Set) prune(keep int, continues func(Mark) error) (removed []string, spared int, err error) {
 	now, err := openIn(s.store, s.Dir)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
+	now.Select(s.Timeline)
 	for _, p := range now.needless(keep) {
+		if continues != nil {
+			if err := continues(p.To); errors.Is(err, ErrHistory) {
+				spared++
+				continue
+			} else if err != nil {
+				return removed, spared, err
+			}
+		}
 		if err := s.store.remove(p.Name); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return removed, err
+			return removed, spared, err
 		}
 		removed = append(removed, p.Name)
 	}
-	return removed, nil
+	return removed, spared, nil
 }

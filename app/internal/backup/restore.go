@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	mathrand "math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -33,6 +34,7 @@ type Restoring struct {
 	Dir      string // of the new pool; new or empty
 	Pool     pooldir.Options
 	At       Moment
+	From     *uint64 // the timeline for Set.Choose
 	Key      *Key
 	Keys     []byte // the old pool's signing keys, if the backup does not have them
 	NoKeys   bool   // do without them: nobody can sign in with the old password
@@ -344,7 +346,7 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 	logTime := max(at, r.State.LogTime()+1)
 	r.IDFloor = max(event.IDFloorAt(logTime), r.State.IDFloor()+1)
 	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event), IDFloor: r.IDFloor}
-	r.Timeline = r.State.Timeline() + 1
+	r.Timeline = event.NextTimeline(r.State.Timeline(), event.Time(now.UnixNano()), mathrand.Uint64())
 	recovered.Timeline, recovered.Closed = r.Timeline, r.Closed
 	for _, m := range members {
 		recovered.Kept = append(recovered.Kept, m.ID)
@@ -361,8 +363,7 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 			if !f.Configured() {
 				r.Unset = append(r.Unset, f.Name)
 			}
-			reason := fmt.Sprintf("the pool was restored from a backup; "+
-				"first move archive files that end after event %d to a safe place", r.Event)
+			const reason = "the pool was restored from a backup; resume the feed unless this is only a trial"
 			events = append(events, &event.FeedPaused{Feed: f.Name, Reason: reason})
 		}
 	}

@@ -37,7 +37,8 @@ type Schedule struct {
 	Logger     *slog.Logger
 	Guard      *destination.Guard
 	History    *History
-	Private    bool // no other node can reach the directory
+	Private    bool   // no other node can reach the directory
+	Data       string // the node's data directory
 
 	attempting sync.Mutex // held during an attempt
 	damaged    bool       // the next file must not build on the newest one; only attempts use it
@@ -47,6 +48,7 @@ type Schedule struct {
 	err     error     // of the last attempt
 	missing error     // why the destination could not be used at the last look
 	left    error     // Set.Leftovers after the last attempt
+	seen    Seen
 }
 
 // Pauses after failures. They double.
@@ -95,8 +97,12 @@ func (s *Schedule) lead(ctx context.Context) {
 			next = pause
 			s.Logger.Warn("a backup has failed; the node tries again", "to", s.Place.String(), "retry_in", pause, "error", err)
 		}
-		if destination.IsMissing(err) { // the backup is made as soon as the destination is back
+		if destination.IsRefused(err) { // the backup is made as soon as the destination is back
 			s.awaitDestination(ctx, next)
+			next = 0
+		}
+		if err == nil {
+			s.watchFiles(ctx, next)
 			next = 0
 		}
 		if wait.Sleep(ctx, next) != nil {
@@ -116,13 +122,16 @@ func (s *Schedule) attempt(ctx context.Context, slot time.Time, asked *request) 
 		return err
 	}
 	s.setMissing(nil)
-	set, err := s.Place.Open(ctx)
+	set, err := s.open(ctx, &s.Place)
 	if err != nil {
 		return err
 	}
 	made, err := s.addTo(ctx, *set, slot, asked)
 	if gone := use.Confirm(ctx); gone != nil && (err == nil || destination.IsMissing(gone)) {
 		return gone
+	}
+	if err == nil { // the mark must know of all that the backup has
+		err = s.Guard.Prepare(ctx, use)
 	}
 	var left error
 	if s.Config.Keep > 0 {
@@ -177,9 +186,14 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 		}
 		return s.Source.Copy(ctx, from, &shared, recorded{w, ctx, read})
 	}
+	o.Continues = s.continues
 	out, err := set.Create(o)
 	if asked != nil {
 		asked.created = out
+	}
+	if out.Spared > 0 {
+		s.Logger.Warn("old files of the backup were kept, because they are not of this pool's history",
+			"files", out.Spared)
 	}
 	for _, note := range out.Notes {
 		s.Logger.Warn("a backup has a problem", "error", note)

@@ -3,7 +3,6 @@ package backup
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -18,13 +17,13 @@ const (
 	sharedExtension = ".files"  // with the contents of files that users share
 )
 
-// fileName names a file by its first and its last event.
+// fileName names a file by its first and its last event, and by its timeline.
 func fileName(h *Header) string {
 	ext := extension
 	if h.Shared != nil {
 		ext = sharedExtension
 	}
-	return fmt.Sprintf("%012d-%012d%s", h.From.Event+1, h.To.Event, ext)
+	return fmt.Sprintf("%012d-%012d%s%s", h.From.Event+1, h.To.Event, event.TimelineTag(h.Timeline), ext)
 }
 
 // Part is a file of a backup.
@@ -33,42 +32,44 @@ type Part struct {
 	Header
 	Written time.Time // zero in the result of Create
 
-	archived bool  // it is in an archive storage class, so its header is not known
-	stored   int64 // its size in a directory; 0: not known
+	archived   bool  // it is in an archive storage class, so its header is not known
+	unreadable error // why its header is not known otherwise
+	stored     int64 // its size in a directory; 0: not known
 }
 
-// Set is a backup: the files in a directory. The directory may have several files that begin at the first event; each
-// other file continues one of them.
+// Set is a backup: the files of one timeline in a directory. Several of them may begin at the first event; each other
+// file continues one of those.
 type Set struct {
-	Dir    string
-	Parts  []Part // by their ends, the newest last
-	Shared []Part // the files with contents of files that users share, in the same order
+	Dir      string
+	Timeline uint64 // see Select
+	Parts    []Part // by their ends, the newest last
+	Shared   []Part // the files with contents of files that users share, in the same order
 
-	archived []Part // files that cannot be read until the S3 server has restored them
-	store    store
+	all        []Part // of all timelines, by their ends
+	archived   []Part // files that cannot be read until the S3 server has restored them
+	unreadable error  // of a file of the timeline
+	store      store
 }
 
-// Open reads which files a backup has. A directory that does not exist yet has none.
+// Open reads which files a backup has. A directory that does not exist yet has none. The newest timeline is
+// selected.
 func Open(dir string) (*Set, error) { return openIn(directory(dir), dir) }
 
 func openIn(st store, dir string) (*Set, error) {
-	s := &Set{Dir: dir, store: st}
 	all, err := st.list()
 	if err != nil {
 		return nil, err
 	}
+	slices.SortStableFunc(all, func(a, b Part) int { return cmp.Compare(a.To.Entry, b.To.Entry) })
+	newest := uint64(0)
 	for _, p := range all {
-		switch {
-		case p.archived:
-			s.archived = append(s.archived, p)
-		case filepath.Ext(p.Name) == extension:
-			s.Parts = append(s.Parts, p)
-		default:
-			s.Shared = append(s.Shared, p)
-		}
+		newest = max(newest, p.Timeline)
 	}
-	for _, parts := range [][]Part{s.Parts, s.Shared} {
-		slices.SortStableFunc(parts, func(a, b Part) int { return cmp.Compare(a.To.Entry, b.To.Entry) })
+	s := &Set{Dir: dir, store: st, all: all}
+	s.Select(newest)
+	usable := func(p Part) bool { return p.Timeline != newest && p.unreadable == nil }
+	if s.unreadable != nil && !slices.ContainsFunc(all, usable) { // otherwise it depends on the timeline that is used
+		return nil, s.unreadable
 	}
 	return s, nil
 }
@@ -137,6 +138,9 @@ func (m Moment) String() string {
 
 // path returns the files that lead from the first event to a moment.
 func (s *Set) path(m Moment) ([]Part, error) {
+	if s.unreadable != nil {
+		return nil, s.unreadable
+	}
 	m = s.afterCorrections(m)
 	path, err := s.readablePath(m)
 	if archived := s.archivedError(m, path); archived != nil {
@@ -180,7 +184,7 @@ func (s *Set) readablePath(m Moment) ([]Part, error) {
 // Gap returns an error if a file is missing between the first event and the newest file.
 func (s *Set) Gap() error {
 	if s.Last() == nil {
-		return nil
+		return s.unreadable
 	}
 	_, err := s.path(Moment{})
 	return err

@@ -25,7 +25,12 @@ type Source struct {
 
 // Last implements adminapi.BackupHistory.
 func (s Source) Last(ctx context.Context, place string) (adminapi.BackupRun, error) {
-	return s.History.Last(ctx, place)
+	run, err := s.History.Last(ctx, place)
+	if err != nil {
+		return run, err
+	}
+	run.Pool, err = s.History.Pool(ctx)
+	return run, err
 }
 
 // Continues refuses a backup that is not of this log.
@@ -37,6 +42,14 @@ func (s Source) Continues(after string) error {
 	err = Continues(s.Log, m)
 	if errors.Is(err, ErrHistory) {
 		return chat.Refuse(chat.CodeConflict, "%v", err)
+	}
+	return err
+}
+
+// asErrHistory turns the refusal of Source.Continues back into ErrHistory.
+func asErrHistory(err error) error {
+	if errors.Is(err, chat.ErrConflict) {
+		return ErrHistory
 	}
 	return err
 }

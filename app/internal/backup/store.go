@@ -52,7 +52,7 @@ func (d directory) list() (parts []Part, err error) {
 		}
 		p := Part{Name: filepath.Join(string(d), e.Name())}
 		if p.Header, err = readHeader(d, p.Name); err != nil {
-			return nil, err
+			p.setUnreadable(err)
 		}
 		info, err := os.Stat(p.Name)
 		if err != nil {

@@ -22,6 +22,9 @@ func (s *Schedule) use() destination.Use {
 	return destination.Use{Place: s.Place.destination(), Purpose: "backup", Perm: dirMode, Lacks: s.lacks}
 }
 
+// Destination returns where the backups go.
+func (s *Schedule) Destination() destination.Place { return s.Place.destination() }
+
 // lacks implements destination.Use.Lacks.
 func (s *Schedule) lacks(ctx context.Context, _ bool) (string, error) {
 	var only event.Principal
@@ -52,7 +55,11 @@ func (s *Schedule) watch(ctx context.Context) {
 		if inBucket && time.Now().Before(next) {
 			continue
 		}
-		err := s.Guard.Check(ctx, s.use())
+		look := s.Guard.Check
+		if !inBucket && s.Leads() { // between two backups too, the mark follows the log
+			look = s.Guard.Prepare
+		}
+		err := look(ctx, s.use())
 		if ctx.Err() != nil {
 			return
 		}

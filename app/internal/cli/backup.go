@@ -244,6 +244,7 @@ func (a *app) signingKeys(file string) ([]byte, error) {
 func (a *app) backupVerifyCmd() *cobra.Command {
 	var k frombackup.KeyOptions
 	var at string
+	var timeline *uint64
 	cmd := &cobra.Command{
 		Use:   "verify BACKUP",
 		Short: "Check a backup, and print what a restore would bring back",
@@ -255,6 +256,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 	}
 	k.AddTo(cmd)
 	cmd.Flags().StringVar(&at, "at", "", frombackup.AtHelp)
+	frombackup.AddTimeline(cmd, &timeline)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		m, err := backup.ParseMoment(verbs.FullMoment(at))
 		if err != nil {
@@ -264,7 +266,7 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
-		set, err := backup.OpenAt(cmd.Context(), args[0])
+		set, err := frombackup.Open(cmd.Context(), &a.Shell, args[0], timeline, m)
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
@@ -283,7 +285,8 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		}
 		if a.JSON {
 			return a.Emit(map[string]any{"ok": true, "files": len(r.Parts), "last": r.Event, "at": r.At.String(), "chain": r.Chain,
-				"state": past.Summary(r.State).State, "passwords": r.Keys != nil, "shared_files": shared.Files, "shared_missing": shared.Lacking})
+				"timeline": set.Timeline, "state": past.Summary(r.State).State, "passwords": r.Keys != nil,
+				"shared_files": shared.Files, "shared_missing": shared.Lacking})
 		}
 		s := past.Summary(r.State)
 		a.Say("%d files are complete and as they were written: events 1 to %d, until %s", len(r.Parts), r.Event, r.At)

@@ -25,21 +25,32 @@ Then mount the share. Use this command only if the destination is really new or 
 node has a directory of its own. Run it on the machine that has the directory, as the user who writes there. A missing
 directory is created if its parent exists. The nodes go on by themselves.
 
+The mark also names the pool that writes there, and other pools refuse the destination. If that pool is gone for good,
+move its files away, and add --take-over.
+
 PLACE is a directory or s3://BUCKET/DIR, as the error message names it. For a bucket, set the same variables as for
 ` + "`parley backup create`.",
 		Example: "  parley destination mark /mnt/backup/chat",
 		Args:    cobra.ExactArgs(1),
 	}
+	var takeOver bool
+	cmd.Flags().BoolVar(&takeOver, "take-over", false,
+		"make the mark forget its pool, so that another pool can write there; nothing else is removed")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if args[0] == "" {
 			return shell.Usagef("destination mark: PLACE is empty")
 		}
 		m, err := backup.MarkAt(cmd.Context(), args[0])
+		if err == nil && takeOver && m.Already {
+			err = m.TakeOver(cmd.Context())
+		}
 		switch {
 		case err != nil:
 			return fmt.Errorf("destination mark: %w", err)
 		case a.JSON:
 			return a.Emit(map[string]any{"place": m.Place.String(), "already_marked": m.Already, "created": m.Created})
+		case m.Already && takeOver:
+			a.Say("%s now belongs to the next pool that writes there", m.Place)
 		case m.Already:
 			a.Say("%s has its mark already", m.Place)
 		case m.Created:

@@ -25,7 +25,9 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 			"give the data directory of each with --data. The command shows what each log contains and what may be missing, and asks for the\n" +
 			"pool's domain before it changes anything. The pool records the recovery as an event.\n\n" +
 			"Recover the pool on one node only. The command refuses to run while another node answers, because the pool may still be alive.\n" +
-			"If the pool is alive, do not recover it: just start the stopped node.",
+			"If the pool is alive, do not recover it: just start the stopped node.\n\n" +
+			"Also run it on a single server whose disk was put back to an earlier copy, before it starts.\n" +
+			"New messages then get ids that no lost message had.",
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().StringArrayVar(&dirs, "data", nil, "data `DIR` of a stopped node that still has its data; give this option once for each such node")
@@ -68,22 +70,24 @@ func (a *app) poolRecoverCmd() *cobra.Command {
 		}
 		if !a.JSON {
 			a.Say("Done. Recover the pool on no other node.")
-			a.Say("If feeds write to directories: before you start a node, %s.",
-				frombackup.LaterFilesAdvice(s.Found[s.Best].Events))
 			a.Say("Start %s, and wait until it leads (parley pool status): it first asks the other nodes for some "+
 				"seconds.", names(s.Recovery.Kept, ", "))
-			if len(s.Rejoin) > 0 {
+			switch {
+			case s.Recovery.RolledBack: // a single server
+			case len(s.Rejoin) > 0:
 				a.Say("Start %s without a change to the data directory. On the other nodes, move the old data to a "+
 					"safe place, and start them with empty directories.", names(s.Rejoin, ", "))
-			} else {
+			default:
 				a.Say("Start the other nodes. Those that have lost their disks start with empty data directories; " +
 					"keep whatever is left of the old ones.")
 			}
-			a.Say("Then add each of them: parley pool add NODE --voter")
+			if !s.Recovery.RolledBack {
+				a.Say("Then add each of them: parley pool add NODE --voter")
+			}
 			a.Say("Changes after %s may be lost, among them new passwords, ended sign-ins and revoked tokens.\n%s",
 				s.Recovery.After, frombackup.CredentialAdvice)
 			a.Say("%s", frombackup.LostChangesAdvice)
-			a.Say("Make a backup into a new directory: the log may no longer continue the old backup.")
+			a.Say("The pool begins a new timeline. Feeds and backups keep their directories.")
 		}
 		return nil
 	}

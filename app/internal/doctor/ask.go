@@ -50,11 +50,20 @@ func Ask(ctx context.Context, c *apiclient.Client) (f Facts, err error) {
 	return f, err
 }
 
+// Timeline returns the pool's present timeline. A node that lags may still be on an earlier one.
+func Timeline(nodes []adminapi.NodeStatus) (timeline uint64) {
+	for _, n := range nodes {
+		timeline = max(timeline, n.Timeline)
+	}
+	return timeline
+}
+
 // NewestBackup looks at the last file of a backup, and whether the pool can continue it: it must have the event with which it ends, and
 // not have been restored from it.
 func NewestBackup(ctx context.Context, c *apiclient.Client, dir string, nodes []adminapi.NodeStatus) (*Backup, error) {
 	set, err := backup.OpenAt(ctx, dir)
 	if err == nil {
+		set.Select(Timeline(nodes))
 		err = set.Gap()
 	}
 	if err == nil {
@@ -71,6 +80,7 @@ func NewestBackup(ctx context.Context, c *apiclient.Client, dir string, nodes []
 	b := &Backup{Dir: dir}
 	last := set.Last()
 	if last == nil {
+		b.Foreign = len(set.OtherTimelines()) > 0
 		return b, nil
 	}
 	b.Last = last.To.At.UTC() // a copy of an old file looks new

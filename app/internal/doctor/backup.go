@@ -2,9 +2,11 @@ package doctor
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
 	"parley/internal/adminapi"
+	"parley/log/event"
 	"parley/projections/chat"
 )
 
@@ -31,9 +33,7 @@ func backups(f Facts, out *findings) {
 		case m.ClockMS/1000-b.Last > b.Every*3/2+30*60: // as the alert
 			out.bad("backup", m.Node, "the newest backup in %s is of %s: look at the log messages of the node", b.To, time.Unix(b.Last, 0).UTC().Format(time.RFC3339))
 		default:
-			out.ok("backup", "the newest backup in %s is %v old, as %s remembers; "+
-				"`parley doctor --backup DIR` looks at its files",
-				b.To, time.Duration(max(0, m.ClockMS/1000-b.Last))*time.Second, m.Node)
+			scheduled(m.Node, m.ClockMS/1000, b, out)
 		}
 	}
 	switch b := f.Backup; {
@@ -41,10 +41,11 @@ func backups(f Facts, out *findings) {
 		unscheduled(f, out)
 	case b.Broken != nil:
 		out.bad("backup", "", "a restore would fail: %v", b.Broken)
-	case b.Last.IsZero():
+	case b.Last.IsZero() && !b.Foreign:
 		out.bad("backup", "", "%s has no backup. Is it mounted? If it is new, `parley backup create` makes one", b.Dir)
 	case b.Foreign:
-		out.bad("backup", "", "the backup in %s is not of this pool, or this pool has lost the last event of the backup, for example because it was restored: use the directory with the backup of this pool, or make a backup in a new directory with `parley backup create`", b.Dir)
+		out.bad("backup", "", "the backup in %s is not of this pool, or is from before a restore or a recovery: "+
+			"use the directory with the backup of this pool, or make one with `parley backup create`", b.Dir)
 	case b.Last.Sub(f.Now) > chat.ClockTolerance:
 		out.bad("backup", "", "the last event in %s %s", b.Dir, inFuture(b.Last))
 	case f.Now.Sub(b.Last) > late && !b.Current:
@@ -63,6 +64,29 @@ func backups(f Facts, out *findings) {
 func inFuture(t time.Time) string {
 	return "has the time " + t.UTC().Format(time.RFC3339) + ", which is in the future, so its age is not known: " +
 		"check the clocks, and make a new backup"
+}
+
+// scheduled says what the leader has found in the destination of a schedule that works. now is a Unix time.
+func scheduled(leader event.NodeID, now int64, b *adminapi.ScheduledBackup, out *findings) {
+	since := func(then int64) time.Duration { return time.Duration(max(0, now-then)) * time.Second }
+	if b.Checked == 0 { // as with a leader of release 0.4
+		out.unknown("backup", leader, "whether %s still has the newest backup, which is %v old; "+
+			"`parley doctor --backup DIR` looks at its files", b.To, since(b.Last))
+		return
+	}
+	out.ok("backup", "the newest backup in %s is %v old; %s found its files there %v ago",
+		b.To, since(b.Last), leader, since(b.Checked))
+	advise := func(format string, args ...any) {
+		*out = append(*out, Finding{Check: "backup", OK: true, Advice: true, Text: fmt.Sprintf(format, args...)})
+	}
+	if b.OnDataDisk {
+		advise("%s is on the same disk as the data of %s, so one failure can take both: "+
+			"copy it to another machine, or set backup.dir to a share", b.To, leader)
+	}
+	if b.OtherTimelines > 0 {
+		advise("%s also has backups of other timelines, which parley never removes, and which keep erased messages: "+
+			"remove them once you no longer need them (/help/reference/backup#timelines)", b.To)
+	}
 }
 
 // unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.

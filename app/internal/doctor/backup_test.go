@@ -60,3 +60,15 @@ func TestAgeOfBackup(t *testing.T) {
 		}
 	}
 }
+
+func TestScheduledBackupIsOKOnlyAfterALook(t *testing.T) {
+	var unseen, beside findings
+	scheduled("n1", 100, &adminapi.ScheduledBackup{Last: 90}, &unseen)
+	if len(unseen) != 1 || !unseen[0].Skipped {
+		t.Errorf("before the leader has looked: %+v", unseen)
+	}
+	scheduled("n1", 100, &adminapi.ScheduledBackup{Last: 90, Checked: 99, OnDataDisk: true}, &beside)
+	if len(beside) != 2 || !beside[0].OK || !beside[1].Advice || beside[1].ToDo() {
+		t.Errorf("on the disk of the data: %+v", beside)
+	}
+}

@@ -138,7 +138,9 @@ func TestOKMeansChecked(t *testing.T) {
 		{func(f *Facts) { f.Nodes[0].Problems = []string{"certificate: new files cannot be used"} }, "certificates", `^$`},
 		{func(f *Facts) { f.Nodes[1].Unchecked = []string{"nodes-agree: not yet"} }, "health", `^ok .*; not checked everywhere: nodes-agree `},
 		{func(f *Facts) { f.Feeds[0].Untried = true }, "feeds", `^[?] .*n1: not checked: archive has delivered nothing.*\n$`},
-		{func(f *Facts) { f.Backup, f.Machines[0].Backup = nil, &adminapi.ScheduledBackup{Last: now.Unix()} }, "backup", `^ok .* as n1 remembers; `},
+		{func(f *Facts) {
+			f.Backup, f.Machines[0].Backup = nil, &adminapi.ScheduledBackup{Last: now.Unix(), Checked: now.Unix()}
+		}, "backup", `^ok .* n1 found its files there `},
 		{func(f *Facts) { f.Backup.Unmatched = errors.New("forbidden") }, "backup", `\n[?] .*whether it is of this pool: forbidden\n$`},
 	} {
 		f, got := healthy(), ""

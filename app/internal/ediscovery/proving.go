@@ -205,7 +205,7 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		out.Files += bucket.files
 	}
 	for _, dir := range from {
-		others, err := foreign(dir, p.Feed, out.First, out.Last, names)
+		others, err := foreign(dir, p.Feed, out.First, out.Last, names, listing.Reach)
 		if err != nil {
 			return out, err
 		}
@@ -237,7 +237,10 @@ func empty(dir string) error {
 }
 
 // foreign finds files that are named like those of a feed, for a range within first..last, and are not among the names.
-func foreign(dir, feed string, first, last uint64, names []string) (out []string, err error) {
+// It skips those of histories that the pool does not have. reach is proof.Listing.Reach.
+func foreign(dir, feed string, first, last uint64, names []string, reach map[uint64]event.Offset) (
+	out []string, err error,
+) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil // the feed creates it with its first file
@@ -253,7 +256,8 @@ func foreign(dir, feed string, first, last uint64, names []string) (out []string
 		}
 		from, err1 := strconv.ParseUint(m[1], 10, 64)
 		to, err2 := strconv.ParseUint(m[2], 10, 64)
-		if err1 != nil || err2 != nil || from <= last && to >= first {
+		timeline := event.TimelineOfTag(e.Name()[len(feed+"-"+m[1]+"-"+m[2]):])
+		if err1 != nil || err2 != nil || from <= min(last, uint64(reach[timeline])) && to >= first {
 			out = append(out, e.Name())
 		}
 	}

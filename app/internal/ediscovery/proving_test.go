@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"parley/log/event"
 )
 
 // If a feed has no files to prove, the error says why and what to do.
@@ -33,10 +35,11 @@ func TestForeign(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got, err := foreign(dir, "arc", 1, 9, []string{real}); err != nil || !slices.Equal(got, []string{forged}) {
+	got, err := foreign(dir, "arc", 1, 9, []string{real}, map[uint64]event.Offset{0: 9})
+	if err != nil || !slices.Equal(got, []string{forged}) {
 		t.Errorf("%v %v", got, err)
 	}
-	if got, err := foreign(filepath.Join(dir, "no file yet"), "arc", 1, 9, nil); err != nil || got != nil {
+	if got, err := foreign(filepath.Join(dir, "no file yet"), "arc", 1, 9, nil, nil); err != nil || got != nil {
 		t.Errorf("%v %v", got, err)
 	}
 }

@@ -32,6 +32,7 @@ type line struct {
 type head struct {
 	Offset              event.Offset
 	Timeline            uint64
+	RolledBack          bool `json:"rolled_back"`
 	At, Kind, By, Chain string
 	Implied             bool // the line has the offset of the one before
 }

@@ -98,15 +98,19 @@ type history struct {
 	// left has the first offset of each earlier timeline that the pool lacks. Restores before format 0.5 stayed on
 	// timeline 0, so the pool can have left its present timeline too.
 	left map[uint64]event.Offset
+	// rolledBack has the timelines that ended with a rollback. The pool notices one only after it has used offsets of
+	// lost events again, so events before the offset in left may be lost too.
+	rolledBack map[uint64]bool
 }
 
 func readHistory(ctx context.Context, pool Pool) (history, error) {
-	h := history{left: map[uint64]event.Offset{}}
+	h := history{left: map[uint64]event.Offset{}, rolledBack: map[uint64]bool{}}
 	err := pool.Events(ctx, 0, 0, []string{event.KindPoolRecovered.String()}, func(raw []byte) error {
 		e, err := parseLine(raw)
 		if _, again := h.left[h.present]; !again {
 			h.left[h.present] = e.Offset
 		}
+		h.rolledBack[h.present] = e.RolledBack
 		h.present = e.Timeline
 		return err
 	})
@@ -137,7 +141,7 @@ func (c *comparison) add(e *line, raw []byte) {
 	if left || e.Timeline != c.present {
 		c.addToBranch(e, shared)
 	}
-	if topic := topicOf(e); topic != "" && !shared {
+	if topic := topicOf(e); topic != "" && (!shared || c.rolledBack[e.Timeline]) {
 		c.candidates[e.Chain] = Change{Timeline: e.Timeline, Offset: e.Offset, At: e.At, Topic: topic, Kind: e.Kind,
 			By: e.By, Event: slices.Clone(raw)}
 	}
@@ -150,8 +154,10 @@ func (c *comparison) addToBranch(e *line, shared bool) {
 		b.LostFrom, b.began = c.left[e.Timeline]
 		c.branches[e.Timeline] = b
 	}
-	if !b.began && (b.LostFrom == 0 || e.Offset <= b.LostFrom) { // the pool was never on this timeline
-		b.LostFrom, b.began = e.Offset, e.Kind == event.KindPoolRecovered.String()
+	// If the pool was never on this timeline, its first delivery may also have events from before its start.
+	if begins := e.Kind == event.KindPoolRecovered.String(); !b.began && (begins || b.LostFrom == 0 ||
+		e.Offset < b.LostFrom) {
+		b.LostFrom, b.began = e.Offset, begins
 	}
 	if e.Offset >= b.Last {
 		b.Last, b.LastAt = e.Offset, e.At
@@ -207,6 +213,9 @@ func (c *comparison) summarize(r *Report) {
 			r.Gaps = append(r.Gaps, Gap{number, 1, next - 1})
 		}
 		for _, offset := range slices.Sorted(maps.Keys(b.posted)) {
+			if offset < b.LostFrom {
+				continue
+			}
 			if offset > next {
 				r.Gaps = append(r.Gaps, Gap{number, next, offset - 1})
 			}

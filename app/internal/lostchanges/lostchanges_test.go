@@ -168,3 +168,14 @@ func TestWrongInput(t *testing.T) {
 		}
 	}
 }
+
+// A server on an old disk records its own start before it notices the rollback, with the offset of a lost event.
+func TestLostBeforeTheRollbackWasNoticed(t *testing.T) {
+	rolledBack := poolOf(slices.Concat(backedUp, []string{
+		strings.Replace(eventLine(0, 3, "node_started", ""), `"0/3"`, `"after the rollback"`, 1),
+		eventLine(7, 4, "pool_recovered", `,"rolled_back":true`),
+	}))
+	if _, changes := find(t, rolledBack, map[string]string{"a.jsonl": join(backedUp, lost)}); changes != wantLost {
+		t.Errorf("got %s, want %s", changes, wantLost)
+	}
+}

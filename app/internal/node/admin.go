@@ -67,6 +67,7 @@ func (p adminPool) Node() adminapi.NodeStatus {
 	st := p.n.views.State()
 	self, _ := st.Node(p.n.id)
 	s := adminapi.NodeStatus{Node: p.n.id, Applied: applied, Committed: head, Version: version.Number, Incarnation: self.Incarnation, Drained: p.Drained.Load()}
+	s.Timeline = st.Timeline()
 	if head > applied {
 		s.Lag = head - applied
 	}

@@ -37,7 +37,7 @@ func (n *Node) openBackups() error {
 	n.backups = &backup.Schedule{Config: c, Place: backup.Place{Dir: c.Dir, Bucket: bucket}, KeyFile: n.cfg.SigningKey, Source: n.backupSource(),
 		Leads: n.agent.IsLeader, Who: n.agent.Request(nil).Origin, Logger: n.logger,
 		Guard: n.destinations, History: n.backupHistory, Private: bucket == nil && n.cfg.Private(c.Dir),
-		MayPrune: n.deletion.Check,
+		MayPrune: n.deletion.Check, Data: n.cfg.Data,
 		Inspection: func() *gate.Inspection {
 			return &gate.Inspection{Submit: n.Do, Events: n.log.Read, May: func() error { return nil }}
 		}}
@@ -63,5 +63,10 @@ func (n *Node) backupStatus() *adminapi.ScheduledBackup {
 	if b == nil || !n.agent.IsLeader() {
 		return nil
 	}
-	return &adminapi.ScheduledBackup{To: b.Place.String(), Every: int64(b.Config.Every.Seconds()), Last: max(0, b.Last().Unix()), Failing: b.Err() != nil}
+	status := &adminapi.ScheduledBackup{To: b.Place.String(), Every: int64(b.Config.Every.Seconds()),
+		Last: max(0, b.Last().Unix()), Failing: b.Err() != nil}
+	seen := b.Seen()
+	status.Checked, status.OnDataDisk = max(0, seen.At.Unix()), seen.OnDataDisk
+	status.OtherTimelines = seen.OtherTimelines
+	return status
 }

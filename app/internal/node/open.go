@@ -155,6 +155,7 @@ func (n *Node) openFiles() error {
 		return fmt.Errorf("files.s3: %w", err)
 	}
 	n.destinations = destination.NewGuard(n.cfg.Data, n.logger)
+	n.destinations.Log, n.destinations.Node = auditLog{n}, n.cfg.Node
 	c.Destinations = n.destinations
 	c.PausedSince = n.pausedSince
 	c.Withheld = func() ([]event.FileID, error) { return n.archives.WithheldFiles(n.run) }

@@ -18,6 +18,10 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.agent.Start(ctx); err != nil {
 		return err
 	}
+	if err := n.compareDestinations(ctx); err != nil {
+		return err
+	}
+	n.background(n.watchRollbacks)
 	n.current.Store(true)
 	if err := n.agent.MakeDemo(ctx); err != nil {
 		return err

@@ -32,6 +32,7 @@ const (
 type position struct {
 	pool     string
 	feed     string
+	timeline uint64
 	previous event.Offset // of the feed's record before this one; 0: this is the first
 }
 
@@ -40,6 +41,7 @@ type record struct {
 	Pool     string          `json:"pool"`
 	Feed     string          `json:"feed"`
 	Offset   event.Offset    `json:"offset"`
+	Timeline uint64          `json:"timeline,omitempty"`
 	Previous event.Offset    `json:"previous"`
 	At       string          `json:"at"`
 	Kind     string          `json:"kind"`
@@ -60,7 +62,8 @@ func format(e *event.Envelope, at position) (string, error) {
 		headerField(string(e.Node), maxHostname),
 		headerField(e.Kind().String(), maxMessageID))
 	r := record{
-		Pool: at.pool, Feed: at.feed, Offset: e.Offset, Previous: at.previous, At: e.At.String(),
+		Pool: at.pool, Feed: at.feed, Offset: e.Offset, Timeline: at.timeline, Previous: at.previous,
+		At:   e.At.String(),
 		Kind: e.Kind().String(), By: e.By, Node: e.Node, Room: e.Room, Erased: e.Erased && !e.Kind().SecretBody(),
 	}
 	if !e.Command.IsZero() {

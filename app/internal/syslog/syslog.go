@@ -113,7 +113,8 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut,
 		if !isSecurityEvent(e.Event) {
 			continue
 		}
-		message, err := format(&e, position{pool: poolOf(cut, &e), feed: cut.Feed, previous: previous})
+		at := position{pool: poolOf(cut, &e), feed: cut.Feed, timeline: cut.Timeline, previous: previous}
+		message, err := format(&e, at)
 		if err != nil {
 			return compliance.Receipt{}, fmt.Errorf("cannot format event %d: %w", e.Offset, err)
 		}

@@ -18,7 +18,7 @@ func (c *Cut) actiance(talks []*conversation, v version) []item {
 	const root, one = "FileDump", "FileDump/Conversation"
 	out := []item{{name: root}}
 	for _, t := range talks {
-		id := fmt.Sprintf("%s-%d-%d", t.id(), c.First, c.Last)
+		id := fmt.Sprintf("%s-%d-%d%s", t.id(), c.First, c.Last, event.TimelineTag(c.Timeline))
 		leaf := func(name, text string) item {
 			i := item{name: one + "/" + name}
 			i.some(inside, carried(text))

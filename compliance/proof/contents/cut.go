@@ -25,6 +25,8 @@ type Cut struct {
 	First, Last event.Offset
 	Settings    event.FeedInfo // of the feed when the delivery began
 	Selection   Selection
+	// Timeline is that of the pool during the delivery, and 0 in a case. It must be set before Add.
+	Timeline uint64
 	// Format is that of the files: event.Format03, or empty for those of earlier versions. It must be set before Add.
 	Format string
 	// New, unless nil, says which of "name", "topic" and "description" each event gives its room. It is for a reader who lacks the events before.
@@ -199,7 +201,7 @@ func (c *Cut) name(part, ext string) string {
 	if part != "" {
 		part = "-" + part
 	}
-	return fmt.Sprintf("%s-%020d-%020d%s.%s", c.Feed, c.First, c.Last, part, ext)
+	return fmt.Sprintf("%s-%020d-%020d%s%s.%s", c.Feed, c.First, c.Last, event.TimelineTag(c.Timeline), part, ext)
 }
 
 // version is a version of what an adapter writes. Files of earlier versions stay as they were.

@@ -53,6 +53,9 @@ func (c *Cut) readKept(b []byte) ([]item, error) {
 	head.put("cut.first", fmt.Sprint(c.First), number)
 	head.put("cut.last", fmt.Sprint(c.Last), number)
 	head.add("cut.name", strings.TrimSuffix(c.name("", ""), "."))
+	if c.Timeline != 0 {
+		head.put("cut.timeline", fmt.Sprint(c.Timeline), number)
+	}
 	if same(&head, &out[0]) {
 		_, b, _ = bytes.Cut(b, []byte("\n"))
 		out = out[1:]

@@ -14,6 +14,9 @@ import (
 func (c *Cut) line(e *event.Head, implied bool) item {
 	i := item{name: "line", e: e}
 	i.put("offset", fmt.Sprint(e.Offset), number)
+	if c.Timeline != 0 && !event.BeginsTimeline(e.Event) { // such an event has the field itself
+		i.put("timeline", fmt.Sprint(c.Timeline), number)
+	}
 	i.add("at", e.At.String())
 	i.add("kind", e.Kind().String())
 	if e.By != "" {

@@ -159,7 +159,8 @@ func (c *Cut) header(t *conversation, part, parts int) item {
 	h.add("Content-Type", "text/plain; charset=utf-8")
 	h.add("Date", t.end().UTC().Format("Mon, 02 Jan 2006 15:04:05 +0000"))
 	h.add("From", (&mail.Address{Address: cmp.Or(c.option("from"), pool)}).String())
-	h.add("Message-Id", fmt.Sprintf("<%s.%d.%d.%s@%s>", c.Feed, c.First, c.Last, id, domain))
+	timeline := event.TimelineTag(c.Timeline)
+	h.add("Message-Id", fmt.Sprintf("<%s.%d.%d%s.%s@%s>", c.Feed, c.First, c.Last, timeline, id, domain))
 	h.add("Mime-Version", "1.0")
 	h.add("Subject", fmt.Sprintf("%s, %s to %s%s", c.inLine(t.where.name), t.start().UTC().Format("2006-01-02 15:04:05"), t.end().UTC().Format("2006-01-02 15:04:05 UTC"), title))
 	nobody := true

@@ -147,6 +147,17 @@ func (t *Feeds) Fold(e *event.Envelope, save table.Saver) (known bool, err error
 	return true, err
 }
 
+// DropOpenCuts makes the feeds begin their unfinished deliveries again, because a new timeline gives them other names.
+// So a delivery is on one timeline from its cut to its receipt.
+func (t *Feeds) DropOpenCuts(save table.Saver) {
+	for _, f := range slices.Collect(t.All()) {
+		if f.CutFirst != 0 {
+			f.CutFirst, f.CutLast, f.CutInfo, f.CutFormat = 0, 0, event.FeedInfo{}, ""
+			t.rows.Put(save, &f)
+		}
+	}
+}
+
 // active returns a copy of a feed if it is active.
 func (t *Feeds) active(name string) (*Feed, error) {
 	f := t.copyOf(name)

@@ -239,7 +239,7 @@ func (r *Registry) Fold(e *event.Envelope, save table.Saver) (known bool, err er
 		p.voters = v.Nodes
 		r.places.Put(save, &p)
 	case *event.PoolRecovered: // the operator has chosen anew
-		if p := r.place(); len(p.voters) > 0 {
+		if p := r.place(); len(p.voters) > 0 && !v.RolledBack {
 			p.voters = nil
 			r.places.Put(save, &p)
 		}

@@ -3,7 +3,10 @@ package frombackup
 
 import (
 	"context"
+	"errors"
 	"os"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,10 +48,54 @@ func ReadSigningKeys(file string) ([]byte, error) {
 	return os.ReadFile(file)
 }
 
+// AddTimeline adds the option that chooses among the timelines of a backup. Its value stays nil unless it is given.
+func AddTimeline(cmd *cobra.Command, timeline **uint64) {
+	cmd.Flags().Var(timelineValue{timeline}, "timeline", "`NUMBER` of the timeline to read, if the backup has "+
+		"several; 0 is the first; default: the one that the pool was on, if that is clear")
+}
+
+// timelineValue is the value of --timeline.
+type timelineValue struct{ number **uint64 }
+
+func (timelineValue) Type() string { return "number" }
+
+func (v timelineValue) String() string {
+	if *v.number == nil {
+		return ""
+	}
+	return strconv.FormatUint(**v.number, 10)
+}
+
+func (v timelineValue) Set(text string) error {
+	number, err := strconv.ParseUint(strings.TrimPrefix(text, "t"), 10, 64)
+	if err != nil {
+		return errors.New("give the number after .t in the names of the files, or 0 for the files without one")
+	}
+	*v.number = &number
+	return nil
+}
+
+// Open opens the timeline of a backup that has a moment, or the wanted one, and names the others.
+func Open(ctx context.Context, sh *shell.Shell, source string, wanted *uint64, at backup.Moment) (*backup.Set, error) {
+	set, err := backup.OpenAt(ctx, source)
+	if err != nil {
+		return nil, err
+	}
+	if err := set.Choose(wanted, at); err != nil {
+		return nil, err
+	}
+	if others := set.OtherTimelines(); len(others) > 0 && wanted == nil {
+		sh.Hint("NOTE: this is the backup of timeline %d; --timeline chooses another: %s",
+			set.Timeline, backup.ListTimelines(others))
+	}
+	return set, nil
+}
+
 // RestoreOptions are the options that say how a backup is opened, and how much of it is restored.
 type RestoreOptions struct {
 	KeyOptions
 	at, signingKeyFile string
+	timeline           *uint64
 	noPasswords        bool
 	closed             bool
 }
@@ -58,6 +105,7 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 	o.KeyOptions.AddTo(cmd)
 	f := cmd.Flags()
 	f.StringVar(&o.at, "at", "", AtHelp)
+	AddTimeline(cmd, &o.timeline)
 	f.StringVar(&o.signingKeyFile, "signing-key", "",
 		"`FILE` with the signing keys of the old pool (pool.key), if the backup does not include them")
 	f.BoolVar(&o.noPasswords, "no-passwords", false,
@@ -69,6 +117,7 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 // Read checks the options and reads the files that they name. The caller adds Dir and Pool to the result.
 func (o *RestoreOptions) Read() (r backup.Restoring, err error) {
 	r.NoKeys, r.Closed = o.noPasswords, o.closed
+	r.From = o.timeline
 	if r.At, err = backup.ParseMoment(verbs.FullMoment(o.at)); err != nil {
 		return r, shell.Usagef("--at %w", err)
 	}
@@ -83,7 +132,7 @@ func (o *RestoreOptions) Read() (r backup.Restoring, err error) {
 
 // Restore makes a new pool from the backup in a directory or a bucket, and shows its progress.
 func Restore(ctx context.Context, sh *shell.Shell, source string, o backup.Restoring) (backup.Restored, error) {
-	set, err := backup.OpenAt(ctx, source)
+	set, err := Open(ctx, sh, source, o.From, o.At)
 	if err != nil {
 		return backup.Restored{}, err
 	}

@@ -22,7 +22,7 @@ func Fields(r backup.Restored) map[string]any {
 		"closed": r.Closed, "deletion_paused": true,
 		"shared_files": r.Files, "shared_missing": r.Lacking,
 		"new_signing_key": r.NewKey, "erasure_waits_for": append([]string{}, r.Waiting...),
-		"id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
+		"timeline": r.Timeline, "id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
 	}
 }
 
@@ -72,20 +72,14 @@ const CredentialAdvice = `  End the sign-ins and tokens of all users and bots:  
   Revoke a token of an administrator:                 parley admin token get, parley admin token rm TOKEN
   Replace a password:                                 parley user set ADDRESS --password-file FILE`
 
-// LaterFilesAdvice says what to do with the archive files of lost events, whose offsets the pool uses again.
-func LaterFilesAdvice(lastKept event.Offset) string {
-	return fmt.Sprintf("move the archive files that end after event %d (the second number in FEED-FIRST-LAST) to "+
-		"another place, and keep them: they have the lost messages, and new files can get the same names", lastKept)
-}
-
 // SayChecklist names what a restore leaves for the operator to do.
 func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 	sh.Say("Needs your attention once the pool runs (add --dir %s to each command):", r.Pool.Dir)
 	if len(r.Feeds) > 0 {
 		sh.Say("* Paused compliance feeds: %s. Nothing is archived until you check where they write, and run: "+
 			"parley feed resume FEED", strings.Join(r.Feeds, ", "))
-		sh.Say("  Before you resume a feed, %s. If the old pool still runs, give the feed a new directory instead",
-			LaterFilesAdvice(r.Event))
+		sh.Say("  The feeds can keep their directories: new files have %s in their names. "+
+			"If this is only a trial, leave the feeds paused", event.TimelineTag(r.Timeline))
 	}
 	if len(r.Unset) > 0 {
 		sh.Say("  NOTE: these feeds were set in the old nodes' configuration files, under feeds: %s. "+
@@ -97,7 +91,7 @@ func SayChecklist(sh *shell.Shell, r backup.Restored, backupsScheduled bool) {
 			"first: %s", strings.Join(names, ", "))
 	}
 	if !backupsScheduled {
-		sh.Say("* No backup is scheduled. Add a `backup` section with a new directory to the parley.yaml of each node")
+		sh.Say("* No backup is scheduled. Add a `backup` section to the parley.yaml of each node")
 	}
 	sh.Say("* Passwords, sign-ins and tokens are back as of %s, even those that were changed or ended later.\n%s",
 		r.At, CredentialAdvice)

@@ -11,8 +11,10 @@ import (
 )
 
 // claimForService claims a directory to which the server writes, and proves that the server's user can write there.
-func (d *directories) claimForService(dir, advice string) error {
-	err := d.account.runOrAsRoot(func() error { return destination.Explain(dir, d.claim(dir, destinationMode, advice)) })
+func (d *directories) claimForService(dir, advice string, harmless ...string) error {
+	err := d.account.runOrAsRoot(func() error {
+		return destination.Explain(dir, d.claim(dir, destinationMode, advice, harmless...))
+	})
 	if err != nil {
 		return err
 	}

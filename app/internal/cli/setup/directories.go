@@ -53,7 +53,7 @@ func (p *plan) claimDirectories(d *directories) error {
 	if err := d.claimForService(p.dataDir, "move the old data away"); err != nil {
 		return err
 	}
-	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir"); err != nil {
+	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir", p.keptBackup()...); err != nil {
 		return fmt.Errorf("--backup-dir: %w", err)
 	}
 	if p.archiveDir != "" {
@@ -65,6 +65,28 @@ func (p *plan) claimDirectories(d *directories) error {
 		return os.Symlink(serviceData, p.file(dataName))
 	}
 	return nil
+}
+
+// keptBackup returns the names in the directory for backups, if the server is restored from there. They stay, because
+// the new timeline has other names.
+func (p *plan) keptBackup() (names []string) {
+	list := func() error {
+		source, err := os.Stat(p.source)
+		if err != nil {
+			return err
+		}
+		dir, err := os.Stat(p.backupDir)
+		if err != nil || !os.SameFile(source, dir) {
+			return err
+		}
+		entries, err := os.ReadDir(p.backupDir)
+		for _, entry := range entries {
+			names = append(names, entry.Name())
+		}
+		return err
+	}
+	_ = p.account.runOrAsRoot(list) // without names the directory must be empty, and claim says what is wrong
+	return names
 }
 
 // claim creates a directory or checks that it is empty, and locks it against another run of the command.

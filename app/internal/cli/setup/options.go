@@ -56,6 +56,7 @@ func (o *options) addTo(cmd *cobra.Command) {
 type plan struct {
 	dir, dataDir, backupDir string
 	archiveDir              string // empty in a restore, because the backup has the settings of the feeds
+	source                  string // the backup of --restore
 	host, admin             string
 	certFile, keyFile       string
 	pool                    pooldir.Options
@@ -67,7 +68,7 @@ func (o options) plan() (p *plan, err error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	p = &plan{admin: o.admin, certFile: o.certFile, keyFile: cmp.Or(o.keyFile, o.certFile)}
+	p = &plan{admin: o.admin, certFile: o.certFile, keyFile: cmp.Or(o.keyFile, o.certFile), source: o.source}
 	names, err := pooldir.ParseNames([]string{o.host})
 	if err != nil {
 		return nil, fmt.Errorf("--host: %w", err)

@@ -165,7 +165,9 @@ func Look(dirs []string) (s Survey, err error) {
 			s.Recovery.Lost = append(s.Recovery.Lost, m.ID)
 		}
 	}
-	if len(able) > voters/2 {
+	// Only the operator knows that a single server is on an old copy of its disk.
+	s.Recovery.RolledBack = len(members) == 1
+	if len(able) > voters/2 && !s.Recovery.RolledBack {
 		return s, fmt.Errorf("a majority of the voters is left: start %s, and the pool continues by itself", event.And(able))
 	}
 	for _, n := range all {
@@ -202,6 +204,6 @@ func (s Survey) Recover(reason string) (err error) {
 	r := s.Recovery
 	r.Reason = reason
 	r.IDFloor = event.IDFloorAt(event.Time(time.Now().UnixNano()))
-	r.Timeline = 1 // the leader raises it above the pool's present one
+	r.Timeline = 1 // asks for a new timeline, whose number the leader chooses
 	return raftnode.Recover(filepath.Join(data, datadir.Raft), l, s.members, r)
 }

@@ -53,7 +53,7 @@ const (
 type looked struct {
 	count    int
 	texts    []string
-	revision event.Offset // of the feed then
+	revision event.Offset // of the feed then, or the start of the timeline
 	next     time.Time
 }
 
@@ -66,7 +66,7 @@ func (a *Archives) WatchBuckets(ctx context.Context) {
 				continue
 			}
 			l := before[fd.Name]
-			if l.revision != fd.Revision || time.Now().After(l.next) {
+			if l.revision != max(fd.Revision, a.Pool.State().TimelineOffset()) || time.Now().After(l.next) {
 				l = a.look(ctx, &fd)
 			}
 			now[fd.Name] = l
@@ -78,13 +78,16 @@ func (a *Archives) WatchBuckets(ctx context.Context) {
 }
 
 func (a *Archives) look(ctx context.Context, fd *chat.Feed) looked {
-	l, began, least := looked{revision: fd.Revision}, time.Now(), listEvery
+	l, began, least := looked{revision: max(fd.Revision, a.Pool.State().TimelineOffset())}, time.Now(), listEvery
 	err := a.Locked.Look(ctx, fd, func(f locked.Fault) error {
 		if l.count++; l.count <= maxFaults {
 			l.texts = append(l.texts, f.String())
 		}
 		return nil
 	})
+	if err == nil {
+		err = a.CompareBucket(ctx, fd)
+	}
 	if l.count > maxFaults {
 		l.texts = append(l.texts, fmt.Sprintf("and %d more, which `parley feed prove` names", l.count-maxFaults))
 	}

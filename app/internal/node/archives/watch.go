@@ -65,6 +65,7 @@ func (a *Archives) Watch(ctx context.Context) {
 					watches[at].Left = left
 					watches[at].Progress = func() { a.progress.note(feed) }
 				}
+				watches[at].Timeline = a.Pool.State().Timeline()
 				faults, err := []compliance.Fault(nil), behind
 				if err == nil && dir == present[feed] {
 					err = a.lookAtDirectory(ctx, feed, dir)
@@ -77,7 +78,7 @@ func (a *Archives) Watch(ctx context.Context) {
 				}
 				text := ""
 				switch {
-				case destination.IsMissing(err):
+				case destination.IsRefused(err):
 					text = err.Error()
 					count++
 				case err != nil:

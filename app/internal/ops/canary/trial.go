@@ -36,6 +36,7 @@ func (t Trial) Run(ctx context.Context, c *apiclient.Client) (r Result, err erro
 	if err != nil {
 		return r, err
 	}
+	set.Select(doctor.Timeline(nodes))
 	if b, err := doctor.NewestBackup(ctx, c, t.Backup, nodes); err != nil {
 		return r, err
 	} else if b.Foreign {

@@ -32,6 +32,11 @@ var accidents = []fault{
 	{name: "the backup share is not mounted", quick: true,
 		set: func(s *scene) { s.unmount(backupShare(s.box.Dir())) }, mend: (*scene).back,
 		at: leads, check: "backup", says: "Is it mounted?", alert: "ParleyBackupFails"},
+	{name: "the share of another pool is mounted", set: (*scene).mountForeignShare, mend: (*scene).back,
+		at: leads, check: "backup", says: "belongs to another pool", alert: "ParleyBackupFails"},
+	{name: "all disks were put back to an old copy", pool: ownPool,
+		set: (*scene).rollBackDisks, mend: func(s *scene) { s.parley("pool", "resume", "--force") },
+		check: "deletion", says: "old copy of its data", alert: "ParleyDeletionPaused"},
 	{name: "the archive share is not mounted",
 		set: func(s *scene) {
 			s.archive()
@@ -462,10 +467,10 @@ func (s *scene) restore() {
 	s.archive()
 	s.green()
 	old, backup := s.box, filepath.Join(s.box.Dir(), "by-hand")
-	archive := s.archives()
 	s.undo = func() error {
 		s.parley("pool", "resume")
-		return s.resumeAfterRestore(archive)
+		s.parley("feed", "resume", "archive")
+		return nil
 	}
 	s.parley("backup", "create", backup)
 	s.must(old.kill())
@@ -475,26 +480,4 @@ func (s *scene) restore() {
 		return pooldir.Open(dir)
 	}}, backupSetting)
 	s.began = time.Now()
-}
-
-// resumeAfterRestore follows the manual: it moves away the files whose receipts the restored pool lacks, and resumes
-// the feed. The old pool may have delivered such a file just after the backup.
-func (s *scene) resumeAfterRestore(archive string) error {
-	args := []string{"feed", "deliveries", "archive", "--result-size", "0", "--json", "--dir", s.box.Pool.Dir}
-	delivered, err := exec.Command(s.program, args...).Output()
-	if err != nil {
-		return err
-	}
-	files, err := filepath.Glob(filepath.Join(archive, "archive-*"))
-	if err != nil {
-		return err
-	}
-	kept := s.t.TempDir()
-	for _, file := range files {
-		if name := filepath.Base(file); !strings.Contains(string(delivered), name) {
-			s.must(os.Rename(file, filepath.Join(kept, name)))
-		}
-	}
-	s.parley("feed", "resume", "archive")
-	return nil
 }

@@ -180,6 +180,8 @@ func (m *head) code(c *wire.Coder) {
 	wire.Uint(c, 19, &m.timeline)
 	c.Bool(20, &m.closed)
 	wire.Subs(c, 21, &m.pauses, (*DeletionPause).code)
+	wire.Uint(c, 25, &m.timelineOffset)
+	wire.Uint(c, 26, &m.restoreTimeline)
 	wire.Int(c, 30, &m.ahead)
 	wire.Subs(c, 31, &m.skips, (*skip).code)
 	c.Bool(32, &m.corrected)

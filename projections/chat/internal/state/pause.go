@@ -20,6 +20,12 @@ type DeletionPause struct {
 // recovery.
 func (s *State) Timeline() uint64 { return s.Head.timeline }
 
+// TimelineOffset returns the event that began the present timeline, or 0 on the first one.
+func (s *State) TimelineOffset() event.Offset { return s.Head.timelineOffset }
+
+// RestoreTimeline returns the timeline that the last restore began, or 0.
+func (s *State) RestoreTimeline() uint64 { return s.Head.restoreTimeline }
+
 // DeletionPauses returns the causes for which automatic deletion is paused, oldest first, to be read only.
 func (s *State) DeletionPauses() []DeletionPause { return s.Head.pauses }
 
@@ -30,18 +36,23 @@ func (s *State) Closed() bool { return s.Head.closed }
 func (s *State) ClosedTo(user event.Principal) bool { return s.Head.closed && s.Reg.Admin(user) == 0 }
 
 // beginTimeline folds a restore or a recovery. Those of formats before 0.5 have no timeline, and pause nothing.
-func (s *State) beginTimeline(e *event.Envelope, v *event.PoolRecovered) {
+func (s *State) beginTimeline(e *event.Envelope, v *event.PoolRecovered, save Saver) {
 	if v.Timeline == 0 {
 		return
 	}
-	s.Head.timeline = v.Timeline
-	if len(v.Lost) == 0 { // not NewPool, whose reason can be erased
-		s.Head.closed = v.Closed
+	s.Head.timeline, s.Head.timelineOffset = v.Timeline, e.Offset
+	s.FeedTable.DropOpenCuts(save)
+	if v.IsRestore() {
+		s.Head.closed, s.Head.restoreTimeline = v.Closed, v.Timeline
 		s.pauseDeletion(e, event.PausedByRestore, "")
 		return
 	}
 	s.Head.closed = s.Head.closed || v.Closed
-	s.pauseDeletion(e, event.PausedByRecovery, "")
+	cause := event.PausedByRecovery
+	if v.RolledBack {
+		cause = event.PausedByRollback
+	}
+	s.pauseDeletion(e, cause, "")
 }
 
 // pauseDeletion adds a pause, in place of an earlier one with the same cause. Clones share the old list.

@@ -14,7 +14,7 @@ import (
 func (s *State) foldPool(e *event.Envelope, save Saver) (known bool, err error) {
 	if recovered, ok := e.Event.(*event.PoolRecovered); ok {
 		s.Head.idFloor = max(s.Head.idFloor, recovered.IDFloor)
-		s.beginTimeline(e, recovered)
+		s.beginTimeline(e, recovered, save)
 	}
 	limit := s.Book.Limits().ParticipantUpdateLimit
 	if known, err = s.Book.Fold(e.Event, e.Offset, save); !known {

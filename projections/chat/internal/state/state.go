@@ -90,6 +90,9 @@ type head struct {
 	timeline uint64          `wire:"19"` // see Timeline
 	closed   bool            `wire:"20"` // see Closed
 	pauses   []DeletionPause `wire:"21"` // never changed in place
+
+	timelineOffset  event.Offset `wire:"25"` // see TimelineOffset
+	restoreTimeline uint64       `wire:"26"` // see RestoreTimeline
 }
 
 // NewState returns the state before the first event.

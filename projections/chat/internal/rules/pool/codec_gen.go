@@ -91,6 +91,13 @@ func (m *ReceiptFeed) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *RecordRollback) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Timeline)
+	wire.Uint(c, 2, &m.Above)
+	wire.Str(c, 3, &m.Evidence)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *ReleaseFeed) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Feed)
 	wire.Uint(c, 2, &m.Mails)

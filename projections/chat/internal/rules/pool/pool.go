@@ -52,6 +52,7 @@ func (m *RecordRecovery) Code(c *wire.Coder) {
 	wire.Uint(c, 6, &m.Recovery.IDFloor)
 	wire.Uint(c, 7, &m.Recovery.Timeline)
 	c.Bool(8, &m.Recovery.Closed)
+	c.Bool(9, &m.Recovery.RolledBack)
 }
 
 // FormPool creates the pool. Repeating it with the same names succeeds without an event.
@@ -130,11 +131,11 @@ func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 	var format string // that the event needs
 	if d.State.Uses(event.Format04) || recovered.IDFloor != 0 || recovered.Timeline != 0 {
 		format = event.Format04
-		recovered.IDFloor = max(recovered.IDFloor, event.IDFloorAt(d.LogTime()), d.State.IDFloor()+1)
+		recovered.IDFloor = max(recovered.IDFloor, d.nextIDFloor())
 	}
 	if d.State.Uses(event.Format05) || recovered.Timeline != 0 {
 		format = event.Format05
-		recovered.Timeline = max(recovered.Timeline, d.State.Timeline()+1)
+		recovered.Timeline = d.nextTimeline(recovered.Timeline)
 	}
 	events := []event.Draft{d.Draft("", &recovered)}
 	if format != "" && !d.State.Uses(format) {

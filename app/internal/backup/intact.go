@@ -1,0 +1,136 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"parley/internal/base/wait"
+)
+
+// Between two backups the leader reads the list of files and their headers this often. It rests longer if there are so
+// many files that this takes long.
+const (
+	listDirectory = 5 * time.Second
+	listRest      = 100 // times as long as the last look took
+)
+
+// Seen is the result of the leader's last look at the files of the backup.
+type Seen struct {
+	At             time.Time // zero: it has not looked yet
+	OtherTimelines int       // whose files are in the same place
+	OnDataDisk     bool      // the backup is on the file system of the node's data
+}
+
+// Seen returns the result of the last look at the files.
+func (s *Schedule) Seen() Seen {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.seen
+}
+
+// open reads which files the backup of the pool's present timeline has.
+func (s *Schedule) open(ctx context.Context, place *Place) (*Set, error) {
+	pool, err := s.History.Pool(ctx)
+	if err != nil {
+		return nil, err
+	}
+	set, err := place.Open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	set.Select(pool.Timeline)
+	return set, nil
+}
+
+// continues implements Creating.Continues.
+func (s *Schedule) continues(end Mark) error { return asErrHistory(s.Source.Continues(end.String())) }
+
+// watchFiles waits until the next backup is due. It returns sooner if the destination no longer has the last backup;
+// the next attempt then copies what is missing.
+func (s *Schedule) watchFiles(ctx context.Context, due time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, due)
+	defer cancel()
+	least := listDirectory
+	if s.Place.Bucket != nil {
+		least = lookAtBucket
+	}
+	var had *Set
+	for {
+		began := time.Now()
+		has, err := s.lookAtFiles(ctx, had)
+		if err != nil {
+			if had == nil { // a destination that loses every file must not keep the node busy
+				_ = wait.Sleep(ctx, firstPause)
+			}
+			return
+		}
+		had = has
+		if wait.Sleep(ctx, max(least, listRest*time.Since(began))) != nil {
+			return
+		}
+	}
+}
+
+// lookAtFiles returns the files of the backup, or an error if some are gone. had is the last result, or nil.
+func (s *Schedule) lookAtFiles(ctx context.Context, had *Set) (*Set, error) {
+	if err := s.takeTurn(ctx); err != nil {
+		return nil, err
+	}
+	defer s.attempting.Unlock()
+	has, err := s.open(ctx, &s.Place)
+	if err == nil {
+		err = has.lacks(s.Last(), had)
+	}
+	if ctx.Err() == nil {
+		s.noteLook(has, err)
+	}
+	return has, err
+}
+
+// noteLook notes the result of a look at the files. set is nil if they could not be listed.
+func (s *Schedule) noteLook(set *Set, problem error) {
+	onDataDisk := problem == nil && s.Place.sharesDiskWith(s.Data)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if problem == nil {
+		s.seen = Seen{At: time.Now(), OtherTimelines: len(set.OtherTimelines()), OnDataDisk: onDataDisk}
+		return
+	}
+	s.Logger.Warn("the destination does not have the last backup; the node makes another", "error", problem)
+	s.err, s.last = problem, time.Time{}
+}
+
+// lacks returns an error unless the set can be restored up to a time, and has the shared files that it had before.
+func (s *Set) lacks(upTo time.Time, before *Set) error {
+	last := s.Last()
+	switch {
+	case last == nil:
+		return fmt.Errorf("%s has no backup of the pool's present timeline", s.Dir)
+	case last.end().Before(upTo):
+		return errors.New("its newest files are gone")
+	}
+	if err := cmp.Or(s.Gap(), s.Truncated()); err != nil {
+		return err
+	}
+	if before != nil && before.Timeline == s.Timeline && s.covered() < before.covered() {
+		return errors.New("files with what users have shared are gone")
+	}
+	return nil
+}
+
+// sharesDiskWith reports whether the backup is on the same file system as a directory. It blocks if a share hangs.
+func (p *Place) sharesDiskWith(dir string) bool {
+	if p.Bucket != nil {
+		return false
+	}
+	backup, err := os.Stat(p.Dir)
+	if err != nil {
+		return false
+	}
+	other, err := os.Stat(dir)
+	return err == nil && owner(backup).Dev == owner(other).Dev
+}

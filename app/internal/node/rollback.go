@@ -1,0 +1,134 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"parley/app/internal/backup"
+	"parley/internal/base/wait"
+	"parley/internal/destination"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// auditLog is the log of a node as a destination.Log.
+type auditLog struct{ n *Node }
+
+// Head implements destination.Log.
+func (l auditLog) Head() (head destination.Position, err error) {
+	s := l.n.views.State()
+	head = destination.Position{Restore: s.RestoreTimeline(), Timeline: s.Timeline(), Offset: uint64(s.Offset())}
+	if head.Pool, head.Domain, err = backup.PoolID(l.n.log); err == nil {
+		head.Chain, err = l.Chain(head.Offset)
+	}
+	return head, err
+}
+
+// Chain implements destination.Log.
+func (l auditLog) Chain(offset uint64) (string, error) {
+	events, err := l.n.log.Read(event.Offset(offset), 1)
+	if err != nil {
+		return "", err
+	}
+	if len(events) == 0 {
+		return "", fmt.Errorf("the audit log of this node does not have event %d", offset)
+	}
+	return events[0].Chain.String(), nil
+}
+
+// CatchUp implements destination.Log. The answer to a command without an effect has the end of the leader's log.
+func (l auditLog) CatchUp(ctx context.Context) error {
+	for {
+		_, err := l.n.agent.Submit(ctx, &chat.LoseNode{Node: l.n.id}) // incarnation 0 was replaced by the first start
+		if !errors.Is(err, chat.ErrUnavailable) || wait.Moment(ctx) != nil {
+			return err
+		}
+	}
+}
+
+// compareDestinations looks for a rollback before the node accepts clients, so that no message gets the id of a lost
+// one. A destination that does not answer in time is compared at its next use.
+func (n *Node) compareDestinations(ctx context.Context) error {
+	var looks sync.WaitGroup
+	look := func(compare func() error) {
+		looks.Go(func() {
+			if err := compare(); err != nil && !destination.IsRefused(err) && ctx.Err() == nil {
+				n.logger.Warn("a destination could not be compared with the audit log at the start", keyError, err)
+			}
+		})
+	}
+	places := n.archives.Directories()
+	if n.backups != nil {
+		places = append(places, n.backups.Destination())
+	}
+	for _, place := range places {
+		look(func() error { return n.destinations.CompareAtStart(ctx, place) })
+	}
+	for fd := range n.views.State().Feeds() {
+		look(func() error { return n.archives.CompareBucket(ctx, &fd) })
+	}
+	look(func() error { return n.compareLastBackup(ctx) })
+	looks.Wait()
+	for {
+		err := n.recordRollback(ctx)
+		if !errors.Is(err, chat.ErrUnavailable) || wait.Moment(ctx) != nil {
+			return err
+		}
+	}
+}
+
+// compareLastBackup compares the directory of the last backup, which a script may have made, if this machine has it.
+func (n *Node) compareLastBackup(ctx context.Context) error {
+	brief, cancel := context.WithTimeout(ctx, destination.AnswerAtStart)
+	defer cancel()
+	run, err := n.backupHistory.Last(brief, "")
+	if err != nil || !filepath.IsAbs(run.To) {
+		return err
+	}
+	return n.destinations.CompareAtStart(ctx, destination.Place{Dir: run.To})
+}
+
+// watchRollbacks records the rollbacks that are found while the node runs.
+func (n *Node) watchRollbacks(ctx context.Context) {
+	for range wait.Ticks(ctx, 250*time.Millisecond) {
+		if err := n.recordRollback(ctx); err != nil && ctx.Err() == nil {
+			n.logger.Warn("a rollback could not be recorded; this node tries again", keyError, err)
+			_ = wait.Sleep(ctx, 5*time.Second) // the loop ends with ctx
+		}
+	}
+}
+
+// recordRollback begins a new timeline if a destination contradicts the present one, and the format has timelines.
+func (n *Node) recordRollback(ctx context.Context) error {
+	s := n.views.State()
+	found := n.destinations.Rollback(s.Timeline())
+	if found == nil || !s.Uses(event.Format05) {
+		return nil
+	}
+	record := &chat.RecordRollback{Timeline: found.Timeline, Above: found.Highest, Evidence: found.Finding()}
+	if _, err := n.agent.Submit(ctx, record); err != nil {
+		return fmt.Errorf("begin a new timeline, because %s: %w", found.Finding(), err)
+	}
+	n.logger.Warn("the pool runs on an old copy of its data, or a clone of it runs too; it has begun a new timeline, "+
+		"and deletes nothing by itself until `parley pool resume`",
+		"evidence", found.Finding(), "timeline", n.views.State().Timeline())
+	return nil
+}
+
+// unrecordedRollback objects to automatic deletion while the log does not have a rollback that this node has found.
+func (n *Node) unrecordedRollback() error {
+	s := n.views.State()
+	found := n.destinations.Rollback(s.Timeline())
+	switch {
+	case found == nil:
+		return nil
+	case s.Uses(event.Format05):
+		return found
+	}
+	return fmt.Errorf("%s, so the pool runs on an old copy of its data, and new messages can get "+
+		"the ids of lost ones. A new timeline needs format 0.5: run `parley pool upgrade finish`", found.Finding())
+}
