@@ -95,18 +95,18 @@ func TestCmdletsPage(t *testing.T) {
 	for _, p := range slices.Sorted(maps.Keys(commonParams)) {
 		fmt.Fprintf(&b, "| `-%s` | %s |\n", p, commonParams[p])
 	}
-	fmt.Fprint(&b, "\n| Cmdlet | Parameter | Here |\n|---|---|---|\n")
+	var rows mergedRows
 	for i := range cmdlets {
 		x := &cmdlets[i]
 		c := find(root, x.Verb)
 		for _, p := range strings.Fields(x.Params) {
 			option := optionOf(c, x, p)
 			if option != "--"+kebab(p) && !strings.HasPrefix(option, "--"+kebab(p)+"-add") && (x.Notes[p] != "" || commonParams[p] == "") {
-				fmt.Fprintf(&b, "| `%s` | `-%s` | %s |\n", x.Name, p, option)
+				rows.add(literal("-"+p), literal(x.Name), option)
 			}
 		}
 	}
-	generated(t, "commands.md", "cmdlets", b.String())
+	generated(t, "commands.md", "cmdlets", b.String()+"\n"+tableHead("Parameter", "Cmdlets", "Here")+rows.String())
 }
 
 // Every verb and every option has a help text.

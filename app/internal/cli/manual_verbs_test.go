@@ -103,7 +103,7 @@ func TestVerbsPage(t *testing.T) {
 	for _, v := range verbs.All() {
 		known[v.Words] = v.Method + " " + strings.ReplaceAll(v.Path, "{}", "x")
 	}
-	text := tableHead("Command", "Purpose", "Roles")
+	var rows mergedRows
 	root := testApp().root()
 	err := manpage.Each(root, func(c *cobra.Command) error {
 		if c.HasSubCommands() {
@@ -126,7 +126,8 @@ func TestVerbsPage(t *testing.T) {
 				}
 			}
 		}
-		text += tableRow(literal(c.CommandPath()), c.Short, who)
+		group, name := c.Parent().CommandPath(), c.Name()
+		rows.add(literal(group), literal(name), who)
 		return nil
 	})
 	if err != nil {
@@ -137,7 +138,32 @@ func TestVerbsPage(t *testing.T) {
 			t.Errorf("there is no verb %q", words)
 		}
 	}
-	generated(t, "commands.md", "commands",
-		text+tableRow("`parley completion`", "Print the completion script for a shell",
-			noRole))
+	rows.add("`parley`", "`completion`", noRole)
+	slices.SortStableFunc(rows, func(a, b mergedRow) int {
+		return strings.Compare(strings.Trim(a.first, "`"), strings.Trim(b.first, "`"))
+	})
+	generated(t, "commands.md", "commands", tableHead("Group", "Commands", "Roles")+rows.String())
+}
+
+// mergedRows are the rows of a table of three columns. Rows that differ only in the middle are one.
+type mergedRows []mergedRow
+
+type mergedRow struct {
+	first, last string
+	middle      []string
+}
+
+func (rows *mergedRows) add(first, middle, last string) {
+	i := slices.IndexFunc(*rows, func(r mergedRow) bool { return r.first == first && r.last == last })
+	if i < 0 {
+		i, *rows = len(*rows), append(*rows, mergedRow{first: first, last: last})
+	}
+	(*rows)[i].middle = append((*rows)[i].middle, middle)
+}
+
+func (rows mergedRows) String() (text string) {
+	for _, r := range rows {
+		text += tableRow(r.first, strings.Join(r.middle, ", "), r.last)
+	}
+	return text
 }

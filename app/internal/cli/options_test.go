@@ -269,6 +269,7 @@ func requiredArguments(c *cobra.Command, words string, tested *pflag.Flag) (args
 
 // What the parser has collected must also reach the node: from repeated options, and from one list.
 func TestEveryValueOfAListReachesTheNode(t *testing.T) {
+	t.Parallel()
 	node, reached := newRecorder(t), 0
 	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
 		first, second := twoValues(words, f)
