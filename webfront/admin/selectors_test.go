@@ -47,7 +47,7 @@ func jsonFields(body any) map[string]reflect.Type {
 func TestNoRemovalTakesAnEmptyOrLostValue(t *testing.T) {
 	f := newFixture(t)
 	f.chatter()
-	removes := regexp.MustCompile(`^(Remove|Purge|Erase|Delete|Prune|Release|Revoke)\b`)
+	removes := regexp.MustCompile(`^(Remove|Purge|Erase|Delete|Prune|Release|Revoke|End)\b`)
 	remarks := []string{"reason", "replace_message"}
 	names := strings.NewReplacer("{room}", "Lobby", "{user}", "alice", "{category}", "General")
 	tried := 0

@@ -21,7 +21,8 @@ import (
 // Removes reports whether a route removes or ends something. Whatever such a request leaves out does not limit it, so
 // it must not have empty values: they are what a script sends for a variable that is not set.
 func (rt *Route) Removes() bool {
-	return rt.Method == http.MethodDelete || rt.Right == roles.MessageRemove
+	return rt.Method == http.MethodDelete || strings.HasSuffix(rt.Path, "/end") ||
+		rt.Right == roles.MessageRemove || rt.Right == roles.PoolResume
 }
 
 // selectsNothing are the parameters and fields that may be empty in a removal.
