@@ -146,6 +146,9 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 		p.kill(node)
 		if node == "n3" {
 			contains(t, p.fails("parley", "pool", "upgrade", "finish", "--server", "n1"), "n3 is down")
+			data := filepath.Join(p.dir, node, "data")
+			foreseen := runProgram(t, true, "parley", "pool", "recover", "--data", data, "--what-if")
+			contains(t, foreseen, "the recovery finishes the upgrade")
 		}
 		p.start(node)
 		clients.goOn()
@@ -170,7 +173,7 @@ func (p *drillPool) useFeaturesOf04(name string) {
 	p.succeeds("parley", "admin", "set", "admin:"+name, "--roles-add", "compliance-officer", "--server", "n1")
 }
 
-// queryOldLeader makes a node of the old release the leader, and has a new node ask it whether a request has taken effect.
+// queryOldLeader makes an old node the leader, and has a new node ask it whether a request has taken effect.
 func (p *drillPool) queryOldLeader(oldNode, newNode string) {
 	p.t.Helper()
 	if p.leader() != oldNode {

@@ -2,8 +2,8 @@
 # store.sh BIN OUT.tar.gz lets the programs of a release in BIN store one of everything, as a fixture for later versions: a data
 # directory, an export, archives with their proofs, from 0.2 on a backup, cases and the token of a bot, from
 # 0.3 on a reaction, a minimum retention and a wall with its proof, and from 0.4 on a thread, a saved message, a second
-# factor, a compliance officer, a hold on a group with its conversations, and an encrypted backup. It needs root, because
-# it works in namespaces of its own, and curl, jq and openssl.
+# factor, a compliance officer, a hold on a group with its conversations, and an encrypted backup. It needs root,
+# because it works in namespaces of its own, and curl, jq and openssl.
 set -euo pipefail
 [ -n "${INSIDE:-}" ] || INSIDE=1 exec unshare --net --mount "$0" "$(realpath "$1")" "$(realpath "$2")"
 PATH=$1:$PATH out=$2

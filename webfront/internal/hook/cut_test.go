@@ -26,7 +26,8 @@ func TestCutTextIsPosted(t *testing.T) {
 		}},
 	}
 	var texts []string
-	for _, whole := range []string{"Build failed 😀 again", "5 € or 6 €", "Größe zählt", "東京の天気", "сборка упала"} {
+	wholes := []string{"Build failed 😀 again", "5 € or 6 €", "Größe zählt", "東京の天気", "сборка упала"}
+	for _, whole := range wholes {
 		for at := 1; at < len(whole); at++ {
 			texts = append(texts, whole[:at], whole[at:], whole[:at]+"...", whole[:at]+"…", whole[:at]+" (more)")
 		}

@@ -181,7 +181,7 @@ func Look(dirs []string) (s Survey, err error) {
 	if err != nil {
 		return s, fmt.Errorf("%s: %w", best.Name, err)
 	}
-	s.EndsWayBack = oldest == ""
+	s.EndsWayBack = oldest != event.Format05
 	s.Recovery.After = best.Log.Head().At
 	run, err := best.Log.Read(1, 1)
 	if err != nil || len(run) == 0 {
