@@ -77,6 +77,7 @@ func upgrade(t *testing.T, old string) {
 	contains(t, p.fails("parley", "doctor"), "dave@contoso.test has the role")
 	contains(t, at("pool", "upgrade", "status"), "the pool writes format 0.3")
 	at("backup", "create", backup)
+	saysNewerVersion(t, []string{release02, release03}, "backup", "verify", backup)
 	p.kill("n3")
 	p.nodeRefuses([]string{release01, release02, release03}, filepath.Base(old), "n3") // already before the last step
 	restart("n3", filepath.Join(*upgradeFrom, release04))
@@ -88,6 +89,7 @@ func upgrade(t *testing.T, old string) {
 	out := filepath.Join(t.TempDir(), "case")
 	at("case", "export", "--room", "Lobby", "--out", out)
 	proven(t, filepath.Join(p.dir, "pool.vkey"), out)
+	at("backup", "create", backup)
 	p.refusedByAllReleases(filepath.Base(old), backup)
 }
 
