@@ -108,6 +108,30 @@ step_image() {
   run_tests ./cmd/packaging 'TestImage$' -image "$bin"/image/*.image.tar -v
 }
 
+# on_machines SCRIPT TARGET... builds packages, and runs a script of scripts/machines with them. The Debian tree of its
+# machines takes minutes to build and 600 MB, and is kept for the next run.
+on_machines() {
+  local tree=${XDG_CACHE_HOME:-$HOME/.cache}/parley/debian
+  [ "$(id -u)" = 0 ] || not_tried "booting test machines needs root"
+  have debootstrap eatmydata systemd-nspawn ip pgrep umoci skopeo ||
+    apt_install --no-install-recommends debootstrap eatmydata systemd-container iproute2 procps umoci skopeo ||
+    not_tried "debootstrap, systemd-nspawn and the other tools cannot be installed here"
+  scripts/machines/tree.sh "$tree" || not_tried "the Debian tree of the test machines cannot be built here"
+  rm -rf "$bin/machines"
+  make --no-print-directory "${@:2}" DIST="$bin/machines"
+  "$PWD/scripts/machines/$1" "$tree" "$bin/machines"
+}
+
+# The .deb runs under systemd, gets a certificate from Pebble, reboots, and is restored on a second machine.
+step_systemd() {
+  on_machines systemd.sh package
+}
+
+# Docker runs the Compose file.
+step_compose() {
+  on_machines compose.sh package image
+}
+
 # A pool of each release is upgraded while clients post.
 step_upgrade() {
   local release
@@ -118,4 +142,4 @@ step_upgrade() {
 }
 
 run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \
-image upgrade" "$@"
+image systemd compose upgrade" "$@"
