@@ -79,10 +79,13 @@ new_machine second
 on ca 'ip neighbour flush all'
 on second "useradd --system --uid $uid --user-group --home-dir /var/lib/parley --shell /usr/sbin/nologin parley"
 install_package second
-on second "$init --restore /mnt/share/backup --passphrase-file /mnt/share/backup.secret --backup-dir /mnt/share/backup2
-  systemctl --quiet enable --now parley
-  parley feed resume archive" >/dev/null
+on second "$init --closed --restore /mnt/share/backup --passphrase-file /mnt/share/backup.secret \
+    --backup-dir /mnt/share/backup2
+  systemctl --quiet enable --now parley" >/dev/null
 prints 'after-the-installation.*after-the-reboot' on second 'parley message get Lobby'
+eventually on second "$curl https://chat.example.com/readyz"
+refuses 'returned error' post second while-closed
+on second 'parley feed resume archive && parley pool resume' >/dev/null
 post_and_find_in_archive second after-the-restore
 on second 'parley backup now'
 eventually on second 'parley doctor'
