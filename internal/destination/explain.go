@@ -104,5 +104,6 @@ func (o obstacle) advice(dir string, writer account) string {
 			facts, dir, writer.uid)
 	}
 	return fmt.Sprintf("%s. If other machines write there, the user needs the same UID on all of them "+
-		"('parley manual start/requirements#shares'). Otherwise give %s and its files to UID %d", facts, dir, writer.uid)
+		"('parley manual start/requirements#shares'). Otherwise give %s and its files to UID %d",
+		facts, dir, writer.uid)
 }

@@ -65,7 +65,8 @@ func TestPrivateTmpIsRefused(t *testing.T) {
 	ownTmp = func() *privateTmp { return tmp }
 	defer func() { ownTmp = usual }()
 	for dir, lost := range map[string]bool{
-		"my tmp": true, "my tmp/new/archive": true, "link/archive": true, "my tmp/share/archive": false, "my tmp2": false,
+		"my tmp": true, "my tmp/new/archive": true, "link/archive": true,
+		"my tmp/share/archive": false, "my tmp2": false,
 	} {
 		dir = filepath.Join(top, dir)
 		if !lost { // so that the guard has no further question

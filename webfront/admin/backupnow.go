@@ -15,7 +15,8 @@ import (
 // backup makes older ones expire sooner.
 func (a *API) backupNowRoute() core.Route {
 	return core.Route{Method: "POST", Path: "/backup/now", Right: roles.PoolChange, Only: core.TheLeader,
-		In: adminapi.BackupNow{}, Out: adminapi.BackupProgress{}, Lines: true, Handle: core.WithBody(a.core, a.backUpNow),
+		In: adminapi.BackupNow{}, Out: adminapi.BackupProgress{}, Lines: true,
+		Handle: core.WithBody(a.core, a.backUpNow),
 		Summary: "Make the leader write a backup to its configured destination; " +
 			"answers with lines of progress, then the result"}
 }

@@ -22,8 +22,10 @@ func TestInitOnAShareThatRefusesRoot(t *testing.T) {
 	follow(t, commandSteps(
 		"install -d -m 700 -o parley /mnt/share; install -d -m 750 -o 989 /mnt/other; install -d /srv/empty", "",
 		squashedInit+"--backup-dir /mnt/share/new/backup --archive-dir /mnt/other/archive",
-		"parley: init: --archive-dir: … belongs to UID 989 with mode 0750, and parley runs as parley (UID 990). …\n",
-		"parley init --dir /etc/parley --host chat.example.com --domain example.com --admin 'a b' --backup-dir /srv/empty",
+		"parley: init: --archive-dir: … belongs to UID 989 with mode 0750, "+
+			"and parley runs as parley (UID 990). …\n",
+		"parley init --dir /etc/parley --host chat.example.com --domain example.com "+
+			"--admin 'a b' --backup-dir /srv/empty",
 		"parley: init: --admin: …\n",
 		"find /etc/parley /mnt/share /srv /var/lib/parley -mindepth 1 -printf '%u %p\\n'",
 		"root /etc/parley/data\nroot /srv/empty\n",

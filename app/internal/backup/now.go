@@ -72,7 +72,8 @@ func (s *Schedule) takeTurn(ctx context.Context) error {
 // result returns the backup as the admin API shows it.
 func (c *Created) result(place string) adminapi.BackupResult {
 	r := adminapi.BackupResult{To: place, File: c.Name, First: c.From.Event + 1, Last: c.To.Event, Bytes: c.Bytes,
-		Encrypted: c.Encrypted, Unerased: c.Unerased.Last != 0 || c.RemovedFiles > 0, Removed: c.Removed, Notes: c.Notes}
+		Encrypted: c.Encrypted, Unerased: c.Unerased.Last != 0 || c.RemovedFiles > 0,
+		Removed: c.Removed, Notes: c.Notes}
 	if c.Shared != nil {
 		r.SharedFile, r.SharedFiles, r.SharedMissing = c.Shared.Name, c.Shared.Shared.Files, c.Shared.Shared.Missing
 	}

@@ -72,7 +72,8 @@ func (a *app) showBackupResult(r *adminapi.BackupResult) error {
 		a.Say("NOTE: the backup may contain removed texts or files that the pool had not erased yet")
 	}
 	if !r.Encrypted {
-		a.Say("NOTE: the backup is not encrypted, so it lacks pool.key, which decrypts the passwords. Keep a copy of it")
+		a.Say("NOTE: the backup is not encrypted, so it lacks pool.key, which decrypts the passwords. " +
+			"Keep a copy of that file")
 	}
 	return nil
 }
