@@ -50,8 +50,8 @@ func deliveries(ctx context.Context, src Source, at *chat.State, feed string, fi
 		case *event.FeedRemoved:
 			fd.Removed = fd.Removed || v.Feed == feed
 		case *event.FeedClaimed:
-			if v.Feed == feed && fd.Since == 0 {
-				fd.Since = e.Offset
+			if v.Feed == feed && (fd.Since == 0 || v.Again) {
+				fd.Since, fd.Removed = e.Offset, false
 			}
 		case *event.FeedCut:
 			if v.Feed == feed {

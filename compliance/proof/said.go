@@ -85,8 +85,8 @@ func (f *feedState) follow(feed string, e *event.Head) {
 	case *event.FeedRemoved:
 		f.removed = f.removed || v.Feed == feed
 	case *event.FeedClaimed:
-		if v.Feed == feed && v.Epoch == 1 && f.since == 0 {
-			f.since = e.Offset
+		if v.Feed == feed && (v.Epoch == 1 && f.since == 0 || v.Again) {
+			f.since, f.removed = e.Offset, false
 		}
 	}
 }

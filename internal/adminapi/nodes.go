@@ -130,6 +130,8 @@ type Machine struct {
 	Alike  map[string]string `json:"alike,omitempty" doc:"a summary of settings that all nodes should have in common"`
 	Backup *ScheduledBackup  `json:"backup,omitempty" doc:"only of the leader, if the nodes make backups"`
 
+	Settings map[string]string `json:"settings,omitempty" doc:"its pool-wide settings, without paths and secrets"`
+
 	LastBackup *BackupRun `json:"last_backup,omitempty" doc:"the last backup in the log, once the node has read it"`
 }
 

@@ -156,6 +156,7 @@ func everyKind() []event.Event {
 		&event.PushSubscribed{SignIn: "00000000000000a1", Secret: event.Secret{Sealed: []byte("sealed-secret")}},
 		&event.DeletionPaused{Cause: event.PausedByClock, Detail: "by 9h"},
 		&event.PoolResumed{Ended: []event.PauseCause{event.PausedByClock}, Opened: true},
+		&event.NodeSettingsChanged{Changes: []event.SettingChange{{Key: "backup.keep", Old: "0", New: "4"}}},
 	}
 }
 

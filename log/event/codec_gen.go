@@ -115,6 +115,7 @@ const (
 	KindPoolResumed           Kind = 221
 	KindTimeSkipped           Kind = 230
 	KindClockCorrected        Kind = 231
+	KindNodeSettingsChanged   Kind = 235
 )
 
 var declaredKinds = []row{
@@ -225,6 +226,7 @@ var declaredKinds = []row{
 	rowOf[PoolResumed](),
 	rowOf[TimeSkipped](),
 	rowOf[ClockCorrected](),
+	rowOf[NodeSettingsChanged](),
 }
 
 // Kind implements Event.
@@ -548,6 +550,9 @@ func (*TimeSkipped) Kind() Kind { return KindTimeSkipped }
 // Kind implements Event.
 func (*ClockCorrected) Kind() Kind { return KindClockCorrected }
 
+// Kind implements Event.
+func (*NodeSettingsChanged) Kind() Kind { return KindNodeSettingsChanged }
+
 // Code reads or writes the fields in the wire format.
 func (m *Access) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Principal)
@@ -854,6 +859,7 @@ func (m *FactorsReset) code(c *wire.Coder) {
 func (m *FeedClaimed) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Feed)
 	wire.Uint(c, 2, &m.Epoch)
+	c.Bool(3, &m.Again)
 }
 
 func (m *FeedCut) code(c *wire.Coder) {
@@ -1132,6 +1138,11 @@ func (m *NodeLost) code(c *wire.Coder) {
 	wire.Str(c, 2, &m.Reason)
 }
 
+func (m *NodeSettingsChanged) code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Changes, (*SettingChange).Code)
+	c.Bool(2, &m.First)
+}
+
 func (m *NodeStarted) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Incarnation)
 	wire.Str(c, 2, &m.Version)
@@ -1343,6 +1354,13 @@ func (m *Setting) Code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Version)
 	wire.Str(c, 5, &m.ExpireType)
 	wire.Str(c, 6, &m.Content)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *SettingChange) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Key)
+	wire.Str(c, 2, &m.Old)
+	wire.Str(c, 3, &m.New)
 }
 
 func (m *SettingPublished) code(c *wire.Coder) {

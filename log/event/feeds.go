@@ -115,6 +115,8 @@ func (*FeedReleased) traits() KindTraits {
 type FeedClaimed struct {
 	Feed  string `wire:"1"`
 	Epoch uint64 `wire:"2"`
+	// the feed was removed, and is back in the configuration files
+	Again bool `wire:"3" json:",omitempty" since:"v0.5"`
 }
 
 func (*FeedClaimed) traits() KindTraits {

@@ -26,6 +26,7 @@ var commands = []row{
 	command(10, admins(roles.PoolItself), pool.Decider.FormPool),
 	command(11, admins(roles.PoolItself), pool.Decider.StartNode),
 	command(12, admins(roles.PoolItself), pool.Decider.LoseNode),
+	command(235, admins(roles.PoolItself), pool.Decider.RecordSettings),
 
 	command(20, admins(roles.CategoryChange), rooms.Decider.CreateCategory),
 	command(21, admins(roles.CategoryChange), rooms.Decider.ChangeCategory),

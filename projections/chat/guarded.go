@@ -89,6 +89,10 @@ func (d decider) guarded(e *event.Draft) string {
 		if len(v.Ended) > 0 {
 			return "end the pause of automatic deletion, and erase the messages, files and backups that are due"
 		}
+	case *event.FeedRemoved: // package coverage judges the feeds that are configured in the log
+		if f, _ := d.State.Feed(v.Feed); !f.Configured() {
+			return fmt.Sprintf("end feed %q, which is missing from the configuration files", v.Feed)
+		}
 	case *event.FeedReleased:
 		return fmt.Sprintf("give up %s that the archive of feed %q has refused", plain.Count(v.Mails, "mail"), v.Feed)
 	case *event.FeedPaused: // an archive only waits, but a SIEM must hear of an attack while it goes on

@@ -53,6 +53,7 @@ const (
 	CauseSearchOperator   = refusal.CauseSearchOperator   // the subject is the operator whose value is wrong
 	CauseNeedsReason      = refusal.CauseNeedsReason      // the subject says what needs an approval
 	CausePasswordLink     = refusal.CausePasswordLink     // the subject is a link that works after the approval
+	CauseSharedProcess    = refusal.CauseSharedProcess    // the node cannot restart by itself, as in a sandbox
 )
 
 // The error classes, for errors.Is.

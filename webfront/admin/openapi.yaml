@@ -2249,6 +2249,11 @@ components:
         public_certificate_not_after:
           description: the same of its certificate for browsers and SIP clients, if it has one
           type: integer
+        settings:
+          additionalProperties:
+            type: string
+          description: its pool-wide settings, without paths and secrets
+          type: object
         spare_voters:
           description: 'how many more voters the pool can lose; less than 0: it has no majority'
           type: integer

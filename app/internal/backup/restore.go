@@ -40,6 +40,8 @@ type Restoring struct {
 	NoKeys   bool   // do without them: nobody can sign in with the old password
 	DropKeys bool   // with NoKeys: do not even take those of the backup
 	Closed   bool   // the new pool admits only administrators until `parley pool resume`
+
+	WithSettings bool // the nodes get the pool-wide settings of the old pool
 }
 
 // Restored is the new pool.
@@ -47,8 +49,10 @@ type Restored struct {
 	*Applied
 	Pool    *pooldir.Pool
 	Feeds   []string // compliance feeds that are paused
-	Unset   []string // those of them that were set in the configuration files of the old pool, which no backup has
+	Unset   []string // those of them that were set in the configuration files of the old pool
 	Waiting []string // feeds for which the log keeps removed texts, because they have not delivered the removal
+
+	Settings Settings
 
 	IDFloor uint64 // new messages get higher ids
 
@@ -116,6 +120,11 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 		return out, err
 	}
 	out.Closed = o.Closed
+	if o.WithSettings {
+		if out.Settings, err = carrySettings(p, out.State, now); err != nil {
+			return out, err
+		}
+	}
 	if err := out.fill(ctx, p, history, now, progress); err != nil {
 		return out, err
 	}

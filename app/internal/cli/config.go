@@ -1,13 +1,16 @@
 package cli
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
+	"parley/app/internal/pooldir"
 	"parley/internal/version"
 )
 
@@ -20,13 +23,16 @@ func (a *app) configCheckCmd() *cobra.Command {
 	config.AddFlags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if a.ConfigFile == "" && a.Dir != "" {
-			return a.checkDir()
+			return a.checkDir(cmd.Context())
 		}
 		c, err := a.LoadConfig(cmd.Flags())
 		if err != nil {
 			return fmt.Errorf("config check: %w", err)
 		}
 		problems := config.Problems(c.Check(time.Now()))
+		if len(problems) == 0 {
+			problems = a.serviceProblems(cmd.Context(), a.ConfigFile, &c, poolToAsk(a.ConfigFile, &c))
+		}
 		a.Warn(c.Warnings(time.Now())...)
 		if a.JSON {
 			if err := shell.EmitAll(&a.Shell, problems); err != nil {
@@ -49,7 +55,7 @@ func (a *app) configCheckCmd() *cobra.Command {
 }
 
 // checkDir checks all nodes of a pool directory together.
-func (a *app) checkDir() error {
+func (a *app) checkDir(ctx context.Context) error {
 	p, err := a.openPool("config check")
 	if err != nil {
 		return err
@@ -57,6 +63,18 @@ func (a *app) checkDir() error {
 	found, err := p.Check(time.Now())
 	if err != nil {
 		return fmt.Errorf("config check: %w", err)
+	}
+	for _, n := range p.Nodes {
+		if slices.ContainsFunc(found, func(f pooldir.Finding) bool { return f.Node == n && f.Problem != nil }) {
+			continue
+		}
+		c, err := n.Load(nil)
+		if err != nil {
+			return fmt.Errorf("config check: %w", err)
+		}
+		for _, problem := range a.serviceProblems(ctx, n.Config, &c, p.Dir) {
+			found = append(found, pooldir.Finding{Node: n, Problem: problem})
+		}
 	}
 	bad := 0
 	for _, n := range p.Nodes {

@@ -42,24 +42,35 @@ func literal(text string) string {
 }
 
 func TestConfigurationPage(t *testing.T) {
-	columns := tableHead("Key", "Type", "Default", "Meaning")
-	top, sections := "## General\n\n"+columns, ""
+	columns := tableHead("Key", "Type", "Default", "Scope", "Meaning")
+	top, sections, bucket := "## General\n\n"+columns, "", ""
+	const bucketKeys = " [A bucket](#a-bucket) has its keys."
 	all := config.Reference()
 	for i, e := range all {
 		if e.Doc == "" {
 			t.Errorf("%s has no comment", e.Key)
 		}
-		row := tableRow(literal(e.Key), e.Type, literal(e.Default), e.Doc)
+		row := func(key, doc string) string {
+			return tableRow(literal(key), e.Type, literal(e.Default), e.Scope.Words(), doc)
+		}
 		switch {
+		case strings.HasPrefix(e.Key, "files.s3."):
+			bucket += row(strings.TrimPrefix(e.Key, "files.s3."), e.Doc)
+		case strings.HasPrefix(e.Key, "backup.s3."), strings.HasPrefix(e.Key, "locked_buckets[]."):
+		case strings.HasSuffix(e.Key, ".s3"):
+			sections += row(e.Key, e.Doc+bucketKeys)
+		case e.Key == "locked_buckets":
+			sections += "\n## " + e.Key + "\n\n" + e.Doc + " Each item is [a bucket](#a-bucket).\n"
 		case strings.Contains(e.Key, "."):
-			sections += row
+			sections += row(e.Key, e.Doc)
 		case i+1 < len(all) && strings.Contains(all[i+1].Key, "."):
 			sections += "\n## " + e.Key + "\n\n" + e.Doc + "\n\n" + columns
 		default:
-			top += row
+			top += row(e.Key, e.Doc)
 		}
 	}
-	generated(t, "configuration.md", "keys", top+sections)
+	generated(t, "configuration.md", "keys", top+sections+"\n## A bucket\n\n"+
+		"The keys of `files.s3`, `backup.s3` and each item of `locked_buckets`.\n\n"+columns+bucket)
 }
 
 func TestDrillsPage(t *testing.T) {

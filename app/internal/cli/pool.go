@@ -209,7 +209,7 @@ func (a *app) poolAddCmd() *cobra.Command {
 				if err := a.printNodeConfig(n.ID, n.Config); err != nil {
 					return err
 				}
-				a.Warn(p.Lacking(n)...)
+				a.Warn(append(p.ToDo, p.Lacking(n)...)...)
 				addr = peer
 			}
 		}

@@ -103,8 +103,25 @@ func (d *document) mapping(n *yaml.Node, key string) map[string]any {
 			}
 		}
 	}
+	if key == "" {
+		return overlay(merged, out)
+	}
 	maps.Copy(merged, out)
 	return merged
+}
+
+// overlay returns the keys of two sections, at any depth. Those of top win. YAML would let a section of the file
+// replace the whole section in the block of WithSettings, and so drop keys that the file does not mention.
+func overlay(base, top map[string]any) map[string]any {
+	out := maps.Clone(base)
+	for key, value := range top {
+		below, isSection := base[key].(map[string]any)
+		if above, ok := value.(map[string]any); ok && isSection {
+			value = overlay(below, above)
+		}
+		out[key] = value
+	}
+	return out
 }
 
 // place adds the lines of the file to an error about its values, and returns it as one line.

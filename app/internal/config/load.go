@@ -176,13 +176,10 @@ func oneLine(err error) string {
 	return strings.Join(parts, "; ")
 }
 
-// resolve makes paths absolute and reads the *_file secrets.
-func (c *Config) resolve(dir string) error {
-	abs, err := filepath.Abs(dir)
-	if err != nil {
-		return fmt.Errorf("resolve %s: %w", dir, err)
-	}
-	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab, &c.NegotiateKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile}
+// paths returns the settings that name a file or a directory.
+func (c *Config) paths() []*string {
+	paths := []*string{&c.Data, &c.TLS.CA, &c.TLS.Cert, &c.TLS.Key, &c.SigningKey, &c.SIP.KerberosKeytab,
+		&c.NegotiateKeytab, &c.Metrics.TokenSHA256File, &c.OIDC.ClientSecretFile, &c.OIDC.CAFile}
 	paths = slices.Concat(paths, c.Files.S3.paths(), c.Backup.S3.paths(), []*string{&c.Backup.PassphraseFile})
 	if c.Backup.S3.Endpoint == "" {
 		paths = append(paths, &c.Backup.Dir)
@@ -195,8 +192,7 @@ func (c *Config) resolve(dir string) error {
 		paths = append(paths, &c.SIP.FrontEnds[i].CAFile)
 	}
 	for i := range c.LockedBuckets {
-		b := &c.LockedBuckets[i]
-		paths, b.Region = append(paths, b.paths()...), cmp.Or(b.Region, Default().Files.S3.Region) // a list has no defaults
+		paths = append(paths, c.LockedBuckets[i].paths()...)
 	}
 	for i := range c.SyslogServers {
 		server := &c.SyslogServers[i]
@@ -209,7 +205,34 @@ func (c *Config) resolve(dir string) error {
 	for i := range c.Admin.Credentials {
 		paths = append(paths, &c.Admin.Credentials[i].SHA256File)
 	}
-	for _, p := range paths {
+	return paths
+}
+
+// Path is a file or directory that a key names.
+type Path struct{ Key, Name string }
+
+// Paths returns the files and directories that the configuration names, by key.
+func (c *Config) Paths() (named []Path) {
+	paths, values := c.paths(), c.Values()
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		if slices.ContainsFunc(paths, func(p *string) bool { return *p == values[key] }) {
+			named = append(named, Path{key, values[key]})
+		}
+	}
+	return named
+}
+
+// resolve makes paths absolute and reads the *_file secrets.
+func (c *Config) resolve(dir string) error {
+	abs, err := filepath.Abs(dir)
+	if err != nil {
+		return fmt.Errorf("resolve %s: %w", dir, err)
+	}
+	for i := range c.LockedBuckets {
+		b := &c.LockedBuckets[i]
+		b.Region = cmp.Or(b.Region, Default().Files.S3.Region) // a list has no defaults
+	}
+	for _, p := range c.paths() {
 		if *p != "" && !filepath.IsAbs(*p) {
 			*p = filepath.Join(abs, *p)
 		}

@@ -72,6 +72,7 @@ type Entry struct {
 	Env     string `json:"env,omitempty"`  // empty: parts of a list can only be set in the file
 	Flag    string `json:"flag,omitempty"` // flag of serve
 	Doc     string `json:"doc"`
+	Scope   Scope  `json:"scope,omitempty"` // empty for a section
 }
 
 // Reference returns the configuration reference, in the order of the fields.
@@ -99,7 +100,7 @@ func Reference() []Entry {
 	}
 	var out []Entry
 	walk(def.Type(), "", func(key string, f reflect.StructField) {
-		e := Entry{Key: key, Type: typeName(f.Type), Default: values[key], Doc: docs[key]}
+		e := Entry{Key: key, Type: typeName(f.Type), Default: values[key], Doc: docs[key], Scope: declare(f).scope}
 		if settable[key] {
 			e.Env, e.Flag = EnvName(key), "--"+flagName(key)
 		}
@@ -129,6 +130,9 @@ func WriteReference(w io.Writer) error {
 			head += ", default " + e.Default
 		}
 		head += ")"
+		if e.Scope != "" {
+			e.Doc += " Scope: " + e.Scope.Words() + "."
+		}
 		if _, err := fmt.Fprintf(w, "%s\n%s", head, wrap(e.Doc, 100)); err != nil {
 			return err
 		}

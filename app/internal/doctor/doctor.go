@@ -391,21 +391,39 @@ func feeds(f Facts, out *findings) {
 }
 
 func settings(f Facts, out *findings) {
-	before, alike := out.bads(), map[string]map[string]string{}
-	for _, m := range f.Machines {
-		alike[string(m.Node)] = m.Alike
-	}
+	before := out.bads()
 	for _, m := range f.Machines {
 		if m.Error != "" && !down(f, m.Node) { // otherwise its health says so
 			out.bad("settings", m.Node, "its clock, disk and settings are not known: %s", strings.TrimSpace(m.Error))
 		}
-		for _, text := range slices.Concat(m.Unusual, config.Unlike(string(m.Node), alike)) {
+		for _, text := range m.Unusual {
 			out.bad("settings", m.Node, "%s", text)
 		}
 	}
-	if len(f.known()) > 0 && out.bads() == before {
+	if f.reported("settings") {
+		return
+	}
+	for _, d := range differences(f.known()) {
+		out.bad("settings", "", "%s; give all nodes the same", d)
+	}
+	if len(f.known()) > 0 && out.bads() == before && !f.reported("restart") {
 		out.ok("settings", "nothing unusual%s", f.but(anyMachine))
 	}
+}
+
+// differences compares the pool-wide settings. While a node is too old to tell them, it compares their summaries.
+func differences(machines []adminapi.Machine) []config.Difference {
+	onlySummaries := slices.ContainsFunc(machines, func(m adminapi.Machine) bool { return m.Settings == nil })
+	byNode := map[string]config.Settings{}
+	for _, m := range machines {
+		switch {
+		case !onlySummaries:
+			byNode[string(m.Node)] = m.Settings
+		case m.Alike != nil:
+			byNode[string(m.Node)] = config.FromAlike(m.Alike)
+		}
+	}
+	return config.Differences(byNode)
 }
 
 func down(f Facts, id event.NodeID) bool {

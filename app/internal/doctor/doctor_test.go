@@ -59,7 +59,7 @@ func TestExamine(t *testing.T) {
 		}, "certificates/n3/no certificate for browsers"},
 		"the leader makes no backups, and n3 is too old to tell": {func(f *Facts) {
 			f.Machines[0].Alike, f.Machines[1].Alike = map[string]string{"backup": ""}, map[string]string{"backup": "s3://b/chat"}
-		}, "settings/n1/backup: n1 has none, and n2 has s3://b/chat"},
+		}, "settings//backup is not set on n1 but s3://b/chat on n2"},
 		"two versions": {func(f *Facts) { f.Nodes[1].Version = "1.1" }, "versions/n1, n3/runs 1.0\nversions/n2/runs 1.1"},
 		"a voter does not take part": {func(f *Facts) {
 			for i := range f.Machines {

@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"parley/app/internal/config"
+	"parley/app/internal/node/drift"
 	"parley/app/internal/node/health"
 	"parley/internal/base/shortage"
 	"parley/internal/version"
@@ -71,6 +71,8 @@ func (n *Node) checks() []ops.Check {
 		{Name: "deletion", Warn: true, Run: quick(n.deletion.Check)},
 		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures
 		{Name: "nodes-agree", Warn: true, Logged: true, Run: given(n.comparer.Compared, "the node was not compared with another one lately", quick(n.comparer.Differing))},
+		{Name: "settings", Warn: true, Run: quick(n.settingsProblem)},
+		{Name: "restart", Warn: true, Run: quick(n.restartProblem)},
 		{Name: "nodes", Warn: true, Logged: true, Run: undisputed(settled(quick(n.members.Absent)))},
 		{Name: "one-pool", Warn: true, Run: withOthers(quick(n.members.Rivals))}, // a forgotten node with an old disk must not take a pool out of service
 		{Name: "drained", Logged: true, Run: quick(n.members.Draining)},          // so that load balancers leave the node out
@@ -115,23 +117,13 @@ func (n *Node) descriptorsProblem() error {
 	return problem
 }
 
-// feedsProblem names the feeds that do not archive. These include a paused feed that the log knows from configuration
-// files, and that the file of this node lacks, as after a restore. If it is not paused, the operator has ended it.
+// feedsProblem names the feeds that do not archive.
 func (n *Node) feedsProblem() error {
-	var problems []error
-	for feed := range n.views.State().Feeds() {
-		inFile := slices.ContainsFunc(n.cfg.Feeds, func(f config.Feed) bool { return f.Name == feed.Name })
-		if feed.Paused && feed.Active() && !feed.Configured() && !inFile {
-			problems = append(problems, fmt.Errorf("feed %s is paused, and this node's configuration file lacks it: "+
-				"add it to `feeds:` on every node, restart the nodes, and run `parley feed resume %[1]s`. "+
-				"If you no longer want the feed, `parley feed resume %[1]s` alone ends this warning", feed.Name))
-		}
+	missing, failing := drift.MissingFeeds(n.views.State(), n.cfg.Feeds), n.archives.Failing()
+	if missing != nil && errors.As(failing, new(ops.Unchecked)) {
+		failing = nil // it would hide the missing feeds
 	}
-	failing := n.archives.Failing()
-	if len(problems) > 0 && errors.As(failing, new(ops.Unchecked)) {
-		failing = nil // it would hide the problems
-	}
-	return errors.Join(append(problems, failing)...)
+	return errors.Join(missing, failing)
 }
 
 // hearsOthers reports whether another member answers this node.

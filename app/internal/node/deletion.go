@@ -19,6 +19,8 @@ func (n *Node) newDeletionGuard() *deletion.Guard {
 		n.unrecordedRecovery,
 		n.doubtfulClock,
 		n.unrecordedRollback,
+		n.settingsObjection,
+		n.missingFeedObjection,
 	}}
 }
 

@@ -31,6 +31,7 @@ import (
 	"parley/app/internal/node/compare"
 	"parley/app/internal/node/deletion"
 	"parley/app/internal/node/directories"
+	"parley/app/internal/node/drift"
 	"parley/app/internal/node/duties"
 	"parley/app/internal/node/health"
 	"parley/app/internal/node/members"
@@ -105,6 +106,7 @@ type parts struct {
 	members  *members.Pool
 	agent    *duties.Agent
 	router   *submit.Router
+	drift    *drift.Watcher
 	files    *files.Service
 	signIns  *signins.Recorder
 	archives *archives.Archives

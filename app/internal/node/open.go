@@ -57,7 +57,9 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind) (*
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)
 	n.registry.MustRegister(n.admission.Collectors()...)
-	for _, step := range []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openFiles, n.openReaders, n.openProvider, n.openBackups, n.openPublic, n.openWeb} {
+	steps := []func() error{n.claimData, n.openVault, n.openStores, n.openRaft, n.openSettings, n.openFiles,
+		n.openReaders, n.openProvider, n.openBackups, n.openPublic, n.openWeb}
+	for _, step := range steps {
 		if err := step(); err != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), closeWithin)
 			defer cancel()

@@ -18,6 +18,8 @@ import (
 type Restarter struct {
 	// Next lets the installed program check the configuration, and returns what the node would start with.
 	Next func(context.Context) (Next, error)
+	// Changed returns the keys in which the configuration file now differs from what the node runs with. It may be nil.
+	Changed func() ([]string, error)
 	// Begin ends the process and starts it again.
 	Begin func()
 }
@@ -31,7 +33,9 @@ type Next struct {
 // OnRestart lets administrators restart this node.
 func (n *Node) OnRestart(r Restarter) { n.restart.Store(&r) }
 
-var errSharedProcess = chat.Refuse(chat.CodeConflict, "the node runs in one process with other nodes: stop this process, and start it again")
+var errSharedProcess = chat.Refuse(chat.CodeConflict,
+	"the node runs in one process with other nodes: stop this process, and start it again").
+	Because(chat.CauseSharedProcess, "")
 
 // Restart returns the function that restarts the node, if the pool goes on meanwhile.
 func (p adminPool) Restart() (begin func(), err error) {

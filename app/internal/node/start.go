@@ -26,6 +26,8 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.agent.MakeDemo(ctx); err != nil {
 		return err
 	}
+	n.drift.Record(ctx)
+	n.background(n.drift.Run)
 	n.vital(n.agent.Return)
 	n.wg.Go(func() { n.views.Watch(ctx, n.fail) })
 	if err := n.openService(); err != nil {

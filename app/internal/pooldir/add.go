@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -123,26 +124,61 @@ func (p *Pool) AddNode(id, host, site string, now time.Time) (Node, string, erro
 		return n, "", err
 	}
 	files = append(files, o.Server.filesOf(id)...)
-	// Write the configuration last, because a directory with a configuration counts as a node.
-	files = append(files, file{filepath.Join(id, ConfigFile), 0o644, nodeConfig(o, i, hash, sign != nil)})
+	files = append(files, file{filepath.Join(id, UnfinishedFile), 0o644, nodeConfig(o, i, hash, sign != nil)})
 	for _, f := range files {
 		if err := f.write(p.Dir); err != nil {
 			return n, "", err
 		}
 	}
-	c, err := n.Load(nil)
-	if err != nil {
-		return n, "", err
-	}
-	return n, addr, c.Check(now)
+	return n, addr, p.finishAdded(n, now)
 }
 
-// Lacking returns a warning if the first node has settings that an added one has not: AddNode writes only those of Init.
+// finishAdded completes the configuration of an added node. It gets its name last, because a directory with a
+// configuration counts as a node.
+func (p *Pool) finishAdded(n Node, now time.Time) error {
+	draft := Node{ID: n.ID, Config: filepath.Join(filepath.Dir(n.Config), UnfinishedFile)}
+	c, err := draft.Load(nil)
+	if err != nil {
+		return err
+	}
+	if err := c.Check(now); err != nil {
+		return err
+	}
+	if p.ToDo, err = p.carryToAdded(draft); err != nil {
+		return err
+	}
+	if c, err = draft.Load(nil); err != nil {
+		return err
+	}
+	for _, problem := range config.Problems(c.Check(now)) { // no error: what it lacks may be on the node's machine
+		p.ToDo = append(p.ToDo, fmt.Sprintf("%s: %v", n.Config, problem))
+	}
+	return os.Rename(draft.Config, n.Config)
+}
+
+// Lacking returns a warning if the first node has settings that an added one has not: local ones, and those whose
+// values cannot work on another node.
 func (p *Pool) Lacking(n Node) []string {
-	keys, _ := config.Lacking(n.Config, p.Nodes[0].Config) // `config check` tells of files that cannot be read
-	keys = slices.DeleteFunc(keys, func(key string) bool { return key == "peers" || key == "pool_exists" || key == "demo" })
+	first, firstErr := p.Nodes[0].Load(nil)
+	added, addedErr := n.Load(nil)
+	if firstErr != nil || addedErr != nil {
+		return nil // `config check` tells of files that cannot be read
+	}
+	defaults := config.Default()
+	wanted, has, unset := first.Values(), added.Values(), defaults.Values()
+	var keys []string
+	for _, key := range slices.Sorted(maps.Keys(wanted)) {
+		isNeedless := slices.Contains(needless, config.Outer(key)) || strings.HasSuffix(key, "sha256_file")
+		if !isNeedless && wanted[key] != unset[key] && has[key] == unset[key] {
+			keys = append(keys, key)
+		}
+	}
 	if len(keys) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s lacks settings that %s has: %s; add them, with the files that they name, before you start the node", n.Config, p.Nodes[0].ID, strings.Join(keys, ", "))}
+	return []string{fmt.Sprintf("%s lacks settings that %s has: %s; add those that the node needs, with values and "+
+		"files of its own, before you start it", n.Config, p.Nodes[0].ID, strings.Join(keys, ", "))}
 }
+
+// needless are the keys that only the founders of a pool use.
+var needless = []string{"peers", "pool_exists", "demo", "demo_admins"}

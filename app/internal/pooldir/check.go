@@ -22,7 +22,7 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 	} else if apart {
 		out = append(out, Finding{Node: p.Nodes[0], Warning: "peers: no configuration has the present address of any node there, so the nodes do not find each other if all have moved; `parley pool renew` writes the addresses"})
 	}
-	alike := map[string]map[string]string{}
+	poolWide := map[string]config.Settings{}
 	var hosts config.Hosts
 	var earlier []*config.Config
 	ours, _ := pki.Authorities(p.CA()) // without them there is nothing to compare
@@ -44,7 +44,7 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 		if trusted, err := pki.Authorities(c.TLS.CA); err == nil && ours != nil && !pki.Overlap(trusted, ours) {
 			out = append(out, Finding{Node: n, Warning: fmt.Sprintf("tls.ca: %s has none of the authorities in %s; is it a file of another pool?", c.TLS.CA, p.CA())})
 		}
-		alike[n.ID] = c.Alike()
+		poolWide[n.ID] = c.PoolWide(comparisonKey)
 		if i == 0 {
 			first = c
 		}
@@ -58,9 +58,9 @@ func (p *Pool) Check(now time.Time) (out []Finding, err error) {
 		}
 		earlier = append(earlier, &c)
 	}
-	for _, n := range p.Nodes {
-		for _, w := range config.Unlike(n.ID, alike) {
-			out = append(out, Finding{Node: n, Warning: w})
+	for _, d := range config.Differences(poolWide) {
+		if d.Key != "pool_uri" { // that is a problem, and reported above
+			out = append(out, Finding{Node: p.Nodes[0], Warning: d.String() + "; give all nodes the same"})
 		}
 	}
 	return out, nil

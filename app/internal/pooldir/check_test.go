@@ -34,11 +34,11 @@ func TestSettingsDiffer(t *testing.T) {
 		got = append(got, f.Warning)
 	}
 	if err != nil || !slices.Equal(got, []string{
-		"backup: n1 has none, and n2 has a directory; give all nodes the same",
-		"forwarded_header: n3 does not set it, and n1 has forwarded; give all nodes the same",
-		"proxy_protocol: n3 does not set it, and n1 has [none]; give all nodes the same",
-		"public_url: n3 has https://talk.a.test, and n1 has https://chat.a.test; give all nodes the same",
-		"trusted_proxies: n3 has none, and n1 has this setting; give all nodes the same",
+		"backup.dir is not set on n1 but set on n2, n3; give all nodes the same",
+		"forwarded_header is forwarded on n1, n2 but not set on n3; give all nodes the same",
+		"proxy_protocol is [none] on n1, n2 but not set on n3; give all nodes the same",
+		"public_url is https://chat.a.test on n1, n2 but https://talk.a.test on n3; give all nodes the same",
+		"trusted_proxies is set on n1, n2 but not set on n3; give all nodes the same",
 	}) {
 		t.Errorf("%q, %v", got, err)
 	}
@@ -58,7 +58,8 @@ func TestAddedNodeLacksSettings(t *testing.T) {
 		if err == nil {
 			err = os.WriteFile(p.Nodes[0].Config, []byte(strings.Replace(string(b), "tls:\n", "backup: {dir: b}\ntls:\n  public_cert: chat.pem\n", 1)), 0o600)
 		}
-		if got := p.Lacking(n); err != nil || len(got) != 1 || !strings.Contains(got[0], "n1 has: backup, tls.public_cert;") {
+		const lacking = "n1 has: backup.dir, tls.public_cert;"
+		if got := p.Lacking(n); err != nil || len(got) != 1 || !strings.Contains(got[0], lacking) {
 			t.Error(got, err)
 		}
 	}

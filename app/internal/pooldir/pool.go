@@ -23,6 +23,8 @@ type Pool struct {
 	Permitted []string
 	// OneNode says that Dir is only the directory of a node. Only OpenForClient returns such a Pool.
 	OneNode bool
+	// ToDo is what the settings that AddNode has carried over still need.
+	ToDo []string
 }
 
 // Node is the part of the directory for one node.

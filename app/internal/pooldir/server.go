@@ -108,7 +108,7 @@ func (p *Pool) isAlsoFirstNodeDir() bool {
 		!exists(filepath.Join(p.Dir, firstNode, ConfigFile))
 }
 
-// serverSettings returns what an added node inherits from the first one. Pool.Lacking warns of the other settings.
+// serverSettings returns the settings of `parley init` that an added node inherits. carryToAdded adds all others.
 func (p *Pool) serverSettings() (s Server, err error) {
 	if !p.isAlsoFirstNodeDir() {
 		return s, nil

@@ -122,6 +122,9 @@ func (t *Feeds) Fold(e *event.Envelope, save table.Saver) (known bool, err error
 	case *event.FeedRemoved:
 		if f, err = t.active(v.Feed); err == nil {
 			f.Removed, f.Paused, f.Reason, f.Revision = true, false, "", e.Offset
+			if f.Info.Adapter == "" { // if it returns to the configuration files, a node must claim it again
+				f.Owner = ""
+			}
 		}
 	case *event.FeedPaused:
 		if f, err = t.active(v.Feed); err == nil {
@@ -172,8 +175,8 @@ func (t *Feeds) claimed(e *event.Envelope, v *event.FeedClaimed) (*Feed, error) 
 	if v.Epoch != f.Epoch+1 {
 		return nil, fmt.Errorf("feed %s gets epoch %d after epoch %d", v.Feed, v.Epoch, f.Epoch)
 	}
-	if f.Since == 0 {
-		f.Since = e.Offset
+	if f.Since == 0 || v.Again {
+		f.Since, f.Removed = e.Offset, false
 	}
 	f.Owner, f.Epoch = e.Node, v.Epoch
 	return f, nil

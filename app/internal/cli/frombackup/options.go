@@ -117,7 +117,7 @@ func (o *RestoreOptions) AddTo(cmd *cobra.Command) {
 // Read checks the options and reads the files that they name. The caller adds Dir and Pool to the result.
 func (o *RestoreOptions) Read() (r backup.Restoring, err error) {
 	r.NoKeys, r.Closed = o.noPasswords, o.closed
-	r.From = o.timeline
+	r.From, r.WithSettings = o.timeline, true
 	if r.At, err = backup.ParseMoment(verbs.FullMoment(o.at)); err != nil {
 		return r, shell.Usagef("--at %w", err)
 	}

@@ -15,6 +15,7 @@ import (
 
 // Fields returns the result of a restore for --json.
 func Fields(r backup.Restored) map[string]any {
+	left := r.Settings.Left
 	return map[string]any{
 		"dir": r.Pool.Dir, "ca": r.Pool.CA(), "credentials": r.Pool.Token(),
 		"last": r.Event, "at": r.At.String(), "chain": r.Chain, "state": past.Summary(r.State).State,
@@ -22,6 +23,7 @@ func Fields(r backup.Restored) map[string]any {
 		"closed": r.Closed, "deletion_paused": true,
 		"shared_files": r.Files, "shared_missing": r.Lacking,
 		"new_signing_key": r.NewKey, "erasure_waits_for": append([]string{}, r.Waiting...),
+		"settings_carried": append([]string{}, r.Settings.Taken...), "settings_left": append([]string{}, left...),
 		"timeline": r.Timeline, "id_floor": r.IDFloor, "archive_lag_categories": categoriesWithArchiveLag(r.State),
 	}
 }
@@ -33,6 +35,9 @@ func Headline(r backup.Restored) string {
 
 // SayNotes prints what a restore could not check, erase or bring back.
 func SayNotes(sh *shell.Shell, r backup.Restored) {
+	if len(r.Settings.Taken) > 0 {
+		sh.Say("Settings carried over from the old pool: %s", strings.Join(r.Settings.Taken, ", "))
+	}
 	if r.AssumedKey != "" {
 		sh.Say("NOTE: check that the old pool.vkey is %s. If it is not, restore again with the right --signing-key: "+
 			"auditors would refuse the proofs of this pool", r.AssumedKey)

@@ -63,6 +63,21 @@ func (a *runner) installed(ctx context.Context, options *pflag.FlagSet) (next no
 	return next, nil
 }
 
+// changesSince returns a function that lists the keys in which the configuration has changed since it was loaded. It
+// returns nil if the file cannot be read twice, like a pipe.
+func (a *runner) changesSince(running *config.Config, options *pflag.FlagSet) func() ([]string, error) {
+	if info, err := os.Stat(a.ConfigFile); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	return func() ([]string, error) {
+		now, err := config.Load(config.Sources{File: a.ConfigFile, Environ: a.Environ, Flags: options})
+		if err != nil {
+			return nil, err
+		}
+		return running.ChangedKeys(&now), nil
+	}
+}
+
 // askInstalled runs the installed program, and returns its output. The error has the last line that it wrote to stderr.
 func (a *runner) askInstalled(ctx context.Context, args ...string) ([]byte, error) {
 	file, err := Program()

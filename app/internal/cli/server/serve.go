@@ -55,7 +55,9 @@ func (a *runner) serveCmd() *cobra.Command {
 			return err
 		}
 		a.next = func(ctx context.Context) (node.Next, error) { return a.installed(ctx, cmd.Flags()) }
+		a.changed = a.changesSince(&c, cmd.Flags())
 		defer onHangup(func() {
+			running := &c
 			c, err := a.LoadConfig(cmd.Flags())
 			if err == nil {
 				err = setLevel(&level, c)
@@ -65,6 +67,9 @@ func (a *runner) serveCmd() *cobra.Command {
 				return
 			}
 			logger.Info("log level read again; certificates and keys are read whenever they change", "level", level.Level())
+			if keys := running.ChangedKeys(&c); len(keys) > 0 {
+				logger.Warn("other changes of the configuration take effect only at a restart", "keys", keys)
+			}
 		})()
 		keepReserve := func(ctx context.Context) { datadir.KeepReserve(ctx, c.Data, logger) }
 		err = a.serve(cmd.Context(), []config.Config{c}, logger, keepReserve)
@@ -139,7 +144,7 @@ func (a *runner) serve(
 	}
 	restart := make(chan struct{}, 1)
 	if len(nodes) == 1 {
-		nodes[0].OnRestart(node.Restarter{Next: a.next, Begin: func() {
+		nodes[0].OnRestart(node.Restarter{Next: a.next, Changed: a.changed, Begin: func() {
 			select {
 			case restart <- struct{}{}:
 			default: // it was asked before

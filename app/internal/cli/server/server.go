@@ -18,6 +18,7 @@ type runner struct {
 	open     openFunc
 	adapters []compliance.Kind                        // besides the built-in ones
 	next     func(context.Context) (node.Next, error) // set by serve
+	changed  func() ([]string, error)                 // likewise
 }
 
 // Commands returns the commands. Their nodes get the given archive adapters besides the built-in ones.

@@ -114,8 +114,6 @@ func archiveDirs(s *chat.State) (dirs []string) {
 
 // stepsAfterRestore returns what only a restored server needs before it starts.
 func (p *plan) stepsAfterRestore(s *chat.State, newPassphrase bool) (steps []string) {
-	steps = append(steps, "A backup contains no configuration. If you had changed the old parley.yaml, "+
-		"copy those settings into "+p.file(pooldir.ConfigFile)+". Also copy the files that they name.")
 	if newPassphrase {
 		steps = append(steps, "New backups have a NEW passphrase. Your old copy of the passphrase does not open them.")
 	}
@@ -146,7 +144,8 @@ func checkArchive(dir string) error {
 // reportRestore prints what was restored, and what remains to do.
 func (p *plan) reportRestore(sh *shell.Shell, r backup.Restored, newPassphrase bool) error {
 	configFile := p.file(pooldir.ConfigFile)
-	toDo := append(p.stepsAfterRestore(r.State, newPassphrase), p.remainingSteps()...)
+	toDo := slices.Concat(frombackup.SettingsToDo(r.Settings, configFile), p.stepsAfterRestore(r.State, newPassphrase),
+		p.remainingSteps())
 	if sh.JSON {
 		fields := frombackup.Fields(r)
 		maps.Copy(fields, map[string]any{"config": configFile, "url": p.pool.Server.PublicURL,

@@ -28,6 +28,8 @@ type notice struct {
 	Closed  bool `json:"closed,omitempty"` // it accepts no clients: it starts, stops or is drained
 	// OutOfDescriptors travels on connections that are open already. The node cannot accept a request for its status.
 	OutOfDescriptors bool `json:"out_of_descriptors,omitempty"`
+	// Settings is the digest of the node's pool-wide settings.
+	Settings string `json:"settings,omitempty"`
 }
 
 // Tell sends the addresses of this node to the other nodes, which have no other source for them, and whether it accepts clients.
@@ -40,6 +42,14 @@ func (p *Pool) Tell(a Addresses, open bool) {
 func (p *Pool) TellOutOfDescriptors(out bool) {
 	p.changeNotice(func(n *notice) { n.OutOfDescriptors = out })
 }
+
+// TellSettings tells the other nodes the digest of this node's pool-wide settings. Until Tell, it accepts no clients.
+func (p *Pool) TellSettings(digest string) {
+	p.changeNotice(func(n *notice) { n.Settings, n.Closed = digest, true })
+}
+
+// SettingsOf returns the digest that another node has told; empty: none since this node started.
+func (p *Pool) SettingsOf(id event.NodeID) string { return p.noticeOf(id).Settings }
 
 // changeNotice changes the notice of this node, and sends it if it is new.
 func (p *Pool) changeNotice(change func(*notice)) {

@@ -104,9 +104,13 @@ var accidents = []fault{
 	{name: "a pool was restored from before a legal hold", pool: ownPool,
 		set: (*scene).restoreUnderLostHold, mend: (*scene).back,
 		check: "deletion", says: "restored from a backup", alert: "ParleyDeletionPaused"},
-	{name: "a paused feed is gone from the configuration files", pool: ownPool,
-		set: (*scene).forgetFeed, mend: (*scene).back,
-		check: "feeds", says: "this node's configuration file lacks it"},
+	{name: "a feed is gone from the configuration files", pool: ownPool,
+		set: (*scene).forgetFeed, mend: func(s *scene) { s.parley("feed", "rm", "archive", "--force") },
+		check: "feeds", says: "feed archive is missing from this node's configuration file"},
+	{name: "a node has another setting", set: (*scene).keepAllBackupsOnOne, mend: (*scene).backAndRestart,
+		check: "settings", says: "0 on ONE"},
+	{name: "a restart is pending", set: (*scene).changeAndReload, mend: (*scene).back,
+		at: first, check: "restart", says: "has changed in backup.every", logs: "only at a restart"},
 	{name: "an upgrade is not finished", previous: true,
 		pool: func(s *scene) { s.open(SandboxOptions{Program: *previous}, backupSetting) },
 		set: func(s *scene) {
@@ -452,14 +456,8 @@ func (s *scene) forgetFeed() {
 	feed := fmt.Sprintf("feeds: [{name: archive, adapter: lyncxml, every: 1s, dir: %q}]\n", s.archives())
 	restartAll(func(config string) string { return config + feed })
 	s.must(s.pool.until(s.t.Context(), "a node runs the feed", func() bool { return owner(s) != "" }))
-	s.parley("feed", "pause", "archive", "--reason", "a fault")
 	restartAll(func(config string) string { return strings.Replace(config, feed, "", 1) })
 	s.began = time.Now()
-	s.undo = func() error {
-		restartAll(func(config string) string { return config + feed })
-		s.parley("feed", "resume", "archive")
-		return nil
-	}
 }
 
 // restore replaces the pool of the scene by one that is restored from its backup.

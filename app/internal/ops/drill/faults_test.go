@@ -354,7 +354,6 @@ func (s *scene) add() {
 	}
 	s.parley(verb...)
 	s.reopen()
-	s.must(appendTo(s.file("n4", pooldir.ConfigFile), backupSetting(s.box.Dir())))
 }
 
 // reopen reads which nodes the pool has.

@@ -110,13 +110,20 @@ func (r *Restart) Check(ctx context.Context, all []adminapi.NodeStatus, nodes []
 		case !event.Knows(n.Version, "v0.3"):
 			r.Say(n.Node, "runs version "+n.Version+", which cannot check its configuration before a restart")
 		default:
-			if err := r.Client.Do(ctx, apiclient.Request{Method: http.MethodPost, Path: []string{"members", string(n.Node), "restart"},
-				Query: url.Values{"what_if": {"true"}}, Slow: true, Patience: apiclient.ElectWithin}, nil); err != nil {
+			question := WouldStart(n.Node)
+			question.Patience = apiclient.ElectWithin
+			if err := r.Client.Do(ctx, question, nil); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// WouldStart returns the request that a node refuses if it would not start again.
+func WouldStart(id event.NodeID) apiclient.Request {
+	return apiclient.Request{Method: http.MethodPost, Path: []string{"members", string(id), "restart"},
+		Query: url.Values{"what_if": {"true"}}, Slow: true}
 }
 
 // stepsWithin limits the drain of a node and the request to restart it.

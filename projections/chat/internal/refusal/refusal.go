@@ -46,6 +46,7 @@ const (
 	CauseNeedsReason      Cause = "needs_reason"      // the subject says what needs an approval
 	CausePasswordLink     Cause = "password_link"     // the subject is a link that works after the approval
 	CauseClosed           Cause = "closed"            // the pool admits only administrators
+	CauseSharedProcess    Cause = "shared_process"    // the node cannot restart by itself, as in a sandbox
 )
 
 // The error classes, for errors.Is.

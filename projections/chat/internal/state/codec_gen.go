@@ -187,6 +187,11 @@ func (m *head) code(c *wire.Coder) {
 	c.Bool(32, &m.corrected)
 }
 
+func (m *nodeSettings) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.node)
+	wire.Subs(c, 2, &m.values, (*settingValue).code)
+}
+
 func (m *pinboard) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.room)
 	wire.Subs(c, 2, &m.pins, (*Pin).code)
@@ -200,6 +205,11 @@ func (m *preferences) code(c *wire.Coder) {
 func (m *promises) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.room)
 	wire.Subs(c, 2, &m.periods, (*Period).code)
+}
+
+func (m *settingValue) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.key)
+	wire.Str(c, 2, &m.value)
 }
 
 func (m *skip) code(c *wire.Coder) {

@@ -94,6 +94,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return s.nodeStarted(e, v, save)
 	case *event.NodeLost:
 		return s.nodeLost(e, v, save)
+	case *event.NodeSettingsChanged:
+		return s.nodeSettingsChanged(e, v, save)
 	case *event.Joined:
 		return s.joined(e, v, save)
 	case *event.Parted:

@@ -36,6 +36,7 @@ type State struct {
 	endings       table.Keyed[event.Principal, ending]
 	Bindings      table.Keyed[event.Principal, Binding]
 	NodeTable     table.Keyed[event.NodeID, Node]
+	nodeSettings  table.Keyed[event.NodeID, nodeSettings]
 	FeedTable     feeds.Feeds
 	Keys          keys.Keys         // rotations of the key that signs checkpoints
 	Memory        memory.Memory     // commands that took effect, to detect duplicates
@@ -115,6 +116,8 @@ func NewState() *State {
 		Keys:      keys.New(rowKey),
 		Memory:    memory.New(RowSeen, MaxRemembered),
 
+		nodeSettings: table.NewKeyed(rowNodeSettings, 0, (*nodeSettings).key, (*nodeSettings).code),
+
 		MarkTable: table.NewTupled(rowMark, (*Mark).userHint, marksByUser, (*Mark).parts, (*Mark).code),
 		signIns:   table.NewTupled(RowSignIn, (*SignedIn).hint, signInsByUser, (*SignedIn).parts, (*SignedIn).code),
 		endings:   table.NewKeyed(RowEnding, skipScheme, func(e *ending) event.Principal { return e.user }, (*ending).code),
@@ -185,7 +188,7 @@ func (s *State) CopyTo(c *State) {
 	c.Enrolments, c.factorRule = s.Enrolments.Copy(), s.factorRule.Copy()
 	c.ApprovalRuleTable, c.ApprovalTable = s.ApprovalRuleTable.Copy(), s.ApprovalTable.Copy()
 	c.WallTable, c.crossings = s.WallTable.Copy(), s.crossings.Copy()
-	c.NodeTable = s.NodeTable.Copy()
+	c.NodeTable, c.nodeSettings = s.NodeTable.Copy(), s.nodeSettings.Copy()
 	c.FeedTable, c.Keys = s.FeedTable.Copy(), s.Keys.Copy()
 	c.Memory = s.Memory.Copy()
 	c.Book, c.Reg, c.Box = s.Book.Copy(), s.Reg.Copy(), s.Box.Copy()

@@ -77,6 +77,8 @@ const (
 
 	rowPromises byte = 67
 
+	rowNodeSettings byte = 68
+
 	RowApprovalRule byte = 69
 	RowApproval     byte = 70
 
@@ -109,6 +111,7 @@ func (s *State) tables() map[byte]table.Rows {
 	all[rowEnrolment], all[rowFactorRule] = s.Enrolments, s.factorRule
 	all[RowOwner] = s.PeopleTable.Rows()
 	all[RowApprovalRule], all[RowApproval] = s.ApprovalRuleTable, s.ApprovalTable
+	all[rowNodeSettings] = s.nodeSettings
 	all[rowSource] = s.SourceTable
 	all[rowFeed], all[rowClock] = s.FeedTable.Rows()
 	all[rowInvitation], all[rowInbox] = s.Box.Rows()

@@ -3,6 +3,7 @@
 package pool
 
 import (
+	"parley/log/event"
 	"parley/log/wire"
 )
 
@@ -95,6 +96,11 @@ func (m *RecordRollback) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Timeline)
 	wire.Uint(c, 2, &m.Above)
 	wire.Str(c, 3, &m.Evidence)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *RecordSettings) Code(c *wire.Coder) {
+	wire.Subs(c, 1, &m.Settings, (*event.SettingChange).Code)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -210,7 +210,9 @@ func (d Decider) RemoveFeed(c *RemoveFeed) (rules.Decision, error) {
 		return rules.Decision{}, err
 	}
 	if !f.Configured() {
-		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict, "cannot remove feed %s: the nodes' configuration files define it; remove it there", c.Feed)
+		if err := d.checkGoneFromFiles(&f); err != nil {
+			return rules.Decision{}, err
+		}
 	}
 	if f.Refused > 0 && d.State.Uses(event.Format03) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeConflict,
@@ -284,10 +286,11 @@ func (d Decider) ClaimFeed(c *ClaimFeed) (rules.Decision, error) {
 		return rules.Decision{}, refusal.Refuse(refusal.CodeInternal, "internal error: feed %s can belong only to a node", c.Feed)
 	}
 	f, _ := d.State.Feed(c.Feed)
-	if f.Removed {
+	if f.Removed && f.Info.Adapter != "" { // a feed that is back in the configuration files goes on
 		return rules.Decision{}, refusal.Refuse(refusal.CodeNotFound, "cannot take over feed %s: it was removed", c.Feed)
 	}
-	return d.One("", &event.FeedClaimed{Feed: c.Feed, Epoch: f.Epoch + 1}, rules.Result{Epoch: f.Epoch + 1})
+	claimed := &event.FeedClaimed{Feed: c.Feed, Epoch: f.Epoch + 1, Again: f.Removed}
+	return d.One("", claimed, rules.Result{Epoch: claimed.Epoch})
 }
 
 // ownedFeed returns a feed if epoch is that of its present owner.

@@ -1,0 +1,27 @@
+package frombackup
+
+import (
+	"fmt"
+	"strings"
+
+	"parley/app/internal/backup"
+)
+
+// SettingsToDo returns what the operator must do about the old pool's settings before the new pool starts. where names
+// the new configuration files.
+func SettingsToDo(s backup.Settings, where string) (steps []string) {
+	if s.From == "" {
+		return []string{"This backup contains no configuration. If you had changed the old parley.yaml, " +
+			"copy those settings into " + where + ". Also copy the files that they name."}
+	}
+	if len(s.Left) > 0 {
+		steps = append(steps, fmt.Sprintf("These settings were NOT carried over, because they need files, secrets or "+
+			"services of the old pool: %s. Complete them in %s, where they are comments.",
+			strings.Join(s.Left, ", "), where))
+	}
+	for _, d := range s.Differences {
+		steps = append(steps, fmt.Sprintf("The old nodes differed: %s. The restore went by %s; check that in %s.",
+			d, s.From, where))
+	}
+	return steps
+}

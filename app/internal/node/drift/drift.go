@@ -1,0 +1,189 @@
+// Package drift records the pool-wide settings of a node in the audit log, and compares them with those of the other
+// nodes. A running node tells the digest of its settings. For a node that is down, its record in the log counts.
+package drift
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/app/internal/config"
+	"parley/internal/base/wait"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/ops"
+)
+
+// Peer is what a node knows about another member from its own contact with it.
+type Peer struct {
+	ID     event.NodeID
+	Digest string // of its settings, as it has told since this node started; empty: it has told none
+	// Awaited says that the peer has not answered, and that this node has only just begun to ask.
+	Awaited bool
+}
+
+// Watcher records and compares the settings for one node. The caller sets the exported fields.
+type Watcher struct {
+	Node   event.NodeID
+	Own    config.Settings // the result of config.PoolWide
+	State  func() *chat.State
+	Peers  func() []Peer
+	Submit func(context.Context, chat.Command) (chat.Outcome, error)
+	// Ask calls a peer for its settings. They are in the log only once the pool writes format 0.5.
+	Ask func(context.Context, event.NodeID) (config.Settings, error)
+
+	mu      sync.Mutex
+	asked   map[event.NodeID]config.Settings
+	refusal error // why the pool does not record Own
+}
+
+// lookEvery is how often Run looks for something to do, and askWithin how long a peer may take to answer.
+const (
+	lookEvery = time.Second
+	askWithin = 5 * time.Second
+)
+
+// Record records the node's settings, if the pool's format has the event and they are new. It returns when that is
+// done or refused, or when ctx ends. Problem reports a refusal.
+func (w *Watcher) Record(ctx context.Context) {
+	if s := w.State(); !s.Uses(event.Format05) || maps.Equal(s.NodeSettings(w.Node), w.Own) {
+		return
+	}
+	var record chat.RecordSettings
+	for _, key := range slices.Sorted(maps.Keys(w.Own)) {
+		record.Settings = append(record.Settings, event.SettingChange{Key: key, New: w.Own[key]})
+	}
+	_, err := w.Submit(ctx, &record)
+	for errors.Is(err, chat.ErrUnavailable) && wait.Moment(ctx) == nil {
+		_, err = w.Submit(ctx, &record)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.refusal = err
+}
+
+// Run records the settings when an upgrade is finished, and asks the peers whose settings the log lacks.
+func (w *Watcher) Run(ctx context.Context) {
+	for range wait.NowAndTicks(ctx, lookEvery) {
+		w.Record(ctx)
+		for _, p := range w.Peers() {
+			if p.Digest != "" && w.settingsOf(w.State(), p) == nil {
+				w.ask(ctx, p.ID)
+			}
+		}
+	}
+}
+
+// ask keeps the answer of a peer. Without an answer the peer stays unknown, which Problem and Objection report.
+func (w *Watcher) ask(ctx context.Context, id event.NodeID) {
+	ctx, cancel := context.WithTimeout(ctx, askWithin)
+	defer cancel()
+	if settings, err := w.Ask(ctx, id); err == nil {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.asked == nil {
+			w.asked = map[event.NodeID]config.Settings{}
+		}
+		w.asked[id] = settings
+	}
+}
+
+// settingsOf returns the settings of a peer, or nil if they are not known.
+func (w *Watcher) settingsOf(s *chat.State, p Peer) config.Settings {
+	recorded := config.Settings(s.NodeSettings(p.ID))
+	if p.Digest == "" {
+		return recorded
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, candidate := range []config.Settings{w.Own, recorded, w.asked[p.ID]} {
+		if candidate != nil && candidate.Digest() == p.Digest {
+			return candidate
+		}
+	}
+	return nil
+}
+
+// comparison is the result of one look at all members.
+type comparison struct {
+	differences []config.Difference
+	unknown     []string // peers that are about to tell their settings
+	silent      []string // peers that are down, and have left no record
+	older       []string // peers whose version cannot tell
+}
+
+func (w *Watcher) compare() (c comparison) {
+	s := w.State()
+	byNode := map[string]config.Settings{string(w.Node): w.Own}
+	for _, p := range w.Peers() {
+		settings := w.settingsOf(s, p)
+		node, hasRun := s.Node(p.ID)
+		switch {
+		case p.Digest == "" && !hasRun: // it was only added
+		case p.Digest == "" && !event.Knows(node.Version, event.Format05):
+			c.older = append(c.older, string(p.ID))
+		case p.Digest == "" && p.Awaited, p.Digest != "" && settings == nil: // its record may be outdated
+			c.unknown = append(c.unknown, string(p.ID))
+		case settings == nil:
+			c.silent = append(c.silent, string(p.ID))
+		default:
+			byNode[string(p.ID)] = settings
+		}
+	}
+	c.differences = config.Differences(byNode)
+	return c
+}
+
+// Problem is the health check: it names the keys in which the nodes differ.
+func (w *Watcher) Problem() error {
+	c := w.compare()
+	w.mu.Lock()
+	refusal := w.refusal
+	w.mu.Unlock()
+	switch {
+	case len(c.differences) > 0:
+		return differ(c.differences)
+	case refusal != nil:
+		return fmt.Errorf("the audit log lacks the settings of this node: %w", refusal)
+	case len(c.unknown)+len(c.silent) > 0:
+		return notKnownYet(append(c.unknown, c.silent...))
+	case len(c.older) > 0:
+		return ops.Unchecked("the version of " + strings.Join(c.older, ", ") + " does not tell its settings")
+	}
+	return nil
+}
+
+// Objection returns why nothing may be deleted automatically: the nodes differ, or may differ, in a key that governs a
+// deletion.
+func (w *Watcher) Objection() error {
+	c := w.compare()
+	governing := slices.DeleteFunc(c.differences, func(d config.Difference) bool { return !d.GovernsDeletion() })
+	switch {
+	case len(governing) > 0:
+		return differ(governing)
+	case len(c.silent) > 0:
+		return fmt.Errorf("the settings of %s are not known yet: start each node that is down, or remove it "+
+			"from the pool", strings.Join(c.silent, ", "))
+	case len(c.unknown) > 0:
+		return notKnownYet(c.unknown)
+	}
+	return nil
+}
+
+func notKnownYet(nodes []string) error {
+	return ops.Unchecked("the settings of " + strings.Join(nodes, ", ") + " are not known yet")
+}
+
+func differ(differences []config.Difference) error {
+	var texts []string
+	for _, d := range differences {
+		texts = append(texts, d.String())
+	}
+	return fmt.Errorf("%s: give all nodes the same settings, and restart those that you change",
+		strings.Join(texts, "; "))
+}
