@@ -34,7 +34,8 @@ func Explain(dir string, err error) error {
 		return err
 	}
 	path := dir
-	if refused, ok := errors.AsType[*fs.PathError](err); ok {
+	// An os.Root names its files relative to itself.
+	if refused, ok := errors.AsType[*fs.PathError](err); ok && filepath.IsAbs(refused.Path) {
 		path = refused.Path
 	}
 	obstacle, found := nearestVisible(path)
@@ -42,6 +43,14 @@ func Explain(dir string, err error) error {
 		return err
 	}
 	return explained{err, obstacle.advice(dir, accountOf(os.Geteuid()))}
+}
+
+// explain is Explain for a destination that may be a bucket.
+func (p Place) explain(err error) error {
+	if p.Bucket != nil {
+		return err
+	}
+	return Explain(p.Dir, err)
 }
 
 // account is a user of this machine.

@@ -103,7 +103,7 @@ func (p Place) Positions(ctx context.Context) (positions []Position, err error) 
 	if err == nil || errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || s3.Archived(err) {
 		return positions, nil
 	}
-	return nil, fmt.Errorf("cannot read the mark of %s: %w", p, err)
+	return nil, fmt.Errorf("cannot read the mark of %s: %w", p, p.explain(err))
 }
 
 // Record notes a position in the mark, which must exist. writer names the process among those that share the place.
@@ -130,7 +130,7 @@ func (p Place) rewrite(ctx context.Context, writer string, change markChange) (e
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("cannot update the mark of %s: %w", p, err)
+		return fmt.Errorf("cannot update the mark of %s: %w", p, p.explain(err))
 	}
 	return nil
 }
