@@ -38,6 +38,10 @@ func (s *scene) rollBackDisks() {
 // was written there.
 func (s *scene) mountForeignShare() {
 	share, foreign := backupShare(s.box.Dir()), destination.Place{Dir: filepath.Join(s.box.Dir(), "foreign")}
+	s.must(s.pool.until(s.t.Context(), "the first backup is made", func() bool {
+		files, err := filepath.Glob(filepath.Join(share, "*.backup"))
+		return err == nil && len(files) > 0
+	}))
 	s.must(foreign.Mark(s.t.Context(), 0o700))
 	s.must(foreign.Record(s.t.Context(), destination.Position{Pool: "another", Domain: "other.test"}, "test"))
 	mark := filepath.Join(share, destination.MarkName)
