@@ -103,7 +103,7 @@ var accidents = []fault{
 		at: warning("feeds"), check: "feeds", says: "parley feed resume archive"},
 	{name: "a pool was restored from before a legal hold", pool: ownPool,
 		set: (*scene).restoreUnderLostHold, mend: (*scene).back,
-		check: "deletion", says: "restored from a backup", alert: "ParleyDeletionPaused"},
+		check: "deletion", says: "deletion is paused: the pool was restored", alert: "ParleyDeletionPaused"},
 	{name: "a feed is gone from the configuration files", pool: ownPool,
 		set: (*scene).forgetFeed, mend: func(s *scene) { s.parley("feed", "rm", "archive", "--force") },
 		check: "feeds", says: "feed archive is missing from this node's configuration file"},
