@@ -33,7 +33,7 @@ func (n *Node) unrecordedRecovery() error {
 	if pending != nil {
 		return errors.New("the pool is recording its recovery")
 	}
-	return nil
+	return n.agent.RecoveryObjection()
 }
 
 // pausedSince is the guard in the form that the service for files needs.

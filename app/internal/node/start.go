@@ -49,6 +49,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.background(func(ctx context.Context) { n.agent.EraseLeftovers(ctx, n.deletion.Check) })
 	n.background(n.agent.WatchClock)
 	n.background(n.directories.Run)
+	n.background(n.agent.PauseAfterUpgrade)
 	n.wg.Go(func() { n.files.Keep(ctx, n.agent, n.archives.Delivered) })
 	n.wg.Go(func() { n.members.HearOfGuesses(ctx, n.nodes, &n.guard) })
 	if n.acme != nil {

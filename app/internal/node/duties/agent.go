@@ -30,6 +30,8 @@ type Agent struct {
 	// Do submits a request, and waits until its outcome is visible on this node.
 	Do func(context.Context, chat.Request) (chat.Outcome, error)
 
+	recoveryPause owedPause
+
 	recovering sync.Mutex // locked while a recovery is recorded
 
 	unrecordedLeap atomic.Pointer[string] // of the clock, while the format was too old for a pause

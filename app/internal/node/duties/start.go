@@ -84,6 +84,7 @@ func (a *Agent) recordRecovery(ctx context.Context) error {
 		return fmt.Errorf("record the recovery of the pool: %w", err)
 	}
 	a.Logger.Warn("the pool was recovered after the loss of a majority of its disks", "kept", r.Kept, "lost", r.Lost, "missing_after", r.After)
+	a.recoveryPause.note(a.State())
 	return a.Raft.Recovered()
 }
 
