@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -48,7 +49,7 @@ func TestNoRemovalTakesAnEmptyOrLostValue(t *testing.T) {
 	f := newFixture(t)
 	f.chatter()
 	removes := regexp.MustCompile(`^(Remove|Purge|Erase|Delete|Prune|Release|Revoke|End)\b`)
-	remarks := []string{"reason", "replace_message"}
+	remarks := strings.Fields("reason replace_message remove hide match_clause case_sensitive retention_days")
 	names := strings.NewReplacer("{room}", "Lobby", "{user}", "alice", "{category}", "General")
 	tried := 0
 	refused := func(rt admin.Route, name, query, body string) {
@@ -103,6 +104,58 @@ func TestNoRemovalTakesAnEmptyOrLostValue(t *testing.T) {
 	if got := want[admin.MessagesRemoved](f, 200, "POST", remove+"?reason=", `{"remove":true}`); got.Messages != 3 {
 		t.Errorf("%d of 3 messages were left", got.Messages)
 	}
+}
+
+// Released consoles and typed clients send the fields that they do not use.
+func TestRemovalTakesUnusedFields(t *testing.T) {
+	const (
+		remove  = "/rooms/Lobby/messages/remove?what_if=true"
+		noDates = `"start_date":"","end_date":""`
+		nulls   = `"start_date":null,"end_date":null,"id":null,"match_clause":null,"case_sensitive":null,"hide":null`
+		refused = 0
+	)
+	var f *fixture
+	f = newFixture(t, func(o *admin.Options) {
+		o.Visitor = func(*http.Request) (event.Principal, *chat.State, bool) {
+			return event.UserPrincipal("alice@contoso.test"), f.pool.State(), true
+		}
+	})
+	f.chatter()
+	want[map[string]any](f, 200, "PATCH", "/admins/alice@contoso.test", `{"roles":{"add":["administrator"]}}`)
+	console := []string{"Authorization", "", "Parley-User", "alice@contoso.test"}
+	for _, c := range []struct {
+		fields   string
+		header   []string
+		messages int
+	}{
+		{`"filter":"","user_uri":[],` + noDates, console, 3},
+		{`"filter":"bob","user_uri":[],` + noDates, console, 1},
+		{`"filter":"","user_uri":["bob"],` + noDates, nil, 1},
+		{`"filter":null,"user_uri":["bob"],` + nulls, nil, 1},
+		{`"filter":null,"user_uri":null,` + nulls, nil, 3},
+		{`"id":2,"user_uri":[ ]`, nil, 1},
+		{`"filter":"bob","match_clause":"","replace_message":null`, nil, 1},
+
+		{`"filter":"hello","user_uri":[]`, nil, refused}, // --user "" of a released command line
+		{`"filter":"","user_uri":[],` + noDates, nil, refused},
+		{`"filter":" ","user_uri":[],` + noDates, console, refused},
+		{`"filter":"hello","user_uri":[""],` + noDates, nil, refused},
+		{`"filter":null,"user_uri":[],` + nulls, nil, refused},
+		{`"filter":"hello","user_uri":null,"ids":[],` + nulls, nil, refused},
+	} {
+		body := `{"remove":true,` + c.fields + `}`
+		if c.messages == refused {
+			f.refused(400, chat.CodeInvalid, "POST", remove, body, c.header...)
+			continue
+		}
+		w := f.do("POST", remove, body, c.header...)
+		var got admin.WhatIf
+		if err := json.Unmarshal(w.Body.Bytes(), &got); err != nil || w.Code != 200 || *got.Messages != c.messages {
+			t.Errorf("%s: %d %s, want %d messages", body, w.Code, w.Body, c.messages)
+		}
+	}
+	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":1}`)
+	want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{"retention_days":null}`)
 }
 
 // A second value of a parameter is used or refused on every route.

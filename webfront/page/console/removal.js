@@ -99,8 +99,7 @@ const going = [
 ];
 
 /**
- * selectors returns the fields of the form that limit a removal. It leaves out those that are not filled in, because
- * the admin API refuses empty ones.
+ * selectors returns the fields of the form that limit a removal. It leaves out those that are not filled in.
  * @param {Values} v @returns {Values}
  */
 export function selectors(v) {

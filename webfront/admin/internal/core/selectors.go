@@ -26,7 +26,9 @@ func (rt *Route) Removes() bool {
 }
 
 // selectsNothing are the parameters and fields that may be empty in a removal.
-var selectsNothing = []string{Reason.Name, "replace_message"}
+var selectsNothing = []string{
+	Reason.Name, "replace_message", "remove", "hide", "match_clause", "case_sensitive", "retention_days",
+}
 
 func refuseEmpty(name string) error {
 	return chat.Refuse(chat.CodeInvalid, "%s is empty, so nothing was changed; give it a value, or leave it out", name)
@@ -68,7 +70,7 @@ func (rt *Route) splitLists(r *http.Request, q url.Values, s *chat.State) {
 
 // checkBody looks for what decoding a body of JSON would lose without a word: the first of two fields with one name,
 // and the difference between an empty field and a missing one. It leaves invalid JSON to the handler.
-func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request) error {
+func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request, c Caller) error {
 	if rt.In == nil || rt.MaxBody != 0 { // a larger body has rows of an import
 		return nil
 	}
@@ -80,38 +82,88 @@ func (rt *Route) checkBody(w http.ResponseWriter, r *http.Request) error {
 	if rt.Removes() && string(bytes.TrimSpace(body)) == "null" {
 		return chat.Refuse(chat.CodeInvalid, "the body is null, so nothing was changed; send a JSON object")
 	}
-	return rt.checkFields(w, body, true)
+	fields := fieldsOf(body)
+	if err := rt.checkRepeatedFields(w, fields); err != nil {
+		return err
+	}
+	for _, f := range fields { // no route has deeper objects
+		if err := rt.checkRepeatedFields(w, fieldsOf(f.value)); err != nil {
+			return err
+		}
+	}
+	if rt.Removes() {
+		return checkEmptyFields(fields, c)
+	}
+	return nil
 }
 
-// checkFields is checkBody for the body itself, or for an object in it. No route has deeper ones.
-func (rt *Route) checkFields(w http.ResponseWriter, object []byte, isBody bool) error {
+// checkRepeatedFields refuses a field that is given twice where a lost value may lose data. Elsewhere it warns.
+func (rt *Route) checkRepeatedFields(w http.ResponseWriter, fields []field) error {
 	seen := map[string]bool{}
-	for _, f := range fieldsOf(object) {
-		name := strings.ToLower(f.name) // as package json compares names
+	for _, f := range fields {
 		switch {
-		case seen[name] && (rt.Removes() || rt.Right == roles.HoldChange):
+		case seen[f.key()] && (rt.Removes() || rt.Right == roles.HoldChange):
 			return chat.Refuse(chat.CodeInvalid, "the field %q is given twice, so nothing was changed; give it once",
 				f.name)
-		case seen[name]:
+		case seen[f.key()]:
 			w.Header().Add(adminapi.WarningHeader,
 				fmt.Sprintf("the field %+q is given twice; the later value counts", f.name))
-		case rt.Removes() && !slices.Contains(selectsNothing, name) && isEmpty(f.value):
+		}
+		seen[f.key()] = true
+	}
+	return nil
+}
+
+// checkEmptyFields refuses the body of a removal if an empty field may have widened it.
+func checkEmptyFields(fields []field, c Caller) error {
+	mayHaveUnused := namesMessages(fields) || isWholeForm(fields, c)
+	for _, f := range fields {
+		if isEmpty(f.value) && !slices.Contains(selectsNothing, f.key()) && (!mayHaveUnused || !f.looksUnused()) {
 			return refuseEmpty(f.name)
-		}
-		seen[name] = true
-		if !isBody {
-			continue
-		}
-		if err := rt.checkFields(w, f.value, false); err != nil {
-			return err
 		}
 	}
 	return nil
 }
 
+// namesMessages reports whether a removal has the ids of its messages, and so cannot take others.
+func namesMessages(fields []field) bool {
+	return slices.ContainsFunc(fields, func(f field) bool {
+		return (f.key() == "id" || f.key() == "ids") && !isEmpty(f.value)
+	})
+}
+
+// formFields are the selectors of messages that the consoles of 0.3 and 0.4 always send, as do many typed clients.
+var formFields = []string{"filter", "user_uri", "start_date", "end_date"}
+
+// isWholeForm reports whether a removal comes from a client that sends its unused selectors too. If none has a value,
+// the removal takes the whole room. Then all must be null, or the caller must be the console, which shows the count.
+func isWholeForm(fields []field, c Caller) bool {
+	hasValue, allNull := false, true
+	for _, name := range formFields {
+		i := slices.IndexFunc(fields, func(f field) bool { return f.key() == name })
+		if i < 0 {
+			return false
+		}
+		hasValue = hasValue || !isEmpty(fields[i].value)
+		allNull = allNull && string(fields[i].value) == "null"
+	}
+	return hasValue || allNull || c.browser
+}
+
 type field struct {
 	name  string
 	value json.RawMessage
+}
+
+// key returns the name as package json compares it.
+func (f field) key() string { return strings.ToLower(f.name) }
+
+// looksUnused reports whether a field has what clients send for one that they do not use. An empty list of ids is
+// rather the result of a search that has found nothing.
+func (f field) looksUnused() bool {
+	var list []json.RawMessage
+	isEmptyList := json.Unmarshal(f.value, &list) == nil && len(list) == 0
+	return string(f.value) == "null" || string(f.value) == `""` || isEmptyList && f.key() != "ids"
 }
 
 // fieldsOf returns the fields of a JSON object as they are written, up to its first error. Other values have none.
@@ -151,7 +203,8 @@ const maxAlternatives = 200
 // is the union of what these select.
 func Alternatives(q url.Values) ([]url.Values, error) {
 	all := []url.Values{q}
-	for name, values := range q {
+	for _, name := range slices.Sorted(maps.Keys(q)) { // so that all pages of a list have the same order
+		values := q[name]
 		if len(values) < 2 {
 			continue
 		}
