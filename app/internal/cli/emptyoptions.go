@@ -19,9 +19,9 @@ var releasedEmptyOptions = map[string]string{
 	"pool init": "", "pool add": "", "pool renew": "", "pool canary": "", "pool key new": "",
 
 	"backup create":  "full-every passphrase-file signing-key",
-	"backup restore": "passphrase-file identity signing-key",
+	"backup restore": "at passphrase-file identity signing-key",
 	"init": "domain admin cert key acme-directory acme-email backup-dir archive-dir " +
-		"passphrase-file identity signing-key",
+		"restore at passphrase-file identity signing-key",
 }
 
 // allowReleasedEmptyOptions keeps scripts working that give these commands a variable that may be empty.

@@ -136,8 +136,7 @@ func TestNoEmptyOptionWidensARemoval(t *testing.T) {
 		for _, empty := range emptyValues {
 			code, said := p.run(c, "--"+f.Name+"="+empty)
 			refused := code == shell.ExitUsage && strings.Contains(said, "--"+f.Name) && strings.Count(said, "\n") == 1
-			opensBackup := f.Name != "at" && f.Name != "restore" &&
-				slices.Contains(strings.Fields(releasedEmptyOptions[words]), f.Name)
+			opensBackup := slices.Contains(strings.Fields(releasedEmptyOptions[words]), f.Name)
 			switch {
 			case refused:
 			case code != 0:
@@ -175,6 +174,36 @@ func TestEmptyOptionsStillClearSettingsAndFilters(t *testing.T) {
 			t.Errorf(`%s --%s "": exit code %d: %s`, words, f.Name, code, said)
 		}
 	})
+}
+
+// These lines worked in release 0.4, and remove nothing that was not meant.
+func TestHarmlessReleasedLinesStillRun(t *testing.T) {
+	var p *parser
+	eachOption(t, func(*cobra.Command) {}, func(visited *parser, _ *cobra.Command, _ string, _ *pflag.Flag) {
+		p = visited
+	})
+	for _, c := range []struct {
+		words   string
+		args    []string
+		warning string
+	}{
+		{"message search", []string{"--filter", "--json"}, "--filter takes --json as its value"},
+		{"room set", []string{"Desk", "--topic", "--force=true is banned"}, "--topic takes --force as its value"},
+		{"room set", []string{"Desk", "--topic", "-- closed --"}, ""},
+		{"message rm", []string{"Desk", "--filter", "--token=abc", "--replace-message", "--removed--"}, ""},
+		{"message search", []string{"--", "--filter", "--json"}, ""},
+		{"pool transfer", []string{""}, ""},
+		{"backup restore", []string{"b", "--at", ""}, "--at is empty, and counts as not given"},
+		{"init", []string{"--restore", ""}, "--restore is empty, and counts as not given"},
+	} {
+		code, said := p.run(find(p.root, c.words), c.args...)
+		if code != 0 || !strings.Contains(said, c.warning) || c.warning == "" && said != "" {
+			t.Errorf("%s %q: exit code %d: %s", c.words, c.args, code, said)
+		}
+	}
+	if code, _ := p.run(find(p.root, "message rm"), "Desk", "--reason", "--user=bob"); code != shell.ExitUsage {
+		t.Error("a removal takes its selector for the reason")
+	}
 }
 
 func TestNoRepeatedOptionLosesAValueSilently(t *testing.T) {

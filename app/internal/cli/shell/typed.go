@@ -86,8 +86,14 @@ func (a *Shell) checkTyped(cmd *cobra.Command, line, args []string) error {
 	}
 	var warnings []string
 	for _, o := range options {
-		if err := o.checkSwallowed(cmd, line); err != nil {
-			return err
+		switch next := o.swallowed(cmd, line); {
+		case next == "":
+		case next != "what-if" && cmd.Annotations[emptyAllowed] != "": // the command removes nothing
+			warnings = append(warnings,
+				fmt.Sprintf("--%s takes --%s as its value; if that is meant, write --%[1]s=--%[2]s", o.Name, next))
+		default:
+			return Usagef("%s: --%s has no value before --%s, so nothing was done; "+
+				"if that is the value, write --%[2]s=--%[3]s", cmd.CommandPath(), o.Name, next)
 		}
 		if err := o.checkEmpty(cmd); err != nil {
 			return err
@@ -104,9 +110,9 @@ func (a *Shell) checkTyped(cmd *cobra.Command, line, args []string) error {
 	return refuseUntilWithEndDate(cmd)
 }
 
-// checkSwallowed refuses an option that has taken the next option for its value. That is what the shell makes of
+// swallowed returns the name of the next option if this one has taken it for its value. That is what the shell makes of
 // `--reason $WHY --what-if` if the variable is empty, and the command would then be no preview.
-func (o *typedOption) checkSwallowed(cmd *cobra.Command, line []string) error {
+func (o *typedOption) swallowed(cmd *cobra.Command, line []string) string {
 	optionIn := func(word string) *pflag.Flag {
 		if name, isOption := strings.CutPrefix(word, "--"); isOption {
 			return cmd.Flags().Lookup(name)
@@ -116,11 +122,10 @@ func (o *typedOption) checkSwallowed(cmd *cobra.Command, line []string) error {
 	for i := 1; i < len(line); i++ {
 		word, _, _ := strings.Cut(line[i], "=")
 		if optionIn(line[i-1]) == o.Flag && optionIn(word) != nil && slices.Contains(o.values, line[i]) {
-			return Usagef("%s: --%s has no value before %s, so nothing was done; "+
-				"if that is the value, write --%[2]s=%[3]s", cmd.CommandPath(), o.Name, word)
+			return strings.TrimPrefix(word, "--")
 		}
 	}
-	return nil
+	return ""
 }
 
 // checkEmpty refuses an empty value that may make the command remove more than was meant.
@@ -170,10 +175,13 @@ func (o *typedOption) warnings(cmd *cobra.Command) (texts []string) {
 	return texts
 }
 
+// emptyArgumentIsNone are the commands for which an empty argument is the same as none.
+var emptyArgumentIsNone = []string{"help", "manual", "transfer"}
+
 // checkEmptyArguments refuses empty arguments.
 func checkEmptyArguments(cmd *cobra.Command, args []string) error {
 	i := slices.IndexFunc(args, func(arg string) bool { return userinput.Trim(arg) == "" })
-	if i < 0 || cmd.Name() == "manual" { // which shows its index
+	if i < 0 || slices.Contains(emptyArgumentIsNone, cmd.Name()) {
 		return nil
 	}
 	name := "an argument"
