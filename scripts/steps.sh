@@ -38,7 +38,7 @@ run_steps() {
 }
 
 # not_tried WHY ends a step that this machine cannot run. That is no failure, and no success either.
-not_tried_code=77
+not_tried_code=200 # no tool of a step fails with it; the usual 77 is what curl says of a bad CA file
 not_tried() {
   echo "not tried: $1"
   exit $not_tried_code

@@ -13,7 +13,7 @@ func TestSteps(t *testing.T) {
 	}
 	const script = `
 		source ../../../scripts/steps.sh
-		step_bad() { false; echo "after the failure"; }
+		step_bad() { (exit 77); echo "after the failure"; }
 		step_good_one() { echo "it ran"; }
 		step_untried() { not_tried "no kernel"; echo "after the end"; }
 		run_steps "bad good-one untried" "$@"`
