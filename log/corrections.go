@@ -40,6 +40,15 @@ func (l *Log) betweenCorrections(t event.Time, head event.Offset) (low, high eve
 	return 0, high
 }
 
+// LastTime returns the time of the last event. If that cannot be read, it returns the log time, which is not earlier.
+func (l *Log) LastTime() event.Time {
+	head := l.Head()
+	if at, err := l.TimeOf(head.Offset); err == nil {
+		return at
+	}
+	return head.At
+}
+
 // timeOf returns the time of the events at a place. The place has their log time, which differs only after a
 // correction.
 func (l *Log) timeOf(p place) (event.Time, error) {

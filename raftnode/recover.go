@@ -185,7 +185,8 @@ func (n *Node) Recovered() error { return n.stable.WriteRow(recoveryKey, event.P
 
 // noteRally stores that nodes without their disks have helped to elect this node.
 func (n *Node) noteRally(r *suffrage.Rally) error {
-	e := event.PoolRecovered{Lost: r.Lost, After: n.cfg.Log.Head().At, Reason: "all voters came back, and so many without their disks that the others are no majority"}
+	e := event.PoolRecovered{Lost: r.Lost, After: n.cfg.Log.LastTime(),
+		Reason: "all voters came back, and so many without their disks that the others are no majority"}
 	for _, id := range n.voters() {
 		if !slices.Contains(r.Lost, id) {
 			e.Kept = append(e.Kept, id)

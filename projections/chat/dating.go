@@ -2,7 +2,6 @@ package chat
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"parley/log/event"
@@ -14,7 +13,7 @@ const (
 	// ClockTolerance is the largest step of the clock that is neither recorded nor reported.
 	ClockTolerance = time.Minute
 	// LeapBack is the largest step back that does not pause automatic deletion.
-	LeapBack = time.Hour
+	LeapBack = time.Duration(state.LargeCorrection)
 	// LeapAhead is the same for a step ahead, or the time between the last event and the start of a pool.
 	LeapAhead = time.Duration(state.LargeSkip)
 )
@@ -44,6 +43,20 @@ func (s *State) LogTime() event.Time { return s.state.LogTime() }
 // ClockCorrected reports whether the pool has followed a clock back, and no administrator has resumed it since.
 func (s *State) ClockCorrected() bool { return s.state.ClockCorrected() }
 
+// UnrecordedLeap describes a leap of the last day that a format before 0.5 could not record, or returns "". It finds
+// every leap of more than 54 hours.
+func (s *State) UnrecordedLeap() string {
+	if from, to, found := s.state.UnrecordedLeap(); found {
+		return describeSkip(from, to)
+	}
+	return ""
+}
+
+func describeSkip(from, to event.Time) string {
+	return fmt.Sprintf("the time went from %s to %s, so the pool was stopped that long, or its clock is ahead",
+		toSecond(from), toSecond(to))
+}
+
 // Date dates the next entry of a leader. The log time always rises. The time of events follows the clock, but goes
 // back only to take back a recorded skip; otherwise it stands still until the clock has caught up.
 func (s *State) Date(leader event.NodeID, r Reading) Dating {
@@ -59,8 +72,7 @@ func (s *State) Date(leader event.NodeID, r Reading) Dating {
 	case skipped > 0:
 		events = append(events, &event.TimeSkipped{From: last + event.Time(r.Steady)})
 		if skipped > LeapAhead {
-			d.Leap = fmt.Sprintf("the time went from %s to %s, so the pool was stopped that long, "+
-				"or its clock is ahead", toSecond(last), toSecond(r.Now))
+			d.Leap = describeSkip(last, r.Now)
 		}
 	case recorded && s.state.Believes(r.Now):
 		d.At = r.Now
@@ -77,7 +89,7 @@ func (s *State) Date(leader event.NodeID, r Reading) Dating {
 	if !recorded {
 		return d
 	}
-	if d.Leap != "" && !(d.Behind && s.pausedByClock()) {
+	if d.Leap != "" && !(d.Behind && s.state.PausedByClock()) {
 		events = append(events, &event.DeletionPaused{Cause: event.PausedByClock, Detail: d.Leap})
 	}
 	for _, e := range events {
@@ -85,10 +97,6 @@ func (s *State) Date(leader event.NodeID, r Reading) Dating {
 		d.Events = append(d.Events, event.Draft{Meta: meta, Event: e})
 	}
 	return d
-}
-
-func (s *State) pausedByClock() bool {
-	return slices.ContainsFunc(s.DeletionPauses(), func(p DeletionPause) bool { return p.Cause == event.PausedByClock })
 }
 
 func toSecond(t event.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -2,10 +2,12 @@ package chat
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"parley/log/event"
+	"parley/projections/chat/internal/state"
 )
 
 const (
@@ -19,9 +21,17 @@ type datedLog struct {
 	s *State
 }
 
-func newDatedLog(t *testing.T, format string) *datedLog {
+// formedLog returns a pool that was formed when the clock showed a time since the start.
+func formedLog(t *testing.T, format string, clock time.Duration) *datedLog {
 	l := &datedLog{t, NewState()}
-	l.add(0, 0, "", &event.PoolFormed{Domain: "a.test", PoolURI: "sip:pool@a.test", Format: format})
+	l.add(clock, 0, "", &event.PoolFormed{Domain: "a.test", PoolURI: "sip:pool@a.test", Format: format})
+	return l
+}
+
+// newDatedLog returns a pool that has run for 40 days at the start.
+func newDatedLog(t *testing.T, format string) *datedLog {
+	l := formedLog(t, format, -40*datingDay)
+	l.key(0, 40*datingDay)
 	return l
 }
 
@@ -146,5 +156,168 @@ func TestWhatLapsesMovesBackWithTheClock(t *testing.T) {
 	}
 	if !l.s.Wrote(ann, ann, l.s.At()) {
 		t.Error("a new message is by the former owner of the address")
+	}
+}
+
+func TestPoolThatWasFormedAhead(t *testing.T) {
+	for _, c := range []struct {
+		ahead, at time.Duration
+		begins    string
+	}{
+		{2 * time.Hour, 0, "[clock_corrected deletion_paused]"},
+		{14 * time.Hour, 0, "[clock_corrected deletion_paused]"},
+		{30 * time.Minute, 30 * time.Minute, "[]"},
+		{16 * time.Hour, 16 * time.Hour, "[deletion_paused]"},
+	} {
+		l := formedLog(t, event.Format05, c.ahead)
+		if begins := l.key(0, 0); begins != c.begins || l.at() != c.at {
+			t.Errorf("formed %v ahead: %s at %v, want %s at %v", c.ahead, begins, l.at(), c.begins, c.at)
+		}
+	}
+}
+
+// A restore writes its event without a leader, so no TimeSkipped precedes it.
+func TestPoolThatWasRestoredAhead(t *testing.T) {
+	l := newDatedLog(t, event.Format04)
+	l.add(90*datingDay, 0, "", &event.PoolRecovered{Timeline: 1}, &event.FormatRaised{Format: event.Format05})
+	if l.key(time.Hour, 0); l.at() != time.Hour {
+		t.Errorf("after the correction the time is %v", l.at())
+	}
+}
+
+func TestOlderFormatShowsALeapForADay(t *testing.T) {
+	for gap, shown := range map[time.Duration]bool{54 * time.Hour: false, 55 * time.Hour: true} {
+		l := newDatedLog(t, event.Format04)
+		if l.key(gap, 0); (l.s.UnrecordedLeap() != "") != shown {
+			t.Errorf("%v between two keys: %q", gap, l.s.UnrecordedLeap())
+		}
+		if l.key(gap+datingDay, datingDay); l.s.UnrecordedLeap() != "" {
+			t.Errorf("a day later: %q", l.s.UnrecordedLeap())
+		}
+	}
+}
+
+func TestSmallCorrectionRevivesNoWarning(t *testing.T) {
+	l := newDatedLog(t, event.Format05)
+	l.key(400*datingDay, 0)
+	if l.key(time.Hour, 0); !l.s.ClockCorrected() {
+		t.Fatal("the large correction is not reported")
+	}
+	l.add(time.Hour, 0, "admin:a", &event.PoolResumed{Ended: []event.PauseCause{event.PausedByClock}})
+	if begins := l.key(50*time.Minute, 0); begins != "[clock_corrected]" || l.s.ClockCorrected() {
+		t.Errorf("%s; reported, although there is no pause to end: %t", begins, l.s.ClockCorrected())
+	}
+}
+
+const (
+	datedUser = event.Principal("sip:ann@a.test")
+	datedRoom = event.RoomID("00000000-0000-4000-8000-000000000001")
+)
+
+// in writes an event of datedRoom at the time of the last one.
+func (l *datedLog) in(command byte, e event.Event) {
+	l.t.Helper()
+	meta := event.Meta{By: datedUser, Room: datedRoom, Command: event.CommandID{command}}
+	meta.Ahead = l.s.LogTime() - l.s.At()
+	if err := l.s.Fold(event.Envelope{Offset: l.s.Offset() + 1, At: l.s.At(), Meta: meta, Event: e}, nil); err != nil {
+		l.t.Fatal(err)
+	}
+}
+
+// newDatedRoom returns a pool with a user, and a room that keeps its messages for at least 30 days.
+func newDatedRoom(t *testing.T) *datedLog {
+	l := newDatedLog(t, event.Format05)
+	l.add(0, 0, "admin:a", &event.UserCreated{User: datedUser, Info: event.UserInfo{Enabled: true}},
+		&event.CategoryCreated{Category: "c", Info: event.CategoryInfo{Name: "Kept", KeepDays: 30}})
+	l.in(0, &event.RoomCreated{Info: event.RoomInfo{Name: "Desk", Category: "c"}})
+	return l
+}
+
+func TestLeapEndsNoMinimumRetentionBeforeTheResume(t *testing.T) {
+	l := newDatedRoom(t)
+	l.in(0, &event.Posted{MessageID: 1, Text: "kept"})
+	message, posted := event.MessageRef{MessageID: 1, Offset: l.s.Offset()}, l.s.At()
+	keep := func(days uint64) event.Event {
+		return &event.CategoryChanged{Category: "c", Info: event.CategoryInfo{Name: "Kept", KeepDays: days}}
+	}
+	l.add(time.Second, time.Second, "admin:a", keep(2))
+	l.add(40*datingDay, 0, "admin:a", keep(1))
+	look := Look{To: 1, Until: posted + event.Time(30*datingDay), Periods: l.s.Offset()}
+	if until := l.s.Shortest(datedRoom).Until(message.Offset, posted); until != look.Until {
+		t.Errorf("the message is kept until %s, want %s", until, look.Until)
+	}
+	for _, paused := range []bool{true, false} {
+		for _, c := range []Command{
+			&RemoveMessages{Room: datedRoom, Messages: []event.MessageRef{message}, Facts: []Fact{{At: posted}}},
+			&ClearRoom{Room: datedRoom, Until: posted, Look: look},
+			&RemoveRoom{ID: datedRoom, Look: look},
+		} {
+			_, err := Decide(l.s, Request{Origin: Origin{By: "admin:a", Trusted: true}, Command: c}, Env{At: l.s.At()})
+			if (err != nil) != paused || paused && !strings.Contains(err.Error(), "parley pool resume") {
+				t.Errorf("%T, paused=%t: %v", c, paused, err)
+			}
+		}
+		l.add(40*datingDay, 0, "admin:a", &event.PoolResumed{Ended: []event.PauseCause{event.PausedByClock}})
+	}
+}
+
+func TestRightsMoveBackWithTheClock(t *testing.T) {
+	const leap, life = 400 * datingDay, event.Time(datingDay)
+	l := newDatedRoom(t)
+	ends := datingStart + event.Time(leap) + life
+	step := uint64(datingStart+event.Time(leap)) / uint64(30*time.Second)
+	wall := event.WallInfo{Name: "Deal", A: event.DomainPrincipal("a.test"), B: event.DomainPrincipal("b.test")}
+	l.add(leap, 0, datedUser, &event.TokenIssued{Token: "t", Admin: datedUser, Expires: ends},
+		&event.WallSet{Wall: "w", Info: wall}, &event.FactorAdded{Factor: "f", Type: event.FactorTOTP},
+		&event.FactorUsed{Factor: "f", Type: event.FactorTOTP, Counter: step}, &event.ApprovalAsked{Expires: ends})
+	request := l.s.Offset()
+	l.in(0, &event.CrossingAsked{User: datedUser, Walls: []event.WallID{"w"}, Until: ends})
+	if l.add(time.Hour, 0, ""); l.at() != time.Hour {
+		t.Fatalf("after the correction the time is %v", l.at())
+	}
+
+	s, now := &l.s.state, l.s.At()
+	token, _ := s.Reg.Token("t")
+	approval, _ := s.Approval(request)
+	crossing, _ := s.Crossing(datedRoom, datedUser)
+	for what, got := range map[string]event.Time{
+		"token": token.Expires, "request": approval.Expires, "crossing": crossing.Until,
+	} {
+		if got != now+life {
+			t.Errorf("at %s the %s ends at %s", now, what, got)
+		}
+	}
+	if w := s.WallTable.Get("w"); w.SetAt != now {
+		t.Errorf("a review of the barrier would begin at %s", w.SetAt)
+	}
+	code := state.FactorProof{Counter: uint64(now) / uint64(30*time.Second)}
+	if !state.FactorAccepts(s.Enrolments.Get(datedUser).Find("f"), &code) {
+		t.Error("the present one-time code counts as used")
+	}
+}
+
+func TestArchiveLagCountsFromTheCorrection(t *testing.T) {
+	l := newDatedRoom(t)
+	l.key(400*datingDay, 0)
+	feed := Feed{Receipt: l.s.Offset()}
+	l.in(0, &event.Posted{MessageID: 1, Text: "waits"})
+	if l.add(time.Hour, 0, ""); l.s.FeedWaits(&feed) != l.s.At() {
+		t.Errorf("at %s the message waits since %s", l.s.At(), l.s.FeedWaits(&feed))
+	}
+}
+
+func TestMisdatedCommandsAreForgotten(t *testing.T) {
+	l := newDatedRoom(t)
+	l.key(400*datingDay, 0)
+	l.in(1, &event.Posted{MessageID: 1, Text: "ahead"})
+	l.add(time.Hour, 0, "")
+	l.in(2, &event.Posted{MessageID: 2, Text: "after"})
+	if n, _ := l.s.Remembered(); n != 2 {
+		t.Errorf("after the correction %d commands are remembered, want both", n)
+	}
+	l.key(26*time.Hour, 2*datingDay)
+	l.key(51*time.Hour, 3*datingDay)
+	if n, _ := l.s.Remembered(); n != 0 {
+		t.Errorf("two days later %d commands are remembered", n)
 	}
 }

@@ -124,7 +124,7 @@ func (w *World) recover(left []int) error {
 			return err
 		}
 	}
-	r.After = best.Log.Head().At
+	r.After = best.Log.LastTime()
 	last := w.ledger.common(best.Log)
 	w.note("the pool continues with the log of %s, up to event %d of %d", best.ID, last, len(w.ledger.events))
 	for _, a := range all {

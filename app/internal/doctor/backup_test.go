@@ -37,6 +37,25 @@ func TestNoSchedule(t *testing.T) {
 	}
 }
 
+func TestBackupFromTheFuture(t *testing.T) {
+	future := now.AddDate(0, 1, 0)
+	for name, set := range map[string]func(*Facts){
+		"scheduled": func(f *Facts) { f.Machines[1].Backup = &adminapi.ScheduledBackup{Last: future.Unix()} },
+		"given":     func(f *Facts) { f.Backup.Last = future },
+		"recorded": func(f *Facts) {
+			f.Backup, f.Machines[1].LastBackup = nil, &adminapi.BackupRun{At: future.Unix()}
+		},
+	} {
+		f := healthy()
+		set(&f)
+		var got findings
+		backups(f, &got)
+		if len(got) == 0 || got[0].OK || !strings.Contains(got[0].Text, "is in the future") {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
 // The age is that of the last event, whenever the file was copied. It does not matter while the pool has no later one.
 func TestAgeOfBackup(t *testing.T) {
 	dir, at := t.TempDir(), now.AddDate(0, 0, -3)

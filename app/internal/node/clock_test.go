@@ -130,6 +130,9 @@ func TestCorrectedClockGivesTrueTimes(t *testing.T) {
 	}
 	m.warns("ahead of the clock, because the clock was set back")
 	later := m.postAt(0, "later")
+	if last := m.n.log.LastTime(); last < later.At || last > trueTime() {
+		t.Errorf("a recovery would say that all up to %s is kept", last)
+	}
 
 	// People get all messages in the order of posting, also when they go on from the misdated one.
 	var page struct{ Messages []browser.Message }

@@ -23,7 +23,9 @@ const (
 	NodeLife = 2 * year
 	// MaxLife is the longest life of a server's certificate that iOS and macOS accept, whoever has issued it.
 	MaxLife = 825 * 24 * time.Hour
-	early   = time.Hour
+	// early is how long before its making a certificate is valid. The clock that made it may have been on local time,
+	// which is up to 14 hours ahead.
+	early = 15 * time.Hour
 )
 
 // caName begins the name of a pool's authority.

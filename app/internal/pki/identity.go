@@ -111,7 +111,7 @@ const justMade = 15 * time.Second
 func (id *Identity) Fresh() bool {
 	certs, err := ReadCertificates(id.caFile)
 	return err == nil && !slices.ContainsFunc(certs, func(c *x509.Certificate) bool {
-		age := id.files.now().Sub(c.NotBefore.Add(early))
+		age := id.files.now().Sub(c.NotAfter.Add(-caLife))
 		return age < -time.Second || age > justMade // certificates have whole seconds
 	})
 }

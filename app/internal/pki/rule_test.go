@@ -193,6 +193,22 @@ func TestOneRule(t *testing.T) {
 	}
 }
 
+func TestCertificatesOutlastAClockOnLocalTime(t *testing.T) {
+	w := newTown(t)
+	ca, cert, key := w.files("n1", w.ca)
+	now := time.Now()
+	certs, keyText, err := w.ca.IssueSeries("n1", nil, now, w.ca.NotAfter())
+	if err != nil {
+		t.Fatal(err)
+	}
+	id := must(LoadIdentity(ca, put(t, cert, string(certs)), put(t, key, string(keyText))))
+	for _, c := range []*x509.Certificate{w.ca.cert, id.get().Cert.Leaf} {
+		if c.NotBefore.After(now.Add(-14 * time.Hour)) {
+			t.Errorf("%s was made at %v, and is valid only from %v", c.Subject, now, c.NotBefore)
+		}
+	}
+}
+
 // For the whole life of the authority a running node has a certificate that Apple accepts, and that is far from its end.
 func TestSeriesRenewsItself(t *testing.T) {
 	w := newTown(t)

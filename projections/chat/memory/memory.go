@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// For is how long a command is remembered, in nanoseconds of log time.
+	// For is how long a command is remembered, by the times of events.
 	For = event.Time(24 * 3600 * 1e9)
 	// Most is the maximum number of commands remembered to detect duplicates; they take about 600 MiB. Above it the
 	// oldest is forgotten early, and a retry of it would take effect again. A pool reaches it with 97 posts a second
@@ -91,7 +91,7 @@ func (m *Memory) Forget() { *m = New(m.prefix, 0) }
 // Len returns how many commands are remembered.
 func (m *Memory) Len() int { return m.rows.n }
 
-// Oldest returns the log time of the oldest command, 0 if there is none.
+// Oldest returns the time of the oldest command, 0 if there is none.
 func (m *Memory) Oldest() event.Time {
 	if x := m.rows.first(); x != nil {
 		return x.at
@@ -155,11 +155,7 @@ func (m *Memory) Remember(save table.Saver, id event.CommandID, offset event.Off
 		return
 	}
 	for i := 0; i < PerEvent && m.Len() > 0 && (at-m.Oldest() > For || m.Len() >= m.limit); i++ {
-		old := m.rows.pop()
-		m.index.remove(old.id, old.offset)
-		if save != nil {
-			save.Delete(m.key(&old))
-		}
+		m.forgetOldest(save)
 	}
 	if id.IsZero() {
 		return
@@ -177,6 +173,22 @@ func (m *Memory) Remember(save table.Saver, id event.CommandID, offset event.Off
 	m.index.add(x.id, offset)
 	if save != nil {
 		save.Set(m.key(&x), table.Encode(&x, (*seen).code))
+	}
+}
+
+// ForgetMisdated forgets some commands before an offset whose time is after now. A clock that was ahead has dated
+// them, and until it caught up they would keep all later commands from being forgotten.
+func (m *Memory) ForgetMisdated(save table.Saver, now event.Time, before event.Offset) {
+	for i := 0; i < PerEvent && m.Len() > 0 && m.Oldest() > now && m.rows.first().offset < before; i++ {
+		m.forgetOldest(save)
+	}
+}
+
+func (m *Memory) forgetOldest(save table.Saver) {
+	old := m.rows.pop()
+	m.index.remove(old.id, old.offset)
+	if save != nil {
+		save.Delete(m.key(&old))
 	}
 }
 

@@ -182,7 +182,7 @@ func Look(dirs []string) (s Survey, err error) {
 		return s, fmt.Errorf("%s: %w", best.Name, err)
 	}
 	s.EndsWayBack = oldest != event.Format05
-	s.Recovery.After = best.Log.Head().At
+	s.Recovery.After = best.Log.LastTime()
 	run, err := best.Log.Read(1, 1)
 	if err != nil || len(run) == 0 {
 		return s, errors.Join(err, fmt.Errorf("the log in %s has no events, so there is nothing to recover", best.Name))

@@ -71,7 +71,7 @@ func (a *Archives) Watch(ctx context.Context) {
 					err = a.lookAtDirectory(ctx, feed, dir)
 				}
 				if err == nil {
-					faults, err = watches[at].Look(ctx, head.At)
+					faults, err = watches[at].Look(ctx, min(head.At, a.Now())) // the log time may be ahead
 				}
 				if ctx.Err() != nil {
 					return

@@ -51,12 +51,14 @@ func (a *Agent) WatchClock(ctx context.Context) {
 	}
 }
 
+const resumeAtOnce = "To go on at once, run `parley pool upgrade finish` and `parley pool resume`"
+
 // ClockObjection holds automatic deletion back for a leap of the clock that is not in the log as a pause. own
 // is the clock of this machine.
 func (a *Agent) ClockObjection(own event.Time) error {
 	if leap := a.unrecordedLeap.Load(); leap != nil {
-		return fmt.Errorf("%s. Check the clocks of all nodes; then run `parley pool upgrade finish` and "+
-			"`parley pool resume`, or restart this node", *leap)
+		return fmt.Errorf("%s. Check the clocks of all nodes. If they are right, restart this node, and deletion "+
+			"goes on within a day. %s", *leap, resumeAtOnce)
 	}
 	return doubtClock(a.State(), own, a.Raft.Now())
 }
@@ -64,6 +66,10 @@ func (a *Agent) ClockObjection(own event.Time) error {
 // doubtClock compares the clock of this machine, by which files and backups expire, with the pool's clock and the log.
 func doubtClock(st *chat.State, own, pool event.Time) error {
 	const advice = "check the time synchronisation, for example with `timedatectl`"
+	if leap := st.UnrecordedLeap(); leap != "" {
+		return fmt.Errorf("%s. Check the clocks of all nodes. If they are right, deletion goes on within a day. %s",
+			leap, resumeAtOnce)
+	}
 	if off := time.Duration(own - pool).Abs(); off > chat.LeapBack {
 		return fmt.Errorf("the clock of this node is %v off that of the pool: %s", off.Round(time.Minute), advice)
 	}

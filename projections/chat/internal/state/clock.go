@@ -6,11 +6,15 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat/holds"
+	"parley/projections/chat/memory"
 )
 
 const (
 	// correctableFor is how long after a skip the clock can be set back by it.
 	correctableFor = 30 * holds.Day
+	// formedAhead is how far ahead the clock may have been when the pool was formed. A hardware clock on local time is
+	// up to 14 hours ahead until the first synchronisation.
+	formedAhead = event.Time(15 * time.Hour)
 	// maxSkips bounds the list of skips. The oldest two are then counted as one.
 	maxSkips = 32
 	// totpStep is how long a one-time code of an app lasts: RFC 6238 section 5.2.
@@ -21,12 +25,17 @@ const (
 // are never further apart. That leaves six hours for a stop.
 const LargeSkip = event.Time(30 * time.Hour)
 
+// LargeCorrection is the largest step back that does not pause automatic deletion.
+const LargeCorrection = event.Time(time.Hour)
+
 // skip is a time that has passed between two events, if the clock is right, and that no leader has measured.
 //
 //wiregen:method code
 type skip struct {
 	length event.Time `wire:"1"`
 	ended  event.Time `wire:"2"` // moves with later skips and corrections, so that its age is measured time
+	// assumed says that it stands for the unknown error of the clock that formed the pool.
+	assumed bool `wire:"3"`
 }
 
 // LogTime returns the log time of the last event.
@@ -40,7 +49,9 @@ func (s *State) ClockCorrected() bool { return s.Head.corrected }
 func (s *State) Believes(now event.Time) bool {
 	earliest := s.Head.at
 	for _, x := range s.recentSkips() {
-		earliest -= x.length
+		if !x.assumed || s.Head.at-now > LargeCorrection { // with the pause, an administrator checks the assumption
+			earliest -= x.length
+		}
 	}
 	if now < earliest {
 		return false
@@ -53,6 +64,29 @@ func (s *State) Believes(now event.Time) bool {
 	return true
 }
 
+// PausedByClock reports whether the clock has leapt, and no administrator has resumed the pool since.
+func (s *State) PausedByClock() bool {
+	return slices.ContainsFunc(s.Head.pauses, func(p DeletionPause) bool { return p.Cause == event.PausedByClock })
+}
+
+// SureTime returns the time by which a minimum retention ends. After a leap, the skips do not count until an
+// administrator has confirmed the clock.
+func (s *State) SureTime(now event.Time) event.Time {
+	if s.PausedByClock() {
+		for _, x := range s.recentSkips() {
+			now -= x.length
+		}
+	}
+	return now
+}
+
+// UnrecordedLeap returns the times of the last two command keys if a large skip must be between them. That is all that
+// a format before 0.5 shows of a leap, and only until the next key.
+func (s *State) UnrecordedLeap() (from, to event.Time, found bool) {
+	from, to = s.CommandKeys.Previous.at, s.CommandKeys.Present.at
+	return from, to, !s.Uses(event.Format05) && from != 0 && to-from > memory.For+LargeSkip
+}
+
 // recentSkips returns a copy of the skips that can still be taken back.
 func (s *State) recentSkips() []skip {
 	tooOld := func(x skip) bool { return s.Head.at-x.ended > correctableFor }
@@ -62,6 +96,10 @@ func (s *State) recentSkips() []skip {
 // foldClock runs before the head has the time of the event.
 func (s *State) foldClock(e *event.Envelope, save Saver) {
 	switch v := e.Event.(type) {
+	case *event.PoolFormed:
+		if s.Uses(event.Format05) {
+			s.Head.skips = []skip{{length: formedAhead, ended: e.At, assumed: true}}
+		}
 	case *event.TimeSkipped:
 		s.addSkip(e.At-v.From, e.At)
 	case *event.PoolRecovered: // a restore writes it without a leader
@@ -74,9 +112,11 @@ func (s *State) foldClock(e *event.Envelope, save Saver) {
 			s.addSkip(present-previous, present)
 		}
 	case *event.ClockCorrected:
-		s.takeBack(s.Head.at - e.At)
-		s.redate(e, s.Head.at-e.At, save)
-		s.Head.corrected = true
+		by := s.Head.at - e.At
+		s.takeBack(by)
+		s.redate(e, by, save)
+		// A small correction has no pause, so nobody could end a warning about the large one before it.
+		s.Head.corrected = s.Head.corrected || by > LargeCorrection || s.Head.ahead == 0
 	case *event.PoolResumed:
 		s.Head.corrected = s.Head.corrected && len(v.Ended) == 0
 	}
@@ -95,7 +135,7 @@ func (s *State) addSkip(length, ended event.Time) {
 		all[1].length += all[0].length
 		all = all[1:]
 	}
-	s.Head.skips = append(all, skip{length, ended})
+	s.Head.skips = append(all, skip{length: length, ended: ended})
 }
 
 // takeBack shortens the skips by a correction, the newest first.
@@ -135,10 +175,27 @@ func (s *State) redate(e *event.Envelope, by event.Time, save Saver) {
 		}
 		s.Enrolments.Put(save, &x)
 	}
+	s.redateWalls(now, by, save)
 	s.Reg.RedateTokens(now, by, save)
 	s.FeedTable.Redate(now, save)
 	s.PeopleTable.Fold(e, "", save)
 	s.HoldTable.Link(&s.PeopleTable)
+}
+
+// redateWalls moves information barriers and crossings back. A review reads the log from the time of its barrier on,
+// and a crossing opens only barriers that are not younger than itself.
+func (s *State) redateWalls(now, by event.Time, save Saver) {
+	for _, w := range copies(s.WallTable.Scan, func(w *Wall) bool { return w.SetAt > now }) {
+		w.SetAt = now
+		s.WallTable.Put(save, &w)
+		s.indexWalls()
+	}
+	for _, x := range slices.Collect(s.Crossings()) {
+		if x.AskedAt > now {
+			x.AskedAt, x.Until = now, x.Until-by
+			s.swapCrossing(save, x.Room, x.User, &x)
+		}
+	}
 }
 
 func (e *Enrolment) datedAfter(now event.Time) bool {

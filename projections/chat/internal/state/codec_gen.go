@@ -215,6 +215,7 @@ func (m *settingValue) code(c *wire.Coder) {
 func (m *skip) code(c *wire.Coder) {
 	wire.Int(c, 1, &m.length)
 	wire.Int(c, 2, &m.ended)
+	c.Bool(3, &m.assumed)
 }
 
 func (m *tally) code(c *wire.Coder) {

@@ -98,7 +98,9 @@ func (s *State) foldPeriod(e *event.Envelope, room event.RoomID, was *event.Cate
 		return
 	}
 	old, _ := s.promises.Value(room)
-	left := slices.DeleteFunc(slices.Clone(old.periods), func(p Period) bool { return p.Days <= was.KeepDays || p.until(e.At) <= e.At })
+	now := s.SureTime(e.At)
+	needless := func(p Period) bool { return p.Days <= was.KeepDays || p.until(now) <= now }
+	left := slices.DeleteFunc(slices.Clone(old.periods), needless)
 	s.promises.Put(save, &promises{room, append(left, Period{Days: was.KeepDays, Category: was.Name, Last: e.Offset, Ended: e.At})})
 }
 

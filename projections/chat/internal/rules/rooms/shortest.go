@@ -61,8 +61,25 @@ func CheckRetention(what string, info *event.CategoryInfo) error {
 	return nil
 }
 
+// byBothTimes checks a removal by the clock, and by the time that is sure even if the clock has leapt.
+func (d Decider) byBothTimes(room event.RoomID, check func(now event.Time) error) error {
+	if err := check(d.Env.At); err != nil {
+		return err
+	}
+	if sure := d.State.SureTime(d.Env.At); sure < d.Env.At && check(sure) != nil {
+		return refusal.InRoom(room, refusal.CodeConflict, "cannot erase in room %s: its minimum retention is over "+
+			"only if the clock is right, and the clock has leapt. Check the clocks of all nodes, and run "+
+			"`parley pool resume` first", room).Breaks(RuleShortest, "")
+	}
+	return nil
+}
+
 // mayErase refuses to remove listed messages too early. Without facts they count as posted now.
 func (d Decider) mayErase(c *RemoveMessages) error {
+	return d.byBothTimes(c.Room, func(now event.Time) error { return d.mayEraseAt(c, now) })
+}
+
+func (d Decider) mayEraseAt(c *RemoveMessages, now event.Time) error {
 	var early Early
 	periods := d.State.Shortest(c.Room)
 	for i, m := range c.Messages {
@@ -70,22 +87,26 @@ func (d Decider) mayErase(c *RemoveMessages) error {
 		if len(c.Facts) == len(c.Messages) {
 			at = c.Facts[i].At
 		}
-		early.Look(periods, m, at, d.Env.At)
+		early.Look(periods, m, at, now)
 	}
 	return early.Refusal("remove messages of room", c.Room)
 }
 
 // mayEraseUpTo refuses to remove all messages up to a time too early. What the look does not cover counts as posted at that time.
 func (d Decider) mayEraseUpTo(what string, room event.RoomID, until event.Time, look *Look) error {
+	return d.byBothTimes(room, func(now event.Time) error { return d.mayEraseUpToAt(what, room, until, look, now) })
+}
+
+func (d Decider) mayEraseUpToAt(what string, room event.RoomID, until event.Time, look *Look, now event.Time) error {
 	var early Early
 	periods, last := d.State.Shortest(room), d.State.LastMessage(room)
 	switch {
 	case last == 0:
-	case look.To != last || look.Periods < d.State.Head.Lengthened || look.Until > d.Env.At:
-		early.Look(periods, event.MessageRef{}, until, d.Env.At)
+	case look.To != last || look.Periods < d.State.Head.Lengthened || look.Until > now:
+		early.Look(periods, event.MessageRef{}, until, now)
 	default: // the caller could not read the messages that are in no history
 		if t := d.State.HoldTable.Trail(room); t.First.MessageID != 0 && t.FirstAt <= until {
-			early.Look(periods, event.MessageRef{Offset: t.First.Offset}, min(t.LastAt, until), d.Env.At)
+			early.Look(periods, event.MessageRef{Offset: t.First.Offset}, min(t.LastAt, until), now)
 		}
 	}
 	return early.Refusal(what, room)
@@ -93,13 +114,17 @@ func (d Decider) mayEraseUpTo(what string, room event.RoomID, until event.Time, 
 
 // mayEraseFiles refuses to remove files too early that no message has had. The others go with their messages.
 func (d Decider) mayEraseFiles(c *RemoveFiles) error {
+	return d.byBothTimes(c.Room, func(now event.Time) error { return d.mayEraseFilesAt(c, now) })
+}
+
+func (d Decider) mayEraseFilesAt(c *RemoveFiles, now event.Time) error {
 	periods := d.State.Shortest(c.Room)
 	for i, f := range c.Files {
 		at := d.Env.At
 		if len(c.Unposted) == len(c.Files) {
 			at = c.Unposted[i]
 		}
-		if until, by := state.LongestPeriod(periods, f.Offset, at); at != 0 && until > d.Env.At {
+		if until, by := state.LongestPeriod(periods, f.Offset, at); at != 0 && until > now {
 			return refusal.InRoom(c.Room, refusal.CodeConflict, "cannot remove file %s: it is kept until %s, %s",
 				f.File, refusal.ToSecond(until), state.PeriodText(&by)).Breaks(RuleShortest, "")
 		}
