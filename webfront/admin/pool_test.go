@@ -36,12 +36,18 @@ func TestStatus(t *testing.T) {
 		{ID: "n4", State: admin.StateDown, HTTPS: "x:3"},
 		{ID: "n5", State: admin.StateStandby}, // added later: this node does not know its address
 	}
-	got := fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	w := "[{n1 leader 2 2 7 test 0 0 false [] false false [] [] 0   } " +
-		"{n2 voter 1 9 8 v 7 0 false [] false false [] [] 0 x:1  } {n3 down 0 0 0  0 0 false [] false false " +
-		"[does not answer n1 (no answer): start it if it is down, or check the network] [] 0 x:2  } " +
-		"{n4 voter 9 9 0 v 0 0 false [] false false [] [] 0 x:3  } " +
-		"{n5 standby 0 0 9  0 0 false [] false false [] [] 0   }]"
+	status := func() string {
+		var nodes []string
+		for _, n := range want[[]admin.NodeStatus](f, 200, "GET", "/status", "") {
+			nodes = append(nodes, fmt.Sprintf("%s %s %d %d %d %q %d %q %v",
+				n.Node, n.State, n.Applied, n.Committed, n.Lag, n.Version, n.Sessions, n.API, n.Problems))
+		}
+		return strings.Join(nodes, "; ")
+	}
+	got := status()
+	w := `n1 leader 2 2 7 "test" 0 "" []; n2 voter 1 9 8 "v" 7 "x:1" []; n3 down 0 0 0 "" 0 "x:2" ` +
+		`[does not answer n1 (no answer): start it if it is down, or check the network]; ` +
+		`n4 voter 9 9 0 "v" 0 "x:3" []; n5 standby 0 0 9 "" 0 "" []`
 	if got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}
@@ -55,9 +61,8 @@ func TestStatus(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 	f.pool.Nodes = []admin.Member{{ID: "n5", State: admin.StateLeader}} // n1 was removed, and still runs
-	got = fmt.Sprint(want[[]admin.NodeStatus](f, 200, "GET", "/status", ""))
-	w = "[{n5 leader 0 0 0  0 0 false [] false false [] [] 0   } " +
-		"{n1 outside 2 2 0 test 0 0 false [] false false [] [] 0   }]"
+	got = status()
+	w = `n5 leader 0 0 0 "" 0 "" []; n1 outside 2 2 0 "test" 0 "" []`
 	if got != w {
 		t.Errorf("got  %s\nwant %s", got, w)
 	}
