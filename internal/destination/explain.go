@@ -8,6 +8,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 )
 
@@ -26,6 +27,8 @@ func Explain(dir string, err error) error {
 	switch {
 	case errors.As(err, new(explained)):
 		return err
+	case errors.Is(err, syscall.EROFS) && (strings.HasPrefix(dir+"/", "/srv/") || strings.HasPrefix(dir+"/", "/mnt/")):
+		return explained{err, "mount a writable share or volume at " + dir} // the systemd unit allows these places
 	case errors.Is(err, syscall.EROFS):
 		return explained{err, fmt.Sprintf("the systemd service can write only below /srv and /mnt. For another place, "+
 			"create the directory for the user parley, run `systemctl edit parley`, add ReadWritePaths=%s under "+
@@ -52,6 +55,9 @@ func (p Place) explain(err error) error {
 	}
 	return Explain(p.Dir, err)
 }
+
+// serviceUser runs the systemd service of the packages.
+const serviceUser = "parley"
 
 // account is a user of this machine.
 type account struct {
@@ -106,6 +112,8 @@ func (o obstacle) advice(dir string, writer account) string {
 		return facts + ". A share may refuse root (root_squash): run the command as the owner, with `sudo -u`"
 	case o.owner.uid == writer.uid:
 		return facts + ". Correct that mode, or the options of the share"
+	case o.owner.name == serviceUser: // another owner would stop the service's backups and feeds
+		return facts + ". Run the command as the owner, with `sudo -u " + serviceUser + "`"
 	case o.owner.uid == 0 && o.mode == 0: // as ProtectHome leaves it
 		return fmt.Sprintf("the systemd service cannot reach %s. Use a directory below /srv or /mnt", o.path)
 	case o.owner.uid == 0:

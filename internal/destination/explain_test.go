@@ -14,7 +14,7 @@ import (
 func TestExplainKeepsTheError(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "not", "there")
 	for cause, want := range map[syscall.Errno]string{
-		syscall.EROFS:  "ReadWritePaths=" + dir,
+		syscall.EROFS:  "mount a writable",
 		syscall.EACCES: filepath.Dir(filepath.Dir(dir)) + " belongs to",
 		syscall.ENOSPC: "no space left on device",
 	} {
@@ -26,6 +26,14 @@ func TestExplainKeepsTheError(t *testing.T) {
 	}
 	if err := Explain(dir, nil); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestReadOnlyShareIsNotBlamedOnSystemd(t *testing.T) {
+	for dir, blamed := range map[string]bool{"/mnt": false, "/mnt/chat": false, "/srv/chat": false, "/mnt2": true} {
+		if err := Explain(dir, syscall.EROFS); strings.Contains(err.Error(), "ReadWritePaths") != blamed {
+			t.Errorf("%s: %v", dir, err)
+		}
 	}
 }
 
@@ -41,6 +49,7 @@ func TestAdviceNamesTheCause(t *testing.T) {
 			"belongs to UID 990 with mode 0750, and parley runs as parley (UID 989). If other machines write there"},
 		{obstacle{"/srv/chat", service, 0o750}, root, "root_squash"},
 		{obstacle{"/srv/chat", service, 0o550}, service, "Correct that mode"},
+		{obstacle{"/srv/chat", service, 0o750}, account{1000, "alice"}, "`sudo -u parley`"},
 		{obstacle{"/home", root, 0}, service, "the systemd service cannot reach /home"},
 	} {
 		if got := c.advice("/srv/chat", c.writer); !strings.Contains(got, c.want) {
@@ -78,5 +87,12 @@ func TestPrivateTmpIsRefused(t *testing.T) {
 		if lost != (err != nil) || lost && !strings.Contains(err.Error(), "PrivateTmp") {
 			t.Errorf("%s: %v", dir, err)
 		}
+	}
+	staging := Place{Dir: filepath.Join(top, "my tmp", "staging")}
+	if err := staging.Mark(t.Context(), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := new(Guard).Prepare(t.Context(), Use{Place: staging, MayBeTemporary: true}); err != nil {
+		t.Errorf("a place that may be temporary: %v", err)
 	}
 }

@@ -25,6 +25,8 @@ type Use struct {
 	Lacks func(ctx context.Context, moved bool) (why string, err error)
 	// Exclusive says that the name of the place is the pool's own, so that its mark needs no positions.
 	Exclusive bool
+	// MayBeTemporary allows a place that Place.CheckLasting refuses.
+	MayBeTemporary bool
 }
 
 // Guard decides whether a node may write to a destination. It remembers where the node has seen a mark, also across
@@ -96,8 +98,8 @@ func (g *Guard) inspect(ctx context.Context, u Use) (marked bool, err error) {
 	if marked, err = u.Marked(ctx); err != nil {
 		return false, err
 	}
-	if u.Bucket == nil {
-		if err := ownTmp().check(u.Dir); err != nil {
+	if !u.MayBeTemporary {
+		if err := u.CheckLasting(); err != nil {
 			return false, err
 		}
 	}

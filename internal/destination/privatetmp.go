@@ -23,6 +23,14 @@ var ownTmp = sync.OnceValue(func() *privateTmp {
 	return parseMounts(string(mountinfo))
 })
 
+// CheckLasting returns an error if systemd will delete the destination when this process's service stops.
+func (p Place) CheckLasting() error {
+	if p.Bucket != nil {
+		return nil
+	}
+	return ownTmp().check(p.Dir)
+}
+
 // parseMounts reads the format of /proc/self/mountinfo, in which a later mount hides an earlier one.
 func parseMounts(mountinfo string) *privateTmp {
 	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
@@ -52,7 +60,7 @@ func (p *privateTmp) check(dir string) error {
 		private, mounted := p.mounts[path]
 		if private {
 			return fmt.Errorf("%s is in the private %s of the service (PrivateTmp), which systemd deletes whenever "+
-				"the node stops; use a directory below /srv or /mnt", dir, path)
+				"the service stops; use a directory below /srv or /mnt", dir, path)
 		}
 		if mounted || path == filepath.Dir(path) {
 			p.lasting.Store(dir, true)

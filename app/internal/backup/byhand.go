@@ -108,9 +108,13 @@ func (s *Set) createMarked(ctx context.Context, o Creating, pool adminapi.Backup
 		}
 		return "", err
 	}
-	use := destination.Use{Place: place, Perm: dirMode, Lacks: lacks}
+	// A script may write to a temporary directory, and copy the backup elsewhere.
+	use := destination.Use{Place: place, Perm: dirMode, Lacks: lacks, MayBeTemporary: true}
 	if err := new(destination.Guard).Prepare(ctx, use); err != nil {
 		return Created{}, err
+	}
+	if temporary := place.CheckLasting(); temporary != nil {
+		notes = append(notes, temporary.Error()+", or copy the backup elsewhere")
 	}
 	positions, err := place.Positions(ctx)
 	if err == nil && pool.ID != "" {
