@@ -41,7 +41,7 @@ func New(o Options) (*Client, error) {
 		if err != nil {
 			return nil, err
 		}
-		if o.Credentials == "" && p.OneNode {
+		if o.Credentials == "" && p.OneNode && !fileExists(p.Token()) {
 			return nil, noCredential(o.Dir)
 		}
 		if o.Credentials == "" {

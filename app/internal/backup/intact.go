@@ -59,7 +59,7 @@ func (s *Schedule) watchFiles(ctx context.Context, due time.Duration) {
 		least = lookAtBucket
 	}
 	var had *Set
-	for {
+	for !s.hasFailed() { // the schedule repeats a requested backup that has failed
 		began := time.Now()
 		has, err := s.lookAtFiles(ctx, had)
 		if err != nil {

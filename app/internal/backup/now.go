@@ -59,6 +59,13 @@ func (s *Schedule) Now(ctx context.Context, by event.Principal, full bool) (admi
 	return asked.created.result(s.Place.destination().String()), nil
 }
 
+// hasFailed reports whether the last attempt has failed.
+func (s *Schedule) hasFailed() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.err != nil
+}
+
 // takeTurn waits until no other attempt runs. Unless it fails, the caller must unlock s.attempting.
 func (s *Schedule) takeTurn(ctx context.Context) error {
 	for !s.attempting.TryLock() {

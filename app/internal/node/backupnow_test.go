@@ -13,6 +13,7 @@ import (
 	"parley/app/internal/config"
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
+	"parley/internal/testutil/suite"
 	"parley/log/event"
 )
 
@@ -78,6 +79,32 @@ func TestBackupNow(t *testing.T) {
 	}
 }
 
+// The warning about a requested backup ends with its cause, and does not wait for the next scheduled backup.
+func TestFailedBackupNowIsRepeated(t *testing.T) {
+	suite.Long(t)
+	dir, secret := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "secret")
+	writeSecret := func() {
+		if err := os.WriteFile(secret, []byte("correct horse battery staple\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	writeSecret()
+	x := newTrio(t, func(c *config.Config) { c.Backup.Dir, c.Backup.PassphraseFile = dir, secret })
+	until(t, "the scheduled backup", func() bool {
+		return slices.ContainsFunc(x.nodes, func(n *Node) bool { return !n.backups.Seen().At.IsZero() })
+	})
+	if err := os.Remove(secret); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := backUpNow(t, apiclient.Options{Dir: x.poolDir()}, false); err == nil {
+		t.Fatal("a backup was made without the passphrase")
+	}
+	writeSecret()
+	until(t, "the end of the warning", func() bool {
+		return !slices.ContainsFunc(x.nodes, func(n *Node) bool { return n.backups.Err() != nil })
+	})
+}
+
 // A directory that configures only one node learns of the others, and uses them while its own node is down.
 func TestDirectoryOfOneNodeFindsTheOthers(t *testing.T) {
 	x := newTrio(t)
@@ -102,4 +129,29 @@ func TestDirectoryOfOneNodeFindsTheOthers(t *testing.T) {
 	until(t, "the status from n1", func() bool { return knowsAll() && all[1].API != "" && all[2].API != "" })
 	x.stop(0)
 	until(t, "the status from another node", knowsAll)
+}
+
+// A node's directory with a copy of the token must not pass for that of n1: commands for n1 would reach the wrong node.
+func TestTokenInTheDirectoryOfAnotherNode(t *testing.T) {
+	x := newTrio(t)
+	dir := filepath.Join(x.poolDir(), "n2")
+	token := filepath.Join(x.poolDir(), pooldir.TokenFile)
+	if err := os.Link(token, filepath.Join(dir, pooldir.TokenFile)); err != nil {
+		t.Fatal(err)
+	}
+	client, err := apiclient.New(apiclient.Options{Dir: dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	until(t, "the address of n1 in the directory of n2", func() bool {
+		if _, err := client.Status(t.Context()); err != nil {
+			return false
+		}
+		p, err := pooldir.OpenForClient(dir)
+		if err != nil || p.Nodes[0].ID != "n2" {
+			t.Fatalf("the directory is taken for %+v: %v", p, err)
+		}
+		others, err := p.OtherNodes()
+		return err == nil && others["n1"] != ""
+	})
 }

@@ -16,13 +16,24 @@ import (
 const otherNodesFile = "other-nodes"
 
 // OpenForClient is Open for a caller that needs only the CA and the addresses of nodes. It also accepts the directory
-// of one node, such as /etc/parley on a node's machine, which has no administrator's token.
+// of one node, such as /etc/parley on a node's machine.
 func OpenForClient(dir string) (*Pool, error) {
 	p, err := Open(dir)
-	if !errors.Is(err, ErrNoPool) || !isNodeDir(dir) {
-		return p, err
+	if errors.Is(err, ErrNoPool) && isNodeDir(dir) {
+		return openNodeDir(dir)
 	}
-	if dir, err = filepath.Abs(dir); err != nil {
+	if err == nil && len(p.Nodes) == 1 && p.isAlsoFirstNodeDir() {
+		// With a copy of the administrator's token, the directory of any node looks like that of the first.
+		if own, err := openNodeDir(dir); err == nil && own.Nodes[0].ID != firstNode {
+			return own, nil
+		}
+	}
+	return p, err
+}
+
+func openNodeDir(dir string) (*Pool, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
 		return nil, err
 	}
 	node := Node{Config: filepath.Join(dir, ConfigFile)}

@@ -104,7 +104,7 @@ func writeServer(dir string, files []file) (private []string, err error) {
 // isAlsoFirstNodeDir reports whether the directory is that of the first node too.
 // A copy of a node's directory has no token.
 func (p *Pool) isAlsoFirstNodeDir() bool {
-	return exists(filepath.Join(p.Dir, ConfigFile)) && exists(p.Token()) &&
+	return !p.OneNode && exists(filepath.Join(p.Dir, ConfigFile)) && exists(p.Token()) &&
 		!exists(filepath.Join(p.Dir, firstNode, ConfigFile))
 }
 
