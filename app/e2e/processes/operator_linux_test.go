@@ -15,7 +15,9 @@ func commandSteps(pairs ...string) (steps []step) {
 }
 
 // Without these capabilities, root is refused in the directories of others, as on NFS with root_squash.
-const squashedInit = "setpriv --bounding-set -dac_override,-dac_read_search,-fowner " +
+const squashed = "setpriv --bounding-set -dac_override,-dac_read_search,-fowner "
+
+const squashedInit = squashed +
 	"parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice "
 
 func TestInitOnAShareThatRefusesRoot(t *testing.T) {
@@ -34,5 +36,7 @@ func TestInitOnAShareThatRefusesRoot(t *testing.T) {
 		"/mnt/share/backup/….backup: events 1 to 20, 1000 bytes, written by n1\n",
 		"find /mnt/share /var/lib/parley /etc/parley/{ca.key,admin.token,key.pem} ! -user parley",
 		"/etc/parley/ca.key\n/etc/parley/admin.token\n",
+		"install -d -m 333 /srv/drop; "+squashed+ // a directory that cannot be read cannot be synced
+			"parley --dir /etc/parley admin token new probe --roles operator --token-file /srv/drop/token", "",
 	), t.TempDir())
 }

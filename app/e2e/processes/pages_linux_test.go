@@ -31,7 +31,7 @@ var (
 	// shownError matches output that ends with an error of parley.
 	shownError = regexp.MustCompile(`(?m)^parley: .*\n\z`)
 	// progressLine matches the progress that a command prints if it takes some seconds, as on a busy machine.
-	progressLine = regexp.MustCompile(`(?m)^parley: [a-z ]+: \d+( of \d+)? (events|rows|MiB)\b.*\n`)
+	progressLine = regexp.MustCompile(`(?m)^parley: [a-z ]+: \d+( of \d+)? (events|rows|MiB|seconds)\b.*\n`)
 )
 
 // stepsOf returns the steps of a page.

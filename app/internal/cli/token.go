@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -59,15 +61,9 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		}
 		b.Description = changed(cmd, "description", text["description"].String())
 		file := text["token-file"].String()
-		var out *os.File
-		if file != "" && !changes.WhatIf { // open the file before the token becomes valid: after a later error the token would be lost
-			var err error
-			if out, err = os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
+		if file != "" && !changes.WhatIf { // before the token becomes valid: after a later error it would be lost
+			if err := saveToken(file, token); err != nil {
 				return fmt.Errorf("%s: no token was issued, because its file cannot be created: %w", what, err)
-			}
-			_, err = fmt.Fprintln(out, token)
-			if err := errors.Join(err, out.Sync(), out.Close(), durable.Sync(filepath.Dir(file))); err != nil {
-				return fmt.Errorf("%s: %w", what, err)
 			}
 		}
 		req := changes.Request(http.MethodPost, b, "admin-tokens")
@@ -86,7 +82,7 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		if errors.As(err, &refused) && refused.Code == answer.CodeWaits { // nobody can show it later
 			return fmt.Errorf("%w. Then this token works: %s", shell.Failed(what, err), cmp.Or(file, token))
 		}
-		if out != nil && errors.As(err, &refused) { // otherwise the token may have been issued, so keep the file
+		if file != "" && errors.As(err, &refused) { // otherwise the token may have been issued, so keep the file
 			_ = os.Remove(file)
 		}
 		if errors.As(err, &refused) && refused.Cause == chat.CauseKeyReused { // each run makes another secret
@@ -96,6 +92,27 @@ func (a *app) tokenNewCmd() *cobra.Command {
 		return shell.Failed(what, err)
 	}
 	return cmd
+}
+
+// saveToken writes a token into a new file. After an error there is no such file.
+func saveToken(file, token string) error {
+	out, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(out, token)
+	err = errors.Join(err, out.Sync(), out.Close())
+	if err == nil {
+		err = durable.Sync(filepath.Dir(file))
+		// The caller may lack the right to read the directory, and some shares cannot sync one.
+		if errors.Is(err, fs.ErrPermission) || errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
+			return nil
+		}
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(file))
+	}
+	return nil
 }
 
 // showToken prints the issued token, without the secret itself if that is in a file.
