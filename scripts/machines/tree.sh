@@ -4,7 +4,7 @@
 #
 #   scripts/machines/tree.sh DIR
 set -euo pipefail
-tree=$1
+tree=${1%/}
 release=trixie
 packages=(systemd systemd-sysv dbus iproute2 procps curl ca-certificates openssl pebble
   nftables docker.io docker-cli docker-compose)
@@ -13,9 +13,16 @@ packages=(systemd systemd-sysv dbus iproute2 procps curl ca-certificates openssl
 stamp="$release ${packages[*]}"
 [ "$(cat "$tree/.complete" 2>/dev/null)" != "$stamp" ] || exit 0
 
+if [ -n "$(ls -A "$tree" 2>/dev/null)" ] && [ ! -e "$tree/.complete" ] && [ ! -e "$tree.unfinished" ]; then
+  echo "$tree has files that this script has not written; give a new or empty directory" >&2
+  exit 1
+fi
+
 echo "building a Debian tree in $tree"
-rm -rf --one-file-system "$tree"
 mkdir -p "$tree"
+touch "$tree.unfinished"
+rm -rf --one-file-system "$tree"
+mkdir "$tree"
 # In namespaces of its own, no mount and no process outlives the build.
 isolated() {
   unshare --mount --pid --fork "$@"
@@ -36,3 +43,4 @@ systemctl=(isolated --mount-proc="$tree/proc" chroot "$tree" systemctl --quiet)
 "${systemctl[@]}" disable docker.service docker.socket containerd.service
 "${systemctl[@]}" mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer fstrim.timer
 echo "$stamp" >"$tree/.complete"
+rm "$tree.unfinished"
