@@ -151,3 +151,18 @@ func TestRefusalOfAllTranscripts(t *testing.T) {
 		t.Errorf("with pass_over: %d refused, %v", n, err)
 	}
 }
+
+// A later timeline uses the same offsets, so a mailbox must not take its mails for repetitions.
+func TestSameOffsetsOnALaterTimeline(t *testing.T) {
+	p := newPost(t, "")
+	for _, timeline := range []uint64{0, 179855004512345} {
+		cut, run := adaptertest.Cut(t, p.w, "f", p.one[0], p.one[1])
+		cut.Timeline = timeline
+		if _, err := p.a.Deliver(t.Context(), cut, run); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if kept := p.box.Kept(); len(kept) != 2 {
+		t.Errorf("the mailbox keeps %d of 2 mails", len(kept))
+	}
+}

@@ -211,3 +211,20 @@ func TestOptions(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterTimeline(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("PARLEY_TEST_ARCHIVER", "good")
+	t.Setenv("PARLEY_TEST_ARCHIVE", dir)
+	w, m := adaptertest.Scene()
+	c, events := adaptertest.Cut(t, w, "feed", m.Directory+1, m.Restarted)
+	c.Timeline = 179855004512345
+	r, err := external.New([]string{os.Args[0]}).Deliver(t.Context(), c, events)
+	if err != nil || !strings.HasSuffix(r.Name, ".t179855004512345") {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	content, err := os.ReadFile(filepath.Join(dir, r.Name))
+	if err != nil || !strings.Contains(string(content), `"timeline":179855004512345,`) {
+		t.Errorf("%v:\n%s", err, content)
+	}
+}

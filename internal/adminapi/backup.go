@@ -42,6 +42,7 @@ type BackupPool struct {
 	Domain   string `json:"domain"`
 	Timeline uint64 `json:"timeline" doc:"0 until the first restore, recovery or rollback"`
 	Restore  uint64 `json:"restore,omitempty" doc:"the timeline that the last restore began"`
+	IDFloor  uint64 `json:"id_floor,omitempty" doc:"new message ids are above it"`
 }
 
 // ScheduledBackup is the state of the backups that the leader makes.

@@ -31,12 +31,10 @@ func (e *ForeignError) Error() string {
 		"`parley destination mark --take-over %[1]s`", e.Place, e.Owner.Domain, e.Owner.Pool, MarkName)
 }
 
-// CheckOwner returns a *ForeignError if one of the positions of a mark is not of a pool.
+// CheckOwner returns a *ForeignError if the positions of a mark are all of other pools.
 func (p Place) CheckOwner(positions []Position, pool string) error {
-	for _, at := range positions {
-		if at.Pool != pool {
-			return &ForeignError{Place: p, Owner: at}
-		}
+	if foreign(positions, pool) {
+		return &ForeignError{Place: p, Owner: positions[0]}
 	}
 	return nil
 }
@@ -125,9 +123,11 @@ func (g *Guard) contradiction(place Place, positions []Position, head Position) 
 	_, agreedBefore := g.agreed.Load(place.String())
 	found := &RollbackError{Place: place.String(), Timeline: head.Timeline}
 	for _, p := range positions {
-		found.Highest = max(found.Highest, p.Timeline)
+		if p.Pool == head.Pool {
+			found.Highest = max(found.Highest, p.Timeline)
+		}
 		switch {
-		case p.Restore != head.Restore:
+		case p.unrelated(head):
 		case p.Timeline > head.Timeline && !agreedBefore:
 			found.Evidence = fmt.Sprintf("knows of the later timeline %d", p.Timeline)
 		case p.Timeline != head.Timeline || p.Offset == 0:
@@ -173,14 +173,18 @@ func (g *Guard) Rollback(timeline uint64) (found *RollbackError) {
 
 // record notes the head of the log in a mark. A share that lets no file be replaced must still get deliveries, so a
 // failure is only logged.
-func (g *Guard) record(ctx context.Context, place Place) {
+func (g *Guard) record(ctx context.Context, place Place, state markState) {
 	if _, busy := g.recording.LoadOrStore(place.String(), true); busy { // for another feed in the same directory
 		return
 	}
 	defer g.recording.Delete(place.String())
+	write := place.Record
+	if state == markShared {
+		write = place.join
+	}
 	head, err := g.Log.Head()
 	if err == nil {
-		err = place.Record(ctx, head, g.Node)
+		err = write(ctx, head, g.Node)
 	}
 	if err == nil || ctx.Err() != nil {
 		g.unrecorded.Delete(place.String())

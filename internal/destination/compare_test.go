@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"parley/internal/s3/s3test"
@@ -15,6 +16,7 @@ import (
 type fakeLog struct {
 	pool              string
 	restore, timeline uint64
+	floor             uint64
 	events            string
 	lag               int
 }
@@ -22,7 +24,7 @@ type fakeLog struct {
 func (l *fakeLog) Head() (Position, error) {
 	applied := l.events[:len(l.events)-l.lag]
 	return Position{Pool: l.pool, Restore: l.restore, Timeline: l.timeline, Offset: uint64(len(applied)),
-		Chain: applied}, nil
+		Chain: applied, IDFloor: l.floor}, nil
 }
 
 func (l *fakeLog) Chain(offset uint64) (string, error) { return l.events[:offset], nil }
@@ -135,4 +137,65 @@ func TestMountPoints(t *testing.T) {
 			t.Errorf("%s is a mount point: %t", dir, got)
 		}
 	}
+}
+
+// Going back to release 0.4 may take a restore with that release, which begins no timeline.
+func TestPoolThatRelease04Restored(t *testing.T) {
+	for name, original := range map[string]*fakeLog{
+		"on the first timeline": {pool: "p", events: "abc"},
+		"after a recovery":      {pool: "p", timeline: 5, floor: 5, events: "abc"},
+	} {
+		use := newUse(Place{Dir: t.TempDir()})
+		restored := &fakeLog{pool: "p", floor: 9, events: "ax"}
+		for _, log := range []*fakeLog{original, restored, original, restored} {
+			if err := (&Guard{Log: log}).Prepare(t.Context(), use); err != nil {
+				t.Errorf("%s, with the events %s: %v", name, log.events, err)
+			}
+		}
+		oldDisk := Guard{Log: &fakeLog{pool: "p", floor: 9, events: "a"}}
+		if err := oldDisk.Check(t.Context(), use); verdict(err) != "rollback" {
+			t.Errorf("%s, an old disk of the restored pool: %v", name, err)
+		}
+	}
+}
+
+func TestPoolsThatSharedADirectory(t *testing.T) {
+	use := newUse(Place{Dir: t.TempDir()})
+	first, second := Guard{Log: &fakeLog{pool: "p", events: "abc"}}, Guard{Log: &fakeLog{pool: "q", events: "xy"}}
+	if err := first.Prepare(t.Context(), use); err != nil {
+		t.Fatal(err)
+	}
+	withFile := use
+	withFile.HasOwnFile = func(context.Context) (bool, error) { return true, nil }
+	err := errors.Join(second.Prepare(t.Context(), withFile), second.Check(t.Context(), use),
+		first.Prepare(t.Context(), use))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want, log := range map[string]*fakeLog{"rollback": {pool: "q", events: "x"}, "foreign": {pool: "r"}} {
+		if err := (&Guard{Log: log}).Check(t.Context(), use); verdict(err) != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+// Nodes write a mark without a lock. Whatever a reader meets, it is no rollback.
+func TestConcurrentWritersOfAMark(t *testing.T) {
+	use := newUse(Place{Dir: t.TempDir()})
+	if err := use.Mark(t.Context(), use.Perm); err != nil {
+		t.Fatal(err)
+	}
+	const events = "abcdefghijklmnopqrstuvwxyz"
+	var nodes sync.WaitGroup
+	for range 4 {
+		nodes.Go(func() {
+			for lag := range len(events) {
+				g := Guard{Log: &fakeLog{pool: "p", events: events, lag: len(events) - 1 - lag}}
+				if err := g.Prepare(t.Context(), use); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+	}
+	nodes.Wait()
 }

@@ -3,6 +3,7 @@ package destination
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io/fs"
 	"log/slog"
 	"maps"
@@ -23,6 +24,9 @@ type Use struct {
 	// contents, as a clause; "" if it has them, or if nothing was ever written there. moved says that this node has
 	// used another destination for the purpose, so the settings were changed.
 	Lacks func(ctx context.Context, moved bool) (why string, err error)
+	// HasOwnFile is asked about a destination whose mark names only other pools. It reports whether this pool has
+	// written a file that is there: under release 0.4, pools could share a directory. It may be nil.
+	HasOwnFile func(ctx context.Context) (bool, error)
 	// Exclusive says that the name of the place is the pool's own, so that its mark needs no positions.
 	Exclusive bool
 	// MayBeTemporary allows a place that Place.CheckLasting refuses.
@@ -76,57 +80,79 @@ func (g *Guard) Check(ctx context.Context, u Use) error {
 // Prepare is Check for a writer: it marks a destination that is new, or that an earlier version has filled, and
 // notes in the mark how far the log has come.
 func (g *Guard) Prepare(ctx context.Context, u Use) error {
-	marked, err := g.inspect(ctx, u)
+	state, err := g.inspect(ctx, u)
 	if err != nil {
 		return err
 	}
-	if !marked {
+	if state == markAbsent {
 		if err := u.Mark(ctx, u.Perm); err != nil {
 			return err
 		}
 		g.remember(u)
 	}
 	if g.Log != nil && !u.Exclusive {
-		g.record(ctx, u.Place)
+		g.record(ctx, u.Place, state)
 	}
 	return nil
 }
 
-func (g *Guard) inspect(ctx context.Context, u Use) (marked bool, err error) {
+// markState is what a writer may do with a destination.
+type markState int
+
+const (
+	markAbsent markState = iota // it may mark it
+	markOwn                     // the mark names this pool, or none
+	markShared                  // the mark names only other pools, but this one has written there too
+)
+
+func (g *Guard) inspect(ctx context.Context, u Use) (state markState, err error) {
 	// The memory comes first: another goroutine may mark the destination right after this one has looked.
 	wasMarked, moved := g.recall(u)
-	if marked, err = u.Marked(ctx); err != nil {
-		return false, err
+	marked, err := u.Marked(ctx)
+	if err != nil {
+		return markAbsent, err
 	}
 	if !u.MayBeTemporary {
 		if err := u.CheckLasting(); err != nil {
-			return false, err
+			return markAbsent, err
 		}
 	}
 	why := markedBefore
 	if !marked && !wasMarked {
 		if why, err = u.Lacks(ctx, moved); err != nil || why == "" {
-			return false, err
+			return markAbsent, err
 		}
 		// Another node may have marked and used the destination meanwhile.
 		if marked, err = u.Marked(ctx); err != nil {
-			return false, err
+			return markAbsent, err
 		}
 	}
 	if !marked {
-		return false, &MissingError{Place: u.Place, Why: why}
+		return markAbsent, &MissingError{Place: u.Place, Why: why}
 	}
-	if g.Log != nil && !u.Exclusive {
-		positions, err := u.Positions(ctx)
-		if err == nil {
-			err = g.compare(ctx, u.Place, positions)
-		}
-		if err != nil {
-			return false, err
-		}
+	if state, err = g.readMark(ctx, u); err == nil {
+		g.remember(u)
 	}
-	g.remember(u)
-	return true, nil
+	return state, err
+}
+
+// readMark compares an existing mark with the log.
+func (g *Guard) readMark(ctx context.Context, u Use) (markState, error) {
+	if g.Log == nil || u.Exclusive {
+		return markOwn, nil
+	}
+	positions, err := u.Positions(ctx)
+	if err != nil {
+		return markOwn, err
+	}
+	refusal := g.compare(ctx, u.Place, positions)
+	if u.HasOwnFile == nil || !errors.As(refusal, new(*ForeignError)) {
+		return markOwn, refusal
+	}
+	if shared, err := u.HasOwnFile(ctx); err != nil || shared {
+		return markShared, err
+	}
+	return markOwn, refusal
 }
 
 // recall reports whether the destination had a mark, for any purpose, and whether the purpose had another destination.

@@ -26,13 +26,34 @@ type Position struct {
 	// which may still run.
 	Restore  uint64 `json:"restore,omitempty"`
 	Timeline uint64 `json:"timeline"`
-	Offset   uint64 `json:"offset"`          // of a committed event; 0: not known
-	Chain    string `json:"chain,omitempty"` // after that event
+	// IDFloor is the pool's id floor. Release 0.4 begins no timeline when it restores or recovers a pool, so only this
+	// tells such a pool from the original.
+	IDFloor uint64 `json:"id_floor,omitempty"`
+	Offset  uint64 `json:"offset"`          // of a committed event; 0: not known
+	Chain   string `json:"chain,omitempty"` // after that event
 }
 
 // sameTimeline reports whether two positions must be on one history.
 func (p Position) sameTimeline(other Position) bool {
-	return p.Pool == other.Pool && p.Restore == other.Restore && p.Timeline == other.Timeline
+	return p.Pool == other.Pool && p.Restore == other.Restore && p.Timeline == other.Timeline &&
+		p.IDFloor == other.IDFloor
+}
+
+// unrelated reports whether a position says nothing about the history of the pool that is at head: it is of another
+// pool, or a restore lies between the two.
+func (p Position) unrelated(head Position) bool {
+	switch {
+	case p.Pool != head.Pool || p.Restore != head.Restore:
+		return true
+	case head.Timeline != 0:
+		return false
+	}
+	return p.IDFloor < head.IDFloor || p.IDFloor > head.IDFloor && p.Timeline == 0
+}
+
+// foreign reports whether a mark names pools, but not this one.
+func foreign(positions []Position, pool string) bool {
+	return len(positions) > 0 && !slices.ContainsFunc(positions, func(p Position) bool { return p.Pool == pool })
 }
 
 // Limits of a mark.
@@ -48,7 +69,7 @@ type markLine struct {
 }
 
 func (p Position) checksum() uint32 {
-	return crc32.ChecksumIEEE(fmt.Appendln(nil, p.Pool, p.Restore, p.Timeline, p.Offset, p.Chain))
+	return crc32.ChecksumIEEE(fmt.Appendln(nil, p.Pool, p.Restore, p.Timeline, p.IDFloor, p.Offset, p.Chain))
 }
 
 // readPositions skips every line that is no intact position.
@@ -73,12 +94,10 @@ func encodeMark(positions []Position) ([]byte, error) {
 	return mark.Bytes(), nil
 }
 
-// withPosition returns the positions of a mark after a pool has reached head. It never moves a position back, and
-// never adds to the mark of another pool.
+// withPosition returns the positions of a mark after a pool has reached head. It never moves a position back.
 func withPosition(positions []Position, head Position) (_ []Position, changed bool) {
-	if slices.ContainsFunc(positions, func(p Position) bool {
-		return p.Pool != head.Pool || p.sameTimeline(head) && p.Offset >= head.Offset
-	}) {
+	reached := func(p Position) bool { return p.sameTimeline(head) && p.Offset >= head.Offset }
+	if slices.ContainsFunc(positions, reached) {
 		return positions, false
 	}
 	positions = append(slices.DeleteFunc(positions, head.sameTimeline), head)
@@ -106,11 +125,22 @@ func (p Place) Positions(ctx context.Context) (positions []Position, err error) 
 	return nil, fmt.Errorf("cannot read the mark of %s: %w", p, p.explain(err))
 }
 
-// Record notes a position in the mark, which must exist. writer names the process among those that share the place.
+// Record notes a position in the mark, which must exist, unless the mark is another pool's. writer names the process
+// among those that share the place.
 //
 // Two writers may overwrite each other's note. That is harmless: the mark then says less than it could, until the
 // next call.
 func (p Place) Record(ctx context.Context, head Position, writer string) error {
+	return p.rewrite(ctx, writer, func(old []Position) ([]Position, bool) {
+		if foreign(old, head.Pool) {
+			return old, false
+		}
+		return withPosition(old, head)
+	})
+}
+
+// join is Record for a pool that shares the place with those that the mark names.
+func (p Place) join(ctx context.Context, head Position, writer string) error {
 	return p.rewrite(ctx, writer, func(old []Position) ([]Position, bool) { return withPosition(old, head) })
 }
 

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // A script may move or remove its directory between two runs, and the mark with it. That differs from a share that is
@@ -27,9 +28,13 @@ func (p Place) Anchor() string {
 	return fmt.Sprintf("%d:%s", parent.Ino, mountOf(dir))
 }
 
+// clockSlack is how far the clock of a file system may be behind that of the pool.
+const clockSlack = time.Hour
+
 // Rotated reports whether a directory without a mark was moved or removed from a file system that is still there.
-// anchor is the result of Anchor at its last use. If that is not known, the moved directory must be beside it.
-func (p Place) Rotated(anchor string) bool {
+// anchor is the result of Anchor at its last use. If that is not known, the moved directory must be beside it, and
+// must have changed at the time of that use: an older one may be on the disk below a share that is not mounted.
+func (p Place) Rotated(anchor string, used time.Time) bool {
 	dir, ok := p.resolved()
 	if !ok || mountOf(dir) == dir { // a mount point cannot be moved
 		return false
@@ -41,6 +46,9 @@ func (p Place) Rotated(anchor string) bool {
 	for _, sibling := range siblings {
 		moved := filepath.Join(filepath.Dir(dir), sibling.Name())
 		if !sibling.IsDir() || !strings.HasPrefix(moved, dir) || mountOf(moved) == moved {
+			continue
+		}
+		if info, err := sibling.Info(); err != nil || used.Sub(info.ModTime()) > clockSlack {
 			continue
 		}
 		if _, err := os.Stat(filepath.Join(moved, MarkName)); err == nil {

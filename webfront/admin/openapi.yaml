@@ -252,6 +252,9 @@ components:
         id:
           description: the chain value of the pool's first event
           type: string
+        id_floor:
+          description: new message ids are above it
+          type: integer
         restore:
           description: the timeline that the last restore began
           type: integer

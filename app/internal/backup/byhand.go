@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"parley/app/internal/apiclient"
 	"parley/internal/adminapi"
@@ -82,7 +83,7 @@ func (s *Set) record(ctx context.Context, pool adminapi.BackupPool, end Mark) (n
 		return nil
 	}
 	at := destination.Position{Pool: pool.ID, Domain: pool.Domain, Restore: pool.Restore, Timeline: pool.Timeline,
-		Offset: uint64(end.Event), Chain: end.Chain}
+		IDFloor: pool.IDFloor, Offset: uint64(end.Event), Chain: end.Chain}
 	if err := s.store.place().Record(ctx, at, rand.Text()); err != nil {
 		notes = append(notes, fmt.Sprintf("%v; so the backup cannot reveal a server on an old copy of its disk", err))
 	}
@@ -96,7 +97,7 @@ func (s *Set) createMarked(ctx context.Context, o Creating, pool adminapi.Backup
 	place := s.store.place()
 	lacks := func(ctx context.Context, _ bool) (string, error) {
 		run, err := last(ctx, place.String())
-		if err != nil || run.At != 0 && place.Rotated(run.Anchor) {
+		if err != nil || run.At != 0 && place.Rotated(run.Anchor, time.Unix(run.At, 0)) {
 			return "", err
 		}
 		if run.At != 0 {
@@ -140,7 +141,7 @@ func (s *Set) createMarked(ctx context.Context, o Creating, pool adminapi.Backup
 	}
 	if others := s.OtherTimelines(); err == nil && len(others) > 0 && (o.Keep > 0 || s.Last() == nil) {
 		notes = append(notes, fmt.Sprintf("this backup is of timeline %d. The files of other timelines stay until you "+
-			"remove them: %s", s.Timeline, ListTimelines(others)))
+			"remove them: %s. %s", s.Timeline, ListTimelines(others), RemovalAdvice))
 	}
 	out.Notes = append(out.Notes, notes...)
 	return out, err

@@ -34,7 +34,7 @@ type History struct {
 	scheduled map[event.Principal]bool      // nodes that made backups before a node recorded its destination
 	recorded  bool                          // a node has recorded its destination
 
-	timeline, restore uint64 // as in destination.Position
+	timeline, restore, idFloor uint64 // as in destination.Position
 }
 
 // requestFor returns how the log records a scheduled backup: like the request of `backup create`.
@@ -57,7 +57,7 @@ func (h *History) Pool(ctx context.Context) (adminapi.BackupPool, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	unread := h.follow(ctx)
-	pool := adminapi.BackupPool{Timeline: h.timeline, Restore: h.restore}
+	pool := adminapi.BackupPool{Timeline: h.timeline, Restore: h.restore, IDFloor: h.idFloor}
 	var err error
 	pool.ID, pool.Domain, err = PoolID(h.Log)
 	return pool, errors.Join(unread, err)
@@ -146,15 +146,8 @@ func (h *History) follow(ctx context.Context) error {
 }
 
 func (h *History) add(e *event.Envelope) {
-	if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.NewPool() {
-		h.last, h.recorded = adminapi.BackupRun{}, false
-		clear(h.scheduled)
-	}
-	if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.Timeline != 0 {
-		h.timeline = recovered.Timeline
-		if recovered.IsRestore() {
-			h.restore = recovered.Timeline
-		}
+	if recovered, ok := e.Event.(*event.PoolRecovered); ok {
+		h.addRecovery(recovered)
 	}
 	read, ok := e.Event.(*event.AdminRead)
 	if !ok || read.What != string(roles.BackupRun) {
@@ -169,5 +162,16 @@ func (h *History) add(e *event.Envelope) {
 	if strings.HasPrefix(string(e.By), string(event.NodePrincipal(""))) {
 		h.scheduled[e.By] = true
 		h.recorded = h.recorded || h.last.To != ""
+	}
+}
+
+func (h *History) addRecovery(recovered *event.PoolRecovered) {
+	if recovered.NewPool() {
+		h.last, h.recorded = adminapi.BackupRun{}, false
+		clear(h.scheduled)
+	}
+	h.timeline, h.idFloor = max(h.timeline, recovered.Timeline), max(h.idFloor, recovered.IDFloor)
+	if recovered.IsRestore() {
+		h.restore = max(h.restore, recovered.Timeline)
 	}
 }

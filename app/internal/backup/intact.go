@@ -77,6 +77,10 @@ func (s *Schedule) watchFiles(ctx context.Context, due time.Duration) {
 
 // lookAtFiles returns the files of the backup, or an error if some are gone. had is the last result, or nil.
 func (s *Schedule) lookAtFiles(ctx context.Context, had *Set) (*Set, error) {
+	// A share that hangs would block the listing for ever, and one that is not mounted has lost no file.
+	if s.Place.Bucket == nil && s.Guard.Check(ctx, s.use()) != nil {
+		return had, nil //nolint:nilerr // watch reports it
+	}
 	if err := s.takeTurn(ctx); err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@ package backup
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -125,6 +126,9 @@ func TestFilesOfAnotherPool(t *testing.T) {
 func TestRotatedDirectory(t *testing.T) {
 	move := func(dir string) error { return os.Rename(dir, dir+".1") }
 	recreate := func(dir string) error { return errors.Join(move(dir), os.Mkdir(dir, 0o700)) }
+	leaveOldCopy := func(dir string) error {
+		return errors.Join(recreate(dir), os.Chtimes(dir+".1", time.Unix(1, 0), time.Unix(1, 0)))
+	}
 	ofParent := func(change func(string) error) func(string) error {
 		return func(dir string) error { return change(filepath.Dir(dir)) }
 	}
@@ -137,6 +141,7 @@ func TestRotatedDirectory(t *testing.T) {
 		"rm -r":                   {between: os.RemoveAll},
 		"mv after a run of 0.4":   {between: move, noAnchor: true},
 		"gone after a run of 0.4": {between: os.RemoveAll, noAnchor: true, refused: true},
+		"an old copy beside it":   {between: leaveOldCopy, noAnchor: true, refused: true},
 		"another parent":          {between: ofParent(recreate), refused: true},
 		"no parent":               {between: ofParent(move), refused: true},
 	} {
@@ -185,5 +190,26 @@ func TestLostFilesAreNoticed(t *testing.T) {
 		if (err == nil) != (says == "") || err != nil && !strings.Contains(err.Error(), says) {
 			t.Errorf("without %s: %v", lost, err)
 		}
+	}
+}
+
+// The alert on the age of backups must not fire because their share is away for a moment.
+func TestMissingShareHasLostNoFile(t *testing.T) {
+	s := newSharing(t)
+	made := s.mustByHand(s.dir, Creating{})
+	schedule := &Schedule{Place: Place{Dir: s.dir}, Guard: new(destination.Guard), History: &History{Log: s.pool.Log},
+		Logger: slog.New(slog.DiscardHandler), last: made.end()}
+	had, err := schedule.lookAtFiles(t.Context(), nil)
+	if err := errors.Join(err, os.RemoveAll(s.dir)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := schedule.lookAtFiles(t.Context(), had); err != nil || schedule.Last().IsZero() {
+		t.Errorf("without the share: %v; the last backup is of %v", err, schedule.Last())
+	}
+	if _, err := MarkAt(t.Context(), s.dir); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := schedule.lookAtFiles(t.Context(), had); err == nil {
+		t.Error("an empty share has the backup")
 	}
 }

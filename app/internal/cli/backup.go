@@ -283,6 +283,9 @@ func (a *app) backupVerifyCmd() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("backup verify: %w", err)
 		}
+		if others := set.OtherTimelines(); len(others) > 0 && others[0].Number < set.Timeline {
+			a.Hint("NOTE: parley never removes the backups of earlier timelines. %s", backup.RemovalAdvice)
+		}
 		if a.JSON {
 			return a.Emit(map[string]any{"ok": true, "files": len(r.Parts), "last": r.Event, "at": r.At.String(), "chain": r.Chain,
 				"timeline": set.Timeline, "state": past.Summary(r.State).State, "passwords": r.Keys != nil,

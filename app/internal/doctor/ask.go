@@ -77,10 +77,10 @@ func NewestBackup(ctx context.Context, c *apiclient.Client, dir string, nodes []
 	if err != nil {
 		return nil, err
 	}
-	b := &Backup{Dir: dir}
+	b := &Backup{Dir: dir, OtherTimelines: len(set.OtherTimelines())}
 	last := set.Last()
 	if last == nil {
-		b.Foreign = len(set.OtherTimelines()) > 0
+		b.Foreign = b.OtherTimelines > 0
 		return b, nil
 	}
 	b.Last = last.To.At.UTC() // a copy of an old file looks new

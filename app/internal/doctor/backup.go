@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"parley/app/internal/backup"
 	"parley/internal/adminapi"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -20,6 +21,8 @@ type Backup struct {
 	Foreign   bool
 	Unmatched error // why Foreign is not known
 	Broken    error // why it cannot be restored, as far as the headers of its files tell
+
+	OtherTimelines int // that have backups in Dir
 }
 
 func backups(f Facts, out *findings) {
@@ -57,6 +60,7 @@ func backups(f Facts, out *findings) {
 		if b.Unmatched != nil {
 			out.unknown("backup", "", "whether it is of this pool: %v", b.Unmatched)
 		}
+		adviseOnTimelines(b.Dir, b.OtherTimelines, out)
 	}
 }
 
@@ -76,17 +80,22 @@ func scheduled(leader event.NodeID, now int64, b *adminapi.ScheduledBackup, out 
 	}
 	out.ok("backup", "the newest backup in %s is %v old; %s found its files there %v ago",
 		b.To, since(b.Last), leader, since(b.Checked))
-	advise := func(format string, args ...any) {
-		*out = append(*out, Finding{Check: "backup", OK: true, Advice: true, Text: fmt.Sprintf(format, args...)})
-	}
 	if b.OnDataDisk {
-		advise("%s is on the same disk as the data of %s, so one failure can take both: "+
+		adviseOnBackup(out, "%s is on the same disk as the data of %s, so one failure can take both: "+
 			"copy it to another machine, or set backup.dir to a share", b.To, leader)
 	}
-	if b.OtherTimelines > 0 {
-		advise("%s also has backups of other timelines, which parley never removes, and which keep erased messages: "+
-			"remove them once you no longer need them (/help/reference/backup#timelines)", b.To)
+	adviseOnTimelines(b.To, b.OtherTimelines, out)
+}
+
+func adviseOnTimelines(place string, others int, out *findings) {
+	if others > 0 {
+		adviseOnBackup(out, "%s also has backups of other timelines, which parley never removes. %s",
+			place, backup.RemovalAdvice)
 	}
+}
+
+func adviseOnBackup(out *findings, format string, args ...any) {
+	*out = append(*out, Finding{Check: "backup", OK: true, Advice: true, Text: fmt.Sprintf(format, args...)})
 }
 
 // unscheduled says what the log knows of backups, if no node has a schedule. The log records a backup when it begins.

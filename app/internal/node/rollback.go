@@ -21,7 +21,8 @@ type auditLog struct{ n *Node }
 // Head implements destination.Log.
 func (l auditLog) Head() (head destination.Position, err error) {
 	s := l.n.views.State()
-	head = destination.Position{Restore: s.RestoreTimeline(), Timeline: s.Timeline(), Offset: uint64(s.Offset())}
+	head = destination.Position{Restore: s.RestoreTimeline(), Timeline: s.Timeline(), IDFloor: s.IDFloor(),
+		Offset: uint64(s.Offset())}
 	if head.Pool, head.Domain, err = backup.PoolID(l.n.log); err == nil {
 		head.Chain, err = l.Chain(head.Offset)
 	}

@@ -64,12 +64,13 @@ func TestOrdinaryChatIsNotSent(t *testing.T) {
 	})
 	w, marks := adaptertest.Scene()
 	cut, run := adaptertest.Cut(t, w, "siem", marks.Directory, marks.Talk)
+	cut.Timeline = 179855004512345
 	to := receiver{SyslogServer: compliance.SyslogServer{Address: address}, patience: time.Minute}
 	if _, err := (&adapter{receiver: to, newline: true}).Deliver(t.Context(), cut, run); err != nil {
 		t.Fatal(err)
 	}
-	if r := parse(t, strings.TrimSuffix(<-received, "\n")); r.Offset != marks.Directory {
-		t.Errorf("want only event %d, got %+v", marks.Directory, r)
+	if r := parse(t, strings.TrimSuffix(<-received, "\n")); r.Offset != marks.Directory || r.Timeline != cut.Timeline {
+		t.Errorf("want only event %d of timeline %d, got %+v", marks.Directory, cut.Timeline, r)
 	}
 }
 

@@ -1,15 +1,20 @@
 package archives
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"fmt"
+	"io"
 	"iter"
+	"os"
 	"path/filepath"
 	"slices"
 
 	"parley/compliance"
 	"parley/internal/destination"
 	"parley/log/event"
+	"parley/projections/receipts"
 )
 
 // dirMode is the permissions of a new directory, as with compliance.OS.
@@ -18,7 +23,41 @@ const dirMode = 0o750
 // use returns the directory of a feed as a destination.
 func (a *Archives) use(feed, dir string) destination.Use {
 	lacks := func(ctx context.Context, moved bool) (string, error) { return a.lacks(ctx, dir, moved) }
-	return destination.Use{Place: destination.Place{Dir: dir}, Purpose: "feed " + feed, Perm: dirMode, Lacks: lacks}
+	hasOwnFile := func(ctx context.Context) (bool, error) { return a.hasOwnFile(ctx, dir) }
+	return destination.Use{Place: destination.Place{Dir: dir}, Purpose: "feed " + feed, Perm: dirMode, Lacks: lacks,
+		HasOwnFile: hasOwnFile}
+}
+
+// hasOwnFile implements destination.Use.HasOwnFile. The content counts, because other pools use the same names.
+func (a *Archives) hasOwnFile(ctx context.Context, dir string) (found bool, err error) {
+	if err := a.Views.Receipts.WaitFor(ctx, a.Log.Head().Offset); err != nil {
+		return false, err
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return false, destination.Explain(dir, err)
+	}
+	there := map[string]bool{}
+	for _, e := range entries {
+		there[e.Name()] = e.Type().IsRegular()
+	}
+	err = a.Views.Receipts.Rows.From(1, func(r *receipts.Row) bool {
+		found = r.Kind == event.KindFeedReceipt && there[r.Name] && hasSum(filepath.Join(dir, r.Name), r.SHA256)
+		return !found
+	})
+	return found, err
+}
+
+// hasSum reports whether a file can be read, and has a SHA-256.
+func hasSum(name string, want []byte) bool {
+	f, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	sum := sha256.New()
+	_, err = io.Copy(sum, f)
+	return err == nil && bytes.Equal(sum.Sum(nil), want)
 }
 
 // lacks implements destination.Use.Lacks. The receipts of all feeds count, because feeds may share a directory.
