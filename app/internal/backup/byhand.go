@@ -66,6 +66,7 @@ func (s *Set) CreateFromStopped(ctx context.Context, l *log.Log, o Creating) (Cr
 	history := History{Log: l}
 	pool, _ := history.Pool(ctx)
 	o.Continues = func(end Mark) error { return Continues(l, end) }
+	o.MayPrune = func() error { return history.mayPrune(ctx) }
 	out, err := s.createMarked(ctx, o, pool, func(ctx context.Context, place string) (adminapi.BackupRun, error) {
 		run, _ := history.Last(ctx, place)
 		return run, nil

@@ -35,6 +35,7 @@ type History struct {
 	recorded  bool                          // a node has recorded its destination
 
 	timeline, restore, idFloor uint64 // as in destination.Position
+	paused                     bool   // automatic deletion is paused
 }
 
 // requestFor returns how the log records a scheduled backup: like the request of `backup create`.
@@ -131,8 +132,9 @@ func (h *History) follow(ctx context.Context) error {
 		h.byPlace, h.scheduled = map[string]adminapi.BackupRun{}, map[event.Principal]bool{}
 	}
 	head := h.Log.Head().Offset
-	events := h.Index.Find(h.read+1, head,
-		auditindex.All{auditindex.Kinds(event.KindAdminRead, event.KindPoolRecovered)})
+	kinds := auditindex.Kinds(event.KindAdminRead, event.KindPoolRecovered, event.KindDeletionPaused,
+		event.KindPoolResumed)
+	events := h.Index.Find(h.read+1, head, auditindex.All{kinds})
 	err := events.Each(ctx, h.Log, func(e *event.Envelope) error {
 		h.add(e)
 		h.read = e.Offset
@@ -146,6 +148,7 @@ func (h *History) follow(ctx context.Context) error {
 }
 
 func (h *History) add(e *event.Envelope) {
+	h.paused = pausedAfter(e, h.paused)
 	if recovered, ok := e.Event.(*event.PoolRecovered); ok {
 		h.addRecovery(recovered)
 	}

@@ -8,8 +8,11 @@ import (
 
 	"parley/app/internal/apiclient"
 	"parley/internal/adminapi"
+	"parley/log/event"
 	"parley/projections/chat"
 )
+
+var errPaused = errors.New("automatic deletion is paused until `parley pool resume`")
 
 // poolMayPrune is Creating.MayPrune for a running pool: a script that rotates backups deletes automatically too.
 func poolMayPrune(ctx context.Context, c *apiclient.Client) error {
@@ -20,11 +23,38 @@ func poolMayPrune(ctx context.Context, c *apiclient.Client) error {
 	case err != nil:
 		return fmt.Errorf("the pool did not say whether automatic deletion is paused: %w", err)
 	case len(status.Pauses) > 0:
-		return errors.New("automatic deletion is paused until `parley pool resume`")
+		return errPaused
 	case len(status.Objections) > 0:
 		return fmt.Errorf("automatic deletion is paused: %s", strings.Join(status.Objections, "; "))
 	}
 	return nil
+}
+
+// mayPrune is Creating.MayPrune for the log of a stopped node. If that log is damaged, old backups may be the only
+// copy of its events.
+func (h *History) mayPrune(ctx context.Context) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err := h.follow(ctx); err != nil {
+		return err
+	}
+	if h.paused {
+		return errPaused
+	}
+	return nil
+}
+
+// pausedAfter reports whether automatic deletion is paused after an event, as chat.State would.
+func pausedAfter(e *event.Envelope, before bool) bool {
+	switch v := e.Event.(type) {
+	case *event.DeletionPaused:
+		return true
+	case *event.PoolRecovered:
+		return before || v.Timeline != 0
+	case *event.PoolResumed:
+		return before && len(v.Ended) == 0
+	}
+	return before
 }
 
 // Prunable returns the names of the files that the schedule does not keep, if automatic deletion is not paused.

@@ -9,6 +9,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
 func TestPauseKeepsOldBackups(t *testing.T) {
@@ -40,5 +41,29 @@ func TestPauseKeepsOldBackups(t *testing.T) {
 	paused = nil
 	if third := create(3); len(third.Removed) != 4 {
 		t.Errorf("after the pause, %q were removed", third.Removed)
+	}
+}
+
+func TestPauseInTheLogOfAStoppedNodeKeepsOldBackups(t *testing.T) {
+	for name, pause := range map[string]chat.Command{
+		"clock":   &chat.PauseDeletion{Cause: event.PausedByClock},
+		"restore": &chat.RecordRecovery{Recovery: event.PoolRecovered{Closed: true}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSharing(t)
+			backUpAfter := func(c chat.Command) Created {
+				s.pool.Must(t, chat.Origin{By: "node:n1"}.AsPool(), c)
+				s.record("admin:ann", "/backup") // so that there is something new
+				return s.mustByHand(s.dir, Creating{Full: true, Keep: 1})
+			}
+			backUpAfter(pause)
+			out := backUpAfter(&chat.ResumePool{KeepPaused: true})
+			if len(out.Removed) > 0 || !slices.Contains(out.Notes, "no old backup was removed: "+errPaused.Error()) {
+				t.Errorf("during the pause: %+v", out)
+			}
+			if out = backUpAfter(&chat.ResumePool{Seen: s.pool.State().Offset()}); len(out.Removed) == 0 {
+				t.Errorf("after the pause: %+v", out)
+			}
+		})
 	}
 }

@@ -34,6 +34,7 @@ func TestEachTimelineHasItsOwnBackup(t *testing.T) {
 	s := newSharing(t)
 	first := s.mustByHand(s.dir, Creating{})
 	s.pool.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.RecordRollback{})
+	s.pool.Must(t, chat.Origin{By: "node:n1", Trusted: true}, &chat.ResumePool{Seen: s.pool.State().Offset()})
 	if _, err := reopen(t, s.dir).Create(s.from(Creating{})); err == nil {
 		t.Error("the backup of the first timeline was continued")
 	}
