@@ -60,20 +60,21 @@ func (g *Guard) Check() error {
 // PausedSince reports whether Check fails, and since when. Later removals are those of administrators, so what belongs
 // to them may still be deleted.
 func (g *Guard) PausedSince() (since Start, paused bool) {
-	s := g.State()
 	if !g.Current() {
 		return Start{math.MaxInt64, math.MaxInt64}, true
 	}
-	if pauses := s.DeletionPauses(); len(pauses) > 0 {
-		return Start{pauses[0].Offset, pauses[0].Since}, true
-	}
 	g.objections()
 	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.objected == nil {
+	objected := g.objected
+	g.mu.Unlock()
+	// The state is read last, because an objection can turn into a pause at any moment.
+	if pauses := g.State().DeletionPauses(); len(pauses) > 0 {
+		return Start{pauses[0].Offset, pauses[0].Since}, true
+	}
+	if objected == nil {
 		return Start{}, false
 	}
-	return *g.objected, true
+	return *objected, true
 }
 
 // Objecting returns what holds deletion back on this node, apart from the pauses in the log.

@@ -56,3 +56,21 @@ func TestGuard(t *testing.T) {
 	add(&event.PoolResumed{Ended: []event.PauseCause{event.PausedByClock}})
 	wantPaused(4, "backup.keep differs")
 }
+
+func TestObjectionThatTurnsIntoAPauseLeavesNoGap(t *testing.T) {
+	var state *chat.State
+	recordPause := func() error {
+		state = state.Clone()
+		return state.FoldDrafts([]event.Draft{{Event: &event.DeletionPaused{Cause: event.PausedByRollback}}}, 1)
+	}
+	g := &Guard{Current: func() bool { return true }, State: func() *chat.State { return state },
+		Objections: []func() error{recordPause}}
+	state = chat.NewState()
+	if _, paused := g.PausedSince(); !paused {
+		t.Error("PausedSince has seen neither the objection nor the pause")
+	}
+	state = chat.NewState()
+	if err := g.Check(); err == nil || !strings.Contains(err.Error(), "old copy") {
+		t.Errorf("Check: %v", err)
+	}
+}
