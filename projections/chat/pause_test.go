@@ -34,18 +34,20 @@ func TestPauseRefusesAutomaticDeletion(t *testing.T) {
 			purge := &PurgeMessages{Room: o.desk, First: o.posts[0], Last: o.posts[2], Until: posted}
 			texts := &EraseTexts{Room: o.desk, Events: []event.Offset{1}}
 			automatic := []Command{purge, texts, &RemoveFiles{Room: o.desk, Files: file, Unposted: []event.Time{1}}}
+			leader := Origin{By: "node:n1", Node: "n1"}.AsPool()
 			for _, c := range automatic {
-				o.refused(admin, c, CodeConflict, "V4", "")
+				o.refused(leader, c, CodeConflict, "V4", "")
 			}
 			o.refused(o.ann, purge, CodeConflict, "V4", "")
 
 			o.must(o.ann, &RemoveMessages{Room: o.desk, Messages: o.posts[:1]})
 			o.must(o.ann, texts)
+			o.must(o.ann.AsPool(), texts)
 			o.must(admin, &RemoveFiles{Room: o.desk, Files: file, Unposted: []event.Time{0}})
 
 			o.must(o.ann, &ResumePool{Seen: o.s.Offset()})
 			for _, c := range automatic {
-				o.must(admin, c)
+				o.must(leader, c)
 			}
 		})
 	}

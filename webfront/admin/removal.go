@@ -242,6 +242,10 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 	if second {
 		return x.a.core.Ask(ctx, w, x.o, commandsOf(reqs)...)
 	}
+	paused, err := x.pausedLeftovers(ctx)
+	if err != nil {
+		return err
+	}
 	for _, req := range words {
 		if _, err := x.a.core.Persist(ctx, req); err != nil {
 			return err
@@ -254,13 +258,12 @@ func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection
 		}
 		s = x.a.Pool.State()
 		now, _ := s.Room(x.room.ID)
-		var err error
 		if reqs, err = x.lists(ctx, s, read+1, now.LastMessage); err != nil {
 			return err
 		}
 		read = now.LastMessage
 	}
-	x.leftovers(ctx)
+	x.leftovers(ctx, paused)
 	x.a.core.Confirmed(ctx, w, x.offset)
 	return done()
 }
@@ -312,13 +315,34 @@ func (x *removal) warn(w http.ResponseWriter, sel core.Selection, kept traces.Ke
 	}
 }
 
-// leftovers erases the replacement texts, topics and descriptions that belong to nothing any more.
-func (x *removal) leftovers(ctx context.Context) {
+// pausedLeftovers returns the events whose texts belong to nothing already before the removal, if a pause of automatic
+// deletion keeps them.
+func (x *removal) pausedLeftovers(ctx context.Context) (map[event.Offset]bool, error) {
+	paused := map[event.Offset]bool{}
+	if x.hide || x.a.Traces == nil || len(x.s.DeletionPauses()) == 0 {
+		return paused, nil
+	}
+	commands, err := x.a.Traces.Leftovers(ctx, x.s, x.room.ID)
+	for _, c := range commands {
+		for _, offset := range c.Events {
+			paused[offset] = true
+		}
+	}
+	return paused, err
+}
+
+// leftovers erases the replacement texts, topics and descriptions that belong to nothing any more, except the paused
+// ones.
+func (x *removal) leftovers(ctx context.Context, paused map[event.Offset]bool) {
 	s := x.a.Pool.State()
 	if x.hide || x.a.Traces == nil || !s.Uses(event.Format03) {
 		return
 	}
 	commands, err := x.a.Traces.Leftovers(ctx, s, x.room.ID)
+	for _, c := range commands {
+		c.Events = slices.DeleteFunc(c.Events, func(offset event.Offset) bool { return paused[offset] })
+	}
+	commands = slices.DeleteFunc(commands, func(c *chat.EraseTexts) bool { return len(c.Events) == 0 })
 	for _, req := range x.erasing(commands) {
 		if err == nil {
 			req.Origin = req.AsPool() // the pool would do it by itself, so it needs no approval

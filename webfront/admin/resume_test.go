@@ -2,7 +2,9 @@ package admin_test
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -61,5 +63,60 @@ func TestResume(t *testing.T) {
 	}
 	if purged := want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{}`); purged.Messages != 2 {
 		t.Errorf("%d messages were purged, and the preview had 2", purged.Messages)
+	}
+}
+
+// The preview counts uploads that were never posted, and files that only expired messages link to.
+func TestResumeCountsFiles(t *testing.T) {
+	f := withUploads(t)
+	f.town()
+	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"file_upload":true}`)
+	hall, bob := f.openRoom("Hall"), userOrigin("bob")
+	f.pool.Must(t, bob, &chat.Join{Rooms: []event.RoomID{hall}})
+	upload := func(size uint64) *chat.Post {
+		sum := sha256.Sum256(make([]byte, size))
+		file := f.pool.Must(t, bob, &chat.UploadFile{Room: hall, Size: size, SHA256: sum[:], Extension: "txt"})
+		uri := chat.FileURI("contoso.test", hall, file.Result.File, "txt")
+		return &chat.Post{Room: hall, Text: "x", Links: []event.Link{{Kind: event.LinkFile, URI: uri}}}
+	}
+	upload(1) // never posted
+	expired, postedAgain := upload(10), upload(100)
+	for _, post := range []*chat.Post{expired, expired, postedAgain} {
+		f.pool.Must(t, bob, post)
+	}
+	f.pool.Advance(50 * 24 * time.Hour)
+	f.pool.Must(t, bob, postedAgain)
+	upload(1000) // it may yet be posted
+	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`)
+
+	due := want[adminapi.PoolResumed](f, 200, "POST", "/resume?what_if=true", `{}`).Due
+	if due.Messages != 3 || due.Files != 2 || due.FileBytes != 11 || len(due.Uncounted) > 0 ||
+		len(due.Rooms) != 1 || due.Rooms[0].Files != 2 {
+		t.Errorf("due: %+v", due)
+	}
+}
+
+// During a pause, a removal takes along the texts of its own messages, and no others.
+func TestRemovalDuringAPause(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	hall := f.openRoom("Hall")
+	const remove = "/rooms/Hall/messages/remove"
+	writeAndReplace := func(user string) event.Offset {
+		f.write(hall, user, "hello")
+		body := `{"user_uri":["` + user + `"],"replace_message":"instead of ` + user + `"}`
+		return want[admin.MessagesRemoved](f, 200, "POST", remove, body).Offset
+	}
+	writeAndReplace("alice")
+	f.pool.Advance(50 * 24 * time.Hour)
+	replacement := writeAndReplace("bob")
+	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`)
+	want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{}`) // it leaves alice's replacement text
+	f.pool.Must(t, chat.Origin{By: "node:n1"}.AsPool(), &chat.PauseDeletion{Cause: event.PausedByClock})
+
+	want[admin.MessagesRemoved](f, 200, "POST", remove, `{"user_uri":["bob"],"remove":true}`)
+	erased, ok := f.last().Event.(*event.TextsErased)
+	if !ok || !slices.Equal(erased.Events, []event.Offset{replacement}) {
+		t.Errorf("the last event is %+v, want the erasure of the text of event %d", f.last().Event, replacement)
 	}
 }

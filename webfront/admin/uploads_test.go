@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"parley/internal/objects"
+	"parley/log/blobs"
 	"parley/log/event"
 	"parley/projections"
 	"parley/projections/chat"
@@ -30,7 +31,11 @@ func withUploads(t *testing.T) *fixture {
 		t.Fatal(err)
 	}
 	settled := func(ctx context.Context) error { return run.WaitFor(ctx, pool.Log.Head().Offset) }
-	service := files.New(files.Config{Index: index, Settled: settled})
+	store, err := blobs.Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	service := files.New(files.Config{Index: index, Settled: settled, Store: store})
 	return fixtureOf(t, pool, func(o *admin.Options) { o.Files = service })
 }
 

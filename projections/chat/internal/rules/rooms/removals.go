@@ -3,6 +3,7 @@ package rooms
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"parley/internal/text/plain"
@@ -55,7 +56,8 @@ type EraseTexts struct {
 }
 
 func (d Decider) EraseTexts(c *EraseTexts) (rules.Decision, error) {
-	if d.IsPool() { // an administrator's removal is not automatic
+	// An administrator's removal is not automatic, even where it uses the rights of the pool.
+	if d.IsPool() && strings.HasPrefix(string(d.By), string(event.NodePrincipal(""))) {
 		if err := d.CheckNotPaused("erase the texts"); err != nil {
 			return rules.Decision{}, err
 		}
