@@ -240,9 +240,9 @@ const (
 // client. pidgin-sipe reconnects by itself when its connection closes, and shows the reason if it is refused. After a BYE or
 // a refusal in the dialog it would not (seen of pidgin-sipe).
 func (f *Front) turnOut(batch []event.Envelope, after *chat.State) {
-	ended := func(in *signIn) bool { return after.Ended(in.user, in.proven) }
+	ended := func(in *signIn) bool { return after.Ended(in.user, in.proven) || after.CheckOpen(in.user) != nil }
 	var all []*signIn
-	anybody := false
+	anybody := after.Closed() // only those with a role are signed in, and any event may have taken one
 	for i := range batch {
 		e := &batch[i]
 		if p, ok := e.Event.(*event.Parted); ok && p.Reason == event.PartSignedOut && e.Node == f.cfg.Node && !after.Uses(event.Format03) {

@@ -9,6 +9,7 @@ import (
 	"parley/internal/access/signins"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 	"parley/sipfront"
 	"parley/sipfront/siptest"
 )
@@ -177,4 +178,23 @@ func TestSignInsOfOldPool(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 	check(t, alice, bob, carol)
+}
+
+func TestClosedPoolDisconnectsAFormerAdministrator(t *testing.T) {
+	s, _ := recorded(t)
+	auditor, err := roles.Of("auditor")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.must(&chat.ChangeAdmin{Admin: aliceURI, Roles: auditor})
+	s.must(&chat.ChangeAdmin{Admin: "sip:bob@contoso.test", Roles: auditor})
+	s.must(&chat.RecordRecovery{Recovery: event.PoolRecovered{Closed: true}})
+	alice, bob := s.client("alice"), s.client("bob")
+	alice.Join(lobby)
+
+	s.must(&chat.ChangeAdmin{Admin: aliceURI})
+	alice.ExpectClosed()
+	bob.Join(lobby)
+	check(t, alice)
+	check(t, bob)
 }

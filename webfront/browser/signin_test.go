@@ -15,6 +15,7 @@ import (
 
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/roles"
 	"parley/webfront/admin/admintest"
 	"parley/webfront/browser/internal/signin"
 )
@@ -289,5 +290,27 @@ func TestBotInRoom(t *testing.T) {
 	}
 	if err := lines.Err(); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestClosedPoolEndsTheStreamOfAFormerAdministrator(t *testing.T) {
+	h, node := houseOf(t, admintest.New(t, "")), chat.Origin{By: "node:n1"}.AsPool()
+	auditor, err := roles.Of("auditor")
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Must(t, node, &chat.ChangeAdmin{Admin: aliceURI, Roles: auditor})
+	h.Must(t, node, &chat.ChangeAdmin{Admin: "sip:bob@contoso.test", Roles: auditor})
+	h.Must(t, node, &chat.RecordRecovery{Recovery: event.PoolRecovered{Closed: true}})
+	lines, _ := h.bot(t, "alice", "secret alice", "Lobby").listen("")
+	bob := h.tab(t).signIn("bob")
+	bob.listen()
+
+	h.Must(t, node, &chat.ChangeAdmin{Admin: aliceURI})
+	bob.says(h.rooms["Lobby"], "only for administrators")
+	for lines.Scan() {
+		if lines.Text() != "" {
+			t.Fatalf("the stream goes on: %s", lines.Text())
+		}
 	}
 }

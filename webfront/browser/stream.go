@@ -139,8 +139,12 @@ func (c *call) write(parts [][]byte, oldest event.Time) (why hub.Reason, ok bool
 	rc := http.NewResponseController(c.w)
 	_ = rc.SetWriteDeadline(time.Now().Add(writeWithin)) // without deadlines, the server's limits apply
 	for _, b := range parts {
-		if c.device.ended(c.front.cfg.Pool.State()) || c.in.Expired(c.front.auth.Now()) {
+		st := c.front.cfg.Pool.State()
+		if c.device.ended(st) || c.in.Expired(c.front.auth.Now()) {
 			return hub.SignedOut, false
+		}
+		if st.CheckOpen(c.in.User) != nil { // the user has lost the role that admits to a closed pool
+			return hub.Closed, false
 		}
 		if _, err := c.w.Write(b); err != nil {
 			return "", false
