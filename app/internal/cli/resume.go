@@ -20,6 +20,7 @@ import (
 func (a *app) poolResumeCmd() *cobra.Command {
 	var f shell.ChangeFlags
 	var body adminapi.ResumePool
+	var seen uint64
 	cmd := &cobra.Command{
 		Use:   "resume",
 		Short: "End the pause of automatic deletion, and open a closed pool",
@@ -36,7 +37,12 @@ func (a *app) poolResumeCmd() *cobra.Command {
 	f.AddReason(cmd)
 	cmd.Flags().BoolVar(&body.KeepPaused, "keep-paused", false,
 		"only open a closed pool; automatic deletion stays paused, so no approval is needed")
+	cmd.Flags().Uint64Var(&seen, "seen", 0,
+		"`OFFSET` of the last pause that --what-if has shown; if a later one has begun, nothing is changed")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if cmd.Flags().Changed("seen") {
+			body.Seen = new(event.Offset(seen))
+		}
 		return shell.Failed("pool resume", a.resumePool(cmd.Context(), &f, body))
 	}
 	return cmd
@@ -48,7 +54,9 @@ func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminap
 		if err != nil {
 			return err
 		}
-		body.Seen = &seen
+		if body.Seen == nil || seen < *body.Seen {
+			body.Seen = &seen
+		}
 	}
 	r := f.Request(http.MethodPost, body, "resume")
 	r.Unconfirmed = a.Unconfirmed("pool resume")
@@ -109,7 +117,7 @@ func dueSummary(due *adminapi.DueDeletion) string {
 func printResumePreview(w io.Writer, p *adminapi.PoolResumed) error {
 	say := func(format string, args ...any) { fmt.Fprintf(w, "what if: "+format+"\n", args...) }
 	for _, pause := range p.Ended {
-		say("this pause would end: %s", pause.Text)
+		say("the pause at offset %d would end: %s", pause.Offset, pause.Text)
 	}
 	for _, pause := range p.StillPaused {
 		say("this pause would go on: %s", pause.Text)

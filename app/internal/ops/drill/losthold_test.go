@@ -48,6 +48,10 @@ func (s *scene) repeatLostHold(archive string) error {
 		return errors.Join(err, fmt.Errorf("the lost hold is not listed: %s", lost))
 	}
 	s.parley("hold", "set", "case 7", "--reason", "a letter")
+	stale, err := exec.Command(s.program, "pool", "resume", "--seen", "1", "--dir", s.box.Pool.Dir).CombinedOutput()
+	if err == nil || !strings.Contains(string(stale), "paused again meanwhile") {
+		return fmt.Errorf("a pause after the preview was not noticed: %s", stale)
+	}
 	printed, err := exec.Command(s.program, "pool", "resume", "--json", "--dir", s.box.Pool.Dir).Output()
 	var resumed adminapi.PoolResumed
 	if err := errors.Join(err, json.Unmarshal(printed, &resumed)); err != nil || len(resumed.Ended) != 1 {
