@@ -49,6 +49,7 @@ type Guard struct {
 
 	// Sets of destinations.
 	agreed     sync.Map // its positions have agreed with the log
+	compared   sync.Map // see Uncompared
 	recording  sync.Map // its mark is being updated
 	unrecorded sync.Map // the last update has failed
 }
@@ -165,6 +166,7 @@ func (g *Guard) recall(u Use) (wasMarked, moved bool) {
 
 // remember notes a mark. A full disk must not stop deliveries to another one, so the next call tries again to save it.
 func (g *Guard) remember(u Use) {
+	g.compared.Store(u.String(), true)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if u.Purpose == "" || g.marked[u.Purpose] == u.String() && !g.unsaved {

@@ -53,6 +53,9 @@ func ParseFileURI(uri string) (event.FileID, bool) { return rooms.ParseFileURI(u
 // recovered, and grows with each restore or recovery.
 func (s *State) IDFloor() uint64 { return s.state.IDFloor() }
 
+// NextIDFloor returns the id floor for a restore at the real time now.
+func (s *State) NextIDFloor(now event.Time) uint64 { return s.state.NextIDFloor(now) }
+
 // RuleImport is the rule that a message is imported once.
 const RuleImport = rooms.RuleImport
 

@@ -127,7 +127,8 @@ func (s *Set) add(o Creating) (out Created, err error) {
 		w.Abort()
 		return out, err
 	}
-	h := Header{Format: w.h.Format, Domain: e.Domain, From: from, To: e.Mark, Timeline: s.Timeline,
+	w.h.Fork = e.Fork
+	h := Header{Fork: e.Fork, Format: w.h.Format, Domain: e.Domain, From: from, To: e.Mark, Timeline: s.Timeline,
 		Encrypted: o.Lock != nil}
 	if e.Event == from.Event {
 		w.Abort()

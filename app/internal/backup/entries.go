@@ -77,6 +77,7 @@ type end struct {
 	Mark
 	Domain   string   `json:"domain"`             // of the pool
 	Timeline uint64   `json:"timeline,omitempty"` // the last one that begins in the entries
+	Fork     string   `json:"fork,omitempty"`     // see Header
 	Unerased Unerased `json:"unerased,omitzero"`
 	Oldest   string   `json:"oldest,omitempty"` // the oldest release that may read the entries; see event.OldestRelease
 }
@@ -245,6 +246,7 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 	var audit event.Auditor
 	var unerased Unerased
 	var timeline uint64
+	var began event.Offset // the first event of that timeline
 	done := l.Erased()
 	for {
 		head := l.Head()
@@ -270,8 +272,8 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 			for i := range told {
 				e := &told[i]
 				erased = erased || e.Erased
-				if recovered, ok := e.Event.(*event.PoolRecovered); ok {
-					timeline = max(timeline, recovered.Timeline)
+				if recovered, ok := e.Event.(*event.PoolRecovered); ok && recovered.Timeline > timeline {
+					timeline, began = recovered.Timeline, e.Offset
 				}
 				if e.Offset > done && erases(e.Kind()) {
 					unerased.First, unerased.Last = cmp.Or(unerased.First, e.Offset), e.Offset
@@ -299,6 +301,9 @@ func copyLog(ctx context.Context, l *log.Log, after Mark, behind func(event.Offs
 	stop := end{Mark: last, Timeline: timeline, Unerased: unerased}
 	var err error
 	if stop.Oldest, err = l.OldestRelease(last.Entry); err != nil {
+		return 0, err
+	}
+	if stop.Fork, err = chainBefore(l, began); err != nil {
 		return 0, err
 	}
 	first, err := l.Read(1, 1)

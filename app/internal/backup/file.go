@@ -39,6 +39,7 @@ type Header struct {
 	From      Mark   `json:"from"`   // the file continues here
 	To        Mark   `json:"to"`
 	Timeline  uint64 `json:"timeline,omitempty"` // of the pool at the end of the file
+	Fork      string `json:"fork,omitempty"`     // the chain value before the timeline, if the file has its first event
 	Encrypted bool   `json:"encrypted"`
 	SealedKey int    `json:"sealed_key,omitempty"` // bytes of the key after this line, which is encrypted with the passphrase
 	// Recipients is a hash of the public keys for which the file is encrypted. Files before 0.3 have none.

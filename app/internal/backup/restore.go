@@ -353,7 +353,7 @@ func claim(c config.Config) error {
 func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.Time) ([]byte, error) {
 	at := max(event.Time(now.UnixNano()), r.At+1)
 	logTime := max(at, r.State.LogTime()+1)
-	r.IDFloor = max(event.IDFloorAt(logTime), r.State.IDFloor()+1)
+	r.IDFloor = r.State.NextIDFloor(event.Time(now.UnixNano()))
 	recovered := &event.PoolRecovered{After: r.At, Reason: fmt.Sprint(event.RestoredUpTo, r.Event), IDFloor: r.IDFloor}
 	r.Timeline = event.NextTimeline(r.State.Timeline(), event.Time(now.UnixNano()), mathrand.Uint64())
 	recovered.Timeline, recovered.Closed = r.Timeline, r.Closed

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/log"
 	"parley/log/event"
 )
 
@@ -17,7 +18,8 @@ import (
 // Timeline is what a directory has of one timeline.
 type Timeline struct {
 	Number uint64
-	End    Mark // zero if no file with events can be read
+	End    Mark   // zero if no file with events can be read
+	Fork   string // the chain value before its first event; "": not known
 }
 
 func (t Timeline) String() string {
@@ -79,7 +81,7 @@ func (s *Set) Timelines() (timelines []Timeline) {
 			timelines = slices.Insert(timelines, i, Timeline{Number: p.Timeline})
 		}
 		if !p.archived && p.unreadable == nil && path.Ext(p.Name) == extension {
-			timelines[i].End = p.To
+			timelines[i].End, timelines[i].Fork = p.To, cmp.Or(p.Fork, timelines[i].Fork)
 		}
 	}
 	return timelines
@@ -131,5 +133,22 @@ func timelineAt(all []Timeline, m Moment) (timeline uint64, clear bool) {
 	newest, earlier := reaching[len(reaching)-1].Number, reaching[:len(reaching)-1]
 	// If an earlier timeline went on, the newest one may be a trial restore beside the real pool.
 	began := event.TimelineStart(newest) + event.Time(time.Second)
-	return newest, !slices.ContainsFunc(earlier, func(t Timeline) bool { return t.End.At > began })
+	return newest, !slices.ContainsFunc(earlier, func(t Timeline) bool { return t.End.At > began && !continued(t, all) })
+}
+
+// continued reports whether another timeline begins right after the last event of t, which then has nothing of its own.
+func continued(t Timeline, all []Timeline) bool {
+	return slices.ContainsFunc(all, func(next Timeline) bool { return next.Fork != "" && next.Fork == t.End.Chain })
+}
+
+// chainBefore returns the chain value of the event before an offset, or "" if there is none.
+func chainBefore(l *log.Log, offset event.Offset) (string, error) {
+	if offset <= 1 {
+		return "", nil
+	}
+	events, err := l.Read(offset-1, 1)
+	if err != nil || len(events) == 0 {
+		return "", err
+	}
+	return events[0].Chain.String(), nil
 }

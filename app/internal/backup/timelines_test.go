@@ -42,6 +42,9 @@ func TestEachTimelineHasItsOwnBackup(t *testing.T) {
 	if second.From.Event != 0 || second.Timeline == 0 || timelineInName(second.Name) != second.Timeline {
 		t.Fatalf("the new timeline begins with %+v", second.Part)
 	}
+	if all := reopen(t, s.dir).Timelines(); !continued(all[0], all) || continued(all[1], all) {
+		t.Errorf("only the first timeline is continued, but they are %#v", all)
+	}
 	s.record("admin:ann", "/backup")
 	newer := filepath.Join(s.dir, "1-2"+event.TimelineTag(second.Timeline+1)+extension)
 	if err := os.WriteFile(newer, fmt.Appendf(nil, "%-1024s", `{"parley_backup":999}`), 0o600); err != nil {
@@ -73,6 +76,8 @@ func TestWhichTimelineIsMeant(t *testing.T) {
 	restored := Timeline{Number: event.NextTimeline(0, hour(12), 1), End: Mark{Event: 70, At: hour(14)}}
 	ended := []Timeline{{End: Mark{Event: 90, At: hour(11)}}, restored}
 	wentOn := []Timeline{{End: Mark{Event: 90, At: hour(13)}}, restored}
+	restored.Fork = "c"
+	wasAhead := []Timeline{{End: Mark{Event: 60, At: hour(240), Chain: "c"}}, restored}
 	for name, c := range map[string]struct {
 		all   []Timeline
 		at    Moment
@@ -80,6 +85,7 @@ func TestWhichTimelineIsMeant(t *testing.T) {
 		clear bool
 	}{
 		"the end":                    {ended, Moment{}, restored.Number, true},
+		"after a fast clock":         {wasAhead, Moment{}, restored.Number, true},
 		"the end, beside a trial":    {wentOn, Moment{}, restored.Number, false},
 		"a time before the restore":  {ended, Moment{Time: hour(10)}, 0, true},
 		"a time after the restore":   {ended, Moment{Time: hour(13)}, restored.Number, true},

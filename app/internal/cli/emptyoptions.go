@@ -24,11 +24,22 @@ var releasedEmptyOptions = map[string]string{
 		"restore at passphrase-file identity signing-key",
 }
 
+// otherRemovals has the commands outside the table of verbs that remove something, and the option that makes them.
+var otherRemovals = map[string]string{
+	"feed rm": "", "feed release": "", "pool resume": "", "pool recover": "", "pool remove": "",
+	"backup create": "keep",
+}
+
 // allowReleasedEmptyOptions keeps scripts working that give these commands a variable that may be empty.
 func (a *app) allowReleasedEmptyOptions(root *cobra.Command) {
 	for words, options := range releasedEmptyOptions {
 		cmd, _, err := root.Find(strings.Fields(words))
 		a.Must(err)
 		shell.AllowEmpty(cmd, strings.Fields(options)...)
+	}
+	for words, when := range otherRemovals {
+		cmd, _, err := root.Find(strings.Fields(words))
+		a.Must(err)
+		shell.MarkRemoval(cmd, when)
 	}
 }

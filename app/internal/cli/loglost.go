@@ -81,13 +81,13 @@ func (a *app) showLost(r *lostchanges.Report) error {
 
 func (a *app) printLost(r *lostchanges.Report) {
 	if len(r.Changes) > 0 {
-		a.Table("OFFSET AT TOPIC KIND BY DETAILS", func(row func(cells ...any)) {
+		a.Table("TIMELINE OFFSET AT TOPIC KIND BY DETAILS", func(row func(cells ...any)) {
 			for _, c := range r.Changes {
 				when := c.At
 				if at, err := time.Parse(time.RFC3339Nano, c.At); err == nil {
 					when = at.UTC().Format(time.RFC3339)
 				}
-				row(c.Offset, when, c.Topic, c.Kind, c.By, lostDetails(c.Event))
+				row(c.Timeline, c.Offset, when, c.Topic, c.Kind, c.By, lostDetails(c.Event))
 			}
 		})
 	}
@@ -107,6 +107,9 @@ func lostDetails(raw json.RawMessage) string {
 	var fields map[string]json.RawMessage
 	if err := json.Unmarshal(raw, &fields); err != nil {
 		return string(raw)
+	}
+	if string(fields["kind"]) == `"user_changed"` && fields["enabled"] == nil { // an archive leaves out what is false
+		fields["enabled"] = json.RawMessage("false")
 	}
 	shown := strings.Fields("offset timeline at kind by by_name room room_uri node command index leaf chain")
 	var details []string

@@ -163,6 +163,23 @@ func TestNoEmptyOptionWidensARemoval(t *testing.T) {
 	}
 }
 
+func TestRemovalFallsBackToNoDefault(t *testing.T) {
+	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
+		var line []string
+		switch {
+		case words == "backup create" && f.Name != "keep" && f.Name != "purpose":
+			line = []string{"--keep=1"}
+		case c.Root().PersistentFlags().Lookup(f.Name) != f, words == "backup restore":
+			return
+		case !losesData.MatchString(c.Short) && words != "pool resume":
+			return
+		}
+		if code, said := p.run(c, append(line, "--"+f.Name+"=")...); code != shell.ExitUsage {
+			t.Errorf(`%s %s --%s "": exit code %d: %s`, words, line, f.Name, code, said)
+		}
+	})
+}
+
 func TestEmptyOptionsStillClearSettingsAndFilters(t *testing.T) {
 	eachOption(t, func(*cobra.Command) {}, func(p *parser, c *cobra.Command, words string, f *pflag.Flag) {
 		v := tableVerb(words)
@@ -193,6 +210,8 @@ func TestHarmlessReleasedLinesStillRun(t *testing.T) {
 		{"message rm", []string{"Desk", "--filter", "--token=abc", "--replace-message", "--removed--"}, ""},
 		{"message search", []string{"--", "--filter", "--json"}, ""},
 		{"pool transfer", []string{""}, ""},
+		{"feed list", []string{"--server", ""}, ""},
+		{"backup create", []string{"b", "--passphrase-file", ""}, "counts as not given"},
 		{"backup restore", []string{"b", "--at", ""}, "--at is empty, and counts as not given"},
 		{"init", []string{"--restore", ""}, "--restore is empty, and counts as not given"},
 	} {

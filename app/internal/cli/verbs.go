@@ -101,7 +101,9 @@ func (a *app) verbCmd(v verbs.Verb) *cobra.Command {
 	if v.Changes() {
 		r.changes.Add(cmd)
 	}
-	if !v.Removes() {
+	if v.Removes() {
+		shell.MarkRemoval(cmd, "")
+	} else {
 		shell.AllowEmpty(cmd)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return r.run(cmd.Context(), args) }

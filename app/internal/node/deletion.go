@@ -18,6 +18,7 @@ func (n *Node) newDeletionGuard() *deletion.Guard {
 	return &deletion.Guard{Current: n.current.Load, State: n.views.State, Objections: []func() error{
 		n.unrecordedRecovery,
 		n.doubtfulClock,
+		n.uncomparedDestination, // before the next one, into which it can turn
 		n.unrecordedRollback,
 		n.settingsObjection,
 		n.missingFeedObjection,

@@ -62,12 +62,12 @@ func (n *Node) compareDestinations(ctx context.Context) error {
 			}
 		})
 	}
-	places := n.archives.Directories()
-	if n.backups != nil {
-		places = append(places, n.backups.Destination())
-	}
-	for _, place := range places {
-		look(func() error { return n.destinations.CompareAtStart(ctx, place) })
+	for _, place := range n.markedPlaces() {
+		compare := n.destinations.CompareAtStart
+		if n.destinations.Uncompared(place) {
+			compare = n.destinations.CompareKnown
+		}
+		look(func() error { return compare(ctx, place) })
 	}
 	for fd := range n.views.State().Feeds() {
 		look(func() error { return n.archives.CompareBucket(ctx, &fd) })
@@ -110,7 +110,8 @@ func (n *Node) recordRollback(ctx context.Context) error {
 	if found == nil || !s.Uses(event.Format05) {
 		return nil
 	}
-	record := &chat.RecordRollback{Timeline: found.Timeline, Above: found.Highest, Evidence: found.Finding()}
+	record := &chat.RecordRollback{Timeline: found.Timeline, Above: found.Highest, Evidence: found.Finding(),
+		Now: n.raft.Now()}
 	if _, err := n.agent.Submit(ctx, record); err != nil {
 		return fmt.Errorf("begin a new timeline, because %s: %w", found.Finding(), err)
 	}

@@ -22,6 +22,7 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	n.background(n.watchRollbacks)
+	n.background(n.compareLateDestinations)
 	n.current.Store(true)
 	if err := n.agent.MakeDemo(ctx); err != nil {
 		return err
@@ -84,7 +85,7 @@ var eraseGather = eraser.DefaultGather
 // must get the text.
 func (n *Node) erase(ctx context.Context) error {
 	err := eraser.Run(ctx, eraser.Config{
-		Log: n.archives.ErasableLog(), Logger: n.logger, Limit: n.archives.Delivered, Gather: eraseGather,
+		Log: n.archives.ErasableLog(), Logger: n.logger, Limit: n.erasableUpTo, Gather: eraseGather,
 		Copies: n.views.Purges(),
 	})
 	if errors.Is(err, log.ErrRemoval) {

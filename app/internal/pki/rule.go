@@ -155,7 +155,9 @@ func pair(certFile, keyFile string, certs, keys saved, now time.Time) (*tls.Cert
 	case now.After(leaf.NotAfter):
 		return nil, class.Errorf(errExpired, "%s expired on %s", certFile, leaf.NotAfter.UTC().Format(time.RFC3339))
 	case now.Before(leaf.NotBefore):
-		return nil, fmt.Errorf("%s is not valid before %s; look at the clock of this machine", certFile, leaf.NotBefore.UTC().Format(time.RFC3339))
+		return nil, fmt.Errorf("%s is not valid before %s; look at the clock of this machine. If it is right, "+
+			"replace the certificate: `parley pool renew` does that for those of the pool's own CA",
+			certFile, leaf.NotBefore.UTC().Format(time.RFC3339))
 	}
 	out := &tls.Certificate{PrivateKey: key, Leaf: leaf}
 	for chain := []*x509.Certificate{leaf}; len(out.Certificate) < len(chain); {

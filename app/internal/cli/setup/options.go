@@ -43,7 +43,8 @@ func (o *options) addTo(cmd *cobra.Command) {
 	f.StringVar(&o.acmeDirectory, "acme-directory", "", "like --acme, with the directory `URL` of another ACME CA")
 	f.StringVar(&o.acmeEmail, "acme-email", "", "mail `ADDRESS` at which the ACME CA reaches you")
 	f.StringVar(&o.backupDir, "backup-dir", "",
-		"new or empty `DIR` for backups (default: "+serviceFiles+"/backup for the service, otherwise backup in --dir)")
+		"`DIR` for backups: new, empty, or that of --restore (default: "+serviceFiles+"/backup for the service, "+
+			"otherwise backup in --dir)")
 	f.StringVar(&o.archiveDir, "archive-dir", "",
 		"new or empty `DIR` for the archive (default: "+serviceFiles+"/archive for the service, "+
 			"otherwise archive in --dir)")

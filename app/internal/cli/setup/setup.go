@@ -34,8 +34,8 @@ other directory the server runs as you, and keeps everything in that directory.
 Browsers get a certificate from the server's own certificate authority (CA), unless you give --cert or --acme.
 
 With --restore, the server gets the users, rooms, messages and archive feeds of a backup, so leave out --domain,
---admin and --archive-dir. The server gets a new CA, and needs a new or empty directory for its backups. These backups
-use the passphrase of --passphrase-file; without that option they get a new passphrase.`
+--admin and --archive-dir. The server gets a new CA, and --backup-dir must be new, empty, or the directory of
+--restore. The new backups use the passphrase of --passphrase-file; without that option they get a new passphrase.`
 
 const example = `  parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice@example.com
   parley init --dir /etc/parley --host chat.example.com --domain example.com --admin alice --acme

@@ -31,6 +31,27 @@ func AllowEmpty(cmd *cobra.Command, options ...string) {
 	}
 }
 
+// removal is the annotation that MarkRemoval sets.
+const removal = "parley-removal"
+
+// MarkRemoval says that a command removes something: always, or only with the option when. Such a call takes no empty
+// value for an option that chooses the pool, nor for one that AllowEmpty names.
+func MarkRemoval(cmd *cobra.Command, when string) {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[removal] = when
+}
+
+// removes reports whether MarkRemoval applies to this call of a command.
+func removes(cmd *cobra.Command) bool {
+	when, marked := cmd.Annotations[removal]
+	if option := cmd.Flags().Lookup(when); option != nil {
+		return option.Changed && option.Value.String() != option.DefValue
+	}
+	return marked
+}
+
 // remarks are options that select nothing, and so may be empty in every command.
 var remarks = []string{"reason", "purpose", "request-id"}
 
@@ -132,7 +153,10 @@ func (o *typedOption) swallowed(cmd *cobra.Command, line []string) string {
 func (o *typedOption) checkEmpty(cmd *cobra.Command) error {
 	isGlobal := cmd.Root().PersistentFlags().Lookup(o.Name) == o.Flag
 	switch {
-	case !slices.ContainsFunc(o.values, userinput.NamesNothing), isGlobal, slices.Contains(remarks, o.Name):
+	case !slices.ContainsFunc(o.values, userinput.NamesNothing), slices.Contains(remarks, o.Name):
+		return nil
+	case removes(cmd) && (isGlobal || o.Annotations[emptyAllowed] != nil): // refused below
+	case isGlobal:
 		return nil
 	case o.replacesList(cmd) && !slices.Equal(o.values, []string{""}):
 		return Usagef(`%s: a value of --%s is empty, so nothing was done; to empty the list, give only ""`,

@@ -3,6 +3,9 @@ package state
 import (
 	"iter"
 	"slices"
+	"time"
+
+	"parley/log/event"
 )
 
 // Message ids normally rise by one. A restore or a recovery may lose messages whose ids clients and archives still
@@ -12,6 +15,31 @@ import (
 // IDFloor returns the id above which all new messages are numbered. It is 0 in a pool that was never restored or
 // recovered, and grows with each restore or recovery.
 func (s *State) IDFloor() uint64 { return s.Head.idFloor }
+
+// NextIDFloor returns the id floor for a restore, a recovery or a rollback at the real time now.
+func (s *State) NextIDFloor(now event.Time) uint64 {
+	return nextIDFloor(s.Head.idFloor, max(s.LogTime(), now+s.Head.ahead), now)
+}
+
+// nextIDFloor follows the clock, unless a wrong clock has put the log or the last floor ahead of it. Those two are the
+// same whenever one backup is restored, so it then adds a part of the real time: a later restore starts 1,000 ids
+// higher for each second. 15 digits have room for about 400 such floors in a row.
+func nextIDFloor(last uint64, logTime, now event.Time) uint64 {
+	const (
+		skew    = event.Time(time.Minute)
+		day     = event.Time(24 * time.Hour)
+		slowing = 100
+	)
+	clock := event.IDFloorAt(now)
+	switch {
+	case logTime > now+skew:
+		// Each start on an old disk moves the log time a little, which must not outweigh the real time.
+		last = max(last, event.IDFloorAt((logTime/day+1)*day))
+	case clock > last:
+		return clock
+	}
+	return last + 1 + clock/slowing
+}
 
 // LastTakenID returns the highest id that a new message of the room must not get.
 func (s *State) LastTakenID(t *tally) uint64 { return max(t.LastMessage, s.Head.idFloor) }

@@ -53,7 +53,17 @@ func (a *API) feedRoutes() []core.Route {
 }
 
 func (a *API) listFeeds(w http.ResponseWriter, r *http.Request) error {
-	return answer.JSON(w, http.StatusOK, append([]adminapi.FeedStatus{}, a.FeedList(r.Context())...))
+	list := append([]adminapi.FeedStatus{}, a.FeedList(r.Context())...)
+	for fd := range a.Pool.State().Feeds() {
+		listed := slices.ContainsFunc(list, func(f adminapi.FeedStatus) bool { return f.Feed == fd.Name })
+		if fd.Active() && !listed {
+			list = append(list, adminapi.FeedStatus{Feed: fd.Name, State: "failing", Owner: fd.Owner, Epoch: fd.Epoch,
+				Offset: fd.Receipt, Backlog: uint64(a.Pool.State().Offset() - fd.Receipt),
+				LastError: "missing from this node's configuration file: add it again, or run `parley feed rm " +
+					fd.Name + "`"})
+		}
+	}
+	return answer.JSON(w, http.StatusOK, list)
 }
 
 func (a *API) listNodeFeeds(w http.ResponseWriter, _ *http.Request) error {

@@ -96,6 +96,7 @@ func (m *RecordRollback) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Timeline)
 	wire.Uint(c, 2, &m.Above)
 	wire.Str(c, 3, &m.Evidence)
+	wire.Int(c, 4, &m.Now)
 }
 
 // Code reads or writes the fields in the wire format.

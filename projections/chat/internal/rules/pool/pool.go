@@ -131,7 +131,7 @@ func (d Decider) RecordRecovery(c *RecordRecovery) (rules.Decision, error) {
 	var format string // that the event needs
 	if d.State.Uses(event.Format04) || recovered.IDFloor != 0 || recovered.Timeline != 0 {
 		format = event.Format04
-		recovered.IDFloor = max(recovered.IDFloor, d.nextIDFloor())
+		recovered.IDFloor = d.recoveryIDFloor(recovered.IDFloor)
 	}
 	if d.State.Uses(event.Format05) || recovered.Timeline != 0 {
 		format = event.Format05

@@ -1,7 +1,10 @@
 package pool
 
 import (
+	"cmp"
+	"fmt"
 	"hash/fnv"
+	"time"
 
 	"parley/log/event"
 	"parley/projections/chat/internal/rules"
@@ -13,6 +16,8 @@ type RecordRollback struct {
 	Timeline uint64 `wire:"1"` // that must end
 	Above    uint64 `wire:"2"` // the highest timeline that the destination knows
 	Evidence string `wire:"3"` // for people
+
+	Now event.Time `wire:"4"` // by the clock of the node; the log may be ahead of it
 }
 
 func (d Decider) RecordRollback(c *RecordRollback) (rules.Decision, error) {
@@ -21,12 +26,21 @@ func (d Decider) RecordRollback(c *RecordRollback) (rules.Decision, error) {
 	}
 	evidence := oneLine(c.Evidence, rules.MaxDescriptionBytes)
 	recovered := &event.PoolRecovered{After: d.State.At(), Reason: evidence, RolledBack: true,
-		IDFloor: d.nextIDFloor(), Timeline: d.nextTimeline(c.Above)}
-	paused := &event.DeletionPaused{Cause: event.PausedByRollback, Detail: evidence}
+		IDFloor: d.State.NextIDFloor(cmp.Or(c.Now, d.Env.At)), Timeline: d.nextTimeline(c.Above)}
+	advice := fmt.Sprintf("; the backup of timeline %d may have later events than this disk, so compare "+
+		"`parley backup verify --timeline %[1]d BACKUP`, and consider a restore with that option", c.Timeline)
+	paused := &event.DeletionPaused{Cause: event.PausedByRollback, Detail: evidence + advice}
 	return rules.Decision{Events: []event.Draft{d.Draft("", recovered), d.Draft("", paused)}}, nil
 }
 
-func (d Decider) nextIDFloor() uint64 { return max(event.IDFloorAt(d.LogTime()), d.State.IDFloor()+1) }
+// recoveryIDFloor returns the floor of a recovery. ordered is the floor by the clock of `pool recover`, or 0.
+func (d Decider) recoveryIDFloor(ordered uint64) uint64 {
+	now := d.Env.At
+	if ordered != 0 && ordered < event.IDFloorAt(now-event.Time(time.Hour)) { // the log may be ahead of the clocks
+		now = event.Time(float64(ordered) / float64(event.IDFloorAt(event.Time(time.Second))) * float64(time.Second))
+	}
+	return max(ordered, d.State.NextIDFloor(now))
+}
 
 // nextTimeline returns the number of a new timeline, above the present one and above another.
 func (d Decider) nextTimeline(above uint64) uint64 {
