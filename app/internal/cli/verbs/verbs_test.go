@@ -65,6 +65,10 @@ var inPath = regexp.MustCompile(`\{\w+\}`)
 var elsewhere = map[string]string{
 	"get /node/attempts": "none: nodes ask each other",
 
+	"get /deletion":    "pool resume",
+	"post /resume":     "pool resume",
+	"post /backup/now": "backup now",
+
 	"get /compliance-overview": "none: a page of the console",
 	"get /names":               "all that print text",
 
