@@ -224,6 +224,10 @@ func newMarked(t *testing.T) *marked {
 	admin(&chat.SetEndpoint{Address: "sip:old@contoso.test", DisplayName: x()})
 	admin(&chat.PlacePool{Site: x()})
 	node(&chat.RecordRecovery{Recovery: event.PoolRecovered{Kept: []event.NodeID{"n1"}, Reason: x()}})
+	key := x()
+	for range 2 { // the second event has an old value
+		node(&chat.RecordSettings{Settings: []event.SettingChange{{Key: key, New: x()}}})
+	}
 	node(&chat.PauseDeletion{Cause: event.PausedByClock, Detail: x()})
 	admin(&chat.ResumePool{Seen: m.Head()})
 	admin(&chat.RotateSigningKey{Rotation: rotation(t, x())})
@@ -385,6 +389,7 @@ func (m *marked) archive(k *compliance.Kind, info event.FeedInfo, lock event.Fee
 	if err != nil {
 		t.Fatal(err)
 	}
+	cut.Timeline = m.State().Timeline()
 	options := compliance.OptionsOf(&info)
 	options.Bool("files")
 	a, err := k.New(compliance.Env{Node: "n1", FS: fs, Dir: "a"}, options)
