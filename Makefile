@@ -16,6 +16,8 @@ NFPM       := github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 PAGE_TOOLS := webfront/page/node_modules/.package-lock.json
 STATIC     := $(BIN)/static
 PROGRAMS   := $(STATIC)/parley $(STATIC)/parley-verify
+# After `make build`, `sudo make install` takes its programs, so root needs no Go.
+INSTALLED  := $(if $(wildcard $(BIN)/parley),$(BIN),$(STATIC))
 SOURCES     = go.mod manual.go $(wildcard *.md .git/logs/HEAD) \
               $(shell find app cmd compliance docs internal log projections raftnode search sipfront webfront \
               '(' -name testdata -o -name node_modules ')' -prune -o -type f ! -name '*_test.go' -print)
@@ -29,15 +31,17 @@ help: ## print the targets
 
 build: ## build the programs into bin/, for this machine
 	$(GO) build -buildvcs=auto -ldflags "$(STAMP)" -o "$(BIN)/" ./cmd/parley ./cmd/parley-verify ./cmd/parley-bench
-install: $(PROGRAMS) ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
-	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" cmd/packaging/install.sh "$(STATIC)"
+install: $(INSTALLED)/parley $(INSTALLED)/parley-verify ## install below PREFIX (/usr/local): programs, manual, completions, systemd unit
+	@DESTDIR="$(DESTDIR)" PREFIX="$(PREFIX)" cmd/packaging/install.sh "$(INSTALLED)"
 package: $(PROGRAMS) ## write a .deb, an .rpm and a .tar.gz into dist/
 	@VERSION="$(VERSION)" cmd/packaging/package.sh "$(STATIC)" "$(DIST)" $(GO) $(NFPM)
 image: $(PROGRAMS) ## write a container image into dist/, with umoci and skopeo
 	@VERSION="$(VERSION)" cmd/packaging/image.sh "$(STATIC)" "$(DIST)" $(GO)
 man: ## write the manual pages into bin/man
 	$(GO) run ./cmd/parley man bin/man
-$(PROGRAMS): $(SOURCES) # what is installed or packaged needs no C library, and has no path of this machine
+$(BIN)/parley $(BIN)/parley-verify: $(SOURCES)
+	$(GO) build -buildvcs=auto -ldflags "$(STAMP)" -o "$(BIN)/" ./cmd/$(@F)
+$(PROGRAMS): $(SOURCES) # what is packaged needs no C library, and has no path of this machine
 	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=auto -ldflags "-s -w $(STAMP)" -o "$(STATIC)/" ./cmd/$(@F)
 
 quick: ## the tests that need only Go and start no pools
