@@ -43,7 +43,7 @@ const (
 var disclosingRoutes = []disclosing{
 	{route: "GET /activity", variants: "user=admin:boss room={name} about=imports about=reads about=rooms" +
 		" about=looks before={posted} result_size=500 csv=true" + byPeriod},
-	{route: "GET /backup", messages: true, variants: "after= files=0 to=/backups"},
+	{route: "GET /backup", messages: true, variants: "after= files=0 to=/backups to=/backups&anchor=mount"},
 	{route: "GET /case", base: "format=jsonl", messages: true,
 		variants: "format=csv format=eml option=files%3Dtrue earlier=1 version=2" + withConversations + byCase},
 	{route: "GET /case/count", variants: "with_conversations=true&user={user}" + byCase},
