@@ -18,7 +18,8 @@ if ! git cat-file -e "$base^{commit}" 2>/dev/null; then
 fi
 
 if [ ! -x "$linter" ]; then
-  GOBIN=$(dirname "$linter") "$go" install "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"
+  CGO_ENABLED=0 GOBIN=$(dirname "$linter") \
+    "$go" install -trimpath "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"
 fi
 
 work=$(mktemp -d)

@@ -20,7 +20,8 @@ var tokenForAlice = fmt.Sprintf(`{"admin":"alice","sha256":"%064d"}`, 9)
 func TestChoiceOfAnAccountWarns(t *testing.T) {
 	f := newFixture(t)
 	f.town()
-	for name, want := range map[string]bool{"alice": true, "alice@contoso.test": false, "admin:bob": false, "x": false} {
+	warns := map[string]bool{"alice": true, "alice@contoso.test": false, "admin:bob": false, "x": false}
+	for name, want := range warns {
 		if got := f.warnings("PATCH", "/admins/"+name, giveAuditor); strings.Contains(got, "chat account") != want {
 			t.Errorf("%s: the warnings are %q", name, got)
 		}

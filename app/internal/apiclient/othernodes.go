@@ -37,7 +37,7 @@ func (c *Client) rememberNodes(all []adminapi.NodeStatus) {
 	for _, n := range all {
 		members[string(n.Node)] = n.API
 	}
-	_ = c.directory.RememberNodes(members) //nolint:errcheck // a read-only directory must keep working
+	_ = c.directory.RememberNodes(members) // a read-only directory must keep working
 }
 
 func noCredential(nodeDir string) error {

@@ -85,7 +85,7 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 	if o.MayPrune != nil {
 		if paused := o.MayPrune(); paused != nil {
 			out.Notes = append(out.Notes, fmt.Sprint("no old backup was removed: ", paused))
-			return out, nil //nolint:nilerr // the backup itself has succeeded
+			return out, nil // the backup itself has succeeded
 		}
 	}
 	if out.Removed, out.Spared, err = s.prune(o.Keep, o.Continues); err != nil {

@@ -79,7 +79,7 @@ func (s *Schedule) watchFiles(ctx context.Context, due time.Duration) {
 func (s *Schedule) lookAtFiles(ctx context.Context, had *Set) (*Set, error) {
 	// A share that hangs would block the listing for ever, and one that is not mounted has lost no file.
 	if s.Place.Bucket == nil && s.Guard.Check(ctx, s.use()) != nil {
-		return had, nil //nolint:nilerr // watch reports it
+		return had, nil // watch reports it
 	}
 	if err := s.takeTurn(ctx); err != nil {
 		return nil, err

@@ -133,7 +133,8 @@ func timelineAt(all []Timeline, m Moment) (timeline uint64, clear bool) {
 	newest, earlier := reaching[len(reaching)-1].Number, reaching[:len(reaching)-1]
 	// If an earlier timeline went on, the newest one may be a trial restore beside the real pool.
 	began := event.TimelineStart(newest) + event.Time(time.Second)
-	return newest, !slices.ContainsFunc(earlier, func(t Timeline) bool { return t.End.At > began && !continued(t, all) })
+	wentOn := func(t Timeline) bool { return t.End.At > began && !continued(t, all) }
+	return newest, !slices.ContainsFunc(earlier, wentOn)
 }
 
 // continued reports whether another timeline begins right after the last event of t, which then has nothing of its own.

@@ -86,8 +86,9 @@ func TestCountFromANodeOfRelease04(t *testing.T) {
 	for events, want := range map[string]string{
 		``: "0 messages",
 		`{"kind":"messages_removed","messages":[{},{}]},{"kind":"messages_removed","messages":[{}]}`: "3 messages",
-		`{"kind":"messages_removed","messages":[]}`:                                                  "too old to count",
-		`{"kind":"parted"},{"kind":"room_removed"}`:                                                  "too old to count",
+
+		`{"kind":"messages_removed","messages":[]}`: "too old to count",
+		`{"kind":"parted"},{"kind":"room_removed"}`: "too old to count",
 	} {
 		var preview removalPreview
 		err := json.Unmarshal([]byte(`{"what_if":true,"events":[`+events+`]}`), &preview)

@@ -85,7 +85,7 @@ func (t *tree) hasConcurrentCode(p *pkg) bool {
 // share a processor with many others.
 const twoAtATime = "-p 2 -parallel 1"
 
-// selectPackages returns the calls for the chosen packages that have tests: one for the slow ones, and one for the rest.
+// selectPackages returns the calls for the chosen packages that have tests: one for the slow ones, one for the rest.
 func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 	var slow, others []string
 	for _, dir := range slices.Sorted(maps.Keys(t.packages)) {

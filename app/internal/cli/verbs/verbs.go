@@ -56,7 +56,8 @@ type Option struct {
 	Repeated bool // a Text that may be given several times; its values are joined with commas
 	Split    bool // lists of Names are split here, because a node of release 0.4 takes one for a name without matches
 
-	Fields string // name in a body for more than one of Numbers; a single number is sent under Key, which all nodes know
+	// Fields is the name in a body for several Numbers. A single number is sent under Key, which all nodes know.
+	Fields string
 
 	Question, Done string // in place of the verb's, if the option makes it do something else; a Number has its question unless it is 0
 }

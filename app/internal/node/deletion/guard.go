@@ -63,7 +63,7 @@ func (g *Guard) PausedSince() (since Start, paused bool) {
 	if !g.Current() {
 		return Start{math.MaxInt64, math.MaxInt64}, true
 	}
-	g.objections()
+	_, _ = g.objections() // it updates g.objected
 	g.mu.Lock()
 	objected := g.objected
 	g.mu.Unlock()
