@@ -50,6 +50,8 @@ test: deps ## the tests in their short form, also with a real browser and SIP cl
 	@scripts/test.sh short $(STEP)
 test-long: deps ## the long tests, the race detector, and each benchmark once
 	@scripts/test.sh long $(STEP)
+test-ci: deps ## the part of test-long that CI runs
+	@scripts/test.sh ci $(STEP)
 stress: deps ## the tests that are new or changed SINCE a commit (the last release), COUNT (20) times under load
 	@scripts/test.sh stress
 test-page: ## the logic of the page, with Node and without a browser. SEEDS=5000 tries more runs of its models

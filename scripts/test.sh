@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The tests that CI runs. internal/testutil/suite says how a test chooses its place.
 #
-#   scripts/test.sh quick|short|long|stress [STEP...]
+#   scripts/test.sh quick|short|long|ci|stress [STEP...]
 source "$(dirname "$0")/steps.sh"
 compile_faster
 
@@ -40,14 +40,23 @@ step_race() {
   fi
 }
 
-step_long() {
+# long_tests KIND runs the long tests that internal/testutil/testplan selects.
+long_tests() {
   if git cat-file -e "$previous_release" 2>/dev/null; then
     build_release "$previous_release"
   else
     not_checked "the upgrade from the previous release is not tested without the git history"
   fi
   build_programs shipped_go
-  RELEASED_PROGRAMS=$bin/released planned long go_test -count=1
+  RELEASED_PROGRAMS=$bin/released planned "$1" go_test -count=1
+}
+
+step_long() {
+  long_tests long
+}
+
+step_long_in_ci() {
+  long_tests long-in-ci
 }
 
 # Each benchmark runs once, on little data, to show that it still works.
@@ -83,6 +92,7 @@ case ${1:-} in
   quick) run_steps "quick" "${@:2}" ;;
   short) run_steps "go adapters page" "${@:2}" ;;
   long) run_steps "race long benchmarks" "${@:2}" ;;
+  ci) run_steps "race long-in-ci" "${@:2}" ;;
   stress) run_steps "stress" ;;
-  *) echo "usage: $0 quick|short|long|stress [STEP...]" >&2; exit 2 ;;
+  *) echo "usage: $0 quick|short|long|ci|stress [STEP...]" >&2; exit 2 ;;
 esac

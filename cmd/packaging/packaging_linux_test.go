@@ -25,6 +25,7 @@ import (
 )
 
 //suite:slow it builds the packages
+//suite:longbyhand it compiles the program again
 
 // clone copies the source, as an archive without a repository has it.
 func clone(t *testing.T) string {

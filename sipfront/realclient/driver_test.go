@@ -22,6 +22,7 @@ import (
 )
 
 //suite:slow it starts a pool and the real client
+//suite:longbyhand it sets up a domain controller
 
 // Time limits. The machine may be busy; a wait ends as soon as its condition is true.
 const (

@@ -20,6 +20,7 @@ import (
 )
 
 //suite:slow it starts pools and browsers
+//suite:longbyhand they take a quarter of an hour
 
 const packages = "chromium chromium-driver"
 

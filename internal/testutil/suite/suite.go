@@ -3,11 +3,12 @@
 // `make test` runs all tests with -short. `make test-long` runs those that call Long, Size, testing.Short or
 // rapid.Check again without it. It also runs the tests of concurrent packages with -short and the race detector.
 //
-// Two directives, in any test file, apply to the whole package:
+// Three directives, in any test file, apply to the whole package:
 //
 //	//suite:slow REASON     it starts pools, processes or browsers: `make quick` leaves it out, and the other
 //	                        targets run at most two tests of such packages at a time
 //	//suite:norace REASON   it is not tested with the race detector
+//	//suite:longbyhand REASON  CI leaves out its long tests; `make test-long` runs them
 //
 // A file that cannot run with the race detector has the build constraint !race.
 package suite

@@ -5,6 +5,7 @@
 //	testplan quick           those that are not slow
 //	testplan race            those with goroutines, locks or atomics, also in their internal folder
 //	testplan long            -run PATTERN and the packages of the tests that -short skips or shortens
+//	testplan long-in-ci      the same, without the packages whose long tests CI leaves out
 //	testplan slow-with-race  the same for the tests that call suite.SlowWithRace
 //	testplan benchmarks      the packages with benchmarks
 //	testplan changed DIR     the tests that are new or changed, compared with the earlier source in DIR
@@ -64,6 +65,10 @@ func (t *tree) plan(kind string) ([]string, error) {
 		return t.selectPackages(func(p *pkg) bool { return p.hasBenchmarks }), nil
 	case "long":
 		return t.selectTests(shortened...), nil
+	case "long-in-ci":
+		inCI := &tree{packages: maps.Clone(t.packages), usedBy: t.usedBy}
+		maps.DeleteFunc(inCI.packages, func(_ string, p *pkg) bool { return p.longByHand })
+		return inCI.selectTests(shortened...), nil
 	case "slow-with-race":
 		return t.selectTests(symbol{suiteDir, "SlowWithRace"}), nil
 	}
@@ -102,6 +107,7 @@ func (t *tree) selectPackages(chosen func(*pkg) bool) []string {
 		calls = append(calls, strings.Join(others, " "))
 	}
 	if len(slow) > 0 {
+		slices.Reverse(slow) // the browser's tests take longest, so they start first
 		calls = append(calls, twoAtATime+" "+strings.Join(slow, " "))
 	}
 	return calls

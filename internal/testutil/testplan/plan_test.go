@@ -63,6 +63,13 @@ func TestPropertyTestsRunInFull(t *testing.T) {
 	wantPlan(t, tree, "long", "-run ^(TestProperty)$ ./a")
 }
 
+func TestCILeavesOutLongTestsByDirective(t *testing.T) {
+	const long = `import "testing"; func TestLong() { testing.Short() }`
+	tree := treeOf(t, map[string]string{"a/a_test.go": long, "b/b_test.go": "//suite:longbyhand too slow\n" + long})
+	wantPlan(t, tree, "long-in-ci", "-run ^(TestLong)$ ./a")
+	wantPlan(t, tree, "long", "-run ^(TestLong)$ ./a ./b")
+}
+
 func TestPackagesFollowTheirDirectives(t *testing.T) {
 	const concurrent = `func f() { go f() }`
 	tree := treeOf(t, map[string]string{

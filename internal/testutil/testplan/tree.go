@@ -31,7 +31,8 @@ type pkg struct {
 	tests         []string // with fuzz targets and examples
 	hasBenchmarks bool
 	concurrent    bool // outside its tests
-	slow, noRace  bool // see package suite
+
+	slow, noRace, longByHand bool // see package suite
 }
 
 // symbol is a function or variable. dir is a directory of the module or an import path. A method is named ".Method",
@@ -100,6 +101,7 @@ func (p *pkg) addTestFile(file *ast.File) {
 		for _, comment := range group.List {
 			p.slow = p.slow || strings.HasPrefix(comment.Text, "//suite:slow ")
 			p.noRace = p.noRace || strings.HasPrefix(comment.Text, "//suite:norace ")
+			p.longByHand = p.longByHand || strings.HasPrefix(comment.Text, "//suite:longbyhand ")
 		}
 	}
 	for _, decl := range file.Decls {
