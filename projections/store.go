@@ -331,6 +331,7 @@ func (s *Store) Run(ctx context.Context, src Source, p Projection) (*Runner, err
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runners = append(s.runners, r)
+	s.touch() // the runner may have held rows back, and asked for a sync, before saveAll knew of it
 	return r, nil
 }
 
