@@ -83,6 +83,11 @@ func Find(ctx context.Context, pool Pool, paths []string) (*Report, error) {
 	if err := c.dropKept(ctx, pool); err != nil {
 		return nil, err
 	}
+	for _, b := range c.branches {
+		if err := b.findFork(ctx, pool); err != nil {
+			return nil, err
+		}
+	}
 	report.Changes = slices.AppendSeq(report.Changes, maps.Values(c.candidates))
 	slices.SortFunc(report.Changes, func(a, b Change) int {
 		return cmp.Or(cmp.Compare(a.Timeline, b.Timeline), cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.At, b.At))
@@ -122,6 +127,8 @@ type branch struct {
 	Timeline
 	began  bool                  // LostFrom is certain
 	posted map[event.Offset]bool // the lost events, and whether each is a post
+
+	doubtful []doubtfulEvent // of a timeline that ended with a rollback, from before the pool noticed that
 }
 
 // comparison collects the lines of an archive, in any order and with any repetitions.
@@ -162,8 +169,11 @@ func (c *comparison) addToBranch(e *line, shared bool) {
 	if e.Offset >= b.Last {
 		b.Last, b.LastAt = e.Offset, e.At
 	}
+	isPost := e.Kind == event.KindPosted.String() && e.Timeline != c.present
 	if !shared {
-		b.posted[e.Offset] = e.Kind == event.KindPosted.String() && e.Timeline != c.present
+		b.posted[e.Offset] = isPost
+	} else if c.rolledBack[e.Timeline] {
+		b.doubtful = append(b.doubtful, doubtfulEvent{e.Offset, chainSum(e), isPost})
 	}
 }
 

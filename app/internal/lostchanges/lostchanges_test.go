@@ -179,3 +179,20 @@ func TestLostBeforeTheRollbackWasNoticed(t *testing.T) {
 		t.Errorf("got %s, want %s", changes, wantLost)
 	}
 }
+
+// If its share is away at the start, a server on an old disk can use all offsets of the lost events again.
+func TestRollbackThatWasNoticedLate(t *testing.T) {
+	late := poolOf(slices.Clone(backedUp))
+	for offset := 3; offset <= 20; offset++ {
+		late = append(late, strings.Replace(eventLine(0, offset, "posted", ""), `"0/`, `"after the rollback/`, 1))
+	}
+	late = append(late, eventLine(7, 21, "pool_recovered", `,"rolled_back":true`))
+	r, changes := find(t, late, map[string]string{"a.jsonl": join(lost, backedUp, lost)})
+	if changes != wantLost || r.Messages != 1 || r.Timelines[0].LostFrom != 3 || !r.Complete {
+		t.Errorf("%s\n%+v", changes, r)
+	}
+	r, _ = find(t, late, map[string]string{"a.jsonl": join(backedUp, lost[2:])})
+	if want := []Gap{{0, 3, 4}}; !slices.Equal(r.Gaps, want) {
+		t.Errorf("the gaps are %v, want %v", r.Gaps, want)
+	}
+}
