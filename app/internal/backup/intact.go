@@ -104,8 +104,11 @@ func (s *Schedule) noteLook(set *Set, problem error) {
 		s.seen = Seen{At: time.Now(), OtherTimelines: len(set.OtherTimelines()), OnDataDisk: onDataDisk}
 		return
 	}
-	s.Logger.Warn("the destination does not have the last backup; the node makes another", "error", problem)
-	s.err, s.last = problem, time.Time{}
+	s.Logger.Warn("the last backup was not found in the destination; the node makes another", "error", problem)
+	s.err = problem
+	if set != nil { // a destination that does not answer has lost no file
+		s.last = time.Time{}
+	}
 }
 
 // lacks returns an error unless the set can be restored up to a time, and has the shared files that it had before.
