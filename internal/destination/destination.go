@@ -94,6 +94,7 @@ func markDirectory(dir string, perm fs.FileMode) error {
 	if err != nil {
 		return err
 	}
+	_ = f.Chmod(markMode) // despite the umask, because the service must read a mark of root; SMB has no modes
 	_, err = f.WriteString(markText)
 	return errors.Join(err, f.Sync(), f.Close(), durable.Sync(dir))
 }
