@@ -319,7 +319,8 @@ func (x *removal) warn(w http.ResponseWriter, sel core.Selection, kept traces.Ke
 // deletion keeps them.
 func (x *removal) pausedLeftovers(ctx context.Context) (map[event.Offset]bool, error) {
 	paused := map[event.Offset]bool{}
-	if x.hide || x.a.Traces == nil || len(x.s.DeletionPauses()) == 0 {
+	status := x.a.deletionStatus(x.s)
+	if x.hide || x.a.Traces == nil || len(status.Pauses)+len(status.Objections) == 0 {
 		return paused, nil
 	}
 	commands, err := x.a.Traces.Leftovers(ctx, x.s, x.room.ID)

@@ -98,7 +98,19 @@ func TestResumeCountsFiles(t *testing.T) {
 
 // During a pause, a removal takes along the texts of its own messages, and no others.
 func TestRemovalDuringAPause(t *testing.T) {
-	f := newFixture(t)
+	t.Run("in the log", func(t *testing.T) {
+		f := newFixture(t)
+		f.removeDuringPause(func() {
+			f.pool.Must(t, chat.Origin{By: "node:n1"}.AsPool(), &chat.PauseDeletion{Cause: event.PausedByClock})
+		})
+	})
+	t.Run("by an objection", func(t *testing.T) {
+		f := newFixture(t, func(o *admin.Options) { o.Deletion = objectingGuard{} })
+		f.removeDuringPause(func() {})
+	})
+}
+
+func (f *fixture) removeDuringPause(pause func()) {
 	f.town()
 	hall := f.openRoom("Hall")
 	const remove = "/rooms/Hall/messages/remove"
@@ -112,11 +124,11 @@ func TestRemovalDuringAPause(t *testing.T) {
 	replacement := writeAndReplace("bob")
 	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`)
 	want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{}`) // it leaves alice's replacement text
-	f.pool.Must(t, chat.Origin{By: "node:n1"}.AsPool(), &chat.PauseDeletion{Cause: event.PausedByClock})
+	pause()
 
 	want[admin.MessagesRemoved](f, 200, "POST", remove, `{"user_uri":["bob"],"remove":true}`)
 	erased, ok := f.last().Event.(*event.TextsErased)
 	if !ok || !slices.Equal(erased.Events, []event.Offset{replacement}) {
-		t.Errorf("the last event is %+v, want the erasure of the text of event %d", f.last().Event, replacement)
+		f.t.Errorf("the last event is %+v, want the erasure of the text of event %d", f.last().Event, replacement)
 	}
 }
