@@ -56,7 +56,7 @@ func (a *API) listFeeds(w http.ResponseWriter, r *http.Request) error {
 	list := append([]adminapi.FeedStatus{}, a.FeedList(r.Context())...)
 	for fd := range a.Pool.State().Feeds() {
 		listed := slices.ContainsFunc(list, func(f adminapi.FeedStatus) bool { return f.Feed == fd.Name })
-		if fd.Active() && !listed {
+		if fd.Active() && !fd.Configured() && !listed {
 			list = append(list, adminapi.FeedStatus{Feed: fd.Name, State: "failing", Owner: fd.Owner, Epoch: fd.Epoch,
 				Offset: fd.Receipt, Backlog: uint64(a.Pool.State().Offset() - fd.Receipt),
 				LastError: "missing from this node's configuration file: add it again, or run `parley feed rm " +
