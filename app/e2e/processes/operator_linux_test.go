@@ -34,7 +34,7 @@ func TestInitOnAShareThatRefusesRoot(t *testing.T) {
 		squashedInit+"--backup-dir /mnt/share/backup --archive-dir /mnt/share/archive --base-port 500", "",
 		"systemctl start parley; parley --dir /etc/parley backup now --full",
 		"/mnt/share/backup/….backup: events 1 to 20, 1000 bytes, written by n1\n",
-		"find /mnt/share /var/lib/parley /etc/parley/{ca.key,admin.token,key.pem} ! -user parley",
+		"find /mnt/share /var/lib/parley /etc/parley/{ca.key,admin.token,key.pem} -ignore_readdir_race ! -user parley",
 		"/etc/parley/ca.key\n/etc/parley/admin.token\n",
 		"install -d -m 333 /srv/drop; "+squashed+ // a directory that cannot be read cannot be synced
 			"parley --dir /etc/parley admin token new probe --roles operator --token-file /srv/drop/token", "",
