@@ -121,8 +121,8 @@ func (o options) check() error {
 	case o.source != "" && o.domain+o.admin+o.archiveDir != "":
 		return errors.New("leave out --domain, --admin and --archive-dir: --restore takes them from the backup")
 	case o.source == "" && o.restore != (frombackup.RestoreOptions{}):
-		return errors.New("--passphrase-file, --identity, --at, --signing-key, --no-passwords and --closed " +
-			"need --restore")
+		return errors.New("--passphrase-file, --identity, --at, --timeline, --signing-key, --no-passwords and " +
+			"--closed need --restore")
 	case o.keyFile != "" && o.certFile == "":
 		return errors.New("--key needs --cert")
 	case o.certFile != "" && o.usesACME():
