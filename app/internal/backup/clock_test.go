@@ -32,11 +32,11 @@ func TestRestoreToATimePassesMisdatedEvents(t *testing.T) {
 func TestFullBackupFromTheFutureIsReplaced(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	s := &Set{Parts: []Part{partUntil(Mark{}, 10, now.AddDate(0, 1, 0))}}
-	if s.fullIsDue(time.Hour, now) {
+	if s.fullIsDue(&Creating{FullEvery: time.Hour}, now) {
 		t.Error("a full backup is due while the log is still ahead")
 	}
 	s.Parts = append(s.Parts, partUntil(s.Parts[0].To, 20, now))
-	if !s.fullIsDue(time.Hour, now) {
+	if !s.fullIsDue(&Creating{FullEvery: time.Hour}, now) {
 		t.Error("no full backup is due after the correction")
 	}
 }

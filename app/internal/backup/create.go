@@ -19,6 +19,8 @@ type Creating struct {
 	FullEvery time.Duration
 	// Keep is how many complete backups stay, with the files that continue them, after a run without an error. 0: all.
 	Keep int
+	// Requested makes an extra backup. It does not count for Keep, and does not postpone the next regular complete one.
+	Requested bool
 	// MayPrune returns an error while automatic deletion is paused. Keep then removes nothing. It may be nil.
 	MayPrune func() error
 
@@ -68,7 +70,7 @@ func (s *Set) Create(o Creating) (out Created, err error) {
 		}
 	}
 	forced := rekeyed || truncated != nil
-	o.Full = o.Full || forced || o.FullEvery > 0 && s.fullIsDue(o.FullEvery, time.Now())
+	o.Full = o.Full || forced || o.FullEvery > 0 && s.fullIsDue(&o, time.Now())
 	if last := s.Last(); last != nil && o.Full && (o.Keep > 0 || o.FullEvery > 0 || forced || o.marked) {
 		// A pool that was restored with these settings must not replace the backups of the old one.
 		if err := o.Copy(last.To, last.To.Event, io.Discard); err != nil {
@@ -127,7 +129,7 @@ func (s *Set) add(o Creating) (out Created, err error) {
 		w.Abort()
 		return out, err
 	}
-	w.h.Fork = e.Fork
+	w.h.Fork, w.h.Requested = e.Fork, o.Requested
 	h := Header{Fork: e.Fork, Format: w.h.Format, Domain: e.Domain, From: from, To: e.Mark, Timeline: s.Timeline,
 		Encrypted: o.Lock != nil}
 	if e.Event == from.Event {

@@ -46,6 +46,8 @@ type Header struct {
 	Recipients string `json:"recipients,omitempty"`
 	// Size is the bytes of the whole file, so that its truncation shows without the key. Files before 0.4 have none.
 	Size int64 `json:"size,omitempty"`
+	// Requested says that `parley backup now` has made the file, which therefore makes no older one expire.
+	Requested bool `json:"requested,omitempty"`
 
 	Shared *Shared `json:"shared_files,omitempty"` // only if the file has the contents of files that users share
 }

@@ -9,9 +9,12 @@ import (
 	"parley/projections/chat"
 )
 
-// fullIsDue reports whether the newest complete backup is as old as every, or does not lead to the newest file.
-func (s *Set) fullIsDue(every time.Duration, now time.Time) bool {
-	full := s.complete()
+// fullIsDue reports whether the newest complete backup is as old as o.FullEvery, or a file is missing.
+func (s *Set) fullIsDue(o *Creating, now time.Time) bool {
+	full, every := s.regular(), o.FullEvery
+	if o.Requested { // otherwise each request would copy everything until the schedule has done so
+		full = s.complete()
+	}
 	if len(full) == 0 || s.Gap() != nil {
 		return true
 	}
@@ -33,10 +36,16 @@ func (s *Set) complete() []Part {
 	return slices.DeleteFunc(slices.Clone(s.Parts), func(p Part) bool { return p.From.Entry > 0 || p.truncated() })
 }
 
-// needless returns the files that are older than the last keep complete backups, and that no newer file needs; the newest first, so that
-// an interrupted removal leaves no gap.
+// regular is complete without the backups that were made on request. Only these count for Creating.Keep, because
+// whoever may request a backup must not be able to push the older ones out.
+func (s *Set) regular() []Part {
+	return slices.DeleteFunc(s.complete(), func(p Part) bool { return p.Requested })
+}
+
+// needless returns the files that are older than the last keep regular backups, and that no newer file needs; the
+// newest first, so that an interrupted removal leaves no gap.
 func (s *Set) needless(keep int) (old []Part) {
-	full := s.complete()
+	full := s.regular()
 	if len(full) < keep || s.Gap() != nil {
 		return nil
 	}

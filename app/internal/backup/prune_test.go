@@ -136,11 +136,36 @@ func TestFullIsDue(t *testing.T) {
 	const day = 24 * time.Hour
 	began := time.Date(2026, 1, 1, 2, 5, 0, 0, time.UTC)
 	s := Set{Parts: []Part{{Header: Header{To: Mark{Entry: 1, At: event.Time(began.UnixNano())}}}}}
-	if s.fullIsDue(7*day, began.Add(6*day)) || !s.fullIsDue(7*day, began.Add(7*day-5*time.Minute)) {
+	weekly := &Creating{FullEvery: 7 * day}
+	if s.fullIsDue(weekly, began.Add(6*day)) || !s.fullIsDue(weekly, began.Add(7*day-5*time.Minute)) {
 		t.Error("not on the seventh day")
 	}
-	s.Parts = append(s.Parts, Part{Header: Header{From: Mark{Entry: 2}, To: Mark{Entry: 3}}})
-	if !s.fullIsDue(7*day, began) {
+	sixthDay := Mark{Entry: 2, At: event.Time(began.Add(6 * day).UnixNano())}
+	s.Parts = append(s.Parts, Part{Header: Header{To: sixthDay, Requested: true}})
+	if !s.fullIsDue(weekly, began.Add(7*day)) {
+		t.Error("a requested backup postpones the regular one")
+	}
+	if s.fullIsDue(&Creating{FullEvery: 7 * day, Requested: true}, began.Add(7*day)) {
+		t.Error("the next request copies everything again")
+	}
+	s.Parts = append(s.Parts, Part{Header: Header{From: Mark{Entry: 3}, To: Mark{Entry: 4}}})
+	if !s.fullIsDue(weekly, began.Add(6*day)) {
 		t.Error("a file is missing")
+	}
+}
+
+// Requested backups make no older ones expire, and expire with the regular backup before them.
+func TestRequestedBackupsDoNotCount(t *testing.T) {
+	s := newSharing(t)
+	for i, c := range []struct {
+		requested bool
+		left      int
+	}{{false, 1}, {true, 2}, {true, 3}, {true, 4}, {false, 5}, {true, 6}, {false, 3}} {
+		s.upload(fmt.Sprint("file ", i))
+		s.backup(Creating{Full: true, Keep: 2, Requested: c.requested})
+		if set := reopen(t, s.dir); len(set.Parts) != c.left || len(set.Shared) != c.left {
+			t.Fatalf("run %d leaves %d backups and %d files of contents, want %d",
+				i, len(set.Parts), len(set.Shared), c.left)
+		}
 	}
 }

@@ -165,7 +165,7 @@ func (s *Schedule) addTo(ctx context.Context, set Set, slot time.Time, asked *re
 	}
 	c := &s.Config
 	o := Creating{FullEvery: c.FullEvery, Keep: c.Keep, Full: s.damaged || asked != nil && asked.full}
-	o.MayPrune = s.MayPrune
+	o.MayPrune, o.Requested = s.MayPrune, asked != nil
 	if o.Lock, err = NewLock(c.PassphraseFile, c.Recipients); err != nil {
 		return made, err
 	}

@@ -17,8 +17,8 @@ const backupNowHelp = `Make the leader write a backup now, and wait for the resu
 its service, to the destination and with the encryption that its configuration has under backup. So the command works
 from any machine, and needs neither the passphrase nor access to the destination.
 
-The backup is like a scheduled one: it adds what is new, and old backups are then removed as backup.keep says. To write
-to another place, use ` + "`parley backup create`.\n\n"
+The backup adds what is new, like a scheduled one. It does not count for backup.keep, so it makes no older backup
+expire. To write to another place, use ` + "`parley backup create`.\n\n"
 
 func (a *app) backupNowCmd() *cobra.Command {
 	var body adminapi.BackupNow
@@ -29,7 +29,7 @@ func (a *app) backupNowCmd() *cobra.Command {
 		Example: "  parley backup now\n  parley backup now --full",
 		Args:    cobra.NoArgs,
 	}
-	cmd.Flags().BoolVar(&body.Full, "full", false, "copy everything again; this counts as one of backup.keep")
+	cmd.Flags().BoolVar(&body.Full, "full", false, "copy everything again; the copy is kept in addition to backup.keep")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		request := apiclient.Request{Method: http.MethodPost, Path: []string{"backup", "now"}, Body: body,
 			Patience: apiclient.ElectWithin}

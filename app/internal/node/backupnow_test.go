@@ -79,6 +79,22 @@ func TestBackupNow(t *testing.T) {
 	}
 }
 
+func TestBackupNowMakesNoBackupExpire(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "backup")
+	x := newTrio(t, func(c *config.Config) { c.Backup.Dir, c.Backup.Keep = dir, 1 })
+	until(t, "the scheduled backup", func() bool {
+		return slices.ContainsFunc(x.nodes, func(n *Node) bool { return !n.backups.Last().IsZero() })
+	})
+	until(t, "deletion is allowed", func() bool {
+		return !slices.ContainsFunc(x.nodes, func(n *Node) bool { return n.deletion.Check() != nil })
+	})
+	for range 2 {
+		if got, err := backUpNow(t, apiclient.Options{Dir: x.poolDir()}, true); err != nil || len(got.Removed) > 0 {
+			t.Fatalf("%+v, %v", got, err)
+		}
+	}
+}
+
 // The warning about a requested backup ends with its cause, and does not wait for the next scheduled backup.
 func TestFailedBackupNowIsRepeated(t *testing.T) {
 	suite.Long(t)
