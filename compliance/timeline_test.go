@@ -141,12 +141,18 @@ func TestWatchSkipsOtherTimelines(t *testing.T) {
 	deliver(4, 6, own)
 	write(4, 9, 0)
 	write(4, 6, other)
-	forged := []compliance.Fault{{Name: write(2, 3, 0), What: "foreign"}, {Name: write(7, 8, own), What: "foreign"}}
+	var forged []compliance.Fault
+	for _, name := range []string{write(2, 3, 0), write(4, 5, other+1), write(7, 8, own), write(7, 9, other+1)} {
+		forged = append(forged, compliance.Fault{Name: name, What: "foreign"})
+	}
 	list, run := receiptsOf(t, l)
 	projectionstest.Wait(t, run, l.Head().Offset)
 	watch := compliance.NewWatch(list, "arc", dir, "n1")
-	watch.Timeline = own
+	watch.Timeline, watch.MarkedTimelines = own, []uint64{other}
 	if got, err := watch.Look(t.Context(), l.Head().At); err != nil || fmt.Sprint(got) != fmt.Sprint(forged) {
 		t.Errorf("got %v, %v\nwant %v", got, err, forged)
+	}
+	if watch.Skipped() != 2 {
+		t.Errorf("%d files were skipped", watch.Skipped())
 	}
 }

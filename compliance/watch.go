@@ -43,8 +43,11 @@ type Watch struct {
 	Progress func()
 	// Left reports whether a node has left the pool, so that the others must watch its files; nil: none has.
 	Left func(event.NodeID) bool
-	// Timeline is the pool's present one. The files that other timelines have delivered are not checked.
+	// Timeline is the pool's present one. The files that other timelines have delivered are only counted.
 	Timeline uint64
+	// MarkedTimelines are those that the mark of the directory names. A file is foreign if its timeline is neither
+	// among them nor in a receipt.
+	MarkedTimelines []uint64
 
 	receipts *receipts.Receipts
 	feed     string
@@ -64,6 +67,7 @@ type Watch struct {
 	cuts   map[event.Offset]bool   // first events of the cuts whose list of files could not be read
 
 	found, missing int // delivered files at the last look
+	skipped        int // files of other timelines at the last look
 
 	looked time.Time
 	budget int64 // bytes of unchanged files that the next look may read
@@ -195,7 +199,7 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 		there[name], copied = true, copied || w.files[name] != nil
 	}
 	w.cuts = map[event.Offset]bool{}
-	w.found, w.missing = 0, 0
+	w.found, w.missing, w.skipped = 0, 0, 0
 	var out []Fault
 	w.budget = min(hashBudget, w.budget+int64(min(time.Since(w.looked), time.Minute).Seconds()*hashRate))
 	w.looked = time.Now()
@@ -246,6 +250,7 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 			if info, err := e.Info(); err == nil && info.ModTime().After(othersUntil) {
 				othersUntil = info.ModTime()
 			}
+			w.skipped++
 			continue
 		}
 		if err == nil && (event.Offset(first) > w.last && w.delivering(e, m[1], m[2]) || w.cuts[event.Offset(first)]) {
@@ -255,8 +260,11 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 	}
 	for _, e := range copies { // if the directory is that of the feed
 		name := path.Join(ContentsDir, e.Name())
-		if copied && w.files[name] == nil && !strings.HasPrefix(e.Name(), ".") && !w.recent(e) &&
-			!writtenUntil(e, othersUntil) {
+		switch {
+		case !copied || w.files[name] != nil || strings.HasPrefix(e.Name(), ".") || w.recent(e):
+		case writtenUntil(e, othersUntil):
+			w.skipped++
+		default:
 			out = append(out, Fault{Name: name, What: "foreign"})
 		}
 	}
@@ -265,11 +273,16 @@ func (w *Watch) Look(ctx context.Context, at event.Time) ([]Fault, error) {
 }
 
 // ofOtherTimeline reports whether a file without a receipt belongs to a history that this pool does not have: to
-// another timeline, or to an earlier one after the pool had left it.
+// another known timeline, or to an earlier one after the pool had left it.
 func (w *Watch) ofOtherTimeline(name string, first event.Offset) bool {
 	timeline := timelineOfFile(w.feed, name)
-	return timeline != w.Timeline && first > w.reach[timeline]
+	reach, delivered := w.reach[timeline]
+	known := timeline == 0 || delivered || slices.Contains(w.MarkedTimelines, timeline)
+	return known && timeline != w.Timeline && first > reach
 }
+
+// Skipped returns how many files of other timelines the last look has left unchecked.
+func (w *Watch) Skipped() int { return w.skipped }
 
 // timelineOfFile returns the timeline in a name that Cut.FileName or Cut.PartName has made.
 func timelineOfFile(feed, name string) uint64 {

@@ -125,6 +125,15 @@ func (p Place) Positions(ctx context.Context) (positions []Position, err error) 
 	return nil, fmt.Errorf("cannot read the mark of %s: %w", p, p.explain(err))
 }
 
+// Timelines returns the timelines that have written to the place, as its mark says.
+func (p Place) Timelines(ctx context.Context) (timelines []uint64, err error) {
+	positions, err := p.Positions(ctx)
+	for _, position := range positions {
+		timelines = append(timelines, position.Timeline)
+	}
+	return timelines, err
+}
+
 // Record notes a position in the mark, which must exist, unless the mark is another pool's. writer names the process
 // among those that share the place.
 //

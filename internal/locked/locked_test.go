@@ -576,7 +576,8 @@ func TestPutBack(t *testing.T) {
 	p.finish()
 }
 
-// A new timeline gets a folder of its own by itself, and what the old folder has of the lost history is no fault.
+// A new timeline gets a folder of its own by itself. What the old folder has of the lost history is told when the
+// files are read back, and causes no lasting warning.
 func TestNewTimeline(t *testing.T) {
 	p := newPool(t, &jsonl.Kind)
 	next := p.deliver().Last + 1
@@ -596,8 +597,12 @@ func TestNewTimeline(t *testing.T) {
 			}
 		}
 	}
-	if deep, listed := p.faults(nil); deep != "" || listed != "" {
+	if deep, listed := p.faults(nil); deep != "foreign" || listed != "" {
 		t.Errorf("%q, and in the list %q", deep, listed)
+	}
+	p.server.Set(inBucket + lost + ".jsonl")
+	if deep, _ := p.faults(nil); deep != "" {
+		t.Errorf("without a lost history: %q", deep)
 	}
 }
 

@@ -93,9 +93,12 @@ func (r *reading) run(ctx context.Context, from, to event.Offset) error {
 		return r.Delivery(d)
 	})
 	for _, at := range slices.SortedFunc(maps.Keys(r.lists), func(a, b place) int { return cmp.Compare(a.bucket+"/"+a.folder, b.bucket+"/"+b.folder) }) {
-		// What follows in the folder of an earlier timeline is the history that the pool has lost.
-		if err == nil && r.Whole && at.timeline(r.feed.Name) == r.State().Timeline() {
+		switch {
+		case err != nil || !r.Whole:
+		case at.timeline(r.feed.Name) == r.State().Timeline():
 			err = r.rest(ctx, r.lists[at])
+		default:
+			err = r.countLost(r.lists[at])
 		}
 	}
 	return err
@@ -184,6 +187,25 @@ func (r *reading) rest(ctx context.Context, l *list) error {
 		}
 	}
 	return err
+}
+
+// countLost reports, as one finding, what follows the last receipt in the folder of an earlier timeline.
+func (r *reading) countLost(l *list) error {
+	count := 0
+	for o, more := l.ahead, true; more; {
+		if _, _, named := rangeOf(r.feed.Name, o.Name); named && len(o.Versions) > 0 {
+			count++
+		}
+		var err error
+		if o, err, more = l.next(); err != nil {
+			return err
+		}
+	}
+	if count == 0 {
+		return nil
+	}
+	return r.fault(l, "", "foreign", "is the folder of an earlier timeline. Its objects after the last receipt are "+
+		"not checked, and may be the only record of lost events: %d", count)
 }
 
 func (r *reading) lacks(l *list, name string, has, want uint64, what string) error {

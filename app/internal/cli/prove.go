@@ -115,6 +115,10 @@ time than its receipt says, and then exits with 1.`}
 		if b := p.Bucket; b != nil && faults == nil {
 			a.Say("read back from the locked bucket: %d deliveries, each as its receipt says, and locked until %s or later", b.Deliveries, b.LockedUntil)
 		}
+		if p.OtherTimelines > 0 {
+			a.Say("NOTE: the proof leaves out %d files that other timelines have delivered for the same offsets. "+
+				"Keep them: they may be the only record of lost events", p.OtherTimelines)
+		}
 		if p.Unsalted > 0 {
 			a.Say("NOTE: %s. For a receiver who must not learn that, use `parley case export --selected-only`", unsalted(p.Unsalted))
 		}

@@ -27,6 +27,7 @@ import (
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
 	"parley/internal/adminapi"
+	"parley/internal/destination"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )
@@ -64,6 +65,8 @@ type Written struct {
 	Unsalted int `json:"unsalted_events,omitempty"`
 	// Files beside those of the feed that have names as if they were of it, but that it never delivered. The proof is without them.
 	Foreign []string `json:"foreign,omitempty"`
+	// Files for the same offsets that other timelines have delivered. They are neither checked nor in the proof.
+	OtherTimelines int `json:"files_of_other_timelines,omitempty"`
 	// Files that users shared, and how many of them the archive does not have.
 	Shared  int `json:"shared_files,omitempty"`
 	Missing int `json:"shared_missing,omitempty"`
@@ -205,11 +208,9 @@ func Write(ctx context.Context, c *apiclient.Client, f Options) (out Written, er
 		out.Files += bucket.files
 	}
 	for _, dir := range from {
-		others, err := foreign(dir, p.Feed, out.First, out.Last, names, listing.Reach)
-		if err != nil {
+		if err := out.noteLeftOut(ctx, dir, names, listing.Reach); err != nil {
 			return out, err
 		}
-		out.Foreign = append(out.Foreign, others...)
 	}
 	return out, nil
 }
@@ -236,19 +237,22 @@ func empty(dir string) error {
 	return err
 }
 
-// foreign finds files that are named like those of a feed, for a range within first..last, and are not among the names.
-// It skips those of histories that the pool does not have. reach is proof.Listing.Reach.
-func foreign(dir, feed string, first, last uint64, names []string, reach map[uint64]event.Offset) (
-	out []string, err error,
-) {
+// noteLeftOut finds the files in a directory that are named like those of the proof, and are not among its names. It
+// counts those of a known timeline whose history the pool does not have. The others are foreign. reach is
+// proof.Listing.Reach.
+func (w *Written) noteLeftOut(ctx context.Context, dir string, names []string, reach map[uint64]event.Offset) error {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil // the feed creates it with its first file
+		return nil // the feed creates it with its first file
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	like := regexp.MustCompile(`^` + regexp.QuoteMeta(feed) + `-(\d{20})-(\d{20})(?:[-.]|$)`)
+	marked, err := destination.Place{Dir: dir}.Timelines(ctx)
+	if err != nil {
+		return err
+	}
+	like := regexp.MustCompile(`^` + regexp.QuoteMeta(w.Feed) + `-(\d{20})-(\d{20})(?:[-.]|$)`)
 	for _, e := range entries {
 		m := like.FindStringSubmatch(e.Name())
 		if m == nil || slices.Contains(names, e.Name()) || strings.HasSuffix(e.Name(), proof.ProofSuffix) { // as in a copy of a bucket
@@ -256,12 +260,18 @@ func foreign(dir, feed string, first, last uint64, names []string, reach map[uin
 		}
 		from, err1 := strconv.ParseUint(m[1], 10, 64)
 		to, err2 := strconv.ParseUint(m[2], 10, 64)
-		timeline := event.TimelineOfTag(e.Name()[len(feed+"-"+m[1]+"-"+m[2]):])
-		if err1 != nil || err2 != nil || from <= min(last, uint64(reach[timeline])) && to >= first {
-			out = append(out, e.Name())
+		timeline := event.TimelineOfTag(e.Name()[len(w.Feed+"-"+m[1]+"-"+m[2]):])
+		end, delivered := reach[timeline]
+		known := timeline == 0 || delivered || slices.Contains(marked, timeline)
+		switch valid := err1 == nil && err2 == nil; {
+		case valid && (from > w.Last || to < w.First):
+		case valid && known && from > uint64(end):
+			w.OtherTimelines++
+		default:
+			w.Foreign = append(w.Foreign, e.Name())
 		}
 	}
-	return out, nil
+	return nil
 }
 
 // noFiles returns the error for a feed without files in a directory. It says what cannot be proven and what to do instead.

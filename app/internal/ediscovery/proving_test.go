@@ -1,12 +1,15 @@
 package ediscovery
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"parley/compliance"
+	"parley/internal/destination"
 	"parley/log/event"
 )
 
@@ -35,12 +38,37 @@ func TestForeign(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got, err := foreign(dir, "arc", 1, 9, []string{real}, map[uint64]event.Offset{0: 9})
-	if err != nil || !slices.Equal(got, []string{forged}) {
-		t.Errorf("%v %v", got, err)
+	got := Written{Feed: "arc", First: 1, Last: 9}
+	for _, dir := range []string{dir, filepath.Join(dir, "no file yet")} {
+		if err := got.noteLeftOut(t.Context(), dir, []string{real}, map[uint64]event.Offset{0: 9}); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if got, err := foreign(filepath.Join(dir, "no file yet"), "arc", 1, 9, nil, nil); err != nil || got != nil {
-		t.Errorf("%v %v", got, err)
+	if !slices.Equal(got.Foreign, []string{forged}) || got.OtherTimelines != 0 {
+		t.Errorf("%+v", got)
+	}
+}
+
+// The files of a lost history are counted. A timeline that neither the proof nor the mark knows is no excuse.
+func TestFilesOfOtherTimelines(t *testing.T) {
+	const own, lost, unknown = 179855004500001, 179855004500002, 179855004500003
+	place := destination.Place{Dir: t.TempDir()}
+	write := func(first, last event.Offset, timeline uint64) string {
+		name := compliance.Cut{Feed: "arc", First: first, Last: last, Timeline: timeline}.FileName("csv")
+		if err := os.WriteFile(filepath.Join(place.Dir, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return name
+	}
+	names, forged := []string{write(1, 3, 0), write(4, 9, own)}, write(4, 6, unknown)
+	write(4, 7, 0)
+	write(4, 8, lost)
+	got := Written{Feed: "arc", First: 1, Last: 9}
+	err := errors.Join(place.Mark(t.Context(), 0o700),
+		place.Record(t.Context(), destination.Position{Pool: "pool", Timeline: lost}, "test"),
+		got.noteLeftOut(t.Context(), place.Dir, names, map[uint64]event.Offset{0: 3, own: 9}))
+	if err != nil || !slices.Equal(got.Foreign, []string{forged}) || got.OtherTimelines != 2 {
+		t.Errorf("%+v, %v", got, err)
 	}
 }
 

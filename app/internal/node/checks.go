@@ -66,7 +66,8 @@ func (n *Node) checks() []ops.Check {
 		{Name: "certificate", Logged: true, Run: quick(func() error { return health.Certificate(n.identity) })},
 		{Name: "public-certificate", Warn: true, Run: quick(n.publicProblem)}, // failing would take all nodes out at once
 		{Name: "feeds", Warn: true, Run: quick(n.feedsProblem)},
-		{Name: "archive-files", Warn: true, Logged: true, Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
+		{Name: "archive-files", Warn: true, Logged: true, Detail: n.archives.SkippedFiles,
+			Run: given(n.archives.Watched, "the files were not looked at yet", quick(n.archives.WrongFiles))},
 		{Name: "archive", Warn: true, Run: quick(n.archives.Silencing)},
 		{Name: "deletion", Warn: true, Run: quick(n.deletion.Check)},
 		{Name: "signing-key", Warn: true, Run: quick(n.prover.KeyMissing)}, // clients need no signatures

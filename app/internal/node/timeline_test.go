@@ -121,8 +121,8 @@ func (x *timeTravel) do(origin chat.Origin, c chat.Command) chat.Outcome {
 	return out
 }
 
-// talk posts some messages, and waits until they are archived and backed up.
-func (x *timeTravel) talk(messages int) {
+// post posts some messages, and returns the outcome of the last one.
+func (x *timeTravel) post(messages int) chat.Outcome {
 	x.t.Helper()
 	node := x.nodes[0]
 	self, _ := x.state().Node(node.id)
@@ -137,6 +137,13 @@ func (x *timeTravel) talk(messages int) {
 		}
 		x.ids[last.Result.MessageID] = true
 	}
+	return last
+}
+
+// talk posts some messages, and waits until they are archived and backed up.
+func (x *timeTravel) talk(messages int) {
+	x.t.Helper()
+	node, last := x.nodes[0], x.post(messages)
 	until(x.t, "deliveries and a backup", func() bool {
 		return node.archives.Delivered() >= last.Offset && !node.backups.Last().Before(last.At.UTC())
 	})
@@ -235,6 +242,9 @@ func (x *timeTravel) checkArchive() {
 	archives := x.nodes[0].archives
 	until(x.t, "the check of the archive's files", archives.Watched)
 	x.must(archives.WrongFiles())
+	if archives.SkippedFiles() == "" {
+		x.t.Error("the files of the lost timelines are not counted")
+	}
 	for _, feed := range travellingFeeds {
 		x.checkProof(feed, 1)
 		x.checkProof(feed, archives.Delivered())

@@ -53,6 +53,7 @@ type Archives struct {
 	progress   progress // of Watch
 	mu         sync.Mutex
 	wrong      map[string]string // by feed: what is wrong with its files, in one line
+	skipped    int               // files of other timelines, in all directories
 	inBuckets  map[string]looked // by feed
 }
 

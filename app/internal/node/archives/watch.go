@@ -44,6 +44,7 @@ func (a *Archives) Watch(ctx context.Context) {
 		began := time.Now()
 		members = a.Members()
 		present, buckets, feeds := a.dirs(), a.bucketFaults(), map[string]bool{}
+		skipped := 0
 		earlier, err := places.Dirs()
 		if err != nil && behind == nil {
 			behind = err
@@ -71,7 +72,11 @@ func (a *Archives) Watch(ctx context.Context) {
 					err = a.lookAtDirectory(ctx, feed, dir)
 				}
 				if err == nil {
+					watches[at].MarkedTimelines, err = destination.Place{Dir: dir}.Timelines(ctx)
+				}
+				if err == nil {
 					faults, err = watches[at].Look(ctx, min(head.At, a.Now())) // the log time may be ahead
+					skipped += watches[at].Skipped()
 				}
 				if ctx.Err() != nil {
 					return
@@ -112,6 +117,9 @@ func (a *Archives) Watch(ctx context.Context) {
 			}
 		}
 		before = feeds
+		a.mu.Lock()
+		a.skipped = skipped
+		a.mu.Unlock()
 		a.progress.rest()
 		a.watched.Store(true)
 		rest = min(max(watchEvery, watchRest*time.Since(began)), watchAtLeast)
@@ -232,6 +240,16 @@ func (a *Archives) wrongIn(feed string) string {
 
 // Watched reports whether Watch has looked at the files.
 func (a *Archives) Watched() bool { return a.watched.Load() }
+
+// SkippedFiles says how many files Watch leaves unchecked, or returns "" if there are none.
+func (a *Archives) SkippedFiles() string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.skipped == 0 {
+		return ""
+	}
+	return fmt.Sprintf("files of other timelines, which are not checked: %d", a.skipped)
+}
 
 // WrongFiles names the files of feeds that are missing, altered or foreign.
 func (a *Archives) WrongFiles() error {
