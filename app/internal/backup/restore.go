@@ -16,6 +16,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
+	"parley/app/internal/datadir/disk"
 	"parley/app/internal/pki"
 	"parley/app/internal/pooldir"
 	"parley/compliance"
@@ -88,7 +89,7 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	work := filepath.Join(o.Dir, unfinished)
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, os.RemoveAll(work))
+			err = errors.Join(explainFailedWrite(err, o.Dir), os.RemoveAll(work))
 			if made {
 				err = errors.Join(err, os.Remove(o.Dir))
 			}
@@ -139,6 +140,19 @@ func (s *Set) Restore(ctx context.Context, o Restoring, now time.Time, progress 
 	}
 	out.Pool, err = pooldir.Open(o.Dir)
 	return out, err
+}
+
+// explainFailedWrite replaces the error of a store that cannot write, because its advice is for a running node.
+func explainFailedWrite(err error, dir string) error {
+	if disk.Full(err) {
+		return fmt.Errorf("the disk of %s is full, so nothing was restored; free space on it, or restore to another "+
+			"disk. A restore needs space for the data of all nodes", dir)
+	}
+	cause, ok := errors.AsType[*fs.PathError](err)
+	if ok && strings.HasPrefix(cause.Path, filepath.Join(dir, unfinished)) {
+		return fmt.Errorf("%w; nothing was restored: check the disk, or restore to another one", cause)
+	}
+	return err
 }
 
 var errNoKeys = errors.New("the backup lacks the key that decrypts the users' passwords; only encrypted backups can include it. " +
