@@ -15,7 +15,6 @@ import (
 	"parley/app/internal/pooldir"
 	"parley/internal/adminapi"
 	"parley/log/event"
-	"parley/projections/chat"
 )
 
 func (a *app) poolInitCmd() *cobra.Command {
@@ -233,39 +232,18 @@ func (a *app) poolAddCmd() *cobra.Command {
 // catchUp says why it takes long to give a node a vote.
 const catchUp = "%s: waiting until %s runs and has the whole log"
 
-func (a *app) poolMemberCmd(verb, short, method string, tail ...string) *cobra.Command {
+// poolVoteCmd returns `pool promote` or `pool demote`.
+func (a *app) poolVoteCmd(verb, short string) *cobra.Command {
 	var f shell.ChangeFlags
 	cmd := &cobra.Command{Use: verb + " NODE", Short: short, Args: cobra.ExactArgs(1)}
 	f.Add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if verb == "remove" {
-			if err := a.Confirm(&f, "Remove node "+args[0]+" from the pool?"); err != nil {
-				return fmt.Errorf("pool remove: %w", err)
-			}
-		}
-		r := f.Request(method, nil, append([]string{"members", args[0]}, tail...)...)
-		r.Slow = verb == "promote" || verb == "demote"
+		r := f.Request(http.MethodPost, nil, "members", args[0], verb)
+		r.Slow = true
 		if verb == "promote" {
 			defer a.Waits(catchUp, "pool promote", args[0])()
 		}
-		err := a.changeMember(cmd, "pool "+verb, r)
-		if err != nil && !errors.Is(err, chat.ErrNotFound) || verb != "remove" || f.WhatIf || a.Dir == "" {
-			return err
-		}
-		p, failed := pooldir.OpenForClient(a.Dir)
-		if failed != nil {
-			return failed
-		}
-		if err != nil { // the pool was recovered without the node, or the command is repeated
-			if !p.Has(args[0]) {
-				return err
-			}
-			if a.JSON {
-				a.Must(a.Emit(memberChange{Action: verb, Node: event.NodeID(args[0])}))
-			}
-			a.Say("%s is not in the pool, and %s has it as removed now", args[0], a.Dir)
-		}
-		return p.MarkRemoved(args[0])
+		return a.changeMember(cmd, "pool "+verb, r)
 	}
 	return cmd
 }

@@ -30,9 +30,9 @@ func (a *app) objectCmds() []*cobra.Command {
 		"directory": {a.directorySyncCmd()}, "wall": {a.wallProveCmd()},
 		"config": {a.configCheckCmd(), a.configReferenceCmd()}, "admin token": {a.tokenNewCmd()},
 		"pool": {a.poolInitCmd(), a.poolStatusCmd(), a.poolTopCmd(), a.poolAddCmd(),
-			a.poolMemberCmd("remove", "Remove a node from the pool; its process and its data directory stay", http.MethodDelete),
-			a.poolMemberCmd("promote", "Make a standby a voter", http.MethodPost, "promote"),
-			a.poolMemberCmd("demote", "Make a voter a standby", http.MethodPost, "demote"),
+			a.poolRemoveCmd(),
+			a.poolVoteCmd("promote", "Make a standby a voter"),
+			a.poolVoteCmd("demote", "Make a voter a standby"),
 			a.poolVotersCmd(), a.poolTransferCmd(), a.poolDrainCmd(), a.poolCanaryCmd(), a.poolRestartCmd(), a.poolBalanceCmd(), a.poolRecoverCmd(), a.poolKeyCmd(),
 			a.poolRenewCmd(), a.poolDNSCmd(), a.poolUpgradeCmd(), a.poolResumeCmd()},
 	}
