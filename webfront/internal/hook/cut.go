@@ -15,9 +15,14 @@ const replacement = "\uFFFD"
 func decodeCutUTF8(body []byte) (string, bool) {
 	var text []byte
 	doubtful := 0 // pieces that could also be the last letter of a word in a code page
+	mayBeCodePage := !hasMultibyteCharacter(body)
 	for rest := body; len(rest) > 0; {
 		if r, size := utf8.DecodeRune(rest); r != utf8.RuneError || size > 1 {
 			text, rest = append(text, rest[:size]...), rest[size:]
+			continue
+		}
+		if sign, ok := numberSignAt(body, len(body)-len(rest)); ok && mayBeCodePage {
+			text, rest = utf8.AppendRune(text, sign), rest[1:]
 			continue
 		}
 		size := max(firstPiece(rest), lastPiece(text, rest))
@@ -29,7 +34,7 @@ func decodeCutUTF8(body []byte) (string, bool) {
 			doubtful++
 		}
 	}
-	if doubtful > 1 && !hasMultibyteCharacter(body) {
+	if doubtful > 1 && mayBeCodePage {
 		return "", false
 	}
 	return string(bytes.TrimPrefix(text, []byte("\uFEFF"))), true

@@ -45,3 +45,49 @@ func TestCutTextIsPosted(t *testing.T) {
 		}
 	}
 }
+
+func TestSignOfANumberIsNoCutCharacter(t *testing.T) {
+	for sent, want := range map[string]string{
+		"\xa35":                        "£5",
+		"Total: \x8012, was \xa59":     "Total: €12, was ¥9",
+		"\xa35 f\xfcr \xa73":           "£5 für §3",
+		"\xa35 voil\xe0":               "£5 voil\uFFFD",
+		"\x80 5 tests failed":          "\uFFFD 5 tests failed",
+		"\xa35 of a text in UTF-8: äö": "\uFFFD5 of a text in UTF-8: äö",
+	} {
+		for contentType, body := range map[string]string{"text/plain": sent, object: `{"text":"` + sent + `"}`} {
+			for _, webhook := range []bool{false, true} {
+				got, err := hook.Read(hook.Request{Body: []byte(body), ContentType: contentType, Webhook: webhook})
+				if err != nil || got.Text != want {
+					t.Errorf("%q, webhook %v: %q, %v; want %q", body, webhook, got.Text, err, want)
+				}
+			}
+		}
+	}
+}
+
+// Release 0.3 posted a bot's JSON in any unnamed code page. It had no webhooks, and refused other bodies.
+func TestJSONInAnUnnamedCodePage(t *testing.T) {
+	for sent, want := range map[string]string{
+		"gro\xe1e":                 "gro\uFFFDe",                 // cp850
+		"P\xf8\xedli\x9a \xe8esky": "P\uFFFDli\uFFFD \uFFFDesky", // Czech
+		"da\xf0\xfd ba\xfear\xfd":  "da\uFFFD ba\uFFFDar\uFFFD",  // Turkish
+		"\xe4\xe0 \xed\xe5\xf2":    "\uFFFD \uFFFD",              // Cyrillic
+		"all\xe8 \xe0 Paris":       "all\uFFFD \uFFFD Paris",
+		"5 \x80":                   "5 \uFFFD",
+	} {
+		body := []byte(`{"text":"` + sent + `"}`)
+		if got, err := hook.Read(hook.Request{Body: body, ContentType: object}); err != nil || got.Text != want {
+			t.Errorf("%q: %q, %v; want %q", sent, got.Text, err, want)
+		}
+		for _, r := range []hook.Request{
+			{Body: body, ContentType: object, Webhook: true},
+			{Body: body, ContentType: object + "; charset=utf-8"},
+			{Body: []byte(sent), ContentType: "text/plain"},
+		} {
+			if got, err := hook.Read(r); err == nil || !strings.Contains(err.Error(), "name its encoding") {
+				t.Errorf("%q as %s, webhook %v: %q, %v", sent, r.ContentType, r.Webhook, got.Text, err)
+			}
+		}
+	}
+}

@@ -90,15 +90,33 @@ func unmarkedUTF16(body []byte) string {
 // Baltic. In the code pages of the Windows console, these bytes are lines, signs and rare letters.
 const unambiguousLetters = "ÄÖÜäöüßÉé"
 
+// numberSigns stand before numbers. Where other code pages use their bytes, these are letters, which rarely do.
+const numberSigns = "£€¥§"
+
+// numberSignAt returns the character of Windows-1252 at a position, and whether it is a sign that begins a number.
+func numberSignAt(body []byte, at int) (sign rune, ok bool) {
+	sign = charmap.Windows1252.DecodeByte(body[at])
+	before, after := body[:at], body[at+1:]
+	if !strings.ContainsRune(numberSigns, sign) || len(after) == 0 || after[0] < '0' || after[0] > '9' {
+		return sign, false
+	}
+	if at == 0 || bytes.HasSuffix(before, []byte(`\n`)) || bytes.HasSuffix(before, []byte(`\t`)) { // escapes of JSON
+		return sign, true
+	}
+	return sign, before[at-1] < utf8.RuneSelf && !isASCIILetter(rune(before[at-1]))
+}
+
 // decodeWindows1252 decodes a text that a script on Windows has sent without naming its code page. It returns false if
-// the code page could matter: for other characters than unambiguousLetters, and for a word without a letter of ASCII.
+// the code page could matter: for other characters than unambiguousLetters and the sign of a number, and for a word
+// without a letter of ASCII.
 func decodeWindows1252(body []byte) (string, bool) {
 	characters := make([]rune, len(body))
 	for i, c := range body {
-		characters[i] = charmap.Windows1252.DecodeByte(c)
-		if c == 0 || c >= utf8.RuneSelf && !strings.ContainsRune(unambiguousLetters, characters[i]) {
+		character, isSign := numberSignAt(body, i)
+		if c == 0 || c >= utf8.RuneSelf && !isSign && !strings.ContainsRune(unambiguousLetters, character) {
 			return "", false
 		}
+		characters[i] = character
 	}
 	text := string(characters)
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !unicode.IsLetter(r) }) {

@@ -65,11 +65,8 @@ var samples = [][3]string{
 	{object, "{\"text\":\"Gr\xf6\xdfe, caf\xe9\"}", "Größe, café"},
 	{object + "; charset=windows-1252", "{\"text\":\"\xe0 5 \x80\"}", "à 5 €"},
 	{"text/plain; charset=cp850", "gro\xe1", "groß"},
-	{"text/plain", "caf\x82 ferm\x82", "error: name its encoding"},                     // cp850
-	{object, "{\"text\":\"gro\xe1e\"}", "error: name its encoding"},                    // cp850
-	{object, "{\"text\":\"P\xf8\xedli\x9a \xe8esk\xfd\"}", "error: name its encoding"}, // Czech
-	{object, "{\"text\":\"da\xf0\xfd ba\xfear\xfd\"}", "error: name its encoding"},     // Turkish
-	{"text/plain", "\xdf \xe8 ok", "error: name its encoding"},                         // Cyrillic
+	{"text/plain", "caf\x82 ferm\x82", "error: name its encoding"}, // cp850
+	{"text/plain", "\xdf \xe8 ok", "error: name its encoding"},     // Cyrillic
 	{object + "; charset=utf-8", "{\"text\":\"f\xfcr\"}", "für"},
 	{form, "text=gr%FC%DF", "grüß"},
 	{"text/plain", "\x00a\x00\xfc", "aü"},
@@ -79,15 +76,13 @@ var samples = [][3]string{
 	{object, "{\"text\":\"a\",\"other\":\"\x81\"}", "a"},
 	{object, `{"text":"cut \ud83d"}`, "cut \uFFFD"},
 	{object, `{"text":"a","story":true,"title":"\ude00"}`, "a"},
+	{object, "{\"text\":\"a\\n\xa35\"}", "a\n£5"},
 	{object, "{\"text\":\"cut \xed\xa0\xbd\"}", "cut \uFFFD"},
 	{object, "{\"title\":\"M\xc3\",\"message\":\"5 \xe2\"}", "**M\uFFFD**\n5 \uFFFD"},
 	{"text/plain; charset=ISO-8859-1", "grü\xc3", "grü\uFFFD"},
 	{"text/plain; charset=Shift_JIS", "\x93\x8c\x8b", "東\uFFFD"},
-	{object, "{\"text\":\"all\xe8 \xe0 Paris\"}", "error: name its encoding"},
-	{object, "{\"text\":\"5 \x80\"}", "error: name its encoding"},
 	{"text/plain", "\xff\xfe\x3d\xd8a\x00b\x00", "error: UTF-16"},
-	{object, "{\"text\":\"\xe4\xe0 \xed\xe5\xf2\"}", "error: name its encoding"}, // Cyrillic
-	{"text/plain", "Gr\x94\xe1e", "error: name its encoding"},                    // cp850
+	{"text/plain", "Gr\x94\xe1e", "error: name its encoding"}, // cp850
 	{"text/plain", "grüß gr\xfc\xdf", "error: name its encoding"},
 	{"text/plain", "cut: M\xc3", "cut: M\uFFFD"},
 	{"text/plain", "\xff\xfea\x00\x3d\xd8", "a\uFFFD"},
