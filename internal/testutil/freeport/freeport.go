@@ -23,6 +23,7 @@ type Range struct {
 var (
 	Program   = &Range{from: 26000, to: 30000, next: os.Getpid() * 40} // app/internal/cli
 	Processes = &Range{from: 30000, to: 32000, next: os.Getpid() * 40} // app/e2e/processes
+	Setup     = &Range{from: 32000, to: 32100, next: os.Getpid() * 40} // app/internal/cli/setup
 	Node      = &Range{from: 32100, to: 32700, next: os.Getpid() * 40} // app/internal/node
 	Packaging = &Range{from: 25500, to: 25900, next: os.Getpid() * 40} // cmd/packaging
 	OwnBuild  = &Range{from: 25900, to: 26000, next: os.Getpid() * 40} // app/e2e/ownbuild

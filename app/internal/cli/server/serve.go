@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"parley/app/internal/cli/setup"
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/config"
 	"parley/app/internal/datadir"
@@ -53,6 +54,9 @@ func (a *runner) serveCmd() *cobra.Command {
 		a.Warn(c.Warnings(time.Now())...)
 		if err := setLevel(&level, c); err != nil {
 			return err
+		}
+		if err := setup.MarkUsed(c.Data); err != nil {
+			return fmt.Errorf("serve: %w", err)
 		}
 		a.next = func(ctx context.Context) (node.Next, error) { return a.installed(ctx, cmd.Flags()) }
 		a.changed = a.changesSince(&c, cmd.Flags())

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 
 	"parley/app/internal/pooldir"
@@ -17,11 +18,14 @@ import (
 // lostAndFound is in every new file system, so a directory with nothing else counts as empty.
 const lostAndFound = "lost+found"
 
+// probePrefix begins the name of the temporary file of probe. A killed run can leave it, and the next probe removes it.
+const probePrefix = ".probe.init"
+
 // destinationMode is the permissions of the directories for the data, the backups and the archive.
 const destinationMode = 0o750
 
-// directories are the directories that one run of the command writes to. Each was new or empty, so all that is in them
-// afterwards comes from this run.
+// directories are the directories that one run of the command writes to. Each was new or empty, apart from harmless
+// entries, so all else that is in them afterwards comes from this run.
 type directories struct {
 	account *account // of the service; nil: the caller runs the server
 	created []string // parents first
@@ -36,24 +40,28 @@ type claimedDirectory struct {
 }
 
 // claimDirectories claims all directories of the server.
-func (p *plan) claimDirectories(d *directories) error {
+func (p *plan) claimDirectories(d *directories, left leftovers) error {
 	if _, err := os.Stat(p.file(pooldir.ConfigFile)); err == nil {
 		return fmt.Errorf("%s is in use: it has the configuration of a server; "+
 			"move its files away, or give another --dir", p.dir)
 	}
-	var harmless []string
+	harmless := left.files
 	target, err := os.Readlink(p.file(dataName))
 	linked := err == nil && p.isService() && target == serviceData
 	if linked {
-		harmless = []string{dataName}
+		harmless = append(harmless, dataName)
 	}
 	if err := d.claim(p.dir, 0o755, "give a new or empty --dir", harmless...); err != nil {
 		return destination.Explain(p.dir, err)
 	}
-	if err := d.claimForService(p.dataDir, "move the old data away"); err != nil {
+	if err := p.markUnfinished(); err != nil {
+		return destination.Explain(p.dir, err)
+	}
+	if err := d.claimForService(p.dataDir, "move the old data away", left.data...); err != nil {
 		return err
 	}
-	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir", p.keptBackup()...); err != nil {
+	kept := slices.Concat(p.keptBackup(), left.backup)
+	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir", kept...); err != nil {
 		return fmt.Errorf("--backup-dir: %w", err)
 	}
 	if p.archiveDir != "" {
@@ -108,7 +116,7 @@ func (d *directories) claim(dir string, mode os.FileMode, advice string, harmles
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		if name != lostAndFound && !slices.Contains(harmless, name) {
+		if name != lostAndFound && !strings.HasPrefix(name, probePrefix) && !slices.Contains(harmless, name) {
 			return errors.Join(fmt.Errorf("%s is in use: it contains %s; %s", dir, name, advice), lock.Close())
 		}
 	}
@@ -132,6 +140,16 @@ func (d *directories) create(dir string, mode os.FileMode) error {
 		return err
 	}
 	return durable.Sync(filepath.Dir(dir))
+}
+
+// keep makes undo leave an entry of a claimed directory, and so all directories too.
+func (d *directories) keep(dir, name string) {
+	d.created = nil
+	for i := range d.claimed {
+		if c := &d.claimed[i]; c.lock.Name() == dir {
+			c.before = append(c.before, name)
+		}
+	}
 }
 
 // undo removes all that was written since the directories were claimed, and the directories that were created.

@@ -1,7 +1,7 @@
 // Package setup has the command `parley init`, which prepares a production server on one machine. It checks the
 // options and the machine, writes the files, and runs the node once to create the first administrator, the category
 // and the archive feed. With --restore it takes the data from a backup instead. If a step fails, it removes what it has
-// written.
+// written. If it is killed, the next run replaces what it has left.
 package setup
 
 import (
@@ -25,7 +25,7 @@ const help = `Set up a production server on this machine: one node with a certif
 a category in which everybody can create rooms, share files and send direct messages, an archive feed, and encrypted
 daily backups.
 The command asks no questions. It prints the command that starts the server, and a link with which the administrator
-chooses a password. If it fails, it leaves nothing behind.
+chooses a password. If it fails, it leaves nothing behind. If it is killed, run it again.
 
 With --dir /etc/parley, as root, it sets up the systemd service of the package, on port 443. It writes to the
 directories of the backups and the archive as the service's user, so they may be on a share that refuses root. With any
@@ -105,18 +105,24 @@ func (p *plan) begin(ctx context.Context, sh *shell.Shell, run RunNode) (report 
 // create makes the server, or nothing. write fills the server's empty directories, and gives the service's user the
 // files that the node needs.
 func (p *plan) create(write func() error) (err error) {
-	claimed := directories{account: p.account}
+	claimed, left := directories{account: p.account}, p.findLeftovers()
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, claimed.undo())
 		}
 		claimed.unlock()
 	}()
-	if err := p.claimDirectories(&claimed); err != nil {
+	if err := p.claimDirectories(&claimed, left); err != nil {
 		return err
 	}
 	if err := checkPorts(p.pool.Listeners()); err != nil { // after the directories, whose own server may have the ports
 		return err
+	}
+	if err := p.account.runOrAsRoot(func() error { return p.resetData(left) }); err != nil {
+		return err
+	}
+	if left.files != nil { // undo cannot bring back what this run overwrites, so the next run must find leftovers
+		claimed.keep(p.dataDir, unusedMark)
 	}
 	if err := write(); err != nil {
 		return err
@@ -128,7 +134,10 @@ func (p *plan) create(write func() error) (err error) {
 	if err := os.Rename(p.file(pooldir.UnfinishedFile), p.file(pooldir.ConfigFile)); err != nil {
 		return err
 	}
-	return durable.Sync(p.dir)
+	if err := durable.Sync(p.dir); err != nil {
+		return err
+	}
+	return p.account.runOrAsRoot(func() error { return MarkUsed(p.dataDir) })
 }
 
 // file returns the path of a file in the server's directory.
