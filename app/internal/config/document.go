@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,10 +18,12 @@ import (
 type document struct {
 	values map[string]any
 	at     map[string]string // for each key: the place of its value in the file, or the variable or flag that has set it
+
+	names map[string][]*yaml.Node // for each section: the names of its keys
 }
 
 func readDocument(text string) (*document, error) {
-	d := &document{values: map[string]any{}, at: map[string]string{}}
+	d := &document{values: map[string]any{}, at: map[string]string{}, names: map[string][]*yaml.Node{}}
 	text = strings.ReplaceAll(text, ":\u00a0", ": ") // the no-break space comes from text that was copied from a web page
 	var whole map[string]any                         // finds invalid YAML, duplicate keys and endless aliases
 	if err := yaml.Unmarshal([]byte(text), &whole); err != nil {
@@ -90,6 +93,7 @@ func (d *document) mapping(n *yaml.Node, key string) map[string]any {
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		name, v := n.Content[i], n.Content[i+1]
 		if name.ShortTag() != "!!merge" {
+			d.names[key] = append(d.names[key], name)
 			out[name.Value] = d.value(v, strings.TrimPrefix(key+"."+name.Value, "."))
 			continue
 		}
@@ -140,14 +144,20 @@ func (d *document) place(err error) string {
 	if _, nested := one.Unwrap().(interface{ Unwrap() []error }); nested {
 		return d.place(one.Unwrap())
 	}
-	text := oneLine(one.Unwrap())
-	if one.Name() != "" {
-		text = one.Name() + ": " + text
+	key, text := keyOf(one), oneLine(one.Unwrap())
+	switch at := d.at[key]; {
+	case key == "":
+		return text
+	case at == "--"+flagName(key):
+		return at + ": " + text
+	case at == "":
+		return key + ": " + text
+	default:
+		return at + ": " + key + ": " + text
 	}
-	if at := d.at[one.Name()]; at == "--"+flagName(one.Name()) {
-		return at + ": " + oneLine(one.Unwrap())
-	} else if at != "" && one.Name() != "" {
-		text = at + ": " + text
-	}
-	return text
+}
+
+// keyOf returns the key that an error is about, or "" for the whole file, which the library names by its Go type.
+func keyOf(err *mapstructure.DecodeError) string {
+	return strings.TrimPrefix(err.Name(), reflect.TypeFor[Config]().String())
 }

@@ -42,11 +42,12 @@ func Load(src Sources) (Config, error) {
 	k := koanf.New(".")
 	text, err := userinput.File(src.File)
 	if err != nil {
-		return Config{}, fmt.Errorf("read configuration: %w", err)
+		return Config{}, placedError{fmt.Errorf("read configuration: %w", err), "it cannot be read"}
 	}
 	doc, err := readDocument(text)
 	if err != nil {
-		return Config{}, fmt.Errorf("read configuration %s: not YAML: %s", src.File, oneLine(err))
+		return Config{}, placedError{fmt.Errorf("read configuration %s: not YAML: %s", src.File, oneLine(err)),
+			lineOfYAMLError.FindString(oneLine(err)) + "not YAML"}
 	}
 	if err := k.Load(doc, nil); err != nil {
 		return Config{}, fmt.Errorf("read configuration %s: %s", src.File, oneLine(err))
@@ -80,8 +81,9 @@ func Load(src Sources) (Config, error) {
 	}})
 	if err != nil {
 		hint := cmp.Or(userinput.DidYouMean(meantKeys(k.Raw(), "")), ";")
-		return Config{}, fmt.Errorf("read configuration %s: %s%s `parley config reference` lists the keys",
+		whole := fmt.Errorf("read configuration %s: %s%s `parley config reference` lists the keys",
 			src.File, doc.place(err), hint)
+		return Config{}, placedError{whole, strings.Join(doc.faults(err), "; ")}
 	}
 	if c.PoolURI == "" {
 		c.PoolURI = "sip:parley@" + c.Domain
@@ -252,14 +254,16 @@ func readHash(section, name string, hash *string, file string) error {
 		return nil
 	}
 	if *hash != "" {
-		return fmt.Errorf("%s: both %s and %[2]s_file are set; remove one", strings.TrimSuffix(section, "."), name)
+		both := fmt.Errorf("%s: both %s and %[2]s_file are set; remove one", strings.TrimSuffix(section, "."), name)
+		return placedError{both, both.Error()}
 	}
+	key := section + name + "_file"
 	text, err := userinput.File(file)
 	if err != nil {
-		return fmt.Errorf("%s%s_file: %w", section, name, err)
+		return placedError{fmt.Errorf("%s: %w", key, err), key + ": the file cannot be read"}
 	}
 	if *hash, err = hashIn(text); err != nil {
-		return fmt.Errorf("%s%s_file: %s: %w", section, name, file, err)
+		return placedError{fmt.Errorf("%s: %s: %w", key, file, err), key + ": the file must have one hash"}
 	}
 	return nil
 }

@@ -72,7 +72,7 @@ func (a *runner) changesSince(running *config.Config, options *pflag.FlagSet) fu
 	return func() ([]string, error) {
 		now, err := config.Load(config.Sources{File: a.ConfigFile, Environ: a.Environ, Flags: options})
 		if err != nil {
-			return nil, err
+			return nil, config.Redact(a.ConfigFile, err) // anybody may read /readyz
 		}
 		return running.ChangedKeys(&now), nil
 	}
