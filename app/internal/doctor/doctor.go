@@ -348,6 +348,10 @@ func feeds(f Facts, out *findings) {
 	}
 	before := out.bads()
 	for _, x := range f.Feeds {
+		// Only a feed that is missing from the configuration file has no adapter.
+		if x.Adapter == "" && x.State == "failing" && f.reported("feeds") {
+			continue // the line of health names it
+		}
 		say := func(format string, args ...any) {
 			out.bad("feeds", x.Owner, "%s: %s", x.Feed, fmt.Sprintf(format, args...))
 		}

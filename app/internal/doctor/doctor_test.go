@@ -51,6 +51,13 @@ func TestExamine(t *testing.T) {
 			f.Machines[2] = adminapi.Machine{Node: "n3", Error: "no address"}
 			f.Machines[0].SpareVoters, f.Machines[1].SpareVoters = 0, 0
 		}, "quorum//start the nodes that are down\nsettings/n3/no address"},
+		"a feed has vanished from the files": {func(f *Facts) {
+			f.Feeds[0].State, f.Feeds[0].LastError = "failing", "missing from this node's configuration file"
+			f.Nodes[0].Problems = []string{"feeds: feed archive is missing"}
+		}, "health/n1/feed archive is missing"},
+		"a feed has vanished, and health has not noticed yet": {func(f *Facts) {
+			f.Feeds[0].State, f.Feeds[0].LastError = "failing", "missing from this node's configuration file"
+		}, "feeds/n1/missing from this node's configuration file"},
 		"the same on two nodes": {func(f *Facts) {
 			f.Nodes[0].Problems, f.Nodes[1].Problems = []string{"disk: full"}, []string{"disk: full"}
 		}, "health/n1, n2/disk: full"},

@@ -120,7 +120,12 @@ func TestMissingFeedIsReportedUntilItIsEnded(t *testing.T) {
 		expect(t, "in the file", MissingFeeds(p.state, inFile), "")
 		expect(t, "removal while it is in the file", p.do("n1", remove), "restart n1")
 		p.start("n1", keepFour)
-		expect(t, "missing", FeedObjection(p.state, nil), "`parley feed rm f`")
+		missing, objection := MissingFeeds(p.state, nil), FeedObjection(p.state, nil)
+		expect(t, "missing", missing, "`parley feed rm f`")
+		expect(t, "deletion", objection, "a feed is missing")
+		if both := fmt.Sprint(missing, objection); strings.Count(both, "feed f ") != 1 {
+			t.Errorf("the health checks do not name the feed once: %s", both)
+		}
 		expect(t, "removal", p.do("n1", remove), "")
 		expect(t, "ended", MissingFeeds(p.state, nil), "")
 	}

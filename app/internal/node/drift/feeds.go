@@ -31,10 +31,12 @@ func MissingFeeds(s *chat.State, inFile []config.Feed) error {
 }
 
 // FeedObjection returns why nothing may be deleted automatically: a missing feed has yet to archive it. Before format
-// 0.5 it does not object, because nobody could end the feed.
+// 0.5 it does not object, because nobody could end the feed. The objection is shown beside the result of MissingFeeds,
+// and so does not repeat it.
 func FeedObjection(s *chat.State, inFile []config.Feed) error {
-	if !s.Uses(event.Format05) {
-		return nil
+	if s.Uses(event.Format05) && MissingFeeds(s, inFile) != nil {
+		return errors.New("a feed is missing from this node's configuration file (the health check feeds names it, " +
+			"and the next step)")
 	}
-	return MissingFeeds(s, inFile)
+	return nil
 }
