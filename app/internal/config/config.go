@@ -197,7 +197,7 @@ type ACME struct {
 	// Key ID of your account at an ACME authority that requires external account binding.
 	KeyID string `koanf:"key_id" scope:"pool"`
 	// File that holds the HMAC key which belongs to tls.acme.key_id, in Base64. Readable by the server's user only.
-	HMACKeyFile string `koanf:"hmac_key_file" scope:"presence"`
+	HMACKeyFile string `koanf:"hmac_key_file" scope:"secretfile"`
 	// Raise this number to get a new account and a new certificate, both with new keys, such as after a node was
 	// stolen.
 	Generation int `koanf:"generation" scope:"pool"`
@@ -359,7 +359,7 @@ type Backup struct {
 	// How many complete backups stay, with what was added to them. Older files are removed. 0: all stay.
 	Keep int `koanf:"keep" scope:"pool,deletes"`
 	// File whose first line is the passphrase that encrypts the backup. Readable by the server's user only.
-	PassphraseFile string `koanf:"passphrase_file" scope:"presence"`
+	PassphraseFile string `koanf:"passphrase_file" scope:"secretfile"`
 	// Public keys (age1…) for which the backup is encrypted, instead of a passphrase. The nodes cannot read it then.
 	Recipients []string `koanf:"recipients" scope:"pool"`
 }
@@ -408,7 +408,7 @@ type OIDC struct {
 	ClientID string `koanf:"client_id" scope:"pool"`
 	// File that holds the secret which belongs to oidc.client_id. Readable by the server's user only. It is read at each sign-in. Empty:
 	// the service asks for none.
-	ClientSecretFile string `koanf:"client_secret_file" scope:"presence"`
+	ClientSecretFile string `koanf:"client_secret_file" scope:"secretfile"`
 	// OpenID Connect claim that contains a person's SIP address, or just the part before the "@" if the address is in the pool's domain. The claim
 	// email counts only if the service says that it has verified it. Name another one only if people cannot change it themselves.
 	Claim string `koanf:"claim" scope:"pool"`
@@ -453,7 +453,7 @@ type MailServer struct {
 	// Name to sign in with. Empty: no authentication.
 	User string `koanf:"user" scope:"pool"`
 	// File that holds the password, for PLAIN or LOGIN. Readable by the server's user only.
-	PasswordFile string `koanf:"password_file" scope:"presence"`
+	PasswordFile string `koanf:"password_file" scope:"secretfile"`
 	// File that holds an access token for XOAUTH2, which another program renews. Readable by the server's user only. It is read for each connection.
 	TokenFile string `koanf:"token_file" scope:"presence"`
 	// Service from which the node gets access tokens for XOAUTH2 itself.
@@ -481,7 +481,7 @@ type OAuth struct {
 	// Name under which the service knows the pool.
 	ClientID string `koanf:"client_id" scope:"pool"`
 	// File that holds the secret which belongs to client_id. Readable by the server's user only.
-	ClientSecretFile string `koanf:"client_secret_file" scope:"presence"`
+	ClientSecretFile string `koanf:"client_secret_file" scope:"secretfile"`
 	// Scope to ask for.
 	Scope string `koanf:"scope" scope:"pool"`
 }

@@ -22,6 +22,8 @@ const (
 	PoolWide Scope = "pool"     // all nodes have the same value
 	Presence Scope = "presence" // all nodes set the key or none does; the value is a local path or address
 	Secret   Scope = "secret"   // like PoolWide, but the value never leaves the node
+	// SecretFile is like Secret, for the first line of the file that the key names. The path is local.
+	SecretFile Scope = "secretfile"
 )
 
 // Words returns the scope as the reference shows it.
@@ -33,6 +35,8 @@ func (s Scope) Words() string {
 		return "pool-wide presence"
 	case Secret:
 		return "pool-wide secret"
+	case SecretFile:
+		return "pool-wide secret file"
 	}
 	return string(s)
 }

@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"os"
 	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"parley/internal/text/userinput"
 )
 
 // Settings are effective values by key, each in one spelling. A key that is not set and has no default is missing. A
@@ -43,6 +46,7 @@ func (c *Config) Values() Settings {
 
 // PoolWide returns the pool-wide settings in the form that other nodes and the audit log get. A secret is replaced by
 // its HMAC under secretKey, so that only who has that key can test a guess. Without a key only its presence shows.
+// PoolWide reads the files that have a pool-wide secret.
 func (c *Config) PoolWide(secretKey []byte) Settings {
 	s := c.Values()
 	for key, value := range s {
@@ -52,6 +56,8 @@ func (c *Config) PoolWide(secretKey []byte) Settings {
 			delete(s, key)
 		case scope == Presence && !inBucket:
 			s[key] = isSet
+		case scope == SecretFile:
+			s[key] = fingerprintOfFile(secretKey, key, value)
 		case scope == Secret || hasCredentials(value):
 			s[key] = fingerprint(secretKey, key, value)
 		}
@@ -158,6 +164,17 @@ func fingerprint(secretKey []byte, key, value string) string {
 		return h.Sum(nil)
 	}
 	return fmt.Sprintf("%s%x:%x)", secretPrefix, mac("")[:2], mac(key + "\x00" + value)[:8])
+}
+
+// fingerprintOfFile is fingerprint for the first line of a file. If the file cannot be read, only the key's presence
+// shows, and whatever needs the secret reports the error. A pipe is not read, because that could block.
+func fingerprintOfFile(secretKey []byte, key, file string) string {
+	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
+		if secret, err := userinput.FirstLine(file); err == nil {
+			return fingerprint(secretKey, key, secret)
+		}
+	}
+	return isSet
 }
 
 // isWithheld reports whether a value of PoolWide only stands for a path or a secret.

@@ -21,14 +21,14 @@ func loaded(t *testing.T, text string) *config.Config {
 }
 
 func TestEveryKeyIsLocalOrPoolWide(t *testing.T) {
-	scopes := []config.Scope{config.Local, config.PoolWide, config.Presence, config.Secret}
+	scopes := []config.Scope{config.Local, config.PoolWide, config.Presence, config.Secret, config.SecretFile}
 	for _, e := range config.Reference() {
 		if (e.Type == "section") == slices.Contains(scopes, e.Scope) {
 			t.Errorf("%s has the scope %q; each key needs one of %q in its tag, and a section none", e.Key, e.Scope,
 				scopes)
 		}
 		if strings.HasSuffix(e.Key, "_file") && e.Scope == config.PoolWide {
-			t.Errorf("%s is a path, so only its presence can be pool-wide", e.Key)
+			t.Errorf("%s is a path, so only its presence or its file can be pool-wide", e.Key)
 		}
 	}
 }
@@ -65,6 +65,34 @@ func TestDifferences(t *testing.T) {
 		deletes := slices.ContainsFunc(found, config.Difference.GovernsDeletion)
 		if got := fmt.Sprint(found); got != "["+c.want+"]" || deletes != c.deletes {
 			t.Errorf("%q and %q: %s, governs a deletion: %v", c.one, c.other, got, deletes)
+		}
+	}
+}
+
+func TestSecretFilesAreCompared(t *testing.T) {
+	settings := func(section, file string) config.Settings {
+		return loaded(t, fmt.Sprintf(section, file)).PoolWide([]byte("key"))
+	}
+	for key, section := range map[string]string{
+		"backup.passphrase_file":                   "backup: {passphrase_file: %q}",
+		"oidc.client_secret_file":                  "oidc: {client_secret_file: %q}",
+		"tls.acme.hmac_key_file":                   "tls: {acme: {hmac_key_file: %q}}",
+		"mail_servers[m].password_file":            "mail_servers: [{name: m, password_file: %q}]",
+		"mail_servers[m].oauth.client_secret_file": "mail_servers: [{name: m, oauth: {client_secret_file: %q}}]",
+	} {
+		first := settings(section, write(t, "hunter2\n"))
+		if strings.Contains(fmt.Sprint(first), "hunter2") {
+			t.Errorf("%s is revealed: %v", key, first)
+		}
+		for file, want := range map[string]string{
+			write(t, "hunter2\r\na remark"): "[]",
+			"unreadable":                    "[]",
+			write(t, "hunter3\n"):           "[" + key + " is one secret on n1 but another secret on n2]",
+		} {
+			found := config.Differences(map[string]config.Settings{"n1": first, "n2": settings(section, file)})
+			if got := fmt.Sprint(found); got != want {
+				t.Errorf("%s: %s, want %s", key, got, want)
+			}
 		}
 	}
 }

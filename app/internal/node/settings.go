@@ -22,9 +22,10 @@ func (n *Node) openSettings() error {
 		}
 		secretKey = seeds[0]
 	}
-	n.drift = &drift.Watcher{Node: n.id, Own: n.cfg.PoolWide(secretKey), State: n.views.State,
+	read := func() config.Settings { return n.cfg.PoolWide(secretKey) }
+	n.drift = &drift.Watcher{Node: n.id, Read: read, Tell: n.members.TellSettings, State: n.views.State,
 		Peers: n.settingsPeers, Submit: n.agent.Submit, Ask: n.askForSettings}
-	n.members.TellSettings(n.drift.Own.Digest())
+	n.drift.Refresh()
 	return nil
 }
 

@@ -32,7 +32,8 @@ func (p *Pool) carryToAdded(n Node) (toDo []string, err error) {
 	values := first.Values()
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		path := values[key]
-		isPath := config.ScopeOf(key) == config.Presence && filepath.IsAbs(path)
+		scope := config.ScopeOf(key)
+		isPath := (scope == config.Presence || scope == config.SecretFile) && filepath.IsAbs(path)
 		if !isPath || !slices.Contains(keys, config.Outer(key)) {
 			continue
 		}

@@ -30,7 +30,8 @@ type Peer struct {
 // Watcher records and compares the settings for one node. The caller sets the exported fields.
 type Watcher struct {
 	Node   event.NodeID
-	Own    config.Settings // the result of config.PoolWide
+	Read   func() config.Settings // returns the result of config.PoolWide, which changes with the files of secrets
+	Tell   func(digest string)    // tells the other nodes of new settings
 	State  func() *chat.State
 	Peers  func() []Peer
 	Submit func(context.Context, chat.Command) (chat.Outcome, error)
@@ -38,8 +39,9 @@ type Watcher struct {
 	Ask func(context.Context, event.NodeID) (config.Settings, error)
 
 	mu      sync.Mutex
+	own     config.Settings // the last result of Read
 	asked   map[event.NodeID]config.Settings
-	refusal error // why the pool does not record Own
+	refusal error // why the pool does not record own
 }
 
 // lookEvery is how often Run looks for something to do, and askWithin how long a peer may take to answer.
@@ -48,15 +50,36 @@ const (
 	askWithin = 5 * time.Second
 )
 
+// Refresh reads the node's settings, and tells the other nodes if they are new. The caller calls it once before all
+// other methods.
+func (w *Watcher) Refresh() {
+	own := w.Read()
+	w.mu.Lock()
+	isNew := w.own == nil || !maps.Equal(w.own, own)
+	w.own = own
+	w.mu.Unlock()
+	if isNew {
+		w.Tell(own.Digest())
+	}
+}
+
+// Own returns the node's settings.
+func (w *Watcher) Own() config.Settings {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.own
+}
+
 // Record records the node's settings, if the pool's format has the event and they are new. It returns when that is
 // done or refused, or when ctx ends. Problem reports a refusal.
 func (w *Watcher) Record(ctx context.Context) {
-	if s := w.State(); !s.Uses(event.Format05) || maps.Equal(s.NodeSettings(w.Node), w.Own) {
+	own := w.Own()
+	if s := w.State(); !s.Uses(event.Format05) || maps.Equal(s.NodeSettings(w.Node), own) {
 		return
 	}
 	var record chat.RecordSettings
-	for _, key := range slices.Sorted(maps.Keys(w.Own)) {
-		record.Settings = append(record.Settings, event.SettingChange{Key: key, New: w.Own[key]})
+	for _, key := range slices.Sorted(maps.Keys(own)) {
+		record.Settings = append(record.Settings, event.SettingChange{Key: key, New: own[key]})
 	}
 	_, err := w.Submit(ctx, &record)
 	for errors.Is(err, chat.ErrUnavailable) && wait.Moment(ctx) == nil {
@@ -67,9 +90,10 @@ func (w *Watcher) Record(ctx context.Context) {
 	w.refusal = err
 }
 
-// Run records the settings when an upgrade is finished, and asks the peers whose settings the log lacks.
+// Run records the settings when they change or an upgrade is finished, and asks the peers whose settings the log lacks.
 func (w *Watcher) Run(ctx context.Context) {
 	for range wait.NowAndTicks(ctx, lookEvery) {
+		w.Refresh()
 		w.Record(ctx)
 		for _, p := range w.Peers() {
 			if p.Digest != "" && w.settingsOf(w.State(), p) == nil {
@@ -101,7 +125,7 @@ func (w *Watcher) settingsOf(s *chat.State, p Peer) config.Settings {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, candidate := range []config.Settings{w.Own, recorded, w.asked[p.ID]} {
+	for _, candidate := range []config.Settings{w.own, recorded, w.asked[p.ID]} {
 		if candidate != nil && candidate.Digest() == p.Digest {
 			return candidate
 		}
@@ -119,7 +143,7 @@ type comparison struct {
 
 func (w *Watcher) compare() (c comparison) {
 	s := w.State()
-	byNode := map[string]config.Settings{string(w.Node): w.Own}
+	byNode := map[string]config.Settings{string(w.Node): w.Own()}
 	for _, p := range w.Peers() {
 		settings := w.settingsOf(s, p)
 		node, hasRun := s.Node(p.ID)

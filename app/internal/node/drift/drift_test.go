@@ -47,9 +47,11 @@ func (p *pool) do(node event.NodeID, c chat.Command) error {
 
 // start returns the watcher of a node that has recorded its settings.
 func (p *pool) start(node event.NodeID, own config.Settings, peers ...Peer) *Watcher {
-	w := &Watcher{Node: node, Own: own, State: func() *chat.State { return p.state },
+	w := &Watcher{Node: node, State: func() *chat.State { return p.state },
+		Read: func() config.Settings { return own }, Tell: func(string) {},
 		Peers:  func() []Peer { return peers },
 		Submit: func(_ context.Context, c chat.Command) (chat.Outcome, error) { return chat.Outcome{}, p.do(node, c) }}
+	w.Refresh()
 	w.Record(p.t.Context())
 	return w
 }
@@ -93,6 +95,27 @@ func TestComparison(t *testing.T) {
 		w := p.start("n1", keepFour, c.peer, Peer{ID: "n3"}) // n3 has never started
 		expect(t, name, w.Problem(), c.problem)
 		expect(t, name+", deletion", w.Objection(), c.objection)
+	}
+}
+
+// A node reads the passphrase for each backup, so a new one counts without a restart.
+func TestSecretFileChangesWhileTheNodeRuns(t *testing.T) {
+	old := config.Settings{"backup.passphrase_file": "(secret 01:aa)"}
+	changed := config.Settings{"backup.passphrase_file": "(secret 01:bb)"}
+	p := newPool(t, event.Format05, "0.5.0", "0.5.0")
+	p.start("n2", old)
+	w := p.start("n1", old, Peer{ID: "n2"})
+	ctx, stop := context.WithCancel(t.Context())
+	told := ""
+	w.Read = func() config.Settings {
+		stop()
+		return changed
+	}
+	w.Tell = func(digest string) { told = digest }
+	w.Run(ctx)
+	expect(t, "health", w.Problem(), "backup.passphrase_file is one secret on n1 but another secret on n2")
+	if recorded := config.Settings(p.state.NodeSettings("n1")); told != changed.Digest() || recorded.Digest() != told {
+		t.Errorf("told %q, recorded %v", told, recorded)
 	}
 }
 
