@@ -26,7 +26,8 @@ echo "parley:x:$user:$user:parley:/var/lib/parley:/sbin/nologin" >"$root/etc/pas
 echo "parley:x:$user:" >"$root/etc/group"
 pack() { tar -C "$root" --sort=name --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" "$@"; }
 pack --owner=0 --group=0 --exclude=var/lib/parley --exclude='mnt/*' -cf "$work/layer.tar" etc mnt tmp usr var
-pack --owner=$user --group=$user -rf "$work/layer.tar" mnt/archive mnt/backup var/lib/parley # a new volume gets this owner
+# A new volume gets this owner.
+pack --owner=$user --group=$user -rf "$work/layer.tar" mnt/archive mnt/backup var/lib/parley
 
 image=$work/oci:parley
 umoci init --layout "$work/oci"

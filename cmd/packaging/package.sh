@@ -28,7 +28,8 @@ cp -r "$here" "$work/packaging"
 find "$work/packaging" "$work/usr" -exec touch -hd "@$SOURCE_DATE_EPOCH" {} +
 # Built like the programs, nfpm shares their compiled packages.
 for format in deb rpm; do
-	(cd "$work" && ARCH=$arch CGO_ENABLED=0 "$go" run -trimpath "$nfpm" package --config packaging/nfpm.yaml --packager $format --target "$out" >/dev/null)
+	(cd "$work" && ARCH=$arch CGO_ENABLED=0 "$go" run -trimpath "$nfpm" package \
+		--config packaging/nfpm.yaml --packager $format --target "$out" >/dev/null)
 done
 for file in "$out"/*; do
 	mv -f "$file" "$dist/"

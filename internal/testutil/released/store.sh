@@ -76,7 +76,8 @@ for a in $adapters; do
 	p feed prove --feed "to-$a" --out "proofs/feed-$a"
 	! has case || p case export --room Lobby --format "$a" --option files=true --out "proofs/case-$a"
 done
-! has case || p case export --user zoe --since "$(p log dump --json --kind hold_set | jq -rs '.[0].at')" --out proofs/case-since
+! has case || p case export --user zoe --since "$(p log dump --json --kind hold_set | jq -rs '.[0].at')" \
+	--out proofs/case-since
 ! has wall || p wall prove Deals --out proofs/wall.zip
 ! has manual || p case export --group Traders --with-conversations --out proofs/traders.zip
 parley log checkpoint --dir pool >checkpoint

@@ -103,7 +103,8 @@ const going = [
  * @param {Values} v @returns {Values}
  */
 export function selectors(v) {
-  const all = { filter: v.filter, user_uri: v.user_uri, start_date: startOf(v.start_date), end_date: endOf(v.end_date) };
+  const period = { start_date: startOf(v.start_date), end_date: endOf(v.end_date) };
+  const all = { filter: v.filter, user_uri: v.user_uri, ...period };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value?.length > 0));
 }
 

@@ -16,7 +16,8 @@ import { address, at, get, Problem } from "../console/request.js";
 
 test("a removal sends only the fields that are filled in", () => {
   assert.deepEqual(selectors({ filter: "", user_uri: [], start_date: "", end_date: "" }), {});
-  assert.deepEqual(selectors({ filter: "oak", user_uri: ["bob"], start_date: "" }), { filter: "oak", user_uri: ["bob"] });
+  const filled = { filter: "oak", user_uri: ["bob"] };
+  assert.deepEqual(selectors({ ...filled, start_date: "" }), filled);
 });
 
 test("a new property appears in the form by itself", async () => {

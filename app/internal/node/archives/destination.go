@@ -133,7 +133,7 @@ func (m *markedDirectory) Deliver(ctx context.Context, cut compliance.Cut,
 		return compliance.Receipt{}, err
 	}
 	receipt, err := m.Adapter.Deliver(ctx, cut, run)
-	if gone := m.archives.Destinations.Check(ctx, use); gone != nil { // also if another share was mounted meanwhile
+	if gone := m.archives.Destinations.Check(ctx, use); gone != nil { // even if another share was mounted meanwhile
 		return compliance.Receipt{}, gone
 	}
 	return receipt, destination.Explain(m.dir, err)
