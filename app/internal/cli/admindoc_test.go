@@ -80,16 +80,28 @@ func TestCmdlets(t *testing.T) {
 	}
 }
 
+// shareRow reports whether two cmdlets differ only in what they do to an object.
+func shareRow(a, b cmdlet) bool {
+	_, objectOfA, _ := strings.Cut(a.Name, "-")
+	_, objectOfB, _ := strings.Cut(b.Name, "-")
+	return objectOfA == objectOfB && a.Note == b.Note && strings.Fields(a.Verb)[0] == strings.Fields(b.Verb)[0]
+}
+
 func TestCmdletsPage(t *testing.T) {
 	root := testApp().root()
 	var b strings.Builder
 	fmt.Fprint(&b, "## From cmdlet to command\n\n| Cmdlet | Command |\n|---|---|\n")
-	for _, x := range cmdlets {
-		note := ""
-		if x.Note != "" {
-			note = ": " + x.Note
+	for rest := cmdlets; len(rest) > 0; {
+		first := rest[0]
+		names, commands := literal(first.Name), literal("parley "+first.Verb)
+		for rest = rest[1:]; len(rest) > 0 && shareRow(first, rest[0]); rest = rest[1:] {
+			names += ", " + literal(rest[0].Name)
+			commands += ", " + literal(strings.Fields(rest[0].Verb)[1])
 		}
-		fmt.Fprintf(&b, "| `%s` | `parley %s`%s |\n", x.Name, x.Verb, note)
+		if first.Note != "" {
+			commands += ": " + first.Note
+		}
+		fmt.Fprint(&b, tableRow(names, commands))
 	}
 	fmt.Fprint(&b, "\n## From parameter to option\n\nParameters that are options of the same name in kebab case (`-ChatContentExceedsMB` is `--chat-content-exceeds-mb`) are not listed.\nA list `-X` is `--x-add`, `--x-remove` and `--x-set`.\n\n| Parameter of many cmdlets | Here |\n|---|---|\n")
 	for _, p := range slices.Sorted(maps.Keys(commonParams)) {

@@ -103,6 +103,7 @@ func TestVerbsPage(t *testing.T) {
 	for _, v := range verbs.All() {
 		known[v.Words] = v.Method + " " + strings.ReplaceAll(v.Path, "{}", "x")
 	}
+	const administrator = "administrator"
 	var rows mergedRows
 	root := testApp().root()
 	err := manpage.Each(root, func(c *cobra.Command) error {
@@ -126,8 +127,11 @@ func TestVerbsPage(t *testing.T) {
 				}
 			}
 		}
-		group, name := c.Parent().CommandPath(), c.Name()
-		rows.add(literal(group), literal(name), who)
+		if who == administrator { // the page says that of all commands that it does not list
+			return nil
+		}
+		group := strings.TrimPrefix(c.Parent().CommandPath(), "parley ")
+		rows.add(literal(group), literal(c.Name()), strings.TrimPrefix(who, administrator+", "))
 		return nil
 	})
 	if err != nil {
@@ -140,9 +144,11 @@ func TestVerbsPage(t *testing.T) {
 	}
 	rows.add("`parley`", "`completion`", noRole)
 	slices.SortStableFunc(rows, func(a, b mergedRow) int {
-		return strings.Compare(strings.Trim(a.first, "`"), strings.Trim(b.first, "`"))
+		key := func(r mergedRow) string { return strings.TrimPrefix(strings.Trim(r.first, "`"), "parley") }
+		return strings.Compare(key(a), key(b))
 	})
-	generated(t, "commands.md", "commands", tableHead("Group", "Commands", "Roles")+rows.String())
+	head := tableHead("Group", "Commands", "Roles besides administrator")
+	generated(t, "commands.md", "commands", head+rows.String())
 }
 
 // mergedRows are the rows of a table of three columns. Rows that differ only in the middle are one.
