@@ -25,7 +25,7 @@ const probePrefix = ".probe.init"
 const destinationMode = 0o750
 
 // directories are the directories that one run of the command writes to. Each was new or empty, apart from harmless
-// entries, so all else that is in them afterwards comes from this run.
+// entries, so all else that is in them afterwards comes from this run. The exception is the backup that is restored.
 type directories struct {
 	account *account // of the service; nil: the caller runs the server
 	created []string // parents first
@@ -35,6 +35,7 @@ type directories struct {
 type claimedDirectory struct {
 	lock   *os.File
 	before []string // the harmless entries that it had
+	shared bool     // the old pool may still write there, so nothing is removed
 
 	formerOwner *syscall.Stat_t // nil: the owner was not changed
 }
@@ -60,10 +61,12 @@ func (p *plan) claimDirectories(d *directories, left leftovers) error {
 	if err := d.claimForService(p.dataDir, "move the old data away", left.data...); err != nil {
 		return err
 	}
-	kept := slices.Concat(p.keptBackup(), left.backup)
+	restored := p.keptBackup()
+	kept := slices.Concat(restored, left.backup)
 	if err := d.claimForService(p.backupDir, "give a new or empty --backup-dir", kept...); err != nil {
 		return fmt.Errorf("--backup-dir: %w", err)
 	}
+	d.claimed[len(d.claimed)-1].shared = len(restored) > 0
 	if p.archiveDir != "" {
 		if err := d.claimForService(p.archiveDir, "give a new or empty --archive-dir"); err != nil {
 			return fmt.Errorf("--archive-dir: %w", err)
@@ -170,6 +173,9 @@ func (d *directories) undo() error {
 }
 
 func (c claimedDirectory) removeNewEntries() error {
+	if c.shared {
+		return nil
+	}
 	entries, err := os.ReadDir(c.lock.Name())
 	for _, e := range entries {
 		if !slices.Contains(c.before, e.Name()) {
