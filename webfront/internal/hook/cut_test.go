@@ -66,21 +66,19 @@ func TestSignOfANumberIsNoCutCharacter(t *testing.T) {
 	}
 }
 
-// Release 0.3 posted a bot's JSON in any unnamed code page. It had no webhooks, and refused other bodies.
-func TestJSONInAnUnnamedCodePage(t *testing.T) {
-	for sent, want := range map[string]string{
-		"gro\xe1e":                 "gro\uFFFDe",                 // cp850
-		"P\xf8\xedli\x9a \xe8esky": "P\uFFFDli\uFFFD \uFFFDesky", // Czech
-		"da\xf0\xfd ba\xfear\xfd":  "da\uFFFD ba\uFFFDar\uFFFD",  // Turkish
-		"\xe4\xe0 \xed\xe5\xf2":    "\uFFFD \uFFFD",              // Cyrillic
-		"all\xe8 \xe0 Paris":       "all\uFFFD \uFFFD Paris",
-		"5 \x80":                   "5 \uFFFD",
+// Posting such a text would put other words into the record than the bot has sent.
+func TestTextInAnUnnamedCodePageIsRefused(t *testing.T) {
+	for _, sent := range []string{
+		"gro\xe1e",                 // cp850
+		"P\xf8\xedli\x9a \xe8esky", // Czech
+		"da\xf0\xfd ba\xfear\xfd",  // Turkish
+		"\xe4\xe0 \xed\xe5\xf2",    // Cyrillic
+		"all\xe8 \xe0 Paris",
+		"5 \x80",
 	} {
 		body := []byte(`{"text":"` + sent + `"}`)
-		if got, err := hook.Read(hook.Request{Body: body, ContentType: object}); err != nil || got.Text != want {
-			t.Errorf("%q: %q, %v; want %q", sent, got.Text, err, want)
-		}
 		for _, r := range []hook.Request{
+			{Body: body, ContentType: object},
 			{Body: body, ContentType: object, Webhook: true},
 			{Body: body, ContentType: object + "; charset=utf-8"},
 			{Body: []byte(sent), ContentType: "text/plain"},

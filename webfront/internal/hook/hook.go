@@ -62,9 +62,6 @@ func Read(r Request) (Notice, error) {
 		text = string(content.value) // the fault may be in a field that is not used
 	}
 	mustBeJSON := content.name == "payload" || content.name == "" && kind == "application/json"
-	if undecodable != nil && mustBeJSON && !r.Webhook && content.charset == "" { // bots of 0.3 rely on this
-		text, undecodable = strings.ToValidUTF8(text, replacement), nil
-	}
 	if r.Webhook && content.name == "" {
 		mustBeJSON = kind != "text/plain" || strings.HasPrefix(strings.TrimSpace(text), "{")
 	}
