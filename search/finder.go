@@ -25,6 +25,7 @@ type finder struct {
 	passed      *moment      // the page begins after it; nil: at the newest or the oldest message
 	limit       int
 	of          map[*segment]*candidates
+	corrections []event.Correction // of the clock
 
 	eras     []place     // still to be read, in order
 	imported []candidate // of the last era that was read, in order
@@ -48,8 +49,14 @@ func (f *finder) order(a, b moment) int {
 	return b.compare(a)
 }
 
+// posted returns the moment of an event of the log. Unlike their times, these moments rise with the offset.
+func (f *finder) posted(at event.Time, o event.Offset) moment {
+	return moment{event.NotAfterCorrections(o, at, f.corrections), o}
+}
+
 // begin finds where the page begins.
-func (f *finder) begin(log projections.Source) (err error) {
+func (f *finder) begin(src projections.Source) (err error) {
+	f.corrections = event.CorrectionsOf(src)
 	from := f.q.Before
 	if f.q.Oldest {
 		from = f.q.After
@@ -58,18 +65,21 @@ func (f *finder) begin(log projections.Source) (err error) {
 		return nil
 	}
 	read := func(o event.Offset) event.Envelope {
-		run, failed := log.Read(o, 1)
+		run, failed := src.Read(o, 1)
 		if err = cmp.Or(err, failed); len(run) == 0 {
 			return event.Envelope{At: math.MaxInt64}
 		}
 		return run[0]
 	}
 	e := read(from)
-	f.passed = &moment{e.At, from}
+	f.passed = new(f.posted(e.At, from))
 	before, after := from-1, from+1
 	if m, ok := e.Event.(*event.MessageImported); ok {
 		f.passed.at = m.PostedAt
-		before = event.Offset(sort.Search(int(from)-1, func(i int) bool { return read(event.Offset(i+1)).At > m.PostedAt }))
+		before = event.Offset(sort.Search(int(from)-1, func(i int) bool {
+			o := event.Offset(i + 1)
+			return f.posted(read(o).At, o).at > m.PostedAt
+		}))
 		after = before + 1
 	}
 	if f.q.Oldest {
@@ -164,7 +174,7 @@ func (f *finder) merge(ctx context.Context, all []*segment) (err error) {
 		for _, d := range docs {
 			c, err := f.check(d.in, d.doc)
 			if err == nil {
-				err = f.passImported(ctx, &c.moment)
+				err = f.passImported(ctx, new(f.posted(c.at, c.offset)))
 			}
 			if err == nil {
 				err = f.pass(ctx, c)

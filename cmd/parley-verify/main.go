@@ -24,6 +24,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/term"
@@ -114,6 +115,9 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 			return 2
 		}
 		r.Findings = wanted.missing(r)
+	}
+	if len(r.Findings) == 0 {
+		r.Findings = wanted.doubted(r, event.Time(time.Now().UnixNano()))
 	}
 	if *complete && len(r.Findings) == 0 {
 		for _, what := range gaps(r) {

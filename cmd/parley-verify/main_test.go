@@ -78,6 +78,18 @@ func TestEqualTimes(t *testing.T) {
 	}
 }
 
+func TestEndFromAClockThatWasAhead(t *testing.T) {
+	for _, c := range []struct {
+		to, sure, now event.Time
+		want          int
+	}{{10, 0, 99, 0}, {10, 11, 99, 0}, {10, 10, 99, 1}, {10, 0, 9, 1}, {0, 5, 99, 0}} {
+		r := &proof.Report{First: 1, Last: 9, To: 900, SureUntil: c.sure}
+		if got := (span{to: bound{at: c.to}}).doubted(r, c.now); len(got) != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
 // What a link leads to can change after the verification.
 func TestLink(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "proof")

@@ -100,6 +100,29 @@ func (s span) missing(r *proof.Report) (out []proof.Finding) {
 	return out
 }
 
+// doubted returns a finding if the proof reaches the times of the span only by a clock that was, or may be, ahead.
+func (s span) doubted(r *proof.Report, now event.Time) []proof.Finding {
+	end := s.to
+	if s.from.at > end.at {
+		end = s.from
+	}
+	var what string
+	switch {
+	case end.at == 0:
+		return nil
+	case r.SureUntil != 0 && end.at >= r.SureUntil:
+		what = fmt.Sprintf("ends with times from a clock that was or may be ahead, so it can lack events from %s "+
+			"until %s. Ask for a new proof that goes on until the clock was corrected or confirmed",
+			r.SureUntil, end.text)
+	case end.at > now:
+		what = fmt.Sprintf("cannot have all events until %s, which is in the future: the clock of the pool was "+
+			"ahead, or that of this machine is behind", end.text)
+	default:
+		return nil
+	}
+	return []proof.Finding{{Where: proof.FileProof, What: what}}
+}
+
 // outside returns findings if the period of the proof of a wall does not cover the span. Before and after it there may have been no wall.
 func (s span) outside(r *proof.Report) (out []proof.Finding) {
 	for _, b := range []bound{s.from, s.to} {

@@ -144,11 +144,12 @@ func (a *Adapter) conversation(b []byte, cut compliance.Cut, c *render.Conversat
 	w.b = render.AppendXML(w.b, c.Place.Name+a.cfg.Perspective)
 	w.b = append(w.b, "\">\n"...)
 	w.leaf("    ", "RoomID", c.Place.URI)
-	w.leaf("    ", "StartTimeUTC", stamp(c.Start()))
+	start, end := c.Start(), c.End()
+	w.leaf("    ", "StartTimeUTC", stamp(start))
 	in := map[event.Principal]int{}
 	for _, p := range sorted(c.Present) {
 		in[p] = c.Present[p]
-		w.act("ParticipantEntered", c.People[p], c.Start(), internal(c.People[p]))
+		w.act("ParticipantEntered", c.People[p], start, internal(c.People[p]))
 	}
 	for _, x := range c.Acts {
 		p := x.Person
@@ -225,10 +226,10 @@ func (a *Adapter) conversation(b []byte, cut compliance.Cut, c *render.Conversat
 	}
 	for _, p := range sorted(in) {
 		if in[p] > 0 {
-			w.act("ParticipantLeft", c.People[p], c.End(), internal(c.People[p]))
+			w.act("ParticipantLeft", c.People[p], end, internal(c.People[p]))
 		}
 	}
-	w.leaf("    ", "EndTimeUTC", stamp(c.End()))
+	w.leaf("    ", "EndTimeUTC", stamp(end))
 	return append(w.b, "  </Conversation>\n"...)
 }
 

@@ -237,7 +237,7 @@ type text struct {
 func (d *document) message(a render.Act, typ string, t text) {
 	c := d.rooms[a.Room]
 	if c == nil {
-		c = &conversation{room: a.Place(d.cut), start: a.At, details: d.cfg.RoomDetails}
+		c = &conversation{room: a.Place(d.cut), start: a.At, end: a.At, details: d.cfg.RoomDetails}
 		d.rooms[a.Room] = c
 		d.order = append(d.order, c)
 	}
@@ -289,7 +289,7 @@ func (d *document) message(a render.Act, typ string, t text) {
 		c.first = c.messages.Bytes()[len(opening):] // the buffer only grows, so these bytes stay
 	}
 	c.messages.WriteString(closing)
-	c.end = a.At
+	c.start, c.end = min(c.start, a.At), max(c.end, a.At) // a correction of the clock sets the time back
 	if d.cfg.Transform != nil {
 		d.entry(c, a, typ, t, &p)
 	}

@@ -137,7 +137,7 @@ func (r *Report) add(next *Report) {
 	if r.Proofs++; r.Proofs == 1 {
 		r.Feed, r.First, r.From, r.Before, r.Said.Compared = next.Feed, next.First, next.From, next.Before, true
 	}
-	r.Last, r.To, r.After = next.Last, next.To, next.After
+	r.Last, r.To, r.After, r.SureUntil = next.Last, next.To, next.After, next.SureUntil
 	r.Checkpoint, r.Rotations, r.Followed = next.Checkpoint, next.Rotations, next.Followed
 	r.Files, r.Bytes, r.Unsalted = r.Files+next.Files, r.Bytes+next.Bytes, r.Unsalted+next.Unsalted
 	r.locked(next.LockedUntil)

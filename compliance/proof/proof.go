@@ -103,6 +103,8 @@ type Proof struct {
 	Wall *Wall `json:"wall,omitempty"` // only in the format for walls
 	// Corrections are those of the pool's clock up to the checkpoint. Only the proof of a wall needs them.
 	Corrections []event.Correction `json:"clock_corrections,omitempty"`
+	// SureUntil is set if the events at the end have later times, from a clock that was or may be ahead.
+	SureUntil event.Time `json:"sure_until,omitempty"`
 }
 
 // Case says what an auditor has selected, and which files have it. It need not be trusted: the events between Since and Until
@@ -309,10 +311,13 @@ func ProveCase(ctx context.Context, src Source, c *Case, adapter string, first, 
 	return p, p.AddContents(src, adapter)
 }
 
-// place adds the hashes that show where the events are in the signed tree.
+// place adds the hashes that show where the events are in the signed tree, and what is known of their times.
 func (p *Proof) place(ctx context.Context, src Source, since int64) error {
 	if since > p.Size {
 		return fmt.Errorf("the earlier checkpoint has %d events, but the one of the proof has %d: %w", since, p.Size, ErrSince)
+	}
+	if err := p.noteClock(src); err != nil {
+		return err
 	}
 	tree, err := src.Tree(ctx, p.Size)
 	if err != nil {

@@ -30,6 +30,8 @@ type Report struct {
 
 	// Times of the events next to the range, to show that a period is covered: 0: there is none, or it is not known.
 	Before, After event.Time
+	// SureUntil, unless 0, says that the clock was or may be ahead. Events from this time on can follow the proof.
+	SureUntil event.Time
 
 	Ignored int // files that are Litter
 

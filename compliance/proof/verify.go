@@ -68,6 +68,7 @@ type verifier struct {
 	deliveries []delivery
 	removals   removals
 	withdrawn  withdrawn
+	leaps      leaps
 
 	places map[string]event.Offset // of receipts, by file
 	lacks  event.Offset            // a receipt or the settings of a delivery, whose parts are not disclosed
@@ -165,6 +166,7 @@ func (v *verifier) check(since []byte, keys []note.Verifier) error {
 	}
 	r, p := v.report, v.proof
 	r.Feed, r.First, r.Last, r.Case = p.Feed, p.First, p.Last, p.Case
+	r.SureUntil = p.SureUntil
 	if p.Size != r.Checkpoint.Size {
 		v.find(FileProof, "was made for a checkpoint with %d events, but the checkpoint here has %d", p.Size, r.Checkpoint.Size)
 		return nil

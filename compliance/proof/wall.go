@@ -103,7 +103,7 @@ func WriteWall(ctx context.Context, src *WallSource, id event.WallID, period eve
 		return err
 	}
 	p.Last, p.Wall.Held, p.Wall.Unsalted = p.End, report.Breaches == 0, report.Unsalted
-	if err := errors.Join(entries.Flush(), p.place(ctx, src, src.Earlier)); err != nil {
+	if err := errors.Join(entries.Flush(), p.place(ctx, src.Source, src.Earlier)); err != nil {
 		return err
 	}
 	files, err := src.files(p, report)

@@ -254,7 +254,7 @@ type Conversation struct {
 	Day     string                                 // of imported messages: when they were posted (UTC), such as 2026-01-31; empty: nothing in it was imported
 	Present map[event.Principal]int                // number of sessions of each user before the first act; nil for imported messages
 	People  map[event.Principal]*compliance.Person // everybody in it, with the data at their last act
-	Acts    []Done                                 // by time
+	Acts    []Done                                 // in the order of the log; imported messages by time
 }
 
 // Done is an act with who did it, with the data at that time.
@@ -272,11 +272,23 @@ func (c *Conversation) ID() string {
 	return string(c.Place.ID) + "-" + c.Day
 }
 
-// Start returns the time of the first act.
-func (c *Conversation) Start() event.Time { return c.Acts[0].At }
+// Start returns the earliest time of an act. That is the first act, unless the clock was corrected.
+func (c *Conversation) Start() event.Time {
+	start := c.Acts[0].At
+	for i := range c.Acts {
+		start = min(start, c.Acts[i].At)
+	}
+	return start
+}
 
-// End returns the time of the last act.
-func (c *Conversation) End() event.Time { return c.Acts[len(c.Acts)-1].At }
+// End returns the latest time of an act.
+func (c *Conversation) End() event.Time {
+	end := c.Acts[0].At
+	for i := range c.Acts {
+		end = max(end, c.Acts[i].At)
+	}
+	return end
+}
 
 // Converse returns the conversations of a cut: those of the rooms in the order of their first acts, then those of imported
 // messages by day and room. It keeps them in memory; the feed bounds a cut.

@@ -36,6 +36,8 @@ type DeletionPause struct {
 type ResumePool struct {
 	KeepPaused bool          `json:"keep_paused,omitempty" doc:"only open a closed pool"`
 	Seen       *event.Offset `json:"seen,omitempty" doc:"offset of the last pause in a preview; a later one is refused"`
+
+	ConfirmClock bool `json:"confirm_clock,omitempty" doc:"new events get the time of a clock that went back"`
 }
 
 // PoolResumed is the answer to POST /resume.
@@ -48,6 +50,16 @@ type PoolResumed struct {
 	NeedsApproval bool            `json:"needs_approval,omitempty" doc:"with what_if"`
 	Due           *DueDeletion    `json:"due,omitempty" doc:"with what_if, and without keep_paused"`
 	Offset        event.Offset    `json:"offset" doc:"of the event; 0: none"`
+
+	Clock *EarlyClock `json:"clock,omitempty" doc:"only if the pool's clock is before the last event"`
+}
+
+// EarlyClock describes a clock that the pool does not believe, so that the time of new events stands still.
+type EarlyClock struct {
+	Now       string   `json:"now"`
+	LastEvent string   `json:"last_event"`
+	Confirmed bool     `json:"confirmed" doc:"with confirm_clock: new events get the time of the clock"`
+	Holds     []string `json:"holds" doc:"active legal holds that begin after now, and would miss new messages"`
 }
 
 // DueDeletion is what the pool deletes by itself once nothing holds it back.

@@ -44,6 +44,13 @@ func (x *Index) Messages(ctx context.Context, log Log, s *chat.State, rooms []ev
 	people, in := People(authors.Addresses()...), Rooms(rooms...)
 	found := x.Find(before+1, min(last, s.Offset()), All{people, in, Kinds(event.KindPosted)})
 	found.Add(x.Find(1, s.Offset(), All{Dated(q.From, q.To), people, in}))
+	if q.From != 0 { // their own times can be in the period, although the log finds them before it
+		misdated, err := x.Misdated(log, min(before, s.Offset()), All{people, in, Kinds(event.KindPosted)})
+		if err != nil {
+			return nil, err
+		}
+		found.Add(misdated)
+	}
 	if found.Len()*logCost > count(s, rooms) {
 		return nil, nil
 	}
@@ -60,6 +67,20 @@ func (x *Index) Messages(ctx context.Context, log Log, s *chat.State, rooms []ev
 		out[e.Room].Add(m.ID)
 		return nil
 	})
+}
+
+// Misdated returns the candidates for a question among the events up to last that a clock has dated beyond its
+// correction.
+func (x *Index) Misdated(src Log, last event.Offset, question All) (Candidates, error) {
+	found := Range(1, 0)
+	for _, c := range event.CorrectionsOf(src) {
+		before, err := src.At(c.At - 1)
+		if err != nil {
+			return found, err
+		}
+		found.Add(x.Find(before+1, min(c.Offset-1, last), question))
+	}
+	return found, nil
 }
 
 // count returns how many messages were posted in some rooms, or in all.

@@ -13,7 +13,7 @@ func (e *Entry) envelope(i int, d *Draft) Envelope {
 }
 
 // TimeSkipped says that the time has moved on by more than the leader has measured: it was not running, or the clock
-// has leapt ahead. Only such a step can be taken back by a ClockCorrected.
+// has leapt ahead. Only such a step is taken back by a ClockCorrected without an administrator.
 //
 //wiregen:kind 230
 type TimeSkipped struct {
@@ -48,6 +48,14 @@ func (*ClockCorrected) traits() KindTraits {
 type Correction struct {
 	Offset Offset `json:"offset"`
 	At     Time   `json:"at"` // nanoseconds since 1970
+}
+
+// CorrectionsOf returns the corrections of the log behind a reader's interface, or none if the source lists none.
+func CorrectionsOf(source any) []Correction {
+	if l, ok := source.(interface{ Corrections() []Correction }); ok {
+		return l.Corrections()
+	}
+	return nil
 }
 
 // NotAfterCorrections returns the time by which an event is found: its own, or that of a later correction if that is

@@ -1223,6 +1223,7 @@ func (m *PoolRecovered) code(c *wire.Coder) {
 func (m *PoolResumed) code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Ended)
 	c.Bool(2, &m.Opened)
+	wire.Int(c, 3, &m.Clock)
 }
 
 // Code reads or writes the fields in the wire format.

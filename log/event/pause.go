@@ -28,12 +28,15 @@ func (*DeletionPaused) traits() KindTraits {
 	}
 }
 
-// PoolResumed says that an administrator has ended the pause of automatic deletion, opened a closed pool, or both.
+// PoolResumed says that an administrator has ended the pause of automatic deletion, opened a closed pool, or confirmed
+// a clock that went back.
 //
 //wiregen:kind 221
 type PoolResumed struct {
 	Ended  []PauseCause `wire:"1" siem:"send"` // all causes of the pause; empty: the pause goes on
 	Opened bool         `wire:"2" siem:"send"` // the pool was closed, and admits all users again
+	// Clock was confirmed as the true time, although it is before the time of this event. 0: nothing was confirmed.
+	Clock Time `wire:"3" json:",omitempty" siem:"send"`
 }
 
 func (*PoolResumed) traits() KindTraits {
@@ -42,6 +45,7 @@ func (*PoolResumed) traits() KindTraits {
 		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: Yes,
 		SecurityEvent: Yes,
 		Sentence: "{{if .Ended}}Resumed automatic deletion{{if .Opened}}, and opened the pool{{end}}" +
-			"{{else}}Opened the pool{{end}}",
+			"{{else if or .Opened (not .Clock)}}Opened the pool{{else}}Resumed the time of events{{end}}" +
+			"{{if .Clock}}, and confirmed the clock at {{.Clock}}{{end}}",
 	}
 }

@@ -129,6 +129,9 @@ var guardedChanges = []struct {
 		o.must(admin, &PauseDeletion{Cause: event.PausedByClock})
 		return &ResumePool{Seen: o.s.Offset()}
 	}},
+	{"confirming the clock", "set the time of new messages back", func(o *office) Command {
+		return &ResumePool{KeepPaused: true, Clock: o.s.At() - holds.Day}
+	}},
 	{"opening a pool that stays paused", "", func(o *office) Command {
 		o.must(admin, &RecordRecovery{Recovery: event.PoolRecovered{Closed: true}})
 		return &ResumePool{KeepPaused: true}

@@ -11,7 +11,7 @@ import (
 // Limits for the time between the last event and the clock.
 const (
 	// ClockTolerance is the largest step of the clock that is neither recorded nor reported.
-	ClockTolerance = time.Minute
+	ClockTolerance = time.Duration(state.ClockTolerance)
 	// LeapBack is the largest step back that does not pause automatic deletion.
 	LeapBack = time.Duration(state.LargeCorrection)
 	// LeapAhead is the same for a step ahead, or the time between the last event and the start of a pool.
@@ -43,6 +43,16 @@ func (s *State) LogTime() event.Time { return s.state.LogTime() }
 // ClockCorrected reports whether the pool has followed a clock back, and no administrator has resumed it since.
 func (s *State) ClockCorrected() bool { return s.state.ClockCorrected() }
 
+// StandsStill reports whether a reading of the clock is so far before the last event that new events do not get it.
+func (s *State) StandsStill(now event.Time) bool { return s.state.StandsStill(now) }
+
+// ConfirmsClock reports whether an administrator has just confirmed a clock that now shows a time.
+func (s *State) ConfirmsClock(now event.Time) bool { return s.state.ConfirmsClock(now) }
+
+// SureTime returns the time of the last event. After a leap that no administrator has confirmed, it returns that time
+// without the recent steps ahead.
+func (s *State) SureTime() event.Time { return s.state.SureTime(s.At()) }
+
 // UnrecordedLeap describes a leap of the last day that a format before 0.5 could not record, or returns "". It finds
 // every leap of more than 54 hours.
 func (s *State) UnrecordedLeap() string {
@@ -57,8 +67,18 @@ func describeSkip(from, to event.Time) string {
 		toSecond(from), toSecond(to))
 }
 
+// LeapSinceBackup returns the pause for restoring this state at a time, or nil if that time is no leap ahead.
+func (s *State) LeapSinceBackup(now event.Time) *event.DeletionPaused {
+	if time.Duration(now-s.At()) <= LeapAhead {
+		return nil
+	}
+	const text = "the time went from %s to %s, so the backup is that old, or the clock of the restore was ahead"
+	return &event.DeletionPaused{Cause: event.PausedByClock, Detail: fmt.Sprintf(text, toSecond(s.At()), toSecond(now))}
+}
+
 // Date dates the next entry of a leader. The log time always rises. The time of events follows the clock, but goes
-// back only to take back a recorded skip; otherwise it stands still until the clock has caught up.
+// back only to take back a recorded skip, or with an administrator's confirmation. Otherwise it stands still until the
+// clock has caught up.
 func (s *State) Date(leader event.NodeID, r Reading) Dating {
 	last := s.At()
 	d := Dating{At: max(r.Now, last+1), LogTime: max(r.Now, s.LogTime()+1)}
@@ -74,6 +94,9 @@ func (s *State) Date(leader event.NodeID, r Reading) Dating {
 		if skipped > LeapAhead {
 			d.Leap = describeSkip(last, r.Now)
 		}
+	case s.ConfirmsClock(r.Now):
+		d.At = r.Now
+		events = append(events, &event.ClockCorrected{From: last})
 	case recorded && s.state.Believes(r.Now):
 		d.At = r.Now
 		events = append(events, &event.ClockCorrected{From: last})

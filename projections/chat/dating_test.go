@@ -321,3 +321,51 @@ func TestMisdatedCommandsAreForgotten(t *testing.T) {
 		t.Errorf("two days later %d commands are remembered", n)
 	}
 }
+
+// resume decides a ResumePool at the time of the last event, and writes its events.
+func (l *datedLog) resume(clock time.Duration, c *ResumePool) {
+	l.t.Helper()
+	d, err := Decide(l.s, Request{Origin: Origin{By: "admin:a", Trusted: true}, Command: c}, Env{At: l.s.At()})
+	if err != nil || len(d.Events) != 1 {
+		l.t.Fatalf("%+v: %v, %v", c, d.Events, err)
+	}
+	l.add(clock, 0, "admin:a", d.Events[0].Event)
+}
+
+func TestConfirmedClockIsFollowed(t *testing.T) {
+	const year = 365 * datingDay
+	l := formedLog(t, event.Format05, year)
+	l.add(year, 0, "admin:a", &event.HoldSet{Hold: "case", Info: event.HoldInfo{From: datingStart + event.Time(year)}})
+	l.key(0, 0)
+	l.resume(0, &ResumePool{Seen: l.s.Offset()})
+	if l.key(time.Second, 0); l.at() != year {
+		t.Fatalf("without a confirmation the time went back to %v", l.at())
+	}
+	l.resume(time.Minute, &ResumePool{Seen: l.s.Offset(), Clock: datingStart + event.Time(time.Minute)})
+	if begins := l.key(time.Hour, 0); begins != "[clock_corrected]" || l.at() != time.Hour {
+		t.Errorf("after the confirmation: %s at %v", begins, l.at())
+	}
+	if len(l.s.DeletionPauses()) > 0 || l.s.ClockCorrected() {
+		t.Errorf("the operator has to resume again: %v", l.s.DeletionPauses())
+	}
+	if l.key(2*time.Minute, 0); l.at() != time.Hour {
+		t.Errorf("the confirmation was used twice: the time is %v", l.at())
+	}
+}
+
+func TestConfirmationCoversOnlyItsClock(t *testing.T) {
+	for name, clocks := range map[string][]time.Duration{
+		"a clock that is further back": {-2 * datingDay},
+		"a later fault":                {time.Second, -datingDay},
+	} {
+		l := newDatedLog(t, event.Format05)
+		l.key(-datingDay, 0)
+		l.resume(-datingDay, &ResumePool{KeepPaused: true, Clock: datingStart - event.Time(datingDay)})
+		for _, clock := range clocks {
+			l.key(clock, time.Minute)
+		}
+		if l.at() < 0 {
+			t.Errorf("%s: the time went back to %v", name, l.at())
+		}
+	}
+}

@@ -50,6 +50,9 @@ func needsFreshSignIn(s *state.State, e *event.Draft) string {
 		if len(v.Ended) > 0 {
 			return "resuming automatic deletion"
 		}
+		if v.Clock != 0 {
+			return "confirming the clock"
+		}
 	case *event.CategoryChanged:
 		if erasesSooner(s, v.Category, v.Info.RetentionDays) {
 			return "a shorter retention"

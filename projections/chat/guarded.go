@@ -86,9 +86,7 @@ func (d decider) guarded(e *event.Draft) string {
 			return fmt.Sprintf("let category %q keep messages %s instead of %s, and erase older ones", v.Info.Name, coverage.KeptFor(v.Info.RetentionDays), coverage.KeptFor(was))
 		}
 	case *event.PoolResumed: // it confirms that no lost legal hold is missing
-		if len(v.Ended) > 0 {
-			return "end the pause of automatic deletion, and erase the messages, files and backups that are due"
-		}
+		return resumptionEffect(v)
 	case *event.FeedRemoved: // package coverage judges the feeds that are configured in the log
 		if f, _ := d.State.Feed(v.Feed); !f.Configured() {
 			return fmt.Sprintf("end feed %q, which is missing from the configuration files", v.Feed)
@@ -203,4 +201,17 @@ func (d decider) coverageLosses(events []event.Draft) ([]CoverageLoss, error) {
 		return nil, err
 	}
 	return coverage.NewComparison(d.State, after, d.Env.At, rules.SeesHolds(&d.Origin)).Losses(&scope), nil
+}
+
+// resumptionEffect says what a PoolResumed does that needs a second administrator, or returns "".
+func resumptionEffect(v *event.PoolResumed) string {
+	var effects []string
+	if v.Clock != 0 {
+		effects = append(effects, "set the time of new messages back to the clock, which showed "+toSecond(v.Clock))
+	}
+	if len(v.Ended) > 0 {
+		effects = append(effects,
+			"end the pause of automatic deletion, and erase the messages, files and backups that are due")
+	}
+	return strings.Join(effects, "; ")
 }

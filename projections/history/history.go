@@ -190,7 +190,7 @@ func forget(w projections.Writer, room event.RoomID) error {
 	}
 	var keys [][]byte
 	var err error
-	for _, kind := range []string{latest, buried, stood} {
+	for _, kind := range []string{latest, buried, stood, moved} {
 		err = cmp.Or(err, rows.Scan([]byte(kind+string(room)+"\x00"), []byte(kind+string(room)+"\x01"), func(k, _ []byte) bool {
 			keys = append(keys, slices.Clone(k))
 			return true
@@ -335,6 +335,7 @@ const (
 	kept   = "\x02" // a message in the order of posting; see placeKey
 	buried = "\x03" // the same for a message that is gone
 	stood  = "\x04" // the time of that message, by its id: a client may go on from there
+	moved  = "\x05" // see misdatedSpan
 
 	counted = "\x10" // the Reactions to a message
 	reacted = "\x11" // see reactorKey

@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -35,8 +36,35 @@ func redate(w projections.Writer, now event.Time) error {
 		}
 		m.Redated = now
 		return errors.Join(w.Delete(placeKey(kept, room, p)), w.Set(key(room, m.ID), wire.Marshal(&m)),
-			w.Set(placeKey(kept, room, m.Place()), placeRow(&m, Present)))
+			w.Set(placeKey(kept, room, m.Place()), placeRow(&m, Present)), noteMisdated(rows, room, &m))
 	})
+}
+
+// misdatedSpan returns the earliest place and the latest own time of a room's messages that redate has moved. Both are
+// 0 if there are none.
+func misdatedSpan(
+	scan func(from, to []byte, visit func(k, v []byte) bool) error, room event.RoomID,
+) (first, last event.Time, err error) {
+	var bad error
+	err = scan(key(moved+room, 0), key(moved+room, 1), func(_, row []byte) bool {
+		if len(row) != 16 {
+			bad = fmt.Errorf("the times of misdated messages have %d bytes: %w", len(row), event.ErrCorrupt)
+		} else {
+			first, last = event.Time(binary.BigEndian.Uint64(row)), event.Time(binary.BigEndian.Uint64(row[8:]))
+		}
+		return false
+	})
+	return first, last, errors.Join(err, bad)
+}
+
+// noteMisdated widens the misdatedSpan of a room by a message.
+func noteMisdated(rows projections.ReadWriter, room event.RoomID, m *Message) error {
+	first, last, err := misdatedSpan(rows.Scan, room)
+	if err != nil {
+		return err
+	}
+	row := binary.BigEndian.AppendUint64(nil, uint64(min(cmp.Or(first, m.Redated), m.Redated)))
+	return rows.Set(key(moved+room, 0), binary.BigEndian.AppendUint64(row, uint64(max(last, m.At))))
 }
 
 // setStood stores where a message was that is gone.

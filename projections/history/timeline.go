@@ -223,15 +223,34 @@ func (t Timeline) Ranges(room event.RoomID, places []Place, width uint64) (out [
 	return out, nil
 }
 
+// spanOfTimes returns a span with the places of all messages whose own times are in a period.
+func (t Timeline) spanOfTimes(room event.RoomID, from, to event.Time) (Span, error) {
+	rows, err := t.rows()
+	if err != nil {
+		return Span{}, err
+	}
+	first, last, err := misdatedSpan(rows.Scan, room)
+	if first != 0 && from <= last {
+		from = min(from, first)
+	}
+	return During(from, to), err
+}
+
 // readAtOnce is the number of messages that Read has in memory.
 const readAtOnce = 512
 
 // Read returns the messages of a period in the order of posting; 0 is an open end. read is History.Messages, as far as the caller
-// may use it.
+// may use it. A misdated message is in the period that has its own time.
 func (t Timeline) Read(ctx context.Context, read func(ctx context.Context, room event.RoomID, first, last uint64) ([]Message, error),
 	room event.RoomID, from, to event.Time) iter.Seq2[Message, error] {
 	return func(yield func(Message, error) bool) {
-		for in := During(from, to); ; {
+		in, err := t.spanOfTimes(room, from, to)
+		if err != nil {
+			yield(Message{}, err)
+			return
+		}
+		outside := func(m Message) bool { return !During(from, to).Has(Place{m.At, m.ID}) }
+		for {
 			places, err := t.Places(room, in, false, readAtOnce)
 			var ranges []Range
 			if err == nil {
@@ -247,6 +266,7 @@ func (t Timeline) Read(ctx context.Context, read func(ctx context.Context, room 
 				yield(Message{}, err)
 				return
 			}
+			page = slices.DeleteFunc(page, outside)
 			Sort(page)
 			for i := range page {
 				if !yield(page[i], nil) {

@@ -1297,6 +1297,21 @@ components:
           description: those of them that are purged only after a feed has delivered them
           type: integer
       type: object
+    EarlyClock:
+      properties:
+        confirmed:
+          description: 'with confirm_clock: new events get the time of the clock'
+          type: boolean
+        holds:
+          description: active legal holds that begin after now, and would miss new messages
+          items:
+            type: string
+          type: array
+        last_event:
+          type: string
+        now:
+          type: string
+      type: object
     Effect:
       properties:
         erased:
@@ -2674,6 +2689,10 @@ components:
       type: object
     PoolResumed:
       properties:
+        clock:
+          allOf:
+            - $ref: '#/components/schemas/EarlyClock'
+          description: only if the pool's clock is before the last event
         due:
           allOf:
             - $ref: '#/components/schemas/DueDeletion'
@@ -3077,6 +3096,9 @@ components:
       type: object
     ResumePool:
       properties:
+        confirm_clock:
+          description: new events get the time of a clock that went back
+          type: boolean
         keep_paused:
           description: only open a closed pool
           type: boolean

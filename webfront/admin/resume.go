@@ -60,9 +60,15 @@ func (a *API) resume(w http.ResponseWriter, r *http.Request, o chat.Origin, in *
 	} else if len(status.Pauses) > 0 {
 		c.Seen = status.Pauses[len(status.Pauses)-1].Offset
 	}
+	if now := a.Now(); s.StandsStill(now) {
+		out.Clock = earlyClock(s, now)
+		if in.ConfirmClock {
+			out.Clock.Confirmed, c.Clock = true, now
+		}
+	}
 	if !out.WhatIf {
 		return a.core.Submit(w, r, o, c, func(done chat.Outcome) error {
-			if out.Opened || len(out.Ended) > 0 {
+			if out.Opened || len(out.Ended) > 0 || c.Clock != 0 {
 				out.Offset = done.Offset
 			}
 			return answer.JSON(w, http.StatusOK, out)
@@ -80,6 +86,16 @@ func (a *API) resume(w http.ResponseWriter, r *http.Request, o chat.Origin, in *
 		}
 	}
 	return answer.JSON(w, http.StatusOK, out)
+}
+
+func earlyClock(s *chat.State, now event.Time) *adminapi.EarlyClock {
+	clock := &adminapi.EarlyClock{Now: now.String(), LastEvent: s.At().String(), Holds: []string{}}
+	for h := range s.Holds().All() {
+		if !h.Released && now < h.Info.From && h.Info.From <= s.At() {
+			clock.Holds = append(clock.Holds, h.Name)
+		}
+	}
+	return clock
 }
 
 // dueCount collects an adminapi.DueDeletion.

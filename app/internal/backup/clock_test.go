@@ -1,10 +1,17 @@
 package backup
 
 import (
+	"errors"
+	"path/filepath"
 	"testing"
 	"time"
 
+	"parley/app/internal/datadir"
+	"parley/app/internal/pooldir"
+	"parley/internal/logreplay"
+	"parley/log"
 	"parley/log/event"
+	"parley/projections/chat"
 )
 
 func partUntil(from Mark, last event.Offset, at time.Time) Part {
@@ -39,4 +46,39 @@ func TestFullBackupFromTheFutureIsReplaced(t *testing.T) {
 	if !s.fullIsDue(&Creating{FullEvery: time.Hour}, now) {
 		t.Error("no full backup is due after the correction")
 	}
+}
+
+func TestRestoreWithAClockAheadEndsNoMinimumRetention(t *testing.T) {
+	p, rooms := town(t)
+	dir := t.TempDir()
+	talk(t, p, rooms, 2)
+	add(t, dir, p.Log, false)
+	last := p.State().At()
+	for gap, doubted := range map[time.Duration]bool{29 * time.Hour: false, 400 * 24 * time.Hour: true} {
+		o := Restoring{Dir: t.TempDir(), Pool: pooldir.Options{Nodes: 1, BasePort: 15000}, NoKeys: true}
+		r, err := reopen(t, dir).Restore(t.Context(), o, last.UTC().Add(gap), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s := restoredState(t, r.Pool); (s.SureTime() <= last) != doubted {
+			t.Errorf("restored %v after %s, a minimum retention ends by %s", gap, last, s.SureTime())
+		}
+	}
+}
+
+func restoredState(t *testing.T, p *pooldir.Pool) *chat.State {
+	t.Helper()
+	node, err := p.Nodes[0].Load(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := log.Open(filepath.Join(node.Data, datadir.Log), log.Options{ReadOnly: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := chat.NewState()
+	if err := errors.Join(logreplay.Advance(t.Context(), l, s, l.Head().Offset, nil), l.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return s
 }

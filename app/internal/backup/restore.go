@@ -363,7 +363,8 @@ func claim(c config.Config) error {
 
 // opening returns the first batch of the new history. It records the restore, replaces the key that signs checkpoints,
 // and pauses the compliance feeds: they would write to where those of the old pool write. It also raises an older
-// format, which has no timelines and cannot pause automatic deletion.
+// format, which has no timelines and cannot pause automatic deletion. No leader dates this batch, so it records a leap
+// of the clock itself.
 func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.Time) ([]byte, error) {
 	at := max(event.Time(now.UnixNano()), r.At+1)
 	logTime := max(at, r.State.LogTime()+1)
@@ -392,6 +393,9 @@ func (r *Restored) opening(p *pooldir.Pool, members []raftnode.Server, now time.
 	}
 	if !r.State.Uses(event.Format05) {
 		events = append(events, &event.FormatRaised{Format: event.Format05})
+	}
+	if leap := r.State.LeapSinceBackup(at); leap != nil {
+		events = append(events, leap)
 	}
 	b := event.Batch{Base: r.Event + 1, At: logTime, Prev: r.chain, Salts: rand.Reader}
 	for _, e := range events {

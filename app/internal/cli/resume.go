@@ -28,6 +28,7 @@ func (a *app) poolResumeCmd() *cobra.Command {
 			"no expired messages, unused files or old backups. First repeat the legal holds that were lost\n" +
 			"(`parley log lost`), or correct the clock. This command then ends the pause, and opens a pool that was\n" +
 			"restored with --closed. --what-if shows what will be deleted, as does the question on a terminal.\n\n" +
+			"If the clock is right, but earlier than the last event, add --confirm-clock.\n" +
 			"A pause for a setting on which the nodes disagree ends by itself, when they agree.\n\n" +
 			shell.RoleNeeded(roles.PoolResume),
 		Example: "  parley pool resume --dir pool --what-if\n  parley pool resume --dir pool",
@@ -37,6 +38,8 @@ func (a *app) poolResumeCmd() *cobra.Command {
 	f.AddReason(cmd)
 	cmd.Flags().BoolVar(&body.KeepPaused, "keep-paused", false,
 		"only open a closed pool; automatic deletion stays paused, so no approval is needed")
+	cmd.Flags().BoolVar(&body.ConfirmClock, "confirm-clock", false,
+		"confirm that a clock which went back is right, so that new messages get its time")
 	cmd.Flags().Uint64Var(&seen, "seen", 0,
 		"`OFFSET` of the last pause that --what-if has shown; if a later one has begun, nothing is changed")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -49,8 +52,8 @@ func (a *app) poolResumeCmd() *cobra.Command {
 }
 
 func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminapi.ResumePool) error {
-	if !f.WhatIf && !f.Force && !body.KeepPaused && shell.Terminal(a.Stdin) {
-		seen, err := a.confirmResume(ctx, f)
+	if !f.WhatIf && !f.Force && (!body.KeepPaused || body.ConfirmClock) && shell.Terminal(a.Stdin) {
+		seen, err := a.confirmResume(ctx, f, &body)
 		if err != nil {
 			return err
 		}
@@ -70,6 +73,16 @@ func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminap
 	case f.WhatIf:
 		return printResumePreview(a.Stdout, &out)
 	}
+	a.reportResumed(&out)
+	return nil
+}
+
+func (a *app) reportResumed(out *adminapi.PoolResumed) {
+	if confirmsClock(out) {
+		a.Say("the clock is confirmed, and new messages get its time (event %d)", out.Offset)
+	} else if out.Clock != nil {
+		a.Warn(standsStill(out.Clock))
+	}
 	if out.Opened {
 		a.Say("the pool is open for all users")
 	}
@@ -80,32 +93,67 @@ func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminap
 		a.Say("automatic deletion is resumed (event %d)", out.Offset)
 	case len(out.Ended) > 0:
 		a.Say("the pause is ended (event %d)", out.Offset)
-	case !out.Opened:
+	case !out.Opened && !confirmsClock(out):
 		a.Say("nothing was changed: the pool is open, and has no pause that this command ends")
 	}
 	for _, objection := range out.Objections {
 		a.Warn(stillHeldBack + objection)
 	}
-	return nil
+}
+
+func confirmsClock(p *adminapi.PoolResumed) bool { return p.Clock != nil && p.Clock.Confirmed }
+
+func standsStill(c *adminapi.EarlyClock) string {
+	return fmt.Sprintf("the clock shows %s, but new messages still get the time %s. If the clock is right, "+
+		"run `parley pool resume --confirm-clock`", c.Now, c.LastEvent)
 }
 
 const stillHeldBack = "automatic deletion is still held back, and goes on by itself when this has ended: "
 
-// confirmResume shows the preview and asks. It returns the offset of the newest pause that it has shown.
-func (a *app) confirmResume(ctx context.Context, f *shell.ChangeFlags) (seen event.Offset, err error) {
+// confirmResume shows the preview and asks. It returns the offset of the newest pause that it has shown. It takes
+// the confirmation of the clock out of the body if the preview had none.
+func (a *app) confirmResume(ctx context.Context, f *shell.ChangeFlags, body *adminapi.ResumePool,
+) (seen event.Offset, err error) {
 	trial := shell.ChangeFlags{WhatIf: true}
+	asked := adminapi.ResumePool{KeepPaused: body.KeepPaused, ConfirmClock: body.ConfirmClock}
 	var preview adminapi.PoolResumed
-	if err := a.Pool().Do(ctx, trial.Request(http.MethodPost, adminapi.ResumePool{}, "resume"), &preview); err != nil {
+	if err := a.Pool().Do(ctx, trial.Request(http.MethodPost, asked, "resume"), &preview); err != nil {
 		return 0, err
 	}
-	if len(preview.Ended) == 0 {
+	body.ConfirmClock = confirmsClock(&preview)
+	var questions []string
+	if body.ConfirmClock {
+		questions = append(questions, fmt.Sprintf("Is %s the true time?", preview.Clock.Now))
+	}
+	if len(preview.Ended) > 0 {
+		seen = preview.Ended[len(preview.Ended)-1].Offset
+		const text = "Resume automatic deletion? This erases %s for good."
+		questions = append(questions, fmt.Sprintf(text, dueSummary(preview.Due)))
+	}
+	if len(questions) == 0 {
 		return 0, nil
 	}
 	if err := printResumePreview(a.Stderr, &preview); err != nil {
 		return 0, err
 	}
-	question := fmt.Sprintf("Resume automatic deletion? This erases %s for good.", dueSummary(preview.Due))
-	return preview.Ended[len(preview.Ended)-1].Offset, a.Confirm(f, question)
+	return seen, a.Confirm(f, strings.Join(questions, " "))
+}
+
+// clockPreview says what a resumption would do with a clock that is before the last event. c may be nil.
+func clockPreview(c *adminapi.EarlyClock) []string {
+	if c == nil {
+		return nil
+	}
+	if !c.Confirmed {
+		return []string{standsStill(c)}
+	}
+	const back = "the time of new messages would go back from %s to %s. If that clock is behind, they expire early"
+	lines := []string{fmt.Sprintf(back, c.LastEvent, c.Now)}
+	for _, hold := range c.Holds {
+		const missed = "the legal hold %q begins later and would miss them; move its start with `parley hold set`"
+		lines = append(lines, fmt.Sprintf(missed, hold))
+	}
+	return lines
 }
 
 func dueSummary(due *adminapi.DueDeletion) string {
@@ -122,9 +170,12 @@ func printResumePreview(w io.Writer, p *adminapi.PoolResumed) error {
 	for _, pause := range p.StillPaused {
 		say("this pause would go on: %s", pause.Text)
 	}
+	for _, line := range clockPreview(p.Clock) {
+		say("%s", line)
+	}
 	if p.Opened {
 		say("the pool would admit all users again")
-	} else if len(p.Ended) == 0 {
+	} else if len(p.Ended) == 0 && !confirmsClock(p) {
 		say("nothing would change: the pool is open, and has no pause that this command ends")
 	}
 	if p.NeedsApproval {

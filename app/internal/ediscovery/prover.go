@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"path/filepath"
 
 	"golang.org/x/mod/sumdb/note"
@@ -52,6 +53,20 @@ type Views interface {
 // Tree implements proof.Source.
 func (p *Prover) Tree(ctx context.Context, size int64) (tlog.HashReader, error) {
 	return p.Views.Hashes(ctx, size)
+}
+
+var _ proof.Clock = (*Prover)(nil)
+
+// SureUntil implements proof.Clock.
+func (p *Prover) SureUntil(after event.Offset) event.Time {
+	s, sure := p.Views.State(), event.Time(math.MaxInt64)
+	if s.SureTime() < s.At() {
+		sure = s.SureTime()
+	}
+	if sure = event.NotAfterCorrections(after, sure, p.Log.Corrections()); sure == math.MaxInt64 {
+		return 0
+	}
+	return sure
 }
 
 // Read implements proof.Source.

@@ -213,3 +213,80 @@ func TestClockThatIsBehindBackdatesNothing(t *testing.T) {
 		t.Errorf("with the right clock: %+v, %v", after, m.n.agent.LogTimeProblem())
 	}
 }
+
+func TestOperatorConfirmsAClockThatWentBack(t *testing.T) {
+	m := newMisdated(t)
+	before := m.postAt(0, "before")
+	m.do(chat.Origin{By: "admin:test", Trusted: true},
+		&chat.SetHold{Hold: "case", Info: event.HoldInfo{Rooms: []event.RoomID{m.room}, From: before.At}})
+	m.postAt(-400*oneDay, "stands still")
+	m.warns("--confirm-clock")
+	var preview, resumed adminapi.PoolResumed
+	m.api("POST", "/resume?what_if=true", `{"confirm_clock":true}`, &preview)
+	if c := preview.Clock; c == nil || !c.Confirmed || !slices.Equal(c.Holds, []string{"case"}) {
+		t.Fatalf("the preview says %+v", c)
+	}
+	m.api("POST", "/resume", `{}`, &resumed)
+	if still := m.postAt(-400*oneDay, "unconfirmed"); still.At < before.At || resumed.Clock == nil {
+		t.Fatalf("without a confirmation, a message has the time %s: %+v", still.At, resumed)
+	}
+	m.api("POST", "/resume", `{"confirm_clock":true}`, &resumed)
+	until(t, "the correction, without a command", func() bool { return m.n.agent.LogTimeProblem() == nil })
+	from := machineClock()
+	if after := m.postAt(-400*oneDay, "after"); after.At < from || after.At > machineClock() || m.paused() {
+		t.Errorf("at %s a message has the time %s; paused: %t", from, after.At, m.paused())
+	}
+}
+
+func TestProofSaysThatItsEndIsMisdated(t *testing.T) {
+	m := newMisdated(t)
+	before := m.postAt(0, "before")
+	sureUntil := func(until event.Time) event.Time {
+		t.Helper()
+		report, _ := m.verified(func(write func(string, []byte) error) error {
+			q := adminapi.CaseQuery{Since: before.At, Until: until, Format: "jsonl", Version: 2}
+			_, err := m.n.prover.Case(t.Context(), q, func() error { return nil }, write)
+			return err
+		})
+		return report.SureUntil
+	}
+	m.postAt(20*oneDay, "ahead")
+	if sure := sureUntil(before.At + event.Time(oneDay)); sure == 0 || sure > trueTime() {
+		t.Errorf("during the leap, a proof is sure until %s", sure)
+	}
+	after := m.postAt(0, "after")
+	m.do(chat.Origin{By: "admin:test", Trusted: true}, &chat.ResumePool{Seen: after.Offset})
+	if sure := sureUntil(before.At); sure <= before.At || sure > after.At {
+		t.Errorf("a proof that ends before the correction is sure until %s, want about %s", sure, after.At)
+	}
+	if sure := sureUntil(after.At); sure != 0 {
+		t.Errorf("a proof that includes the correction is sure only until %s", sure)
+	}
+}
+
+func TestAuditorsFindMisdatedMessages(t *testing.T) {
+	m := newMisdated(t)
+	for i := range 20 { // so many that the audit index is cheaper than the history
+		m.postAt(0, fmt.Sprint("filler ", i))
+	}
+	m.postAt(0, "word before")
+	ahead := m.postAt(5*oneDay, "word ahead")
+	after := m.postAt(0, "word after")
+	until(t, "the search index", func() bool { return m.n.views.Search.WaitFor(t.Context(), after.Offset) == nil })
+
+	var page []struct{ Text string }
+	m.api("GET", "/messages/page?room=Desk&filter=word&end_date="+after.At.String(), "", &page)
+	if got, want := fmt.Sprint(page), "[{word after} {word ahead} {word before}]"; got != want {
+		t.Errorf("the compliance search finds %s, want %s", got, want)
+	}
+	var said []struct{ Text string }
+	m.api("GET", "/rooms/Desk/conversation?after=22", "", &said)
+	if fmt.Sprint(said) != "[{word after}]" {
+		t.Errorf("the conversation goes on with %+v", said)
+	}
+	var line adminapi.Message
+	m.api("GET", "/rooms/Desk/messages?start_date="+ahead.At.String(), "", &line)
+	if line.Body != "word ahead" {
+		t.Errorf("the period with its own time has %q", line.Body)
+	}
+}

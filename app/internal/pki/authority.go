@@ -124,14 +124,18 @@ func LoadCA(certFile, keyFile string) (*CA, error) {
 }
 
 // For returns the authority as it must be to issue certificates for hosts now: ca itself, or one with a new certificate if the old one
-// ends within five years or does not permit all hosts. added are those. The key stays, so everything that it has signed stays valid.
+// ends within five years, is not valid yet, or does not permit all hosts. added are those. The key stays, so everything
+// that it has signed stays valid.
 func (ca *CA) For(hosts []string, now time.Time) (next *CA, added []string, err error) {
 	tmpl := *ca.cert // also the beginning stays, by which nodes know the age of their pool
 	tmpl.PermittedDNSDomains, tmpl.PermittedIPRanges = slices.Clone(tmpl.PermittedDNSDomains), slices.Clone(tmpl.PermittedIPRanges)
 	added = permit(&tmpl, hosts)
-	if tmpl.NotAfter.Before(now.Add(5 * year)) {
+	switch {
+	case now.Before(tmpl.NotBefore): // the pool was made with a clock that was ahead
+		tmpl.NotBefore, tmpl.NotAfter = now.Add(-early), now.Add(caLife)
+	case tmpl.NotAfter.Before(now.Add(5 * year)):
 		tmpl.NotAfter = now.Add(caLife)
-	} else if len(added) == 0 {
+	case len(added) == 0:
 		return ca, nil, nil
 	}
 	next, err = selfSigned(&tmpl, ca.key)

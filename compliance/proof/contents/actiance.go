@@ -46,10 +46,11 @@ func (c *Cut) actiance(talks []*conversation, v version) []item {
 		}
 		head := item{name: one}
 		head.add("Perspective", carried(t.where.name+cmp.Or(c.option("perspective"), "_group_channel")))
-		out = append(out, head, leaf("RoomID", t.where.uri), leaf("StartTimeUTC", fmt.Sprint(t.start().UTC().UnixMilli())))
+		start, end := t.start(), t.end()
+		out = append(out, head, leaf("RoomID", t.where.uri), leaf("StartTimeUTC", fmt.Sprint(start.UTC().UnixMilli())))
 		in := maps.Clone(t.present)
 		for _, p := range slices.Sorted(maps.Keys(in)) {
-			entered(nil, t.people[p], t.start())
+			entered(nil, t.people[p], start)
 		}
 		for k := range t.acts {
 			a := t.acts[k]
@@ -99,10 +100,10 @@ func (c *Cut) actiance(talks []*conversation, v version) []item {
 		}
 		for _, p := range slices.Sorted(maps.Keys(in)) {
 			if in[p] > 0 {
-				left(nil, t.people[p], t.end())
+				left(nil, t.people[p], end)
 			}
 		}
-		out = append(out, leaf("EndTimeUTC", fmt.Sprint(t.end().UTC().UnixMilli())))
+		out = append(out, leaf("EndTimeUTC", fmt.Sprint(end.UTC().UnixMilli())))
 	}
 	return out
 }

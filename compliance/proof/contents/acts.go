@@ -255,9 +255,12 @@ func (c *conversation) at(a *act) event.Time {
 	return a.at()
 }
 
-func (c *conversation) start() event.Time { return c.at(c.acts[0]) }
+// start returns the earliest time of an act. That is the first act, unless the clock was corrected.
+func (c *conversation) start() event.Time { return c.at(slices.MinFunc(c.acts, c.byTime)) }
 
-func (c *conversation) end() event.Time { return c.at(c.acts[len(c.acts)-1]) }
+func (c *conversation) end() event.Time { return c.at(slices.MaxFunc(c.acts, c.byTime)) }
+
+func (c *conversation) byTime(a, b *act) int { return cmp.Compare(c.at(a), c.at(b)) }
 
 // talks groups acts to conversations, in the order of their first acts.
 type talks struct {

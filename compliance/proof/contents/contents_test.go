@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"parley/compliance"
 	"parley/compliance/actiance"
@@ -152,6 +153,42 @@ func TestHonest(t *testing.T) {
 	}
 	if want := map[string]int{"jsonl": 0, "csv": 10, "eml": 10, "lyncxml": 10, "actiance": 10}; !maps.Equal(omitted, want) {
 		t.Errorf("omitted in the first form: %v, want %v", omitted, want)
+	}
+}
+
+// A conversation that the correction of a clock interrupts does not end before it starts.
+func TestCorrectionWithinAConversation(t *testing.T) {
+	const leap = event.Time(400 * 24 * time.Hour)
+	w, _ := adaptertest.Scene()
+	at, events := [2]event.Offset{1, w.Head()}, w.Events()
+	// The correction takes the place of a read, on which no later event depends.
+	read := slices.IndexFunc(events, func(e event.Envelope) bool { return e.Kind() == event.KindHistoryRead })
+	events[read].Meta, events[read].Event = event.Meta{By: "node:n1"}, &event.ClockCorrected{}
+	for i := range events {
+		if i < read {
+			events[i].At += leap
+		} else {
+			events[i].Ahead = leap
+		}
+	}
+	bounds := map[string]*regexp.Regexp{
+		"lyncxml":  regexp.MustCompile(`(?s)<StartTimeUTC since1970="(\d+)".*?<EndTimeUTC since1970="(\d+)"`),
+		"actiance": regexp.MustCompile(`(?s)<StartTimeUTC>(\d+).*?<EndTimeUTC>(\d+)`),
+		"eml":      regexp.MustCompile(`Subject: .*, (20\S+ \S+) to (20\S+ \S+)`),
+	}
+	for adapter, pattern := range bounds {
+		info := event.FeedInfo{Adapter: adapter}
+		dir, names := deliver(t, w, kind(adapter), &info, at)
+		if diff, _, err := gather(w, info, at).Compare(dir, names); err != nil || len(diff) > 0 {
+			t.Errorf("%s: %v, %v", adapter, diff, err)
+		}
+		var found [][]string
+		for _, name := range names {
+			found = append(found, pattern.FindAllStringSubmatch(string(dir[name].Data), -1)...)
+		}
+		if len(found) == 0 || slices.ContainsFunc(found, func(x []string) bool { return x[1] > x[2] }) {
+			t.Errorf("%s: one of %d conversations ends before it starts", adapter, len(found))
+		}
 	}
 }
 

@@ -34,6 +34,28 @@ func (d *Desk) each(ctx context.Context, first, last event.Offset, visit func(*e
 	return d.Index.Find(first, min(last, d.State.Offset()), questions...).Each(ctx, d.Log, visit)
 }
 
+// placed returns the time by which the event at an offset is ordered, if it has a time.
+func (d *Desk) placed(o event.Offset, at event.Time) event.Time {
+	return event.NotAfterCorrections(o, at, event.CorrectionsOf(d.Log))
+}
+
+// messageOf returns the message of an event, with the place that it has in the history.
+func (d *Desk) messageOf(e *event.Envelope) history.Message {
+	m := history.Of(e)
+	if placed := d.placed(e.Offset, m.At); placed < m.At {
+		m.Redated = placed
+	}
+	return m
+}
+
+// hitTime returns the time by which the search index orders a message.
+func (d *Desk) hitTime(m *history.Message) event.Time {
+	if m.Importer != "" {
+		return m.At
+	}
+	return d.placed(m.Offset, m.At)
+}
+
 func (d *Desk) event(o event.Offset) (*event.Envelope, error) {
 	run, err := d.Log.Read(o, 1)
 	if err != nil {

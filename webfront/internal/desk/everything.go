@@ -88,5 +88,7 @@ func (d *Desk) passed(a *asked) (candidate, error) {
 	if err != nil {
 		return candidate{}, err
 	}
-	return candidate{search.Hit{Offset: a.After}, cmp.Or(history.Of(e).At, e.At)}, nil
+	m := history.Of(e)
+	m.Offset, m.At = e.Offset, cmp.Or(m.At, e.At) // the hit may be no message
+	return candidate{search.Hit{Offset: a.After}, d.hitTime(&m)}, nil
 }

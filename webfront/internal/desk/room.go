@@ -18,7 +18,7 @@ type room struct {
 	*Desk
 	chat.Room
 	timeline history.Timeline
-	posted   []event.Offset // of the messages that were posted here: their times ascend
+	posted   []event.Offset // of the messages that were posted here: their places ascend
 	all      []event.Offset // with the imported ones: their ids ascend
 	removals []removal
 	known    map[uint64]*event.Envelope // messages by id
@@ -73,7 +73,7 @@ func (r *room) placeAt(o event.Offset) (history.Place, error) {
 	}
 	m, _ := event.MessageOf(e)
 	r.known[m.ID] = e
-	return history.Place{At: m.At, ID: m.ID}, nil
+	return history.Place{At: r.placed(o, m.At), ID: m.ID}, nil
 }
 
 // first returns the index of the first message of a list that has reached something.
@@ -144,7 +144,7 @@ func (r *room) versions(ctx context.Context, id uint64) (out []version, err erro
 
 func (r *room) fate(e *event.Envelope) version {
 	m, _ := event.MessageOf(e)
-	v := version{Message: history.Of(e), unlogged: m.Unlogged}
+	v := version{Message: r.messageOf(e), unlogged: m.Unlogged}
 	for _, x := range r.removals {
 		switch {
 		case x.Offset <= v.Offset || !x.names(event.MessageRef{MessageID: v.ID, Offset: v.Offset}, v.By, v.At):

@@ -114,16 +114,25 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 	}
 	has := map[event.Offset]bool{}
 	add := func(room event.RoomID, m *history.Message) {
-		c := candidate{search.Hit{Offset: m.Offset, Room: room, MessageID: m.ID}, m.At}
+		c := candidate{search.Hit{Offset: m.Offset, Room: room, MessageID: m.ID}, d.hitTime(m)}
 		if !has[m.Offset] && a.means(room, m) && (a.After == 0 || a.order(passed, c) < 0) {
 			others, has[m.Offset] = append(others, c), true
 		}
 	}
 	events := d.Index.Find(upTo+1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindPosted, event.KindMessageImported)})
 	events.Add(d.Index.Find(1, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindMessagesRemoved)}))
+	if a.To != 0 { // the search index has them only under their own times
+		misdated, err := d.Index.Misdated(d.Log, d.State.Offset(), auditindex.All{auditindex.Kinds(event.KindPosted)})
+		if err != nil {
+			return nil, nil, err
+		}
+		events.Add(misdated)
+	}
 	err = events.Each(ctx, d.Log, func(e *event.Envelope) error {
-		if _, ok := event.MessageOf(e); ok && e.Offset > upTo {
-			add(e.Room, new(history.Of(e)))
+		if _, ok := event.MessageOf(e); ok {
+			if m := d.messageOf(e); e.Offset > upTo || m.Redated != 0 {
+				add(e.Room, &m)
+			}
 		}
 		v, ok := e.Event.(*event.MessagesRemoved)
 		if !ok || !v.Replaced || len(v.Messages) == 0 || !(&asked{patterns: a.patterns, rooms: a.rooms, Question: Question{Query: event.Query{Match: a.Match}}}).means(e.Room, &history.Message{Text: v.Text}) {
@@ -160,12 +169,17 @@ func (d *Desk) hit(ctx context.Context, a *asked, h search.Hit) (*SearchHit, eve
 	if unlogged && err == nil && d.Traces != nil {
 		list, err = d.Traces.Unlogged(ctx, d.State, h.Room, h.MessageID, h.MessageID)
 	}
-	if err != nil || len(list) == 0 || list[0].Offset != h.Offset || !a.means(h.Room, &list[0]) {
+	if err != nil || len(list) == 0 || list[0].Offset != h.Offset {
 		return nil, 0, err
 	}
 	m := &list[0]
+	m.Redated = d.placed(m.Offset, m.At) // also for a message that is not in the history
+	if !a.means(h.Room, m) {
+		return nil, 0, nil
+	}
+	at := d.hitTime(m)
 	return &SearchHit{Room: h.Room, RoomName: room.Info.Name, Actor: d.actor(m.By, m.At),
-		MessageVersion: versionOf(m, unlogged), Earlier: m.Newest != 0, posted: m.At}, m.At, nil
+		MessageVersion: versionOf(m, unlogged), Earlier: m.Newest != 0, posted: at}, at, nil
 }
 
 // Find returns the first n hits by the time of posting, and how many there are from the first on; more than MaxCounted stands for any such number.

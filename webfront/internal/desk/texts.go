@@ -138,6 +138,6 @@ func (d *Desk) Upload(room event.RoomID, by event.Principal, at event.Time, o ev
 
 func (d *Desk) otherText(room event.RoomID, by event.Principal, at event.Time, o event.Offset) OtherText {
 	hit := SearchHit{Room: room, Actor: d.actor(by, at), MessageVersion: MessageVersion{Offset: o, At: at.String()}}
-	hit.posted = at
+	hit.posted = d.placed(o, at)
 	return OtherText{SearchHit: hit, Author: by, Written: at}
 }

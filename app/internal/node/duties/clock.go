@@ -29,16 +29,16 @@ func (d *decider) Date(now event.Time, steady time.Duration) sequencer.Dating {
 func (a *Agent) WatchClock(ctx context.Context) {
 	var asked time.Time
 	for range wait.Ticks(ctx, 500*time.Millisecond) {
-		st := a.State()
+		st, now := a.State(), a.Raft.Now()
 		var err error
 		switch leap := a.unrecordedLeap.Load(); {
 		case leap != nil && st.Uses(event.Format05):
 			if _, err = a.Submit(ctx, &chat.PauseDeletion{Cause: event.PausedByClock, Detail: *leap}); err == nil {
 				a.unrecordedLeap.Store(nil)
 			}
-		case !a.IsLeader() || time.Duration(st.At()-a.Raft.Now()) <= chat.ClockTolerance:
+		case !a.IsLeader() || !st.StandsStill(now):
 			asked = time.Time{}
-		case time.Since(asked) > time.Minute:
+		case time.Since(asked) > time.Minute || st.ConfirmsClock(now):
 			// The leader dates an entry for every command, and this one changes nothing else. A leap ahead needs none:
 			// it makes the command key due.
 			if _, err = a.Submit(ctx, &chat.EndCrossings{}); err == nil {
@@ -87,9 +87,10 @@ func logTimeProblem(st *chat.State, now event.Time) error {
 	const manual = "see `parley manual operate/troubleshooting#correct-a-wrong-clock`"
 	ahead := time.Duration(st.LogTime() - now).Round(time.Second)
 	switch {
-	case time.Duration(st.At()-now) > chat.ClockTolerance:
+	case st.StandsStill(now):
 		return fmt.Errorf("the audit log is %v ahead of the clock, so new messages get the time %s. The clock is "+
-			"behind now, or it was ahead before: %s", ahead, st.At().UTC().Format(time.RFC3339), manual)
+			"behind now, or it was ahead before. If it is right now, run `parley pool resume --confirm-clock`: %s",
+			ahead, st.At().UTC().Format(time.RFC3339), manual)
 	case ahead > chat.ClockTolerance && st.ClockCorrected():
 		return fmt.Errorf("the audit log is %v ahead of the clock, because the clock was set back. New messages get "+
 			"the time of the clock, and earlier ones keep theirs: %s", ahead, manual)

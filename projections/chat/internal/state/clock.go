@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -20,6 +21,9 @@ const (
 	// totpStep is how long a one-time code of an app lasts: RFC 6238 section 5.2.
 	totpStep = event.Time(30 * time.Second)
 )
+
+// ClockTolerance is the largest step of the clock that is neither recorded nor reported.
+const ClockTolerance = event.Time(time.Minute)
 
 // LargeSkip is the longest skip that is no leap. A running pool renews its command key every 24 hours, so its events
 // are never further apart. That leaves six hours for a stop.
@@ -43,6 +47,15 @@ func (s *State) LogTime() event.Time { return s.Head.at + s.Head.ahead }
 
 // ClockCorrected reports whether the pool has followed a clock back, and no administrator has resumed it since.
 func (s *State) ClockCorrected() bool { return s.Head.corrected }
+
+// StandsStill reports whether a reading of the clock is so far before the last event that new events do not get it.
+func (s *State) StandsStill(now event.Time) bool { return now != 0 && s.Head.at-now > ClockTolerance }
+
+// ConfirmsClock reports whether the last entry has an administrator's confirmation of a clock that now shows a time.
+// A confirmation lapses with the next entry, so it cannot cover a later fault of the clock.
+func (s *State) ConfirmsClock(now event.Time) bool {
+	return s.Head.confirmed != 0 && now >= s.Head.confirmed-ClockTolerance
+}
 
 // Believes reports whether a time before that of the last event can be the true one. Only a skip can have put the log
 // ahead, so a clock that goes back further is behind. Nor does the time ever leave the period of a legal hold.
@@ -95,6 +108,10 @@ func (s *State) recentSkips() []skip {
 
 // foldClock runs before the head has the time of the event.
 func (s *State) foldClock(e *event.Envelope, save Saver) {
+	confirmed := s.ConfirmsClock(e.At)
+	if e.At != s.Head.at {
+		s.Head.confirmed = 0
+	}
 	switch v := e.Event.(type) {
 	case *event.PoolFormed:
 		if s.Uses(event.Format05) {
@@ -115,10 +132,11 @@ func (s *State) foldClock(e *event.Envelope, save Saver) {
 		by := s.Head.at - e.At
 		s.takeBack(by)
 		s.redate(e, by, save)
-		// A small correction has no pause, so nobody could end a warning about the large one before it.
-		s.Head.corrected = s.Head.corrected || by > LargeCorrection || s.Head.ahead == 0
+		// A small or confirmed correction has no pause, so nobody could end a warning about a large step.
+		s.Head.corrected = s.Head.corrected || !confirmed && (by > LargeCorrection || s.Head.ahead == 0)
 	case *event.PoolResumed:
 		s.Head.corrected = s.Head.corrected && len(v.Ended) == 0
+		s.Head.confirmed = cmp.Or(v.Clock, s.Head.confirmed)
 	}
 	s.Head.ahead = e.Ahead
 }

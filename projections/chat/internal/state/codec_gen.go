@@ -185,6 +185,7 @@ func (m *head) code(c *wire.Coder) {
 	wire.Int(c, 30, &m.ahead)
 	wire.Subs(c, 31, &m.skips, (*skip).code)
 	c.Bool(32, &m.corrected)
+	wire.Int(c, 33, &m.confirmed)
 }
 
 func (m *nodeSettings) code(c *wire.Coder) {

@@ -84,6 +84,7 @@ type head struct {
 	ahead     event.Time `wire:"30"` // of the last event; see LogTime
 	skips     []skip     `wire:"31"` // never changed in place
 	corrected bool       `wire:"32"` // see ClockCorrected
+	confirmed event.Time `wire:"33"` // see ConfirmsClock
 
 	Lengthened event.Offset `wire:"17"` // the last event that made the shortest retention of a room longer
 	idFloor    uint64       `wire:"18"` // see IDFloor

@@ -156,6 +156,7 @@ func (m *ResumeFeed) Code(c *wire.Coder) {
 func (m *ResumePool) Code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Seen)
 	c.Bool(2, &m.KeepPaused)
+	wire.Int(c, 3, &m.Clock)
 }
 
 // Code reads or writes the fields in the wire format.

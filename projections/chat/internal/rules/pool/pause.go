@@ -32,6 +32,8 @@ type ResumePool struct {
 	Seen event.Offset `wire:"1"`
 	// KeepPaused only opens the pool.
 	KeepPaused bool `wire:"2"`
+	// Clock, unless 0, confirms a reading of the pool's clock that is before the last event. The next entry follows it.
+	Clock event.Time `wire:"3"`
 }
 
 func (d Decider) ResumePool(c *ResumePool) (rules.Decision, error) {
@@ -46,7 +48,10 @@ func (d Decider) ResumePool(c *ResumePool) (rules.Decision, error) {
 			resumed.Ended = append(resumed.Ended, p.Cause)
 		}
 	}
-	if !resumed.Opened && len(resumed.Ended) == 0 {
+	if d.State.StandsStill(c.Clock) {
+		resumed.Clock = c.Clock
+	}
+	if !resumed.Opened && len(resumed.Ended) == 0 && resumed.Clock == 0 {
 		return rules.Decision{}, nil
 	}
 	return d.One("", resumed, rules.Result{})
