@@ -34,7 +34,7 @@ type Report struct {
 	Skipped   []string   `json:"skipped"`    // files that are not named like those of a jsonl archive
 	Damaged   []Damage   `json:"unreadable"` // files with lines that are no events
 	Matched   bool       `json:"matched"`    // the archive and the pool share an event
-	Complete  bool       `json:"complete"`   // there are no gaps, and nothing is unreadable
+	Complete  bool       `json:"complete"`   // there are no known or possible gaps, and nothing is unreadable
 }
 
 // Change is a lost event.
@@ -93,7 +93,8 @@ func Find(ctx context.Context, pool Pool, paths []string) (*Report, error) {
 		return cmp.Or(cmp.Compare(a.Timeline, b.Timeline), cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.At, b.At))
 	})
 	c.summarize(report)
-	report.Complete = len(report.Gaps) == 0 && len(report.Damaged) == 0
+	beginsAfterFork := c.oldest != nil && !report.Matched && c.rolledBack[c.oldest.Timeline]
+	report.Complete = len(report.Gaps) == 0 && len(report.Damaged) == 0 && !beginsAfterFork
 	return report, nil
 }
 
@@ -177,19 +178,23 @@ func (c *comparison) addToBranch(e *line, shared bool) {
 	}
 }
 
-// match reports whether the archive has an event that the pool should have too. It is an error if the two differ.
+// match reports whether the archive has an event that the pool should have too. It is an error if the two differ,
+// unless a rollback explains that: the archive may begin with a lost event whose offset the pool has used again.
 func (c *comparison) match(ctx context.Context, pool Pool) (matched bool, err error) {
 	if c.oldest == nil {
 		return false, nil
 	}
 	err = pool.Events(ctx, c.oldest.Offset, c.oldest.Offset, nil, func(raw []byte) error {
 		e, err := parseLine(raw)
-		if err == nil && e.Chain != c.oldest.Chain {
+		if err != nil {
+			return err
+		}
+		matched = e.Chain == c.oldest.Chain
+		if !matched && !c.rolledBack[c.oldest.Timeline] {
 			return fmt.Errorf("%w: its event %d differs from the pool's; give the archive of the pool that was "+
 				"backed up, and check --dir", ErrOtherPool, e.Offset)
 		}
-		matched = true
-		return err
+		return nil
 	})
 	return matched, err
 }

@@ -195,4 +195,8 @@ func TestRollbackThatWasNoticedLate(t *testing.T) {
 	if want := []Gap{{0, 3, 4}}; !slices.Equal(r.Gaps, want) {
 		t.Errorf("the gaps are %v, want %v", r.Gaps, want)
 	}
+	r, changes = find(t, late, map[string]string{"a.jsonl": join(lost)})
+	if changes != wantLost || r.Matched || r.Complete {
+		t.Errorf("an archive that begins after the fork: %s\n%+v", changes, r)
+	}
 }
