@@ -42,10 +42,17 @@ func (p *plan) findLeftovers() leftovers {
 	switch data := namesIn(p.dataDir); {
 	case slices.Contains(data, unusedMark) && !p.hasForeignData():
 		return leftovers{files: files, data: data, backup: []string{destination.MarkName}}
-	case config.Size() == 0: // the run had only claimed the directories
+	case config.Size() == 0 && !slices.ContainsFunc(files, p.isOtherFile): // the run had only claimed the directories
 		return leftovers{files: files}
 	}
 	return leftovers{}
+}
+
+// isOtherFile reports whether a name in the server's directory is a file that claiming the directories does not make.
+// It can be a key of a server that has run there since.
+func (p *plan) isOtherFile(name string) bool {
+	info, err := os.Stat(p.file(name))
+	return name != pooldir.UnfinishedFile && name != dataName && (err != nil || !info.IsDir())
 }
 
 // namesIn returns the names in a directory. What it cannot read is no leftover, and claim reports it.

@@ -91,6 +91,10 @@ func TestRepeatedRunKeepsWhatWasUsed(t *testing.T) {
 			const identity = `{"format":1,"node":"n1","authorities":["other"]}`
 			return os.WriteFile(filepath.Join(p.dataDir, "identity.json"), []byte(identity), 0o600)
 		},
+		"a server's keys came after an early kill, and its data were moved away": func(p *plan) error {
+			return errors.Join(os.Truncate(p.file(pooldir.UnfinishedFile), 0), os.RemoveAll(p.dataDir),
+				os.RemoveAll(p.backupDir))
+		},
 		"there are backups":   func(p *plan) error { return addFile(p.backupDir) },
 		"there is an archive": func(p *plan) error { return addFile(p.archiveDir) },
 	} {
