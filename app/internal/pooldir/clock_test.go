@@ -2,6 +2,9 @@ package pooldir
 
 import (
 	"crypto/x509"
+	"os"
+	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 )
@@ -24,6 +27,28 @@ func TestRenewWhatWasMadeWithAClockAhead(t *testing.T) {
 		roots.AddCert(certificate(t, file))
 		if _, err := certificate(t, c.TLS.Cert).Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now}); err != nil {
 			t.Errorf("%s: %v", file, err)
+		}
+	}
+}
+
+// The node of a single server has no copy of ca.pem, but its clients need the new file too.
+func TestRenewNamesTheChangedAuthorityOfASingleServer(t *testing.T) {
+	dir, now := t.TempDir(), time.Now()
+	_, err := InitServer(dir, Options{Nodes: 1, Domain: "contoso.test", BasePort: 15000}, now.AddDate(1, 0, 0))
+	if err == nil {
+		err = os.Rename(filepath.Join(dir, UnfinishedFile), filepath.Join(dir, ConfigFile))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, changed := range []bool{true, false} {
+		all, err := p.Renew(now)
+		if err != nil || slices.Contains(all[0].Files, p.CA()) != changed {
+			t.Errorf("ca.pem has changed: %t; got %+v, %v", changed, all, err)
 		}
 	}
 }

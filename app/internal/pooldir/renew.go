@@ -44,7 +44,12 @@ func (p *Pool) RenewUntil(now, until time.Time, nodes ...string) (out []Renewed,
 		}
 		configs[i], names[i] = c, append(certNames(c.Domain, c.Node, c.Host, further), namesIn(c.TLS.Cert, c.Node)...)
 	}
+	before, _ := os.ReadFile(p.CA()) // authority reports an error, with advice
 	ca, err := p.authority(slices.Concat(names...), now)
+	if err != nil {
+		return nil, err
+	}
+	after, err := os.ReadFile(p.CA())
 	if err != nil {
 		return nil, err
 	}
@@ -61,6 +66,9 @@ func (p *Pool) RenewUntil(now, until time.Time, nodes ...string) (out []Renewed,
 		}
 		if filepath.Dir(n.Config) == p.Dir { // the node of `parley init` runs from this directory
 			r.Host = ""
+			if string(after) != string(before) { // renewNode has found the new file in place
+				r.Files = slices.Insert(r.Files, 0, p.CA())
+			}
 		}
 		if moved {
 			r.Files = append(r.Files, n.Config)
