@@ -80,6 +80,7 @@ func (a *app) resumePool(ctx context.Context, f *shell.ChangeFlags, body adminap
 func (a *app) reportResumed(out *adminapi.PoolResumed) {
 	if confirmsClock(out) {
 		a.Say("the clock is confirmed, and new messages get its time (event %d)", out.Offset)
+		a.Warn(missedHolds(out.Clock)...)
 	} else if out.Clock != nil {
 		a.Warn(standsStill(out.Clock))
 	}
@@ -148,9 +149,14 @@ func clockPreview(c *adminapi.EarlyClock) []string {
 		return []string{standsStill(c)}
 	}
 	const back = "the time of new messages would go back from %s to %s. If that clock is behind, they expire early"
-	lines := []string{fmt.Sprintf(back, c.LastEvent, c.Now)}
+	return append([]string{fmt.Sprintf(back, c.LastEvent, c.Now)}, missedHolds(c)...)
+}
+
+// missedHolds has a line for each legal hold that begins after the time of the clock.
+func missedHolds(c *adminapi.EarlyClock) (lines []string) {
 	for _, hold := range c.Holds {
-		const missed = "the legal hold %q begins later and would miss them; move its start with `parley hold set`"
+		const missed = "the legal hold %q begins after the time of the clock, and does not keep messages of that " +
+			"time; move its start with `parley hold set`"
 		lines = append(lines, fmt.Sprintf(missed, hold))
 	}
 	return lines

@@ -24,3 +24,13 @@ func TestResumePreviewOfAClockThatWentBack(t *testing.T) {
 		}
 	}
 }
+
+// A script and --force show no preview.
+func TestConfirmedClockNamesTheHoldsThatMissMessages(t *testing.T) {
+	var stdout, stderr strings.Builder
+	clock := &adminapi.EarlyClock{Confirmed: true, Holds: []string{"case"}}
+	newApp(&stdout, &stderr).reportResumed(&adminapi.PoolResumed{Clock: clock})
+	if !strings.Contains(stderr.String(), `legal hold "case"`) {
+		t.Errorf("the command says %q, and warns %q", &stdout, &stderr)
+	}
+}
