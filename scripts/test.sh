@@ -69,23 +69,28 @@ step_benchmarks() {
   grep '^ok' <<<"$output"
 }
 
-# keep_busy PID uses one processor until that process has ended.
+# keep_busy PID uses what the tests leave of one processor, until that process has ended.
 keep_busy() {
+  renice -n 10 -p $BASHPID >/dev/null
   while kill -0 "$1" 2>/dev/null; do :; done
 }
 
-# The tests that are new or changed since a commit run many times, beside one busy process for each processor.
+# The tests that are new or changed since a commit run many times on busy processors. Most of them wait more than they
+# compute, so several packages run side by side, and are each other's load.
 step_stress() {
-  local since=${SINCE:-$previous_release} step=$BASHPID
+  local since=${SINCE:-$previous_release} count=${COUNT:-20} step=$BASHPID processors
+  processors=$(getconf _NPROCESSORS_ONLN)
   build_release "$previous_release"
   build_programs "$GO"
   mkdir "$TEST_PROGRAMS/earlier"
   git archive "$since" | tar -x -C "$TEST_PROGRAMS/earlier"
-  for _ in $(seq "$(getconf _NPROCESSORS_ONLN)"); do
+  for _ in $(seq "$processors"); do
     keep_busy "$step" &
   done
-  echo "${COUNT:-20} runs of each test that is new or changed since $since"
-  RELEASED_PROGRAMS=$bin/released planned "changed $TEST_PROGRAMS/earlier" go_test -count="${COUNT:-20}" -timeout 0
+  echo "$count runs of each test that is new or changed since $since"
+  "$GO" run ./internal/testutil/testplan changed "$TEST_PROGRAMS/earlier" |
+    RELEASED_PROGRAMS=$bin/released xargs -r -L 1 -P $((3 * processors)) \
+      "$GO" test "${test_flags[@]}" -count="$count" -timeout 0
 }
 
 case ${1:-} in
