@@ -102,11 +102,12 @@ func buildWithKnocks(t *testing.T) string {
 	}
 	for _, args := range [][]string{
 		{"generate", "./internal/wiregen"},
-		{"build", "-buildvcs=false", "-o", programs, "./cmd/parley", "./cmd/parley-verify"},
+		// Without -trimpath, Go would compile the copy again for each new temporary directory.
+		{"build", "-trimpath", "-buildvcs=false", "-o", programs, "./cmd/parley", "./cmd/parley-verify"},
 	} {
 		step := exec.CommandContext(t.Context(), "go", args...)
 		step.Dir = module
-		step.Env = append(os.Environ(), "GOPROXY=off", "GOWORK=off")
+		step.Env = append(os.Environ(), "CGO_ENABLED=0", "GOPROXY=off", "GOWORK=off")
 		if out, err := step.CombinedOutput(); err != nil {
 			t.Fatalf("go %s: %v\n%s", args[0], err, out)
 		}
