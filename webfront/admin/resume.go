@@ -127,11 +127,6 @@ func (a *API) dueDeletion(ctx context.Context, s *chat.State) (*adminapi.DueDele
 	if a.Receipts != nil {
 		receipts = min(receipts, a.Receipts())
 	}
-	for room := range s.Rooms() {
-		if err := a.countExpired(ctx, due, room, now, receipts); err != nil {
-			return nil, err
-		}
-	}
 	// A store that does not answer must not keep the pool closed, so its error only becomes a part of the preview.
 	if a.Files != nil {
 		unlinked, contents, err := a.Files.Overdue(ctx, time.Unix(0, int64(now)), s.Offset())
@@ -142,6 +137,12 @@ func (a *API) dueDeletion(ctx context.Context, s *chat.State) (*adminapi.DueDele
 			due.addFile(f.Room, f.Size)
 		}
 		due.Contents = contents
+	}
+	// Overdue has waited for the index of files to catch up, which countExpired reads too.
+	for room := range s.Rooms() {
+		if err := a.countExpired(ctx, due, room, now, receipts); err != nil {
+			return nil, err
+		}
 	}
 	if a.Deletion != nil {
 		backups, err := a.Deletion.OldBackups(ctx)
