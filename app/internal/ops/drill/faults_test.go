@@ -467,7 +467,7 @@ func TestFaults(t *testing.T) {
 			parley = binaries.Parley(t)
 		}
 		if refused == nil {
-			cmd := exec.Command(os.Args[0], append(os.Args[1:], "-test.run=^TestFaults$")...)
+			cmd := exec.Command(os.Args[0], append(os.Args[1:], "-test.run=^TestFaults$", "-test.count=1")...)
 			cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), inside+"="+parley), os.Stdout, os.Stderr
 			if err := Enclose(t.Context(), cmd); err != nil {
 				t.Fatal(err)
