@@ -201,6 +201,8 @@ func TestUnsigned(t *testing.T) {
 			func(u unsigned) { u.Corrections = []event.Correction{{Offset: 1}} }, nil},
 		{"clock_corrections.at", "claimed", inCSV, key,
 			func(u unsigned) { u.Corrections = []event.Correction{{At: 1}} }, nil},
+		{"sure_until", "claimed", set.dir, set.key, func(u unsigned) { u.SureUntil = 1 },
+			func(r *proof.Report) bool { return r.SureUntil == 1 }},
 		{"case.page", "claimed", inCSV, key, func(u unsigned) { u.Case.Page = proof.PageFormat }, nil},
 		{"case.page", "of no format", inCSV, key, func(u unsigned) { u.Case.Page = "none" }, nil},
 		{"case.parts.first", "later", inCSV, key, func(u unsigned) { u.Case.Parts[0].First++ }, nil},
