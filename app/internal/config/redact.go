@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"syscall"
 
 	"github.com/go-viper/mapstructure/v2"
 )
@@ -24,6 +25,9 @@ func Redact(file string, err error) error {
 	place := "it is not valid"
 	if placed, ok := errors.AsType[placedError](err); ok && placed.place != "" {
 		place = placed.place
+	}
+	if cause, ok := errors.AsType[syscall.Errno](err); ok {
+		place += ": " + cause.Error()
 	}
 	return fmt.Errorf("configuration %s: %s; `parley config check` on its machine says more", file, place)
 }
