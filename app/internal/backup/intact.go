@@ -50,9 +50,9 @@ func (s *Schedule) open(ctx context.Context, place *Place) (*Set, error) {
 func (s *Schedule) continues(end Mark) error { return asErrHistory(s.Source.Continues(end.String())) }
 
 // watchFiles waits until the next backup is due. It returns sooner if the destination no longer has the last backup;
-// the next attempt then copies what is missing.
+// the next attempt then copies what is missing. It looks at the files at least once, even if that backup is overdue.
 func (s *Schedule) watchFiles(ctx context.Context, due time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, due)
+	untilDue, cancel := context.WithTimeout(ctx, due)
 	defer cancel()
 	least := listDirectory
 	if s.Place.Bucket != nil {
@@ -64,12 +64,12 @@ func (s *Schedule) watchFiles(ctx context.Context, due time.Duration) {
 		has, err := s.lookAtFiles(ctx, had)
 		if err != nil {
 			if had == nil { // a destination that loses every file must not keep the node busy
-				_ = wait.Sleep(ctx, firstPause)
+				_ = wait.Sleep(untilDue, firstPause)
 			}
 			return
 		}
 		had = has
-		if wait.Sleep(ctx, max(least, listRest*time.Since(began))) != nil {
+		if wait.Sleep(untilDue, max(least, listRest*time.Since(began))) != nil {
 			return
 		}
 	}

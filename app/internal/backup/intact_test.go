@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"parley/internal/destination"
 	"parley/internal/s3/s3test"
 )
 
@@ -19,5 +20,17 @@ func TestBucketThatIsDownHasLostNoFile(t *testing.T) {
 	}
 	if schedule.Last().IsZero() {
 		t.Error("the node has forgotten its last backup")
+	}
+}
+
+// If backups take longer than their interval, the next one is always overdue.
+func TestFilesAreLookedAtBeforeAnOverdueBackup(t *testing.T) {
+	s := newSharing(t)
+	made := s.mustByHand(s.dir, Creating{})
+	schedule := &Schedule{Place: Place{Dir: s.dir}, Guard: new(destination.Guard), History: &History{Log: s.pool.Log},
+		Logger: slog.New(slog.DiscardHandler), last: made.end()}
+	schedule.watchFiles(t.Context(), -time.Second)
+	if schedule.Seen().At.IsZero() {
+		t.Errorf("the node has not looked at the files; its error is %v", schedule.Err())
 	}
 }
