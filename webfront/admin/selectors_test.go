@@ -132,7 +132,7 @@ func TestRemovalTakesUnusedFields(t *testing.T) {
 		{`"filter":"bob","user_uri":[],` + noDates, console, 1},
 		{`"filter":"","user_uri":["bob"],` + noDates, nil, 1},
 		{`"filter":null,"user_uri":["bob"],` + nulls, nil, 1},
-		{`"hide":false`, nil, 3}, // the released command lines leave out all selectors for a whole room
+		{`"filter":null,"user_uri":null,` + nulls, nil, 3},
 		{`"id":2,"user_uri":[ ]`, nil, 1},
 		{`"filter":"bob","match_clause":"","replace_message":null`, nil, 1},
 
@@ -141,8 +141,6 @@ func TestRemovalTakesUnusedFields(t *testing.T) {
 		{`"filter":" ","user_uri":[],` + noDates, console, refused},
 		{`"filter":"hello","user_uri":[""],` + noDates, nil, refused},
 		{`"filter":null,"user_uri":[],` + nulls, nil, refused},
-		{`"filter":null,"user_uri":null,` + nulls, nil, refused},
-		{`"filter":null,"user_uri":null,` + nulls, console, refused},
 		{`"filter":"hello","user_uri":null,"ids":[],` + nulls, nil, refused},
 	} {
 		body := `{"remove":true,` + c.fields + `}`

@@ -136,18 +136,18 @@ func namesMessages(fields []field) bool {
 var formFields = []string{"filter", "user_uri", "start_date", "end_date"}
 
 // isWholeForm reports whether a removal comes from a client that sends its unused selectors too. If none has a value,
-// the removal takes the whole room. Only the console needs that: it never sends null, and it shows the count first.
+// the removal takes the whole room. Then all must be null, or the caller must be the console, which shows the count.
 func isWholeForm(fields []field, c Caller) bool {
-	hasValue, hasNull := false, false
+	hasValue, allNull := false, true
 	for _, name := range formFields {
 		i := slices.IndexFunc(fields, func(f field) bool { return f.key() == name })
 		if i < 0 {
 			return false
 		}
 		hasValue = hasValue || !isEmpty(fields[i].value)
-		hasNull = hasNull || string(fields[i].value) == "null"
+		allNull = allNull && string(fields[i].value) == "null"
 	}
-	return hasValue || c.browser && !hasNull
+	return hasValue || allNull || c.browser
 }
 
 type field struct {
