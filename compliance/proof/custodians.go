@@ -9,7 +9,7 @@ import (
 )
 
 // Custodians has the fields of a case that say more about its people than their addresses. A case that uses any of
-// them has the format FormatCaseWithCustodians or FormatSelectionWithCustodians.
+// them has the format FormatCaseWithCustodians or FormatSelectionWithCustodians, or a later one.
 type Custodians struct {
 	// WithConversations says that the case also has what others wrote in the direct conversations of its people.
 	WithConversations bool `json:"with_conversations,omitempty"`
@@ -49,7 +49,7 @@ func (c *Custodians) Any() bool {
 func (p *Proof) checkCustodians() error {
 	c := p.Case
 	switch {
-	case c.Any() != (p.Format == FormatCaseWithCustodians || p.Format == FormatSelectionWithCustodians):
+	case !p.fitsCaseFormat():
 		return fmt.Errorf("%s does not have the fields of format %q", FileProof, p.Format)
 	case c.WithConversations && len(c.People) == 0, !c.WithConversations && len(c.Conversations) > 0:
 		return fmt.Errorf("%s has direct conversations, but no people whose conversations it selects", FileProof)

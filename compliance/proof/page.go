@@ -26,10 +26,12 @@ const (
 	PageFormat = page.Format // a value of Case.Page, which verifiers of version 0.3 know too
 	// PageFormat2 also shows Custodians, and the names of rooms that were renamed or removed after their last entry.
 	PageFormat2 = page.Format2
+	// PageFormat3 also shows the additions of FormatCase4.
+	PageFormat3 = page.Format3
 	PageDir     = "proof"
 )
 
-var pageFormats = []string{PageFormat, PageFormat2}
+var pageFormats = []string{PageFormat, PageFormat2, PageFormat3}
 
 // WritePage checks the directory of a case whose Page is set, and calls out with each file that belongs beside PageDir. The shared
 // files are among them, so SharedDir does not belong into PageDir.
@@ -70,8 +72,8 @@ type paging struct {
 
 // newPaging returns the page of a case, in the format that the case names.
 func newPaging(about *Case, scene *contents.Scene) *paging {
-	if about.Page == PageFormat2 {
-		return &paging{Book: page.NewWithAuthors(about.Authors), scene: scene.Room}
+	if about.Page != PageFormat {
+		return &paging{Book: page.NewWithAuthors(about.Page, about.Authors), scene: scene.Room}
 	}
 	return &paging{Book: page.New(), scene: scene.Room}
 }

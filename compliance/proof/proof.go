@@ -71,6 +71,9 @@ const (
 	// Cases and selections that have Custodians.
 	FormatCaseWithCustodians      = "parley-case/3"
 	FormatSelectionWithCustodians = "parley-selection/2"
+	// Cases and selections with the additions of version 0.5. They may have Custodians.
+	FormatCase4      = "parley-case/4"
+	FormatSelection3 = "parley-selection/3"
 )
 
 // formatWall1 is the format in which version 0.3 wrote the proof of an information barrier.
@@ -78,7 +81,7 @@ const formatWall1 = "parley-wall/1"
 
 // formats are the names that this version knows.
 var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSaltedCase, FormatSelection, formatWall,
-	formatWall1, FormatCaseWithCustodians, FormatSelectionWithCustodians}
+	formatWall1, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3}
 
 // maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and a line for each part of a case.
 const maxProof = 4 << 20
@@ -128,7 +131,7 @@ type Case struct {
 
 // IsSelection reports whether the proof is of a case that has only the selected events.
 func (p *Proof) IsSelection() bool {
-	return p.Format == FormatSelection || p.Format == FormatSelectionWithCustodians
+	return isSelectionFormat(p.Format)
 }
 
 // CaseLater counts messages that were posted in the time of a case and are not in it, because they were imported after it.
@@ -196,7 +199,7 @@ func ParseProof(b []byte) (*Proof, error) {
 		return nil, fmt.Errorf("%s has format %q, but this program supports %q", FileProof, p.Format, formats)
 	}
 	isCase := p.IsSelection() ||
-		slices.Contains([]string{FormatCase, FormatSaltedCase, FormatCaseWithCustodians}, p.Format)
+		slices.Contains([]string{FormatCase, FormatSaltedCase, FormatCaseWithCustodians, FormatCase4}, p.Format)
 	isWall := slices.Contains([]string{formatWall, formatWall1}, p.Format)
 	if (p.Format == FormatFiles || isWall) != (p.Chain == nil) || p.Chain == nil && p.Adapter != "" || isCase != (p.Case != nil) ||
 		!isWall && len(p.Corrections) > 0 ||

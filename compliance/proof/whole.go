@@ -44,7 +44,7 @@ func SignFiles(checkpoint, proof []byte, files map[string]hash.Hash, by note.Sig
 // signedFiles returns the files that the signature covers, besides proof.json.
 func signedFiles(format string) []string {
 	switch {
-	case format == FormatSelection || format == FormatSelectionWithCustodians:
+	case isSelectionFormat(format):
 		return []string{FileContext, FileEntries, FileTree, FileKeys}
 	case slices.Contains([]string{formatWall, formatWall1}, format):
 		return []string{FileReport, fileLabels}

@@ -306,8 +306,8 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 	if err == nil && w.Salted {
 		made.Format = proof.FormatSaltedCase
 	}
-	if err == nil && w.about.Any() {
-		made.Format = proof.FormatCaseWithCustodians
+	if err == nil {
+		made.RaiseCaseFormat()
 	}
 	return made, err
 }

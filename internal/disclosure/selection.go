@@ -57,9 +57,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 	}
 	w.describePeople(true)
 	made := proof.SelectionProof(&w.about, w.Settings.Adapter, w.Asked().First, w.Last, w.Size)
-	if w.about.Any() {
-		made.Format = proof.FormatSelectionWithCustodians
-	}
+	made.RaiseCaseFormat()
 	return made, tree.end()
 }
 

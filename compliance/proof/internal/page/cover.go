@@ -245,10 +245,7 @@ func (b *Book) proven(s *sheet, f *Facts) {
 }
 
 func (b *Book) check(s *sheet, f *Facts) {
-	version := "0.3"
-	if b.format == Format2 {
-		version = "0.4"
-	}
+	version := map[string]string{Format: "0.3", Format2: "0.4", Format3: "0.5"}[b.format]
 	s.line(`<section id="check"><h2>How to check it</h2><p>Anybody can write a page like this one. Trust it only after this check, which needs no network.</p><ol>`)
 	s.line("<li><b>Get the server’s public key</b>, the file <code>pool.vkey</code>, from the organisation that runs it, and not together with this case. "+
 		"Whoever forges a case can also forge a key that fits it. That is why the key is not in here. The key that signed is called %s.</li>", markup("<code>%s</code>", f.Key))

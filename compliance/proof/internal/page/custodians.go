@@ -10,6 +10,9 @@ import (
 // for each person and not for each address, and a room whose last name is not known has that of its last entry.
 const Format2 = "parley-page/2"
 
+// Format3 is Format2 with the additions of version 0.5.
+const Format3 = "parley-page/3"
+
 // Group is a group whose members were chosen.
 type Group struct {
 	Name    string
@@ -24,11 +27,11 @@ type EarlierOwner struct {
 	Address event.Principal // that selects this person; may be empty
 }
 
-// NewWithAuthors returns a book of Format2 without events. authors has the addresses of those authors who are not
-// the same as one address.
-func NewWithAuthors(authors []event.Tenures) *Book {
+// NewWithAuthors returns a book of Format2 or later without events. authors has the addresses of those authors who
+// are not the same as one address.
+func NewWithAuthors(format string, authors []event.Tenures) *Book {
 	b := New()
-	b.format, b.authors, b.authorsAt = Format2, authors, map[event.Principal][]int{}
+	b.format, b.authors, b.authorsAt = format, authors, map[event.Principal][]int{}
 	for i, addresses := range authors {
 		for _, address := range addresses.Addresses() {
 			b.authorsAt[address] = append(b.authorsAt[address], i)
@@ -39,7 +42,7 @@ func NewWithAuthors(authors []event.Tenures) *Book {
 
 // LearnName notes the name that a room has after one of its entries. The name is empty if it is not known.
 func (b *Book) LearnName(id event.RoomID, name string) {
-	if r := b.rooms[id]; r != nil && name != "" && b.format == Format2 {
+	if r := b.rooms[id]; r != nil && name != "" && b.format != Format {
 		r.entryName = name
 	}
 }

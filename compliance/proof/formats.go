@@ -1,0 +1,34 @@
+package proof
+
+// needsVerifier05 reports whether a case has something that verifiers of version 0.4 cannot check.
+func (p *Proof) needsVerifier05() bool {
+	return p.Case.Page == PageFormat3
+}
+
+// RaiseCaseFormat gives the finished proof of a case the earliest format that has all its fields, so that as many
+// verifiers as possible can check it.
+func (p *Proof) RaiseCaseFormat() {
+	switch selection := p.IsSelection(); {
+	case p.needsVerifier05() && selection:
+		p.Format = FormatSelection3
+	case p.needsVerifier05():
+		p.Format = FormatCase4
+	case p.Case.Any() && selection:
+		p.Format = FormatSelectionWithCustodians
+	case p.Case.Any():
+		p.Format = FormatCaseWithCustodians
+	}
+}
+
+// fitsCaseFormat reports whether the format of a case has all its fields.
+func (p *Proof) fitsCaseFormat() bool {
+	if p.Format == FormatCase4 || p.Format == FormatSelection3 {
+		return true
+	}
+	withCustodians := p.Format == FormatCaseWithCustodians || p.Format == FormatSelectionWithCustodians
+	return !p.needsVerifier05() && p.Case.Any() == withCustodians
+}
+
+func isSelectionFormat(format string) bool {
+	return format == FormatSelection || format == FormatSelectionWithCustodians || format == FormatSelection3
+}
