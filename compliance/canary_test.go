@@ -29,6 +29,7 @@ import (
 	"parley/compliance/proof/contents"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 	"parley/projections/chat/roles"
 )
 
@@ -228,6 +229,13 @@ func newMarked(t *testing.T) *marked {
 	for range 2 { // the second event has an old value
 		node(&chat.RecordSettings{Settings: []event.SettingChange{{Key: key, New: x()}}})
 	}
+	withRooms := event.HoldInfo{Authors: []event.Principal{"sip:custodian@contoso.test"}, WithRooms: true}
+	matter := x()
+	set := m.Head() + 1
+	admin(&chat.SetHold{Hold: matter, Info: withRooms})
+	node(&chat.ResolveHold{Hold: matter, Revision: set, UpTo: set,
+		Custodians: holds.Fingerprint(event.Tenures{{Address: withRooms.Authors[0]}})})
+	admin(&chat.ReleaseHold{Hold: matter})
 	node(&chat.PauseDeletion{Cause: event.PausedByClock, Detail: x()})
 	admin(&chat.ResumePool{Seen: m.Head()})
 	admin(&chat.RotateSigningKey{Rotation: rotation(t, x())})

@@ -1,11 +1,14 @@
 package auditindex
 
 import (
+	"maps"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
 
+	"parley/internal/text/spans"
 	"parley/log/event"
 )
 
@@ -22,6 +25,7 @@ const (
 	tagRoomNames                  // those of tagName that name a room; release 0.3 reads them after a way back
 	tagAdmins                     // events of the administrators that have no account
 	tagVisits                     // see visitsKey
+	tagMention                    // see mentionKey
 )
 
 func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }
@@ -35,6 +39,14 @@ func nameKey(name string) key {
 		name = strings.Join(strings.Fields(event.FoldName(name)), " ")
 	}
 	return hashed(tagName, name)
+}
+
+// mentionBuckets is small, so that the key of a mention says next to nothing about a text that is erased later.
+const mentionBuckets = 64
+
+// mentionKey returns the key of the posts in which an at sign precedes a name with some spans.Initials.
+func mentionKey(initials string) key {
+	return tagMention | key(xxhash.Sum64String(initials)%mentionBuckets)
 }
 
 // keysOf visits the keys of an event, but for those of names. A key may come twice.
@@ -62,6 +74,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	case *event.Posted:
 		if v.Replaces.Any() {
 			visit(day(v.Replaces.At))
+		}
+		for initials := range spans.MentionInitials(v.Text) {
+			visit(mentionKey(initials))
 		}
 	case *event.MessageImported:
 		if visit(day(v.PostedAt)); v.Replaces.Any() {
@@ -114,6 +129,20 @@ func anyOf[T any](list []T, keyOf func(T) key) (out Any) {
 // People holds for what people did, and for the other events that concern them (event.PeopleIn).
 func People(list ...event.Principal) Any {
 	return anyOf(list, func(p event.Principal) key { return hashed(tagPerson, p) })
+}
+
+// MayMention holds for the posts that mention one of some addresses, and for some others that mention anybody.
+func MayMention(addresses ...event.Principal) Any {
+	buckets := map[key]bool{}
+	for _, address := range addresses {
+		name, _, _ := strings.Cut(address.Address(), "@")
+		initials := spans.Initials(name)
+		if initials == "" {
+			return Any{{tagMention, tagMention | (mentionBuckets - 1)}}
+		}
+		buckets[mentionKey(initials)] = true
+	}
+	return anyOf(slices.Sorted(maps.Keys(buckets)), func(k key) key { return k })
 }
 
 // Admins holds for what administrators did that are named admin:NAME.

@@ -157,6 +157,9 @@ func everyKind() []event.Event {
 		&event.DeletionPaused{Cause: event.PausedByClock, Detail: "by 9h"},
 		&event.PoolResumed{Ended: []event.PauseCause{event.PausedByClock}, Opened: true},
 		&event.NodeSettingsChanged{Changes: []event.SettingChange{{Key: "backup.keep", Old: "0", New: "4"}}},
+		&event.HoldResolved{Hold: "Matter", UpTo: 7, Rooms: []event.HeldRoom{
+			{Room: wall, Ranges: []event.OffsetRange{{First: 2, Last: 3}, {First: 5}}},
+		}},
 	}
 }
 

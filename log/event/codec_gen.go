@@ -72,6 +72,7 @@ const (
 	KindHoldReleased          Kind = 73
 	KindMessagesPurged        Kind = 74
 	KindTextsErased           Kind = 75
+	KindHoldResolved          Kind = 76
 	KindSigningKeyRotated     Kind = 84
 	KindPoolRecovered         Kind = 85
 	KindFormatRaised          Kind = 86
@@ -183,6 +184,7 @@ var declaredKinds = []row{
 	rowOf[HoldReleased](),
 	rowOf[MessagesPurged](),
 	rowOf[TextsErased](),
+	rowOf[HoldResolved](),
 	rowOf[SigningKeyRotated](),
 	rowOf[PoolRecovered](),
 	rowOf[FormatRaised](),
@@ -420,6 +422,9 @@ func (*MessagesPurged) Kind() Kind { return KindMessagesPurged }
 
 // Kind implements Event.
 func (*TextsErased) Kind() Kind { return KindTextsErased }
+
+// Kind implements Event.
+func (*HoldResolved) Kind() Kind { return KindHoldResolved }
 
 // Kind implements Event.
 func (*SigningKeyRotated) Kind() Kind { return KindSigningKeyRotated }
@@ -1012,6 +1017,12 @@ func (m *GroupRemoved) code(c *wire.Coder) {
 	wire.Str(c, 2, &m.Name)
 }
 
+// Code reads or writes the fields in the wire format.
+func (m *HeldRoom) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Room)
+	wire.Subs(c, 2, &m.Ranges, (*OffsetRange).Code)
+}
+
 func (m *HistoryRead) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Endpoint)
 	wire.Uint(c, 2, &m.Asked)
@@ -1037,11 +1048,18 @@ func (m *HoldInfo) Code(c *wire.Coder) {
 	wire.Int(c, 8, &m.AsOf)
 	c.Bool(9, &m.WithConversations)
 	wire.Strs(c, 10, &m.Conversations)
+	c.Bool(11, &m.WithRooms)
 }
 
 func (m *HoldReleased) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Hold)
 	wire.Str(c, 2, &m.Reason)
+}
+
+func (m *HoldResolved) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Uint(c, 2, &m.UpTo)
+	wire.Subs(c, 3, &m.Rooms, (*HeldRoom).Code)
 }
 
 func (m *HoldSet) code(c *wire.Coder) {
@@ -1146,6 +1164,12 @@ func (m *NodeSettingsChanged) code(c *wire.Coder) {
 func (m *NodeStarted) code(c *wire.Coder) {
 	wire.Uint(c, 1, &m.Incarnation)
 	wire.Str(c, 2, &m.Version)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *OffsetRange) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.First)
+	wire.Uint(c, 2, &m.Last)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -24,7 +24,13 @@ type HoldInfo struct {
 	WithConversations bool `wire:"9" json:",omitempty" hidden:"label" since:"v0.4" siem:"send"`
 	// Conversations are those of them whose parties the state does not know, because they left before format 0.4.
 	Conversations []RoomID `wire:"10" json:",omitempty" hidden:"label" since:"v0.4" siem:"send"`
+
+	// WithRooms adds what the Authors received or read in any room. It includes WithConversations.
+	WithRooms bool `wire:"11" json:",omitempty" hidden:"label" since:"v0.5" siem:"send"`
 }
+
+// KeepsConversations reports whether the hold keeps what others wrote in the direct conversations of the Authors.
+func (i *HoldInfo) KeepsConversations() bool { return i.WithConversations || i.WithRooms }
 
 // HoldSet sets a legal hold or replaces its definition. It keeps existing and future messages.
 //
@@ -57,6 +63,32 @@ func (*HoldReleased) traits() KindTraits {
 		SecurityEvent: Yes, Sentence: "Released the hold “{{.Hold}}”",
 		Reason: "{{.Reason}}",
 	}
+}
+
+// HoldResolved records what the custodians of a hold with rooms received or read. Until then the hold keeps all that
+// they may have.
+//
+//wiregen:kind 76
+type HoldResolved struct {
+	Hold string `wire:"1" hidden:"label"`
+	// UpTo is the last event that is resolved with this one. It is 0 if more rooms follow in another event.
+	UpTo  Offset     `wire:"2"`
+	Rooms []HeldRoom `wire:"3" hidden:"label"` // those whose ranges change
+}
+
+func (*HoldResolved) traits() KindTraits {
+	return KindTraits{
+		Since: "v0.5", CausedBy: ByNode, About: nobody, Topics: NoTopic, Content: NoContent, Body: NoBody,
+		Reads: No, Writes: No, Erases: No, ChangesState: Yes, ChangesAccess: No, MayNeedApproval: No,
+		SecurityEvent: No, Sentence: "Recorded what the custodians of the hold “{{.Hold}}” received",
+	}
+}
+
+// HeldRoom has all that a hold keeps in a room because its custodians received or read it.
+type HeldRoom struct {
+	Room RoomID `wire:"1"`
+	// Ranges ascend. The last one has no Last while a custodian belongs to the room.
+	Ranges []OffsetRange `wire:"2"`
 }
 
 // Keep is the effect of a legal hold, or of a shortest retention, in one room. Purges contain it, so carrying one out needs no other data.

@@ -83,6 +83,7 @@ var commands = []row{
 	command(71, admins(roles.PoolChange), pool.Decider.PlacePool),
 
 	command(72, admins(roles.HoldChange), rooms.Decider.SetHold),
+	command(76, admins(roles.PoolItself), rooms.Decider.ResolveHold),
 	command(73, admins(roles.HoldChange), rooms.Decider.ReleaseHold),
 	command(74, adminsBy("R9", roles.MessageRemove), rooms.Decider.PurgeMessages),
 	command(75, adminsBy("R9", roles.MessageRemove), rooms.Decider.EraseTexts),
@@ -290,6 +291,12 @@ type HideMessages = rooms.HideMessages
 
 // SetHold creates a legal hold or replaces its definition. Revision 0 skips the check for a concurrent change.
 type SetHold = rooms.SetHold
+
+// ResolveHold records what the custodians of a hold with rooms received or read.
+type ResolveHold = rooms.ResolveHold
+
+// MaxHeldRooms is the maximum number of rooms in one ResolveHold.
+const MaxHeldRooms = rooms.MaxHeldRooms
 
 // ReleaseHold ends a legal hold.
 type ReleaseHold = rooms.ReleaseHold

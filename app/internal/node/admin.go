@@ -101,6 +101,7 @@ func (n *Node) adminOptions() admin.Options {
 		DigestMD5: n.cfg.SIP.DigestMD5, Vault: n.vault, Guard: &n.guard, SignIns: n.signIns, Admission: n.admission,
 		Silent: n.members.Silent, Attempts: &n.attempts,
 		Machine: n.machine, MayStart: n.mayStart, Look: n.health.Look, Remote: n.nodes.Status, Runs: n.raft.Runs, RemoteKeys: n.nodes.Keys, Current: n.current.Load,
+		Base:    n.views.Snapshots.Before,
 		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Search: n.views.Search, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{
 			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,

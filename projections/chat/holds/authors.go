@@ -62,6 +62,7 @@ type found struct {
 	always    []event.Principal
 	timed     event.Tenures
 	addresses []event.Principal // all on whose owners it depends, ascending
+	resolved  bool              // the hold has rooms, and knows the past of all these people
 }
 
 // has reports whether an address stood for one of the people at a time.
@@ -86,6 +87,9 @@ func (h *Holds) find(b *people.Book, r *Hold) {
 		} else {
 			f.timed = append(f.timed, t)
 		}
+	}
+	if resolution := h.resolutions.Get(r.Name); resolution != nil {
+		f.resolved = len(resolution.Unresolved(all)) == 0
 	}
 	h.found.Set(r.Name, f)
 }
@@ -140,6 +144,7 @@ func (h *Holds) KeepsOf(room event.RoomID, category event.CategoryID) (out []eve
 			out = append(out, k)
 			continue
 		}
+		out = append(out, h.keepsReceived(k, room)...)
 		if len(k.Authors) == 0 || len(f.always) > 0 {
 			k.Authors = f.always
 			out = append(out, k)

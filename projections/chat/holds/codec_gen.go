@@ -3,6 +3,7 @@
 package holds
 
 import (
+	"parley/log/event"
 	"parley/log/wire"
 )
 
@@ -25,6 +26,14 @@ func (m *Member) code(c *wire.Coder) {
 	wire.Str(c, 2, &m.ID)
 }
 
+func (m *Resolution) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Uint(c, 2, &m.Revision)
+	wire.Uint(c, 3, &m.UpTo)
+	wire.Int(c, 4, &m.At)
+	wire.Subs(c, 5, &m.People, (*custodian).code)
+}
+
 func (m *Trail) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Room)
 	wire.Uint(c, 2, &m.Imported)
@@ -41,6 +50,12 @@ func (m *conversation) code(c *wire.Coder) {
 	wire.Subs(c, 2, &m.parties, (*party).code)
 }
 
+func (m *custodian) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.address)
+	wire.Int(c, 2, &m.from)
+	wire.Int(c, 3, &m.to)
+}
+
 func (m *move) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.room)
 	wire.Uint(c, 2, &m.at)
@@ -50,4 +65,11 @@ func (m *move) code(c *wire.Coder) {
 func (m *party) code(c *wire.Coder) {
 	wire.Str(c, 1, &m.address)
 	wire.Int(c, 2, &m.at)
+}
+
+func (m *receivedRoom) code(c *wire.Coder) {
+	wire.Str(c, 1, &m.hold)
+	wire.Str(c, 2, &m.room)
+	wire.Subs(c, 3, &m.ranges, (*event.OffsetRange).Code)
+	wire.Uint(c, 4, &m.readAt)
 }

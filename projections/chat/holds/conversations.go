@@ -47,7 +47,7 @@ func (h *Holds) hasParty(room event.RoomID, wanted func(event.Principal, event.T
 // conversation of a custodian.
 func (h *Holds) keepsConversation(name string, custodians *found, room event.RoomID) bool {
 	info := &h.rows.Get(name).Info
-	if !info.WithConversations {
+	if !info.KeepsConversations() {
 		return false
 	}
 	_, listed := slices.BinarySearch(info.Conversations, room)

@@ -85,10 +85,12 @@ type Holds struct {
 	found  table.Map[string, *found] // derived, by name
 
 	conversations table.Keyed[event.RoomID, conversation]
+	resolutions   table.Keyed[string, Resolution] // one for each active hold with rooms
+	received      table.Tupled[receivedRoom]
 }
 
 // Prefixes are the row prefixes of the tables.
-type Prefixes struct{ Hold, Move, Trail, Conversation byte }
+type Prefixes struct{ Hold, Move, Trail, Conversation, Resolution, Received byte }
 
 // New returns an empty Holds.
 func New(p Prefixes) Holds {
@@ -100,17 +102,26 @@ func New(p Prefixes) Holds {
 
 		conversations: table.NewKeyed(p.Conversation, 0,
 			func(v *conversation) event.RoomID { return v.room }, (*conversation).code),
+		resolutions: table.NewKeyed(p.Resolution, 0, func(r *Resolution) string { return r.Hold }, (*Resolution).code),
+		received: table.NewTupled(p.Received, (*receivedRoom).hint, receivedByHold, (*receivedRoom).parts,
+			(*receivedRoom).code),
 	}
 }
 
 // Tables returns the tables by prefix.
 func (h *Holds) Tables(p Prefixes) map[byte]table.Rows {
-	return map[byte]table.Rows{p.Hold: h.rows, p.Move: h.moves, p.Trail: h.trails, p.Conversation: h.conversations}
+	return map[byte]table.Rows{
+		p.Hold: h.rows, p.Move: h.moves, p.Trail: h.trails, p.Conversation: h.conversations,
+		p.Resolution: h.resolutions, p.Received: h.received,
+	}
 }
 
 // Copy returns an independent copy in O(1). Only the owner of h may call it.
 func (h *Holds) Copy() Holds {
-	return Holds{h.rows.Copy(), h.moves.Copy(), h.trails.Copy(), h.found.Copy(), h.conversations.Copy()}
+	return Holds{
+		h.rows.Copy(), h.moves.Copy(), h.trails.Copy(), h.found.Copy(), h.conversations.Copy(),
+		h.resolutions.Copy(), h.received.Copy(),
+	}
 }
 
 // Hold returns a hold, also one that was released.
@@ -120,12 +131,15 @@ func (h *Holds) Hold(name string) (Hold, bool) { return h.rows.Value(name) }
 func (h *Holds) All() iter.Seq[Hold] { return h.rows.All() }
 
 // Epoch returns the offset of the newest event about holds. As long as it stays the same, what they keep changes only
-// when a room moves.
+// when a room moves, or grows when a custodian reads.
 func (h *Holds) Epoch() (newest event.Offset) {
 	h.rows.Scan(func(r *Hold) bool {
 		newest = max(newest, r.Revision)
 		return true
 	})
+	for resolution := range h.resolutions.All() {
+		newest = max(newest, resolution.Revision)
+	}
 	return newest
 }
 
@@ -225,6 +239,7 @@ func (h *Holds) Dropped(save table.Saver, room event.RoomID) {
 	}
 	h.trails.Remove(save, room)
 	h.conversations.Remove(save, room)
+	h.dropReceived(save, room)
 }
 
 // Came records a message that is not in the history, or that is older than those before it.

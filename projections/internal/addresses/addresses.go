@@ -3,9 +3,6 @@ package addresses
 
 import (
 	"strings"
-	"unicode"
-
-	"golang.org/x/text/unicode/norm"
 
 	"parley/internal/text/spans"
 	"parley/log/event"
@@ -38,7 +35,7 @@ func (b Book) Copy() Book { return Book{b.changes.Copy()} }
 
 // Set notes that an event has created or removed an account.
 func (b Book) Set(user event.Principal, at event.Offset, exists bool) {
-	b.changes.Set(change{fold(user.Address()), user, at, exists})
+	b.changes.Set(change{spans.FoldName(user.Address()), user, at, exists})
 }
 
 // SetGroup notes that an event has changed the name of a group. It has none before it is created, and after it is removed.
@@ -47,10 +44,10 @@ func (b Book) SetGroup(id event.GroupID, at event.Offset, was, is string) {
 		return
 	}
 	if was != "" {
-		b.changes.Set(change{fold(was), event.GroupPrincipal(id), at, false})
+		b.changes.Set(change{spans.FoldName(was), event.GroupPrincipal(id), at, false})
 	}
 	if is != "" {
-		b.changes.Set(change{fold(is), event.GroupPrincipal(id), at, true})
+		b.changes.Set(change{spans.FoldName(is), event.GroupPrincipal(id), at, true})
 	}
 }
 
@@ -60,7 +57,7 @@ func (b Book) SetGroup(id event.GroupID, at event.Offset, was, is string) {
 func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Accounts {
 	_, home, _ := strings.Cut(author.Address(), "@")
 	return func(name string) (user event.Principal, known, more bool) {
-		key, best := fold(name), -1
+		key, best := spans.FoldName(name), -1
 		b.changes.Ascend(change{key: key}, func(c change) bool {
 			more = strings.HasPrefix(c.key, key)
 			return false
@@ -80,7 +77,7 @@ func (b Book) For(author event.Principal, at event.Offset, pool string) spans.Ac
 					spelled = c.user.Address()
 				}
 				_, group := c.user.Group()
-				if !c.exists || group && from != key || !group && fold(spelled) != key {
+				if !c.exists || group && from != key || !group && spans.FoldName(spelled) != key {
 					return true
 				}
 				if r := rank(!group, domain == home, domain == pool, spelled == strings.ToLower(name), spelled == event.FoldName(name)); r > best {
@@ -108,20 +105,4 @@ func rank(conditions ...bool) (n int) {
 		}
 	}
 	return n
-}
-
-// fold takes away what differs between keyboards: case, normal form, width, the form of an apostrophe, and invisible characters. The
-// result is decomposed, so that the beginning of a name folds to the beginning of its key.
-func fold(name string) string {
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r <= unicode.MaxASCII:
-			return unicode.ToLower(r)
-		case spans.Invisible(r):
-			return -1
-		case spans.Apostrophe(r):
-			return '\''
-		}
-		return unicode.ToLower(unicode.ToUpper(r)) // ς and σ, ı and i
-	}, norm.NFKD.String(event.FoldName(norm.NFC.String(name))))
 }

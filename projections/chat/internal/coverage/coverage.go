@@ -200,10 +200,13 @@ func (c *comparison) compareHold(old, now *holds.Hold) {
 	if len(leavers) > 0 || len(was.Authors) == 0 && len(is.Authors) > 0 || len(is.Authors) > 0 && dropsGroup(was, is) {
 		ways = append(ways, "fewer people")
 	}
-	if was.WithConversations && !is.WithConversations && len(is.Authors) > 0 {
+	if was.WithRooms && !is.WithRooms && len(is.Authors) > 0 {
+		ways = append(ways, "without what they received in rooms")
+	}
+	if was.KeepsConversations() && !is.KeepsConversations() && len(is.Authors) > 0 {
 		ways = append(ways, "without what others wrote to them directly")
 	}
-	if is.WithConversations && c.dropsConversation(old, now) {
+	if is.KeepsConversations() && c.dropsConversation(old, now) {
 		ways = append(ways, "fewer direct conversations")
 	}
 	if is.From > was.From || is.FromOffset > was.FromOffset {

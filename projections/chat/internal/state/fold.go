@@ -40,11 +40,12 @@ func (s *State) Fold(e event.Envelope, save Saver) error {
 	}
 	awaited := s.awaited(&e)
 	ended := s.EndedBy(e.Event, e.Erased)
-	custodians := s.beforeCustodianChange(&e)
+	custodians, heldBefore := s.beforeCustodianChange(&e), s.holdChangedBy(&e)
 	if err := s.fold(&e, save); err != nil {
 		return err
 	}
 	s.foldCustodians(&e, custodians, save)
+	s.foldReceived(&e, heldBefore, save)
 	s.foldEnding(&e, ended, save)
 	s.foldPins(&e, save)
 	s.foldClock(&e, save)
@@ -172,6 +173,8 @@ func (s *State) fold(e *event.Envelope, save Saver) error {
 		return nil
 	case *event.ApprovalsSet, *event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped:
 		return s.foldApproval(e, save)
+	case *event.HoldResolved:
+		return s.holdResolved(e, v, save)
 	case *event.MessageImported:
 		return s.messageImported(e, v, save)
 	case *event.MessagesRemoved:

@@ -53,6 +53,8 @@ const (
 	rowTrail byte = 32
 
 	rowConversation byte = 33
+	rowResolution   byte = 36
+	rowReceived     byte = 37
 
 	rowPins byte = 35
 
@@ -88,7 +90,10 @@ const (
 var (
 	policyRows   = policy.Prefixes{Policy: rowPolicy, Configuration: rowConfiguration, Compliance: rowCompliance, Grant: rowPolicyGrant}
 	registryRows = registry.Prefixes{AddIn: rowAddIn, Admin: rowAdmin, Endpoint: rowEndpoint, Place: rowPlace, Token: rowToken}
-	holdRows     = holds.Prefixes{Hold: rowHold, Move: rowMove, Trail: rowTrail, Conversation: rowConversation}
+	holdRows     = holds.Prefixes{
+		Hold: rowHold, Move: rowMove, Trail: rowTrail, Conversation: rowConversation,
+		Resolution: rowResolution, Received: rowReceived,
+	}
 )
 
 const skipScheme = len("sip:") // all users have it

@@ -96,6 +96,8 @@ type Options struct {
 	Traces *traces.Finder
 	// Index finds events of Log for the questions of auditors; nil: they read all of it.
 	Index *auditindex.Index
+	// Base returns a saved state at or before an event, or nil if there is none; nil: replays begin with the first event.
+	Base func(context.Context, event.Offset) (*chat.State, error)
 	// Search finds messages of Log by their words; nil: all are read.
 	Search *search.Search
 	// Remote asks another node for its status, once it has applied the event at an offset (0: at once); see Nodes. nil:

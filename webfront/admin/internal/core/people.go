@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/internal/adminapi"
+	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/internal/custodians"
@@ -18,6 +19,11 @@ var WithConversations = Param{Name: "with_conversations", Kind: "boolean",
 // Resolver returns the resolver of people, groups and holds for a state.
 func (a *Server) Resolver(s *chat.State) custodians.Resolver {
 	return custodians.Resolver{State: s, Log: a.Log, Index: a.Index}
+}
+
+// Recipients returns the finder of what people received.
+func (a *Server) Recipients() recipients.Finder {
+	return recipients.Finder{Log: a.Log, Index: a.Index, Base: a.Base}
 }
 
 // SelectPeople resolves the people and groups that a request names, with their direct conversations if the request

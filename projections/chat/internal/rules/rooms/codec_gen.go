@@ -219,6 +219,15 @@ func (m *RemoveSetting) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ResolveHold) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Hold)
+	wire.Uint(c, 2, &m.Revision)
+	c.Bytes(3, &m.Custodians)
+	wire.Uint(c, 4, &m.UpTo)
+	wire.Subs(c, 5, &m.Rooms, (*event.HeldRoom).Code)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *SearchMessages) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Rooms)
 	c.Sub(2, m.Query.Code)

@@ -125,7 +125,10 @@ func checkHold(name string, info *event.HoldInfo, head event.Offset) error {
 		return refusal.Refuse(refusal.CodeInvalid,
 			"cannot set %s with conversations: name the people or groups whose direct "+
 				"conversations it is to keep", what)
-	case len(info.Conversations) > maxHoldAuthors || len(info.Conversations) > 0 && !info.WithConversations:
+	case info.WithRooms && len(info.Authors) == 0:
+		return refusal.Refuse(refusal.CodeInvalid,
+			"cannot set %s with rooms: name the people or groups whose received messages it is to keep", what)
+	case len(info.Conversations) > maxHoldAuthors || len(info.Conversations) > 0 && !info.KeepsConversations():
 		return refusal.Refuse(refusal.CodeInvalid,
 			"cannot set %s: it cannot list %d conversations", what, len(info.Conversations))
 	case info.FromOffset > head+1:
@@ -157,7 +160,8 @@ func checkHold(name string, info *event.HoldInfo, head event.Offset) error {
 func sameHold(a, b *event.HoldInfo) bool {
 	return a.Reason == b.Reason && slices.Equal(a.Rooms, b.Rooms) && slices.Equal(a.Categories, b.Categories) &&
 		slices.Equal(a.Authors, b.Authors) && a.From == b.From && a.To == b.To && a.FromOffset == b.FromOffset &&
-		a.WithConversations == b.WithConversations && slices.Equal(a.Conversations, b.Conversations)
+		a.WithConversations == b.WithConversations && slices.Equal(a.Conversations, b.Conversations) &&
+		a.WithRooms == b.WithRooms
 }
 
 func (d Decider) ReleaseHold(c *ReleaseHold) (rules.Decision, error) {
@@ -284,10 +288,11 @@ func heldOf(c *RemoveMessages, keeps []event.Keep) (held Held) {
 }
 
 // unseen returns the holds that the caller has not taken into account, or that have changed since.
-func (d Decider) unseen(keeps []event.Keep, look *Look) (held Held) {
+func (d Decider) unseen(room event.RoomID, keeps []event.Keep, look *Look) (held Held) {
 	for _, name := range holds.Names(keeps) {
 		h, exists := d.State.HoldTable.Hold(name)
-		if !exists || !slices.Contains(look.Holds, Seen{Hold: name, Revision: h.Revision}) {
+		seen := exists && slices.Contains(look.Holds, Seen{Hold: name, Revision: h.Revision})
+		if !seen || d.State.HoldTable.KeepsWholeRoom(name, room) {
 			held.Name(name)
 		}
 	}
@@ -308,7 +313,7 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 	if len(keeps) == 0 || last == 0 && d.State.Tally(c.ID).FileBytes == 0 {
 		return nil
 	}
-	held := d.unseen(keeps, &c.Look)
+	held := d.unseen(c.ID, keeps, &c.Look)
 	if t := d.State.HoldTable.Trail(c.ID); t.First.MessageID != 0 { // messages that are not in the history, so the caller could not read them
 		for _, name := range holds.Names(keeps) {
 			held.Name(name)

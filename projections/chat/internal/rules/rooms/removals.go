@@ -151,7 +151,7 @@ func (d Decider) ClearRoom(c *ClearRoom) (rules.Decision, error) {
 		}
 		return d.One(c.Room, e, done)
 	}
-	held := d.unseen(keeps, &c.Look)
+	held := d.unseen(c.Room, keeps, &c.Look)
 	if err := held.Refusal("clear room", c.Room); err != nil {
 		return rules.Decision{}, err
 	}
