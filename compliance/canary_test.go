@@ -247,6 +247,8 @@ func newMarked(t *testing.T) *marked {
 	node(&chat.CutFeed{Feed: "mail", Epoch: 1, First: feed.Receipt + 1, Last: last})
 	node(&chat.ReceiptFeed{Receipt: event.FeedReceipt{Feed: "mail", Epoch: 1, First: feed.Receipt + 1, Last: last, Name: "mail.sha256", Bytes: 1, SHA256: m.hash(),
 		Refused: []event.RefusedFile{{Name: "mail.eml", Reason: x()}}, Lock: event.FeedLock{Bucket: x(), Folder: x(), Version: x(), Mode: x()}}})
+	node(&chat.ChangeFeedHold{Change: event.FeedHoldChanged{Feed: "mail", Step: event.FeedHoldSetting, Failure: x(),
+		Exceptions: []event.FeedHoldException{{Foreign: []string{x()}}}}})
 	admin(&chat.ReleaseFeed{Feed: "mail", Mails: 1, Reason: x()})
 	admin(&chat.PauseFeed{Feed: "mail", Reason: x()})
 	admin(&chat.RemoveFeed{Feed: "mail"})

@@ -160,6 +160,8 @@ func everyKind() []event.Event {
 		&event.HoldResolved{Hold: "Matter", UpTo: 7, Rooms: []event.HeldRoom{
 			{Room: wall, Ranges: []event.OffsetRange{{First: 2, Last: 3}, {First: 5}}},
 		}},
+		&event.FeedHoldChanged{Feed: "vault", Step: event.FeedHoldSet, First: 70, Last: 91, Files: 4,
+			Exceptions: []event.FeedHoldException{{Position: 70, Missing: 1}}},
 	}
 }
 

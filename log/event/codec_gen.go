@@ -117,6 +117,7 @@ const (
 	KindTimeSkipped           Kind = 230
 	KindClockCorrected        Kind = 231
 	KindNodeSettingsChanged   Kind = 235
+	KindFeedHoldChanged       Kind = 240
 )
 
 var declaredKinds = []row{
@@ -229,6 +230,7 @@ var declaredKinds = []row{
 	rowOf[TimeSkipped](),
 	rowOf[ClockCorrected](),
 	rowOf[NodeSettingsChanged](),
+	rowOf[FeedHoldChanged](),
 }
 
 // Kind implements Event.
@@ -558,6 +560,9 @@ func (*ClockCorrected) Kind() Kind { return KindClockCorrected }
 // Kind implements Event.
 func (*NodeSettingsChanged) Kind() Kind { return KindNodeSettingsChanged }
 
+// Kind implements Event.
+func (*FeedHoldChanged) Kind() Kind { return KindFeedHoldChanged }
+
 // Code reads or writes the fields in the wire format.
 func (m *Access) Code(c *wire.Coder) {
 	wire.Str(c, 1, &m.Principal)
@@ -874,6 +879,26 @@ func (m *FeedCut) code(c *wire.Coder) {
 	wire.Uint(c, 4, &m.Last)
 	c.Bool(5, &m.Smaller)
 	wire.Str(c, 6, &m.Format)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *FeedHoldChanged) Code(c *wire.Coder) {
+	wire.Str(c, 1, &m.Feed)
+	wire.Str(c, 2, &m.Step)
+	wire.Uint(c, 3, &m.First)
+	wire.Uint(c, 4, &m.Last)
+	c.Bool(5, &m.Shared)
+	wire.Uint(c, 6, &m.Files)
+	wire.Subs(c, 7, &m.Exceptions, (*FeedHoldException).Code)
+	wire.Str(c, 8, &m.Failure)
+}
+
+// Code reads or writes the fields in the wire format.
+func (m *FeedHoldException) Code(c *wire.Coder) {
+	wire.Uint(c, 1, &m.Position)
+	wire.Uint(c, 2, &m.Missing)
+	wire.Strs(c, 3, &m.Foreign)
+	c.Bool(4, &m.AllForeign)
 }
 
 // Code reads or writes the fields in the wire format.

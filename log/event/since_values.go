@@ -19,6 +19,9 @@ func valueSince(e Event) string {
 			return Format04
 		}
 	case *FeedSet:
+		if v.Info.Adapter == "syslog" && slices.ContainsFunc(v.Info.Options, isSyslogOptionOf05) {
+			return Format05
+		}
 		if v.Info.Adapter == "syslog" {
 			return Format04
 		}
@@ -35,3 +38,5 @@ func isGroup(p Principal) bool {
 }
 
 func isOptionOf03(o FeedOption) bool { return o.Name == "bucket" || o.Name == "pass_over" }
+
+func isSyslogOptionOf05(o FeedOption) bool { return o.Name == "fingerprint" || o.Name == "max_size" }

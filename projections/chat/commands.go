@@ -68,6 +68,7 @@ var commands = []row{
 	command(56, admins(roles.FeedPause), pool.Decider.ResumeFeed),
 	command(57, admins(roles.FeedChange), pool.Decider.ShrinkCut),
 	command(120, admins(roles.FeedChange), pool.Decider.ReleaseFeed),
+	command(240, admins(roles.PoolItself), pool.Decider.ChangeFeedHold),
 
 	command(60, admins(roles.PolicyChange), pool.Decider.SetPolicy),
 	command(61, admins(roles.PolicyChange), pool.Decider.RemovePolicy),
@@ -188,6 +189,9 @@ type ShrinkCut = pool.ShrinkCut
 
 // ReceiptFeed records that the range of the open cut is delivered.
 type ReceiptFeed = pool.ReceiptFeed
+
+// ChangeFeedHold records a step by which legal holds reach the bucket of a feed.
+type ChangeFeedHold = pool.ChangeFeedHold
 
 // RaiseFormat makes a pool of 0.1 or 0.2 use format 0.3, if each of its members last ran a version that knows it.
 // Otherwise it changes nothing. The state does not know the members, so the command has them. Later formats need

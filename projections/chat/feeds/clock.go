@@ -85,6 +85,8 @@ func Housekeeping(e event.Event) bool {
 	switch e.(type) {
 	case *event.FeedClaimed, *event.FeedCut, *event.FeedReceipt, *event.NodeStarted, *event.NodeLost, *event.CommandKeySet:
 		return true
+	case *event.FeedHoldChanged: // it follows each delivery while a legal hold lasts
+		return true
 	case *event.TimeSkipped: // it comes with a start
 		return true
 	}

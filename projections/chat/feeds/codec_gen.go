@@ -25,6 +25,7 @@ func (m *Feed) code(c *wire.Coder) {
 	wire.Uint(c, 16, &m.Refused)
 	wire.Uint(c, 17, &m.RefusedAt)
 	wire.Str(c, 18, &m.CutFormat)
+	wire.Uint(c, 19, &m.HoldStep)
 }
 
 func (m *clock) code(c *wire.Coder) {

@@ -43,6 +43,8 @@ type Feed struct {
 	// of the event that set it, or set it again after a removal; for a feed of the nodes' configuration files: that
 	// claimed it first
 	Since event.Offset `wire:"15"`
+
+	HoldStep event.Offset `wire:"19"` // of its last event.FeedHoldChanged; 0: none
 }
 
 // Configured reports whether the feed is configured in the log, and not in the nodes' configuration files.
@@ -141,6 +143,12 @@ func (t *Feeds) Fold(e *event.Envelope, save table.Saver) (known bool, err error
 		if f, err = t.active(v.Feed); err == nil {
 			f.Refused, f.RefusedAt = 0, 0
 		}
+	case *event.FeedHoldChanged:
+		if t.rows.Get(v.Feed) == nil {
+			return true, fmt.Errorf("there is no feed %s", v.Feed)
+		}
+		f = t.copyOf(v.Feed)
+		f.HoldStep = e.Offset
 	default:
 		return false, nil
 	}

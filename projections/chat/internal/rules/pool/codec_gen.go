@@ -15,6 +15,13 @@ func (m *ChangeAddIn) Code(c *wire.Coder) {
 }
 
 // Code reads or writes the fields in the wire format.
+func (m *ChangeFeedHold) Code(c *wire.Coder) {
+	c.Sub(1, m.Change.Code)
+	wire.Uint(c, 2, &m.After)
+	wire.Uint(c, 3, &m.HoldEpoch)
+}
+
+// Code reads or writes the fields in the wire format.
 func (m *ChooseVoters) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.Nodes)
 }
