@@ -19,6 +19,10 @@ type Case struct {
 	Format string        // of the files, as for Cut.In
 	// ByPosting says that the case has the imported messages that were posted in its time, whenever they were imported. See GoByPosting.
 	ByPosting bool
+	// Withheld has the rooms of which the case shows nothing, even if it selects them, ascending.
+	Withheld []event.RoomID
+
+	withheld *withholding
 
 	asked  Asked
 	later  map[batch]Later
@@ -43,12 +47,14 @@ type Asked struct {
 	Index         *auditindex.Index // of the log; nil: all events are read
 	// WithConversations adds what others wrote in the direct conversations of People. Rooms and times still apply.
 	WithConversations bool
+	// Withhold names rooms that are left out and counted.
+	Withhold []string
 }
 
 // Find starts a case: it finds the rooms and people that an auditor has named, in the log up to head, because a name can
 // also mean a removed room or a removed account. base is as in FeedConfig.
 func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func(context.Context, event.Offset) (*chat.State, error)) (*Case, error) {
-	names, err := q.Index.Names(ctx, src, head, slices.Concat(q.Rooms, q.People)...)
+	names, err := q.Index.Names(ctx, src, head, slices.Concat(q.Rooms, q.People, q.Withhold)...)
 	if err != nil {
 		return nil, err
 	}
@@ -80,6 +86,9 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 	}
 	slices.Sort(c.Rooms)
 	c.Rooms = slices.Compact(c.Rooms)
+	if err := c.findWithheld(names); err != nil {
+		return nil, err
+	}
 	c.People, c.During = names.Tenures(c.People...).Split()
 	if err := c.follow(ctx, src, head); err != nil {
 		return nil, err
@@ -97,8 +106,8 @@ func (c *Case) CatchUp(ctx context.Context, src Source, to event.Offset) error {
 
 // Limits returns the rooms, people and times of the case, for the record of its export.
 func (c *Case) Limits() event.Disclosure {
-	limits := event.Disclosure{Rooms: c.Rooms, Since: c.asked.Since, Until: c.asked.Until, People: c.During,
-		Conversations: c.Conversations()}
+	limits := event.Disclosure{Rooms: c.notWithheld(c.Rooms), Since: c.asked.Since, Until: c.asked.Until, People: c.During,
+		Conversations: c.notWithheld(c.Conversations())}
 	if len(c.During) == 0 {
 		for _, address := range c.People {
 			limits.People = append(limits.People, event.Tenure{Address: address})
@@ -197,7 +206,7 @@ func (c *Case) selects(k batch) bool {
 
 func (c *Case) sum(all map[batch]Later) (out Later) {
 	for k, l := range all {
-		if !c.selects(k) {
+		if !c.selects(k) || c.withheld.hasRoom(k.room) {
 			continue
 		}
 		if out.Messages += l.Messages; out.First == 0 || l.First < out.First {
@@ -294,6 +303,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	}
 	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, conversations: c.direct.theirs,
 		isCase: true, full: c.Format == event.Format03}
+	filter.withheld = c.withheld
 	if c.asked.SelectedOnly {
 		filter.from = first
 	}

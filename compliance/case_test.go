@@ -103,6 +103,7 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 			dir[name].Data = append(dir[name].Data, piece...)
 			return nil
 		}}
+	d.Knows05 = l.knows05
 	if l.custodians {
 		d.Now = l.State()
 	}

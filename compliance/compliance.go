@@ -260,7 +260,9 @@ const PartNodeLost = logreplay.PartNodeLost
 func (c Cut) Parts(e event.Envelope) []event.Envelope { return c.filter.parts(c.dir.state, e) }
 
 // Covers reports whether events of a room are for this feed.
-func (c Cut) Covers(room event.RoomID) bool { return c.filter.covers(c.dir.state, room) }
+func (c Cut) Covers(room event.RoomID) bool {
+	return c.filter.covers(c.dir.state, room) && !c.filter.withholdsRoom(room)
+}
 
 // Present yields the sessions in a room before the present event, as far as the output may tell of them.
 func (c Cut) Present(room event.RoomID) iter.Seq[chat.Session] {
@@ -321,7 +323,7 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 				yield(event.Envelope{}, err)
 				return
 			}
-			if filter.wants(s, e) && !yield(filter.shown(e), nil) {
+			if filter.wants(s, e) && !filter.withholdsEvent(s, &e) && !yield(filter.shown(e), nil) {
 				return
 			}
 			if err := logreplay.Apply(s, &e); err != nil {

@@ -42,6 +42,7 @@ type ledger struct {
 	delivered  event.Offset
 	page       string // of the cases that it writes
 	custodians bool   // its cases may have proof.Custodians
+	knows05    bool   // and the additions of version 0.5
 }
 
 func newLedger(t *testing.T, w *adaptertest.World, erased event.Offset) *ledger {

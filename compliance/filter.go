@@ -23,6 +23,8 @@ type Filter struct {
 	period *event.Period // of a case that goes by the time of posting
 	isCase bool
 	full   bool // the case is in format 0.3
+
+	withheld *withholding // nil: no room is
 }
 
 // FilterOf returns the filter of a feed's configuration, nil if it selects everything.
@@ -70,6 +72,9 @@ func (f *Filter) alone() bool { return f != nil && f.from != 0 }
 // would tell what the messages there say.
 func (f *Filter) beyond(e *event.Envelope) bool {
 	v, ok := e.Event.(*event.MessageSearched)
+	if ok && f.searchesWithheld(v) {
+		return true
+	}
 	return ok && f != nil && f.isCase && len(f.rooms) > 0 &&
 		(v.Everywhere || slices.ContainsFunc(v.Rooms, func(r event.RoomID) bool { return !f.rooms[r] }))
 }
@@ -97,6 +102,9 @@ func (f *Filter) shown(e event.Envelope) event.Envelope {
 
 // knows reports whether the output may tell of a session.
 func (f *Filter) knows(s chat.Session) bool {
+	if f.withholdsRoom(s.Room) {
+		return false
+	}
 	return !f.alone() || s.Since >= f.from && (f.anybody() || f.people[s.User])
 }
 

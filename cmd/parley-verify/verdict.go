@@ -163,6 +163,9 @@ func state(r *proof.Report) statement {
 			s.filters = append(s.filters, only)
 		}
 	}
+	if withheld := withheldClauses(r); len(withheld) > 0 {
+		s.filters, missing = append(s.filters, withheld...), strings.Replace(missing, "nothing", "nothing else", 1)
+	}
 	texts := "every text as it was posted"
 	var lacks notes
 	if x := r.Said.Lacks; len(x) > 0 {
@@ -184,6 +187,22 @@ func state(r *proof.Report) statement {
 	}
 	s.notes = append(s.notes, custodianNotes(r)...)
 	return s
+}
+
+// withheldClauses says what a case leaves out although it selects it.
+func withheldClauses(r *proof.Report) (out notes) {
+	if r.Case == nil {
+		return nil
+	}
+	source := "counted from the events"
+	if r.Selection != nil {
+		source = "as only the pool's signature says"
+	}
+	for _, withheld := range r.Case.Withheld {
+		out = append(out, fmt.Sprintf("withheld: %d messages in room %s, %s", withheld.Messages, withheld.Room, source))
+	}
+	out.count(r.Said.WithheldOutside, "withheld: %d events outside rooms, whose texts can name or quote such a room")
+	return out
 }
 
 // custodianNotes says whom a case leaves out, and what only the pool's signature says about its people.

@@ -2,6 +2,9 @@ package proof
 
 // needsVerifier05 reports whether a case has something that verifiers of version 0.4 cannot check.
 func (p *Proof) needsVerifier05() bool {
+	if len(p.Case.Withheld) > 0 || p.Case.FilesElsewhere != 0 {
+		return true
+	}
 	return p.Case.Page == PageFormat3
 }
 

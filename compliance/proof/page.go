@@ -159,6 +159,11 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 	for _, owner := range about.EarlierOwners {
 		facts.EarlierOwners = append(facts.EarlierOwners, page.EarlierOwner(owner))
 	}
+	for _, withheld := range about.Withheld {
+		facts.WithheldRooms = append(facts.WithheldRooms, page.WithheldRoom(withheld))
+	}
+	facts.WithheldOutside, facts.FilesElsewhere = said.WithheldOutside, about.FilesElsewhere
+	facts.FilesLacking -= about.FilesElsewhere
 	return p.End(&facts)
 }
 

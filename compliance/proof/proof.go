@@ -126,6 +126,12 @@ type Case struct {
 	Parts     []CasePart        `json:"parts"`
 	Page      string            `json:"page,omitempty"` // the form of its page, such as PageFormat; empty: it has none
 
+	// Withheld has the rooms that the case leaves out, ascending. The verifier counts their messages, except in a
+	// selection.
+	Withheld []WithheldRoom `json:"withheld,omitempty"`
+	// FilesElsewhere counts the files that its messages link to, and that it lacks because they belong to other rooms.
+	FilesElsewhere int `json:"files_of_other_rooms,omitempty"`
+
 	Custodians
 }
 
@@ -217,7 +223,7 @@ func ParseProof(b []byte) (*Proof, error) {
 			FileProof, p.Case.Page, pageFormats)
 	}
 	if p.Case != nil {
-		if err := p.checkCustodians(); err != nil {
+		if err := errors.Join(p.checkCustodians(), p.Case.checkWithheld()); err != nil {
 			return nil, err
 		}
 	}

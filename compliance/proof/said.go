@@ -46,6 +46,9 @@ type Said struct {
 	Withheld                 int  // searches in a case that were also in other rooms: it lacks their words
 	Described                bool // the files show descriptions of rooms, so the proof has their topics too
 
+	// WithheldOutside counts the events outside of rooms that a case leaves out because of its withheld rooms.
+	WithheldOutside int
+
 	Received int // messages that others wrote in the direct conversations of the people of a case
 	// UnknownConversations counts the imported direct conversations that a case with conversations leaves out, and of
 	// which the log does not name every member. Only the pool's signature says that its people were not in them.
@@ -140,6 +143,7 @@ func (v *verifier) said() (err error) {
 		v.find(FileContext, "has topics and descriptions of rooms, which the files do not show")
 	}
 	c.count.done(c.scene)
+	c.compareWithheld()
 	if c.conversations != nil {
 		r.Said.UnknownConversations = len(c.conversations.unknown)
 	}
@@ -167,12 +171,14 @@ type comparison struct {
 	show func(*event.Head) error
 
 	conversations *conversationCheck
+	withheld      map[event.RoomID]int // messages
 }
 
 // comparison returns one that stands before the first event.
 func (v *verifier) comparison() *comparison {
 	c := &comparison{verifier: v, scene: contents.NewScene(), names: namings{}, count: newCounter(v.report), chain: event.Chain(*v.proof.Chain), shared: newSharing()}
 	c.conversations = newConversationCheck(v.proof)
+	c.withheld = map[event.RoomID]int{}
 	for i := range v.before {
 		if e := &v.before[i]; e.Offset < v.report.First {
 			c.conversations.follow(e)
@@ -244,6 +250,7 @@ func (c *comparison) reach(o event.Offset) error {
 				c.files.Selection.People, c.files.Selection.During, c.files.Case = c.proof.Case.People, c.proof.Case.During, true
 				c.files.Selection.Conversations = c.proof.Case.Conversations
 			}
+			c.files.Selection.Withheld = c.proof.Case.withheldRooms()
 			if x := c.proof.Case; x != nil && x.ByPosting {
 				c.files.Selection.Period = &event.Period{Since: x.Since, Until: x.Until}
 			}
@@ -285,6 +292,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 	if !wanted && c.vouched != nil {
 		return c.stop(FileEntries, "has event %d, which the case does not select", e.Offset)
 	}
+	c.countWithheld(e)
 	c.count.event(e, wanted, &c.files.Selection, c.scene)
 	known, lost, err := c.open(e, d, wanted)
 	if err != nil {
@@ -376,6 +384,9 @@ func (c *comparison) open(e *event.Head, d *delivery, wanted bool) (known parts,
 // beyond reports whether an event is a search that was also in rooms that a case does not select. c may be nil.
 func (c *Case) beyond(e event.Event) bool {
 	v, ok := e.(*event.MessageSearched)
+	if ok && c.searchesWithheld(v) {
+		return true
+	}
 	return ok && c != nil && len(c.Rooms) > 0 &&
 		(v.Everywhere || slices.ContainsFunc(v.Rooms, func(r event.RoomID) bool { return !slices.Contains(c.Rooms, r) }))
 }

@@ -19,6 +19,8 @@ type CaseQuery struct {
 	Groups            []CaseGroup // whose members are among People
 	EarlierOwners     []CaseEarlierOwner
 
+	Withhold []string // rooms that are left out and counted
+
 	// The server sets these.
 	Notes  []string          // for the caller: who is left out
 	Limits *event.Disclosure // see SetLimits
@@ -39,6 +41,7 @@ type CaseCount struct {
 	People    int    `json:"people" doc:"who wrote them"`
 	Files     int    `json:"files" doc:"that were shared, and that the pool still has"`
 	FileBytes uint64 `json:"file_bytes"`
+	Withheld  int    `json:"withheld,omitempty" doc:"messages in withheld rooms, which the other numbers leave out"`
 	Notes     string `json:"notes,omitempty" doc:"who is left out, such as earlier owners; one note a line"`
 }
 
@@ -67,6 +70,9 @@ type CaseLacks struct {
 // CaseVersionCustodians is the CaseQuery.Version of callers who can read cases with direct conversations, groups,
 // earlier owners and renamed authors.
 const CaseVersionCustodians = 3
+
+// CaseVersion05 is the CaseQuery.Version of callers who can read the additions of version 0.5, such as withheld rooms.
+const CaseVersion05 = 4
 
 // CaseGroup is a group whose present members are among the people of a case.
 type CaseGroup struct {

@@ -39,6 +39,9 @@ type Case struct {
 	Groups        []proof.CaseGroup
 	EarlierOwners []proof.EarlierOwner
 
+	// Knows05 says that the reader knows the additions of version 0.5, so that the case may use them unasked.
+	Knows05 bool
+
 	Checkpoint []byte // signed by Key
 	Size       int64
 	Key        note.Signer
@@ -123,6 +126,8 @@ type writing struct {
 	shared  map[event.FileID]bool
 	linked  []event.Envelope // uploads that are not selected, of files that selected messages have
 	names   pageNames
+
+	elsewhere map[event.FileID]bool // files of other rooms that selected messages link to
 }
 
 // Write writes all files of the case.
@@ -131,7 +136,10 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	w := &writing{Case: c, entries: c.file(proof.FileEntries), context: c.file(proof.FileContext), removed: map[event.FileID]event.Offset{}, shared: map[event.FileID]bool{},
 		teller: newTeller(log, true, func(o event.Offset, b []byte) error { return proof.WriteText(texts, o, b) }),
 		about:  proof.Case{Rooms: c.Rooms, People: c.People, During: c.During, Since: asked.Since, Until: asked.Until, ByPosting: c.ByPosting, Page: c.Page}}
-	w.index = asked.Index
+	w.index, w.elsewhere = asked.Index, map[event.FileID]bool{}
+	if len(c.Withheld) > 0 {
+		w.seal = w.sealWithheld
+	}
 	w.names = pageNames{rooms: map[event.RoomID]roomName{}, periods: map[ownedAddress]event.Tenure{}}
 	w.signed = map[string]hash.Hash{proof.FileEntries: w.entries.to.hash, proof.FileContext: w.context.to.hash}
 	for _, o := range c.Settings.Options {
@@ -238,6 +246,8 @@ func (w *writing) contents(e *event.Envelope) error {
 			if err := w.share(f); err != nil {
 				return err
 			}
+		} else if ok {
+			w.elsewhere[id] = true
 		}
 	}
 	return nil
@@ -260,6 +270,9 @@ func (w *writing) share(f *event.FileUploaded) error {
 // complete writes a case with the stored bytes of all events of its time.
 func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 	r := Range{First: w.Asked().First, Last: w.Last, End: min(w.Last+1, event.Offset(w.Size)), Size: w.Size}
+	if err := w.CheckWithheld(ctx, w.Log, r.End); err != nil {
+		return nil, err
+	}
 	for o := r.First; o <= r.End; o++ {
 		s, err := w.stored(o)
 		if err == nil {
@@ -284,6 +297,7 @@ func (w *writing) complete(ctx context.Context) (*proof.Proof, error) {
 		return nil, err
 	}
 	w.describePeople(w.discloseLastNames())
+	w.describeOmissions()
 	for _, e := range w.linked {
 		if _, removed := w.removed[e.Event.(*event.FileUploaded).File]; !removed { // its hash would confirm a guess
 			w.named[e.Offset] = true

@@ -66,6 +66,8 @@ type teller struct {
 	index  *auditindex.Index // of the log; it may be nil
 	isCase bool
 	text   func(event.Offset, []byte) error // writes to the file texts
+	// seal, unless nil, gets the events of the file context and those to be opened, and returns which may be opened.
+	seal func(outside, named []event.Offset) ([]event.Offset, error)
 
 	cut       event.Offset          // the first event of the present one
 	begun     map[talk]bool         // conversations in it
@@ -203,6 +205,11 @@ func (t *teller) context(ctx context.Context, w io.Writer, r Range, need *compli
 	outside := slices.AppendSeq(slices.Concat(need.Context, named), maps.Values(erasures))
 	slices.Sort(outside)
 	outside = slices.DeleteFunc(slices.Compact(outside), func(o event.Offset) bool { return o == 0 || o >= r.First && o <= r.End })
+	if t.seal != nil {
+		if named, err = t.seal(outside, named); err != nil {
+			return err
+		}
+	}
 	if err := proof.WriteContext(ctx, w, t.Log, outside, r.Size, func(_ context.Context, o event.Offset) (event.Time, []byte, error) {
 		s, err := t.stored(o)
 		return s.at, s.bytes, err

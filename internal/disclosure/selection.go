@@ -56,6 +56,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		return nil, err
 	}
 	w.describePeople(true)
+	w.describeOmissions()
 	made := proof.SelectionProof(&w.about, w.Settings.Adapter, w.Asked().First, w.Last, w.Size)
 	made.RaiseCaseFormat()
 	return made, tree.end()

@@ -429,6 +429,9 @@ components:
         rooms:
           description: with these messages
           type: integer
+        withheld:
+          description: messages in withheld rooms, which the other numbers leave out
+          type: integer
       type: object
     Category:
       properties:
@@ -4974,6 +4977,13 @@ paths:
           name: with_conversations
           schema:
             type: boolean
+        - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
+          in: query
+          name: withhold_room
+          schema:
+            items:
+              type: string
+            type: array
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -5008,7 +5018,7 @@ paths:
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. with_conversations and groups imply 3; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. with_conversations and groups imply 3. With 4 it also counts linked files of other rooms, and needs parley-verify 0.5 if it has any; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -5056,6 +5066,13 @@ paths:
           name: with_conversations
           schema:
             type: boolean
+        - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
+          in: query
+          name: withhold_room
+          schema:
+            items:
+              type: string
+            type: array
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -5116,6 +5133,13 @@ paths:
           name: with_conversations
           schema:
             type: boolean
+        - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
+          in: query
+          name: withhold_room
+          schema:
+            items:
+              type: string
+            type: array
         - description: not earlier, RFC 3339
           in: query
           name: since
@@ -5150,7 +5174,7 @@ paths:
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. with_conversations and groups imply 3; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. with_conversations and groups imply 3. With 4 it also counts linked files of other rooms, and needs parley-verify 0.5 if it has any; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:

@@ -26,7 +26,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var f logFlags
 	var options []string
 	var format, out, earlier string
-	var groups []string
+	var groups, withhold []string
 	var only, withConversations bool
 	cmd := &cobra.Command{Use: "export", Short: "Write what selected people did in selected rooms, with a proof that nothing is missing", Args: cobra.NoArgs,
 		Long: `Export what selected people did, wrote and imported in selected rooms. You can also select rooms and people that have been removed or renamed.
@@ -44,6 +44,10 @@ An imported message counts by the time of its posting.
 For all communications of a person, add --with-conversations: the export then also has the messages, files, reactions
 and pins of others in that person's direct conversations. --group selects the present members of a group. If somebody
 else had an address before, the command and the page name that earlier owner, whom the export leaves out.
+
+--withhold-room leaves a room out, even if --room or --user selects it. The export has its GUID and the number of its
+messages, but not its name, topic, texts or files. It also lacks the words of searches in that room, and the events
+outside rooms whose texts can name or quote it, such as reads by administrators, legal holds and approvals.
 
 For that proof, the directory has every event of the selected time and up to the last import of one of its messages,
 also those of other rooms and people, and the earlier and later events
@@ -76,6 +80,8 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		"the present members of this `GROUP`, as if --user named each one; can be repeated")
 	cmd.Flags().BoolVar(&withConversations, "with-conversations", false,
 		"for the people named, also what others wrote to them in direct conversations")
+	cmd.Flags().StringArrayVar(&withhold, "withhold-room", nil, "leave out this `ROOM`, such as a privileged "+
+		"conversation, and only count its messages; named as for --room, but a name must mean one room; can be repeated")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
 	cmd.Flags().StringVar(&f.until, "until", "", "only what happened at this `TIME` or earlier; a date includes the whole day")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
@@ -111,7 +117,7 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		for _, name := range groupNames(cmd.Context(), c, groups) {
 			q.Add("user", "group:"+name)
 		}
-		for name, list := range map[string][]string{"option": options, "format": {format}} {
+		for name, list := range map[string][]string{"option": options, "format": {format}, "withhold_room": withhold} {
 			if len(list) > 0 {
 				q[name] = list
 			}
@@ -133,6 +139,12 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		}
 		if only {
 			a.Say("NOTE: the case has only the selected events, so it proves what it has, but not that this is all")
+		}
+		for _, withheld := range w.Withheld {
+			a.Say("withheld: %d messages in room %s", withheld.Messages, withheld.Room)
+		}
+		if w.FilesElsewhere > 0 {
+			a.Say("NOTE: %s", ediscovery.FilesElsewhereNote(w.FilesElsewhere))
 		}
 		if withConversations {
 			a.Say("direct conversations with what others wrote: %d", len(w.Conversations))

@@ -158,6 +158,7 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	files, err := fs.Glob(dir, p.Feed+"-*")
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
+	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
 	if l := p.Case.Later; l != nil {
 		w.Later = &adminapi.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}
@@ -176,7 +177,7 @@ func streamCase(ctx context.Context, c *apiclient.Client, q url.Values, line fun
 // anything, and are then asked without it.
 func inNewestFormat(q url.Values, ask func(url.Values) error) error {
 	newest := maps.Clone(q)
-	newest.Set("version", strconv.Itoa(adminapi.CaseVersionCustodians))
+	newest.Set("version", strconv.Itoa(adminapi.CaseVersion05))
 	err := ask(newest)
 	if apiclient.IsUnknownParameter(err, "version") {
 		return ask(q)

@@ -85,6 +85,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 			out.EarlierOwners = append(out.EarlierOwners, proof.EarlierOwner(owner))
 		}
 	}
+	out.Knows05 = salted && q.Version >= adminapi.CaseVersion05
 	var made disclosure.Written
 	if q.Page {
 		made, err = p.withPage(ctx, &out)
@@ -119,8 +120,13 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	}
 	first = min(first, head)
 	salted = q.Version > 1 && p.Views.State().Uses(event.Format03)
+	if len(q.Withhold) > 0 && !salted {
+		return nil, false, chat.Refuse(chat.CodeInvalid, "cannot withhold a room while the pool writes a format "+
+			"before 0.3; run `parley pool upgrade finish` first")
+	}
 	c, err = compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
 		WithConversations: q.WithConversations && salted, // before format 0.3 there are no direct conversations
+		Withhold:          q.Withhold,
 		Index:             p.Index}, head, p.Base)
 	if err != nil {
 		return nil, false, err
@@ -164,12 +170,19 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 		found.Add(p.Index.Find(last+1, head, imports...))
 	}
 	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
+	elsewhere := map[event.FileID]bool{}
 	err = found.Each(ctx, p.Log, func(e *event.Envelope) error {
 		m, message := event.MessageOf(e)
 		_, received := slices.BinarySearch(conversations, e.Room)
 		theirs := received || chosen(e.By, e.At) || message && chosen(m.By, m.At)
 		if len(c.Rooms) > 0 && !slices.Contains(c.Rooms, e.Room) || !theirs ||
 			byPosting && !period.Has(e, slices.Contains(c.People, e.By)) {
+			return nil
+		}
+		if slices.Contains(c.Withheld, e.Room) {
+			if message {
+				n.Withheld++
+			}
 			return nil
 		}
 		linked := contents.Linked(e)
@@ -180,6 +193,9 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 			f, ok, err := p.Files.Get(id)
 			if err != nil {
 				return err
+			}
+			if ok && f.Removed == 0 && f.Room != e.Room {
+				elsewhere[id] = true
 			}
 			if ok && f.Removed == 0 && f.Room == e.Room && files[id] == "" {
 				files[id], n.FileBytes = f.Room, n.FileBytes+f.Size
@@ -192,7 +208,17 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 		return nil
 	})
 	n.Rooms, n.People, n.Files = len(rooms), len(authors), len(files)
+	maps.DeleteFunc(elsewhere, func(id event.FileID, _ bool) bool { return files[id] != "" })
+	if len(elsewhere) > 0 {
+		n.Notes = FilesElsewhereNote(len(elsewhere))
+	}
 	return n, err
+}
+
+// FilesElsewhereNote says that a case lacks some files, and how to get them.
+func FilesElsewhereNote(files int) string {
+	return fmt.Sprintf("the export lacks %d files that its messages link to, because they were uploaded in other "+
+		"rooms. An export of those rooms has them", files)
 }
 
 // share writes the content of an uploaded file. If the file was removed up to the event size, it returns that event instead,

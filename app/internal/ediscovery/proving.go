@@ -61,6 +61,9 @@ type Written struct {
 	// The direct conversations of its people that a case has, and the earlier owners of their addresses that it lacks.
 	Conversations []event.RoomID       `json:"conversations,omitempty"`
 	EarlierOwners []proof.EarlierOwner `json:"earlier_owners,omitempty"`
+	// The rooms that a case leaves out, and the files of other rooms that its messages link to and that it lacks.
+	Withheld       []proof.WithheldRoom `json:"withheld,omitempty"`
+	FilesElsewhere int                  `json:"files_of_other_rooms,omitempty"`
 	// Events in the directory from before format 0.3, which give texts away. 0 for a case of only the selected events.
 	Unsalted int `json:"unsalted_events,omitempty"`
 	// Files beside those of the feed that have names as if they were of it, but that it never delivered. The proof is without them.

@@ -127,7 +127,7 @@ func (c *Cut) acts(e *event.Head) []act {
 		a.erased, a.lost = e.Erased, c.lost[e.Offset]
 		var out []act
 		for _, r := range v.Rooms {
-			if a.room = r; c.Selection.room(c.scene, r) {
+			if a.room = r; c.Selection.shows(c.scene, r) {
 				out = append(out, a)
 			}
 		}

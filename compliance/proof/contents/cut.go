@@ -61,6 +61,9 @@ func (c *Cut) Contents() bool { return c.option("files") == "true" }
 // Wants reports whether the archive has the next event, and so whether Add needs its text.
 // Since format 0.3 a case has no receipts of feeds.
 func (c *Cut) Wants(e *event.Head) bool {
+	if c.Selection.withholds(c.scene, e) {
+		return false
+	}
 	return c.Selection.has(c.scene, e) && !(c.Case && c.full() && e.Kind() == event.KindFeedReceipt)
 }
 

@@ -166,6 +166,8 @@ type Selection struct {
 	Period     *event.Period      // only events of this time, which for an imported message is that of its posting; nil: all
 
 	Conversations []event.RoomID // ascending: rooms in which what is Written is selected, also if others wrote it
+
+	Withheld []event.RoomID // rooms that a case leaves out, even if it selects them
 }
 
 // Written reports whether an event puts something before the readers of a room: a message, a file, a reaction, a pin
@@ -262,7 +264,9 @@ func (x *Selection) kind(k event.Kind) bool {
 
 // cutOff returns the selected sessions that the loss or the restart of a node ends.
 func (x *Selection) cutOff(s *Scene, e *event.Head) []session {
-	return slices.DeleteFunc(s.cutOff(e), func(y session) bool { return !x.room(s, y.room) || !x.person(y.user, e.At) })
+	return slices.DeleteFunc(s.cutOff(e), func(y session) bool {
+		return !x.shows(s, y.room) || !x.person(y.user, e.At)
+	})
 }
 
 func (x *Selection) person(p event.Principal, at event.Time) bool {

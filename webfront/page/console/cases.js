@@ -22,7 +22,15 @@ export const cases = {
   },
 };
 
-const version = 3; // of the format: the cover names earlier owners and renamed authors
+const version = 4; // of the format: the cover names earlier owners and renamed authors, and counts files of other rooms
+
+const formats = [
+  ["csv", "CSV, for spreadsheets"],
+  ["eml", "EML, as mails"],
+  ["actiance", "Actiance XML"],
+  ["lyncxml", "Persistent Chat XML"],
+  ["jsonl", "JSON Lines, for programs"],
+];
 
 /** @param {string} [text] */
 const isDay = (text) => !text || /^\d{4}-\d\d-\d\d$/u.test(text);
@@ -61,7 +69,15 @@ function show({ main, query, signal }) {
         help: "Also what others wrote to these people in direct conversations.",
       },
       { name: "room", label: "Rooms", kind: "list", suggest: "rooms", help: "All rooms that have or had these names. Empty: all rooms." },
+      {
+        name: "withhold_room",
+        label: "Withhold rooms",
+        kind: "list",
+        suggest: "rooms",
+        help: "Such as privileged conversations. The export counts their messages, and has neither their names nor their content.",
+      },
       ...dayFields("since", "until").map((day, i) => bound(day, [since, until][i])),
+      { name: "format", label: "Format of the records", kind: "choice", choices: formats, help: "They are in the folder proof of the zip file." },
       {
         name: "purpose",
         label: "Purpose",
@@ -78,25 +94,27 @@ function show({ main, query, signal }) {
     values: {
       user: query.getAll("user"),
       room: query.getAll("room"),
+      withhold_room: query.getAll("withhold_room"),
+      format: query.get("format") ?? "csv",
       since,
       until,
       selected_only: query.get("selected_only"),
       with_conversations: query.get("with_conversations"),
       purpose: query.get("purpose") ?? purpose(),
     },
-    async run({ purpose: why, selected_only: only, with_conversations: conversations, ...values }) {
+    async run({ purpose: why, format, selected_only: only, with_conversations: conversations, ...values }) {
       const what = { ...values, selected_only: only || null, with_conversations: conversations || null };
       const [from, to] = [isDay(values.since) ? startOf(values.since) : values.since, isDay(values.until) ? endOf(values.until) : values.until];
       const asked = { ...what, since: from, until: to, purpose: why };
       if (Date.parse(from) > Date.parse(to)) {
         throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
       }
-      remember(["cases"], what);
+      remember(["cases"], { ...what, format: format === "csv" ? null : format });
       forget();
       const mine = choice;
       const n = await get("/case/count", asked, signal);
       if (mine === choice) {
-        fill(result, ...counted(n, asked));
+        fill(result, ...counted(n, { ...asked, format }));
         result.scrollIntoView({ block: "nearest" });
       }
     },
@@ -121,14 +139,15 @@ function show({ main, query, signal }) {
 const downloadButton = (href) => el("a", { class: "button main", href, download: "" }, "Download");
 
 /**
- * @param {{messages: number, rooms: number, people: number, files: number, file_bytes: number, notes?: string}} n
+ * @param {{messages: number, rooms: number, people: number, files: number, file_bytes: number, withheld?: number, notes?: string}} n
  * @param {Record<string, any>} asked
  */
 const counted = (n, asked) => [
   el("p", { class: "figure" }, count(n.messages, "message")),
   n.messages > 0 && el("p", { class: "dim" }, "Each edit and each withdrawal counts as one."),
+  asked.withhold_room?.length > 0 && el("p", {}, `Withheld: ${count(n.withheld ?? 0, "message")}.`),
   ...(n.notes?.split("\n") ?? []).map((note) => banner("warn", note[0].toUpperCase() + note.slice(1))),
-  n.messages === 0 && !asked.selected_only
+  n.messages === 0 && !n.withheld && !asked.selected_only
     ? el("p", {}, "The export proves that no message matches this choice.")
     : facts([
         ["Rooms", number(n.rooms)],
@@ -136,7 +155,7 @@ const counted = (n, asked) => [
         ["Files", n.files > 0 ? `${number(n.files)}, with ${bytes(n.file_bytes)}` : "none"],
       ]),
   !asked.selected_only &&
-    (asked.user || asked.room) &&
+    (asked.user || asked.room || asked.withhold_room) &&
     banner("", "To prove that nothing is missing, it also tells who did what and when in all other rooms, and who their members are."),
   el("div", { class: "choices" }, downloadButton(address("/case/zip", { ...asked, version }))),
   el("p", { class: "dim" }, "Unpack it and open index.html. The audit log records the download with your purpose."),

@@ -39,6 +39,11 @@ type Facts struct {
 	WithConversations    bool
 	Conversations        int // direct conversations that the case has
 	UnknownConversations int // that it lacks, and of which the log does not name every member
+
+	// Only in Format3.
+	WithheldRooms   []WithheldRoom
+	WithheldOutside int // events outside of rooms
+	FilesElsewhere  int // that were uploaded in other rooms; not among FilesLacking
 }
 
 // A list with more than coverRows rows has pages of its own, of listRows each.
@@ -82,7 +87,8 @@ func (b *Book) End(f *Facts) error {
 // chosen says what the case selects.
 func (b *Book) chosen(s *sheet, f *Facts) {
 	var people, rooms []html
-	for _, p := range f.People {
+	addresses, placeholders := b.splitPlaceholders(f.People)
+	for _, p := range addresses {
 		var periods []string
 		for _, t := range f.During {
 			if t.Address == p && !t.Always() {
@@ -98,8 +104,10 @@ func (b *Book) chosen(s *sheet, f *Facts) {
 	}
 	s.line(`<h2>What was chosen</h2><dl>`)
 	s.line("<dt>People</dt><dd>%s</dd>", cmp.Or(join(people, ", "), "Everybody"))
+	writePlaceholders(s, placeholders)
 	writeCustodians(s, f)
 	s.line("<dt>Rooms</dt><dd>%s</dd>", cmp.Or(join(rooms, ", "), "All rooms"))
+	writeWithheld(s, f)
 	when := cmp.Or(period(f.Since, f.Until), "all that the log had at the export")
 	s.line("<dt>Time</dt><dd>%s</dd></dl>", strings.ToUpper(when[:1])+when[1:])
 }
@@ -210,7 +218,10 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	}
 	counted := func(n int, text html) { item(n > 0, markup(text, number(n))) }
 	s.line(`<div class="columns"><section class="yes"><h2>What a check proves</h2><ul>`)
-	item(!f.Selection, "<b>Nothing is missing.</b> The case has every event of the chosen people, rooms and time that the server has recorded.")
+	item(!f.Selection && len(f.WithheldRooms) == 0, "<b>Nothing is missing.</b> "+
+		"The case has every event of the chosen people, rooms and time that the server has recorded.")
+	item(!f.Selection && len(f.WithheldRooms) > 0, "<b>Only what is withheld is missing.</b> "+
+		"The case has every other event of the chosen people, rooms and time that the server has recorded.")
 	item(true, "<b>Nothing was added or changed.</b> Each text, author, time and file is as the server recorded it, and each message keeps all its versions of that time.")
 	item(true, "<b>These pages say the same.</b> The check draws them again from the proven events, and compares each character.")
 	s.line(`</ul></section><section class="no"><h2>What it does not prove</h2><ul>`)
@@ -220,6 +231,7 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	item(true, "<b>That the server’s owner never signed another history.</b> Only a checkpoint that you kept from before, or the signature of a witness, shows that.")
 	item(b.imported > 0, "<b>Who wrote imported messages.</b> The log shows only who imported them.")
 	b.unprovenCustodians(s, f)
+	unprovenWithheld(s, f)
 	s.line(`</ul></section></div><h2>Good to know</h2><ul>`)
 	item(len(f.People) > 0 && !f.WithConversations,
 		"The case has what the chosen people did and wrote. What others answered is not in it.")
@@ -234,6 +246,10 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	counted(f.CorrectedLater, "Corrections and withdrawals of these messages that came after this time, and are not in the case: <b>%s</b>.")
 	counted(f.Earlier, "Corrections and withdrawals of messages from before this time: <b>%s</b>.")
 	counted(f.FilesRemoved, "Files that were removed before the export: <b>%s</b>.")
+	counted(f.FilesElsewhere, "Files that these messages link to, and that are not in the case because they were "+
+		"uploaded in other rooms: <b>%s</b>. An export of those rooms has them.")
+	counted(f.WithheldOutside, "Events outside of rooms that are withheld, because their texts can name or quote a "+
+		"withheld room: <b>%s</b>.")
 	counted(f.FilesLacking, "Other files whose contents are not in the case: <b>%s</b>.")
 	counted(f.Withheld, "Searches whose words are withheld, because they were also in other rooms: <b>%s</b>.")
 	counted(f.Unshown, "Events that the format of the records cannot have, such as changes of settings: <b>%s</b>.")

@@ -31,13 +31,16 @@ func (a *API) caseRoutes() []core.Route {
 			"group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, " +
 			"which matches the user and the administrator of that name; default: everybody"},
 		core.WithConversations,
+		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the case " +
+			"counts its messages. A name must mean one room. It implies version 4"},
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
 	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml or actiance"}, {Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
 		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
 	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other events; such a case does not prove that nothing is missing"}}
 	version := []core.Param{{Name: "version", Kind: "integer", Doc: "the highest N of the formats parley-case/N that " +
 		"the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify " +
-		"0.4 if it has any. with_conversations and groups imply 3; default: 1, and 2 for a zip file"}}
+		"0.4 if it has any. with_conversations and groups imply 3. With 4 it also counts linked files of other rooms, " +
+		"and needs parley-verify 0.5 if it has any; default: 1, and 2 for a zip file"}}
 	return []core.Route{
 		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),
 			Summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
@@ -86,6 +89,9 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 	if q.Version, err = strconv.ParseInt(cmp.Or(v.Get("version"), "1"), 10, 64); err != nil || q.Version < 1 {
 		return q, chat.Refuse(chat.CodeInvalid, "version=%q is not the number of a format, such as 2", v.Get("version"))
 	}
+	if q.Withhold = v.Values["withhold_room"]; len(q.Withhold) > 0 {
+		q.Version = max(q.Version, adminapi.CaseVersion05)
+	}
 	if q.SelectedOnly = v.Get("selected_only") == "true"; q.SelectedOnly && q.Earlier != 0 {
 		return q, chat.Refuse(chat.CodeInvalid, "selected_only and earlier cannot be used together: a consistency proof has hashes of other events")
 	}
@@ -115,7 +121,7 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	if err != nil {
 		return err
 	}
-	n.Notes = strings.Join(q.Notes, "\n")
+	n.Notes = strings.TrimSpace(strings.Join(append(q.Notes, n.Notes), "\n"))
 	return answer.JSON(w, http.StatusOK, n)
 }
 

@@ -25,6 +25,12 @@ func (a *API) splitCaseLists(ctx context.Context, q *adminapi.CaseQuery) error {
 	lists := dump.Query{Rooms: q.Rooms, Users: q.People, Index: a.Index}
 	err := lists.SplitLists(ctx, a.Log, state.Offset(), isGroupOrHold)
 	q.Rooms, q.People = lists.Rooms, lists.Users
+	if err != nil {
+		return err
+	}
+	withheld := dump.Query{Rooms: q.Withhold, Index: a.Index}
+	err = withheld.SplitLists(ctx, a.Log, state.Offset(), nil)
+	q.Withhold = withheld.Rooms
 	return err
 }
 

@@ -1,0 +1,184 @@
+package compliance_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/compliance"
+	"parley/compliance/adaptertest"
+	"parley/compliance/csv"
+	"parley/compliance/proof"
+	"parley/internal/disclosure"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/named"
+)
+
+// privilegedWorld returns a pool in which every text of the room Board, or about it, has the word "secret". Board has
+// three messages, two of them by Bob. first is the first event after the rooms were created.
+func privilegedWorld(t *testing.T) (m *marked, first event.Offset) {
+	m = &marked{World: adaptertest.NewWorld(), t: t, board: adaptertest.Board}
+	lobby, board, alice, bob := adaptertest.Lobby, adaptertest.Board, adaptertest.Alice, adaptertest.Bob
+	admin := func(c chat.Command) { m.do("admin:root", c) }
+	m.do("node:n1", &chat.FormPool{Domain: adaptertest.Domain, PoolURI: "sip:parley@" + adaptertest.Domain})
+	m.do("node:n1", &chat.StartNode{Version: "test"})
+	admin(&chat.CreateUser{User: alice, Info: event.UserInfo{DisplayName: "Alice", Enabled: true}})
+	admin(&chat.CreateUser{User: bob, Info: event.UserInfo{DisplayName: "Bob", Enabled: true}})
+	admin(&chat.CreateCategory{ID: adaptertest.General, Info: event.CategoryInfo{Name: "General",
+		Allowed: []event.Principal{chat.Everyone}, ChatHistory: true, FileUpload: true}})
+	room := event.RoomInfo{Name: "Lobby", Category: adaptertest.General, Type: event.RoomNormal,
+		Privacy: event.PrivacyOpen, Invitations: event.InvitationsInherit}
+	admin(&chat.CreateRoom{ID: lobby, Info: room})
+	room.Name, room.Topic, room.Description = "secret name", "secret topic", "secret description"
+	admin(&chat.CreateRoom{ID: board, Info: room})
+	first = m.Head() + 1
+	for _, user := range []event.Principal{alice, bob} {
+		m.do(user, &chat.Join{Rooms: []event.RoomID{lobby, board}, Batch: true})
+	}
+	file := m.do(bob, &chat.UploadFile{Room: board, Size: 6, SHA256: m.hash(), Type: "text/secret",
+		Extension: "secret"}).File
+	link := event.Link{Kind: event.LinkFile, URI: chat.FileURI(adaptertest.Domain, board, file, "x"), Name: "secret"}
+	m.do(bob, &chat.Post{Room: board, Text: "secret question", Links: []event.Link{link}})
+	m.do(alice, &chat.Post{Room: board, Text: "secret advice"})
+	m.do(bob, &chat.Post{Room: board, Text: "secret thanks"})
+	link.Name = "elsewhere"
+	m.do(bob, &chat.Post{Room: lobby, Text: "open words", Links: []event.Link{link}})
+	search := func(words string, everywhere bool, rooms ...event.RoomID) {
+		query := event.Query{Text: words, Match: event.MatchAll}
+		m.do(bob, &chat.SearchMessages{Rooms: rooms, Everywhere: everywhere, Query: query, Limit: 9})
+	}
+	search("own words", false, lobby)
+	search("secret alone", false, board)
+	search("secret both", false, lobby, board)
+	search("secret everywhere", true, lobby)
+	m.do(bob, &chat.PublishSetting{Setting: event.Setting{Category: "rooms", ExpireType: "static", Content: "secret"}})
+	admin(&chat.RecordRead{What: "log.read", Filter: "/case?withhold_room=secret", Purpose: "secret purpose"})
+	admin(&chat.RecordRefusal{What: "message.remove", Rule: "H1", Reason: "secret", Request: "secret"})
+	room.Name = "secret new name"
+	admin(&chat.ChangeRoom{ID: board, Info: room})
+	admin(&chat.SetHold{Hold: "secret hold", Info: event.HoldInfo{Reason: "secret", Rooms: []event.RoomID{board}}})
+	m.approved(&chat.ReleaseHold{Hold: "secret hold", Reason: "secret"})
+	m.do("node:n1", &chat.LoseNode{Node: "n1", Incarnation: 1, Reason: "silent"})
+	return m, first
+}
+
+// No format and no page has anything of a withheld room, and the case counts the messages that it selects there.
+func TestWithheldRoom(t *testing.T) {
+	m, first := privilegedWorld(t)
+	l := newLedger(t, m.World, 0)
+	l.page, l.custodians = proof.PageFormat, true
+	secrets, files := regexp.MustCompile(`secret[ a-z]*`), []event.FeedOption{{Name: "files", Value: "true"}}
+	for _, k := range caseKinds {
+		for _, test := range []struct {
+			asked    compliance.Asked
+			messages int
+		}{
+			{compliance.Asked{First: 1}, 3},
+			{compliance.Asked{First: 1, SelectedOnly: true}, 3},
+			{compliance.Asked{First: first, People: []string{"bob"}, WithConversations: true}, 2},
+			{compliance.Asked{First: first, Rooms: []string{"Lobby", "secret new name"}}, 3},
+			{compliance.Asked{First: first, Rooms: []string{"Lobby"}}, 0},
+		} {
+			test.asked.Withhold = []string{"secret name", string(m.board)}
+			name := fmt.Sprintf("%s, %+v", k.Name, test.asked)
+			dir, key := l.exportAs(t, k, files, test.asked, m.Head())
+			top, pages := withPage(t, dir, key)
+			all := append(received(t, dir), pages...)
+			if found := secrets.FindAll(all, 5); len(found) > 0 || shows(all, m.guesses[0]) {
+				t.Errorf("%s reveals %q, or the hash of the file", name, found)
+			}
+			want := []proof.WithheldRoom{{Room: m.board, Messages: test.messages}}
+			r := verified(t, top, key)
+			if len(r.Findings) > 0 || !slices.Equal(r.Case.Withheld, want) || r.Said.Messages != 1 {
+				t.Errorf("%s: %v, %d messages, withheld %v", name, r.Findings, r.Said.Messages, r.Case.Withheld)
+			}
+			if !strings.Contains(pages, fmt.Sprintf("<dt>Withheld</dt><dd><b>%d messages", test.messages)) {
+				t.Errorf("%s: the cover does not count the withheld messages", name)
+			}
+		}
+	}
+}
+
+// Not even the pool can sign another list of withheld rooms.
+func TestWithheldRoomsAreChecked(t *testing.T) {
+	m, _ := privilegedWorld(t)
+	l := newLedger(t, m.World, 0)
+	for _, test := range []struct{ old, forged, finding string }{
+		{`"messages": 3`, `"messages": 2`, "says that 2 messages of room"},
+		{string(m.board), string(adaptertest.Empty), "missing"},
+		{proof.FormatCase4, proof.FormatSaltedCase, "does not have the fields"},
+	} {
+		asked := compliance.Asked{First: 1, Withhold: []string{"secret name"}}
+		dir, key := l.exportAs(t, &csv.Kind, nil, asked, m.Head())
+		file := dir[proof.FileProof]
+		file.Data = bytes.Replace(file.Data, []byte(test.old), []byte(test.forged), 1)
+		whole(t, dir)
+		if r, err := proof.Verify(dir, nil, key); err != nil || !strings.Contains(fmt.Sprint(r.Findings), test.finding) {
+			t.Errorf("%s: %v %v", test.forged, err, r.Findings)
+		}
+	}
+}
+
+func TestWithholdingIsRefused(t *testing.T) {
+	m, _ := privilegedWorld(t)
+	lobby, _ := m.State().Room(adaptertest.Lobby)
+	lobby.Info.Name = "secret name"
+	m.do("admin:root", &chat.CreateRoom{Info: lobby.Info})
+	l := newLedger(t, m.World, 0)
+	for _, test := range []struct {
+		asked compliance.Asked
+		want  error
+	}{
+		{compliance.Asked{First: 1, Withhold: []string{"nowhere"}}, named.ErrUnknown},
+		{compliance.Asked{First: 1, Withhold: []string{""}}, named.ErrUnknown},
+		{compliance.Asked{First: 1, Withhold: []string{"secret name"}}, named.ErrMany},
+		{compliance.Asked{First: 1, Withhold: []string{"Lobby"}, Rooms: []string{"lobby"}}, chat.ErrInvalid},
+	} {
+		if _, err := compliance.Find(t.Context(), l, test.asked, m.Head(), nil); !errors.Is(err, test.want) {
+			t.Errorf("%+v: %v", test.asked, err)
+		}
+	}
+}
+
+// The stored bytes of events from before format 0.3 have the name of their room.
+func TestWithheldRoomWithoutSalts(t *testing.T) {
+	w, marks := adaptertest.Scene()
+	l := saltedLedger(t, w, 0, marks.Talk)
+	asked := compliance.Asked{First: 1, Withhold: []string{string(adaptertest.Board)}}
+	c, err := compliance.Find(t.Context(), l, asked, w.Head(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	complete := disclosure.Case{Case: c, Last: w.Head(), Size: int64(w.Head())}
+	if _, err := complete.Write(t.Context(), l); err == nil || !strings.Contains(err.Error(), "--selected-only") {
+		t.Errorf("a complete case: %v", err)
+	}
+	asked.SelectedOnly = true
+	if dir, _ := l.exportAs(t, &csv.Kind, nil, asked, w.Head()); bytes.Contains(received(t, dir), []byte("friends")) {
+		t.Error("the selection has the name of the room")
+	}
+}
+
+// The cover counts linked files of other rooms, and does not call a placeholder address a person.
+func TestCoverOfVersion05(t *testing.T) {
+	m, _ := privilegedWorld(t)
+	bob := m.State().People().ID(adaptertest.Bob)
+	alias := event.FormerAddressImported{User: event.Principal("sip:bob@old.test").Park(bob), Until: 1, ID: bob}
+	m.do("admin:root", &chat.ImportFormerAddresses{List: []event.FormerAddressImported{alias}})
+	l := newLedger(t, m.World, 0)
+	l.page, l.custodians, l.knows05 = proof.PageFormat, true, true
+	asked := compliance.Asked{First: 1, People: []string{"bob"}, Rooms: []string{"Lobby"}}
+	dir, key := l.exportAs(t, &csv.Kind, []event.FeedOption{{Name: "files", Value: "true"}}, asked, m.Head())
+	_, pages := withPage(t, dir, key)
+	if strings.Contains(pages, "parked.invalid") || !strings.Contains(pages, "bob@old.test") {
+		t.Error("the cover has the placeholder, or lacks the former address")
+	}
+	if !strings.Contains(pages, "uploaded in other rooms: <b>1</b>") {
+		t.Error("the cover does not count the file of the other room")
+	}
+}

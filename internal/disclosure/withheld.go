@@ -1,0 +1,48 @@
+package disclosure
+
+import (
+	"fmt"
+	"slices"
+
+	"parley/compliance/proof"
+	"parley/log/event"
+)
+
+// describeOmissions adds to proof.json what the case leaves out, once the files are written. It chooses the third
+// format of the page only if the case needs it.
+func (w *writing) describeOmissions() {
+	for _, room := range w.Withheld {
+		w.about.Withheld = append(w.about.Withheld, proof.WithheldRoom{Room: room, Messages: w.WithheldMessages(room)})
+	}
+	hasPlaceholders := false
+	if w.Knows05 {
+		hasPlaceholders = slices.ContainsFunc(w.People, event.Principal.Parked)
+		for id := range w.elsewhere {
+			if !w.shared[id] {
+				w.about.FilesElsewhere++
+			}
+		}
+	}
+	if w.Page != "" && (len(w.Withheld) > 0 || w.about.FilesElsewhere > 0 || hasPlaceholders) {
+		w.about.Page = proof.PageFormat3
+	}
+}
+
+// sealWithheld keeps the names and topics of withheld rooms out of the file context, whatever has asked for them.
+// outside has the events of that file. It returns those of named whose labels may be disclosed.
+func (w *writing) sealWithheld(outside, named []event.Offset) ([]event.Offset, error) {
+	sealed := map[event.Offset]bool{}
+	for _, o := range slices.Concat(outside, named) {
+		run, err := w.Read(o, 1)
+		if err != nil {
+			return nil, fmt.Errorf("read event %d: %w", o, err)
+		}
+		for i := range run {
+			if err := w.CheckStored(&run[i]); err != nil {
+				return nil, err
+			}
+			sealed[o] = slices.Contains(w.Withheld, run[i].Room)
+		}
+	}
+	return slices.DeleteFunc(named, func(o event.Offset) bool { return sealed[o] }), nil
+}
