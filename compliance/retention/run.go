@@ -38,6 +38,8 @@ type Config struct {
 	Logger  *slog.Logger  // nil: no log
 	// Guard returns an error while nothing may be purged. A pass then waits for the end of that. nil: no guard.
 	Guard func() error
+	// ResolveHolds brings the holds with rooms up to date before a pass, which goes on after an error. It may be nil.
+	ResolveHolds func(ctx context.Context, now event.Time) error
 }
 
 // guardEvery is how often a pass that waits asks the guard.
@@ -91,7 +93,13 @@ func (r *runner) forget() {
 
 // pass reads all rooms once. Failures are retried in the next pass.
 func (r *runner) pass(ctx context.Context) {
-	s, now := r.Pool.State(), r.Now()
+	now := r.Now()
+	if r.ResolveHolds != nil {
+		if err := r.ResolveHolds(ctx, now); err != nil && ctx.Err() == nil {
+			r.Logger.Warn("legal holds with rooms keep more than they need to; the next pass tries again", keyError, err)
+		}
+	}
+	s := r.Pool.State()
 	epoch := s.Holds().Epoch()
 	rooms := map[event.RoomID]looked{}
 	held, waiting := 0, 0

@@ -34,6 +34,8 @@ type Hold struct {
 	Revision      event.Offset       `json:"revision"`
 
 	WithConversations bool `json:"with_conversations" doc:"also what others wrote in their direct conversations"`
+	WithRooms         bool `json:"with_rooms" doc:"also what they received or read in any room"`
+	Unresolved        bool `json:"unresolved,omitempty" doc:"with rooms: it keeps everybody's messages for now"`
 
 	Groups  []HeldGroup       `json:"groups,omitempty" doc:"the groups in user_uri"`
 	Members []event.Principal `json:"members,omitempty" doc:"who has been in these groups since the hold named them"`
@@ -60,6 +62,7 @@ type HoldChange struct {
 	Revision   *event.Offset `json:"revision,omitempty" doc:"fail if the hold has changed since this revision"`
 
 	WithConversations *bool `json:"with_conversations,omitempty" doc:"also what others wrote to them directly"`
+	WithRooms         *bool `json:"with_rooms,omitempty" doc:"also what they received or read in any room"`
 
 	Remark string `json:"remark,omitempty" doc:"why the hold changes; the audit log records it, and the reason stays"`
 }
@@ -75,7 +78,7 @@ func ShowHold(h holds.Hold) Hold {
 	return Hold{Hold: h.Name, Reason: h.Info.Reason, Rooms: filled(h.Info.Rooms), Categories: filled(h.Info.Categories), UserURI: filled(h.Info.Authors),
 		StartDate: at(h.Info.From), EndDate: at(h.Info.To), FromOffset: h.Info.FromOffset, SetBy: h.By, SetAt: at(h.At), Since: h.Since,
 		Released: h.Released, ReleasedBy: h.ReleasedBy, ReleasedAt: at(h.ReleasedAt), ReleaseReason: h.Why,
-		Revision: h.Revision, WithConversations: h.Info.WithConversations}
+		Revision: h.Revision, WithConversations: h.Info.WithConversations, WithRooms: h.Info.WithRooms}
 }
 
 // ShowHoldIn is ShowHold with the addresses that the custodians have in a state, and with the hold's groups.
@@ -95,6 +98,7 @@ func ShowHoldIn(s *chat.State, h holds.Hold) Hold {
 	}
 	slices.Sort(out.Members)
 	if !h.Released {
+		out.Unresolved = h.Info.WithRooms && !s.Holds().IsResolved(h.Name)
 		out.Notes = holdGaps(s, &h, &out)
 	}
 	return out
@@ -148,15 +152,21 @@ func HoldCommand(s *chat.State, name string, c *HoldChange) (*chat.SetHold, erro
 			return nil, err
 		}
 		if len(i.Authors) == 0 { // everybody's messages include all conversations
-			i.WithConversations = false
+			i.WithConversations, i.WithRooms = false, false
 		}
 		if i.AsOf = 0; len(i.Authors) > 0 && s.Uses(event.Format03) {
 			i.AsOf = s.At()
 		}
 	}
 	Set(&i.WithConversations, c.WithConversations)
-	if !i.WithConversations {
+	Set(&i.WithRooms, c.WithRooms)
+	if !i.KeepsConversations() {
 		i.Conversations = nil
+	}
+	if i.WithRooms { // a leader of an earlier release would set the hold without it
+		if err := s.CheckFormat(&event.HoldSet{Info: *i}); err != nil {
+			return nil, err
+		}
 	}
 	for _, t := range []struct {
 		name string

@@ -58,6 +58,24 @@ func (a *API) newRemoval(s *chat.State, room chat.Room, o chat.Origin) *removal 
 	return x
 }
 
+// resolveHolds lets the holds with rooms keep only what their custodians received or read, and continues with the state
+// that results.
+func (x *removal) resolveHolds(ctx context.Context) error {
+	if x.hide {
+		return nil
+	}
+	if err := x.a.core.ResolveHolds(ctx); err != nil {
+		return err
+	}
+	if s := x.a.Pool.State(); s.Holds().Epoch() != x.s.Holds().Epoch() {
+		x.s = s
+		if x.quotes != nil {
+			x.quotes = x.a.Traces.Quotes(s, x.room.ID, x.hits)
+		}
+	}
+	return nil
+}
+
 // hits implements traces.Hits: it searches again, in the rooms that have a hold or a shortest retention.
 func (x *removal) hits(ctx context.Context, query event.Query, before event.Offset) (out []event.RoomID, err error) {
 	if x.keeping == nil {
@@ -196,6 +214,9 @@ func (x *removal) erasing(commands []*chat.EraseTexts) (reqs []chat.Request) {
 // repeated.
 func (x *removal) run(w http.ResponseWriter, r *http.Request, sel core.Selection, done func() error) error {
 	ctx := r.Context()
+	if err := x.resolveHolds(ctx); err != nil {
+		return err
+	}
 	if err := x.choose(ctx, sel); err != nil {
 		return err
 	}

@@ -121,8 +121,12 @@ func (d *dueCount) addFile(room event.RoomID, size uint64) {
 
 // dueDeletion counts what the pool would delete by itself now.
 func (a *API) dueDeletion(ctx context.Context, s *chat.State) (*adminapi.DueDeletion, error) {
-	due := &dueCount{state: s, rooms: map[event.RoomID]*adminapi.DueRoom{},
+	due := &dueCount{rooms: map[event.RoomID]*adminapi.DueRoom{},
 		DueDeletion: adminapi.DueDeletion{Rooms: []adminapi.DueRoom{}, Backups: []string{}, Uncounted: []string{}}}
+	if err := a.core.ResolveHolds(ctx); err != nil {
+		due.Uncounted = append(due.Uncounted, "what legal holds with rooms do not keep: "+err.Error())
+	}
+	due.state = a.Pool.State()
 	now, receipts := a.Now(), s.Offset()
 	if a.Receipts != nil {
 		receipts = min(receipts, a.Receipts())

@@ -7,9 +7,13 @@ import (
 	"parley/app/internal/datadir"
 	"parley/app/internal/node/views"
 	"parley/compliance/retention"
+	"parley/internal/recipients"
 	"parley/log"
 	"parley/log/eraser"
+	"parley/log/event"
 	"parley/log/scrub"
+	"parley/projections/chat"
+	"parley/projections/chat/holds"
 )
 
 // start makes the node ready: it waits for a leader, starts a new incarnation, accepts clients, and begins the work in the
@@ -102,8 +106,21 @@ func (n *Node) retain() {
 	n.registry.MustRegister(m.Collectors()...)
 	n.wg.Go(func() {
 		retention.Run(n.run, retention.Config{Pool: n.agent, History: n.views.History, Slowest: n.archives.Delivered, Every: n.cfg.Retention.Every,
-			Now: n.raft.Now, Metrics: m, Logger: n.logger, Guard: n.deletion.Check})
+			Now: n.raft.Now, Metrics: m, Logger: n.logger, Guard: n.deletion.Check, ResolveHolds: n.resolveHolds})
 	})
+}
+
+// resolveHolds records what the custodians of holds with rooms received: for new custodians at once, and otherwise once
+// a day, because messages expire at midnight.
+func (n *Node) resolveHolds(ctx context.Context, now event.Time) error {
+	s := n.views.State()
+	due := func(r holds.Resolution) bool { return r.At/holds.Day != now/holds.Day || !s.Holds().IsResolved(r.Hold) }
+	submit := func(c *chat.ResolveHold) (event.Offset, error) {
+		out, err := n.agent.Submit(ctx, c)
+		return out.Offset, err
+	}
+	finder := recipients.Finder{Log: n.log, Index: n.views.Postings.Rows, Base: n.views.Snapshots.GentlyBefore}
+	return finder.ResolveHolds(ctx, s, recipients.HoldsWithRooms(s, due), s.Offset(), submit)
 }
 
 // scrub starts the search for damage: in the log, and by comparison with the other nodes.

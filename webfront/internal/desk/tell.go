@@ -200,7 +200,9 @@ func within(h *event.HoldInfo) (out string) {
 	if len(places) > 0 {
 		out = " in " + strings.Join(places, " and ")
 	}
-	if h.WithConversations {
+	if h.WithRooms {
+		out += ", with all that they received"
+	} else if h.WithConversations {
 		out += ", with their direct conversations"
 	}
 	if h.From != 0 {

@@ -294,6 +294,8 @@ func holds() []Verb {
 						"a display name, or group:NAME for whoever is or becomes a member; \"\" for all"},
 				{Name: "with-conversations", Kind: Flag,
 					Help: "also keep what others wrote to these people in direct conversations"},
+				{Name: "with-rooms", Kind: Flag,
+					Help: "also keep what these people received or read in any room, including direct conversations"},
 				{Name: "remark", Value: "TEXT", Help: "why you change the hold; its reason stays"},
 				{Name: "since", Also: "start-date", Field: "start_date", Kind: Time, Value: "TIME",
 					Help: "keep only messages posted at this time or later"},

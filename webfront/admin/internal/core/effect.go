@@ -91,7 +91,7 @@ func (x *effectCounter) effectOf(ctx context.Context, events []event.Draft, loss
 			released[p] = 0
 		}
 	}
-	changes, err := x.ruleChanges(events)
+	changes, err := x.ruleChanges(ctx, events)
 	if err != nil {
 		return nil, err
 	}
@@ -154,17 +154,24 @@ func (x *effectCounter) removalIn(events []event.Draft) (removal *roomChange, re
 }
 
 // ruleChanges returns the rooms that lose something of a hold, or get a shorter retention.
-func (x *effectCounter) ruleChanges(events []event.Draft) (changes []*roomChange, err error) {
+func (x *effectCounter) ruleChanges(ctx context.Context, events []event.Draft) (changes []*roomChange, err error) {
 	if !slices.ContainsFunc(events, changesRoomRules) {
 		return nil, nil
 	}
-	after := x.before.Clone()
+	before, head := x.before.Clone(), x.before.Offset()
+	if err := x.api.resolveInScratch(ctx, before, head); err != nil {
+		return nil, err
+	}
+	after := before.Clone()
 	if after.FoldDrafts(events, x.now) != nil {
 		return nil, chat.Refuse(chat.CodeInternal, "internal error: the events of the change do not fit the state")
 	}
+	if err := x.api.resolveInScratch(ctx, after, head); err != nil {
+		return nil, err
+	}
 	for room := range x.before.Rooms() {
 		c := &roomChange{room: room,
-			was: roomRules{x.before.KeepsAt(room.ID, x.now), x.before.Retention(room.ID)},
+			was: roomRules{before.KeepsAt(room.ID, x.now), before.Retention(room.ID)},
 			is:  roomRules{after.KeepsAt(room.ID, x.now), after.Retention(room.ID)}}
 		if c.expiresSooner() || len(c.changedHolds()) > 0 {
 			changes = append(changes, c)

@@ -4,6 +4,7 @@
 package core
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -79,6 +80,16 @@ func (a *Server) AcquireReplaySlot() (done func(), err error) {
 		return func() { <-a.Rebuilds }, nil
 	default:
 		return nil, chat.Refuse(chat.CodeUnavailable, "this node is already building %d past states, which is the maximum: try again, or use another node", MaxRebuilds)
+	}
+}
+
+// AwaitReplaySlot is AcquireReplaySlot for a caller that waits for its turn.
+func (a *Server) AwaitReplaySlot(ctx context.Context) (done func(), err error) {
+	select {
+	case a.Rebuilds <- struct{}{}:
+		return func() { <-a.Rebuilds }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"parley/internal/adminapi"
 	"parley/internal/answer"
@@ -126,8 +127,12 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		if c.UserURI != nil {
 			core.AddWarnings(w, leftOutOfHold(s, &next, *c.UserURI))
 		}
+		if core.AsksWhatIf(r) && !cmd.Info.WithRooms {
+			a.lookUpReceived(r.Context(), w, cmd)
+		}
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
+			a.lookUpReceived(r.Context(), w, cmd)
 			return a.answerHold(w, name)
 		})
 	}
@@ -137,10 +142,31 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 	return core.RetryConflict(r.Context(), revision, change)
 }
 
+// lookUpWithin is how long the answer to a change of a hold waits for what its custodians received.
+const lookUpWithin = 5 * time.Second
+
+// lookUpReceived resolves a hold with rooms. Of another hold with custodians, it says how much it leaves out.
+func (a *API) lookUpReceived(ctx context.Context, w http.ResponseWriter, c *chat.SetHold) {
+	ctx, cancel := context.WithTimeout(ctx, lookUpWithin)
+	defer cancel()
+	var warning string
+	switch {
+	case len(c.Info.Authors) == 0:
+	case !c.Info.WithRooms:
+		warning = a.ReceivedOutside(ctx, c.Hold, c.Info)
+	case a.ResolveHold(ctx, c.Hold) != nil:
+		warning = "the hold is set; it keeps all messages of its rooms and period until the pool has looked up what " +
+			"its custodians received"
+	}
+	if warning != "" {
+		w.Header().Add(adminapi.WarningHeader, warning)
+	}
+}
+
 // unrecordedConversations returns event.HoldInfo.Conversations for a hold: the direct conversations of its custodians
 // that only the log knows of.
 func (a *API) unrecordedConversations(ctx context.Context, s *chat.State, h *holds.Hold) ([]event.RoomID, error) {
-	if !h.Info.WithConversations {
+	if !h.Info.KeepsConversations() {
 		return nil, nil
 	}
 	people := h.People(s.People())
@@ -169,6 +195,9 @@ func (a *API) releaseHold(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *API) purgeCategory(w http.ResponseWriter, r *http.Request, o chat.Origin, c *objects.PurgeCategory) error {
+	if err := a.ResolveHolds(r.Context()); err != nil {
+		return err
+	}
 	s := a.Pool.State()
 	receipts := s.Offset()
 	if a.Receipts != nil {

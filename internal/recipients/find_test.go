@@ -1,0 +1,167 @@
+package recipients_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"parley/internal/logreplay"
+	"parley/internal/recipients"
+	"parley/internal/testutil/suite"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
+)
+
+// Every way to replay the log finds exactly the messages that each person received or read.
+func TestFindAgreesWithTheRecipientsOfEachMessage(t *testing.T) {
+	got, missed := 0, 0
+	for seed := range uint64(suite.Size(8, 32)) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			form := admintest.New
+			if seed%4 == 3 { // there, following a room is a setting
+				form = admintest.NewBefore03
+			}
+			f := newFirm(t, form(t, ""), seed)
+			for range 300 {
+				f.step()
+			}
+			for person := range f.people {
+				f.checkFind(person)
+				for _, m := range f.messages {
+					if m.got[person] {
+						got++
+					} else {
+						missed++
+					}
+				}
+			}
+		})
+	}
+	if got < 200 || missed < 200 {
+		t.Errorf("the model shows little: people got %d messages, and did not get %d", got, missed)
+	}
+}
+
+func (f *firm) checkFind(person int) {
+	ctx, s := f.t.Context(), f.pool.State()
+	whole := recipients.Query{People: s.People().Find(f.people[person]), Last: s.Offset()}
+	check := func(way string, q recipients.Query, found recipients.Received, err error) {
+		if err != nil {
+			f.t.Fatal(err)
+		}
+		for _, m := range f.messages {
+			asked := m.offset >= q.First && (len(q.Rooms) == 0 || slices.Contains(q.Rooms, m.room))
+			if has := found.Has(m.room, m.offset); asked && has != m.got[person] {
+				f.t.Fatalf("%s: event %d is found for %s: %t", way, m.offset, f.people[person], has)
+			}
+		}
+	}
+	found, err := f.finder().Find(ctx, whole)
+	check("with the index", whole, found, err)
+	found, err = recipients.Finder{Log: f.pool.Log}.Find(ctx, whole)
+	check("without the index", whole, found, err)
+
+	part := whole
+	part.First, part.Rooms = s.Offset()/2, f.rooms[:3]
+	found, err = f.finder().Find(ctx, part)
+	check("in a part", part, found, err)
+	base := chat.NewStateToRead()
+	if err := logreplay.Advance(ctx, f.pool.Log, base, s.Offset()/3, nil); err != nil {
+		f.t.Fatal(err)
+	}
+	found, err = f.finder().FindFrom(ctx, base, part)
+	check("from a snapshot", part, found, err)
+}
+
+// A person's reads count although they come after the period in which the person is asked to have received messages.
+func TestLaterReadsCount(t *testing.T) {
+	f := newFirm(t, admintest.New(t, ""), 1)
+	room, ann, bea := f.closedRoom(f.people[0]), f.people[0], f.people[2]
+	f.post(ann, room, "before bea")
+	period := recipients.Query{People: f.pool.State().People().Find(bea), Last: f.pool.State().Offset()}
+	f.admit(room, bea)
+	f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{room}})
+	f.pool.Must(t, f.device(bea), &chat.ReadHistory{Room: room, Last: 10})
+	for _, readsUntil := range []event.Offset{0, f.pool.State().Offset()} {
+		period.ReadsUntil = readsUntil
+		found, err := f.finder().Find(t.Context(), period)
+		if has := found.Has(room, f.messages[0].offset); err != nil || has != (readsUntil != 0) {
+			t.Errorf("with reads until %d, the message is found: %t, %v", readsUntil, has, err)
+		}
+	}
+}
+
+func (f *firm) closedRoom(members ...event.Principal) event.RoomID {
+	id := event.RoomID(f.pool.NewID())
+	info := event.RoomInfo{
+		Name: f.newName(), Category: category, Type: event.RoomNormal, Privacy: event.PrivacyClosed,
+		Invitations: event.InvitationsInherit,
+	}
+	f.pool.Must(f.t, administrator, &chat.CreateRoom{ID: id, Info: info})
+	f.admit(id, members...)
+	return id
+}
+
+func (f *firm) admit(id event.RoomID, members ...event.Principal) {
+	room, _ := f.pool.State().Room(id)
+	for _, member := range members {
+		access := []event.Access{{Principal: member, Role: event.RoleMember}}
+		f.pool.Must(f.t, administrator, &chat.ChangeRoom{ID: id, Info: room.Info, Access: access})
+	}
+}
+
+// post posts a message, and returns who received it.
+func (f *firm) post(by event.Principal, room event.RoomID, text string) []event.Principal {
+	rooms := []event.RoomID{room}
+	f.pool.Must(f.t, f.device(by), &chat.Join{Rooms: rooms})
+	f.pool.Must(f.t, f.device(by), &chat.Post{Room: room, Text: text})
+	f.pool.Must(f.t, f.device(by), &chat.Part{Rooms: rooms, Reason: event.PartAsked})
+	return f.lastRecipients()
+}
+
+func (f *firm) lastRecipients() (got []event.Principal) {
+	for person, address := range f.people {
+		if f.messages[len(f.messages)-1].got[person] {
+			got = append(got, address)
+		}
+	}
+	return got
+}
+
+// The rule itself, by example.
+func TestWhoIsARecipient(t *testing.T) {
+	f := newFirm(t, admintest.New(t, ""), 1)
+	ann, anton, bea, c, emile := f.people[0], f.people[1], f.people[2], f.people[3], f.people[4]
+	must := func(c chat.Command) { f.pool.Must(t, administrator, c) }
+	expect := func(what string, got []event.Principal, want ...event.Principal) {
+		t.Helper()
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", what, got, want)
+		}
+	}
+	desk := f.pool.State().Directory().Group(f.groups[0])
+	must(&chat.ChangeGroup{ID: desk.ID, Info: desk.Info, Add: []event.Principal{anton}})
+	id := f.closedRoom(ann, event.GroupPrincipal(desk.ID))
+	room, _ := f.pool.State().Room(id)
+	must(&chat.ChangeRoom{ID: id, Info: room.Info, Access: []event.Access{{Principal: c, Role: event.RoleManager}}})
+	expect("members, but no manager or mentioned outsider", f.post(ann, id, "@bea"), ann, anton)
+
+	must(&chat.ChangeUser{User: anton})
+	expect("a disabled member", f.post(ann, id, "hello"), ann)
+	old := []chat.ImportedMessage{{ID: 9, Author: ann, PostedAt: 1e18, Text: "old"}}
+	must(&chat.ImportMessages{Room: id, Source: "old.test", Messages: old})
+	expect("an import for a disabled member", f.lastRecipients(), ann, anton)
+
+	room.Info.Privacy = event.PrivacyOpen
+	must(&chat.ChangeRoom{ID: id, Info: room.Info, Access: []event.Access{{Principal: c}}})
+	expect("an open room is not for the whole category", f.post(ann, id, "@here"), ann)
+	f.pool.Must(t, f.device(bea), &chat.ChangeMark{Room: id, Change: chat.MarkFollow})
+	f.pool.Must(t, f.device(c), &chat.Join{Rooms: []event.RoomID{id}})
+	expect("who follows, is present or is mentioned", f.post(ann, id, "@émile"), ann, bea, c, emile)
+
+	all, _ := f.pool.State().Category(category)
+	all.Info.Denied = []event.Principal{bea, emile}
+	must(&chat.ChangeCategory{ID: category, Info: all.Info})
+	expect("who cannot read the room", f.post(ann, id, "@émile"), ann, c)
+}

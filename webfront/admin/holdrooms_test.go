@@ -1,0 +1,77 @@
+package admin_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/admin/admintest"
+)
+
+// deskWithCarol makes the closed room Desk, in which alice writes three messages. Carol is a member only for the
+// second one, and never connects.
+func (f *fixture) deskWithCarol() {
+	f.t.Helper()
+	f.town()
+	desk := want[objects.Room](f, 201, "POST", "/rooms",
+		`{"name":"Desk","category":"General","privacy":"closed","members":{"set":["alice"]}}`)
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	f.pool.Must(f.t, alice, &chat.Join{Rooms: []event.RoomID{desk.ID}})
+	f.pool.Must(f.t, alice, &chat.Post{Room: desk.ID, Text: "before"})
+	want[objects.Room](f, 200, "PATCH", "/rooms/Desk", `{"members":{"add":["carol"]}}`)
+	f.pool.Must(f.t, alice, &chat.Post{Room: desk.ID, Text: "during"})
+	want[objects.Room](f, 200, "PATCH", "/rooms/Desk", `{"members":{"remove":["carol"]}}`)
+	f.pool.Must(f.t, alice, &chat.Post{Room: desk.ID, Text: "after"})
+}
+
+func TestHoldWithRoomsKeepsWhatWasReceived(t *testing.T) {
+	f := newFixture(t)
+	f.deskWithCarol()
+	for _, path := range []string{"/holds/h?what_if=true", "/holds/h"} {
+		warning := f.do("PUT", path, `{"user_uri":["carol"]}`).Header().Get(admin.WarningHeader)
+		if !strings.Contains(warning, "leaves out 1 message that") || !strings.Contains(warning, "--with-rooms") {
+			t.Errorf("%s warns %q", path, warning)
+		}
+	}
+	if h := want[objects.Hold](f, 200, "PUT", "/holds/h", `{"with_rooms":true}`); !h.WithRooms || h.Unresolved {
+		t.Errorf("%+v", h)
+	}
+	desk := want[objects.Room](f, 200, "GET", "/rooms/Desk", "")
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	f.pool.Must(t, alice, &chat.Post{Room: desk.ID, Text: "newer than the hold"})
+
+	remove := func(word string) string { return fmt.Sprintf(`{"filter":%q,"remove":true}`, word) }
+	want[admin.Problem](f, 409, "POST", "/rooms/Desk/messages/remove", remove("during"))
+	want[admin.Problem](f, 409, "DELETE", "/rooms/Desk", "")
+	for _, word := range []string{"newer", "after"} {
+		if r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Desk/messages/remove", remove(word)); r.Messages != 1 {
+			t.Errorf("%s: %+v", word, r)
+		}
+	}
+
+	f.pool.Advance(50 * 24 * time.Hour)
+	want[objects.Category](f, 200, "PATCH", "/categories/General", `{"retention_days":30}`)
+	if p := want[objects.Purged](f, 200, "POST", "/categories/General/purge", `{}`); p.Messages != 1 || p.Held != 1 {
+		t.Errorf("%+v", p)
+	}
+	foreseen := want[admin.WhatIf](f, 200, "PUT", "/holds/h?what_if=true", `{"with_rooms":false}`)
+	if !strings.Contains(fmt.Sprint(foreseen.LowersCoverage), "without what they received in rooms") {
+		t.Errorf("%+v", foreseen)
+	}
+}
+
+func TestHoldWithRoomsNeedsCustodiansAndTheFormat(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	f.refused(400, chat.CodeInvalid, "PUT", "/holds/h", `{"with_rooms":true}`)
+	old := fixtureOf(t, admintest.NewBefore03(t, ""))
+	old.town()
+	if w := old.do("PUT", "/holds/h", `{"user_uri":["carol"],"with_rooms":true}`); w.Code < 400 {
+		t.Errorf("before the upgrade is finished: %d %s", w.Code, w.Body)
+	}
+}
