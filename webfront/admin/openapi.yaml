@@ -1981,6 +1981,9 @@ components:
         start_date:
           description: 'posted at or after; empty: open'
           type: string
+        unresolved:
+          description: 'with rooms: it keeps everybody''s messages for now'
+          type: boolean
         user_uri:
           description: 'custodians: addresses, and group:ID; empty: all'
           items:
@@ -1988,6 +1991,9 @@ components:
           type: array
         with_conversations:
           description: also what others wrote in their direct conversations
+          type: boolean
+        with_rooms:
+          description: also what they received or read in any room
           type: boolean
       type: object
     HoldChange:
@@ -2029,6 +2035,9 @@ components:
           type: array
         with_conversations:
           description: also what others wrote to them directly
+          type: boolean
+        with_rooms:
+          description: also what they received or read in any room
           type: boolean
       type: object
     ImportDirectory:
