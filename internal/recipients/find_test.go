@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"parley/internal/auditindex"
 	"parley/internal/logreplay"
 	"parley/internal/recipients"
 	"parley/internal/testutil/suite"
@@ -164,4 +165,40 @@ func TestWhoIsARecipient(t *testing.T) {
 	all.Info.Denied = []event.Principal{bea, emile}
 	must(&chat.ChangeCategory{ID: category, Info: all.Info})
 	expect("who cannot read the room", f.post(ann, id, "@émile"), ann, c)
+}
+
+// countingLog counts the events that are read.
+type countingLog struct {
+	auditindex.Source
+	events int
+}
+
+func (l *countingLog) Read(from event.Offset, limit int) ([]event.Envelope, error) {
+	run, err := l.Source.Read(from, limit)
+	l.events += len(run)
+	return run, err
+}
+
+// The cost of a question follows what the person did, and not how much the others wrote.
+func TestTenTimesTheMessages(t *testing.T) {
+	eventsRead := func(messages int) int {
+		f := newFirm(t, admintest.New(t, ""), 1)
+		ann, bea := f.people[0], f.people[2]
+		room := f.closedRoom(ann, bea)
+		for range messages {
+			f.post(ann, room, "hello @zoe")
+		}
+		f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{room}})
+		f.pool.Must(t, f.device(bea), &chat.ReadHistory{Room: room, Last: 10})
+		s, log := f.pool.State(), &countingLog{Source: f.pool.Log}
+		finder := recipients.Finder{Log: log, Index: f.finder().Index}
+		found, err := finder.Find(t.Context(), recipients.Query{People: s.People().Find(bea), Last: s.Offset()})
+		if err != nil || !found.Has(room, f.messages[0].offset) {
+			t.Fatalf("found %v: %v", found, err)
+		}
+		return log.events
+	}
+	if few, many := eventsRead(40), eventsRead(400); many > 2*few {
+		t.Errorf("Find reads %d events with 40 messages, and %d with 400", few, many)
+	}
 }
