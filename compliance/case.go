@@ -3,6 +3,8 @@ package compliance
 import (
 	"context"
 	"fmt"
+	"io"
+	"iter"
 	"slices"
 
 	"parley/internal/auditindex"
@@ -19,6 +21,8 @@ type Case struct {
 	Format string        // of the files, as for Cut.In
 	// ByPosting says that the case has the imported messages that were posted in its time, whenever they were imported. See GoByPosting.
 	ByPosting bool
+	// Spool, unless nil, keeps the files of a part on a disk. Parts then have only Contents.
+	Spool Spool
 	// Withheld has the rooms of which the case shows nothing, even if it selects them, ascending.
 	Withheld []event.RoomID
 
@@ -258,6 +262,28 @@ type Part struct {
 	First, Last event.Offset
 	Receipt     Receipt
 	Files       map[string][]byte
+	// Contents has readers for the same files. They are valid until the function that gets the part returns.
+	Contents map[string]*io.SectionReader
+}
+
+// writePart writes the files of a cut, and passes them on.
+func (c *Case) writePart(ctx context.Context, cut Cut, run iter.Seq2[event.Envelope, error],
+	mk func(fs FS) (Adapter, error), pass func(Part) error) error {
+	fs := NewSpooled(c.Spool)
+	defer fs.Close()
+	a, err := mk(fs)
+	if err != nil {
+		return err
+	}
+	r, err := a.Deliver(ctx, cut, run)
+	if err != nil {
+		return fmt.Errorf("cannot export the events %d to %d: %w", cut.First, cut.Last, err)
+	}
+	part := Part{First: cut.First, Last: cut.Last, Receipt: r, Contents: fs.Contents()}
+	if c.Spool == nil {
+		part.Files = fs.Files()
+	}
+	return pass(part)
 }
 
 // Export is Write for a caller that needs only texts and context. It calls text for each event whose text the files have.
@@ -321,7 +347,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 		if err != nil {
 			return nil, err
 		}
-		cut.whole = true
+		cut.whole, cut.exportedUpTo = true, size
 		cut = cut.In(c.Format)
 		for e, err := range run {
 			if err == nil {
@@ -347,18 +373,9 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 		if err != nil {
 			return nil, err
 		}
-		cut.whole = true
+		cut.whole, cut.exportedUpTo = true, size
 		cut = cut.In(c.Format)
-		fs := NewMemory()
-		a, err := mk(fs)
-		if err != nil {
-			return nil, err
-		}
-		r, err := a.Deliver(ctx, cut, run)
-		if err != nil {
-			return nil, fmt.Errorf("cannot export the events %d to %d: %w", first, until, err)
-		}
-		if err := part(Part{first, until, r, fs.Files()}); err != nil {
+		if err := c.writePart(ctx, cut, run, mk, part); err != nil {
 			return nil, err
 		}
 		state, first = cut.dir.state, until+1

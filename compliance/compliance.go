@@ -29,6 +29,7 @@ import (
 	"strings"
 
 	"parley/internal/logreplay"
+	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -104,6 +105,8 @@ type Cut struct {
 	limit    uint64
 	whole    bool
 	previous string
+
+	exportedUpTo event.Offset // in a case: the last event of its checkpoint
 }
 
 // PreviousName returns the name in the feed's receipt for the cut before this one. It is empty for the first cut, and
@@ -171,6 +174,13 @@ type cursor struct {
 	state *chat.State
 	ended bool    // the run was read to its end
 	log   without // zero if no text counts as erased
+
+	source       Source
+	audiences    recipients.Audiences
+	accounts     []event.Principal // see Cut.ChangedAccounts
+	rights       *chat.State       // see frozenRights
+	filesSettled bool
+	missing      event.FileID // the last AttachmentMissing
 }
 
 // FileName returns the name of the cut's output: the feed and both offsets with 20 digits, so that names sort like the
@@ -313,11 +323,11 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 	if first == 0 || last < first || base.Offset() != first-1 {
 		return Cut{}, nil, fmt.Errorf("internal error: a delivery of feed %s from event %d to event %d cannot follow event %d", feed, first, last, base.Offset())
 	}
-	cut := Cut{Feed: feed, First: first, Last: last, dir: &cursor{state: base}, filter: filter}
+	cut := Cut{Feed: feed, First: first, Last: last, dir: &cursor{state: base, source: src}, filter: filter}
 	cut.dir.log, _ = src.(without)
 	run := func(yield func(event.Envelope, error) bool) {
 		s := base.Clone()
-		cut.dir.state, cut.dir.ended = s, false
+		*cut.dir = cursor{state: s, log: cut.dir.log, source: src}
 		for e, err := range logreplay.Events(context.Background(), src, first, last) {
 			if err != nil {
 				yield(event.Envelope{}, err)
@@ -326,6 +336,7 @@ func NewCut(feed string, first, last event.Offset, base *chat.State, src Source,
 			if filter.wants(s, e) && !filter.withholdsEvent(s, &e) && !yield(filter.shown(e), nil) {
 				return
 			}
+			cut.dir.follow(&e)
 			if err := logreplay.Apply(s, &e); err != nil {
 				yield(event.Envelope{}, err)
 				return

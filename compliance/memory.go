@@ -1,21 +1,46 @@
 package compliance
 
 import (
-	"bytes"
 	"io"
 	"io/fs"
 	"maps"
 	"path/filepath"
 	"slices"
+
+	"parley/internal/spool"
 )
 
-// Memory is an FS in memory, for replays. One goroutine uses it.
-type Memory struct{ files map[string]*bytes.Buffer }
+// Memory is an FS for files that are passed on after they are written, as in replays. One goroutine uses it.
+type Memory struct {
+	spool *spool.Spool
+	files map[string]*spool.File
+}
 
-// NewMemory returns an empty Memory.
-func NewMemory() *Memory { return &Memory{files: map[string]*bytes.Buffer{}} }
+// Spool returns a directory for temporary data, and how many bytes are free there.
+type Spool = func() (dir string, free uint64)
 
-// Files returns the files by base name.
+// NewMemory returns an empty Memory that keeps everything in memory.
+func NewMemory() *Memory { return NewSpooled(nil) }
+
+// NewSpooled returns an empty Memory that keeps all but a few megabytes on a disk, unless disk is nil. It must be
+// closed.
+func NewSpooled(disk Spool) *Memory {
+	return &Memory{spool: spool.New(disk), files: map[string]*spool.File{}}
+}
+
+// Close frees the disk space.
+func (m *Memory) Close() error { return m.spool.Close() }
+
+// Contents returns readers for the files, by base name.
+func (m *Memory) Contents() map[string]*io.SectionReader {
+	out := make(map[string]*io.SectionReader, len(m.files))
+	for name, file := range m.files {
+		out[filepath.Base(name)] = file.Reader()
+	}
+	return out
+}
+
+// Files returns the files of a Memory without a disk, by base name.
 func (m *Memory) Files() map[string][]byte {
 	out := make(map[string][]byte, len(m.files))
 	for n, b := range m.files {
@@ -32,7 +57,7 @@ func (m *Memory) Create(name string) (File, error) {
 	if m.files[name] != nil {
 		return nil, fs.ErrExist
 	}
-	b := new(bytes.Buffer)
+	b := m.spool.Create()
 	m.files[name] = b
 	return memoryFile{b}, nil
 }
@@ -43,7 +68,7 @@ func (m *Memory) Open(name string) (io.ReadCloser, error) {
 	if b == nil {
 		return nil, fs.ErrNotExist
 	}
-	return io.NopCloser(bytes.NewReader(b.Bytes())), nil
+	return io.NopCloser(b.Reader()), nil
 }
 
 // Link implements FS.
@@ -94,7 +119,7 @@ func (m *Memory) Names(string) ([]string, error) {
 	return out, nil
 }
 
-type memoryFile struct{ *bytes.Buffer }
+type memoryFile struct{ *spool.File }
 
 func (memoryFile) Sync() error  { return nil }
 func (memoryFile) Close() error { return nil }

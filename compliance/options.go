@@ -38,6 +38,8 @@ type Env struct {
 	MailServer func(name string) (MailServer, error)
 	// SyslogServer returns a syslog receiver from the node's configuration by name.
 	SyslogServer func(name string) (SyslogServer, error)
+	// Files has the files that users have shared, for Cut.Attachments; nil: there are none.
+	Files SharedFiles
 }
 
 // SyslogServer has the settings of a syslog receiver.

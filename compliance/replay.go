@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
 
 	"parley/internal/logreplay"
 	"parley/log/event"
@@ -17,6 +19,10 @@ type Replayed struct {
 	At          event.Offset // of the receipt
 	Receipt     Receipt
 	Files       map[string][]byte
+	// Contents has readers for the same files. They are valid until the function that gets the cut returns.
+	Contents map[string]*io.SectionReader
+
+	written *Memory
 }
 
 // ErrReplay says that a replay gives another result than the receipt. Either a text was erased since, which the error
@@ -41,10 +47,30 @@ func Replay(ctx context.Context, src Source, feed string, from, to event.Offset,
 // no receipt. A receipt covers all mails of a delivery, so it is not compared if another mail has lost a text.
 func ReplayRefused(ctx context.Context, src Source, feed *chat.Feed, from, to event.Offset,
 	mk func(fs FS, cut *event.FeedInfo) (Adapter, error), each func(Replayed) error) error {
+	return Replayer{Log: src, Adapter: mk}.Refused(ctx, feed, from, to, each)
+}
+
+// Replayer replays without keeping the files of a cut in memory.
+type Replayer struct {
+	Log     Source
+	Adapter func(fs FS, cut *event.FeedInfo) (Adapter, error)
+	Spool   Spool // unless it is nil, the results have only Contents
+}
+
+// All is Replay.
+func (r Replayer) All(ctx context.Context, feed string, from, to event.Offset, each func(Replayed) error) error {
+	return replay{feed: feed, from: from, to: to, adapter: r.Adapter, spool: r.Spool}.run(ctx, r.Log, each)
+}
+
+// Refused is ReplayRefused.
+func (r Replayer) Refused(
+	ctx context.Context, feed *chat.Feed, from, to event.Offset, each func(Replayed) error,
+) error {
 	if feed.Refused == 0 {
 		return nil
 	}
-	return replay{feed: feed.Name, from: from, to: to, adapter: mk, refusedSince: feed.RefusedAt}.run(ctx, src, each)
+	p := replay{feed: feed.Name, from: from, to: to, adapter: r.Adapter, spool: r.Spool, refusedSince: feed.RefusedAt}
+	return p.run(ctx, r.Log, each)
 }
 
 // replay has the arguments of a replay.
@@ -55,6 +81,7 @@ type replay struct {
 	adapter      func(FS, *event.FeedInfo) (Adapter, error)
 	refusedSince event.Offset // only the refused mails of the receipts from here on; 0: all files
 	timeline     uint64       // of the delivery that is being written
+	spool        Spool
 }
 
 func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) error {
@@ -112,7 +139,9 @@ func (p replay) run(ctx context.Context, src Source, each func(Replayed) error) 
 				return fmt.Errorf("cannot write the events %d to %d of feed %s again: %w", r.First, r.Last, feed, err)
 			}
 			again.At, state = e.Offset, next
-			if err := each(again); err != nil {
+			err = each(again)
+			again.written.Close()
+			if err != nil {
 				return err
 			}
 		}
@@ -139,8 +168,13 @@ func (p replay) inAnyForm(ctx context.Context, src Source, state *chat.State, fd
 }
 
 func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info *event.FeedInfo, r *event.FeedReceipt,
-	form form) (Replayed, *chat.State, error) {
-	m := NewMemory()
+	form form) (_ Replayed, _ *chat.State, err error) {
+	m := NewSpooled(p.spool)
+	defer func() {
+		if err != nil {
+			m.Close()
+		}
+	}()
 	a, err := p.adapter(m, info)
 	if err != nil {
 		return Replayed{}, nil, err
@@ -168,29 +202,37 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 	}
 	same := got.Name == r.Name && got.Bytes == r.Bytes && (got.Empty() || string(got.SHA256[:]) == string(r.SHA256))
 	onlyOthersErased := since != 0 && refusedAreWhole
+	out := Replayed{First: r.First, Last: r.Last, Contents: m.Contents(), written: m}
+	if p.spool == nil {
+		out.Files = m.Files()
+	}
 	if p.refusedSince != 0 && cut.dir.ended && (same || onlyOthersErased) {
-		files, err := refusedFiles(r, m.Files())
-		return Replayed{First: r.First, Last: r.Last, Files: files}, cut.dir.state, err
+		err := out.keepRefused(r)
+		return out, cut.dir.state, err
 	}
 	if !cut.dir.ended || !same {
 		why := ErrReplay
 		if since != 0 {
 			why = fmt.Errorf("%w, perhaps because the text of event %d was erased since", ErrReplay, since)
+		} else if cut.dir.missing != "" {
+			why = fmt.Errorf("%w, perhaps because the shared file %s was removed since", ErrReplay, cut.dir.missing)
 		}
 		return Replayed{}, nil, fmt.Errorf("%w: this is %q with %d bytes, and the receipt has %q with %d", why, got.Name, got.Bytes, r.Name, r.Bytes)
 	}
-	return Replayed{First: r.First, Last: r.Last, Receipt: got, Files: m.Files()}, cut.dir.state, nil
+	out.Receipt = got
+	return out, cut.dir.state, nil
 }
 
-// refusedFiles selects the files that a receipt names as refused.
-func refusedFiles(r *event.FeedReceipt, all map[string][]byte) (map[string][]byte, error) {
-	files := map[string][]byte{}
-	for _, refused := range r.Refused {
-		content, ok := all[refused.Name]
-		if !ok {
-			return nil, fmt.Errorf("%w: the refused file %q is not among them", ErrReplay, refused.Name)
+// keepRefused drops the files that a receipt does not name as refused.
+func (out *Replayed) keepRefused(r *event.FeedReceipt) error {
+	refused := map[string]bool{}
+	for _, file := range r.Refused {
+		if out.Contents[file.Name] == nil {
+			return fmt.Errorf("%w: the refused file %q is not among them", ErrReplay, file.Name)
 		}
-		files[refused.Name] = content
+		refused[file.Name] = true
 	}
-	return files, nil
+	maps.DeleteFunc(out.Contents, func(name string, _ *io.SectionReader) bool { return !refused[name] })
+	maps.DeleteFunc(out.Files, func(name string, _ []byte) bool { return !refused[name] })
+	return nil
 }

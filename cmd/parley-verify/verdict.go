@@ -62,6 +62,9 @@ func gaps(r *proof.Report) (out []string) {
 	if n := said.Shared.Unselected; n > 0 {
 		out = append(out, fmt.Sprintf("it lacks the contents of %d files that its messages link to: before format 0.3 a case has only those whose uploads it selects", n))
 	}
+	if n := said.Addressed.Missing; n > 0 {
+		out = append(out, fmt.Sprintf("it lacks %d attachments, whose contents the pool did not have", n))
+	}
 	if n := len(r.Refused); n > 0 {
 		out = append(out, fmt.Sprintf("the archive lacks %d mails, which its server refused for good", n))
 	}
@@ -186,6 +189,7 @@ func state(r *proof.Report) statement {
 		s.proven, s.notes = missing+", "+s.proven, slices.Concat(lacks, others(r), unshared(r), around(r))
 	}
 	s.notes = append(s.notes, custodianNotes(r)...)
+	s.notes = append(s.notes, recipientNotes(r)...)
 	return s
 }
 
@@ -202,6 +206,27 @@ func withheldClauses(r *proof.Report) (out notes) {
 		out = append(out, fmt.Sprintf("withheld: %d messages in room %s, %s", withheld.Messages, withheld.Room, source))
 	}
 	out.count(r.Said.WithheldOutside, "withheld: %d events outside rooms, whose texts can name or quote such a room")
+	return out
+}
+
+// recipientNotes says what only the pool says about recipients, and which files are named but not attached.
+func recipientNotes(r *proof.Report) (out notes) {
+	count := r.Said.Addressed
+	if count.Events == 0 {
+		return nil
+	}
+	const offline = "who belonged to a room without being in it, and the names and mail addresses of recipients"
+	switch {
+	case r.Selection != nil:
+		out = append(out, "only the pool's signature says who the recipients are, and which files are attached")
+	case r.Case != nil:
+		out = append(out, "only the pool's signature says "+offline)
+	default:
+		out = append(out, "only the file recipients, which the pool wrote and nobody has signed, says "+offline)
+	}
+	out.count(count.FewerDirect, "%d messages in direct conversations are not addressed to every member")
+	out.count(count.Removed, "%d linked files are only named, because they were removed before")
+	out.count(count.Foreign, "%d linked files are only named, because they were not uploaded in their rooms")
 	return out
 }
 
@@ -388,6 +413,9 @@ func details(w io.Writer, r *proof.Report) {
 	}
 	if x := said.Shared; x.Files > 0 {
 		fmt.Fprintf(w, "files that users shared: %d with %d bytes, as uploaded\n", x.Files, x.Bytes)
+	}
+	if n := said.Addressed.Attached; n > 0 {
+		fmt.Fprintf(w, "attachments: %d, as uploaded\n", n)
 	}
 	if n := said.Shared.Without; n > 0 {
 		fmt.Fprintf(w, "files that users shared: %d, without their contents, which need the option files=true\n", n)

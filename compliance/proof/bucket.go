@@ -112,7 +112,7 @@ func (v *verifier) part(name string, covered map[string]bool, keys []note.Verifi
 }
 
 // zipped are the files that a zip file with a proof has.
-var zipped = []string{FileProof, FileCheckpoint, FileEntries, FileKeys, FileContext, FileTexts}
+var zipped = []string{FileProof, FileCheckpoint, FileEntries, FileKeys, FileContext, FileTexts, FileRecipients}
 
 // beside is the directory of one proof. It lists what its zip file has, and opens the files of the feed in the folder.
 type beside struct {
@@ -193,5 +193,7 @@ func (s *Said) add(next *Said) {
 // counts returns the numbers of a feed's proof that add up.
 func (s *Said) counts() []*int {
 	return []*int{&s.Messages, &s.LeftOut.Events, &s.LeftOut.Messages, &s.LeftOut.Moved, &s.Erased, &s.Lost, &s.Omitted, &s.Unread, &s.ErasedOthers, &s.LostOthers,
-		&s.Shared.Files, &s.Shared.Removed, &s.Shared.Missing, &s.Shared.Without, &s.Shared.Filtered}
+		&s.Shared.Files, &s.Shared.Removed, &s.Shared.Missing, &s.Shared.Without, &s.Shared.Filtered,
+		&s.Addressed.Events, &s.Addressed.FewerDirect, &s.Addressed.Attached, &s.Addressed.Removed,
+		&s.Addressed.Foreign}
 }

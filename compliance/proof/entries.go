@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 
 	"golang.org/x/mod/sumdb/tlog"
@@ -222,10 +221,7 @@ func (v *verifier) parts() {
 			v.find(FileProof, "the messages that were %s later are %d from %s to %s, which is not possible", how, l.Messages, l.First, l.Last)
 		}
 	}
-	info := event.FeedInfo{Adapter: v.proof.Adapter, Rooms: c.Rooms}
-	for _, name := range slices.Sorted(maps.Keys(c.Options)) {
-		info.Options = append(info.Options, event.FeedOption{Name: name, Value: c.Options[name]})
-	}
+	info := v.proof.settings()
 	set := event.Head{Envelope: event.Envelope{Event: &event.FeedSet{Feed: r.Feed, Info: info}}}
 	format := event.Format03
 	if v.proof.Format == FormatCase {

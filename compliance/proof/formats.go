@@ -1,8 +1,13 @@
 package proof
 
+import "parley/compliance/proof/contents"
+
 // needsVerifier05 reports whether a case has something that verifiers of version 0.4 cannot check.
 func (p *Proof) needsVerifier05() bool {
 	if len(p.Case.Withheld) > 0 || p.Case.FilesElsewhere != 0 {
+		return true
+	}
+	if settings := p.settings(); contents.NamesRecipients(&settings) {
 		return true
 	}
 	return p.Case.Page == PageFormat3

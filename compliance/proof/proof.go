@@ -9,6 +9,7 @@
 //	entries      the stored bytes of consecutive events, without their labels and bodies
 //	context      what is needed from other events: names, rooms, who was in them, which events the feed selects
 //	texts        the labels and bodies of the events that the files show
+//	recipients   the recipients of the messages and their attachments, if the files have them
 //	keys.json    how the pool's signing key was replaced; absent if it never was
 //	proof.json   the place of the entries in the Merkle tree: the hashes that cover the events before the entries,
 //	             and the hashes that lead from the last entry to the checkpoint
@@ -74,6 +75,7 @@ const (
 	// Cases and selections with the additions of version 0.5. They may have Custodians.
 	FormatCase4      = "parley-case/4"
 	FormatSelection3 = "parley-selection/3"
+	FormatRecipients = "parley-proof/4" // of a feed, with FileRecipients
 )
 
 // formatWall1 is the format in which version 0.3 wrote the proof of an information barrier.
@@ -81,7 +83,8 @@ const formatWall1 = "parley-wall/1"
 
 // formats are the names that this version knows.
 var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSaltedCase, FormatSelection, formatWall,
-	formatWall1, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3}
+	formatWall1, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3,
+	FormatRecipients}
 
 // maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and a line for each part of a case.
 const maxProof = 4 << 20

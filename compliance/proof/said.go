@@ -40,6 +40,7 @@ type Said struct {
 	Signed    bool // the pool has signed the case as a whole
 	Chain     bool // always false: the signature of a case covers the values of the log's hash chain
 	Shared    Shared
+	Addressed Addressed
 
 	ErasedOthers, LostOthers int  // as Erased and Lost, for events that are no messages
 	Unheld                   int  // of Erased: only the signature of the case says that no hold kept them from a purge
@@ -172,6 +173,8 @@ type comparison struct {
 
 	conversations *conversationCheck
 	withheld      map[event.RoomID]int // messages
+	recipients    *contents.Recipients
+	crosscheck    *contents.Crosscheck
 }
 
 // comparison returns one that stands before the first event.
@@ -179,9 +182,11 @@ func (v *verifier) comparison() *comparison {
 	c := &comparison{verifier: v, scene: contents.NewScene(), names: namings{}, count: newCounter(v.report), chain: event.Chain(*v.proof.Chain), shared: newSharing()}
 	c.conversations = newConversationCheck(v.proof)
 	c.withheld = map[event.RoomID]int{}
+	c.crosscheck = contents.NewCrosscheck(c.scene)
 	for i := range v.before {
 		if e := &v.before[i]; e.Offset < v.report.First {
 			c.conversations.follow(e)
+			c.crosscheck.Follow(e, false)
 			c.scene.Follow(e)
 			c.names.follow(e, v.opened.of[e.Offset])
 		} else {
@@ -207,11 +212,19 @@ func (c *comparison) walk() (err error) {
 		defer func(all Vouched) { *c.vouched = all }(*c.vouched) // tell forgets
 	}
 	c.texts = &texts{in: bufio.NewReaderSize(f, 1<<20)}
+	done, err := c.openRecipients()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, done()) }()
 	if err := c.all(bufio.NewReaderSize(entries, 1<<20)); err != nil {
 		return err
 	}
 	if more, err := c.texts.peek(); more || err != nil {
 		c.find(FileTexts, "has texts that belong to none of the events in the file %s", FileEntries)
+	}
+	if err := c.recipients.End(); err != nil && c.show == nil {
+		c.find(FileRecipients, "%v", err)
 	}
 	return nil
 }
@@ -242,7 +255,7 @@ func (c *comparison) reach(o event.Offset) error {
 		d, feed := &c.deliveries[c.next], c.report.Feed
 		if c.files == nil {
 			c.files = contents.NewCut(feed, d.First, d.Last, d.settings(c.proof.Adapter), c.scene)
-			c.files.Timeline = c.timelineOf(d)
+			c.files.Timeline, c.files.Recipients = c.timelineOf(d), c.recipients
 			if c.files.Format = d.format; c.vouched != nil {
 				c.files.New = c.vouched.changes()
 			}
@@ -311,6 +324,9 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 			c.newer, c.needsNewer = e, true
 			return errFound
 		}
+		if err := c.address(e); err != nil {
+			return c.stop(FileRecipients, "%v", err)
+		}
 		if err := c.share(e, c.files, d, c.shared); err != nil {
 			return err
 		}
@@ -332,6 +348,9 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 			}
 		}
 		c.names.follow(e, known)
+	}
+	if hasRecipients(c.proof.Format) {
+		c.crosscheck.Follow(e, true)
 	}
 	c.files.Add(e, lost)
 	for i := range entries {

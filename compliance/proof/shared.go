@@ -48,6 +48,9 @@ type sharing struct {
 	done    map[event.FileID]bool           // uploads that are selected
 	linked  map[event.FileID][]event.RoomID // by selected messages of a case with contents
 	uploads map[event.FileID]upload         // others that such a case tells of
+
+	attached map[event.FileID]bool // files that are inside the files of the feed or case
+	uncopied []event.FileID        // selected uploads whose contents are not in SharedDir
 }
 
 // upload is what a file must be. by says for a finding who uploaded it.
@@ -58,7 +61,8 @@ type upload struct {
 }
 
 func newSharing() *sharing {
-	return &sharing{map[string]bool{}, map[event.FileID]bool{}, map[event.FileID][]event.RoomID{}, map[event.FileID]upload{}}
+	return &sharing{seen: map[string]bool{}, done: map[event.FileID]bool{}, linked: map[event.FileID][]event.RoomID{},
+		uploads: map[event.FileID]upload{}, attached: map[event.FileID]bool{}}
 }
 
 func uploadOf(e *event.Head, f *event.FileUploaded) upload {
@@ -89,7 +93,7 @@ func (v *verifier) share(e *event.Head, cut *contents.Cut, d *delivery, s *shari
 		return nil
 	}
 	if !cut.Contents() {
-		v.report.Said.Shared.Without++
+		s.uncopied = append(s.uncopied, f.File)
 		return nil
 	}
 	s.done[f.File] = true
@@ -104,6 +108,11 @@ func (v *verifier) links(s *sharing) error {
 		}
 	}
 	count := &v.report.Said.Shared
+	for _, id := range s.uncopied {
+		if !s.attached[id] {
+			count.Without++
+		}
+	}
 	for _, id := range slices.Sorted(maps.Keys(s.linked)) {
 		d := &v.deliveries[0]
 		u, known := s.uploads[id]

@@ -44,6 +44,10 @@ func SignFiles(checkpoint, proof []byte, files map[string]hash.Hash, by note.Sig
 // signedFiles returns the files that the signature covers, besides proof.json.
 func signedFiles(format string) []string {
 	switch {
+	case format == FormatSelection3:
+		return []string{FileContext, FileEntries, FileTree, FileKeys, FileRecipients}
+	case format == FormatCase4:
+		return []string{FileContext, FileRecipients}
 	case isSelectionFormat(format):
 		return []string{FileContext, FileEntries, FileTree, FileKeys}
 	case slices.Contains([]string{formatWall, formatWall1}, format):

@@ -1,6 +1,12 @@
 package adminapi
 
 import (
+	"bytes"
+	"io"
+	"iter"
+	"maps"
+	"slices"
+
 	"parley/log/event"
 )
 
@@ -11,6 +17,26 @@ type ReplayedCut struct {
 	Bytes       uint64
 	SHA256      []byte
 	Files       map[string][]byte
+	// Contents has further files, which need not be in memory. They are valid while the cut is passed on.
+	Contents map[string]*io.SectionReader
+}
+
+// All yields the files and the contents, by name.
+func (c *ReplayedCut) All() iter.Seq2[string, io.Reader] {
+	all := map[string]io.Reader{}
+	for name, b := range c.Files {
+		all[name] = bytes.NewReader(b)
+	}
+	for name, content := range c.Contents {
+		all[name] = content
+	}
+	return func(yield func(string, io.Reader) bool) {
+		for _, name := range slices.Sorted(maps.Keys(all)) {
+			if !yield(name, all[name]) {
+				return
+			}
+		}
+	}
 }
 
 // Feed is a feed with its configuration.

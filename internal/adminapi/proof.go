@@ -55,12 +55,15 @@ type ProvenRange struct {
 	Size             int64 // tree_size
 }
 
-// ProofPiece is a text of the file texts, the next bytes of the file context, or the name of a shared file.
+// ProofPiece is a text of the file texts, the next bytes of the file context or recipients, or the name of a shared
+// file.
 type ProofPiece struct {
 	Offset  event.Offset `json:"offset,omitempty" doc:"of the event with this text"`
 	Text    []byte       `json:"text,omitempty" doc:"stored label or body of the event"`
 	Context []byte       `json:"context,omitempty" doc:"next bytes of the file context"`
 	File    string       `json:"file,omitempty" doc:"name of a file that users shared, whose content the archive has in its directory files"`
+
+	Recipients []byte `json:"recipients,omitempty" doc:"next bytes of the file recipients"`
 }
 
 // VerifyResult is the result of a verification.

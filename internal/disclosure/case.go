@@ -52,6 +52,8 @@ type Case struct {
 	Shared func(f *event.FileUploaded, to io.Writer) (removed event.Offset, err error)
 	// Uploaded returns the event that has uploaded a file, or 0.
 	Uploaded func(event.FileID) (event.Offset, error)
+	// Files has the shared files for formats that attach them.
+	Files compliance.SharedFiles
 	// Out gets the files in pieces. Those of different files may alternate, but see Unbroken.
 	Out func(name string, piece []byte) error
 }
@@ -140,6 +142,8 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	if len(c.Withheld) > 0 {
 		w.seal = w.sealWithheld
 	}
+	recipients := c.file(proof.FileRecipients)
+	w.recipients = newRecipientWriter(recipients, c.Files)
 	w.names = pageNames{rooms: map[event.RoomID]roomName{}, periods: map[ownedAddress]event.Tenure{}}
 	w.signed = map[string]hash.Hash{proof.FileEntries: w.entries.to.hash, proof.FileContext: w.context.to.hash}
 	for _, o := range c.Settings.Options {
@@ -161,6 +165,9 @@ func (c *Case) Write(ctx context.Context, log Log) (Written, error) {
 	}
 	if err == nil {
 		err = errors.Join(w.entries.end(), texts.end(), w.context.end())
+	}
+	if err == nil && contents.NamesRecipients(&c.Settings) {
+		w.signed[proof.FileRecipients], err = recipients.to.hash, recipients.end()
 	}
 	if err == nil {
 		err = w.sign(made, keys)
@@ -198,8 +205,10 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
 	return w.Case.Case.Write(ctx, w.Log, w.Asked().First, w.Last, end, event.Offset(w.Size), w.Adapter, func(x compliance.Part) error {
 		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
-		for _, name := range slices.Sorted(maps.Keys(x.Files)) {
-			if _, err := w.whole(name, x.Files[name]); err != nil {
+		for _, name := range slices.Sorted(maps.Keys(x.Contents)) {
+			f := w.file(name)
+			_, err := io.Copy(f, x.Contents[name])
+			if err := errors.Join(err, f.end()); err != nil {
 				return err
 			}
 		}
@@ -212,6 +221,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 			if err := w.contents(&e); err != nil {
 				return err
 			}
+		}
+		if err := w.address(ctx, &w.Settings, cut, &e); err != nil {
+			return err
 		}
 		return visit(cut, &e)
 	})

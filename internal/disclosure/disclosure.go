@@ -74,6 +74,9 @@ type teller struct {
 	retold    []render.Act          // of the present event: new names, topics and descriptions of its room
 	named     map[event.Offset]bool // events whose labels have names in the files
 	described map[event.Offset]bool // events whose bodies have descriptions in the files
+
+	recipients   *recipientWriter
+	fileRemovals []event.Offset // of files that are not attached for that reason
 }
 
 // talk is a conversation: that of a room, or that of its imported messages of one day.
@@ -202,7 +205,7 @@ func (t *teller) context(ctx context.Context, w io.Writer, r Range, need *compli
 		return err
 	}
 	named := slices.Sorted(maps.Keys(t.named))
-	outside := slices.AppendSeq(slices.Concat(need.Context, named), maps.Values(erasures))
+	outside := slices.AppendSeq(slices.Concat(need.Context, named, t.fileRemovals), maps.Values(erasures))
 	slices.Sort(outside)
 	outside = slices.DeleteFunc(slices.Compact(outside), func(o event.Offset) bool { return o == 0 || o >= r.First && o <= r.End })
 	if t.seal != nil {
@@ -241,12 +244,15 @@ type Feed struct {
 	Shared  func(*event.FileUploaded) error                          // gets the files whose contents the feed has archived
 	Context io.Writer                                                // gets the file context
 	Index   *auditindex.Index                                        // of the log; it may be nil
+
+	Recipients io.Writer // gets the file recipients
+	Files      compliance.SharedFiles
 }
 
 // Write writes what is needed to compare the files of the feed with the events.
 func (f *Feed) Write(ctx context.Context, log Log) error {
 	t := newTeller(log, false, f.Text)
-	t.index = f.Index
+	t.index, t.recipients = f.Index, newRecipientWriter(f.Recipients, f.Files)
 	need, err := compliance.Trace(ctx, log, f.Name, f.First, f.Last, f.End, event.Offset(f.Size), f.Base,
 		func(info *event.FeedInfo, cut compliance.Cut, e event.Envelope, _ bool) error {
 			if v, ok := e.Event.(*event.FileUploaded); ok && compliance.HasContents(info) {
@@ -256,6 +262,9 @@ func (f *Feed) Write(ctx context.Context, log Log) error {
 			}
 			settings := *info
 			settings.Adapter = cmp.Or(info.Adapter, f.Adapter)
+			if err := t.address(ctx, &settings, cut, &e); err != nil {
+				return err
+			}
 			return t.event(&settings, cut, &e)
 		})
 	if err != nil {

@@ -57,7 +57,8 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	if err != nil {
 		return compliance.Receipt{}, err
 	}
-	memory := compliance.NewMemory()
+	memory := compliance.NewSpooled(a.Disk)
+	defer memory.Close()
 	format, err := a.format(memory)
 	if err != nil {
 		return compliance.Receipt{}, err
@@ -72,7 +73,7 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	}
 	d := &delivery{adapter: a, folder: f, now: a.Now()}
 	d.lock = event.FeedLock{Bucket: at.bucket, Folder: at.folder, Mode: a.settings.mode, Until: event.Time(a.settings.lock(d.now).Until.UnixNano())}
-	if err := d.run(ctx, cut, r.Name, memory.Files(), uploads); err != nil {
+	if err := d.run(ctx, cut, r.Name, memory.Contents(), uploads); err != nil {
 		return compliance.Receipt{}, err
 	}
 	r.Lock = d.lock
@@ -90,7 +91,8 @@ type delivery struct {
 }
 
 // run stores the file that the receipt names last, so that a reader of the bucket finds all that it lists.
-func (d *delivery) run(ctx context.Context, cut compliance.Cut, named string, files map[string][]byte, uploads []*event.FileUploaded) error {
+func (d *delivery) run(ctx context.Context, cut compliance.Cut, named string, files map[string]*io.SectionReader,
+	uploads []*event.FileUploaded) error {
 	there := map[string]s3.Object{}
 	for name := range files {
 		there[name] = s3.Object{Name: name}
@@ -111,14 +113,14 @@ func (d *delivery) run(ctx context.Context, cut compliance.Cut, named string, fi
 	}
 	for name, content := range files {
 		if name != named {
-			g.Go(func() error { _, err := d.add(group, there[name], inMemory(content), &d.lock.Files); return err })
+			g.Go(func() error { _, err := d.add(group, there[name], content, &d.lock.Files); return err })
 		}
 	}
 	err := g.Wait()
 	if err != nil || named == "" {
 		return err
 	}
-	if d.lock.Version, err = d.add(ctx, there[named], inMemory(files[named]), &d.lock.Files); err != nil {
+	if d.lock.Version, err = d.add(ctx, there[named], files[named], &d.lock.Files); err != nil {
 		return err
 	}
 	return d.confirm(ctx, named, d.lock.Version, lockOf(&d.lock))

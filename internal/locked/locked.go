@@ -49,6 +49,8 @@ type Archive struct {
 	// state before first, or nil.
 	Prove func(ctx context.Context, w io.Writer, feed string, first, last event.Offset, before *chat.State) error
 	Spool string // directory for a proof on its way
+	// Disk keeps the files of a delivery on their way; nil: they are in memory.
+	Disk compliance.Spool
 
 	old inherited
 }

@@ -181,7 +181,7 @@ var table = []row{
 			"log/wire"}, libs: []string{bleve, bbolt}, never: []ban{noRaft}},
 
 	{pkg: "compliance",
-		may: []string{"internal/auditindex", "internal/logreplay", "internal/recipients", "projections",
+		may: []string{"internal/auditindex", "internal/logreplay", "internal/recipients", "internal/spool", "projections",
 			"projections/chat",
 			"projections/chat/feeds", "projections/chat/named", "projections/receipts", "log", "log/event"},
 		never: []ban{noRaft,
@@ -258,6 +258,7 @@ var table = []row{
 	{pkg: "internal/recipients",
 		may: []string{"internal/auditindex", "internal/logreplay", "log/event", "projections/chat",
 			"projections/chat/directory", "projections/chat/holds"}, never: []ban{noRaft}},
+	{pkg: "internal/spool"},
 	{pkg: "internal/s3", libs: []string{awssdk + "/aws"},
 		never: []ban{{"log", "a bucket has objects: what they are is known above it"}, noViews}},
 	{pkg: "internal/s3/s3test", may: []string{"internal/s3"}, never: []ban{noRaft, noViews}},

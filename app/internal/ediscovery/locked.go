@@ -37,7 +37,9 @@ func (p *Prover) Zip(ctx context.Context, w io.Writer, feed string, first, last 
 	if err != nil {
 		return err
 	}
-	made.Format = proof.FormatSalted
+	if made.Format, err = p.feedFormat(ctx, made); err != nil {
+		return err
+	}
 	z := zip.NewWriter(w)
 	file := func(name string, write func(io.Writer) error) error {
 		to, err := z.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: time.Now().UTC()})
@@ -66,9 +68,10 @@ func (p *Prover) Zip(ctx context.Context, w io.Writer, feed string, first, last 
 	}); err != nil {
 		return err
 	}
-	var outside bytes.Buffer
+	var outside, recipients bytes.Buffer
 	f := disclosure.Feed{Range: disclosure.Range{First: made.First, Last: made.Last, End: made.End, Size: size}, Name: feed, Base: p.Base, Index: p.Index,
-		Shared: func(*event.FileUploaded) error { return nil }, Context: &outside}
+		Shared: func(*event.FileUploaded) error { return nil }, Context: &outside,
+		Recipients: &recipients, Files: p.Shared}
 	if before != nil {
 		f.Base = func(context.Context, event.Offset) (*chat.State, error) { return before.Clone(), nil }
 	}
@@ -77,6 +80,11 @@ func (p *Prover) Zip(ctx context.Context, w io.Writer, feed string, first, last 
 		return f.Write(ctx, p)
 	}); err != nil {
 		return err
+	}
+	if recipients.Len() > 0 {
+		if err := whole(proof.FileRecipients, recipients.Bytes()); err != nil {
+			return err
+		}
 	}
 	return errors.Join(whole(proof.FileContext, outside.Bytes()), z.Close())
 }

@@ -16,6 +16,7 @@ import (
 	"parley/app/internal/pki"
 	"parley/compliance"
 	"parley/compliance/proof"
+	"parley/compliance/proof/contents"
 	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/disclosure"
@@ -35,10 +36,11 @@ type Prover struct {
 	Base     func(context.Context, event.Offset) (*chat.State, error) // a room state from before an event, or nil
 	Receipts *receipts.Receipts
 	Files    *files.Service
+	Shared   compliance.SharedFiles // the same files, for formats that attach them
 	Keys     pki.KeyFile
 	Static   []config.Feed // the feeds of the node's configuration
 	Adapter  func(settings *event.FeedInfo, fs compliance.FS, dir string) (compliance.Adapter, error)
-	Spool    func() (dir string, free uint64) // for a case while its page is drawn
+	Spool    func() (dir string, free uint64) // for the files of a case on their way
 }
 
 // Views is what a node has derived from its log.
@@ -178,7 +180,9 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	}
 	out = adminapi.FeedProof{Proof: json.RawMessage(bytes.TrimSpace(b)), Checkpoint: string(signed), Adapter: f.Info.Adapter}
 	if texts && s.Uses(event.Format03) {
-		out.Format = proof.FormatSalted
+		if out.Format, err = p.feedFormat(ctx, made); err != nil {
+			return out, err
+		}
 	}
 	if out.Keys, err = p.keys(ctx, s, size); err != nil {
 		return out, err
@@ -203,6 +207,23 @@ func (p *Prover) Prove(ctx context.Context, feed string, from, to event.Offset, 
 	return out, err
 }
 
+// feedFormat returns the format for the proof of a feed in a pool that writes format 0.3 or later. It is the earlier
+// one unless the feed was set to name recipients while it made these deliveries.
+func (p *Prover) feedFormat(ctx context.Context, of *proof.Proof) (string, error) {
+	named := false
+	settings := p.Index.Find(1, of.End, auditindex.All{auditindex.Kinds(event.KindFeedSet)})
+	err := settings.Each(ctx, p.Log, func(e *event.Envelope) error {
+		if set, ok := e.Event.(*event.FeedSet); ok && set.Feed == of.Feed {
+			named = contents.NamesRecipients(&set.Info) || named && e.Offset > of.First
+		}
+		return nil
+	})
+	if named {
+		return proof.FormatRecipients, err
+	}
+	return proof.FormatSalted, err
+}
+
 // static returns a feed of this node's configuration, the zero Feed if there is none with that name.
 func (p *Prover) static(feed string) config.Feed {
 	for _, c := range p.Static {
@@ -218,16 +239,22 @@ func (p *Prover) Texts(ctx context.Context, feed string, r adminapi.ProvenRange,
 	if fd, _ := p.Views.State().Feed(feed); !fd.IsArchive() {
 		return chat.NoArchive(feed)
 	}
-	var file bytes.Buffer
+	var file, recipients bytes.Buffer
 	f := disclosure.Feed{Range: disclosure.Range(r), Name: feed, Adapter: p.static(feed).Adapter, Base: p.Base, Context: &file,
 		Text:   func(o event.Offset, b []byte) error { return visit(adminapi.ProofPiece{Offset: o, Text: b}) },
 		Shared: func(f *event.FileUploaded) error { return visit(adminapi.ProofPiece{File: f.File.Name(f.Extension)}) }}
+	f.Recipients, f.Files = &recipients, p.Shared
 	err := f.Write(ctx, p)
 	if errors.Is(err, compliance.ErrErasedLater) { // another node cannot do it either
 		return chat.Refuse(chat.CodeConflict, "read the texts of feed %s: %v", feed, err)
 	}
 	if err != nil {
 		return fmt.Errorf("read the texts of feed %s: %w", feed, err)
+	}
+	for recipients.Len() > 0 {
+		if err := visit(adminapi.ProofPiece{Recipients: recipients.Next(disclosure.Piece)}); err != nil {
+			return err
+		}
 	}
 	for file.Len() > 0 {
 		if err := visit(adminapi.ProofPiece{Context: file.Next(disclosure.Piece)}); err != nil {

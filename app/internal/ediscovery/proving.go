@@ -334,8 +334,12 @@ func share(archives []string, dir string, names []string, link bool) (missing in
 // texts writes the texts that the files show, and what a reader of the events must know of those before. It returns the names of
 // the files that users shared, if the feed archives them.
 func texts(ctx context.Context, c *apiclient.Client, p *proof.Proof, dir string) (shared []string, err error) {
-	var w [2]*bufio.Writer
-	for i, name := range []string{proof.FileTexts, proof.FileContext} {
+	names := []string{proof.FileTexts, proof.FileContext}
+	if p.Format == proof.FormatRecipients {
+		names = append(names, proof.FileRecipients)
+	}
+	w := [3]*bufio.Writer{2: bufio.NewWriter(io.Discard)}
+	for i, name := range names {
 		file, err := os.OpenFile(filepath.Join(dir, name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o640)
 		if err != nil {
 			return nil, err
@@ -355,12 +359,16 @@ func texts(ctx context.Context, c *apiclient.Client, p *proof.Proof, dir string)
 		if x.Offset != 0 {
 			return proof.WriteText(w[0], x.Offset, x.Text)
 		}
+		if x.Recipients != nil {
+			_, err := w[2].Write(x.Recipients)
+			return err
+		}
 		_, err := w[1].Write(x.Context)
 		return err
 	})); err != nil {
 		return nil, err
 	}
-	return shared, errors.Join(w[0].Flush(), w[1].Flush())
+	return shared, errors.Join(w[0].Flush(), w[1].Flush(), w[2].Flush())
 }
 
 // find returns the path of a file in the first directory that has it. If none has it, the path is that in the first one.

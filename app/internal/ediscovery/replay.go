@@ -7,6 +7,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"io"
+	"math"
 	"net/url"
 	"path/filepath"
 	"strings"
@@ -15,6 +17,7 @@ import (
 	"parley/compliance"
 	"parley/internal/adminapi"
 	"parley/internal/base/class"
+	spooling "parley/internal/spool"
 )
 
 // Cut is a delivery that was written again, as `feed replay --json` prints it.
@@ -43,7 +46,8 @@ func ReplayRefused(
 
 func replay(ctx context.Context, c *apiclient.Client, feed, dir string, query url.Values, each func(Cut) error) error {
 	cuts := 0
-	rc := receiver{dir: dir, archive: map[string][]byte{}, each: func(cut Cut) error { cuts++; return each(cut) }}
+	rc := receiver{dir: dir, each: func(cut Cut) error { cuts++; return each(cut) }}
+	defer rc.drop()
 	err := c.Stream(ctx, apiclient.Get(query, "feeds", feed, "replay"), rc.line)
 	if err == nil && (!rc.ended || len(rc.archive) > 0) {
 		return class.Errorf(apiclient.ErrUnavailable, "the node ended its answer too early: the files of %d deliveries are complete, and the others are missing; try again", cuts)
@@ -55,9 +59,44 @@ func replay(ctx context.Context, c *apiclient.Client, feed, dir string, query ur
 // receipt matches the receipt. After a broken connection the incomplete files have no names.
 type receiver struct {
 	dir     string
-	archive map[string][]byte
+	kept    *spooling.Spool // has archive
+	archive map[string]*spooling.File
 	each    func(Cut) error
 	ended   bool
+}
+
+// add appends to a file of the present cut.
+func (rc *receiver) add(name string, piece []byte) error {
+	if rc.kept == nil {
+		if err := (compliance.OS{}).MkdirAll(rc.dir); err != nil {
+			return err
+		}
+		rc.kept = spooling.New(func() (string, uint64) { return rc.dir, math.MaxUint64 })
+		rc.archive = map[string]*spooling.File{}
+	}
+	if rc.archive[name] == nil {
+		rc.archive[name] = rc.kept.Create()
+	}
+	_, err := rc.archive[name].Write(piece)
+	return err
+}
+
+// drop forgets the files of the present cut.
+func (rc *receiver) drop() {
+	if rc.kept != nil {
+		rc.kept.Close()
+	}
+	rc.kept, rc.archive = nil, nil
+}
+
+// matches reports whether the file that a receipt names has its size and hash.
+func (rc *receiver) matches(receipt *adminapi.FeedFile) bool {
+	file, hash := rc.archive[receipt.Name], sha256.New()
+	if file == nil {
+		return false
+	}
+	n, err := io.Copy(hash, file.Reader())
+	return err == nil && uint64(n) == receipt.Bytes && hex.EncodeToString(hash.Sum(nil)) == receipt.SHA256
 }
 
 func (rc *receiver) line(b []byte) error {
@@ -76,19 +115,22 @@ func (rc *receiver) line(b []byte) error {
 		if err != nil {
 			return fmt.Errorf("read the answer of the node: %w", err)
 		}
-		rc.archive[l.File] = append(rc.archive[l.File], p...)
+		return rc.add(l.File, p)
 	case l.First == 0:
 		return fmt.Errorf("the node sent a line that this program does not know; use the version that the node runs: %s", b)
 	default:
-		content, there := rc.archive[l.Name]
-		if sum := sha256.Sum256(content); l.Name != "" && (!there || hex.EncodeToString(sum[:]) != l.SHA256 || uint64(len(content)) != l.Bytes) {
+		if l.Name != "" && !rc.matches(&l) {
 			return fmt.Errorf("the node sent %s with a content that differs from what the feed has delivered; try again", l.Name)
 		}
-		if err := compliance.PlaceFiles(compliance.OS{}, rc.dir, rc.archive, l.Name); err != nil {
+		contents := map[string]*io.SectionReader{}
+		for name, file := range rc.archive {
+			contents[name] = file.Reader()
+		}
+		if err := compliance.PlaceContents(compliance.OS{}, rc.dir, contents, l.Name); err != nil {
 			return err
 		}
 		n := len(rc.archive)
-		clear(rc.archive)
+		rc.drop()
 		return rc.each(Cut{uint64(l.First), uint64(l.Last), l.Name, l.Bytes, l.SHA256, n})
 	}
 	return nil

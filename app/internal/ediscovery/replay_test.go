@@ -29,7 +29,7 @@ func TestReceiver(t *testing.T) {
 	}
 	run := func(lines ...[]byte) (files []string, cuts int, err error) {
 		dir := filepath.Join(t.TempDir(), "out")
-		rc := receiver{dir: dir, archive: map[string][]byte{}, each: func(Cut) error { cuts++; return nil }}
+		rc := receiver{dir: dir, each: func(Cut) error { cuts++; return nil }}
 		for _, l := range lines {
 			if err = rc.line(l); err != nil {
 				break

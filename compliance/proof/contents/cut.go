@@ -36,6 +36,8 @@ type Cut struct {
 	// Case says that the files are of a case. Parley itself wrote them, in its newest form, so they are always compared.
 	// Otherwise a program, a template or an earlier version may have written them.
 	Case bool
+	// Recipients must be set if the settings are such that NamesRecipients. It follows each event before Add.
+	Recipients *Recipients
 
 	scene *Scene
 	mixed talks // with imported messages in the conversations of their rooms

@@ -1,9 +1,7 @@
 package archives
 
 import (
-	"context"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 
@@ -34,6 +32,7 @@ func (a *Archives) Adapter(info *event.FeedInfo, fs compliance.FS, dir string) (
 func (a *Archives) env() compliance.Env {
 	return compliance.Env{
 		Node: a.Pool.Node(), Program: a.program, MailServer: a.mailServer, SyslogServer: a.syslogServer,
+		Files: a.SharedFiles(),
 	}
 }
 
@@ -62,7 +61,8 @@ func (a *Archives) made(k *compliance.Kind, info *event.FeedInfo, env compliance
 		if i < 0 { // an added adapter may have a default
 			return nil, fmt.Errorf("adapter %s: option files needs the option dir", info.Adapter)
 		}
-		adapter = compliance.WithContents(adapter, compliance.OS{}, info.Options[i].Value, a.Pool.Node(), a.openContent)
+		dir := info.Options[i].Value
+		adapter = compliance.WithContents(adapter, compliance.OS{}, dir, a.Pool.Node(), env.Files.Content)
 	}
 	return adapter, nil
 }
@@ -78,15 +78,6 @@ func (a *Archives) lockedAdapter(k *compliance.Kind, info *event.FeedInfo, bucke
 		return nil, err
 	}
 	return a.Locked.Adapter(bucket, k.Name, compliance.HasContents(info), format)
-}
-
-// openContent opens the content of an uploaded file for an archive.
-func (a *Archives) openContent(ctx context.Context, f *event.FileUploaded) (io.ReadCloser, error) {
-	content, err := a.Files.Content(ctx, f)
-	if err != nil { // a nil *os.File is no nil io.ReadCloser
-		return nil, err
-	}
-	return content, nil
 }
 
 // program returns the command line of a program in the configuration.

@@ -42,6 +42,7 @@ type Archives struct {
 	Logger *slog.Logger
 	Added  []compliance.Kind // the adapters besides the built-in ones; they have passed CheckAdded
 
+	Spool        compliance.Spool // for files on their way to a bucket or a client
 	Destinations *destination.Guard
 	Members      func() []event.NodeID // the nodes of the pool; none: not known yet
 
@@ -125,12 +126,12 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 	return nil
 }
 
-// Replay writes again, in memory, what a feed has delivered.
+// Replay writes again what a feed has delivered.
 func (a *Archives) Replay(ctx context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error {
 	if fd, _ := a.Pool.State().Feed(feed); !fd.IsArchive() {
 		return chat.NoArchive(feed)
 	}
-	return replayRefusal(compliance.Replay(ctx, a.Log, feed, from, to, nil, func(fs compliance.FS, cut *event.FeedInfo) (compliance.Adapter, error) {
+	adapter := func(fs compliance.FS, cut *event.FeedInfo) (compliance.Adapter, error) {
 		info := *cut
 		if info.Adapter == "" { // a feed of the configuration file
 			for _, c := range a.Config.Feeds {
@@ -140,8 +141,11 @@ func (a *Archives) Replay(ctx context.Context, feed string, from, to event.Offse
 			}
 		}
 		return a.Adapter(&info, fs, "replay")
-	}, func(r compliance.Replayed) error {
-		return each(adminapi.ReplayedCut{First: r.First, Last: r.Last, Name: r.Receipt.Name, Bytes: r.Receipt.Bytes, SHA256: r.Receipt.SHA256[:], Files: r.Files})
+	}
+	replayer := compliance.Replayer{Log: a.Log, Adapter: adapter, Spool: a.Spool}
+	return replayRefusal(replayer.All(ctx, feed, from, to, func(r compliance.Replayed) error {
+		return each(adminapi.ReplayedCut{First: r.First, Last: r.Last, Name: r.Receipt.Name, Bytes: r.Receipt.Bytes,
+			SHA256: r.Receipt.SHA256[:], Contents: r.Contents})
 	}))
 }
 

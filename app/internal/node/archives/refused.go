@@ -32,7 +32,7 @@ func (a *Archives) WithheldFiles(ctx context.Context) ([]event.FileID, error) {
 	return withheld.Files, err
 }
 
-// ReplayRefused writes again, in memory, the refused mails of a feed that are not released.
+// ReplayRefused writes again the refused mails of a feed that are not released.
 func (a *Archives) ReplayRefused(
 	ctx context.Context, name string, from, to event.Offset, each func(adminapi.ReplayedCut) error,
 ) error {
@@ -40,8 +40,9 @@ func (a *Archives) ReplayRefused(
 	adapter := func(fs compliance.FS, cut *event.FeedInfo) (compliance.Adapter, error) {
 		return a.Adapter(cut, fs, "replay")
 	}
-	err := compliance.ReplayRefused(ctx, a.Log, &feed, from, to, adapter, func(r compliance.Replayed) error {
-		return each(adminapi.ReplayedCut{First: r.First, Last: r.Last, Files: r.Files})
+	replayer := compliance.Replayer{Log: a.Log, Adapter: adapter, Spool: a.Spool}
+	err := replayer.Refused(ctx, &feed, from, to, func(r compliance.Replayed) error {
+		return each(adminapi.ReplayedCut{First: r.First, Last: r.Last, Contents: r.Contents})
 	})
 	return replayRefusal(err)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"slices"
@@ -263,6 +264,23 @@ func cutFeed(feed string, c *adminapi.FeedCut) chat.Command {
 // piece is the number of bytes of a file in one line.
 const piece = 256 << 10
 
+// sendFile adds the lines of a file to a replay, at least one.
+func sendFile(out *answer.Stream, name string, content io.Reader, buffer []byte) error {
+	for first := true; ; first = false {
+		n, err := io.ReadFull(content, buffer)
+		if err != nil && err != io.EOF && err != io.ErrUnexpectedEOF {
+			return err
+		}
+		if n == 0 && !first {
+			return nil
+		}
+		line := adminapi.FeedFile{File: name, Data: base64.StdEncoding.EncodeToString(buffer[:n])}
+		if err := out.Add(line); err != nil {
+			return err
+		}
+	}
+}
+
 func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 	v, name := core.QueryOf(r), a.feedName(r)
 	from, to := v.Offset("from"), v.Offset("to")
@@ -291,17 +309,11 @@ func (a *API) replayFeed(w http.ResponseWriter, r *http.Request) error {
 	if from > to {
 		return out.Object(adminapi.FeedFile{Ended: true})
 	}
+	buffer := make([]byte, piece)
 	err := replay(r.Context(), name, from, to, func(c adminapi.ReplayedCut) error {
-		for _, n := range slices.Sorted(maps.Keys(c.Files)) {
-			data := c.Files[n]
-			for {
-				p := data[:min(piece, len(data))]
-				if err := out.Add(adminapi.FeedFile{File: n, Data: base64.StdEncoding.EncodeToString(p)}); err != nil {
-					return err
-				}
-				if data = data[len(p):]; len(data) == 0 {
-					break
-				}
+		for name, content := range c.All() {
+			if err := sendFile(out, name, content, buffer); err != nil {
+				return err
 			}
 		}
 		end := adminapi.FeedFile{First: c.First, Last: c.Last, Name: c.Name, Bytes: c.Bytes}

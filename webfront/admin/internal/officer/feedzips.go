@@ -5,10 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"maps"
 	"net/http"
 	"path"
-	"slices"
 	"strings"
 
 	"parley/compliance/proof"
@@ -53,8 +51,8 @@ func (a *API) delivered(r *http.Request) (feed string, from, to event.Offset, er
 func (a *API) replayInto(ctx context.Context, z *download.Zip, feed string, from, to event.Offset) error {
 	next := from // of the delivery that is being written
 	err := a.FeedOps.Replay(ctx, feed, from, to, func(c adminapi.ReplayedCut) error {
-		for _, name := range slices.Sorted(maps.Keys(c.Files)) {
-			if err := z.Piece(name, c.Files[name]); err != nil {
+		for name, content := range c.All() {
+			if err := z.Copy(name, content); err != nil {
 				return err
 			}
 		}
@@ -170,6 +168,8 @@ func (a *API) textsInto(ctx context.Context, z *download.Zip, prover adminapi.Pr
 				shared = append(shared, x.File)
 			}
 			return nil
+		case x.Recipients != nil:
+			return z.Piece(proof.FileRecipients, x.Recipients)
 		case x.Offset != 0:
 			return proof.WriteText(into{z, proof.FileTexts}, x.Offset, x.Text)
 		}

@@ -1,0 +1,133 @@
+package disclosure
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"slices"
+
+	"parley/compliance"
+	"parley/compliance/proof/contents"
+	"parley/log/event"
+)
+
+// recipientWriter writes the file recipients of a proof.
+type recipientWriter struct {
+	out   *json.Encoder
+	files compliance.SharedFiles
+
+	audiences map[audienceKey]*toldAudience
+	people    map[event.Principal]contents.Recipient // as the reader knows them
+
+	cut           event.Offset // the first event of the present one
+	conversations compliance.Conversations
+}
+
+type audienceKey struct {
+	room     event.RoomID
+	imported bool
+}
+
+// toldAudience is an audience as the reader knows it.
+type toldAudience struct {
+	people   []event.Principal
+	cut      event.Offset // in which their names were last compared
+	accounts int          // how many of that cut's ChangedAccounts there were then
+}
+
+func newRecipientWriter(out io.Writer, files compliance.SharedFiles) *recipientWriter {
+	return &recipientWriter{out: json.NewEncoder(out), files: files, audiences: map[audienceKey]*toldAudience{},
+		people: map[event.Principal]contents.Recipient{}}
+}
+
+// write writes the line for the present event of a cut, if it needs one. It returns the files that the line has.
+func (w *recipientWriter) write(
+	ctx context.Context, settings *event.FeedInfo, cut compliance.Cut, e *event.Envelope,
+) (files []compliance.Attachment, err error) {
+	if !contents.Addressed(e.Event) || !contents.NamesRecipients(settings) {
+		return nil, nil
+	}
+	if w.cut != cut.First {
+		w.cut, w.conversations = cut.First, compliance.Conversations{}
+	}
+	key := audienceKey{e.Room, e.Kind() == event.KindMessageImported}
+	told := w.audiences[key]
+	if told == nil {
+		told = new(toldAudience)
+		w.audiences[key] = told
+	}
+	r := cut.Recipients(e)
+	line := contents.RecipientLine{Event: e.Offset, Mentioned: r.Mentioned}
+	line.Added, line.Removed = r.Since(told.people)
+	line.Begins = contents.Lists(settings.Adapter) && w.conversations.Begins(cut, e, r)
+	line.People = w.newNames(settings, cut, slices.Concat(line.Added, r.Mentioned, told.perhapsRenamed(cut, r)))
+	*told = toldAudience{r.Audience, cut.First, len(cut.ChangedAccounts())}
+	if contents.Attaches(settings) {
+		if files, err = cut.Attachments(ctx, w.files, e); err != nil {
+			return nil, err
+		}
+	}
+	for i := range files {
+		if files[i].State == compliance.AttachmentMissing && !cut.Whole() { // deleted since the delivery
+			files[i].State = compliance.Attached
+		}
+		line.Files = append(line.Files, linkedFile(&files[i]))
+	}
+	if !line.Begins && len(line.Added)+len(line.Removed)+len(line.Mentioned)+len(line.People)+len(line.Files) == 0 {
+		return nil, nil
+	}
+	return files, w.out.Encode(line)
+}
+
+// perhapsRenamed returns the people in the present audience whose accounts may have changed since it was told.
+func (a *toldAudience) perhapsRenamed(cut compliance.Cut, now compliance.Recipients) (people []event.Principal) {
+	if a.cut != cut.First {
+		return now.Audience
+	}
+	for _, person := range cut.ChangedAccounts()[a.accounts:] {
+		if _, belongs := slices.BinarySearch(now.Audience, person); belongs {
+			people = append(people, person)
+		}
+	}
+	return people
+}
+
+// newNames returns those of some people for whom the reader has other names than the files.
+func (w *recipientWriter) newNames(
+	settings *event.FeedInfo, cut compliance.Cut, people []event.Principal,
+) (changed []contents.Recipient) {
+	for _, person := range people {
+		account, _ := cut.State().User(person)
+		now := contents.Recipient{Person: person, Email: account.Info.Email}
+		if settings.Adapter != "actiance" {
+			now.Name = account.Info.DisplayName
+		}
+		if known := w.people[person]; known.Name != now.Name || known.Email != now.Email {
+			w.people[person] = now
+			changed = append(changed, now)
+		}
+	}
+	return changed
+}
+
+func linkedFile(a *compliance.Attachment) contents.LinkedFile {
+	f := contents.LinkedFile{State: string(a.State)}
+	if a.State == compliance.Attached {
+		f.Extension, f.Type, f.Size, f.SHA256 = a.Upload.Extension, a.Upload.Type, a.Upload.Size, a.Upload.SHA256
+	}
+	return f
+}
+
+// address writes the recipients of the present event of a cut, and notes the events that prove its attachments.
+func (t *teller) address(ctx context.Context, settings *event.FeedInfo, cut compliance.Cut, e *event.Envelope) error {
+	files, err := t.recipients.write(ctx, settings, cut, e)
+	for _, f := range files {
+		switch f.State {
+		case compliance.Attached:
+			t.named[f.Evidence] = true
+		case compliance.AttachmentRemoved:
+			t.fileRemovals = append(t.fileRemovals, f.Evidence)
+		}
+	}
+	return err
+}
