@@ -28,6 +28,7 @@ const (
 	tagBlock  = "\x05"
 	tagImport = "\x06" // alone, and with the era of the message
 	tagAside  = "\x07" // only auditors find the document
+	tagSplit  = "\x08" // invisible characters split a word so often that the document lacks some of its terms
 	firstTerm = " "
 )
 
@@ -125,11 +126,11 @@ func textsOf(m *event.ChatMessage) (users, auditors string) {
 			n++
 		}
 	}
-	users = words.Fold(strings.TrimPrefix(strings.Join(all[:n], "\n"), "\n"))
+	users = words.FoldText(strings.TrimPrefix(strings.Join(all[:n], "\n"), "\n"))
 	spaced := func(text string) string { return " " + strings.Join(strings.Fields(text), " ") + " " }
 	for _, other := range all[n:] {
-		if other != "" && !strings.Contains(spaced(users), spaced(words.Fold(other))) {
-			return users, words.Fold(strings.Join(all, "\n"))
+		if other != "" && !strings.Contains(spaced(users), spaced(words.FoldText(other))) {
+			return users, words.FoldText(strings.Join(all, "\n"))
 		}
 	}
 	return users, users
@@ -141,6 +142,13 @@ func messageDocument(e *event.Envelope, m *event.ChatMessage, text string, aside
 	f.row = binary.BigEndian.AppendUint64(binary.AppendUvarint(f.row, m.ID), uint64(m.At))
 	f.row = appendPacked(appendRoom(f.row, e.Room), text)
 	for t := range words.Terms(text) {
+		f.terms[t] = present
+	}
+	joined, complete := words.JoinedTerms(text)
+	if !complete {
+		joined = []string{tagSplit}
+	}
+	for _, t := range joined {
 		f.terms[t] = present
 	}
 	for _, t := range []string{roomTag(e.Room), authorTag(m.By), periodTag(m.At), blockTag(e.Offset)} {

@@ -14,7 +14,7 @@ import (
 func TestFilterFindsWhatSearchFinds(t *testing.T) {
 	pieces := []string{"cafe", "Café", "CAFE\u0301", "caf", "Straße", "STRASSE", "ﬁle", "file", "ＡＢＣ", "abc", "ΟΔΟΣ", "οδος", "İstanbul", "istanbul", "Øst", "ost", "Æon", "aeon",
 		"東京", "京", "東", "ｶﾀｶﾅ", "カタカナ", "สวัสดี", "한글", "Привет", "привет", "👍🏽", "👍", "❤\ufe0f", "€", "½", "1", "2", "3.5", "e-mail", "mail", "o'clock", "o’clock", "c++", "a_b", "pay.csv", "csv", "отчёт", "отчет", "أحمد", "احمد", "かたかな"}
-	gaps := []string{" ", " ", " ", "", ", ", "\n", "-", "\u00a0", "。"}
+	gaps := []string{" ", " ", " ", "", ", ", "\n", "-", "\u00a0", "。", "\u200b", "\u00ad"}
 	rng := rand.New(rand.NewPCG(1, 2))
 	text := func(n int) string {
 		var b strings.Builder
@@ -40,7 +40,7 @@ func TestFilterFindsWhatSearchFinds(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%+v: %v", q, err)
 		}
-		filter := match.New(event.Query{Text: q.Text, Match: clauses[q.Match]}).AsSearch()
+		filter := match.New(event.Query{Text: q.Text, Match: clauses[q.Match]}).ThroughInvisible()
 		for _, h := range hits {
 			found[q.Match]++
 			if m := drafts[h.MessageID-1].Event.(*event.Posted); !filter.Means("", 0, match.Texts(m.Title, m.Text, m.RTF, m.Links)...) {

@@ -18,7 +18,8 @@ type Match int
 const (
 	AllWords Match = iota
 	AnyWord
-	Phrase // the words in this order, next to each other
+	Phrase  // the words in this order, next to each other
+	Boolean // with the operators AND, OR and NOT, and with brackets; NOT excludes only whole words
 )
 
 // Parts says which part of a word is enough to find it. Words of one or two letters are found only as a whole.
@@ -157,20 +158,27 @@ func (q *MessageQuery) selectionFor(users bool) (*selection, error) {
 	s := selecting(q.Rooms, q.By)
 	s.during, s.forUsers = q.During, users
 	switch q.Match {
-	case AllWords, AnyWord:
-		s.patterns = words.Patterns(q.Text, words.Part(q.Parts))
+	case AllWords:
+		s.words = words.AllOf(q.Text, words.Part(q.Parts))
+	case AnyWord:
+		s.words = words.AnyOf(q.Text, words.Part(q.Parts))
 	case Phrase:
-		s.patterns = words.Phrase(q.Text)
+		s.words = words.Exactly(q.Text)
+	case Boolean:
+		var err error
+		if s.words, err = words.Parse(q.Text, words.Part(q.Parts)); err != nil {
+			return nil, invalid("%v", err)
+		}
 	default:
 		return nil, invalid("there is no match with the number %d", q.Match)
 	}
-	switch n := len(s.patterns); {
+	switch n := s.words.Size(); {
 	case n == 0 && (q.Text != "" || users && len(q.By) == 0 && !q.HasFile && q.From == 0 && q.To == 0):
 		return nil, invalid("there is no word to find; add one with a letter or a digit")
 	case n > maxWords:
 		return nil, invalid("there are %d words to find; the maximum is %d", n, maxWords)
 	}
-	s.any, s.file = q.Match == AnyWord && len(s.patterns) > 1, q.HasFile
+	s.file = q.HasFile
 	if q.From != 0 {
 		s.from = q.From
 	}

@@ -15,7 +15,7 @@ import (
 
 const (
 	messagesName    = "messages"
-	messagesVersion = 7
+	messagesVersion = 8
 )
 
 func messagesKind(log projections.Source) kind {

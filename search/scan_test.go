@@ -68,7 +68,7 @@ func (c *chatter) text(n int) string {
 				b.WriteString([]string{"ta", "n", "ri", "so", "le", "qu", "ex", "by", "z"}[c.skewed(9)])
 			}
 		}
-		b.WriteString([]string{" ", " ", " ", " ", ", ", "-", "\n", ""}[c.IntN(8)])
+		b.WriteString([]string{" ", " ", " ", " ", ", ", "-", "\n", "", "\u200b"}[c.IntN(9)])
 	}
 	return b.String()
 }
@@ -90,7 +90,7 @@ func (c *chatter) write() {
 			e.Replaces = event.Replaced{MessageID: c.all[old].MessageID, Offset: c.all[old].Offset}
 			c.all = slices.Delete(c.all, old, old+1)
 		}
-		m.text = []byte(words.Fold(text))
+		m.text = []byte(words.FoldText(text))
 		d := event.Draft{Meta: event.Meta{By: "admin:root", Room: m.Room}, Event: e}
 		if c.IntN(2) == 0 {
 			m.at, d.By, d.Event = c.log.Now(), m.by, &event.Posted{MessageID: m.MessageID, Text: e.Text, Links: e.Links, Replaces: e.Replaces}
@@ -112,6 +112,11 @@ func (c *chatter) query() MessageQuery {
 		Limit: 1 + c.IntN(40), HasFile: c.IntN(8) == 0, Count: true}
 	if c.IntN(6) == 0 {
 		q.Text += ` "` + c.text(2) + `"`
+	}
+	if c.IntN(3) == 0 {
+		operator := []string{"AND", "OR", "NOT"}[c.IntN(3)]
+		q.Match = Boolean
+		q.Text = fmt.Sprintf("(%s OR %s) %s %s", c.text(1), c.text(2), operator, c.text(1))
 	}
 	for range c.IntN(2) * (1 + c.skewed(60)) {
 		q.Rooms = append(q.Rooms, c.room())
@@ -137,10 +142,10 @@ func (c *chatter) query() MessageQuery {
 
 // scan answers a query by looking at every message.
 func (c *chatter) scan(q MessageQuery, visible func(event.RoomID) bool) (res Result) {
-	patterns := words.Patterns(q.Text, words.Part(q.Parts))
-	if q.Match == Phrase {
-		patterns = words.Phrase(q.Text)
-	}
+	part := words.Part(q.Parts)
+	parsed, _ := words.Parse(q.Text, part) // the search refuses an invalid query
+	wanted := [...]words.Query{AllWords: words.AllOf(q.Text, part), AnyWord: words.AnyOf(q.Text, part),
+		Phrase: words.Exactly(q.Text), Boolean: parsed}[q.Match]
 	var passed moment
 	if run, _ := c.log.Read(max(q.Before, 1), 1); q.Before != 0 {
 		passed = moment{run[0].At, q.Before}
@@ -153,7 +158,7 @@ func (c *chatter) scan(q MessageQuery, visible func(event.RoomID) bool) (res Res
 		switch {
 		case len(q.Rooms) > 0 && !slices.Contains(q.Rooms, m.Room), len(q.By) > 0 && !slices.Contains(q.By, m.by):
 		case q.From != 0 && m.at < q.From, q.To != 0 && m.at >= q.To, q.HasFile && !m.file:
-		case q.Text != "" && !words.Finds(patterns, q.Match == AnyWord, m.text):
+		case q.Text != "" && !wanted.Finds(m.text):
 		default:
 			res.Total++
 			if visible(m.Room) && (q.Before == 0 || q.Oldest && side > 0 || !q.Oldest && side < 0) {

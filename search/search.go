@@ -6,9 +6,9 @@
 // the log while the node runs. Until the rebuild ends, search results are incomplete, and those of Search.Find say so.
 // A lack of file descriptors or disk space deletes no index.
 //
-// The index of messages has their texts in the form in which they are compared (words.Fold). Only Search.Audit finds
-// earlier versions, and messages that were posted while their category had the chat history off. Removed messages are
-// deleted from the index. A node can copy that index from another one (Search.Send, Search.Receive).
+// The index of messages has their texts in the form in which they are compared (words.FoldText). Only Search.Audit
+// finds earlier versions, and messages that were posted while their category had the chat history off. Removed messages
+// are deleted from the index. A node can copy that index from another one (Search.Send, Search.Receive).
 package search
 
 import (
@@ -21,6 +21,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections"
 )
@@ -39,7 +40,7 @@ const (
 	MaxMessages   = 501    // in one answer; one more than a client gets, as above
 	MaxQueryBytes = 1024   // UTF-8 bytes of search text
 
-	maxWords        = 32 // different words in one search
+	maxWords        = words.MaxQueryTerms // different words in one search
 	defaultMessages = 25
 )
 

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -19,8 +20,7 @@ const (
 
 // selection says which messages are wanted. It is not safe for concurrent use.
 type selection struct {
-	patterns []words.Pattern
-	any      bool            // one of the patterns is enough
+	words    words.Query
 	rooms    map[string]bool // by their tags; empty: all
 	authors  []string        // tags; empty: all
 	during   event.Tenures   // narrows authors
@@ -48,7 +48,7 @@ func (s *selection) has(r row) bool {
 		return false
 	}
 	s.text = appendUnpacked(s.text[:0], r.text)
-	return words.Finds(s.patterns, s.any, s.text)
+	return s.words.Finds(s.text)
 }
 
 // candidates are the documents of a segment that may be selected. Each condition narrows them down by its terms, unless
@@ -75,9 +75,9 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 	if s.file {
 		c.keep(tagFile)
 	}
-	if !s.any {
-		c.needs(ctx, s.patterns, words.Whole)
-	}
+	split := *c
+	required, others := s.words.Required()
+	c.needs(ctx, required, words.Whole)
 	if len(s.rooms) > 0 {
 		c.narrow(ctx, len(s.rooms)-1, func(visit func(string) bool) error {
 			for tag := range s.rooms {
@@ -86,16 +86,16 @@ func (s *selection) candidates(ctx context.Context, in *segment) *candidates {
 			return nil
 		})
 	}
-	if s.any {
-		var each []*roaring.Bitmap
-		for p := range slices.Chunk(s.patterns, 1) {
-			one := *c
-			one.needs(ctx, p, words.Whole, words.Beginning, words.Inside)
-			each, c.exact, c.err = append(each, one.docs), one.exact, one.err
+	c.needs(ctx, required, words.Beginning, words.Inside)
+	for i := range others {
+		c.mayMatch(ctx, &others[i])
+	}
+	if s.words.Size() > 0 {
+		split.keep(tagSplit)
+		c.err = cmp.Or(c.err, split.err)
+		if !split.docs.IsEmpty() {
+			c.docs, c.exact = roaring.Or(c.docs, split.docs), false
 		}
-		c.docs = roaring.FastOr(each...)
-	} else {
-		c.needs(ctx, s.patterns, words.Beginning, words.Inside)
 	}
 	if s.from != math.MinInt64 || s.to != math.MaxInt64 {
 		c.narrow(ctx, 1, func(visit func(string) bool) error { return c.walk(periodTag(s.from), after(periodTag(s.to)), visit) })
@@ -138,6 +138,28 @@ func (c *candidates) keep(terms ...string) {
 		c.err = err
 	} else {
 		c.docs = docs
+	}
+}
+
+// mayMatch narrows down by what a query needs.
+func (c *candidates) mayMatch(ctx context.Context, q *words.Query) {
+	switch q.Op {
+	case words.Leaf:
+		c.needs(ctx, []words.Pattern{q.Pattern}, words.Whole, words.Beginning, words.Inside)
+	case words.And:
+		for i := range q.Operands {
+			c.mayMatch(ctx, &q.Operands[i])
+		}
+	case words.Or:
+		var each []*roaring.Bitmap
+		for i := range q.Operands {
+			one := *c
+			one.mayMatch(ctx, &q.Operands[i])
+			each, c.exact, c.err = append(each, one.docs), one.exact, one.err
+		}
+		c.docs = roaring.FastOr(each...)
+	case words.Not: // only the rows tell
+		c.exact = false
 	}
 }
 

@@ -32,6 +32,9 @@ const (
 	MatchAll   Match = "all"   // every word
 	MatchOr    Match = "or"    // any word
 	MatchExact Match = "exact" // the words as one phrase
+
+	// MatchBoolean says that the text has the operators AND, OR or NOT. Only searches have it, from Format05 on.
+	MatchBoolean Match = "boolean"
 )
 
 // Query selects messages of a room. Empty fields do not restrict it.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"parley/internal/answer"
+	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"
@@ -64,6 +65,14 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	}
 	if l.anybody, err = selectionOf(&q, w, l.state, room); err != nil {
 		return err
+	}
+	if l.search {
+		l.anybody.Query.Match = event.Match(objects.Lower(q.MatchClause)) // without the default
+		if err := core.ReadOperators(w, l.state, &l.anybody.Query); err != nil {
+			return err
+		}
+	} else {
+		core.WarnOfOperators(w, q.Filter, filterHasNoOperators)
 	}
 	l.own, l.conversations = l.anybody, core.Among(people.Conversations, l.roomIDs())
 	l.own.Query.Authors = people.People

@@ -28,7 +28,8 @@ func (a *API) messageRoutes() []core.Route {
 				core.Param{Name: "id", Kind: "integer", Many: true, Doc: "only the messages with these message_ids"})},
 		{Method: "GET", Path: "/messages", Right: roles.MessageRead, Recorded: true, Out: FoundMessage{}, Lines: true,
 			Summary: "Messages of all rooms that match a filter, room by room and oldest first", Handle: a.searchMessages,
-			Params: append(slices.Clip(selecting), core.Rooms("only in these rooms"), core.AllTexts)},
+			Params: slices.Concat([]core.Param{core.SearchWords}, selecting[1:],
+				[]core.Param{core.Rooms("only in these rooms"), core.AllTexts})},
 		{Method: "POST", Path: "/rooms/{room}/messages/remove", Right: roles.MessageRemove, In: RemoveMessages{}, Out: MessagesRemoved{},
 			Summary: "Remove, replace or hide messages of a room, with all their versions and files; " +
 				"the log still has the events without the text",
@@ -38,6 +39,8 @@ func (a *API) messageRoutes() []core.Route {
 			Handle: core.WithBody(a.core, a.clearRoom)},
 	}
 }
+
+const filterHasNoOperators = "a filter has only words; to select messages with any of them, add --match-clause or"
 
 // eventQuery converts the query for the rules, and adds warnings about it to the answer.
 func eventQuery(m *MessageQuery, w http.ResponseWriter, s *chat.State) (q event.Query, err error) {
@@ -127,7 +130,7 @@ func (a *API) searchMessages(w http.ResponseWriter, r *http.Request) error {
 
 // narrow asks the indexes for the candidates of a selection. typed are its words as they were given. No rooms means all.
 func (a *API) narrow(ctx context.Context, s *chat.State, sel *core.Selection, typed string, in []event.RoomID) (err error) {
-	if len(sel.Typed) > 0 && a.Search != nil {
+	if sel.Typed.Size() > 0 && a.Search != nil {
 		d, asked := a.core.Desk(), desk.Question{Query: sel.Query, Rooms: in}
 		d.State, asked.Text = s, typed
 		if sel.Among, err = d.Among(ctx, asked); err != nil && chat.AsRefusal(err).Code != chat.CodeInvalid { // more words than the index takes
@@ -174,6 +177,7 @@ func (a *API) removeMessages(w http.ResponseWriter, r *http.Request, o chat.Orig
 	if err != nil {
 		return err
 	}
+	core.WarnOfOperators(w, c.Filter, filterHasNoOperators)
 	if c.EndDate != "" && sel.Query.To == 0 { // what a time that is not set becomes in many programs
 		return chat.Refuse(chat.CodeInvalid, "end_date=%q is the time 0, which would mean no limit; give a later time",
 			c.EndDate)

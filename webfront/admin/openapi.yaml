@@ -3441,12 +3441,18 @@ components:
           type: array
         removal:
           $ref: '#/components/schemas/Removal'
+        replies:
+          description: 'of the first message: the replies that users see now'
+          type: integer
         reply_to:
           description: id of the message that this one answers
           type: integer
         text:
           description: empty if it was removed
           type: string
+        thread:
+          description: id of the first message of its thread, which may be itself
+          type: integer
         title:
           description: of a story
           type: string
@@ -3526,6 +3532,9 @@ components:
           type: string
         offset:
           type: integer
+        replies:
+          description: 'of the first message: the replies that users see now'
+          type: integer
         reply_to:
           description: id of the message that this one answers
           type: integer
@@ -3539,6 +3548,9 @@ components:
         text:
           description: empty if it was removed
           type: string
+        thread:
+          description: id of the first message of its thread, which may be itself
+          type: integer
         title:
           description: of a story
           type: string
@@ -7763,7 +7775,7 @@ paths:
   /messages:
     get:
       parameters:
-        - description: words separated by blanks
+        - description: words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT and brackets
           in: query
           name: filter
           schema:
@@ -7843,7 +7855,7 @@ paths:
   /messages/page:
     get:
       parameters:
-        - description: 'words, and phrases in quotes; default: any message'
+        - description: 'words and phrases in quotes; without match_clause also AND, OR, NOT and brackets; default: any message'
           in: query
           name: filter
           schema:
@@ -8853,6 +8865,11 @@ paths:
         - description: after that one
           in: query
           name: after
+          schema:
+            type: integer
+        - description: only the thread of the message with this message_id, from its beginning or from after
+          in: query
+          name: thread
           schema:
             type: integer
         - description: 'in the place of id: the first message with this file'

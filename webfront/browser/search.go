@@ -13,6 +13,7 @@ import (
 
 	"parley/internal/access/gate"
 	"parley/internal/answer"
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/search"
@@ -25,6 +26,8 @@ type Found struct {
 	Before event.Offset `json:"before,omitempty"`
 	// Incomplete says why hits may be missing: index_behind, or time_over, after which Before goes on.
 	Incomplete string `json:"incomplete,omitempty"`
+	// Hint explains a word that was searched for as text, although it is an operator elsewhere.
+	Hint string `json:"hint,omitempty"`
 }
 
 // Hit is a message that was found.
@@ -60,6 +63,9 @@ func (c *call) searchMessages() error {
 		return err
 	}
 	ask := search.MessageQuery{Text: asked.Text, By: asked.Authors, From: asked.From, HasFile: asked.HasFile, Parts: search.Beginnings, Limit: hitsPerPage + 1}
+	if asked.Match == event.MatchBoolean {
+		ask.Match = search.Boolean
+	}
 	if asked.To != 0 {
 		ask.To = asked.To + 1 // the index excludes the end
 	}
@@ -81,7 +87,7 @@ func (c *call) searchMessages() error {
 	if len(searched) > 0 {
 		hits, err = c.find(ctx, st, ask)
 	}
-	out := Found{Hits: []Hit{}}
+	out := Found{Hits: []Hit{}, Hint: words.Hint(asked.Text)}
 	if part := (*gate.Incomplete)(nil); errors.As(err, &part) {
 		out.Incomplete, out.Before = part.Error(), part.Next
 	} else if err != nil {

@@ -168,6 +168,7 @@ func TestFindingMessages(t *testing.T) {
 			bob.find(article(first) + `[contains(@class, "target")]`)
 		}
 
+		// The console has the days of the command line.
 		olivia := openConsole(t, p, "Olivia")
 		olivia.devTools("Emulation.setTimezoneOverride", cairo, nil)
 		olivia.visit("#/search")
@@ -176,7 +177,8 @@ func TestFindingMessages(t *testing.T) {
 		olivia.run(nil, `for (const field of document.querySelectorAll("main [type=date]")) field.value = "2024-10-31"`)
 		olivia.call("POST", "/element/"+olivia.find(labelled("//main", "Words"))+"/clear", nil, nil)
 		olivia.enter(labelled("//main", "Words"), "tide"+enterKey)
-		olivia.find(`//ol[@aria-label="Messages that were found"][count(li) = 2][li//p="tide 2"][li//p="tide 3"]`)
+		olivia.find(`//ol[@aria-label="Messages that were found"][count(li) = 2][li//p="tide 3"][li//p="tide 4"]`)
+		olivia.find(`//ol[@aria-label="Messages that were found"]/li[1]//time[contains(., "22:30:00 UTC")]`)
 	})
 	t.Run("previews and saved messages lose what the user may not read", func(t *testing.T) {
 		closed, walled := newRoom("closed", "erin", "bob"), newRoom("walled", "erin", "bob")

@@ -83,7 +83,8 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 	cmd.Flags().StringArrayVar(&withhold, "withhold-room", nil, "leave out this `ROOM`, such as a privileged "+
 		"conversation, and only count its messages; named as for --room, but a name must mean one room; can be repeated")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
-	cmd.Flags().StringVar(&f.until, "until", "", "only what happened at this `TIME` or earlier; a date includes the whole day")
+	cmd.Flags().StringVar(&f.until, "until", "",
+		"only what happened at this `TIME` or earlier; a date includes the whole day (UTC)")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
 	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml or actiance; only csv and jsonl include what happens outside rooms, such as what administrators read or were refused")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format "+

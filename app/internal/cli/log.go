@@ -140,7 +140,8 @@ func (a *app) logDumpCmd() *cobra.Command {
 			"explain who had access at that moment: the joins of users who were still in a room, and the feeds that were running."}
 	f.source(cmd)
 	f.filter(cmd)
-	cmd.Flags().StringVar(&f.until, "until", "", "only events at this `TIME` or earlier; a date includes the whole day")
+	cmd.Flags().StringVar(&f.until, "until", "",
+		"only events at this `TIME` or earlier; a date includes the whole day (UTC)")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := f.check(cmd); err != nil {
 			return err

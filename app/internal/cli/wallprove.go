@@ -24,7 +24,9 @@ names. Of each it tells who did what, when and in which room; parley case export
 Events from before format 0.3 tell more, and the report says how many there are.`,
 		Example: `  parley wall prove deals --since 2026-01-01 --until 2026-03-31 --out deals-q1.zip`}
 	cmd.Flags().StringVar(&f.since, "since", "", "the period begins at this `TIME`: a date (UTC), or a time such as 2026-01-31T08:15:00Z; default: when the wall was set")
-	cmd.Flags().StringVar(&f.until, "until", "", "the period ends at this `TIME`; a date includes the whole day; default: now, or when the wall was removed")
+	cmd.Flags().StringVar(&f.until, "until", "",
+		"the period ends at this `TIME`; a date includes the whole day (UTC); "+
+			"default: now, or when the wall was removed")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
 	cmd.Flags().StringVar(&out, "out", "", "new zip `FILE`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

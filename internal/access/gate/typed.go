@@ -23,7 +23,7 @@ type Asked struct {
 
 // typedWord is an operator with its value, a phrase in quotes, or a word.
 var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):[\s\p{Z}]*` +
-	`(?:["“„«]([^"“”»]*)["“”»]|([^\s\p{Z}]+))|["“„«][^"“”»]*["“”»]|[^\s\p{Z}]+`)
+	`(?:["“„«]([^"“”»]*)["“”»]|([^\s\p{Z}]+))|\(*["“„«][^"“”»]*["“”»]\)*|[^\s\p{Z}]+`)
 
 // Ask takes these operators out of the text of a query. A value may follow a blank, and may be in quotes. An
 // operator in quotes is text.
@@ -34,6 +34,8 @@ var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):[\s\p{Z}]*
 //	after:DAY     after this day or time
 //	on:DAY        on this day
 //	has:file      with a file
+//
+// With event.MatchAll the other words may have AND, OR, NOT and brackets, and the match is then event.MatchBoolean.
 func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Location) (Asked, *chat.Refusal) {
 	if len(q.Text) > chat.MaxQueryBytes {
 		return Asked{}, chat.Refuse(chat.CodeInvalid, "the words to find have %d bytes; the maximum is %d", len(q.Text), chat.MaxQueryBytes)
@@ -43,6 +45,7 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 		return a, nil
 	}
 	var text, people []string
+	var filters []int
 	for _, m := range typedWord.FindAllStringSubmatch(q.Text, -1) {
 		var refusal *chat.Refusal
 		switch operator, value := strings.ToLower(m[1]), m[2]+m[3]; operator {
@@ -66,6 +69,9 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 		if refusal != nil {
 			return Asked{}, refusal
 		}
+		if m[1] != "" {
+			filters = append(filters, len(text))
+		}
 	}
 	by := authors(st, user, people)
 	if len(by) == 0 && len(people) > 0 {
@@ -74,6 +80,11 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 	a.Text, a.Authors = strings.Join(text, " "), slices.Concat(q.Authors, by)
 	if len(a.Authors) > chat.MaxAuthors {
 		return Asked{}, chat.Refuse(chat.CodeTooLarge, "the search names more than %d authors; write a whole name in quotes, or an address", chat.MaxAuthors)
+	}
+	if q.Match == event.MatchAll {
+		if refusal := a.interpret(st, text, filters); refusal != nil {
+			return Asked{}, refusal
+		}
 	}
 	return a, nil
 }

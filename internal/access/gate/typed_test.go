@@ -61,6 +61,32 @@ func TestAsk(t *testing.T) {
 	}
 }
 
+func TestAskWithOperators(t *testing.T) {
+	p := newPool(t, admintest.New)
+	for typed, want := range map[string]string{
+		"merger takeover":                  "all: merger takeover",
+		"from:bob merger OR takeover":      "boolean: merger OR takeover",
+		`("mail from:bob" OR b) has:file`:  `boolean: ("mail from:bob" OR b)`,
+		"from:bob AND merger AND has:file": "all: merger",
+		"a AND from:bob AND NOT b":         "boolean: a AND NOT b",
+		"a NOT from:bob b":                 "apply to the whole search",
+		"from:bob OR from:alice a":         "apply to the whole search",
+		"a NOT (b from:bob c)":             "apply to the whole search",
+		"from:bob NOT lunch":               "NOT only narrows",
+		"(merger":                          "not closed",
+	} {
+		asked, refusal := gate.Ask(p.State(), alice.By, event.Query{Text: typed, Match: event.MatchAll}, time.UTC)
+		if refusal != nil && !strings.Contains(refusal.Error(), want) ||
+			refusal == nil && string(asked.Match)+": "+asked.Text != want {
+			t.Errorf("%s: %+v, %v; want %s", typed, asked.Query, refusal, want)
+		}
+	}
+	ofSIP := event.Query{Text: "(a AND b", Match: event.MatchOr}
+	if asked, refusal := gate.Ask(p.State(), alice.By, ofSIP, time.UTC); !reflect.DeepEqual(asked.Query, ofSIP) {
+		t.Errorf("with a match of its own: %+v, %v", asked.Query, refusal)
+	}
+}
+
 func TestAskOnDaysWhenTheClocksChange(t *testing.T) {
 	for _, c := range []struct{ zone, typed, from, before string }{
 		{"Europe/Berlin", "on:2024-10-27", "2024-10-26T22:00:00Z", "2024-10-27T23:00:00Z"},

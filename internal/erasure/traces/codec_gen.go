@@ -11,6 +11,8 @@ func (m *question) Code(c *wire.Coder) {
 	wire.Strs(c, 1, &m.words)
 	c.Bool(2, &m.any)
 	wire.Str(c, 3, &m.room)
+	wire.Str(c, 4, &m.text)
+	wire.Str(c, 5, &m.match)
 }
 
 // Code reads or writes the fields in the wire format.

@@ -2,6 +2,7 @@ package traces
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"index/suffixarray"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"parley/internal/text/words"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/match"
@@ -25,29 +27,38 @@ type question struct {
 	any   bool     `wire:"2"` // one of them is enough
 	// id of the only room that it is about, or what a request calls it; empty: there is no such room
 	room string `wire:"3"`
+	// What was typed, if words cannot tell what it finds: it has operators or invisible characters.
+	text  string      `wire:"4"`
+	match event.Match `wire:"5"`
+}
+
+func newQuestion(text string, how event.Match, room event.RoomID) question {
+	q := question{words: match.FoldedWords(text), any: how == event.MatchOr, room: string(room)}
+	if how == event.MatchBoolean || words.HasInvisible(text) {
+		q.text, q.match = text, how
+	}
+	return q
 }
 
 // questionOf returns the question of an event. It has no words if there is none.
 func questionOf(e *event.Envelope) question {
 	switch v := e.Event.(type) {
 	case *event.MessageSearched:
-		q := question{words: match.FoldedWords(v.Query.Text), any: v.Query.Match == event.MatchOr}
-		if !v.Everywhere {
-			q.room = string(e.Room)
+		if v.Everywhere {
+			return newQuestion(v.Query.Text, v.Query.Match, "")
 		}
-		return q
+		return newQuestion(v.Query.Text, v.Query.Match, e.Room)
 	case *event.MessagesRemoved: // those of earlier versions have their filter
 		if !e.Salted || !v.Replaced { // otherwise the replacement text is in the same body
-			return question{match.FoldedWords(v.Query.Text), v.Query.Match == event.MatchOr, string(e.Room)}
+			return newQuestion(v.Query.Text, v.Query.Match, e.Room)
 		}
 	case *event.AdminRead:
 		if v.Disclosed == nil {
-			return requested(v.Filter, v.OnlyRoom)
+			return requested(v.Filter, v.OnlyRoom, false)
 		}
-		needsAll := v.Disclosed.Match == event.MatchAll || v.Disclosed.Match == event.MatchExact
-		return question{match.FoldedWords(v.Disclosed.Words), !needsAll, string(v.OnlyRoom)}
+		return newQuestion(v.Disclosed.Words, cmp.Or(v.Disclosed.Match, event.MatchOr), v.OnlyRoom)
 	case *event.AdminRefused:
-		return requested(v.Request, e.Room)
+		return requested(v.Request, e.Room, true)
 	}
 	return question{}
 }
@@ -55,8 +66,8 @@ func questionOf(e *event.Envelope) question {
 // requested returns the question in the recorded path and query of a request about messages. room may be empty.
 //
 // It is for the requests whose words no handler has stated: refused ones, and reads from before format 0.4. Their words
-// must be erased too. It never decides who counts as a reader.
-func requested(request string, room event.RoomID) question {
+// must be erased too. It never decides who counts as a reader. operators says whether a search may have had any.
+func requested(request string, room event.RoomID, operators bool) question {
 	at := strings.LastIndex(request, "?") // the name of a room may have one too
 	if at < 0 || !strings.Contains(request[:at], "/messages") {
 		return question{}
@@ -65,7 +76,14 @@ func requested(request string, room event.RoomID) question {
 		request = request[:cut]
 	}
 	query, _ := url.ParseQuery(request[at+1:]) // it returns all that it could read
-	q := question{words: match.FoldedWords(strings.ToValidUTF8(strings.Join(query["filter"], " "), "")), any: strings.EqualFold(query.Get("match_clause"), "or"), room: string(room)}
+	text := strings.ToValidUTF8(strings.Join(query["filter"], " "), "")
+	how := event.MatchAll
+	if clause := query.Get("match_clause"); strings.EqualFold(clause, "or") {
+		how = event.MatchOr
+	} else if clause == "" && operators && !strings.Contains(request[:at], "/rooms/") && words.HasOperators(text) {
+		how = event.MatchBoolean
+	}
+	q := newQuestion(text, how, room)
 	if _, rest, ok := strings.Cut(request[:at], "/rooms/"); ok && room == "" {
 		q.room = rest[:max(strings.LastIndex(rest, "/messages"), 0)]
 	}
@@ -155,7 +173,7 @@ func (q *Quotes) compare(ctx context.Context, wholeRoom bool) error {
 			return ctx.Err()
 		}
 		room := asked.roomIn(q.s)
-		sure := wholeRoom && room == q.room || p.quoted(asked.words)
+		sure := wholeRoom && room == q.room || p.quotedBy(asked)
 		if !sure && (room != "" && room != q.room || !p.matched(asked, o)) {
 			return nil
 		}
@@ -212,6 +230,9 @@ func (q *Quotes) shown(read event.Offset, rooms []event.RoomID) ([]event.RoomID,
 
 // query finds at least what the question has found.
 func (q *question) query() event.Query {
+	if q.text != "" {
+		return event.Query{Text: q.text, Match: q.match}
+	}
 	out := event.Query{Text: strings.Join(q.words, " ")}
 	if q.any {
 		out.Match = event.MatchOr
@@ -224,15 +245,28 @@ type pile struct {
 	text    []byte
 	starts  []int // of each message in text
 	offsets []event.Offset
+	folded  [][]byte           // each message, as a search reads it
 	index   *suffixarray.Index // of text
 }
 
 func (p *pile) add(m *history.Message) {
 	p.starts, p.offsets = append(p.starts, len(p.text)), append(p.offsets, m.Offset)
 	p.text = append(p.text, '\n')
-	for _, t := range match.Texts(m.Title, m.Text, m.RTF, m.Links) {
-		p.text = append(append(p.text, strings.Join(match.FoldedWords(t), " ")...), '\n')
+	texts := match.Texts(m.Title, m.Text, m.RTF, m.Links)
+	for _, t := range texts {
+		for _, reading := range readings(t) {
+			p.text = append(append(p.text, strings.Join(match.FoldedWords(reading), " ")...), '\n')
+		}
 	}
+	p.folded = append(p.folded, []byte(words.FoldText(strings.Join(texts, "\n"))))
+}
+
+// readings returns a text, and if it has invisible characters, also the text with nothing and with spaces for them.
+func readings(text string) []string {
+	if !words.HasInvisible(text) {
+		return []string{text}
+	}
+	return []string{text, words.ReplaceInvisible(text, ""), words.ReplaceInvisible(text, " ")}
 }
 
 func (p *pile) has(text string) bool { return len(p.index.Lookup([]byte(text), 1)) > 0 }
@@ -243,6 +277,23 @@ const (
 	quotedText   = 12 // of all words, if they are a whole text
 	quotedPhrase = 20 // of all words, if they are part of a text
 )
+
+// quotedBy reports whether a question quotes a message: with all its words, or with one phrase between its operators.
+func (p *pile) quotedBy(q *question) bool {
+	parts := []string{q.text}
+	if q.match == event.MatchBoolean {
+		terms := words.TypedTerms(q.text)
+		parts = append(terms, q.text, strings.Join(terms, " "))
+	}
+	for _, part := range parts {
+		for _, reading := range readings(part) {
+			if reading != "" && p.quoted(match.FoldedWords(reading)) {
+				return true
+			}
+		}
+	}
+	return p.quoted(q.words)
+}
 
 // quoted reports whether words quote a message so exactly that they give it away, wherever and whenever they were asked.
 func (p *pile) quoted(words []string) bool {
@@ -257,10 +308,29 @@ func (p *pile) quoted(words []string) bool {
 
 // matched reports whether a question matches a message that came before it.
 func (p *pile) matched(q *question, asked event.Offset) bool {
+	if q.text != "" {
+		typed, err := match.Typed(q.query())
+		if err != nil { // a refused request can have an invalid query
+			typed = words.AnyOf(strings.Join(words.TypedTerms(q.text), " "), words.Inside)
+		}
+		if found := typed.Size() > 0 && p.foundBy(&typed, asked); found || q.match == event.MatchBoolean {
+			return found
+		}
+	}
 	if q.any {
 		return slices.ContainsFunc(q.words, func(w string) bool { return p.hasAll([]string{w}, asked) })
 	}
 	return p.hasAll(q.words, asked)
+}
+
+// foundBy reports whether a search finds a message before an offset.
+func (p *pile) foundBy(typed *words.Query, before event.Offset) bool {
+	for i, text := range p.folded {
+		if p.offsets[i] < before && typed.Finds(text) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasAll reports whether one message before an offset has all words.

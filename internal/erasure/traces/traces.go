@@ -25,7 +25,7 @@ import (
 const Name = "traces"
 
 // version of the rows. Increase it when they change.
-const version = 1
+const version = 2
 
 // Rows. Numbers have 8 bytes, big-endian.
 const (

@@ -37,7 +37,8 @@ type Need struct {
 
 // piece is text that must be there as it is.
 type piece struct {
-	text        []byte
+	text        []byte // without seams
+	seams       []int  // where in text the search had invisible characters; a gap may be there
 	left, right edge
 }
 
@@ -60,13 +61,22 @@ var (
 	dottedEnd   = regexp.MustCompile(`\d\.\d\d?$`)
 )
 
+// splitTyped folds a search, and returns the words of each phrase in quotes, and the other words.
+func splitTyped(text string) (phrases [][]string, single []string) {
+	text = foldTyped(text)
+	for _, m := range quoted.FindAllStringSubmatch(text, -1) {
+		phrases = append(phrases, typed.FindAllString(m[1], -1))
+	}
+	return phrases, typed.FindAllString(quoted.ReplaceAllString(text, " "), -1)
+}
+
 // Patterns returns the words of a search, and its phrases in quotes.
 func Patterns(text string, part Part) (out []Pattern) {
-	text = Fold(text)
-	for _, m := range quoted.FindAllStringSubmatch(text, -1) {
-		out = append(out, pattern(typed.FindAllString(m[1], -1), Whole))
+	phrases, single := splitTyped(text)
+	for _, phrase := range phrases {
+		out = append(out, pattern(phrase, Whole))
 	}
-	for _, w := range typed.FindAllString(quoted.ReplaceAllString(text, " "), -1) {
+	for _, w := range single {
 		out = append(out, pattern([]string{w}, part))
 	}
 	return slices.DeleteFunc(out, func(p Pattern) bool { return len(p.pieces) == 0 })
@@ -74,7 +84,7 @@ func Patterns(text string, part Part) (out []Pattern) {
 
 // Phrase returns a whole text as one pattern, or none if it has no word.
 func Phrase(text string) []Pattern {
-	if p := pattern(typed.FindAllString(Fold(text), -1), Whole); len(p.pieces) > 0 {
+	if p := pattern(typed.FindAllString(foldTyped(text), -1), Whole); len(p.pieces) > 0 {
 		return []Pattern{p}
 	}
 	return nil
@@ -106,6 +116,10 @@ func around(r rune) bool {
 
 // add adds a piece, unless it has only punctuation.
 func (p *Pattern) add(text string, part Part) {
+	if strings.Contains(text, seam) {
+		p.addWithSeams(strings.Split(text, seam), part)
+		return
+	}
 	terms := slices.Collect(Terms(text))
 	if len(terms) == 0 {
 		return
@@ -149,6 +163,23 @@ func (p *Pattern) add(text string, part Part) {
 	p.pieces = append(p.pieces, c)
 }
 
+// addWithSeams adds a piece whose parts may be one word or several. So a text need only have them inside its terms.
+func (p *Pattern) addWithSeams(parts []string, part Part) {
+	var joined Pattern
+	joined.add(strings.Join(parts, ""), part)
+	c, at := joined.pieces[0], 0 // a seam is between letters, so there is a piece
+	for _, one := range parts[:len(parts)-1] {
+		at += len(one)
+		c.seams = append(c.seams, at)
+	}
+	for term := range Terms(strings.Join(parts, " ")) {
+		if first, _ := utf8.DecodeRuneInString(term); classOf(first) == unspaced || !short(term) {
+			p.Needs = append(p.Needs, Need{term, Inside})
+		}
+	}
+	p.pieces = append(p.pieces, c)
+}
+
 // short reports whether a term is too short to be a part of others. A Korean syllable has several letters.
 func short(term string) bool {
 	r, _ := utf8.DecodeRuneInString(term)
@@ -157,22 +188,30 @@ func short(term string) bool {
 
 // Simple reports whether every text that has the pattern's needs has the pattern.
 func (p *Pattern) Simple() bool {
-	return len(p.Needs) == 1 && p.Needs[0].Term == string(p.pieces[0].text) && p.pieces[0].left != alone
+	return len(p.Needs) == 1 && len(p.pieces) == 1 && p.Needs[0].Term == string(p.pieces[0].text) &&
+		p.pieces[0].left != alone
 }
 
 // Finds reports whether a folded text has all patterns, or one of them if that is enough.
 func Finds(patterns []Pattern, oneIsEnough bool, text []byte) bool {
+	seams := bytes.Contains(text, []byte(seam))
 	for i := range patterns {
-		if patterns[i].in(text) == oneIsEnough {
+		if patterns[i].in(text, seams) == oneIsEnough {
 			return oneIsEnough
 		}
 	}
 	return !oneIsEnough
 }
 
-func (p *Pattern) in(text []byte) bool {
+// in reports whether a text has the pattern. seams says whether the text has any.
+func (p *Pattern) in(text []byte, seams bool) bool {
+	start := p.pieces[0].text
+	if seams || len(p.pieces[0].seams) > 0 {
+		_, size := utf8.DecodeRune(start)
+		start = start[:size]
+	}
 	for at := 0; ; at++ {
-		n := bytes.Index(text[at:], p.pieces[0].text)
+		n := bytes.Index(text[at:], start)
 		if n < 0 {
 			return false
 		}
@@ -182,23 +221,54 @@ func (p *Pattern) in(text []byte) bool {
 	}
 }
 
-// at reports whether the pattern begins at a place, or behind the gap that begins there.
+// at reports whether the pattern begins at a place.
 func (p *Pattern) at(text []byte, at int) bool {
 	for i := range p.pieces {
 		c := &p.pieces[i]
-		for !bytes.HasPrefix(text[at:], c.text) {
-			r, size := utf8.DecodeRune(text[at:])
-			if size == 0 || classOf(r) != gap {
+		length := c.lengthIn(text[at:])
+		for ; length == 0; length = c.lengthIn(text[at:]) {
+			size := gapLength(text[at:])
+			if size == 0 || i == 0 {
 				return false
 			}
 			at += size
 		}
 		before := text[:at]
-		if at += len(c.text); !c.mayFollow(before) || !c.mayPrecede(text[at:]) {
+		if at += length; !c.mayFollow(before) || !c.mayPrecede(text[at:]) {
 			return false
 		}
 	}
 	return true
+}
+
+// gapLength returns the length of the first character of a text if that is a gap, and otherwise 0.
+func gapLength(text []byte) int {
+	if r, size := utf8.DecodeRune(text); classOf(r) == gap {
+		return size
+	}
+	return 0
+}
+
+// lengthIn returns how many bytes at the beginning of a text are the piece, or 0 if the text begins otherwise.
+func (c *piece) lengthIn(text []byte) int {
+	if bytes.HasPrefix(text, c.text) {
+		return len(c.text)
+	}
+	at := 0
+	for i, b := range c.text {
+		if slices.Contains(c.seams, i) {
+			for size := gapLength(text[at:]); size > 0; size = gapLength(text[at:]) {
+				at += size
+			}
+		} else if i > 0 && bytes.HasPrefix(text[at:], []byte(seam)) {
+			at += len(seam)
+		}
+		if at == len(text) || text[at] != b {
+			return 0
+		}
+		at++
+	}
+	return at
 }
 
 func (c *piece) mayFollow(text []byte) bool {

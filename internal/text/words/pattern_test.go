@@ -78,16 +78,23 @@ func FuzzNeeds(f *testing.F) {
 			f.Add(c.typed, text, uint8(c.part))
 		}
 	}
+	for _, typed := range []string{"merger", "the", "mer\u00adger", "the\u00admerger", "東\u200b京"} {
+		f.Add(typed, "the\u200bmer\u00adger 東京", uint8(Whole))
+	}
 	f.Fuzz(func(t *testing.T, typed, text string, part uint8) {
-		text = Fold(text)
-		terms := slices.Collect(Terms(text))
+		text = FoldText(text)
+		terms, complete := JoinedTerms(text)
+		if !complete {
+			return
+		}
+		terms = slices.AppendSeq(terms, Terms(text))
 		for _, p := range slices.Concat(Patterns(typed, Part(part%3)), Phrase(typed)) {
 			has := !slices.ContainsFunc(p.Needs, func(n Need) bool {
 				return !slices.ContainsFunc(terms, func(t string) bool {
 					return t == n.Term || n.Part == Beginning && strings.HasPrefix(t, n.Term) || n.Part == Inside && strings.Contains(t, n.Term)
 				})
 			})
-			if found := p.in([]byte(text)); found && !has || p.Simple() && has && !found {
+			if found := Finds([]Pattern{p}, false, []byte(text)); found && !has || p.Simple() && has && !found {
 				t.Errorf("%q in %q: found %t, has the needs %v: %t", typed, text, found, p.Needs, has)
 			}
 		}

@@ -1,8 +1,8 @@
 // Package words says what the words of a text are, and when two of them are the same. The search of users and the
 // filters of administrators both use it, so that they find the same.
 //
-// Fold, Terms and Pattern are the search for messages. Tokenizer, Plain and Of are older, and stay as they are: a filter
-// must select the same messages on nodes of all versions.
+// FoldText, Terms, Pattern and Query are the search for messages, and Parse reads its operators. Fold, Tokenizer, Plain
+// and Of stay as they are: a filter must select the same messages on nodes of all versions.
 package words
 
 import (

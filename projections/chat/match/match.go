@@ -25,11 +25,19 @@ type Query struct {
 	plain      func(string) string // takes the accents away
 	patterns   []words.Pattern     // of the search of users since 0.3
 	runs       []string            // its runs of letters and digits in lower case, if they can rule a text out
+	typed      *words.Query        // of the search since 0.5; nil: the filter is older, or case matters
+	throughAll bool                // no invisible character hides a word
 }
 
 // New prepares a query. An empty one selects all messages.
 func New(q event.Query) *Query {
 	m := &Query{q: q, plain: unaccented}
+	if q.Match == event.MatchBoolean {
+		if typed, err := Typed(q); err == nil { // a record that cannot be read may have found any text
+			m.typed = &typed
+		}
+		return m
+	}
 	if q.Match == event.MatchExact {
 		if t := strings.TrimSpace(q.Text); t != "" {
 			m.literal = []string{t}
@@ -63,7 +71,7 @@ func (m *Query) By(people event.Tenures) *Query {
 // AsSearch also selects all that the search of users finds since version 0.3, which ignores accents and variants of letters
 // in every script. Nodes of earlier versions do not, so it is for pools that use the format 0.3.
 func (m *Query) AsSearch() *Query {
-	if m.q.CaseSensitive {
+	if m.q.CaseSensitive || m.q.Match == event.MatchBoolean {
 		return m
 	}
 	out := *m
@@ -71,8 +79,20 @@ func (m *Query) AsSearch() *Query {
 	for _, w := range m.literal {
 		out.unaccented = append(out.unaccented, words.Fold(w))
 	}
-	if out.patterns = words.Patterns(m.q.Text, words.Inside); m.q.Match == event.MatchExact {
-		out.patterns = words.Phrase(m.q.Text)
+	text := words.ReplaceInvisible(strings.ReplaceAll(m.q.Text, "\u200b", " "), "") // as these versions read it
+	if out.patterns = words.Patterns(text, words.Inside); m.q.Match == event.MatchExact {
+		out.patterns = words.Phrase(text)
+	}
+	return &out
+}
+
+// ThroughInvisible is AsSearch, and also selects the words that invisible characters split or join. Nodes before
+// version 0.5 do not, so it is for pools that use the format 0.5.
+func (m *Query) ThroughInvisible() *Query {
+	out := *m.AsSearch()
+	out.throughAll = true
+	if typed, err := Typed(m.q); err == nil && typed.Size() > 0 && !m.q.CaseSensitive {
+		out.typed = &typed
 	}
 	return &out
 }
@@ -125,10 +145,15 @@ func (m *Query) Means(author event.Principal, at event.Time, texts ...string) bo
 		return false
 	case len(m.q.Authors) > 0 && !(slices.Contains(m.q.Authors, author) && m.during.Allows(author, at)):
 		return false
+	case m.q.Match == event.MatchBoolean:
+		return m.typed == nil || m.typedFinds(strings.Join(texts, "\n"))
 	case len(m.literal) == 0:
 		return true
 	}
 	text := strings.Join(texts, "\n")
+	if m.seesInvisible(text) && (m.hasThroughInvisible(text) || m.typedFinds(text)) {
+		return true
+	}
 	if len(m.runs) > 0 && ascii(text) && !m.has(strings.ToLower(text), m.runs) { // most texts of a search through all rooms
 		return false
 	}
@@ -148,7 +173,34 @@ func (m *Query) searched(text string) bool {
 // c, and "1.5%" a part of 11.52, which is too little to erase a message for.
 func (m *Query) HasSigns(texts ...string) bool {
 	text := strings.Join(texts, "\n")
-	return len(m.literal) == 0 || m.has(m.form(text), m.literal) || m.has(m.plain(text), m.unaccented)
+	return len(m.literal) == 0 || m.has(m.form(text), m.literal) || m.has(m.plain(text), m.unaccented) ||
+		m.seesInvisible(text) && m.hasThroughInvisible(text)
+}
+
+// seesInvisible reports whether the query or a text has invisible characters through which the filter must look.
+func (m *Query) seesInvisible(text string) bool {
+	return m.throughAll && (words.HasInvisible(text) || words.HasInvisible(m.q.Text))
+}
+
+func (m *Query) typedFinds(text string) bool {
+	return m.typed != nil && m.typed.Finds([]byte(words.FoldText(text)))
+}
+
+// hasThroughInvisible reports whether a text has the words with their punctuation, if invisible characters count as
+// nothing or as a space.
+func (m *Query) hasThroughInvisible(text string) bool {
+	form := words.FoldVisible
+	if m.q.CaseSensitive {
+		form = norm.NFC.String
+	}
+	text = form(text)
+	missing := 0
+	for _, word := range m.literal {
+		if !words.Contains(text, form(word)) {
+			missing++
+		}
+	}
+	return missing == 0 || m.q.Match == event.MatchOr && missing < len(m.literal)
 }
 
 func unaccented(text string) string { return fold(string(words.Plain([]byte(text)))) }

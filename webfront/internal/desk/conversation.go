@@ -16,6 +16,7 @@ import (
 type Said struct {
 	Actor
 	MessageVersion
+	InThread
 	Earlier []MessageVersion `json:"earlier,omitempty" doc:"the versions before this one, oldest first"`
 	Removal *Removal         `json:"removal,omitempty"`
 
@@ -44,6 +45,7 @@ type Removal struct {
 // Window says which part of a conversation is wanted. Without an id it is the end.
 type Window struct {
 	Around, Before, After uint64     // the id of any version of a message; at most one is set
+	Thread                uint64     // only the thread of this message, from its beginning or from After
 	At                    event.Time // nothing that was posted or edited later; 0: now
 	Size                  int        // messages in one direction
 }
@@ -53,6 +55,10 @@ func (d *Desk) Conversation(ctx context.Context, of chat.Room, w Window) (Part, 
 	r, err := d.open(ctx, of)
 	if err != nil {
 		return Part{}, err
+	}
+	if w.Thread != 0 {
+		messages, err := r.thread(ctx, w)
+		return Part{Messages: messages}, err
 	}
 	messages, err := r.messagesIn(ctx, w)
 	if err != nil {
@@ -176,6 +182,12 @@ func (r *room) said(all []version, at event.Time) (out Said, err error) {
 			out.Earlier = append(out.Earlier, out.MessageVersion)
 		}
 		out.MessageVersion = versionOf(&v.Message, v.unlogged)
+	}
+	if out.InThread, err = r.inThread(r.ID, all[0].ID); err != nil {
+		return out, err
+	}
+	if at != 0 {
+		out.Replies = 0
 	}
 	if at == 0 && out.Removal == nil {
 		out.Pinned = r.State.IsPinned(r.ID, all[0].ID)

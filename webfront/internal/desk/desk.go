@@ -12,6 +12,7 @@ import (
 	"parley/internal/dump"
 	"parley/internal/erasure/traces"
 	"parley/internal/logreplay"
+	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/history"
@@ -27,6 +28,8 @@ type Desk struct {
 	Traces   *traces.Finder    // nil: only the history counts in a search
 	Index    *auditindex.Index // nil: the whole log is read
 	Search   *search.Search    // nil: the same
+
+	Threads func() *threads.Index // nil: messages do not name their threads
 }
 
 // each visits the events first..last of the state that may answer one of some questions, and perhaps others.

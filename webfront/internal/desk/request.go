@@ -74,5 +74,5 @@ func (t *tally) selects(q event.Query, v *version) bool {
 	if slices.Contains(q.Authors, v.By) { // the address may be another person's by now
 		people = append(people, event.Tenure{Address: v.By})
 	}
-	return match.New(q).By(people).AsSearch().Means(v.By, v.At, match.Texts(v.Title, v.Text, v.RTF, v.Links)...)
+	return match.New(q).By(people).ThroughInvisible().Means(v.By, v.At, match.Texts(v.Title, v.Text, v.RTF, v.Links)...)
 }

@@ -33,6 +33,7 @@ type SearchHit struct {
 	RoomName string       `json:"room_name"`
 	Actor
 	MessageVersion
+	InThread
 	Earlier bool `json:"earlier_version,omitempty" doc:"its author has edited or deleted it since"`
 	Other
 	RoomRemoved bool `json:"room_removed,omitempty" doc:"only of an entry that is no message"`
@@ -52,17 +53,18 @@ type candidate struct {
 // asked is a Question that is ready for many messages.
 type asked struct {
 	Question
-	patterns []words.Pattern
-	people   event.Tenures
-	rooms    map[event.RoomID]bool
+	words  words.Query
+	people event.Tenures
+	rooms  map[event.RoomID]bool
 }
 
 func (d *Desk) prepare(q Question) (*asked, error) {
 	a := &asked{Question: q, people: d.State.People().Find(q.Authors...), rooms: map[event.RoomID]bool{}}
-	if a.patterns = words.Patterns(q.Text, words.Inside); q.Match == event.MatchExact {
-		a.patterns = words.Phrase(q.Text)
+	var err error
+	if a.words, err = match.Typed(q.Query); err != nil {
+		return nil, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
-	if a.Text = strings.TrimSpace(q.Text); a.Text != "" && len(a.patterns) == 0 {
+	if a.Text = strings.TrimSpace(q.Text); a.Text != "" && a.words.Size() == 0 {
 		return nil, chat.Refuse(chat.CodeInvalid, "there is no word to find; add one with a letter or a digit")
 	}
 	for _, id := range q.Rooms {
@@ -79,8 +81,13 @@ func (a *asked) means(room event.RoomID, m *history.Message) bool {
 	if m.Erased || m.Replaces.Withdrawn {
 		return false
 	}
-	return len(a.patterns) == 0 ||
-		words.Finds(a.patterns, a.Match == event.MatchOr, []byte(words.Fold(strings.Join(match.Texts(m.Title, m.Text, m.RTF, m.Links), "\n"))))
+	return a.words.Size() == 0 ||
+		a.words.Finds([]byte(words.FoldText(strings.Join(match.Texts(m.Title, m.Text, m.RTF, m.Links), "\n"))))
+}
+
+// indexMatches has the search index's names for the matches. The default is search.AllWords.
+var indexMatches = map[event.Match]search.Match{
+	event.MatchOr: search.AnyWord, event.MatchExact: search.Phrase, event.MatchBoolean: search.Boolean,
 }
 
 // order compares two messages as the hits are ordered.
@@ -97,7 +104,7 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 	var upTo event.Offset
 	if d.Search != nil {
 		q := search.MessageQuery{Text: a.Text, Parts: search.AnyPart, Rooms: a.Rooms, From: a.From, Oldest: a.Oldest, Before: a.After, After: a.After,
-			Match: map[event.Match]search.Match{event.MatchOr: search.AnyWord, event.MatchExact: search.Phrase}[a.Match]}
+			Match: indexMatches[a.Match]}
 		if q.By, q.During = a.people.Split(); a.To != 0 {
 			q.To = a.To + 1
 		}
@@ -135,7 +142,8 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 			}
 		}
 		v, ok := e.Event.(*event.MessagesRemoved)
-		if !ok || !v.Replaced || len(v.Messages) == 0 || !(&asked{patterns: a.patterns, rooms: a.rooms, Question: Question{Query: event.Query{Match: a.Match}}}).means(e.Room, &history.Message{Text: v.Text}) {
+		byAnybody := asked{words: a.words, rooms: a.rooms}
+		if !ok || !v.Replaced || len(v.Messages) == 0 || !byAnybody.means(e.Room, &history.Message{Text: v.Text}) {
 			return nil
 		}
 		for _, ref := range v.Messages {
@@ -177,9 +185,13 @@ func (d *Desk) hit(ctx context.Context, a *asked, h search.Hit) (*SearchHit, eve
 	if !a.means(h.Room, m) {
 		return nil, 0, nil
 	}
+	thread, err := d.inThread(h.Room, cmp.Or(m.Replaces.Original(), m.ID))
+	if err != nil {
+		return nil, 0, err
+	}
 	at := d.hitTime(m)
 	return &SearchHit{Room: h.Room, RoomName: room.Info.Name, Actor: d.actor(m.By, m.At),
-		MessageVersion: versionOf(m, unlogged), Earlier: m.Newest != 0, posted: at}, at, nil
+		MessageVersion: versionOf(m, unlogged), InThread: thread, Earlier: m.Newest != 0, posted: at}, at, nil
 }
 
 // Find returns the first n hits by the time of posting, and how many there are from the first on; more than MaxCounted stands for any such number.

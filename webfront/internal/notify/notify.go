@@ -62,4 +62,4 @@ func (w *Wish) Of(folded func() []byte) Reason {
 }
 
 // Fold returns the text in which words are looked for.
-func Fold(p *event.Posted) []byte { return []byte(words.Fold(p.Title + "\n" + p.Text)) }
+func Fold(p *event.Posted) []byte { return []byte(words.FoldText(p.Title + "\n" + p.Text)) }

@@ -14,15 +14,54 @@ import { compare, fold, say } from "./words.js";
  */
 
 // As the server reads it (internal/access/gate): an operator with its value, a phrase in quotes, or a word.
-const typed = /(from|in|before|after|on|has):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|["“„«][^"“”»]*["“”»]|\S+/giu;
+const typed = /(from|in|before|after|on|has):\s*(?:["“„«]([^"“”»]*)["“”»]|(\S+))|\(*["“„«][^"“”»]*["“”»]\)*|\S+/giu;
 
-/** @param {string} text @returns {Query} */
+/**
+ * parse takes the filters out of a text. One that is combined with AND, OR or NOT stays among the words, because moving it would change
+ * the meaning; the server reads it there, or explains why it cannot.
+ * @param {string} text @returns {Query}
+ */
 export function parse(text) {
   const all = [...text.matchAll(typed)];
+  const hasOperators = all.some((m) => /^[()]*(?:AND|OR|NOT)(?:\(|$)/u.test(m[0]));
+  const combined = (/** @type {number} */ i) =>
+    /^[()]*(?:AND|OR|NOT)$/u.test(all[i - 1]?.[0] ?? "") ||
+    /^(?:AND|OR)(?:\(|$)/u.test(all[i + 1]?.[0] ?? "") ||
+    text.slice(0, all[i].index).split("(").length > text.slice(0, all[i].index).split(")").length;
+  const filters = all.filter((m, i) => m[1] && !(hasOperators && combined(i)));
   return {
-    words: all.flatMap((m) => (m[1] ? [] : m[0])).join(" "),
-    filters: all.filter((m) => m[1]).map((m) => [m[1].toLowerCase(), m[2] ?? m[3]]),
+    words: all.flatMap((m) => (filters.includes(m) ? [] : m[0])).join(" "),
+    filters: filters.map((m) => [m[1].toLowerCase(), m[2] ?? m[3]]),
   };
+}
+
+// An operator, a bracket, a phrase in quotes, or a word, which may have brackets as in f(x).
+const queryPart = /(?:AND|OR|NOT)(?=[\s("“„«]|$)|[()]|["“„«][^"“”»]*["“”»]|(?:[^\s()]|\([^\s()]*\))+/gu;
+
+/**
+ * soughtWords returns the words and phrases that a search looks for: not its filters, its operators, or what NOT excludes.
+ * @param {string} text
+ */
+export function soughtWords(text) {
+  const sought = [];
+  const outer = []; // whether each open bracket was opened in an excluded part
+  let [excluded, nextExcluded] = [false, false];
+  for (const part of parse(text).words.match(queryPart) ?? []) {
+    if (part === "NOT") {
+      nextExcluded = !nextExcluded;
+      continue;
+    }
+    if (part === "(") {
+      outer.push(excluded);
+      excluded = nextExcluded;
+    } else if (part === ")") {
+      excluded = outer.pop() ?? false;
+    } else if (!nextExcluded && part !== "AND" && part !== "OR") {
+      sought.push(part);
+    }
+    nextExcluded = excluded;
+  }
+  return sought;
 }
 
 /**

@@ -1,7 +1,7 @@
 // Where the words of a search are in a message.
 
 import { el } from "./dom.js";
-import { parse } from "./filters.js";
+import { soughtWords } from "./filters.js";
 import { plain } from "./spans.js";
 import { fold } from "./words.js";
 
@@ -53,8 +53,10 @@ export function places(text, wanted) {
     at.push(...Array(letters.length).fill(index));
   }
   at.push(text.length);
-  return fold(parse(wanted).words)
-    .split(/[\s"“”„«»]+/u)
+  return soughtWords(wanted)
+    .flatMap((phrase) => phrase.split(/[\s"“”„«»]+/u))
+    .flatMap((word) => (folded.includes(fold(word)) ? word : word.split(/\p{Default_Ignorable_Code_Point}/u)))
+    .map(fold)
     .filter(Boolean)
     .flatMap((word) => {
       /** @type {number[]} */

@@ -29,6 +29,7 @@ export class Search {
   #hits = [];
   #before = 0;
   #incomplete = "";
+  #hint = "";
   #status = el("p", { role: "status", class: "dim" });
   #list = el("ul", { class: "hits" });
   #end = el("div");
@@ -88,6 +89,7 @@ export class Search {
       this.#hits = [...known, ...found.hits];
       this.#before = found.before ?? 0;
       this.#incomplete = found.incomplete ?? "";
+      this.#hint = found.hint ?? "";
       this.#show();
       if (before) {
         this.#list.children[known.length]?.querySelector("a")?.focus(); // the button is gone
@@ -125,7 +127,7 @@ export class Search {
     fill(this.#list, ...this.#hits.map((h) => hitView(h, { words: this.text, room: rooms.get(h.room), me: me.address })));
     fill(
       this.#end,
-      none && empty("search", say("Nothing found"), say("Try fewer or shorter words, or remove a filter.")),
+      none && empty("search", say("Nothing found"), this.#hint || say("Try fewer or shorter words, or remove a filter.")),
       this.#before > 0 && button(say("More"), () => this.#ask(this.#before)),
     );
   }

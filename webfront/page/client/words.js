@@ -39,7 +39,7 @@ export const fold = (s) =>
   s
     .normalize("NFKD")
     .toLowerCase()
-    .replace(/[\p{Mn}\p{Cf}\u0640]/gu, "")
+    .replace(/[\p{Mn}\p{Cf}\p{Default_Ignorable_Code_Point}\u0640]/gu, "")
     .replace(/[ァ-ヶ]/gu, (c) => String.fromCharCode(c.charCodeAt(0) - 0x60))
     .replace(/\P{ASCII}/gu, (c) => variants.get(c) ?? c);
 

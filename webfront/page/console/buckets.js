@@ -9,7 +9,7 @@ import { purpose, purposeField } from "./purpose.js";
 import { at, get, lines, Problem, send, some } from "./request.js";
 
 /** @param {string} time the end of a lock, which is midnight in UTC */
-export const lockDate = (time) => new Date(time).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" });
+export const lockDate = (time) => new Date(time).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" }) + " (UTC)";
 
 /** @param {string[]} buckets @param {string[]} added adapters of a firm's own build @returns {import("./fields.js").Field[]} */
 const settings = (buckets, added) => [

@@ -32,16 +32,6 @@ const formats = [
   ["jsonl", "JSON Lines, for programs"],
 ];
 
-/** @param {string} [text] */
-const isDay = (text) => !text || /^\d{4}-\d\d-\d\d$/u.test(text);
-
-/**
- * bound is the field for one end of the period: a day, or a time if a link has given one.
- * @param {import("./fields.js").Field} day @param {string} given
- * @returns {import("./fields.js").Field}
- */
-const bound = (day, given) => (isDay(given) ? day : { name: day.name, label: day.label, kind: "time" });
-
 /** @param {import("./frame.js").View} view */
 function show({ main, query, signal }) {
   const [since, until] = [query.get("since") ?? "", query.get("until") ?? ""];
@@ -76,7 +66,7 @@ function show({ main, query, signal }) {
         suggest: "rooms",
         help: "Such as privileged conversations. The export counts their messages, and has neither their names nor their content.",
       },
-      ...dayFields("since", "until").map((day, i) => bound(day, [since, until][i])),
+      ...dayFields("since", "until", [since, until]),
       { name: "format", label: "Format of the records", kind: "choice", choices: formats, help: "They are in the folder proof of the zip file." },
       {
         name: "purpose",
@@ -104,7 +94,7 @@ function show({ main, query, signal }) {
     },
     async run({ purpose: why, format, selected_only: only, with_conversations: conversations, ...values }) {
       const what = { ...values, selected_only: only || null, with_conversations: conversations || null };
-      const [from, to] = [isDay(values.since) ? startOf(values.since) : values.since, isDay(values.until) ? endOf(values.until) : values.until];
+      const [from, to] = [startOf(values.since), endOf(values.until)];
       const asked = { ...what, since: from, until: to, purpose: why };
       if (Date.parse(from) > Date.parse(to)) {
         throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });

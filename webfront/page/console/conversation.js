@@ -1,8 +1,8 @@
 // A room's conversation with all that became of each message, now or at a moment of the past.
 
-import { el } from "../client/dom.js";
+import { el, fill } from "../client/dom.js";
 import { empty } from "../client/parts.js";
-import { spoken, zone } from "./days.js";
+import { spoken } from "./days.js";
 import { actor, content, face, further, linkButton, look, marks, numbered, stamp } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, reload } from "./links.js";
@@ -10,6 +10,7 @@ import { action, badge, banner, card, count, facts, heading, later, link, number
 import { purpose, purposeLine } from "./purpose.js";
 import { removeOne } from "./removal.js";
 import { at, get, may } from "./request.js";
+import { inThreads, replyList, threadLink } from "./threads.js";
 
 /**
  * @typedef {import("./deskparts.js").Version} Version
@@ -19,7 +20,7 @@ import { at, get, may } from "./request.js";
  * @typedef {{id: string, name: string}} Room
  */
 
-const size = 25;
+const [roomPage, threadPage] = [25, 500]; // messages
 
 /** @param {Said} m */
 const versionsOf = (m) => [...(m.earlier ?? []), m];
@@ -97,7 +98,7 @@ export function said(room, m, words, ...leads) {
         all.length === 1 && numbered(m),
         ...marks(m),
         m.pinned && badge("Pinned"),
-        m.reply_to ? link("A reply", ["search", "room", room], { id: m.reply_to }) : null,
+        m.reply_to && m.thread && m.reply_to !== m.thread ? el("small", { class: "dim" }, "Answers message " + m.reply_to) : null,
       ),
       all.length > 1 ? el("ol", { class: "versions", "aria-label": "Versions" }, ...all.map(version)) : content(room, m, words),
       m.reactions && el("ul", { class: "chips", "aria-label": "Reactions" }, ...m.reactions.map(reaction)),
@@ -112,10 +113,11 @@ export async function showConversation(view) {
   const { main, query, signal } = view;
   const room = await roomHead(view);
   const [id, moment, words] = [Number(query.get("id")), query.get("at") ?? "", query.get("words") ?? ""];
-  const file = query.get("file");
+  const [file, thread] = [query.get("file"), query.get("thread") ?? ""];
+  const size = thread ? threadPage : roomPage;
   const here = ["search", "room", room.id];
   const part = async (/** @type {object} */ where) => {
-    const asked = { ...where, at: moment, result_size: size, all_texts: true };
+    const asked = { ...where, thread, at: moment, result_size: size, all_texts: true };
     return /** @type {Said[]} */ ((await look(at`/rooms/${room.id}/conversation`, asked, signal)).rows);
   };
   const item = (/** @type {Said} */ m) => {
@@ -124,7 +126,7 @@ export async function showConversation(view) {
     }
     const first = versionsOf(m)[0];
     const remove = async () => (await removeOne(room, m.message_id, el("ol", { class: "talk" }, said(room.id, m, "")))) && reload();
-    return said(
+    const drawn = said(
       room.id,
       m,
       words,
@@ -132,50 +134,59 @@ export async function showConversation(view) {
       link("The room at that time", here, { at: first.at, id: first.message_id }),
       may("message.remove") && (!m.removal || m.text || m.hidden) && action("Remove…", remove, { class: "plain" }),
     );
+    drawn.querySelector(".about")?.append((!thread && threadLink(room.id, m, { words, at: moment })) || "");
+    return drawn;
   };
   main.append(
     form({
-      fields: [{ name: "at", label: "As it was at", kind: "time", help: "Times in " + zone() }],
+      fields: [{ name: "at", label: "As it was at", kind: "time" }],
       values: { at: moment },
       submit: "Show",
       inline: true,
       label: "Moment",
-      run: (v) => go(here, v),
+      run: (v) => go(here, { ...v, thread }),
     }),
   );
   if (moment) {
     const text = `This is the room as it was on ${spoken(moment)}. Texts that were removed since cannot be shown.`;
-    main.append(banner("warn", text, linkButton("Back to today", here, { id: id || "" })));
+    main.append(banner("warn", text, linkButton("Back to today", here, { id: id || "", thread })));
+  }
+  if (thread) {
+    main.append(banner("", "This is one thread of the room.", linkButton("Show in the conversation", here, { id: thread, at: moment, words })));
   }
   const past = moment && may("log.read") && card("The room then", later(settings(room, moment, signal)));
-  const entries = await part({ id: id || "", file });
-  const drawn = entries.map(item);
+  const entries = await part(thread ? {} : { id: id || "", file });
   const all = entries.filter(isMessage);
-  const items = drawn.filter((_, i) => isMessage(entries[i]));
-  const list = el("ol", { class: "talk", "aria-label": "Conversation" }, ...drawn);
+  const items = new Map(entries.map((m) => [m, item(m)]));
+  const itemOf = (/** @type {Said} */ m) => /** @type {HTMLElement} */ (items.get(m));
+  const list = el("ol", { class: "talk whole", "aria-label": thread ? "Thread" : "Conversation" });
+  const draw = () => fill(list, ...inThreads(entries).map((e) => (Array.isArray(e) ? replyList(e[0].thread, e.map(itemOf)) : itemOf(e))));
+  draw();
   const turn = (/** @type {string} */ label, /** @type {boolean} */ back) =>
     further(label, async () => {
       const page = await part(back ? { before: all[0].message_id } : { after: all[all.length - 1].message_id });
       const more = page.filter(isMessage);
-      const added = page.map(item);
+      page.forEach((m) => items.set(m, item(m)));
       back ? all.unshift(...more) : all.push(...more);
-      back ? list.prepend(...added) : list.append(...added);
-      return { first: added.at(back ? -1 : 0) ?? (back ? list.firstElementChild : list.lastElementChild), more: more.length === size };
+      back ? entries.unshift(...page) : entries.push(...page);
+      draw();
+      return { first: itemOf(page.at(back ? -1 : 0) ?? entries[back ? 0 : entries.length - 1]), more: more.length === size };
     });
   const [earlier, newer] = [turn("Earlier messages", true), turn("Later messages", false)];
   const chosen = all.findIndex((m) => has(m, id) || versionsOf(m).some((v) => v.files?.some((f) => f.id === file)));
-  earlier.hidden = (chosen < 0 ? all.length : chosen) < size;
-  newer.hidden = chosen < 0 || all.length - chosen < size;
+  earlier.hidden = thread !== "" || (chosen < 0 ? all.length : chosen) < size;
+  newer.hidden = thread ? all.length < size : chosen < 0 || all.length - chosen < size;
   const talk =
     entries.length > 0
       ? el("div", { class: "stack card" }, earlier, list, newer)
       : empty("chat", moment ? "Nothing had been written yet" : "Nothing was written here");
   main.append(el("div", { class: past ? "beside" : "" }, talk, past));
   if (chosen >= 0) {
-    items[chosen].setAttribute("aria-current", "true");
-    items[chosen].tabIndex = -1;
-    items[chosen].focus({ preventScroll: true });
-    items[chosen].scrollIntoView({ block: "center" });
+    const target = itemOf(all[chosen]);
+    target.setAttribute("aria-current", "true");
+    target.tabIndex = -1;
+    target.focus({ preventScroll: true });
+    target.scrollIntoView({ block: "center" });
   }
 }
 

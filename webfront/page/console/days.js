@@ -1,7 +1,5 @@
-// Times and periods in the user's time zone. The API has moments, and people choose days.
-
-/** @returns {string} such as "Europe/Berlin" */
-export const zone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+// Times and periods. The API has moments, and people choose days. All of them are in UTC, as on the command line, so that
+// the same dates select the same messages for everybody.
 
 /** @param {string} time in RFC 3339 */
 export const spoken = (time) =>
@@ -12,36 +10,37 @@ export const spoken = (time) =>
     hour: "2-digit",
     minute: "2-digit",
     second: "2-digit",
+    timeZone: "UTC",
     timeZoneName: "short",
   });
 
-/** @param {string | undefined} time in RFC 3339 @returns {string} its day, as a field of the type date has it */
-export function dayOf(time) {
-  const t = new Date(time ?? "");
-  return Number.isNaN(t.getTime()) ? "" : new Date(t.getTime() - t.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
-}
+const [firstMoment, lastMoment] = ["T00:00:00Z", "T23:59:59.999999999Z"];
 
-/** @param {string | null} [day] @returns {string} what is no day stays as it is, for the server to refuse */
-export function startOf(day) {
-  const start = new Date(`${day}T00:00`);
-  return Number.isNaN(start.getTime()) ? (day ?? "") : start.toISOString();
-}
+/** @param {string | null} [text] */
+const isDay = (text) => /^\d{4}-\d\d-\d\d$/u.test(text ?? "");
+
+/** @param {string} [text] */
+const isTime = (text) => Boolean(text) && !isDay(text);
+
+/** @param {string | null} [day] @returns {string} what is no day stays as it is: a time, or a mistake for the server to refuse */
+export const startOf = (day) => (isDay(day) ? day + firstMoment : (day ?? ""));
+
+/** @param {string | null} [day] @returns {string} what is no day stays as it is */
+export const endOf = (day) => (isDay(day) ? day + lastMoment : (day ?? ""));
 
 /**
- * endOf returns the last moment before the next day begins. 23:59 comes twice where the clocks go back at midnight.
- * @param {string | null} [day] @returns {string} what is no day stays as it is, for the server to refuse
+ * periodOf is the inverse of startOf and endOf. An end that is not that of a day stays a time.
+ * @param {string} [start] @param {string} [end] in RFC 3339
+ * @returns {[string, string]}
  */
-export function endOf(day) {
-  const nextDay = new Date(`${day}T00:00`).setHours(24, 0, 0, 0);
-  return Number.isNaN(nextDay) ? (day ?? "") : new Date(nextDay - 1).toISOString().replace(/Z$/u, "999999Z");
-}
+export const periodOf = (start = "", end = "") => [start.replace(/T00:00:00(?:\.0+)?Z$/u, ""), end.replace(lastMoment, "")];
 
 /**
- * dayFields are the two fields of a period.
- * @param {string} since @param {string} until their names
+ * dayFields are the two fields of a period. A field asks for a time if its value is one.
+ * @param {string} since @param {string} until their names @param {string[]} [ends] their values
  * @returns {import("./fields.js").Field[]}
  */
-export const dayFields = (since, until) => [
-  { name: since, label: "From", kind: "date", help: "Days in " + zone() },
-  { name: until, label: "To", kind: "date", help: "This day included" },
+export const dayFields = (since, until, ends = []) => [
+  { name: since, label: "From", kind: isTime(ends[0]) ? "time" : "date" },
+  isTime(ends[1]) ? { name: until, label: "To", kind: "time" } : { name: until, label: "To", kind: "date", help: "This day included." },
 ];

@@ -23,6 +23,8 @@ import { address, at, may, some } from "./request.js";
  * @property {{id: string, name: string, size: number}[]} [files]
  * @property {string[]} [more]
  * @property {number} [reply_to]
+ * @property {number} [thread] the id of its first message
+ * @property {number} [replies]
  * @property {boolean} [alert]
  * @property {boolean} [withdrawn]
  * @property {boolean} [unlogged]
@@ -43,7 +45,7 @@ export const look = (path, query, signal) => some(path, { purpose: purpose(), ..
  * @param {string | null} warning
  */
 export const leftOut = (warning) =>
-  (warning?.split(/, (?=left out: |group ")/u) ?? []).map((text) =>
+  (warning?.split(/, (?=left out: |note: |group ")/u) ?? []).map((text) =>
     banner(text.startsWith("group ") ? "" : "warn", text[0].toUpperCase() + text.slice(1)),
   );
 

@@ -3,7 +3,6 @@
 import { el } from "../client/dom.js";
 import { empty } from "../client/parts.js";
 import { checkBucket, deliveries, lockDate, newLockedFeed } from "./buckets.js";
-import { zone } from "./days.js";
 import { linkButton, stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
@@ -140,7 +139,7 @@ const broken =
 
 /** @returns {import("./fields.js").Field[]} times, so that one delivery can be left out */
 const period = () => [
-  { name: "since", label: "From", kind: "time", help: "Times in " + zone() + ". Empty: from the first delivery." },
+  { name: "since", label: "From", kind: "time", help: "Empty: from the first delivery." },
   { name: "until", label: "To", kind: "time", help: "Empty: up to the last one." },
 ];
 

@@ -92,10 +92,10 @@ function chips(field, start, attributes) {
   return { input, parts: [list, input, ...(options ? [options] : [])], value };
 }
 
-/** @param {string} time in RFC 3339 @returns {string} as a field of the type datetime-local has it */
-function local(time) {
+/** @param {string} time in RFC 3339 @returns {string} as a field of the type datetime-local has it, in UTC */
+function forInput(time) {
   const t = new Date(time);
-  return Number.isNaN(t.getTime()) ? "" : new Date(t.getTime() - t.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace(/:00$/u, "");
+  return Number.isNaN(t.getTime()) ? "" : t.toISOString().slice(0, 19).replace(/:00$/u, "");
 }
 
 /** @param {Field} field @param {any} start @param {Record<string, any>} attributes @returns {Widget} */
@@ -123,8 +123,8 @@ function widget(field, start, attributes) {
       return one(input, () => (input.value === "" ? undefined : input.valueAsNumber));
     }
     case "time": {
-      const input = el("input", { ...attributes, type: "datetime-local", step: "any", value: local(start ?? "") });
-      return one(input, () => (input.value === local(start ?? "") ? (start ?? "") : input.value && new Date(input.value).toISOString()));
+      const input = el("input", { ...attributes, type: "datetime-local", step: "any", value: forInput(start ?? "") });
+      return one(input, () => (input.value === forInput(start ?? "") ? (start ?? "") : input.value && new Date(input.value + "Z").toISOString()));
     }
     case "date":
     case "password": {
@@ -148,7 +148,8 @@ let made = 0;
 export function control(field, start) {
   const id = "field-" + ++made;
   const label = field.label ?? labelOf(field.name);
-  const help = field.help ? el("small", { id: id + "-help" }, field.help) : null;
+  const advice = field.kind === "date" || field.kind === "time" ? ("In UTC. " + (field.help ?? "")).trim() : field.help;
+  const help = advice ? el("small", { id: id + "-help" }, advice) : null;
   const said = el("p", { id: id + "-said", class: "said", role: "alert" });
   const w = widget(field, start, {
     id,

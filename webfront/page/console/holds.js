@@ -2,7 +2,7 @@
 
 import { el } from "../client/dom.js";
 import { empty } from "../client/parts.js";
-import { dayFields, dayOf, endOf, spoken, startOf } from "./days.js";
+import { dayFields, endOf, periodOf, spoken, startOf } from "./days.js";
 import { actor, leftOut, linkButton, look, stamp, valuesOf } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { go, href, reload } from "./links.js";
@@ -198,12 +198,13 @@ async function showHold({ main }, h) {
     await formDialog(`Release the hold ${h.hold}?`, options, el("p", {}, text), ...coverageNotes(foreseen));
   };
   const rooms = (await named("rooms", h.rooms)).map((r) => r.name);
+  const [since, until] = periodOf(h.start_date, h.end_date);
   const asCase = {
     user: h.groups ? ["hold:" + h.hold] : peopleOf(h),
     with_conversations: h.with_conversations || "",
     room: h.categories.length > 0 ? [] : rooms,
-    since: dayOf(h.start_date),
-    until: dayOf(h.end_date),
+    since,
+    until,
   };
   const changes = may("hold.change") && !h.released;
   main.append(
@@ -233,8 +234,8 @@ async function showHold({ main }, h) {
   );
 }
 
-/** @type {() => import("./fields.js").Field[]} */
-const fields = () => [
+/** @type {(ends?: string[]) => import("./fields.js").Field[]} */
+const fields = (ends) => [
   { name: "hold", label: "Name", required: true, help: "Such as the number of the matter." },
   reason,
   {
@@ -247,7 +248,7 @@ const fields = () => [
   },
   withConversations,
   { name: "rooms", label: "Rooms", kind: "list", suggest: "rooms", placeholder: "All rooms" },
-  ...dayFields("start_date", "end_date"),
+  ...dayFields("start_date", "end_date", ends),
   { name: "categories", label: "All rooms of these categories", kind: "list", suggest: "categories", more: true },
 ];
 
@@ -346,6 +347,7 @@ async function showForm({ main, query, signal }, old) {
       go(["holds", "hold", name]);
     }
   };
+  const ends = periodOf(old?.start_date, old?.end_date);
   const values = old
     ? {
         ...old,
@@ -354,12 +356,12 @@ async function showForm({ main, query, signal }, old) {
         ),
         rooms: await named("rooms", old.rooms),
         categories: await named("categories", old.categories),
-        start_date: dayOf(old.start_date),
-        end_date: dayOf(old.end_date),
+        start_date: ends[0],
+        end_date: ends[1],
       }
     : valuesOf(fields(), query);
   const view = form({
-    fields: old ? [...fields().slice(1), remark] : fields(),
+    fields: old ? [...fields(ends).slice(1), remark] : fields(),
     values,
     submit: "Show what it keeps",
     label: "Hold",

@@ -122,6 +122,7 @@ export const when = (time) =>
           year: "numeric",
           hour: "2-digit",
           minute: "2-digit",
+          timeZone: "UTC",
           timeZoneName: "short",
         }),
       )

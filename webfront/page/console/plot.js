@@ -21,7 +21,7 @@ export function plot(title, figure, points, words) {
   const most = Math.max(0, ...points.map((p) => p.value));
   const bars = points.map(({ at, value }, i) => {
     const tall = Math.max(0.6, (value / (most || 1)) * height);
-    const time = new Date(at).toLocaleTimeString("en-GB", { timeStyle: "short" });
+    const time = new Date(at).toLocaleTimeString("en-GB", { timeStyle: "short", timeZone: "UTC" }) + " UTC";
     return svg(
       "rect",
       { x: minutes - points.length + i + 0.12, y: height - tall, width: 0.76, height: tall },

@@ -157,7 +157,7 @@ function removalView() {
   /** @type {Field[]} */
   const fields = [
     { name: "room", label: "Room", suggest: "rooms", required: true },
-    { name: "filter", label: "Words", help: "Only messages with all of them." },
+    { name: "filter", label: "Words", help: "Only messages with all of them. AND, OR and NOT are words here, not operators." },
     { name: "user_uri", label: "Written by", kind: "list", suggest: "users", placeholder: "Anybody" },
     ...dayFields("start_date", "end_date"),
     ...how("Show what would be hidden"),

@@ -14,6 +14,7 @@ import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.
 import { askedOnce, purpose, purposeField, purposeLine } from "./purpose.js";
 import { showReaders } from "./readers.js";
 import { at, get, may } from "./request.js";
+import { threadLink } from "./threads.js";
 
 /**
  * @typedef {import("./frame.js").View} View
@@ -71,7 +72,7 @@ export const messages = (total) => counting(total, "message");
 
 /** @type {() => import("./fields.js").Field[]} */
 const fields = () => [
-  { name: "filter", label: "Words", help: "A phrase stands in quotes. Without words it finds all messages." },
+  { name: "filter", label: "Words", help: "Combine words and “phrases” with AND, OR, NOT and brackets. Empty: all messages." },
   {
     name: "match_clause",
     label: "Match",
@@ -157,11 +158,12 @@ async function hits(values, signal) {
     status.className = "unseen";
     return el("div", {}, status, ...leftOut(warning), empty("search", "Nothing was found", advice(filter)));
   }
-  const list = el("ol", { class: "talk found", "aria-label": "Messages that were found" }, ...rows.map((h) => hit(h, filter)));
+  const marked = match_clause ? filter.toLowerCase() : filter; // in lower case, operators are words
+  const list = el("ol", { class: "talk found", "aria-label": "Messages that were found" }, ...rows.map((h) => hit(h, marked)));
   let last = rows.at(-1);
   const more = further("Show more", async () => {
     const page = await look("/messages/page", { ...question, after: last.offset }, signal);
-    const items = page.rows.map((h) => hit(h, filter));
+    const items = page.rows.map((h) => hit(h, marked));
     list.append(...items);
     last = page.rows.at(-1) ?? last;
     return { first: items[0], more: page.total > page.rows.length };
@@ -215,6 +217,7 @@ const hit = (h, words) =>
         numbered(h),
         h.earlier_version && badge("Edited or withdrawn later", "warn"),
         ...marks(h),
+        threadLink(h.room_id, h, { words }),
       ),
       content(h.room_id, h, words),
       !h.room_removed && el("p", { class: "leads" }, ...leadsOf(h, words)),
@@ -228,7 +231,7 @@ function chooseRoom({ main }) {
   /** @type {import("./fields.js").Field[]} */
   const asked = [
     { name: "room", label: "Room", suggest: "rooms", required: true },
-    { name: "at", label: "As it was at", kind: "time", help: "In your time zone. Leave it empty for now." },
+    { name: "at", label: "As it was at", kind: "time", help: "Leave it empty for now." },
   ];
   const view = form({ fields: [...asked, purposeField()], submit: "Read the room", label: "A room", run });
   view.classList.add("asking", "card");

@@ -1,7 +1,7 @@
 // A new information barrier. It can be put up only when its trial is on the page.
 
 import { el, fill } from "../client/dom.js";
-import { spoken, startOf, zone } from "./days.js";
+import { spoken, startOf } from "./days.js";
 import { stamp } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href } from "./links.js";
@@ -22,7 +22,7 @@ const fields = () => [
     name: "since",
     label: "Also try it on the past, from",
     kind: "date",
-    help: `A day in ${zone()}. The audit log records this read.`,
+    help: "The audit log records this read.",
   },
 ];
 

@@ -26,6 +26,25 @@ test("the words of a hit are marked in all their usual forms", () => {
   }
 });
 
+test("operators and excluded words are not marked, and invisible characters hide no word", () => {
+  for (const [wanted, text, marked] of [
+    ["(merger OR f(x)) AND NOT lunch", "merger or f(x) and not lunch", "merger,f(x)"],
+    ['deal NOT("next year" NOT plan) "OR"', "deal or plan next year", "deal,or,plan"],
+    ["this or that", "this or that", "this,or,that"],
+    ["merger", "a mer\u3164ger", "mer\u3164ger"],
+    ["mer\u00adger", "a merger", "merger"],
+    ["merger\u200bfriday", "merger on Friday", "merger,Friday"],
+  ]) {
+    assert.equal(String(places(text, wanted).map(([from, to]) => text.slice(from, to))), marked, wanted);
+  }
+});
+
+test("a filter that is combined with an operator stays in its place", () => {
+  for (const text of ["a NOT from:bob b", "from:bob OR from:ann", "a NOT (b in:Lobby c)", "from:bob a OR b"]) {
+    assert.equal(written(parse(text)), text);
+  }
+});
+
 test("a refused search shows the reason", () => {
   const noDay = new Refusal(400, "invalid", "before:gestern is not a day", "", "", "search_operator");
   assert.equal(refused(noDay), "before:gestern is not a day");

@@ -21,6 +21,9 @@ var (
 var AllTexts = Option{Name: "all-texts", Kind: Switch, Query: true,
 	Help: "with --json: also list what is no message, such as topics and names of rooms; other output always has it"}
 
+var matchClause = Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"},
+	Help: "instead of operators: every word (all), any of the words (or), or the words as one phrase (exact)"}
+
 // Options of the searches for the messages of people.
 var (
 	postedBy = Option{Name: "user", Also: "user-uri", Field: "user_uri", Kind: Words, Value: "AUTHORS",
@@ -52,8 +55,8 @@ func desk() []Verb {
 		{Words: "message find", Short: "Show a page of the messages of all rooms, by the time of posting", Method: http.MethodGet, Path: "/messages/page", Right: roles.MessageRead,
 			Long: "It finds what `parley message search` does, newest first, and also without words. The log records which messages were shown.",
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
-				Help: "only messages with these words; put a phrase in quotes"},
-				Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"}, Help: "every word (all, the default), any of the words (or), or the words as one phrase (exact)"},
+				Help: "only messages with these words; operators and phrases work as in message search"},
+				matchClause,
 				postedBy, withTheirConversations, AllTexts,
 				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
 				as(since, "start_date"), as(until, "end_date"), Option{Name: "oldest-first", Kind: Switch, Help: "begin with the oldest message"},
@@ -63,6 +66,7 @@ func desk() []Verb {
 			Long: "The table has the last version of each message. With --json each also has its earlier versions, its files, and who removed it.",
 			Options: query(id("id", "around the message with this id"), Option{Name: "file", Value: "ID", Help: "around the first message with this file"},
 				id("before", "before the message with this id"), id("after", "after the message with this id"),
+				id("thread", "only the thread of the message with this id, from its beginning or from --after"),
 				at, size, AllTexts),
 			Columns: []Column{{"ID", "message_id"}, {"AT", "at"}, {"BY", "by"}, {"TEXT", "text"}}}, "conversation", roles.MessageRead),
 		ofRoom(Verb{Words: "message file", Short: "Write a file that was shared in a room to the standard output", File: true,

@@ -181,13 +181,17 @@ func messages() []Verb {
 			Method: http.MethodGet, Path: "/rooms/{}/messages", Right: roles.MessageRead,
 			Options: append(query(matching...), withTheirConversations, resultSize)},
 		{Words: "message search", Arg: Several, ArgWord: "WORDS", ArgFlag: "filter", ArgKey: "filter", Short: "Find messages in all rooms", Lines: true, Slow: true,
-			Long:   "The words mean what they mean in the search of users: C++ and go are just that, and '\"next year\"' is a phrase. It looks room by room,\nalso inside of longer words, in links and in earlier versions of messages. It reads all messages that\n--room, --user, --since and --until leave, so without these it takes long in a large pool.\nThe log records the search before any message is shown.",
+			Long: "A message is found if it has all the words. Combine words and phrases with AND, OR, NOT and\n" +
+				"brackets, as in '(merger OR \"next year\") NOT lunch'. Operators are written in capitals, and are\n" +
+				"words in quotes, or beside --match-clause or --case-sensitive. NOT excludes only whole words.\n" +
+				"C++ and go are just that. The search looks room by room, also inside of longer words, in links\n" +
+				"and in earlier versions of messages. The log records the search before any message is shown.",
 			Method: http.MethodGet, Path: "/messages", Right: roles.MessageRead,
 			Options: append(query(Option{Name: "room", Value: "ROOMS"}.only("in these rooms"),
 				postedBy, withTheirConversations, AllTexts,
 				Option{Name: "since", Field: "start_date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 				Option{Name: "until", Field: "end_date", Kind: End, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone includes that day"},
-				Option{Name: "match-clause", Value: "CLAUSE", Values: []string{"all", "or", "exact"}, Help: "every word (all, the default), any of the words (or), or the words as one phrase (exact)"},
+				matchClause,
 				Option{Name: "case-sensitive", Kind: Flag, Help: "look for the words as they are written: case, accents and punctuation count"}), resultSize)},
 		{Words: "message rm", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Remove, replace or hide messages of a room",
 			Long: "Without --remove, the command replaces each message with the text given by --replace-message.\nEvery node erases all versions and files of the messages, and the words of searches and reads that found or quote them;\n" +

@@ -21,7 +21,7 @@ type Selection struct {
 	IDs   []uint64       // ascending; none: any
 	Among auditindex.IDs // nil: all messages are read
 
-	Typed []words.Pattern // in place of the text of query
+	Typed words.Query // in place of the text of query
 }
 
 // OnlyID returns the id to which the selection is limited, or 0 if it may have several messages.
@@ -49,21 +49,14 @@ func (sel *Selection) ranges(room *chat.Room) iter.Seq2[uint64, uint64] {
 // AsUsers makes the words mean what they mean in the search of users: "C++" is not any c, as it is to a filter. Words that are
 // wanted as they are written, or that have only punctuation, stay a filter.
 func (sel *Selection) AsUsers() {
-	switch q := &sel.Query; {
-	case q.CaseSensitive:
-	case q.Match == event.MatchExact:
-		sel.Typed = words.Phrase(q.Text)
-	default:
-		sel.Typed = words.Patterns(q.Text, words.Inside)
-	}
-	if len(sel.Typed) > 0 {
-		sel.Query.Text = ""
+	if typed, err := match.Typed(sel.Query); err == nil && typed.Size() > 0 && !sel.Query.CaseSensitive {
+		sel.Typed, sel.Query.Text = typed, ""
 	}
 }
 
 // Has reports whether the texts of a message have the typed words.
 func (sel *Selection) Has(texts []string) bool {
-	return len(sel.Typed) == 0 || words.Finds(sel.Typed, sel.Query.Match == event.MatchOr, []byte(words.Fold(strings.Join(texts, "\n"))))
+	return sel.Typed.Size() == 0 || sel.Typed.Finds([]byte(words.FoldText(strings.Join(texts, "\n"))))
 }
 
 // StoredMessage is a message of the history, or one that only the log has.
@@ -108,7 +101,10 @@ func (a *Server) Messages(ctx context.Context, s *chat.State, room event.RoomID,
 // Filter returns the selection's query for the texts of messages. All nodes of a pool select the same.
 func (sel *Selection) Filter(s *chat.State) *match.Query {
 	m := match.New(sel.Query).By(s.People().Find(sel.Query.Authors...))
-	if s.Uses(event.Format03) {
+	switch {
+	case s.Uses(event.Format05):
+		return m.ThroughInvisible()
+	case s.Uses(event.Format03):
 		return m.AsSearch()
 	}
 	return m
@@ -218,7 +214,7 @@ func (sel *Selection) Of(s *chat.State, candidates iter.Seq2[StoredMessage, erro
 	return func(yield func(StoredMessage, error) bool) {
 		for m, err := range candidates {
 			var texts []string
-			if sel.Query.Text != "" || len(sel.Typed) > 0 {
+			if sel.Query.Text != "" || sel.Typed.Size() > 0 {
 				texts = match.Texts(m.Title, m.Text, m.RTF, m.Links)
 			}
 			if (err != nil || means.Means(m.By, m.At, texts...) && sel.Has(texts)) && !yield(m, err) {

@@ -14,6 +14,7 @@ import (
 	"parley/internal/erasure/traces"
 	"parley/internal/locked"
 	"parley/internal/objects"
+	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -92,6 +93,8 @@ type Options struct {
 	History func(ctx context.Context, room event.RoomID, first, last uint64) ([]history.Message, error)
 	// Timeline returns the order of posting of those messages; nil: rooms are in the order of ids, and take no older messages.
 	Timeline func(ctx context.Context) (history.Timeline, error)
+	// Threads has the threads of those messages; nil: answers do not name the thread of a message.
+	Threads threads.Source
 	// Traces finds messages that are in no history, and other texts that a removal takes; nil: only the history counts.
 	Traces *traces.Finder
 	// Index finds events of Log for the questions of auditors; nil: they read all of it.

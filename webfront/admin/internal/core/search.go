@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 
 	"parley/internal/adminapi"
+	"parley/internal/threads"
 	"parley/log/event"
 	"parley/projections/chat"
 	uploaded "parley/projections/files"
@@ -54,6 +56,14 @@ func WarnOfOtherTexts(w http.ResponseWriter, matching int) {
 // Desk returns the desk for one request, whose state is from before the request's record.
 func (a *Server) Desk() *desk.Desk {
 	return &desk.Desk{State: a.Pool.State(), Log: a.Log, History: a.History, Timeline: a.Timeline, Traces: a.Traces, Index: a.Index, Search: a.Search}
+}
+
+// ThreadIndex returns a function for desk.Desk.Threads, or nil. It waits for the index once, and only if it is called.
+func (a *Server) ThreadIndex(ctx context.Context) func() *threads.Index {
+	if a.Threads == nil {
+		return nil
+	}
+	return sync.OnceValue(func() *threads.Index { return a.Threads.Threads(ctx) })
 }
 
 // Unposted returns the files of a state that still exist and were never posted.

@@ -23,7 +23,9 @@ func (a *API) searchRoutes() []core.Route {
 		Summary: "A page of the messages of all rooms that match, by the time of posting, with earlier versions; " +
 			"Parley-Total counts them from here on, up to 10001",
 		Params: []core.Param{
-			{Name: "filter", Doc: "words, and phrases in quotes; default: any message"},
+			{Name: core.SearchWords.Name,
+				Doc: "words and phrases in quotes; without match_clause also AND, OR, NOT and brackets; " +
+					"default: any message"},
 			{Name: "match_clause", Values: []string{"all", "or", "exact"}},
 			core.PostedBy, core.WithConversations,
 			{Name: "room", Many: true, Doc: "in one of these rooms or categories; default: all"},
@@ -41,6 +43,7 @@ func (a *API) searchRoutes() []core.Route {
 			id("id", "around the message with this message_id: up to result_size before it, and as many from it on; "+
 				"with 0 it alone"),
 			id("before", "before the message with this message_id"), id("after", "after that one"),
+			id("thread", "only the thread of the message with this message_id, from its beginning or from after"),
 			{Name: "file", Doc: "in the place of id: the first message with this file"},
 			{Name: "at", Kind: "date-time", Doc: "leave out what was posted or edited later"}, size,
 			{Name: core.AllTexts.Name, Kind: "boolean",
@@ -51,10 +54,12 @@ func (a *API) searchRoutes() []core.Route {
 
 func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	d, v := a.Desk(), core.QueryOf(r)
+	d.Threads = a.ThreadIndex(r.Context())
 	when, n := v.Period("start_date", "end_date"), v.PageSize()
 	q := desk.Question{Oldest: v.Get("oldest_first") == "true", After: v.Offset("after")}
 	q.Query = event.Query{Text: v.Get("filter"), Match: event.Match(objects.Lower(v.Get("match_clause"))),
 		From: when.Since, To: when.Until}
+	v.Fail(core.ReadOperators(w, d.State, &q.Query))
 	v.People(d.State, core.PostedBy.Name) // it refuses names that nobody has had
 	var categories []event.CategoryID
 	v.Fail(objects.SetPlaces(d.State, &q.Rooms, new(v.Values["room"]), &categories, new(v.Values["category"])))
@@ -117,11 +122,13 @@ func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
 	d, room, err := a.deskFor(r)
 	v := core.QueryOf(r)
 	window := desk.Window{Around: v.Message("id"), Before: v.Message("before"), After: v.Message("after"),
-		At: v.Time("at"), Size: v.PageSize()}
+		Thread: v.Message("thread"), At: v.Time("at"), Size: v.PageSize()}
 	v.OneOf("id", "file", "before", "after")
+	v.OneOf("id", "file", "before", "thread")
 	if err := cmp.Or(err, v.Err); err != nil {
 		return err
 	}
+	d.Threads = a.ThreadIndex(r.Context())
 	if v.Has("file") {
 		f, _, err := a.fileIn(r, &room)
 		if err == nil {

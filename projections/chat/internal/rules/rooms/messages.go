@@ -304,7 +304,11 @@ func (d Decider) SearchMessages(c *SearchMessages) (rules.Decision, error) {
 	} else if err := checkRooms("search", c.Rooms); err != nil {
 		return rules.Decision{}, err
 	}
-	if err := checkQuery("search", &c.Query); err != nil {
+	query := c.Query
+	if query.Match == event.MatchBoolean && d.State.Uses(event.Format05) { // a removal never has operators
+		query.Match = event.MatchAll
+	}
+	if err := checkQuery("search", &query); err != nil {
 		return rules.Decision{}, err
 	}
 	rooms := state.Sorted(c.Rooms)

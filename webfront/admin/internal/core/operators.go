@@ -1,0 +1,41 @@
+package core
+
+import (
+	"net/http"
+
+	"parley/internal/adminapi"
+	"parley/internal/text/words"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/projections/chat/match"
+)
+
+// SearchWords is the parameter for the words of a search.
+var SearchWords = Param{Name: "filter",
+	Doc: "words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT and brackets"}
+
+// ReadOperators sets how the words of a search are matched, unless the request has chosen that. It refuses a query with
+// a mistake, and warns of words that look like operators and are none.
+func ReadOperators(w http.ResponseWriter, s *chat.State, q *event.Query) error {
+	if q.Match != "" || q.CaseSensitive {
+		WarnOfOperators(w, q.Text, "operators work only without --match-clause and --case-sensitive, "+
+			"and in the console with \"All of them\"")
+		return nil
+	}
+	how, err := match.Interpret(q.Text, s.Uses(event.Format05))
+	if err != nil {
+		return chat.Refuse(chat.CodeInvalid, "%v", err)
+	}
+	q.Match = how
+	if hint := words.Hint(q.Text); hint != "" {
+		w.Header().Add(adminapi.WarningHeader, "note: "+hint)
+	}
+	return nil
+}
+
+// WarnOfOperators warns if a text in which all words are words seems to have an operator.
+func WarnOfOperators(w http.ResponseWriter, text, why string) {
+	if operator := words.FirstOperator(text); operator != "" {
+		w.Header().Add(adminapi.WarningHeader, "note: "+operator+" is taken as text, not as an operator: "+why)
+	}
+}

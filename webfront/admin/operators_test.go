@@ -1,0 +1,150 @@
+package admin_test
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/admin/admintest"
+	"parley/webfront/internal/desk"
+)
+
+func filter(words string) string { return "?filter=" + url.QueryEscape(words) }
+
+// finds checks the texts that both routes of the compliance search answer a query with.
+func (f *fixture) finds(query string, texts ...string) {
+	f.t.Helper()
+	lines := streamed[admin.FoundMessage](f, "/messages"+query)
+	f.same(query, joined(lines, func(m admin.FoundMessage) string { return m.Text }), strings.Join(texts, "; "))
+	page := want[[]desk.SearchHit](f, 200, "GET", "/messages/page"+query+"&oldest_first=true", "")
+	f.same("page "+query, joined(page, func(h desk.SearchHit) string { return h.Text }), strings.Join(texts, "; "))
+}
+
+func (f *fixture) warningsOf(path string) string {
+	return strings.Join(f.do("GET", path, "").Header().Values(admin.WarningHeader), "\n")
+}
+
+func TestSearchWithOperators(t *testing.T) {
+	f, freeze := indexed(t)
+	hall := f.place("Hall", true)
+	const (
+		friday, takeover, literal = "the merger closes on Friday", "an important takeover", "merger or takeover"
+		split                     = "the\u200bmer\u200bger\u2060lunch"
+		shredded                  = "t\u3164a\u00adk\u200be\ufe0fo\u200dv\u200be\u200br\u200bs\u200bgo"
+	)
+	for _, text := range []string{friday, takeover, literal, split, shredded} {
+		hall.say("alice", text)
+	}
+	freeze()
+	for _, f := range []*fixture{f, fixtureOf(t, f.pool)} { // with the index, and without
+		f.finds(filter("merger OR takeover"), friday, takeover, literal, split, shredded)
+		f.finds(filter("merger AND Friday"), friday)
+		f.finds(filter(`(takeover OR "the merger") NOT (port OR friday OR "or")`), takeover, split, shredded)
+		f.finds(filter("go"), shredded)
+		f.finds(filter("mer\u00adger\u200blunch"), split)
+		f.finds(filter("merger OR takeover")+"&match_clause=all", literal)
+	}
+	for _, route := range []string{"/messages", "/messages/page"} {
+		for _, bad := range []string{"(merger", "merger NEAR takeover", "NOT merger", "merger OR", `"merger`} {
+			f.refused(400, chat.CodeInvalid, "GET", route+filter(bad), "")
+		}
+		f.refused(400, chat.CodeInvalid, "GET", route+filter("a OR b")+"&match_clause=boolean", "")
+		for query, warning := range map[string]string{
+			filter("merger OR takeover"):                       "",
+			filter("merger OR takeover") + "&match_clause=all": "OR is taken as text",
+			filter("merger -lunch"):                            "write NOT",
+		} {
+			if got := f.warningsOf(route + query); !strings.Contains(got, warning) || warning == "" && got != "" {
+				t.Errorf("%s%s warns %q, want %q", route, query, got, warning)
+			}
+		}
+	}
+}
+
+func TestFilterHasNoOperators(t *testing.T) {
+	p := newPlace(t, true)
+	p.say("alice", "the merger")
+	p.say("alice", "merger or takeover")
+	got := p.warningsOf("/rooms/Desk/messages" + filter("merger OR takeover"))
+	if !strings.Contains(got, "OR is taken") {
+		t.Errorf("the preview warns %q", got)
+	}
+	if got := p.takes(1, rm, `{"filter":"merger OR takeover","remove":true}`); !strings.Contains(got, "OR is taken") {
+		t.Errorf("the removal warns %q", got)
+	}
+	p.refused(400, chat.CodeInvalid, "POST", "/rooms/Desk"+rm, `{"filter":"a OR merger","match_clause":"boolean"}`)
+	p.has("the merger")
+}
+
+func TestRemovalSeesThroughInvisibleCharacters(t *testing.T) {
+	p := newPlace(t, true)
+	for _, body := range []string{`"filter":"merger"`, `"filter":"Merger","case_sensitive":true`,
+		`"filter":"the merger, C++","match_clause":"exact"`, `"filter":"mer\u00adger"`, `"filter":"the\u2060merger"`} {
+		p.say("alice", "the\u00adMer\u200bger, C\u3164++")
+		p.takes(1, rm, `{"remove":true,`+body+`}`)
+	}
+	p.say("alice", "summer burger")
+	p.takes(0, rm, `{"remove":true,"filter":"mer\u00adger"}`)
+}
+
+// Who saw a message, and which searches lose their words with it, follow from what the searches found.
+func TestRecordsOfSearchesAgreeWithTheirHits(t *testing.T) {
+	p := newPlace(t, true)
+	held := p.place("Held", true)
+	id := p.say("alice", "the mer\u200bger is set, please keep it to yourself")
+	held.say("alice", "a rose")
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/case", `{"rooms":["Held"]}`)
+	search := func(words, more string) event.Offset {
+		streamed[admin.FoundMessage](p.fixture, "/messages"+filter(words)+more+"&purpose="+url.QueryEscape(words))
+		return p.head()
+	}
+	byUser := func(words string) event.Offset {
+		query := event.Query{Text: words, Match: event.MatchBoolean}
+		return p.pool.Must(t, userOrigin("bob"), &chat.SearchMessages{Rooms: []event.RoomID{p.id}, Query: query}).Offset
+	}
+	gone := []event.Offset{search("merger", ""), search("merger OR tulip", ""), search("merger NOT tulip", ""),
+		search(`tulip NOT "please keep it to yourself"`, ""), byUser("tulip OR merger"), p.search("bob", "is\u2060set")}
+	p.do("GET", "/messages"+filter("tulip OR merger"), "", as(p.issue("otto", "operator"))...) // refused
+	gone = append(gone, p.head())
+	search("merger NOT set", "")
+	search("merger OR daisy", "&match_clause=all")
+	search("merger OR rose", "") // it also found a message under the hold
+	byUser("tulip NOT merger")
+
+	var purposes []string
+	for _, reader := range want[[]desk.Reader](p.fixture, 200, "GET", fmt.Sprint("/rooms/Desk/readers?id=", id), "") {
+		if reader.Way == desk.Looked {
+			purposes = append(purposes, reader.Purpose)
+		}
+	}
+	slices.Sort(purposes)
+	p.same("who saw it", strings.Join(purposes, "; "), "merger; merger NOT tulip; merger OR rose; merger OR tulip")
+	got := p.takes(1, rm, fmt.Sprintf(`{"id":%d,"remove":true}`, id))
+	if !strings.Contains(got, "hold covers them: 1") {
+		t.Errorf("warning: %q", got)
+	}
+	p.erased(gone...)
+}
+
+func TestOperatorsWaitForTheUpgrade(t *testing.T) {
+	f := fixtureOf(t, admintest.NewBefore03(t, ""))
+	f.town()
+	p := f.place("Desk", true)
+	p.say("alice", "the mer\u200bger")
+	f.finds(filter("merger"), "the mer\u200bger")
+	w := f.do("GET", "/messages"+filter("a OR b"), "")
+	if w.Code != 400 || !strings.Contains(w.Body.String(), "finish") {
+		t.Errorf("%d %s", w.Code, w.Body)
+	}
+	query := event.Query{Text: "a OR b", Match: event.MatchBoolean}
+	search := &chat.SearchMessages{Rooms: []event.RoomID{p.id}, Query: query}
+	if _, err := f.pool.Submit(t.Context(), chat.Request{Origin: userOrigin("bob"), Command: search}); err == nil {
+		t.Error("an older format has recorded a search with operators")
+	}
+}
