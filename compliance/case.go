@@ -1,6 +1,7 @@
 package compliance
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -39,6 +40,8 @@ type Case struct {
 	named  map[event.RoomID]event.Offset // the last event that has the name of a room
 	after  *chat.State                   // once it is written: the state after its last event
 	direct conversations
+
+	received reception
 }
 
 // Asked is what an auditor asks for: what some people did in some rooms, from the event First on. Rooms and people are
@@ -53,6 +56,17 @@ type Asked struct {
 	WithConversations bool
 	// Withhold names rooms that are left out and counted.
 	Withhold []string
+	// WithImportedConversations counts imported direct messages among these. Verifiers of version 0.4 do not know that.
+	WithImportedConversations bool
+	// WithRooms adds what People received or read in any room. It includes the two options above.
+	WithRooms bool
+}
+
+// implied returns the question with the options that follow from others.
+func (q Asked) implied() Asked {
+	q.WithConversations = q.WithConversations || q.WithRooms
+	q.WithImportedConversations = q.WithImportedConversations || q.WithRooms
+	return q
 }
 
 // Find starts a case: it finds the rooms and people that an auditor has named, in the log up to head, because a name can
@@ -67,7 +81,8 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 		return nil, err
 	}
 	c := &Case{asked: q, gone: newGone(head + 1), before: at, named: map[event.RoomID]event.Offset{}, later: map[batch]Later{}, newer: map[batch]Later{},
-		ends: map[batch]event.Offset{}, direct: newConversations()}
+		ends: map[batch]event.Offset{}, direct: newConversations(), received: newReception(base)}
+	c.asked = q.implied()
 	for _, name := range q.Rooms {
 		found, err := names.Rooms(name)
 		if err != nil {
@@ -103,21 +118,26 @@ func Find(ctx context.Context, src Source, q Asked, head event.Offset, base func
 // Asked returns what the auditor has asked for.
 func (c *Case) Asked() Asked { return c.asked }
 
-// CatchUp reads the log up to an event. That may add to the Conversations.
+// CatchUp reads the log up to an event. That may add to ByOthers.
 func (c *Case) CatchUp(ctx context.Context, src Source, to event.Offset) error {
 	return c.follow(ctx, src, to)
 }
 
 // Limits returns the rooms, people and times of the case, for the record of its export.
 func (c *Case) Limits() event.Disclosure {
-	limits := event.Disclosure{Rooms: c.notWithheld(c.Rooms), Since: c.asked.Since, Until: c.asked.Until, People: c.During,
-		Conversations: c.notWithheld(c.Conversations())}
-	if len(c.During) == 0 {
-		for _, address := range c.People {
-			limits.People = append(limits.People, event.Tenure{Address: address})
-		}
+	return event.Disclosure{Rooms: c.notWithheld(c.Rooms), Since: c.asked.Since, Until: c.asked.Until,
+		People: c.tenures(), Conversations: c.notWithheld(c.ByOthers().Rooms())}
+}
+
+// tenures returns the addresses of the people, each with the time in which it is selected.
+func (c *Case) tenures() (all event.Tenures) {
+	if len(c.During) > 0 {
+		return c.During
 	}
-	return limits
+	for _, address := range c.People {
+		all = append(all, event.Tenure{Address: address})
+	}
+	return all
 }
 
 // StateAfter returns, after Write, the state after the last event of the case.
@@ -142,6 +162,7 @@ func (l Later) and(at event.Time) Later {
 type batch struct {
 	room       event.RoomID
 	author, by event.Principal
+	received   bool // by the people of the case
 }
 
 // late counts a message that was posted in the time of the case, and imported, corrected or withdrawn after it.
@@ -153,16 +174,21 @@ func (c *Case) late(e *event.Envelope) {
 	counts := func(by event.Principal, at event.Time) bool {
 		return c.direct.theirs[e.Room] || c.During.Allows(by, at)
 	}
+	received := func(o event.Offset) bool { return c.received.ranges.Has(e.Room, o) }
 	switch v := e.Event.(type) {
 	case *event.MessageImported:
-		key, byAuthor := batch{e.Room, v.Author, e.By}, counts(v.Author, v.PostedAt)
-		if in(v.PostedAt) && (byAuthor || c.During.Has(e.By, e.At)) {
+		key, byAuthor := batch{e.Room, v.Author, e.By, received(e.Offset)}, counts(v.Author, v.PostedAt)
+		if in(v.PostedAt) && (byAuthor || key.received || c.During.Has(e.By, e.At)) {
 			c.later[key], c.ends[key] = c.later[key].and(e.At), e.Offset
-		} else if v.Replaces.Any() && in(v.Replaces.At) && v.PostedAt > c.asked.Until && byAuthor {
+			return
+		}
+		key.received = received(cmp.Or(v.Replaces.Offset, e.Offset))
+		if v.Replaces.Any() && in(v.Replaces.At) && v.PostedAt > c.asked.Until && (byAuthor || key.received) {
 			c.newer[key] = c.newer[key].and(v.PostedAt)
 		}
 	case *event.Posted:
-		if key := (batch{e.Room, e.By, e.By}); v.Replaces.Any() && in(v.Replaces.At) && counts(e.By, e.At) {
+		key := batch{e.Room, e.By, e.By, received(v.Replaces.Offset)}
+		if v.Replaces.Any() && in(v.Replaces.At) && (key.received || counts(e.By, e.At)) {
 			c.newer[key] = c.newer[key].and(e.At)
 		}
 	}
@@ -205,7 +231,7 @@ func (c *Case) Corrected() Later { return c.sum(c.newer) }
 
 func (c *Case) selects(k batch) bool {
 	byPeople := len(c.People) == 0 || slices.Contains(c.People, k.author) || slices.Contains(c.People, k.by)
-	return c.hasRoom(k.room) && (byPeople || c.direct.theirs[k.room])
+	return c.hasRoom(k.room) && (byPeople || k.received || c.direct.theirs[k.room])
 }
 
 func (c *Case) sum(all map[batch]Later) (out Later) {
@@ -229,6 +255,9 @@ func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
 	if err := c.findConversations(ctx, src, c.read+1, to); err != nil {
 		return err
 	}
+	if err := c.findReceived(ctx, src, c.read+1, to); err != nil {
+		return err
+	}
 	rooms := auditindex.Rooms(c.Rooms...)
 	needed := []auditindex.All{removing}
 	if len(rooms) > 0 {
@@ -237,9 +266,9 @@ func (c *Case) follow(ctx context.Context, src Source, to event.Offset) error {
 	if c.asked.Until != 0 {
 		needed = append(needed, auditindex.All{auditindex.Dated(c.asked.Since, c.asked.Until), auditindex.People(c.People...), rooms})
 	}
-	if c.asked.Until != 0 && len(c.direct.theirs) > 0 {
+	if byOthers := c.ByOthers().Rooms(); c.asked.Until != 0 && len(byOthers) > 0 {
 		dated := auditindex.Dated(c.asked.Since, c.asked.Until)
-		needed = append(needed, auditindex.All{dated, auditindex.Rooms(c.Conversations()...)})
+		needed = append(needed, auditindex.All{dated, auditindex.Rooms(byOthers...)})
 	}
 	first := c.read + 1
 	c.read = to
@@ -327,9 +356,12 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	if err := c.needCreations(ctx, src, need, first, last); err != nil {
 		return nil, err
 	}
-	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, conversations: c.direct.theirs,
+	filter := &Filter{rooms: set(c.Rooms), people: set(c.People), during: c.During, byOthers: c.ByOthers(),
 		isCase: true, full: c.Format == event.Format03}
 	filter.withheld = c.withheld
+	if c.withheld != nil && !c.asked.SelectedOnly { // the reader counts the withheld messages among the received ones
+		c.withheld.note = c.received.note
+	}
 	if c.asked.SelectedOnly {
 		filter.from = first
 	}
@@ -360,6 +392,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 				lost[e.Offset] = e
 			}
 			c.noteActive(&e)
+			c.received.note(&e)
 			if err := visit(cut, e); err != nil {
 				return nil, err
 			}

@@ -6,24 +6,27 @@ import (
 	"slices"
 
 	"parley/internal/auditindex"
+	"parley/internal/recipients"
 	"parley/log/event"
 )
 
-// writtenKinds are what others write to a person in a direct conversation.
+// writtenKinds are what others write to a person.
 var writtenKinds = event.KindsWith(func(t event.KindTraits) bool { return t.Writes == event.Yes })
 
 // conversations has the direct conversations of the people of a case. They are found in the log and not in the state,
 // because a case includes removed rooms, and because its reader needs the events that created the rooms.
 type conversations struct {
 	theirs     map[event.RoomID]bool
-	incomplete map[event.RoomID]bool         // imported without the members who have no account
+	incomplete map[event.RoomID]bool         // their creation may not name all who take part
+	imported   map[event.RoomID]bool         // the rooms of imported direct messages
 	created    map[event.RoomID]event.Offset // of all rooms that were created before the case begins
 	active     map[event.RoomID]bool         // those of theirs in which somebody writes during the case
 }
 
 func newConversations() conversations {
 	return conversations{theirs: map[event.RoomID]bool{}, incomplete: map[event.RoomID]bool{},
-		created: map[event.RoomID]event.Offset{}, active: map[event.RoomID]bool{}}
+		imported: map[event.RoomID]bool{},
+		created:  map[event.RoomID]event.Offset{}, active: map[event.RoomID]bool{}}
 }
 
 func (c *Case) hasPerson(address event.Principal, at event.Time) bool {
@@ -36,9 +39,9 @@ func (c *Case) hasRoom(room event.RoomID) bool {
 }
 
 // findConversations finds the direct conversations of the people in the events first..last: those that began with one
-// of them, and imported ones in which one of them wrote.
+// of them, and imported ones in which one of them took part later.
 func (c *Case) findConversations(ctx context.Context, src Source, first, last event.Offset) error {
-	if !c.asked.WithConversations {
+	if !c.asked.WithConversations || first > last {
 		return nil
 	}
 	direct, index := &c.direct, c.asked.Index
@@ -56,21 +59,20 @@ func (c *Case) findConversations(ctx context.Context, src Source, first, last ev
 			direct.theirs[e.Room] = true
 		} else if uint64(len(created.Access)) < created.Info.Direct {
 			direct.incomplete[e.Room] = true
+		} else if c.asked.WithImportedConversations && recipients.IsImportedConversation(created) {
+			direct.incomplete[e.Room], direct.imported[e.Room] = true, true
 		}
 		return nil
 	})
-	if err != nil || len(direct.incomplete) == 0 {
+	if err != nil {
 		return err
 	}
-	imports := index.Find(first, last, auditindex.All{auditindex.People(c.People...),
-		auditindex.Kinds(event.KindMessageImported), auditindex.Rooms(slices.Sorted(maps.Keys(direct.incomplete))...)})
-	return imports.Each(ctx, src, func(e *event.Envelope) error {
-		imported, ok := e.Event.(*event.MessageImported)
-		if ok && direct.incomplete[e.Room] && c.hasPerson(imported.Author, imported.PostedAt) {
-			direct.theirs[e.Room] = true
-		}
-		return nil
-	})
+	theirs, err := c.finder(src).ConversationsAmong(ctx, slices.Collect(maps.Keys(direct.incomplete)), c.tenures(), last)
+	for _, room := range theirs {
+		direct.theirs[room] = true
+		delete(direct.incomplete, room)
+	}
+	return err
 }
 
 // Conversations returns the direct conversations of the people, ascending, if the auditor has asked for them.
@@ -78,6 +80,11 @@ func (c *Case) Conversations() []event.RoomID { return slices.Sorted(maps.Keys(c
 
 // ActiveConversations returns, after Write, those of the Conversations in which somebody wrote during the case.
 func (c *Case) ActiveConversations() []event.RoomID { return slices.Sorted(maps.Keys(c.direct.active)) }
+
+// ImportedConversations returns those of the ActiveConversations that are rooms with imported direct messages.
+func (c *Case) ImportedConversations() []event.RoomID {
+	return slices.DeleteFunc(c.ActiveConversations(), func(room event.RoomID) bool { return !c.direct.imported[room] })
+}
 
 // needCreations adds the events that created the rooms in which somebody writes in the events first..last. They show
 // the reader of a complete case that no direct conversation is missing.

@@ -3,6 +3,7 @@ package compliance
 import (
 	"slices"
 
+	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -15,8 +16,8 @@ type Filter struct {
 	kinds      map[string]bool
 	people     map[event.Principal]bool
 	during     event.Tenures // narrows people
-	// conversations are the direct conversations in which a case also selects what others wrote.
-	conversations map[event.RoomID]bool
+	// byOthers says where a case also selects what others wrote.
+	byOthers recipients.Received
 	// from, unless 0, is the first event of a case that tells nothing of other events: it knows only the sessions that
 	// selected events have opened.
 	from   event.Offset
@@ -136,7 +137,7 @@ func (f *Filter) wants(before *chat.State, e event.Envelope) bool {
 	case *event.FeedReceipt: // its hash confirms a guess of a delivered text, also of one that is erased or outside of the case
 		kind = kind && !(f.isCase && f.full)
 	}
-	received := f.conversations[e.Room] && slices.Contains(writtenKinds, e.Kind())
+	received := f.byOthers.Has(e.Room, e.Offset) && slices.Contains(writtenKinds, e.Kind())
 	if !f.by(e) && !received || f.alone() && f.beyond(&e) {
 		return false
 	}

@@ -55,6 +55,9 @@ func TestUnsigned(t *testing.T) {
 	asked := compliance.Asked{First: first, People: []string{"alicia"}, WithConversations: true}
 	direct, directKey := o.caseOf(&csv.Kind, "", asked)
 	const alice = adaptertest.Alice
+	asked = compliance.Asked{First: 1, People: []string{"alice"}, WithRooms: true}
+	inRooms, roomsKey := aliceInRooms(t).caseOf(&csv.Kind, "", asked)
+	fromSlack, slackKey := aliceFromSlack(t).caseOf(&csv.Kind, "", asked)
 
 	type alter func(unsigned)
 	group := func(g proof.CaseGroup) alter {
@@ -173,6 +176,24 @@ func TestUnsigned(t *testing.T) {
 		}, nil},
 		{"case.conversations", "out of order", direct, directKey,
 			func(u unsigned) { slices.Reverse(u.Case.Conversations) }, nil},
+		{"case.imported_conversations", "fewer", fromSlack, slackKey,
+			func(u unsigned) { u.Case.ImportedConversations = u.Case.ImportedConversations[1:] }, nil},
+		{"case.imported_conversations", "a native one", inRooms, roomsKey,
+			func(u unsigned) { u.Case.ImportedConversations = u.Case.Conversations },
+			func(r *proof.Report) bool { return len(r.Case.ImportedConversations) == 1 }},
+		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
+		{"case.with_rooms", "in the format of 0.4", inRooms, roomsKey,
+			func(u unsigned) { u.Format = proof.FormatCaseWithCustodians }, nil},
+		{"case.received.room", "none", inRooms, roomsKey, func(u unsigned) { u.Case.Received = nil }, nil},
+		{"case.received.room", "out of order", inRooms, roomsKey,
+			func(u unsigned) { slices.Reverse(u.Case.Received) }, nil},
+		{"case.received.ranges.first", "earlier", inRooms, roomsKey, func(u unsigned) {
+			for _, room := range u.Case.Received {
+				room.Ranges[0].First = 1
+			}
+		}, nil},
+		{"case.received.ranges.last", "after the case", inRooms, roomsKey,
+			func(u unsigned) { u.Case.Received[0].Ranges[0].Last = u.Last + 1 }, nil},
 		// The verdict names groups, earlier owners and authors, for which only the pool's signature vouches.
 		{"case.groups.name", "another", direct, directKey, group(proof.CaseGroup{Name: "Desk", Members: 1}),
 			func(r *proof.Report) bool { return r.Case.Groups[0].Name == "Desk" }},

@@ -20,8 +20,9 @@ var quotingKinds = []event.Kind{
 
 // withholding has the rooms that a case leaves out although it selects them.
 type withholding struct {
-	messages map[event.RoomID]int // has a key for each withheld room
-	counted  event.Offset         // the last message in the counts; a run can be read several times
+	messages map[event.RoomID]int  // has a key for each withheld room
+	counted  event.Offset          // the last message in the counts; a run can be read several times
+	note     func(*event.Envelope) // unless nil, gets each counted message
 }
 
 // hasRoom reports whether a room is withheld. w may be nil.
@@ -51,6 +52,9 @@ func (f *Filter) withholdsEvent(before *chat.State, e *event.Envelope) bool {
 	if _, isMessage := event.MessageOf(e); isMessage && e.Offset > f.withheld.counted {
 		f.withheld.messages[e.Room]++
 		f.withheld.counted = e.Offset
+		if f.withheld.note != nil {
+			f.withheld.note(e)
+		}
 	}
 	return true
 }

@@ -242,6 +242,16 @@ func custodianNotes(r *proof.Report) (out notes) {
 	}
 	out.count(r.Said.UnknownConversations, signed+"that these people were not in %d other imported direct "+
 		"conversations, of which the log does not name every member")
+	out.count(len(r.Case.ImportedConversations),
+		signed+"which imported rooms were direct conversations of these people (%d)")
+	out.count(r.Said.ReceivedInRooms, "%d messages are by others, and these people received or read them in rooms")
+	if r.Case.WithRooms {
+		out = append(out, signed+"which messages these people received")
+	}
+	if r.Case.WithRooms && r.Selection == nil {
+		out = append(out, "no message is missing that these events show them to have read, or to have got while "+
+			"connected to its room")
+	}
 	for _, group := range r.Case.Groups {
 		out = append(out, fmt.Sprintf(signed+"that %d of these people were the members of group %q at the export",
 			group.Members, group.Name))

@@ -17,6 +17,15 @@ type Custodians struct {
 	// compares the list with the log, except in a selection.
 	Conversations []event.RoomID `json:"conversations,omitempty"`
 
+	// The following fields need FormatCase4. The verifier checks them only in part.
+
+	// ImportedConversations has those of the Conversations that are rooms with imported direct messages, ascending.
+	ImportedConversations []event.RoomID `json:"imported_conversations,omitempty"`
+	// WithRooms says that the case also has what its people received or read in any room.
+	WithRooms bool `json:"with_rooms,omitempty"`
+	// Received says what that was, by room, ascending.
+	Received []ReceivedRoom `json:"received,omitempty"`
+
 	// Only the pool's signature of the case vouches for the following fields.
 
 	Groups        []CaseGroup    `json:"groups,omitempty"`
@@ -42,7 +51,13 @@ type EarlierOwner struct {
 
 // Any reports whether a field is set, so that verifiers of version 0.3 cannot check the case.
 func (c *Custodians) Any() bool {
-	return c.WithConversations || len(c.Conversations)+len(c.Groups)+len(c.EarlierOwners)+len(c.Authors) > 0
+	lists := len(c.Conversations) + len(c.Groups) + len(c.EarlierOwners) + len(c.Authors)
+	return c.WithConversations || lists > 0 || c.HasReceived()
+}
+
+// HasReceived reports whether a field is set that verifiers of version 0.4 do not know.
+func (c *Custodians) HasReceived() bool {
+	return c.WithRooms || len(c.Received)+len(c.ImportedConversations) > 0
 }
 
 // checkCustodians returns an error if the format or the people of a case contradict its Custodians.
@@ -72,7 +87,7 @@ func (p *Proof) checkCustodians() error {
 				FileProof)
 		}
 	}
-	return nil
+	return p.checkReceived()
 }
 
 // conversationCheck compares the direct conversations that a case lists with the log. Nobody can be added to a direct
@@ -113,7 +128,10 @@ func (c *conversationCheck) follow(e *event.Head) {
 	hasCustodian := slices.ContainsFunc(created.Access, func(a event.Access) bool {
 		return c.isCustodian(a.Principal, e.At)
 	})
+	_, imported := slices.BinarySearch(c.about.ImportedConversations, e.Room)
 	switch {
+	case imported && mayBeImportedConversation(created):
+		c.rooms[e.Room] = maybeMember
 	case created.Info.Direct != 0 && hasCustodian:
 		c.rooms[e.Room] = member
 	case uint64(len(created.Access)) < created.Info.Direct:
@@ -121,6 +139,14 @@ func (c *conversationCheck) follow(e *event.Head) {
 	default:
 		c.rooms[e.Room] = notMember
 	}
+}
+
+// mayBeImportedConversation reports whether a room begins as those of imported direct messages do: secret, and with
+// nothing but members. Their names tell the rest, but a case need not show the name that a room began with.
+func mayBeImportedConversation(created *event.RoomCreated) bool {
+	isMore := func(a event.Access) bool { return a.Role&^event.RoleMember != 0 }
+	return created.Info.Direct == 0 && created.Info.Privacy == event.PrivacySecret &&
+		!slices.ContainsFunc(created.Access, isMore)
 }
 
 // check follows the next event of the case. It returns an error if somebody writes in a room that the list wrongly

@@ -153,6 +153,8 @@ func (v *verifier) draw(put func(name string, b []byte) error, share func(name s
 	}
 	facts.WithConversations, facts.Conversations = about.WithConversations, len(about.Conversations)
 	facts.UnknownConversations = said.UnknownConversations
+	facts.WithRooms, facts.ReceivedInRooms = about.WithRooms, said.ReceivedInRooms
+	facts.ImportedConversations = len(about.ImportedConversations)
 	for _, group := range about.Groups {
 		facts.Groups = append(facts.Groups, page.Group(group))
 	}

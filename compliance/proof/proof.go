@@ -86,8 +86,9 @@ var formats = []string{FormatFiles, Format, FormatSalted, FormatCase, FormatSalt
 	formatWall1, FormatCaseWithCustodians, FormatSelectionWithCustodians, FormatCase4, FormatSelection3,
 	FormatRecipients}
 
-// maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and a line for each part of a case.
-const maxProof = 4 << 20
+// maxProof is the maximum size of proof.json in bytes. It has at most a few hundred hashes, and some lines for each
+// part of a case and for each range of received messages.
+const maxProof = 64 << 20
 
 // Proof is proof.json. It is checked against the checkpoint, the entries and the files.
 type Proof struct {

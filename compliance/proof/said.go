@@ -51,6 +51,8 @@ type Said struct {
 	WithheldOutside int
 
 	Received int // messages that others wrote in the direct conversations of the people of a case
+	// ReceivedInRooms counts the messages that others wrote, and that the people of a case received or read elsewhere.
+	ReceivedInRooms int
 	// UnknownConversations counts the imported direct conversations that a case with conversations leaves out, and of
 	// which the log does not name every member. Only the pool's signature says that its people were not in them.
 	UnknownConversations int
@@ -175,18 +177,24 @@ type comparison struct {
 	withheld      map[event.RoomID]int // messages
 	recipients    *contents.Recipients
 	crosscheck    *contents.Crosscheck
+	reception     *receptionCheck
+	received      map[event.RoomID]event.OffsetRanges // of a case
 }
 
 // comparison returns one that stands before the first event.
 func (v *verifier) comparison() *comparison {
 	c := &comparison{verifier: v, scene: contents.NewScene(), names: namings{}, count: newCounter(v.report), chain: event.Chain(*v.proof.Chain), shared: newSharing()}
-	c.conversations = newConversationCheck(v.proof)
+	c.conversations, c.reception = newConversationCheck(v.proof), newReceptionCheck(v.proof)
+	if v.proof.Case != nil {
+		c.received = v.proof.Case.receivedRanges()
+	}
 	c.withheld = map[event.RoomID]int{}
 	c.crosscheck = contents.NewCrosscheck(c.scene)
 	for i := range v.before {
 		if e := &v.before[i]; e.Offset < v.report.First {
 			c.conversations.follow(e)
 			c.crosscheck.Follow(e, false)
+			c.reception.follow(e)
 			c.scene.Follow(e)
 			c.names.follow(e, v.opened.of[e.Offset])
 		} else {
@@ -261,7 +269,7 @@ func (c *comparison) reach(o event.Offset) error {
 			}
 			if c.proof.Case != nil {
 				c.files.Selection.People, c.files.Selection.During, c.files.Case = c.proof.Case.People, c.proof.Case.During, true
-				c.files.Selection.Conversations = c.proof.Case.Conversations
+				c.files.Selection.Conversations, c.files.Selection.Received = c.proof.Case.Conversations, c.received
 			}
 			c.files.Selection.Withheld = c.proof.Case.withheldRooms()
 			if x := c.proof.Case; x != nil && x.ByPosting {
@@ -306,6 +314,9 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 		return c.stop(FileEntries, "has event %d, which the case does not select", e.Offset)
 	}
 	c.countWithheld(e)
+	if err := c.reception.check(e, wanted || c.files.Withholds(e), &c.files.Selection); err != nil {
+		return c.stop(FileProof, "%v", err)
+	}
 	c.count.event(e, wanted, &c.files.Selection, c.scene)
 	known, lost, err := c.open(e, d, wanted)
 	if err != nil {
@@ -330,7 +341,7 @@ func (c *comparison) add(e *event.Head, d *delivery) error {
 		if err := c.share(e, c.files, d, c.shared); err != nil {
 			return err
 		}
-		c.report.Said.ofCase(c.proof, e)
+		c.report.Said.ofCase(c.proof, e, c.received[e.Room].Has(e.Offset))
 		if c.paging != nil {
 			entries = c.files.Entries(e)
 			c.paging.Learn(e, entries)
@@ -443,7 +454,7 @@ func (c *comparison) erased(e *event.Head, d *delivery) (lost bool, err error) {
 }
 
 // ofCase counts what a reader of a case should know about a selected event.
-func (s *Said) ofCase(p *Proof, e *event.Head) {
+func (s *Said) ofCase(p *Proof, e *event.Head, received bool) {
 	c := p.Case
 	if c == nil {
 		return
@@ -455,6 +466,8 @@ func (s *Said) ofCase(p *Proof, e *event.Head) {
 	if ok && len(c.People) > 0 && !(slices.Contains(c.People, m.By) && c.During.Allows(m.By, m.At)) {
 		if _, direct := slices.BinarySearch(c.Conversations, e.Room); direct {
 			s.Received++
+		} else if received {
+			s.ReceivedInRooms++
 		} else {
 			s.Others++
 		}

@@ -16,6 +16,7 @@ type CaseQuery struct {
 	Page          bool  // with a page, as the zip file has it. The pieces of each file then follow each other
 
 	WithConversations bool        // also what others wrote in the direct conversations of People
+	WithRooms         bool        // also what they received or read in any room; it includes WithConversations
 	Groups            []CaseGroup // whose members are among People
 	EarlierOwners     []CaseEarlierOwner
 
@@ -24,6 +25,8 @@ type CaseQuery struct {
 	// The server sets these.
 	Notes  []string          // for the caller: who is left out
 	Limits *event.Disclosure // see SetLimits
+	// LeftOut, unless nil, gets the count of a Prover before it begins.
+	LeftOut *ReceivedLeftOut
 }
 
 // SetLimits tells the API to which rooms, people and times a Prover has resolved the query. A Prover calls it before

@@ -38,6 +38,20 @@ func (c Candidates) Len() uint64 { return c.offsets.GetCardinality() }
 // Add adds others.
 func (c Candidates) Add(others Candidates) { c.offsets.Or(others.offsets) }
 
+// Keep removes those that are not among others.
+func (c Candidates) Keep(others Candidates) { c.offsets.And(others.offsets) }
+
+// Within returns those that are in some ranges.
+func (c Candidates) Within(ranges event.OffsetRanges) Candidates {
+	within := Candidates{roaring64.New()}
+	for it := c.offsets.Iterator(); it.HasNext(); {
+		if offset := it.Next(); ranges.Has(event.Offset(offset)) {
+			within.offsets.Add(offset)
+		}
+	}
+	return within
+}
+
 // Pop removes the last n, and returns them.
 func (c Candidates) Pop(n uint64) Candidates {
 	out := Candidates{c.offsets.Clone()}

@@ -119,6 +119,11 @@ func (w *writing) describePeople(hasLastNames bool) {
 	}
 	w.about.Custodians = proof.Custodians{WithConversations: w.Asked().WithConversations,
 		Conversations: w.ActiveConversations(), Groups: w.Groups, Authors: w.names.authors()}
+	w.about.WithRooms, w.about.ImportedConversations = w.Asked().WithRooms, w.ImportedConversations()
+	received := w.Received()
+	for _, room := range received.Rooms() {
+		w.about.Received = append(w.about.Received, proof.ReceivedRoom{Room: room, Ranges: received[room]})
+	}
 	for _, owner := range w.EarlierOwners {
 		if w.Asked().SelectedOnly { // its receiver must learn nothing about other people
 			owner.Name, owner.Address = "", ""
@@ -127,5 +132,8 @@ func (w *writing) describePeople(hasLastNames bool) {
 	}
 	if w.Page != "" && (w.about.Any() || !hasLastNames) {
 		w.about.Page = proof.PageFormat2
+	}
+	if w.Page != "" && w.about.HasReceived() {
+		w.about.Page = proof.PageFormat3
 	}
 }

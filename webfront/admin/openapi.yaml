@@ -4998,6 +4998,11 @@ paths:
           name: with_conversations
           schema:
             type: boolean
+        - description: for the people named, also what they received or read in any room; it includes with_conversations
+          in: query
+          name: with_rooms
+          schema:
+            type: boolean
         - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -5039,7 +5044,7 @@ paths:
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. with_conversations and groups imply 3. With 4 it also counts linked files of other rooms, and needs parley-verify 0.5 if it has any; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:
@@ -5087,6 +5092,11 @@ paths:
           name: with_conversations
           schema:
             type: boolean
+        - description: for the people named, also what they received or read in any room; it includes with_conversations
+          in: query
+          name: with_rooms
+          schema:
+            type: boolean
         - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -5111,6 +5121,11 @@ paths:
           name: selected_only
           schema:
             type: boolean
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
+          in: query
+          name: version
+          schema:
+            type: integer
         - description: why you read this, one line of at most 1024 bytes; the log records it with the read
           in: query
           name: purpose
@@ -5154,6 +5169,11 @@ paths:
           name: with_conversations
           schema:
             type: boolean
+        - description: for the people named, also what they received or read in any room; it includes with_conversations
+          in: query
+          name: with_rooms
+          schema:
+            type: boolean
         - description: a room to leave out, such as a privileged conversation; the case counts its messages. A name must mean one room. It implies version 4
           in: query
           name: withhold_room
@@ -5195,7 +5215,7 @@ paths:
           name: selected_only
           schema:
             type: boolean
-        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. with_conversations and groups imply 3. With 4 it also counts linked files of other rooms, and needs parley-verify 0.5 if it has any; default: 1, and 2 for a zip file'
+        - description: 'the highest N of the formats parley-case/N that the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify 0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, and with_rooms 4; default: 1, and 2 for a zip file'
           in: query
           name: version
           schema:

@@ -27,7 +27,7 @@ func (a *app) caseExportCmd() *cobra.Command {
 	var options []string
 	var format, out, earlier string
 	var groups, withhold []string
-	var only, withConversations bool
+	var only, withConversations, withRooms bool
 	cmd := &cobra.Command{Use: "export", Short: "Write what selected people did in selected rooms, with a proof that nothing is missing", Args: cobra.NoArgs,
 		Long: `Export what selected people did, wrote and imported in selected rooms. You can also select rooms and people that have been removed or renamed.
 
@@ -41,8 +41,12 @@ It does the same with the words of a search that was also in other rooms than th
 
 An imported message counts by the time of its posting.
 
-For all communications of a person, add --with-conversations: the export then also has the messages, files, reactions
-and pins of others in that person's direct conversations. --group selects the present members of a group. If somebody
+--user alone selects what a person sent. Add --with-rooms for what they received or read too: the messages, files,
+reactions and pins of others in their direct conversations, and in rooms while they belonged there, even if they have
+left since ('parley manual reference/retention#recipients'). --with-conversations adds only the direct conversations,
+including imported ones. Without --with-rooms, a warning says how many received messages the export leaves out.
+
+--group selects the present members of a group. If somebody
 else had an address before, the command and the page name that earlier owner, whom the export leaves out.
 
 --withhold-room leaves a room out, even if --room or --user selects it. The export has its GUID and the number of its
@@ -57,7 +61,7 @@ that its files depend on. It has the names that its files show, and these, which
   of the rooms of --room: their last names; of a room that a selected event creates, changes or removes: its names before and after
   with --option room_details=true: the topics of the rooms in the files
   with --option files=true: the type and the hash of each file that a selected message links to, also if its upload is not selected
-  with --with-conversations: no more names, but the event that created each room in which somebody wrote in that time
+  with --with-conversations or --with-rooms: no more names, but the event that created each room in which somebody wrote
 
 It has no other name or text of these other events, and no hash that confirms a guess of one. It tells of each: its offset, time and kind,
 who acted (the address), the GUID of the room, the node, an encrypted id of the command, and these fields
@@ -72,7 +76,7 @@ that confirm a guess of a message, also of an erased one. The command says how m
 With --selected-only the directory tells nothing of other events, old ones included, except that offsets and ids of messages show
 how many there were. Such a case proves what it has, but not that this is all.`,
 		Example: `  parley case export --user alice --since 2026-01-01 --out alice.zip
-  parley case export --group Traders --with-conversations --out traders.zip
+  parley case export --group Traders --with-rooms --out traders.zip
   parley case export --room Board --room "Q1 planning" --user alice --user bob --since 2026-01-01 --until 2026-01-31 --format eml --out DIR`}
 	cmd.Flags().StringArrayVar(&f.rooms, "room", nil, "only this `ROOM`: its ma-chan URI, GUID, or current or earlier name, which means all rooms that ever had it; can be repeated; default: all")
 	cmd.Flags().StringArrayVar(&f.users, "user", nil, "only what this `PERSON` did, wrote or imported: an address, admin:NAME, a display name, or a bare NAME, which matches the user and the administrator of that name; can be repeated; default: everybody")
@@ -80,6 +84,8 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		"the present members of this `GROUP`, as if --user named each one; can be repeated")
 	cmd.Flags().BoolVar(&withConversations, "with-conversations", false,
 		"for the people named, also what others wrote to them in direct conversations")
+	cmd.Flags().BoolVar(&withRooms, "with-rooms", false,
+		"for the people named, also what they received or read in any room; includes --with-conversations")
 	cmd.Flags().StringArrayVar(&withhold, "withhold-room", nil, "leave out this `ROOM`, such as a privileged "+
 		"conversation, and only count its messages; named as for --room, but a name must mean one room; can be repeated")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
@@ -104,7 +110,13 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		if withConversations && len(f.users)+len(groups) == 0 {
 			return shell.Usagef("case export: --with-conversations needs --user or --group")
 		}
+		if withRooms && len(f.users)+len(groups) == 0 {
+			return shell.Usagef("case export: --with-rooms needs --user or --group")
+		}
 		q := f.query()
+		if withRooms {
+			q.Set("with_rooms", "true")
+		}
 		if withConversations {
 			q.Set("with_conversations", "true")
 		}
@@ -147,10 +159,12 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		if w.FilesElsewhere > 0 {
 			a.Say("NOTE: %s", ediscovery.FilesElsewhereNote(w.FilesElsewhere))
 		}
-		if withConversations {
+		if withRooms {
+			a.Say("rooms and direct conversations with what these people received or read: %d", w.RoomsReceived)
+		} else if withConversations {
 			a.Say("direct conversations with what others wrote: %d", len(w.Conversations))
 		}
-		if withConversations && len(f.rooms) > 0 {
+		if (withConversations || withRooms) && len(f.rooms) > 0 {
 			a.Say("NOTE: --room also limits the direct conversations. To get all of them, export without --room")
 		}
 		if len(w.Rooms) > max(len(f.rooms), len(userinput.Split(f.rooms))) {

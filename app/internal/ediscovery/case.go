@@ -13,6 +13,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -159,6 +160,14 @@ func describe(dir fs.FS, earlier, out string) (w Written, err error) {
 	w = Written{Feed: p.Feed, Dir: out, First: uint64(p.First), Last: uint64(p.Last), Files: len(files), Size: p.Size, Rooms: p.Case.Rooms, Unsalted: listing.Unsalted}
 	w.Conversations, w.EarlierOwners = p.Case.Conversations, p.Case.EarlierOwners
 	w.Withheld, w.FilesElsewhere = p.Case.Withheld, p.Case.FilesElsewhere
+	if p.Case.WithRooms {
+		w.RoomsReceived = len(p.Case.Conversations)
+	}
+	for _, received := range p.Case.Received {
+		if _, counted := slices.BinarySearch(p.Case.Conversations, received.Room); !counted {
+			w.RoomsReceived++
+		}
+	}
 	if l := p.Case.Later; l != nil {
 		w.Later = &adminapi.ImportedLater{Messages: l.Messages, First: l.First.String(), Last: l.Last.String()}
 	}

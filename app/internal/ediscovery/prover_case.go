@@ -125,21 +125,27 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 		return nil, false, chat.Refuse(chat.CodeInvalid, "cannot withhold a room while the pool writes a format "+
 			"before 0.3; run `parley pool upgrade finish` first")
 	}
+	salted = salted || q.WithRooms
 	c, err = compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,
 		WithConversations: q.WithConversations && salted, // before format 0.3 there are no direct conversations
-		Withhold:          q.Withhold,
-		Index:             p.Index}, head, p.Base)
+		WithRooms:         q.WithRooms, WithImportedConversations: q.Version >= adminapi.CaseVersion05,
+		Withhold: q.Withhold,
+		Index:    p.Index}, head, p.Base)
 	if err != nil {
 		return nil, false, err
 	}
 	switch l := c.Later(); {
 	case none == nil:
+	case l.Messages == 0 && len(c.People) > 0 && !q.WithRooms:
+		return nil, false, chat.Refuse(chat.CodeNotFound,
+			"%v; to look for imported messages that these people received, add --with-rooms", none)
 	case l.Messages == 0:
 		return nil, false, none
 	case !salted && !q.SelectedOnly: // verifiers of earlier formats do not know the selection by posting
 		return nil, false, chat.Refuse(chat.CodeNotFound, "%v, but %d messages that were posted then were imported later: to get them, use --since %s --until %s", none, l.Messages, l.First, l.Last)
 	}
 	q.SetLimits(c.Limits())
+	p.messagesOf(c, q, salted).tellLeftOut(ctx, q)
 	return c, salted, nil
 }
 
@@ -149,37 +155,17 @@ func (p *Prover) Count(ctx context.Context, q adminapi.CaseQuery) (n adminapi.Ca
 	if err != nil {
 		return n, err
 	}
+	messages, byOthers := p.messagesOf(c, &q, salted), c.ByOthers()
 	now := p.Views.State()
-	head, conversations := now.Offset(), c.Conversations()
-	_, last, _ := p.between(q.Since, q.Until, head) // find has refused what is wrong
-	byPosting, period := salted || q.SelectedOnly, event.Period{Since: q.Since, Until: q.Until}
-	chosen := func(who event.Principal, at event.Time) bool {
-		return len(c.People) == 0 || slices.Contains(c.People, who) && c.During.Allows(who, at)
-	}
-	of := func(conditions ...auditindex.Any) []auditindex.All {
-		own := auditindex.All{auditindex.People(c.People...), auditindex.Rooms(c.Rooms...)}
-		all := []auditindex.All{append(own, conditions...)}
-		if len(conversations) > 0 {
-			all = append(all, append(auditindex.All{auditindex.Rooms(conversations...)}, conditions...))
-		}
-		return all
-	}
-	kinds := auditindex.Kinds(event.KindPosted, event.KindMessageImported, event.KindFileUploaded)
-	found := p.Index.Find(c.Asked().First, last, of(kinds)...)
-	if byPosting && q.Until != 0 {
-		imports := of(auditindex.Kinds(event.KindMessageImported), auditindex.Dated(q.Since, q.Until))
-		found.Add(p.Index.Find(last+1, head, imports...))
-	}
+	found := messages.candidates(auditindex.People(c.People...), auditindex.Rooms(c.Rooms...))
+	found.Add(messages.within(byOthers))
 	rooms, authors, files := map[event.RoomID]bool{}, map[event.Principal]bool{}, map[event.FileID]event.RoomID{}
 	elsewhere := map[event.FileID]bool{}
 	err = found.Each(ctx, p.Log, func(e *event.Envelope) error {
-		m, message := event.MessageOf(e)
-		_, received := slices.BinarySearch(conversations, e.Room)
-		theirs := received || chosen(e.By, e.At) || message && chosen(m.By, m.At)
-		if len(c.Rooms) > 0 && !slices.Contains(c.Rooms, e.Room) || !theirs ||
-			byPosting && !period.Has(e, slices.Contains(c.People, e.By)) {
+		if !messages.selects(e, byOthers) {
 			return nil
 		}
+		m, message := event.MessageOf(e)
 		if slices.Contains(c.Withheld, e.Room) {
 			if message {
 				n.Withheld++

@@ -61,6 +61,7 @@ type Written struct {
 	// The direct conversations of its people that a case has, and the earlier owners of their addresses that it lacks.
 	Conversations []event.RoomID       `json:"conversations,omitempty"`
 	EarlierOwners []proof.EarlierOwner `json:"earlier_owners,omitempty"`
+	RoomsReceived int                  `json:"rooms_received,omitempty"` // only with rooms
 	// The rooms that a case leaves out, and the files of other rooms that its messages link to and that it lacks.
 	Withheld       []proof.WithheldRoom `json:"withheld,omitempty"`
 	FilesElsewhere int                  `json:"files_of_other_rooms,omitempty"`

@@ -37,7 +37,7 @@ const (
 	byOffset = " from={posted} to={posted}"
 	byPage   = " skip=1 result_size=1 csv=true"
 
-	withConversations = " user={user}&with_conversations=true&version=3"
+	withConversations = " user={user}&with_conversations=true&version=3 user={user}&with_rooms=true"
 )
 
 var disclosingRoutes = []disclosing{
@@ -46,7 +46,7 @@ var disclosingRoutes = []disclosing{
 	{route: "GET /backup", messages: true, variants: "after= files=0 to=/backups to=/backups&anchor=mount"},
 	{route: "GET /case", base: "format=jsonl", messages: true,
 		variants: "format=csv format=eml option=files%3Dtrue earlier=1 version=2" + withConversations + byCase},
-	{route: "GET /case/count", variants: "with_conversations=true&user={user}" + byCase},
+	{route: "GET /case/count", variants: "version=4" + withConversations + byCase},
 	{route: "GET /case/zip", messages: true,
 		variants: "format=jsonl option=files%3Dfalse earlier=1" + withConversations + byCase},
 	{route: "GET /data/export", messages: true, variants: "level=user level=category level=roomdirectory" +

@@ -64,6 +64,7 @@ func (n *Node) start(ctx context.Context) error {
 	if n.backups != nil {
 		n.background(n.backups.Run)
 	}
+	n.completeHolds()
 	n.retain()
 	n.scrub()
 	close(n.ready)

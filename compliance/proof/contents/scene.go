@@ -3,6 +3,7 @@ package contents
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -166,6 +167,8 @@ type Selection struct {
 	Period     *event.Period      // only events of this time, which for an imported message is that of its posting; nil: all
 
 	Conversations []event.RoomID // ascending: rooms in which what is Written is selected, also if others wrote it
+	// Received has the ranges of other rooms in which that is so.
+	Received map[event.RoomID]event.OffsetRanges
 
 	Withheld []event.RoomID // rooms that a case leaves out, even if it selects them
 }
@@ -180,16 +183,17 @@ func Written(e event.Event) bool {
 	return isRoomText(e)
 }
 
-// received reports whether an event was written in one of the Conversations.
+// received reports whether an event was written in one of the Conversations, or in a range of Received.
 func (x *Selection) received(e *event.Head) bool {
 	_, listed := slices.BinarySearch(x.Conversations, e.Room)
-	return listed && Written(e.Event)
+	return (listed || x.Received[e.Room].Has(e.Offset)) && Written(e.Event)
 }
 
 // Equal reports whether two selections are the same. Names do not matter.
 func (x *Selection) Equal(y *Selection) bool {
 	return slices.Equal(x.Rooms, y.Rooms) && slices.Equal(x.Categories, y.Categories) && slices.Equal(x.Kinds, y.Kinds) && slices.Equal(x.People, y.People) &&
-		slices.Equal(x.During, y.During) && slices.Equal(x.Conversations, y.Conversations)
+		slices.Equal(x.During, y.During) && slices.Equal(x.Conversations, y.Conversations) &&
+		maps.EqualFunc(x.Received, y.Received, slices.Equal)
 }
 
 // called returns a name with the id, or the id alone if the name is not known.
@@ -223,6 +227,9 @@ func (x *Selection) Describe(s *Scene) string {
 		by := "by " + strings.Join(who, " or ")
 		if n := len(x.Conversations); n > 0 {
 			by += fmt.Sprintf(", or written by others in their direct conversations (%d)", n)
+		}
+		if n := len(x.Received); n > 0 {
+			by += fmt.Sprintf(", or received or read by them in rooms (%d)", n)
 		}
 		out = append(out, by)
 	}

@@ -2,8 +2,10 @@ package holds
 
 import (
 	"slices"
+	"strings"
 
 	"parley/log/event"
+	"parley/projections/chat/directory"
 	"parley/projections/chat/table"
 	"parley/projections/internal/people"
 )
@@ -20,6 +22,29 @@ type party struct {
 	address event.Principal `wire:"1"`
 	at      event.Time      `wire:"2"`
 }
+
+// DirectPrefix begins the names of direct conversations, and of the rooms of imported direct messages.
+const DirectPrefix = "Direct: "
+
+// IsImportedConversation reports whether a room that is created with some properties and roles has imported direct
+// messages. Converters make a secret room of them, named like a direct conversation, whose people are plain members.
+// A user cannot make such a room, because its creator would manage it. For holds, searches and exports the room is a
+// direct conversation for good, whatever is changed later. For everything else it is a room.
+func IsImportedConversation(info *event.RoomInfo, roles []event.Access) bool {
+	isMore := func(a event.Access) bool { return a.Role&^event.RoleMember != 0 || directory.IsCollective(a.Principal) }
+	return info.Direct == 0 && info.Privacy == event.PrivacySecret && strings.HasPrefix(info.Name, DirectPrefix) &&
+		!slices.ContainsFunc(roles, isMore)
+}
+
+// AddConversation records that a room is a direct conversation, even if it has no party yet.
+func (h *Holds) AddConversation(save table.Saver, room event.RoomID) {
+	if !h.IsConversation(room) {
+		h.conversations.Put(save, &conversation{room: room})
+	}
+}
+
+// IsConversation reports whether the parties of a room are recorded.
+func (h *Holds) IsConversation(room event.RoomID) bool { return h.conversations.Get(room) != nil }
 
 // AddParty records that the person who had an address at a time takes part in a direct conversation.
 func (h *Holds) AddParty(save table.Saver, b *people.Book, room event.RoomID, address event.Principal, at event.Time) {

@@ -170,6 +170,23 @@ func (p *Pool) commit(r chat.Request) (chat.Outcome, error) {
 	if len(d.Events) == 0 {
 		return chat.Outcome{Offset: d.Offset, At: p.now, Result: d.Result}, nil
 	}
+	return p.record(d)
+}
+
+// RaiseFormat makes the pool write a format that an earlier release would have raised it to.
+func (p *Pool) RaiseFormat(t testing.TB, format string) {
+	t.Helper()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.now += 1e9
+	raised := event.Draft{Meta: event.Meta{By: "node:n1", Node: "n1"}, Event: &event.FormatRaised{Format: format}}
+	if _, err := p.record(chat.Decision{Events: []event.Draft{raised}}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// record commits the events of a decision. The caller holds the lock.
+func (p *Pool) record(d chat.Decision) (chat.Outcome, error) {
 	next := p.state.Clone()
 	// The salts depend on the log only, so that the same commands give the same log.
 	b := event.Batch{Base: next.Offset() + 1, At: p.now, Prev: next.Chain(), Events: d.Events, Salts: rand.NewChaCha8(next.Chain())}

@@ -10,6 +10,7 @@ import (
 
 	"parley/internal/auditindex"
 	"parley/internal/objects"
+	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -109,57 +110,5 @@ func (sel *Selection) add(s *chat.State, who event.Principal) error {
 
 // Conversations returns the direct conversations that some people are in or were in, ascending.
 func (r Resolver) Conversations(ctx context.Context, people event.Tenures) ([]event.RoomID, error) {
-	byAddress := map[event.Principal]event.Tenures{}
-	for _, tenure := range people {
-		byAddress[tenure.Address] = append(byAddress[tenure.Address], tenure)
-	}
-	had := func(address event.Principal, at event.Time) bool { return byAddress[address].Has(address, at) }
-
-	var found, incomplete []event.RoomID
-	for room := range r.State.Rooms() {
-		if room.Info.Direct == 0 {
-			continue
-		}
-		members := slices.Collect(r.State.Access(room.ID))
-		switch {
-		case slices.ContainsFunc(members, func(a event.Access) bool { return had(a.Principal, r.State.At()+1) }):
-			found = append(found, room.ID)
-		case uint64(len(members)) < room.Info.Direct:
-			incomplete = append(incomplete, room.ID)
-		}
-	}
-	formerly, err := r.formerConversations(ctx, incomplete, people.Addresses(), had)
-	found = append(found, formerly...)
-	slices.Sort(found)
-	return slices.Compact(found), err
-}
-
-// formerConversations returns those of some conversations that began with one of the people, or that have an imported
-// message by one of them. Only the log knows members who have left, and imported authors without an account.
-func (r Resolver) formerConversations(ctx context.Context, rooms []event.RoomID, addresses []event.Principal,
-	had func(event.Principal, event.Time) bool,
-) ([]event.RoomID, error) {
-	if len(rooms) == 0 || len(addresses) == 0 {
-		return nil, nil
-	}
-	slices.Sort(rooms)
-	candidates := r.Index.Find(1, r.State.Offset(),
-		auditindex.All{auditindex.Kinds(event.KindRoomCreated), auditindex.Rooms(rooms...)},
-		auditindex.All{auditindex.People(addresses...), auditindex.Rooms(rooms...),
-			auditindex.Kinds(event.KindMessageImported)})
-	var found []event.RoomID
-	err := candidates.Each(ctx, r.Log, func(e *event.Envelope) error {
-		tookPart := false
-		switch v := e.Event.(type) {
-		case *event.RoomCreated:
-			tookPart = slices.ContainsFunc(v.Access, func(a event.Access) bool { return had(a.Principal, e.At) })
-		case *event.MessageImported:
-			tookPart = had(v.Author, v.PostedAt)
-		}
-		if _, asked := slices.BinarySearch(rooms, e.Room); asked && tookPart {
-			found = append(found, e.Room)
-		}
-		return nil
-	})
-	return found, err
+	return recipients.Finder{Log: r.Log, Index: r.Index}.Conversations(ctx, r.State, people)
 }

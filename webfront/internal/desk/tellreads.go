@@ -74,7 +74,7 @@ func (t *teller) ofRead(ctx context.Context, e *event.Envelope, read *event.Admi
 		what += ", about " + t.people(scope.People, e.At)
 	}
 	if len(scope.Conversations) > 0 {
-		what += ", with " + plain.Count(len(scope.Conversations), "direct conversation")
+		what += ", with what others wrote in " + plain.Count(len(scope.Conversations), "conversation")
 	}
 	isExport := (scope.Messages || scope.Files) && read.What != string(roles.MessageRead)
 	switch {

@@ -2,7 +2,7 @@
 
 import { el, fill } from "../client/dom.js";
 import { dayFields, endOf, startOf } from "./days.js";
-import { linkButton } from "./deskparts.js";
+import { linkButton, warningText, withRooms } from "./deskparts.js";
 import { form } from "./form.js";
 import { remember } from "./links.js";
 import { banner, bytes, card, count, facts, heading, later, number, plain } from "./parts.js";
@@ -52,6 +52,7 @@ function show({ main, query, signal }) {
         suggest: "members",
         help: "What they did and wrote, also under earlier addresses. Of a group: its members now. Empty: everybody.",
       },
+      withRooms,
       {
         name: "with_conversations",
         label: "With their direct conversations",
@@ -89,20 +90,22 @@ function show({ main, query, signal }) {
       since,
       until,
       selected_only: query.get("selected_only"),
+      with_rooms: query.get("with_rooms") ?? true,
       with_conversations: query.get("with_conversations"),
       purpose: query.get("purpose") ?? purpose(),
     },
     async run({ purpose: why, format, selected_only: only, with_conversations: conversations, ...values }) {
       const what = { ...values, selected_only: only || null, with_conversations: conversations || null };
       const [from, to] = [startOf(values.since), endOf(values.until)];
-      const asked = { ...what, since: from, until: to, purpose: why };
+      const received = (values.with_rooms && values.user?.length > 0) || null;
+      const asked = { ...what, with_rooms: received, since: from, until: to, purpose: why };
       if (Date.parse(from) > Date.parse(to)) {
         throw Object.assign(new Problem({ detail: "the end is before the start" }), { field: "until" });
       }
       remember(["cases"], { ...what, format: format === "csv" ? null : format });
       forget();
       const mine = choice;
-      const n = await get("/case/count", asked, signal);
+      const n = await get("/case/count", { ...asked, version }, signal);
       if (mine === choice) {
         fill(result, ...counted(n, { ...asked, format }));
         result.scrollIntoView({ block: "nearest" });
@@ -136,7 +139,7 @@ const counted = (n, asked) => [
   el("p", { class: "figure" }, count(n.messages, "message")),
   n.messages > 0 && el("p", { class: "dim" }, "Each edit and each withdrawal counts as one."),
   asked.withhold_room?.length > 0 && el("p", {}, `Withheld: ${count(n.withheld ?? 0, "message")}.`),
-  ...(n.notes?.split("\n") ?? []).map((note) => banner("warn", note[0].toUpperCase() + note.slice(1))),
+  ...(n.notes?.split("\n") ?? []).map((note) => banner("warn", warningText(note))),
   n.messages === 0 && !n.withheld && !asked.selected_only
     ? el("p", {}, "The export proves that no message matches this choice.")
     : facts([

@@ -46,8 +46,23 @@ export const look = (path, query, signal) => some(path, { purpose: purpose(), ..
  */
 export const leftOut = (warning) =>
   (warning?.split(/, (?=left out: |note: |group ")/u) ?? []).map((text) =>
-    banner(text.startsWith("group ") ? "" : "warn", text[0].toUpperCase() + text.slice(1)),
+    banner(text.startsWith("group ") ? "" : "warn", warningText(text)),
   );
+
+/** @type {import("./fields.js").Field} */
+export const withRooms = {
+  name: "with_rooms",
+  label: "With what they received",
+  kind: "switch",
+  help: "Also what these people received or read in rooms and direct conversations, even if they have left.",
+};
+
+/**
+ * warningText returns a warning of the server as a sentence, with the console's switch in the place of an option.
+ * @param {string} text
+ */
+export const warningText = (text) =>
+  text[0].toUpperCase() + text.slice(1).replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`);
 
 /** @param {string} time in RFC 3339 */
 export const stamp = (time) => el("time", { datetime: new Date(time).toISOString(), title: time }, spoken(time));

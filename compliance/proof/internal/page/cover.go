@@ -44,6 +44,10 @@ type Facts struct {
 	WithheldRooms   []WithheldRoom
 	WithheldOutside int // events outside of rooms
 	FilesElsewhere  int // that were uploaded in other rooms; not among FilesLacking
+
+	WithRooms             bool
+	ReceivedInRooms       int // messages by others, outside of direct conversations
+	ImportedConversations int // among the Conversations
 }
 
 // A list with more than coverRows rows has pages of its own, of listRows each.
@@ -235,7 +239,9 @@ func (b *Book) proven(s *sheet, f *Facts) {
 	s.line(`</ul></section></div><h2>Good to know</h2><ul>`)
 	item(len(f.People) > 0 && !f.WithConversations,
 		"The case has what the chosen people did and wrote. What others answered is not in it.")
-	item(f.WithConversations, "The case has what the chosen people did and wrote, and what others wrote in their "+
+	item(f.WithRooms, "The case has what the chosen people did and wrote, and what they received or read. "+
+		"A person receives a message by belonging to its room or by being mentioned, and need not have seen it.")
+	item(f.WithConversations && !f.WithRooms, "The case has what the chosen people did and wrote, and what others wrote in their "+
 		"direct conversations. What others wrote in rooms is not in it.")
 	item(true, "Each correction and each withdrawal counts as a message.")
 	counted(b.erased, "Messages whose texts were removed before the export: <b>%s</b>. Their authors and times are still proven.")

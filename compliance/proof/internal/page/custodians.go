@@ -87,6 +87,10 @@ func writeCustodians(s *sheet, f *Facts) {
 		s.line("<dt>Also</dt><dd>What others wrote to them in direct conversations: %s</dd>",
 			count(f.Conversations, "conversation", "conversations"))
 	}
+	if f.WithRooms {
+		s.line("<dt>Also</dt><dd>What they received or read in rooms: %s by others</dd>",
+			count(f.ReceivedInRooms, "message", "messages"))
+	}
 	for _, o := range f.EarlierOwners {
 		line := markup("<b>An earlier owner of %s</b>", own(o.Had))
 		if o.Name != "" {
@@ -119,6 +123,18 @@ func (b *Book) unprovenCustodians(s *sheet, f *Facts) {
 		s.line("<li><b>That the chosen people were in no other imported direct conversation.</b> The log does not "+
 			"name every member of %s, so only the server’s signature says so.</li>",
 			count(f.UnknownConversations, "conversation", "conversations"))
+	}
+	if f.ImportedConversations > 0 {
+		s.line("<li><b>Which imported rooms were direct conversations of the chosen people.</b> The case has %s, and "+
+			"only the server’s signature says that these are the right ones.</li>",
+			count(f.ImportedConversations, "such room", "such rooms"))
+	}
+	if f.WithRooms && f.Selection {
+		s.line("<li><b>That the chosen people received these messages.</b> Only the server’s signature says so.</li>")
+	} else if f.WithRooms {
+		s.line("<li><b>Which messages the chosen people received.</b> Only the server’s signature says who belonged " +
+			"to a room. The check confirms that no message is missing which the case’s own events show them to have " +
+			"got: by being connected to its room, or by reading it.</li>")
 	}
 	if len(b.authors) > 0 {
 		s.line("<li><b>Which addresses belong to one author.</b> Only the server’s signature says so.</li>")

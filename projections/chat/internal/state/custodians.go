@@ -53,7 +53,8 @@ func (s *State) HoldsOf(address event.Principal) []holds.Hold {
 type custodianChange struct {
 	members  []holds.Member // of the hold that the event sets
 	formerID event.UserID   // of the account that the event changes
-	upgraded bool           // the state used format 0.4 already
+	used04   bool           // the state used format 0.4 already
+	used05   bool
 }
 
 func (s *State) beforeCustodianChange(e *event.Envelope) custodianChange {
@@ -63,13 +64,13 @@ func (s *State) beforeCustodianChange(e *event.Envelope) custodianChange {
 	case *event.UserChanged:
 		return custodianChange{formerID: s.PeopleTable.ID(v.User)}
 	case *event.FormatRaised:
-		return custodianChange{upgraded: s.Uses(event.Format04)}
+		return custodianChange{used04: s.Uses(event.Format04), used05: s.Uses(event.Format05)}
 	}
 	return custodianChange{}
 }
 
 // foldCustodians follows an event that has been folded: it records who joins the groups of holds, and who takes part in
-// direct conversations. Both are stored only from format 0.4 on.
+// direct conversations. Both are stored only from format 0.4 on, and the parties of imported direct messages from 0.5.
 func (s *State) foldCustodians(e *event.Envelope, before custodianChange, save Saver) {
 	switch v := e.Event.(type) {
 	case *event.HoldSet:
@@ -84,23 +85,35 @@ func (s *State) foldCustodians(e *event.Envelope, before custodianChange, save S
 			s.HoldTable.ChangeID(save, &s.PeopleTable, before.formerID, id)
 		}
 	case *event.RoomCreated:
+		s.recordIfImportedConversation(s.RoomTable.Get(e.Room), save)
 		s.recordMembersAsParties(s.RoomTable.Get(e.Room), e.At, save)
+	case *event.RoomChanged:
+		if room := s.RoomTable.Get(e.Room); room.Info.Direct == 0 { // nobody is added to the others
+			s.recordMembersAsParties(room, e.At, save)
+		}
 	case *event.MessageImported:
 		if s.recordsParties(s.RoomTable.Get(e.Room)) {
 			s.HoldTable.AddParty(save, &s.PeopleTable, e.Room, v.Author, v.PostedAt)
 		}
 	case *event.FormatRaised:
-		if !before.upgraded {
-			s.RoomTable.Scan(func(room *Room) bool {
+		s.RoomTable.Scan(func(room *Room) bool {
+			if room.Info.Direct != 0 && !before.used04 || room.Info.Direct == 0 && !before.used05 {
+				s.recordIfImportedConversation(room, save)
 				s.recordMembersAsParties(room, e.At, save)
-				return true
-			})
-		}
+			}
+			return true
+		})
+	}
+}
+
+func (s *State) recordIfImportedConversation(room *Room, save Saver) {
+	if s.Uses(event.Format05) && holds.IsImportedConversation(&room.Info, slices.Collect(s.Access(room.ID))) {
+		s.HoldTable.AddConversation(save, room.ID)
 	}
 }
 
 func (s *State) recordsParties(room *Room) bool {
-	return room.Info.Direct != 0 && s.Uses(event.Format04)
+	return room.Info.Direct != 0 && s.Uses(event.Format04) || s.HoldTable.IsConversation(room.ID)
 }
 
 func (s *State) recordMembersAsParties(room *Room, at event.Time, save Saver) {
@@ -108,6 +121,8 @@ func (s *State) recordMembersAsParties(room *Room, at event.Time, save Saver) {
 		return
 	}
 	for member := range s.Access(room.ID) {
-		s.HoldTable.AddParty(save, &s.PeopleTable, room.ID, member.Principal, at)
+		if member.Role&event.RoleMember != 0 && IsUser(member.Principal) {
+			s.HoldTable.AddParty(save, &s.PeopleTable, room.ID, member.Principal, at)
+		}
 	}
 }

@@ -16,6 +16,10 @@ import (
 var WithConversations = Param{Name: "with_conversations", Kind: "boolean",
 	Doc: "for the people named, also what others wrote to them in direct conversations"}
 
+// WithRooms is another one.
+var WithRooms = Param{Name: "with_rooms", Kind: "boolean",
+	Doc: "for the people named, also what they received or read in any room; it includes with_conversations"}
+
 // Resolver returns the resolver of people, groups and holds for a state.
 func (a *Server) Resolver(s *chat.State) custodians.Resolver {
 	return custodians.Resolver{State: s, Log: a.Log, Index: a.Index}

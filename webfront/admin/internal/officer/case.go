@@ -30,7 +30,7 @@ func (a *API) caseRoutes() []core.Route {
 		{Name: "user", Many: true, Doc: "who acted, or wrote or imported a message: an address, admin:NAME, " +
 			"group:NAME for its present members, hold:NAME for the custodians of a legal hold, or a bare NAME, " +
 			"which matches the user and the administrator of that name; default: everybody"},
-		core.WithConversations,
+		core.WithConversations, core.WithRooms,
 		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the case " +
 			"counts its messages. A name must mean one room. It implies version 4"},
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
@@ -39,8 +39,9 @@ func (a *API) caseRoutes() []core.Route {
 	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other events; such a case does not prove that nothing is missing"}}
 	version := []core.Param{{Name: "version", Kind: "integer", Doc: "the highest N of the formats parley-case/N that " +
 		"the receiver can check. With 3 the case names earlier owners and renamed authors, and needs parley-verify " +
-		"0.4 if it has any. with_conversations and groups imply 3. With 4 it also counts linked files of other rooms, " +
-		"and needs parley-verify 0.5 if it has any; default: 1, and 2 for a zip file"}}
+		"0.4 if it has any. With 4 it also counts linked files of other rooms, and takes imported direct messages " +
+		"for direct conversations; it needs parley-verify 0.5 if it has any. with_conversations and groups imply 3, " +
+		"and with_rooms 4; default: 1, and 2 for a zip file"}}
 	return []core.Route{
 		{Method: "GET", Path: "/case", Right: roles.LogRead, Recorded: true, Lines: true, Out: adminapi.FeedFile{}, Handle: a.ofCase(a.exportCase),
 			Summary: "What selected people did in selected rooms, with a proof that nothing is missing: the files of a directory for parley-verify, in pieces; the last line has ended",
@@ -48,7 +49,7 @@ func (a *API) caseRoutes() []core.Route {
 		{Method: "GET", Path: "/case/zip", Right: roles.LogRead, Recorded: true, Zip: true, Handle: a.ofCase(a.zipCase),
 			Params:  slices.Concat(choice, form, only, version),
 			Summary: "A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted"},
-		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{}, Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only),
+		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{}, Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only, version),
 			Summary: "How many messages, rooms, authors and files the zip file of a case would have"},
 	}
 }
@@ -67,7 +68,7 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 			return err
 		}
 		core.AddWarnings(w, q.Notes)
-		q.Limits = new(event.Disclosure)
+		q.Limits, q.LeftOut = new(event.Disclosure), new(adminapi.ReceivedLeftOut)
 		select {
 		case a.Rebuilds <- struct{}{}:
 			defer func() { <-a.Rebuilds }()
@@ -83,6 +84,7 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 	q = adminapi.CaseQuery{Rooms: v.Values["room"], People: v.Values["user"], Format: objects.Lower(v.Get("format")),
 		Since: v.Time("since"), Until: v.Time("until"), Earlier: v.Size("earlier"), Options: map[string]string{}}
 	q.WithConversations = v.Get(core.WithConversations.Name) == "true"
+	q.WithRooms = v.Get(core.WithRooms.Name) == "true"
 	if v.Err != nil {
 		return q, v.Err
 	}
@@ -121,7 +123,9 @@ func (a *API) countCase(w http.ResponseWriter, r *http.Request, p adminapi.Prove
 	if err != nil {
 		return err
 	}
-	n.Notes = strings.TrimSpace(strings.Join(append(q.Notes, n.Notes), "\n"))
+	leftOut := q.LeftOut.Warnings("message")
+	core.AddWarnings(w, leftOut)
+	n.Notes = strings.TrimSpace(strings.Join(slices.Concat(q.Notes, leftOut, []string{n.Notes}), "\n"))
 	return answer.JSON(w, http.StatusOK, n)
 }
 
@@ -130,7 +134,7 @@ func (a *API) zipCase(w http.ResponseWriter, r *http.Request, p adminapi.Prover,
 	q.Format, q.Options["files"] = cmp.Or(q.Format, "csv"), cmp.Or(q.Options["files"], "true")
 	z := download.NewZip(w, a.Now().UTC().Format("case-2006-01-02-150405.zip"))
 	export := &caseExport{api: a, request: r, query: &q}
-	_, err := p.Case(r.Context(), q, export.record, export.showing(z.Piece))
+	_, err := p.Case(r.Context(), q, func() error { return export.begin(w) }, export.showing(z.Piece))
 	return a.endZip(r, z, err)
 }
 
@@ -140,6 +144,15 @@ type caseExport struct {
 	request       *http.Request
 	query         *adminapi.CaseQuery
 	conversations int // in the last record
+}
+
+// begin records the export, and then tells what it leaves out: a count reveals something too.
+func (x *caseExport) begin(w http.ResponseWriter) error {
+	if err := x.record(); err != nil {
+		return err
+	}
+	core.AddWarnings(w, x.query.LeftOut.Warnings("message"))
+	return nil
 }
 
 func (x *caseExport) record() error {
@@ -154,7 +167,7 @@ func (x *caseExport) record() error {
 // cover that end.
 func (x *caseExport) showing(write func(name string, piece []byte) error) func(string, []byte) error {
 	cover := sync.OnceValue(func() error {
-		if len(x.query.Limits.Conversations) > x.conversations { // somebody has just begun one
+		if len(x.query.Limits.Conversations) > x.conversations { // one of the people has just got into a room
 			if err := x.record(); err != nil {
 				return err
 			}
@@ -173,7 +186,7 @@ func (a *API) exportCase(w http.ResponseWriter, r *http.Request, p adminapi.Prov
 	var s *answer.Stream
 	export := &caseExport{api: a, request: r, query: &q}
 	lacks, err := p.Case(r.Context(), q, func() error {
-		if err := export.record(); err != nil {
+		if err := export.begin(w); err != nil {
 			return err
 		}
 		s = answer.NewStream(w)

@@ -41,6 +41,9 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 		return chat.Refuse(chat.CodeInvalid,
 			"with_conversations needs the people or groups whose direct conversations are wanted")
 	}
+	if q.WithRooms && len(q.People) == 0 {
+		return chat.Refuse(chat.CodeInvalid, "with_rooms needs the people or groups whose received messages are wanted")
+	}
 	state := a.Pool.State()
 	held, typed, err := custodians.SplitHolds(state, q.People)
 	if err != nil {
@@ -60,6 +63,9 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 	}
 	if q.WithConversations || len(q.Groups) > 0 {
 		q.Version = max(q.Version, adminapi.CaseVersionCustodians)
+	}
+	if q.WithRooms {
+		q.Version = max(q.Version, adminapi.CaseVersion05)
 	}
 	owners := slices.DeleteFunc(custodians.LeftOutOf(state, q.People), func(owner custodians.EarlierOwner) bool {
 		return owner.Until != 0 && owner.Until < q.Since

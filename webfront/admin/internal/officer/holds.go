@@ -56,7 +56,11 @@ func (a *API) listHolds(w http.ResponseWriter, r *http.Request) error {
 			theirs = append(theirs, s.HoldsOf(who)...)
 		}
 		slices.SortFunc(theirs, func(x, y holds.Hold) int { return strings.Compare(x.Name, y.Name) })
-		all = slices.Values(slices.CompactFunc(theirs, func(x, y holds.Hold) bool { return x.Name == y.Name }))
+		theirs = slices.CompactFunc(theirs, func(x, y holds.Hold) bool { return x.Name == y.Name })
+		all = slices.Values(theirs)
+		if err := a.warnOfHoldsOfOthers(r.Context(), w, s, people, theirs); err != nil {
+			return err
+		}
 		core.WarnOfEarlierOwners(w, s, names)
 	}
 	for h := range all {
@@ -120,7 +124,7 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 			return err
 		}
 		next := s.HoldAfter(name, cmd.Info)
-		if cmd.Info.Conversations, err = a.unrecordedConversations(r.Context(), s, &next); err != nil {
+		if cmd.Info.Conversations, err = a.Recipients().UnrecordedConversations(r.Context(), s, &next); err != nil {
 			return err
 		}
 		w.Header().Del(adminapi.WarningHeader) // of an attempt that met a conflict
@@ -161,17 +165,6 @@ func (a *API) lookUpReceived(ctx context.Context, w http.ResponseWriter, c *chat
 	if warning != "" {
 		w.Header().Add(adminapi.WarningHeader, warning)
 	}
-}
-
-// unrecordedConversations returns event.HoldInfo.Conversations for a hold: the direct conversations of its custodians
-// that only the log knows of.
-func (a *API) unrecordedConversations(ctx context.Context, s *chat.State, h *holds.Hold) ([]event.RoomID, error) {
-	if !h.Info.KeepsConversations() {
-		return nil, nil
-	}
-	people := h.People(s.People())
-	rooms, err := a.Resolver(s).Conversations(ctx, people)
-	return slices.DeleteFunc(rooms, func(room event.RoomID) bool { return s.Holds().KnowsParty(room, people) }), err
 }
 
 // leftOutOfHold describes the earlier owners of the custodians' addresses whom a hold does not cover.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/log/event"
+	"parley/projections/chat/holds"
 	"parley/projections/chat/internal/refusal"
 	"parley/projections/chat/internal/rules"
 	"parley/projections/chat/internal/state"
@@ -20,7 +21,7 @@ const MaxDirect = 9
 // RuleDirect is the rule for direct conversations.
 const RuleDirect = "R20"
 
-const directPrefix = "Direct: "
+const directPrefix = holds.DirectPrefix
 
 // OpenDirect finds the direct conversation of By and some others, or creates it. Result.Room is its id.
 type OpenDirect struct {

@@ -1,0 +1,90 @@
+package ediscovery
+
+import (
+	"context"
+	"slices"
+
+	"parley/compliance"
+	"parley/internal/adminapi"
+	"parley/internal/auditindex"
+	"parley/internal/recipients"
+	"parley/log/event"
+)
+
+// caseMessages finds the messages and uploads of a case without writing it.
+type caseMessages struct {
+	*compliance.Case
+	log        compliance.Source
+	finder     recipients.Finder
+	last, head event.Offset // the last event of its period, and of the log
+	byPosting  bool
+	period     event.Period
+}
+
+func (p *Prover) messagesOf(c *compliance.Case, q *adminapi.CaseQuery, salted bool) *caseMessages {
+	head := p.Views.State().Offset()
+	_, last, _ := p.between(q.Since, q.Until, head) // find has refused what is wrong
+	return &caseMessages{
+		Case: c, log: p.Log, finder: recipients.Finder{Log: p.Log, Index: p.Index}, last: last, head: head,
+		byPosting: salted || q.SelectedOnly, period: event.Period{Since: q.Since, Until: q.Until},
+	}
+}
+
+// candidates returns the messages and uploads of the period that may meet some conditions.
+func (m *caseMessages) candidates(conditions ...auditindex.Any) auditindex.Candidates {
+	kinds := auditindex.Kinds(event.KindPosted, event.KindMessageImported, event.KindFileUploaded)
+	found := m.finder.Index.Find(m.Asked().First, m.last, append(slices.Clip(conditions), kinds))
+	if m.byPosting && m.period.Until != 0 {
+		imports := append(slices.Clip(conditions),
+			auditindex.Kinds(event.KindMessageImported), auditindex.Dated(m.period.Since, m.period.Until))
+		found.Add(m.finder.Index.Find(m.last+1, m.head, imports))
+	}
+	return found
+}
+
+// within returns the candidates among what others wrote.
+func (m *caseMessages) within(byOthers recipients.Received) auditindex.Candidates {
+	if len(byOthers) == 0 {
+		return auditindex.Range(1, 0)
+	}
+	return m.finder.Within(byOthers, m.candidates(), m.head)
+}
+
+// selects reports whether the case has a candidate, if it selects what others wrote in some ranges.
+func (m *caseMessages) selects(e *event.Envelope, byOthers recipients.Received) bool {
+	chosen := func(who event.Principal, at event.Time) bool {
+		return len(m.People) == 0 || slices.Contains(m.People, who) && m.During.Allows(who, at)
+	}
+	message, isMessage := event.MessageOf(e)
+	theirs := byOthers.Has(e.Room, e.Offset) || chosen(e.By, e.At) || isMessage && chosen(message.By, message.At)
+	inRooms := len(m.Rooms) == 0 || slices.Contains(m.Rooms, e.Room)
+	return theirs && inRooms && (!m.byPosting || m.period.Has(e, slices.Contains(m.People, e.By)))
+}
+
+// leftOut counts the messages that the case would also have with rooms.
+func (m *caseMessages) leftOut(ctx context.Context) (messages int, err error) {
+	has := m.ByOthers()
+	could, err := m.ByOthersWithRooms(ctx, m.log)
+	if err != nil {
+		return 0, err
+	}
+	for _, room := range m.Withheld {
+		delete(could, room)
+	}
+	err = m.within(could).Each(ctx, m.log, func(e *event.Envelope) error {
+		if _, isMessage := event.MessageOf(e); isMessage && m.selects(e, could) && !m.selects(e, has) {
+			messages++
+		}
+		return nil
+	})
+	return messages, err
+}
+
+// tellLeftOut tells the API how many received messages a case leaves out. The case does not fail with this count.
+func (m *caseMessages) tellLeftOut(ctx context.Context, q *adminapi.CaseQuery) {
+	if q.LeftOut == nil || q.WithRooms || len(m.People) == 0 {
+		return
+	}
+	messages, err := m.leftOut(ctx)
+	*q.LeftOut = adminapi.ReceivedLeftOut{Count: messages, Incomplete: err != nil}
+}

@@ -1,0 +1,88 @@
+package compliance
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sort"
+
+	"parley/internal/recipients"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// reception is what the people of a case received or read in rooms.
+type reception struct {
+	base   func(context.Context, event.Offset) (*chat.State, error)
+	ranges recipients.Received
+	// used has the selected part of each range, by the first event of the range.
+	used map[event.RoomID]map[event.Offset]event.OffsetRange
+}
+
+func newReception(base func(context.Context, event.Offset) (*chat.State, error)) reception {
+	return reception{base, recipients.Received{}, map[event.RoomID]map[event.Offset]event.OffsetRange{}}
+}
+
+func (c *Case) finder(src Source) recipients.Finder {
+	return recipients.Finder{Log: src, Index: c.asked.Index, Base: c.received.base}
+}
+
+// findReceived adds what the people received or read with the events first..last.
+func (c *Case) findReceived(ctx context.Context, src Source, first, last event.Offset) error {
+	if !c.asked.WithRooms {
+		return nil
+	}
+	q := recipients.Query{People: c.tenures(), Rooms: c.Rooms, First: max(first, c.asked.First), Last: last}
+	grows, err := c.finder(src).MayGrow(ctx, q.People, q.First, q.Last)
+	if err != nil || !grows {
+		return err
+	}
+	found, err := c.finder(src).Find(ctx, q)
+	c.received.ranges.Add(found)
+	return err
+}
+
+// ByOthers returns where the case also selects what others wrote: in direct conversations, and in what its people
+// received or read. The period of the case applies too.
+func (c *Case) ByOthers() recipients.Received {
+	return c.received.ranges.WithWholeRooms(c.Conversations())
+}
+
+// ByOthersWithRooms returns what ByOthers would if the auditor had asked for Asked.WithRooms.
+func (c *Case) ByOthersWithRooms(ctx context.Context, src Source) (recipients.Received, error) {
+	wide := *c
+	wide.asked.WithRooms = true
+	wide.asked, wide.direct, wide.received = wide.asked.implied(), newConversations(), newReception(c.received.base)
+	if err := wide.findConversations(ctx, src, 1, c.read); err != nil {
+		return nil, err
+	}
+	if err := wide.findReceived(ctx, src, 1, c.read); err != nil {
+		return nil, err
+	}
+	return wide.ByOthers(), nil
+}
+
+// note follows a selected event. They must ascend.
+func (r *reception) note(e *event.Envelope) {
+	ranges := r.ranges[e.Room]
+	i := sort.Search(len(ranges), func(i int) bool { return ranges[i].Last >= e.Offset })
+	if i == len(ranges) || ranges[i].First > e.Offset || !slices.Contains(writtenKinds, e.Kind()) {
+		return
+	}
+	if r.used[e.Room] == nil {
+		r.used[e.Room] = map[event.Offset]event.OffsetRange{}
+	}
+	part := r.used[e.Room][ranges[i].First]
+	r.used[e.Room][ranges[i].First] = event.OffsetRange{First: cmp.Or(part.First, e.Offset), Last: e.Offset}
+}
+
+// Received returns, after Write, the ranges in which the people received or read a selected event. Each begins and
+// ends with such an event, so the ranges do not tell when somebody joined or left a room.
+func (c *Case) Received() recipients.Received {
+	all := recipients.Received{}
+	for room, parts := range c.received.used {
+		all[room] = event.MergeRanges(slices.Collect(maps.Values(parts)))
+	}
+	return all
+}
