@@ -22,10 +22,12 @@ const (
 
 // Limits of a message.
 const (
-	maxMessageBytes = 8000 // rsyslog cuts messages after 8,096 bytes unless it is configured otherwise
-	maxListEntries  = 100
-	maxHostname     = 255
-	maxMessageID    = 32
+	defaultMessageBytes = 8000 // rsyslog cuts messages after 8,096 bytes unless it is configured otherwise
+	leastMessageBytes   = 2048 // every receiver must take that many (RFC 5425, section 4.3.1)
+	mostMessageBytes    = 1 << 20
+	maxListEntries      = 100
+	maxHostname         = 255
+	maxMessageID        = 32
 )
 
 // position says where a record belongs in what a SIEM receives.
@@ -50,12 +52,13 @@ type record struct {
 	Room     event.RoomID    `json:"room,omitempty"`
 	Command  string          `json:"command,omitempty"`
 	Details  map[string]any  `json:"details,omitempty"`
-	Omitted  int             `json:"omitted,omitempty"` // entries of lists in Details that did not fit
+	Omitted  int             `json:"omitted,omitempty"` // entries of lists, and fields, that did not fit
 	Erased   bool            `json:"erased,omitempty"`
 }
 
-// format returns the RFC 5424 message for an event, in printable ASCII. Long lists are shortened until it fits.
-func format(e *event.Envelope, at position) (string, error) {
+// format returns the RFC 5424 message for an event, in printable ASCII. Long lists are shortened until it fits into
+// maxBytes. If it does not fit without them either, it has no details.
+func format(e *event.Envelope, at position, maxBytes int) (string, error) {
 	header := fmt.Sprintf("<%d>1 %s %s parley - %s - ",
 		facilityLogAudit*8+severity(e.Kind()),
 		e.At.UTC().Format("2006-01-02T15:04:05.000000Z"),
@@ -71,15 +74,19 @@ func format(e *event.Envelope, at position) (string, error) {
 	}
 	for entries := maxListEntries; ; entries /= 2 {
 		r.Details, r.Omitted = details(e.Event, entries)
-		object, err := json.Marshal(r)
-		if err != nil {
-			return "", err
+		if message, err := r.message(header); err != nil || len(message) <= maxBytes {
+			return message, err
 		}
-		message := header + escapeToASCII(string(object))
-		if len(message) <= maxMessageBytes || entries == 0 {
-			return message, nil
+		if entries == 0 {
+			r.Details, r.Omitted = nil, r.Omitted+len(r.Details)
+			return r.message(header)
 		}
 	}
+}
+
+func (r *record) message(header string) (string, error) {
+	object, err := json.Marshal(r)
+	return header + escapeToASCII(string(object)), err
 }
 
 func severity(kind event.Kind) int {

@@ -31,9 +31,14 @@ func parse(t *testing.T, message string) record {
 
 func formatted(t *testing.T, e event.Event) string {
 	t.Helper()
+	return formattedWithin(t, e, defaultMessageBytes)
+}
+
+func formattedWithin(t *testing.T, e event.Event, maxBytes int) string {
+	t.Helper()
 	envelope := event.Envelope{Offset: 7, At: 1767323045678901234, Event: e}
 	envelope.By, envelope.Node = "sip:olivia@contoso.test", "n1"
-	message, err := format(&envelope, position{pool: "parley@contoso.test", feed: "siem", previous: 4})
+	message, err := format(&envelope, position{pool: "parley@contoso.test", feed: "siem", previous: 4}, maxBytes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,10 +177,19 @@ func TestLongListIsShortenedAndCounted(t *testing.T) {
 	for i := range 5000 {
 		e.Members = append(e.Members, event.Principal(fmt.Sprintf("sip:%s%d@contoso.test", strings.Repeat("é", 40), i)))
 	}
-	message := formatted(t, e)
-	r := parse(t, message)
-	members, _ := r.Details["members"].([]any)
-	if len(message) > maxMessageBytes || len(members) == 0 || len(members)+r.Omitted != 5000 {
-		t.Errorf("%d bytes, %d members, %d omitted", len(message), len(members), r.Omitted)
+	for _, limit := range []int{defaultMessageBytes, leastMessageBytes} {
+		message := formattedWithin(t, e, limit)
+		r := parse(t, message)
+		members, _ := r.Details["members"].([]any)
+		if len(message) > limit || len(members) == 0 || len(members)+r.Omitted != 5000 {
+			t.Errorf("%d of %d bytes, %d members, %d omitted", len(message), limit, len(members), r.Omitted)
+		}
+	}
+}
+
+func TestRecordThatIsTooLongWithoutListsHasNoDetails(t *testing.T) {
+	message := formattedWithin(t, &event.HoldReleased{Hold: strings.Repeat("é", 400)}, leastMessageBytes)
+	if r := parse(t, message); len(message) > leastMessageBytes || r.Details != nil || r.Omitted != 1 {
+		t.Errorf("%d bytes: %+v", len(message), r)
 	}
 }

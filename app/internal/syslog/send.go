@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"syscall"
 	"time"
 
 	"parley/compliance"
@@ -25,8 +26,7 @@ type receiver struct {
 // chunkBytes is how much must be written within the patience.
 const chunkBytes = 64 << 10
 
-var errClosedEarly = errors.New("it closed the connection before the end of the delivery; " +
-	"it may be restarting, or expect TLS or a client certificate")
+var errClosedEarly = errors.New("it closed the connection before the end of the delivery")
 
 // send writes a batch to a new connection. It returns nil only if all of this has happened, in this order:
 //
@@ -52,10 +52,10 @@ func (r *receiver) send(ctx context.Context, batch []byte) error {
 		return err
 	}
 	if err := r.write(stream, batch); err != nil {
-		return fmt.Errorf("cannot send: %w", err)
+		return fmt.Errorf("cannot send: %w", orClosedEarly(err))
 	}
 	if err := r.awaitAcknowledged(ctx, socket); err != nil {
-		return err
+		return orClosedEarly(err)
 	}
 	switch err := readToEnd(stream, r.linger); {
 	case err == nil:
@@ -67,6 +67,14 @@ func (r *receiver) send(ctx context.Context, batch []byte) error {
 		return fmt.Errorf("it did not answer the end of the connection, so it may not have all records: %w", err)
 	}
 	return nil
+}
+
+// orClosedEarly makes the error about a connection that the receiver has reset an errClosedEarly.
+func orClosedEarly(err error) error {
+	if errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) {
+		return fmt.Errorf("%w: %w", errClosedEarly, err)
+	}
+	return err
 }
 
 // secure returns the connection with TLS, if the receiver uses TLS.
@@ -86,7 +94,7 @@ func (r *receiver) secure(ctx context.Context, socket net.Conn) (net.Conn, error
 	defer cancel()
 	stream := tls.Client(socket, config)
 	if err := stream.HandshakeContext(ctx); err != nil {
-		return nil, fmt.Errorf("TLS handshake: %w", err)
+		return nil, fmt.Errorf("TLS handshake: %w", withPinAdvice(err))
 	}
 	return stream, nil
 }

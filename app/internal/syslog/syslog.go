@@ -7,9 +7,11 @@ package syslog
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"iter"
 	"net"
@@ -23,10 +25,10 @@ import (
 )
 
 // Kind describes the adapter. Its options are address (HOST:PORT) with tls, or server (the name of a receiver in the
-// node's configuration), and framing.
+// node's configuration), and fingerprint, framing and max_size.
 var Kind = compliance.Kind{
 	Name:    feeds.SyslogAdapter,
-	Targets: []string{"address", "tls", "server", "framing"},
+	Targets: []string{"address", "tls", "server", "fingerprint", "framing", "max_size"},
 	New:     newAdapter,
 }
 
@@ -34,6 +36,7 @@ var Kind = compliance.Kind{
 type adapter struct {
 	receiver receiver
 	newline  bool // a line feed ends each record, instead of a length before it
+	maxBytes int  // of a message
 }
 
 func newAdapter(env compliance.Env, options *compliance.Options) (compliance.Adapter, error) {
@@ -43,6 +46,12 @@ func newAdapter(env compliance.Env, options *compliance.Options) (compliance.Ada
 	framing := options.Text("framing", "octet-counting")
 	if framing != "octet-counting" && framing != "newline" {
 		options.Fail("option framing is %q; use octet-counting or newline", framing)
+	}
+	size := options.Text("max_size", strconv.Itoa(defaultMessageBytes))
+	maxBytes, err := strconv.Atoi(size)
+	if err != nil || maxBytes < leastMessageBytes || maxBytes > mostMessageBytes {
+		options.Fail("option max_size is %q; use a number of bytes from %d to %d",
+			size, leastMessageBytes, mostMessageBytes)
 	}
 	server, err := serverOf(env, options)
 	if err != nil {
@@ -54,17 +63,22 @@ func newAdapter(env compliance.Env, options *compliance.Options) (compliance.Ada
 		}
 	}
 	to := receiver{SyslogServer: server, linger: time.Second, patience: 30 * time.Second}
-	return &adapter{receiver: to, newline: framing == "newline"}, nil
+	return &adapter{receiver: to, newline: framing == "newline", maxBytes: maxBytes}, nil
 }
 
 // serverOf returns the receiver that the options name.
 func serverOf(env compliance.Env, options *compliance.Options) (compliance.SyslogServer, error) {
+	pins := readPins(options)
 	if name := options.Text("server", ""); name != "" {
 		if options.Has("address") || options.Has("tls") {
 			return compliance.SyslogServer{}, fmt.Errorf("server %q has its own address and uses TLS; "+
 				"remove the options address and tls, or the option server", name)
 		}
-		return env.SyslogServer(name)
+		server, err := env.SyslogServer(name)
+		if pins != nil {
+			server.TLS = pinned(server.TLS, pins)
+		}
+		return server, cmp.Or(err, options.Err())
 	}
 	for _, file := range []string{"ca", "ca_file", "cert_file", "key_file"} {
 		if options.Has(file) {
@@ -76,7 +90,12 @@ func serverOf(env compliance.Env, options *compliance.Options) (compliance.Syslo
 	if !isHostPort(server.Address) {
 		options.Fail("option address is %q; use HOST:PORT, such as siem.contoso.test:514", server.Address)
 	}
-	if options.Bool("tls") {
+	switch secure := options.Bool("tls"); {
+	case pins != nil && !secure:
+		options.Fail("option fingerprint needs tls=true")
+	case pins != nil:
+		server.TLS = pinned(nil, pins)
+	case secure:
 		server.TLS = func() (*tls.Config, error) { return &tls.Config{}, nil }
 	}
 	return server, options.Err()
@@ -114,7 +133,7 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut,
 			continue
 		}
 		at := position{pool: poolOf(cut, &e), feed: cut.Feed, timeline: cut.Timeline, previous: previous}
-		message, err := format(&e, at)
+		message, err := format(&e, at, a.maxBytes)
 		if err != nil {
 			return compliance.Receipt{}, fmt.Errorf("cannot format event %d: %w", e.Offset, err)
 		}
@@ -127,7 +146,7 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut,
 	}
 	if batch.Len() > 0 {
 		if err := a.receiver.send(ctx, batch.Bytes()); err != nil {
-			return compliance.Receipt{}, fmt.Errorf("syslog receiver %s: %w", a.receiver.Address, err)
+			return compliance.Receipt{}, fmt.Errorf("syslog receiver %s: %w", a.receiver.Address, a.withAdvice(err))
 		}
 	}
 	return compliance.Receipt{
@@ -135,6 +154,23 @@ func (a *adapter) Deliver(ctx context.Context, cut compliance.Cut,
 		Bytes:  uint64(batch.Len()),
 		SHA256: sha256.Sum256(batch.Bytes()),
 	}, nil
+}
+
+// withAdvice adds the likely causes to the error about a receiver that has broken the connection off. A receiver that
+// wants octet counting does that at the first record without a length, and some others do if no line ends.
+func (a *adapter) withAdvice(err error) error {
+	if !errors.Is(err, errClosedEarly) {
+		return err
+	}
+	framing, security := "newline", "TLS (--option tls=true)"
+	if a.newline {
+		framing = "octet-counting"
+	}
+	if a.receiver.TLS != nil {
+		security = "a client certificate"
+	}
+	return fmt.Errorf("%w; it may expect another framing (--option framing=%s) or %s, or be restarting",
+		err, framing, security)
 }
 
 // lastRecord returns the offset in the name of a receipt, 0 if the feed has no receipt yet.

@@ -48,6 +48,11 @@ func TestBadOptions(t *testing.T) {
 		"address=a:1 ca_file=/ca":   "syslog_servers",
 		"address=a:1 server=siem":   "its own address",
 		"address=a:1 facility=auth": "no option facility",
+		"address=a:1 max_size=4k":   "from 2048",
+		"address=a:1 max_size=2047": "from 2048",
+
+		"address=a:1 tls=true fingerprint=AB:CD":            "SHA-256",
+		"address=a:1 fingerprint=" + fingerprint{}.String(): "needs tls=true",
 	} {
 		_, err := Kind.New(compliance.Env{}, compliance.NewOptions(options(strings.Fields(words)...)))
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -66,7 +71,8 @@ func TestOrdinaryChatIsNotSent(t *testing.T) {
 	cut, run := adaptertest.Cut(t, w, "siem", marks.Directory, marks.Talk)
 	cut.Timeline = 179855004512345
 	to := receiver{SyslogServer: compliance.SyslogServer{Address: address}, patience: time.Minute}
-	if _, err := (&adapter{receiver: to, newline: true}).Deliver(t.Context(), cut, run); err != nil {
+	a := &adapter{receiver: to, newline: true, maxBytes: defaultMessageBytes}
+	if _, err := a.Deliver(t.Context(), cut, run); err != nil {
 		t.Fatal(err)
 	}
 	if r := parse(t, strings.TrimSuffix(<-received, "\n")); r.Offset != marks.Directory || r.Timeline != cut.Timeline {

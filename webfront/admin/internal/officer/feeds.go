@@ -128,6 +128,7 @@ func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		if err != nil {
 			return err
 		}
+		adviseFraming(w, &cmd.Info)
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error { return a.answerFeed(w, r, name) })
 	}
 	if c.Revision != nil {
@@ -137,6 +138,21 @@ func (a *API) setFeed(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		fd, _ := a.Pool.State().Feed(name)
 		return fd.Revision
 	}, change)
+}
+
+// framingAdvice is for a syslog feed whose framing nobody has chosen. A receiver that splits at line ends accepts octet
+// counting without an error and stores whole batches as one event, so the feed cannot notice the mistake.
+const framingAdvice = "no framing was chosen, so the feed uses octet-counting. Splunk, SC4S on ports 514 and 6514, " +
+	"Elastic's TCP input and syslog-ng's network() need --option framing=newline, or they merge records without an " +
+	"error. rsyslog and Graylog accept both. --option framing=octet-counting ends this warning " +
+	"('parley manual compliance/siem')"
+
+func adviseFraming(w http.ResponseWriter, info *event.FeedInfo) {
+	chosen := slices.ContainsFunc(info.Options, func(o event.FeedOption) bool { return o.Name == "framing" })
+	repeated := slices.Contains(w.Header().Values(adminapi.WarningHeader), framingAdvice) // after a conflict
+	if info.Adapter == feeds.SyslogAdapter && !chosen && !repeated {
+		core.AddWarnings(w, []string{framingAdvice})
+	}
 }
 
 // feedCommand returns the command for a change.
