@@ -35,6 +35,8 @@ type ApprovalAsked struct {
 	Effect []byte `wire:"7" json:",omitempty" hidden:"label" since:"v0.4"` // the hash of all that it reaches
 	// that an approver needs, such as hold.change
 	Right string `wire:"8" json:",omitempty" hidden:"label" since:"v0.4" siem:"send"`
+	// what is asked for, as the name of its right, such as message.remove
+	Action string `wire:"9" json:",omitempty" hidden:"label" since:"v0.5" siem:"send"`
 }
 
 func (*ApprovalAsked) traits() KindTraits {

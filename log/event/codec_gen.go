@@ -637,6 +637,7 @@ func (m *ApprovalAsked) code(c *wire.Coder) {
 	wire.Str(c, 6, &m.Reach)
 	c.Bytes(7, &m.Effect)
 	wire.Str(c, 8, &m.Right)
+	wire.Str(c, 9, &m.Action)
 }
 
 func (m *ApprovalDropped) code(c *wire.Coder) {

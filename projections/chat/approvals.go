@@ -103,6 +103,9 @@ func (d decider) askApproval(c *AskApproval) (Decision, error) {
 		reached := d.reachOf(&would, number)
 		asked.Reach, asked.Effect, asked.Right = reached.String(), reached.sum(), string(rightOf(plan))
 	}
+	if d.State.Uses(event.Format05) {
+		asked.Action = string(actionOf(plan))
+	}
 	out := Decision{Events: []event.Draft{d.Draft("", asked)}, Result: Result{First: uint64(number)}}
 	waiting := 0
 	for a := range d.State.Approvals() {

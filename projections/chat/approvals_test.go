@@ -315,6 +315,16 @@ func TestEveryKindIsJudged(t *testing.T) {
 	}
 }
 
+// The right of the approver is the same for most requests, so it does not tell a SIEM what is asked for.
+func TestRequestNamesItsAction(t *testing.T) {
+	o := newOffice(t)
+	plan := Plan{Commands: []Command{&RemoveMessages{Room: o.desk, Messages: o.posts[:1]}}}
+	asked := o.must(o.ann, &AskApproval{Plan: plan.Bytes(), Reason: "ticket 7"}).Events[0].Event.(*event.ApprovalAsked)
+	if asked.Action != "message.remove" || asked.Right != "admin.change" {
+		t.Errorf("the action is %q, and the approver's right %q", asked.Action, asked.Right)
+	}
+}
+
 func TestApprovals(t *testing.T) {
 	removal := func(o *office) Command { return &RemoveRoom{ID: o.desk} }
 	replanned := func(a *Approve, c ...Command) *Approve {

@@ -87,9 +87,12 @@ func (d decider) erasureOf(plan Plan) (Decision, error) {
 	return d.One(room, removed, Result{})
 }
 
+// actionOf returns the right that the change of a plan needs.
+func actionOf(plan Plan) roles.Action { return RightOf(plan.Commands[0]).Admin }
+
 // rightOf returns Approval.Right for a plan. Only holds and information barriers do not need an administrator.
 func rightOf(plan Plan) roles.Action {
-	right := RightOf(plan.Commands[0]).Admin
+	right := actionOf(plan)
 	if right == roles.HoldChange || right == roles.WallChange {
 		return right
 	}

@@ -94,7 +94,7 @@ func plant(v reflect.Value, name string, visit func(reflect.Type)) {
 var sentTexts = strings.Fields(`
 	SignedIn.Scheme SignedIn.Address Attempts.Address AdminRead.What AdminRefused.What AdminRefused.Rule
 	Disclosure.Route AdminChanged.Roles GroupInfo.Name GroupRemoved.Name UnitInfo.Name UnitRemoved.Name
-	CategoryInfo.Name FactorRefused.Address ApprovalAsked.Right FeedOption.Name
+	CategoryInfo.Name FactorRefused.Address ApprovalAsked.Right ApprovalAsked.Action FeedOption.Name
 	CategoryInfo.ArchiveFeeds DirectorySet.Directory DirectoryRemoved.Directory DirectorySynced.Directory
 	HoldSet.Hold HoldReleased.Hold FeedSet.Feed FeedRemoved.Feed FeedPaused.Feed FeedResumed.Feed FeedReleased.Feed
 	FeedInfo.Adapter FeedInfo.Kinds WallInfo.Name WallRemoved.Name NodeStarted.Version FormatRaised.Format
