@@ -53,6 +53,8 @@ type WhatIf struct {
 	LowersCoverage []string `json:"lowers_coverage,omitempty" doc:"where approvals are off: what messages would lose"`
 	Effect         *Effect  `json:"effect,omitempty" doc:"of a change that needs an approval, or of an approval"`
 
+	ShortLocks []string `json:"short_locks,omitempty" doc:"feeds whose lock would be shorter than a retention"`
+
 	Messages *int `json:"messages,omitempty" doc:"of a removal: how many messages it would remove, replace or hide"`
 }
 

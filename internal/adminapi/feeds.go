@@ -125,6 +125,13 @@ type FeedStatus struct {
 	Failures         int          `json:"failures" doc:"attempts that failed since the last success"`
 	Reason           string       `json:"reason" doc:"reason of a pause"`
 	Untried          bool         `json:"untried,omitempty" doc:"it has delivered nothing since it was last set or resumed, so its target may not work"`
+
+	// Only for a feed that delivers to a locked bucket, or once did.
+	LegalHolds       string `json:"legal_holds,omitempty" doc:"in its bucket: setting, set, releasing, release_waits"`
+	HeldFiles        uint64 `json:"held_files,omitempty" doc:"files in the deliveries under legal hold, without proofs"`
+	MissingHeldFiles uint64 `json:"missing_held_files,omitempty" doc:"files and proofs gone before their hold"`
+	HoldsError       string `json:"holds_error,omitempty" doc:"why legal holds do not reach all files in its bucket"`
+	ShortLock        string `json:"short_lock,omitempty" doc:"says that the lock is shorter than a retention"`
 }
 
 // FeedDelivery is a receipt of a feed.
@@ -144,7 +151,7 @@ type FeedDelivery struct {
 // BucketFault is an object in a locked bucket that is not as the receipts say.
 type BucketFault struct {
 	Name string `json:"name" doc:"its address"`
-	What string `json:"what" doc:"missing, altered, marker (deleted), version, lock (too weak), archived or foreign"`
+	What string `json:"what" doc:"missing, altered, marker (deleted), version, lock (weak), hold, archived or foreign"`
 	Text string `json:"text" doc:"what follows the name in a sentence"`
 }
 

@@ -21,7 +21,7 @@ import (
 // Fault is an object that is not as the receipts say.
 type Fault struct {
 	Name string // its address
-	What string // missing, altered, marker, version, lock, archived or foreign
+	What string // missing, altered, marker, version, lock, hold, archived or foreign
 	Text string // what follows the name in a sentence
 }
 
@@ -39,7 +39,8 @@ type Reader struct {
 // receipts. 0 is the first event, or the last delivered one.
 func (a *Archive) ReadBack(ctx context.Context, fd *chat.Feed, from, to event.Offset, r Reader) error {
 	r.Whole = r.Whole && from == 0
-	return (&reading{Archive: a, Reader: r, feed: fd, deep: true}).run(ctx, from, to)
+	holds := newLedger(a.State().TimelineOffset())
+	return (&reading{Archive: a, Reader: r, feed: fd, deep: true, holds: holds}).run(ctx, from, to)
 }
 
 // Look compares the list of the present folder of a feed with the receipts whose locks last. It needs one request for 1,000 objects, and
@@ -56,6 +57,7 @@ type reading struct {
 	deep  bool         // contents and locks are read
 	last  event.Offset // of what is compared; later deliveries may be under way
 	lists map[place]*list
+	holds *ledger // only if deep
 }
 
 // list is the list of a folder, as far as it was read.
@@ -361,6 +363,9 @@ func (c *comparison) object(ctx context.Context, o s3.Object, version string, su
 	if err == nil && !holds(has, want) && !c.ended(c.d) {
 		err = c.fault(l, o.Name, "lock", "is %s, but its receipt says that it is %s", describe(has), describe(want))
 	}
+	if err == nil {
+		err = c.legalHold(ctx, o.Name, version)
+	}
 	if err != nil || sum == nil {
 		return true, err
 	}
@@ -379,4 +384,25 @@ func (c *comparison) object(ctx context.Context, o s3.Object, version string, su
 		return false, c.fault(l, o.Name, "altered", "is altered: its version %s has another content than was delivered", version)
 	}
 	return true, err
+}
+
+// legalHold reports an object whose legal hold the pool has set, and somebody else has removed.
+func (c *comparison) legalHold(ctx context.Context, name, version string) error {
+	t, position := deliveredTrack, filesPosition(c.d)
+	switch {
+	case name == proofName(c.d.FeedReceipt):
+		position = proofPosition(c.d)
+	case strings.HasPrefix(name, proof.SharedDir+"/"):
+		t = sharedTrack
+	}
+	fd, _ := c.State().Feed(c.feed.Name) // a release may be under way
+	if err := c.holds.read(ctx, c.Archive, fd.Name, fd.HoldStep); err != nil || !c.holds.tracks[t].held.has(position) {
+		return err
+	}
+	on, err := c.list.bucket.LegalHold(ctx, c.list.prefix+name, version)
+	if err != nil || on {
+		return err
+	}
+	return c.fault(c.list, name, "hold", "is under a legal hold, but somebody has removed the hold of its version %s "+
+		"in the bucket; set it again (aws s3api put-object-legal-hold)", version)
 }

@@ -388,7 +388,7 @@ components:
           description: what follows the name in a sentence
           type: string
         what:
-          description: missing, altered, marker (deleted), version, lock (too weak), archived or foreign
+          description: missing, altered, marker (deleted), version, lock (weak), hold, archived or foreign
           type: string
       type: object
     BucketLine:
@@ -1431,6 +1431,12 @@ components:
         folder:
           description: of the last delivery in a locked bucket, as s3://BUCKET/FOLDER
           type: string
+        held_files:
+          description: files in the deliveries under legal hold, without proofs
+          type: integer
+        holds_error:
+          description: why legal holds do not reach all files in its bucket
+          type: string
         kinds:
           description: 'only these kinds of events; empty: all'
           items:
@@ -1448,11 +1454,17 @@ components:
         last_version:
           description: of last_file there
           type: string
+        legal_holds:
+          description: 'in its bucket: setting, set, releasing, release_waits'
+          type: string
         locked_until:
           description: nobody can delete the last delivery before then
           type: string
         max_events:
           description: 'maximum number of events in a cut; 0: the default'
+          type: integer
+        missing_held_files:
+          description: files and proofs gone before their hold
           type: integer
         offset:
           description: of the last receipt
@@ -1479,6 +1491,9 @@ components:
           items:
             type: string
           type: array
+        short_lock:
+          description: says that the lock is shorter than a retention
+          type: string
         state:
           description: standby (the owner did not answer), starting, catching_up, waiting, delivering, failing, paused
           type: string
@@ -1678,9 +1693,21 @@ components:
         files_error:
           description: files in its directory or bucket that are missing, altered or foreign, and how to mend them; a directory is checked every 5 seconds
           type: string
+        held_files:
+          description: files in the deliveries under legal hold, without proofs
+          type: integer
+        holds_error:
+          description: why legal holds do not reach all files in its bucket
+          type: string
         last_error:
           description: error of the last attempt; empty after a success
           type: string
+        legal_holds:
+          description: 'in its bucket: setting, set, releasing, release_waits'
+          type: string
+        missing_held_files:
+          description: files and proofs gone before their hold
+          type: integer
         offset:
           description: of the last receipt
           type: integer
@@ -1693,6 +1720,9 @@ components:
           type: string
         refused:
           description: what the target has refused for good and nobody has released, and what to do
+          type: string
+        short_lock:
+          description: says that the lock is shorter than a retention
           type: string
         state:
           description: standby (the owner did not answer), starting, catching_up, waiting, delivering, failing, paused

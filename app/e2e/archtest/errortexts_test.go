@@ -52,6 +52,7 @@ var readsErrorText = map[string]string{
 
 	"directories.note":        toSayOnce,
 	"health.WatchCertificate": toSayOnce,
+	"locked.recordFailure":    toSayOnce,
 	"projections.repeats":     toSayOnce,
 
 	"drill.signInDown":   toJudge,

@@ -28,7 +28,8 @@ func (a *app) feedListCmd() *cobra.Command {
 		return call(a, cmd.Context(), "feed list", apiclient.Get(nil, "feeds"), func(fs []adminapi.FeedStatus) {
 			a.Table("FEED ADAPTER STATE OWNER EPOCH OFFSET BACKLOG OLDEST ERROR", func(row func(...any)) {
 				for _, f := range fs {
-					row(f.Feed, f.Adapter, f.State, f.Owner, f.Epoch, f.Offset, f.Backlog, oldest(f), cmp.Or(f.LastError, f.FilesError, f.Refused))
+					problem := cmp.Or(f.LastError, f.FilesError, f.Refused, f.HoldsError)
+					row(f.Feed, f.Adapter, f.State, f.Owner, f.Epoch, f.Offset, f.Backlog, oldest(f), problem)
 				}
 			})
 		})

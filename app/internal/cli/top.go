@@ -68,7 +68,7 @@ func (v view) text() (string, error) {
 		}
 	}
 	for _, f := range v.Feeds {
-		if e := cmp.Or(f.LastError, f.FilesError, f.Refused); e != "" {
+		if e := cmp.Or(f.LastError, f.FilesError, f.Refused, f.HoldsError); e != "" {
 			fmt.Fprintf(&b, "! feed %s: %s\n", f.Feed, show.Line(e))
 		}
 	}

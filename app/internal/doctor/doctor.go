@@ -363,7 +363,7 @@ func feeds(f Facts, out *findings) {
 		} else if age := time.Duration(x.OldestAgeSeconds) * time.Second; age > late && x.State != "paused" {
 			say("events have waited for %v: look at the archive, and at the log messages of this node", age.Round(time.Hour))
 		}
-		for _, text := range []string{x.FilesError, x.Refused} {
+		for _, text := range []string{x.FilesError, x.Refused, x.HoldsError, x.ShortLock} {
 			if text != "" {
 				say("%s", text)
 			}

@@ -92,6 +92,8 @@ func TestExamine(t *testing.T) {
 		}, ""},
 		"a disk fills":            {func(f *Facts) { f.Machines[2].GrowthPerDay = 10e9 }, "disks/n3/within 5 days"},
 		"a feed fails":            {func(f *Facts) { f.Feeds[0].LastError = "disk is read-only" }, "feeds/n1/archive: the last attempt failed: disk is read-only"},
+		"a hold is not in place":  {func(f *Facts) { f.Feeds[0].HoldsError = "denied" }, "feeds/n1/archive: denied"},
+		"a lock is too short":     {func(f *Facts) { f.Feeds[0].ShortLock = "short" }, "feeds/n1/archive: short"},
 		"a feed is paused":        {func(f *Facts) { f.Feeds[0].State, f.Feeds[0].Reason = "paused", "moving" }, "feeds/n1/parley feed resume archive"},
 		"a feed is late":          {func(f *Facts) { f.Feeds[0].OldestAgeSeconds = 2 * 86400 }, "feeds/n1/events have waited for 48h"},
 		"no backup":               {func(f *Facts) { f.Backup.Last = time.Time{} }, "backup//parley backup create"},

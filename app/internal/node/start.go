@@ -45,6 +45,7 @@ func (n *Node) start(ctx context.Context) error {
 	})
 	n.background(n.archives.Watch)
 	n.background(n.archives.WatchBuckets)
+	n.background(func(ctx context.Context) { n.archives.KeepHolds(ctx, n.deletion.Check) })
 	index := views.Copier{Search: n.views.Search, Log: n.log, State: n.views.State, Client: n.nodes.Client, Ahead: views.CopyFrom, Logger: n.logger}
 	n.wg.Go(func() {
 		index.Run(ctx, n.members.Others())

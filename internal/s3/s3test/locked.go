@@ -27,6 +27,8 @@ type Stored struct {
 	Lock    s3.Lock
 	At      time.Time
 	Marker  bool
+
+	LegalHold string // ON or OFF; empty: it never had one
 }
 
 // Locked is an S3 server on a loopback address, whose bucket has versions and Object Lock.
@@ -108,10 +110,13 @@ func (s *Locked) serve(w http.ResponseWriter, r *http.Request) {
 		s.list(w, q)
 	case put && (err != nil || r.Header.Get("Content-MD5") != base64.StdEncoding.EncodeToString(sum[:])):
 		Refuse(w, http.StatusBadRequest, "InvalidRequest")
-	case put && !q.Has("retention"):
+	case put && !q.Has("retention") && !q.Has("legal-hold"):
 		s.put(w, r, name, body)
 	case i < 0:
 		Refuse(w, http.StatusNotFound, "NoSuchVersion")
+	case q.Has("legal-hold"):
+		serveLegalHold(w, put, body, &all[i])
+		s.objects[name] = all
 	case put:
 		var l s3.Lock
 		if xml.Unmarshal(body, &l) != nil || l.Until.Before(all[i].Lock.Until) {
@@ -125,6 +130,23 @@ func (s *Locked) serve(w http.ResponseWriter, r *http.Request) {
 		_ = xml.NewEncoder(w).EncodeElement(all[i].Lock, xml.StartElement{Name: xml.Name{Local: "Retention"}})
 	default:
 		http.ServeContent(w, r, "", all[i].At, bytes.NewReader(all[i].Content))
+	}
+}
+
+func serveLegalHold(w http.ResponseWriter, put bool, body []byte, v *Stored) {
+	var hold struct {
+		XMLName xml.Name `xml:"LegalHold"`
+		Status  string
+	}
+	switch {
+	case !put && v.LegalHold == "":
+		Refuse(w, http.StatusNotFound, "NoSuchObjectLockConfiguration")
+	case !put:
+		_, _ = io.WriteString(w, "<LegalHold><Status>"+v.LegalHold+"</Status></LegalHold>")
+	case xml.Unmarshal(body, &hold) != nil || hold.Status != "ON" && hold.Status != "OFF":
+		Refuse(w, http.StatusBadRequest, "MalformedXML")
+	default:
+		v.LegalHold = hold.Status
 	}
 }
 

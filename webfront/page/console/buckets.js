@@ -5,6 +5,7 @@ import { stamp } from "./deskparts.js";
 import { formDialog } from "./form.js";
 import { reload } from "./links.js";
 import { banner, bytes, count, done, inform, number, paged, table } from "./parts.js";
+import { coverageNotes } from "./preview.js";
 import { purpose, purposeField } from "./purpose.js";
 import { at, get, lines, Problem, send, some } from "./request.js";
 
@@ -77,12 +78,13 @@ export async function newLockedFeed() {
     const { name, bucket, lock, lock_mode: mode, folder, files, ...rest } = v;
     const body = { ...rest, create: true, options: { bucket, lock, lock_mode: mode, folder, files: files ? "true" : "" } };
     const set = (/** @type {boolean} */ whatIf) => send("PUT", at`/feeds/${name}`, body, { what_if: whatIf || null });
-    await set(true);
+    const notes = coverageNotes(await set(true));
     const effect =
       mode === "compliance"
         ? `For ${lock}, nobody can delete what this feed delivers: no administrator, and not the owner of the bucket. That includes messages that are erased in the pool later.`
         : `For ${lock}, only somebody with a special right at the S3 server can delete what this feed delivers.`;
-    if (!(await formDialog(`Lock for ${lock}?`, { fields: [], submit: "Lock", danger: true, run: () => set(false) }, el("p", {}, effect)))) {
+    const form = { fields: [], submit: "Lock", danger: true, run: () => set(false) };
+    if (!(await formDialog(`Lock for ${lock}?`, form, el("p", {}, effect), ...notes))) {
       return false;
     }
     done("The feed is set up.");

@@ -48,6 +48,22 @@ async function show({ main, signal }) {
 /** @param {any} f a feed @returns {boolean} whether it delivers messages */
 const isArchive = (f) => f.adapter !== "syslog";
 
+/** @param {any} f a feed @returns {string[]} */
+const faults = (f) => [f.last_error, f.files_error, f.refused, f.holds_error].filter(Boolean);
+
+const framingAdvice =
+  "No framing was chosen, so the feed uses octet counting. Splunk, SC4S on ports 514 and 6514, Elastic’s TCP input " +
+  "and syslog-ng’s network() need “newline”, or they merge records without an error. Choose with “parley feed set” " +
+  "and the option “framing”.";
+
+/** @type {Record<string, string>} */
+const holdStates = {
+  setting: "Being set",
+  set: "Set",
+  releasing: "Being released",
+  release_waits: "Released only when automatic deletion and the feed are resumed",
+};
+
 /**
  * feedTable shows the state of each feed in one row.
  * @param {any[]} all
@@ -55,7 +71,7 @@ const isArchive = (f) => f.adapter !== "syslog";
 export function feedTable(all) {
   const state = (/** @type {any} */ f) => {
     const [word, tone] = states[f.state] ?? [f.state, "warn"];
-    return tone === "good" && (f.last_error || f.files_error || f.refused) ? badge("Faulty", "bad") : badge(word, tone);
+    return tone === "good" && faults(f).length > 0 ? badge("Faulty", "bad") : badge(word, tone);
   };
   /** @type {import("./parts.js").Column[]} */
   const columns = [
@@ -117,16 +133,20 @@ function feed(f) {
       isArchive(f) && may("feed.prove") && action("Prove…", () => take(f.feed, "proof")),
     ),
     paused && f.reason && banner("warn", el("span", {}, "Paused because: ", el("bdi", {}, f.reason))),
-    ...[f.last_error, f.files_error, f.refused].map((text) => text && banner("bad", text)),
+    ...faults(f).map((text) => banner("bad", text)),
+    f.short_lock && banner("warn", f.short_lock),
+    !isArchive(f) && f.options && !f.options.framing && banner("warn", framingAdvice),
     facts([
       ["Covers", covers + (f.kinds?.length > 0 ? "; only " + f.kinds.join(", ").replaceAll("_", " ") : "")],
       ["Format", f.adapter],
       ["Receiver", !isArchive(f) && (f.options?.address ?? f.options?.server)],
+      ["Framing", !isArchive(f) && f.options?.framing],
       ["Delivers", f.every && (secondsOf(f.every) > 0 ? "Every " + span(secondsOf(f.every)) : "At once")],
       ["Last delivery", f.last_at ? stamp(f.last_at) : "None yet"],
       ["Bucket", f.folder ?? f.options?.bucket],
       ["Lock", f.options?.lock && `${f.options.lock} from each delivery, in ${f.options.lock_mode?.toLowerCase() ?? "compliance"} mode`],
       ["Last lock ends", f.locked_until && lockDate(f.locked_until)],
+      ["Legal holds", f.legal_holds && `${holdStates[f.legal_holds]}; ${count(f.held_files ?? 0, "file")} held`],
       ["Last version", f.last_version],
       ["Waiting", f.backlog > 0 ? `${count(f.backlog, "event")}, the oldest for ${span(f.oldest_age_seconds)}` : "Nothing"],
       ["Node", f.owner],

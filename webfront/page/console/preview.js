@@ -110,11 +110,12 @@ export function consequences({ events = [], losing, opening }) {
 
 /**
  * coverageNotes says which coverage a change would lower, and what its approver will see.
- * @param {{lowers_coverage?: string[], effect?: {summary?: string[]}}} foreseen an answer to what_if
+ * @param {{lowers_coverage?: string[], short_locks?: string[], effect?: {summary?: string[]}}} foreseen an answer to what_if
  * @returns {Element[]}
  */
-export function coverageNotes({ lowers_coverage: losses = [], effect }) {
+export function coverageNotes({ lowers_coverage: losses = [], short_locks: locks = [], effect }) {
   const warnings = losses.map((text) => banner("warn", `This lowers compliance coverage. It would ${text}.`));
+  warnings.push(...locks.map((text) => banner("warn", `WORM storage, ${text}.`)));
   const summary = (effect?.summary ?? []).map((line) => el("li", {}, el("bdi", {}, line)));
   return summary.length > 0 ? [...warnings, el("ul", {}, ...summary)] : warnings;
 }
@@ -137,7 +138,7 @@ export function coverageNotes({ lowers_coverage: losses = [], effect }) {
 export async function change({ method, path, body, query, title, verb, always, note, reason, describe }) {
   const foreseen = await send(method, path, body, { ...query, what_if: true });
   const harm = [note && el("p", {}, note), ...(describe ? [describe(foreseen)] : consequences(foreseen))].filter(Boolean);
-  harm.push(...coverageNotes(describe ? { lowers_coverage: foreseen.lowers_coverage } : foreseen));
+  harm.push(...coverageNotes(describe ? { ...foreseen, effect: undefined } : foreseen));
   if (foreseen.needs_approval) {
     harm.push(banner("", "It needs a second administrator. Nothing is changed until one approves it."));
     verb = "Ask for approval";

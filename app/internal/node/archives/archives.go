@@ -56,9 +56,11 @@ type Archives struct {
 	wrong      map[string]string // by feed: what is wrong with its files, in one line
 	skipped    int               // files of other timelines, in all directories
 	inBuckets  map[string]looked // by feed
+
+	holders map[string]*locked.Holder // by feed; mu guards the map
 }
 
-// Open makes the feeds, with their metrics in r. Feeds.Run, Watch and WatchBuckets must run.
+// Open makes the feeds, with their metrics in r. Feeds.Run, Watch, WatchBuckets and KeepHolds must run.
 func (a *Archives) Open(r prometheus.Registerer) error {
 	if err := a.openBuckets(); err != nil {
 		return err
@@ -83,7 +85,7 @@ func (a *Archives) Open(r prometheus.Registerer) error {
 		}
 		cfg.Static = append(cfg.Static, compliance.FeedConfig{Name: c.Name, Adapter: adapter, Every: c.Every})
 	}
-	a.wrong = map[string]string{}
+	a.wrong, a.holders = map[string]string{}, map[string]*locked.Holder{}
 	a.wrongFiles = prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "parley_compliance_wrong_files",
 		Help: "Files in the directory or bucket of a feed that are missing, altered or foreign, as this node sees it."}, []string{"feed"})
 	r.MustRegister(a.wrongFiles)
@@ -164,7 +166,12 @@ func (a *Archives) Status() []adminapi.FeedStatus {
 		fs := adminapi.FeedStatus{Feed: s.Feed, Adapter: s.Adapter, State: s.State, Owner: s.Owner, Epoch: s.Epoch,
 			Offset: s.Offset, Backlog: s.Backlog, LastError: s.LastError, Failures: s.Failures, Reason: s.Reason, FilesError: a.wrongIn(s.Feed), Refused: s.Refused,
 			Untried: a.untried(s.Feed)}
-		if fd, ok := a.Pool.State().Feed(s.Feed); ok && s.Oldest > a.Now() { // a clock was ahead
+		holds := a.holdStatus(s.Feed)
+		fs.LegalHolds, fs.HoldsError = holds.State, holds.Problem
+		fs.HeldFiles, fs.MissingHeldFiles = holds.Files, holds.Missing
+		fd, ok := a.Pool.State().Feed(s.Feed)
+		fs.ShortLock = locked.ShortLock(a.Pool.State(), &fd)
+		if ok && s.Oldest > a.Now() { // a clock was ahead
 			s.Oldest = a.Pool.State().FeedWaits(&fd)
 		}
 		if s.Oldest != 0 {
@@ -185,10 +192,11 @@ func (a *Archives) untried(feed string) bool {
 	return err != nil || len(set) == 0 || event.NotAfterCorrections(fd.Revision, set[0].At, a.Log.Corrections()) > fd.At
 }
 
-// Failing names the feeds that are paused, that fail on this node, or whose target has refused something for good. If there are
-// none, but a target has not been reached yet, the error is an ops.Unchecked.
+// Failing names the feeds that are paused, that fail on this node, whose target has refused something for good, or
+// whose files a legal hold has not reached. If there are none, but a target has not been reached yet, the error is an
+// ops.Unchecked.
 func (a *Archives) Failing() error {
-	var errs []error
+	errs := a.holdProblems()
 	var untried []string
 	for _, s := range a.Feeds.List() {
 		if a.untried(s.Feed) {

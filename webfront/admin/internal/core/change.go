@@ -171,6 +171,7 @@ func (a *Server) Confirmed(ctx context.Context, w http.ResponseWriter, at event.
 		return ""
 	}
 	warnOfBarriers(ctx, w, a.Pool.State())
+	warnOfShortLocks(ctx, w, a.Pool.State())
 	ctx, cancel := context.WithTimeout(ctx, a.ConfirmWithin)
 	defer cancel()
 	members := a.Pool.Members()

@@ -105,6 +105,7 @@ type Asked struct {
 	Route      *Route
 	inspection *gate.Inspection
 	before     *chat.State // see beforePeopleMove
+	start      *chat.State // before a request that can change something
 }
 
 // CallerOf returns the administrator who sent a request.
@@ -189,7 +190,11 @@ func (a *Server) serve(rt Route, w http.ResponseWriter, r *http.Request) error {
 	if rt.Recorded {
 		w = inspected{w, x}
 	}
-	err = rt.Handle(w, r.WithContext(context.WithValue(r.Context(), AskedKey{}, Asked{c, &rt, x, a.beforePeopleMove(&rt)})))
+	asked := Asked{Caller: c, Route: &rt, inspection: x, before: a.beforePeopleMove(&rt)}
+	if rt.Method != http.MethodGet {
+		asked.start = a.Pool.State()
+	}
+	err = rt.Handle(w, r.WithContext(context.WithValue(r.Context(), AskedKey{}, asked)))
 	if err != nil && known {
 		a.RecordRefused(rt, r, c, err)
 	}

@@ -23,7 +23,7 @@ func ViewerOf(r *http.Request) apart.Viewer { return CallerOf(r).viewer() }
 func (c Caller) viewer() apart.Viewer { return apart.ViewerOf(c.Who, c.Roles) }
 
 // compareAccess adds to a preview who loses and who gets rooms by its events, and returns the warnings of information
-// barriers. It takes the rooms that are hidden from the viewer out of the preview.
+// barriers and of locks. It takes the rooms that are hidden from the viewer out of the preview.
 func compareAccess(
 	out *adminapi.WhatIf, viewer apart.Viewer, before *chat.State, events []event.Draft, now event.Time,
 ) []string {
@@ -40,7 +40,8 @@ func compareAccess(
 	}
 	out.Losing = losing(before, after, events, viewer)
 	out.Opening = apart.OpeningOf(before, after, viewer)
-	return append(walls.Warnings(before, after), out.Opening.Warnings()...)
+	out.ShortLocks = shortLocks(before, after)
+	return slices.Concat(walls.Warnings(before, after), out.Opening.Warnings(), out.ShortLocks)
 }
 
 // beforePeopleMove returns the state before a request that can change the sides of people or rooms, and nil for other
@@ -60,12 +61,17 @@ func warnOfBarriers(ctx context.Context, w http.ResponseWriter, after *chat.Stat
 	if ask.before == nil {
 		return
 	}
+	opening := apart.OpeningOf(ask.before, after, ask.viewer())
+	addLateWarnings(w, append(walls.Warnings(ask.before, after), opening.Warnings()...))
+}
+
+// addLateWarnings adds warnings to an answer that may have begun, as that of a long import has.
+func addLateWarnings(w http.ResponseWriter, texts []string) {
 	name := adminapi.WarningHeader
-	if w.Header().Get("Content-Type") != "" { // a long import has begun its answer
+	if w.Header().Get("Content-Type") != "" {
 		name = http.TrailerPrefix + name
 	}
-	opening := apart.OpeningOf(ask.before, after, ask.viewer())
-	for _, text := range append(walls.Warnings(ask.before, after), opening.Warnings()...) {
+	for _, text := range texts {
 		w.Header().Add(name, text)
 	}
 }

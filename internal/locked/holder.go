@@ -1,0 +1,229 @@
+package locked
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"parley/compliance"
+	"parley/internal/text/plain"
+	"parley/log/event"
+	"parley/projections/chat"
+)
+
+// Holder makes the pool's legal holds reach the objects of one feed, also of a paused or removed feed. It runs on all
+// nodes, so that each can report the status. Only the leader changes the bucket.
+//
+// It compares two sets of positions: those that the active holds cover (scope), and those whose objects the pool has
+// given a legal hold (ledger). Only the difference causes requests.
+type Holder struct {
+	Archive *Archive
+	Feed    string
+	Pool    compliance.Pool
+	// MayRelease returns why the pool must delete nothing by itself now. Then no legal hold is removed either.
+	MayRelease func() error
+	// Rest is the least time between two passes for the same holds. It gathers deliveries, and paces new attempts.
+	Rest time.Duration
+
+	status atomic.Pointer[reported]
+
+	// Only Sync uses the other fields.
+	scope     scope
+	ledger    *ledger
+	covered   [tracks]spans
+	newest    Delivery     // of the feed
+	hadBucket bool         // in any of its settings so far
+	revision  event.Offset // of the feed, when hadBucket was found out
+	epoch     event.Offset // of the holds for which covered was found out
+	passEpoch event.Offset // of the holds in the last pass
+	nextPass  time.Time
+}
+
+// HoldStatus says how far the legal holds have reached the objects of a feed. It is zero if no hold concerns them.
+type HoldStatus struct {
+	State   string // one of the constants below
+	Files   uint64 // that the held deliveries have, without their proofs
+	Missing uint64 // files and proofs that were gone before their legal hold was set
+	Problem string // what somebody must know or do
+}
+
+// The values of HoldStatus.State.
+const (
+	HoldsSetting      = "setting"
+	HoldsSet          = "set"
+	HoldsReleasing    = "releasing"
+	HoldsReleaseWaits = "release_waits" // until deletion or the feed is resumed
+)
+
+// reported is a status, with the epoch of the holds that it is about.
+type reported struct {
+	HoldStatus
+	epoch event.Offset
+}
+
+// Status returns the result of the last Sync. Any goroutine may call it.
+func (h *Holder) Status() HoldStatus {
+	last := h.status.Load()
+	if last == nil {
+		return HoldStatus{}
+	}
+	status := last.HoldStatus
+	if status.State == HoldsSet && last.epoch != h.Pool.State().Holds().Epoch() {
+		status.State = HoldsSetting // a new hold may cover more
+	}
+	return status
+}
+
+// errInterrupted ends a pass whose reasons are out of date, or whose steps cannot be recorded. The next Sync goes on.
+var errInterrupted = errors.New("the pass was interrupted")
+
+// Sync updates the status and, on the leader, the bucket. Failures of the bucket go into the log and the status.
+func (h *Holder) Sync(ctx context.Context) error {
+	s := h.Pool.State()
+	fd, _ := s.Feed(h.Feed)
+	if err := h.plan(ctx, s, &fd); err != nil {
+		status := h.Status()
+		status.Problem = fmt.Sprintf("the legal holds in its bucket cannot be checked: %v", err)
+		h.status.Store(&reported{status, h.epoch})
+		return err
+	}
+	if !h.hadBucket {
+		return nil
+	}
+	h.report()
+	resting := h.epoch == h.passEpoch && h.Archive.Now().Before(h.nextPass)
+	if resting || !h.Pool.IsLeader() || obstacle(s, &fd) != "" {
+		return nil
+	}
+	before := h.ledger.last
+	failed, err := h.pass(ctx)
+	if failed || h.ledger.last != before || len(h.unheld(deliveredTrack)) > 0 {
+		h.passEpoch, h.nextPass = h.epoch, h.Archive.Now().Add(h.Rest)
+	}
+	return err
+}
+
+// plan brings both sets of positions up to date. It reads only what is new.
+func (h *Holder) plan(ctx context.Context, s *chat.State, fd *chat.Feed) error {
+	if !h.hadBucket && fd.Revision > h.revision {
+		err := each(ctx, h.Archive, h.revision+1, fd.Revision, func(_ *event.Envelope, set *event.FeedSet) error {
+			h.hadBucket = h.hadBucket || set.Feed == h.Feed && Read(compliance.OptionsOf(&set.Info)).Bucket != ""
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		h.revision = fd.Revision
+	}
+	if !h.hadBucket {
+		return nil
+	}
+	if h.ledger == nil || h.ledger.timeline != s.TimelineOffset() {
+		h.ledger = newLedger(s.TimelineOffset())
+	}
+	if err := h.ledger.read(ctx, h.Archive, h.Feed, fd.HoldStep); err != nil || fd.At == 0 {
+		return err
+	}
+	covered, err := h.scope.covered(ctx, h.Archive, s, fd)
+	if err != nil {
+		return err
+	}
+	if len(covered[deliveredTrack]) > 0 && (h.newest.FeedReceipt == nil || h.newest.Last != fd.Receipt) {
+		if h.newest, err = h.Archive.deliveryOf(ctx, h.Feed, fd.Receipt); err != nil {
+			return err
+		}
+	}
+	h.covered, h.epoch = covered, s.Holds().Epoch()
+	return nil
+}
+
+// unheld returns the positions that lack their legal hold, and uncovered those that need theirs no longer.
+func (h *Holder) unheld(t track) spans    { return h.covered[t].minus(h.ledger.tracks[t].held...) }
+func (h *Holder) uncovered(t track) spans { return h.ledger.tracks[t].claimed.minus(h.covered[t]...) }
+
+// newestProof is the position of the only proof that may not be stored yet: no cut begins before it is.
+func (h *Holder) newestProof() span { return span{proofPosition(h.newest), proofPosition(h.newest)} }
+
+// obstacle returns why the pool must not change the legal holds of a feed's objects at all, or "".
+func obstacle(s *chat.State, fd *chat.Feed) string {
+	switch restored := placeOf(&fd.Last).timeline(fd.Name) < s.RestoreTimeline() && fd.Last.Lock.Bucket != ""; {
+	case !s.Uses(event.Format05):
+		return "the upgrade is not finished; run `parley pool upgrade finish`"
+	case restored && fd.Paused: // the pool from whose backup this one was made may still run
+		return fmt.Sprintf("the feed is paused since a restore; run `parley feed resume %s`", fd.Name)
+	case restored && fd.Removed:
+		return fmt.Sprintf("the feed has not delivered since a restore; create it again with `parley feed set %s`",
+			fd.Name)
+	}
+	return ""
+}
+
+// report publishes the status.
+func (h *Holder) report() {
+	s := h.Pool.State()
+	fd, _ := s.Feed(h.Feed)
+	status, stopped := HoldStatus{Files: h.ledger.files, Missing: h.ledger.missing()}, obstacle(s, &fd)
+	releasing := len(h.uncovered(deliveredTrack))+len(h.uncovered(sharedTrack)) > 0
+	var problems []string
+	switch {
+	case h.isBehind(stopped == "" && h.ledger.failure.Failure == ""):
+		status.State = HoldsSetting
+		if stopped != "" {
+			problems = append(problems, "legal holds do not reach the files in its bucket, because "+stopped)
+		}
+	case releasing && (stopped != "" || h.MayRelease() != nil):
+		status.State = HoldsReleaseWaits
+	case releasing:
+		status.State = HoldsReleasing
+	case len(h.covered[deliveredTrack]) > 0:
+		status.State = HoldsSet
+	}
+	if f := &h.ledger.failure; f.Failure != "" && stopped == "" {
+		problems = append(problems, fmt.Sprintf("the legal hold of %s in its bucket cannot be changed, "+
+			"and the pool keeps trying: %s", plain.Count(f.Files, "file"), f.Failure))
+	}
+	if status.Missing > 0 {
+		problems = append(problems, fmt.Sprintf("a legal hold came too late for %s, which its bucket no longer has; "+
+			"`parley feed prove --feed %s --out DIR` names what is missing",
+			plain.Count(status.Missing, "file"), h.Feed))
+	}
+	status.Problem = strings.Join(problems, ". Also: ")
+	h.status.Store(&reported{status, h.epoch})
+}
+
+// restsPerDelivery is for how many rests a new delivery may wait for its legal hold, before the status shows it.
+const restsPerDelivery = 3
+
+// isBehind reports whether covered objects lack their legal hold. New deliveries that only wait for the next pass do
+// not count, or a busy feed would never be done.
+func (h *Holder) isBehind(working bool) bool {
+	unheld := h.unheld(deliveredTrack).plus(h.unheld(sharedTrack)...).minus(h.newestProof())
+	if len(unheld) == 0 {
+		return false
+	}
+	if !working || unheld[0].first <= h.epoch {
+		return true
+	}
+	since, err := h.Archive.timeOf(unheld[0].first)
+	return err != nil || h.Archive.Now().Sub(since.UTC()) >= restsPerDelivery*h.Rest
+}
+
+// record commits a step, and applies it to the ledger.
+func (h *Holder) record(ctx context.Context, step event.FeedHoldChanged) error {
+	step.Feed = h.Feed
+	out, err := h.Pool.Submit(ctx, &chat.ChangeFeedHold{Change: step, After: h.ledger.last, HoldEpoch: h.epoch})
+	if err == nil {
+		err = h.Archive.Log.WaitFor(ctx, out.Offset)
+	}
+	if err == nil {
+		err = h.ledger.read(ctx, h.Archive, h.Feed, out.Offset)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errInterrupted, err)
+	}
+	h.report()
+	return nil
+}
