@@ -111,7 +111,11 @@ func servePicture(w http.ResponseWriter, r *http.Request, file string) {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	serveBytes(w, r, mime.TypeByExtension(path.Ext(file)), picture)
+	contentType := mime.TypeByExtension(path.Ext(file))
+	if !strings.HasPrefix(contentType, "image/") { // a script, which the browser is to save
+		contentType = "application/octet-stream"
+	}
+	serveBytes(w, r, contentType, picture)
 }
 
 // serveBytes sends the body, unless the browser has it already.

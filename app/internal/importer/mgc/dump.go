@@ -40,6 +40,7 @@ var (
 
 	timeSamples = table{name: "times", needs: "chatDate asDate", optional: true}
 	roomTotals  = table{name: "totals", needs: "channelId messages timeSum", optional: true}
+	dumpPeriod  = table{name: "period", needs: "since until earlier later", optional: true}
 	rowCounts   = table{name: "counts", needs: "tableName rowsWritten", optional: true}
 )
 

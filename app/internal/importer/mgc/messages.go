@@ -69,7 +69,9 @@ func (h *history) compare(said map[int64]total) error {
 		}
 		switch want, got := said[id], h.read[id]; {
 		case want.messages != got.messages:
-			return fmt.Errorf("%s.csv has %d messages of %s, but the database counted %d: the file is cut off or edited, or messages were removed during the dump", tblChat.name, got.messages, room, want.messages)
+			return fmt.Errorf("%s.csv has %d messages of %s, but the database counted %d: the file is cut off or "+
+				"edited, or messages were stored or removed during the dump; dump again",
+				tblChat.name, got.messages, room, want.messages)
 		case want.timeSum != got.timeSum:
 			return fmt.Errorf("%s.csv: a chatDate of %s is not as the database has it: %s", tblChat.name, room, rounded)
 		}

@@ -1,6 +1,6 @@
-// Package mgc converts the database of Microsoft's Persistent Chat Server 2013 and 2015, as the script in
-// docs/reference/migration.md dumps it: a directory with a CSV file for each table, and the file share as "files". That
-// page says which facts Microsoft documents, and how the others are checked against the data.
+// Package mgc converts the database of Microsoft's Persistent Chat Server 2013 and 2015, as the script
+// docs/administer/Dump-Mgc.ps1 dumps it: a directory with a CSV file for each table, and the file share as "files".
+// docs/reference/migration.md says which facts Microsoft documents, and how the others are checked against the data.
 //
 // Where a right is in doubt it is not given: a role is left out, a room is secret, and a denial stops the conversion.
 package mgc
@@ -18,6 +18,9 @@ func Read(ctx context.Context, dir string, w *convert.Writer) error {
 		return err
 	}
 	if err := checkTimes(d); err != nil {
+		return err
+	}
+	if err := notePeriod(d); err != nil {
 		return err
 	}
 	people, err := readDirectory(d)

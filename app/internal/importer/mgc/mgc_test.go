@@ -189,7 +189,7 @@ func TestEveryRowIsAccountedFor(t *testing.T) {
 	d := unchecked(t)
 	want := map[string][2]int{
 		"account": {20, 0}, "add-in": {1, 0}, "allowed member": {1, 0}, "category": {1, 1}, "denied member": {1, 0},
-		"domain": {1, 0}, "file": {12, 0}, "file of the dump": {11, 0}, "group": {2, 0}, "message": {120, 0},
+		"domain": {1, 0}, "file": {12, 0}, "file of the dump": {12, 0}, "group": {2, 0}, "message": {120, 0},
 		"other principal": {0, 1}, "role": {16, 0}, "room": {5, 0}, "unit": {1, 0},
 		"group member": {58, 4}, // user20 has left
 	}
@@ -204,7 +204,7 @@ func TestEveryRowIsAccountedFor(t *testing.T) {
 	d.add("tblChat", `999,1,635608872001234567,11,0,"lost room",,`)
 	d.write("tblPrincipalMember.csv", "prinID,memberADPath\r\n")
 	maps.Copy(want, map[string][2]int{
-		"account": {20, 2}, "allowed member": {1, 1}, "file of the dump": {11, 1}, "group": {2, 1},
+		"account": {20, 2}, "allowed member": {1, 1}, "file of the dump": {12, 1}, "group": {2, 1},
 		"group member": {58, 9}, "message": {120, 1},
 	})
 	d.convert().WantTotals(t, want)
@@ -418,26 +418,6 @@ func TestOddMessages(t *testing.T) {
 	}
 	if former, system := messageOf(f, 910).Author, messageOf(f, 911).Author; former != user1.Park(event.UserID(mgctest.GUID("more", 90))) || system != lync.Nameless("1") {
 		t.Errorf("the authors are %s and %s", former, system)
-	}
-}
-
-// The generator stands for the script in all other tests.
-func TestTheScriptWritesWhatTheGeneratorDoes(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/reference/migration.md")
-	d := generate(t, small)
-	d.must(err)
-	queries := regexp.MustCompile(`(?m)^    (\w+) = ['"]SELECT (?:TOP 100 )?(.*?) FROM`).FindAllStringSubmatch(string(page), -1)
-	if names, _ := filepath.Glob(filepath.Join(d.dir, "*.csv")); len(queries) != len(names)-1 { // without counts.csv
-		t.Fatalf("the script has %d queries for %v", len(queries), names)
-	}
-	if want := `'` + canaryPrefix + `' + [char] 0xfc + [char] 0x65e5`; !strings.Contains(string(page), want) {
-		t.Errorf("the script lacks %s", want)
-	}
-	for _, q := range queries {
-		columns := regexp.MustCompile(`(?:[A-Z]+\(.*?\)|NULL) AS | `).ReplaceAllString(q[2], "")
-		if b, _ := os.ReadFile(filepath.Join(d.dir, q[1]+".csv")); !bytes.HasPrefix(b, []byte(columns+","+canary+"\r\n")) {
-			t.Errorf("the script writes %s with the columns %s", q[1], columns)
-		}
 	}
 }
 

@@ -182,6 +182,8 @@ func (g *generator) messages() {
 	random := rand.New(rand.NewPCG(g.Seed, 0))
 	last, count, timeSum := make([]int, g.Rooms+1), make([]int, g.Rooms+1), make([]int64, g.Rooms+1)
 	step := max((lync.Ticks(End)-lync.Ticks(Begin))/int64(max(g.Messages, 1)), 1)
+	since, until := cmp.Or(g.Since, Begin), cmp.Or(g.Until, End)
+	earlier, later := 0, 0
 	g.table("tblChat", "channelId,chatId,chatDate,userId,isAlert,content,rtf,content64", func(put func(...any)) {
 		for i := range g.Messages {
 			room, user, ticks := 1+random.IntN(1+random.IntN(g.Rooms)), 1+random.IntN(g.Users), lync.Ticks(Begin)+int64(i)*step+random.Int64N(step)
@@ -194,10 +196,13 @@ func (g *generator) messages() {
 				text = g.Text()
 			}
 			last[room]++
-			if at, _ := lync.Time(ticks); at.Before(g.Since) || !g.Until.IsZero() && !at.Before(g.Until) {
-				continue
-			}
 			switch {
+			case ticks < lync.Ticks(since):
+				earlier++
+				continue
+			case ticks >= lync.Ticks(until):
+				later++
+				continue
 			case i < len(Texts):
 				if text = Texts[i]; text == "NULL" || strings.ContainsAny(strings.ReplaceAll(text, "\r\n", ""), "\x00\a\r\ufeff\ufffd") {
 					text, exact = "", base64.StdEncoding.EncodeToString([]byte(text))
@@ -222,6 +227,9 @@ func (g *generator) messages() {
 				put(beforeRooms+room, n, timeSum[room])
 			}
 		}
+	})
+	g.table("period", "since,until,earlier,later", func(put func(...any)) {
+		put(lync.Ticks(since), lync.Ticks(until), earlier, later)
 	})
 	g.table("times", "chatDate,asDate", func(put func(...any)) { put(635608872001234567, "2015-03-02T10:00:00.123") })
 }
