@@ -156,6 +156,23 @@ func TestPresenceStaysWithinBarriers(t *testing.T) {
 	alice.wantPresence(map[string]string{"bob": "do_not_disturb", "carol": "", "dave": "offline"})
 }
 
+// An open view can show messages of rooms that are not in the list, so no "gone" names them.
+func TestStreamSaysWhenABarrierMayHaveTakenRooms(t *testing.T) {
+	t.Parallel()
+	h := newHouse(t)
+	side := func(name, member string) event.Principal {
+		create := &chat.CreateGroup{Info: event.GroupInfo{Name: name}, Members: []event.Principal{accountOf(member)}}
+		return event.GroupPrincipal(h.Must(t, root, create).Result.Group)
+	}
+	wall := event.WallInfo{Name: "Deals", A: side("Research", "alice"), B: side("Banking", "bob")}
+	alice := h.tab(t).signIn("alice")
+	alice.listen()
+	h.Must(t, root, &chat.SetWall{Info: wall})
+	h.front.Settle(t.Context())
+	h.front.tick(time.Now())
+	alice.want("access")
+}
+
 func TestDoNotDisturbSilencesNotifications(t *testing.T) {
 	h := newHouse(t)
 	alice, bob := h.tab(t).signIn("alice"), h.tab(t).signIn("bob")

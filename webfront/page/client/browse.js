@@ -4,6 +4,7 @@ import { ask } from "./api.js";
 import { button, el, fill } from "./dom.js";
 import { roomIcon, roomKind } from "./header.js";
 import { hitView } from "./hits.js";
+import { Mentions } from "./mentions.js";
 import { empty } from "./parts.js";
 import { reloadWhenConnected } from "./retry.js";
 import { say } from "./words.js";
@@ -92,9 +93,7 @@ function row(chat, first) {
 /** @param {import("./state.js").State} state @returns {View} */
 export function mentionsView(state) {
   const view = el("div");
-  /** @type {import("./search.js").Hit[]} */
-  let hits = [];
-  const show = () => {
+  const show = (/** @type {import("./search.js").Hit[]} */ hits) => {
     const items = hits.map((hit) => {
       const item = hitView(hit, { room: state.rooms.get(hit.room), me: state.me.address });
       if (state.mentionsIn(hit.room).some((id) => id === hit.message.id || id === hit.message.version)) {
@@ -105,23 +104,15 @@ export function mentionsView(state) {
     const none = empty("at", say("No mentions yet"), say("When somebody writes @ and your name, you find the message here."));
     fill(view, items.length > 0 ? el("ul", { class: "hits" }, ...items) : none);
   };
-  const load = async () => {
-    try {
-      ({ hits } = await ask("GET", "/mentions"));
-      show();
-    } catch (e) {
-      fill(view, el("p", { role: "alert", class: "said" }, e instanceof Error ? e.message : ""));
-      reloadWhenConnected(e, view, load);
-    }
+  const fail = (/** @type {unknown} */ e) => {
+    fill(view, el("p", { role: "alert", class: "said" }, e instanceof Error ? e.message : ""));
+    reloadWhenConnected(e, view, load);
   };
+  const mentions = new Mentions(show, fail);
+  /** @type {() => Promise<void>} */
+  const load = () => mentions.load();
   load();
-  const changed = (/** @type {string} */ room, /** @type {number[]} */ ids) => {
-    const left = hits.filter((h) => h.room !== room || !ids.some((id) => id === h.message.id || id === h.message.version));
-    if (left.length < hits.length) {
-      hits = left; // at once, also if the server does not answer
-      show();
-      load();
-    }
-  };
-  return { title: say("Mentions"), icon: "at", view, changed, mentioned: load };
+  const changed = mentions.changed.bind(mentions);
+  const told = mentions.told.bind(mentions);
+  return { title: say("Mentions"), icon: "at", view, changed, told, mentioned: load };
 }

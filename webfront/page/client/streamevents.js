@@ -95,6 +95,9 @@ export function applyEvent(chat, t) {
       wear(t.me);
       chat.changes.add(chat.state.current ?? ""); // its saved messages
       break;
+    case "access":
+      chat.frame.forget();
+      break;
     case "gone":
       chat.frame.forget();
       chat.state.known(t.gone ?? []).forEach((r) => (r.gone = true));

@@ -98,6 +98,7 @@ func (p *Stream) digest(st *chat.State, d *hub.Digest) (out []Told) {
 		listable := st.Listable(p.user)
 		if d.Walled || apart.HasWalls(st) { // a room may come back with mentions
 			found = p.loadMentions(st, mentions.Query{Listable: listable})
+			out = append(out, Told{Type: "access"}) // a view may show messages of lost rooms that are not listed
 		}
 		if out = append(out, p.relist(st, p.candidates(listable), false)...); len(found) > 0 {
 			out = append(out, Told{Type: "mentions", Mentions: found, Replies: p.repliesAmong(found)})
