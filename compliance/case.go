@@ -24,6 +24,8 @@ type Case struct {
 	ByPosting bool
 	// Spool, unless nil, keeps the files of a part on a disk. Parts then have only Contents.
 	Spool Spool
+	// OnePart says that the format needs all events as one cut, and bounds its memory itself.
+	OnePart bool
 	// Withheld has the rooms of which the case shows nothing, even if it selects them, ascending.
 	Withheld []event.RoomID
 
@@ -372,7 +374,7 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 	for first <= last {
 		need.begun = map[event.RoomID]bool{}
 		until, events, bytes := last, 0, 0
-		if first <= c.end { // no conversation goes on after the time of the case
+		if first <= c.end && !c.OnePart { // no conversation goes on after the time of the case
 			until = c.end
 		}
 		cut, run, err := NewCut(CaseFeed, first, until, state, log, filter)
@@ -397,7 +399,8 @@ func (c *Case) Write(ctx context.Context, src Source, first, last, end, size eve
 				return nil, err
 			}
 			n, _ := (&event.Draft{Meta: e.Meta, Event: e.Event}).Size() // an unknown kind is an error of the adapter
-			if events, bytes = events+1, bytes+n; events >= DefaultMaxEvents || bytes >= maxCutBytes {
+			events, bytes = events+1, bytes+n
+			if !c.OnePart && (events >= DefaultMaxEvents || bytes >= maxCutBytes) {
 				until = e.Offset
 				break
 			}

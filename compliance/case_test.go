@@ -103,7 +103,10 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 			dir[name].Data = append(dir[name].Data, piece...)
 			return nil
 		}}
-	d.Knows05 = l.knows05
+	d.Knows05, d.RSMFLimits = l.knows05, l.limits
+	if k == rsmfKind {
+		d.Files = extensionFiles{l}
+	}
 	if l.custodians {
 		d.Now = l.State()
 	}

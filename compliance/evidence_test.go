@@ -29,6 +29,7 @@ import (
 	"parley/compliance/lyncxml"
 	"parley/compliance/proof"
 	"parley/internal/disclosure"
+	"parley/internal/rsmf"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -43,6 +44,7 @@ type ledger struct {
 	page       string // of the cases that it writes
 	custodians bool   // its cases may have proof.Custodians
 	knows05    bool   // and the additions of version 0.5
+	limits     rsmf.Limits
 }
 
 func newLedger(t *testing.T, w *adaptertest.World, erased event.Offset) *ledger {

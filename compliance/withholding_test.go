@@ -40,7 +40,7 @@ func privilegedWorld(t *testing.T) (m *marked, first event.Offset) {
 	for _, user := range []event.Principal{alice, bob} {
 		m.do(user, &chat.Join{Rooms: []event.RoomID{lobby, board}, Batch: true})
 	}
-	file := m.do(bob, &chat.UploadFile{Room: board, Size: 6, SHA256: m.hash(), Type: "text/secret",
+	file := m.do(bob, &chat.UploadFile{Room: board, Size: 6, SHA256: hashOf("secret"), Type: "text/secret",
 		Extension: "secret"}).File
 	link := event.Link{Kind: event.LinkFile, URI: chat.FileURI(adaptertest.Domain, board, file, "x"), Name: "secret"}
 	m.do(bob, &chat.Post{Room: board, Text: "secret question", Links: []event.Link{link}})
@@ -73,7 +73,7 @@ func TestWithheldRoom(t *testing.T) {
 	l := newLedger(t, m.World, 0)
 	l.page, l.custodians = proof.PageFormat, true
 	secrets, files := regexp.MustCompile(`secret[ a-z]*`), []event.FeedOption{{Name: "files", Value: "true"}}
-	for _, k := range caseKinds {
+	for _, k := range append(caseKinds, rsmfKind) {
 		for _, test := range []struct {
 			asked    compliance.Asked
 			messages int
@@ -82,6 +82,8 @@ func TestWithheldRoom(t *testing.T) {
 			{compliance.Asked{First: 1, SelectedOnly: true}, 3},
 			{compliance.Asked{First: first, People: []string{"bob"}, WithConversations: true}, 2},
 			{compliance.Asked{First: first, Rooms: []string{"Lobby", "secret new name"}}, 3},
+			{compliance.Asked{First: first, People: []string{"bob"}, WithRooms: true}, 3},
+			{compliance.Asked{First: first, People: []string{"bob"}, WithRooms: true, SelectedOnly: true}, 3},
 			{compliance.Asked{First: first, Rooms: []string{"Lobby"}}, 0},
 		} {
 			test.asked.Withhold = []string{"secret name", string(m.board)}
@@ -89,7 +91,10 @@ func TestWithheldRoom(t *testing.T) {
 			dir, key := l.exportAs(t, k, files, test.asked, m.Head())
 			top, pages := withPage(t, dir, key)
 			all := append(received(t, dir), pages...)
-			if found := secrets.FindAll(all, 5); len(found) > 0 || shows(all, m.guesses[0]) {
+			for _, f := range rsmfFiles(t, dir) {
+				all = slices.Concat(all, f.text, f.zipped[manifestName])
+			}
+			if found := secrets.FindAll(all, 5); len(found) > 0 || shows(all, hashOf("secret")) {
 				t.Errorf("%s reveals %q, or the hash of the file", name, found)
 			}
 			want := []proof.WithheldRoom{{Room: m.board, Messages: test.messages}}
@@ -118,7 +123,8 @@ func TestWithheldRoomsAreChecked(t *testing.T) {
 		file := dir[proof.FileProof]
 		file.Data = bytes.Replace(file.Data, []byte(test.old), []byte(test.forged), 1)
 		whole(t, dir)
-		if r, err := proof.Verify(dir, nil, key); err != nil || !strings.Contains(fmt.Sprint(r.Findings), test.finding) {
+		r, err := proof.Verify(dir, nil, key)
+		if err != nil || !strings.Contains(fmt.Sprint(r.Findings), test.finding) {
 			t.Errorf("%s: %v %v", test.forged, err, r.Findings)
 		}
 	}
@@ -169,14 +175,16 @@ func TestCoverOfVersion05(t *testing.T) {
 	m, _ := privilegedWorld(t)
 	bob := m.State().People().ID(adaptertest.Bob)
 	alias := event.FormerAddressImported{User: event.Principal("sip:bob@old.test").Park(bob), Until: 1, ID: bob}
-	m.do("admin:root", &chat.ImportFormerAddresses{List: []event.FormerAddressImported{alias}})
+	same := event.FormerAddressImported{User: adaptertest.Bob.Park(bob), Until: 1, ID: bob}
+	m.do("admin:root", &chat.ImportFormerAddresses{List: []event.FormerAddressImported{alias, same}})
 	l := newLedger(t, m.World, 0)
 	l.page, l.custodians, l.knows05 = proof.PageFormat, true, true
 	asked := compliance.Asked{First: 1, People: []string{"bob"}, Rooms: []string{"Lobby"}}
 	dir, key := l.exportAs(t, &csv.Kind, []event.FeedOption{{Name: "files", Value: "true"}}, asked, m.Head())
 	_, pages := withPage(t, dir, key)
-	if strings.Contains(pages, "parked.invalid") || !strings.Contains(pages, "bob@old.test") {
-		t.Error("the cover has the placeholder, or lacks the former address")
+	if strings.Contains(pages, "parked.invalid") || !strings.Contains(pages, "<dd><bdi>bob@old.test</bdi> <span") {
+		t.Errorf("the cover has the placeholder, or lacks the former address: %q",
+			regexp.MustCompile("<dt>.*|.*parked.*").FindAllString(pages, -1))
 	}
 	if !strings.Contains(pages, "uploaded in other rooms: <b>1</b>") {
 		t.Error("the cover does not count the file of the other room")

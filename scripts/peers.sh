@@ -49,6 +49,15 @@ step_rsyslog() {
   run_tests ./app/e2e/processes TestRsyslog -rsyslog /usr/sbin/rsyslogd -v
 }
 
+# Debian's jsonschema checks RSMF exports against Relativity's schema, which is not part of this project. RSMF_SCHEMA
+# names RSMFManifestSchema/rsmf_schema_2_0_0.json in a clone of github.com/relativitydev/rsmf-validator-samples.
+step_rsmf() {
+  [ -f "${RSMF_SCHEMA:-}" ] ||
+    not_tried "set RSMF_SCHEMA to rsmf_schema_2_0_0.json of github.com/relativitydev/rsmf-validator-samples"
+  need python3-jsonschema
+  run_tests ./compliance 'TestRSMFSchema$' -rsmf.schema "$(realpath "$RSMF_SCHEMA")" -v
+}
+
 step_ejabberd() {
   need ejabberd
   run_tests ./app/internal/bench TestPeer -ejabberd -v
@@ -142,4 +151,4 @@ step_upgrade() {
 }
 
 run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \
-image systemd compose upgrade" "$@"
+rsmf image systemd compose upgrade" "$@"

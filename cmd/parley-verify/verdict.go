@@ -203,7 +203,7 @@ func withheldClauses(r *proof.Report) (out notes) {
 		source = "as only the pool's signature says"
 	}
 	for _, withheld := range r.Case.Withheld {
-		out = append(out, fmt.Sprintf("withheld: %d messages in room %s, %s", withheld.Messages, withheld.Room, source))
+		out = append(out, fmt.Sprintf("withheld: %s, %s", withheld, source))
 	}
 	out.count(r.Said.WithheldOutside, "withheld: %d events outside rooms, whose texts can name or quote such a room")
 	return out

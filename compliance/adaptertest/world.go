@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"parley/compliance"
 	"parley/log/event"
@@ -56,6 +57,13 @@ func (w *World) Do(r chat.Request) (chat.Outcome, error) {
 	close(w.moved)
 	w.moved = make(chan struct{})
 	return chat.Outcome{Offset: event.Offset(len(w.events)), At: w.now, Result: d.Result}, nil
+}
+
+// Wait lets time pass before the next command.
+func (w *World) Wait(d time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.now += event.Time(d)
 }
 
 // Must is Do for scenes. It panics if the command is refused.

@@ -45,6 +45,7 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
+	"parley/compliance/proof/contents"
 	"parley/log/event"
 )
 
@@ -155,7 +156,7 @@ type CaseLater struct {
 const CaseName = "case"
 
 // CaseAdapters are the adapters that a case can have. The others need a target.
-var CaseAdapters = []string{"jsonl", "csv", "eml", "lyncxml", "actiance"}
+var CaseAdapters = []string{"jsonl", "csv", "eml", "lyncxml", "actiance", contents.RSMF}
 
 // CasePart is what a receipt is for a feed: the events First to Last and their file.
 type CasePart struct {

@@ -147,6 +147,11 @@ func (v *verifier) said() (err error) {
 	}
 	c.count.done(c.scene)
 	c.compareWithheld()
+	if r.Case != nil && v.proof.Adapter == contents.RSMF {
+		if err := v.compareDays(); err != nil {
+			return err
+		}
+	}
 	if c.conversations != nil {
 		r.Said.UnknownConversations = len(c.conversations.unknown)
 	}
@@ -388,7 +393,8 @@ func (c *comparison) open(e *event.Head, d *delivery, wanted bool) (known parts,
 		}
 		rest.label = nil
 	}
-	if wanted && (e.Salted || d.format == event.Format03) && c.proof.Case.beyond(e.Event) {
+	if wanted && (e.Salted || d.format == event.Format03) && c.proof.Case.beyond(e.Event) &&
+		!contents.Omits(adapter, e.Event) {
 		e.Erased = true
 		c.report.Said.Withheld++
 	} else if wanted && e.BodyHash != nil && contents.Shows(adapter, isCase, &e.Envelope) {
@@ -493,24 +499,34 @@ func (d *delivery) settings(adapter string) event.FeedInfo {
 	return event.FeedInfo{Adapter: adapter}
 }
 
+// namesOf returns the files of a delivery, without their list. If ok is false there is a finding or an error.
+func (v *verifier) namesOf(d *delivery) (names []string, ok bool, err error) {
+	if d.Name == "" {
+		return nil, true, nil
+	}
+	if !IsList(d.Name) {
+		return []string{d.Name}, true, nil
+	}
+	b, err := readSmall(v.dir, d.Name, maxList)
+	if err != nil {
+		return nil, false, v.missing(d.Name, err)
+	}
+	list, malformed := ParseList(b) // the check of the receipts has reported that
+	for _, f := range list {
+		names = append(names, f.Name)
+	}
+	return names, malformed == nil, nil
+}
+
 // compare compares the files of a delivery with its events.
 func (v *verifier) compare(cut *contents.Cut, d *delivery) error {
 	v.report.Said.Adapter = cut.Settings.Adapter
-	names := []string{}
-	if IsList(d.Name) {
-		b, err := readSmall(v.dir, d.Name, maxList)
-		if err != nil {
-			return v.missing(d.Name, err)
-		}
-		list, err := ParseList(b)
-		if err != nil {
-			return nil // told before
-		}
-		for _, f := range list {
-			names = append(names, f.Name)
-		}
-	} else if d.Name != "" {
-		names = append(names, d.Name)
+	if cut.ByDays() {
+		return nil
+	}
+	names, ok, err := v.namesOf(d)
+	if !ok {
+		return err
 	}
 	diff, free, err := cut.Compare(v.dir, names)
 	if err != nil {

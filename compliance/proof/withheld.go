@@ -13,6 +13,14 @@ type WithheldRoom struct {
 	Messages int          `json:"messages"` // that the case would have otherwise
 }
 
+// String says for people what is withheld.
+func (w WithheldRoom) String() string {
+	if w.Messages == 1 {
+		return fmt.Sprintf("1 message in room %s", w.Room)
+	}
+	return fmt.Sprintf("%d messages in room %s", w.Messages, w.Room)
+}
+
 // withheldRooms returns the ids of the withheld rooms. c may be nil.
 func (c *Case) withheldRooms() (rooms []event.RoomID) {
 	if c == nil {

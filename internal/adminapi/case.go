@@ -77,6 +77,9 @@ const CaseVersionCustodians = 3
 // CaseVersion05 is the CaseQuery.Version of callers who can read the additions of version 0.5, such as withheld rooms.
 const CaseVersion05 = 4
 
+// CaseFormatRSMF is the format for review tools. Only cases have it, and no feeds.
+const CaseFormatRSMF = "rsmf"
+
 // CaseGroup is a group whose present members are among the people of a case.
 type CaseGroup struct {
 	Name    string

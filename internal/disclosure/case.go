@@ -17,6 +17,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/proof"
 	"parley/compliance/proof/contents"
+	"parley/internal/rsmf"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -54,6 +55,8 @@ type Case struct {
 	Uploaded func(event.FileID) (event.Offset, error)
 	// Files has the shared files for formats that attach them.
 	Files compliance.SharedFiles
+	// RSMFLimits are those of the format RSMF, which needs no Adapter.
+	RSMFLimits rsmf.Limits
 	// Out gets the files in pieces. Those of different files may alternate, but see Unbroken.
 	Out func(name string, piece []byte) error
 }
@@ -107,6 +110,9 @@ func (f *file) end() error {
 	}
 	return f.to.out(f.to.name, nil)
 }
+
+// Close implements io.Closer.
+func (f *file) Close() error { return f.end() }
 
 // whole writes a file at once, and returns its hash.
 func (c *Case) whole(name string, b []byte) (hash.Hash, error) {
@@ -203,7 +209,11 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 
 // files writes the files of the format and the shared ones, and calls visit for each selected event.
 func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
-	return w.Case.Case.Write(ctx, w.Log, w.Asked().First, w.Last, end, event.Offset(w.Size), w.Adapter, func(x compliance.Part) error {
+	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
+	if w.Settings.Adapter == rsmf.Name {
+		adapter, w.OnePart = w.rsmfAdapter, true
+	}
+	return w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
 		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
 		for _, name := range slices.Sorted(maps.Keys(x.Contents)) {
 			f := w.file(name)
@@ -217,7 +227,7 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		if contents.Unshown(w.Settings.Adapter, &e) {
 			w.Unshown.Add(e.Kind())
 		}
-		if compliance.HasContents(&w.Settings) {
+		if compliance.HasContents(&w.Settings) || contents.Attaches(&w.Settings) {
 			if err := w.contents(&e); err != nil {
 				return err
 			}
@@ -227,6 +237,12 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 		}
 		return visit(cut, &e)
 	})
+}
+
+// rsmfAdapter returns an adapter whose files leave at once, because its one part has the whole case.
+func (w *writing) rsmfAdapter(compliance.FS) (compliance.Adapter, error) {
+	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
+		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During}, nil
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded
@@ -254,7 +270,9 @@ func (w *writing) contents(e *event.Envelope) error {
 			return fmt.Errorf("read event %d: %w", o, err)
 		}
 		if f, ok := run[0].Event.(*event.FileUploaded); ok && run[0].Room == e.Room {
-			w.linked = append(w.linked, run[0])
+			if compliance.HasContents(&w.Settings) {
+				w.linked = append(w.linked, run[0])
+			}
 			if err := w.share(f); err != nil {
 				return err
 			}
@@ -270,6 +288,9 @@ func (w *writing) share(f *event.FileUploaded) error {
 		return nil
 	}
 	w.shared[f.File] = true
+	if !compliance.HasContents(&w.Settings) { // only the records have it
+		return nil
+	}
 	to := w.file(proof.SharedDir + "/" + f.File.Name(f.Extension))
 	removed, err := w.Shared(f, to)
 	if err != nil || removed != 0 {

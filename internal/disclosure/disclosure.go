@@ -113,6 +113,9 @@ func (t *teller) shown(adapter string, cut compliance.Cut, e *event.Envelope) (p
 	if t.retold = nil; t.cut != cut.First {
 		t.cut, t.begun = cut.First, map[talk]bool{}
 	}
+	if contents.Omits(adapter, e.Event) {
+		return nil, nil, nil
+	}
 	if contents.EveryKind(adapter, t.isCase) {
 		people, rooms = append(people, e.By), append(rooms, e.Room)
 	}
@@ -133,7 +136,8 @@ func (t *teller) shown(adapter string, cut compliance.Cut, e *event.Envelope) (p
 		if a.Imported() && contents.Lists(adapter) {
 			in.day = a.PostedAt.UTC().Format(time.DateOnly)
 		}
-		if t.begun[in] && adapter != "csv" { // a conversation has its room as it was at the first act
+		// A conversation has its room as it was at the first act.
+		if t.begun[in] && adapter != "csv" && adapter != contents.RSMF {
 			return
 		}
 		t.begun[in], rooms = true, append(rooms, a.Room)

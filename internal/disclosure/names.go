@@ -7,6 +7,7 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/proof"
+	"parley/compliance/proof/contents"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -32,7 +33,7 @@ type ownedAddress struct {
 
 // learnNames follows a selected event if the case has a page. It returns the rooms on whose pages the event appears.
 func (w *writing) learnNames(cut compliance.Cut, e *event.Envelope) (rooms []event.RoomID) {
-	if w.Page == "" {
+	if w.Page == "" || contents.Omits(w.Settings.Adapter, e.Event) {
 		return nil
 	}
 	if message, ok := event.MessageOf(e); ok && w.Now != nil {

@@ -114,6 +114,9 @@ func (v *vouching) tell(cut compliance.Cut, e *event.Envelope, people []event.Pr
 			room.Info.Name = place.Name
 		}
 		r := proof.VouchedRoom{Room: id, Name: room.Info.Name, Logged: place.Logged && v.settings.Adapter == "lyncxml"}
+		if v.settings.Adapter == contents.RSMF {
+			r.Direct = room.Info.Direct
+		}
 		if contents.Categorizes(v.settings) {
 			r.Category = place.Category
 		}

@@ -5052,7 +5052,7 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: jsonl, csv, eml, lyncxml or actiance
+        - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
           in: query
           name: format
           schema:
@@ -5223,7 +5223,7 @@ paths:
           schema:
             format: date-time
             type: string
-        - description: jsonl, csv, eml, lyncxml or actiance
+        - description: jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4
           in: query
           name: format
           schema:

@@ -75,6 +75,13 @@ func TestCase(t *testing.T) {
 	b.click(`//button[@aria-label="Remove Nowhere"]`)
 	b.click(count)
 	b.find(`//a[.="Download"]`)
+	b.enter(field("Withhold rooms"), "Lobby"+enterKey)
+	b.click(field("Format of the records") + `/option[@value="rsmf"]`)
+	b.click(count)
+	b.find(`//p[starts-with(., "Withheld: ") and not(starts-with(., "Withheld: 0"))]`)
+	b.find(`//a[.="Download"][contains(@href, "format=rsmf") and contains(@href, "withhold_room=Lobby")]`)
+	b.click(`//button[@aria-label="Remove Lobby"]`)
+	b.click(field("Format of the records") + `/option[@value="csv"]`)
 	b.enter(field("Rooms"), "Lobby"+enterKey)
 	if counted := texts(".figure"); len(counted) > 0 {
 		t.Errorf("the choice is another, and the page still says %q", counted)

@@ -14,6 +14,7 @@ import (
 	"parley/app/internal/cli/shell"
 	"parley/app/internal/ediscovery"
 	"parley/compliance/render"
+	"parley/internal/adminapi"
 	"parley/internal/text/userinput"
 	"parley/log/event"
 )
@@ -33,7 +34,8 @@ func (a *app) caseExportCmd() *cobra.Command {
 
 --out NAME.zip writes one file, as the console does. It has a page that opens in any browser, with the conversations, and the shared files
 under their names (unless --option files=false). Any other --out is a new directory without a page. Both have the records in one of the
-formats that feeds write (--format).
+formats that feeds write, or in Relativity's Short Message Format: a file *.rsmf for each conversation and day (UTC),
+with its attachments (--format).
 
 Both include a proof that the selection is complete. Anybody can check it without a server: parley-verify --key pool.vkey NAME.zip, or DIR.
 If a message has been removed from the pool, for example because it expired, the export lists it without its text and marks it as erased.
@@ -87,12 +89,15 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 	cmd.Flags().BoolVar(&withRooms, "with-rooms", false,
 		"for the people named, also what they received or read in any room; includes --with-conversations")
 	cmd.Flags().StringArrayVar(&withhold, "withhold-room", nil, "leave out this `ROOM`, such as a privileged "+
-		"conversation, and only count its messages; named as for --room, but a name must mean one room; can be repeated")
+		"conversation, and only count its messages; named as for --room, but a name must mean one room; "+
+		"can be repeated")
 	cmd.Flags().StringVar(&f.since, "since", "", "only what happened at this `TIME` or later: a date (UTC), or a time such as 2026-01-31T08:15:00Z")
 	cmd.Flags().StringVar(&f.until, "until", "",
 		"only what happened at this `TIME` or earlier; a date includes the whole day (UTC)")
 	cmd.Flags().StringVar(&earlier, "since-checkpoint", "", "`FILE` with an earlier checkpoint, to prove that the log still begins with what was signed then")
-	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml or actiance; only csv and jsonl include what happens outside rooms, such as what administrators read or were refused")
+	cmd.Flags().StringVar(&format, "format", "csv", "`FORMAT`: csv, jsonl, eml, lyncxml, actiance, or rsmf for review "+
+		"tools; only csv and jsonl include what happens outside rooms, such as what administrators read "+
+		"or were refused")
 	cmd.Flags().StringArrayVar(&options, "option", nil, "`NAME=VALUE`: an option of the format "+
 		"('parley manual reference/feeds' lists the options of each format); can be repeated")
 	cmd.Flags().BoolVar(&only, "selected-only", false, "tell nothing of other events, as for the other party of a dispute; such a case proves what it has, but not that this is all")
@@ -154,7 +159,7 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 			a.Say("NOTE: the case has only the selected events, so it proves what it has, but not that this is all")
 		}
 		for _, withheld := range w.Withheld {
-			a.Say("withheld: %d messages in room %s", withheld.Messages, withheld.Room)
+			a.Say("withheld: %s", withheld)
 		}
 		if w.FilesElsewhere > 0 {
 			a.Say("NOTE: %s", ediscovery.FilesElsewhereNote(w.FilesElsewhere))
@@ -177,7 +182,12 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 			a.Say("NOTE: %s. For a receiver who must not learn that, use --selected-only", unsalted(w.Unsalted))
 		}
 		if len(w.Unshown) > 0 {
-			a.Say("NOTE: the format %s has only what happens in rooms, so the case lacks %s: --format csv and --format jsonl have them", format, w.Unshown)
+			scope := "happens"
+			if strings.EqualFold(format, adminapi.CaseFormatRSMF) {
+				scope = "is written"
+			}
+			a.Say("NOTE: the format %s has only what %s in rooms, so the case lacks %s: --format csv and "+
+				"--format jsonl have them", format, scope, w.Unshown)
 		}
 		if l := w.Later; l != nil {
 			a.Say("NOTE: %d messages that were posted in this time are not there, because they were imported later. This command gets them, with what else was done in the time of their import:\n%s", l.Messages,

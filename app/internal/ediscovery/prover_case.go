@@ -16,6 +16,7 @@ import (
 	"parley/internal/adminapi"
 	"parley/internal/auditindex"
 	"parley/internal/disclosure"
+	"parley/internal/rsmf"
 	"parley/log/event"
 	"parley/projections/chat"
 )
@@ -30,7 +31,12 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		info.Options = append(info.Options, event.FeedOption{Name: name, Value: q.Options[name]})
 	}
 	adapter := func(fs compliance.FS) (compliance.Adapter, error) { return p.Adapter(&info, fs, compliance.CaseFeed) }
-	if _, err := adapter(compliance.NewMemory()); err != nil {
+	if q.Format == rsmf.Name {
+		err = rsmf.CheckOptions(&info)
+	} else {
+		_, err = adapter(compliance.NewMemory())
+	}
+	if err != nil {
 		return lacks, chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
 	c, salted, err := p.find(ctx, &q)
@@ -121,9 +127,9 @@ func (p *Prover) find(ctx context.Context, q *adminapi.CaseQuery) (c *compliance
 	}
 	first = min(first, head)
 	salted = q.Version > 1 && p.Views.State().Uses(event.Format03)
-	if len(q.Withhold) > 0 && !salted {
-		return nil, false, chat.Refuse(chat.CodeInvalid, "cannot withhold a room while the pool writes a format "+
-			"before 0.3; run `parley pool upgrade finish` first")
+	if !salted && (len(q.Withhold) > 0 || q.Format == rsmf.Name) {
+		return nil, false, chat.Refuse(chat.CodeInvalid, "withheld rooms and the format rsmf need a pool that writes "+
+			"format 0.3 or later; run `parley pool upgrade finish` first")
 	}
 	salted = salted || q.WithRooms
 	c, err = compliance.Find(ctx, p.Log, compliance.Asked{First: first, Since: q.Since, Until: q.Until, Rooms: q.Rooms, People: q.People, SelectedOnly: q.SelectedOnly,

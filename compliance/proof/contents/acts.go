@@ -100,6 +100,9 @@ func (a *act) files() (out []event.Link) {
 
 // acts returns the acts that an event causes in the conversations of rooms. Many events cause none, and some cause several.
 func (c *Cut) acts(e *event.Head) []act {
+	if Omits(c.Settings.Adapter, e.Event) {
+		return nil
+	}
 	a := act{event: e, room: e.Room, by: c.scene.person(e.By)}
 	switch v := e.Event.(type) {
 	case *event.Joined:

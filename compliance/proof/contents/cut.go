@@ -71,7 +71,7 @@ func (c *Cut) Wants(e *event.Head) bool {
 
 // Add adds the next event. lost says that its text was erased from the log after the archive got it.
 func (c *Cut) Add(e *event.Head, lost bool) {
-	if c.Wants(e) {
+	if c.Wants(e) && !c.ByDays() {
 		if lost {
 			c.lost[e.Offset] = true
 		}
@@ -102,6 +102,9 @@ func (c *Cut) Add(e *event.Head, lost bool) {
 	c.scene.Follow(e)
 }
 
+// ByDays reports whether the files are for a DayCheck, and not for Compare.
+func (c *Cut) ByDays() bool { return c.Case && c.Settings.Adapter == RSMF }
+
 // everyKind reports whether the archive has all kinds of events, and not only conversations.
 func (c *Cut) everyKind() bool {
 	return c.Settings.Adapter == "jsonl" || c.Settings.Adapter == "external"
@@ -109,6 +112,9 @@ func (c *Cut) everyKind() bool {
 
 // Texts reports whether the archive shows the body of an event of some kind. Passwords are in no archive.
 func Texts(adapter string, e event.Event) bool {
+	if Omits(adapter, e) {
+		return false
+	}
 	switch v := e.(type) {
 	case *event.Posted, *event.MessageImported, *event.MessageSearched, *event.Reacted:
 		return true
@@ -146,6 +152,9 @@ func Shows(adapter string, isCase bool, e *event.Envelope) bool {
 func Unshown(adapter string, e *event.Envelope) bool {
 	if adapter == "jsonl" || adapter == "csv" || strings.HasPrefix(string(e.By), "node:") {
 		return false
+	}
+	if Omits(adapter, e.Event) {
+		return e.Kind() != event.KindFileUploaded // the messages have the files
 	}
 	switch v := e.Event.(type) {
 	case *event.Joined, *event.Parted, *event.Posted, *event.MessageImported, *event.HistoryRead, *event.FileUploaded, *event.FileDownloaded,

@@ -14,12 +14,15 @@ import (
 // NamesRecipients reports whether the files of a feed or case name the recipients of messages, so that its proof has
 // the file recipients.
 func NamesRecipients(settings *event.FeedInfo) bool {
-	return Lists(settings.Adapter) &&
+	return settings.Adapter == RSMF || Lists(settings.Adapter) &&
 		slices.Contains(settings.Options, event.FeedOption{Name: "participants", Value: "recipients"})
 }
 
 // Attaches reports whether the files of a feed or case contain the files that messages link to.
 func Attaches(settings *event.FeedInfo) bool {
+	if settings.Adapter == RSMF {
+		return !slices.Contains(settings.Options, event.FeedOption{Name: "files", Value: "false"})
+	}
 	return NamesRecipients(settings) && settings.Adapter != "actiance"
 }
 

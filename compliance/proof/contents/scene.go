@@ -222,6 +222,10 @@ func (x *Selection) Describe(s *Scene) string {
 	if len(x.People) > 0 {
 		var who []string
 		for _, p := range x.People {
+			if p.Parked() && slices.Contains(x.People, p.Unparked()) {
+				who = append(who, "a placeholder for "+p.Unparked().Address()+x.periods(p))
+				continue
+			}
 			who = append(who, p.Address()+x.periods(p))
 		}
 		by := "by " + strings.Join(who, " or ")

@@ -26,6 +26,7 @@ const version = 4; // of the format: the cover names earlier owners and renamed 
 
 const formats = [
   ["csv", "CSV, for spreadsheets"],
+  ["rsmf", "RSMF, for Relativity and other review tools"],
   ["eml", "EML, as mails"],
   ["actiance", "Actiance XML"],
   ["lyncxml", "Persistent Chat XML"],

@@ -109,6 +109,10 @@ func (a *Archives) Check(name string, info *event.FeedInfo, whatIf bool) error {
 		return fmt.Errorf("a new feed needs an adapter; use one of %s", a.adapterNames())
 	}
 	k := a.kind(info.Adapter)
+	if k == nil && info.Adapter == adminapi.CaseFormatRSMF {
+		return fmt.Errorf("rsmf is a format for exports, not for feeds; run `parley case export --format rsmf`, "+
+			"or use one of %s", a.adapterNames())
+	}
 	if k == nil {
 		return fmt.Errorf("there is no adapter %q; use one of %s", info.Adapter, a.adapterNames())
 	}

@@ -6,7 +6,16 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/jsonl"
+	"parley/log/event"
 )
+
+func TestRSMFIsNoFeed(t *testing.T) {
+	archives := &Archives{Feeds: new(compliance.Feeds)}
+	err := archives.Check("review", &event.FeedInfo{Adapter: "rsmf"}, true)
+	if err == nil || !strings.Contains(err.Error(), "case export --format rsmf") {
+		t.Error(err)
+	}
+}
 
 func TestCheckAdded(t *testing.T) {
 	named := func(names ...string) (kinds []compliance.Kind) {

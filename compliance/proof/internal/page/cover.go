@@ -91,7 +91,7 @@ func (b *Book) End(f *Facts) error {
 // chosen says what the case selects.
 func (b *Book) chosen(s *sheet, f *Facts) {
 	var people, rooms []html
-	addresses, placeholders := b.splitPlaceholders(f.People)
+	addresses, placeholders := b.splitPlaceholders(f)
 	for _, p := range addresses {
 		var periods []string
 		for _, t := range f.During {
@@ -99,7 +99,7 @@ func (b *Book) chosen(s *sheet, f *Facts) {
 				periods = append(periods, period(t.From, t.To))
 			}
 		}
-		if people = append(people, own(p.Address())); len(periods) > 0 {
+		if people = append(people, own(p.Address())+placeholderNote(p, placeholders)); len(periods) > 0 {
 			people[len(people)-1] += markup(` <span class="dim">(with this address %s)</span>`, strings.Join(periods, ", and "))
 		}
 	}
@@ -108,7 +108,7 @@ func (b *Book) chosen(s *sheet, f *Facts) {
 	}
 	s.line(`<h2>What was chosen</h2><dl>`)
 	s.line("<dt>People</dt><dd>%s</dd>", cmp.Or(join(people, ", "), "Everybody"))
-	writePlaceholders(s, placeholders)
+	writePlaceholders(s, addresses, placeholders)
 	writeCustodians(s, f)
 	s.line("<dt>Rooms</dt><dd>%s</dd>", cmp.Or(join(rooms, ", "), "All rooms"))
 	writeWithheld(s, f)

@@ -38,22 +38,40 @@ func unprovenWithheld(s *sheet, f *Facts) {
 
 // splitPlaceholders returns the addresses that stand for the chosen people, and apart from them the placeholders under
 // which the log has their imported messages or earlier accounts. Earlier formats list both as people.
-func (b *Book) splitPlaceholders(all []event.Principal) (people, placeholders []event.Principal) {
-	people = slices.DeleteFunc(slices.Clone(all), event.Principal.Parked)
-	if b.format == Format || b.format == Format2 || len(people) == 0 {
-		return all, nil
+func (b *Book) splitPlaceholders(f *Facts) (people, placeholders []event.Principal) {
+	for _, p := range f.People {
+		// An import gives the address behind a placeholder to its person only within the first second of 1970.
+		wasUsed := func(t event.Tenure) bool { return t.Address == p && (t.To == 0 || t.To >= 1e9) }
+		if p.Parked() {
+			placeholders = append(placeholders, p)
+		} else if len(f.During) == 0 || slices.ContainsFunc(f.During, wasUsed) {
+			people = append(people, p)
+		}
 	}
-	return people, slices.DeleteFunc(slices.Clone(all), func(p event.Principal) bool { return !p.Parked() })
+	if b.format == Format || b.format == Format2 || len(people) == 0 || len(placeholders) == 0 {
+		return f.People, nil
+	}
+	return people, placeholders
 }
 
-// writePlaceholders adds to the list of what was chosen.
-func writePlaceholders(s *sheet, placeholders []event.Principal) {
-	var addresses []html
+// writePlaceholders adds to the list of what was chosen. Mostly a placeholder stands for an address that is listed.
+func writePlaceholders(s *sheet, people, placeholders []event.Principal) {
+	var others []html
 	for _, p := range placeholders {
-		addresses = append(addresses, own(p.Unparked().Address()))
+		if !slices.Contains(people, p.Unparked()) {
+			others = append(others, own(p.Unparked().Address()))
+		}
 	}
-	if len(addresses) > 0 {
+	if len(others) > 0 {
 		s.line(`<dt>Former addresses</dt><dd>%s <span class="dim">(in another system, or of an earlier account)`+
-			`</span></dd>`, join(slices.Compact(addresses), ", "))
+			`</span></dd>`, join(slices.Compact(others), ", "))
 	}
+}
+
+// placeholderNote returns what follows an address for which the log also has a placeholder.
+func placeholderNote(address event.Principal, placeholders []event.Principal) html {
+	if slices.ContainsFunc(placeholders, func(p event.Principal) bool { return p.Unparked() == address }) {
+		return ` <span class="dim">(also in imported history, or as an earlier account)</span>`
+	}
+	return ""
 }

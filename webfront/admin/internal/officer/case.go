@@ -34,7 +34,8 @@ func (a *API) caseRoutes() []core.Route {
 		{Name: "withhold_room", Many: true, Doc: "a room to leave out, such as a privileged conversation; the case " +
 			"counts its messages. A name must mean one room. It implies version 4"},
 		{Name: "since", Kind: "date-time", Doc: "not earlier, RFC 3339"}, {Name: "until", Kind: "date-time", Doc: "not later, RFC 3339"}}
-	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml or actiance"}, {Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
+	form := []core.Param{{Name: "format", Doc: "jsonl, csv, eml, lyncxml, actiance, or rsmf, which implies version 4"},
+		{Name: "option", Many: true, Doc: "option of the format, as NAME=VALUE"},
 		{Name: "earlier", Kind: "integer", Doc: "size of an earlier checkpoint, for a consistency proof"}}
 	only := []core.Param{{Name: "selected_only", Kind: "boolean", Doc: "tell nothing of other events; such a case does not prove that nothing is missing"}}
 	version := []core.Param{{Name: "version", Kind: "integer", Doc: "the highest N of the formats parley-case/N that " +
@@ -91,7 +92,7 @@ func caseQueryOf(r *http.Request) (q adminapi.CaseQuery, err error) {
 	if q.Version, err = strconv.ParseInt(cmp.Or(v.Get("version"), "1"), 10, 64); err != nil || q.Version < 1 {
 		return q, chat.Refuse(chat.CodeInvalid, "version=%q is not the number of a format, such as 2", v.Get("version"))
 	}
-	if q.Withhold = v.Values["withhold_room"]; len(q.Withhold) > 0 {
+	if q.Withhold = v.Values["withhold_room"]; len(q.Withhold) > 0 || q.Format == adminapi.CaseFormatRSMF {
 		q.Version = max(q.Version, adminapi.CaseVersion05)
 	}
 	if q.SelectedOnly = v.Get("selected_only") == "true"; q.SelectedOnly && q.Earlier != 0 {
@@ -159,6 +160,9 @@ func (x *caseExport) record() error {
 	scope := *x.query.Limits
 	scope.Messages, scope.Details, scope.SearchWords = true, true, true
 	scope.Files = x.query.Options["files"] != "" && x.query.Options["files"] != "false"
+	if x.query.Format == adminapi.CaseFormatRSMF { // it attaches them unless it is told not to
+		scope.Files = x.query.Options["files"] != "false"
+	}
 	x.conversations = len(scope.Conversations)
 	return x.api.RecordRead(x.request, scope)
 }

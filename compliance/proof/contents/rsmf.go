@@ -1,0 +1,235 @@
+package contents
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"time"
+
+	"parley/internal/regroup"
+	"parley/log/event"
+)
+
+// RSMF is the format of cases for review tools: Relativity's Short Message Format, with a file for each room and day.
+const RSMF = "rsmf"
+
+// Omits reports whether a format has nothing of an event that other formats show as an act in a room.
+func Omits(adapter string, e event.Event) bool {
+	if adapter != RSMF {
+		return false
+	}
+	switch e.(type) {
+	case *event.Joined, *event.Parted, *event.NodeLost, *event.NodeStarted, *event.HistoryRead, *event.MessageSearched,
+		*event.FileUploaded, *event.FileDownloaded:
+		return true
+	}
+	return false
+}
+
+// daysBudget is about the bytes of the days that a DayCheck keeps at a time.
+const daysBudget = 64 << 20
+
+// DayCheck compares the files of a case in the format RSMF with its events. A day's file depends on events of other
+// days, so the check needs the selected events several times: once for Measure, and for Add as long as Again says so.
+type DayCheck struct {
+	dir      fs.FS
+	unseen   map[string]bool // files of the case that no day has claimed yet
+	days     *regroup.Groups[roomDay, rsmfDay]
+	before   int                       // days that were pending when the present reading began
+	firstDay map[roomMessage]roomDay   // of a correction: the day of its first version, if that is another one
+	repliers map[roomMessage][]roomDay // of a message: the days with replies to it, unless it is surely of that day
+	recent   map[event.RoomID]recentMessages
+
+	differences []Difference
+}
+
+type roomDay struct {
+	room event.RoomID
+	date string
+}
+
+type roomMessage struct {
+	room event.RoomID
+	id   uint64
+}
+
+// recentMessages are the last messages of a room that have one date.
+type recentMessages struct {
+	date string
+	ids  map[uint64]bool
+}
+
+// NewDayCheck returns a check for the files of a case, without their lists.
+func NewDayCheck(dir fs.FS, names []string) *DayCheck {
+	return &DayCheck{dir: dir, unseen: set(names), days: regroup.New[roomDay, rsmfDay](daysBudget),
+		firstDay: map[roomMessage]roomDay{}, repliers: map[roomMessage][]roomDay{},
+		recent: map[event.RoomID]recentMessages{}}
+}
+
+func dayIn(room event.RoomID, t event.Time) roomDay {
+	return roomDay{room, t.UTC().Format(time.DateOnly)}
+}
+
+// targets returns the days of the messages that an act changes, except for its own day.
+func (k *DayCheck) targets(a *act) []roomDay {
+	posted := map[uint64]event.Time{}
+	switch v := a.event.Event.(type) {
+	case *event.Reacted:
+		posted[v.MessageID] = v.PostedAt
+	case *event.MessagesHidden:
+		for _, m := range v.Messages {
+			posted[m.MessageID] = m.At
+		}
+	}
+	if a.replaces.Any() {
+		posted[a.replaces.MessageID] = a.replaces.At
+	}
+	days := map[roomDay]bool{}
+	for id, at := range posted {
+		if first, known := k.firstDay[roomMessage{a.room, id}]; known {
+			days[first] = true
+		} else {
+			days[dayIn(a.room, at)] = true
+		}
+	}
+	delete(days, dayIn(a.room, a.said()))
+	return slices.Collect(maps.Keys(days))
+}
+
+// Measure takes the next selected event during the first reading. Call it before the scene follows the event.
+func (k *DayCheck) Measure(c *Cut, e *event.Head) error {
+	for _, a := range c.acts(e) {
+		own, weight := dayIn(a.room, a.said()), 1000+len(a.text)+2*len(a.rtf)
+		for _, day := range k.targets(&a) {
+			k.days.Measure(day, uint64(e.Offset), weight)
+			if a.what == chat {
+				k.firstDay[roomMessage{a.room, a.id}] = day
+			}
+		}
+		if a.what == chat && k.recent[a.room].date != own.date {
+			k.recent[a.room] = recentMessages{own.date, map[uint64]bool{}}
+			weight += 300 * len(c.Recipients.Audience)
+		}
+		k.days.Measure(own, uint64(e.Offset), weight)
+		if a.what != chat {
+			continue
+		}
+		k.recent[a.room].ids[a.id] = true
+		message, _ := event.MessageOf(&e.Envelope)
+		parent := roomMessage{a.room, message.ReplyTo}
+		if parent.id != 0 && !k.recent[a.room].ids[parent.id] && !slices.Contains(k.repliers[parent], own) {
+			k.repliers[parent] = append(k.repliers[parent], own)
+		}
+	}
+	return nil
+}
+
+// Again reports whether Add needs the events another time.
+func (k *DayCheck) Again() (bool, error) {
+	pending := k.days.Pending()
+	if pending > 0 && pending == k.before {
+		return false, errors.New("its files have changed while they were checked")
+	}
+	k.before = pending
+	k.days.Rewind()
+	return pending > 0, nil
+}
+
+// Add takes the next selected event during a later reading, and compares the days that end with it.
+func (k *DayCheck) Add(c *Cut, e *event.Head) error {
+	for _, a := range c.acts(e) {
+		x := newRSMFAct(c, &a)
+		for _, key := range k.targets(&a) {
+			if day := k.days.Open(key); day != nil {
+				day.apply(x)
+			}
+		}
+		if a.what == chat {
+			for _, key := range k.repliers[roomMessage{a.room, a.id}] {
+				if day := k.days.Open(key); day != nil {
+					day.keepParent(x)
+				}
+			}
+		}
+		if day := k.days.Open(dayIn(a.room, a.said())); day != nil {
+			day.add(c, x)
+		}
+	}
+	return k.days.Advance(uint64(e.Offset), func(key roomDay, day *rsmfDay) error {
+		return k.compareDay(key, day, c.scene.domain)
+	})
+}
+
+// Differences returns the result, after the last reading.
+func (k *DayCheck) Differences() []Difference {
+	for _, name := range slices.Sorted(maps.Keys(k.unseen)) {
+		k.differ(name, "should not exist: the log has nothing for it")
+	}
+	return k.differences
+}
+
+func (k *DayCheck) differ(name, format string, args ...any) {
+	const most = 10_000
+	if len(k.differences) < most {
+		k.differences = append(k.differences, Difference{name, fmt.Sprintf(format, args...)})
+	}
+}
+
+// claim returns the names of the files of a day: one, or numbered parts.
+func (k *DayCheck) claim(key roomDay) (names []string) {
+	stem := fmt.Sprintf("case-%s-%s", key.room, key.date)
+	for {
+		part := fmt.Sprintf("%s.%04d.rsmf", stem, len(names)+1)
+		if !k.unseen[part] {
+			break
+		}
+		names = append(names, part)
+	}
+	if len(names) < 2 {
+		names = []string{stem + ".rsmf"}
+	}
+	return names
+}
+
+// compareDay compares the files of a day with its events. The files may divide the day anywhere.
+func (k *DayCheck) compareDay(key roomDay, day *rsmfDay, domain string) error {
+	rest := day.sorted()
+	if len(rest) == 0 { // other days refer to it, but the case has nothing of it
+		return nil
+	}
+	names := k.claim(key)
+	if !k.unseen[names[0]] {
+		k.differ(names[0], "is missing, although the log has events for it, the first is event %d", rest[0].offset)
+		return nil
+	}
+	for _, name := range names {
+		delete(k.unseen, name)
+	}
+	for i, name := range names {
+		file, err := readRSMF(k.dir, name, day.limit())
+		if malformed := new(malformedError); errors.As(err, &malformed) {
+			k.differ(name, "cannot be read: %v", malformed.error)
+			return nil
+		} else if errors.Is(err, fs.ErrNotExist) { // its list has told
+			return nil
+		} else if err != nil {
+			return err
+		}
+		n := min(max(file.ownEvents, 1), len(rest))
+		if i == len(names)-1 {
+			n = len(rest)
+		}
+		if n == 0 {
+			k.differ(name, "should not exist: the earlier parts have the whole day")
+			continue
+		}
+		want := day.expect(rsmfPart{key, name, i + 1, len(names), domain}, rest[:n])
+		for _, what := range differences(want, file.items) {
+			k.differ(name, "%s", what)
+		}
+		rest = rest[n:]
+	}
+	return nil
+}

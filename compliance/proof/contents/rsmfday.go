@@ -1,0 +1,380 @@
+package contents
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"parley/log/event"
+)
+
+// rsmfPerson is a participant of a day.
+type rsmfPerson struct {
+	id, account, name, email string
+	custodian                bool
+
+	received    int // events
+	first, last event.Time
+}
+
+// simpleEmail matches the addresses that the files have as those for mail.
+var simpleEmail = regexp.MustCompile(`^[\w%+'-]+(\.[\w%+'-]+)*@[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$`)
+
+func newRSMFPerson(p person) rsmfPerson {
+	address, original := p.by.Address(), p.by.Unparked().Address()
+	out := rsmfPerson{id: address, account: address, name: p.DisplayName}
+	if out.name == "" || out.name == address {
+		out.name = original
+	}
+	if email := cmp.Or(p.Email, original); simpleEmail.MatchString(email) {
+		out.email = email
+	}
+	return out
+}
+
+// participant returns a person who takes part in an act at a time.
+func (c *Cut) participant(p person, at event.Time) rsmfPerson {
+	out := newRSMFPerson(p)
+	out.custodian = len(c.Selection.People) > 0 && c.Selection.person(p.by, at)
+	return out
+}
+
+// rsmfAct is an act with what the proof says about its author, notes and files.
+type rsmfAct struct {
+	*act
+	author rsmfPerson
+	notes  []note
+	linked []LinkedFile // for each of files, or none
+}
+
+func newRSMFAct(c *Cut, a *act) *rsmfAct {
+	x := &rsmfAct{act: a, author: c.participant(a.by, a.said())}
+	if imported, ok := a.event.Event.(*event.MessageImported); ok && imported.Former {
+		x.author.id += " (earlier owner)"
+		x.author.custodian = false
+	}
+	if a.what == chat {
+		x.notes, x.linked = c.notes(a, ""), c.Recipients.Line.Files
+	}
+	return x
+}
+
+func (x *rsmfAct) body() string {
+	if x.title == "" {
+		return x.text
+	}
+	return x.title + "\n\n" + x.text
+}
+
+// rsmfEvent is an event of a manifest: a message with all its versions, or history.
+type rsmfEvent struct {
+	offset    event.Offset // 0: it is there only as the parent of a reply
+	kind      event.Kind
+	id        uint64
+	parent    uint64
+	isMessage bool
+	at        event.Time
+	people    []rsmfPerson // its author, and those who edit it or react
+	body      string
+	alert     bool
+	erased    bool // its last version is
+	retracted bool // it is withdrawn or hidden
+	edits     []rsmfEdit
+	emoji     []string            // of the reactions that it has
+	reactors  map[string][]string // by emoji
+	files     []rsmfFile
+	notes     []note
+}
+
+type rsmfEdit struct {
+	by            string
+	at            event.Time
+	before, after string
+}
+
+type rsmfFile struct {
+	id, name string
+	LinkedFile
+}
+
+func millis(t event.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000") + "Z" }
+
+func newRSMFEvent(x *rsmfAct) *rsmfEvent {
+	e := &rsmfEvent{offset: x.event.Offset, kind: x.event.Kind(), at: x.said(), people: []rsmfPerson{x.author}}
+	e.note("Event", fmt.Sprint(x.event.Offset))
+	switch {
+	case x.what != chat:
+		e.body = x.told()
+	case x.replaces.Withdrawn:
+		e.body = x.replacing("")
+	default:
+		e.id, e.isMessage = x.id, true
+		e.note("Edit", x.replacing(""))
+		e.takeVersion(x)
+	}
+	return e
+}
+
+// note adds a note once.
+func (e *rsmfEvent) note(kind, text string) {
+	if text != "" && !slices.Contains(e.notes, note{kind, text}) {
+		e.notes = append(e.notes, note{kind, text})
+	}
+}
+
+// log adds a note about what somebody did to a message.
+func (e *rsmfEvent) log(kind string, x *rsmfAct, text string) {
+	e.notes = append(e.notes, note{kind, millis(x.said()) + " " + x.author.id + ": " + text})
+}
+
+var simpleExtension = regexp.MustCompile(`^[a-z0-9]{1,16}$`)
+
+func (e *rsmfEvent) takeVersion(x *rsmfAct) {
+	e.body, e.erased, e.alert = x.body(), x.erased, e.alert || x.alert
+	if x.erased {
+		e.note("Deleted", fmt.Sprintf("the text of message %d was removed or has expired", x.id))
+	}
+	imported, _ := x.event.Event.(*event.MessageImported)
+	if imported != nil {
+		e.note("Imported", "from "+x.source+" by "+x.importer.Address()+" at "+millis(x.at()))
+	}
+	for _, n := range x.notes {
+		e.note(n.kind, n.text)
+	}
+	links := x.files()
+	for i, linked := range x.linked[:min(len(x.linked), len(links))] {
+		f := rsmfFile{fmt.Sprintf("%d-%d", x.id, i+1), links[i].Name, linked}
+		if simpleExtension.MatchString(f.Extension) {
+			f.id += "." + f.Extension
+		}
+		isSame := func(other rsmfFile) bool { return other.name == f.name && slices.Equal(other.SHA256, f.SHA256) }
+		if f.State != FileAttached {
+			e.note("Not attached", f.name+" ("+f.State+")")
+		} else if !slices.ContainsFunc(e.files, isSame) {
+			e.files = append(e.files, f)
+		}
+	}
+	if imported == nil {
+		return
+	}
+	for _, r := range imported.Reactions {
+		for _, by := range r.By {
+			e.addReaction(r.Emoji, newRSMFPerson(person{by: by}))
+		}
+	}
+}
+
+func (e *rsmfEvent) addReaction(emoji string, by rsmfPerson) {
+	if emoji == "" { // it is erased
+		return
+	}
+	if e.reactors == nil {
+		e.reactors = map[string][]string{}
+	}
+	if len(e.reactors[emoji]) == 0 {
+		e.emoji = append(e.emoji, emoji)
+	}
+	e.reactors[emoji] = append(without(e.reactors[emoji], by.id), by.id)
+	e.people = append(e.people, by)
+}
+
+func (e *rsmfEvent) removeReaction(emoji, by string) {
+	if e.reactors[emoji] == nil {
+		return
+	}
+	e.reactors[emoji] = without(e.reactors[emoji], by)
+	if len(e.reactors[emoji]) == 0 {
+		e.emoji = without(e.emoji, emoji)
+	}
+}
+
+func without(list []string, unwanted string) []string {
+	return slices.DeleteFunc(list, func(s string) bool { return s == unwanted })
+}
+
+// rsmfDay is what the files of one room and day must say.
+type rsmfDay struct {
+	room     place
+	events   []*rsmfEvent
+	versions map[uint64]*rsmfEvent
+	parents  map[uint64]*rsmfEvent // of other days
+	people   map[string]*rsmfPerson
+	bytes    int64 // of its texts
+
+	addressed int
+	audience  []event.Principal // of the last events
+	times     []event.Time      // of these events, which are not yet counted for the audience
+}
+
+// add adds an act that happened on this day.
+func (d *rsmfDay) add(c *Cut, x *rsmfAct) {
+	if d.people == nil {
+		d.people, d.versions, d.room = map[string]*rsmfPerson{}, map[uint64]*rsmfEvent{}, c.scene.place(x.room)
+		if _, known := c.scene.rooms[x.room]; !known && x.created != nil {
+			d.room = c.scene.placeWith(x.room, *x.created)
+		}
+	}
+	if d.people[x.author.id] == nil {
+		d.people[x.author.id] = new(x.author)
+	}
+	if Addressed(x.event.Event) {
+		d.address(c, x.said())
+	}
+	if d.apply(x) {
+		return
+	}
+	e := newRSMFEvent(x)
+	d.events = append(d.events, e)
+	if !e.isMessage {
+		return
+	}
+	message, _ := event.MessageOf(&x.event.Envelope)
+	e.parent = message.ReplyTo
+	if answered := d.versions[message.ReplyTo]; answered != nil {
+		e.parent = cmp.Or(answered.parent, answered.id)
+	}
+	for _, id := range []uint64{x.id, x.replaces.MessageID, x.replaces.First} {
+		if id != 0 {
+			d.versions[id] = e
+		}
+	}
+}
+
+// apply lets an act change the messages of this day, and reports whether it needs no event of its own then.
+func (d *rsmfDay) apply(x *rsmfAct) bool {
+	d.weigh(x)
+	if hidden, ok := x.event.Event.(*event.MessagesHidden); ok {
+		for _, m := range hidden.Messages {
+			if e := d.versions[m.MessageID]; e != nil && !e.retracted {
+				e.retracted = true
+				e.log("Deleted", x, "hid the message")
+			}
+		}
+		return false
+	}
+	reacted, _ := x.event.Event.(*event.Reacted)
+	e := cmp.Or(d.versions[x.replaces.MessageID], d.versions[x.replaces.First])
+	if reacted != nil {
+		e = d.versions[reacted.MessageID]
+	}
+	switch {
+	case e == nil:
+		return false
+	case reacted != nil && reacted.Undone:
+		e.log("Reaction", x, x.text)
+		e.removeReaction(reacted.Emoji, cmp.Or(reacted.Under, x.by.by).Address())
+	case reacted != nil:
+		e.log("Reaction", x, x.text)
+		e.addReaction(reacted.Emoji, x.author)
+	case x.replaces.Withdrawn:
+		d.versions[x.id], e.retracted = e, true
+		e.log("Deleted", x, x.replacing(""))
+	default:
+		d.versions[x.id] = e
+		e.edits = append(e.edits, rsmfEdit{x.author.id, x.said(), e.body, x.body()})
+		e.people = append(e.people, x.author)
+		e.log("Edit", x, fmt.Sprintf("message %d%s", x.id, x.replacing(" ")))
+		e.takeVersion(x)
+	}
+	return true
+}
+
+// keepParent keeps a message to which this day replies.
+func (d *rsmfDay) keepParent(x *rsmfAct) {
+	if d.parents == nil {
+		d.parents = map[uint64]*rsmfEvent{}
+	}
+	d.weigh(x)
+	if !x.replaces.Withdrawn {
+		d.parents[x.id] = newRSMFEvent(x)
+	}
+}
+
+func (d *rsmfDay) weigh(x *rsmfAct) {
+	d.bytes += int64(1000 + len(x.title) + len(x.text))
+	for _, n := range x.notes {
+		d.bytes += int64(100 + 10*len(n.text)) // a note of imported reactions stands for participants too
+	}
+}
+
+// limit returns more bytes than the text or the manifest of a file of this day can have.
+func (d *rsmfDay) limit() int64 { return 1<<20 + 20*d.bytes + 8000*int64(len(d.people)) }
+
+// address counts the present event for its recipients.
+func (d *rsmfDay) address(c *Cut, at event.Time) {
+	enter := func(p event.Principal) *rsmfPerson {
+		if d.people[p.Address()] == nil {
+			d.people[p.Address()] = new(c.participant(c.Recipients.person(c.scene, p), at))
+		}
+		return d.people[p.Address()]
+	}
+	now := c.Recipients.Audience
+	unchanged := len(now) == len(d.audience) && (len(now) == 0 || &now[0] == &d.audience[0])
+	if !unchanged {
+		d.countAudience()
+		d.audience = now
+		for _, p := range now {
+			enter(p)
+		}
+	}
+	d.addressed++
+	d.times = append(d.times, at)
+	for _, p := range c.Recipients.Line.Mentioned {
+		enter(p).receive(1, at, at)
+	}
+}
+
+func (d *rsmfDay) countAudience() {
+	if len(d.times) == 0 {
+		return
+	}
+	first, last := slices.Min(d.times), slices.Max(d.times)
+	for _, p := range d.audience {
+		d.people[p.Address()].receive(len(d.times), first, last)
+	}
+	d.times = nil
+}
+
+func (p *rsmfPerson) receive(events int, first, last event.Time) {
+	if p.received == 0 {
+		p.first, p.last = first, last
+	}
+	p.received, p.first, p.last = p.received+events, min(p.first, first), max(p.last, last)
+}
+
+// sorted ends the day, and returns its events by time.
+func (d *rsmfDay) sorted() []*rsmfEvent {
+	d.countAudience()
+	slices.SortStableFunc(d.events, earlier)
+	return d.events
+}
+
+func earlier(a, b *rsmfEvent) int { return cmp.Compare(a.at, b.at) }
+
+// withParents returns some events of the day, and something for each parent that is not among them.
+func (d *rsmfDay) withParents(events []*rsmfEvent) (all []*rsmfEvent) {
+	present := map[uint64]bool{}
+	for _, e := range events {
+		present[e.id] = true
+	}
+	for _, e := range events {
+		if e.parent != 0 && !present[e.parent] {
+			present[e.parent] = true
+			all = append(all, d.parentOf(e))
+		}
+		all = append(all, e)
+	}
+	slices.SortStableFunc(all, earlier)
+	return all
+}
+
+func (d *rsmfDay) parentOf(reply *rsmfEvent) *rsmfEvent {
+	if p := cmp.Or(d.versions[reply.parent], d.parents[reply.parent]); p != nil {
+		const text = "copy of the parent of a reply; another file has its edits, reactions and attachments"
+		return &rsmfEvent{id: reply.parent, isMessage: true, at: p.at, people: p.people[:1], body: p.body,
+			erased: p.erased, retracted: p.retracted, notes: []note{{"Context", text}}}
+	}
+	return &rsmfEvent{id: reply.parent, at: reply.at, notes: []note{{"Context", "stands for the parent of a reply"}},
+		body: fmt.Sprintf("message %d is not in this export", reply.parent)}
+}
