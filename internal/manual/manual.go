@@ -53,7 +53,8 @@ func nameOf(file string) string {
 
 // movedPages has the pages of earlier releases that are now part of another page.
 var movedPages = map[string]string{
-	"reference/destinations": "reference/backup",
+	"reference/compliance-console": "reference/audit-records",
+	"reference/destinations":       "reference/backup",
 }
 
 // pageNamed returns the page with exactly this name, or the one that it has moved into, or nil.

@@ -45,7 +45,7 @@ export const look = (path, query, signal) => some(path, { purpose: purpose(), ..
  * @param {string | null} warning
  */
 export const leftOut = (warning) =>
-  (warning?.split(/, (?=left out: |note: |group ")/u) ?? []).map((text) =>
+  (warning?.split(/, (?=left out: |in the query, |group ")/u) ?? []).map((text) =>
     banner(text.startsWith("group ") ? "" : "warn", warningText(text)),
   );
 

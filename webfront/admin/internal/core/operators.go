@@ -28,7 +28,7 @@ func ReadOperators(w http.ResponseWriter, s *chat.State, q *event.Query) error {
 	}
 	q.Match = how
 	if hint := words.Hint(q.Text); hint != "" {
-		w.Header().Add(adminapi.WarningHeader, "note: "+hint)
+		w.Header().Add(adminapi.WarningHeader, "in the query, "+hint)
 	}
 	return nil
 }
@@ -36,6 +36,7 @@ func ReadOperators(w http.ResponseWriter, s *chat.State, q *event.Query) error {
 // WarnOfOperators warns if a text in which all words are words seems to have an operator.
 func WarnOfOperators(w http.ResponseWriter, text, why string) {
 	if operator := words.FirstOperator(text); operator != "" {
-		w.Header().Add(adminapi.WarningHeader, "note: "+operator+" is taken as text, not as an operator: "+why)
+		w.Header().Add(adminapi.WarningHeader,
+			"in the query, "+operator+" is taken as text, not as an operator: "+why)
 	}
 }
