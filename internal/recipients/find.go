@@ -96,8 +96,8 @@ func (f Finder) addReads(ctx context.Context, t *tracker) (Received, error) {
 	return received, nil
 }
 
-// rangesOf returns all ranges of a room. Reads name messages by id, and the import audience gets only imported messages,
-// so both need the offsets of the room's messages.
+// rangesOf returns all ranges of a room. Reads name messages by id, and the import audience gets only imported
+// messages, so both need the offsets of the room's messages.
 func (f Finder) rangesOf(ctx context.Context, id event.RoomID, room *roomRanges, last event.Offset,
 ) (event.OffsetRanges, error) {
 	ranges, importsOnly := room.live.ranges, event.MergeRanges(room.importsOnly.ranges)

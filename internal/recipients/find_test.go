@@ -11,7 +11,6 @@ import (
 	"parley/internal/testutil/suite"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 // Every way to replay the log finds exactly the messages that each person received or read.
@@ -19,11 +18,8 @@ func TestFindAgreesWithTheRecipientsOfEachMessage(t *testing.T) {
 	got, missed := 0, 0
 	for seed := range uint64(suite.Size(8, 32)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			form := admintest.New
-			if seed%4 == 3 { // there, following a room is a setting
-				form = admintest.NewBefore03
-			}
-			f := newFirm(t, form(t, ""), seed)
+			before03 := seed%4 == 3 // there, following a room is a setting
+			f := newFirm(t, newPool(t, before03), seed)
 			for range 300 {
 				f.step()
 			}
@@ -77,7 +73,7 @@ func (f *firm) checkFind(person int) {
 
 // A person's reads count although they come after the period in which the person is asked to have received messages.
 func TestLaterReadsCount(t *testing.T) {
-	f := newFirm(t, admintest.New(t, ""), 1)
+	f := newFirm(t, newPool(t, false), 1)
 	room, ann, bea := f.closedRoom(f.people[0]), f.people[0], f.people[2]
 	f.post(ann, room, "before bea")
 	period := recipients.Query{People: f.pool.State().People().Find(bea), Last: f.pool.State().Offset()}
@@ -132,7 +128,7 @@ func (f *firm) lastRecipients() (got []event.Principal) {
 
 // The rule itself, by example.
 func TestWhoIsARecipient(t *testing.T) {
-	f := newFirm(t, admintest.New(t, ""), 1)
+	f := newFirm(t, newPool(t, false), 1)
 	ann, anton, bea, c, emile := f.people[0], f.people[1], f.people[2], f.people[3], f.people[4]
 	must := func(c chat.Command) { f.pool.Must(t, administrator, c) }
 	expect := func(what string, got []event.Principal, want ...event.Principal) {
@@ -182,7 +178,7 @@ func (l *countingLog) Read(from event.Offset, limit int) ([]event.Envelope, erro
 // The cost of a question follows what the person did, and not how much the others wrote.
 func TestTenTimesTheMessages(t *testing.T) {
 	eventsRead := func(messages int) int {
-		f := newFirm(t, admintest.New(t, ""), 1)
+		f := newFirm(t, newPool(t, false), 1)
 		ann, bea := f.people[0], f.people[2]
 		room := f.closedRoom(ann, bea)
 		for range messages {

@@ -10,7 +10,6 @@ import (
 	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 const (
@@ -23,7 +22,7 @@ var administrator = chat.Origin{By: "admin:test", Trusted: true}
 // firm is a pool in which random things happen. It notes who received or read each message, one event at a time.
 type firm struct {
 	t      *testing.T
-	pool   *admintest.Pool
+	pool   *pool
 	random *rand.Rand
 
 	people   []event.Principal // their present addresses
@@ -47,11 +46,11 @@ type message struct {
 
 func pick[T any](f *firm, list []T) T { return list[f.random.IntN(len(list))] }
 
-func newFirm(t *testing.T, pool *admintest.Pool, seed uint64) *firm {
+func newFirm(t *testing.T, pool *pool, seed uint64) *firm {
 	f := &firm{t: t, pool: pool, random: rand.New(rand.NewPCG(seed, 55))}
 	pool.OnApplied = f.observe
 	for _, name := range []string{"ann", "anton", "bea", "c", "émile", "zoe"} {
-		user := event.UserPrincipal(name + "@" + admintest.Domain)
+		user := event.UserPrincipal(name + "@" + domain)
 		f.people = append(f.people, user)
 		pool.Must(t, administrator, &chat.CreateUser{User: user, Info: event.UserInfo{Enabled: true}})
 	}
@@ -206,7 +205,8 @@ func (f *firm) administer() {
 		c = &chat.ChangeGroup{ID: group.ID, Info: group.Info, Remove: []event.Principal{f.principal()}}
 	case 5, 6:
 		role := pick(f, []event.Role{0, event.RoleMember, event.RoleMember, event.RoleManager})
-		c = &chat.ChangeRoom{ID: room.ID, Info: room.Info, Access: []event.Access{{Principal: f.principal(), Role: role}}}
+		access := []event.Access{{Principal: f.principal(), Role: role}}
+		c = &chat.ChangeRoom{ID: room.ID, Info: room.Info, Access: access}
 	case 7:
 		room.Info.Privacy, room.Info.Disabled = f.privacy(), f.random.IntN(4) == 0
 		c = &chat.ChangeRoom{ID: room.ID, Info: room.Info}
@@ -214,10 +214,11 @@ func (f *firm) administer() {
 		account.Info.Enabled = f.random.IntN(3) > 0
 		c = &chat.ChangeUser{User: account.URI, Info: account.Info}
 	case 9:
-		to := pick(f, append(f.freed, event.UserPrincipal(f.newName()+"@"+admintest.Domain)))
+		to := pick(f, append(f.freed, event.UserPrincipal(f.newName()+"@"+domain)))
 		c = &chat.ChangeUser{User: account.URI, Info: account.Info, To: to}
 	case 10:
-		sides := event.WallInfo{Name: "Wall", A: event.GroupPrincipal(f.groups[0]), B: event.GroupPrincipal(f.groups[1])}
+		a, b := event.GroupPrincipal(f.groups[0]), event.GroupPrincipal(f.groups[1])
+		sides := event.WallInfo{Name: "Wall", A: a, B: b}
 		c = pick(f, []chat.Command{&chat.SetWall{ID: wall, Info: sides}, &chat.RemoveWall{ID: wall}})
 	case 11, 12:
 		old := chat.ImportedMessage{ID: room.LastMessage + 2, Author: "sip:old@old.test", PostedAt: 1e18, Text: "old"}

@@ -10,7 +10,6 @@ import (
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/holds"
-	"parley/webfront/admin/admintest"
 )
 
 const matter = "Matter"
@@ -20,7 +19,7 @@ const matter = "Matter"
 func TestHoldKeepsWhatItsCustodiansGot(t *testing.T) {
 	for seed := range uint64(suite.Size(6, 24)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			f := newFirm(t, admintest.New(t, ""), seed)
+			f := newFirm(t, newPool(t, false), seed)
 			for step := range 300 {
 				f.step()
 				if step%100 == 50 {
@@ -49,11 +48,11 @@ func TestHoldKeepsWhatItsCustodiansGot(t *testing.T) {
 
 func (f *firm) resolve(s *chat.State) {
 	names := recipients.HoldsWithRooms(s, func(holds.Resolution) bool { return true })
-	err := f.finder().ResolveHolds(f.t.Context(), s, names, s.Offset(), func(c *chat.ResolveHold) (event.Offset, error) {
+	submit := func(c *chat.ResolveHold) (event.Offset, error) {
 		out, err := f.pool.Submit(f.t.Context(), chat.Request{Origin: administrator, Command: c})
 		return out.Offset, err
-	})
-	if err != nil {
+	}
+	if err := f.finder().ResolveHolds(f.t.Context(), s, names, s.Offset(), submit); err != nil {
 		f.t.Fatal(err)
 	}
 }
@@ -80,7 +79,7 @@ func (f *firm) checkHold(s *chat.State, exact bool) {
 // What happens while a hold is looked up is not lost: a read, and a new custodian.
 func TestOutdatedResolutionReleasesNothing(t *testing.T) {
 	for _, meanwhile := range []string{"read", "new custodian"} {
-		f := newFirm(t, admintest.New(t, ""), 1)
+		f := newFirm(t, newPool(t, false), 1)
 		ann, bea := f.people[0], f.people[2]
 		room, held := f.closedRoom(ann), f.pool.State().Directory().Group(f.groups[0])
 		f.post(ann, room, "before bea")
@@ -107,7 +106,7 @@ func TestOutdatedResolutionReleasesNothing(t *testing.T) {
 }
 
 func TestHoldWithMoreRoomsThanOneEventTakes(t *testing.T) {
-	f := newFirm(t, admintest.New(t, ""), 1)
+	f := newFirm(t, newPool(t, false), 1)
 	ann := f.people[0]
 	info := event.HoldInfo{Authors: []event.Principal{ann}, WithRooms: true}
 	f.pool.Must(t, administrator, &chat.SetHold{Hold: matter, Info: info})
@@ -129,7 +128,9 @@ func TestHoldWithMoreRoomsThanOneEventTakes(t *testing.T) {
 }
 
 func TestTooManyRangesLoseTheirSmallestGaps(t *testing.T) {
-	ranges := []event.OffsetRange{{First: 1, Last: 2}, {First: 10, Last: 11}, {First: 13, Last: 14}, {First: 30, Last: 30}}
+	ranges := []event.OffsetRange{
+		{First: 1, Last: 2}, {First: 10, Last: 11}, {First: 13, Last: 14}, {First: 30, Last: 30},
+	}
 	if got := fmt.Sprint(recipients.CloseSmallestGaps(ranges, 2)); got != "[{1 14} {30 30}]" {
 		t.Error(got)
 	}

@@ -1,43 +1,50 @@
 package chat
 
-import "parley/log/event"
+import (
+	"parley/log/event"
+	"parley/projections/chat/internal/audience"
+)
 
 // Recipients returns the people to whom an event in a room is addressed, such as a message or a reaction, ascending.
 // They are the Audience of the room and the MentionedOutsiders, or for an imported message the ImportAudience. s is the
 // state before the event. docs/develop/decisions/0013-recipients.md has the rule.
-func (s *State) Recipients(e *event.Envelope) []event.Principal { return s.state.Recipients(e) }
+func (s *State) Recipients(e *event.Envelope) []event.Principal {
+	return audience.Recipients(&s.state, e)
+}
 
 // Audience returns the users who belong to a room, connected or not, ascending.
-func (s *State) Audience(room event.RoomID) []event.Principal { return s.state.Audience(room) }
+func (s *State) Audience(room event.RoomID) []event.Principal {
+	return audience.Audience(&s.state, room)
+}
 
 // InAudience reports whether a user is in the Audience of a room.
 func (s *State) InAudience(room event.RoomID, user event.Principal) bool {
-	return s.state.InAudience(room, user)
+	return audience.InAudience(&s.state, room, user)
 }
 
 // ImportAudience returns the recipients of the messages that are imported into a room next, ascending: the Audience,
 // and the members who are not in it only because their account or the room is disabled.
 func (s *State) ImportAudience(room event.RoomID) []event.Principal {
-	return s.state.ImportAudience(room)
+	return audience.ImportAudience(&s.state, room)
 }
 
 // InImportAudience reports whether a user is in the ImportAudience of a room.
 func (s *State) InImportAudience(room event.RoomID, user event.Principal) bool {
-	return s.state.InImportAudience(room, user)
+	return audience.InImportAudience(&s.state, room, user)
 }
 
 // RoomsWithAudience returns the rooms in whose Audience or ImportAudience a user may be, some of them twice.
 func (s *State) RoomsWithAudience(user event.Principal) []event.RoomID {
-	return s.state.RoomsWithAudience(user)
+	return audience.RoomsWithAudience(&s.state, user)
 }
 
 // MentionedOutsiders returns the people whom a post in an open room mentions by name, if they may read the room and are
 // not in its Audience, ascending. s is the state before the event.
 func (s *State) MentionedOutsiders(e *event.Envelope) []event.Principal {
-	return s.state.MentionedOutsiders(e)
+	return audience.MentionedOutsiders(&s.state, e)
 }
 
 // FoldSparse applies an event although the events since the last one were skipped. It is for a state that answers
 // only who belongs to which room. That state needs all events that change rights and all that start or end a node,
 // and for the people of interest all joins, parts, marks and settings. It needs no messages.
-func (s *State) FoldSparse(e *event.Envelope) error { return s.state.FoldSparse(e) }
+func (s *State) FoldSparse(e *event.Envelope) error { return audience.FoldSparse(&s.state, e) }

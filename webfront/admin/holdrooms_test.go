@@ -49,7 +49,8 @@ func TestHoldWithRoomsKeepsWhatWasReceived(t *testing.T) {
 	want[admin.Problem](f, 409, "POST", "/rooms/Desk/messages/remove", remove("during"))
 	want[admin.Problem](f, 409, "DELETE", "/rooms/Desk", "")
 	for _, word := range []string{"newer", "after"} {
-		if r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Desk/messages/remove", remove(word)); r.Messages != 1 {
+		r := want[admin.MessagesRemoved](f, 200, "POST", "/rooms/Desk/messages/remove", remove(word))
+		if r.Messages != 1 {
 			t.Errorf("%s: %+v", word, r)
 		}
 	}

@@ -1,4 +1,6 @@
-package state
+// Package audience defines the recipients of a message (docs/develop/decisions/0013-recipients.md). They are the
+// audience of its room, and in an open room also the people whom it mentions.
+package audience
 
 import (
 	"iter"
@@ -7,61 +9,65 @@ import (
 
 	"parley/internal/text/spans"
 	"parley/log/event"
+	"parley/projections/chat/internal/state"
 )
 
-// This file defines the recipients of a message (docs/develop/decisions/0013-recipients.md). They are the audience of
-// its room, and in an open room also the people whom it mentions.
+// rule reports whether an account, which may be nil, belongs to a room.
+type rule func(*state.State, *state.Room, *state.User) bool
+
+func isOpen(r *state.Room) bool { return state.AccessOf(r).Gate.Open }
 
 // InAudience reports whether a user belongs to a room, and so is a recipient of whatever is posted there next.
-func (s *State) InAudience(room event.RoomID, user event.Principal) bool {
+func InAudience(s *state.State, room event.RoomID, user event.Principal) bool {
 	r := s.RoomTable.Get(room)
-	return r != nil && s.inAudience(r, s.Dir.User(user))
+	return r != nil && inAudience(s, r, s.Dir.User(user))
 }
 
-func (s *State) inAudience(r *Room, u *User) bool {
+func inAudience(s *state.State, r *state.Room, u *state.User) bool {
 	if !s.RightsOf(r, u).ReadHistory {
 		return false
 	}
-	return !r.access.Gate.Open || s.Participates(r.ID, u.URI) || s.Listed(r, u.URI)
+	return !isOpen(r) || s.Participates(r.ID, u.URI) || s.Listed(r, u.URI)
 }
 
 // InImportAudience reports whether a user is a recipient of the messages that are imported into a room next. Besides
 // the audience, that is every member who could read the room if neither the room nor the account were disabled: an
 // import also brings the history of closed projects and of people who have left.
-func (s *State) InImportAudience(room event.RoomID, user event.Principal) bool {
+func InImportAudience(s *state.State, room event.RoomID, user event.Principal) bool {
 	r := s.RoomTable.Get(room)
-	return r != nil && s.inImportAudience(r, s.Dir.User(user))
+	return r != nil && inImportAudience(s, r, s.Dir.User(user))
 }
 
-func (s *State) inImportAudience(r *Room, u *User) bool {
+func inImportAudience(s *state.State, r *state.Room, u *state.User) bool {
 	if u == nil {
 		return false
 	}
 	if s.IsEnabled(u) && !r.Info.Disabled {
-		return s.inAudience(r, u)
+		return inAudience(s, r, u)
 	}
-	in, enabled := s.Dir.Reach(u, nil), r.access.Gate
-	enabled.disabled = false
-	role := s.RoleOf(r, u) | r.access.Shared.Role(in)
-	return RightsIn(enabled, s.CategoryTable.Get(r.Info.Category), u, in, role).Member && !s.KeepsOut(r, u)
+	in, enabled := s.Dir.Reach(u, nil), r.Info
+	enabled.Disabled = false
+	role := s.RoleOf(r, u) | state.AccessOf(r).Shared.Role(in)
+	rights := state.RightsIn(state.GateOf(&enabled), s.CategoryTable.Get(r.Info.Category), u, in, role)
+	return rights.Member && !s.KeepsOut(r, u)
 }
 
 // Audience returns the users who are InAudience of a room, ascending.
-func (s *State) Audience(room event.RoomID) []event.Principal { return s.audience(room, s.inAudience) }
+func Audience(s *state.State, room event.RoomID) []event.Principal { return list(s, room, inAudience) }
 
 // ImportAudience returns the users who are InImportAudience of a room, ascending.
-func (s *State) ImportAudience(room event.RoomID) []event.Principal {
-	return s.audience(room, s.inImportAudience)
+func ImportAudience(s *state.State, room event.RoomID) []event.Principal {
+	return list(s, room, inImportAudience)
 }
 
-func (s *State) audience(room event.RoomID, belongs func(*Room, *User) bool) []event.Principal {
+func list(s *state.State, room event.RoomID, belongs rule) []event.Principal {
 	r := s.RoomTable.Get(room)
 	if r == nil {
 		return nil
 	}
 	var users []event.Principal
-	for u := range s.audienceCandidates(r) {
-		if u != nil && belongs(r, u) {
+	for u := range audienceCandidates(s, r) {
+		if u != nil && belongs(s, r, u) {
 			users = append(users, u.URI)
 		}
 	}
@@ -70,8 +76,8 @@ func (s *State) audience(room event.RoomID, belongs func(*Room, *User) bool) []e
 }
 
 // audienceCandidates yields the accounts that may belong to a room, some of them twice, and perhaps nil.
-func (s *State) audienceCandidates(r *Room) iter.Seq[*User] {
-	return func(yield func(*User) bool) {
+func audienceCandidates(s *state.State, r *state.Room) iter.Seq[*state.User] {
+	return func(yield func(*state.User) bool) {
 		for grant := range s.Access(r.ID) {
 			for u := range s.Dir.UsersIn(grant.Principal) {
 				if !yield(u) {
@@ -79,7 +85,7 @@ func (s *State) audienceCandidates(r *Room) iter.Seq[*User] {
 				}
 			}
 		}
-		if !r.access.Gate.Open {
+		if !isOpen(r) {
 			return
 		}
 		for user := range s.Markers(r.ID) {
@@ -96,10 +102,10 @@ func (s *State) audienceCandidates(r *Room) iter.Seq[*User] {
 }
 
 // RoomsWithAudience returns the rooms in whose audience or import audience a user may be, some of them twice.
-func (s *State) RoomsWithAudience(user event.Principal) []event.RoomID {
+func RoomsWithAudience(s *state.State, user event.Principal) []event.RoomID {
 	var rooms []event.RoomID
 	for _, principal := range s.Dir.Containing(user) {
-		s.GrantsOf.From(&Grant{Principal: principal}, func(g *Grant) bool {
+		s.GrantsOf.From(&state.Grant{Principal: principal}, func(g *state.Grant) bool {
 			if g.Principal == principal {
 				rooms = append(rooms, g.Room)
 			}
@@ -118,28 +124,28 @@ func (s *State) RoomsWithAudience(user event.Principal) []event.RoomID {
 // MentionedOutsiders returns the recipients of a message who are not in the audience of its room, ascending: the
 // people whom a post in an open room mentions by name, if they may read the room. The mention of a group reaches only
 // the audience. s is the state before the event.
-func (s *State) MentionedOutsiders(e *event.Envelope) []event.Principal {
+func MentionedOutsiders(s *state.State, e *event.Envelope) []event.Principal {
 	post, ok := e.Event.(*event.Posted)
 	if !ok || !strings.ContainsAny(post.Text, spans.AtSigns) {
 		return nil
 	}
 	r := s.RoomTable.Get(e.Room)
-	if r == nil || !r.access.Gate.Open {
+	if r == nil || !isOpen(r) {
 		return nil
 	}
 	return slices.DeleteFunc(spans.Mentioned(s.Spans(post.Text, e.By, e.Offset)), func(user event.Principal) bool {
 		u := s.Dir.User(user)
-		return !s.RightsOf(r, u).ReadHistory || s.inAudience(r, u)
+		return !s.RightsOf(r, u).ReadHistory || inAudience(s, r, u)
 	})
 }
 
 // Recipients returns the people to whom an event in a room is addressed, such as a message or a reaction, ascending.
 // They include its author, if the author belongs to the room. s is the state before the event.
-func (s *State) Recipients(e *event.Envelope) []event.Principal {
+func Recipients(s *state.State, e *event.Envelope) []event.Principal {
 	if e.Kind() == event.KindMessageImported {
-		return s.ImportAudience(e.Room)
+		return ImportAudience(s, e.Room)
 	}
-	recipients := append(s.Audience(e.Room), s.MentionedOutsiders(e)...)
+	recipients := append(Audience(s, e.Room), MentionedOutsiders(s, e)...)
 	slices.Sort(recipients)
 	return recipients
 }
