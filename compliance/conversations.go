@@ -67,7 +67,8 @@ func (c *Case) findConversations(ctx context.Context, src Source, first, last ev
 	if err != nil {
 		return err
 	}
-	theirs, err := c.finder(src).ConversationsAmong(ctx, slices.Collect(maps.Keys(direct.incomplete)), c.tenures(), last)
+	unsure := slices.Collect(maps.Keys(direct.incomplete))
+	theirs, err := c.finder(src).ConversationsAmong(ctx, unsure, c.tenures(), last)
 	for _, room := range theirs {
 		direct.theirs[room] = true
 		delete(direct.incomplete, room)

@@ -103,12 +103,13 @@ func TestCaseWithRooms(t *testing.T) {
 			if got := textsIn(dir); got != "got-offline got-mention got-directly got-by-reading" {
 				t.Errorf("%s, selected only: %v: has %s", kind.Name, selectedOnly, got)
 			}
-			if r.Said.ReceivedInRooms != 4 || r.Said.Received != 1 || bytes.Contains(received(t, dir), []byte("canary")) {
+			reveals := bytes.Contains(received(t, dir), []byte("canary"))
+			if r.Said.ReceivedInRooms != 4 || r.Said.Received != 1 || reveals {
 				t.Errorf("%s, selected only: %v: %+v", kind.Name, selectedOnly, r.Said)
 			}
 			for _, room := range r.Case.Received {
-				if i := slices.IndexFunc(room.Ranges, func(r event.OffsetRange) bool { return r.First != r.Last }); i >= 0 {
-					t.Errorf("the range %v is not trimmed to its message", room.Ranges[i])
+				if slices.ContainsFunc(room.Ranges, func(r event.OffsetRange) bool { return r.First != r.Last }) {
+					t.Errorf("the ranges %v are not trimmed to their messages", room.Ranges)
 				}
 			}
 		}
@@ -121,7 +122,8 @@ func TestCaseWithRooms(t *testing.T) {
 	for _, selectedOnly := range []bool{false, true} {
 		dir, key := o.caseOf(&csv.Kind, "", compliance.Asked{First: 1, People: []string{"alice"}, WithRooms: true,
 			Withhold: []string{"Lobby"}, SelectedOnly: selectedOnly})
-		if r := mustVerify(t, dir, key); textsIn(dir) != "got-offline got-directly" || r.Case.Withheld[0].Messages != 2 {
+		r := mustVerify(t, dir, key)
+		if textsIn(dir) != "got-offline got-directly" || r.Case.Withheld[0].Messages != 2 {
 			t.Errorf("without the lobby: %s, %v", textsIn(dir), r.Case.Withheld)
 		}
 	}
@@ -138,7 +140,8 @@ func TestCaseWithRooms_period(t *testing.T) {
 	o := newOffice(t)
 	desk := o.secretRoom("Desk", alice, bob)
 	o.say(bob, desk, "canary-too-early")
-	asked := compliance.Asked{First: o.Head() + 1, Since: o.State().At() + 1, People: []string{"alice"}, WithRooms: true}
+	asked := compliance.Asked{First: o.Head() + 1, People: []string{"alice"}, WithRooms: true}
+	asked.Since = o.State().At() + 1
 	o.say(bob, desk, "got-in-time")
 	o.say(bob, adaptertest.Lobby, "canary-unread")
 	o.say(bob, adaptertest.Lobby, "got-later")

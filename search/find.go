@@ -132,11 +132,19 @@ func (s *Search) reaches(ctx context.Context, o event.Offset) bool {
 // the words only in a link or in their RTF form. A query that selects by nothing is valid. The hits are complete up to the event at an
 // offset, but for the texts that administrators have put in the place of others.
 func (s *Search) Audit(ctx context.Context, q MessageQuery, most int) (hits []Hit, upTo event.Offset, err error) {
+	return s.AuditWithin(ctx, q, most, nil)
+}
+
+// AuditWithin is Audit for only those messages of which within reports true. nil stands for all.
+func (s *Search) AuditWithin(ctx context.Context, q MessageQuery, most int,
+	within func(event.RoomID, event.Offset) bool,
+) (hits []Hit, upTo event.Offset, err error) {
 	which, err := q.selectionFor(false)
 	if err != nil {
 		return nil, 0, err
 	}
 	f := finder{q: &q, which: which, of: map[*segment]*candidates{}, last: math.MaxUint64, limit: most}
+	f.within = within
 	if err = f.begin(s.src); err == nil {
 		err = s.messages.readUpTo(func(all []*segment, last event.Offset) error {
 			upTo = last

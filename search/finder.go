@@ -27,6 +27,8 @@ type finder struct {
 	of          map[*segment]*candidates
 	corrections []event.Correction // of the clock
 
+	within func(event.RoomID, event.Offset) bool // nil: all messages
+
 	eras     []place     // still to be read, in order
 	imported []candidate // of the last era that was read, in order
 }
@@ -117,7 +119,8 @@ type candidate struct {
 func (f *finder) check(in *segment, doc uint32) (c candidate, err error) {
 	err = in.row(doc, func(o event.Offset, r row) {
 		if c.moment = (moment{r.at, o}); f.which.has(r) {
-			if room := r.roomID(); f.visible == nil || f.visible(room) {
+			room := r.roomID()
+			if (f.visible == nil || f.visible(room)) && (f.within == nil || f.within(room, o)) {
 				c.hit = Hit{Offset: o, Room: room, MessageID: r.id}
 			}
 		}

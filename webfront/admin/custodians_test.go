@@ -245,8 +245,8 @@ func TestSearchWithGroupsAndConversations(t *testing.T) {
 	if len(got) != 4 {
 		t.Errorf("message search: %+v", got)
 	}
-	if scope := f.last().Event.(*event.AdminRead).Scope(); len(scope.Conversations) != 2 {
-		t.Errorf("the record lacks the conversations: %+v", scope)
+	if scope := f.last().Event.(*event.AdminRead).Scope(); len(scope.Conversations) != 3 {
+		t.Errorf("the record lacks the conversations, or the room with a counted hit: %+v", scope)
 	}
 
 	parked := userOrigin("alice").By.Park(f.pool.State().People().ID(userOrigin("alice").By)).Address()
@@ -262,7 +262,8 @@ func TestSearchWithGroupsAndConversations(t *testing.T) {
 	if got := f.warnings("PUT", "/holds/H", `{"user_uri":["alice"]}`); !strings.Contains(got, parked) {
 		t.Errorf("the hold does not name the earlier owner: %q", got)
 	}
-	f.same("both owners", f.warnings("GET", "/messages/page?user_uri=alice&user_uri="+url.QueryEscape(parked), ""), "")
+	both := "/messages/page?with_rooms=true&user_uri=alice&user_uri=" + url.QueryEscape(parked)
+	f.same("both owners", f.warnings("GET", both, ""), "")
 	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?user_uri=group:Desk", "") // it is empty now
 	f.refused(404, chat.CodeNotFound, "GET", "/messages/page?user_uri=group:Dusk", "")
 	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?with_conversations=true", "")

@@ -23,15 +23,17 @@ func (f *fixture) imported(name string, members []string, authors ...string) eve
 		create.Access = append(create.Access, event.Access{Principal: userOrigin(member).By, Role: event.RoleMember})
 	}
 	f.pool.Advance(time.Second)
-	rows := &chat.ImportMessages{Room: f.pool.Must(f.t, importOrigin, create).Result.Room, Source: "sip:old@contoso.test"}
+	room := f.pool.Must(f.t, importOrigin, create).Result.Room
+	rows := &chat.ImportMessages{Room: room, Source: "sip:old@contoso.test"}
 	for i, author := range authors {
 		rows.Messages = append(rows.Messages, chat.ImportedMessage{
-			ID: uint64(i + 1), Author: userOrigin(author).By, PostedAt: f.pool.Now() - 100 + event.Time(i), Text: author,
+			ID: uint64(i + 1), Author: userOrigin(author).By, PostedAt: f.pool.Now() - 100 + event.Time(i),
+			Text: author,
 		})
 	}
 	f.pool.Must(f.t, importOrigin, rows)
 	f.pool.Advance(time.Second)
-	return rows.Room
+	return room
 }
 
 func (f *fixture) rename(room event.RoomID, name string) {

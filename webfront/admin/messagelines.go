@@ -6,8 +6,10 @@ import (
 	"net/http"
 	"slices"
 
+	"parley/internal/adminapi"
 	"parley/internal/answer"
 	"parley/internal/objects"
+	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/webfront/admin/internal/core"
@@ -20,9 +22,10 @@ type listing struct {
 	only   []chat.Room // the rooms that the request names
 	search bool        // the words are those of a search, and not a filter
 
-	own           core.Selection // what the people whom the request names have written
-	conversations []event.RoomID // their direct conversations, ascending, if the request asks for them
-	anybody       core.Selection // what is selected in these
+	own      core.Selection      // what the people whom the request names have written
+	people   event.Tenures       // who they are
+	byOthers recipients.Received // their direct conversations and what they received, if the request asks for that
+	anybody  core.Selection      // what is selected there
 }
 
 func (l *listing) rooms() iter.Seq[chat.Room] {
@@ -41,7 +44,7 @@ func (l *listing) roomIDs() (ids []event.RoomID) {
 }
 
 func (l *listing) selectionIn(room event.RoomID) *core.Selection {
-	if _, direct := slices.BinarySearch(l.conversations, room); direct {
+	if l.byOthers[room] != nil {
 		return &l.anybody
 	}
 	return &l.own
@@ -74,21 +77,28 @@ func (a *API) prepareListing(w http.ResponseWriter, r *http.Request, l *listing)
 	} else {
 		core.WarnOfOperators(w, q.Filter, filterHasNoOperators)
 	}
-	l.own, l.conversations = l.anybody, core.Among(people.Conversations, l.roomIDs())
+	audience := core.Audience{State: l.state, People: people, Rooms: l.roomIDs(), Since: l.anybody.Query.From}
+	if l.byOthers, err = a.core.ByOthers(r, audience); err != nil {
+		return err
+	}
+	l.own, l.people = l.anybody, people.Tenures
 	l.own.Query.Authors = people.People
 
 	scope := core.FilterScope(l.state, l.own.Query, "")
-	scope.Rooms, scope.MessageID, scope.Conversations = l.roomIDs(), l.own.OnlyID(), l.conversations
+	scope.Rooms, scope.MessageID, scope.Conversations = l.roomIDs(), l.own.OnlyID(), l.byOthers.Rooms()
 	scope.Details = l.search // it shows, or at least counts, the names and topics that match
-	if err := a.core.RecordRead(r, scope); err != nil {
-		return err
-	}
+	var leftOut adminapi.ReceivedLeftOut
 	if l.search {
 		l.own.AsUsers()
 		l.anybody.AsUsers()
+		leftOut = a.core.LeftOut(r, audience, &scope, a.furtherHits(l, q.Filter))
 	}
-	if len(l.conversations) > 0 {
-		if err := a.narrow(r.Context(), l.state, &l.anybody, q.Filter, l.conversations); err != nil {
+	if err := a.core.RecordRead(r, scope); err != nil {
+		return err
+	}
+	core.AddWarnings(w, leftOut.Warnings("hit"))
+	if len(l.byOthers) > 0 {
+		if err := a.narrow(r.Context(), l.state, &l.anybody, q.Filter, l.byOthers.Rooms()); err != nil {
 			return err
 		}
 	}
@@ -103,7 +113,7 @@ func (a *API) matchingTexts(ctx context.Context, l *listing) ([]desk.OtherText, 
 	own, anybody := l.own.Filter(l.state), l.anybody.Filter(l.state)
 	return slices.DeleteFunc(texts, func(t desk.OtherText) bool {
 		filter := own
-		if l.selectionIn(t.Room) == &l.anybody {
+		if l.byOthers.Has(t.Room, t.Offset) {
 			filter = anybody
 		}
 		return !filter.Means(t.Author, t.Written, t.Texts...) || !l.own.Has(t.Texts)
@@ -188,7 +198,14 @@ func (a *API) selectedIn(ctx context.Context, l *listing, room chat.Room) iter.S
 	if sel.Among != nil && sel.Among[room.ID] == nil {
 		return func(func(core.StoredMessage, error) bool) {}
 	}
-	return sel.Of(l.state, a.core.ByTime(ctx, l.state, room, *sel))
+	return sel.Of(l.state, func(yield func(core.StoredMessage, error) bool) {
+		for m, err := range a.core.ByTime(ctx, l.state, room, *sel) {
+			theirs := sel == &l.own || l.byOthers.Has(room.ID, m.Offset) || l.people.Has(m.By, m.At)
+			if (err != nil || theirs) && !yield(m, err) {
+				return
+			}
+		}
+	})
 }
 
 func (a *API) messageLine(ctx context.Context, l *listing, room *chat.Room, m *core.StoredMessage) (any, error) {

@@ -20,7 +20,7 @@ import (
 func (a *API) messageRoutes() []core.Route {
 	selecting := []core.Param{{Name: "filter", Doc: "words separated by blanks"}, {Name: "match_clause", Values: []string{"all", "or", "exact"}},
 		{Name: "case_sensitive", Kind: "boolean"}, {Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
-		core.PostedBy, core.WithConversations, core.ResultSize}
+		core.PostedBy, core.WithConversations, core.WithRooms, core.ResultSize}
 	return []core.Route{
 		{Method: "GET", Path: "/rooms/{room}/messages", Right: roles.MessageRead, Recorded: true, Out: Message{}, Lines: true,
 			Summary: "Messages of a room, oldest first", Handle: a.getMessages,

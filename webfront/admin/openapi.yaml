@@ -7864,6 +7864,11 @@ paths:
           name: with_conversations
           schema:
             type: boolean
+        - description: for the people named, also what they received or read in any room; it includes with_conversations
+          in: query
+          name: with_rooms
+          schema:
+            type: boolean
         - description: 'maximum number of results, 0 to 2147483647; default: all'
           in: query
           name: result_size
@@ -7928,6 +7933,11 @@ paths:
         - description: for the people named, also what others wrote to them in direct conversations
           in: query
           name: with_conversations
+          schema:
+            type: boolean
+        - description: for the people named, also what they received or read in any room; it includes with_conversations
+          in: query
+          name: with_rooms
           schema:
             type: boolean
         - description: 'in one of these rooms or categories; default: all'
@@ -9218,6 +9228,11 @@ paths:
         - description: for the people named, also what others wrote to them in direct conversations
           in: query
           name: with_conversations
+          schema:
+            type: boolean
+        - description: for the people named, also what they received or read in any room; it includes with_conversations
+          in: query
+          name: with_rooms
           schema:
             type: boolean
         - description: 'maximum number of results, 0 to 2147483647; default: all'

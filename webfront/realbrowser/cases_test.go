@@ -74,7 +74,7 @@ func TestCase(t *testing.T) {
 	b.find(field("Rooms") + `[@aria-invalid="true"]`)
 	b.click(`//button[@aria-label="Remove Nowhere"]`)
 	b.click(count)
-	b.find(`//a[.="Download"]`)
+	b.find(`//a[.="Download"][contains(@href, "with_rooms=true")]`)
 	b.enter(field("Withhold rooms"), "Lobby"+enterKey)
 	b.click(field("Format of the records") + `/option[@value="rsmf"]`)
 	b.click(count)
@@ -82,6 +82,9 @@ func TestCase(t *testing.T) {
 	b.find(`//a[.="Download"][contains(@href, "format=rsmf") and contains(@href, "withhold_room=Lobby")]`)
 	b.click(`//button[@aria-label="Remove Lobby"]`)
 	b.click(field("Format of the records") + `/option[@value="csv"]`)
+	b.click(field("With what they received"))
+	b.click(count)
+	b.find(`//a[.="Download"][not(contains(@href, "with_rooms"))]`)
 	b.enter(field("Rooms"), "Lobby"+enterKey)
 	if counted := texts(".figure"); len(counted) > 0 {
 		t.Errorf("the choice is another, and the page still says %q", counted)

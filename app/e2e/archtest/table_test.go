@@ -368,6 +368,7 @@ var table = []row{
 			"projections/chat/holds", "internal/objects", "internal/recipients"}, never: []ban{noRaft}},
 	{pkg: "webfront/internal/desk",
 		may: []string{"internal/erasure/traces", "internal/auditindex", "internal/text/rtf", "internal/text/words",
+			"internal/recipients",
 			"log/event", "projections/chat", "internal/logreplay", "projections/chat/directory",
 			"projections/chat/match", "projections/chat/roles", "projections/history", "search", "internal/dump",
 			"internal/objects", "internal/threads"}, never: []ban{noRaft}},

@@ -48,8 +48,8 @@ reactions and pins of others in their direct conversations, and in rooms while t
 left since ('parley manual reference/retention#recipients'). --with-conversations adds only the direct conversations,
 including imported ones. Without --with-rooms, a warning says how many received messages the export leaves out.
 
---group selects the present members of a group. If somebody
-else had an address before, the command and the page name that earlier owner, whom the export leaves out.
+--group selects the present members of a group. If somebody else had an address before, the command and the page name
+that earlier owner, whom the export leaves out.
 
 --withhold-room leaves a room out, even if --room or --user selects it. The export has its GUID and the number of its
 messages, but not its name, topic, texts or files. It also lacks the words of searches in that room, and the events

@@ -31,7 +31,7 @@ const (
 	byFilter = " filter=news filter=NEWS+vault match_clause=or match_clause=exact start_date={then} end_date={then}" +
 		" user_uri={writer} user_uri={user} user_uri=group:{group} result_size=1"
 	bySearch = " room={name} all_texts=true all_texts=true&filter=topic user_uri={user}&with_conversations=true" +
-		byFilter
+		" user_uri={user}&with_rooms=true" + byFilter
 	byCase = " room={name} room={decoy} user={writer} user={user} user=admin:boss selected_only=true" +
 		" user=group:{group}" + byPeriod
 	byOffset = " from={posted} to={posted}"
@@ -72,7 +72,8 @@ var disclosingRoutes = []disclosing{
 	{route: "GET /rooms/{room}/file", base: "file={file}", messages: true, variants: "file={picture} name=b.txt"},
 	{route: "GET /rooms/{room}/insiders", variants: byPage + byPeriod},
 	{route: "GET /rooms/{room}/messages", messages: true,
-		variants: "id=1 id=3 case_sensitive=true user_uri={user}&with_conversations=true" + byFilter},
+		variants: "id=1 id=3 case_sensitive=true user_uri={user}&with_conversations=true" +
+			" user_uri={user}&with_rooms=true" + byFilter},
 	{route: "GET /rooms/{room}/past", variants: "at={then}"},
 	{route: "GET /rooms/{room}/readers", variants: "id=1 file={file}" + byPage + byPeriod},
 	{route: "POST /walls", base: "what_if=true&since={began}", variants: "what_if=true since={then} result_size=1" +

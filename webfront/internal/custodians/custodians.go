@@ -27,12 +27,6 @@ type Selection struct {
 	Notes []string
 }
 
-// Has reports whether the selection includes what somebody wrote in a room at a time. The zero value includes all.
-func (sel *Selection) Has(room event.RoomID, by event.Principal, at event.Time) bool {
-	_, inConversation := slices.BinarySearch(sel.Conversations, room)
-	return inConversation || sel.Tenures.Allows(by, at)
-}
-
 // Resolver answers from one state, and from the log up to that state.
 type Resolver struct {
 	State *chat.State

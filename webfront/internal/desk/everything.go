@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/log/event"
+	"parley/internal/recipients"
 	"parley/projections/history"
 	"parley/search"
 )
@@ -17,26 +17,40 @@ type Hits struct {
 	Total int // from the first hit of the page on; more than MaxCounted stands for any such number
 }
 
-// FindMessages is Find, and adds what anybody wrote in some direct conversations. They are among the rooms of the
-// question, if it names rooms.
-func (d *Desk) FindMessages(ctx context.Context, q Question, conversations []event.RoomID, n int) (Hits, error) {
+// FindMessages is Find, and adds what anybody wrote in some ranges, such as direct conversations. They are in the rooms
+// of the question, if it names rooms.
+func (d *Desk) FindMessages(ctx context.Context, q Question, byOthers recipients.Received, n int) (Hits, error) {
 	page, total, err := d.Find(ctx, q, n)
 	own := Hits{page, total}
-	if err != nil || len(conversations) == 0 {
+	if err != nil || len(byOthers) == 0 {
 		return own, err
 	}
-	q.Rooms = conversations
-	_, countedTwice, err := d.Find(ctx, q, 0)
-	if err != nil {
-		return Hits{}, err
-	}
-	q.Authors = nil
-	page, total, err = d.Find(ctx, q, n)
-	return q.merge(own, Hits{page, total}, countedTwice, n), err
+	anybody, countedTwice, err := d.findWithin(ctx, q, byOthers, n)
+	return q.merge(own, anybody, countedTwice, n), err
 }
 
-// Matching returns those of some other texts that a question selects. In conversations, anybody's texts count.
-func (d *Desk) Matching(q Question, conversations []event.RoomID, texts []OtherText) ([]SearchHit, error) {
+// FurtherHits counts the messages in some ranges that a question would find if it had no authors, and does not find.
+func (d *Desk) FurtherHits(ctx context.Context, q Question, among recipients.Received,
+) (count int, complete bool, err error) {
+	anybody, own, err := d.findWithin(ctx, q, among, 0)
+	return max(anybody.Total-own, 0), anybody.Total <= MaxCounted, err
+}
+
+// findWithin returns the first n hits of a question by anybody in some ranges, and how many hits its authors have
+// there.
+func (d *Desk) findWithin(ctx context.Context, q Question, ranges recipients.Received, n int,
+) (anybody Hits, own int, err error) {
+	q.Rooms, q.within = ranges.Rooms(), ranges.Has
+	if _, own, err = d.Find(ctx, q, 0); err != nil {
+		return Hits{}, 0, err
+	}
+	q.Authors = nil
+	anybody.Page, anybody.Total, err = d.Find(ctx, q, n)
+	return anybody, own, err
+}
+
+// Matching returns those of some other texts that a question selects. In byOthers, anybody's texts count.
+func (d *Desk) Matching(q Question, byOthers recipients.Received, texts []OtherText) ([]SearchHit, error) {
 	a, err := d.prepare(q)
 	if err != nil {
 		return nil, err
@@ -50,7 +64,7 @@ func (d *Desk) Matching(q Question, conversations []event.RoomID, texts []OtherT
 	var hits []SearchHit
 	for i := range texts {
 		text, asked := &texts[i], a
-		if slices.Contains(conversations, text.Room) {
+		if byOthers.Has(text.Room, text.Offset) {
 			asked = &anybody
 		}
 		message := history.Message{Text: strings.Join(text.Texts, "\n")}

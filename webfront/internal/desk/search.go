@@ -25,6 +25,8 @@ type Question struct {
 	Rooms       []event.RoomID // empty: all
 	Oldest      bool           // first
 	After       event.Offset   // of the last hit of the page before; 0: none
+
+	within func(event.RoomID, event.Offset) bool // nil: all messages
 }
 
 // SearchHit is a version of a message that was found, or another text.
@@ -78,7 +80,7 @@ func (a *asked) means(room event.RoomID, m *history.Message) bool {
 	if len(a.rooms) > 0 && !a.rooms[room] || !a.people.Allows(m.By, m.At) || !inPeriod {
 		return false
 	}
-	if m.Erased || m.Replaces.Withdrawn {
+	if m.Erased || m.Replaces.Withdrawn || a.within != nil && !a.within(room, m.Offset) {
 		return false
 	}
 	return a.words.Size() == 0 ||
@@ -108,7 +110,7 @@ func (d *Desk) candidates(ctx context.Context, a *asked, most int) (indexed []se
 		if q.By, q.During = a.people.Split(); a.To != 0 {
 			q.To = a.To + 1
 		}
-		indexed, upTo, err = d.Search.Audit(ctx, q, most)
+		indexed, upTo, err = d.Search.AuditWithin(ctx, q, most, a.within)
 		if invalid, ok := errors.AsType[*search.QueryError](err); ok {
 			return nil, nil, chat.Refuse(chat.CodeInvalid, "%s", invalid.Reason)
 		} else if err != nil {

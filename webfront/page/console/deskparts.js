@@ -61,8 +61,7 @@ export const withRooms = {
  * warningText returns a warning of the server as a sentence, with the console's switch in the place of an option.
  * @param {string} text
  */
-export const warningText = (text) =>
-  text[0].toUpperCase() + text.slice(1).replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`);
+export const warningText = (text) => text[0].toUpperCase() + text.slice(1).replace(/add --with-rooms, .*? API/u, `turn on “${withRooms.label}”.`);
 
 /** @param {string} time in RFC 3339 */
 export const stamp = (time) => el("time", { datetime: new Date(time).toISOString(), title: time }, spoken(time));

@@ -7,7 +7,7 @@ import { deeds } from "./activity.js";
 import { showConversation } from "./conversation.js";
 import { dayFields, endOf, startOf } from "./days.js";
 import { actor, answered, content, face, further, leftOut, linkButton, look } from "./deskparts.js";
-import { marks, numbered, stamp, valuesOf } from "./deskparts.js";
+import { marks, numbered, stamp, valuesOf, withRooms } from "./deskparts.js";
 import { form } from "./form.js";
 import { go, href, remember } from "./links.js";
 import { badge, banner, card, count, heading, link, plain, tabs } from "./parts.js";
@@ -92,6 +92,7 @@ const fields = () => [
     ],
   },
   { name: "user_uri", label: "Written by", kind: "list", suggest: "members", placeholder: "Anybody" },
+  withRooms,
   withConversations,
   { name: "room", label: "In the rooms", kind: "list", suggest: "rooms", placeholder: "All rooms" },
   ...dayFields("start_date", "end_date"),
@@ -100,8 +101,8 @@ const fields = () => [
 /** @param {View} view */
 function showSearch({ main, query, signal }) {
   const results = el("div", { class: "stack" });
-  const run = answered(results, async (values) => {
-    const asked = { ...values, with_conversations: values.with_conversations || "" };
+  const run = answered(results, async (given) => {
+    const asked = { ...given, with_conversations: given.with_conversations || "" };
     const found = await hits(asked, signal);
     remember(["search"], asked);
     return el(
@@ -111,7 +112,8 @@ function showSearch({ main, query, signal }) {
       found,
     );
   });
-  const asking = form({ fields: [...fields(), purposeField()], values: valuesOf(fields(), query), submit: "Search", label: "Search", run });
+  const values = { with_rooms: true, ...valuesOf(fields(), query) };
+  const asking = form({ fields: [...fields(), purposeField()], values, submit: "Search", label: "Search", run });
   asking.classList.add("asking", "card");
   main.append(asking, results);
   if (String(query)) {
@@ -135,9 +137,10 @@ function advice(words) {
  * @param {Record<string, any>} values of the form @param {AbortSignal} signal
  */
 async function hits(values, signal) {
-  const { order, filter = "", match_clause, user_uri, with_conversations, room, start_date, end_date } = values;
+  const { order, filter = "", match_clause, user_uri, with_rooms, with_conversations, room, start_date, end_date } = values;
   const question = {
     all_texts: true,
+    with_rooms: (with_rooms && user_uri?.length > 0) || "",
     with_conversations,
     filter,
     match_clause,
@@ -172,8 +175,8 @@ async function hits(values, signal) {
   const everything = total === rows.length && !user_uri && !room; // then a case is about the rooms of the hits
   const rooms = everything ? [...new Set(rows.map((h) => h.room_name))] : room;
   const period = { since: start_date, until: end_date };
-  const toHold = { user_uri, with_conversations, rooms: room, start_date, end_date };
-  const toExport = { user: user_uri, with_conversations, room: rooms, ...period };
+  const toHold = { user_uri, with_rooms, with_conversations, rooms: room, start_date, end_date };
+  const toExport = { user: user_uri, with_rooms, with_conversations, room: rooms, ...period };
   const next = el(
     "div",
     { class: "choices" },

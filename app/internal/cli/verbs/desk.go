@@ -31,6 +31,8 @@ var (
 			"separated by commas"}
 	withTheirConversations = Option{Name: "with-conversations", Kind: Switch, Query: true,
 		Help: "for the people named, also what others wrote to them in direct conversations"}
+	withTheirRooms = Option{Name: "with-rooms", Kind: Switch, Query: true,
+		Help: "for the people named, also what they received or read in any room; includes --with-conversations"}
 )
 
 // Reason is an option of all commands that can erase messages, or need a second administrator.
@@ -57,7 +59,7 @@ func desk() []Verb {
 			Options: query(Option{Name: "filter", Also: "words", Value: "WORDS",
 				Help: "only messages with these words; operators and phrases work as in message search"},
 				matchClause,
-				postedBy, withTheirConversations, AllTexts,
+				postedBy, withTheirConversations, withTheirRooms, AllTexts,
 				Option{Name: "room", Kind: Words, Value: "ROOMS", Help: "only in these rooms, or in those of --category"}, Option{Name: "category", Kind: Words, Value: "CATEGORIES", Help: "only in their rooms"},
 				as(since, "start_date"), as(until, "end_date"), Option{Name: "oldest-first", Kind: Switch, Help: "begin with the oldest message"},
 				id("after", "continue after the hit with this offset, which is the last column"), size),

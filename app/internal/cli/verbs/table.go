@@ -179,7 +179,7 @@ func messages() []Verb {
 		{Words: "message get", Arg: One, ArgWord: "ROOM", ArgFlag: "identity", Short: "Show messages of a room, oldest first", Lines: true,
 			Long:   "Before any message is shown, the log records which administrator is reading the messages.\nAll versions of a message are shown, and also messages that were posted while the history was off.",
 			Method: http.MethodGet, Path: "/rooms/{}/messages", Right: roles.MessageRead,
-			Options: append(query(matching...), withTheirConversations, resultSize)},
+			Options: append(query(matching...), withTheirConversations, withTheirRooms, resultSize)},
 		{Words: "message search", Arg: Several, ArgWord: "WORDS", ArgFlag: "filter", ArgKey: "filter", Short: "Find messages in all rooms", Lines: true, Slow: true,
 			Long: "A message is found if it has all the words. Combine words and phrases with AND, OR, NOT and\n" +
 				"brackets, as in '(merger OR \"next year\") NOT lunch'. Operators are written in capitals, and are\n" +
@@ -188,7 +188,7 @@ func messages() []Verb {
 				"and in earlier versions of messages. The log records the search before any message is shown.",
 			Method: http.MethodGet, Path: "/messages", Right: roles.MessageRead,
 			Options: append(query(Option{Name: "room", Value: "ROOMS"}.only("in these rooms"),
-				postedBy, withTheirConversations, AllTexts,
+				postedBy, withTheirConversations, withTheirRooms, AllTexts,
 				Option{Name: "since", Field: "start_date", Kind: Time, Value: "TIME", Help: "only messages posted at this time or later"},
 				Option{Name: "until", Field: "end_date", Kind: End, Value: "TIME", Help: "only messages posted at this time or earlier; a date alone includes that day"},
 				matchClause,

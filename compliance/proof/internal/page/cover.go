@@ -241,8 +241,8 @@ func (b *Book) proven(s *sheet, f *Facts) {
 		"The case has what the chosen people did and wrote. What others answered is not in it.")
 	item(f.WithRooms, "The case has what the chosen people did and wrote, and what they received or read. "+
 		"A person receives a message by belonging to its room or by being mentioned, and need not have seen it.")
-	item(f.WithConversations && !f.WithRooms, "The case has what the chosen people did and wrote, and what others wrote in their "+
-		"direct conversations. What others wrote in rooms is not in it.")
+	item(f.WithConversations && !f.WithRooms, "The case has what the chosen people did and wrote, and what "+
+		"others wrote in their direct conversations. What others wrote in rooms is not in it.")
 	item(true, "Each correction and each withdrawal counts as a message.")
 	counted(b.erased, "Messages whose texts were removed before the export: <b>%s</b>. Their authors and times are still proven.")
 	counted(f.Unheld, "Removed messages of which only the server’s signature says that no legal hold kept them: <b>%s</b>.")

@@ -132,9 +132,9 @@ func (b *Book) unprovenCustodians(s *sheet, f *Facts) {
 	if f.WithRooms && f.Selection {
 		s.line("<li><b>That the chosen people received these messages.</b> Only the server’s signature says so.</li>")
 	} else if f.WithRooms {
-		s.line("<li><b>Which messages the chosen people received.</b> Only the server’s signature says who belonged " +
-			"to a room. The check confirms that no message is missing which the case’s own events show them to have " +
-			"got: by being connected to its room, or by reading it.</li>")
+		s.line("<li><b>Which messages the chosen people received.</b> Only the server’s signature says who " +
+			"belonged to a room. The check confirms that no message is missing which the case’s own events show " +
+			"them to have got: by being connected to its room, or by reading it.</li>")
 	}
 	if len(b.authors) > 0 {
 		s.line("<li><b>Which addresses belong to one author.</b> Only the server’s signature says so.</li>")

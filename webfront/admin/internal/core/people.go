@@ -16,9 +16,14 @@ import (
 var WithConversations = Param{Name: "with_conversations", Kind: "boolean",
 	Doc: "for the people named, also what others wrote to them in direct conversations"}
 
-// WithRooms is another one.
+// WithRooms is the parameter for all that some people received or read.
 var WithRooms = Param{Name: "with_rooms", Kind: "boolean",
 	Doc: "for the people named, also what they received or read in any room; it includes with_conversations"}
+
+// ErrRoomsOfNobody refuses WithRooms without people.
+func ErrRoomsOfNobody() error {
+	return chat.Refuse(chat.CodeInvalid, "with_rooms needs the people or groups whose received messages are wanted")
+}
 
 // Resolver returns the resolver of people, groups and holds for a state.
 func (a *Server) Resolver(s *chat.State) custodians.Resolver {
@@ -34,7 +39,10 @@ func (a *Server) Recipients() recipients.Finder {
 // asks for them. It adds a warning to the answer for everybody who is left out.
 func (a *Server) SelectPeople(w http.ResponseWriter, r *http.Request, s *chat.State, names []string,
 ) (custodians.Selection, error) {
-	conversations := r.URL.Query().Get(WithConversations.Name) == "true"
+	if asksWithRooms(r) && len(names) == 0 {
+		return custodians.Selection{}, ErrRoomsOfNobody()
+	}
+	conversations := asksWithRooms(r) || r.URL.Query().Get(WithConversations.Name) == "true"
 	sel, err := a.Resolver(s).Resolve(r.Context(), names, conversations)
 	AddWarnings(w, sel.Notes)
 	return sel, err

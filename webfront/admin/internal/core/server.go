@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"parley/internal/objects"
+	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat"
 	"parley/projections/chat/passwords"
@@ -25,6 +26,10 @@ type Server struct {
 	Rebuilds      chan struct{}                // has an element for each past state that is being built
 	EffectBudget  int                          // messages that the preview of one change may read
 	NamesByHash   map[[sha256.Size]byte]string // the credentials of the configuration, by the hash of the token
+
+	// CountWithin is how long a search may count the received messages that it leaves out.
+	CountWithin time.Duration
+	Received    *recipients.Cache // for searches
 }
 
 // New returns a Server that keeps o, and fills in its defaults.
@@ -38,6 +43,8 @@ func New(o *Options) (*Server, error) {
 		ConfirmWithin: confirmWithin,
 		Rebuilds:      make(chan struct{}, MaxRebuilds),
 		EffectBudget:  maxEffectReading,
+		CountWithin:   time.Second,
+		Received:      recipients.NewCache(o.Now),
 		NamesByHash:   map[[sha256.Size]byte]string{},
 	}
 	for _, c := range o.Credentials {

@@ -50,7 +50,8 @@ func (a *API) caseRoutes() []core.Route {
 		{Method: "GET", Path: "/case/zip", Right: roles.LogRead, Recorded: true, Zip: true, Handle: a.ofCase(a.zipCase),
 			Params:  slices.Concat(choice, form, only, version),
 			Summary: "A case as one zip file, with a page for browsers and the shared files; by default its records are csv. If the rest cannot be written, the connection is aborted"},
-		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{}, Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only, version),
+		{Method: "GET", Path: "/case/count", Right: roles.LogRead, Recorded: true, Out: adminapi.CaseCount{},
+			Handle: a.ofCase(a.countCase), Params: slices.Concat(choice, only, version),
 			Summary: "How many messages, rooms, authors and files the zip file of a case would have"},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"parley/internal/dump"
 	"parley/internal/objects"
 	"parley/projections/chat"
+	"parley/webfront/admin/internal/core"
 	"parley/webfront/internal/custodians"
 )
 
@@ -42,7 +43,7 @@ func (a *API) resolveCasePeople(ctx context.Context, q *adminapi.CaseQuery) erro
 			"with_conversations needs the people or groups whose direct conversations are wanted")
 	}
 	if q.WithRooms && len(q.People) == 0 {
-		return chat.Refuse(chat.CodeInvalid, "with_rooms needs the people or groups whose received messages are wanted")
+		return core.ErrRoomsOfNobody()
 	}
 	state := a.Pool.State()
 	held, typed, err := custodians.SplitHolds(state, q.People)

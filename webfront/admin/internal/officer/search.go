@@ -2,12 +2,14 @@ package officer
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
 
 	"parley/internal/answer"
 	"parley/internal/objects"
+	"parley/internal/recipients"
 	"parley/log/event"
 	"parley/projections/chat/roles"
 	"parley/webfront/admin/internal/core"
@@ -27,7 +29,7 @@ func (a *API) searchRoutes() []core.Route {
 				Doc: "words and phrases in quotes; without match_clause also AND, OR, NOT and brackets; " +
 					"default: any message"},
 			{Name: "match_clause", Values: []string{"all", "or", "exact"}},
-			core.PostedBy, core.WithConversations,
+			core.PostedBy, core.WithConversations, core.WithRooms,
 			{Name: "room", Many: true, Doc: "in one of these rooms or categories; default: all"},
 			{Name: "category", Many: true},
 			{Name: "start_date", Kind: "date-time"}, {Name: "end_date", Kind: "date-time"},
@@ -82,11 +84,19 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if len(categories) > 0 {
 		q.Rooms = append(q.Rooms, "") // so that an empty category is not all rooms
 	}
-	scope.Conversations = core.Among(people.Conversations, q.Rooms)
-	hits, err := d.FindMessages(r.Context(), q, scope.Conversations, n)
+	audience := core.Audience{State: d.State, People: people, Rooms: q.Rooms, Since: q.From, NextPage: q.After != 0}
+	byOthers, err := a.ByOthers(r, audience)
 	if err != nil {
 		return err
 	}
+	scope.Conversations = byOthers.Rooms()
+	hits, err := d.FindMessages(r.Context(), q, byOthers, n)
+	if err != nil {
+		return err
+	}
+	leftOut := a.LeftOut(r, audience, &scope, func(ctx context.Context, among recipients.Received) (int, bool, error) {
+		return d.FurtherHits(ctx, q, among)
+	})
 	withOthers := v.Get(core.AllTexts.Name) == "true"
 	var others []desk.SearchHit
 	if withOthers || q.Text != "" && q.After == 0 {
@@ -94,7 +104,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if others, err = d.Matching(q, scope.Conversations, texts); err != nil {
+		if others, err = d.Matching(q, byOthers, texts); err != nil {
 			return err
 		}
 	}
@@ -111,7 +121,8 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if err := a.RecordListed(r, scope, shown); err != nil {
 		return err
 	}
-	if !withOthers { // counts reveal something too, so they follow the record
+	core.AddWarnings(w, leftOut.Warnings("hit")) // counts reveal something too, so they follow the record
+	if !withOthers {
 		core.WarnOfOtherTexts(w, len(others))
 	}
 	w.Header().Set(core.TotalHeader, strconv.Itoa(hits.Total))

@@ -1,0 +1,128 @@
+package admin_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/internal/objects"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin"
+	"parley/webfront/internal/desk"
+)
+
+// receivingAlice returns a pool in which Alice has sent one deal and received three, and a room that she has left. The
+// search index lacks the last deal.
+func receivingAlice(t *testing.T) (*fixture, event.RoomID) {
+	f, catchUp := indexed(t)
+	admin.SetCountWithoutHurry(f.api)
+	f.desks()
+	team := want[objects.Room](f, 201, "POST", "/rooms",
+		`{"name":"Team","category":"General","privacy":"secret","members":{"set":["bob"]}}`).ID
+	f.write(team, "bob", "deal before her time")
+	want[any](f, 200, "PATCH", "/rooms/Team", `{"members":{"add":["group:Desk"]}}`)
+	f.write(team, "bob", "deal asked")
+	f.write(team, "alice", "deal answered")
+	f.write(team, "bob", "lunch")
+	f.write(team, "bob", "deal done")
+	want[any](f, 200, "PATCH", "/rooms/Team", `{"members":{"remove":["group:Desk"]}}`)
+	f.write(team, "bob", "deal after she left")
+	f.write(f.openRoom("Hall"), "bob", "deal of bob")
+	catchUp()
+	f.direct("dave", "alice", "deal later")
+	return f, team
+}
+
+// lastScope returns the scope of the last recorded read.
+func (f *fixture) lastScope() event.Disclosure {
+	f.t.Helper()
+	events, err := f.pool.Log.Read(f.head()-1, 2) // the list of the messages that were shown may follow the record
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	read, isRead := events[1].Event.(*event.AdminRead)
+	if !isRead {
+		read = events[0].Event.(*event.AdminRead)
+	}
+	return read.Scope()
+}
+
+func foundText(m admin.FoundMessage) string { return m.Text }
+
+func TestSearchWithRooms(t *testing.T) {
+	f, team := receivingAlice(t)
+	const all = "deal asked; deal answered; deal done; deal later"
+	f.same("pages", f.pages("filter=deal&user_uri=alice&with_rooms=true"), all)
+	f.same("one room", f.pages("user_uri=alice&with_rooms=true&room=Team"),
+		"deal asked; deal answered; lunch; deal done")
+	for _, options := range []string{"", "&case_sensitive=true"} {
+		lines := streamed[admin.FoundMessage](f, "/messages?filter=deal&user_uri=alice&with_rooms=true"+options)
+		slices.SortFunc(lines, func(x, y admin.FoundMessage) int { return int(x.Offset) - int(y.Offset) })
+		f.same("lines"+options, joined(lines, foundText), all)
+		if scope := f.lastScope(); !slices.Contains(scope.Conversations, team) {
+			t.Errorf("the record lacks the room: %+v", scope)
+		}
+	}
+	if got := streamed[admin.Message](f, "/rooms/Team/messages?user_uri=alice&with_rooms=true"); len(got) != 4 {
+		t.Errorf("message get: %+v", got)
+	}
+	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?with_rooms=true", "")
+}
+
+func TestSearchCountsWhatItLeavesOut(t *testing.T) {
+	f, team := receivingAlice(t)
+	for query, hits := range map[string]string{
+		"filter=deal&user_uri=alice":                         "3 hits",
+		"filter=deal&user_uri=alice&with_conversations=true": "2 hits",
+		"filter=lunch&user_uri=alice&room=Team":              "1 hit",
+		"filter=deal&user_uri=alice&with_rooms=true":         "",
+		"filter=answered&user_uri=alice":                     "",
+		"filter=deal":                                        "",
+	} {
+		for _, route := range []string{"/messages/page?", "/messages?", "/messages?case_sensitive=true&"} {
+			got := f.warnings("GET", route+query, "")
+			if hits == "" && got != "" || hits != "" && !strings.HasPrefix(got, "left out: "+hits+" that these") {
+				t.Errorf("%s%s warns %q, want %q", route, query, got, hits)
+			}
+			scope := f.lastScope()
+			if hits != "" && !slices.Contains(scope.Conversations, team) {
+				t.Errorf("%s%s counts in a room that its record lacks: %+v", route, query, scope)
+			}
+		}
+	}
+}
+
+// In a large pool only a search with rooms replays the log, and only for its first page.
+func TestSearchWithRoomsInALargePool(t *testing.T) {
+	f, _ := receivingAlice(t)
+	admin.SetQuickEvents(f.api, 3)
+	const path = "/messages/page?filter=deal&user_uri=alice&oldest_first=true&result_size=2"
+	if got := f.warnings("GET", path, ""); !strings.Contains(got, "which were not counted") {
+		t.Errorf("a plain search warns %q", got)
+	}
+	first := want[[]desk.SearchHit](f, 200, "GET", path+"&with_rooms=true", "")
+	f.write(f.openRoom("Busy"), "bob", "meanwhile")
+	for range 2 { // all places for replays
+		done, err := admin.Rebuild(f.api)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer done()
+	}
+	next := want[[]desk.SearchHit](f, 200, "GET", fmt.Sprint(path, "&with_rooms=true&after=", first[1].Offset), "")
+	f.same("both pages", joined(append(first, next...), hitText), "deal asked; deal answered; deal done; deal later")
+}
+
+func TestSearchWithRoomsFindsWhatHasJustArrived(t *testing.T) {
+	f, _ := receivingAlice(t)
+	hall, _ := f.pool.State().RoomByName("Hall")
+	const query = "filter=bob&user_uri=alice&with_rooms=true"
+	f.same("before", f.pages(query), "")
+	f.pool.Must(t, userOrigin("alice"), &chat.Join{Rooms: []event.RoomID{hall.ID}})
+	f.pool.Must(t, userOrigin("alice"), &chat.ReadHistory{Room: hall.ID, Last: 1})
+	f.same("after she has read it", f.pages(query), "deal of bob")
+	f.write(hall.ID, "bob", "bob again")
+	f.same("while she is there", f.pages(query), "deal of bob; bob again")
+}

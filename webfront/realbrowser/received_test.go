@@ -1,0 +1,37 @@
+package realbrowser
+
+import (
+	"testing"
+
+	"parley/internal/testutil/suite"
+)
+
+// The console's search has what a person received unless the officer turns that off, and then counts what is missing.
+func TestSearchForWhatSomebodyReceived(t *testing.T) {
+	suite.Long(t)
+	t.Parallel()
+	p := start(t)
+	p.sandbox(t)
+	b := open(t, p.driver, p.page(1), "en")
+	b.click(`//button[.="Alice"]`)
+	b.click(lobby)
+	b.enter(box, "@bob about the zeppelin"+enterKey)
+	b.wait("the message in the log", func() bool { return len(p.posted(t, "@bob about")) == 1 })
+
+	b.quiet = true // the browser reports each refusal as an error
+	b.call("POST", "/url", map[string]string{"url": "about:blank"}, nil)
+	b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": "Network.clearBrowserCookies", "params": struct{}{}}, nil)
+	b.call("POST", "/url", map[string]string{"url": p.page(1) + "admin#/search"}, nil)
+	b.click(`//button[.="Audrey"]`)
+	field := func(label string) string { return labelled("//main", label) }
+	b.enter(field("Purpose"), "Inquiry 7")
+	b.enter(field("Written by"), "bob"+enterKey)
+	b.enter(field("Words"), "zeppelin"+enterKey)
+	b.find(`//*[@role="status"][.="Found 1 message, newest first."]`)
+	b.find(`//a[.="Export for eDiscovery"][contains(@href, "with_rooms=true")]`)
+
+	b.click(field("With what they received"))
+	b.click(`//main//button[.="Search"]`)
+	b.find(`//main[contains(., "Nothing was found")][contains(., "Left out: ")]` +
+		`[contains(., "To include them, turn on “With what they received”.")]`)
+}
