@@ -77,7 +77,7 @@ func (r *replay) sparseEvents(index *auditindex.Index) auditindex.Candidates {
 	marks := auditindex.Kinds(event.KindMarked, event.KindSettingPublished, event.KindSettingRemoved)
 	needed := index.Find(1, r.last,
 		auditindex.All{auditindex.Kinds(logreplay.RightsKinds...)},
-		auditindex.All{auditindex.Kinds(event.KindNodeStarted, event.KindNodeLost)},
+		auditindex.All{auditindex.Kinds(event.KindNodeStarted, event.KindNodeLost, event.KindClockCorrected)},
 		auditindex.All{people, rooms, auditindex.Kinds(event.KindJoined, event.KindParted)},
 		auditindex.All{people, marks},
 	)

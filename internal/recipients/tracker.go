@@ -106,6 +106,9 @@ func (t *tracker) follow(e *event.Envelope, c change, mentioned []event.Principa
 	if c.room == "" || t.wants(c.room) {
 		t.noteChange(c)
 	}
+	if e.Kind() == event.KindClockCorrected { // tracks goes by time, and may have answered for another owner
+		t.unchecked[place{}] = true
+	}
 	t.last, t.lastAt = e.Offset, e.At
 }
 

@@ -76,3 +76,58 @@ func TestHoldWithRoomsNeedsCustodiansAndTheFormat(t *testing.T) {
 		t.Errorf("before the upgrade is finished: %d %s", w.Code, w.Body)
 	}
 }
+
+// A custodian reads a room after its removal has checked the messages, and another request resolves the hold.
+func TestRoomThatIsReadDuringItsRemovalStays(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	hall := want[objects.Room](f, 201, "POST", "/rooms", `{"name":"Hall","category":"General","privacy":"open"}`)
+	alice := chat.Origin{By: "sip:alice@contoso.test", Endpoint: "e1", Node: "n1", Incarnation: 1}
+	f.pool.Must(t, alice, &chat.Join{Rooms: []event.RoomID{hall.ID}})
+	f.pool.Must(t, alice, &chat.Post{Room: hall.ID, Text: "for whoever comes"})
+	const hold = `{"user_uri":["carol"],"with_rooms":true}`
+	want[objects.Hold](f, 200, "PUT", "/holds/h", hold)
+	f.pool.BeforeSubmit = func(r chat.Request) error {
+		if _, removes := r.Command.(*chat.RemoveRoom); removes {
+			carol := chat.Origin{By: "sip:carol@contoso.test", Endpoint: "e2", Node: "n1", Incarnation: 1}
+			f.pool.Must(t, carol, &chat.ReadHistory{Room: hall.ID, Last: 10})
+			f.do("POST", "/categories/General/purge", `{}`)
+		}
+		return nil
+	}
+	want[admin.Problem](f, 409, "DELETE", "/rooms/Hall", "")
+	if f.pool.State().Holds().KeepsWholeRoom("h", hall.ID) {
+		t.Error("the hold was not resolved after the read")
+	}
+}
+
+// Until the next look-up, a read keeps the whole room. That does not end a request to remove another message.
+func TestApprovalAfterACustodianHasRead(t *testing.T) {
+	p, second := twoAdmins(t)
+	p.say("alice", "one")
+	p.say("alice", "two")
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/h", `{"user_uri":["carol"],"with_rooms":true}`)
+	request := p.asks("POST", "/rooms/Desk"+rm+"?reason=typo", `{"filter":"one","remove":true}`)
+	carol := chat.Origin{By: "sip:carol@contoso.test", Endpoint: "e2", Node: "n1", Incarnation: 1}
+	p.pool.Must(t, carol, &chat.ReadHistory{Room: p.id, Last: 1})
+	if listed := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "")[0]; listed.State != "waiting" {
+		t.Errorf("%+v", listed)
+	}
+	want[admin.ApprovalEnded](p.fixture, 200, "POST", approval(request), "{}", second...)
+}
+
+// The list of requests takes a replay slot, and must not wait for a second one to look up a hold.
+func TestEffectOnAHoldWithRoomsNeedsOneSlot(t *testing.T) {
+	p, _ := twoAdmins(t)
+	p.say("alice", "one")
+	want[objects.Hold](p.fixture, 200, "PUT", "/holds/h", `{"user_uri":["alice"],"with_rooms":true}`)
+	p.asks("DELETE", "/holds/h?reason=settled", "")
+	done, err := admin.Rebuild(p.api)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer done()
+	if effect := want[[]admin.Approval](p.fixture, 200, "GET", "/approvals", "")[0].Effect; effect.Unavailable != "" {
+		t.Errorf("%+v", effect)
+	}
+}

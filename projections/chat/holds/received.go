@@ -112,7 +112,12 @@ func (h *Holds) receivedIn(hold string, room event.RoomID) receivedRoom {
 // KeepsWholeRoom reports whether a hold with rooms keeps a whole room only because the hold is not resolved.
 func (h *Holds) KeepsWholeRoom(hold string, room event.RoomID) bool {
 	resolution := h.resolutions.Get(hold)
-	return resolution != nil && (!h.IsResolved(hold) || h.receivedIn(hold, room).readAt > resolution.UpTo)
+	return resolution != nil && (!h.IsResolved(hold) || h.ReadAfter(hold, room, resolution.UpTo))
+}
+
+// ReadAfter reports whether a custodian of a hold with rooms has read in a room after an event.
+func (h *Holds) ReadAfter(hold string, room event.RoomID, offset event.Offset) bool {
+	return h.receivedIn(hold, room).readAt > offset
 }
 
 // keepsReceived returns the parts of a hold's keep that its custodians received or read, or may have.

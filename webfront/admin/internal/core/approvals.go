@@ -52,6 +52,7 @@ func (a *Server) ListedEffect(ctx context.Context, s *chat.State, would *chat.De
 	select {
 	case a.Rebuilds <- struct{}{}:
 		defer func() { <-a.Rebuilds }()
+		counter.hasReplaySlot = true
 		return counter.effectOf(ctx, would.Events, would.Losses)
 	case <-time.After(slotWithin):
 		return nil, chat.Refuse(chat.CodeUnavailable, "this node is busy with other long reads: try again")

@@ -29,6 +29,8 @@ type effectCounter struct {
 	before *chat.State
 	now    event.Time
 	budget int // messages that it may still read
+
+	hasReplaySlot bool
 }
 
 func (a *Server) newEffectCounter(before *chat.State) *effectCounter {
@@ -159,14 +161,14 @@ func (x *effectCounter) ruleChanges(ctx context.Context, events []event.Draft) (
 		return nil, nil
 	}
 	before, head := x.before.Clone(), x.before.Offset()
-	if err := x.api.resolveInScratch(ctx, before, head); err != nil {
+	if err := x.resolveInScratch(ctx, before, head); err != nil {
 		return nil, err
 	}
 	after := before.Clone()
 	if after.FoldDrafts(events, x.now) != nil {
 		return nil, chat.Refuse(chat.CodeInternal, "internal error: the events of the change do not fit the state")
 	}
-	if err := x.api.resolveInScratch(ctx, after, head); err != nil {
+	if err := x.resolveInScratch(ctx, after, head); err != nil {
 		return nil, err
 	}
 	for room := range x.before.Rooms() {

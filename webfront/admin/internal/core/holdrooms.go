@@ -42,18 +42,20 @@ func (a *Server) resolve(ctx context.Context, names []string) error {
 }
 
 // resolveInScratch is ResolveHolds for a state that the caller owns. upTo is its last event that is in the log.
-func (a *Server) resolveInScratch(ctx context.Context, scratch *chat.State, upTo event.Offset) error {
+func (x *effectCounter) resolveInScratch(ctx context.Context, scratch *chat.State, upTo event.Offset) error {
 	outdated := func(r holds.Resolution) bool { return r.UpTo < upTo || !scratch.Holds().IsResolved(r.Hold) }
 	names := recipients.HoldsWithRooms(scratch, outdated)
 	if len(names) == 0 {
 		return nil
 	}
-	done, err := a.AwaitReplaySlot(ctx)
-	if err != nil {
-		return err
+	if !x.hasReplaySlot {
+		done, err := x.api.AwaitReplaySlot(ctx)
+		if err != nil {
+			return err
+		}
+		defer done()
 	}
-	defer done()
-	return a.Recipients().ResolveInScratch(ctx, scratch, names, upTo)
+	return x.api.Recipients().ResolveInScratch(ctx, scratch, names, upTo)
 }
 
 // ReceivedOutside says how many messages the custodians of a hold without rooms received or read that the hold does not

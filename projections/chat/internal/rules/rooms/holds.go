@@ -55,7 +55,7 @@ type Look struct {
 	To    uint64 `wire:"2"` // id of the last message that was read
 
 	Until   event.Time   `wire:"3"` // the shortest retention keeps none of those to be removed from this time on,
-	Periods event.Offset `wire:"4"` // according to the state at this offset
+	Periods event.Offset `wire:"4"` // according to the state at this offset, which also had the Holds
 }
 
 // Seen is a hold at a revision.
@@ -314,6 +314,11 @@ func (d Decider) mayRemove(c *RemoveRoom) error {
 		return nil
 	}
 	held := d.unseen(c.ID, keeps, &c.Look)
+	for _, name := range holds.Names(keeps) {
+		if d.State.HoldTable.ReadAfter(name, c.ID, c.Look.Periods) { // it keeps more, without a new revision
+			held.Name(name)
+		}
+	}
 	if t := d.State.HoldTable.Trail(c.ID); t.First.MessageID != 0 { // messages that are not in the history, so the caller could not read them
 		for _, name := range holds.Names(keeps) {
 			held.Name(name)

@@ -1,0 +1,105 @@
+package recipients_test
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"parley/internal/logreplay"
+	"parley/internal/recipients"
+	"parley/internal/testutil/released"
+	"parley/log"
+	"parley/log/event"
+	"parley/projections/chat"
+	"parley/webfront/admin/admintest"
+)
+
+// In the log of each release, the sparse replay finds the messages of which a full replay makes a person a recipient.
+func TestFindInTheLogsOfReleases(t *testing.T) {
+	for _, version := range released.Versions {
+		t.Run(version, func(t *testing.T) {
+			dir := filepath.Join(released.UnpackAll(t, version), "data", "log")
+			stored, err := log.Open(dir, log.Options{ReadOnly: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer stored.Close()
+			s, received := replayInFull(t, stored)
+			if len(received) < 2 {
+				t.Fatalf("only %d people have received messages", len(received))
+			}
+			for id, messages := range received {
+				q := recipients.Query{People: s.People().Tenures(id), Last: s.Offset()}
+				found, err := recipients.Finder{Log: stored}.Find(t.Context(), q)
+				if err != nil {
+					t.Fatal(err)
+				}
+				for _, e := range messages {
+					if !found.Has(e.Room, e.Offset) {
+						t.Errorf("event %d is not found for %v", e.Offset, q.People)
+					}
+				}
+			}
+		})
+	}
+}
+
+// replayInFull returns the last state of a log, and the messages of each recipient.
+func replayInFull(t *testing.T, stored *log.Log) (*chat.State, map[event.UserID][]event.Envelope) {
+	t.Helper()
+	s, received := chat.NewStateToRead(), map[event.UserID][]event.Envelope{}
+	for e, err := range logreplay.Events(t.Context(), stored, 1, stored.Head().Offset) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, isMessage := event.MessageOf(&e); isMessage {
+			for _, user := range s.Recipients(&e) {
+				id := s.People().ID(user)
+				received[id] = append(received[id], e)
+			}
+		}
+		if err := logreplay.Apply(s, &e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return s, received
+}
+
+// eventList is a log in memory.
+type eventList []event.Envelope
+
+func (l eventList) Read(from event.Offset, maxEvents int) ([]event.Envelope, error) {
+	rest := l[min(int(from-1), len(l)):]
+	return rest[:min(maxEvents, len(rest))], nil
+}
+
+// If somebody else gets an address later, the events under a clock that was ahead count as the new owner's. A room that
+// the former owner joined then is theirs again once the clock is corrected.
+func TestFindAfterAClockCorrection(t *testing.T) {
+	f := newFirm(t, admintest.New(t, ""), 1)
+	ann, bea := f.people[0], f.people[2]
+	room := f.closedRoom(bea)
+	leap := f.pool.State().Offset()
+	f.admit(room, ann)
+	f.post(bea, room, "under the wrong clock")
+	correction := f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{room}}).Offset // replaced below
+	after := f.pool.Must(t, f.device(bea), &chat.Post{Room: room, Text: "after the correction"})
+
+	var events eventList
+	for e, err := range logreplay.Events(t.Context(), f.pool.Log, 1, after.Offset) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		if leap < e.Offset && e.Offset < correction {
+			e.At += event.Time(1000 * time.Hour)
+		} else if e.Offset == correction {
+			e.Meta, e.Event = event.Meta{Node: "n1"}, &event.ClockCorrected{From: events[len(events)-1].At}
+		}
+		events = append(events, e)
+	}
+	q := recipients.Query{People: event.Tenures{{Address: ann, To: after.At + 1}}, Last: after.Offset}
+	found, err := recipients.Finder{Log: events}.Find(t.Context(), q)
+	if err != nil || !found.Has(room, after.Offset) {
+		t.Errorf("event %d is not in %v: %v", after.Offset, found, err)
+	}
+}
