@@ -82,8 +82,8 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 		Adapter: func(fs compliance.FS) (compliance.Adapter, error) {
 			o := compliance.OptionsOf(&settings)
 			o.Bool("files")
-			return k.New(compliance.Env{Node: "n1", FS: fs, Dir: "case"}, o)
-		}, Uploaded: func(id event.FileID) (event.Offset, error) {
+			return k.New(compliance.Env{Node: "n1", FS: fs, Dir: "case", Files: l.files}, o)
+		}, Files: l.files, Uploaded: func(id event.FileID) (event.Offset, error) {
 			return event.Offset(1 + slices.IndexFunc(l.events, func(e event.Envelope) bool {
 				f, ok := e.Event.(*event.FileUploaded)
 				return ok && f.File == id

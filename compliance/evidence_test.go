@@ -45,6 +45,7 @@ type ledger struct {
 	custodians bool   // its cases may have proof.Custodians
 	knows05    bool   // and the additions of version 0.5
 	limits     rsmf.Limits
+	files      compliance.SharedFiles
 }
 
 func newLedger(t *testing.T, w *adaptertest.World, erased event.Offset) *ledger {
@@ -167,15 +168,22 @@ func (l *ledger) prove(t *testing.T, feed string, from, to event.Offset, files m
 	must(p.AddContents(l, ""))
 	js, err := p.Encode()
 	must(err)
-	var entries, texts, before bytes.Buffer
+	var entries, texts, before, recipients bytes.Buffer
 	for o := p.First; o <= p.End; o++ {
 		must(proof.WriteRecord(&entries, l.events[o-1].At, l.entries[o-1].Stored(0)))
 	}
 	d := disclosure.Feed{Range: disclosure.Range{First: p.First, Last: p.Last, End: p.End, Size: size}, Name: feed, Context: &before,
 		Text: func(o event.Offset, b []byte) error { return proof.WriteText(&texts, o, b) }, Shared: func(*event.FileUploaded) error { return nil }}
+	d.Recipients, d.Files = &recipients, l.files
 	must(d.Write(t.Context(), l))
 	dir := fstest.MapFS{proof.FileProof: {Data: js}, proof.FileCheckpoint: {Data: signed}, proof.FileEntries: {Data: entries.Bytes()},
 		proof.FileTexts: {Data: texts.Bytes()}, proof.FileContext: {Data: before.Bytes()}}
+	if recipients.Len() > 0 {
+		p.Format = proof.FormatRecipients
+		dir[proof.FileProof].Data, err = p.Encode()
+		must(err)
+		dir[proof.FileRecipients] = &fstest.MapFile{Data: recipients.Bytes()}
+	}
 	names, err := proof.Files(dir)
 	must(err)
 	for i := 0; i < len(names); i++ {

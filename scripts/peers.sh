@@ -99,6 +99,12 @@ step_s3() {
   run_tests ./webfront/realbrowser TestS3 -s3gateway "$bin/versitygw" -v
 }
 
+# notmuch indexes what a mail feed writes.
+step_notmuch() {
+  have notmuch || apt_install --no-install-recommends notmuch
+  run_tests ./compliance 'TestNotmuch$' -notmuch -v
+}
+
 step_proxies() {
   have nginx haproxy apache2 || apt_install nginx haproxy apache2
   run_tests ./webfront/realbrowser TestRealProxies -proxies -v
@@ -151,4 +157,4 @@ step_upgrade() {
 }
 
 run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \
-rsmf image systemd compose upgrade" "$@"
+notmuch rsmf image systemd compose upgrade" "$@"

@@ -3,6 +3,8 @@
 // transform in the documentation of Microsoft's server. The sample leaves LoginName empty by mistake; this package
 // fills it in.
 //
+// With the option participants=recipients, the conversations are those of package journal instead (addressed.go).
+//
 // An importer sees one cut (the events of one delivery) at a time, so each Conversation is complete in itself. Users
 // who are already in the room when the Conversation begins are shown as entering at its start time, and users who are
 // still there when it ends are shown as leaving at its end time. A user with several devices enters with the first and
@@ -37,6 +39,7 @@ import (
 	"strings"
 
 	"parley/compliance"
+	"parley/compliance/internal/journal"
 	"parley/compliance/render"
 	"parley/log/event"
 )
@@ -50,11 +53,15 @@ type Config struct {
 	FS          compliance.FS // nil: the operating system's
 	Node        event.NodeID
 	Perspective string // follows the room's name in @Perspective; empty: _group_channel, as in Microsoft's sample
+	// Recipients makes the participants those to whom a conversation is addressed, and moves all other acts into one
+	// activity record.
+	Recipients bool
 }
 
-// Kind describes the adapter. Options: dir; perspective.
+// Kind describes the adapter. Options: dir; perspective; participants.
 var Kind = compliance.Kind{Name: Name, Targets: []string{"dir"}, New: func(env compliance.Env, o *compliance.Options) (compliance.Adapter, error) {
 	c := Config{Dir: o.Dir(env), FS: env.FS, Node: env.Node, Perspective: o.Text("perspective", "")}
+	c.Recipients = journal.Wanted(o)
 	return New(c), o.Err()
 }}
 
@@ -81,7 +88,7 @@ func (a *Adapter) Tidy(feed string, nodes []event.NodeID) error { return a.archi
 // Deliver implements compliance.Adapter. It keeps the acts of one cut in memory, because the format groups them by
 // room.
 func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) (compliance.Receipt, error) {
-	all, err := render.Converse(ctx, cut, run)
+	all, err := a.conversations(ctx, cut, run)
 	if err != nil || len(all) == 0 {
 		return compliance.Receipt{}, err
 	}
@@ -138,8 +145,8 @@ func internal(p *compliance.Person) [2]string {
 	return [2]string{"InternalFlag", strconv.FormatBool(p.Internal)}
 }
 
-func (a *Adapter) conversation(b []byte, cut compliance.Cut, c *render.Conversation) []byte {
-	w := &writer{b: b, id: fmt.Sprintf("%s-%d-%d%s", c.ID(), cut.First, cut.Last, event.TimelineTag(cut.Timeline))}
+func (a *Adapter) conversation(b []byte, cut compliance.Cut, c named) []byte {
+	w := &writer{b: b, id: fmt.Sprintf("%s-%d-%d%s", c.name, cut.First, cut.Last, event.TimelineTag(cut.Timeline))}
 	w.b = append(w.b, "  <Conversation Perspective=\""...)
 	w.b = render.AppendXML(w.b, c.Place.Name+a.cfg.Perspective)
 	w.b = append(w.b, "\">\n"...)

@@ -33,6 +33,20 @@ type connection struct {
 	*smtp.Client
 	conn   net.Conn
 	failed bool // the server has not taken the last message, and may remember its sender
+
+	release func() bool // ends the watch over the context
+}
+
+// close ends the connection. Errors do not matter any more.
+func (c *connection) close() {
+	c.release()
+	c.Close()
+}
+
+// quit ends the session after all messages are answered, so an error does not matter.
+func (c *connection) quit() {
+	_ = c.within(limitCommand, c.Quit)
+	c.close()
 }
 
 // within does a step with a time limit.
@@ -43,18 +57,20 @@ func (c *connection) within(d time.Duration, step func() error) error {
 	return step()
 }
 
+// connect opens a connection, which ends with the context.
 func (a *SMTP) connect(ctx context.Context) (*connection, error) {
 	conn, err := a.dial(ctx, a.cfg.Server.Address)
 	if err != nil {
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
-	defer stop()
 	c, err := a.greet(ctx, conn)
 	if err != nil {
+		stop()
 		conn.Close()
 		return nil, err
 	}
+	c.release = stop
 	return c, nil
 }
 
@@ -138,9 +154,10 @@ func (c *connection) limit() uint64 {
 }
 
 // message sends one message.
-func (c *connection) message(from string, to []string, data []byte) error {
-	if n := c.limit(); n > 0 && uint64(len(data)) > n {
-		return &textproto.Error{Code: 552, Msg: fmt.Sprintf("5.3.4 the message has %d bytes, and the server takes %d (not sent)", len(data), n)}
+func (c *connection) message(ctx context.Context, from string, to []string, m *message) error {
+	if n := c.limit(); n > 0 && m.size() > n {
+		const text = "5.3.4 the message has %d bytes, and the server takes %d (not sent)"
+		return &textproto.Error{Code: 552, Msg: fmt.Sprintf(text, m.size(), n)}
 	}
 	if c.failed {
 		if err := c.within(limitCommand, c.Reset); err != nil {
@@ -148,7 +165,7 @@ func (c *connection) message(from string, to []string, data []byte) error {
 		}
 	}
 	c.failed = true
-	if err := c.within(limitCommand, func() error { return c.mail(from, len(data)) }); err != nil {
+	if err := c.within(limitCommand, func() error { return c.mail(from, m.size()) }); err != nil {
 		return err
 	}
 	for _, r := range to {
@@ -160,10 +177,8 @@ func (c *connection) message(from string, to []string, data []byte) error {
 	if err := c.within(limitData, func() (err error) { w, err = c.Data(); return err }); err != nil {
 		return err
 	}
-	for part := range slices.Chunk(data, block) {
-		if err := c.within(limitBlock, func() error { _, err := w.Write(part); return err }); err != nil {
-			return err
-		}
+	if err := m.write(ctx, blocks{c, w}); err != nil { // without its end, the server drops what it has
+		return err
 	}
 	if err := c.within(limitEnd, w.Close); err != nil { // waits for the server's 250, which takes the message
 		return afterData{err}
@@ -172,8 +187,28 @@ func (c *connection) message(from string, to []string, data []byte) error {
 	return nil
 }
 
+// blocks writes the data of a message with a time limit for each block.
+type blocks struct {
+	connection *connection
+	data       io.Writer
+}
+
+// Write implements io.Writer.
+func (b blocks) Write(p []byte) (int, error) {
+	for part := range slices.Chunk(p, block) {
+		err := b.connection.within(limitBlock, func() error {
+			_, err := b.data.Write(part)
+			return err
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return len(p), nil
+}
+
 // mail is Mail of package smtp, with the size of the message (RFC 1870 section 6).
-func (c *connection) mail(from string, size int) error {
+func (c *connection) mail(from string, size uint64) error {
 	line := "MAIL FROM:<" + from + ">"
 	for _, x := range [][2]string{{"8BITMIME", " BODY=8BITMIME"}, {"SMTPUTF8", " SMTPUTF8"}, {"SIZE", fmt.Sprintf(" SIZE=%d", size)}} {
 		if ok, _ := c.Extension(x[0]); ok {

@@ -1,7 +1,9 @@
-// Package eml writes compliance files as e-mail messages (RFC 5322), which archives such as Global Relay import. Each
-// delivery produces one mail for each room in which something happened. The mail's text is the transcript, and its
-// recipients are the participants. The package writes the mails to a directory or sends them by SMTP (smtp.go). It
-// splits mails that are too long for the SMTP server.
+// Package eml writes compliance files as e-mail messages (RFC 5322), which archives such as Global Relay import. The
+// package writes the mails to a directory or sends them by SMTP (smtp.go), and splits those that are too long.
+//
+// There are two forms. With the option participants=recipients, each conversation is a mail to its recipients with
+// the shared files attached, and one more mail has all other acts (addressed.go). In the earlier form, each room in
+// which something happened has one mail, addressed to the people who were in the room or acted there.
 //
 // Archives keep and find mail by its date. So chat messages that were imported from another pool go into separate
 // mails: one for each room and each day (UTC) on which they were posted. These mails carry the times of the original
@@ -31,6 +33,7 @@ import (
 	"unicode/utf8"
 
 	"parley/compliance"
+	"parley/compliance/internal/journal"
 	"parley/compliance/render"
 	"parley/internal/text/plain"
 	"parley/log/event"
@@ -49,17 +52,21 @@ type Config struct {
 
 // Format has the settings for the messages.
 type Format struct {
-	From    string // sender address of all messages; empty: that of the pool
+	From    string // sender address of all messages; empty: that of the pool, or with Recipients an author's
 	MsgType string // value of X-GlobalRelay-MsgType; empty: no such header
+	// Recipients addresses conversations to their recipients, attaches Files, and puts all other acts into one mail.
+	Recipients bool
+	Files      compliance.SharedFiles
 }
 
-// Kind describes the adapter. Options: dir; from; msg_type.
+// Kind describes the adapter. Options: dir; from; msg_type; participants.
 var Kind = compliance.Kind{Name: Name, Targets: []string{"dir"}, New: func(env compliance.Env, o *compliance.Options) (compliance.Adapter, error) {
-	return New(Config{Dir: o.Dir(env), FS: env.FS, Node: env.Node, Format: formatOf(o)}), o.Err()
+	return New(Config{Dir: o.Dir(env), FS: env.FS, Node: env.Node, Format: formatOf(env, o)}), o.Err()
 }}
 
-func formatOf(o *compliance.Options) Format {
+func formatOf(env compliance.Env, o *compliance.Options) Format {
 	f := Format{From: o.Text("from", ""), MsgType: o.Text("msg_type", "")}
+	f.Recipients, f.Files = journal.Wanted(o), env.Files
 	if f.From != "" {
 		if a, err := mail.ParseAddress(f.From); err != nil || a.Address != f.From {
 			o.Fail("option from is %q; use an address such as archive@contoso.test", f.From)
@@ -96,18 +103,17 @@ func (a *Adapter) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2
 	}
 	var out []compliance.Output
 	for _, m := range messages(drafts, cut.Limit()) {
-		out = append(out, compliance.Output{Name: m.name, Write: func(w io.Writer) error {
-			_, err := w.Write(m.data)
-			return err
-		}})
+		out = append(out, compliance.Output{Name: m.name, Write: func(w io.Writer) error { return m.write(ctx, w) }})
 	}
 	return a.archive.PutAll(ctx, cut, out)
 }
 
-// message is the mail of one conversation, or a part of it.
-type message struct {
-	name string // of the file
-	data []byte // with CRLF line ends
+// unsplit is a mail before its target's limit is known.
+type unsplit interface {
+	// split returns the messages to send, each of at most limit bytes if that is possible; 0: any length.
+	split(limit uint64) []message
+	// probe returns a message without anything that users wrote, to find out whether a server takes mail.
+	probe() message
 }
 
 // draft is the mail of one conversation before it is split.
@@ -119,10 +125,10 @@ type draft struct {
 	text         []byte // the transcript
 }
 
-// messages returns the messages to send. One that is longer than limit bytes (0: any length) is split at its lines.
-func messages(drafts []draft, limit uint64) (out []message) {
-	for i := range drafts {
-		out = append(out, drafts[i].split(limit)...)
+// messages returns the messages to send. One that is longer than limit bytes (0: any length) is split.
+func messages(drafts []unsplit, limit uint64) (out []message) {
+	for _, d := range drafts {
+		out = append(out, d.split(limit)...)
 	}
 	return out
 }
@@ -130,64 +136,73 @@ func messages(drafts []draft, limit uint64) (out []message) {
 // maxParts is the maximum number of parts of a message.
 const maxParts = 9999
 
+// split implements unsplit.
 func (d *draft) split(limit uint64) []message {
-	id := d.talk.ID()
-	whole := []message{{d.cut.PartName(id, "eml"), d.message(d.text, 0, 0)}}
-	head := uint64(len(d.message(nil, maxParts, maxParts))) // no part has a longer header
-	if limit == 0 || uint64(len(whole[0].data)) <= limit || head > limit/2 {
+	whole := []message{d.message(d.text, 0, 0)}
+	head := uint64(len(d.message(nil, maxParts, maxParts).data)) // no part has a longer header
+	if limit == 0 || whole[0].size() <= limit || head > limit/2 {
 		return whole
 	}
-	space := int(limit-head) / (lineOfText + len("\r\n")) * (lineOfText / 4 * 3)
-	var texts [][]byte
-	start, end := 0, 0
-	for line := range bytes.Lines(d.text) {
-		if end > start && end+len(line)-start > space {
-			texts, start = append(texts, d.text[start:end]), end
-		}
-		end += len(line)
-	}
-	if texts = append(texts, d.text[start:]); len(texts) == 1 || len(texts) > maxParts {
+	texts := splitLines(d.text, limit-head)
+	if len(texts) == 1 || len(texts) > maxParts {
 		return whole // a single long line, or a limit that is no use
 	}
 	var out []message
 	for i, t := range texts {
-		out = append(out, message{d.cut.PartName(fmt.Sprintf("%s.%04d", id, i+1), "eml"), d.message(t, i+1, len(texts))})
+		out = append(out, d.message(t, i+1, len(texts)))
 	}
 	return out
 }
 
-func (f Format) drafts(ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error]) ([]draft, error) {
+// splitLines splits a text at its lines into pieces that have at most size bytes in base64, unless a line is longer.
+func splitLines(text []byte, size uint64) (texts [][]byte) {
+	space := int(size) / (lineOfText + len("\r\n")) * bytesInLine
+	if len(text) <= space {
+		return [][]byte{text}
+	}
+	start, end := 0, 0
+	for line := range bytes.Lines(text) {
+		if end > start && end+len(line)-start > space {
+			texts, start = append(texts, text[start:end]), end
+		}
+		end += len(line)
+	}
+	return append(texts, text[start:])
+}
+
+func (f Format) drafts(
+	ctx context.Context, cut compliance.Cut, run iter.Seq2[event.Envelope, error],
+) (out []unsplit, err error) {
+	if f.Recipients {
+		return f.addressedDrafts(ctx, cut, run)
+	}
 	all, err := render.Converse(ctx, cut, run)
 	if err != nil {
 		return nil, err
 	}
-	domain, pool := cut.State().Domain(), strings.TrimPrefix(cut.State().PoolURI(), "sip:")
-	var out []draft
 	for _, c := range all {
-		out = append(out, draft{f, cut, c, domain, pool, body(c, cut.Full())})
+		out = append(out, &draft{f, cut, c, cut.State().Domain(), poolAddress(cut), body(c, cut.Full())})
 	}
 	return out, nil
 }
 
+func poolAddress(cut compliance.Cut) string { return strings.TrimPrefix(cut.State().PoolURI(), "sip:") }
+
 // second returns a time in seconds, as in mail.
 const second = "Mon, 02 Jan 2006 15:04:05 +0000"
 
-// lineOfText is the length of a line in base64: at most 76 characters (RFC 2045 section 6.8).
-const lineOfText = 76
-
 // message returns a message with a text. part and parts are 0 if it is not split.
-func (d *draft) message(text []byte, part, parts int) []byte {
-	f, cut, c := d.format, d.cut, d.talk
-	from := cmp.Or(f.From, d.pool)
-	id, title := c.ID(), ""
+func (d *draft) message(text []byte, part, parts int) message {
+	cut, c := d.cut, d.talk
+	id, name := c.ID(), c.ID()
 	if parts > 0 {
-		id, title = fmt.Sprintf("%s.%d", id, part), fmt.Sprintf(", part %d of %d", part, parts)
+		id, name = fmt.Sprintf("%s.%d", id, part), fmt.Sprintf("%s.%04d", id, part)
 	}
 	var b strings.Builder
 	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
 	header("Message-ID", d.messageID(id))
 	header("Date", c.End().UTC().Format(second))
-	header("From", (&mail.Address{Address: from}).String())
+	header("From", d.sender())
 	var to []string
 	for _, p := range people(c) {
 		if a, ok := address(c.People[p], cut); ok {
@@ -198,17 +213,36 @@ func (d *draft) message(text []byte, part, parts int) []byte {
 		to = []string{"undisclosed-recipients:;"}
 	}
 	header("To", strings.Join(to, ",\r\n "))
-	header("Subject", subject(cut, fmt.Sprintf("%s, %s to %s", c.Place.Name, c.Start().UTC().Format("2006-01-02 15:04:05"), c.End().UTC().Format("2006-01-02 15:04:05 UTC"))+title))
-	if f.MsgType != "" {
-		header("X-GlobalRelay-MsgType", f.MsgType)
+	b.WriteString(d.description(cut, c.Place.Name, part, parts))
+	header("X-Parley-Room", c.Place.URI)
+	return newMessage(cut.PartName(name, "eml"), b.String(), text, nil)
+}
+
+// sender returns the address of the option from, or else that of the pool, for a header.
+func (d *draft) sender() string {
+	return (&mail.Address{Address: cmp.Or(d.format.From, d.pool)}).String()
+}
+
+// description returns the subject and the header fields that say which delivery and part a message is.
+func (d *draft) description(cut compliance.Cut, title string, part, parts int) string {
+	const format = "2006-01-02 15:04:05"
+	start, end := d.talk.Start().UTC(), d.talk.End().UTC()
+	title = fmt.Sprintf("%s, %s to %s UTC", title, start.Format(format), end.Format(format))
+	if parts > 0 {
+		title += fmt.Sprintf(", part %d of %d", part, parts)
+	}
+	var b strings.Builder
+	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
+	header("Subject", subject(cut, title))
+	if d.format.MsgType != "" {
+		header("X-GlobalRelay-MsgType", d.format.MsgType)
 	}
 	header("X-Parley-Feed", cut.Feed)
 	if parts > 0 {
 		header("X-Parley-Part", fmt.Sprintf("%d/%d", part, parts))
 	}
 	header("X-Parley-Range", fmt.Sprintf("%d-%d", cut.First, cut.Last))
-	header("X-Parley-Room", c.Place.URI)
-	return withText(&b, text)
+	return b.String()
 }
 
 // messageID returns the Message-ID of one of the mails of the cut.
@@ -218,11 +252,11 @@ func (d *draft) messageID(part string) string {
 		d.domain)
 }
 
-// probe returns a message without anything that users wrote, to find out whether a server takes mail.
-func (d *draft) probe() []byte {
+// probe implements unsplit.
+func (d *draft) probe() message {
 	var b strings.Builder
 	header := func(name, value string) { fmt.Fprintf(&b, "%s: %s\r\n", name, value) }
-	from := (&mail.Address{Address: cmp.Or(d.format.From, d.pool)}).String()
+	from := d.sender()
 	header("Message-ID", d.messageID("probe"))
 	header("Date", d.talk.End().UTC().Format(second))
 	header("From", from)
@@ -232,19 +266,9 @@ func (d *draft) probe() []byte {
 		header("X-GlobalRelay-MsgType", d.format.MsgType)
 	}
 	header("X-Parley-Feed", d.cut.Feed)
-	return withText(&b, fmt.Appendf(nil, "The mail server has refused the transcript of the events %d to %d. This mail tests whether it takes others.\r\n", d.cut.First, d.cut.Last))
-}
-
-// withText ends a header, and adds a text.
-func withText(b *strings.Builder, text []byte) []byte {
-	b.WriteString("MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n")
-	for encoded := base64.StdEncoding.EncodeToString(text); len(encoded) > 0; {
-		n := min(lineOfText, len(encoded))
-		b.WriteString(encoded[:n])
-		b.WriteString("\r\n")
-		encoded = encoded[n:]
-	}
-	return []byte(b.String())
+	const text = "The mail server has refused the transcript of the events %d to %d. " +
+		"This mail tests whether it takes others.\r\n"
+	return newMessage("probe", b.String(), fmt.Appendf(nil, text, d.cut.First, d.cut.Last), nil)
 }
 
 // subject encodes a subject in lines that are short enough for mail (RFC 2047 section 2).
@@ -307,23 +331,27 @@ func people(c *render.Conversation) (out []event.Principal) {
 	return out
 }
 
+// heading returns the first lines of a transcript.
+func heading(c *render.Conversation) []byte {
+	b := fmt.Appendf(nil, "Room: %s\r\nAddress: %s\r\n", oneLine(c.Place.Name), c.Place.URI)
+	if c.Place.Category != "" {
+		b = fmt.Appendf(b, "Category: %s\r\n", oneLine(c.Place.Category))
+	}
+	return fmt.Appendf(b, "From: %s\r\nTo: %s\r\n", c.Start(), c.End())
+}
+
+// addressInText returns an address for a transcript.
+func addressInText(p event.Principal, full bool) string {
+	if full {
+		return oneLine(p.Address())
+	}
+	return p.Address()
+}
+
 // body is the transcript: who was there, then all acts in order. Only the lines of acts begin with a bracket.
 func body(c *render.Conversation, full bool) []byte {
-	var b []byte
+	b := heading(c)
 	line := func(format string, args ...any) { b = append(fmt.Appendf(b, format, args...), "\r\n"...) }
-	address := func(p event.Principal) string {
-		if full {
-			return oneLine(p.Address())
-		}
-		return p.Address()
-	}
-	line("Room: %s", oneLine(c.Place.Name))
-	line("Address: %s", c.Place.URI)
-	if c.Place.Category != "" {
-		line("Category: %s", oneLine(c.Place.Category))
-	}
-	line("From: %s", c.Start())
-	line("To: %s", c.End())
 	line("")
 	line("Participants:")
 	posts := map[event.Principal]int{}
@@ -337,10 +365,17 @@ func body(c *render.Conversation, full bool) []byte {
 		if c.Present[p] > 0 {
 			was = ", present at the start"
 		}
-		line("  %s <%s>, %d messages%s", oneLine(c.People[p].DisplayName), address(p), posts[p], was)
+		line("  %s <%s>, %d messages%s", oneLine(c.People[p].DisplayName), addressInText(p, full), posts[p], was)
 	}
 	line("")
-	for _, x := range c.Acts {
+	return appendActs(b, c.Acts, full)
+}
+
+// appendActs appends the lines of some acts to a transcript.
+func appendActs(b []byte, acts []render.Done, full bool) []byte {
+	line := func(format string, args ...any) { b = append(fmt.Appendf(b, format, args...), "\r\n"...) }
+	address := func(p event.Principal) string { return addressInText(p, full) }
+	for _, x := range acts {
 		who := fmt.Sprintf("%s <%s>", oneLine(x.Person.DisplayName), address(x.By))
 		switch x.What {
 		case render.Join:

@@ -33,6 +33,8 @@ var (
 	status = regexp.MustCompile(`^5\.(\d{1,3}\.\d{1,3})\b`)
 	// tooLong matches what servers say about the size of a message. Exchange Online says it with the status 5.2.0.
 	tooLong = regexp.MustCompile(`(?i)(message|mail) ?(file |is )?too ?(big|large)|message ?size|MaxSubmissionExceeded`)
+	// ofSender matches what servers say if they do not allow the address in From or in the envelope.
+	ofSender = regexp.MustCompile(`(?i)sender|send ?as|\b(spf|dmarc)\b`)
 	// ofAllMail matches what servers say about a sender, a recipient or a quota, whatever their status is.
 	ofAllMail = regexp.MustCompile(`(?i)sender|send ?as|recipient|mailbox|account|quota|storage|\brate\b|throttl|daily|too many (messages|mails)|` +
 		`relay|authenticat|client host|block ?list|black ?list|\b(spf|dkim|dmarc)\b`)

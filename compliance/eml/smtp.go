@@ -29,6 +29,7 @@ type SMTPConfig struct {
 	Limit  uint64 // bytes of the largest message, if the server does not announce a smaller one; 0: none
 	// PassOver is a part of an answer with which the server refuses single messages for good; empty: none is known.
 	PassOver string
+	Rate     int // the most messages in a minute; 0: any number
 }
 
 // PassOver is the name of the option for SMTPConfig.PassOver. Versions before 0.3 do not know it.
@@ -43,12 +44,19 @@ const leastLimit = 64 << 10
 var before = []string{"starttls", "ca_file", "user", "password_file"}
 
 // SMTPKind describes the adapter. Options: server, the name of a mail server in the node's configuration
-// (mail_servers); to (comma-separated); max_size, in bytes; pass_over; from; msg_type. A replay writes the messages to a directory, like the adapter
-// eml.
-var SMTPKind = compliance.Kind{Name: SMTPName, Targets: append([]string{"server", "to", "max_size", PassOver}, before...),
+// (mail_servers); to (comma-separated); max_size, in bytes; pass_over; rate, in messages a minute; from; msg_type;
+// participants. A replay writes the messages to a directory, like the adapter eml.
+var SMTPKind = compliance.Kind{Name: SMTPName,
+	Targets: append([]string{"server", "to", "max_size", "rate", PassOver}, before...),
 	New: func(env compliance.Env, o *compliance.Options) (compliance.Adapter, error) {
 		name := o.Need("server")
-		c := SMTPConfig{To: strings.Split(o.Need("to"), ","), Format: formatOf(o), PassOver: o.Text(PassOver, "")}
+		c := SMTPConfig{To: strings.Split(o.Need("to"), ","), Format: formatOf(env, o), PassOver: o.Text(PassOver, "")}
+		if rate := o.Text("rate", ""); rate != "" {
+			var err error
+			if c.Rate, err = strconv.Atoi(rate); err != nil || c.Rate < 1 || c.Rate > maxRate {
+				o.Fail("option rate is %q; use 1 to %d mails a minute, or rate= for no limit", rate, maxRate)
+			}
+		}
 		for _, a := range c.To {
 			if p, err := mail.ParseAddress(a); err != nil || p.Address != a {
 				o.Fail("option to has %q, which is not an address; separate addresses with commas", a)
@@ -86,14 +94,42 @@ type SMTP struct {
 	cfg    SMTPConfig
 	dial   func(ctx context.Context, address string) (net.Conn, error)
 	sent   sent
+	pace   pace
 	passed int // deliveries with a refusal for good since the server took a transcript
 }
 
 // NewSMTP returns an SMTP.
 func NewSMTP(cfg SMTPConfig) *SMTP {
-	return &SMTP{cfg: cfg, dial: func(ctx context.Context, address string) (net.Conn, error) {
+	dial := func(ctx context.Context, address string) (net.Conn, error) {
 		return (&net.Dialer{Timeout: 30 * time.Second}).DialContext(ctx, "tcp", address)
-	}}
+	}
+	return &SMTP{cfg: cfg, dial: dial, pace: pace{perMinute: cfg.Rate}}
+}
+
+// Mailbox returns the address with which a node signs in to a server; "" if it signs in with none.
+func Mailbox(server *compliance.MailServer) string {
+	if parsed, err := mail.ParseAddress(server.User); err != nil || parsed.Address != server.User || server.NoTLS {
+		return ""
+	}
+	return server.User
+}
+
+// envelopeSender returns the address to which bounces go.
+func (a *SMTP) envelopeSender(cut compliance.Cut) string {
+	if a.cfg.Format.Recipients {
+		return cmp.Or(a.cfg.Format.From, Mailbox(&a.cfg.Server), poolAddress(cut))
+	}
+	return cmp.Or(a.cfg.Format.From, poolAddress(cut))
+}
+
+// senderAdvice says what to do about an error if the server refuses the sender; "" for other errors.
+func (a *SMTP) senderAdvice(feed string, err error) string {
+	if !ofSender.MatchString(reasonOf(err)) {
+		return ""
+	}
+	return fmt.Sprintf(". If the server does not allow the sender, set the option from: "+
+		"`parley feed set %s --option from=%s`, and then `parley feed cut %[1]s --max-events 1`, "+
+		"which begins this delivery again with the new option", feed, cmp.Or(Mailbox(&a.cfg.Server), "ADDRESS"))
 }
 
 // Name implements compliance.Adapter.
@@ -121,11 +157,12 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 	if name := cut.FileName(""); a.sent.cut != name {
 		a.sent = sent{cut: name, taken: map[string]bool{}, doubted: map[string]string{}, refused: map[string]string{}}
 	}
-	if err := a.send(ctx, cmp.Or(a.cfg.Format.From, drafts[0].pool), drafts); err != nil {
+	if err := a.send(ctx, a.envelopeSender(cut), drafts); err != nil {
 		if ctx.Err() != nil {
 			err = errors.Join(ctx.Err(), err)
 		}
-		return compliance.Receipt{}, fmt.Errorf("cannot send to the mail server %s: %w", a.cfg.Server.Address, err)
+		server, advice := a.cfg.Server.Address, a.senderAdvice(cut.Feed, err)
+		return compliance.Receipt{}, fmt.Errorf("cannot send to the mail server %s: %w%s", server, err, advice)
 	}
 	all := messages(drafts, a.sent.limit)
 	var list []byte
@@ -134,7 +171,11 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 		x.Limit = a.sent.limit
 	}
 	for _, m := range all {
-		list = compliance.Receipt{Name: m.name, SHA256: sha256.Sum256(m.data)}.AppendListed(list)
+		hash := sha256.New()
+		if err := m.write(ctx, hash); err != nil {
+			return compliance.Receipt{}, err
+		}
+		list = compliance.Receipt{Name: m.name, SHA256: [sha256.Size]byte(hash.Sum(nil))}.AppendListed(list)
 		if why, ok := a.sent.refused[m.name]; ok {
 			x.Refused = append(x.Refused, event.RefusedFile{Name: m.name, Reason: why})
 		}
@@ -147,7 +188,7 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 }
 
 // send sends the messages that the server has not answered yet. A message that it refuses does not hold up the others.
-func (a *SMTP) send(ctx context.Context, from string, drafts []draft) error {
+func (a *SMTP) send(ctx context.Context, from string, drafts []unsplit) error {
 	if a.sent.known && len(a.sent.waiting(messages(drafts, a.sent.limit))) == 0 {
 		return nil // only the receipt was lost
 	}
@@ -155,9 +196,7 @@ func (a *SMTP) send(ctx context.Context, from string, drafts []draft) error {
 	if err != nil {
 		return err
 	}
-	defer c.Close() //nolint:errcheck // errors do not matter any more
-	stop := context.AfterFunc(ctx, func() { c.conn.Close() })
-	defer stop()
+	defer c.close()
 	if !a.sent.known {
 		a.sent.known, a.sent.limit = true, c.limit()
 		if n := a.cfg.Limit; n > 0 && (a.sent.limit == 0 || n < a.sent.limit) {
@@ -169,7 +208,7 @@ func (a *SMTP) send(ctx context.Context, from string, drafts []draft) error {
 	var doubtful []message
 	witnessed := false // the server has taken a message after the last doubtful one
 	for _, m := range a.sent.waiting(all) {
-		switch err := a.offer(c, from, m); {
+		switch err := a.offer(ctx, c, from, m); {
 		case err == nil:
 			witnessed = witnessed || a.sent.taken[m.name]
 		case causeOf(err) == notNow:
@@ -186,17 +225,22 @@ func (a *SMTP) send(ctx context.Context, from string, drafts []draft) error {
 		return later
 	}
 	if len(doubtful) > 0 {
-		if err := a.judge(c, from, doubtful, witnessed, a.sent.witness(all, &drafts[0])); err != nil {
+		if err := a.judge(ctx, c, from, doubtful, witnessed, a.sent.witness(all, drafts[0])); err != nil {
 			return err
 		}
 	}
-	_ = c.within(limitCommand, c.Quit) // all messages are answered, so an error does not matter
+	c.quit()
 	return nil
 }
 
 // offer sends a message. It returns nil if the server takes it, or refuses it with an answer that the feed is set to pass over.
-func (a *SMTP) offer(c *connection, from string, m message) error {
-	err := c.message(from, a.cfg.To, m.data)
+// In the form with recipients, a part that exceeds the limit counts as refused without being sent.
+func (a *SMTP) offer(ctx context.Context, c *connection, from string, m message) error {
+	if limit := a.sent.limit; a.cfg.Format.Recipients && limit > 0 && m.size() > limit {
+		const why = "not sent: it has %d bytes and cannot be split further, and max_size or the server allows %d"
+		return a.sent.refuse(m, fmt.Sprintf(why, m.size(), limit))
+	}
+	err := a.transmit(ctx, c, from, &m)
 	switch why := reasonOf(err); {
 	case err == nil:
 		a.sent.taken[m.name], a.passed = true, 0
@@ -212,7 +256,9 @@ const maxPassed = 2
 
 // judge decides about messages whose refusal may be about themselves. It is if the server takes another message afterwards,
 // and then refuses them again, unless it seems to refuse all transcripts.
-func (a *SMTP) judge(c *connection, from string, doubtful []message, witnessed bool, witness []byte) error {
+func (a *SMTP) judge(
+	ctx context.Context, c *connection, from string, doubtful []message, witnessed bool, witness message,
+) error {
 	wait := func(because string) error {
 		m := doubtful[0]
 		return fmt.Errorf("%s: %s; %s, so the feed waits. If the answer is only about this mail, set the option pass_over to some of its words", m.name, a.sent.doubted[m.name], because)
@@ -221,12 +267,12 @@ func (a *SMTP) judge(c *connection, from string, doubtful []message, witnessed b
 		return wait("the server refuses one transcript after the other")
 	}
 	if !witnessed {
-		if err := c.message(from, a.cfg.To, witness); err != nil {
+		if err := a.transmit(ctx, c, from, &witness); err != nil {
 			return wait(fmt.Sprintf("the server takes no other mail either (%v)", err))
 		}
 	}
 	for _, m := range doubtful {
-		err := a.offer(c, from, m)
+		err := a.offer(ctx, c, from, m)
 		if err != nil && causeOf(err) == perhaps {
 			err = a.sent.refuse(m, reasonOf(err))
 		}
@@ -257,9 +303,9 @@ func (s *sent) waiting(all []message) []message {
 }
 
 // witness returns a message that shows whether the server takes mail at the moment: one that it has already, or else a probe.
-func (s *sent) witness(all []message, d *draft) []byte {
+func (s *sent) witness(all []message, d unsplit) message {
 	if i := slices.IndexFunc(all, func(m message) bool { return s.taken[m.name] }); i >= 0 {
-		return all[i].data
+		return all[i]
 	}
 	return d.probe()
 }

@@ -39,6 +39,25 @@ func (c *ReplayedCut) All() iter.Seq2[string, io.Reader] {
 	}
 }
 
+// The option of the adapters eml, smtp and actiance that says whom their files name, and its value for the form of
+// version 0.5.
+const (
+	OptionParticipants = "participants"
+	ByRecipients       = "recipients"
+)
+
+// RecipientOptions returns the options that give an adapter the form with recipients and shared files, or nil if it
+// has no such form.
+func RecipientOptions(adapter string) map[string]string {
+	switch adapter {
+	case "eml", "smtp":
+		return map[string]string{OptionParticipants: ByRecipients}
+	case "actiance": // the format refers to files beside the document
+		return map[string]string{OptionParticipants: ByRecipients, "files": "true"}
+	}
+	return nil
+}
+
 // Feed is a feed with its configuration.
 type Feed struct {
 	FeedStatus

@@ -109,7 +109,10 @@ func (t *teller) parts(adapter string, e *event.Envelope) (s stored, withBody bo
 }
 
 // shown returns the people and rooms whose names the files show for the present event of a cut.
-func (t *teller) shown(adapter string, cut compliance.Cut, e *event.Envelope) (people []event.Principal, rooms []event.RoomID, err error) {
+func (t *teller) shown(
+	settings *event.FeedInfo, cut compliance.Cut, e *event.Envelope,
+) (people []event.Principal, rooms []event.RoomID, err error) {
+	adapter := settings.Adapter
 	if t.retold = nil; t.cut != cut.First {
 		t.cut, t.begun = cut.First, map[talk]bool{}
 	}
@@ -131,6 +134,10 @@ func (t *teller) shown(adapter string, cut compliance.Cut, e *event.Envelope) (p
 		}
 		if people = append(people, a.By); a.OfRoom() {
 			t.retold = append(t.retold, a)
+		}
+		if contents.Lists(adapter) && contents.NamesRecipients(settings) { // these are in the file recipients
+			rooms = append(rooms, a.Room)
+			return
 		}
 		in := talk{room: a.Room}
 		if a.Imported() && contents.Lists(adapter) {
@@ -155,7 +162,7 @@ func (t *teller) event(settings *event.FeedInfo, cut compliance.Cut, e *event.En
 	if _, _, err := t.parts(settings.Adapter, e); err != nil {
 		return err
 	}
-	people, rooms, err := t.shown(settings.Adapter, cut, e)
+	people, rooms, err := t.shown(settings, cut, e)
 	now := cut.State()
 	for _, p := range people {
 		if u, ok := now.User(p); ok {

@@ -24,7 +24,7 @@ func (w *writing) selection(ctx context.Context) (*proof.Proof, error) {
 		if err != nil {
 			return err
 		}
-		people, rooms, err := w.shown(w.Settings.Adapter, cut, e)
+		people, rooms, err := w.shown(&w.Settings, cut, e)
 		if err != nil {
 			return err
 		}

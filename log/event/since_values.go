@@ -22,6 +22,9 @@ func valueSince(e Event) string {
 		if v.Info.Adapter == "syslog" && slices.ContainsFunc(v.Info.Options, isSyslogOptionOf05) {
 			return Format05
 		}
+		if slices.ContainsFunc(v.Info.Options, isMailOptionOf05) && slices.Contains(mailAdapters, v.Info.Adapter) {
+			return Format05
+		}
 		if v.Info.Adapter == "syslog" {
 			return Format04
 		}
@@ -40,3 +43,8 @@ func isGroup(p Principal) bool {
 func isOptionOf03(o FeedOption) bool { return o.Name == "bucket" || o.Name == "pass_over" }
 
 func isSyslogOptionOf05(o FeedOption) bool { return o.Name == "fingerprint" || o.Name == "max_size" }
+
+// mailAdapters are the built-in adapters that name participants. A firm's own adapter may have any option.
+var mailAdapters = []string{"eml", "smtp", "actiance"}
+
+func isMailOptionOf05(o FeedOption) bool { return o.Name == "participants" || o.Name == "rate" }

@@ -130,3 +130,18 @@ func TestReplacementTextCountsAsAMessage(t *testing.T) {
 		t.Errorf("the activity: %s", activity)
 	}
 }
+
+// Archives find a person by the mail address, so the activity says when it changes.
+func TestActivityNamesANewMailAddress(t *testing.T) {
+	f := newFixture(t)
+	f.town()
+	for _, change := range []string{`{"email":"a@one.test"}`, `{"email":"a@two.test"}`, `{"display_name":"Al"}`} {
+		want[objects.User](f, 200, "PATCH", "/users/alice", change)
+	}
+	f.pool.Indexed(t)
+	deeds := want[[]desk.Deed](f, 200, "GET", "/activity?about=people&result_size=2", "")
+	if len(deeds) != 2 || strings.Contains(deeds[0].What, "mail") ||
+		!strings.HasSuffix(deeds[1].What, "; its mail address changed from a@one.test to a@two.test") {
+		t.Errorf("%+v", deeds)
+	}
+}

@@ -64,7 +64,7 @@ func buildExample(t *testing.T) string {
 		"go.mod":  goMod + requirements,
 		"go.sum":  readFile(t, source, "go.sum"),
 		"main.go": fileOfManual(t, "main.go"),
-		// TestAdapterOfTheManual compares this file with docs/reference/feeds.md.
+		// TestAdapterOfTheManual compares this file with docs/develop/extend.md.
 		"lines/lines.go": readFile(t, source, "internal/testutil/released/testdata/lines02/lines.go"),
 	} {
 		file := filepath.Join(module, name)

@@ -41,7 +41,10 @@ func complianceBench(ctx context.Context, o *options, r *report) error {
 	if err := liveFeeds(ctx, o, r); err != nil {
 		return err
 	}
-	return storedLogs(ctx, o, r)
+	if err := storedLogs(ctx, o, r); err != nil {
+		return err
+	}
+	return mailBench(ctx, o, r)
 }
 
 // liveFeeds compares the same pool with and without three feeds on its leader, which deliver events as they come.

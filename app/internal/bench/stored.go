@@ -133,23 +133,14 @@ func makeLog(ctx context.Context, dir string, events, text int) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, l.Close()) }()
-	w, state := &logWriter{l: l}, chat.NewState()
+	w := &logWriter{l: l}
 	reqs := append([]chat.Request{{Origin: trusted, Command: &chat.FormPool{Domain: domain, PoolURI: "sip:parley@" + domain}},
 		{Origin: chat.Origin{By: event.NodePrincipal("n1"), Node: "n1", Trusted: true}, Command: &chat.StartNode{Version: "bench"}}}, directory(storedUsers, storedRooms)...)
 	for i := range storedUsers {
 		reqs = append(reqs, chat.Request{Origin: chat.Origin{By: userURI(i), Endpoint: "bench", Node: "n1", Incarnation: 1}, Command: &chat.Join{Rooms: []event.RoomID{roomID(i % storedRooms)}}})
 	}
-	for _, r := range reqs {
-		d, err := chat.Decide(state, r, chat.Env{At: w.at + storedEvery, NewID: uuid.NewString})
-		if err == nil {
-			err = w.seal(d.Events)
-		}
-		if err == nil {
-			err = state.FoldDrafts(d.Events, w.at)
-		}
-		if err != nil {
-			return fmt.Errorf("%T: %w", r.Command, err)
-		}
+	if err := w.decide(reqs); err != nil {
+		return err
 	}
 	texts := chatTexts(text)
 	rng := rand.New(rand.NewPCG(5, 6))
@@ -196,6 +187,24 @@ type logWriter struct {
 	at      event.Time
 	chain   event.Chain
 	records []log.Record
+}
+
+// decide writes the first events of a log.
+func (w *logWriter) decide(reqs []chat.Request) error {
+	state := chat.NewState()
+	for _, r := range reqs {
+		d, err := chat.Decide(state, r, chat.Env{At: w.at + storedEvery, NewID: uuid.NewString})
+		if err == nil {
+			err = w.seal(d.Events)
+		}
+		if err == nil {
+			err = state.FoldDrafts(d.Events, w.at)
+		}
+		if err != nil {
+			return fmt.Errorf("%T: %w", r.Command, err)
+		}
+	}
+	return nil
 }
 
 func (w *logWriter) seal(drafts []event.Draft) (err error) {
@@ -313,9 +322,14 @@ func exportAll(ctx context.Context, l *log.Log, kind *compliance.Kind, dir strin
 	}
 	base := chat.NewState()
 	base.Forget()
-	for first := event.Offset(1); first <= l.Head().Offset; {
+	return deliverAll(ctx, l, a, base)
+}
+
+// deliverAll delivers the events of a log that follow a state.
+func deliverAll(ctx context.Context, l *log.Log, a compliance.Adapter, base *chat.State) error {
+	for first := base.Offset() + 1; first <= l.Head().Offset; {
 		last := min(first+compliance.DefaultMaxEvents-1, l.Head().Offset)
-		cut, run, err := compliance.NewCut(kind.Name, first, last, base, l, nil)
+		cut, run, err := compliance.NewCut(a.Name(), first, last, base, l, nil)
 		if err != nil {
 			return err
 		}
@@ -350,6 +364,9 @@ func storedWork(ctx context.Context, work, dir string, a *answer) error {
 				return err
 			}
 			return past.Lines(s, func(any) error { return nil })
+		case "mail":
+			out := dir + ".out"
+			return errors.Join(mailAll(ctx, l, out), os.RemoveAll(out))
 		case "export":
 			out := dir + ".out"
 			return errors.Join(exportAll(ctx, l, feedKinds[1], out), os.RemoveAll(out))

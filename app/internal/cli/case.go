@@ -59,7 +59,7 @@ For that proof, the directory has every event of the selected time and up to the
 also those of other rooms and people, and the earlier and later events
 that its files depend on. It has the names that its files show, and these, which they may not show:
 
-  of everybody in the files: all names, the mail address and the company (eml and actiance also list who was only present)
+  of everybody in the files: all names, the mail address and the company (eml and actiance also list the recipients)
   of the rooms of --room: their last names; of a room that a selected event creates, changes or removes: its names before and after
   with --option room_details=true: the topics of the rooms in the files
   with --option files=true: the type and the hash of each file that a selected message links to, also if its upload is not selected

@@ -34,6 +34,9 @@ func Ask(ctx context.Context, c *apiclient.Client) (f Facts, err error) {
 	if f.Upgrade, err = askUpgrade(ctx, c); err != nil {
 		return f, err
 	}
+	if f.MailFeeds, err = askMailFeeds(ctx, c, f.Feeds); err != nil {
+		return f, err
+	}
 	var self struct{ May []roles.Action } // a request that is refused would be recorded, at each run of an operator
 	if err = c.Do(ctx, apiclient.Get(nil, "self"), &self); err == nil && slices.Contains(self.May, roles.WallRead) {
 		err = c.Do(ctx, apiclient.Get(url.Values{"list_size": {fmt.Sprint(walls.Few)}}, "walls"), &f.Walls)

@@ -40,6 +40,8 @@ type Facts struct {
 
 	FactorRule *adminapi.FactorRule
 	Holds      []objects.Hold // the active ones
+	// MailFeeds are those of Feeds whose adapters can name recipients, with their settings.
+	MailFeeds []adminapi.Feed
 }
 
 // Finding is one line of the answer.
@@ -129,6 +131,7 @@ func Examine(f Facts) []Finding {
 	upgrade(f, &out)
 	secondFactor(f, &out)
 	legalHolds(f, &out)
+	participants(f, &out)
 	for _, x := range walls.Findings(f.Walls) {
 		out = append(out, Finding{Check: "walls", OK: x.OK, Text: x.Text})
 	}

@@ -105,6 +105,7 @@ func (n *Node) adminOptions() admin.Options {
 		History: n.views.History, Timeline: n.views.Timeline, Traces: n.views.Finder, Index: n.views.Postings.Rows, Search: n.views.Search, Receipts: n.archives.Delivered, Files: n.files,
 		FeedOps: admin.FeedOps{
 			Check: n.archives.Check, Replay: n.archives.Replay, ReplayRefused: n.archives.ReplayRefused,
+			Mailbox:  n.archives.Mailbox,
 			Adapters: n.archives.Adapters(), Locked: n.archives.Locked, Remote: admin.PeerFeeds(n.identity.PeerClient),
 		},
 		Backups: n.backupSource(), Spool: n.spool, Directories: n.directories,

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -87,15 +88,19 @@ func TestRefusedMailDelaysOnlyItsOwnErasure(t *testing.T) {
 	node, _ := c.n.views.State().Node(c.n.id)
 	bob := chat.Origin{By: "sip:bob@contoso.test", Endpoint: "e", Node: c.n.id, Incarnation: node.Incarnation}
 	c.do(bob, &chat.Join{Rooms: []event.RoomID{rooms["Refused"]}})
-	c.do(bob, &chat.Part{Rooms: []event.RoomID{rooms["Refused"]}})
 	post("Refused", "refused")
+	c.do(bob, &chat.Part{Rooms: []event.RoomID{rooms["Refused"]}})
 	post("Other", "beside")
 	delivered()
 	replay := func() (mails []string) {
 		t.Helper()
 		head := c.n.log.Head().Offset
 		err := c.n.archives.ReplayRefused(t.Context(), "mail", 1, head, func(cut adminapi.ReplayedCut) error {
-			for _, mail := range cut.Files {
+			for _, content := range cut.All() {
+				mail, err := io.ReadAll(content)
+				if err != nil {
+					return err
+				}
 				mails = append(mails, string(mail))
 			}
 			return nil

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math/rand/v2"
 	"os"
@@ -257,8 +258,12 @@ func (x *timeTravel) checkProof(feed string, from event.Offset) {
 	var first, last event.Offset
 	x.must(node.archives.Replay(x.t.Context(), feed, from, x.state().Offset(), func(c adminapi.ReplayedCut) error {
 		first, last = cmp.Or(first, c.First), c.Last
-		for name, content := range c.Files {
-			folder[name] = &fstest.MapFile{Data: content}
+		for name, content := range c.All() {
+			data, err := io.ReadAll(content)
+			if err != nil {
+				return err
+			}
+			folder[name] = &fstest.MapFile{Data: data}
 		}
 		return nil
 	}))

@@ -234,6 +234,7 @@ func removed(v *event.MessagesRemoved) string {
 
 // conversation has the acts of a cut in one room, or the messages of one day that were imported into it.
 type conversation struct {
+	name  string // in place of the room and the day; see id
 	day   string // on which the messages were posted in the other pool; empty: they were not imported, or are with the others
 	where place  // the room as it was at the first act
 	// present has the number of devices of each user who was there before the first act.
@@ -244,6 +245,9 @@ type conversation struct {
 
 // id names the conversation among those of the cut.
 func (c *conversation) id() string {
+	if c.name != "" {
+		return c.name
+	}
 	if c.day != "" {
 		return string(c.where.id) + "-" + c.day
 	}
@@ -298,6 +302,10 @@ func (c *Cut) converse(a act) {
 	a.number, a.place = c.count, c.scene.place(a.room)
 	if _, known := c.scene.rooms[a.room]; a.created != nil && !known {
 		a.place = c.scene.placeWith(a.room, *a.created)
+	}
+	if Lists(c.Settings.Adapter) && NamesRecipients(&c.Settings) {
+		c.address(&a)
+		return
 	}
 	c.mixed.add(c.scene, &a, "")
 	if a.importer == "" {

@@ -11,6 +11,7 @@ package contents
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"slices"
@@ -47,6 +48,10 @@ type Cut struct {
 	count    int // of all acts
 	lines    []item
 	lost     map[event.Offset]bool
+
+	// In mail and Actiance files that name recipients.
+	written  []addressedAct
+	activity []*act
 
 	undescribed map[event.RoomID]bool
 }
@@ -208,6 +213,27 @@ type file struct {
 	parts []string // nil: it is one file
 	read  func([]byte) ([]item, error)
 	items []item
+
+	stream func(io.Reader) ([]item, error) // in place of read, for a file that may not fit into memory
+}
+
+// parse reads a file or one of its parts. unreadable says what is wrong with its content.
+func (f *file) parse(dir fs.FS, name string) (items []item, unreadable, err error) {
+	in, err := dir.Open(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer in.Close()
+	if f.stream != nil {
+		items, unreadable = f.stream(in)
+		return items, unreadable, nil
+	}
+	b, err := io.ReadAll(in)
+	if err != nil {
+		return nil, nil, err
+	}
+	items, unreadable = f.read(b)
+	return items, unreadable, nil
 }
 
 // name returns a name with the range of the cut; part may be empty.
@@ -279,7 +305,7 @@ func (c *Cut) differences(dir fs.FS, names []string) (out []Difference, err erro
 }
 
 func (c *Cut) compare(dir fs.FS, names []string, v version) (out []Difference, err error) {
-	files, err := c.files(v, names)
+	files, err := c.files(dir, v, names)
 	if err != nil {
 		return nil, err
 	}
@@ -297,17 +323,16 @@ func (c *Cut) compare(dir fs.FS, names []string, v version) (out []Difference, e
 		whole := true
 		for _, name := range all {
 			known[name] = true
-			b, err := fs.ReadFile(dir, name)
+			items, unreadable, err := f.parse(dir, name)
 			if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrInvalid) {
 				whole = false // the receipts have told
 				continue
 			} else if err != nil {
 				return nil, err
 			}
-			items, err := f.read(b)
-			if err != nil {
+			if unreadable != nil {
 				whole = false
-				out = append(out, Difference{name, "cannot be read: " + err.Error()})
+				out = append(out, Difference{name, "cannot be read: " + unreadable.Error()})
 				continue
 			}
 			if f.parts != nil && len(items) > 0 {
@@ -348,7 +373,14 @@ func (f *file) first() event.Offset {
 }
 
 // files returns the files that there should be. Only a program chooses their names.
-func (c *Cut) files(v version, names []string) ([]file, error) {
+func (c *Cut) files(dir fs.FS, v version, names []string) ([]file, error) {
+	switch {
+	case len(c.written)+len(c.activity) == 0:
+	case c.Settings.Adapter == "actiance":
+		return []file{c.addressedActiance(dir)}, nil
+	default:
+		return c.addressedMails(names), nil
+	}
 	talks := c.mixed.all
 	switch adapter := c.Settings.Adapter; {
 	case v == first:
@@ -377,15 +409,8 @@ func (c *Cut) files(v version, names []string) ([]file, error) {
 		var out []file
 		there := set(names)
 		for _, t := range talks {
-			f := file{name: c.name(t.id(), "eml"), read: readMail}
-			for { // a mail server that takes no long messages gets numbered parts
-				part := c.name(fmt.Sprintf("%s.%04d", t.id(), len(f.parts)+1), "eml")
-				if !there[part] {
-					break
-				}
-				f.parts = append(f.parts, part)
-			}
-			f.items = c.mail(t, len(f.parts))
+			f := c.mailFile(t.id(), there)
+			f.read, f.items = readMail, c.mail(t, len(f.parts))
 			out = append(out, f)
 		}
 		return out, nil

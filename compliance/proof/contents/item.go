@@ -1,6 +1,7 @@
 package contents
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,6 +23,8 @@ type item struct {
 	many func(*item) bool
 	// begins says that the log has only the start of the item's one value.
 	begins bool
+	// subject names the item in findings, if it is about no event.
+	subject string
 }
 
 // field is a value with its name. Documents that programs read in different ways must not give the same fields.
@@ -187,7 +190,7 @@ func (i *item) about() string {
 	case i.e != nil:
 		return fmt.Sprintf("event %d (%s): ", i.e.Offset, i.e.Kind())
 	}
-	return i.name + ": "
+	return cmp.Or(i.subject, i.name) + ": "
 }
 
 // brief describes an item that should not be there.

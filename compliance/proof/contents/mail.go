@@ -19,24 +19,10 @@ func (c *Cut) mail(t *conversation, parts int) []item {
 	for k := range parts {
 		out = append(out[:k], c.header(t, k+1, parts))
 	}
+	out = append(out, heading(t)...)
 	people := slices.Sorted(maps.Keys(t.people))
-	var a *act // that the lines are about
-	line := func(format string, args ...any) {
-		i := item{name: "line", of: a}
-		if a != nil {
-			i.e = a.event
-		}
-		i.add("text", fmt.Sprintf(format, args...))
-		out = append(out, i)
-	}
+	line := func(format string, args ...any) { out = append(out, lineOf(nil, format, args...)) }
 	address := func(p event.Principal) string { return c.inLine(p.Address()) }
-	line("Room: %s", oneLine(t.where.name))
-	line("Address: %s", t.where.uri)
-	if t.where.category != "" {
-		line("Category: %s", oneLine(t.where.category))
-	}
-	line("From: %s", t.start())
-	line("To: %s", t.end())
 	line("")
 	line("Participants:")
 	posts := map[event.Principal]int{}
@@ -53,6 +39,45 @@ func (c *Cut) mail(t *conversation, parts int) []item {
 		line("  %s <%s>, %d messages%s", oneLine(t.people[by].name), address(by), posts[by], was)
 	}
 	line("")
+	return append(out, c.transcript(t)...)
+}
+
+// lineOf returns a line of a mail that is about an act, or about none.
+func lineOf(a *act, format string, args ...any) item {
+	i := item{name: "line", of: a}
+	if a != nil {
+		i.e = a.event
+	}
+	i.add("text", fmt.Sprintf(format, args...))
+	return i
+}
+
+// heading returns the first lines of the mail of a conversation.
+func heading(t *conversation) []item {
+	out := []item{lineOf(nil, "Room: %s", oneLine(t.where.name)), lineOf(nil, "Address: %s", t.where.uri)}
+	if t.where.category != "" {
+		out = append(out, lineOf(nil, "Category: %s", oneLine(t.where.category)))
+	}
+	return append(out, lineOf(nil, "From: %s", t.start()), lineOf(nil, "To: %s", t.end()))
+}
+
+// mailFile returns the file of a mail without its content. there has the files that exist.
+func (c *Cut) mailFile(name string, there map[string]bool) file {
+	f := file{name: c.name(name, "eml")}
+	for { // a mail server that takes no long messages gets numbered parts
+		part := c.name(fmt.Sprintf("%s.%04d", name, len(f.parts)+1), "eml")
+		if !there[part] {
+			return f
+		}
+		f.parts = append(f.parts, part)
+	}
+}
+
+// transcript returns the lines for the acts of a conversation.
+func (c *Cut) transcript(t *conversation) (out []item) {
+	var a *act // that the lines are about
+	line := func(format string, args ...any) { out = append(out, lineOf(a, format, args...)) }
+	address := func(p event.Principal) string { return c.inLine(p.Address()) }
 	for k := range t.acts {
 		a = t.acts[k]
 		who := fmt.Sprintf("%s <%s>", oneLine(a.by.name), address(a.by.by))

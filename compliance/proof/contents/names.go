@@ -69,6 +69,9 @@ func (c *Cut) Names(e *event.Head) (people []event.Principal, rooms []event.Room
 		if people = append(people, a.by.by); c.namesRoom(&a) {
 			rooms = append(rooms, a.room)
 		}
+		if NamesRecipients(&c.Settings) { // the file recipients has their names
+			continue
+		}
 		if Lists(c.Settings.Adapter) && a.importer == "" && c.live.by[string(a.room)] == nil {
 			for x := range c.scene.sessions {
 				if x.room == a.room {

@@ -377,7 +377,13 @@ func readMail(b []byte) (out []item, err error) {
 		}
 		head.add(name, v)
 	}
-	body, err := io.ReadAll(m.Body)
+	lines, err := readText(m.Body)
+	return append([]item{head}, lines...), err
+}
+
+// readText reads the lines of a text in base64.
+func readText(encoded io.Reader) (out []item, err error) {
+	body, err := io.ReadAll(encoded)
 	if err != nil {
 		return nil, err
 	}
@@ -388,7 +394,6 @@ func readMail(b []byte) (out []item, err error) {
 	if !utf8.Valid(text) {
 		return nil, errors.New("text is not UTF-8")
 	}
-	out = append(out, head)
 	for l := range strings.Lines(string(text)) {
 		i := item{name: "line"}
 		i.add("text", strings.TrimSuffix(l, "\r\n"))

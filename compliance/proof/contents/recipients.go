@@ -76,11 +76,18 @@ type Recipients struct {
 	next      *RecipientLine // read, and not reached yet
 	audiences map[audienceKey][]event.Principal
 	people    map[event.Principal]Recipient
+	earlier   map[event.Principal][]formerRecipient // oldest first
 
 	// Line is that of the last event that Follow has had. It is empty if the file has none for that event.
 	Line RecipientLine
 	// Audience is that of the same event, ascending. It is never changed in place.
 	Audience []event.Principal
+}
+
+// formerRecipient has the names of a person before an event.
+type formerRecipient struct {
+	Recipient
+	before event.Offset
 }
 
 type audienceKey struct {
@@ -92,7 +99,8 @@ type audienceKey struct {
 func NewRecipients(file io.Reader) *Recipients {
 	in := json.NewDecoder(bufio.NewReader(file))
 	in.DisallowUnknownFields()
-	return &Recipients{in: in, audiences: map[audienceKey][]event.Principal{}, people: map[event.Principal]Recipient{}}
+	return &Recipients{in: in, audiences: map[audienceKey][]event.Principal{}, people: map[event.Principal]Recipient{},
+		earlier: map[event.Principal][]formerRecipient{}}
 }
 
 // Follow takes the next selected event that is Addressed, with its text. Call it before Cut.Add.
@@ -108,6 +116,7 @@ func (r *Recipients) Follow(e *event.Head) error {
 		r.Line, r.next = *r.next, nil
 	}
 	for _, p := range r.Line.People {
+		r.earlier[p.Person] = append(r.earlier[p.Person], formerRecipient{r.people[p.Person], e.Offset})
 		r.people[p.Person] = p
 	}
 	key := audienceKey{e.Room, e.Kind() == event.KindMessageImported}
@@ -144,6 +153,16 @@ func (r *Recipients) peek() error {
 func (r *Recipients) person(s *Scene, p event.Principal) person {
 	known := r.people[p]
 	return s.personWith(p, event.UserInfo{DisplayName: known.Name, Email: known.Email})
+}
+
+// personAt returns a recipient of an event that Follow has had, with the names at that event.
+func (r *Recipients) personAt(s *Scene, p event.Principal, at event.Offset) person {
+	for _, former := range r.earlier[p] {
+		if at < former.before {
+			return s.personWith(p, event.UserInfo{DisplayName: former.Name, Email: former.Email})
+		}
+	}
+	return r.person(s, p)
 }
 
 // changedAudience applies a line. ok is false if it adds somebody who is there, or removes somebody who is not.

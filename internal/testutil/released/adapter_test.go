@@ -20,7 +20,7 @@ func TestAdapterOf02(t *testing.T) { runAdapter(t, lines.Kind) }
 
 // Today's manual shows an adapter that is tested.
 func TestAdapterOfTheManual(t *testing.T) {
-	page, err1 := os.ReadFile("../../../docs/reference/feeds.md")
+	page, err1 := os.ReadFile("../../../docs/develop/extend.md")
 	tested, err2 := os.ReadFile("testdata/lines02/lines.go")
 	if err1 != nil || err2 != nil {
 		t.Fatal(err1, err2)
@@ -28,7 +28,7 @@ func TestAdapterOfTheManual(t *testing.T) {
 	_, shown, _ := strings.Cut(string(page), "\npackage lines\n")
 	shown, _, ok := strings.Cut(shown, "```")
 	if !ok || !strings.Contains(string(tested), shown) {
-		t.Error("docs/reference/feeds.md no longer shows the adapter of 0.2: add the new one to testdata, " +
+		t.Error("docs/develop/extend.md no longer shows the adapter of 0.2: add the new one to testdata, " +
 			"and run it here")
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"parley/app/internal/config"
 	"parley/compliance"
+	"parley/compliance/eml"
 	"parley/internal/locked"
 	"parley/internal/text/userinput"
 	"parley/log/event"
@@ -88,6 +89,12 @@ func (a *Archives) program(name string) ([]string, error) {
 		}
 	}
 	return nil, fmt.Errorf("the configuration of node %s has no program %q; add it under programs", a.Pool.Node(), name)
+}
+
+// Mailbox returns the address with which this node signs in to a mail server; "" if there is none.
+func (a *Archives) Mailbox(name string) string {
+	server, _ := a.mailServer(name) // Check reports an unknown name
+	return eml.Mailbox(&server)
 }
 
 // mailServer returns a mail server of the configuration.

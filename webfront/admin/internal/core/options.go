@@ -174,6 +174,8 @@ type FeedOps struct {
 	// node cannot use, or an interval that this pool does not allow. With whatIf it writes nothing, and may miss that a
 	// directory is not writable.
 	Check func(feed string, info *event.FeedInfo, whatIf bool) error
+	// Mailbox returns the address with which the node signs in to one of its mail servers; "" if there is none.
+	Mailbox func(server string) string
 	// Replay writes again what a feed has delivered of some events, cut by cut.
 	Replay func(ctx context.Context, feed string, from, to event.Offset, each func(adminapi.ReplayedCut) error) error
 	// ReplayRefused is Replay for the refused mails that are not released. Its cuts have no name.

@@ -63,6 +63,9 @@ func (a *API) ofCase(answer func(http.ResponseWriter, *http.Request, adminapi.Pr
 		if err != nil {
 			return err
 		}
+		if err := a.chooseParticipants(r, &q); err != nil {
+			return err
+		}
 		if err := a.splitCaseLists(r.Context(), &q); err != nil {
 			return err
 		}
@@ -160,7 +163,8 @@ func (x *caseExport) begin(w http.ResponseWriter) error {
 func (x *caseExport) record() error {
 	scope := *x.query.Limits
 	scope.Messages, scope.Details, scope.SearchWords = true, true, true
-	scope.Files = x.query.Options["files"] != "" && x.query.Options["files"] != "false"
+	scope.Files = x.query.Options["files"] != "" && x.query.Options["files"] != "false" ||
+		x.query.Options[adminapi.OptionParticipants] == adminapi.ByRecipients
 	if x.query.Format == adminapi.CaseFormatRSMF { // it attaches them unless it is told not to
 		scope.Files = x.query.Options["files"] != "false"
 	}

@@ -184,6 +184,7 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 		if i.Adapter == "csv" && !exists && s.Uses(event.Format03) { // programs may rely on the cells of earlier feeds
 			all["guard"] = "true"
 		}
+		addFeedDefaults(all, *c.Options, i.Adapter, &fd, s.Uses(event.Format05), a.FeedOps.Mailbox)
 		maps.Copy(all, *c.Options)
 		i.Options = nil
 		for _, n := range slices.Sorted(maps.Keys(all)) {
