@@ -3,7 +3,7 @@
 import { el } from "../client/dom.js";
 import { empty } from "../client/parts.js";
 import { dayFields, endOf, periodOf, spoken, startOf } from "./days.js";
-import { actor, leftOut, linkButton, look, stamp, valuesOf } from "./deskparts.js";
+import { actor, leftOut, linkButton, look, stamp, valuesOf, withRooms } from "./deskparts.js";
 import { form, formDialog } from "./form.js";
 import { go, href, reload } from "./links.js";
 import { action, badge, banner, card, count, done, facts, heading, link, plain, table } from "./parts.js";
@@ -19,6 +19,8 @@ import { messages, withConversations } from "./search.js";
  * @property {string} [hold]
  * @property {string[]} [user_uri]
  * @property {boolean} [with_conversations]
+ * @property {boolean} [with_rooms]
+ * @property {boolean} [unresolved]
  * @property {{group: string, name: string, exists: boolean}[]} [groups]
  * @property {string[]} [members]
  * @property {string[]} [rooms]
@@ -127,9 +129,14 @@ const people = (h, all) =>
   );
 
 /** @param {Scope} h */
-function conversations(h) {
-  const kept = h.with_conversations ? "Also what others wrote to them" : "Only what they wrote";
-  return Boolean(h.user_uri?.length) && kept;
+function received(h) {
+  if (!h.user_uri?.length) {
+    return false;
+  }
+  if (h.with_rooms) {
+    return "Kept, in rooms and direct conversations";
+  }
+  return h.with_conversations ? "Kept only in direct conversations" : "Not kept";
 }
 
 /** @param {AbortSignal} signal */
@@ -169,7 +176,9 @@ async function counted(h, purpose) {
   const { rooms: room = [], categories: category = [], start_date, end_date } = h;
   const user_uri = peopleOf(h);
   const with_conversations = (h.with_conversations && user_uri.length > 0) || "";
-  const question = { user_uri, with_conversations, room, category, start_date, end_date, result_size: 0, purpose };
+  const with_rooms = (h.with_rooms && user_uri.length > 0) || "";
+  const scope = { user_uri, with_conversations, with_rooms, room, category, start_date, end_date };
+  const question = { ...scope, result_size: 0, purpose };
   try {
     const { total, warning } = await look("/messages/page", question);
     return { amount: messages(total), warning };
@@ -181,6 +190,8 @@ async function counted(h, purpose) {
     throw e;
   }
 }
+
+const unresolved = "parley is looking up what the custodians received. Until then, it keeps everybody's messages.";
 
 /** @param {View} view @param {any} h */
 async function showHold({ main }, h) {
@@ -202,6 +213,7 @@ async function showHold({ main }, h) {
   const asCase = {
     user: h.groups ? ["hold:" + h.hold] : peopleOf(h),
     with_conversations: h.with_conversations || "",
+    with_rooms: String(h.with_rooms),
     room: h.categories.length > 0 ? [] : rooms,
     since,
     until,
@@ -217,13 +229,14 @@ async function showHold({ main }, h) {
       changes && action("Release…", release, { class: "warns" }),
     ),
     ...(h.notes ?? []).map((/** @type {string} */ note) => banner("warn", note)),
+    ...(h.unresolved ? [banner("", unresolved)] : []),
     card(
       "What it keeps",
       facts([
         ["Reason", el("bdi", { class: "written" }, h.reason)],
         ["Custodians", h.user_uri.length > 0 ? people(h, h.user_uri) : "Everybody"],
         ["Held through groups", h.members && people(h, h.members)],
-        ["Direct conversations", conversations(h)],
+        ["What they received", received(h)],
         ["Where", await where(h, 50)],
         ["Written", period(h)],
         ["Set", el("span", {}, stamp(h.set_at), " by ", setter(h.set_by))],
@@ -246,7 +259,8 @@ const fields = (ends) => [
     placeholder: "Everybody",
     help: "People or groups whose messages it keeps. Whoever is or becomes a member of a group stays held.",
   },
-  withConversations,
+  withRooms,
+  { ...withConversations, more: true },
   { name: "rooms", label: "Rooms", kind: "list", suggest: "rooms", placeholder: "All rooms" },
   ...dayFields("start_date", "end_date", ends),
   { name: "categories", label: "All rooms of these categories", kind: "list", suggest: "categories", more: true },
@@ -269,10 +283,12 @@ export async function narrowed(old, next, placesOf) {
     (/** @type {Scope} */ h) => Date.parse(h.start_date ?? "") || -Infinity,
     (/** @type {Scope} */ h) => Date.parse(h.end_date ?? "") || Infinity,
   ];
+  const keepsDirect = (/** @type {Scope} */ h) => h.with_conversations || h.with_rooms;
   const leavers = leaving.map((u) => nameOf(old, u)).join(", ");
   return [
     next.user_uri?.length && (old.user_uri?.length ? leavers : "all other people"),
-    next.user_uri?.length && old.with_conversations && !next.with_conversations && "what others wrote to them",
+    next.user_uri?.length && old.with_rooms && !next.with_rooms && "what they received in rooms",
+    next.user_uri?.length && keepsDirect(old) && !keepsDirect(next) && "what others wrote to them",
     placed(next) && (placed(old) ? placed({ rooms, categories }) && (await placesOf({ rooms, categories })) : "all other rooms"),
     start(next) > start(old) && "what is before its new start",
     end(next) < end(old) && "what is after its new end",
@@ -309,7 +325,7 @@ async function preview(name, h, old, lost, notes) {
     ["Will keep", el("strong", {}, amount)],
     ["Kept so far", old && (await covers(old, purpose))],
     ["Custodians", all.length > 0 ? el("ul", {}, ...each, others) : "Everybody"],
-    ["Direct conversations", conversations(h)],
+    ["What they received", received(h)],
     ["Where", await where(h, 10)],
     ["Written", period(h)],
   ]);
@@ -333,6 +349,9 @@ async function showForm({ main, query, signal }, old) {
     const body = { ...given, ...(old ? { revision: old.revision } : { create: true }) };
     for (const [field, moment] of Object.entries({ start_date: startOf, end_date: endOf })) {
       body[field] &&= moment(body[field]);
+    }
+    if (!v.user_uri?.length) {
+      delete body.with_rooms; // a hold on everybody keeps all that anybody received
     }
     const foreseen = await send("PUT", at`/holds/${name}`, body, { what_if: true });
     const next = { ...old, ...body };
@@ -359,7 +378,7 @@ async function showForm({ main, query, signal }, old) {
         start_date: ends[0],
         end_date: ends[1],
       }
-    : valuesOf(fields(), query);
+    : { ...valuesOf(fields(), query), with_rooms: query.get("with_rooms") !== "false" };
   const view = form({
     fields: old ? [...fields(ends).slice(1), remark] : fields(),
     values,
