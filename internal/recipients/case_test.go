@@ -22,18 +22,17 @@ import (
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 // A person's export with rooms has exactly what they sent, received or read, and the verifier agrees.
 func TestExportAgreesWithTheRecipientsOfEachMessage(t *testing.T) {
 	for seed := range uint64(suite.Size(2, 16)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			f := newFirm(t, admintest.New(t, ""), seed)
+			f := newFirm(t, newPool(t, false), seed)
 			for range 300 {
 				f.step()
 			}
-			source := newProvable(t, f.pool.Log, f.pool.State().Offset())
+			source := newProvable(t, f.pool.Log.Log, f.pool.State().Offset())
 			for person := range f.people {
 				f.checkExport(source, person, 1)
 				f.checkExport(source, person, f.pool.State().Offset()/2)
@@ -114,7 +113,7 @@ func (p *provable) export(t *testing.T, now *chat.State, asked compliance.Asked)
 			t.Fatal(err)
 		}
 	}
-	private, public, err := note.GenerateKey(rand.NewChaCha8([32]byte{1}), admintest.Domain)
+	private, public, err := note.GenerateKey(rand.NewChaCha8([32]byte{1}), domain)
 	must(err)
 	signer, err := note.NewSigner(private)
 	must(err)

@@ -11,7 +11,6 @@ import (
 	"parley/log"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/webfront/admin/admintest"
 )
 
 // In the log of each release, the sparse replay finds the messages of which a full replay makes a person a recipient.
@@ -76,7 +75,7 @@ func (l eventList) Read(from event.Offset, maxEvents int) ([]event.Envelope, err
 // If somebody else gets an address later, the events under a clock that was ahead count as the new owner's. A room that
 // the former owner joined then is theirs again once the clock is corrected.
 func TestFindAfterAClockCorrection(t *testing.T) {
-	f := newFirm(t, admintest.New(t, ""), 1)
+	f := newFirm(t, newPool(t, false), 1)
 	ann, bea := f.people[0], f.people[2]
 	room := f.closedRoom(bea)
 	leap := f.pool.State().Offset()
@@ -97,7 +96,7 @@ func TestFindAfterAClockCorrection(t *testing.T) {
 		}
 		events = append(events, e)
 	}
-	q := recipients.Query{People: event.Tenures{{Address: ann, To: after.At + 1}}, Last: after.Offset}
+	q := recipients.Query{People: event.Tenures{{Address: ann, To: events[len(events)-1].At + 1}}, Last: after.Offset}
 	found, err := recipients.Finder{Log: events}.Find(t.Context(), q)
 	if err != nil || !found.Has(room, after.Offset) {
 		t.Errorf("event %d is not in %v: %v", after.Offset, found, err)
