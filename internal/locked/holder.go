@@ -149,7 +149,11 @@ func (h *Holder) newestProof() span { return span{proofPosition(h.newest), proof
 
 // obstacle returns why the pool must not change the legal holds of a feed's objects at all, or "".
 func obstacle(s *chat.State, fd *chat.Feed) string {
-	switch restored := placeOf(&fd.Last).timeline(fd.Name) < s.RestoreTimeline() && fd.Last.Lock.Bucket != ""; {
+	restored := placeOf(&fd.Last).timeline(fd.Name) < s.RestoreTimeline()
+	if fd.Last.Lock.Bucket == "" { // the feed has left its bucket, so no folder names the timeline of its last delivery
+		restored = s.RestoreTimeline() != 0 && fd.Receipt < s.TimelineOffset()
+	}
+	switch {
 	case !s.Uses(event.Format05):
 		return "the upgrade is not finished; run `parley pool upgrade finish`"
 	case restored && fd.Paused: // the pool from whose backup this one was made may still run

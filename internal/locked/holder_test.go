@@ -371,6 +371,22 @@ func TestHoldsAfterARestore(t *testing.T) {
 	p.expectHeld("released")
 }
 
+func TestRestoredPoolLeavesAFormerBucketAlone(t *testing.T) {
+	p := upgradedPool(t, &jsonl.Kind)
+	p.deliver()
+	p.do(&chat.RecordRecovery{Recovery: event.PoolRecovered{Timeline: 1}})
+	p.do(&chat.PauseFeed{Feed: feed})
+	fd, _ := p.State().Feed(feed)
+	fd.Last.Lock = event.FeedLock{} // its last delivery went to a directory
+	if got := obstacle(p.State(), &fd); !strings.Contains(got, "feed resume") {
+		t.Errorf("before its first delivery since the restore: %q", got)
+	}
+	fd.Receipt = p.world.Head()
+	if got := obstacle(p.State(), &fd); got != "" {
+		t.Errorf("after it: %q", got)
+	}
+}
+
 func TestMissingPermissionAndMissingFileAreCounted(t *testing.T) {
 	p := upgradedPool(t, &jsonl.Kind)
 	h := p.holder("n1")
