@@ -51,18 +51,31 @@ func TestSearchWithOperators(t *testing.T) {
 		f.finds(filter("merger OR takeover")+"&match_clause=all", literal)
 	}
 	for _, route := range []string{"/messages", "/messages/page"} {
-		for _, bad := range []string{"(merger", "merger NEAR takeover", "NOT merger", "merger OR", `"merger`} {
+		for _, bad := range []string{"(merger OR takeover", "a OR b NEAR c", "merger OR NOT lunch"} {
 			f.refused(400, chat.CodeInvalid, "GET", route+filter(bad), "")
 		}
 		f.refused(400, chat.CodeInvalid, "GET", route+filter("a OR b")+"&match_clause=boolean", "")
 		for query, warning := range map[string]string{
 			filter("merger OR takeover"):                       "",
 			filter("merger OR takeover") + "&match_clause=all": "OR is taken as text",
+			filter("merger NEAR takeover"):                     "NEAR is not an operator",
+			filter("(merger"):                                  "not closed",
 			filter("merger -lunch"):                            "write NOT",
 		} {
 			if got := f.warningsOf(route + query); !strings.Contains(got, warning) || warning == "" && got != "" {
 				t.Errorf("%s%s warns %q, want %q", route, query, got, warning)
 			}
+		}
+	}
+}
+
+func TestSentencesAndCodeAreFoundWithAWarning(t *testing.T) {
+	p := newPlace(t, true)
+	for _, text := range []string{"DO NOT MERGE", "make && install", "(see above", `5 " disk`, "Portland OR"} {
+		p.say("alice", text)
+		p.finds(filter(text), text)
+		if got := p.warningsOf("/messages" + filter(text)); !strings.Contains(got, "as plain words") {
+			t.Errorf("%s warns %q", text, got)
 		}
 	}
 }
@@ -138,9 +151,10 @@ func TestOperatorsWaitForTheUpgrade(t *testing.T) {
 	p := f.place("Desk", true)
 	p.say("alice", "the mer\u200bger")
 	f.finds(filter("merger"), "the mer\u200bger")
-	w := f.do("GET", "/messages"+filter("a OR b"), "")
-	if w.Code != 400 || !strings.Contains(w.Body.String(), "finish") {
-		t.Errorf("%d %s", w.Code, w.Body)
+	p.say("alice", "tea or merger")
+	f.finds(filter("merger OR tea"), "tea or merger")
+	if got := f.warningsOf("/messages" + filter("merger OR tea")); !strings.Contains(got, "upgrade finish") {
+		t.Errorf("the search warns %q", got)
 	}
 	query := event.Query{Text: "a OR b", Match: event.MatchBoolean}
 	search := &chat.SearchMessages{Rooms: []event.RoomID{p.id}, Query: query}

@@ -28,6 +28,8 @@ type Found struct {
 	Incomplete string `json:"incomplete,omitempty"`
 	// Hint explains a word that was searched for as text, although it is an operator elsewhere.
 	Hint string `json:"hint,omitempty"`
+	// Doubt explains why what looks like a query with operators was searched for as plain words.
+	Doubt string `json:"doubt,omitempty"`
 }
 
 // Hit is a message that was found.
@@ -88,6 +90,9 @@ func (c *call) searchMessages() error {
 		hits, err = c.find(ctx, st, ask)
 	}
 	out := Found{Hits: []Hit{}, Hint: words.Hint(asked.Text)}
+	if asked.Doubt != nil {
+		out.Doubt = asked.Doubt.Error()
+	}
 	if part := (*gate.Incomplete)(nil); errors.As(err, &part) {
 		out.Incomplete, out.Before = part.Error(), part.Next
 	} else if err != nil {
@@ -122,7 +127,7 @@ func (c *call) asked(st *chat.State, q url.Values) (gate.Asked, error) {
 	if err != nil {
 		return gate.Asked{}, err
 	}
-	asked, refusal := gate.Ask(st, c.ticket.User, event.Query{Text: q.Get("text"), Match: event.MatchAll}, zone)
+	asked, refusal := gate.Ask(st, c.ticket.User, event.Query{Text: q.Get("text"), Match: event.MatchBoolean}, zone)
 	if refusal != nil {
 		return asked, refusal
 	}

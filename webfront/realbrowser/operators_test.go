@@ -37,7 +37,7 @@ func TestSearchesAndThreads(t *testing.T) {
 	bob.search("merger NEAR takeover")
 	bob.find(`//main//*[contains(., "NEAR is not an operator")]`)
 	bob.search("merger -lunch")
-	bob.find(`//main//p[contains(., "to exclude a word, write NOT")]`)
+	bob.find(`//main//p[contains(., "Combine words with AND, OR and NOT")]`)
 
 	b := openConsole(t, p, "Olivia")
 	b.quiet = true

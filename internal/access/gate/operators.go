@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -10,20 +11,19 @@ import (
 	"parley/projections/chat/match"
 )
 
-// interpret sets the text and the match of a search in which AND, OR and NOT are operators. typed has its words
+var errCombinedFilter = errors.New("from:, in: and the other filters apply to the whole search; " +
+	"put them at its beginning, without OR, NOT or brackets")
+
+// interpret sets the text and the match of a search in which AND, OR and NOT may be operators. typed has its words
 // without the filters, such as from:bob. filters has, for each of these, the index of the word that followed it.
 func (a *Asked) interpret(st *chat.State, typed []string, filters []int) *chat.Refusal {
-	refuse := func(reason any) *chat.Refusal {
-		return chat.Refuse(chat.CodeInvalid, "%v", reason).Because(chat.CauseSearchOperator, "")
-	}
-	text, hasOperators := slices.Clone(typed), words.HasOperators(a.Text)
+	text, hasOperators, combined := slices.Clone(typed), words.HasOperators(a.Text), false
 	for _, at := range filters {
 		previous, next := wordAt(text, at-1), wordAt(text, at)
 		switch {
 		case !hasOperators:
 		case previous == "OR", previous == "NOT", next == "OR", words.EndsInBrackets(strings.Join(text[:at], " ")):
-			return refuse("from:, in: and the other filters apply to the whole search; " +
-				"put them at its beginning, without OR, NOT or brackets")
+			combined = true
 		case previous == "AND": // it joined the filter to the words
 			text[at-1] = strings.TrimSuffix(text[at-1], "AND")
 		case next == "AND":
@@ -32,10 +32,15 @@ func (a *Asked) interpret(st *chat.State, typed []string, filters []int) *chat.R
 	}
 	a.Text = strings.Join(slices.DeleteFunc(text, func(word string) bool { return word == "" }), " ")
 	how, err := match.Interpret(a.Text, st.Uses(event.Format05))
-	if err != nil {
-		return refuse(err)
+	if combined && how.Match == event.MatchAll {
+		how.Doubt = errCombinedFilter
+	} else if combined {
+		err = errCombinedFilter
 	}
-	a.Match = how
+	if err != nil {
+		return chat.Refuse(chat.CodeInvalid, "%v", err).Because(chat.CauseSearchOperator, "")
+	}
+	a.Match, a.Doubt = how.Match, how.Doubt
 	return nil
 }
 

@@ -19,6 +19,7 @@ type Asked struct {
 	event.Query                // its Text has what is not an operator
 	Rooms       []event.RoomID // empty: any
 	HasFile     bool
+	Doubt       error // why what looks like a query with operators is only words
 }
 
 // typedWord is an operator with its value, a phrase in quotes, or a word.
@@ -35,7 +36,8 @@ var typedWord = regexp.MustCompile(`(?i)(from|in|before|after|on|has):[\s\p{Z}]*
 //	on:DAY        on this day
 //	has:file      with a file
 //
-// With event.MatchAll the other words may have AND, OR, NOT and brackets, and the match is then event.MatchBoolean.
+// With event.MatchBoolean the other words may have AND, OR, NOT and brackets. If they have none, the match becomes
+// event.MatchAll.
 func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Location) (Asked, *chat.Refusal) {
 	if len(q.Text) > chat.MaxQueryBytes {
 		return Asked{}, chat.Refuse(chat.CodeInvalid, "the words to find have %d bytes; the maximum is %d", len(q.Text), chat.MaxQueryBytes)
@@ -81,7 +83,7 @@ func Ask(st *chat.State, user event.Principal, q event.Query, zone *time.Locatio
 	if len(a.Authors) > chat.MaxAuthors {
 		return Asked{}, chat.Refuse(chat.CodeTooLarge, "the search names more than %d authors; write a whole name in quotes, or an address", chat.MaxAuthors)
 	}
-	if q.Match == event.MatchAll {
+	if q.Match == event.MatchBoolean {
 		if refusal := a.interpret(st, text, filters); refusal != nil {
 			return Asked{}, refusal
 		}

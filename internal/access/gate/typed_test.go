@@ -70,20 +70,29 @@ func TestAskWithOperators(t *testing.T) {
 		"from:bob AND merger AND has:file": "all: merger",
 		"a AND from:bob AND NOT b":         "boolean: a AND NOT b",
 		"a NOT from:bob b":                 "apply to the whole search",
-		"from:bob OR from:alice a":         "apply to the whole search",
+		"from:bob OR from:alice a":         "all, doubted: OR a",
 		"a NOT (b from:bob c)":             "apply to the whole search",
-		"from:bob NOT lunch":               "NOT only narrows",
-		"(merger":                          "not closed",
+		"from:bob NOT FOUND":               "all, doubted: NOT FOUND",
+		"(merger":                          "all, doubted: (merger",
+		"(merger OR takeover":              "not closed",
 	} {
-		asked, refusal := gate.Ask(p.State(), alice.By, event.Query{Text: typed, Match: event.MatchAll}, time.UTC)
-		if refusal != nil && !strings.Contains(refusal.Error(), want) ||
-			refusal == nil && string(asked.Match)+": "+asked.Text != want {
-			t.Errorf("%s: %+v, %v; want %s", typed, asked.Query, refusal, want)
+		query := event.Query{Text: typed, Match: event.MatchBoolean}
+		asked, refusal := gate.Ask(p.State(), alice.By, query, time.UTC)
+		how := string(asked.Match)
+		if asked.Doubt != nil {
+			how += ", doubted"
+		}
+		if refusal != nil && !strings.Contains(refusal.Error(), want) || refusal == nil && how+": "+asked.Text != want {
+			t.Errorf("%s: %+v, %v; want %s", typed, asked, refusal, want)
 		}
 	}
-	ofSIP := event.Query{Text: "(a AND b", Match: event.MatchOr}
-	if asked, refusal := gate.Ask(p.State(), alice.By, ofSIP, time.UTC); !reflect.DeepEqual(asked.Query, ofSIP) {
-		t.Errorf("with a match of its own: %+v, %v", asked.Query, refusal)
+	for _, ofSIP := range []event.Query{
+		{Text: "(a AND b", Match: event.MatchOr}, {Text: "(a AND b", Match: event.MatchAll},
+		{Text: "a NOT b", Match: event.MatchAll},
+	} {
+		if asked, refusal := gate.Ask(p.State(), alice.By, ofSIP, time.UTC); !reflect.DeepEqual(asked.Query, ofSIP) {
+			t.Errorf("with a match of its own: %+v, %v", asked.Query, refusal)
+		}
 	}
 }
 

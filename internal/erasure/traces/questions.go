@@ -80,8 +80,10 @@ func requested(request string, room event.RoomID, operators bool) question {
 	how := event.MatchAll
 	if clause := query.Get("match_clause"); strings.EqualFold(clause, "or") {
 		how = event.MatchOr
-	} else if clause == "" && operators && !strings.Contains(request[:at], "/rooms/") && words.HasOperators(text) {
-		how = event.MatchBoolean
+	} else if clause == "" && operators && !strings.Contains(request[:at], "/rooms/") {
+		if intent, err := words.IntentOf(text); intent.Boolean || err != nil {
+			how = event.MatchBoolean
+		}
 	}
 	q := newQuestion(text, how, room)
 	if _, rest, ok := strings.Cut(request[:at], "/rooms/"); ok && room == "" {

@@ -7,21 +7,28 @@ import (
 	"parley/log/event"
 )
 
-// Interpret returns how to match a search that somebody has typed without choosing a match: event.MatchBoolean if it
-// has operators, and otherwise event.MatchAll. recordable says whether the pool writes format 0.5, before which the
-// audit log cannot record the operators. The error explains a mistake to the person.
-func Interpret(text string, recordable bool) (event.Match, error) {
-	if _, err := words.Parse(text, words.Inside); err != nil {
-		return "", err
+var errBeforeUpgrade = errors.New("AND, OR and NOT work once an administrator has run `parley pool upgrade finish`")
+
+// Interpretation says how a typed search is matched.
+type Interpretation struct {
+	Match event.Match // event.MatchBoolean or event.MatchAll
+	Doubt error       // as in words.Intent
+}
+
+// Interpret returns how to match a search that somebody has typed without choosing a match. recordable says whether
+// the pool writes format 0.5. Before that the audit log cannot record operators, so they are words, as on the nodes of
+// older versions. The error explains a mistake to the person.
+func Interpret(text string, recordable bool) (Interpretation, error) {
+	intent, err := words.IntentOf(text)
+	switch {
+	case !recordable && (intent.Boolean || err != nil):
+		return Interpretation{Match: event.MatchAll, Doubt: errBeforeUpgrade}, nil
+	case err != nil:
+		return Interpretation{}, err
+	case intent.Boolean:
+		return Interpretation{Match: event.MatchBoolean}, nil
 	}
-	if !words.HasOperators(text) {
-		return event.MatchAll, nil
-	}
-	if !recordable {
-		return "", errors.New("AND, OR and NOT work once an administrator has run `parley pool upgrade finish`; " +
-			"until then search without them, or put them in quotes to find them as words")
-	}
-	return event.MatchBoolean, nil
+	return Interpretation{Match: event.MatchAll, Doubt: intent.Doubt}, nil
 }
 
 // Typed returns what the text of a search looks for, also inside words. Only event.MatchBoolean can have an error.

@@ -6,6 +6,7 @@ import { filterBar, parse, written } from "./filters.js";
 import { hitView } from "./hits.js";
 import { icon } from "./icons.js";
 import { empty } from "./parts.js";
+import { queryAdvice } from "./queryadvice.js";
 import { reloadWhenConnected } from "./retry.js";
 import { say } from "./words.js";
 
@@ -30,6 +31,7 @@ export class Search {
   #before = 0;
   #incomplete = "";
   #hint = "";
+  #whyPlain = ""; // why the operators were taken as words
   #status = el("p", { role: "status", class: "dim" });
   #list = el("ul", { class: "hits" });
   #end = el("div");
@@ -89,7 +91,8 @@ export class Search {
       this.#hits = [...known, ...found.hits];
       this.#before = found.before ?? 0;
       this.#incomplete = found.incomplete ?? "";
-      this.#hint = found.hint ?? "";
+      this.#hint = queryAdvice(found.hint ?? "");
+      this.#whyPlain = found.doubt ? `${queryAdvice(found.doubt)} ${say("The search took it as plain words.")}` : "";
       this.#show();
       if (before) {
         this.#list.children[known.length]?.querySelector("a")?.focus(); // the button is gone
@@ -121,13 +124,16 @@ export class Search {
   #show() {
     const n = this.#hits.length;
     const none = n === 0 && !this.#incomplete;
-    fill(this.#status, none ? say("No messages found.") : this.#doubt() || say("Messages found: {0}", this.#before ? n + "+" : n));
+    const count = this.#doubt() || say("Messages found: {0}", this.#before ? n + "+" : n);
+    fill(this.#status, none ? this.#whyPlain || say("No messages found.") : [count, this.#whyPlain].filter(Boolean).join(" · "));
     this.#status.classList.toggle("unseen", none);
     const { rooms, me } = this.state;
-    fill(this.#list, ...this.#hits.map((h) => hitView(h, { words: this.text, room: rooms.get(h.room), me: me.address })));
+    const words = this.#whyPlain ? this.text.toLowerCase() : this.text; // in lower case, operators are marked as words
+    fill(this.#list, ...this.#hits.map((h) => hitView(h, { words, room: rooms.get(h.room), me: me.address })));
+    const advice = this.#whyPlain || this.#hint || say("Try fewer or shorter words, or remove a filter.");
     fill(
       this.#end,
-      none && empty("search", say("Nothing found"), this.#hint || say("Try fewer or shorter words, or remove a filter.")),
+      none && empty("search", this.#whyPlain ? say("Check your search") : say("Nothing found"), advice),
       this.#before > 0 && button(say("More"), () => this.#ask(this.#before)),
     );
   }
@@ -150,5 +156,5 @@ export function refused(error) {
     const more = say("You can add {0}.", "from:bob, in:Lobby, before:2024-12-31, after:2024-12-31, has:file");
     return `${say("Search for one or a few words.")} ${more} (${error.message})`;
   }
-  return error.message;
+  return error.cause === "search_operator" ? queryAdvice(error.message) : error.message;
 }

@@ -157,11 +157,15 @@ async function hits(values, signal) {
   const first = order === "oldest" ? "oldest" : "newest";
   const said = total === 0 ? "No message matches." : `Found ${amount}, ${first} first.`;
   requestAnimationFrame(() => status.append(said)); // screen readers say what changes in a status
+  const plainWords = warning?.includes("searched for as plain words");
   if (total === 0) {
     status.className = "unseen";
-    return el("div", {}, status, ...leftOut(warning), empty("search", "Nothing was found", advice(filter)));
+    const none = plainWords
+      ? empty("search", "Check the query", "It was not understood as a query with operators, and no message has all its words.")
+      : empty("search", "Nothing was found", advice(filter));
+    return el("div", {}, status, ...leftOut(warning), none);
   }
-  const marked = match_clause ? filter.toLowerCase() : filter; // in lower case, operators are words
+  const marked = match_clause || plainWords ? filter.toLowerCase() : filter; // in lower case, operators are words
   const list = el("ol", { class: "talk found", "aria-label": "Messages that were found" }, ...rows.map((h) => hit(h, marked)));
   let last = rows.at(-1);
   const more = further("Show more", async () => {

@@ -48,6 +48,8 @@ test("a filter that is combined with an operator stays in its place", () => {
 test("a refused search shows the reason", () => {
   const noDay = new Refusal(400, "invalid", "before:gestern is not a day", "", "", "search_operator");
   assert.equal(refused(noDay), "before:gestern is not a day");
+  const noWord = new Refusal(400, "invalid", "OR needs a word after it; add one.", "", "", "search_operator");
+  assert.equal(refused(noWord), "A word is missing beside OR.");
   assert.match(refused(new Refusal(400, "invalid", "no words")), /^Search for one .*no words/u);
 });
 

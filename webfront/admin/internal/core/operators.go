@@ -14,8 +14,8 @@ import (
 var SearchWords = Param{Name: "filter",
 	Doc: "words and phrases in quotes; without match_clause and case_sensitive also AND, OR, NOT and brackets"}
 
-// ReadOperators sets how the words of a search are matched, unless the request has chosen that. It refuses a query with
-// a mistake, and warns of words that look like operators and are none.
+// ReadOperators sets how the words of a search are matched, unless the request has chosen that. It refuses a broken
+// query with operators, and warns of words that look like operators and are none.
 func ReadOperators(w http.ResponseWriter, s *chat.State, q *event.Query) error {
 	if q.Match != "" || q.CaseSensitive {
 		WarnOfOperators(w, q.Text, "operators work only without --match-clause and --case-sensitive, "+
@@ -26,8 +26,11 @@ func ReadOperators(w http.ResponseWriter, s *chat.State, q *event.Query) error {
 	if err != nil {
 		return chat.Refuse(chat.CodeInvalid, "%v", err)
 	}
-	q.Match = how
-	if hint := words.Hint(q.Text); hint != "" {
+	q.Match = how.Match
+	if how.Doubt != nil {
+		w.Header().Add(adminapi.WarningHeader,
+			"in the query, "+how.Doubt.Error()+". It was searched for as plain words")
+	} else if hint := words.Hint(q.Text); hint != "" {
 		w.Header().Add(adminapi.WarningHeader, "in the query, "+hint)
 	}
 	return nil

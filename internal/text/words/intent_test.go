@@ -1,0 +1,51 @@
+package words
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestIntentOf(t *testing.T) {
+	for want, texts := range map[string][]string{
+		"words": {"merger", `5" disk`, "thanks :)", "sad :(", "1) first", "SERVER DOWN"},
+		"doubt": {`5 " disk`, `"next year`, "(see above", "make && make install", "ps | grep", "merger NEAR takeover",
+			"DO NOT MERGE", "404 NOT FOUND", "NOT NULL", "NOT working", "Portland OR", "AND", "NEAR AND FAR"},
+		"boolean": {"merger OR takeover", "IBM OR HP", "ibm NOT HP", "(IBM OR HP) NOT DELL", "東京 NOT 会議", "1 NOT 2"},
+		"refused": {"(merger OR takeover", "a OR OR b", "a OR NOT b", "a OR b NEAR c", `a OR "next year`},
+	} {
+		for _, text := range texts {
+			intent, err := IntentOf(text)
+			is := map[string]bool{"boolean": intent.Boolean, "doubt": intent.Doubt != nil, "refused": err != nil,
+				"words": intent == Intent{} && err == nil}
+			if !is[want] {
+				t.Errorf("%s: %+v, %v; want %s", text, intent, err, want)
+			}
+		}
+	}
+}
+
+// The web client finds its translation by a part of the explanation.
+func TestWebClientKnowsEachExplanation(t *testing.T) {
+	script, err := os.ReadFile("../../../webfront/page/client/queryadvice.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts := regexp.MustCompile(`\["([^"]+)",`).FindAllStringSubmatch(string(script), -1)
+	explanations := []string{errCapitals.Error()}
+	for typed := range badQueries {
+		_, err := Parse(typed, Inside)
+		explanations = append(explanations, fmt.Sprint(err))
+	}
+	for _, h := range hints {
+		explanations = append(explanations, h.hint)
+	}
+	for _, text := range explanations {
+		if !slices.ContainsFunc(parts, func(part []string) bool { return strings.Contains(text, part[1]) }) {
+			t.Errorf("queryadvice.js does not know %q", text)
+		}
+	}
+}
