@@ -65,9 +65,10 @@ func TestWithRoomsAfterAnImport(t *testing.T) {
 		{"--selected-only", "left out: 3 messages that these people received", 0, 0},
 		{"--with-conversations", "left out: 2 messages that these people received", 1, 0},
 		{"--with-rooms", "", 3, 1},
+		{"--with-rooms --format=rsmf", "", 3, 1},
 	} {
 		out := in(fmt.Sprintf("case%d.zip", i))
-		args := []string{"case", "export", "--user", "alice", c.option, "--out", out}
+		args := append([]string{"case", "export", "--user", "alice", "--out", out}, strings.Fields(c.option)...)
 		if c.messages > 0 { // the period has nothing but imported messages
 			args = append(args, "--until", "2024-03-31")
 		}
