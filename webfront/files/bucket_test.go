@@ -231,7 +231,8 @@ func TestWrongServer(t *testing.T) {
 			if _, err := send(t, s, "b.txt", "other"); !errors.Is(err, chat.ErrUnavailable) {
 				t.Errorf("upload: %v", err)
 			}
-			if _, err := s.Content(t.Context(), &event.FileUploaded{File: photo, SHA256: make([]byte, sha256.Size)}); !errors.Is(err, chat.ErrUnavailable) {
+			upload := &event.FileUploaded{File: photo, SHA256: make([]byte, sha256.Size)}
+			if _, err := s.Content(t.Context(), upload); !isUnreachable(err) {
 				t.Errorf("an archive would go without a file: %v", err)
 			}
 		})

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net"
 	"net/http"
@@ -498,5 +499,31 @@ func TestOtherBytesUnderOneKey(t *testing.T) {
 	}
 	if _, err := s.Append(key("a"), 5, 0, strings.NewReader("jello")); !errors.Is(err, chat.ErrConflict) {
 		t.Errorf("after the end: %v", err)
+	}
+}
+
+// isUnreachable reports whether an error of Content lets an archive wait for the file.
+func isUnreachable(err error) bool {
+	return errors.Is(err, chat.ErrUnavailable) && !errors.Is(err, fs.ErrNotExist)
+}
+
+// An archive goes without a file only after every node has said that it does not have it.
+func TestContentOnSilentNode(t *testing.T) {
+	p := newPool(t, nil)
+	sum := sha256.Sum256([]byte("hello"))
+	file := &event.FileUploaded{File: "00000000-0000-4000-8000-0000000000f1", Size: 5, SHA256: sum[:]}
+	removal := &event.FilesRemoved{Files: []event.FileRef{{File: file.File, Offset: 1}}}
+	for _, e := range []event.Event{file, removal} {
+		projectionstest.Wait(t, p.run, p.log.Add(event.Draft{Meta: event.Meta{Room: room}, Event: e}))
+		for _, silent := range []event.NodeID{"n2", "n3"} {
+			p.cut(silent, true)
+			if _, err := p.nodes["n1"].Content(t.Context(), file); !isUnreachable(err) {
+				t.Errorf("after %s, without %s: %v", e.Kind(), silent, err)
+			}
+			p.cut(silent, false)
+		}
+		if _, err := p.nodes["n1"].Content(t.Context(), file); !errors.Is(err, fs.ErrNotExist) {
+			t.Errorf("after %s, with all nodes: %v", e.Kind(), err)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -171,13 +172,20 @@ func (s *Service) fetch(ctx context.Context, sum blobs.Sum, stay bool) (*os.File
 	}
 	_, others := s.cfg.Members()
 	err := errors.New("there is no other node")
+	var unanswered error
 	for _, m := range others {
 		if content, err = s.fetchFrom(ctx, m, sum, stay); err == nil {
 			return content, nil
 		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			unanswered = fmt.Errorf("node %s %w: %w", m.ID, errNoAnswer, err)
+		}
 	}
-	return nil, errors.Join(silent, err)
+	return nil, errors.Join(silent, cmp.Or(unanswered, err))
 }
+
+// errNoAnswer marks the failure to get a content from a node that may have it.
+var errNoAnswer = errors.New("may have the file, but has not sent it")
 
 // fetchStored gets a content from the bucket. It returns nil if it is not there.
 func (s *Service) fetchStored(ctx context.Context, sum blobs.Sum, stay bool) (*os.File, error) {
