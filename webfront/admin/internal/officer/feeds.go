@@ -186,6 +186,7 @@ func (a *API) feedCommand(name string, c *adminapi.FeedChange, whatIf bool) (*ch
 		}
 		addFeedDefaults(all, *c.Options, i.Adapter, &fd, s.Uses(event.Format05), a.FeedOps.Mailbox)
 		maps.Copy(all, *c.Options)
+		dropImpliedForm(all, i.Adapter, s.Uses(event.Format05))
 		i.Options = nil
 		for _, n := range slices.Sorted(maps.Keys(all)) {
 			if all[n] != "" {

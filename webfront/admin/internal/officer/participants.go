@@ -45,6 +45,14 @@ func addFeedDefaults(
 	}
 }
 
+// dropImpliedForm removes participants=sessions in a pool whose format cannot store the option. Feeds have that form
+// there anyway, and scripts give the option to keep it.
+func dropImpliedForm(options map[string]string, adapter string, upgraded bool) {
+	if !upgraded && adminapi.RecipientOptions(adapter) != nil && options[adminapi.OptionParticipants] == "sessions" {
+		delete(options, adminapi.OptionParticipants)
+	}
+}
+
 func addMissing(options, defaults map[string]string) {
 	given := maps.Clone(options)
 	maps.Copy(options, defaults)

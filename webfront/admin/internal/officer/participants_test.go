@@ -46,3 +46,21 @@ func TestFeedDefaults(t *testing.T) {
 		}
 	}
 }
+
+func TestEarlierFormDuringUpgrade(t *testing.T) {
+	for _, c := range []struct {
+		adapter, form  string
+		upgraded, kept bool
+	}{
+		{"eml", "sessions", false, false},
+		{"eml", "sessions", true, true},
+		{"eml", "recipients", false, true},
+		{"own", "sessions", false, true},
+	} {
+		options := map[string]string{"participants": c.form}
+		dropImpliedForm(options, c.adapter, c.upgraded)
+		if kept := len(options) == 1; kept != c.kept {
+			t.Errorf("%+v: the options are %v", c, options)
+		}
+	}
+}
