@@ -19,7 +19,7 @@ type SharedFiles interface {
 	Settle(context.Context) error
 	// Locate returns the event that uploaded a file, and the one that removed it; 0: there is none.
 	Locate(event.FileID) (uploaded, removed event.Offset, err error)
-	// Content opens an uploaded file. The error is fs.ErrNotExist if no node that can be reached has it.
+	// Content opens an uploaded file. The error is fs.ErrNotExist only if the pool is known to have lost it.
 	Content(context.Context, *event.FileUploaded) (io.ReadCloser, error)
 }
 
@@ -53,7 +53,8 @@ type Attachment struct {
 // none.
 //
 // The log decides the result, with one exception. A file whose content is gone is AttachmentMissing in an export, and
-// in a feed once it is removed. Until then WriteContent fails, so that the feed waits for the content.
+// in a feed once it is removed. Until then WriteContent fails, so that the feed waits for the content. The cuts of
+// Trace describe past deliveries, so for them it does not matter whether a content still exists.
 func (c Cut) Attachments(ctx context.Context, files SharedFiles, e *event.Envelope) ([]Attachment, error) {
 	var all []Attachment
 	message, _ := event.MessageOf(e)
@@ -99,12 +100,13 @@ func (c Cut) locate(ctx context.Context, a *Attachment, id event.FileID, message
 		return nil
 	}
 	a.State, a.Evidence, a.Upload = Attached, uploaded, run[0].Event.(*event.FileUploaded)
-	if removed == 0 && !c.whole {
+	if c.traced || removed == 0 && !c.whole {
 		return nil
 	}
 	content, err := a.files.Content(ctx, a.Upload)
 	if errors.Is(err, fs.ErrNotExist) {
-		a.State, c.dir.missing = AttachmentMissing, id
+		a.State = AttachmentMissing
+		c.dir.missing = append(c.dir.missing, run[0])
 		return nil
 	}
 	if err != nil {
@@ -117,7 +119,7 @@ func (c Cut) locate(ctx context.Context, a *Attachment, id event.FileID, message
 func (a *Attachment) WriteContent(ctx context.Context, to io.Writer) error {
 	from, err := a.files.Content(ctx, a.Upload)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("no node that can be reached has the shared file %s of event %d: start the nodes, "+
+		return fmt.Errorf("no node has the shared file %s of event %d: "+
 			"restore the file, or remove the messages that link to it: %w", a.Upload.File, a.Evidence, err)
 	}
 	if err != nil {

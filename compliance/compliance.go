@@ -106,7 +106,19 @@ type Cut struct {
 	whole    bool
 	previous string
 
-	exportedUpTo event.Offset // in a case: the last event of its checkpoint
+	exportedUpTo event.Offset                    // in a case: the last event of its checkpoint
+	traced       bool                            // it was delivered, and is read for its proof
+	current      func() (*event.FeedInfo, error) // see CurrentSettings
+}
+
+// CurrentSettings returns the settings that the feed has at this moment, for an adapter that waits during a delivery.
+// They must not affect the bytes of its output. They are nil unless a feed that is configured in the log delivers the
+// cut. An error says that the feed was paused or has another owner, so the adapter should return it instead of waiting.
+func (c Cut) CurrentSettings() (*event.FeedInfo, error) {
+	if c.current == nil {
+		return nil, nil
+	}
+	return c.current()
 }
 
 // PreviousName returns the name in the feed's receipt for the cut before this one. It is empty for the first cut, and
@@ -180,7 +192,7 @@ type cursor struct {
 	accounts     []event.Principal // see Cut.ChangedAccounts
 	rights       *chat.State       // see frozenRights
 	filesSettled bool
-	missing      event.FileID // the last AttachmentMissing
+	missing      []event.Envelope // the uploads of the files that are AttachmentMissing
 }
 
 // FileName returns the name of the cut's output: the feed and both offsets with 20 digits, so that names sort like the

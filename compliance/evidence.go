@@ -140,7 +140,7 @@ func Trace(ctx context.Context, src Source, feed string, first, last, end, size 
 			return nil, err
 		}
 		cut = cut.In(d.format)
-		cut.Timeline = d.timeline
+		cut.Timeline, cut.traced = d.timeline, true
 		for e, err := range run {
 			if err == nil {
 				err = ctx.Err()

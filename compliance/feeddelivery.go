@@ -49,6 +49,9 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 		return err
 	}
 	cut.previous, cut.Timeline = fd.Last.Name, state.Timeline() // a new timeline drops the open cut
+	if fd.Configured() {
+		cut.current = func() (*event.FeedInfo, error) { return f.currentSettings(epoch) }
+	}
 	open, done := f.whileOpen(ctx, first, last)
 	r, err := deliverForms(open, adapter, cut.In(fd.CutFormat), run)
 	done()
@@ -81,6 +84,18 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 	}
 	f.log.Debug("compliance: delivered", keyFirst, first, keyLast, last, keyFile, r.Name, keyBytes, r.Bytes, keyEvents, last-first+1)
 	return f.settle(ctx, out.Offset)
+}
+
+// currentSettings is Cut.CurrentSettings for a delivery in an epoch.
+func (f *Feed) currentSettings(epoch uint64) (*event.FeedInfo, error) {
+	fd, _ := f.pool.State().Feed(f.cfg.Name)
+	switch {
+	case fd.Epoch != epoch:
+		return &fd.Info, chat.Refuse(chat.CodeStaleEpoch, "node %s has taken over the feed", fd.Owner)
+	case fd.Paused:
+		return &fd.Info, errors.New("the feed was paused")
+	}
+	return &fd.Info, nil
 }
 
 // errSmaller ends a delivery whose cut an administrator has made smaller.

@@ -44,7 +44,7 @@ func Replay(ctx context.Context, src Source, feed string, from, to event.Offset,
 }
 
 // ReplayRefused is Replay for the refused mails of a feed that are not released. Its results have only their files, and
-// no receipt. A receipt covers all mails of a delivery, so it is not compared if another mail has lost a text.
+// no receipt. A receipt covers all mails of a delivery, so it is not compared if another mail has lost a text or file.
 func ReplayRefused(ctx context.Context, src Source, feed *chat.Feed, from, to event.Offset,
 	mk func(fs FS, cut *event.FeedInfo) (Adapter, error), each func(Replayed) error) error {
 	return Replayer{Log: src, Adapter: mk}.Refused(ctx, feed, from, to, each)
@@ -201,7 +201,10 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 		return Replayed{}, nil, err
 	}
 	same := got.Name == r.Name && got.Bytes == r.Bytes && (got.Empty() || string(got.SHA256[:]) == string(r.SHA256))
-	onlyOthersErased := since != 0 && refusedAreWhole
+	for i := range cut.dir.missing {
+		refusedAreWhole = refusedAreWhole && !isRefused(&cut.dir.missing[i])
+	}
+	onlyOthersErased := (since != 0 || len(cut.dir.missing) > 0) && refusedAreWhole
 	out := Replayed{First: r.First, Last: r.Last, Contents: m.Contents(), written: m}
 	if p.spool == nil {
 		out.Files = m.Files()
@@ -214,8 +217,9 @@ func (p replay) inForm(ctx context.Context, src Source, state *chat.State, info 
 		why := ErrReplay
 		if since != 0 {
 			why = fmt.Errorf("%w, perhaps because the text of event %d was erased since", ErrReplay, since)
-		} else if cut.dir.missing != "" {
-			why = fmt.Errorf("%w, perhaps because the shared file %s was removed since", ErrReplay, cut.dir.missing)
+		} else if len(cut.dir.missing) > 0 {
+			file := cut.dir.missing[0].Event.(*event.FileUploaded).File
+			why = fmt.Errorf("%w, perhaps because the shared file %s was removed since", ErrReplay, file)
 		}
 		return Replayed{}, nil, fmt.Errorf("%w: this is %q with %d bytes, and the receipt has %q with %d", why, got.Name, got.Bytes, r.Name, r.Bytes)
 	}

@@ -2,9 +2,12 @@ package eml
 
 import (
 	"context"
+	"strconv"
 	"time"
 
+	"parley/compliance"
 	"parley/internal/base/wait"
+	"parley/log/event"
 )
 
 // maxRate is the highest value of the option rate.
@@ -17,6 +20,37 @@ const longPause = 5 * time.Second
 type pace struct {
 	perMinute int         // 0: any number
 	sent      []time.Time // the last perMinute mails
+	// settings is compliance.Cut.CurrentSettings of the delivery under way, which a low rate can stretch over hours.
+	settings func() (*event.FeedInfo, error)
+}
+
+// next is pause for the present moment and the present rate of the feed. It fails instead of asking a delivery to wait
+// that should end.
+func (p *pace) next() (time.Duration, error) {
+	if p.settings == nil {
+		return p.pause(time.Now()), nil
+	}
+	settings, ended := p.settings()
+	if settings != nil {
+		p.perMinute, _ = strconv.Atoi(compliance.OptionsOf(settings).Text("rate", "0")) // feed set has checked it
+	}
+	if pause := p.pause(time.Now()); pause > 0 {
+		return pause, ended
+	}
+	return 0, nil
+}
+
+// await returns when the next mail may be sent.
+func (p *pace) await(ctx context.Context) error {
+	for {
+		pause, err := p.next()
+		if pause == 0 || err != nil {
+			return err
+		}
+		if err := wait.Sleep(ctx, min(pause, time.Second)); err != nil {
+			return err
+		}
+	}
 }
 
 // pause returns how long the next mail must wait.
@@ -24,7 +58,7 @@ func (p *pace) pause(now time.Time) time.Duration {
 	if p.perMinute == 0 || len(p.sent) < p.perMinute {
 		return 0
 	}
-	return max(0, p.sent[0].Add(time.Minute).Sub(now))
+	return max(0, p.sent[len(p.sent)-p.perMinute].Add(time.Minute).Sub(now))
 }
 
 func (p *pace) count(now time.Time) {
@@ -34,12 +68,15 @@ func (p *pace) count(now time.Time) {
 
 // transmit sends a message as soon as the rate allows it. That may replace the connection.
 func (a *SMTP) transmit(ctx context.Context, c *connection, from string, m *message) error {
-	pause := a.pace.pause(time.Now())
+	pause, err := a.pace.next()
+	if err != nil {
+		return err
+	}
 	if pause > longPause {
 		c.quit()
 	}
 	if pause > 0 {
-		if err := wait.Sleep(ctx, pause); err != nil {
+		if err := a.pace.await(ctx); err != nil {
 			return err
 		}
 	}

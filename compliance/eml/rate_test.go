@@ -2,12 +2,14 @@ package eml
 
 import (
 	"context"
+	"errors"
 	"net"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"parley/compliance"
+	"parley/log/event"
 )
 
 // No minute has more mails than the rate, and the feed does not wait on an open connection.
@@ -44,4 +46,21 @@ func TestMailbox(t *testing.T) {
 			t.Errorf("the mailbox of %q is %q", user, got)
 		}
 	}
+}
+
+// A delivery that should end does not wait for the rate.
+func TestPausedFeedDoesNotWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		errPaused, start := errors.New("paused"), time.Now()
+		p := pace{perMinute: 1, settings: func() (*event.FeedInfo, error) {
+			if time.Since(start) >= 10*time.Second {
+				return nil, errPaused
+			}
+			return nil, nil
+		}}
+		p.count(start)
+		if err := p.await(t.Context()); !errors.Is(err, errPaused) || time.Since(start) != 10*time.Second {
+			t.Errorf("after %v: %v", time.Since(start), err)
+		}
+	})
 }

@@ -157,6 +157,8 @@ func (a *SMTP) Deliver(ctx context.Context, cut compliance.Cut, run iter.Seq2[ev
 	if name := cut.FileName(""); a.sent.cut != name {
 		a.sent = sent{cut: name, taken: map[string]bool{}, doubted: map[string]string{}, refused: map[string]string{}}
 	}
+	a.pace.settings = cut.CurrentSettings
+	defer func() { a.pace.settings = nil }() // it keeps the state of the cut in memory
 	if err := a.send(ctx, a.envelopeSender(cut), drafts); err != nil {
 		if ctx.Err() != nil {
 			err = errors.Join(ctx.Err(), err)

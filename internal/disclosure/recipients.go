@@ -68,9 +68,6 @@ func (w *recipientWriter) write(
 		}
 	}
 	for i := range files {
-		if files[i].State == compliance.AttachmentMissing && !cut.Whole() { // deleted since the delivery
-			files[i].State = compliance.Attached
-		}
 		line.Files = append(line.Files, linkedFile(&files[i]))
 	}
 	if !line.Begins && len(line.Added)+len(line.Removed)+len(line.Mentioned)+len(line.People)+len(line.Files) == 0 {
