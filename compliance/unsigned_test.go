@@ -58,6 +58,9 @@ func TestUnsigned(t *testing.T) {
 	asked = compliance.Asked{First: 1, People: []string{"alice"}, WithRooms: true}
 	inRooms, roomsKey := aliceInRooms(t).caseOf(&csv.Kind, "", asked)
 	fromSlack, slackKey := aliceFromSlack(t).caseOf(&csv.Kind, "", asked)
+	privileged, _ := privilegedWorld(t)
+	asked = compliance.Asked{First: 1, Withhold: []string{"secret name"}}
+	withheld, withheldKey := newLedger(t, privileged.World, 0).exportAs(t, &csv.Kind, nil, asked, privileged.Head())
 
 	type alter func(unsigned)
 	group := func(g proof.CaseGroup) alter {
@@ -194,6 +197,12 @@ func TestUnsigned(t *testing.T) {
 		}, nil},
 		{"case.received.ranges.last", "after the case", inRooms, roomsKey,
 			func(u unsigned) { u.Case.Received[0].Ranges[0].Last = u.Last + 1 }, nil},
+		{"case.withheld.room", "another", withheld, withheldKey,
+			func(u unsigned) { u.Case.Withheld[0].Room = adaptertest.Empty }, nil},
+		{"case.withheld.messages", "fewer", withheld, withheldKey,
+			func(u unsigned) { u.Case.Withheld[0].Messages-- }, nil},
+		{"case.files_of_other_rooms", "more", withheld, withheldKey, func(u unsigned) { u.Case.FilesElsewhere = 7 },
+			func(r *proof.Report) bool { return r.Case.FilesElsewhere == 7 }},
 		// The verdict names groups, earlier owners and authors, for which only the pool's signature vouches.
 		{"case.groups.name", "another", direct, directKey, group(proof.CaseGroup{Name: "Desk", Members: 1}),
 			func(r *proof.Report) bool { return r.Case.Groups[0].Name == "Desk" }},

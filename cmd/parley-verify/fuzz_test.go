@@ -66,7 +66,7 @@ func loadSamples(t testing.TB) (all []sample) {
 		all = append(all, loadSample(t, "testdata/"+s[0], "testdata/"+s[1]+".vkey"))
 	}
 	release := released.UnpackAll(t, "0.3.0")
-	for _, adapter := range proof.CaseAdapters {
+	for _, adapter := range []string{"jsonl", "csv", "eml", "lyncxml", "actiance"} {
 		dir := filepath.Join(release, "proofs", "feed-"+adapter)
 		all = append(all, loadSample(t, dir, filepath.Join(release, "pool.vkey")))
 	}

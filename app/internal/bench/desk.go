@@ -80,6 +80,7 @@ func deskPages(m *company.Model) []consolePage {
 		{"who saw a message of it", []string{around + "&result_size=0", fmt.Sprintf("%s/readers?result_size=50&id=%d", room, middle)}},
 		{"who saw the busiest room", []string{room + "/readers?result_size=50"}},
 		{"what a person wrote, and read", []string{"/messages/page?user_uri=" + string(author), "/activity?about=reads&result_size=50&user=" + string(author)}},
+		{"what a person received", []string{"/messages/page?with_rooms=true&user_uri=" + string(author)}},
 		{"Holds, Retention, Feeds", []string{"/holds?released=true", "/categories?result_size=50&list_size=1", "/feeds"}},
 		{"preview: a hold on a category", []string{`PUT /holds/matter?what_if=true {"categories":["Company"]}`, "/messages/page?result_size=0&category=Company"}},
 		{"Activity", []string{"/activity?result_size=50"}},

@@ -33,7 +33,7 @@ const (
 	bySearch = " room={name} all_texts=true all_texts=true&filter=topic user_uri={user}&with_conversations=true" +
 		" user_uri={user}&with_rooms=true" + byFilter
 	byCase = " room={name} room={decoy} user={writer} user={user} user=admin:boss selected_only=true" +
-		" user=group:{group}" + byPeriod
+		" user=group:{group} withhold_room={decoy} withhold_room={name}" + byPeriod
 	byOffset = " from={posted} to={posted}"
 	byPage   = " skip=1 result_size=1 csv=true"
 
@@ -68,7 +68,8 @@ var disclosingRoutes = []disclosing{
 	{route: "GET /messages/page", messages: true,
 		variants: "category={category} oldest_first=true after={posted}" + bySearch},
 	{route: "GET /rooms/{room}/conversation", messages: true,
-		variants: "id=1 id=3&result_size=0 before=2 after=2 file={file} at={then} result_size=1 all_texts=true"},
+		variants: "id=1 id=3&result_size=0 before=2 after=2 file={file} at={then} result_size=1 all_texts=true" +
+			" thread=1"},
 	{route: "GET /rooms/{room}/file", base: "file={file}", messages: true, variants: "file={picture} name=b.txt"},
 	{route: "GET /rooms/{room}/insiders", variants: byPage + byPeriod},
 	{route: "GET /rooms/{room}/messages", messages: true,
