@@ -87,6 +87,12 @@ func (c *Case) ImportedConversations() []event.RoomID {
 	return slices.DeleteFunc(c.ActiveConversations(), func(room event.RoomID) bool { return !c.direct.imported[room] })
 }
 
+// AllImportedConversations returns the rooms with imported direct messages up to an event, whoever took part in them.
+func (c *Case) AllImportedConversations(ctx context.Context, src Source, last event.Offset,
+) (map[event.RoomID]bool, error) {
+	return c.finder(src).ImportedConversations(ctx, last)
+}
+
 // needCreations adds the events that created the rooms in which somebody writes in the events first..last. They show
 // the reader of a complete case that no direct conversation is missing.
 func (c *Case) needCreations(ctx context.Context, src Source, need *needs, first, last event.Offset) error {

@@ -329,6 +329,36 @@ history admin:root "all messages up to 202"
 	}
 }
 
+// Imported direct messages have the type direct, even after a new name, and whoever is selected.
+func TestRSMFOfImportedDirectMessages(t *testing.T) {
+	o := aliceFromSlack(t)
+	first := o.Head() + 1
+	o.secretRoom("Direct: without a message", adaptertest.Bob)
+	for _, name := range []string{"Renamed", "private-channel"} {
+		room, _ := o.State().RoomByName(name)
+		o.say(adaptertest.Bob, room.ID, "after the import")
+	}
+	for _, test := range []struct {
+		asked                         compliance.Asked
+		directRooms, direct, channels int
+	}{
+		{compliance.Asked{First: 1}, 3, 4, 2},
+		{compliance.Asked{First: first}, 1, 1, 1},
+		{compliance.Asked{First: first, SelectedOnly: true}, 1, 1, 1},
+		{compliance.Asked{First: first, Withhold: []string{"Renamed"}}, 0, 0, 1},
+	} {
+		dir, key := o.caseOf(rsmfKind, "", test.asked)
+		listed, all := mustVerify(t, dir, key).Case.ImportedDirect, ""
+		for _, f := range rsmfFiles(t, dir) {
+			all += outline(t, f)
+		}
+		if len(listed) != test.directRooms || strings.Count(all, "[{direct") != test.direct ||
+			strings.Count(all, "[{channel") != test.channels {
+			t.Errorf("%+v: the proof lists %v, and the files say\n%s", test.asked, listed, all)
+		}
+	}
+}
+
 // eachRSMFExport calls visit with proven exports of many kinds.
 func eachRSMFExport(t *testing.T, visit func(name string, limits rsmf.Limits, dir fstest.MapFS)) {
 	review := newReviewWorld(t)

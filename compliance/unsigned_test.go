@@ -61,6 +61,7 @@ func TestUnsigned(t *testing.T) {
 	privileged, _ := privilegedWorld(t)
 	asked = compliance.Asked{First: 1, Withhold: []string{"secret name"}}
 	withheld, withheldKey := newLedger(t, privileged.World, 0).exportAs(t, &csv.Kind, nil, asked, privileged.Head())
+	inRSMF, rsmfKey := aliceFromSlack(t).caseOf(rsmfKind, "", compliance.Asked{First: 1})
 
 	type alter func(unsigned)
 	group := func(g proof.CaseGroup) alter {
@@ -184,6 +185,12 @@ func TestUnsigned(t *testing.T) {
 		{"case.imported_conversations", "a native one", inRooms, roomsKey,
 			func(u unsigned) { u.Case.ImportedConversations = u.Case.Conversations },
 			func(r *proof.Report) bool { return len(r.Case.ImportedConversations) == 1 }},
+		{"case.imported_direct", "fewer", inRSMF, rsmfKey,
+			func(u unsigned) { u.Case.ImportedDirect = u.Case.ImportedDirect[1:] }, nil},
+		{"case.imported_direct", "in another format", fromSlack, slackKey,
+			func(u unsigned) { u.Case.ImportedDirect = u.Case.Conversations }, nil},
+		{"case.files_of_other_rooms", "negative", inRooms, roomsKey,
+			func(u unsigned) { u.Case.FilesElsewhere = -1 }, nil},
 		{"case.with_rooms", "denied", inRooms, roomsKey, func(u unsigned) { u.Case.WithRooms = false }, nil},
 		{"case.with_rooms", "in the format of 0.4", inRooms, roomsKey,
 			func(u unsigned) { u.Format = proof.FormatCaseWithCustodians }, nil},

@@ -15,7 +15,8 @@ import (
 // which room that is, so a case that withholds any room withholds all of them.
 var quotingKinds = []event.Kind{
 	event.KindAdminRead, event.KindAdminRefused, event.KindReasonGiven, event.KindHoldSet, event.KindHoldReleased,
-	event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped, event.KindSettingPublished,
+	event.KindHoldResolved, event.KindApprovalAsked, event.KindApprovalGiven, event.KindApprovalDropped,
+	event.KindSettingPublished,
 }
 
 // withholding has the rooms that a case leaves out although it selects them.

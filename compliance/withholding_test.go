@@ -12,10 +12,12 @@ import (
 	"parley/compliance"
 	"parley/compliance/adaptertest"
 	"parley/compliance/csv"
+	"parley/compliance/eml"
 	"parley/compliance/proof"
 	"parley/internal/disclosure"
 	"parley/log/event"
 	"parley/projections/chat"
+	"parley/projections/chat/holds"
 	"parley/projections/chat/named"
 )
 
@@ -62,6 +64,11 @@ func privilegedWorld(t *testing.T) (m *marked, first event.Offset) {
 	room.Name = "secret new name"
 	admin(&chat.ChangeRoom{ID: board, Info: room})
 	admin(&chat.SetHold{Hold: "secret hold", Info: event.HoldInfo{Reason: "secret", Rooms: []event.RoomID{board}}})
+	withRooms := event.HoldInfo{Authors: []event.Principal{alice}, WithRooms: true}
+	admin(&chat.SetHold{Hold: "secret matter", Info: withRooms})
+	hold, _ := m.State().Holds().Hold("secret matter")
+	m.do("node:n1", &chat.ResolveHold{Hold: hold.Name, Revision: hold.Revision, UpTo: m.Head(),
+		Custodians: holds.Fingerprint(hold.People(m.State().People()))})
 	m.approved(&chat.ReleaseHold{Hold: "secret hold", Reason: "secret"})
 	m.do("node:n1", &chat.LoseNode{Node: "n1", Incarnation: 1, Reason: "silent"})
 	return m, first
@@ -104,6 +111,63 @@ func TestWithheldRoom(t *testing.T) {
 			}
 			if !strings.Contains(pages, fmt.Sprintf("<dt>Withheld</dt><dd><b>%d messages", test.messages)) {
 				t.Errorf("%s: the cover does not count the withheld messages", name)
+			}
+		}
+	}
+}
+
+// Withholding goes together with received and imported messages and a period, in each format.
+func TestWithheldConversationsInAPeriod(t *testing.T) {
+	const alice, bob = adaptertest.Alice, adaptertest.Bob
+	o := newOffice(t)
+	native, advice, desk := o.direct(alice, eve), o.secretRoom("canary", alice, eve), o.secretRoom("Desk", alice, bob)
+	asked := compliance.Asked{First: o.Head() + 1, Since: o.State().At() + 1, People: []string{"alice"}}
+	o.say(eve, native, "canary-directly")
+	o.say(eve, advice, "canary-in-a-room")
+	o.say(bob, desk, "got-in-a-room")
+	end := o.Head()
+	asked.Until, asked.WithRooms = o.State().At(), true
+	o.say(eve, advice, "canary-too-late")
+	imported := o.secretRoom("Direct: canary", alice, eve)
+	o.importInto(o.secretRoom("Direct: alice, bob", alice, bob), bob, asked.Until, "got-imported")
+	o.importInto(imported, eve, asked.Until, "canary-imported")
+	asked.Withhold = []string{string(native), string(advice), string(imported)}
+
+	l := newLedger(t, o.World, 0)
+	l.page, l.custodians, l.knows05 = proof.PageFormat, true, true
+	for _, format := range []struct {
+		kind    *compliance.Kind
+		options []event.FeedOption
+	}{{&csv.Kind, nil}, {rsmfKind, nil}, {&eml.Kind, nil}, {&eml.Kind, []event.FeedOption{byRecipients}}} {
+		for _, asked.SelectedOnly = range []bool{false, true} {
+			name := fmt.Sprintf("%s %v, selected only: %v", format.kind.Name, format.options, asked.SelectedOnly)
+			c, err := compliance.Find(t.Context(), l, asked, o.Head(), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			last, err := c.GoByPosting(t.Context(), l, o.State(), end, o.Head())
+			if err != nil {
+				t.Fatal(err)
+			}
+			dir, key := l.write(t, format.kind, format.options, c, last)
+			top, pages := withPage(t, dir, key)
+			r := mustVerify(t, top, key)
+			isNotOne := func(w proof.WithheldRoom) bool { return w.Messages != 1 }
+			if textsIn(dir) != "got-in-a-room got-imported" || slices.ContainsFunc(r.Case.Withheld, isNotOne) {
+				t.Errorf("%s: has %q, and withholds %v", name, textsIn(dir), r.Case.Withheld)
+			}
+			all := pages
+			for file, content := range dir {
+				all += string(content.Data)
+				if file == proof.FileRecipients && bytes.Contains(content.Data, []byte(eve)) {
+					t.Errorf("%s: the file recipients names a member of the withheld rooms", name)
+				}
+			}
+			if strings.Contains(all, "canary") || asked.SelectedOnly && strings.Contains(all, eve.Address()) {
+				t.Errorf("%s reveals a name, a text or a member of a withheld room", name)
+			}
+			if asked.SelectedOnly && len(r.Case.Conversations) != 1 {
+				t.Errorf("%s lists the conversations %v", name, r.Case.Conversations)
 			}
 		}
 	}

@@ -230,7 +230,8 @@ func recipientNotes(r *proof.Report) (out notes) {
 	return out
 }
 
-// custodianNotes says whom a case leaves out, and what only the pool's signature says about its people.
+// custodianNotes says whom a case leaves out, and what only the pool's signature says about its people, rooms and
+// files.
 func custodianNotes(r *proof.Report) (out notes) {
 	if r.Case == nil {
 		return nil
@@ -244,6 +245,8 @@ func custodianNotes(r *proof.Report) (out notes) {
 		"conversations, of which the log does not name every member")
 	out.count(len(r.Case.ImportedConversations),
 		signed+"which imported rooms were direct conversations of these people (%d)")
+	out.count(len(r.Case.ImportedDirect), signed+"which imported rooms have the type direct in the files (%d)")
+	out.count(r.Case.FilesElsewhere, signed+"that %d linked files are missing because they belong to other rooms")
 	out.count(r.Said.ReceivedInRooms, "%d messages are by others, and these people received or read them in rooms")
 	if r.Case.WithRooms {
 		out = append(out, signed+"which messages these people received")

@@ -136,6 +136,9 @@ type Case struct {
 	Withheld []WithheldRoom `json:"withheld,omitempty"`
 	// FilesElsewhere counts the files that its messages link to, and that it lacks because they belong to other rooms.
 	FilesElsewhere int `json:"files_of_other_rooms,omitempty"`
+	// ImportedDirect has the rooms with imported direct messages that have files in the format RSMF, ascending. Only
+	// the pool's signature vouches for it.
+	ImportedDirect []event.RoomID `json:"imported_direct,omitempty"`
 
 	Custodians
 }
@@ -228,7 +231,7 @@ func ParseProof(b []byte) (*Proof, error) {
 			FileProof, p.Case.Page, pageFormats)
 	}
 	if p.Case != nil {
-		if err := errors.Join(p.checkCustodians(), p.Case.checkWithheld()); err != nil {
+		if err := errors.Join(p.checkCustodians(), p.Case.checkWithheld(), p.checkImportedDirect()); err != nil {
 			return nil, err
 		}
 	}

@@ -2,10 +2,20 @@ package proof
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 
 	"parley/compliance/proof/contents"
 	"parley/log/event"
 )
+
+// checkImportedDirect returns an error if the list of imported direct messages is malformed or has no use.
+func (p *Proof) checkImportedDirect() error {
+	if rooms := p.Case.ImportedDirect; len(rooms) > 0 && p.Adapter != contents.RSMF || !slices.IsSorted(rooms) {
+		return fmt.Errorf("%s: imported_direct must ascend, and is only for the format %s", FileProof, contents.RSMF)
+	}
+	return nil
+}
 
 // compareDays compares the files of a case in the format RSMF with the events, whose first reading was sound.
 func (v *verifier) compareDays() error {
@@ -17,7 +27,7 @@ func (v *verifier) compareDays() error {
 		}
 		names = append(names, listed...)
 	}
-	check := contents.NewDayCheck(v.dir, names)
+	check := contents.NewDayCheck(v.dir, names, v.proof.Case.ImportedDirect)
 	for visit := check.Measure; ; visit = check.Add {
 		if err := v.readAgain(visit); err != nil {
 			return err

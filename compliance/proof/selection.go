@@ -76,7 +76,7 @@ type VouchedRoom struct {
 	Description string         `json:"description,omitempty"`
 	Type        event.RoomType `json:"type,omitempty"`
 	Privacy     event.Privacy  `json:"privacy,omitempty"`
-	Direct      uint64         `json:"direct,omitempty"`
+	Direct      bool           `json:"direct,omitempty"`
 }
 
 // tell lets a scene follow what is vouched for up to an event, and forgets it.
@@ -93,8 +93,12 @@ func (x *Vouched) tell(s *contents.Scene, before event.Offset) {
 		r := &x.Rooms[0]
 		own := event.CategoryID(r.Room) // a selection does not say which rooms have the same category
 		follow("", &event.CategoryChanged{Category: own, Info: event.CategoryInfo{Name: r.Category, ChatHistory: r.Logged}})
-		follow(r.Room, &event.RoomChanged{Info: event.RoomInfo{Name: r.Name, Category: own, Description: r.Description,
-			Type: r.Type, Privacy: r.Privacy, Direct: r.Direct}})
+		info := event.RoomInfo{Name: r.Name, Category: own, Description: r.Description, Type: r.Type,
+			Privacy: r.Privacy}
+		if r.Direct {
+			info.Direct = 1 // nor how many people a direct conversation began with
+		}
+		follow(r.Room, &event.RoomChanged{Info: info})
 	}
 }
 

@@ -32,8 +32,11 @@ func (c *Case) withheldRooms() (rooms []event.RoomID) {
 	return rooms
 }
 
-// checkWithheld returns an error if the list of withheld rooms is malformed.
+// checkWithheld returns an error if the fields about what a case leaves out are malformed.
 func (c *Case) checkWithheld() error {
+	if c.FilesElsewhere < 0 {
+		return fmt.Errorf("%s: the number of files of other rooms is negative", FileProof)
+	}
 	var before event.RoomID
 	for _, withheld := range c.Withheld {
 		if withheld.Room <= before || !event.IsGUID(string(withheld.Room)) || withheld.Messages < 0 {

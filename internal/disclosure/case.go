@@ -211,7 +211,8 @@ func (w *writing) sign(made *proof.Proof, keys *proof.Keys) error {
 func (w *writing) files(ctx context.Context, end event.Offset, visit func(compliance.Cut, *event.Envelope) error) (*compliance.Needed, error) {
 	adapter, first, size := w.Adapter, w.Asked().First, event.Offset(w.Size)
 	if w.Settings.Adapter == rsmf.Name {
-		adapter, w.OnePart = w.rsmfAdapter, true
+		adapter = func(compliance.FS) (compliance.Adapter, error) { return w.rsmfAdapter(ctx) }
+		w.OnePart = true
 	}
 	return w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
 		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
@@ -240,9 +241,20 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 }
 
 // rsmfAdapter returns an adapter whose files leave at once, because its one part has the whole case.
-func (w *writing) rsmfAdapter(compliance.FS) (compliance.Adapter, error) {
+func (w *writing) rsmfAdapter(ctx context.Context) (compliance.Adapter, error) {
+	imported, err := w.AllImportedConversations(ctx, w.Log, w.Last)
+	if err != nil {
+		return nil, err
+	}
+	isImportedDirect := func(room event.RoomID) bool { // the proof names only the rooms that have files
+		if i, listed := slices.BinarySearch(w.about.ImportedDirect, room); imported[room] && !listed {
+			w.about.ImportedDirect = slices.Insert(w.about.ImportedDirect, i, room)
+		}
+		return imported[room]
+	}
 	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
-		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During}, nil
+		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
+		IsImportedDirect: isImportedDirect}, nil
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded

@@ -115,7 +115,7 @@ func (v *vouching) tell(cut compliance.Cut, e *event.Envelope, people []event.Pr
 		}
 		r := proof.VouchedRoom{Room: id, Name: room.Info.Name, Logged: place.Logged && v.settings.Adapter == "lyncxml"}
 		if v.settings.Adapter == contents.RSMF {
-			r.Direct = room.Info.Direct
+			r.Direct = room.Info.Direct != 0
 		}
 		if contents.Categorizes(v.settings) {
 			r.Category = place.Category

@@ -18,6 +18,22 @@ func IsImportedConversation(created *event.RoomCreated) bool {
 	return holds.IsImportedConversation(&created.Info, created.Access)
 }
 
+// ImportedConversations returns the rooms of all imported direct messages in the log up to an event.
+func (f Finder) ImportedConversations(ctx context.Context, last event.Offset) (map[event.RoomID]bool, error) {
+	rooms := map[event.RoomID]bool{}
+	creations := f.Index.Find(1, last, auditindex.All{auditindex.Kinds(event.KindRoomCreated)})
+	err := creations.Each(ctx, f.Log, func(e *event.Envelope) error {
+		if created, ok := e.Event.(*event.RoomCreated); ok && IsImportedConversation(created) {
+			rooms[e.Room] = true
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("cannot find the imported direct messages: %w", err)
+	}
+	return rooms, nil
+}
+
 // Conversations returns the direct conversations of a state that some people are in or were in, ascending. They
 // include imported direct messages.
 func (f Finder) Conversations(ctx context.Context, s *chat.State, people event.Tenures) ([]event.RoomID, error) {

@@ -53,6 +53,9 @@ type Adapter struct {
 	Custodians []event.Principal
 	During     event.Tenures
 	Limits     Limits
+	// IsImportedDirect, unless nil, reports whether a room has imported direct messages. It is asked only about rooms
+	// that get a file.
+	IsImportedDirect func(event.RoomID) bool
 }
 
 // CheckOptions returns an error for options that the format does not have.
@@ -227,7 +230,8 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 		if created, ok := e.Event.(*event.RoomCreated); ok {
 			room.Info = created.Info
 		}
-		own.room, own.direct = act.Place(x.cut).Name, room.Info.Direct != 0
+		own.room = act.Place(x.cut).Name
+		own.direct = room.Info.Direct != 0 || x.IsImportedDirect != nil && x.IsImportedDirect(e.Room)
 	}
 	own.add(r)
 	if isAddressed(act) {

@@ -42,7 +42,8 @@ type DayCheck struct {
 	repliers map[roomMessage][]roomDay // of a message: the days with replies to it, unless it is surely of that day
 	recent   map[event.RoomID]recentMessages
 
-	differences []Difference
+	importedDirect []event.RoomID // ascending
+	differences    []Difference
 }
 
 type roomDay struct {
@@ -61,11 +62,12 @@ type recentMessages struct {
 	ids  map[uint64]bool
 }
 
-// NewDayCheck returns a check for the files of a case, without their lists.
-func NewDayCheck(dir fs.FS, names []string) *DayCheck {
+// NewDayCheck returns a check for the files of a case, without their lists. importedDirect has the rooms that count
+// as direct conversations although they were not created as such, ascending.
+func NewDayCheck(dir fs.FS, names []string, importedDirect []event.RoomID) *DayCheck {
 	return &DayCheck{dir: dir, unseen: set(names), days: regroup.New[roomDay, rsmfDay](daysBudget),
 		firstDay: map[roomMessage]roomDay{}, repliers: map[roomMessage][]roomDay{},
-		recent: map[event.RoomID]recentMessages{}}
+		recent: map[event.RoomID]recentMessages{}, importedDirect: importedDirect}
 }
 
 func dayIn(room event.RoomID, t event.Time) roomDay {
@@ -199,6 +201,7 @@ func (k *DayCheck) compareDay(key roomDay, day *rsmfDay, domain string) error {
 	if len(rest) == 0 { // other days refer to it, but the case has nothing of it
 		return nil
 	}
+	_, day.importedDirect = slices.BinarySearch(k.importedDirect, key.room)
 	names := k.claim(key)
 	if !k.unseen[names[0]] {
 		k.differ(names[0], "is missing, although the log has events for it, the first is event %d", rest[0].offset)

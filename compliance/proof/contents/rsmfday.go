@@ -202,6 +202,8 @@ type rsmfDay struct {
 	people   map[string]*rsmfPerson
 	bytes    int64 // of its texts
 
+	importedDirect bool // its room has imported direct messages
+
 	addressed int
 	audience  []event.Principal // of the last events
 	times     []event.Time      // of these events, which are not yet counted for the audience

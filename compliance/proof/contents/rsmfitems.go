@@ -99,7 +99,7 @@ func (d *rsmfDay) conversationItem(people []*rsmfPerson) item {
 	i.add("id", string(d.room.id))
 	i.add("display", d.room.name)
 	i.add("platform", "parley")
-	if d.room.Direct != 0 {
+	if d.room.Direct != 0 || d.importedDirect {
 		i.add("type", "direct")
 	} else {
 		i.add("type", "channel")

@@ -28,7 +28,8 @@ func (x *Selection) withholds(s *Scene, e *event.Head) bool {
 		isShown := func(room event.RoomID) bool { return x.shows(s, room) }
 		return slices.ContainsFunc(v.Rooms, x.isWithheld) && !slices.ContainsFunc(v.Rooms, isShown)
 	case *event.AdminRead, *event.AdminRefused, *event.ReasonGiven, *event.HoldSet, *event.HoldReleased,
-		*event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped, *event.SettingPublished:
+		*event.HoldResolved, *event.ApprovalAsked, *event.ApprovalGiven, *event.ApprovalDropped,
+		*event.SettingPublished:
 		return true
 	}
 	return x.isWithheld(e.Room)
