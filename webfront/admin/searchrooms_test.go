@@ -126,3 +126,17 @@ func TestSearchWithRoomsFindsWhatHasJustArrived(t *testing.T) {
 	f.write(hall.ID, "bob", "bob again")
 	f.same("while she is there", f.pages(query), "deal of bob; bob again")
 }
+
+// Another node has answered the first page, and this one still has its answer to an older search.
+func TestFurtherPageOfASearchWithRoomsOnAnotherNode(t *testing.T) {
+	f, team := receivingAlice(t)
+	const query = "filter=news&user_uri=alice&with_rooms=true"
+	f.same("the older search", f.pages(query), "")
+	want[any](f, 200, "PATCH", "/rooms/Team", `{"members":{"add":["alice"]}}`)
+	f.write(team, "bob", "news one")
+	f.write(team, "bob", "news two")
+	room, _ := f.pool.State().Room(team)
+	newest := streamed[admin.Message](f, fmt.Sprint("/rooms/Team/messages?id=", room.LastMessage))[0]
+	next := want[[]desk.SearchHit](f, 200, "GET", fmt.Sprint("/messages/page?", query, "&after=", newest.Offset), "")
+	f.same("the second page", joined(next, hitText), "news one")
+}

@@ -17,11 +17,11 @@ import (
 
 // Audience is the people of a search with its limits, to find what others wrote to them.
 type Audience struct {
-	State    *chat.State
-	People   custodians.Selection
-	Rooms    []event.RoomID // empty: all
-	Since    event.Time
-	NextPage bool // the search continues an earlier one
+	State  *chat.State
+	People custodians.Selection
+	Rooms  []event.RoomID // empty: all
+	Since  event.Time
+	After  event.Offset // the last hit of the previous page; 0: this is the first page
 }
 
 // FurtherHits counts the hits that a search would also have among what others wrote in some ranges. If it is not
@@ -44,7 +44,7 @@ func (a *Server) ByOthers(r *http.Request, of Audience) (recipients.Received, er
 	if err != nil {
 		return nil, a.NameNodeIn(err)
 	}
-	received, err := a.Received.FindQuickly(r.Context(), a.Recipients(), q, of.NextPage)
+	received, err := a.Received.FindQuickly(r.Context(), a.Recipients(), q, of.After)
 	if errors.Is(err, recipients.ErrTooCostly) {
 		received, err = a.replayReceived(r.Context(), q)
 	}
@@ -78,7 +78,7 @@ func (a *Server) receivedQuery(of Audience) (recipients.Query, error) {
 // request's record, and the caller must not send the count before that record.
 func (a *Server) LeftOut(r *http.Request, of Audience, scope *event.Disclosure, count FurtherHits,
 ) adminapi.ReceivedLeftOut {
-	if asksWithRooms(r) || of.NextPage || len(of.People.People) == 0 {
+	if asksWithRooms(r) || of.After != 0 || len(of.People.People) == 0 {
 		return adminapi.ReceivedLeftOut{}
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), a.CountWithin)
@@ -103,7 +103,7 @@ func (a *Server) receivedBeyond(ctx context.Context, of Audience) (recipients.Re
 	if err != nil {
 		return nil, err
 	}
-	received, err := a.Received.FindQuickly(ctx, a.Recipients(), q, false)
+	received, err := a.Received.FindQuickly(ctx, a.Recipients(), q, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -84,7 +84,7 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 	if len(categories) > 0 {
 		q.Rooms = append(q.Rooms, "") // so that an empty category is not all rooms
 	}
-	audience := core.Audience{State: d.State, People: people, Rooms: q.Rooms, Since: q.From, NextPage: q.After != 0}
+	audience := core.Audience{State: d.State, People: people, Rooms: q.Rooms, Since: q.From, After: q.After}
 	byOthers, err := a.ByOthers(r, audience)
 	if err != nil {
 		return err
