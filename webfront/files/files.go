@@ -382,13 +382,8 @@ func (s *Service) Content(ctx context.Context, f *event.FileUploaded) (*os.File,
 	if err := s.cfg.Settled(ctx); err != nil {
 		return nil, err
 	}
-	_, exists, err := s.cfg.Index.Get(f.File)
-	if err != nil {
-		return nil, err
-	}
-	if exists { // not fs.ErrNotExist: an archive would go without the file for good
-		return nil, chat.Refuse(chat.CodeUnavailable, "the content of file %s is missing on all nodes that can be "+
-			"reached: start the others, restore the file, or remove the messages that link to it (%v)", f.File, missing)
+	if _, exists, err := s.cfg.Index.Get(f.File); err != nil || exists {
+		return nil, errors.Join(missing, err)
 	}
 	return nil, fs.ErrNotExist
 }

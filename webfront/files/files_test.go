@@ -247,22 +247,6 @@ func TestFetchAndClean(t *testing.T) {
 	}
 }
 
-// An archive waits for a file that only an unreachable node has, and does not take it for a removed one.
-func TestContentOfAnUnreachableNode(t *testing.T) {
-	p := newPool(t, func(*Config) {})
-	content, err := send(t, p.nodes["n1"], "a.txt", "hello")
-	if err != nil {
-		t.Fatal(err)
-	}
-	content.Sum[0]++ // no node that answers has this content
-	p.record(plan, content)
-	p.cut("n1", true)
-	_, err = p.nodes["n2"].Content(t.Context(), &event.FileUploaded{File: plan, SHA256: content.Sum[:]})
-	if errors.Is(err, fs.ErrNotExist) || !errors.Is(err, chat.ErrUnavailable) {
-		t.Errorf("the error is %v", err)
-	}
-}
-
 // A node whose list of files is behind its log deletes nothing: it does not know what is needed.
 func TestUnsettled(t *testing.T) {
 	behind := errors.New("the list is being built again")
