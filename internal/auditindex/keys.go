@@ -26,6 +26,7 @@ const (
 	tagAdmins                     // events of the administrators that have no account
 	tagVisits                     // see visitsKey
 	tagMention                    // see mentionKey
+	tagReplies                    // messages that answer another one
 )
 
 func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }
@@ -72,6 +73,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	}
 	switch v := e.Event.(type) {
 	case *event.Posted:
+		if v.ReplyTo != 0 {
+			visit(tagReplies)
+		}
 		if v.Replaces.Any() {
 			visit(day(v.Replaces.At))
 		}
@@ -79,6 +83,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 			visit(mentionKey(initials))
 		}
 	case *event.MessageImported:
+		if v.ReplyTo != 0 {
+			visit(tagReplies)
+		}
 		if visit(day(v.PostedAt)); v.Replaces.Any() {
 			visit(day(v.Replaces.At))
 		}
@@ -144,6 +151,9 @@ func MayMention(addresses ...event.Principal) Any {
 	}
 	return anyOf(slices.Sorted(maps.Keys(buckets)), func(k key) key { return k })
 }
+
+// Replies holds for the messages that answer another message.
+func Replies() Any { return Any{{tagReplies, tagReplies}} }
 
 // Admins holds for what administrators did that are named admin:NAME.
 func Admins() Any { return Any{{tagAdmins, tagAdmins}} }

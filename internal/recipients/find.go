@@ -41,7 +41,8 @@ type Finder struct {
 }
 
 // Find answers a query. It reads the events that changed rights, and what the people did themselves. If the events
-// from Query.First on are fewer, it reads those instead. It reads only those messages that may mention the people.
+// from Query.First on are fewer, it reads those instead. Of the messages of others it reads only those that may
+// mention the people, and the replies in open rooms in which the people have written.
 func (f Finder) Find(ctx context.Context, q Query) (Received, error) {
 	all, err := f.findAll(ctx, []Query{q})
 	if err != nil {
@@ -61,6 +62,9 @@ func (f Finder) findAll(ctx context.Context, queries []Query) ([]Received, error
 		var err error
 		if all[i], err = f.addReads(ctx, t); err != nil {
 			return nil, fmt.Errorf("cannot find what the people read: %w", err)
+		}
+		if err := f.addReplies(ctx, t, run.open, all[i]); err != nil {
+			return nil, fmt.Errorf("cannot find the replies to the people: %w", err)
 		}
 	}
 	return all, nil

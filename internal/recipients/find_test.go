@@ -198,3 +198,46 @@ func TestTenTimesTheMessages(t *testing.T) {
 		t.Errorf("Find reads %d events with 40 messages, and %d with 400", few, many)
 	}
 }
+
+// A reply notifies those who have written in its thread, even if they have left the open room.
+func TestRepliesInOwnThreadsCount(t *testing.T) {
+	f := newFirm(t, newPool(t, false), 1)
+	ann, bea := f.people[0], f.people[2]
+	id := f.closedRoom(ann)
+	room, _ := f.pool.State().Room(id)
+	room.Info.Privacy = event.PrivacyOpen
+	f.pool.Must(t, administrator, &chat.ChangeRoom{ID: id, Info: room.Info})
+	f.pool.Must(t, f.device(ann), &chat.Join{Rooms: []event.RoomID{id}})
+	reply := func(by event.Principal, to uint64) {
+		f.pool.Must(t, f.device(by), &chat.Post{Room: id, Text: "text", Traits: event.Traits{ReplyTo: to}})
+	}
+	reply(ann, 0) // 1: begins the thread
+	reply(ann, 1) // 2: before bea takes part
+	f.pool.Must(t, f.device(bea), &chat.Join{Rooms: []event.RoomID{id}})
+	reply(bea, 2) // 3
+	f.pool.Must(t, f.device(bea), &chat.Part{Rooms: []event.RoomID{id}, Reason: event.PartAsked})
+	account, _ := f.pool.State().User(bea)
+	f.pool.Must(t, administrator, &chat.ChangeUser{User: bea, Info: account.Info, To: "sip:beatrix@" + domain})
+	reply(ann, 1) // 4: in her thread
+	reply(ann, 0) // 5: begins another thread
+	reply(ann, 5) // 6
+	f.pool.Must(t, administrator, &chat.ChangeUser{User: f.people[2]})
+	reply(ann, 3) // 7: she cannot read the room any more
+
+	s := f.pool.State()
+	for _, finder := range []recipients.Finder{f.finder(), {Log: f.pool.Log}} {
+		for first, want := range map[event.Offset]string{0: "[3 4]", f.messages[3].offset: "[4]"} {
+			q := recipients.Query{People: s.People().Find(f.people[2]), First: first, Last: s.Offset()}
+			found, err := finder.Find(t.Context(), q)
+			var ids []uint64
+			for _, m := range f.messages {
+				if found.Has(id, m.offset) {
+					ids = append(ids, m.id)
+				}
+			}
+			if err != nil || fmt.Sprint(ids) != want {
+				t.Errorf("from event %d on: got %v, want %s: %v", first, ids, want, err)
+			}
+		}
+	}
+}

@@ -26,6 +26,11 @@ type replay struct {
 	addresses   map[event.Principal]bool // of all queries
 	rooms       map[event.RoomID]bool    // of all queries; nil: all rooms
 
+	// visit gets each event before it is folded, and at least those of visited. It may be nil.
+	visit   func(*event.Envelope)
+	visited []event.Offset
+
+	open   map[event.RoomID]bool // the rooms that were open at some time
 	state  *chat.State
 	owners logreplay.Addresses
 }
@@ -33,7 +38,7 @@ type replay struct {
 func newReplay(queries []Query) *replay {
 	r := &replay{
 		first: queries[0].First, last: queries[0].Last,
-		addresses: map[event.Principal]bool{}, rooms: map[event.RoomID]bool{},
+		addresses: map[event.Principal]bool{}, rooms: map[event.RoomID]bool{}, open: map[event.RoomID]bool{},
 	}
 	allRooms := false
 	for _, q := range queries {
@@ -82,6 +87,9 @@ func (r *replay) sparseEvents(index *auditindex.Index) auditindex.Candidates {
 		auditindex.All{people, marks},
 	)
 	needed.Add(index.Find(max(r.first, 1), r.last, auditindex.All{auditindex.MayMention(addresses...), rooms}))
+	for _, offset := range r.visited {
+		needed.Add(auditindex.Range(offset, offset))
+	}
 	return needed
 }
 
@@ -124,12 +132,30 @@ func (r *replay) runSparse(ctx context.Context, log auditindex.Source, candidate
 
 func (r *replay) begin(state *chat.State) {
 	r.state = state
+	for room := range state.Rooms() {
+		r.notePrivacy(room.ID, &room.Info)
+	}
 	for _, t := range r.trackers {
 		t.begin(state, &r.owners)
 	}
 }
 
+func (r *replay) notePrivacy(room event.RoomID, info *event.RoomInfo) {
+	if info.Privacy == event.PrivacyOpen {
+		r.open[room] = true
+	}
+}
+
 func (r *replay) follow(e *event.Envelope) {
+	switch v := e.Event.(type) {
+	case *event.RoomCreated:
+		r.notePrivacy(e.Room, &v.Info)
+	case *event.RoomChanged:
+		r.notePrivacy(e.Room, &v.Info)
+	}
+	if r.visit != nil {
+		r.visit(e)
+	}
 	c, mentioned := changeBy(r.state, e), r.state.MentionedOutsiders(e)
 	for _, t := range r.trackers {
 		t.follow(e, c, mentioned)

@@ -70,6 +70,10 @@ func TestHoldWithRoomsNeedsCustodiansAndTheFormat(t *testing.T) {
 	f := newFixture(t)
 	f.town()
 	f.refused(400, chat.CodeInvalid, "PUT", "/holds/h", `{"with_rooms":true}`)
+	warning := f.do("PUT", "/holds/h?what_if=true", `{"user_uri":["typo"]}`).Header().Get(admin.WarningHeader)
+	if !strings.Contains(warning, "check the spelling") {
+		t.Errorf("the preview of a hold on a misspelt name warns %q", warning)
+	}
 	old := fixtureOf(t, admintest.NewBefore03(t, ""))
 	old.town()
 	if w := old.do("PUT", "/holds/h", `{"user_uri":["carol"],"with_rooms":true}`); w.Code < 400 {

@@ -131,8 +131,11 @@ func (a *API) setHold(w http.ResponseWriter, r *http.Request, o chat.Origin, c *
 		if c.UserURI != nil {
 			core.AddWarnings(w, leftOutOfHold(s, &next, *c.UserURI))
 		}
-		if core.AsksWhatIf(r) && !cmd.Info.WithRooms {
-			a.lookUpReceived(r.Context(), w, cmd)
+		if core.AsksWhatIf(r) {
+			core.WarnOfStrangers(w, s, next.Authors(s.People()))
+			if !cmd.Info.WithRooms {
+				a.lookUpReceived(r.Context(), w, cmd)
+			}
 		}
 		return a.Submit(w, r, o, cmd, func(chat.Outcome) error {
 			core.WarnOfStrangers(w, s, next.Authors(s.People()))
