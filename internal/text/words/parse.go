@@ -19,6 +19,7 @@ const orQuote = "or put it in quotes to find it as text"
 var (
 	errOpenBracket   = errors.New("a bracket is opened and not closed; add ), " + orQuote)
 	errStrayBracket  = errors.New("a bracket is closed that was not opened; add (, " + orQuote)
+	errOtherBracket  = errors.New("only round brackets group words; replace the other bracket by ( or ), " + orQuote)
 	errEmptyBrackets = errors.New("a pair of brackets has no word; add one, or remove the brackets")
 	errOpenQuote     = errors.New("a quotation mark is opened and not closed; add the second one, or remove it")
 	errOnlyNot       = errors.New("NOT only narrows a search; add a word that the messages must have, " +
@@ -49,6 +50,9 @@ func Parse(text string, part Part) (Query, error) {
 	}
 	if !hasKind(tokens, operatorToken) {
 		return plain, nil
+	}
+	if slices.ContainsFunc(tokens, groupsWithOtherBracket) {
+		return Query{}, errOtherBracket
 	}
 	if len(text) > MaxQueryBytes {
 		return Query{}, fmt.Errorf("the query has %d bytes; the maximum is %d", len(text), MaxQueryBytes)

@@ -221,6 +221,18 @@ func (p *Pattern) in(text []byte, seams bool) bool {
 	}
 }
 
+// surelyIn reports whether a text has the pattern, whatever the seams in either stand for.
+func (p *Pattern) surelyIn(text []byte, seams bool) bool {
+	if slices.ContainsFunc(p.pieces, func(c piece) bool { return len(c.seams) > 0 }) {
+		return false
+	}
+	if seams {
+		const foreignLetter = "Ω" // no folded pattern has a capital, so it neither joins a word nor ends one
+		text = bytes.ReplaceAll(text, []byte(seam), []byte(foreignLetter))
+	}
+	return p.in(text, false)
+}
+
 // at reports whether the pattern begins at a place.
 func (p *Pattern) at(text []byte, at int) bool {
 	for i := range p.pieces {

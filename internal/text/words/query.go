@@ -91,19 +91,27 @@ func (q *Query) Size() int {
 	return size
 }
 
-// Finds reports whether a text matches. The text comes from FoldText.
-func (q *Query) Finds(text []byte) bool { return q.finds(text, bytes.Contains(text, []byte(seam))) }
+// Finds reports whether a text matches. The text comes from FoldText. An invisible character counts in the way that
+// makes the text match: it hides no word that is wanted, and makes none that NOT excludes.
+func (q *Query) Finds(text []byte) bool {
+	return q.finds(text, bytes.Contains(text, []byte(seam)), false)
+}
 
-func (q *Query) finds(text []byte, seams bool) bool {
-	switch q.Op {
-	case Leaf:
+// finds is Finds. If negated is set, only a match counts that depends on no invisible character.
+func (q *Query) finds(text []byte, seams, negated bool) bool {
+	switch {
+	case negated && q.oneWord:
+		return false
+	case negated && q.Op == Leaf:
+		return q.Pattern.surelyIn(text, seams)
+	case q.Op == Leaf:
 		return q.Pattern.in(text, seams)
-	case Not:
-		return !q.Operands[0].finds(text, seams)
+	case q.Op == Not:
+		return !q.Operands[0].finds(text, seams, !negated)
 	}
 	oneIsEnough := q.Op == Or
 	for i := range q.Operands {
-		if q.Operands[i].finds(text, seams) == oneIsEnough {
+		if q.Operands[i].finds(text, seams, negated) == oneIsEnough {
 			return oneIsEnough
 		}
 	}

@@ -36,6 +36,13 @@ var queryCases = []struct {
 	{"grep -v", []string{"grep -v x"}, []string{"grep"}},
 	{"Smith & Co", []string{"Smith & Co"}, []string{"Smith"}},
 	{"\u200e(a1 \u200fO\u00adR\u200e b1)", []string{"a1", "b1"}, []string{"or"}},
+	{"softie NOT port", []string{"softie im\u00adport\u00adant", "softie po\u200brt", "softie port\u00ads po\u00adrt"},
+		[]string{"sof\u00adtie port", "softie \u200eport\u200e."}},
+	{"softie NOT port*", []string{"softie im\u00adport"}, []string{"softie port\u00ads"}},
+	{`plan NOT "next year"`, []string{"plan next\u200byear"}, []string{"pl\u00adan next year"}},
+	{"deal NOT (lunch NOT merger)", []string{"deal lunch mer\u00adger"}, []string{"de\u00adal lunch"}},
+	{"deal NOT im\u00adport NOT \"a1 b\u00ad1\"", []string{"deal im port", "deal a1 b 1"}, []string{"import"}},
+	{`a[1] OR "[b1" OR c1 :]`, []string{"a[1]", "b1", "c1"}, []string{"d1"}},
 }
 
 func TestParse(t *testing.T) {
@@ -74,6 +81,10 @@ var badQueries = map[string]string{
 	"NEAR(a b)":           "NEAR is not an operator",
 	"a near/5 b":          "near/5 is not an operator",
 	"a W/5 b":             "W/5 is not an operator",
+	"a /5 b":              "/5 is not an operator",
+	"a /s b":              "/s is not an operator",
+	"[a OR b] c":          "only round brackets",
+	"c { a OR b }":        "only round brackets",
 	"a XOR b":             "XOR is not an operator",
 	"a && b":              "&& is not an operator",
 	"a || b":              "|| is not an operator",
@@ -101,7 +112,7 @@ func TestParseExplainsBadQueries(t *testing.T) {
 func TestHint(t *testing.T) {
 	for typed, want := range map[string]string{
 		"a or b": "capitals", "a -b": "write NOT", "+a b": "required", "subject:deal": "no field", "wom?n": "wildcards",
-		"deal~2": "wildcards", "a||b": "write AND or OR",
+		"deal~2": "wildcards", "a||b": "write AND or OR", `"merg* Friday"`: "wildcards", `“a wom?n”`: "wildcards",
 		`"a or b" OR "-v" https://a.test/?x=1 10:30 e-mail merg* -5 really?`: "",
 	} {
 		if got := Hint(typed); !strings.Contains(got, want) || want == "" && got != "" {

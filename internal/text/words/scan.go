@@ -27,11 +27,36 @@ const (
 
 var (
 	foreignOperator = regexp.MustCompile(
-		`^(?:XOR|ANDNOT|(?:O?NEAR|ADJ)\d*|(?i:o?near|adj|pre|not|w)/\d+|[Ww]/[SsPp]|~\d+|&&|\|\|?)$`)
+		`^(?:XOR|ANDNOT|(?:O?NEAR|ADJ)\d*|(?i:o?near|adj|pre|not|w)?/\d+|[Ww]?/[SsPp]|~\d+|&&|\|\|?)$`)
 	// The bracket of a smiley is no bracket of the query.
 	smiley     = regexp.MustCompile(`^\(-?[:;=](?:\s|$)`)
 	smileyEyes = regexp.MustCompile(`[:;=]['-]?$`)
+	// Nor is that of a smiley with another bracket.
+	otherSmiley = regexp.MustCompile(`[:;=]['-]?[\[\]{}]$`)
+	wildcard    = regexp.MustCompile(`\*|\pL\?\pL`)
 )
+
+// isPhrase reports whether a term is in quotes.
+func isPhrase(term string) bool {
+	first, _ := utf8.DecodeRuneInString(term)
+	return isQuote(first)
+}
+
+// groupsWithOtherBracket reports whether a token begins or ends a group with a bracket that is not ( or ).
+func groupsWithOtherBracket(t token) bool {
+	if t.kind != termToken || isPhrase(t.text) || otherSmiley.MatchString(t.text) {
+		return false
+	}
+	depth := 0
+	for _, r := range t.text {
+		if strings.ContainsRune("[{（［｛【", r) {
+			depth++
+		} else if strings.ContainsRune("]}）］｝】", r) {
+			depth--
+		}
+	}
+	return depth != 0
+}
 
 func isOperator(word string) bool { return word == "AND" || word == "OR" || word == "NOT" }
 
@@ -180,7 +205,10 @@ var hints = []struct {
 // Hint says which part of a valid query may not mean what its author thinks, or returns "". It quotes no word.
 func Hint(text string) string {
 	for _, term := range TypedTerms(text) {
-		if first, _ := utf8.DecodeRuneInString(term); isQuote(first) {
+		if isPhrase(term) {
+			if wildcard.MatchString(term) {
+				return "* and ? in a phrase are no wildcards; write its words in full"
+			}
 			continue
 		}
 		for _, h := range hints {
