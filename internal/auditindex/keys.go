@@ -27,6 +27,7 @@ const (
 	tagVisits                     // see visitsKey
 	tagMention                    // see mentionKey
 	tagReplies                    // messages that answer another one
+	tagAccount                    // hash of the principal: see AccountOf
 )
 
 func hashed[T ~string](tag key, name T) key { return tag | key(xxhash.Sum64String(string(name))>>8) }
@@ -66,6 +67,9 @@ func keysOf(e *event.Envelope, visit func(key)) {
 	person(e.By)
 	for _, p := range event.PeopleIn(e.Event) {
 		person(p)
+	}
+	if account, _ := AccountOf(e.Event); account != "" {
+		visit(hashed(tagAccount, account))
 	}
 	room(e.Room)
 	if strings.HasPrefix(string(e.By), "admin:") {
@@ -136,6 +140,24 @@ func anyOf[T any](list []T, keyOf func(T) key) (out Any) {
 // People holds for what people did, and for the other events that concern them (event.PeopleIn).
 func People(list ...event.Principal) Any {
 	return anyOf(list, func(p event.Principal) key { return hashed(tagPerson, p) })
+}
+
+// AccountOf returns the account whose fields an event sets, and these fields; "" and nil for other events.
+func AccountOf(e event.Event) (event.Principal, *event.UserInfo) {
+	switch v := e.(type) {
+	case *event.UserCreated:
+		return v.User, &v.Info
+	case *event.UserChanged:
+		return v.User, &v.Info
+	case *event.UserRenamed:
+		return v.To, &v.Info
+	}
+	return "", nil
+}
+
+// Accounts holds for the events that set the fields of some accounts.
+func Accounts(list ...event.Principal) Any {
+	return anyOf(list, func(p event.Principal) key { return hashed(tagAccount, p) })
 }
 
 // MayMention holds for the posts that mention one of some addresses, and for some others that mention anybody.

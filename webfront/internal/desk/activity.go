@@ -32,6 +32,8 @@ type DeedPage struct {
 
 	scope   event.Disclosure
 	anyRoom bool // it has the words of a search of all rooms
+
+	accountChanges []accountChange // newest first
 }
 
 // Disclosure says what the page contains. It has no messages.
@@ -45,6 +47,9 @@ func (p *DeedPage) Disclosure() event.Disclosure {
 
 func (p *DeedPage) add(deed Deed, e *event.Envelope) {
 	rooms, quotes := roomsOf(e), quotesSearch(e)
+	if v, ok := e.Event.(*event.UserChanged); ok {
+		p.accountChanges = append(p.accountChanges, accountChange{len(p.Deeds), e.Offset, v.User, v.Info.Email})
+	}
 	p.Deeds = append(p.Deeds, deed)
 	p.scope.Rooms = append(p.scope.Rooms, rooms...)
 	p.scope.Details = p.scope.Details || len(rooms) > 0
@@ -90,6 +95,14 @@ const pageEvents = 20_000
 
 // Activity returns up to n deeds.
 func (d *Desk) Activity(ctx context.Context, q Inquiry, n int) (*DeedPage, error) {
+	page, err := d.deeds(ctx, q, n)
+	if err != nil {
+		return nil, err
+	}
+	return page, d.tellMailAddresses(ctx, page)
+}
+
+func (d *Desk) deeds(ctx context.Context, q Inquiry, n int) (*DeedPage, error) {
 	first, last, err := d.period(q.During)
 	if err != nil {
 		return nil, err

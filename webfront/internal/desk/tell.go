@@ -25,8 +25,6 @@ type teller struct {
 
 	placements map[event.RoomID][]placement // of the rooms whose changes were told
 
-	mailAddresses map[event.Principal][]mailAddress // oldest first; nil until one is needed
-
 	templates map[string]*template.Template // by their text
 	namesAt   event.Time                    // of the event that a template is filled with
 }
@@ -44,8 +42,6 @@ func (t *teller) deed(ctx context.Context, e *event.Envelope) (Deed, error) {
 		out.What, err = t.ofRead(ctx, e, v)
 	case *event.RoomChanged:
 		out.What, err = t.ofRoomChange(ctx, e, v)
-	case *event.UserChanged:
-		out.What, err = t.ofUserChange(ctx, e, v)
 	default:
 		out.What, out.Why, err = t.words(e)
 	}

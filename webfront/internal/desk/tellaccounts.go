@@ -2,64 +2,66 @@ package desk
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"parley/internal/auditindex"
 	"parley/log/event"
 )
 
-// mailAddress is the mail address that an account has from an event on.
-type mailAddress struct {
-	from    event.Offset
-	address string
+// accountChange is a deed that changes an account.
+type accountChange struct {
+	deed    int // in its page
+	offset  event.Offset
+	account event.Principal
+	email   string // from then on
 }
 
-// ofUserChange puts the change of an account into words. It names a new mail address, because archives find a person's
-// messages by it.
-func (t *teller) ofUserChange(ctx context.Context, e *event.Envelope, change *event.UserChanged) (string, error) {
-	what, _, err := t.words(e)
-	if err == nil {
-		err = t.learnMailAddresses(ctx)
+// tellMailAddresses adds new mail addresses to the deeds of a page, because archives find a person's messages by them.
+// It reads the events of the page's accounts backwards, until it has the one before each change.
+func (d *Desk) tellMailAddresses(ctx context.Context, page *DeedPage) error {
+	if len(page.accountChanges) == 0 {
+		return nil
 	}
-	before, now := change.Info.Email, change.Info.Email
-	for _, earlier := range t.mailAddresses[change.User] {
-		if earlier.from < e.Offset {
-			before = earlier.address
+	pending := map[event.Principal][]accountChange{} // newest first
+	for _, c := range page.accountChanges {
+		pending[c.account] = append(pending[c.account], c)
+	}
+	accounts := auditindex.Accounts(slices.Collect(maps.Keys(pending))...)
+	events := d.Index.Find(1, page.accountChanges[0].offset-1, auditindex.All{accounts})
+	for step := uint64(len(page.accountChanges)); len(pending) > 0 && events.Len() > 0; step = min(2*step, 4096) {
+		var run []accountChange
+		err := events.Pop(step).Each(ctx, d.Log, func(e *event.Envelope) error {
+			if account, info := auditindex.AccountOf(e.Event); info != nil {
+				run = append(run, accountChange{offset: e.Offset, account: account, email: info.Email})
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		for _, earlier := range slices.Backward(run) {
+			changes := pending[earlier.account]
+			for ; len(changes) > 0 && changes[0].offset > earlier.offset; changes = changes[1:] {
+				page.Deeds[changes[0].deed].What += mailClause(earlier.email, changes[0].email)
+			}
+			if pending[earlier.account] = changes; len(changes) == 0 {
+				delete(pending, earlier.account)
+			}
 		}
 	}
+	return nil
+}
+
+// mailClause says how a mail address has changed; "" if it has not.
+func mailClause(before, now string) string {
 	switch {
 	case before == now:
+		return ""
 	case before == "":
-		what += "; its mail address is now " + now
+		return "; its mail address is now " + now
 	case now == "":
-		what += "; its mail address " + before + " was removed"
-	default:
-		what += "; its mail address changed from " + before + " to " + now
+		return "; its mail address " + before + " was removed"
 	}
-	return what, err
-}
-
-// learnMailAddresses reads which mail addresses the accounts have had, once. The index does not know the events about
-// one account.
-func (t *teller) learnMailAddresses(ctx context.Context) error {
-	if t.mailAddresses != nil {
-		return nil
-	}
-	t.mailAddresses = map[event.Principal][]mailAddress{}
-	note := func(e *event.Envelope, account event.Principal, address string) {
-		history := t.mailAddresses[account]
-		if len(history) == 0 || history[len(history)-1].address != address {
-			t.mailAddresses[account] = append(history, mailAddress{e.Offset, address})
-		}
-	}
-	return t.each(ctx, 1, t.State.Offset(), func(e *event.Envelope) error {
-		switch v := e.Event.(type) {
-		case *event.UserCreated:
-			note(e, v.User, v.Info.Email)
-		case *event.UserChanged:
-			note(e, v.User, v.Info.Email)
-		case *event.UserRenamed:
-			note(e, v.To, v.Info.Email)
-		}
-		return nil
-	}, auditindex.All{auditindex.Kinds(event.KindUserCreated, event.KindUserChanged, event.KindUserRenamed)})
+	return "; its mail address changed from " + before + " to " + now
 }
