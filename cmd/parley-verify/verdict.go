@@ -287,7 +287,7 @@ func others(r *proof.Report) (out notes) {
 	said := &r.Said
 	out.count(said.Others, "%d messages are by others, and these people have imported them")
 	if x := said.Unshown; len(x) > 0 {
-		out = append(out, fmt.Sprintf("not in this format: %s. csv and jsonl have them", x))
+		out = append(out, fmt.Sprintf("not in this format: %s. csv and jsonl have them", x.Events()))
 	}
 	out.count(said.Earlier, "%d messages replace or withdraw others that were posted before this time, so these are not in the case")
 	out.count(said.LeftOut.Moved, "%d messages in these rooms are left out, because the rooms were in another category then")

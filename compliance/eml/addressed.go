@@ -3,6 +3,7 @@ package eml
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"iter"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"parley/compliance"
 	"parley/compliance/internal/journal"
 	"parley/compliance/render"
+	"parley/internal/text/mailaddr"
 	"parley/log/event"
 )
 
@@ -91,34 +93,48 @@ func activityMail(common draft, acts []journal.Activity) *addressed {
 	return m
 }
 
-// author returns the value of From: the option, or else the first author who has a mail address.
+// author returns the value of From: the option, or else the first author who is a user.
 func (m *addressed) author() string {
 	for i := 0; i < len(m.talk.Acts) && m.format.From == ""; i++ {
-		if author, ok := m.mailbox(m.talk.Acts[i].Person); ok {
-			return author
+		if p := m.talk.Acts[i].Person; strings.HasPrefix(string(p.Principal), "sip:") {
+			return m.mailbox(p)
 		}
 	}
 	return m.sender()
 }
 
-// addresses returns the value of a header field with those of the first maxListed people who have a mail address.
+// addresses returns the value of a header field with the first maxListed people.
 func (m *addressed) addresses(all []compliance.Person) string {
 	var list []string
 	for i := range all[:min(len(all), maxListed)] {
-		if mailbox, ok := m.mailbox(&all[i]); ok {
-			list = append(list, mailbox)
-		}
+		list = append(list, m.mailbox(&all[i]))
 	}
 	return strings.Join(list, ",\r\n ")
 }
 
-// mailbox is address. It spares the usual names and addresses the parser, because a mail has hundreds of them.
-func (m *addressed) mailbox(p *compliance.Person) (string, bool) {
+// mailbox returns a person for a header field. It spares the usual names and addresses the parser, because a mail has
+// hundreds of them.
+func (m *addressed) mailbox(p *compliance.Person) string {
 	local, domain, _ := strings.Cut(p.Email, "@")
 	if isWords(p.DisplayName, ' ') && isWords(local, '.') && isWords(domain, '.') {
-		return `"` + p.DisplayName + `" <` + p.Email + ">", true
+		return `"` + p.DisplayName + `" <` + p.Email + ">"
 	}
-	return address(p, m.cut.In(event.Format03))
+	mailbox, _ := address(mailable(*p), m.cut.In(event.Format03)) // the address is valid
+	return mailbox
+}
+
+// mailable returns a person with an address that a header can carry: the mail address, or else the SIP address, or else
+// a placeholder.
+func mailable(p compliance.Person) *compliance.Person {
+	for _, candidate := range []string{p.Email, p.Principal.Address()} {
+		if ascii, ok := mailaddr.ASCII(candidate); ok {
+			p.Email = ascii
+			return &p
+		}
+	}
+	sum := sha256.Sum256([]byte(p.Principal))
+	// Without the principal, a name that is the person's address stays in the field.
+	return &compliance.Person{DisplayName: p.DisplayName, Email: fmt.Sprintf("no-address-%x@parley.invalid", sum[:4])}
 }
 
 // isWords reports whether a text has only words of ASCII letters, digits and hyphens, with one separator between two.

@@ -150,10 +150,11 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 		beside := func(what string) string { return strings.TrimRight(out, "/") + what }
 		if ediscovery.IsZip(out) {
 			beside = func(what string) string { return out[:len(out)-len(".zip")] + what + ".zip" }
-			a.Say("events %d to %d in %s, proven under a checkpoint of %d events. Unpack it and open index.html", w.First, w.Last, w.Dir, w.Size)
+			a.Say("events %d to %d in %s, with the pool's signed proof. Unpack it and open index.html",
+				w.First, w.Last, w.Dir)
 		} else {
-			a.Say("events %d to %d, %d files in %s, proven under a checkpoint of %d events", w.First, w.Last, w.Files, w.Dir, w.Size)
-			a.Say("the files were not compared with the proof; `parley-verify --key pool.vkey %s` does that", w.Dir)
+			a.Say("events %d to %d, %d files in %s, with the pool's signed proof", w.First, w.Last, w.Files, w.Dir)
+			a.Say("next, check that the files match the proof: `parley-verify --key pool.vkey %s`", w.Dir)
 		}
 		if only {
 			a.Say("NOTE: the case has only the selected events, so it proves what it has, but not that this is all")
@@ -186,8 +187,9 @@ how many there were. Such a case proves what it has, but not that this is all.`,
 			if strings.EqualFold(format, adminapi.CaseFormatRSMF) {
 				scope = "is written"
 			}
-			a.Say("NOTE: the format %s has only what %s in rooms, so the case lacks %s: --format csv and "+
-				"--format jsonl have them", format, scope, w.Unshown)
+			a.Say("NOTE: the format %s has only what %s in rooms. The case lacks no message for that, but it "+
+				"leaves out %s. --format csv and --format jsonl have them",
+				format, scope, w.Unshown.Events())
 		}
 		if l := w.Later; l != nil {
 			a.Say("NOTE: %d messages that were posted in this time are not there, because they were imported later. This command gets them, with what else was done in the time of their import:\n%s", l.Messages,

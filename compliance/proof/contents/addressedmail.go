@@ -2,6 +2,7 @@ package contents
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"maps"
@@ -10,6 +11,9 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"golang.org/x/net/idna"
+	"golang.org/x/text/unicode/norm"
 
 	"parley/log/event"
 )
@@ -115,9 +119,11 @@ func (c *Cut) commonHeader(t *conversation, part, parts int) item {
 
 func (c *Cut) conversationHeader(t *addressedTalk, part, parts int) item {
 	h := c.commonHeader(&t.conversation, part, parts)
-	byAuthor := func(a *act) bool { return h.person("From", a.by) }
-	if c.option("from") != "" || !slices.ContainsFunc(t.acts, byAuthor) {
+	first := slices.IndexFunc(t.acts, func(a *act) bool { return strings.HasPrefix(string(a.by.by), "sip:") })
+	if c.option("from") != "" || first < 0 {
 		h.mailbox("From", "", c.sender())
+	} else {
+		h.person("From", t.acts[first].by)
 	}
 	to := t.participants
 	if len(to) > maxListed {
@@ -135,26 +141,43 @@ func (c *Cut) conversationHeader(t *addressedTalk, part, parts int) item {
 	return h
 }
 
-// people adds those of the first maxListed people who have a mail address to a field, and reports whether any has.
-func (i *item) people(field string, all map[event.Principal]person) (listed bool) {
+// people adds the first maxListed people to a field, and reports whether there are any.
+func (i *item) people(field string, all map[event.Principal]person) bool {
 	addresses := slices.Sorted(maps.Keys(all))
 	for _, p := range addresses[:min(len(addresses), maxListed)] {
-		listed = i.person(field, all[p]) || listed
+		i.person(field, all[p])
 	}
-	return listed
+	return len(all) > 0
 }
 
-// person adds a person to a field, and reports whether the person has a mail address.
-func (i *item) person(field string, p person) bool {
-	parsed, err := mail.ParseAddress(p.email())
-	if err != nil || parsed.Address != p.email() || oneLine(p.email()) != p.email() {
-		return false
-	}
-	if p.name == p.by.Address() {
+// person adds a person to a field: with the mail address, or else the SIP address, or else a placeholder.
+func (i *item) person(field string, p person) {
+	address := cmp.Or(headerAddress(p.Email), headerAddress(p.by.Address()))
+	if address == "" {
+		sum := sha256.Sum256([]byte(p.by))
+		address = fmt.Sprintf("no-address-%x@parley.invalid", sum[:4])
+	} else if p.name == p.by.Address() {
 		p.name = ""
 	}
-	i.mailbox(field, oneLine(p.name), p.email())
-	return true
+	i.mailbox(field, oneLine(p.name), address)
+}
+
+// headerAddress returns an address in ASCII, with its domain in Punycode; "" if it has no such form.
+func headerAddress(address string) string {
+	unprintable := func(r rune) bool { return r <= ' ' || r > '~' }
+	if local, domain, _ := strings.Cut(address, "@"); strings.ContainsFunc(domain, unprintable) {
+		encoded, err := idna.Punycode.ToASCII(norm.NFC.String(strings.ToLower(domain)))
+		if err != nil {
+			return ""
+		}
+		address = local + "@" + encoded
+	}
+	parsed, err := mail.ParseAddress(address)
+	if err != nil || parsed.Address != address || strings.ContainsFunc(address, unprintable) ||
+		strings.Contains(address, "[") {
+		return ""
+	}
+	return address
 }
 
 func (i *item) mailbox(field, name, address string) {

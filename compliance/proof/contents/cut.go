@@ -197,6 +197,18 @@ func (k Kinds) String() string {
 	return strings.Join(out, ", ")
 }
 
+// Events describes counts of events: "3 events (by kind in the audit log: 2 admin_read, 1 room_created)".
+func (k Kinds) Events() string {
+	total, noun := 0, "events"
+	for _, n := range k {
+		total += n
+	}
+	if total == 1 {
+		noun = "event"
+	}
+	return fmt.Sprintf("%d %s (by kind in the audit log: %s)", total, noun, k)
+}
+
 // option returns an option of the feed.
 func (c *Cut) option(name string) string {
 	for _, o := range c.Settings.Options {

@@ -223,7 +223,7 @@ func (x *Selection) Describe(s *Scene) string {
 		var who []string
 		for _, p := range x.People {
 			if p.Parked() && slices.Contains(x.People, p.Unparked()) {
-				who = append(who, "a placeholder for "+p.Unparked().Address()+x.periods(p))
+				who = append(who, "an imported or earlier account of "+p.Unparked().Address()+x.periods(p))
 				continue
 			}
 			who = append(who, p.Address()+x.periods(p))

@@ -118,6 +118,7 @@ func (a *Server) Submit(w http.ResponseWriter, r *http.Request, o chat.Origin, c
 		return err
 	}
 	a.warnOfPeriod(w, before, c)
+	warnOfMailAddress(w, before, c)
 	warnOfCoverage(w, res.Result.Lowered)
 	a.Confirmed(r.Context(), w, res.Offset)
 	return done(res)
@@ -145,6 +146,7 @@ func (a *Server) foresee(ctx context.Context, w http.ResponseWriter, out adminap
 		all.Losses = append(all.Losses, d.Losses...)
 		out.LowersCoverage = append(out.LowersCoverage, d.Result.Lowered...)
 		a.warnOfPeriod(w, s, req.Command)
+		warnOfMailAddress(w, s, req.Command)
 		if _, words := req.Command.(*chat.EraseTexts); !words { // they go with their removal
 			out.NeedsApproval = append(out.NeedsApproval, d.Needs...)
 		}
