@@ -24,6 +24,13 @@ const UnconfirmedHeader = "Parley-Unconfirmed"
 // WarningHeader has a text for the user about a request that is valid, but may be a mistake. An answer can have several.
 const WarningHeader = "Parley-Warning"
 
+// MoreHeader says that an answer is a page, and that there is more. Its value is the parameter for the next page, such
+// as after=39, or MoreBySize. A page in the middle of a conversation has one for each direction.
+const MoreHeader = "Parley-More"
+
+// MoreBySize is the value of MoreHeader if only a larger page has more.
+const MoreBySize = "result_size"
+
 // Problem is an error for the client.
 type Problem = answer.Problem
 

@@ -141,6 +141,9 @@ func (a *API) showMessages(w http.ResponseWriter, r *http.Request, l *listing) e
 	}
 	out, sent := answer.NewStream(w), 0
 	for line, err := range a.linesOf(r.Context(), l, others) {
+		if err == nil && sent == limit {
+			core.AddLateWarnings(w, []string{"there are more messages: raise --result-size or leave it out"})
+		}
 		if err != nil || sent == limit {
 			return out.End(err)
 		}

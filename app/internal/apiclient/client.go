@@ -86,6 +86,8 @@ type Request struct {
 	Upload func() (io.ReadCloser, error)
 	// Unconfirmed, if set, is called with the nodes that did not show a change yet when it was answered, and the reasons.
 	Unconfirmed func(nodes string)
+	// More, if set, is called with each value of adminapi.MoreHeader.
+	More func(next string)
 }
 
 // Do sends the request to the first node that can handle it, and decodes the answer into out. It skips nodes that do

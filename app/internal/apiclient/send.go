@@ -106,6 +106,11 @@ func (c *Client) roundTrip(ctx context.Context, h *http.Client, base string, r R
 		if nodes := resp.Header.Get(adminapi.UnconfirmedHeader); nodes != "" && r.Unconfirmed != nil {
 			r.Unconfirmed(nodes)
 		}
+		for _, next := range resp.Header.Values(adminapi.MoreHeader) {
+			if r.More != nil {
+				r.More(next)
+			}
+		}
 		return resp, nil
 	}
 	defer resp.Body.Close() //nolint:errcheck // the body was read

@@ -377,7 +377,13 @@ func (r *verbRun) send(ctx context.Context, req apiclient.Request) error {
 	if r.v.Lines {
 		return shell.Failed(r.v.Words, r.a.printStream(ctx, req, messageText))
 	}
-	return call(r.a, ctx, r.v.Words, req, func(raw json.RawMessage) { r.show(raw) })
+	var more []string
+	req.More = func(next string) { more = append(more, r.moreAdvice(req.Query, next)) }
+	if err := call(r.a, ctx, r.v.Words, req, func(raw json.RawMessage) { r.show(raw) }); err != nil {
+		return err
+	}
+	r.a.Warn(slices.Compact(more)...) // below the page, where people look
+	return nil
 }
 
 // download writes an answer to the standard output, unless that is a terminal: users' bytes could control it.

@@ -21,6 +21,8 @@ type RoomChange struct {
 type Part struct {
 	Messages []Said
 	changes  []RoomChange // only if the room has no messages that could carry them
+
+	Earlier, Later bool // the size of the window has cut off messages at that end
 }
 
 // Entries returns the messages, and between them the changes of the room as entries of their own.

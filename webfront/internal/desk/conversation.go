@@ -57,24 +57,25 @@ func (d *Desk) Conversation(ctx context.Context, of chat.Room, w Window) (Part, 
 		return Part{}, err
 	}
 	if w.Thread != 0 {
-		messages, err := r.thread(ctx, w)
-		return Part{Messages: messages}, err
+		return r.thread(ctx, w)
 	}
-	messages, err := r.messagesIn(ctx, w)
+	found, err := r.messagesIn(ctx, w)
 	if err != nil {
 		return Part{}, err
 	}
-	return r.withChanges(ctx, messages, w)
+	part, err := r.withChanges(ctx, found.Messages, w)
+	part.Earlier, part.Later = found.Earlier, found.Later
+	return part, err
 }
 
-func (r *room) messagesIn(ctx context.Context, w Window) ([]Said, error) {
+func (r *room) messagesIn(ctx context.Context, w Window) (Part, error) {
 	var err error
 	before, after := history.During(0, w.At), history.During(0, w.At)
 	id := cmp.Or(w.Around, w.Before, w.After)
 	if id != 0 {
 		all, err := r.versions(ctx, id)
 		if err != nil {
-			return nil, err
+			return Part{}, err
 		}
 		p := all[0].Place()
 		if before.Has(p) {
@@ -84,20 +85,30 @@ func (r *room) messagesIn(ctx context.Context, w Window) ([]Said, error) {
 			after.First = p.Next()
 		}
 	}
-	out := []Said{}
+	part := Part{Messages: []Said{}}
 	if w.After == 0 {
-		if out, err = r.walk(ctx, out, before, true, w); err != nil {
-			return nil, err
+		if part.Messages, part.Earlier, err = r.page(ctx, before, true, w); err != nil {
+			return Part{}, err
 		}
-		slices.Reverse(out)
+		slices.Reverse(part.Messages)
 	}
 	if w.Around != 0 {
 		w.Size = max(w.Size, 1)
 	}
 	if w.Around != 0 || w.After != 0 {
-		return r.walk(ctx, out, after, false, w)
+		var later []Said
+		later, part.Later, err = r.page(ctx, after, false, w)
+		part.Messages = append(part.Messages, later...)
 	}
-	return out, nil
+	return part, err
+}
+
+// page returns the first messages of a span, or with back the last ones, and whether the span has more.
+func (r *room) page(ctx context.Context, in history.Span, back bool, w Window) (_ []Said, more bool, err error) {
+	size := w.Size
+	w.Size++
+	found, err := r.walk(ctx, []Said{}, in, back, w)
+	return found[:min(size, len(found))], len(found) > size, err
 }
 
 // errFound ends a walk through the log.

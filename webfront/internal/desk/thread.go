@@ -32,38 +32,38 @@ func (d *Desk) inThread(room event.RoomID, id uint64) (InThread, error) {
 
 // thread returns the messages of the thread that a window names, in the order of posting. It reads the log, because the
 // index of threads lacks the replies that are removed, hidden or in no history.
-func (r *room) thread(ctx context.Context, w Window) ([]Said, error) {
+func (r *room) thread(ctx context.Context, w Window) (Part, error) {
 	root, err := r.rootOf(ctx, w.Thread)
 	if err != nil {
-		return nil, err
+		return Part{}, err
 	}
 	span := history.During(0, w.At)
 	if w.After != 0 {
 		passed, err := r.versions(ctx, w.After)
 		if err != nil {
-			return nil, err
+			return Part{}, err
 		}
 		span.First = passed[0].Place().Next()
 	}
 	places, err := r.placesInThread(ctx, &root)
 	if err != nil {
-		return nil, err
+		return Part{}, err
 	}
 	places = slices.DeleteFunc(places, func(p history.Place) bool { return !span.Has(p) })
 	out := []Said{}
 	for _, p := range places[:min(w.Size, len(places))] {
 		all, err := r.versions(ctx, p.ID)
 		if err != nil {
-			return nil, err
+			return Part{}, err
 		}
 		m, err := r.said(all, w.At)
 		if err != nil {
-			return nil, err
+			return Part{}, err
 		}
 		m.Thread = root.ID
 		out = append(out, m)
 	}
-	return out, nil
+	return Part{Messages: out, Later: len(places) > w.Size}, nil
 }
 
 // rootOf returns the first version of the first message in the thread of a message.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/internal/adminapi"
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
@@ -162,7 +163,20 @@ func PageOf(w http.ResponseWriter, r *http.Request, total int) (from, to int, er
 	from, err = Number(q, Skip, 0)
 	from = min(from, total)
 	w.Header().Set(TotalHeader, strconv.Itoa(total))
-	return from, from + min(limit, total-from), err
+	to = from + min(limit, total-from)
+	if to < total {
+		TellMore(w, Skip.Name, uint64(to))
+	}
+	return from, to, err
+}
+
+// TellMore says which parameter gets what follows the page of an answer. The value 0 is that of an empty page.
+func TellMore(w http.ResponseWriter, parameter string, value uint64) {
+	next := adminapi.MoreBySize
+	if value != 0 {
+		next = parameter + "=" + strconv.FormatUint(value, 10)
+	}
+	w.Header().Add(adminapi.MoreHeader, next)
 }
 
 // LimitOf reads the maximum length of a list. Missing means no limit.

@@ -26,6 +26,6 @@ func shortLocks(before, after *chat.State) (warnings []string) {
 // warnOfShortLocks adds the shortLocks of a request that has changed something to its answer.
 func warnOfShortLocks(ctx context.Context, w http.ResponseWriter, after *chat.State) {
 	if ask, _ := ctx.Value(AskedKey{}).(Asked); ask.start != nil {
-		addLateWarnings(w, shortLocks(ask.start, after))
+		AddLateWarnings(w, shortLocks(ask.start, after))
 	}
 }

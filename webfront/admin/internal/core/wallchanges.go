@@ -62,11 +62,11 @@ func warnOfBarriers(ctx context.Context, w http.ResponseWriter, after *chat.Stat
 		return
 	}
 	opening := apart.OpeningOf(ask.before, after, ask.viewer())
-	addLateWarnings(w, append(walls.Warnings(ask.before, after), opening.Warnings()...))
+	AddLateWarnings(w, append(walls.Warnings(ask.before, after), opening.Warnings()...))
 }
 
-// addLateWarnings adds warnings to an answer that may have begun, as that of a long import has.
-func addLateWarnings(w http.ResponseWriter, texts []string) {
+// AddLateWarnings adds warnings to an answer that may have begun, as that of a long import has.
+func AddLateWarnings(w http.ResponseWriter, texts []string) {
 	name := adminapi.WarningHeader
 	if w.Header().Get("Content-Type") != "" {
 		name = http.TrailerPrefix + name

@@ -216,6 +216,11 @@ func (a *API) activity(w http.ResponseWriter, r *http.Request) error {
 		return a.answerTable(w, r, scope, "activity.csv", desk.DeedRows(page.Deeds))
 	case page.More:
 		w.Header().Set(core.TotalHeader, strconv.Itoa(math.MaxInt32))
+		var last event.Offset
+		if len(page.Deeds) > 0 {
+			last = page.Deeds[len(page.Deeds)-1].Offset
+		}
+		core.TellMore(w, "before", uint64(last))
 	default:
 		w.Header().Set(core.TotalHeader, strconv.Itoa(len(page.Deeds)))
 	}

@@ -69,6 +69,9 @@ func (a *API) listHolds(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	warnOfGaps(w, out)
+	if len(out) > limit {
+		w.Header().Add(adminapi.MoreHeader, adminapi.MoreBySize)
+	}
 	return answer.JSON(w, http.StatusOK, out[:min(limit, len(out))])
 }
 

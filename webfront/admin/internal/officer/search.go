@@ -126,6 +126,13 @@ func (a *API) findMessages(w http.ResponseWriter, r *http.Request) error {
 		core.WarnOfOtherTexts(w, len(others))
 	}
 	w.Header().Set(core.TotalHeader, strconv.Itoa(hits.Total))
+	if len(hits.Page) == n && hits.Total > n {
+		var last event.Offset
+		if n > 0 {
+			last = hits.Page[n-1].Offset
+		}
+		core.TellMore(w, "after", uint64(last))
+	}
 	return answer.JSON(w, http.StatusOK, hits.Page)
 }
 
@@ -156,6 +163,7 @@ func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
 	if err := a.RecordListed(r, core.RoomScope(room.ID), desk.Shown(room.ID, part.Messages)); err != nil {
 		return err
 	}
+	tellMoreOf(w, part)
 	if v.Get(core.AllTexts.Name) == "true" {
 		return answer.JSON(w, http.StatusOK, part.Entries())
 	}
@@ -163,4 +171,18 @@ func (a *API) conversation(w http.ResponseWriter, r *http.Request) error {
 		core.WarnOfOtherTexts(w, len(part.Entries()))
 	}
 	return answer.JSON(w, http.StatusOK, part.Messages)
+}
+
+// tellMoreOf says where a conversation goes on beyond a part.
+func tellMoreOf(w http.ResponseWriter, part desk.Part) {
+	var first, last uint64
+	if n := len(part.Messages); n > 0 {
+		first, last = part.Messages[0].ID, part.Messages[n-1].ID
+	}
+	if part.Earlier {
+		core.TellMore(w, "before", first)
+	}
+	if part.Later {
+		core.TellMore(w, "after", last)
+	}
 }
