@@ -105,7 +105,7 @@ func (l *ledger) write(t *testing.T, k *compliance.Kind, options []event.FeedOpt
 		}}
 	d.Knows05, d.RSMFLimits = l.knows05, l.limits
 	if k == rsmfKind {
-		d.Files = extensionFiles{l}
+		d.Files, d.Accounts = extensionFiles{l}, l.State()
 	}
 	if l.custodians {
 		d.Now = l.State()

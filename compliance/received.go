@@ -43,6 +43,21 @@ func (c *Case) findReceived(ctx context.Context, src Source, first, last event.O
 	return err
 }
 
+// ReceivedByEach returns what each of some people received or read, as far as the case selects by that.
+func (c *Case) ReceivedByEach(ctx context.Context, src Source, people []event.Tenures) ([]recipients.Received, error) {
+	if !c.asked.WithRooms || len(people) == 0 {
+		return nil, nil
+	}
+	if len(people) == 1 {
+		return []recipients.Received{c.received.ranges}, nil
+	}
+	queries := make([]recipients.Query, len(people))
+	for i, person := range people {
+		queries[i] = recipients.Query{People: person, Rooms: c.Rooms, First: max(1, c.asked.First), Last: c.read}
+	}
+	return c.finder(src).FindAll(ctx, queries)
+}
+
 // ByOthers returns where the case also selects what others wrote: in direct conversations, and in what its people
 // received or read. The period of the case applies too.
 func (c *Case) ByOthers() recipients.Received {

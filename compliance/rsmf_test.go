@@ -566,7 +566,7 @@ func TestRSMFWithALargeAttachment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	adapter := &rsmf.Adapter{Files: extensionFiles{l}, Attach: true,
+	adapter := &rsmf.Adapter{Files: extensionFiles{l}, Attach: true, Roster: rsmf.NewRoster(l.State()),
 		Create: func(string) io.WriteCloser { return discarded{io.Discard} }}
 	writing := allocated(func() { _, err = adapter.Deliver(t.Context(), cut.In(event.Format03), run) })
 	dir, key := l.exportAs(t, rsmfKind, nil, compliance.Asked{First: first}, w.Head())

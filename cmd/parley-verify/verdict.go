@@ -215,6 +215,9 @@ func recipientNotes(r *proof.Report) (out notes) {
 	if count.Events == 0 {
 		return nil
 	}
+	if r.Said.Adapter == "rsmf" {
+		out = append(out, "only the pool's signature says which addresses are one participant, and who only read")
+	}
 	const offline = "who belonged to a room without being in it, and the names and mail addresses of recipients"
 	switch {
 	case r.Selection != nil:

@@ -58,11 +58,16 @@ func (c *comparison) openRecipients() (done func() error, err error) {
 // address reads the recipients and the files of a selected event, if the files of the delivery have them.
 func (c *comparison) address(e *event.Head) error {
 	settings := &c.files.Settings
-	if !contents.Addressed(e.Event) || !contents.NamesRecipients(settings) {
+	if !contents.MayHaveLine(settings, &e.Meta, e.Event) {
 		return nil
 	}
-	if err := c.recipients.Follow(e); err != nil {
+	if err := c.recipients.Follow(e); err != nil || !contents.Addressed(e.Event) {
 		return err
+	}
+	for _, reader := range c.recipients.Line.Readers {
+		if about := c.proof.Case; about == nil || !about.WithRooms || !slices.Contains(about.People, reader.Person) {
+			return fmt.Errorf("names a reader of event %d by whose reads nothing is selected", e.Offset)
+		}
 	}
 	count := &c.report.Said.Addressed
 	count.Events++

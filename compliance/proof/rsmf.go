@@ -52,7 +52,7 @@ func (v *verifier) readAgain(visit func(*contents.Cut, *event.Head) error) error
 	again.report, scratch.Said, scratch.Findings = &scratch, Said{}, nil
 	c := again.comparison()
 	c.show = func(e *event.Head) error {
-		if contents.Addressed(e.Event) {
+		if contents.MayHaveLine(&c.files.Settings, &e.Meta, e.Event) {
 			if err := c.recipients.Follow(e); err != nil {
 				return err
 			}

@@ -55,6 +55,8 @@ type Case struct {
 	Uploaded func(event.FileID) (event.Offset, error)
 	// Files has the shared files for formats that attach them.
 	Files compliance.SharedFiles
+	// Accounts is a state that has all events of the case. Only the format RSMF needs it, to tell people apart.
+	Accounts *chat.State
 	// RSMFLimits are those of the format RSMF, which needs no Adapter.
 	RSMFLimits rsmf.Limits
 	// Out gets the files in pieces. Those of different files may alternate, but see Unbroken.
@@ -213,6 +215,9 @@ func (w *writing) files(ctx context.Context, end event.Offset, visit func(compli
 	if w.Settings.Adapter == rsmf.Name {
 		adapter = func(compliance.FS) (compliance.Adapter, error) { return w.rsmfAdapter(ctx) }
 		w.OnePart = true
+		if err := w.startRoster(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return w.Case.Case.Write(ctx, w.Log, first, w.Last, end, size, adapter, func(x compliance.Part) error {
 		w.about.Parts = append(w.about.Parts, proof.CasePart{First: x.First, Last: x.Last, Name: x.Receipt.Name, Bytes: x.Receipt.Bytes, SHA256: tlog.Hash(x.Receipt.SHA256)})
@@ -254,7 +259,7 @@ func (w *writing) rsmfAdapter(ctx context.Context) (compliance.Adapter, error) {
 	}
 	return &rsmf.Adapter{Create: func(name string) io.WriteCloser { return w.file(name) }, Limits: w.RSMFLimits,
 		Files: w.Files, Attach: contents.Attaches(&w.Settings), Custodians: w.People, During: w.During,
-		IsImportedDirect: isImportedDirect}, nil
+		Roster: w.recipients.roster, IsImportedDirect: isImportedDirect}, nil
 }
 
 // contents writes the file that a selected event uploads, or those of its room that it links to. Somebody else may have uploaded

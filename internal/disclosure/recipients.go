@@ -8,13 +8,15 @@ import (
 
 	"parley/compliance"
 	"parley/compliance/proof/contents"
+	"parley/internal/rsmf"
 	"parley/log/event"
 )
 
 // recipientWriter writes the file recipients of a proof.
 type recipientWriter struct {
-	out   *json.Encoder
-	files compliance.SharedFiles
+	out    *json.Encoder
+	files  compliance.SharedFiles
+	roster *rsmf.Roster // nil in other formats
 
 	audiences map[audienceKey]*toldAudience
 	people    map[event.Principal]contents.Recipient // as the reader knows them
@@ -44,8 +46,12 @@ func newRecipientWriter(out io.Writer, files compliance.SharedFiles) *recipientW
 func (w *recipientWriter) write(
 	ctx context.Context, settings *event.FeedInfo, cut compliance.Cut, e *event.Envelope,
 ) (files []compliance.Attachment, err error) {
-	if !contents.Addressed(e.Event) || !contents.NamesRecipients(settings) {
+	if !contents.MayHaveLine(settings, &e.Meta, e.Event) {
 		return nil, nil
+	}
+	line := w.participants(cut, e)
+	if !contents.Addressed(e.Event) {
+		return nil, w.put(&line)
 	}
 	if w.cut != cut.First {
 		w.cut, w.conversations = cut.First, compliance.Conversations{}
@@ -57,10 +63,10 @@ func (w *recipientWriter) write(
 		w.audiences[key] = told
 	}
 	r := cut.Recipients(e)
-	line := contents.RecipientLine{Event: e.Offset, Mentioned: r.Mentioned}
+	line.Mentioned = r.Mentioned
 	line.Added, line.Removed = r.Since(told.people)
 	line.Begins = contents.Lists(settings.Adapter) && w.conversations.Begins(cut, e, r)
-	line.People = w.newNames(settings, cut, slices.Concat(line.Added, r.Mentioned, told.perhapsRenamed(cut, r)))
+	line.People = w.newNames(settings, cut, e.At, slices.Concat(line.Added, r.Mentioned, told.perhapsRenamed(cut, r)))
 	*told = toldAudience{r.Audience, cut.First, len(cut.ChangedAccounts())}
 	if contents.Attaches(settings) {
 		if files, err = cut.Attachments(ctx, w.files, e); err != nil {
@@ -70,10 +76,17 @@ func (w *recipientWriter) write(
 	for i := range files {
 		line.Files = append(line.Files, linkedFile(&files[i]))
 	}
-	if !line.Begins && len(line.Added)+len(line.Removed)+len(line.Mentioned)+len(line.People)+len(line.Files) == 0 {
-		return nil, nil
+	return files, w.put(&line)
+}
+
+// put writes a line, unless it says nothing.
+func (w *recipientWriter) put(line *contents.RecipientLine) error {
+	items := len(line.Added) + len(line.Removed) + len(line.Mentioned) + len(line.People) + len(line.Files) +
+		len(line.Reactors) + len(line.Readers)
+	if items == 0 && !line.Begins && line.Author == "" {
+		return nil
 	}
-	return files, w.out.Encode(line)
+	return w.out.Encode(line)
 }
 
 // perhapsRenamed returns the people in the present audience whose accounts may have changed since it was told.
@@ -91,7 +104,7 @@ func (a *toldAudience) perhapsRenamed(cut compliance.Cut, now compliance.Recipie
 
 // newNames returns those of some people for whom the reader has other names than the files.
 func (w *recipientWriter) newNames(
-	settings *event.FeedInfo, cut compliance.Cut, people []event.Principal,
+	settings *event.FeedInfo, cut compliance.Cut, at event.Time, people []event.Principal,
 ) (changed []contents.Recipient) {
 	for _, person := range people {
 		account, _ := cut.State().User(person)
@@ -99,7 +112,10 @@ func (w *recipientWriter) newNames(
 		if settings.Adapter != "actiance" {
 			now.Name = account.Info.DisplayName
 		}
-		if known := w.people[person]; known.Name != now.Name || known.Email != now.Email {
+		if w.roster != nil {
+			now.ID = unlessAddress(w.roster.ID(person, at), person)
+		}
+		if known := w.people[person]; known.Name != now.Name || known.Email != now.Email || known.ID != now.ID {
 			w.people[person] = now
 			changed = append(changed, now)
 		}

@@ -44,15 +44,15 @@ type Finder struct {
 // from Query.First on are fewer, it reads those instead. Of the messages of others it reads only those that may
 // mention the people, and the replies in open rooms in which the people have written.
 func (f Finder) Find(ctx context.Context, q Query) (Received, error) {
-	all, err := f.findAll(ctx, []Query{q})
+	all, err := f.FindAll(ctx, []Query{q})
 	if err != nil {
 		return nil, err
 	}
 	return all[0], nil
 }
 
-// findAll answers several queries with one replay. They must have the same Last.
-func (f Finder) findAll(ctx context.Context, queries []Query) ([]Received, error) {
+// FindAll answers several queries with one replay. There must be one at least, and all must have the same Last.
+func (f Finder) FindAll(ctx context.Context, queries []Query) ([]Received, error) {
 	run := newReplay(queries)
 	if err := f.replay(ctx, run); err != nil {
 		return nil, fmt.Errorf("cannot find what the people received: %w", err)

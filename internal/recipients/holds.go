@@ -85,7 +85,7 @@ func (f Finder) findForHolds(ctx context.Context, queries []Query) ([]Received, 
 		if len(group) == 0 {
 			continue
 		}
-		answers, err := f.findAll(ctx, group)
+		answers, err := f.FindAll(ctx, group)
 		if err != nil {
 			return nil, err
 		}

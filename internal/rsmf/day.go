@@ -21,6 +21,9 @@ type record struct {
 	time  event.Time
 	by    *participant
 	files []compliance.Attachment // nil if the export has no attachments
+
+	reactors map[event.Principal]*participant // of an imported message
+	readers  []*participant                   // custodians who have read it without being recipients
 }
 
 // day collects one day of a conversation.
@@ -36,6 +39,9 @@ type day struct {
 // add adds an act of this day.
 func (d *day) add(r *record) {
 	d.people.enter(r.by)
+	for _, who := range r.readers {
+		d.people.enter(who)
+	}
 	if d.amend(r) {
 		return
 	}
@@ -65,7 +71,7 @@ func (d *day) amend(r *record) bool {
 		target := d.byID[v.MessageID]
 		if target != nil {
 			target.noteAct("Reaction", r, r.Text)
-			target.react(v.Emoji, r.by, v.Undone, v.Under)
+			target.react(v.Emoji, r.by, v.Undone)
 		}
 		return target != nil
 	case *event.MessagesHidden:
@@ -110,6 +116,7 @@ func newEntry(r *record) *entry {
 	e.note("Event", fmt.Sprint(r.Offset))
 	if r.What != render.Chat || r.Replaces.Withdrawn {
 		e.Body = historyOf(r)
+		e.noteReaders(r)
 		return e
 	}
 	e.ID, e.Type = strconv.FormatUint(r.MessageID, 10), "message"
@@ -156,6 +163,17 @@ func (e *entry) note(name, value string) {
 	}
 }
 
+// noteReaders says why the export has something that was not addressed to its custodians.
+func (e *entry) noteReaders(r *record) {
+	name := "Read by"
+	if message, _ := event.MessageOf(r.event); message.ReplyTo != 0 { // a reply notifies those who wrote in its thread
+		name = "Read by or notified to"
+	}
+	for _, who := range r.readers {
+		e.note(name, who.ID)
+	}
+}
+
 // noteAct says when and by whom a message was amended.
 func (e *entry) noteAct(name string, r *record, text string) {
 	e.Custom = append(e.Custom, property{name, fmt.Sprintf("%s %s: %s", stamp(r.time), r.by.ID, text)})
@@ -176,13 +194,14 @@ func (e *entry) setVersion(r *record) {
 	for _, n := range r.Notes {
 		e.note(string(n.Kind), n.Text)
 	}
+	e.noteReaders(r)
 	for i, f := range r.files {
 		e.attach(fmt.Sprintf("%d-%d", r.MessageID, i+1), f)
 	}
 	if imported, ok := r.event.Event.(*event.MessageImported); ok {
 		for _, brought := range imported.Reactions {
 			for _, by := range brought.By {
-				e.react(brought.Emoji, newParticipant(by, "", ""), false, "")
+				e.react(brought.Emoji, r.reactors[by], false)
 			}
 		}
 	}
@@ -208,8 +227,8 @@ func (e *entry) attach(id string, f compliance.Attachment) {
 	}
 }
 
-// react adds a reaction, or takes it back. under is the address that it was made under, if that was another one.
-func (e *entry) react(emoji string, by *participant, undone bool, under event.Principal) {
+// react adds a reaction, or takes it back.
+func (e *entry) react(emoji string, by *participant, undone bool) {
 	i := slices.IndexFunc(e.Reactions, func(r reaction) bool { return r.Value == emoji })
 	if emoji == "" || undone && i < 0 { // the emoji is erased, or the export lacks the reaction
 		return
@@ -217,7 +236,7 @@ func (e *entry) react(emoji string, by *participant, undone bool, under event.Pr
 	if i < 0 {
 		i, e.Reactions = len(e.Reactions), append(e.Reactions, reaction{Value: emoji})
 	}
-	r, id := &e.Reactions[i], cmp.Or(under.Address(), by.ID)
+	r, id := &e.Reactions[i], by.ID
 	r.Participants = slices.DeleteFunc(r.Participants, func(other string) bool { return other == id })
 	if !undone {
 		r.Participants, e.people = append(r.Participants, id), append(e.people, by)

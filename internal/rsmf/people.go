@@ -14,23 +14,26 @@ import (
 var plainAddress = regexp.MustCompile(`^[\w%+'-]+(\.[\w%+'-]+)*@[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$`)
 
 // newParticipant returns a person with the names of their account, which may be empty.
-func newParticipant(p event.Principal, name, email string) *participant {
+func newParticipant(who Person) *participant {
+	p, name, email := who.Principal, who.DisplayName, who.Email
 	if name == "" || name == p.Address() {
 		name = p.Unparked().Address()
 	}
 	if email = cmp.Or(email, p.Unparked().Address()); !plainAddress.MatchString(email) {
 		email = ""
 	}
-	return &participant{ID: p.Address(), Display: name, Email: email, Account: p.Address()}
+	return &participant{ID: who.ID, Display: name, Email: email, Account: p.Address()}
 }
 
-// people has the authors and recipients of a day, each with the names at their first event.
+// people has the authors, recipients and readers of a day, each with the names at their first event.
 type people struct {
 	byID      map[string]*person
 	addressed int // events with recipients
 
 	// The latest events with the same audience are counted together, because a room can have thousands of members.
 	audience []event.Principal
+	accounts int // how many changes of accounts there had been, each of which can give an address to somebody else
+	members  []*person
 	shared   span
 }
 
@@ -54,43 +57,40 @@ func (s *span) add(other span) {
 }
 
 // enter adds somebody, unless they are known.
-func (p *people) enter(who *participant) {
+func (p *people) enter(who *participant) *person {
 	if p.byID == nil {
 		p.byID = map[string]*person{}
 	}
 	if p.byID[who.ID] == nil {
 		p.byID[who.ID] = &person{participant: who}
 	}
+	return p.byID[who.ID]
 }
 
 // address counts an event for its recipients.
-func (p *people) address(to compliance.Recipients, at event.Time, lookUp func(event.Principal) *participant) {
-	enterAll := func(list []event.Principal) {
-		for _, who := range list {
-			if p.byID[who.Address()] == nil {
-				p.enter(lookUp(who))
-			}
+func (p *people) address(
+	to compliance.Recipients, accounts int, at event.Time, lookUp func(event.Principal) *participant,
+) {
+	if !recipients.Same(p.audience, to.Audience) || p.accounts != accounts {
+		p.settle()
+		p.audience, p.accounts = to.Audience, accounts
+		for _, who := range to.Audience {
+			p.members = append(p.members, p.enter(lookUp(who)))
 		}
 	}
-	if !recipients.Same(p.audience, to.Audience) {
-		p.settle()
-		p.audience = to.Audience
-		enterAll(to.Audience)
-	}
-	enterAll(to.Mentioned)
 	p.addressed++
 	p.shared.add(span{1, at, at})
 	for _, who := range to.Mentioned {
-		p.byID[who.Address()].received.add(span{1, at, at})
+		p.enter(lookUp(who)).received.add(span{1, at, at})
 	}
 }
 
 // settle counts the latest events for each member of their audience.
 func (p *people) settle() {
-	for _, who := range p.audience {
-		p.byID[who.Address()].received.add(p.shared)
+	for _, member := range p.members {
+		member.received.add(p.shared)
 	}
-	p.audience, p.shared = nil, span{}
+	p.audience, p.members, p.shared = nil, nil, span{}
 }
 
 // described returns a participant with what they received, unless that is everything. Call settle first.

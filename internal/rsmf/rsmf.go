@@ -52,6 +52,7 @@ type Adapter struct {
 	// Custodians are the people whom the export selects; During narrows them.
 	Custodians []event.Principal
 	During     event.Tenures
+	Roster     *Roster
 	Limits     Limits
 	// IsImportedDirect, unless nil, reports whether a room has imported direct messages. It is asked only about rooms
 	// that get a file.
@@ -206,10 +207,7 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 	if own == nil && len(amended)+len(replying) == 0 {
 		return nil
 	}
-	r := &record{Act: act, event: e, time: timeOf(e), by: x.participant(act.Actor(x.cut), e)}
-	if imported, ok := e.Event.(*event.MessageImported); ok && imported.Former {
-		r.by.ID, r.by.custodian = r.by.ID+" (earlier owner)", false
-	}
+	r := x.newRecord(e, act)
 	if x.Attach {
 		var err error
 		if r.files, err = x.cut.Attachments(ctx, x.Files, e); err != nil {
@@ -235,10 +233,30 @@ func (x *export) add(ctx context.Context, e *event.Envelope, act *render.Act) er
 	}
 	own.add(r)
 	if isAddressed(act) {
-		lookUp := func(p event.Principal) *participant { return x.participant(x.cut.Person(p), e) }
-		own.people.address(x.cut.Recipients(e), r.time, lookUp)
+		lookUp := func(p event.Principal) *participant {
+			return x.participant(Person{x.cut.Person(p), x.Roster.ID(p, e.At)}, e.At)
+		}
+		own.people.address(x.cut.Recipients(e), len(x.cut.ChangedAccounts()), r.time, lookUp)
 	}
 	return nil
+}
+
+// newRecord returns an act of the present event with its people.
+func (x *export) newRecord(e *event.Envelope, act *render.Act) *record {
+	r := &record{Act: act, event: e, time: timeOf(e), reactors: map[event.Principal]*participant{}}
+	r.by = x.participant(x.Roster.Author(x.cut, e), r.time)
+	for _, reactor := range x.Roster.Reactors(x.cut, e) {
+		r.reactors[reactor.Principal] = x.participant(reactor, r.time)
+	}
+	if !isAddressed(act) {
+		return r
+	}
+	for _, custodian := range x.Roster.Readers(x.cut, e, x.cut.Recipients(e)) {
+		who := newParticipant(custodian)
+		who.custodian = true
+		r.readers = append(r.readers, who)
+	}
+	return r
 }
 
 func (x *export) open(keys []dayKey) (days []*day) {
@@ -250,9 +268,10 @@ func (x *export) open(keys []dayKey) (days []*day) {
 	return days
 }
 
-func (x *export) participant(p compliance.Person, e *event.Envelope) *participant {
-	out := newParticipant(p.Principal, p.DisplayName, p.Email)
-	out.custodian = slices.Contains(x.Custodians, p.Principal) && x.During.Allows(p.Principal, timeOf(e))
+// participant returns a person who had their address at a time.
+func (x *export) participant(p Person, at event.Time) *participant {
+	out := newParticipant(p)
+	out.custodian = slices.Contains(x.Custodians, p.Principal) && x.During.Allows(p.Principal, at)
 	return out
 }
 

@@ -113,7 +113,7 @@ func (a *API) matchingTexts(ctx context.Context, l *listing) ([]desk.OtherText, 
 	own, anybody := l.own.Filter(l.state), l.anybody.Filter(l.state)
 	return slices.DeleteFunc(texts, func(t desk.OtherText) bool {
 		filter := own
-		if l.byOthers.Has(t.Room, t.Offset) {
+		if t.ReceivedIn(l.byOthers) {
 			filter = anybody
 		}
 		return !filter.Means(t.Author, t.Written, t.Texts...) || !l.own.Has(t.Texts)

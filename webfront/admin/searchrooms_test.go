@@ -71,6 +71,20 @@ func TestSearchWithRooms(t *testing.T) {
 	f.refused(400, chat.CodeInvalid, "GET", "/messages/page?with_rooms=true", "")
 }
 
+// A search with rooms selects what an export with rooms does, which has no topics that others have set.
+func TestSearchWithRoomsLeavesOutTopics(t *testing.T) {
+	f, _ := receivingAlice(t)
+	want[any](f, 200, "PATCH", "/rooms/Team", `{"members":{"add":["alice"]}}`)
+	want[any](f, 200, "PATCH", "/rooms/Team", `{"topic":"zebra"}`)
+	for people, hits := range map[string]int{"": 1, "&user_uri=alice&with_rooms=true": 0} {
+		query := "filter=zebra&all_texts=true" + people
+		page := want[[]desk.SearchHit](f, 200, "GET", "/messages/page?"+query, "")
+		if lines := streamed[admin.FoundMessage](f, "/messages?"+query); len(page) != hits || len(lines) != hits {
+			t.Errorf("%s: %d hits and %d lines, want %d", query, len(page), len(lines), hits)
+		}
+	}
+}
+
 func TestSearchCountsWhatItLeavesOut(t *testing.T) {
 	f, team := receivingAlice(t)
 	for query, hits := range map[string]string{

@@ -82,7 +82,7 @@ func (p *Prover) Case(ctx context.Context, q adminapi.CaseQuery, begin func() er
 		Shared: func(f *event.FileUploaded, to io.Writer) (event.Offset, error) {
 			return p.share(ctx, f, event.Offset(size), to)
 		}}
-	out.Files, c.Spool = p.Shared, p.Spool
+	out.Files, out.Accounts, c.Spool = p.Shared, now, p.Spool
 	if salted && q.Version >= adminapi.CaseVersionCustodians {
 		out.Now = now
 		for _, group := range q.Groups {

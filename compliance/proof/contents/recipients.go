@@ -29,7 +29,12 @@ func Attaches(settings *event.FeedInfo) bool {
 // Addressed reports whether an event has recipients: a message, a reaction, a pin or another text in a room.
 func Addressed(e event.Event) bool { return Written(e) && e.Kind() != event.KindFileUploaded }
 
-// RecipientLine is a line of the file recipients of a proof. It has what is new at a selected event that is Addressed.
+// MayHaveLine reports whether the file recipients can have a line for a selected event.
+func MayHaveLine(settings *event.FeedInfo, meta *event.Meta, e event.Event) bool {
+	return NamesRecipients(settings) && Addressed(e) || settings.Adapter == RSMF && meta.Room != "" && !Omits(RSMF, e)
+}
+
+// RecipientLine is a line of the file recipients of a proof. It has what is new at a selected event.
 type RecipientLine struct {
 	Event event.Offset `json:"event"`
 	// Added and Removed change the audience of the event's room, which is empty at first. Imported messages have an
@@ -44,6 +49,15 @@ type RecipientLine struct {
 	Begins bool `json:"begins,omitempty"`
 	// Files has an item for each link to a file, in a format that Attaches.
 	Files []LinkedFile `json:"files,omitempty"`
+
+	// The following fields are only for the format RSMF.
+
+	// Author is the id of the event's author as a participant, unless that is the address.
+	Author string `json:"author,omitempty"`
+	// Reactors are the people whose reactions were imported with the message.
+	Reactors []Recipient `json:"reactors,omitempty"`
+	// Readers are the people of the case who have read the event without being its author or its recipients.
+	Readers []Recipient `json:"readers,omitempty"`
 }
 
 // Recipient is what the files show of a recipient.
@@ -51,6 +65,7 @@ type Recipient struct {
 	Person event.Principal `json:"person"`
 	Name   string          `json:"name,omitempty"`
 	Email  string          `json:"email,omitempty"`
+	ID     string          `json:"id,omitempty"` // as a participant in the format RSMF, unless that is the address
 }
 
 // LinkedFile is a file that a message links to. Only an attached one has more than a state.
@@ -77,6 +92,7 @@ type Recipients struct {
 	audiences map[audienceKey][]event.Principal
 	people    map[event.Principal]Recipient
 	earlier   map[event.Principal][]formerRecipient // oldest first
+	changes   int                                   // of people
 
 	// Line is that of the last event that Follow has had. It is empty if the file has none for that event.
 	Line RecipientLine
@@ -103,7 +119,7 @@ func NewRecipients(file io.Reader) *Recipients {
 		earlier: map[event.Principal][]formerRecipient{}}
 }
 
-// Follow takes the next selected event that is Addressed, with its text. Call it before Cut.Add.
+// Follow takes the next selected event that MayHaveLine, with its text. Call it before Cut.Add.
 func (r *Recipients) Follow(e *event.Head) error {
 	if err := r.peek(); err != nil {
 		return err
@@ -118,6 +134,7 @@ func (r *Recipients) Follow(e *event.Head) error {
 	for _, p := range r.Line.People {
 		r.earlier[p.Person] = append(r.earlier[p.Person], formerRecipient{r.people[p.Person], e.Offset})
 		r.people[p.Person] = p
+		r.changes++
 	}
 	key := audienceKey{e.Room, e.Kind() == event.KindMessageImported}
 	audience, ok := changedAudience(r.audiences[key], r.Line.Added, r.Line.Removed)

@@ -21,9 +21,10 @@ type rsmfPerson struct {
 // simpleEmail matches the addresses that the files have as those for mail.
 var simpleEmail = regexp.MustCompile(`^[\w%+'-]+(\.[\w%+'-]+)*@[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$`)
 
-func newRSMFPerson(p person) rsmfPerson {
+// newRSMFPerson returns a participant. An empty id stands for the address.
+func newRSMFPerson(p person, id string) rsmfPerson {
 	address, original := p.by.Address(), p.by.Unparked().Address()
-	out := rsmfPerson{id: address, account: address, name: p.DisplayName}
+	out := rsmfPerson{id: cmp.Or(id, address), account: address, name: p.DisplayName}
 	if out.name == "" || out.name == address {
 		out.name = original
 	}
@@ -34,10 +35,15 @@ func newRSMFPerson(p person) rsmfPerson {
 }
 
 // participant returns a person who takes part in an act at a time.
-func (c *Cut) participant(p person, at event.Time) rsmfPerson {
-	out := newRSMFPerson(p)
+func (c *Cut) participant(p person, id string, at event.Time) rsmfPerson {
+	out := newRSMFPerson(p, id)
 	out.custodian = len(c.Selection.People) > 0 && c.Selection.person(p.by, at)
 	return out
+}
+
+// vouched returns a participant of whom the file recipients has the names.
+func (c *Cut) vouched(p Recipient, at event.Time) rsmfPerson {
+	return c.participant(c.scene.personWith(p.Person, event.UserInfo{DisplayName: p.Name, Email: p.Email}), p.ID, at)
 }
 
 // rsmfAct is an act with what the proof says about its author, notes and files.
@@ -46,16 +52,28 @@ type rsmfAct struct {
 	author rsmfPerson
 	notes  []note
 	linked []LinkedFile // for each of files, or none
+
+	reactors map[event.Principal]rsmfPerson // of an imported message
+	readers  []rsmfPerson
 }
 
 func newRSMFAct(c *Cut, a *act) *rsmfAct {
-	x := &rsmfAct{act: a, author: c.participant(a.by, a.said())}
-	if imported, ok := a.event.Event.(*event.MessageImported); ok && imported.Former {
-		x.author.id += " (earlier owner)"
-		x.author.custodian = false
+	var line RecipientLine
+	if c.Recipients.Line.Event == a.event.Offset {
+		line = c.Recipients.Line
+	}
+	x := &rsmfAct{act: a, author: c.participant(a.by, line.Author, a.said()),
+		reactors: map[event.Principal]rsmfPerson{}}
+	for _, p := range line.Reactors {
+		x.reactors[p.Person] = c.vouched(p, a.said())
+	}
+	for _, p := range line.Readers {
+		reader := c.vouched(p, a.said())
+		reader.custodian = true
+		x.readers = append(x.readers, reader)
 	}
 	if a.what == chat {
-		x.notes, x.linked = c.notes(a, ""), c.Recipients.Line.Files
+		x.notes, x.linked = c.notes(a, ""), line.Files
 	}
 	return x
 }
@@ -113,7 +131,18 @@ func newRSMFEvent(x *rsmfAct) *rsmfEvent {
 		e.note("Edit", x.replacing(""))
 		e.takeVersion(x)
 	}
+	e.noteReaders(x)
 	return e
+}
+
+func (e *rsmfEvent) noteReaders(x *rsmfAct) {
+	kind := "Read by"
+	if message, _ := event.MessageOf(&x.event.Envelope); message.ReplyTo != 0 {
+		kind += " or notified to"
+	}
+	for _, reader := range x.readers {
+		e.note(kind, reader.id)
+	}
 }
 
 // note adds a note once.
@@ -142,6 +171,7 @@ func (e *rsmfEvent) takeVersion(x *rsmfAct) {
 	for _, n := range x.notes {
 		e.note(n.kind, n.text)
 	}
+	e.noteReaders(x)
 	links := x.files()
 	for i, linked := range x.linked[:min(len(x.linked), len(links))] {
 		f := rsmfFile{fmt.Sprintf("%d-%d", x.id, i+1), links[i].Name, linked}
@@ -160,7 +190,11 @@ func (e *rsmfEvent) takeVersion(x *rsmfAct) {
 	}
 	for _, r := range imported.Reactions {
 		for _, by := range r.By {
-			e.addReaction(r.Emoji, newRSMFPerson(person{by: by}))
+			reactor, named := x.reactors[by]
+			if !named {
+				reactor = newRSMFPerson(person{by: by}, "")
+			}
+			e.addReaction(r.Emoji, reactor)
 		}
 	}
 }
@@ -206,6 +240,8 @@ type rsmfDay struct {
 
 	addressed int
 	audience  []event.Principal // of the last events
+	members   []*rsmfPerson     // who had these addresses
+	changes   int               // Recipients.changes then
 	times     []event.Time      // of these events, which are not yet counted for the audience
 }
 
@@ -217,11 +253,12 @@ func (d *rsmfDay) add(c *Cut, x *rsmfAct) {
 			d.room = c.scene.placeWith(x.room, *x.created)
 		}
 	}
-	if d.people[x.author.id] == nil {
-		d.people[x.author.id] = new(x.author)
+	d.enter(x.author)
+	for _, reader := range x.readers {
+		d.enter(reader)
 	}
 	if Addressed(x.event.Event) {
-		d.address(c, x.said())
+		d.address(c, x)
 	}
 	if d.apply(x) {
 		return
@@ -265,7 +302,7 @@ func (d *rsmfDay) apply(x *rsmfAct) bool {
 		return false
 	case reacted != nil && reacted.Undone:
 		e.log("Reaction", x, x.text)
-		e.removeReaction(reacted.Emoji, cmp.Or(reacted.Under, x.by.by).Address())
+		e.removeReaction(reacted.Emoji, x.author.id)
 	case reacted != nil:
 		e.log("Reaction", x, x.text)
 		e.addReaction(reacted.Emoji, x.author)
@@ -294,7 +331,7 @@ func (d *rsmfDay) keepParent(x *rsmfAct) {
 }
 
 func (d *rsmfDay) weigh(x *rsmfAct) {
-	d.bytes += int64(1000 + len(x.title) + len(x.text))
+	d.bytes += int64(1000 + 300*(len(x.readers)+len(x.reactors)) + len(x.title) + len(x.text))
 	for _, n := range x.notes {
 		d.bytes += int64(100 + 10*len(n.text)) // a note of imported reactions stands for participants too
 	}
@@ -303,21 +340,29 @@ func (d *rsmfDay) weigh(x *rsmfAct) {
 // limit returns more bytes than the text or the manifest of a file of this day can have.
 func (d *rsmfDay) limit() int64 { return 1<<20 + 20*d.bytes + 8000*int64(len(d.people)) }
 
-// address counts the present event for its recipients.
-func (d *rsmfDay) address(c *Cut, at event.Time) {
-	enter := func(p event.Principal) *rsmfPerson {
-		if d.people[p.Address()] == nil {
-			d.people[p.Address()] = new(c.participant(c.Recipients.person(c.scene, p), at))
-		}
-		return d.people[p.Address()]
+// enter returns a participant of the day, who keeps the names of their first event.
+func (d *rsmfDay) enter(p rsmfPerson) *rsmfPerson {
+	if d.people[p.id] == nil {
+		d.people[p.id] = &p
 	}
+	return d.people[p.id]
+}
+
+// address counts the present event for its recipients.
+func (d *rsmfDay) address(c *Cut, x *rsmfAct) {
+	enter := func(p event.Principal) *rsmfPerson {
+		known := c.Recipients.people[p]
+		known.Person = p
+		return d.enter(c.vouched(known, x.at()))
+	}
+	at := x.said()
 	now := c.Recipients.Audience
 	unchanged := len(now) == len(d.audience) && (len(now) == 0 || &now[0] == &d.audience[0])
-	if !unchanged {
+	if !unchanged || d.changes != c.Recipients.changes {
 		d.countAudience()
-		d.audience = now
+		d.audience, d.changes, d.members = now, c.Recipients.changes, nil
 		for _, p := range now {
-			enter(p)
+			d.members = append(d.members, enter(p))
 		}
 	}
 	d.addressed++
@@ -332,8 +377,8 @@ func (d *rsmfDay) countAudience() {
 		return
 	}
 	first, last := slices.Min(d.times), slices.Max(d.times)
-	for _, p := range d.audience {
-		d.people[p.Address()].receive(len(d.times), first, last)
+	for _, member := range d.members {
+		member.receive(len(d.times), first, last)
 	}
 	d.times = nil
 }

@@ -49,7 +49,7 @@ func (d *Desk) findWithin(ctx context.Context, q Question, ranges recipients.Rec
 	return anybody, own, err
 }
 
-// Matching returns those of some other texts that a question selects. In byOthers, anybody's texts count.
+// Matching returns those of some other texts that a question selects. What was received can be anybody's.
 func (d *Desk) Matching(q Question, byOthers recipients.Received, texts []OtherText) ([]SearchHit, error) {
 	a, err := d.prepare(q)
 	if err != nil {
@@ -64,7 +64,7 @@ func (d *Desk) Matching(q Question, byOthers recipients.Received, texts []OtherT
 	var hits []SearchHit
 	for i := range texts {
 		text, asked := &texts[i], a
-		if byOthers.Has(text.Room, text.Offset) {
+		if text.ReceivedIn(byOthers) {
 			asked = &anybody
 		}
 		message := history.Message{Text: strings.Join(text.Texts, "\n")}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/internal/auditindex"
+	"parley/internal/recipients"
 	"parley/log/event"
 )
 
@@ -36,6 +37,12 @@ type OtherText struct {
 	Texts   []string // what a search looks at
 
 	creates bool // the event created the room
+}
+
+// ReceivedIn reports whether the text is among what some people received. As in an export, they do not receive the
+// names, topics and descriptions of rooms.
+func (t *OtherText) ReceivedIn(byOthers recipients.Received) bool {
+	return t.Kind != KindRoomChange && byOthers.Has(t.Room, t.Offset)
 }
 
 // RoomTexts returns all versions of the names, topics and descriptions of some rooms, or of all rooms, including
