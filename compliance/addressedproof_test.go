@@ -179,7 +179,8 @@ func TestSignatureCoversRecipients(t *testing.T) {
 	for format, selectedOnly := range map[string]bool{proof.FormatCase4: false, proof.FormatSelection3: true} {
 		asked := compliance.Asked{First: 1, People: []string{"ann@firm.test"}, SelectedOnly: selectedOnly}
 		dir, key := f.ledger().exportAs(t, &eml.Kind, []event.FeedOption{byRecipients}, asked, f.Head())
-		if r := f.verify(dir, key); len(r.Findings) > 0 || !strings.Contains(string(dir[proof.FileProof].Data), format) {
+		r := f.verify(dir, key)
+		if len(r.Findings) > 0 || !strings.Contains(string(dir[proof.FileProof].Data), format) {
 			t.Errorf("%s: %v in\n%s", format, r.Findings, dir[proof.FileProof].Data)
 		}
 		dir[proof.FileRecipients].Data = append(dir[proof.FileRecipients].Data, '\n')

@@ -238,7 +238,9 @@ func readMail(t *testing.T, data string) journaled {
 		}
 		return strings.Join(all, " ")
 	}
-	out := journaled{header: m.Header, from: names("From"), to: names("To"), cc: names("Cc"), files: map[string]string{}}
+	out := journaled{
+		header: m.Header, from: names("From"), to: names("To"), cc: names("Cc"), files: map[string]string{},
+	}
 	_, parameters, err := mime.ParseMediaType(m.Header.Get("Content-Type"))
 	must(err)
 	if parameters["boundary"] == "" {

@@ -96,7 +96,7 @@ func (r *runner) pass(ctx context.Context) {
 	now := r.Now()
 	if r.ResolveHolds != nil {
 		if err := r.ResolveHolds(ctx, now); err != nil && ctx.Err() == nil {
-			r.Logger.Warn("legal holds with rooms keep more than they need to; the next pass tries again", keyError, err)
+			r.Logger.Warn("legal holds with rooms keep too much; the next pass tries again", keyError, err)
 		}
 	}
 	s := r.Pool.State()

@@ -201,7 +201,8 @@ func (c *Cut) actianceActivity() *conversation {
 		present: map[event.Principal]int{pool.by: 1}, people: map[event.Principal]person{pool.by: pool}}
 	for _, a := range c.activity {
 		text := fmt.Sprintf("%s in %s (%s): %s", a.by.by.Address(), a.place.name, a.place.uri, a.done())
-		t.acts = append(t.acts, &act{what: "activity", event: a.event, room: a.room, by: pool, text: text, lost: a.lost})
+		activity := &act{what: "activity", event: a.event, room: a.room, by: pool, text: text, lost: a.lost}
+		t.acts = append(t.acts, activity)
 	}
 	return t
 }

@@ -22,7 +22,7 @@ func Interpret(text string, recordable bool) (Interpretation, error) {
 	intent, err := words.IntentOf(text)
 	switch {
 	case !recordable && (intent.Boolean || err != nil):
-		return Interpretation{Match: event.MatchAll, Doubt: errBeforeUpgrade}, nil
+		return Interpretation{Match: event.MatchAll, Doubt: errBeforeUpgrade}, nil //nolint:nilerr // words are valid
 	case err != nil:
 		return Interpretation{}, err
 	case intent.Boolean:

@@ -99,7 +99,7 @@ type Options struct {
 	Traces *traces.Finder
 	// Index finds events of Log for the questions of auditors; nil: they read all of it.
 	Index *auditindex.Index
-	// Base returns a saved state at or before an event, or nil if there is none; nil: replays begin with the first event.
+	// Base returns a saved state at or before an event, or nil if there is none; nil: replays begin with event 1.
 	Base func(context.Context, event.Offset) (*chat.State, error)
 	// Search finds messages of Log by their words; nil: all are read.
 	Search *search.Search
