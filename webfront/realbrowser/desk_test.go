@@ -125,7 +125,11 @@ func TestDesk(t *testing.T) {
 	b.enter(field("Custodians"), "alice"+enterKey+"Bob"+enterKey+enterKey)
 	b.find(field("Reason") + `[@aria-invalid="true"]`)
 	b.press("Inquiry 7" + enterKey)
-	b.find(`//dialog//li[starts-with(., "Bob: ")]`)
+	b.find(`//dialog[contains(., "Kept, in rooms and direct conversations")]`) // the default
+	b.answer("Cancel")
+	b.click(`//input[@name="with_rooms"]`)
+	b.click(`//button[.="Show what it keeps"]`)
+	b.find(`//dialog[contains(., "Not kept")]//li[starts-with(., "Bob: ")]`)
 	b.answer("Set the hold")
 	b.find(`//main[.//h1="Zeppelin"][contains(., "In force")]`)
 	b.visit("#/holds/change/Zeppelin")
