@@ -245,7 +245,8 @@ func (h *heldObjects) removeHolds(ctx context.Context, t *trackLedger, mayRemove
 	})
 }
 
-// inParallel calls do for each item, for some at a time, until one call fails.
+// inParallel calls do for each item, for some at a time, until one call fails. Calls that have begun are not
+// cancelled: the server could carry out their requests after later ones, and so undo those.
 func inParallel[T any](ctx context.Context, items []T, do func(context.Context, T) error) error {
 	g, group := errgroup.WithContext(ctx)
 	g.SetLimit(atOnce)
@@ -254,7 +255,7 @@ func inParallel[T any](ctx context.Context, items []T, do func(context.Context, 
 			if err := group.Err(); err != nil {
 				return err
 			}
-			return do(group, item)
+			return do(ctx, item)
 		})
 	}
 	return g.Wait()
