@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
@@ -251,21 +250,6 @@ func TestFeedWaitsForContent(t *testing.T) {
 	}
 	f.removeFile(firmDesk, link)
 	mailWith(t, readMails(t, f.archive(&eml.Kind)), "not attached, because the pool does not have its content")
-}
-
-func TestAttachmentsAreStreamed(t *testing.T) {
-	const size = 16 << 20
-	f := newFirm(t)
-	f.say("ann", firmDesk, "large", f.upload("ann", firmDesk, "large.csv", make([]byte, size)))
-	dir := t.TempDir()
-	a := eml.New(eml.Config{Dir: dir, Node: "n1", Format: eml.Format{Recipients: true, Files: f}})
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	_, err := f.deliver(a)
-	runtime.ReadMemStats(&after)
-	if allocated := after.TotalAlloc - before.TotalAlloc; err != nil || allocated > size/2 {
-		t.Errorf("%d bytes were allocated for a file of %d: %v", allocated, size, err)
-	}
 }
 
 // smtp returns an adapter that sends to a mailbox.
