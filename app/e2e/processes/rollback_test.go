@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -76,6 +77,10 @@ func TestUpgradeFrom03(t *testing.T) {
 	upgradeWithRollback(t, release03, "0.3")
 }
 
+// changedIndexes matches the lines of a server log about the indexes that have a new version in 0.5. An earlier release
+// builds these again, and nothing else.
+var changedIndexes = regexp.MustCompile(`(?m)^.*("projection":"(traces|postings)"|"index":"messages").*$`)
+
 // upgradeWithRollback takes all nodes of a pool of a release forward, back, and forward again while clients post. Then
 // it finishes the upgrade.
 func upgradeWithRollback(t *testing.T, commit, release string) {
@@ -130,7 +135,7 @@ func upgradeWithRollback(t *testing.T, commit, release string) {
 			contains(t, p.succeeds(old, "hold", "get", "upgraded", "--server", node), "Traders-upgraded")
 			contains(t, p.succeeds(old, "admin", "get", "admin:upgraded", "--server", node), "compliance-officer")
 		}
-		since := strings.TrimPrefix(p.serverLogs()[node], logged[node])
+		since := changedIndexes.ReplaceAllString(strings.TrimPrefix(p.serverLogs()[node], logged[node]), "")
 		for _, trouble := range []string{"damaged", "rebuil", "newer version", "foreign", "quarantine"} {
 			if strings.Contains(since, trouble) {
 				t.Errorf("back on release %s, %s logs %q:\n%s", release, node, trouble, since)
