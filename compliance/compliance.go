@@ -106,9 +106,9 @@ type Cut struct {
 	whole    bool
 	previous string
 
-	exportedUpTo event.Offset                    // in a case: the last event of its checkpoint
-	traced       bool                            // it was delivered, and is read for its proof
-	current      func() (*event.FeedInfo, error) // see CurrentSettings
+	exportedUpTo event.Offset   // in a case: the last event of its checkpoint
+	traced       bool           // it was delivered, and is read for its proof
+	current      *feedOwnership // see CurrentSettings; no func, so that cuts stay comparable
 }
 
 // CurrentSettings returns the settings that the feed has at this moment, for an adapter that waits during a delivery.
@@ -118,7 +118,7 @@ func (c Cut) CurrentSettings() (*event.FeedInfo, error) {
 	if c.current == nil {
 		return nil, nil
 	}
-	return c.current()
+	return c.current.settings()
 }
 
 // PreviousName returns the name in the feed's receipt for the cut before this one. It is empty for the first cut, and

@@ -50,7 +50,7 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 	}
 	cut.previous, cut.Timeline = fd.Last.Name, state.Timeline() // a new timeline drops the open cut
 	if fd.Configured() {
-		cut.current = func() (*event.FeedInfo, error) { return f.currentSettings(epoch) }
+		cut.current = &feedOwnership{feed: f, epoch: epoch}
 	}
 	open, done := f.whileOpen(ctx, first, last)
 	r, err := deliverForms(open, adapter, cut.In(fd.CutFormat), run)
@@ -86,11 +86,17 @@ func (f *Feed) deliver(ctx context.Context, epoch uint64, first, last event.Offs
 	return f.settle(ctx, out.Offset)
 }
 
-// currentSettings is Cut.CurrentSettings for a delivery in an epoch.
-func (f *Feed) currentSettings(epoch uint64) (*event.FeedInfo, error) {
-	fd, _ := f.pool.State().Feed(f.cfg.Name)
+// feedOwnership is the time in which this node delivers a feed.
+type feedOwnership struct {
+	feed  *Feed
+	epoch uint64
+}
+
+// settings is Cut.CurrentSettings for a delivery in an epoch.
+func (o *feedOwnership) settings() (*event.FeedInfo, error) {
+	fd, _ := o.feed.pool.State().Feed(o.feed.cfg.Name)
 	switch {
-	case fd.Epoch != epoch:
+	case fd.Epoch != o.epoch:
 		return &fd.Info, chat.Refuse(chat.CodeStaleEpoch, "node %s has taken over the feed", fd.Owner)
 	case fd.Paused:
 		return &fd.Info, errors.New("the feed was paused")

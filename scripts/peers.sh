@@ -105,6 +105,16 @@ step_notmuch() {
   run_tests ./compliance 'TestNotmuch$' -notmuch -v
 }
 
+# PowerShell runs the script that dumps the database of a Persistent Chat Server. Debian has no package of it.
+step_powershell() {
+  PATH=$PATH:$bin/powershell/bin
+  if ! have pwsh; then
+    have micromamba || not_tried "install PowerShell, or micromamba, which gets it from conda-forge"
+    micromamba create -q -y -p "$bin/powershell" -c conda-forge powershell
+  fi
+  run_tests ./app/internal/importer/mgc TestScriptLosesNothing -v
+}
+
 step_proxies() {
   have nginx haproxy apache2 || apt_install nginx haproxy apache2
   run_tests ./webfront/realbrowser TestRealProxies -proxies -v
@@ -157,4 +167,4 @@ step_upgrade() {
 }
 
 run_steps "softphones kamailio openldap samba rsyslog ejabberd prometheus lemonldap firefox clamav s3 proxies acme \
-notmuch rsmf image systemd compose upgrade" "$@"
+notmuch rsmf powershell image systemd compose upgrade" "$@"
