@@ -67,7 +67,7 @@ func (c *client) authenticate(m *flow.Message, st *chat.State, user event.Princi
 // signed in show that many people share the address.
 func (c *client) placeGuesses(remote string, behind bool) {
 	w := c.crowd.Load()
-	c.signin.Source, c.signin.Loopback = hostOf(remote), c.conn.Loopback() && !behind
+	c.signin.Source, c.signin.Loopback = hostOf(remote), c.front.cfg.Limits.Exempts(c.conn.Remote()) && !behind
 	c.signin.Crowded = !behind && w != nil && (w.several || w.link != nil)
 }
 

@@ -41,10 +41,11 @@ type client struct {
 	subs     []subscription           // subscriptions to events
 	plain    map[event.RoomID]*dialog // dialogs of an ordinary client, by room
 	signin   signin.Flow
-	failures int // number of wrong passwords
-	bucket   *rate.Limiter
-	work     *readers   // see after
-	proxy    *proxyName // of the flow, in its first client; nil: it has shown none
+	failures int           // number of wrong passwords
+	bucket   *rate.Limiter // for its requests before it has signed in
+	share    *rate.Limiter // for those of its user
+	work     *readers      // see after
+	proxy    *proxyName    // of the flow, in its first client; nil: it has shown none
 
 	probe probe // only used by tick
 
@@ -76,10 +77,10 @@ func (f *Front) newClient(c *flow.Conn, l *listener) *client {
 	cl := &client{front: f, conn: c, listener: l, born: time.Now(), shard: f.shards[n%uint64(len(f.shards))],
 		inflight: make(chan struct{}, f.cfg.InFlight), dialogs: map[string]*dialog{}}
 	cl.signin = signin.Flow{Digest: digest.State{Flow: n, Remote: c.Remote().String()}, Datagrams: cl.overUDP()}
-	if c.Loopback() {
+	cl.bucket, cl.share = newBucket(f.cfg.FlowRate, f.cfg.FlowBurst), newBucket(f.cfg.UserRate, f.cfg.UserBurst)
+	if f.cfg.Limits.Exempts(c.Remote()) {
 		cl.bucket = newBucket(f.cfg.LoopbackFlowRate, f.cfg.LoopbackFlowBurst)
-	} else {
-		cl.bucket = newBucket(f.cfg.FlowRate, f.cfg.FlowBurst)
+		cl.share = cl.bucket
 	}
 	return cl
 }

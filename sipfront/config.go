@@ -78,9 +78,11 @@ type Config struct {
 	PresenceWindow time.Duration // for which changes of who is in a room are collected; default 3 s
 
 	Limits             flow.Limits
-	FlowRate           float64 // requests a second of one flow that is not loopback; default 20
+	FlowRate           float64 // requests a second of a client that has not signed in; default 20
 	FlowBurst          float64 // default 40
-	LoopbackFlowRate   float64 // the same on loopback; default 20000
+	UserRate           float64 // requests a second of a signed-in user on one flow; default 100
+	UserBurst          float64 // default 3000
+	LoopbackFlowRate   float64 // instead of both rates for a peer that Limits exempts; default 20000
 	LoopbackFlowBurst  float64 // default 40000
 	DeliveriesPerSec   float64 // limit for messages sent to clients a second; above it posts are refused; default 30000 for each core
 	InFlight           int     // running commands of one flow; above it the flow is not read, unless it is shared; default 32
@@ -109,6 +111,8 @@ func (c *Config) defaults(cores int) {
 	def(&c.PresenceWindow, delivery.Window)
 	def(&c.FlowRate, 20)
 	def(&c.FlowBurst, 40)
+	def(&c.UserRate, 100)
+	def(&c.UserBurst, 3000)
 	def(&c.LoopbackFlowRate, 20000)
 	def(&c.LoopbackFlowBurst, 40000)
 	def(&c.DeliveriesPerSec, 30000*float64(cores))

@@ -60,7 +60,7 @@ func (c *client) withinShare(m *flow.Message) bool {
 	if !c.shared() || m.Is("BYE") {
 		return true
 	}
-	if (c.work == nil || c.work.waiting() < 2*c.front.cfg.InFlight) && c.bucket.Allow() { // a refusal is not charged
+	if (c.work == nil || c.work.waiting() < 2*c.front.cfg.InFlight) && c.share.Allow() { // a refusal is not charged
 		return true
 	}
 	c.tooMuch(m, "flow_rate", "Too many requests")
@@ -164,7 +164,7 @@ func (w *crowd) add(first *client, who event.Principal, k *mark) *client {
 	c := first.front.newClient(first.conn, first.listener)
 	c.shard, c.name, c.mark = first.shard, who, *k
 	if others := w.clients[who]; len(others) > 0 { // the rate is the user's
-		c.bucket = others[0].bucket
+		c.share = others[0].share
 	}
 	c.crowd.Store(w)
 	w.clients[who] = append(w.clients[who], c)

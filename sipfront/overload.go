@@ -114,19 +114,23 @@ func newBucket(perSecond, burst float64) *rate.Limiter {
 // are never refused. It is not for shared flows: see withinShare.
 func (c *client) pace(m *flow.Message, method string) bool {
 	now := time.Now()
-	charge := c.bucket.ReserveN(now, 1)
-	left := c.bucket.TokensAt(now) // negative above the limit
+	bucket := c.bucket
+	if c.signedIn() {
+		bucket = c.share
+	}
+	charge := bucket.ReserveN(now, 1)
+	left := bucket.TokensAt(now) // negative above the limit
 	if left >= 0 || method == "ACK" || method == "BYE" || method == "CANCEL" {
 		return true
 	}
-	if over := -left - 2*float64(c.bucket.Burst()); over > 0 {
+	if over := -left - 2*float64(bucket.Burst()); over > 0 {
 		if c.overUDP() {
 			charge.CancelAt(now) // so that dropped requests do not block the sender longer than necessary
 			c.conn.Drop()
 			return false
 		}
 		// The pause is limited, because this is the flow's own goroutine and must notice when the flow is closed.
-		time.Sleep(min(time.Duration(over/float64(c.bucket.Limit())*float64(time.Second)), time.Second))
+		time.Sleep(min(time.Duration(over/float64(bucket.Limit())*float64(time.Second)), time.Second))
 	}
 	c.busy(m, "flow_rate")
 	return false

@@ -14,7 +14,7 @@ type account struct {
 	mu      sync.Mutex
 	all     int
 	unknown int
-	perHost map[netip.Addr]int // flows without a known user, except loopback
+	perHost map[netip.Addr]int // flows without a known user, except those of exempt hosts
 }
 
 // tooManyUnknown is the reason for a refusal at Limits.Unknown.
@@ -24,7 +24,7 @@ func newAccount(l *Limits) *account { return &account{limits: l, perHost: map[ne
 
 // open counts a new flow without a known user. It returns a reason if a limit is reached.
 func (a *account) open(remote net.Addr) (refused string) {
-	host, loopback := hostOf(remote)
+	host, exempt := sourceOf(remote).Addr().Unmap(), a.limits.Exempts(remote)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch {
@@ -32,12 +32,12 @@ func (a *account) open(remote net.Addr) (refused string) {
 		return "too_many"
 	case a.unknown >= a.limits.Unknown:
 		return tooManyUnknown
-	case !loopback && a.perHost[host] >= a.limits.UnknownPerHost:
+	case !exempt && a.perHost[host] >= a.limits.UnknownPerHost:
 		return "too_many_of_host"
 	}
 	a.all++
 	a.unknown++
-	if !loopback {
+	if !exempt {
 		a.perHost[host]++
 	}
 	return ""
@@ -46,11 +46,11 @@ func (a *account) open(remote net.Addr) (refused string) {
 // known removes a flow from the count of those without a known user. It must be called once for each flow, at the
 // latest when it ends.
 func (a *account) known(remote net.Addr) {
-	host, loopback := hostOf(remote)
+	host, exempt := sourceOf(remote).Addr().Unmap(), a.limits.Exempts(remote)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.unknown--
-	if loopback {
+	if exempt {
 		return
 	}
 	if a.perHost[host]--; a.perHost[host] <= 0 {
@@ -65,15 +65,6 @@ func (a *account) end() {
 	a.all--
 }
 
-func hostOf(a net.Addr) (host netip.Addr, loopback bool) {
-	ap, err := netip.ParseAddrPort(a.String())
-	if err != nil {
-		return netip.Addr{}, false
-	}
-	host = ap.Addr().Unmap()
-	return host, host.IsLoopback() // all of 127.0.0.0/8 and ::1
-}
-
 // sourceOf returns the address of a peer for messages. It is invalid if a is not a network address.
 func sourceOf(a net.Addr) netip.AddrPort {
 	if a == nil {
@@ -83,7 +74,5 @@ func sourceOf(a net.Addr) netip.AddrPort {
 	return ap
 }
 
-func isLoopback(a net.Addr) bool {
-	_, l := hostOf(a)
-	return l
-}
+// isLoopback reports whether an address is in 127.0.0.0/8, or is ::1.
+func isLoopback(a net.Addr) bool { return sourceOf(a).Addr().Unmap().IsLoopback() }

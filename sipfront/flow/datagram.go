@@ -76,6 +76,9 @@ func (d *Datagrams) flow(local, remote net.Addr, app any, send func(*Conn, []byt
 	return f
 }
 
+// Exempts is Limits.Exempts.
+func (d *Datagrams) Exempts(peer net.Addr) bool { return d.limits.Exempts(peer) }
+
 // Heard records activity of an address that does not reach Receive, such as keep-alives and repetitions.
 func (d *Datagrams) Heard(remote net.Addr) {
 	key := remote.String()

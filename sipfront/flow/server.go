@@ -16,13 +16,17 @@ import (
 type Limits struct {
 	Conns          int           // open flows; default 30000
 	Unknown        int           // open flows without a known user; further connections wait; default 2000
-	UnknownPerHost int           // the same from one host that is not loopback; default 64
+	UnknownPerHost int           // the same from one host that is not exempt; default 64
 	Idle           time.Duration // time without any data from the peer, keep-alives included; default 300 s
 	Half           time.Duration // time in which a message must be complete; default 30 s
 	First          time.Duration // time until the application must know the user; default 30 s
 	Handshake      time.Duration // time for the TLS handshake; default 10 s
 	Ticket         int           // bytes of one line with credentials that may exceed MaxLine and MaxHead on a stream; default 0
+	LimitLoopback  bool          // peers on loopback addresses have the same limits as others
 }
+
+// Exempts reports whether a peer is exempt from the limits for one host or one flow.
+func (l *Limits) Exempts(peer net.Addr) bool { return !l.LimitLoopback && isLoopback(peer) }
 
 func (l *Limits) defaults() {
 	set := func(p *int, v int) {

@@ -116,6 +116,10 @@ var shared struct {
 }
 
 func TestMain(m *testing.M) {
+	// Every pool inherits this, so that clients on this machine meet the same limits as those on others.
+	if err := os.Setenv("PARLEY_LIMITS_EXEMPT_LOOPBACK", "false"); err != nil {
+		panic(err)
+	}
 	code := binaries.Run(m)
 	if p := shared.pool; p != nil {
 		if p.cmd != nil && shared.startErr == nil {

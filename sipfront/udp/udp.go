@@ -276,7 +276,7 @@ func (s *Server) send(c *flow.Conn, raw []byte) {
 			return
 		}
 		raw = raw[len(one):]
-		if m.Request() && len(one) > maxRequest(c.Remote()) {
+		if m.Request() && len(one) > s.maxRequest(c.Remote()) {
 			go c.Close(tooLarge) // on another goroutine, because the flow is locked
 			return
 		}
@@ -420,8 +420,8 @@ func ackKey(m *flow.Message) string { return fmt.Sprint(string(m.Get(flow.CallID
 // maxRequest returns the maximum size of a request to a peer: 1,300 bytes, because the MTU of the path is not known
 // (RFC 3261 section 18.1.1). On the same host the limit is larger. Answers are limited only by the size of a packet,
 // because they cannot use another transport.
-func maxRequest(remote net.Addr) int {
-	if a, ok := remote.(*net.UDPAddr); ok && a.IP.IsLoopback() {
+func (s *Server) maxRequest(remote net.Addr) int {
+	if s.Flows.Exempts(remote) {
 		return maxDatagram - 200
 	}
 	return 1300

@@ -160,6 +160,7 @@ func (c *child) start() error {
 	cfg.SIP.LoopbackWithoutChallenge = !c.cfg.Passwords // otherwise the hash for each sign-in would be measured too
 	// A few users post as fast as they can. They are counted as in any pool, but never refused.
 	cfg.Limits = config.Limits{PostsPerMinute: 1e9, ReadsPerMinute: 1e9, ChangesPerMinute: 1e9}
+	cfg.Limits.ExemptLoopback = false // clients on this machine meet the same limits as those on others
 	if c.cfg.Feed {
 		cfg.Feeds = []config.Feed{{Name: "archive", Adapter: "lyncxml", Dir: filepath.Join(c.cfg.Dir, "compliance"), Every: 5 * time.Second}}
 	}

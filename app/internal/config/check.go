@@ -283,6 +283,11 @@ func (c *Config) checkSIP(k *checker) {
 		{"https.max_connections", c.HTTPS.MaxConnections, 1, 1_000_000},
 		{"sip.max_connections", c.SIP.MaxConnections, 1, 1_000_000},
 		{"sip.max_connections_per_source", c.SIP.MaxConnectionsPerSource, 1, 1_000_000},
+		{"sip.requests_per_second", c.SIP.RequestsPerSecond, 1, 1_000_000},
+		{"sip.request_burst", c.SIP.RequestBurst, 1, 1_000_000},
+		{"sip.anonymous_requests_per_second", c.SIP.AnonymousRequestsPerSecond, 1, 1_000_000},
+		{"sip.anonymous_request_burst", c.SIP.AnonymousRequestBurst, 10, 1_000_000}, // a sign-in takes several
+		{"sip.deliveries_per_second", c.SIP.DeliveriesPerSecond, 0, 100_000_000},
 	} {
 		if n.n < n.min || n.n > n.max {
 			k.add(n.key, "%d is out of range; use %d to %d", n.n, n.min, n.max)

@@ -253,8 +253,20 @@ type SIP struct {
 	LoopbackWithoutChallenge bool `koanf:"loopback_without_challenge" scope:"pool"`
 	// Maximum number of SIP connections to this node.
 	MaxConnections int `koanf:"max_connections" scope:"local"`
-	// Maximum number of SIP connections from one address that have not signed in. Loopback has no limit.
+	// Maximum number of SIP connections from one address that have not signed in.
 	MaxConnectionsPerSource int `koanf:"max_connections_per_source" scope:"pool"`
+	// Requests a second of a signed-in user on one connection, after the burst.
+	RequestsPerSecond int `koanf:"requests_per_second" scope:"pool"`
+	// Requests that a signed-in user may send at once on one connection. A sign-in needs up to three for each room,
+	// and two for each contact.
+	RequestBurst int `koanf:"request_burst" scope:"pool"`
+	// Requests a second of a client that has not signed in, after the burst. Further requests get 503.
+	AnonymousRequestsPerSecond int `koanf:"anonymous_requests_per_second" scope:"pool"`
+	// Requests that a client may send at once before it has signed in.
+	AnonymousRequestBurst int `koanf:"anonymous_request_burst" scope:"pool"`
+	// Messages a second that this node delivers to SIP clients before it refuses their commands and posts with 503.
+	// 0: 30,000 for each processor.
+	DeliveriesPerSecond int `koanf:"deliveries_per_second" scope:"local"`
 	// Longest time for which a SIP client is registered. It registers again before that. At least 10 seconds.
 	RegisterExpires time.Duration `koanf:"register_expires" scope:"pool"`
 	// Time after which a SIP dialog ends unless it is refreshed (Session-Expires, RFC 4028). At least 90 seconds.
@@ -327,6 +339,10 @@ type Limits struct {
 	ReadsPerMinute int `koanf:"reads_per_minute" scope:"pool"`
 	// Joined rooms, read marks, changes of rooms, sign-ins and all else that one user adds to the log in a minute. 0: no limit.
 	ChangesPerMinute int `koanf:"changes_per_minute" scope:"pool"`
+	// Exempts clients on loopback addresses from the limits for one address, one SIP connection and one UDP packet.
+	// Set it to false for a trial on one machine, so that it meets the same limits as clients on other machines.
+	// The sandbox reads it from PARLEY_LIMITS_EXEMPT_LOOPBACK too.
+	ExemptLoopback bool `koanf:"exempt_loopback" scope:"pool"`
 }
 
 // Files says which files users may share. How large they may be, `parley config set --max-file-size-kb` says, and whether a
@@ -514,7 +530,7 @@ func Default() Config {
 		},
 		HTTPS:     HTTPS{MaxConnections: 30_000},
 		Tracing:   Tracing{Part: 1},
-		Limits:    Limits{PostsPerMinute: 3000, ReadsPerMinute: 5000, ChangesPerMinute: 10_000},
+		Limits:    Limits{PostsPerMinute: 3000, ReadsPerMinute: 5000, ChangesPerMinute: 10_000, ExemptLoopback: true},
 		Scrub:     Scrub{Every: 24 * time.Hour, CompareEvery: 10 * time.Minute},
 		Retention: Retention{Every: 15 * time.Minute},
 		Files:     Files{Blocked: []string{"bat", "cmd", "com", "cpl", "exe", "hta", "jar", "jse", "lnk", "msi", "msp", "pif", "ps1", "reg", "scr", "vbe", "vbs", "wsf", "wsh"}, S3: S3{Region: "us-east-1"}},
@@ -528,6 +544,11 @@ func Default() Config {
 			MaxConnectionsPerSource: 64,
 			SessionExpires:          30 * time.Minute,
 			LeaderWait:              3 * time.Second,
+
+			RequestsPerSecond:          100,
+			RequestBurst:               3000,
+			AnonymousRequestsPerSecond: 20,
+			AnonymousRequestBurst:      40,
 		},
 	}
 }

@@ -45,7 +45,7 @@ func (n *Node) openFront() error {
 			return fmt.Errorf("sip.kerberos_keytab: %w", err)
 		}
 	}
-	c.Limits = flow.Limits{Conns: n.cfg.SIP.MaxConnections, UnknownPerHost: n.cfg.SIP.MaxConnectionsPerSource}
+	setSIPLimits(&c, &n.cfg)
 	c.Certificate = n.identity.PeerClient("").GetClientCertificate
 	for _, e := range n.cfg.SIP.FrontEnds {
 		c.FrontEnds = append(c.FrontEnds, sipfront.FrontEnd{Name: e.Name, Address: e.Address, Asserts: e.Asserts,
@@ -92,6 +92,16 @@ func (n *Node) openFront() error {
 		return nil
 	})
 	return nil
+}
+
+// setSIPLimits copies the limits for SIP clients from a node's configuration.
+func setSIPLimits(c *sipfront.Config, from *config.Config) {
+	sip := &from.SIP
+	c.Limits = flow.Limits{Conns: sip.MaxConnections, UnknownPerHost: sip.MaxConnectionsPerSource,
+		LimitLoopback: !from.Limits.ExemptLoopback}
+	c.UserRate, c.UserBurst = float64(sip.RequestsPerSecond), float64(sip.RequestBurst)
+	c.FlowRate, c.FlowBurst = float64(sip.AnonymousRequestsPerSecond), float64(sip.AnonymousRequestBurst)
+	c.DeliveriesPerSec = float64(sip.DeliveriesPerSecond)
 }
 
 // fqdn returns the full name of this node's machine, for which clients get Kerberos tickets.

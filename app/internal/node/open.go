@@ -53,6 +53,7 @@ func open(cfg config.Config, logger *slog.Logger, adapters []compliance.Kind) (*
 		adapters: adapters, raftUp: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{})}
 	n.proxies = proxies.New(proxies.Settings{TrustedProxies: cfg.Proxies(), ProxyProtocol: cfg.ProxyProtocol,
 		ForwardedHeader: cfg.ForwardedHeader}, logger)
+	n.guard.LimitLoopback = !cfg.Limits.ExemptLoopback
 	n.browserMetrics = browser.NewMetrics()
 	n.run, n.cancel = context.WithCancel(context.Background())
 	n.admission = admission.New(n.catchUp)

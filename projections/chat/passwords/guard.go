@@ -15,6 +15,9 @@ import (
 // A source with many wrong passwords for many accounts is slowed down as a whole, except for accounts that have signed
 // in from there: a whole office may share an address.
 type Guard struct {
+	// LimitLoopback makes a loopback address one source, like any other address. Set it before the first use.
+	LimitLoopback bool
+
 	mu     sync.Mutex
 	own    ledger
 	others map[event.NodeID]ledger
@@ -108,6 +111,11 @@ func Source(host string, loopback bool, user event.Principal) string {
 		return host + " " + string(user)
 	}
 	return host
+}
+
+// Source is the function Source, with the guard's setting for loopback.
+func (g *Guard) Source(host string, loopback bool, user event.Principal) string {
+	return Source(host, loopback && !g.LimitLoopback, user)
 }
 
 // Wrong counts a wrong password.

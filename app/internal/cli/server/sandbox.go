@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -77,9 +78,13 @@ func openOrInit(dir string, o pooldir.Options, nodes, port bool) (*pooldir.Pool,
 }
 
 func (a *runner) sandbox(ctx context.Context, p *pooldir.Pool, chatter bool) error {
+	// Other environment variables would set the same address or path for all nodes.
+	environ := slices.DeleteFunc(slices.Clone(a.Environ), func(v string) bool {
+		return !strings.HasPrefix(v, config.EnvName("limits.exempt_loopback")+"=")
+	})
 	var configs []config.Config
 	for _, n := range p.Nodes {
-		c, err := n.Load(nil) // environment variables would set the same value for all nodes
+		c, err := n.Load(environ)
 		if err != nil {
 			return fmt.Errorf("sandbox: %w", err)
 		}

@@ -12,7 +12,6 @@ import (
 	"parley/internal/answer"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/passwords"
 	"parley/projections/chat/roles"
 )
 
@@ -57,7 +56,7 @@ func (a *Server) slow(w http.ResponseWriter, r *http.Request, c Caller, known bo
 		c.Who = "admin:" // a wrong token belongs to nobody
 	}
 	ip, now := net.ParseIP(host), time.Now()
-	source := passwords.Source(host, ip.IsLoopback(), c.Who)
+	source := a.Guard.Source(host, ip.IsLoopback(), c.Who)
 	if pause := a.Guard.Pause(c.Who, source, now); pause > 0 {
 		seconds := strconv.Itoa(int((pause + time.Second - 1) / time.Second))
 		w.Header().Set("Retry-After", seconds)

@@ -18,7 +18,6 @@ import (
 	"parley/internal/objects"
 	"parley/log/event"
 	"parley/projections/chat"
-	"parley/projections/chat/passwords"
 )
 
 const (
@@ -129,7 +128,7 @@ func (g *guess) askDirectory(typed string, isLogin bool) error {
 
 func (g *guess) source() string {
 	name, loopback := host(g.r)
-	return passwords.Source(name, loopback, g.user)
+	return g.cfg.Guard.Source(name, loopback, g.user)
 }
 
 // paused refuses a password unseen after too many wrong ones.
